@@ -61,7 +61,7 @@
 //	genesis.go     the genesis document
 //	rules.go       what it lays down for its network
 //	origin.go      keys as names of logs; parties.go says whose they are
-//	signature.go   signing, and checking one signature or many
+//	signature.go   signing, and checking a signature; batch.go checks many at once
 //	hash.go        hashes and Merkle trees
 //	statement.go   entries without their records
 //	chain.go       the canonical order

@@ -36,38 +36,6 @@ func (e *Entry) CheckSignature() error {
 	return nil
 }
 
-// signatureBatch is how many signatures are checked at once. More gain nothing.
-const signatureBatch = 64
-
-// CheckSignatures checks the signatures of many entries in half the time it takes one by one. It
-// returns nil when all are good, and otherwise what [Entry.CheckSignature] returns for each.
-func CheckSignatures(entries []*Entry) []error {
-	var errs []error
-	for from := 0; from < len(entries); from += signatureBatch {
-		batch := entries[from:min(from+signatureBatch, len(entries))]
-		if len(batch) == 1 && batch[0].VerifySignature() || len(batch) > 1 && verifyBatch(batch) { // alone it is faster alone
-			continue
-		}
-		if errs == nil {
-			errs = make([]error, len(entries))
-		}
-		for i, e := range batch {
-			errs[from+i] = e.CheckSignature()
-		}
-	}
-	return errs
-}
-
-func verifyBatch(entries []*Entry) bool {
-	m := messages.Get().(*message)
-	defer messages.Put(m)
-	v := ed25519consensus.NewPreallocatedBatchVerifier(len(entries))
-	for _, e := range entries {
-		v.Add(e.Header.Origin[:], m.of(e), e.Signature[:])
-	}
-	return v.Verify()
-}
-
 // Signer makes the signatures of crypto/ed25519, bit for bit (RFC 8032 §5.1.6), in about five
 // sixths of the time: that package encodes R twice, and the inversion in it is a sixth of a
 // signature. Signing bounds how fast a log grows. It is a [crypto.Signer], and safe for concurrent

@@ -1,0 +1,88 @@
+package ledger
+
+import (
+	"crypto/rand"
+	"crypto/sha512"
+
+	"filippo.io/edwards25519"
+)
+
+// signatureBatch is how many signatures are checked at once. More gain nothing.
+const signatureBatch = 64
+
+// CheckSignatures checks the signatures of many entries in a quarter of the time it takes one by one. It
+// returns nil when all are good, and otherwise what [Entry.CheckSignature] returns for each.
+func CheckSignatures(entries []*Entry) []error {
+	var errs []error
+	for from := 0; from < len(entries); from += signatureBatch {
+		batch := entries[from:min(from+signatureBatch, len(entries))]
+		if len(batch) == 1 && batch[0].VerifySignature() || len(batch) > 1 && verifyBatch(batch) { // alone it is faster alone
+			continue
+		}
+		if errs == nil {
+			errs = make([]error, len(entries))
+		}
+		for i, e := range batch {
+			errs[from+i] = e.CheckSignature()
+		}
+	}
+	return errs
+}
+
+// verifyBatch reports whether all signatures are valid, by the equation of ZIP 215:
+//
+//	[8]( Σ [z]R + Σ [z·k]A − [Σ z·s]B ) = 0
+//
+// For each entry, (R, s) is its signature, A its origin, k the hash of R, A and the message, and z a
+// random number of 128 bits. Entries have few origins, so the terms with the same A are added up
+// first. Libraries decode and multiply A once for each signature, which more than doubles the work.
+func verifyBatch(entries []*Entry) bool {
+	const weightSize = 16
+	weights := make([]byte, weightSize*len(entries))
+	rand.Read(weights) // never fails
+
+	ofBase := edwards25519.NewScalar()
+	scalars := append(make([]*edwards25519.Scalar, 0, len(entries)+2), ofBase)
+	points := append(make([]*edwards25519.Point, 0, len(entries)+2), edwards25519.NewGeneratorPoint())
+	// addTerm adds a point to the sum. It returns the point's factor, which is zero, or nil if the bytes are no point.
+	addTerm := func(encoded []byte) *edwards25519.Scalar {
+		point, err := new(edwards25519.Point).SetBytes(encoded)
+		if err != nil {
+			return nil
+		}
+		factor := edwards25519.NewScalar()
+		scalars, points = append(scalars, factor), append(points, point)
+		return factor
+	}
+
+	ofOrigins := map[Origin]*edwards25519.Scalar{}
+	var hashed []byte
+	for i, e := range entries {
+		origin, r := e.Header.Origin, e.Signature[:32]
+		if ofOrigins[origin] == nil {
+			ofOrigins[origin] = addTerm(e.Header.Origin[:])
+		}
+		ofOrigin, z := ofOrigins[origin], addTerm(r)
+		if ofOrigin == nil || z == nil {
+			return false
+		}
+		var weight [32]byte
+		copy(weight[:weightSize], weights[i*weightSize:])
+		hashed = append(append(append(append(hashed[:0], r...), origin[:]...), signatureDomain...), e.RawHeader...)
+		digest := sha512.Sum512(hashed)
+
+		var s, k edwards25519.Scalar
+		_, errZ := z.SetCanonicalBytes(weight[:])
+		_, errK := k.SetUniformBytes(digest[:])
+		_, errS := s.SetCanonicalBytes(e.Signature[32:])
+		if errZ != nil || errK != nil || errS != nil {
+			return false
+		}
+		ofOrigin.MultiplyAdd(z, &k, ofOrigin)
+		ofBase.MultiplyAdd(z, &s, ofBase)
+	}
+	ofBase.Negate(ofBase)
+
+	sum := edwards25519.NewIdentityPoint().VarTimeMultiScalarMult(scalars, points)
+	return sum.MultByCofactor(sum).Equal(edwards25519.NewIdentityPoint()) == 1
+}
