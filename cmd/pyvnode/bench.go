@@ -56,6 +56,7 @@ of your ledgers. 1,000,000 entries take a few minutes and about 5 GB of disk.`,
 		Hidden: true, // bench calls it in a process of its own, so that memory is measured fresh
 		Args:   terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			collectGarbageOfNode()
 			p, err := bench.Probe(cmd.Context(), args[0])
 			if err != nil {
 				return err
