@@ -188,7 +188,7 @@ no card is lost. You can use a longer list later: voters who are already on the 
 	flags.StringVar(&ask.Agreed, "agree", "", "agree to what the list asks; --dry-run shows the questions, and the word to give")
 	flags.BoolVar(&ask.BesideOthers, "beside-others", false, "register the list although the roll has voters who are not in the vault; none of them may be on the list")
 	flags.StringArrayVar(&columns, "map", nil, "meaning of a column, as HEADING=COLUMN; ignore leaves it out; repeat for more")
-	flags.StringVar(&ask.Read.Otherwise, "otherwise", "", "card or the name of a desk, for voters of whom the list does not say how they vote")
+	flags.StringVar(&ask.Read.Otherwise, "otherwise", "", "how voters vote if the list does not say: card, or a desk by its name, its peer ID, or this for this node")
 	flags.StringVar(&dates, "dates", "", "day-first or month-first, if the dates are ambiguous")
 	flags.StringVar(&ask.Read.Encoding, "encoding", "", "encoding of the list, if it is detected wrongly: "+strings.Join(roll.Encodings(), ", "))
 	flags.StringVar(&ask.Read.Sheet, "sheet", "", "sheet with the voters, if several sheets of a workbook list people")

@@ -252,6 +252,8 @@ func (e *entering) read(in io.Reader) error {
 	slices.Sort(o.Desks)
 	if o.Otherwise == "" {
 		o.Otherwise = e.defaultDesk(o.Desks)
+	} else if desk, err := e.ballot.DeskOf(o.Otherwise); err == nil { // "this" or a peer ID, as wherever a desk is named
+		o.Otherwise = e.label(desk)
 	}
 	o.Proxies = e.ballot.Definition.Proxies
 	if o.Weighing = roll.ByHeadOnly; e.about.Weights {

@@ -364,7 +364,7 @@ func (t *table) indexDesks() error {
 	if t.o.Otherwise != "" && t.o.Otherwise != Card {
 		label, ok := t.desks[headingKey(t.o.Otherwise)]
 		if !ok {
-			return sheet.Unreadable("the desk for those of whom the file says nothing is no desk of the ballot", "give the label of a desk, or "+Card)
+			return sheet.Unreadable("the default desk is no desk of the ballot", t.deskChoices())
 		}
 		t.o.Otherwise = label
 	}
