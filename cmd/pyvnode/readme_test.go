@@ -5,10 +5,12 @@ package main
 import (
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -33,22 +35,23 @@ func TestReadmeTour(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	for _, want := range []string{"Ana Núñez", "charity", "nothing found", "entries  2"} {
+	for _, want := range []string{"Ana Núñez", "charity", "nothing found", "entries  12"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the tour does not show %q:\n%s", want, out)
 		}
 	}
-	if n := strings.Count(out, "digest"); n < 3 {
-		t.Fatalf("the tour shows %d digests", n)
+	if n := strings.Count(out, "The motion is carried: 2 of 3 are for it"); n != 2 {
+		t.Errorf("%d of the two parties count as the README says:\n%s", n, out)
 	}
-	digests := map[string]bool{}
+	// Two audits and a frontier show the digest of the ledger, and two counts that of the result.
+	shown := map[string]int{}
 	for line := range strings.Lines(out) {
 		if rest, ok := strings.CutPrefix(line, "digest "); ok {
-			digests[strings.TrimSpace(rest)] = true
+			shown[strings.TrimSpace(rest)]++
 		}
 	}
-	if len(digests) != 1 {
-		t.Errorf("the two parties hold different ledgers: %v", digests)
+	if times := slices.Sorted(maps.Values(shown)); len(times) != 2 || times[0] != 2 || times[1] < 3 {
+		t.Errorf("the two parties do not show the same digests: %v", shown)
 	}
 }
 
