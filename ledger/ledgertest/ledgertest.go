@@ -82,9 +82,9 @@ func Number(tb testing.TB, variable string, otherwise int) int {
 }
 
 // Apart returns how far apart the bytes are that a test damages, one after the other, where one try
-// takes milliseconds: 1 with PYVNODE_FLIPS (make soak). It is odd, so that all bits have their turn.
+// takes milliseconds: 1 in make soak. It is odd, so that all bits have their turn.
 func Apart() int {
-	if os.Getenv("PYVNODE_FLIPS") != "" {
+	if Stride == 1 {
 		return 1
 	}
 	return 7 * Stride
