@@ -3,8 +3,10 @@
 .DEFAULT_GOAL := build
 GO ?= go
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
-# As in what we release, so that one build serves tests, demos and releases. It also links in two thirds of the time.
+REVISION = $(shell git rev-parse HEAD 2>/dev/null)
+# As in what we release, so that Go compiles a package once for tests, lint, demos and releases, in whichever clone.
 export CGO_ENABLED ?= 0
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 
 .PHONY: help build test lint docs race package bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases browser pictures genservice instservice
 
@@ -12,7 +14,7 @@ help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-13s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
 build: ## bin/pyvnode
-	$(GO) build -trimpath -ldflags "-X main.version=$(VERSION)" -o bin/pyvnode ./cmd/pyvnode
+	$(GO) build -ldflags "-X main.version=$(VERSION) -X main.revision=$(REVISION)" -o bin/pyvnode ./cmd/pyvnode
 
 test: ## all tests, about five minutes on two cores
 	GOGC=400 $(GO) test -p 4 -vet=off -shuffle=on -timeout 20m ./cmd/pyvnode ./p2p ./... # those that take longest first, which often wait; make lint has vet
@@ -75,24 +77,13 @@ instservice: ## as root, after "make build": install the program and its service
 pictures: build ## the same, and the pictures of docs/images anew
 	scripts/browser bin/pyvnode --pictures
 
-bench: build ## the table of docs/benchmarks.md: about a quarter of an hour, 5 GB of disk
-	bin/pyvnode bench --entries 1000000
-	$(GO) test -run '^$$' -bench OpenFrozen -benchtime 3x ./ledger/store
-	PYVNODE_ENTRIES=100000 $(GO) test -run '^$$' -bench Append -benchtime 1x ./ledger/store
-	PYVNODE_ENTRIES=200000 $(GO) test -run '^$$' -bench Result -benchtime 1x ./ledger/election/live
-	PYVNODE_ENTRIES=100000 $(GO) test -run '^$$' -bench Update -benchtime 1x ./ledger/book/live
-	PYVNODE_ENTRIES=200000 $(GO) test -run '^$$' -bench Pages -benchtime 5x ./node/web
-	$(GO) test -run '^$$' -bench 'Proof|Receipt|Verify' ./node/tiles ./ledger/proof
-	PYVNODE_ENTRIES=300000 $(GO) test -run '^$$' -bench Backup -benchtime 1x ./node/backup
-	$(GO) test -run '^$$' -bench . -benchtime 1x ./p2p
-	$(GO) test -run '^$$' -bench . -benchtime 3s ./legacy ./node
-	if command -v chromium >/dev/null; then scripts/browser bin/pyvnode live.bench.mjs sealed.bench.mjs; else echo "no live view and no sealed vote: they need Chromium"; fi
-	if python3 -c 'import venv, ensurepip'; then scripts/compare bin/pyvnode; else echo "no comparison with the original server: it needs Python"; fi
+bench: build ## the table of docs/benchmarks.md: about half an hour, 5 GB of disk
+	scripts/bench bin/pyvnode
 
 compare: build ## a node and the original server, asked by the same Python client: three minutes; needs Python and, the first time, PyPI
 	scripts/compare bin/pyvnode
 
-soak: build ## kills by the hundred, flips by the thousand, networks, a million records, fuzzing: about two hours
+soak: build ## kills by the hundred, flips by the thousand, networks, a million records, fuzzing: about an hour and a half
 	scripts/soak
 
 fuzz: ## every fuzz target for FUZZTIME (30s)
