@@ -18,7 +18,9 @@ import (
 func TestReleases(t *testing.T) {
 	t.Parallel()
 	const password = "correct horse battery"
-	for release, secret := range map[string]string{"8684926": "2O7WBXJGUPHDUJB3SHTYGOST7MO7ZV2S", "d408fb7": "YP27CBYKHTAWDIG7YOMAZKBZSQD3PK27"} {
+	for release, secret := range map[string]string{
+		"8684926": "2O7WBXJGUPHDUJB3SHTYGOST7MO7ZV2S", "d408fb7": "YP27CBYKHTAWDIG7YOMAZKBZSQD3PK27", "v0.1.0": "NGSO2XCITX4YQWYS6NQSN64KHCXXGMOK",
+	} {
 		text, err := os.ReadFile(filepath.Join("testdata", "releases", release+".json"))
 		must(t, err)
 		dir := t.TempDir()
@@ -35,7 +37,7 @@ func TestReleases(t *testing.T) {
 			t.Errorf("%s: the replicator: %v", release, err)
 		}
 		ben, err := a.User(t.Context(), "ben")
-		if must(t, err); (ben.Roles() == Officer) != (release == "d408fb7") { // roles came with that release
+		if must(t, err); (ben.Roles() == Officer) != (release != "8684926") { // which had no roles
 			t.Errorf("%s: ben has %v", release, ben.Roles())
 		}
 		must(t, a.SetPassword(t.Context(), "ben", password+"!")) // and what is written can be read
