@@ -313,7 +313,7 @@ func (d *GenesisDoc) check() error {
 	if !d.Open {
 		for _, o := range d.Cosigners {
 			if !slices.Contains(d.Members, o) {
-				return fmt.Errorf("cosigner %v is no member, so it could never write and vouch for anything; list it as a member too", o)
+				return fmt.Errorf("cosigner %v is not a member, so it could never write and vouch for anything; list it as a member too", o)
 			}
 		}
 	}
@@ -349,7 +349,7 @@ func distinct(field string, origins []Origin) error {
 			return fmt.Errorf("%s lists %v twice", field, o)
 		}
 		if !o.IsKey() {
-			return fmt.Errorf("%s lists %v, which is no Ed25519 key that only its owner can sign with", field, o)
+			return fmt.Errorf("%s lists %v, which is not an Ed25519 key that only its owner can sign with", field, o)
 		}
 	}
 	return nil

@@ -81,7 +81,7 @@ func TestGenesisRefuses(t *testing.T) {
 		"quorum is 1":     func(d *ledger.GenesisDoc) { d.Cosigners, d.Quorum = []ledger.Origin{alice, bob}, 1 },
 		"quorum is 3":     func(d *ledger.GenesisDoc) { d.Cosigners, d.Quorum = []ledger.Origin{alice, bob}, 3 },
 		"quorum without":  func(d *ledger.GenesisDoc) { d.Quorum = 1 },
-		"is no member": func(d *ledger.GenesisDoc) {
+		"is not a member": func(d *ledger.GenesisDoc) {
 			d.Cosigners, d.Quorum = []ledger.Origin{alice, bob}, 2
 		},
 		"neither member":    func(d *ledger.GenesisDoc) { d.Parties = ledger.Parties{bob: "Bob"} },

@@ -29,7 +29,7 @@ func (p Parties) Parse(text string) (Origin, error) {
 	}
 	o, err := ParseOrigin(text)
 	if err != nil && len(p) > 0 {
-		return o, fmt.Errorf("%q is no party of this network, and no peer ID", clip(text, 80))
+		return o, fmt.Errorf("%q is neither a party of this network nor a peer ID", clip(text, 80))
 	}
 	return o, err
 }

@@ -97,7 +97,7 @@ func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Manifest, er
 		return nil, err
 	}
 	if err := health.KeepBackup(o.Data, &health.BackedUp{Time: m.Time, Dir: dir, Secrets: m.Secrets()}); err != nil {
-		o.Logger.Warn("the backup is done, and the data directory does not remember it", "error", err)
+		o.Logger.Warn("the backup is complete, but could not be recorded in the data directory", "error", err)
 	}
 	return m, nil
 }

@@ -108,7 +108,7 @@ func parseIdentity(raw []byte) (ed25519.PrivateKey, error) {
 	}
 	key, ok := parsed.(ed25519.PrivateKey)
 	if !ok {
-		return nil, errors.New("it holds a key of another sort, want Ed25519: openssl genpkey -algorithm ed25519")
+		return nil, errors.New("it holds a key of another type, want Ed25519: openssl genpkey -algorithm ed25519")
 	}
 	return key, nil
 }

@@ -192,7 +192,7 @@ func originOf(key ed25519.PrivateKey) *ledger.Origin {
 }
 
 // Elections answers about the ballots of the ledger, and writes in them with a writer; nil if
-// nothing is to be written.
+// there is nothing to write.
 func (n *Node) Elections(w records.Writer) ballots.Elections {
 	return ballots.NewElections(n.Reader, ballots.ElectionOptions{Writer: w, Secrets: n.secrets})
 }

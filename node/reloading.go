@@ -29,7 +29,7 @@ func (r *Running) Reload(old, c *settings.Config) error {
 	r.log.Info("settings were read anew")
 	waiting := slices.DeleteFunc(c.ChangedSince(old), func(name string) bool { return slices.Contains(reloaded, name) })
 	if len(waiting) > 0 {
-		r.log.Warn("some settings that have changed hold from the next start on", "settings", strings.Join(waiting, ", "))
+		r.log.Warn("some changed settings take effect only at the next start", "settings", strings.Join(waiting, ", "))
 	}
 	return nil
 }

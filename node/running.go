@@ -614,7 +614,7 @@ func (r *Running) peers() (all []health.Peer) {
 }
 
 // restartHint says what to do about a ledger that stopped writing.
-const restartHint = "see to the disk, then start the node again"
+const restartHint = "check the disk, then start the node again"
 
 // kindsShown is of how many kinds a status says how many records there are.
 const kindsShown = 20

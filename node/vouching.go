@@ -75,8 +75,8 @@ type vouchingCollector struct {
 }
 
 var (
-	descBacked     = prometheus.NewDesc("pyvnode_ledger_backed_entries", "Undisputed entries that are backed, but for witness entries.", nil, nil)
-	descConfirmed  = prometheus.NewDesc("pyvnode_ledger_confirmed_entries", "Undisputed entries that are confirmed, but for witness entries.", nil, nil)
+	descBacked     = prometheus.NewDesc("pyvnode_ledger_backed_entries", "Undisputed entries that are backed, except witness entries.", nil, nil)
+	descConfirmed  = prometheus.NewDesc("pyvnode_ledger_confirmed_entries", "Undisputed entries that are confirmed, except witness entries.", nil, nil)
 	descSilent     = prometheus.NewDesc("pyvnode_ledger_silent_cosigners", "Cosigners that have had something to vouch for, for a while.", nil, nil)
 	descAlarms     = prometheus.NewDesc("pyvnode_ledger_alarms", "Logs of which two branches are backed: more cosigners lied than the network withstands.", nil, nil)
 	descConfirmAge = prometheus.NewDesc("pyvnode_ledger_confirmed_age_seconds",

@@ -52,7 +52,7 @@ If a node is running, the audit reads a snapshot of its entries and indexes, not
 				path = args[0]
 			}
 			if against != "" && comparing.PeerOf(against) == nil {
-				return terminal.UsageError(fmt.Sprintf("--against %q is no address of a node", against), "want a multiaddr that ends in /p2p/PEERID")
+				return terminal.UsageError(fmt.Sprintf("--against %q is not the address of a node", against), "want a multiaddr that ends in /p2p/PEERID")
 			}
 			var want *ledger.Hash
 			if network != "" {
@@ -121,7 +121,7 @@ func (a *app) audit(ctx context.Context, path string, network *ledger.Hash, noSi
 	})
 	switch {
 	case errors.Is(err, comparing.ErrNoNetwork):
-		return nil, false, terminal.UsageError(fmt.Sprintf("--network does not go with %s, which does not say of which network it is", path),
+		return nil, false, terminal.UsageError(fmt.Sprintf("--network does not go with %s, which does not name its network", path),
 			"an entry file does: pyvnode export --raw")
 	case path == a.cfg.Data() && errors.Is(err, fs.ErrNotExist):
 		return nil, false, records.MissingLedger(path, err)
@@ -151,7 +151,7 @@ func auditResult(r *audit.Report) string {
 	case comparing.CheckedNothing(r):
 		return "nothing checked: there are no entries"
 	case r.Source == "records":
-		return "nothing found: every record is sound; who published it, a readable export does not prove"
+		return "nothing found: every record is sound, but a readable export does not prove who published it"
 	case r.Signatures == 0:
 		return "nothing found; signatures were not checked"
 	}
@@ -182,7 +182,7 @@ func (a *app) printReport(path string, networkAsked bool, r *audit.Report) error
 		if c := r.Counted; c != nil {
 			rows = append(rows, [2]string{"confirmed", confirmedText(c.Events, c.Quorum, c.Cosigners)})
 			for _, alarm := range c.Alarms {
-				rows = append(rows, [2]string{"ALARM", fmt.Sprintf("two branches of the log of %s are both backed; for both vouch %s: more cosigners lied than the network withstands",
+				rows = append(rows, [2]string{"ALARM", fmt.Sprintf("two branches of the log of %s are both backed, by %s: more cosigners lied than the network withstands",
 					r.Parties.Of(alarm.Origin), r.Parties.List(alarm.Cosigners))})
 			}
 		}

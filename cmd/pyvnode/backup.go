@@ -41,7 +41,7 @@ no secrets: keep your own copy of identity.pem, since nobody else has it. Cards 
 				o.Dir = args[0]
 			}
 			if o.Dir == "" {
-				return terminal.UsageError("no directory is named, nor does the setting backup_dir name one", terminal.HelpHint(cmd))
+				return terminal.UsageError("no directory was given, and the setting backup_dir is empty", terminal.HelpHint(cmd))
 			}
 			to, err := a.recipients(cmd.Context(), recipients, passphrase, &from)
 			if err != nil {
@@ -91,7 +91,7 @@ func (a *app) recipients(ctx context.Context, named []string, ask bool, from *te
 	}
 	if len(all) > 0 {
 		if err := settings.CheckRecipients(all); err != nil {
-			return nil, terminal.UsageError("--recipient: "+err.Error(), "give public keys of one sort")
+			return nil, terminal.UsageError("--recipient: "+err.Error(), "give public keys of one type")
 		}
 	}
 	return all, nil

@@ -27,7 +27,7 @@ func (a *app) forwarding(ctx context.Context, earlier string, w *actionFlags, do
 	}
 	if earlier == "" {
 		if g.Predecessor == nil {
-			return terminal.UsageError(fmt.Sprintf("the network %q succeeds no other one", g.Name), "name a ledger with --earlier")
+			return terminal.UsageError(fmt.Sprintf("the network %q has no predecessor", g.Name), "name a ledger with --earlier")
 		}
 		earlier = node.EarlierData(a.cfg.Data(), g.Predecessor.Network)
 	}

@@ -55,7 +55,7 @@ and whether somebody is continuing the book.`,
 			rows = append(rows, [2]string{"ALARM", "its trustees agreed to more than one successor"})
 		}
 		if len(rows) == 2 {
-			rows = append(rows, [2]string{"found", "nothing that should be looked at"})
+			rows = append(rows, [2]string{"found", "nothing needs attention"})
 		}
 		return terminal.Pairs(w, rows...)
 	})

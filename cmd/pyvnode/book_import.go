@@ -66,7 +66,7 @@ is remembered for the account.`,
 				return terminal.UsageError("name the account with --account", terminal.HelpHint(cmd))
 			}
 			if s.to.output != "" && !s.DryRun {
-				return terminal.UsageError("--output writes a plan, which goes with --dry-run", "what says that an amount left is --left")
+				return terminal.UsageError("--output writes a plan, which goes with --dry-run", "use --left for the mark of outgoing amounts")
 			}
 			if err := oneInput(s.file, s.plan, s.key.passphrase.File); err != nil {
 				return err

@@ -55,7 +55,7 @@ func transactionFields(t *books.NewTransaction) map[string]transactionField {
 		"promise":  {&t.Promise, "pledge or commitment that it settles: the beginning of its ID"},
 		"pays":     {&t.Pays, "somebody else's book that it pays into"},
 		"template": {&t.Template, "template of the book, such as Wages"},
-		"settles":  {&t.Settles, "reference of the entry by which it became owed"},
+		"settles":  {&t.Settles, "reference of the entry that recorded the debt"},
 		"of":       {&t.Target, "reference of the transaction that is refunded or corrected"},
 		"gets":     {&t.Gets, "amount received in an exchange"},
 		"proposal": {&t.Proposal, "beginning of the ID of the approved proposal"},

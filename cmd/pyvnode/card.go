@@ -50,7 +50,7 @@ text of a card that you have. Its code is not used. You need neither a data dire
 			}
 			card := v.card
 			if card.Ballot == (record.ContentID{}) || card.Network.IsZero() {
-				return terminal.UsageError("it is not said for which ballot in which network the card is", "give the whole IDs, with --ballot and --network")
+				return terminal.UsageError("the card needs a ballot and a network", "give the full IDs, with --ballot and --network")
 			}
 			card.Code = election.NewCode()
 			f, err := durable.CreateNew(output)

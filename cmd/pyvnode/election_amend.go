@@ -67,7 +67,7 @@ func (f *amendFlags) run(a *app, cmd *cobra.Command, args []string) error {
 	act := ballots.Act{Action: ballots.ActionAmend, Ballot: args[0]}
 	switch {
 	case len(changed) > 0 && (len(args) > 1 || f.print):
-		return terminal.UsageError("--"+changed[0]+" goes neither with a file nor with --draft: what the ballot is to be stands in the file", terminal.HelpHint(cmd))
+		return terminal.UsageError("--"+changed[0]+" cannot be used with a file or with --draft: make the change in the file", terminal.HelpHint(cmd))
 	case len(args) > 1 && f.print:
 		return terminal.UsageError("--draft prints the ballot as it is, and takes no file", terminal.HelpHint(cmd))
 	case len(args) > 1:

@@ -40,7 +40,7 @@ registration and the opening are confirmed; --wait confirmed waits for that.`,
 		Args: terminal.Arguments(cobra.MinimumNArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if blank == (len(args) > 2) {
-				return terminal.UsageError("say what is chosen, or --blank for a vote that chooses nothing", terminal.HelpHint(cmd))
+				return terminal.UsageError("give a choice, or --blank for a blank vote", terminal.HelpHint(cmd))
 			}
 			if !slices.Contains(cards.Papers(), cards.Paper(paper)) {
 				return terminal.UsageError("--paper: want 80mm, a4 or text", "")
@@ -77,7 +77,7 @@ func (a *app) writeSlip(name string, paper cards.Paper, spoken language.Tag, don
 		return err
 	}
 	if err := durable.WriteFile(name, out.Bytes(), 0o600); err != nil {
-		return fmt.Errorf("the vote was cast, and its slip could not be written: %w", err)
+		return fmt.Errorf("the vote was cast, but its slip could not be written: %w", err)
 	}
 	return nil
 }

@@ -59,7 +59,7 @@ votes are opened, so each check finds it out half of the time. The vote in the f
 					return err
 				}
 				if status.Sealed == nil || status.Sealed.Election != e.Hash() {
-					return badDevice("it was encrypted to another key than that of the ballot's trustees, or with other questions: somebody else could read such votes")
+					return badDevice("it was not encrypted to the key of the ballot's trustees, or has different questions: somebody else could read such votes")
 				}
 				tracker, err := vote.Check(e)
 				switch {
@@ -109,7 +109,7 @@ func (a *app) readOpened(name string) (vote *casting.OpenedVote, e *sealed.Elect
 	if err == nil || errors.As(err, new(*terminal.Failure)) {
 		return vote, e, err
 	}
-	return nil, nil, &terminal.Failure{Code: terminal.ExitBad, Reason: "malformed", Message: fmt.Sprintf("%s is no opened vote: %v", name, err),
+	return nil, nil, &terminal.Failure{Code: terminal.ExitBad, Reason: "malformed", Message: fmt.Sprintf("%s is not an opened vote: %v", name, err),
 		Hint: "it is the file that the casting page saves when you check the device, or that pyvnode vote writes"}
 }
 

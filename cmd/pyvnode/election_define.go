@@ -132,7 +132,7 @@ func (d *draftFlags) read(a *app, cmd *cobra.Command, args []string) (*ballots.B
 	case len(args) == 1:
 		for _, name := range d.says {
 			if cmd.Flags().Changed(name) {
-				return nil, terminal.UsageError("--"+name+" does not go with a file: what the ballot says stands there", terminal.HelpHint(cmd))
+				return nil, terminal.UsageError("--"+name+" cannot be used with a file, which defines the whole ballot", terminal.HelpHint(cmd))
 			}
 		}
 		return a.readDraft(args[0], d.pick)
@@ -186,7 +186,7 @@ func (d *draftFlags) oneQuestion() error {
 	if d.threshold != "" {
 		share, of, _ := strings.Cut(d.threshold, ":")
 		if q.Threshold = readShare(share); q.Threshold == nil || of == "" {
-			return terminal.UsageError(fmt.Sprintf("--threshold %q: want a share and of what, such as 1/2:valid or at-least-2/3:valid", d.threshold), "")
+			return terminal.UsageError(fmt.Sprintf("--threshold %q: want a share and its base, such as 1/2:valid or at-least-2/3:valid", d.threshold), "")
 		}
 		q.Threshold.Of = election.ThresholdOf(of)
 	}

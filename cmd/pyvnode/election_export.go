@@ -27,7 +27,7 @@ func newElectionExportCmd(a *app) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use:   "export BALLOT {--tables DIR | --original DIR | --as belenios}",
-		Short: "Write tables for spreadsheets, or files for programs of others",
+		Short: "Write tables for spreadsheets, or files for other programs",
 		Long: `--tables writes three tables into a directory, each as CSV and as JSON: "results"; "events", with the verdict on each;
 and "participation", which says who took part but not how they voted. Excel opens the CSV files as they are: they are in
 UTF-8 with a byte order mark, and commas separate the cells. An apostrophe is put before a text that a spreadsheet would
@@ -66,7 +66,7 @@ the result document as sum. Run all four: by itself "verify" can miss votes that
 			case ways != 1:
 				return terminal.UsageError("say what to write: --tables DIR, --original DIR or --as belenios", terminal.HelpHint(cmd))
 			case as != "" && as != "belenios":
-				return terminal.UsageError("--as: there is no such form; want belenios", terminal.HelpHint(cmd))
+				return terminal.UsageError("--as: there is no such format; want belenios", terminal.HelpHint(cmd))
 			case as != "" && (withVault || original.Desk != ""):
 				return terminal.UsageError("--desk and --vault go with --original", "the archive has no names")
 			case as != "":
@@ -154,7 +154,7 @@ func printForOriginal(w io.Writer, out *registry.ForOriginal) error {
 	}
 	if n := len(out.NoUUID); n > 0 {
 		const few = 5
-		text := fmt.Sprintf("pyvvote takes no vote for %s whose ID is no UUID: %s", problem.Plural(n, "voter", "voters"), strings.Join(out.NoUUID[:min(n, few)], ", "))
+		text := fmt.Sprintf("pyvvote takes no vote for %s whose ID is not a UUID: %s", problem.Plural(n, "voter", "voters"), strings.Join(out.NoUUID[:min(n, few)], ", "))
 		if n > few {
 			text += ", …"
 		}

@@ -34,7 +34,7 @@ away: the old vote counts until the new card is used.`,
 				}
 			}
 			if ways != 1 {
-				return terminal.UsageError("give one of --new-card, --card and --desk: by it the voter votes", terminal.HelpHint(cmd))
+				return terminal.UsageError("choose how the voter votes: --new-card, --card or --desk", terminal.HelpHint(cmd))
 			}
 			if cmd.Flags().Changed("weight") && r.Weight == 0 {
 				return terminal.UsageError("the weight is 0, and has to be 1 to 1000000", "a voter without a vote is not registered")

@@ -64,7 +64,7 @@ func (a *app) reissue(ctx context.Context, r *rollRegistry, w *actionFlags, of r
 				done.Code, done.CardText = "", "" // they are in the file, and need not be on a screen
 				a.Talk("The new card is in %s: print it, give it to the voter, and remove the file.", output)
 				if r.nowhere() {
-					a.Talk("It does not say where to vote. Tell the voter the address of a node, as --node would have it.")
+					a.Talk("It does not say where to vote. Give the voter the address of a node to use with --node.")
 				}
 			}
 			return a.printActed(done)

@@ -322,7 +322,7 @@ func (a *app) printEntered(e *registry.Entered) error {
 			rows = append(rows, [2]string{"  voting by", text})
 		}
 		if e.Proxies > 0 {
-			rows = append(rows, [2]string{"  by proxy", problem.Plural(e.Proxies, "voter", "voters") + ", for whom another one votes"})
+			rows = append(rows, [2]string{"  by proxy", problem.Plural(e.Proxies, "voter", "voters") + ", who vote by proxy"})
 		}
 		rows = append(rows, [2]string{"on it before", problem.Plural(e.Held, "voter", "voters")})
 		if e.Early != "" {
@@ -336,7 +336,7 @@ func (a *app) printEntered(e *registry.Entered) error {
 			rows = append(rows, [2]string{"last entry", placeText(e.Last.Origin, e.Last.Seq)})
 		}
 		if e.Status != "checked" && !e.Open {
-			rows = append(rows, [2]string{"next", "pyvnode election open " + e.Ballot.Short() + ", when the roll is whole"})
+			rows = append(rows, [2]string{"next", "pyvnode election open " + e.Ballot.Short() + ", when the roll is complete"})
 		}
 		return errors.Join(err, terminal.Pairs(w, rows...))
 	})

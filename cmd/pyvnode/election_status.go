@@ -161,7 +161,7 @@ func resultText(r *ballots.StatedResult, parties ledger.Parties, closed *ballots
 	case r.Counts:
 		return fmt.Sprintf("by %s, of the past of entry %s, with digest %s", who, r.Of.Short(), r.Digest)
 	case closed != nil && r.Of != closed.Hash:
-		return fmt.Sprintf("counts for nothing, as it is of the past of entry %s and not of the close: %s", r.Of.Short(), who)
+		return fmt.Sprintf("does not count, because it covers the past of entry %s and not that of the close: %s", r.Of.Short(), who)
 	}
-	return "counts for nothing, as no cosigner's first word: " + who
+	return "does not count, because it is not a cosigner's first statement: " + who
 }

@@ -138,7 +138,7 @@ func printQuestion(w io.Writer, t *ballots.Tally, q *ballots.DraftQuestion, r *e
 	all := &r.All
 	voted := fmt.Sprintf("valid %s, blank %s", amountText(all.Valid, weights), amountText(all.Blank, weights))
 	if alone {
-		voted = fmt.Sprintf("voted %s, of which blank the weight %d", amountText(all.Voted(), weights), all.Blank.Weight)
+		voted = fmt.Sprintf("voted %s, of which a weight of %d is blank", amountText(all.Voted(), weights), all.Blank.Weight)
 	}
 	for _, line := range []string{
 		fmt.Sprintf("%s, not voted %s, withdrawn %s: together the %s registered", voted,
@@ -223,9 +223,9 @@ func tieText(r *election.QuestionResult) string {
 		return ""
 	}
 	if r.Ranked != nil {
-		return fmt.Sprintf("The count stops: %d options have equally many votes, and a lot has to be drawn between them. Statutes say how.", tied)
+		return fmt.Sprintf("The count stops: %d options are tied, and lots must be drawn. The statutes say how.", tied)
 	}
-	return fmt.Sprintf("Tie: %d options have equally many votes around the last seat. Statutes decide it, not this program.", tied)
+	return fmt.Sprintf("Tie: %d options are tied for the last seat. The statutes decide, not this program.", tied)
 }
 
 func dependsText(r *election.QuestionResult, weights bool) string {
@@ -240,7 +240,7 @@ func dependsText(r *election.QuestionResult, weights bool) string {
 		}
 	}
 	if r.OutcomeDepends == 1 {
-		text += "The outcome depends on them: statutes decide, not this program."
+		text += "The outcome depends on them: the statutes decide, not this program."
 	}
 	return strings.TrimSpace(text)
 }

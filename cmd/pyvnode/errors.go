@@ -78,7 +78,7 @@ func explainListening(e *node.ListenError, set terminal.Setter) *terminal.Failur
 	case errors.Is(e, syscall.EADDRINUSE), strings.Contains(e.Error(), "address already in use"): // libp2p does not wrap it
 		return set(terminal.ExitFailure, "address-in-use", "another program listens there, perhaps another node: "+other)
 	case errors.Is(e, fs.ErrPermission):
-		return set(terminal.ExitDenied, "permission", "ports below 1024 are for programs with special rights: "+other)
+		return set(terminal.ExitDenied, "permission", "ports below 1024 need special privileges: "+other)
 	}
 	return set(terminal.ExitFailure, "no-such-address", fmt.Sprintf("give an address of this machine with --%s", flag))
 }

@@ -34,7 +34,7 @@ unless you give --force.`,
 			case raw && kind != "":
 				return terminal.UsageError("--kind does not go with --raw: a part of a log cannot be checked", "leave out --raw to export records of one kind")
 			case raw && output == "" && terminal.IsTerminal(a.Stdout):
-				return terminal.UsageError("an entry file is binary and would spoil the terminal", "name a file with --output")
+				return terminal.UsageError("an entry file is binary and would garble the terminal", "name a file with --output")
 			}
 			if kind != "" {
 				if err := ledger.CheckKind(kind); err != nil {

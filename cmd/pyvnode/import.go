@@ -64,7 +64,7 @@ func (a *app) importFrom(ctx context.Context, r io.Reader, name string, size uin
 	switch format {
 	case intake.EntryFormat:
 		if kind != "" {
-			return terminal.UsageError("--kind does not go with an entry file: its entries say their kinds", "")
+			return terminal.UsageError("--kind does not go with an entry file: its entries name their kinds", "")
 		}
 		return a.importing(ctx, func(i importer) error {
 			return a.noteInJournal(ctx, "import", name, string(format), func() error { return a.importEntries(ctx, i, name, in, size) })
@@ -132,7 +132,7 @@ func (a *app) importEntries(ctx context.Context, to importer, name string, in io
 		err = printing
 	}
 	if err == nil && sum.Read == 0 && sum.Proofs == 0 {
-		err = problem.Empty(problem.ClassBad, name, "nothing was imported: there is not one entry in it")
+		err = problem.Empty(problem.ClassBad, name, "nothing was imported: it has no entries")
 	}
 	return err
 }
@@ -158,7 +158,7 @@ func (a *app) importRecords(ctx context.Context, w *intake.Writer, name string, 
 		return err
 	}
 	if sum.Total() == 0 {
-		return problem.Empty(problem.ClassBad, name, "nothing was imported: there is not one record in it")
+		return problem.Empty(problem.ClassBad, name, "nothing was imported: it has no records")
 	}
 	return sum.Err()
 }

@@ -43,7 +43,7 @@ empty log, lists the logs that it stores. --from is inclusive, --to exclusive.`,
 				part := cmd.Flags().Changed("from") || cmd.Flags().Changed("to")
 				switch {
 				case origin == nil && part:
-					return &terminal.Failure{Code: terminal.ExitNotFound, Reason: "not-found", Message: "there is no log of this node's own, of which --from and --to could be",
+					return &terminal.Failure{Code: terminal.ExitNotFound, Reason: "not-found", Message: "--from and --to need a log, and this node has none of its own",
 						Hint: "name the log by its origin: pyvnode log ORIGIN; pyvnode log lists them"}
 				case origin == nil:
 					return a.listLogs(r)

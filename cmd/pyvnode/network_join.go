@@ -48,7 +48,7 @@ func (a *app) joinNetwork(cmd *cobra.Command, j joinFlags) error {
 			err = &records.WrongGenesisError{Where: j.file, Is: g.Network(), Want: *network}
 		}
 	case network == nil && !j.trust:
-		return terminal.UsageError("which network the node at --from is in, only its word would say",
+		return terminal.UsageError("nothing but its own word says which network the node at --from is in",
 			"give the network's hash with --network, as somebody you trust reads it out from \"pyvnode network show\"; or believe the node, with --trust-peer")
 	default:
 		g, err = records.FetchGenesis(cmd.Context(), *comparing.PeerOf(j.from), network)
@@ -61,7 +61,7 @@ func (a *app) joinNetwork(cmd *cobra.Command, j joinFlags) error {
 		return err
 	}
 	if j.from != "" && network == nil {
-		a.Talk("Only the node at %s says that this is the network. Compare the hash with others of the network, by another way.", j.from)
+		a.Talk("Only the node at %s says that this is the network. Compare the hash with other members, by telephone for example.", j.from)
 	}
 	noted := a.noteInJournalAfter(cmd.Context(), "network joined", g.Name, g.Network().String())
 	return errors.Join(a.printInitialised(g, own), noted)
@@ -87,7 +87,7 @@ of --from, to the list of peers to which this node connects when it runs.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case j.from == "" && len(args) == 0:
-				return terminal.UsageError("neither a genesis document nor a node that has it is named", terminal.HelpHint(cmd))
+				return terminal.UsageError("name a genesis document, or a node that has it", terminal.HelpHint(cmd))
 			case j.from == "" && j.trust:
 				return terminal.UsageError("--trust-peer goes with --from only", terminal.HelpHint(cmd))
 			case j.network != "" && j.trust:

@@ -31,7 +31,7 @@ the network: two nodes are in the same network if it is the same.
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if document && len(args) > 0 {
-				return terminal.UsageError("--document prints that of this node, and not that of a file", terminal.HelpHint(cmd))
+				return terminal.UsageError("--document prints this node's document, not a file's", terminal.HelpHint(cmd))
 			}
 			if document {
 				return a.reading(cmd.Context(), func(r *records.Reader) error {

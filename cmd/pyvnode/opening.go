@@ -243,7 +243,7 @@ func (a *app) useNode(n *node.Node, err error, do func(*node.Node) error) error 
 			"logs", r.Logs, "entries", r.Entries, "checked", r.Checked)
 	}
 	for _, what := range n.Recovery.Lacks {
-		a.Log.Warn("what can be read is read", "but", what)
+		a.Log.Warn("reading what is intact", "but", what)
 	}
 	if n.Recovery.ReadOnly {
 		a.Talk("%s is not writable: it is read as it is.", a.cfg.Data())

@@ -35,7 +35,7 @@ func (f *reportFlags) addFlags(cmd *cobra.Command) {
 
 func (f *reportFlags) check(cmd *cobra.Command) error {
 	if forms[f.as] == nil {
-		return terminal.UsageError("--as: there is no such form; want text, csv or html", terminal.HelpHint(cmd))
+		return terminal.UsageError("--as: there is no such format; want text, csv or html", terminal.HelpHint(cmd))
 	}
 	return nil
 }

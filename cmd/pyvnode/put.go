@@ -161,7 +161,7 @@ func (a *app) putFiles(ctx context.Context, w *intake.Writer, kind string, files
 	if err := all.Err(); err != nil || len(empty) == 0 {
 		return err
 	}
-	return problem.Empty(problem.ClassBad, strings.Join(empty, ", "), "nothing was stored from it: there is not one record in it")
+	return problem.Empty(problem.ClassBad, strings.Join(empty, ", "), "nothing was stored from it: it has no records")
 }
 
 // printPut prints one outcome at once, so that a program that feeds records can follow.

@@ -73,7 +73,7 @@ func readIdentities(file string) (keys []age.Identity, err error) {
 	}
 	err = terminal.WithFile(file, func(f *os.File) (err error) {
 		if keys, err = age.ParseIdentities(f); err != nil {
-			return terminal.UsageError(file+": "+err.Error(), "it is to hold a line that begins with AGE-SECRET-KEY-")
+			return terminal.UsageError(file+": "+err.Error(), "it must contain a line that begins with AGE-SECRET-KEY-")
 		}
 		return nil
 	})
@@ -121,7 +121,7 @@ func (a *app) restore(ctx context.Context, from string, o node.RestoreOptions) e
 	case !secrets:
 		a.Talk("Next: put identity.pem back from your own copy, then pyvnode run%s. Without it this directory can be read and checked.", a.dataFlag())
 	case a.cfg.Bool(settings.Alone):
-		a.Talk("Next: pyvnode run%s. It goes on from here: what was signed after the backup is taken for lost.", a.dataFlag())
+		a.Talk("Next: pyvnode run%s. It goes on from here: what was signed after the backup is considered lost.", a.dataFlag())
 	default:
 		a.Talk("Next: pyvnode run%s. It signs nothing before others have said how far its log goes. Never run the old node again.", a.dataFlag())
 	}

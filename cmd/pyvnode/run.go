@@ -139,7 +139,7 @@ func (a *app) reloadWhen(ctx context.Context, changed <-chan struct{}, r *node.R
 			err = r.Reload(a.cfg, c)
 		}
 		if err != nil {
-			a.Log.Error("the settings cannot be read anew; the node goes on with those that it has", "error", err)
+			a.Log.Error("the settings cannot be reloaded; the node keeps the current ones", "error", err)
 		}
 		done()
 	}

@@ -34,7 +34,7 @@ Without a vault, one is created with the same passphrase. Set your own with "pyv
 				return err
 			}
 			if g.Predecessor == nil {
-				return &problem.Problem{Class: problem.ClassFailure, Reason: "no-predecessor", Message: "the network succeeds no other one", Hint: "a vault is taken over from the network before"}
+				return &problem.Problem{Class: problem.ClassFailure, Reason: "no-predecessor", Message: "the network has no predecessor", Hint: "a vault is taken over from the network before"}
 			}
 			earlier := node.EarlierData(data, g.Predecessor.Network)
 			if len(args) > 0 {

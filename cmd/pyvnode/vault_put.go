@@ -48,7 +48,7 @@ ballot keeps their entry, so you can repeat an interrupted command.`,
 				return err
 			}
 			if file == "" && !terminal.IsTerminal(a.Stdin) {
-				return terminal.UsageError("there is no terminal to ask for a person on", "name a file with people, or - for standard input")
+				return terminal.UsageError("there is no terminal to ask for a person's details", "name a file with people, or - for standard input")
 			}
 			ballot = a.keptUnder(cmd.Context(), ballot)
 			return a.openVault(cmd.Context(), &key, func(v *vault.Vault) error {

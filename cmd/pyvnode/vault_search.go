@@ -66,7 +66,7 @@ func (a *app) readQuery(ctx context.Context, file string) (text string, err erro
 	case terminal.IsTerminal(a.Stdin):
 		return a.AskShown(ctx, "name, telephone, e-mail or number: ")
 	default:
-		return "", terminal.UsageError("there is no terminal to ask on what to look for", "give a file that holds it: --query-file FILE, or - for standard input")
+		return "", terminal.UsageError("there is no terminal to ask for the search text", "give a file that holds it: --query-file FILE, or - for standard input")
 	}
 	if errors.Is(err, io.EOF) {
 		return "", nil // it is empty, and finds nobody

@@ -96,7 +96,7 @@ program beforehand that it is checked.`,
 	flags.BoolVar(&v.withdraw, "withdraw", false, "end the registration and its vote, for good")
 	flags.StringVar(&v.challenge, "challenge", "", "say in public that what was recorded is not what you did, with a text of your own")
 	flags.Lookup("challenge").NoOptDefVal = "this is not what I did"
-	flags.BoolVar(&v.status, "status", false, "say nothing new, and show how what the card said last stands")
+	flags.BoolVar(&v.status, "status", false, "send nothing; show the state of the card's last vote")
 	flags.StringVar(&v.opened, "check", "", "in a secret ballot: write what is in the vote to this file, and do not send it")
 	flags.BoolVar(&v.yes, "yes", false, "do not ask before signing")
 	flags.BoolVar(&v.dryRun, "dry-run", false, "show what would be signed, and sign nothing")
@@ -178,7 +178,7 @@ func (v *voting) run(ctx context.Context, args []string) error {
 		}
 		return nil
 	case said.again && !v.status:
-		v.Talk("The card has said this already; it is not said again.")
+		v.Talk("The card has sent this already; it is not sent again.")
 	case !v.needsNobody():
 		ok, err := v.confirms(ctx, said)
 		if err != nil {
@@ -231,12 +231,12 @@ func (v *voting) readCard(ctx context.Context, args []string) error {
 	case v.card.Code.IsZero():
 		return terminal.UsageError("the card's text has no code", "give the code alone, and what else the text says with --ballot, --network and --node")
 	case v.card.Ballot == (record.ContentID{}):
-		return terminal.UsageError("it is not said which ballot the card is for", "give its ID: --ballot")
+		return terminal.UsageError("the card's ballot is unknown", "give its ID: --ballot")
 	case len(v.card.Nodes) == 0:
 		return terminal.UsageError("no node is named", "give the address of one: --node")
 	}
 	if v.asker = v.Asker(); v.asker == nil && !v.needsNobody() {
-		return terminal.UsageError("there is no terminal to ask on", "say what is chosen, with --choice or --blank, and --yes")
+		return terminal.UsageError("there is no terminal for questions", "say what is chosen, with --choice or --blank, and --yes")
 	}
 	return nil
 }
@@ -271,7 +271,7 @@ func (v *voting) completeCard() error {
 		text := strings.ToLower(flag.text)
 		if n := 2 * len(ledger.Hash{}); len(text) < n && strings.Trim(text, "0123456789abcdef") == "" {
 			return terminal.UsageError(fmt.Sprintf("--%s takes the whole ID, of %d digits, and this has %d: the card's key depends on all of them, and no node is trusted to add the rest",
-				flag.name, n, len(text)), "it stands in the card's text, and on a node: pyvnode election status BALLOT --format json")
+				flag.name, n, len(text)), "it is in the card's text, and on a node: pyvnode election status BALLOT --format json")
 		}
 		if err := flag.set(text); err != nil {
 			return terminal.UsageError(fmt.Sprintf("--%s: %v", flag.name, err), "")
@@ -304,7 +304,7 @@ func (v *voting) cardText(ctx context.Context, args []string) (string, error) {
 	switch {
 	case len(args) == 0:
 		if !terminal.IsTerminal(v.Stdin) {
-			return "", terminal.UsageError("there is no terminal to ask for the code on", "give the card as a file, or - for standard input")
+			return "", terminal.UsageError("there is no terminal to ask for the code", "give the card as a file, or - for standard input")
 		}
 		return v.Ask(ctx, "code on the card (it is not shown): ")
 	case args[0] == "-":
@@ -313,7 +313,7 @@ func (v *voting) cardText(ctx context.Context, args []string) (string, error) {
 	}
 	if _, err := election.ParseCard(args[0]); err == nil {
 		return "", terminal.UsageError("a code is not given as an argument: others on this machine can see it, and it is kept in the shell's history",
-			"call pyvnode vote without it, and it is asked for; or give a file, or - for standard input")
+			"run pyvnode vote without it, and it asks for the code; or give a file, or - for standard input")
 	}
 	err := terminal.WithFile(args[0], func(f *os.File) error { return read(f) })
 	return string(raw), err
@@ -389,7 +389,7 @@ func (v *voting) learnNetwork(ctx context.Context, c *casting.Client) error {
 			return err
 		}
 		if !ok {
-			return &terminal.Failure{Code: terminal.ExitBad, Reason: "other-network", Message: "the node is in another network than the card; nothing was signed", Hint: "ask another node"}
+			return &terminal.Failure{Code: terminal.ExitBad, Reason: "other-network", Message: "the node and the card belong to different networks; nothing was signed", Hint: "ask another node"}
 		}
 	}
 	v.card.Network = network
@@ -451,7 +451,7 @@ func (v *voting) statement(ctx context.Context, p *casting.Paper, key ed25519.Pr
 	if v.status {
 		if len(p.Known) == 0 {
 			return nil, &terminal.Failure{Code: terminal.ExitNotFound, Reason: "nothing-said", Message: "the card has said nothing yet, as far as the node knows",
-				Hint: "what was said at another node may not have come to this one yet"}
+				Hint: "a vote that was sent to another node may not have reached this one yet"}
 		}
 		return &saying{Statement: &p.Known[0].Statement, again: true}, nil
 	}
@@ -503,7 +503,7 @@ func (v *voting) chosen(ctx context.Context, d *election.Definition) (election.C
 		return c, nil
 	}
 	if v.asker == nil || v.JSON() {
-		return nil, terminal.UsageError("it is not said what is chosen", "give --choice for each question, or --blank")
+		return nil, terminal.UsageError("no choice was given", "give --choice for each question, or --blank")
 	}
 	c := election.Choices{}
 	for i := range d.Questions {

@@ -113,7 +113,7 @@ func (v *voting) send(ctx context.Context, c *casting.Client, p *casting.Paper, 
 	if !r.Level.AtLeast(v.want) {
 		return &terminal.Failure{Code: terminal.ExitPending, Reason: "not-" + string(v.want),
 			Message: fmt.Sprintf("what was said is recorded, and after %v not %s: it is %v", v.timeout, v.want, r.Standing),
-			Hint:    "it stays recorded; --status in place of a choice says how it stands by then"}
+			Hint:    "it stays recorded; to see its state later, give --status instead of a choice"}
 	}
 	return nil
 }

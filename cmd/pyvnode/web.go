@@ -127,7 +127,7 @@ func (a *app) addForWeb(ctx context.Context, users *accounts.Accounts, name stri
 		return u, accounts.ErrNoUser
 	}
 	flags := accounts.WebOnly
-	admin, err := a.yes(ctx, "Is it somebody who administers this node?")
+	admin, err := a.yes(ctx, "Is this user an administrator of the node?")
 	if err != nil {
 		return u, err
 	}
@@ -180,7 +180,7 @@ func (a *app) enrolForWeb(ctx context.Context, users *accounts.Accounts, name st
 		if err := users.VerifyCode(ctx, name, strings.TrimSpace(code), here); !errors.Is(err, accounts.ErrBadCode) {
 			return err
 		}
-		a.Talk("That is not it. Wait for the next one; the clocks of this machine and of the telephone must be right.")
+		a.Talk("That code is wrong. Wait for the next one; the clocks of this machine and of the telephone must be right.")
 	}
 }
 

@@ -112,7 +112,7 @@ func TestWebLogin(t *testing.T) {
 	anna := atTerminal(t, login)
 	anna.reads(`There is no user "anna". Make one? [y/N] `)
 	anna.types("y")
-	anna.reads("administers this node? [y/N] ")
+	anna.reads("an administrator of the node? [y/N] ")
 	anna.types("y")
 	for _, word := range []string{"short", "four words are enough"} {
 		anna.reads("password: ")
@@ -124,7 +124,7 @@ func TestWebLogin(t *testing.T) {
 	secret := strings.TrimSpace(anna.reads("\n"))
 	anna.reads("the code that it shows now: ")
 	anna.types("000000")
-	anna.reads("That is not it.")
+	anna.reads("That code is wrong.")
 	anna.reads("the code that it shows now: ")
 	code, err := totp.GenerateCode(secret, time.Now())
 	if err != nil {

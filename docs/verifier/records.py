@@ -174,7 +174,7 @@ def check(raw, strength):
     need(isinstance(r, dict) and len(items) == 1, "it is not packed as one dict, or not in the one way")
     need(all(isinstance(k, str) for k in r) and list(r) == sorted(r), "its keys are not text in order")
     need(type(r.get("Replicated")) is int and r["Replicated"] == 0, "Replicated is not 0")
-    need(isinstance(r.get("header"), str) and UUID.fullmatch(r["header"]), "its header is no UUID")
+    need(isinstance(r.get("header"), str) and UUID.fullmatch(r["header"]), "its header is not a UUID")
     need(isinstance(r.get("PayLoad"), dict), "there is no PayLoad")
     need(isinstance(r.get("_PowRand", b""), bytes), "_PowRand is not bytes")
 

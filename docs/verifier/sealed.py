@@ -91,7 +91,7 @@ def point_of(text: object) -> Point:
     try:
         encoded = int(str(text), 16)
     except ValueError:
-        raise Invalid("a point is no hexadecimal number") from None
+        raise Invalid("a point is not a hexadecimal number") from None
     y, odd = encoded & (1 << 255) - 1, encoded >> 255
     square = (y * y - 1) * pow(D * y * y + 1, -1, P) % P
     x = pow(square, (P + 3) // 8, P)
@@ -107,7 +107,7 @@ def point_of(text: object) -> Point:
 def member(text: object) -> Point:
     """A point that has to belong to the group, and is not the neutral one."""
     point = point_of(text)
-    need(not same(point, NEUTRAL) and same(products((Q, point)), NEUTRAL), f"{text} is no member of the group")
+    need(not same(point, NEUTRAL) and same(products((Q, point)), NEUTRAL), f"{text} is not a member of the group")
     return point
 
 
@@ -172,7 +172,7 @@ def read(raw: bytes) -> Any:
         found = json.loads(raw)
         written = compact(found)
     except (ValueError, RecursionError):
-        raise Invalid("something is no JSON") from None
+        raise Invalid("something is not JSON") from None
     need(written == raw, "JSON is not written in the one way")
     return found
 
@@ -295,7 +295,7 @@ def check_totals(sums: Sums, shares: dict[int, list[list[Point]]], totals: list[
     weights = weights_at_zero(numbers)
     for i, (of, told) in enumerate(beside(sums, totals)):
         for n, (c, total) in enumerate(beside(of, told)):
-            need(type(total) is int and 0 <= total <= MAX_WEIGHT, "a total is no number of votes")
+            need(type(total) is int and 0 <= total <= MAX_WEIGHT, "a total is not a number of votes")
             opened = add(c.beta, negative(products(*((w, shares[t][i][n]) for w, t in zip(weights, numbers)))))
             need(same(opened, products((total, G))), f"the sum does not open to the total {total} of question {i + 1}")
 
@@ -355,7 +355,7 @@ def check_archive(file: BinaryIO) -> Count:
     try:
         return check_events(events(file))
     except (tarfile.TarError, EOFError) as error:
-        raise Invalid(f"this is no archive of Belenios: {error}") from None
+        raise Invalid(f"this is not an archive of Belenios: {error}") from None
     except (KeyError, IndexError, TypeError, ValueError, AttributeError, UnboundLocalError, StopIteration) as error:
         raise Invalid(f"the archive has another form: {type(error).__name__} {error}") from None
 

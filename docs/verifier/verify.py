@@ -148,7 +148,7 @@ def key_of(text):
     good = isinstance(text, str) and re.fullmatch(f"[{BASE58}]{{52}}", text)
     n = sum(58**i * BASE58.index(c) for i, c in enumerate(reversed(text))) if good else 0
     key = (n % 2**256).to_bytes(32, "big")
-    need(good and peer_id(key) == text, "genesis", f"{text!r} is no peer ID")
+    need(good and peer_id(key) == text, "genesis", f"{text!r} is not a peer ID")
     canonical = int.from_bytes(key, "little") % 2**255 < P
     need(canonical and point(key) and times(8, point(key)) != (0, 1), "genesis", f"anybody could sign for {text}")
     return key
@@ -161,18 +161,18 @@ def parse_json(raw, reason):
         return dict(pairs)
 
     def whole(text):
-        need(text != "-0" and len(text) <= 20, reason, f"{text[:20]} is no whole number of ours")
+        need(text != "-0" and len(text) <= 20, reason, f"{text[:20]} is not a whole number of ours")
         return int(text)
 
     def refuse(text):
-        raise Fault(reason, f"{text[:20]} is no whole number")
+        raise Fault(reason, f"{text[:20]} is not a whole number")
 
     try:
         found = json.loads(raw.decode(), object_pairs_hook=once, parse_int=whole, parse_float=refuse, parse_constant=refuse)
         json.dumps(found, ensure_ascii=False).encode()  # fails for half a surrogate pair
     except (ValueError, RecursionError) as e:
         raise Fault(reason, f"this is not JSON in UTF-8: {e}") from None
-    need(isinstance(found, dict), reason, "this is no JSON object")
+    need(isinstance(found, dict), reason, "this is not a JSON object")
     return found
 
 
@@ -237,7 +237,7 @@ class Genesis:
         self.network = sha256(raw)
         self.members, self.cosigners = [key_of(text) for text in self.members], [key_of(text) for text in self.cosigners]
         majority = self.quorum <= len(self.cosigners) < 2 * self.quorum or not self.cosigners and not self.quorum
-        need(majority, "genesis", "the quorum is no majority of the cosigners")
+        need(majority, "genesis", "the quorum is not a majority of the cosigners")
         need(bool(self.members) != self.open and (self.open or set(self.cosigners) <= set(self.members) and not self.origin_bits),
              "genesis", "an open network has no members, and another one no others than members")
         named = {peer_id(key) for key in self.members + self.cosigners}
@@ -301,7 +301,7 @@ def decode(raw, message, optional=()):
 
 
 def key_in(wire):
-    need(wire[:6] == PEER_ID, "form", "an origin is no Ed25519 peer ID")
+    need(wire[:6] == PEER_ID, "form", "an origin is not an Ed25519 peer ID")
     return wire[6:]
 
 
@@ -426,7 +426,7 @@ def is_key_name(raw):
 def check_checkpoint(raw, g, origin):
     """Size and root of a checkpoint of an origin's log, and when which cosigners signed it."""
     found = CHECKPOINT.fullmatch(raw)
-    need(found and len(raw) <= MAX_CHECKPOINT, "checkpoint", "what follows the path is no checkpoint with signatures")
+    need(found and len(raw) <= MAX_CHECKPOINT, "checkpoint", "what follows the path is not a checkpoint with signatures")
     text, name, size, root, lines = found.groups()
     prefix = f"pyvnode/{g.network.hex()[:16]}/"
     need(name.decode() == prefix + peer_id(origin), "checkpoint", "the checkpoint is of another log")
@@ -460,7 +460,7 @@ def check_checkpoint(raw, g, origin):
 def check_receipt(raw, g):
     """What a receipt proves. The checks stand in the order of their reasons in docs/formats.md."""
     found = RECEIPT.fullmatch(raw)
-    need(found and len(raw) <= MAX_RECEIPT, "form", "this is no receipt, or it was changed or cut off")
+    need(found and len(raw) <= MAX_RECEIPT, "form", "this is not a receipt, or it was changed or cut off")
     record, leaf = unbase64(found[1], "form"), unbase64(found[2], "form")
     path = [unbase64(line, "form") for line in found[4].splitlines()]
     need(all(len(sibling) == 32 for sibling in path), "form", "the path has what is no hash")
@@ -492,7 +492,7 @@ class Evidence:
     def __init__(self, raw):
         found = decode(raw, EVIDENCE, optional=["peaks"])
         self.kind, self.seq, self.peaks = found["kind"], found["seq"], found["peaks"]
-        need(1 <= self.kind <= len(KINDS) and 1 <= len(found["statements"]) <= 3, "form", "this is no evidence of a kind that there is")
+        need(1 <= self.kind <= len(KINDS) and 1 <= len(found["statements"]) <= 3, "form", "this is not evidence of a known kind")
         self.statements = []
         for part in found["statements"]:
             part = decode(part, STATEMENT, optional=["record", "inclusion"])
@@ -641,7 +641,7 @@ def check_export(file):
         need(n <= most, "form", f"an item of the file has {n} bytes")
         return n
 
-    need(take(18) == b"pyvnode-entries-2\n", "form", "this is no entry file of version 2")
+    need(take(18) == b"pyvnode-entries-2\n", "form", "this is not an entry file of version 2")
     export = Export(Genesis(take(length(MAX_GENESIS))))
     while n := length(MAX_ITEM):
         item, items = take(n), items + 1
@@ -660,14 +660,14 @@ def check_certificate(raw, g):
     need(len(raw) <= MAX_CERTIFICATE, "form", "the certificate is too long")
     certificate = parse_json(raw, "form")
     need(canonical(certificate) == raw and certificate.keys() == {"certificate", "document", "results"} and certificate["certificate"] == 1,
-         "form", "this is no certificate of version 1 in its one form")
+         "form", "this is not a certificate of version 1 in its one form")
     document, results = certificate["document"], certificate["results"]
     need(isinstance(document, dict) and isinstance(results, list), "form", "the certificate has no document or no results")
     need(document.get("network") == g.network.hex(), "network", "it is of another network")
     need(is_digest(document.get("ballot")), "form", "the document names no ballot")
     signers = []
     for text in results:
-        need(isinstance(text, str), "form", "a result is no entry")
+        need(isinstance(text, str), "form", "a result is not an entry")
         e = Entry(**decode(unbase64(text.encode(), "form"), ENTRY))
         check_header(e, g)
         need(e.is_signed(), "entry", "its origin did not sign a result")

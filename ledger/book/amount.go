@@ -81,7 +81,7 @@ func (a Asset) number(text string) (string, error) {
 		}
 	}
 	if number == "" || !isDigit(number[0]) || strings.Trim(number, "0123456789 ',.") != "" {
-		return "", fmt.Errorf("%q is no amount of %s; want one such as %s", record.Shorten(text), a.Name(), a.Text(125_000))
+		return "", fmt.Errorf("%q is not an amount of %s; want one such as %s", record.Shorten(text), a.Name(), a.Text(125_000))
 	}
 	return number, nil
 }

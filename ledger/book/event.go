@@ -86,7 +86,7 @@ func ParseAsset(text string) (Asset, error) {
 	}
 	if !ok || name == "" || len(name) > MaxAsset || strings.ContainsFunc(name, func(r rune) bool { return !plain(r) }) ||
 		len(places) != 1 || places[0] < '0' || places[0] > '9' {
-		return "", fmt.Errorf("%q is no asset: want a name and its decimal places, such as USD/2 or rice-kg/0", record.Shorten(text))
+		return "", fmt.Errorf("%q is not an asset: want a name and its decimal places, such as USD/2 or rice-kg/0", record.Shorten(text))
 	}
 	return Asset(text), nil
 }
@@ -320,7 +320,7 @@ const dateLayout = "2006-01-02"
 func ParseDate(text string) (Date, error) {
 	t, err := time.Parse(dateLayout, text)
 	if err != nil || t.Year() < 1 {
-		return 0, fmt.Errorf("%q is no date: want YYYY-MM-DD, such as 2026-12-31", record.Shorten(text))
+		return 0, fmt.Errorf("%q is not a date: want YYYY-MM-DD, such as 2026-12-31", record.Shorten(text))
 	}
 	return DateOf(t), nil
 }

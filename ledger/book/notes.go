@@ -80,7 +80,7 @@ func ParseMoment(text string) (Moment, error) {
 	const layout = "2006-01-02 15:04"
 	t, err := time.Parse(layout, strings.TrimSpace(text))
 	if err != nil || t.Year() < 1 {
-		return "", fmt.Errorf("%q is no time: want YYYY-MM-DD HH:MM, such as 2027-01-12 10:00", record.Shorten(text))
+		return "", fmt.Errorf("%q is not a time: want YYYY-MM-DD HH:MM, such as 2027-01-12 10:00", record.Shorten(text))
 	}
 	return Moment(t.Format(layout)), nil
 }

@@ -191,7 +191,7 @@ func TestMalformed(t *testing.T) {
 		"is listed twice":                       &book.Definition{Writer: ledgertest.Origin("a"), Title: "t", Trustees: []ledger.Origin{ledgertest.Origin("b"), ledgertest.Origin("b")}},
 		"takes a proposal and approvals":        &book.Definition{Writer: ledgertest.Origin("a"), Title: "t", Continues: &target},
 		"title is missing":                      &book.Definition{Writer: ledgertest.Origin("a")},
-		`"USD" is no asset`:                     &book.Account{Label: "Cash", Class: book.Holding, Asset: "USD"},
+		`"USD" is not an asset`:                 &book.Account{Label: "Cash", Class: book.Holding, Asset: "USD"},
 		`class is "cash"`:                       &book.Account{Label: "Cash", Class: "cash", Asset: first},
 		"only a holding account has limits":     &book.Account{Label: "Gifts", Class: book.Income, Asset: first, Limit: book.Limit{Refuse: true}},
 		"cap is not a whole number from 1":      &book.Fund{Label: "Zakat", Terms: book.Terms{Administration: "amil"}},

@@ -120,7 +120,7 @@ func CheckCertificate(g *ledger.Genesis, raw []byte) (*Document, []ledger.Origin
 	}
 	var c Certificate
 	if err := strict(raw, &c); err != nil {
-		return nil, nil, fmt.Errorf("this is no certificate: %w", err)
+		return nil, nil, fmt.Errorf("this is not a certificate: %w", err)
 	}
 	if c.Format != CertificateFormat {
 		return nil, nil, fmt.Errorf("the certificate has format %d, this program knows %d", c.Format, CertificateFormat)
@@ -173,7 +173,7 @@ func ParseDocument(raw []byte) (*Document, error) {
 	}
 	var d Document
 	if err := strict(raw, &d); err != nil {
-		return nil, fmt.Errorf("this is no result document: %w", err)
+		return nil, fmt.Errorf("this is not a result document: %w", err)
 	}
 	again, err := d.Bytes()
 	if err != nil {

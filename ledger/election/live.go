@@ -144,7 +144,7 @@ func (l *Live) settled() (*tally, error) {
 	if err != nil {
 		return nil, err
 	}
-	t.settle()
+	t.recountChanged()
 	return t, nil
 }
 

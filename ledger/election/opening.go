@@ -48,8 +48,8 @@ func (t *tally) sealedVotes() *SealedVotes {
 		}
 		newest := &t.regs[t.voters[v].newest]
 		voter := sealed.Voter{Card: sealed.Point(newest.Card), Weight: newest.Weight}
-		if r := &t.regs[t.deciding(int32(v))]; r.stands.last >= 0 && t.ev.list[r.stands.last].action == doesCast {
-			voter.Card, voter.Vote = sealed.Point(r.Card), t.ev.list[r.stands.last].more.sealed
+		if r := &t.regs[t.deciding(int32(v))]; r.standing.last >= 0 && t.ev.list[r.standing.last].action == doesCast {
+			voter.Card, voter.Vote = sealed.Point(r.Card), t.ev.list[r.standing.last].more.sealed
 		}
 		s.Voters = append(s.Voters, voter)
 	}

@@ -35,8 +35,8 @@ func (t *tally) state(n int32) RegState {
 	if reg.voter < 0 {
 		return s
 	}
-	if s.Annulled, s.Used = reg.stands.annulled, int(reg.stands.used); reg.stands.last >= 0 {
-		e := &t.ev.list[reg.stands.last]
+	if s.Annulled, s.Used = reg.standing.annulled, int(reg.standing.used); reg.standing.last >= 0 {
+		e := &t.ev.list[reg.standing.last]
 		s.Holding, s.Stands = e.event(), actions[e.action]
 	}
 	s.Decides = t.deciding(reg.voter) == n

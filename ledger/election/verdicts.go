@@ -26,7 +26,7 @@ type origins struct {
 
 // report returns the result as things stand. An error is a fault of this program.
 func (t *tally) report() (*Result, error) {
-	t.settle()
+	t.recountChanged()
 	r := t.begin()
 	var beside sync.WaitGroup
 	beside.Go(func() { r.result.Flags = t.flags() }) // which need nothing but the roll
@@ -85,8 +85,8 @@ func (r *report) place(id *count.ID) *Place {
 
 func (r *report) placeOf(e *event) Place { return Place{r.g.Origin(e.id), r.g.Seq(e.id), e.hash} }
 
-// tell adds a verdict.
-func (r *report) tell(event ledger.Hash, out fate, facts count.Facts) {
+// addVerdict adds the verdict of an event to the result.
+func (r *report) addVerdict(event ledger.Hash, out fate, facts count.Facts) {
 	o := fates[out]
 	r.result.Verdicts = append(r.result.Verdicts, count.Verdict{Event: event, Class: o.class, Reason: o.reason, Facts: facts})
 }
@@ -104,7 +104,7 @@ func (r *report) tellEntry(e *event, out fate) {
 	if out == notInTime {
 		backers = r.timed.Backers(e.id)
 	}
-	r.tell(e.hash, out, r.facts(out, backers))
+	r.addVerdict(e.hash, out, r.facts(out, backers))
 }
 
 // events tells the verdicts of all entries, but of those that take part in the vote of a
@@ -333,7 +333,7 @@ func (r *report) tellVoter(v int32) {
 func (r *report) signedChallenges() {
 	for c := range r.challenges() {
 		if c.signed {
-			r.tell(c.Event, challenges, nil)
+			r.addVerdict(c.Event, challenges, nil)
 		}
 	}
 }
@@ -365,7 +365,7 @@ func (r *report) tellRegistration(n int32, newest, superseding bool) {
 			}
 			most = backers[c.statementID]
 		}
-		r.tell(c.statementID, out, r.facts(out, most))
+		r.addVerdict(c.statementID, out, r.facts(out, most))
 	}
 }
 

@@ -88,8 +88,8 @@ func (t *tally) dirtyVoter(v int32) {
 	}
 }
 
-// settle counts the voters again of whom something changed.
-func (t *tally) settle() {
+// recountChanged counts again the voters for whom something has changed.
+func (t *tally) recountChanged() {
 	t.prove()
 	for _, v := range t.changed {
 		if !t.steps.next() {
@@ -184,11 +184,11 @@ func (t *tally) paperOf(v int32) ballotPaper {
 		r := &t.regs[n]
 		p.contested = p.contested || r.contested
 		events, h := t.held(n)
-		r.stands = standing{last: -1, used: int32(h.used), annulled: h.annulled, withdrawn: h.withdrawn}
+		r.standing = standing{last: -1, used: int32(h.used), annulled: h.annulled, withdrawn: h.withdrawn}
 		if h.last >= 0 {
-			r.stands.last = int32(events[h.last].event)
+			r.standing.last = int32(events[h.last].event)
 		}
-		if decided || !r.stands.decides(n == newest) {
+		if decided || !r.standing.decides(n == newest) {
 			continue
 		}
 		decided = true
@@ -209,7 +209,7 @@ func (t *tally) paperOf(v int32) ballotPaper {
 func (t *tally) deciding(v int32) int32 {
 	newest := t.voters[v].newest
 	for n := newest; n >= 0; n = t.regs[n].older {
-		if t.regs[n].stands.decides(n == newest) {
+		if t.regs[n].standing.decides(n == newest) {
 			return n
 		}
 	}

@@ -42,7 +42,7 @@ type voterReg struct {
 	older     int32 // what it replaced after the opening; -1 if nothing
 	newer     int32 // what replaced it
 	contested bool
-	stands    standing // as last counted
+	standing  standing // as last counted
 }
 
 // standing is what became of a registration's events.
@@ -80,8 +80,8 @@ func (w *walk) active(voterID string) int32 {
 	return -1
 }
 
-// tell notes the fate of an event.
-func (w *walk) tell(i uint32, out fate) {
+// noteFate notes the fate of an event.
+func (w *walk) noteFate(i uint32, out fate) {
 	for int(i) >= len(w.told) {
 		w.told = append(w.told, undecided)
 	}
@@ -104,14 +104,14 @@ func (t *tally) walkOn() {
 		if t.g.Log(e.id) != t.log || !t.onBranch(e.id) || !t.ofRegistrar(e) {
 			continue
 		}
-		if !t.stands(e.id) {
+		if !t.countsOnBranch(e.id) {
 			return
 		}
 		if t.general(e) != undecided {
 			continue
 		}
 		out := t.step(i, e)
-		t.tell(i, out)
+		t.noteFate(i, out)
 		if out == announces {
 			t.next++
 			return
@@ -119,8 +119,8 @@ func (t *tally) walkOn() {
 	}
 }
 
-// stands reports whether an entry of the branch counts.
-func (t *tally) stands(id count.ID) bool {
+// countsOnBranch reports whether an entry of the branch counts.
+func (t *tally) countsOnBranch(id count.ID) bool {
 	return t.tip != nil && t.closing == nil || t.inTime(id)
 }
 
@@ -177,7 +177,7 @@ func (t *tally) step(i uint32, e *event) fate {
 
 // register takes up a registration.
 func (t *tally) register(i uint32, e *event) fate {
-	r := voterReg{Registration: t.ev.regs[e.reg].registration, event: i, number: e.reg, class: OnRoll, voter: -1, older: -1, newer: -1, stands: standing{last: -1}}
+	r := voterReg{Registration: t.ev.regs[e.reg].registration, event: i, number: e.reg, class: OnRoll, voter: -1, older: -1, newer: -1, standing: standing{last: -1}}
 	old, out := t.replacedBy(e)
 	if out != undecided {
 		return out

@@ -24,7 +24,7 @@ var (
 	// ErrLastAdministrator says that nobody would be left to administer.
 	ErrLastAdministrator = errors.New("this is the only administrator")
 	// ErrUserExists says that a name is taken.
-	ErrUserExists = errors.New("there is a user of that name already")
+	ErrUserExists = errors.New("a user with that name already exists")
 	// ErrImported is an ErrUserExists: the user was imported before, with the same password.
 	ErrImported = fmt.Errorf("%w, imported before", ErrUserExists)
 	// ErrUserName says that a name cannot be a user's.
@@ -56,7 +56,7 @@ var (
 	// ErrTooManyTokens says that a user can have no more tokens.
 	ErrTooManyTokens = fmt.Errorf("a user has at most %d tokens", MaxTokens)
 	// ErrBusy says that too many wait to have a password hashed.
-	ErrBusy = errors.New("too many log in at once")
+	ErrBusy = errors.New("too many people are logging in at once")
 )
 
 // LimitedError says that there were too many failed attempts, and when the next may be made.

@@ -147,7 +147,7 @@ func (a *Accounts) rehash(ctx context.Context, u *account, fresh hash) {
 		return nil
 	})
 	if err != nil && !errors.Is(err, errChanged) {
-		a.opts.Logger.Warn("a password could not be hashed anew; it will be at the next login", "user", u.Name, "error", err)
+		a.opts.Logger.Warn("a password could not be rehashed; it will be at the next login", "user", u.Name, "error", err)
 	}
 }
 

@@ -118,7 +118,7 @@ func (u User) Roles() Roles {
 func (a *Accounts) ChangeRoles(ctx context.Context, name string, give, take Roles) (changed User, err error) {
 	switch {
 	case give&take != 0:
-		return User{}, fmt.Errorf("%w: %v is both given and taken", ErrRoles, give&take)
+		return User{}, fmt.Errorf("%w: %v is both added and removed", ErrRoles, give&take)
 	case (give|take)&^allRoles != 0:
 		return User{}, fmt.Errorf("%w: roles %#x", ErrRoles, uint8(give|take))
 	}
@@ -152,7 +152,7 @@ func (a *Accounts) ChangeRoles(ctx context.Context, name string, give, take Role
 // checkRoles refuses roles that do not go together.
 func (u *account) checkRoles() error {
 	if u.Flags.Has(Replicator) && u.Flags.Has(Administrator) {
-		return fmt.Errorf("%w: a replicator is no administrator", ErrRoles)
+		return fmt.Errorf("%w: a replicator cannot be an administrator", ErrRoles)
 	}
 	if u.Granted&^grantable != 0 {
 		return fmt.Errorf("%w: %v is a flag", ErrRoles, u.Granted&flaggedRole)

@@ -59,7 +59,7 @@ func (f Flags) check(from []netip.Prefix) error {
 	case f.Has(Replicator) && f&(Initial|Administrator) != 0:
 		return fmt.Errorf("%w: a replicator is neither the initial user nor an administrator", ErrFlags)
 	case f.Has(Replicator | WebOnly):
-		return fmt.Errorf("%w: a replicator comes by the original protocol, not by the web", ErrFlags)
+		return fmt.Errorf("%w: a replicator uses the original protocol, not the web", ErrFlags)
 	case f.Has(Replicator) && len(from) == 0:
 		return fmt.Errorf("%w: a replicator needs the addresses from which it may log in", ErrFlags)
 	case !f.Has(Replicator) && len(from) > 0:
@@ -69,7 +69,7 @@ func (f Flags) check(from []netip.Prefix) error {
 	}
 	for _, p := range from {
 		if !p.IsValid() || p != p.Masked() || p.Addr().Is4In6() {
-			return fmt.Errorf("%w: %v is no address prefix such as 192.0.2.0/24 or 2001:db8::/32", ErrFlags, p)
+			return fmt.Errorf("%w: %v is not an address prefix such as 192.0.2.0/24 or 2001:db8::/32", ErrFlags, p)
 		}
 	}
 	return nil
@@ -115,7 +115,7 @@ func NormalName(name string) (string, error) {
 	}
 	for _, r := range name {
 		if r == '/' || r == '\\' || !unicode.IsPrint(r) && r != zwnj && r != zwj {
-			return refuse("%q may not be in it", r)
+			return refuse("it may not contain %q", r)
 		}
 	}
 	return name, nil
@@ -162,7 +162,7 @@ func (u *account) administers() bool { return u.Flags.Has(Administrator) && !u.F
 // check refuses an account that no version of this package writes.
 func (u *account) check() error {
 	if name, err := NormalName(u.Name); err != nil || name != u.Name {
-		return fmt.Errorf("%q is no user name in its normal form", u.Name)
+		return fmt.Errorf("%q is not a user name in its normal form", u.Name)
 	}
 	if err := u.Flags.check(u.From); err != nil {
 		return fmt.Errorf("user %q: %w", u.Name, err)

@@ -245,7 +245,7 @@ func (e *exporting) users(ctx context.Context) error {
 	}
 	for _, name := range others {
 		e.found(dataroot.Finding{File: "user " + name, Reason: dataroot.Reason(records.LeftOut),
-			Detail: "the password is hashed as the original cannot; there it must be made anew"})
+			Detail: "the original server cannot check this password's hash; set a new password there"})
 	}
 	for _, name := range ordinary {
 		e.found(dataroot.Finding{File: "user " + name, Reason: dataroot.Reason(records.LeftOut), Detail: "no administrator who may log in"})

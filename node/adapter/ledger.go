@@ -106,7 +106,7 @@ func (l Ledger) explain(ctx context.Context, out *records.Outcome, by authority.
 	case errors.As(err, &notReady):
 		return &legacy.RefusedError{Reason: notReady.Error(), NotNow: true}
 	case errors.Is(err, store.ErrReadOnly):
-		return &legacy.RefusedError{Reason: "this node is no member of its network, so it takes no records; ask one that is", NotNow: true}
+		return &legacy.RefusedError{Reason: "this node is not a member of its network, so it takes no records; ask one that is", NotNow: true}
 	case errors.As(err, new(*store.FrozenError)):
 		return &legacy.RefusedError{Reason: "this node's log is frozen, because there is evidence against it; use another node", NotNow: true}
 	case errors.Is(err, store.ErrClosed), errors.Is(err, problem.ErrStopping):

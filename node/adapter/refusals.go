@@ -51,7 +51,7 @@ func openRefusals(dir string, log *slog.Logger) (*refusals, error) {
 		return nil, fmt.Errorf("what was refused of original servers: %w", err)
 	}
 	if err := json.Unmarshal(raw, &r.NotTaken); err != nil || len(r.Last) > health.MaxNotTaken {
-		log.Warn("the list of refused records of original servers cannot be read, and begins anew", "file", r.file)
+		log.Warn("the list of refused records of original servers cannot be read, so a new one is started", "file", r.file)
 		r.NotTaken = health.NotTaken{}
 	}
 	return r, nil

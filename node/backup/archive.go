@@ -76,7 +76,7 @@ func archiveFile(ctx context.Context, to *tar.Writer, name, file string) error {
 	}
 	_, err = io.CopyN(to, &reader{ctx, f}, info.Size())
 	if errors.Is(err, io.EOF) {
-		err = errors.New("it was cut while it was read; try again")
+		err = errors.New("it was truncated while it was being read; try again")
 	}
 	return err
 }

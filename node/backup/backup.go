@@ -152,7 +152,7 @@ func (w *writer) write(ctx context.Context, held *store.Held) error {
 		return err
 	}
 	if err := w.tidy(&w.next); err != nil {
-		w.Logger.Warn("the backup is done; files that are no part of it any more were not removed", "error", err)
+		w.Logger.Warn("the backup is done; files that are no longer part of it were not removed", "error", err)
 	}
 	return nil
 }
@@ -194,7 +194,7 @@ func (w *writer) ledger(ctx context.Context, held *store.Held) error {
 			if ctx.Err() != nil {
 				return err
 			}
-			w.Logger.Warn("a file of the backup cannot be relied on; the whole ledger is written anew", "error", err)
+			w.Logger.Warn("a file of the backup cannot be relied on; the whole ledger is written again", "error", err)
 			w.next.Files, before = nil, nil
 			break
 		}
@@ -283,7 +283,7 @@ func (w *writer) secrets(ctx context.Context, _ *store.Held) error {
 			} else if ctx.Err() != nil {
 				return err
 			} else {
-				w.Logger.Warn("the secrets of an earlier backup cannot be relied on and are left out; name a recipient to back them up anew", "error", err)
+				w.Logger.Warn("the secrets of an earlier backup cannot be relied on and are left out; name a recipient to back them up again", "error", err)
 			}
 		}
 		return nil

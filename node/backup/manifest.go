@@ -128,7 +128,7 @@ func Read(dir string) (*Manifest, error) {
 	}
 	m := new(Manifest)
 	if err := json.Unmarshal(raw, m); err != nil {
-		return nil, damaged(file, "it is no list of a backup's files")
+		return nil, damaged(file, "it is not a list of a backup's files")
 	}
 	if m.Format != manifestFormat {
 		return nil, damaged(file, fmt.Sprintf("its format is %q; this version of pyvnode reads %q", m.Format, manifestFormat))
@@ -144,7 +144,7 @@ func Read(dir string) (*Manifest, error) {
 	}
 	for i := range m.Files {
 		if m.Files[i].part() == "" || !filepath.IsLocal(m.Files[i].Name) || filepath.Base(m.Files[i].Name) != m.Files[i].Name {
-			return nil, damaged(file, "it names a file that is none of a backup")
+			return nil, damaged(file, "it names a file that does not belong to a backup")
 		}
 	}
 	return m, nil

@@ -41,8 +41,8 @@ func Unpack(ctx context.Context, from io.Reader, dir string) error {
 			return nil
 		}
 		if err != nil || h.Typeflag != tar.TypeReg || h.Name != ManifestFile && (!fileName.MatchString(h.Name) || filepath.Base(h.Name) != h.Name) {
-			return errors.Join(ctx.Err(), &problem.Problem{Class: problem.ClassBad, Reason: "damaged-backup", Message: "the file is not a backup, or is not whole",
-				Hint: "take the file that the page Backup has saved"})
+			return errors.Join(ctx.Err(), &problem.Problem{Class: problem.ClassBad, Reason: "damaged-backup", Message: "the file is not a backup, or is incomplete",
+				Hint: "use the file that the Backup page saved"})
 		}
 		manifest = manifest || h.Name == ManifestFile
 		if err := extract(root, h, archive); err != nil {

@@ -133,7 +133,7 @@ func (m *Manifest) takeLedger(ctx context.Context, from, to string, o *Restoring
 		before += taken
 	}
 	if is := d.Watermark(d.Held()); is.Digest != m.Held.Digest {
-		return damaged(filepath.Join(from, ManifestFile), fmt.Sprintf("the ledger that it names has the digest %v, and what is there makes %v", m.Held.Digest, is.Digest))
+		return damaged(filepath.Join(from, ManifestFile), fmt.Sprintf("the ledger that it names has the digest %v, but its files give %v", m.Held.Digest, is.Digest))
 	}
 	return nil
 }

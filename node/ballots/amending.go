@@ -38,7 +38,7 @@ func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, prog
 	}
 	changes := changesOf(s.draft(), p.Definition, o.r.Genesis().Parties)
 	if len(changes) == 0 {
-		return nil, problem.Refuse(problem.ClassFailure, "unchanged", "", "that is what the ballot is already")
+		return nil, problem.Refuse(problem.ClassFailure, "unchanged", "", "this would not change the ballot")
 	}
 	p.Amended = changes
 	for _, c := range changes {
@@ -71,7 +71,7 @@ func (p *planned) says(s *ballotState, def *election.Definition, roll []*electio
 		p.changes("the roll stays, with %s and their IDs; cards that are printed already stay valid", problem.Plural(len(roll), "voter", "voters"))
 	}
 	if def.Original && def.UUID != s.UUID {
-		p.warns("a desk has begun to serve the ballot, so it gets another uuid: give it to the original server's programs anew")
+		p.warns("a desk has begun to serve the ballot, so it gets another uuid: give it to the original server's programs again")
 	}
 	p.next("open the ballot", problem.OpenBallot)
 	if def.Sealed == nil {
@@ -144,9 +144,9 @@ func (o *office) refuseVoters(s *ballotState, def *election.Definition, roll []*
 		case !byCard && def.Voters == election.ByCard:
 			why = "votes at a desk, and the ballot would take votes by card only"
 		case !byCard && !slices.Contains(def.Desks, r.Desk):
-			why = "votes at " + s.parties.Of(r.Desk) + ", which would be no desk of the ballot"
+			why = "votes at " + s.parties.Of(r.Desk) + ", which would no longer be a desk of the ballot"
 		case def.Sealed != nil && !def.Weights && r.Weight != 1:
-			why = "has a weight, and in a secret ballot by heads nobody does"
+			why = "has a weight, and in a secret ballot without weights nobody does"
 		case def.Sealed != nil && byCard && cards[r.Card]:
 			why = "has the same card as another voter, which a secret ballot does not allow"
 		}
@@ -251,7 +251,7 @@ func (o *office) finishAmending(ctx context.Context, a *Act, p problem.Progress)
 		return nil, err
 	}
 	if len(left) == 0 || s.word.Opened != nil {
-		return nil, problem.Refuse(problem.ClassUsage, "unchanged", "say what is to change, or give the whole ballot; begin with what it is now", "it is not said what is to change in the ballot").
+		return nil, problem.Refuse(problem.ClassUsage, "unchanged", "give a change, or the whole ballot; start from its current draft", "no change to the ballot was given").
 			Try(problem.ShowBallotDraft, nameOf(s.Definition).Short())
 	}
 	done := &Acted{Action: ActionAmend, DryRun: a.DryRun, Ballot: nameOf(s.Definition), Kind: election.KindVote, Payload: []byte("null"), MustCite: []records.Place{},

@@ -83,8 +83,8 @@ func TestAmend(t *testing.T) {
 	roll := votersOf(t, e, first)
 
 	is := statusOf(t, e, first).Definition
-	refused(t, e, ballots.Act{Action: ballots.ActionAmend, Ballot: first, Draft: is}, "unchanged", "already")
-	refused(t, e, ballots.Act{Action: ballots.ActionAmend, Ballot: first}, "unchanged", "what is to change")
+	refused(t, e, ballots.Act{Action: ballots.ActionAmend, Ballot: first, Draft: is}, "unchanged", "would not change")
+	refused(t, e, ballots.Act{Action: ballots.ActionAmend, Ballot: first}, "unchanged", "no change to the ballot")
 	cardsOnly := *is
 	cardsOnly.Voters, cardsOnly.Desks = "card", nil
 	refused(t, e, ballots.Act{Action: ballots.ActionAmend, Ballot: first, Draft: &cardsOnly}, "roll-does-not-fit", "v0 votes at a desk")

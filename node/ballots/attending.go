@@ -96,7 +96,7 @@ func (a *attending) turn(ctx context.Context) (next time.Time) {
 		act, at, err := a.due(ctx, b)
 		switch {
 		case err != nil:
-			a.tell(ctx, b.ID, "", err)
+			a.logOutcome(ctx, b.ID, "", err)
 		case act == "" && !at.IsZero() && at.Before(next):
 			next = at
 		case act != "":
@@ -179,7 +179,7 @@ func (a *attending) dueAmended(ctx context.Context, def *election.Definition) (e
 // act does something in a ballot. A close waits for others, and nothing else waits for it.
 func (a *attending) act(ctx context.Context, ballot record.ContentID, what election.Action) {
 	if err := a.MaySign(); err != nil {
-		a.tell(ctx, ballot, what, err)
+		a.logOutcome(ctx, ballot, what, err)
 		return
 	}
 	do := func() {
@@ -187,7 +187,7 @@ func (a *attending) act(ctx context.Context, ballot record.ContentID, what elect
 		if err != nil && explain.Error(err).Reason == "already" { // an officer was first
 			err = nil
 		}
-		a.tell(ctx, ballot, what, err)
+		a.logOutcome(ctx, ballot, what, err)
 	}
 	if what != election.ActionClose {
 		do()
@@ -207,8 +207,8 @@ func (a *attending) act(ctx context.Context, ballot record.ContentID, what elect
 	})
 }
 
-// tell writes into the log what was done, or why it could not be; the latter once as long as that stays so.
-func (a *attending) tell(ctx context.Context, ballot record.ContentID, what election.Action, err error) {
+// logOutcome writes into the log what was done, or why it could not be; the latter once as long as that stays so.
+func (a *attending) logOutcome(ctx context.Context, ballot record.ContentID, what election.Action, err error) {
 	if ctx.Err() != nil {
 		return
 	}

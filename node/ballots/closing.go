@@ -152,7 +152,7 @@ func (o *office) stateResult(ctx context.Context, p *planned, s *ballotState, at
 		cosigns = cosigns || c == s.own
 	}
 	if !cosigns {
-		return problem.Refuse(problem.ClassDenied, "not-a-cosigner", "officers of cosigners can; see who they are", "this node, %s, is no cosigner, so its word about the result counts for nothing", s.parties.Of(s.own)).
+		return problem.Refuse(problem.ClassDenied, "not-a-cosigner", "officers of cosigners can; see who they are", "this node, %s, is not a cosigner, so its statement of the result does not count", s.parties.Of(s.own)).
 			Try(problem.ShowNetwork)
 	}
 	r, _, err := o.countAt(ctx, s, at, nil)

@@ -115,7 +115,7 @@ const MaxDraft = 1 << 20
 // or packed. The error is an [*records.InputError].
 func ReadBallotDraft(text []byte) (*BallotDraft, error) {
 	bad := func(format string, args ...any) error {
-		return &records.InputError{Reason: records.BadDraft, Detail: "this is no draft of a ballot: " + fmt.Sprintf(format, args...),
+		return &records.InputError{Reason: records.BadDraft, Detail: "this is not a draft of a ballot: " + fmt.Sprintf(format, args...),
 			Hint: "begin with an example", ToDo: problem.Do(problem.ShowDraft)}
 	}
 	if len(text) > MaxDraft {
@@ -213,7 +213,7 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 		def.Questions = append(def.Questions, q)
 	}
 	if d.Original && slices.ContainsFunc(def.Questions, func(q election.Question) bool { return slices.ContainsFunc(q.Options, isNone) }) {
-		return nil, bad("an option is called None, which is a blank vote to the original server's programs: call it otherwise, such as None of them")
+		return nil, bad("an option is called None, which is a blank vote to the original server's programs: give it another label, such as None of them")
 	}
 	if d.Personal && !d.Original {
 		return nil, bad("personal is about votes of the original server's programs, which it does not take: set original too")
@@ -225,7 +225,7 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 		return nil, bad("closes: %v", err)
 	}
 	if def.Autoclose && def.Closes == "" {
-		return nil, bad("it is to close by itself, and nobody says when: give the planned end (closes)")
+		return nil, bad("it should close by itself, but has no planned end: give the planned end (closes)")
 	}
 	if def.Opens != "" && def.Closes != "" {
 		opens, _ := time.Parse(time.RFC3339, def.Opens)

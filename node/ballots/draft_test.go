@@ -136,7 +136,7 @@ func TestBadDraft(t *testing.T) {
 	for text, want := range map[string]string{
 		`{"title": "x", "opnes": "now"}`: `no ballot has a field "opnes"`,
 		`{"title": 5}`:                   "title",
-		`nonsense`:                       "no draft",
+		`nonsense`:                       "not a draft",
 		"PK\x03\x04":                     "archive",
 		`{"title": "x", "questions": [{"text": "y", "options": [{"label": "a", "colour": "red"}]}]}`: "colour",
 	} {

@@ -362,7 +362,7 @@ func (b *BallotStatus) DeskOf(name string) (ledger.Origin, error) {
 		}
 	}
 	if name == "" || name == "this" {
-		return ledger.Origin{}, problem.Refuse(problem.ClassUsage, "not-a-desk", "name one; see which there are", "this node is no desk of the ballot").Try(problem.ShowBallot, b.Short())
+		return ledger.Origin{}, problem.Refuse(problem.ClassUsage, "not-a-desk", "name one; see which there are", "this node is not a desk of the ballot").Try(problem.ShowBallot, b.Short())
 	}
-	return ledger.Origin{}, problem.Refuse(problem.ClassNotFound, "not-a-desk", "see which desks there are", "%q is no desk of the ballot", record.Shorten(name)).Try(problem.ShowBallot, b.Short())
+	return ledger.Origin{}, problem.Refuse(problem.ClassNotFound, "not-a-desk", "see which desks there are", "%q is not a desk of the ballot", record.Shorten(name)).Try(problem.ShowBallot, b.Short())
 }

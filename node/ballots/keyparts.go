@@ -20,7 +20,7 @@ type KeyPart struct {
 // KeyPartOf returns the part that this node has in the key of a ballot, whether it keeps it or has lost it.
 func KeyPartOf(s *BallotStatus, kept *trustee.Secrets) (*KeyPart, error) {
 	if s.Sealed == nil || s.Sealed.Own() == 0 {
-		return nil, problem.Refuse(problem.ClassDenied, "not-a-trustee", "do it on the node of a trustee; see who they are", "this node is no trustee of the ballot").Try(problem.ShowBallot, s.Short())
+		return nil, problem.Refuse(problem.ClassDenied, "not-a-trustee", "do it on the node of a trustee; see who they are", "this node is not a trustee of the ballot").Try(problem.ShowBallot, s.Short())
 	}
 	return &KeyPart{s, kept}, nil
 }

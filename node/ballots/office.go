@@ -32,7 +32,7 @@ type office struct {
 
 // ElectionOptions say how elections are answered.
 type ElectionOptions struct {
-	// Writer writes into the node's own log; nil if nothing is to be written.
+	// Writer writes into the node's own log; nil if there is nothing to write.
 	Writer records.Writer
 	// Follows is kept up to date by a node that runs. Without it the ledger is counted when
 	// somebody asks, and nothing comes in meanwhile.
@@ -135,8 +135,8 @@ func (o *office) find(ctx context.Context, name string) (b, former *electionlive
 	case len(names) > 1:
 		return nil, nil, problem.Refuse(problem.ClassUsage, "ambiguous", "name the ballot by its ID; see which is which", "%q names several ballots: %s", record.Shorten(name), strings.Join(names, ", ")).Try(problem.ListBallots)
 	case len(others) > 0:
-		return nil, nil, problem.Refuse(problem.ClassNotFound, "no-official-ballot", "the official one stands in the log of the origin that it calls its registrar, which the genesis document names",
-			"%q names no official ballot: what is held of it stands in the log of %v, and its registrar is %v", record.Shorten(name), others[0].At.Origin, others[0].Registrar)
+		return nil, nil, problem.Refuse(problem.ClassNotFound, "no-official-ballot", "the official one is in the log of the origin that it calls its registrar, which the genesis document names",
+			"%q names no official ballot: this copy of it is in the log of %v, and its registrar is %v", record.Shorten(name), others[0].At.Origin, others[0].Registrar)
 	}
 	return nil, nil, problem.Refuse(problem.ClassNotFound, "no-such-ballot", "see which ballots there are", "there is no ballot %q here", record.Shorten(name)).Try(problem.ListBallots)
 }
@@ -499,7 +499,7 @@ func placeText(p election.Place) string { return fmt.Sprintf("%v/%d", p.Origin, 
 // serve plans that this node becomes a desk.
 func (o *office) serve(ctx context.Context, p *planned, s *ballotState) error {
 	if !slices.Contains(s.Desks, s.own) {
-		return problem.Refuse(problem.ClassDenied, "not-a-desk", "see which desks it has", "this node, %s, is no desk of the ballot", s.parties.Of(s.own)).Try(problem.ShowBallot, p.Ballot.Short())
+		return problem.Refuse(problem.ClassDenied, "not-a-desk", "see which desks it has", "this node, %s, is not a desk of the ballot", s.parties.Of(s.own)).Try(problem.ShowBallot, p.Ballot.Short())
 	}
 	if err := s.notClosed(); err != nil {
 		return err
@@ -518,7 +518,7 @@ func (o *office) serve(ctx context.Context, p *planned, s *ballotState) error {
 		if course, err := o.b.Course(ctx, b.ID); err != nil {
 			return err
 		} else if course.Serves(s.own) {
-			return problem.Refuse(problem.ClassFailure, "already", "a desk serves one ballot of each uuid: have the ballot defined anew with another one",
+			return problem.Refuse(problem.ClassFailure, "already", "a desk serves one ballot of each uuid: have the ballot defined again with another one",
 				"this node serves another ballot with the same uuid, %q", b.Title)
 		}
 	}
@@ -595,7 +595,7 @@ func (o *office) closing(p *planned, s *ballotState) (err error) {
 	on := rollOf(s.word)
 	p.changes("voting ends for good: %d of %s voted", on.Voted.Number, problem.Plural(uint64(on.Registered.Number), "voter has", "voters have"))
 	if left := on.Registered.Number - on.Voted.Number - on.Withdrawn.Number; left > 0 {
-		p.changes("%s not voted, and cannot any more", problem.Plural(uint64(left), "voter has", "voters have"))
+		p.changes("%s not voted, and no longer can", problem.Plural(uint64(left), "voter has", "voters have"))
 	}
 	p.comesEarly("voting ends", s.plan().Closes, s.Zone)
 	p.missesVoters(on)

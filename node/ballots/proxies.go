@@ -87,7 +87,7 @@ func (p *planned) holdsVote(s *ballotState, r *election.Registration, old *elect
 	case r.Proxy != "":
 		p.changes("voter %s holds the vote of voter %s, and casts it with that voter's card, or at that voter's desk", r.Proxy, r.VoterID)
 	case s.word.Opened != nil:
-		p.changes("voter %s votes in person, and voter %s cannot vote for them any more; a vote that stands counts until then", r.VoterID, before)
+		p.changes("voter %s votes in person, and voter %s cannot vote for them any more; an existing vote counts until then", r.VoterID, before)
 	default:
 		p.changes("voter %s does not hold the vote of voter %s any more", before, r.VoterID)
 		if r.Card == old.Card && r.Card != (election.CardKey{}) {

@@ -238,7 +238,7 @@ func (o *office) addAwaited(b *BallotStatus, s *ballotState) {
 		return
 	case s.word.Opened == nil && b.KeyDoubt() != "":
 		if b.awaitTrustees(problem.Moment{}); b.Sealed.Key == ceremony.Failed {
-			add(s.Registrar, problem.Moment{}, "the registrar, to define the ballot anew")
+			add(s.Registrar, problem.Moment{}, "the registrar, to define the ballot again")
 		}
 		return
 	case s.word.Opened == nil:
@@ -290,10 +290,10 @@ func (b *BallotStatus) warn(r *election.Result) {
 		add("%s: voters say that something is not what they did; events with the reason \"challenge\" say what", problem.Plural(n, "challenge", "challenges"))
 	}
 	if r.Close != nil && len(r.Missing.Cosigners) > 0 {
-		add("the close does without the views of %s", b.Parties.List(r.Missing.Cosigners))
+		add("the ballot was closed without the views of %s", b.Parties.List(r.Missing.Cosigners))
 	}
 	if r.Close != nil && len(r.Missing.Desks) > 0 {
-		add("the close does without the shut of %s", b.Parties.List(r.Missing.Desks))
+		add("the ballot was closed without the shut of %s", b.Parties.List(r.Missing.Desks))
 	}
 	if by, of := b.agreed(); b.Close == nil && len(by) > 0 {
 		add("a result was agreed without the registrar, and is never final: %s counted the past of entry %s",

@@ -259,7 +259,7 @@ func (b *BallotStatus) KeyDoubt() string {
 	return keyDoubt
 }
 
-const keyDoubt = "the key of the ballot is not made yet: if that fails, the ballot has to be defined anew, and all cards printed anew"
+const keyDoubt = "the key of the ballot is not made yet: if that fails, the ballot has to be defined again, and all cards reprinted"
 
 // warnOfTrustees says what people should look at among trustees.
 func (b *BallotStatus) warnOfTrustees(add func(format string, args ...any)) {
@@ -281,7 +281,7 @@ func (b *BallotStatus) warnOfTrustees(add func(format string, args ...any)) {
 	}
 	switch {
 	case b.Sealed.Key == ceremony.Failed:
-		add("the ballot will never have a key, because of %s: define it anew, without them if need be", b.Parties.List(guilty))
+		add("the ballot will never have a key, because of %s: define it again, without them if necessary", b.Parties.List(guilty))
 	case len(guilty) > 0:
 		add("%s opened parts of two counts of the ballot, from which others may learn how single people voted", b.Parties.List(guilty))
 	}
@@ -348,7 +348,7 @@ func (o *office) refuseKeyless(s *ballotState, key *ceremony.KeyState) error {
 	}
 	ballot := nameOf(s.Definition).Short()
 	if key.Stage == ceremony.Failed {
-		return problem.Refuse(problem.ClassFailure, "no-key", "define the ballot anew, without them if need be", "the ballot will never have a key, because of %s", parties(key.Guilty)).
+		return problem.Refuse(problem.ClassFailure, "no-key", "define the ballot again, without them if necessary", "the ballot will never have a key, because of %s", parties(key.Guilty)).
 			Try(problem.ShowBallot, ballot)
 	}
 	return problem.Refuse(problem.ClassFailure, "no-key", "their officers accept, and their nodes do the rest; see how far they are",

@@ -375,7 +375,7 @@ func registered(r *election.Result, name string) string {
 func voterMeant(s *ballotState, name string, of []election.Subject) (string, error) {
 	if len(of) == 0 {
 		return "", problem.Refuse(problem.ClassNotFound, "not-found", "see all events of the ballot",
-			"%q is no voter, registration or event of the ballot that is held here", record.Shorten(name)).Try(problem.ShowEvents, nameOf(s.Definition).Short())
+			"%q is not a voter, registration or event of the ballot on this node", record.Shorten(name)).Try(problem.ShowEvents, nameOf(s.Definition).Short())
 	}
 	for _, e := range of[1:] {
 		if e.Voter != of[0].Voter || e.Voter == "" {

@@ -37,7 +37,7 @@ var strayTexts = map[StrayReason]string{
 	NamesNoBallot:  "without a ballot: the records name none, so they count nowhere",
 	UnknownBallot:  "for a ballot that is not official, or not held here",
 	NotForOriginal: "of the original server's programs, which the ballot does not allow",
-	NotServed:      "of the original server's programs, written before this log's node served the ballot, or without that it is one of its desks",
+	NotServed:      "of the original server's programs, written before this log's node served the ballot, or by a node that is not one of its desks",
 }
 
 // Strays implements [Elections].

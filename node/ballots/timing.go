@@ -107,7 +107,7 @@ func (o *office) reschedule(p *planned, s *ballotState, a *Act) (err error) {
 	opens, opening := time.Parse(time.RFC3339, s.Opens)
 	switch {
 	case now == before:
-		return problem.Refuse(problem.ClassFailure, "unchanged", "", "that is planned already: %s", s.endWords(before))
+		return problem.Refuse(problem.ClassFailure, "unchanged", "", "that is already the planned end: %s", s.endWords(before))
 	case ending != nil:
 		return problem.Refuse(problem.ClassUsage, "bad-time", "say when the ballot is to end", "the ballot has no planned end")
 	case a.Closes != "" && !end.After(time.Now()):

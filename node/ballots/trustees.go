@@ -18,11 +18,11 @@ import (
 // asTrustee returns which trustee of the ballot this node is, from 1.
 func (s *ballotState) asTrustee() (number int, err error) {
 	if s.Sealed == nil {
-		return 0, problem.Refuse(problem.ClassFailure, "not-secret", "", "the ballot is no secret ballot, so it has no trustees")
+		return 0, problem.Refuse(problem.ClassFailure, "not-secret", "", "the ballot is not secret, so it has no trustees")
 	}
 	if number = s.Trustee(s.own); number == 0 {
 		return 0, problem.Refuse(problem.ClassDenied, "not-a-trustee", "do it on the node of a trustee; see who they are",
-			"this node, %s, is no trustee of the ballot", s.parties.Of(s.own)).Try(problem.ShowBallot, nameOf(s.Definition).Short())
+			"this node, %s, is not a trustee of the ballot", s.parties.Of(s.own)).Try(problem.ShowBallot, nameOf(s.Definition).Short())
 	}
 	return number, nil
 }

@@ -202,7 +202,7 @@ func (o *office) newRegistrations(ctx context.Context, s *ballotState, voters []
 		}
 		payload, err := r.Payload()
 		if err != nil {
-			return nil, problem.Refuse(problem.ClassUsage, "bad-registration", "", "voter %s cannot be registered so: %v", r.VoterID, err)
+			return nil, problem.Refuse(problem.ClassUsage, "bad-registration", "", "voter %s cannot be registered this way: %v", r.VoterID, err)
 		}
 		switch {
 		case other != nil && isAs(other.Registration, r):
@@ -214,7 +214,7 @@ func (o *office) newRegistrations(ctx context.Context, s *ballotState, voters []
 		}
 		if other := roll.commits[r.Commit]; other != nil && in.Replaces == "" {
 			return nil, problem.Refuse(problem.ClassFailure, "duplicate-registration", "somebody else may be registering the same people; when that is done, run this again",
-				"whom voter ID %s is for is registered already, as voter %s", r.VoterID, other.VoterID)
+				"the person behind voter ID %s is registered already, as voter %s", r.VoterID, other.VoterID)
 		}
 		if in.Replaces == "" {
 			if err := s.notLate(); err != nil {

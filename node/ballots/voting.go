@@ -38,7 +38,7 @@ func (o *office) register(ctx context.Context, p *planned, s *ballotState, in *R
 		return err
 	}
 	if in == nil {
-		return problem.Refuse(problem.ClassUsage, "usage", "", "it is not said who is to be registered")
+		return problem.Refuse(problem.ClassUsage, "usage", "", "no voter was given")
 	}
 	r := &election.Registration{
 		Ballot: s.ID, BUUID: s.UUID, VoterID: in.VoterID, ElectronicID: uuid.NewString(), Weight: max(in.Weight, 1), Commit: in.Commit,
@@ -63,7 +63,7 @@ func (o *office) register(ctx context.Context, p *planned, s *ballotState, in *R
 			return err
 		}
 	} else if isAs(old.Registration, r) {
-		return problem.Refuse(problem.ClassFailure, "unchanged", "", "voter %s votes so already", r.VoterID)
+		return problem.Refuse(problem.ClassFailure, "unchanged", "", "voter %s already votes that way", r.VoterID)
 	} else if s.word.Opened != nil && s.Holder(old.Registration) != "" && r.Proxy == "" && r.Card == old.Card && r.Desk == old.Desk && r.Desk == (ledger.Origin{}) {
 		return problem.Refuse(problem.ClassUsage, "same-card", "give the voter a new card", "voter %s holds the card of voter %s, and could go on voting with it", old.Proxy, r.VoterID).
 			Try(problem.VoteInPerson, nameOf(s.Definition).Short(), r.VoterID)
@@ -78,7 +78,7 @@ func (o *office) register(ctx context.Context, p *planned, s *ballotState, in *R
 		}
 	}
 	if p.payload, err = r.Payload(); err != nil {
-		return problem.Refuse(problem.ClassUsage, "bad-registration", "", "the voter cannot be registered so: %v", err)
+		return problem.Refuse(problem.ClassUsage, "bad-registration", "", "the voter cannot be registered this way: %v", err)
 	}
 	p.registers(s, r, old, in)
 	return nil
@@ -119,9 +119,9 @@ func (p *planned) registers(s *ballotState, r *election.Registration, old *elect
 	switch {
 	case old != nil && old.Card == r.Card && old.Desk == r.Desk: // only who holds the vote is another
 	case r.Replaces != nil && s.word.Opened != nil:
-		p.changes("voter %s gets another way to vote; the old one is worth nothing from then on, and a vote that stands holds until the new one is used", r.VoterID)
+		p.changes("voter %s gets another way to vote; the old one is void from then on, and an existing vote counts until the new one is used", r.VoterID)
 	case r.Replaces != nil:
-		p.changes("voter %s gets another way to vote in place of registration %s, which is worth nothing from then on", r.VoterID, r.Replaces.String()[:records.ShortVoter])
+		p.changes("voter %s gets another way to vote in place of registration %s, which is void from then on", r.VoterID, r.Replaces.String()[:records.ShortVoter])
 	case s.word.Opened != nil:
 		p.changes("voter %s is registered late, with the weight %d; the result says what the late ones change", r.VoterID, r.Weight)
 	default:
@@ -207,7 +207,7 @@ func (s *ballotState) actingFor(p *planned, r *election.Registration, in *Regist
 		return problem.Refuse(problem.ClassUsage, "usage", "", "say how the voter votes: by card or at a desk")
 	}
 	if in.Desk != "" && !slices.Contains(s.Desks, r.Desk) {
-		return problem.Refuse(problem.ClassFailure, "not-a-desk", "see which desks it has", "%s is no desk of the ballot", s.parties.Of(r.Desk)).Try(problem.ShowBallot, nameOf(s.Definition).Short())
+		return problem.Refuse(problem.ClassFailure, "not-a-desk", "see which desks it has", "%s is not a desk of the ballot", s.parties.Of(r.Desk)).Try(problem.ShowBallot, nameOf(s.Definition).Short())
 	}
 	return nil
 }
@@ -234,11 +234,11 @@ func (s *ballotState) mayRegister(r *election.Registration) error {
 // atDesk finds a registration for which this node acts as the desk.
 func (o *office) atDesk(s *ballotState, name string) (*election.RegState, error) {
 	if s.Sealed != nil {
-		return nil, problem.Refuse(problem.ClassDenied, "cards-only", "the voter votes with the card, also on the casting page; who has none gets one from the registrar",
+		return nil, problem.Refuse(problem.ClassDenied, "cards-only", "the voter votes with the card, also on the casting page; a voter without one gets one from the registrar",
 			"the ballot is secret, so nobody votes for somebody else: the vote is encrypted on the voter's device").Try(problem.Vote)
 	}
 	if !slices.Contains(s.Desks, s.own) {
-		return nil, problem.Refuse(problem.ClassDenied, "not-a-desk", "vote at one of its desks; see which there are", "this node, %s, is no desk of the ballot", s.parties.Of(s.own)).Try(problem.ShowBallot, nameOf(s.Definition).Short())
+		return nil, problem.Refuse(problem.ClassDenied, "not-a-desk", "vote at one of its desks; see which there are", "this node, %s, is not a desk of the ballot", s.parties.Of(s.own)).Try(problem.ShowBallot, nameOf(s.Definition).Short())
 	}
 	if !s.serves(s.own) {
 		return nil, problem.Refuse(problem.ClassFailure, "not-serving", "say first that it does", "this node does not serve the ballot yet, so what it writes for voters would not count").
@@ -277,7 +277,7 @@ func (o *office) vote(p *planned, s *ballotState, a *Act) error {
 	case r.Stands == election.ActionWithdraw:
 		return problem.Refuse(problem.ClassFailure, "withdrawn", "", "voter %s has withdrawn from the ballot, for good", r.VoterID)
 	case a.Action == election.ActionUncast && r.Stands != election.ActionCast:
-		return problem.Refuse(problem.ClassFailure, "unchanged", "", "no vote of voter %s stands, so there is none to take back", r.VoterID)
+		return problem.Refuse(problem.ClassFailure, "unchanged", "", "voter %s has no vote to take back", r.VoterID)
 	}
 	if err := s.mayReplace(r); err != nil {
 		return err
@@ -285,9 +285,9 @@ func (o *office) vote(p *planned, s *ballotState, a *Act) error {
 	v := &election.Vote{Reg: r.ID, HasReg: true}
 	switch {
 	case a.Action == election.ActionUncast:
-		p.changes("the vote of voter %s is taken back; nothing stands in its place", r.VoterID)
+		p.changes("the vote of voter %s is taken back; nothing replaces it", r.VoterID)
 	case r.Stands == election.ActionCast:
-		p.changes("voter %s votes in place of the vote that stands", r.VoterID)
+		p.changes("voter %s votes again, which replaces the previous vote", r.VoterID)
 	default:
 		p.changes("voter %s votes", r.VoterID)
 	}
@@ -359,7 +359,7 @@ func (o *office) withdraw(ctx context.Context, p *planned, s *ballotState, a *Ac
 	case r.Stands == election.ActionWithdraw:
 		return problem.Refuse(problem.ClassFailure, "unchanged", "", "voter %s has withdrawn already", r.VoterID)
 	case desk:
-		p.changes("voter %s withdraws, for good; the vote that stands is taken back", r.VoterID)
+		p.changes("voter %s withdraws, for good; the current vote is taken back", r.VoterID)
 	case s.word.Opened == nil:
 		if err := o.refuseHolder(ctx, s, r.VoterID); err != nil {
 			return err
@@ -381,14 +381,14 @@ func (o *office) withdraw(ctx context.Context, p *planned, s *ballotState, a *Ac
 func (o *office) challenge(ctx context.Context, p *planned, s *ballotState, a *Act) error {
 	code, err := election.ParseCode(a.Code)
 	if err != nil {
-		return problem.Refuse(problem.ClassUsage, "bad-code", "the code stands on the slip that the voter got at the desk", "%v", err)
+		return problem.Refuse(problem.ClassUsage, "bad-code", "the code is on the slip that the voter got at the desk", "%v", err)
 	}
 	reg, err := o.b.BySlip(ctx, s.ID, code.SlipHash())
 	if err != nil {
 		return err
 	}
 	if reg == nil {
-		return problem.Refuse(problem.ClassNotFound, "no-such-slip", "the vote may not have come here yet, or the slip is of another ballot",
+		return problem.Refuse(problem.ClassNotFound, "no-such-slip", "the vote may not have arrived yet, or the slip belongs to another ballot",
 			"no vote of the ballot with this slip is held here")
 	}
 	text := strings.TrimSpace(a.Text)

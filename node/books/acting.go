@@ -194,7 +194,7 @@ func (v *bookFound) warn(plan *BookActed, body any) {
 	}
 	plan.Ref, plan.Warnings = t.Ref, append(plan.Warnings, v.givesAway(t)...)
 	if t.Date > book.DateOf(time.Now()) {
-		plan.Warnings = append(plan.Warnings, fmt.Sprintf("%s is yet to come", v.words.Day(t.Date)))
+		plan.Warnings = append(plan.Warnings, fmt.Sprintf("%s is in the future", v.words.Day(t.Date)))
 	}
 }
 
@@ -262,11 +262,11 @@ func (v *bookFound) foresee(plan *BookActed, e book.Event, o book.Outcome) error
 			kind = t.Type
 		}
 		return problem.Refuse(problem.ClassFailure, string(o.Reason), "once it is approved, you can book it; propose it first",
-			"so much leaves the book only with the approval of another party").Try(problem.Propose, v.Short(), "", string(kind))
+			"an amount this large needs the approval of another party").Try(problem.Propose, v.Short(), "", string(kind))
 	}
 	if o.Class == book.Refused {
 		hint := map[count.Reason]string{
-			book.ReasonNotReversible:   "correct the refund first, and then the gift; what a correction took out is booked anew",
+			book.ReasonNotReversible:   "correct the refund first, and then the gift; what a correction took out must be booked again",
 			book.ReasonAlreadyReversed: "book what is right under a new reference, such as 17/2",
 		}[o.Reason]
 		if t, ok := e.Body.(*book.Transaction); ok && o.Reason == book.ReasonClosedPeriod {

@@ -25,7 +25,7 @@ func TestCalendar(t *testing.T) {
 	for words, a := range map[string]books.BookAct{
 		"North has it from 2027-01-12 10:00": book("South", "2027-01-12 11:59", "13:00", "hall"),
 		"ends at 2027-01-12 09:00, before":   book("South", "2027-01-12 11:59", "09:00", ""),
-		"is no time":                         book("South", "tomorrow", "09:00", ""),
+		"is not a time":                      book("South", "tomorrow", "09:00", ""),
 		"no account \"Pool\"":                book("Pool", "2027-02-12 11:59", "13:00", ""),
 		"nothing is booked under":            {Book: "Rooms", Cancel: "ffffffff"},
 	} {

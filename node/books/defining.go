@@ -70,7 +70,7 @@ func (n *NewFund) fund() (*book.Fund, error) {
 			return nil, problem.Refuse(problem.ClassUsage, "usage", "", "cap %q: want a share such as 1/8", record.Shorten(n.Cap))
 		}
 		if f.Terms.Cap[0] > f.Terms.Cap[1] {
-			return nil, problem.Refuse(problem.ClassUsage, "usage", "an eighth is 1/8", "cap %q is more than all", n.Cap)
+			return nil, problem.Refuse(problem.ClassUsage, "usage", "an eighth is 1/8", "cap %q is more than the whole", n.Cap)
 		}
 	}
 	var err error
@@ -207,7 +207,7 @@ func (v *bookFound) otherBodyOf(plan *BookActed, a *BookAct) (any, error) {
 		}
 		return &book.Close{Date: date}, err
 	}
-	return nil, problem.Refuse(problem.ClassUsage, "usage", "", "nothing is to be written")
+	return nil, problem.Refuse(problem.ClassUsage, "usage", "", "there is nothing to write")
 }
 
 // rename gives an account or a fund another label, which must be free.

@@ -16,9 +16,9 @@ func earningOf(text string, class book.Class) (book.Earning, error) {
 	case text == "" || text == "gifts":
 		return "", nil
 	case class != book.Income:
-		return "", problem.Refuse(problem.ClassUsage, "usage", "leave it out", "only an account of class income has a sort of income")
+		return "", problem.Refuse(problem.ClassUsage, "usage", "leave it out", "only an account of class income has a type of income")
 	case !slices.Contains(book.Earnings, e):
-		return "", problem.Refuse(problem.ClassUsage, "usage", "want gifts, sales, fees, interest, refunds or other", "%q is no sort of income", record.Shorten(text))
+		return "", problem.Refuse(problem.ClassUsage, "usage", "want gifts, sales, fees, interest, refunds or other", "%q is not a type of income", record.Shorten(text))
 	}
 	return e, nil
 }

@@ -20,7 +20,7 @@ func TestEarned(t *testing.T) {
 		nodetest.Must(t, err)
 	}
 	refusedFor(t, b, books.BookAct{Book: "Relief", Post: &books.NewTransaction{Type: "donation", Earned: true, Amount: "1"}}, "no account yet from which this can come")
-	refusedFor(t, b, books.BookAct{Book: "Relief", Account: &books.NewAccount{Label: "Shop", Class: "income", Asset: "USD/2", Income: "luck"}}, "no sort of income")
+	refusedFor(t, b, books.BookAct{Book: "Relief", Account: &books.NewAccount{Label: "Shop", Class: "income", Asset: "USD/2", Income: "luck"}}, "not a type of income")
 	act(books.BookAct{Account: &books.NewAccount{Label: "Shop", Class: "income", Asset: "USD/2", Income: "sales"}})
 	act(books.BookAct{Post: &books.NewTransaction{Type: "donation", Amount: "50"}}) // of the only account for gifts
 	act(books.BookAct{Post: &books.NewTransaction{Type: "donation", Earned: true, Amount: "7", Ref: "S1"}})

@@ -67,7 +67,7 @@ func (k *keeping) Export(ctx context.Context, q ExportQuestion, p problem.Progre
 		case AsGrants, AsGrantsCSV:
 			return v.writeGrants(&out, &q, days)
 		}
-		return problem.Refuse(problem.ClassUsage, "usage", "", "there is no form %q; want %s", record.Shorten(q.As), strings.Join(ExportForms, ", "))
+		return problem.Refuse(problem.ClassUsage, "usage", "", "there is no format %q; want %s", record.Shorten(q.As), strings.Join(ExportForms, ", "))
 	}); err != nil {
 		return err
 	}

@@ -102,8 +102,8 @@ type Forwarding struct {
 	Own    ledger.Origin
 }
 
-// look lets a book of the earlier network be looked at.
-func (f *Forwarding) look(ctx context.Context, name string, p problem.Progress, look func(*keeping, *bookFound) error) error {
+// viewEarlier calls look with a book of the earlier network.
+func (f *Forwarding) viewEarlier(ctx context.Context, name string, p problem.Progress, look func(*keeping, *bookFound) error) error {
 	k, ok := f.Before.(*keeping)
 	if !ok {
 		return errors.ErrUnsupported
@@ -116,7 +116,7 @@ func (f *Forwarding) look(ctx context.Context, name string, p problem.Progress, 
 func (f *Forwarding) Bring(ctx context.Context, n NewForward, p problem.Progress) (*Forwarded, error) {
 	out := &Forwarded{DryRun: n.DryRun, Trustees: []string{}, Opening: []OpeningBalance{}, Warnings: []string{}}
 	rules := 0
-	err := f.look(ctx, n.Book, p, func(_ *keeping, v *bookFound) error {
+	err := f.viewEarlier(ctx, n.Book, p, func(_ *keeping, v *bookFound) error {
 		rules = v.Definition().RulesOf()
 		if heirs := v.Successors(); len(heirs) > 0 {
 			return problem.Refuse(problem.ClassFailure, "continued", "bring that one forward", "another book continues %q already: %s", v.Title, heirs[0].String()[:records.ShortVoter])
@@ -242,7 +242,7 @@ func (f *Forwarding) write(ctx context.Context, out *Forwarded, p problem.Progre
 		return 0, err
 	}
 	var batch []BookAct
-	err = f.look(ctx, out.From.ID.String(), p, func(k *keeping, v *bookFound) error {
+	err = f.viewEarlier(ctx, out.From.ID.String(), p, func(k *keeping, v *bookFound) error {
 		batch = step(&remainder{v, k.r.Genesis().Network(), there, refs})
 		return nil
 	})
@@ -425,7 +425,7 @@ func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p probl
 			maps.DeleteFunc(has, func(at [3]string, _ int64) bool { return at[0] == a.Label && at[2] == string(a.Asset) })
 		}
 	}
-	err = f.look(ctx, b.Forward.Book.String(), p, func(_ *keeping, v *bookFound) error {
+	err = f.viewEarlier(ctx, b.Forward.Book.String(), p, func(_ *keeping, v *bookFound) error {
 		out.From, out.Opening = v.BookName, v.opening()
 		if newest := records.Place(v.Newest()); newest != b.Forward.UpTo {
 			out.Differences = append(out.Differences, fmt.Sprintf("the book goes on after the entry from which it was brought forward: the newest is %v/%d, and not %v/%d", newest.Origin, newest.Seq, b.Forward.UpTo.Origin, b.Forward.UpTo.Seq))

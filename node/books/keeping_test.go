@@ -124,7 +124,7 @@ func TestAsListed(t *testing.T) {
 		_, err := b.Act(t.Context(), books.BookAct{Book: "Relief", Post: &n}, nil)
 		nodetest.Must(t, err)
 	}
-	refusedFor(t, b, books.BookAct{Book: "Relief", Fund: &books.NewFund{Label: "Wells", Administration: "office", Cap: "8/1"}}, "more than all")
+	refusedFor(t, b, books.BookAct{Book: "Relief", Fund: &books.NewFund{Label: "Wells", Administration: "office", Cap: "8/1"}}, "more than the whole")
 	c, err := b.Check(t.Context(), books.BookQuestion{Book: "Relief"}, nil)
 	nodetest.Must(t, err)
 	if len(c.Breaches) != 1 || !strings.HasSuffix(c.Breaches[0].Text, "corrected since") {

@@ -78,7 +78,7 @@ func (v *bookFound) acceptIncoming(plan *BookActed, t *book.Transaction, n *NewT
 		}
 		return "", nil
 	}
-	return "", problem.Refuse(problem.ClassNotFound, "no-such-payment", v.See("inbox"), "nothing that waits for this book stands at %q", record.Shorten(n.Source)).Try(problem.ShowInbox, v.Short())
+	return "", problem.Refuse(problem.ClassNotFound, "no-such-payment", v.See("inbox"), "nothing is waiting for this book at %q", record.Shorten(n.Source)).Try(problem.ShowInbox, v.Short())
 }
 
 // adoptGift fills in the amount of a gift that a program of the original recorded, if that is exact and
@@ -93,7 +93,7 @@ func (v *bookFound) adoptGift(u *book.Unbooked, n *NewTransaction) (book.Asset, 
 			return asset, nil
 		}
 	}
-	what := "what its program wrote is no exact amount"
+	what := "its program did not write an exact amount"
 	if u.Amount != "" {
 		what = fmt.Sprintf("it is of %s %s, and the book has no income account for that", u.Amount, u.Currency)
 	}

@@ -92,7 +92,7 @@ func (v *bookFound) settleOpen(t *book.Transaction, n *NewTransaction, account *
 	case len(open) == 0:
 		return problem.Refuse(problem.ClassFailure, "nothing-owed", "see what is owed", "nothing is owed for %s any more", v.Transaction(i).Ref).Try(problem.ShowOwed, v.Short())
 	case len(open) > 1:
-		return problem.Refuse(problem.ClassUsage, "ambiguous", "name the account, and the fund if need be", "several amounts are owed for %s", v.Transaction(i).Ref)
+		return problem.Refuse(problem.ClassUsage, "ambiguous", "name the account, and the fund if necessary", "several amounts are owed for %s", v.Transaction(i).Ref)
 	}
 	o, id := &open[0], v.Transaction(i).ID
 	t.Settles, *account, n.Fund = &id, o.Account.String(), o.Fund.String()

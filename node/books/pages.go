@@ -177,7 +177,7 @@ func (r *BookReport) Page() *paper.Page { return r.PageIn(paper.Words{}) }
 // PageIn returns the same with dates and amounts in other words.
 func (r *BookReport) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Receipts and payments", About: r.about(r.UpTo, [2]string{"period", r.Days.In(w)}, [2]string{"basis", basisWords[r.Basis]}), Heads: paper.Heads("fund,what,of,#amount,asset"),
-		Notes: []string{"What left is negative: each fund adds up to its closing balance. What is still owed stands below that."}}
+		Notes: []string{"What left is negative: each fund adds up to its closing balance. What is still owed is listed below that."}}
 	for _, rate := range r.Rates {
 		p.About = append(p.About, [2]string{"rate", rate.in(w)})
 	}
@@ -192,7 +192,7 @@ func (r *BookReport) PageIn(w paper.Words) *paper.Page {
 	case IncomeReport:
 		p.Title, p.Notes = "Income and spending", []string{"Each fund adds up to its closing balance: what its holding accounts have, and what it is owed, less what it owes."}
 	case SpendingReport:
-		p.Title, p.Notes = "Spending by category", []string{"A bill counts as spending on the day it was booked. What is left is in the holding accounts at the end of the period; what is still owed stands below that."}
+		p.Title, p.Notes = "Spending by category", []string{"A bill counts as spending on the day it was booked. What is left is in the holding accounts at the end of the period; what is still owed is listed below that."}
 	case OwedReport:
 		return r.owedPage(w, p)
 	}

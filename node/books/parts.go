@@ -29,7 +29,7 @@ func ParsePart(text string) (p NewPart, err error) {
 	}
 	p.Amount, p.From, p.To = strings.TrimSpace(amount), strings.TrimSpace(from), strings.TrimSpace(to)
 	if p.Amount == "" || strings.Contains(p.Amount, ">") || !both && strings.TrimSpace(way) != "" {
-		return p, problem.Refuse(problem.ClassUsage, "usage", "write it like \"1,500.00: Bank > Wages: General\"", "%q is no part of an entry", record.Shorten(text))
+		return p, problem.Refuse(problem.ClassUsage, "usage", "write it like \"1,500.00: Bank > Wages: General\"", "%q is not a part of an entry", record.Shorten(text))
 	}
 	return p, nil
 }

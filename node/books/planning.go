@@ -276,7 +276,7 @@ func (v *bookFound) addPlanned(out *BookReport, plans map[plannedKey][]*book.Pla
 func (r *BookReport) plannedPage(w paper.Words, p *paper.Page) *paper.Page {
 	p.Title, p.Heads = "Planned, spent and left", paper.Heads("in,fund,what,#planned,#so far,#left,asset")
 	p.Heads[0].Spare = true
-	p.Notes = []string{"A plan for a year is spread evenly over its months; one for a month goes before it. A negative amount left means that more was spent than planned, or more came in."}
+	p.Notes = []string{"A plan for a year is spread evenly over its months; one for a month takes precedence. A negative amount left means that more was spent than planned, or more came in."}
 	for _, l := range r.Planned {
 		what := cmp.Or(l.Of, "all else")
 		if l.Income {

@@ -76,7 +76,7 @@ func TestOneCurrency(t *testing.T) {
 	act(books.BookAct{Post: &books.NewTransaction{Type: "donation", Amount: "100.01 USD", Date: "2026-01-02"}},
 		books.BookAct{Post: &books.NewTransaction{Type: "donation", Amount: "33.33 EUR", Date: "2026-02-02"}}, books.BookAct{Post: &books.NewTransaction{Type: "donation", Amount: "40 rice", Date: "2026-02-02"}},
 		books.BookAct{Rate: &books.NewRate{Of: "EUR", Worth: "1.10", In: "USD", Date: "2026-12-31", Source: "ECB"}}, books.BookAct{Rate: &books.NewRate{Of: "USD", Worth: "0.5", In: "EUR", Date: "2027-12-31"}})
-	refusedFor(t, b, books.BookAct{Book: "Relief", Rate: &books.NewRate{Of: "EUR", Worth: "1,1", In: "USD"}}, "is no rate")
+	refusedFor(t, b, books.BookAct{Book: "Relief", Rate: &books.NewRate{Of: "EUR", Worth: "1,1", In: "USD"}}, "is not a rate")
 	ask := func(currency, until string) string {
 		t.Helper()
 		r, err := b.Report(t.Context(), books.ReportQuestion{BookQuestion: books.BookQuestion{Book: "Relief"}, Period: books.Period{Since: "2026-02-01", Until: until}, Kind: books.ReceiptsReport, Currency: currency}, nil)

@@ -108,7 +108,7 @@ func (v *bookFound) proposalToAnswer(plan *BookActed, own ledger.Origin, name st
 	}
 	p := &all[slices.Index(ids, id)]
 	if p.Opening {
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "compare the opening with this node's copy of the earlier ledger", "this is no proposal, but the opening of a book from an earlier network").
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "compare the opening with this node's copy of the earlier ledger", "this is not a proposal, but the opening of a book from an earlier network").
 			Try(problem.CompareOpening, v.Short())
 	}
 	plan.What = p.What
@@ -134,7 +134,7 @@ func (v *bookFound) reject(plan *BookActed, own ledger.Origin, n *NewRejection) 
 	case p.State == ProposalRejected:
 		return nil, problem.Refuse(problem.ClassFailure, "already", "", "this node has rejected it already")
 	case p.Type == "":
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "leave it: it needs the approval of more than half of the trustees", "who continues a book is approved, and not rejected")
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "leave it: it needs the approval of more than half of the trustees", "a successor of a book can be approved, but not rejected")
 	}
 	return &book.Rejection{Proposal: p.ID, Reason: n.Reason}, nil
 }
@@ -147,7 +147,7 @@ func (v *bookFound) takeOverWords(t *book.Transaction, p *book.Proposal) error {
 		is, said *string
 	}{{"category", &t.Category, &p.Category}, {"purpose", &t.Purpose, &p.Purpose}, {"recipient", &t.Recipient, &p.Recipient}} {
 		if *one.said != "" && *one.is != "" && *one.is != *one.said {
-			return problem.Refuse(problem.ClassUsage, "usage", "leave it out, or propose it anew", "what was approved has another %s", one.what)
+			return problem.Refuse(problem.ClassUsage, "usage", "leave it out, or propose it again", "what was approved has another %s", one.what)
 		}
 		*one.is = cmp.Or(*one.is, *one.said)
 	}

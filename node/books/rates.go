@@ -72,7 +72,7 @@ func (v *bookFound) rate(plan *BookActed, n *NewRate) (any, error) {
 		return nil, err
 	}
 	if r.Value() == nil {
-		return nil, problem.Refuse(problem.ClassUsage, "bad-amount", "write it with a decimal point, such as 1.0835", "%q is no rate", record.Shorten(n.Worth))
+		return nil, problem.Refuse(problem.ClassUsage, "bad-amount", "write it with a decimal point, such as 1.0835", "%q is not a rate", record.Shorten(n.Worth))
 	}
 	plan.What = "a rate, which changes no balance: " + BookRate{r.Of, r.Quantity, r.In, r.Date, r.Source}.String()
 	return r, nil

@@ -103,7 +103,7 @@ func (n *NewResource) acts(ctx context.Context, b Books, p problem.Progress) (ac
 		acts = append(acts, BookAct{Create: &NewBook{Title: n.Title, Trustees: n.Trustees}})
 	}
 	if len(has.Accounts) > 0 && !slices.ContainsFunc(has.Accounts, func(a BookAccount) bool { return a.Label == ResourceIssued }) { // the first that is made
-		return nil, problem.Refuse(problem.ClassFailure, "no-resource", "give the resource another title", "the book %q is no resource", has.Title)
+		return nil, problem.Refuse(problem.ClassFailure, "no-resource", "give the resource another title", "the book %q is not a resource", has.Title)
 	}
 	unit, err := n.unit(has)
 	if err != nil {
@@ -190,7 +190,7 @@ func StatusOfResource(ctx context.Context, b Books, q BookQuestion, p problem.Pr
 		}
 	}
 	if known != 3 {
-		return nil, problem.Refuse(problem.ClassFailure, "no-resource", has.See("balance"), "the book %q is no resource", has.Title).Try(problem.ShowBalance, has.Short())
+		return nil, problem.Refuse(problem.ClassFailure, "no-resource", has.See("balance"), "the book %q is not a resource", has.Title).Try(problem.ShowBalance, has.Short())
 	}
 	slices.SortFunc(s.Holders, func(a, b ResourceHolder) int { return strings.Compare(a.Holder, b.Holder) })
 	return s, nil

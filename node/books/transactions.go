@@ -44,7 +44,7 @@ func (v *bookFound) transaction(plan *BookActed, given *NewTransaction) (*book.T
 	}
 	switch {
 	case n.Proposal != "" && (n.hasAmount() || n.From+n.To+n.Fund+n.ToFund+n.Type != ""):
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "leave them out, or propose it anew", "what was proposed has its type, amount, accounts and fund already")
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "leave them out, or propose it again", "what was proposed has its type, amount, accounts and fund already")
 	case n.Proposal != "":
 		return t, v.useApproval(plan, t, n.Proposal)
 	case len(n.Parts) > 0 || n.Template != "":
@@ -146,7 +146,7 @@ func (v *bookFound) refundOrCorrect(t *book.Transaction, n *NewTransaction) erro
 		return problem.Refuse(problem.ClassFailure, string(book.ReasonNotRefundable), "refund what was booked instead", "%s is a correction, which moved nothing of its own", of.Ref)
 	}
 	if len(of.Moves) != 1 {
-		return problem.Refuse(problem.ClassFailure, "not-refundable", "correct it and book it anew", "transaction %s has %d moves; only one of a single move can be refunded like this", of.Ref, len(of.Moves))
+		return problem.Refuse(problem.ClassFailure, "not-refundable", "correct it and book it again", "transaction %s has %d moves; only one of a single move can be refunded like this", of.Ref, len(of.Moves))
 	}
 	m := of.Moves[0]
 	m.From, m.To = m.To, m.From
@@ -182,7 +182,7 @@ func (n *NewTransaction) units(a book.Asset) (int64, error) {
 	case n.Amount != "":
 		return 0, problem.Refuse(problem.ClassUsage, "usage", "give one of them", "there is both an amount and its units")
 	case n.Units < 0 || n.Units > book.MaxUnits:
-		return 0, problem.Refuse(problem.ClassUsage, "bad-amount", "", "%s %s cannot be booked: want more than nothing, and at most %s", a.Text(n.Units), a.Name(), a.Text(book.MaxUnits))
+		return 0, problem.Refuse(problem.ClassUsage, "bad-amount", "", "%s %s cannot be booked: want more than zero, and at most %s", a.Text(n.Units), a.Name(), a.Text(book.MaxUnits))
 	}
 	return n.Units, nil
 }

@@ -28,7 +28,7 @@ type Auditing struct {
 }
 
 // ErrNoNetwork says that a file does not say of which network it is.
-var ErrNoNetwork = errors.New("it does not say of which network it is")
+var ErrNoNetwork = errors.New("it does not name its network")
 
 // Audit checks everything at a path anew: in a data directory, or what the node holds that runs on
 // it; in an entry file; or in a readable export. The errors that are the caller's to handle are
@@ -142,7 +142,7 @@ func AuditError(path string, r *audit.Report) error {
 		if info, err := os.Stat(path); err == nil && info.IsDir() {
 			class = problem.ClassNotFound
 		}
-		return problem.Empty(class, path, "nothing was audited: there is not one entry or record in it")
+		return problem.Empty(class, path, "nothing was audited: it has no entries or records")
 	}
 	if !r.Clean() {
 		return &problem.Problem{Class: problem.ClassBad, Reason: "audit-findings", Message: fmt.Sprintf("%s: %s", path, problem.Plural(r.FindingsAll, "finding", "findings")),

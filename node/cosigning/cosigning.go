@@ -107,7 +107,7 @@ func (s *Service) serve(stream network.Stream) {
 			a.Checkpoint = signed.Note
 		}
 	default:
-		a.Refused = "the node answers too many others at this moment"
+		a.Refused = "the node is too busy at the moment"
 	}
 	raw, err := json.Marshal(a)
 	if err == nil {
@@ -234,7 +234,7 @@ func (s *Service) held(ctx context.Context, o ledger.Origin, seq uint64) (*proof
 // keep checks a checkpoint that another node sent, and keeps it.
 func (s *Service) keep(ctx context.Context, c *proof.Signed, o ledger.Origin, seq uint64) error {
 	if c.Origin != o || c.Size <= seq {
-		return errors.New("it sent another checkpoint than was asked for")
+		return errors.New("it sent a different checkpoint from the one requested")
 	}
 	if err := c.Enough(s.o.Genesis); err != nil {
 		return err

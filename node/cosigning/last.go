@@ -76,7 +76,7 @@ func (l *last) load() error {
 			}
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("it cannot be read which checkpoints this node has signed: %s: %w", l.file, err)
+			return fmt.Errorf("the list of checkpoints that this node has signed cannot be read: %s: %w", l.file, err)
 		}
 	}
 	if l.logs = file.Logs; l.logs == nil {
@@ -100,7 +100,7 @@ func (l *last) save() error {
 		err = durable.WriteFile(l.file, append(raw, '\n'), 0o600)
 	}
 	if err != nil {
-		return fmt.Errorf("it cannot be noted which checkpoint this node signs: %w", err)
+		return fmt.Errorf("the checkpoint that this node signs cannot be recorded: %w", err)
 	}
 	return nil
 }

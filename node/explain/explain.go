@@ -229,7 +229,7 @@ func explainStore(err error) *problem.Problem {
 	)
 	switch {
 	case errors.As(err, new(*durable.NewerError)):
-		return problem.Because(problem.ClassBad, "newer-release", "use the newest pyvnode that this directory was ever used with; or go back to a backup of the time before: docs/operations.md says how")
+		return problem.Because(problem.ClassBad, "newer-release", "use the newest pyvnode that this directory was ever used with; or restore a backup from before the upgrade: docs/operations.md says how")
 	case errors.As(err, new(*upgrade.SpaceError)):
 		return problem.Because(problem.ClassBad, "no-room-to-upgrade", "make room on the disk, then start again; the release that wrote it still works with it")
 	case errors.As(err, new(*upgrade.AuditError)):
@@ -263,7 +263,7 @@ func explainStore(err error) *problem.Problem {
 	case errors.Is(err, store.ErrLedgerExists):
 		return problem.Because(problem.ClassFailure, "ledger-exists", "a ledger is never overwritten. To connect to more nodes, list them in its "+settings.BootstrapFile+"; for a new ledger, take another directory").Try(problem.GiveOption, "data")
 	case errors.Is(err, store.ErrNoDatabase):
-		return problem.Because(problem.ClassBad, "lost-ledger", "put the newest copy of the data directory back, or start anew in another one and import an export")
+		return problem.Because(problem.ClassBad, "lost-ledger", "put the newest copy of the data directory back, or start again in another one and import an export")
 	case errors.Is(err, durable.ErrLocked):
 		return problem.Because(problem.ClassDenied, "locked", "end the other pyvnode that uses this directory, or wait for it")
 	case errors.Is(err, store.ErrOtherNetwork):
@@ -273,7 +273,7 @@ func explainStore(err error) *problem.Problem {
 	case errors.Is(err, store.ErrReadOnly):
 		return problem.Because(problem.ClassDenied, "read-only", "")
 	case errors.Is(err, store.ErrFailed):
-		return problem.Because(problem.ClassFailure, "write-failed", "make room where the disk is full, see to it where it is damaged, and start the node again where one runs. "+
+		return problem.Because(problem.ClassFailure, "write-failed", "make room if the disk is full, or repair it if it is damaged, and restart the node if one runs. "+
 			"Then run the command again: what was reported as stored is stored, and recognised")
 	case errors.As(err, new(*store.SpaceError)):
 		return problem.Because(problem.ClassFailure, "disk-full", "make room, then run the same again; the setting "+settings.MinFree+" says how much of the disk stays free")

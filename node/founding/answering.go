@@ -63,7 +63,7 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 		return err
 	}
 	if i.Node == s.o.Host.ID() {
-		return badInvitation("this invitation is by this node", "give it to the other party")
+		return badInvitation("this invitation came from this node", "give it to the other party")
 	}
 	if !s.o.Vacant() && (i.Succeeds == nil || *i.Succeeds != s.o.Network) {
 		return ErrInUse
@@ -203,7 +203,7 @@ func (j *Joining) check(own ledger.Origin, raw []byte) (*ledger.Genesis, error) 
 		return o.PeerID() == j.Invitation.Node && g.Parties[o] == j.Invitation.From
 	})
 	if next := j.Invitation.Succeeds; next != nil && (g.Predecessor == nil || g.Predecessor.Network != *next) {
-		return nil, errors.New("the founder sends a network that does not go on with the one that the invitation names")
+		return nil, errors.New("the founder sends a network that does not continue the one that the invitation names")
 	}
 	if g.Name != j.Invitation.Network || !founder || !g.MayWrite(own) || g.Parties[own] != j.Party {
 		return nil, fmt.Errorf("the founder sends another network, %q, or names the parties in another way", g.Name)
@@ -236,7 +236,7 @@ func (s *Service) JoinFounded(ctx context.Context, i *Invitation) error {
 		err = errors.New("it sends the document of another network")
 	}
 	if err != nil {
-		return badInvitation("the node that invites sends another network than the invitation says", "ask for a new invitation")
+		return badInvitation("the inviting node sends a different network from the one in the invitation", "ask for a new invitation")
 	}
 	return s.Decide(g, i.Addrs...)
 }

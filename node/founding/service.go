@@ -51,7 +51,7 @@ type Service struct {
 func Start(o Options) *Service {
 	state, err := Read(o.Dir)
 	if err != nil { // no reason for a node not to run
-		o.Log.Error("who was invited to a new network cannot be read; going on without", "error", err)
+		o.Log.Error("the list of parties invited to a new network cannot be read; continuing without it", "error", err)
 		state = new(State)
 	}
 	s := &Service{o: o, wake: make(chan struct{}, 1), decided: make(chan struct{}), state: state, served: map[p2p.Address]int{}}

@@ -91,7 +91,7 @@ func (a *Audits) Last() (*Audited, error) {
 	}
 	last := &Audited{}
 	if err := json.Unmarshal(raw, last); err != nil || last.Report == nil {
-		return nil, &durable.DamageError{Path: a.path(), Detail: "it is no result of an audit"}
+		return nil, &durable.DamageError{Path: a.path(), Detail: "it is not the result of an audit"}
 	}
 	a.last, a.read = last, info.ModTime()
 	return last, nil

@@ -126,9 +126,9 @@ func (s *Status) Sentence() (Mood, string) {
 	case n > 0 && s.Warnings[0].Grave:
 		return Bad, "This node needs you. " + agrees
 	case n == 1:
-		return Warn, "This node works. One thing wants a look. " + agrees
+		return Warn, "This node works. One thing needs attention. " + agrees
 	case n > 1:
-		return Warn, fmt.Sprintf("This node works. %d things want a look. %s", n, agrees)
+		return Warn, fmt.Sprintf("This node works. %d things need attention. %s", n, agrees)
 	}
 	return Good, "This node is " + writes + ". " + agrees
 }

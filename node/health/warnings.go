@@ -97,7 +97,7 @@ func (w *Warning) try(t problem.Task, on ...string) { w.ToDo = problem.Do(t, on.
 func (w *warnings) ofWriting(s *Status) {
 	switch {
 	case s.Stopped != "":
-		w.grave("disk", "see to the disk, then start the node again", "nothing is stored any more: %s", s.Stopped)
+		w.grave("disk", "check the disk, then start the node again", "nothing is stored any more: %s", s.Stopped)
 	case s.Signing == p2p.SigningStopped:
 		w.grave("own-log-forked", "find out who else has this node's key: a copied or restored directory, or a thief",
 			"this node does not write any more: %s", s.SigningWhy)
@@ -119,7 +119,7 @@ func (w *warnings) ofSpace(s *store.Space) {
 	case s.Short():
 		w.grave("disk-full", hint+"; the node goes on by itself when there is room", "%v", &store.SpaceError{Space: *s})
 	case s != nil && s.Free < 2*s.Least:
-		w.warn("disk-low", hint, "the disk fills up: %d MiB are free, and below %d MiB nothing more is stored", s.Free>>20, s.Least>>20)
+		w.warn("disk-low", hint, "the disk is filling up: %d MiB are free, and below %d MiB nothing more is stored", s.Free>>20, s.Least>>20)
 	}
 }
 
@@ -162,7 +162,7 @@ func (w *warnings) ofVouching(v *Vouched, gone []ledger.Origin) {
 	}
 	for _, a := range v.Alarms {
 		w.grave("alarm", "stop using this node, and compare your ledger with those of the other parties",
-			"two branches of the log of %s are both backed; for both vouch %s: more cosigners lied than the network withstands",
+			"two branches of the log of %s are both backed, by %s: more cosigners lied than the network withstands",
 			w.parties.Of(a.Origin), w.parties.List(a.Both)).try(problem.CompareLedgers)
 	}
 	if v.CutOff != nil {
@@ -226,7 +226,7 @@ func (w *warnings) ofEvidence(held []*proof.Evidence, own string) {
 	for _, ev := range held {
 		if o := ev.Origin(); o.String() != own { // its own log has a warning of its own
 			w.warn("frozen-log", "ask them what happened, and show others the evidence",
-				"%s signed what cannot all be true: its log is frozen, and its entries from %d on are disputed", w.parties.Of(o), ev.Seq()).
+				"%s signed contradictory statements: its log is frozen, and its entries from %d on are disputed", w.parties.Of(o), ev.Seq()).
 				try(problem.ShowEvidence, ev.ID().Short())
 		}
 	}
@@ -334,10 +334,10 @@ func (w *warnings) ofBackups(b *Backups) {
 	switch {
 	case b == nil:
 	case b.Error != "":
-		w.warn("backup-failed", "put that right, then back up again", "the last backup failed: %s", b.Error).try(problem.BackUp)
+		w.warn("backup-failed", "fix that, then back up again", "the last backup failed: %s", b.Error).try(problem.BackUp)
 	case b.Last == nil: // the first is being made
 	case w.now.Sub(b.Last.Time) > most:
-		w.warn("old-backup", "back this node up", "the last good backup is old: it is of %s", b.Last.Time.UTC().Format(onDay)).try(problem.BackUp, b.Last.Dir)
+		w.warn("old-backup", "back this node up", "the last good backup is old: it is from %s", b.Last.Time.UTC().Format(onDay)).try(problem.BackUp, b.Last.Dir)
 	}
 }
 

@@ -59,7 +59,7 @@ func (w *Writer) makeWanted(ctx context.Context, wanted *Wanted) records.Input {
 	}
 	payload, ok := value.(*record.Dict)
 	if !ok {
-		return records.Input{Err: &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "the payload is no JSON object", Hint: `such as {"name": "Ana"}`}}
+		return records.Input{Err: &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "the payload is not a JSON object", Hint: `such as {"name": "Ana"}`}}
 	}
 	ctx, cancel := context.WithTimeout(ctx, makingPatience)
 	defer cancel()

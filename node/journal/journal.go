@@ -164,7 +164,7 @@ func (j *Journal) Note(ctx context.Context, e Entry, ended error) error {
 // owner's alone.
 func (j *Journal) open() (f *os.File, info fs.FileInfo, err error) {
 	if info, err := os.Lstat(j.path()); err == nil && !info.Mode().IsRegular() { // a pipe would be waited for
-		return nil, nil, errors.New("it is no regular file")
+		return nil, nil, errors.New("it is not a regular file")
 	}
 	f, err = os.OpenFile(j.path(), os.O_RDWR|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {

@@ -240,7 +240,7 @@ func (c *Client) WebLogin(ctx context.Context, user string) (*health.WebLogin, e
 }
 
 // errNotUnderstood says that a node answered something else than what this program knows.
-var errNotUnderstood = fmt.Errorf("%w: what it says is not understood; it may be another version of pyvnode", problem.ErrConnectionLost)
+var errNotUnderstood = fmt.Errorf("%w: its answer is not understood; it may be another version of pyvnode", problem.ErrConnectionLost)
 
 // maxLine bounds a line of a stream in bytes: an error may hold two entries as JSON.
 const maxLine = 1 << 20

@@ -499,7 +499,7 @@ func (s *Server) pairs(w http.ResponseWriter, r *http.Request) error {
 // datastoreKey refuses what is no key of a datastore, at which go-datastore panics.
 func datastoreKey(text string) (ds.Key, error) {
 	if text == "" || text[0] != '/' || len(text) > 1 && text[len(text)-1] == '/' {
-		return ds.Key{}, &requestError{fmt.Errorf("%q is no key", record.Shorten(text))}
+		return ds.Key{}, &requestError{fmt.Errorf("%q is not a key", record.Shorten(text))}
 	}
 	return ds.RawKey(text), nil
 }

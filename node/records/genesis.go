@@ -101,7 +101,7 @@ type WrongGenesisError struct {
 }
 
 func (e *WrongGenesisError) Error() string {
-	return fmt.Sprintf("%s is the genesis document of network %v, wanted is %v", e.Where, e.Is, e.Want)
+	return fmt.Sprintf("%s is the genesis document of network %v, not of %v", e.Where, e.Is, e.Want)
 }
 
 // Explain implements [problem.Explained].

@@ -238,7 +238,7 @@ func (in Input) readJSON() (kind string, r *record.Record, err error) {
 	case err != nil:
 		return in.Kind, nil, &InputError{Reason: BadLine, Detail: err.Error()}
 	case in.Kind != "" && in.Kind != l.Kind:
-		return l.Kind, nil, &InputError{Reason: KindMismatch, Detail: fmt.Sprintf("the line says kind %q, wanted is %q", l.Kind, in.Kind),
+		return l.Kind, nil, &InputError{Reason: KindMismatch, Detail: fmt.Sprintf("the line says kind %q, not %q", l.Kind, in.Kind),
 			Hint: "name no kind, to take every record as the one that its line says"}
 	}
 	if l.ContentID != nil {

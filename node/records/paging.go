@@ -53,7 +53,7 @@ func (r *Reader) Page(ctx context.Context, p Paged) (entries []Listed, next stri
 	return r.pageOfAll(ctx, p)
 }
 
-var errAfter = &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "after is no place in this list", Hint: "give what the page before had as next, or leave it out"}
+var errAfter = &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "after is not a place in this list", Hint: "give what the page before had as next, or leave it out"}
 
 // pageByTime goes on after a number of entries with one header: copies stand side by side.
 func (r *Reader) pageByTime(ctx context.Context, p Paged) (entries []Listed, next string, err error) {

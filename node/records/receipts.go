@@ -85,7 +85,7 @@ func (r *Receipt) Page(record, public string) *paper.Page {
 		Title: "Receipt of a record", Scan: place + " of " + r.Network.String(),
 		About: [][2]string{{"kind", r.Kind}, {"stored", r.Stored.UTC().Format("2 January 2006, 15:04 UTC")}, {"log of", cmp.Or(r.Party, r.Place.Origin.String())},
 			{"place", place}, {"content", r.ContentID.String()}, {"network", r.Network.String()}},
-		Notes: []string{"This proves that the record stands in the ledger of the network, whoever shows it to you. The program pyvnode can verify it without the internet. " +
+		Notes: []string{"This proves that the record is in the ledger of the network, whoever shows it to you. The program pyvnode can verify it without the internet. " +
 			"It needs the text at the end as a file, and the genesis document of the network."},
 	}
 	if public != "" {

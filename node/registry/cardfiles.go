@@ -66,7 +66,7 @@ func (c CardFiles) Read(name string) ([]byte, error) {
 			return durable.ReadFile(filepath.Join(c.Dir, name), maxCards)
 		}
 	}
-	return nil, problem.Refuse(problem.ClassNotFound, "not-found", "they were removed when the voters had them; who needs a card gets another one", "there is no such file of cards")
+	return nil, problem.Refuse(problem.ClassNotFound, "not-found", "they were removed when the voters had them; anybody who needs a card gets a new one", "there is no such file of cards")
 }
 
 // Keep writes the card or letter of one voter, who is registered by himself, into a file of its own, and returns its name.

@@ -123,7 +123,7 @@ func (c *BallotCheck) registrations(events []*ballots.ToldEvent) {
 			if e.Class == election.Administrative {
 				why = "it was taken off the roll, and registered again"
 			}
-			c.add(TwoElectronicIDs, e.Class != election.Administrative, both, "see that both are the same person", "Voter ID %s has two electronic IDs: %s.", e.Voter, why)
+			c.add(TwoElectronicIDs, e.Class != election.Administrative, both, "check that both are the same person", "Voter ID %s has two electronic IDs: %s.", e.Voter, why)
 		}
 		if other := electronic[r.ElectronicID]; other != nil && other.Voter != e.Voter {
 			c.add(TwoVoterIDs, true, []*ballots.ToldEvent{other, e}, "take one of them off the roll before the opening",

@@ -164,7 +164,7 @@ func (r *Registry) EnterRoll(ctx context.Context, in io.Reader, ask EnterRoll, p
 	}
 	if e.out.Asked > 0 && ask.Agreed != e.agreement() {
 		return e.out, problem.Refuse(problem.ClassUsage, "not-agreed", "look at them first, and agree",
-			"%s for a yes, so nothing was written", problem.Plural(e.out.Asked, "thing of the list waits", "things of the list wait")).Try(problem.GiveOption, "dry-run")
+			"%s for your agreement, so nothing was written", problem.Plural(e.out.Asked, "thing of the list waits", "things of the list wait")).Try(problem.GiveOption, "dry-run")
 	}
 	if r.Vault == nil {
 		return e.out, vault.ErrNoVault
@@ -207,7 +207,7 @@ func (e *entering) readBallot(ctx context.Context) (err error) {
 		for _, d := range e.ballot.Desks {
 			label := e.label(d.Origin)
 			if _, twice := e.desks[label]; twice {
-				return problem.Refuse(problem.ClassUsage, "bad-name", "call one of them something else", "two desks of the ballot are called %q", label).Try(problem.GiveOption, "name")
+				return problem.Refuse(problem.ClassUsage, "bad-name", "rename one of them", "two desks of the ballot are called %q", label).Try(problem.GiveOption, "name")
 			}
 			e.desks[label] = d.Origin
 		}
@@ -368,7 +368,7 @@ func (e *entering) mayEnter() error {
 			"%s on the roll and not in the vault, so nobody can tell whether the list would register them twice", problem.Plural(strangers, "voter is", "voters are")).Try(problem.GiveOption, "beside-others")
 	case needs > 0 && e.ask.Cards == "" && !e.ask.DryRun:
 		return problem.Refuse(problem.ClassUsage, "no-cards", "name a directory that only you can read, and run it again with the same one if it is interrupted",
-			"%s a card, and it is not said where the cards go", problem.Plural(needs, "voter gets", "voters get"))
+			"%s a card, but no directory for the cards was given", problem.Plural(needs, "voter gets", "voters get"))
 	}
 	return nil
 }
@@ -572,7 +572,7 @@ func (e *entering) readCards() ([]cards.Held, error) {
 	}
 	all, err := cards.Read(raw)
 	if err != nil {
-		return nil, problem.Refuse(problem.ClassBad, "bad-cards", "put it back as it was. If that cannot be, move it away: those who are registered need other cards then", "%s: %v", path, err)
+		return nil, problem.Refuse(problem.ClassBad, "bad-cards", "put it back as it was. If that is not possible, move it away: those who are registered need other cards then", "%s: %v", path, err)
 	}
 	for _, h := range all {
 		if h.Ballot != e.ballot.ID && !slices.Contains(e.ballot.Amends, h.Ballot) {

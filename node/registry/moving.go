@@ -59,7 +59,7 @@ type moving struct {
 func (r *Registry) Move(ctx context.Context, ask Moving, p problem.Progress) (*Moved, error) {
 	m := &moving{entering: entering{Registry: r, ask: EnterRoll{Ballot: ask.Ballot, Cards: ask.Cards}, p: p, out: new(Entered)}, asked: ask}
 	if len(ask.Voters) == 0 && ask.From == "" {
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "name voters, or the desk at which they vote", "it is not said who is to be moved")
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "name voters, or the desk at which they vote", "no voters were given")
 	}
 	if err := m.readBallot(ctx); err != nil {
 		return nil, err
@@ -149,7 +149,7 @@ func (m *moving) check(ctx context.Context) error {
 			"%s not in the vault of this node, so nobody could give them their cards", problem.Plural(nameless, "voter is", "voters are")).Try(problem.ReissueCard, m.ballot.Short())
 	case m.asked.Cards == "" && !m.asked.DryRun:
 		return problem.Refuse(problem.ClassUsage, "no-cards", "name a directory that only you can read, and run it again with the same one if it is interrupted",
-			"%s a card, and it is not said where the cards go", problem.Plural(len(m.chosen), "voter gets", "voters get"))
+			"%s a card, but no directory for the cards was given", problem.Plural(len(m.chosen), "voter gets", "voters get"))
 	}
 	return nil
 }

@@ -31,7 +31,7 @@ func (e *entering) recognise() {
 			if row.voter = e.voters[commit]; row.voter != nil {
 				row.as, row.Person = commit, e.vault[commit].Person
 			} else {
-				e.report(row, roll.At, false, "off-the-roll", "this voter was taken off the roll, and comes onto it again", "see that it is meant")
+				e.report(row, roll.At, false, "off-the-roll", "this voter was taken off the roll, and would be added again", "check that this is intended")
 			}
 		}
 	}
@@ -113,10 +113,10 @@ func (e *entering) recogniseChanged(claimed map[string]bool) {
 		case commit != "" && !claimed[commit]:
 			claimed[commit] = true
 			row.voter, row.as, row.changed = e.voters[commit], commit, true
-			e.report(row, roll.Name, false, roll.SamePerson, "this voter is on the roll already, with other particulars; those stay as they are",
-				"see that it is the same person")
+			e.report(row, roll.Name, false, roll.SamePerson, "this voter is on the roll already, with other details; those stay as they are",
+				"check that it is the same person")
 		case doubt:
-			e.report(row, roll.Name, true, roll.SameName, "somebody of this name is on the roll already, and nothing tells whether it is the same person",
+			e.report(row, roll.Name, true, roll.SameName, "somebody of this name is on the roll already, and it is unclear whether it is the same person",
 				"leave the line out if it is; otherwise register this voter separately")
 		}
 	}

@@ -54,7 +54,7 @@ func (r *Registry) Check() error {
 		return problem.Refuse(problem.ClassUsage, "bad-node", "a node's address ends in its peer ID: /dns4/node.example/tcp/4711/p2p/12D3KooW…", "%v", err)
 	}
 	if r.Page != "" && !strings.HasPrefix(r.Page, "https://") && !strings.HasPrefix(r.Page, "http://") || strings.ContainsAny(r.Page, "# \t\n") {
-		return problem.Refuse(problem.ClassUsage, "bad-page", "give it as https://vote.example.org/", "the page %q is no address of a page", record.Shorten(r.Page))
+		return problem.Refuse(problem.ClassUsage, "bad-page", "give it as https://vote.example.org/", "%q is not the address of a page", record.Shorten(r.Page))
 	}
 	return nil
 }
@@ -351,7 +351,7 @@ func (r *Registry) Register(ctx context.Context, e *vault.Entry, by string, p pr
 	} else {
 		at := slices.IndexFunc(b.Desks, func(d ballots.DeskStatus) bool { return r.label(d.Origin) == by })
 		if at < 0 {
-			return nil, problem.Refuse(problem.ClassUsage, "not-a-desk", "choose one of the list", "this is no desk of the ballot")
+			return nil, problem.Refuse(problem.ClassUsage, "not-a-desk", "choose one of the list", "this is not a desk of the ballot")
 		}
 		card.Desk, in.Desk = by, b.Desks[at].Origin.String()
 	}
@@ -443,11 +443,11 @@ func NameOrigins(texts []string) (map[ledger.Origin]string, error) {
 		}
 		of, err := ledger.ParseOrigin(text[at+1:])
 		if err != nil {
-			return nil, problem.Refuse(problem.ClassUsage, "bad-name", "a node shows its own peer ID", "what follows %q is no peer ID", record.Shorten(name)).Try(problem.ShowIdentity)
+			return nil, problem.Refuse(problem.ClassUsage, "bad-name", "a node shows its own peer ID", "what follows %q is not a peer ID", record.Shorten(name)).Try(problem.ShowIdentity)
 		}
 		for other, is := range names {
 			if strings.EqualFold(is, name) && other != of {
-				return nil, problem.Refuse(problem.ClassUsage, "bad-name", "call one of them something else", "two are called %q", record.Shorten(name))
+				return nil, problem.Refuse(problem.ClassUsage, "bad-name", "rename one of them", "two are called %q", record.Shorten(name))
 			}
 		}
 		names[of] = name

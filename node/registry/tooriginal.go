@@ -62,7 +62,7 @@ func ExportToOriginal(ctx context.Context, e ballots.Elections, o ToOriginal, p 
 		return nil, problem.Refuse(problem.ClassFailure, "not-for-originals", "this is decided when a ballot is defined", "ballot %q takes no votes of the original server's programs", b.Title).Try(problem.DefineBallot)
 	case len(d.Questions) != 1 || len(d.Questions[0].Options) > desktop.MaxOptions:
 		return nil, problem.Refuse(problem.ClassFailure, "not-for-originals", "its voters can vote by card, or at a desk",
-			"the original server's programs know ballots of one question with at most %d options, and ballot %q is none", desktop.MaxOptions, b.Title).
+			"the original server's programs know ballots of one question with at most %d options, and ballot %q is not one", desktop.MaxOptions, b.Title).
 			Try(problem.CastVote, b.Short())
 	}
 	if out.Desk, err = b.DeskOf(o.Desk); err != nil {

@@ -60,9 +60,9 @@ func parseLevel(text string) (parts []string, level slog.Level, err error) {
 	}
 	switch {
 	case ok && !slices.Contains(LogParts(), part):
-		return nil, 0, &LevelError{fmt.Sprintf("%q is no part that logs: want %s", record.Shorten(part), strings.Join(LogParts(), ", "))}
+		return nil, 0, &LevelError{fmt.Sprintf("%q is not a part that logs: want %s", record.Shorten(part), strings.Join(LogParts(), ", "))}
 	case !slices.Contains(logLevels, name):
-		return nil, 0, &LevelError{fmt.Sprintf("%q is no level: want %s", record.Shorten(name), strings.Join(logLevels, ", "))}
+		return nil, 0, &LevelError{fmt.Sprintf("%q is not a level: want %s", record.Shorten(name), strings.Join(logLevels, ", "))}
 	}
 	return parts, level, level.UnmarshalText([]byte(name))
 }

@@ -67,7 +67,7 @@ func ParsePeers(texts []string) ([]peer.AddrInfo, error) {
 	addrs := make([]multiaddr.Multiaddr, len(texts))
 	for i, text := range texts {
 		if err := checkPeer(text); err != nil {
-			return nil, fmt.Errorf("%q is no multiaddr that ends in /p2p/PEERID: %w", record.Shorten(text), err)
+			return nil, fmt.Errorf("%q is not a multiaddr that ends in /p2p/PEERID: %w", record.Shorten(text), err)
 		}
 		addrs[i], _ = multiaddr.NewMultiaddr(text) // checked
 	}

@@ -304,7 +304,7 @@ func checkHostPort(text string) error {
 		return err
 	}
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
-		return fmt.Errorf("%q is no port: want a number from 0 to 65535", record.Shorten(port))
+		return fmt.Errorf("%q is not a port: want a number from 0 to 65535", record.Shorten(port))
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ func ParseURL(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
 	switch {
 	case err != nil:
-		return nil, errors.New("it is no URL")
+		return nil, errors.New("it is not a URL")
 	case u.Scheme != "https" && u.Scheme != "http":
 		return nil, errors.New("it does not begin with https:// or http://")
 	case u.Host == "" || u.User != nil || strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "":
@@ -32,7 +32,7 @@ func checkURL(text string) error {
 func checkHost(text string) error {
 	if strings.ContainsAny(text, "/:@ ?#\\*") {
 		if _, err := netip.ParseAddr(strings.Trim(text, "[]")); err != nil {
-			return errors.New("it is no host name; a port does not belong to it")
+			return errors.New("it is not a host name, or includes a port")
 		}
 	}
 	return nil
@@ -42,7 +42,7 @@ func checkHost(text string) error {
 func checkBase(text string) error {
 	u, err := url.Parse(text)
 	if err != nil || !strings.HasPrefix(text, "/") || text == "/" || path.Clean(text) != text || u.EscapedPath() != text || u.Path != text {
-		return errors.New("it does not begin with a slash, ends with one, or has characters that a URL writes otherwise")
+		return errors.New("it does not begin with a slash, ends with one, or has characters that must be escaped in a URL")
 	}
 	return nil
 }

@@ -28,10 +28,10 @@ type Date struct {
 type BadDate string
 
 const (
-	noDate    BadDate = "this is no date"
+	noDate    BadDate = "this is not a date"
 	noDay     BadDate = "there is no such day"
 	ShortYear BadDate = "the year has two digits" // the date is right but for the century
-	dayNumber BadDate = "this is a number by which spreadsheets count days"
+	dayNumber BadDate = "this is a spreadsheet's internal number for a date"
 )
 
 // Hint says what to do about a date that cannot be read.
@@ -42,7 +42,7 @@ func (b BadDate) Hint() string {
 	case ShortYear:
 		return "write all four digits of the year"
 	case dayNumber:
-		return "give the column the format of a date, such as YYYY-MM-DD, and save again"
+		return "format the column as dates, such as YYYY-MM-DD, and save again"
 	}
 	return "write it as YYYY-MM-DD"
 }

@@ -151,7 +151,7 @@ func detectEncoding(raw []byte) (string, error) {
 	for _, b := range raw {
 		switch {
 		case b == 0x81 || b == 0x8d || b == 0x8f || b == 0x90 || b == 0x9d:
-			return "", &FileError{"its characters beyond ASCII are in none of the encodings that can be told: UTF-8, UTF-16, Windows-1252, Latin-1", SaveAsUTF8}
+			return "", &FileError{"its characters beyond ASCII are in none of the encodings that can be detected: UTF-8, UTF-16, Windows-1252, Latin-1", SaveAsUTF8}
 		case 0x80 <= b && b < 0xa0:
 			windows = true
 		}
@@ -208,7 +208,7 @@ func detectUTF16(raw []byte) (string, error) {
 	case len(raw)%2 == 0 && zeros[0] > 8*zeros[1]:
 		return "utf-16be", nil
 	}
-	return "", &FileError{"this is no text: there are zero bytes in it", saveAsCSV}
+	return "", &FileError{"this is not text: it contains zero bytes", saveAsCSV}
 }
 
 func notUTF8(raw []byte) *FileError {
@@ -220,7 +220,7 @@ func notUTF8(raw []byte) *FileError {
 		}
 		valid += size
 	}
-	return &FileError{fmt.Sprintf("it is text in UTF-8 but for some bytes, the first of them in line %d", 1+bytes.Count(raw[:valid], []byte("\n"))), SaveAsUTF8}
+	return &FileError{fmt.Sprintf("it is text in UTF-8 except for some bytes, the first of them in line %d", 1+bytes.Count(raw[:valid], []byte("\n"))), SaveAsUTF8}
 }
 
 // signInWord reports whether a sign stands between letters that stands in no word, but that letters of another encoding

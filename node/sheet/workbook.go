@@ -77,7 +77,7 @@ func Sheets(raw []byte) (sheets []Sheet, kind string, err error) {
 }
 
 func brokenWorkbook() *FileError {
-	return &FileError{"this workbook is not whole, or has a password", "open it in a spreadsheet program, and save it again, without a password; or " + saveAsCSV}
+	return &FileError{"this workbook is incomplete, or has a password", "open it in a spreadsheet program, and save it again, without a password; or " + saveAsCSV}
 }
 
 func largeWorkbook() *FileError {

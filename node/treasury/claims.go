@@ -70,7 +70,7 @@ func ReadScheme(in io.Reader) (*Scheme, error) {
 	d := json.NewDecoder(io.LimitReader(in, most))
 	d.DisallowUnknownFields()
 	refuse := func(format string, args ...any) error {
-		return problem.Refuse(problem.ClassBad, "bad-scheme", "take one that is known as an example", "this is no tax scheme: "+format, args...)
+		return problem.Refuse(problem.ClassBad, "bad-scheme", "take one that is known as an example", "this is not a tax scheme: "+format, args...)
 	}
 	if err := d.Decode(s); err != nil {
 		return nil, refuse("%v", err)

@@ -49,7 +49,7 @@ func TestGivers(t *testing.T) {
 	table := "reference,name,addr1,zip,declaration\n1,Mrs Amina Haddad-Ali,\"12a Hill Street, Upper Hill\",s19 2bd,2026-04-30\n5,Carla Rossi,3 Low Road,S1 1AA,\n"
 	_, err := tr.NameDonors(t.Context(), q, strings.NewReader(table), nil)
 	nodetest.Must(t, err)
-	if _, err = tr.NameDonors(t.Context(), q, strings.NewReader("reference,name,declaration\n5,Carla Rossi,yes\n"), nil); err == nil || !strings.Contains(err.Error(), "is no date") {
+	if _, err = tr.NameDonors(t.Context(), q, strings.NewReader("reference,name,declaration\n5,Carla Rossi,yes\n"), nil); err == nil || !strings.Contains(err.Error(), "is not a date") {
 		t.Errorf("a declaration without a date: %v", err)
 	}
 

@@ -69,7 +69,7 @@ func (r *Rule) check() string {
 	case vault.Fold(r.Says) == "":
 		return "a rule needs words that the bank says"
 	case r.Way != CameIn && r.Way != Left:
-		return "the way of a rule is in or out"
+		return "the direction of a rule is in or out"
 	case r.What != "" && !slices.Contains(LineKinds, r.What):
 		return "a rule says one of " + strings.Join(LineKinds, ", ")
 	}

@@ -136,7 +136,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 		return nil, err
 	}
 	if !of.Account {
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "name the account to which it belongs", "%q is a fund; a bank's statement is one of an account", of.Of)
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "name the account to which it belongs", "%q is a fund; a bank statement belongs to an account", of.Of)
 	}
 	account := b.Accounts[slices.IndexFunc(b.Accounts, func(a books.BookAccount) bool { return a.ID == of.OfID })]
 	m.Card = account.Class == book.Payable
@@ -332,7 +332,7 @@ func (s *statement) unbooked(broken bool) error {
 	if s.out.Wrong == 0 {
 		return nil
 	}
-	hint, others := "do what is said of each, and import the file again: what is booked is left alone", "the others were booked"
+	hint, others := "follow the advice for each, and import the file again: what is booked is left alone", "the others were booked"
 	switch {
 	case broken:
 		others = "nothing was written"

@@ -67,7 +67,7 @@ func rowsBy(headings []string, c *csv.Reader) (rows []map[string]string, err err
 		case errors.Is(err, io.EOF):
 			return rows, nil
 		case err != nil:
-			return nil, errors.New("the quotation marks of the table are not as CSV has them")
+			return nil, errors.New("the quotation marks of the table are not valid CSV")
 		case len(rows) == maxTableRows:
 			return nil, errors.New("the table has too many rows")
 		}

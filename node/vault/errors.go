@@ -19,7 +19,7 @@ var (
 	// ErrWrongKey says that a passphrase or key file is not this vault's.
 	ErrWrongKey = problem.New(problem.ClassDenied, "wrong-key", "this key does not open the vault", "try again. If the key was changed, the old one opens older copies only; without its key nobody can open it")
 	// ErrKeyKind says that a vault wants a passphrase and was given a key file, or the reverse.
-	ErrKeyKind = problem.New(problem.ClassUsage, "key-kind", "not this sort of key", "a vault opens with what it was made with: a passphrase, or a key file")
+	ErrKeyKind = problem.New(problem.ClassUsage, "key-kind", "wrong type of key", "a vault opens with what it was made with: a passphrase, or a key file")
 	// ErrPassphrase says that a passphrase is too short or too long.
 	ErrPassphrase = problem.New(problem.ClassUsage, "bad-passphrase", fmt.Sprintf("a passphrase of a vault has %d to %d characters", MinPassphrase, MaxPassphrase),
 		"take several words that have nothing to do with each other")
@@ -37,7 +37,7 @@ var (
 	// ErrNetwork says that a vault is of another network.
 	ErrNetwork = problem.New(problem.ClassBad, string(ledger.ReasonNetwork), "this vault is of another network", "networks never mix; use the data directory of the right one")
 	// ErrCopy says that a file is no copy of a vault.
-	ErrCopy = problem.New(problem.ClassBad, "no-vault-copy", "this file is no copy of a vault", "take the file as the node that kept the vault offers it: the file vault/sealed in its data directory")
+	ErrCopy = problem.New(problem.ClassBad, "no-vault-copy", "this file is not a copy of a vault", "take the file as the node that kept the vault offers it: the file vault/sealed in its data directory")
 	// ErrMismatch says that what is revealed is not what was committed to.
 	ErrMismatch = problem.New(problem.ClassBad, "commitment-mismatch", "this is not what was committed to", "it was changed, or is of somebody else; ask for it again")
 )

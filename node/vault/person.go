@@ -114,7 +114,7 @@ func CheckField(name, text string) error {
 	case text != Clean(text):
 		bad = "it is not in normal form C, or has spaces that it should not"
 	case name == "dob" && text != "" && !isDate(text):
-		bad = "it is no date; write YYYY-MM-DD"
+		bad = "it is not a date; write YYYY-MM-DD"
 	}
 	if bad != "" {
 		return &FieldError{name, bad}
@@ -171,7 +171,7 @@ func ParsePerson(raw []byte) (Person, error) {
 	for name, text := range given {
 		at, known := slices.BinarySearchFunc(fields, name, func(f Field, name string) int { return cmp.Compare(f.Name, name) })
 		if !known {
-			return p, fmt.Errorf("it has a field that is none of %s", strings.Join(FieldNames(), ", "))
+			return p, fmt.Errorf("it has a field that is not one of %s", strings.Join(FieldNames(), ", "))
 		}
 		*fields[at].Text = Clean(text)
 	}

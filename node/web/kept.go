@@ -52,7 +52,7 @@ func listenLasting(ctx context.Context, lc *net.ListenConfig, at string) (*lasti
 	}
 	tcp, ok := l.(*net.TCPListener)
 	if !ok {
-		return nil, errors.Join(fmt.Errorf("%s is no address of TCP", at), l.Close())
+		return nil, errors.Join(fmt.Errorf("%s is not a TCP address", at), l.Close())
 	}
 	return &lastingListener{TCPListener: tcp}, nil
 }

@@ -53,7 +53,7 @@ func (c *certificate) read() error {
 		return fmt.Errorf("%s and %s: %w", c.cert, c.key, err)
 	}
 	if c.now != nil {
-		c.log.Info("the TLS certificate was read anew", "ends", pair.Leaf.NotAfter)
+		c.log.Info("the TLS certificate was reloaded", "ends", pair.Leaf.NotAfter)
 	}
 	c.now = &pair
 	return nil
@@ -68,7 +68,7 @@ func (c *certificate) current(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 		why = err.Error()
 	}
 	if why != "" && why != c.failed { // log each error once: every connection gets here
-		c.log.Warn("the TLS certificate cannot be read anew; the one before stays", "error", why)
+		c.log.Warn("the TLS certificate cannot be reloaded; the previous one stays", "error", why)
 	}
 	c.failed = why
 	return c.now, nil

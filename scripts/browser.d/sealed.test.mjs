@@ -143,7 +143,7 @@ async function checks(link, opened, tracker) {
   vote.opening.plain[0] = [0, 1, 0, 0]; // not Birch
   await says(JSON.stringify(vote), tracker, "bad", "The device lied");
   await looked(page, "check-device-lied");
-  await says(opened.slice(0, -9), tracker, "warn", "This is no whole opened vote.");
+  await says(opened.slice(0, -9), tracker, "warn", "This is not a complete opened vote.");
   assert.deepEqual(asked, [], "the page that checks sent something");
   await page.goto(link.replace(oak.ready.web_public, observers.ready.web_public).replace("/en/", "/ar/"));
   await page.locator("[data-found] .answer.warn").getByText("قارن رمز التتبّع").waitFor();

@@ -180,7 +180,7 @@ func (c *session) do(ctx context.Context, command []string) error {
 			break
 		}
 		if _, err := strconv.Atoi(args[0]); err != nil {
-			return terminal.UsageError(fmt.Sprintf("%q is no number of seconds", args[0]), "")
+			return terminal.UsageError(fmt.Sprintf("%q is not a number of seconds", args[0]), "")
 		}
 	}
 	sent := []any{name}
@@ -219,7 +219,7 @@ func unixTime(text string, end bool) (float64, error) {
 	}
 	t, err := problem.ParseMoment(text, end)
 	if err != nil {
-		return 0, terminal.UsageError(fmt.Sprintf("%q is no time: %v", text, err), "give seconds since 1970, or a time such as 2026-11-22 or 2026-11-22T08:00:00Z")
+		return 0, terminal.UsageError(fmt.Sprintf("%q is not a time: %v", text, err), "give seconds since 1970, or a time such as 2026-11-22 or 2026-11-22T08:00:00Z")
 	}
 	return float64(t.UnixMilli()) / 1000, nil
 }
@@ -404,7 +404,7 @@ func (c *session) get(ctx context.Context, name, to string) error {
 // free makes an error of a file that exists.
 func free(file string) error {
 	if _, err := os.Lstat(file); err == nil {
-		return &terminal.Failure{Code: terminal.ExitFailure, Reason: "file-exists", Message: file + " exists", Hint: "it is not overwritten; name another one behind the file's name"}
+		return &terminal.Failure{Code: terminal.ExitFailure, Reason: "file-exists", Message: file + " exists", Hint: "it is not overwritten; give another name after the file's name"}
 	}
 	return nil
 }

@@ -166,5 +166,5 @@ func Explain(err error, set terminal.Setter) *terminal.Failure {
 	case errors.Is(err, legacy.ErrKeyReadable):
 		return set(terminal.ExitDenied, "permissions-too-wide", "chmod 600 "+file.Path)
 	}
-	return set(terminal.ExitFailure, "bad-key", "put the file back from a backup, or remove it; clients do not depend on a certain key")
+	return set(terminal.ExitFailure, "bad-key", "put the file back from a backup, or remove it; clients do not depend on a particular key")
 }

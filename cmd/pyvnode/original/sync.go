@@ -192,7 +192,7 @@ func (a *App) syncKind(ctx context.Context, w io.Writer, source, target replicat
 		return err
 	}
 	if bad := sum.Conflicts + sum.Refused + sum.Unreadable; err == nil && bad > 0 {
-		return &terminal.Failure{Code: terminal.ExitBad, Reason: "not-all-brought", Message: fmt.Sprintf("%s of kind %s could not be brought", problem.Plural(bad, "record", "records"), plan.Kind),
+		return &terminal.Failure{Code: terminal.ExitBad, Reason: "not-all-brought", Message: fmt.Sprintf("%s of kind %s could not be copied", problem.Plural(bad, "record", "records"), plan.Kind),
 			Hint: "the list above says why; the others are there"}
 	}
 	return err
@@ -254,7 +254,7 @@ func explainSync(err error) error {
 	case errors.Is(err, replicate.ErrPrivate):
 		return set(terminal.ExitDenied, "private-kind", "one record of it was offered and refused, and no more; leave out this kind")
 	case errors.Is(err, replicate.ErrTooMany):
-		return set(terminal.ExitFailure, "too-many-records", "bring them in parts: --from and --to")
+		return set(terminal.ExitFailure, "too-many-records", "copy them in parts: --from and --to")
 	}
 	return explainServer(err)
 }

@@ -77,7 +77,7 @@ func UsageError(message, hint string) error {
 
 // FileExists is the error of a file that is not overwritten.
 func FileExists(path string) error {
-	return &Failure{Code: ExitFailure, Reason: "file-exists", Message: path + " is there already, and was left as it is",
+	return &Failure{Code: ExitFailure, Reason: "file-exists", Message: path + " already exists, and was left unchanged",
 		Hint: "name another file, or replace this one with --force"}
 }
 

@@ -56,7 +56,7 @@ func (p *PasswordSource) read(ctx context.Context, t *Terminal, ask func(ctx con
 	case IsTerminal(t.Stdin):
 		return ask(ctx, p.word())
 	}
-	return "", UsageError("there is no terminal to ask for a "+p.word()+" on",
+	return "", UsageError("there is no terminal to ask for a "+p.word(),
 		fmt.Sprintf("give a file that holds it: --%s FILE, or - for standard input", p.Flag()))
 }
 
@@ -129,7 +129,7 @@ func ReadLine(in io.Reader) (string, error) {
 func (t *Terminal) ask(ctx context.Context, prompt string, read func(*os.File) (string, error)) (string, error) {
 	in, ok := t.Stdin.(*os.File)
 	if !ok {
-		return "", errors.New("standard input is no terminal")
+		return "", errors.New("standard input is not a terminal")
 	}
 	fd := int(in.Fd())
 	before, err := term.GetState(fd)

@@ -32,7 +32,7 @@ func FlagError(cmd *cobra.Command, err error) error {
 		return UsageError(fmt.Sprintf("--%s: %q is not allowed: %v", f.Name, invalid.GetValue(), errors.Unwrap(invalid)), HelpHint(cmd))
 	case errors.As(err, &unknown) && strings.IndexAny(unknown.GetSpecifiedShortnames(), "0123456789") == 0:
 		amount := "-" + unknown.GetSpecifiedShortnames()
-		return UsageError(fmt.Sprintf("%s is taken for a flag", amount), fmt.Sprintf("write what is less than 0 at the end, after --: %s … -- %s", cmd.CommandPath(), amount))
+		return UsageError(fmt.Sprintf("%s looks like a flag", amount), fmt.Sprintf("put negative numbers at the end, after --: %s … -- %s", cmd.CommandPath(), amount))
 	case errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() == "":
 		best, at := 3, ""
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {

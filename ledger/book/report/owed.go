@@ -44,9 +44,9 @@ type account struct {
 	who   map[string][]int // and by the public name of the other party
 }
 
-// settle sets a move against what is open: first what it names, then what is owed to or by the same party, if that is public, then the
+// offset sets a move against what is open: first what it names, then what is owed to or by the same party, if that is public, then the
 // oldest. What is left of it is open itself.
-func (a *account) settle(v *book.Book, by *owing, each func(of *owing, units int64)) {
+func (a *account) offset(v *book.Book, by *owing, each func(of *owing, units int64)) {
 	t := v.Transaction(by.transaction)
 	pay := func(i int) {
 		o := &a.items[i]
@@ -121,7 +121,7 @@ func debts(v *book.Book, on book.Date) (open map[book.Cell]*account, paid map[pl
 		if open[by.at] == nil {
 			open[by.at] = &account{of: map[int][]int{}, who: map[string][]int{}}
 		}
-		open[by.at].settle(v, &by, func(of *owing, units int64) {
+		open[by.at].offset(v, &by, func(of *owing, units int64) {
 			paid[by.place] = append(paid[by.place], settled{of.other, of.transaction, units})
 		})
 	}

@@ -21,7 +21,7 @@
 //
 // # Files
 //
-//	live.go      counting what a store holds, and asking about it
+//	ledger.go    counting what a store holds, and asking about it
 //	valid.go     which entries are signed well and break no rule
 //	lapsed.go    what was confirmed until a confirmer was frozen
 //	witness.go   what this node owes the others

@@ -20,11 +20,11 @@
 //
 // # Files
 //
-//	live.go      following what a store holds
-//	results.go   asking about it
-//	course.go    how far a ballot is
-//	checked.go   which signatures of cards were checked, over restarts
-//	board.go     what there is to know of ballots without counting
-//	duty.go      what this node owes, and what is awaited from whom
-//	run.go       keeping up, and writing what is owed
+//	elections.go  following what a store holds
+//	results.go    asking about it
+//	course.go     how far a ballot is
+//	checked.go    which signatures of cards were checked, over restarts
+//	board.go      what there is to know of ballots without counting
+//	duty.go       what this node owes, and what is awaited from whom
+//	run.go        keeping up, and writing what is owed
 package live

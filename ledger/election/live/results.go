@@ -103,7 +103,7 @@ func (e *Elections) Result(ctx context.Context, ballot record.ContentID, progres
 	defer func() { <-e.reporting }()
 	e.mu.Lock()
 	known := e.results[ballot]
-	if known != nil && !e.stands(known) {
+	if known != nil && !e.isCurrent(known) {
 		known = nil
 	}
 	if known != nil && !e.mayOpen(known) {
@@ -132,9 +132,9 @@ func (e *Elections) Result(ctx context.Context, ballot record.ContentID, progres
 	return result, nil
 }
 
-// stands reports whether a result is still what a count would give. That of a close is, while nothing
+// isCurrent reports whether a result is still what a count would give. That of a close is, while nothing
 // leaves the domain and the registrar's log has no other branch. The caller holds mu.
-func (e *Elections) stands(r *wholeResult) bool {
+func (e *Elections) isCurrent(r *wholeResult) bool {
 	if r.version == e.version || r.Close == nil || r.generation != e.generation {
 		return r.version == e.version
 	}

@@ -120,10 +120,10 @@ func Read(raw []byte) ([]Held, error) {
 		line, _ := in.FieldPos(0)
 		var wrong error
 		if h.Entry, err = uuid.Parse(cell("entry")); err != nil {
-			wrong = errors.New("the entry's ID is none")
+			wrong = errors.New("the entry's ID is invalid")
 		}
 		if h.Ballot, err = record.ParseContentID(cell("ballot")); err != nil {
-			wrong = errors.New("the ballot's ID is none")
+			wrong = errors.New("the ballot's ID is invalid")
 		}
 		if code := cell("code"); code != "" {
 			if h.Code, err = election.ParseCode(code); err != nil {

@@ -36,7 +36,7 @@ func readBallot(definition, open, registration *ledger.Entry, decode func(*ledge
 		switch {
 		case err != nil:
 		case e.Header.Origin != b.definition.Registrar:
-			err = fmt.Errorf("it stands in the log of %v, not in that of the registrar %v", e.Header.Origin, b.definition.Registrar)
+			err = fmt.Errorf("it is in the log of %v, not in that of the registrar %v", e.Header.Origin, b.definition.Registrar)
 		case ev.Ballot != b.definition.ID:
 			err = fmt.Errorf("it is of ballot %v", ev.Ballot)
 		}

@@ -392,7 +392,7 @@ func TestLyingNode(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := liar.Send(t.Context(), w.g, s, card, Recorded); !lies(err, "the entry that it says has the statement") {
+		if _, err := liar.Send(t.Context(), w.g, s, card, Recorded); !lies(err, "the entry that it names") {
 			t.Errorf("%s in place of the vote: %v", name, err)
 		}
 		_ = liar.Close()

@@ -223,7 +223,7 @@ func readPaper(a *Answer, network ledger.Hash, id record.ContentID, card *electi
 	case b.definition.ID != id:
 		return nil, fmt.Errorf("it was asked for ballot %v, and defines %v", id, b.definition.ID)
 	case definition.Header.Origin != registrar:
-		return nil, fmt.Errorf("the definition stands in the log of %v, and not in that of its registrar %v", definition.Header.Origin, registrar)
+		return nil, fmt.Errorf("the definition is in the log of %v, not in that of its registrar %v", definition.Header.Origin, registrar)
 	case !g.Names(registrar):
 		return nil, fmt.Errorf("the registrar %v is not named in the genesis document", registrar)
 	case b.registration != nil && (card == nil || b.registration.Card != *card):
@@ -329,14 +329,14 @@ func (c *Client) Send(ctx context.Context, g *ledger.Genesis, s *election.Statem
 	}
 	e, err := decodeEntry(&ledger.Checker{Genesis: g}, a.Stored.Entry, election.KindVote)
 	if err != nil {
-		return nil, &LieError{fmt.Sprintf("the entry that it says has the statement: %v", err)}
+		return nil, &LieError{fmt.Sprintf("the entry that it names for the statement: %v", err)}
 	}
 	ev, err := eventOf(e)
 	if err == nil && ev.Statement != nil {
 		ev.Statement.Network = g.Network()
 	}
 	if err != nil || ev.Statement == nil || ev.Statement.ID() != s.ID() || !ev.Statement.Check(card) {
-		return nil, &LieError{"the entry that it says has the statement has not"}
+		return nil, &LieError{"the entry that it names does not contain the statement"}
 	}
 	return &Receipt{Entry: e, Standing: a.Stored.Standing, Level: a.Stored.Level(), New: a.Stored.New}, nil
 }

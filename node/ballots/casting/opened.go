@@ -40,7 +40,7 @@ func ReadOpened(raw []byte) (*OpenedVote, *sealed.Election, error) {
 // compares that with what the device showed before it knew that it was checked.
 func (o *OpenedVote) Check(e *sealed.Election) (tracker string, err error) {
 	if tracker, err = e.Tracker(sealed.Point(o.Card), o.Sealed); err != nil {
-		return "", fmt.Errorf("it is no vote of the ballot: %w", err)
+		return "", fmt.Errorf("it is not a vote in this ballot: %w", err)
 	}
 	return tracker, e.CheckOpening(sealed.Point(o.Card), o.Sealed, o.Opening)
 }

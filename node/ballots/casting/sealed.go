@@ -64,7 +64,7 @@ func readReady(raw []byte, trustee ledger.Origin, e *sealed.Election, checker *l
 	says, ok := ev.Trustee.(ceremony.Ready)
 	switch {
 	case entry.Header.Origin != trustee:
-		err = fmt.Errorf("it stands in the log of %v", entry.Header.Origin)
+		err = fmt.Errorf("it is in the log of %v", entry.Header.Origin)
 	case !ok:
 		err = fmt.Errorf("its record confirms no key")
 	case ev.Ballot != e.Ballot:

@@ -187,12 +187,12 @@ func TestLyingAboutKey(t *testing.T) {
 		"no document of one":    {"what votes are encrypted to", func(a *Answer) { a.Election += " " }},
 		"a key of its own":      {"confirms another key", func(a *Answer) { a.Election = string(own.Document()) }},
 		"its own word for that": {"confirms another key", func(a *Answer) { a.Election, a.Ready[0] = string(own.Document()), forOwn }},
-		"its word for all": {"it stands in the log of", func(a *Answer) {
+		"its word for all": {"it is in the log of", func(a *Answer) {
 			a.Election, a.Ready = string(own.Document()), [][]byte{forOwn, forOwn}
 		}},
-		"its word for another's":  {"it stands in the log of", func(a *Answer) { a.Ready[1] = inOther }},
+		"its word for another's":  {"it is in the log of", func(a *Answer) { a.Ready[1] = inOther }},
 		"fewer trustees":          {"of 2 trustees it shows the word of 1", func(a *Answer) { a.Ready = a.Ready[:1] }},
-		"trustees in other order": {"it stands in the log of", func(a *Answer) { slices.Reverse(a.Ready) }},
+		"trustees in other order": {"it is in the log of", func(a *Answer) { slices.Reverse(a.Ready) }},
 		"no trustees":             {"of 2 trustees it shows the word of 0", func(a *Answer) { a.Ready = nil }},
 		"word for another ballot": {"it is of ballot", func(a *Answer) { a.Ready[1] = elsewhere }},
 		"no word at all":          {"confirms no key", func(a *Answer) { a.Ready[0] = a.Definition }},

@@ -138,7 +138,7 @@ func (s *Server) serveStream(stream network.Stream) error {
 func (s *Server) exchange(from p2p.Address, read func() (*Request, *Refusal), send func(*Answer) error) error {
 	leave, ok := s.limits.enter(&s.limits.open, from)
 	if !ok {
-		return send(&Answer{Refused: refuse(RefusedBusy, "the node answers too many others at this moment")})
+		return send(&Answer{Refused: refuse(RefusedBusy, "the node is too busy at the moment")})
 	}
 	defer func() { leave() }()
 	q, refused := read()
@@ -173,7 +173,7 @@ func (s *Server) send(stream network.Stream, a *Answer) error {
 // answer answers a request. Waits is called before it waits for cosigners.
 func (s *Server) answer(q *Request, from p2p.Address, waits func() bool) *Answer {
 	if !s.limits.asks(from) {
-		return s.statementAnswer(q, nil, refuse(RefusedTooMany, "too much was asked from this address in a short time"))
+		return s.statementAnswer(q, nil, refuse(RefusedTooMany, "this address has sent too many requests in a short time"))
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, workTime)
 	defer cancel()
@@ -183,7 +183,7 @@ func (s *Server) answer(q *Request, from p2p.Address, waits func() bool) *Answer
 	case errors.As(err, &busy):
 		return s.statementAnswer(q, nil, refuse(RefusedBusy, "%v", busy))
 	case err != nil:
-		s.o.Log.Warn("what is held of a ballot cannot be said", "ballot", q.Ballot, "error", err)
+		s.o.Log.Warn("a ballot cannot be looked up", "ballot", q.Ballot, "error", err)
 		return s.statementAnswer(q, nil, refuse(RefusedCannot, "the node cannot look it up: %s", problem.MessageOf(err)))
 	case held == nil:
 		return s.statementAnswer(q, nil, refuse(RefusedNoBallot, "this node knows no ballot %v of network %q", q.Ballot, s.o.Genesis.Name))

@@ -112,7 +112,7 @@ func (w *statementQueue) begin(id ledger.Hash, st *election.Statement, b *ballot
 	case w.waiting == queue:
 		return nil, false, refuse(RefusedBusy, "%d others wait to be stored", queue)
 	case !w.s.limits.stores(b.registration.ID):
-		return nil, false, refuse(RefusedTooMany, "too much was said with this card in a short time")
+		return nil, false, refuse(RefusedTooMany, "this card was used too often in a short time")
 	}
 	f = &flight{landed: make(chan struct{})}
 	w.flights[id] = f
@@ -151,7 +151,7 @@ func (w *statementQueue) checkProofs(ctx context.Context, st *election.Statement
 	case w.prove <- struct{}{}:
 		defer func() { <-w.prove }()
 	case <-ctx.Done():
-		return refuse(RefusedBusy, "others that wait to be checked were first")
+		return refuse(RefusedBusy, "too many other votes are waiting to be checked")
 	}
 	if key == nil || !w.s.o.Counts.ProofsHold(key.Election, st, b.registration.Card) {
 		return refuse(RefusedProof, "the encrypted vote does not prove that it keeps the rules of the ballot, so it would not count")
@@ -164,7 +164,7 @@ func (w *statementQueue) storeCarrier(ctx context.Context, st *election.Statemen
 	select {
 	case w.mint <- struct{}{}:
 	case <-ctx.Done():
-		return records.Place{}, refuse(RefusedBusy, "others that wait to be stored were first")
+		return records.Place{}, refuse(RefusedBusy, "too many other votes are waiting to be stored")
 	}
 	payload, err := st.Payload(b.definition, b.registration)
 	var carrier records.Input

@@ -142,7 +142,7 @@ func readRequest(in io.Reader) (*Request, *Refusal) {
 	raw, err := io.ReadAll(io.LimitReader(in, MaxRequest+1))
 	switch {
 	case err != nil:
-		return nil, refuse(RefusedMalformed, "the request did not come whole in time")
+		return nil, refuse(RefusedMalformed, "the request did not arrive completely in time")
 	case len(raw) > MaxRequest:
 		return nil, refuse(RefusedTooLong, "the request has more than %d bytes", MaxRequest)
 	}

@@ -130,11 +130,11 @@ func readHeading(line int, cells []string, given map[string]Column) *heading {
 		case c == "" && key != "":
 			find(i, false, LeftOut, "", "this heading is not known, and the column is left out", "call it by one of the known headings, or say which column it is, if it is needed")
 		case c != "" && c != Ignore && c != House && h.has(c):
-			message, wrong := "a column with the same meaning stands before it", c.ofName() || slices.Contains(telling, c)
+			message, wrong := "an earlier column has the same meaning", c.ofName() || slices.Contains(telling, c)
 			if !wrong {
 				message += ", and this one is left out"
 			}
-			find(i, wrong, TwiceHeading, c, message, "call one of them something else")
+			find(i, wrong, TwiceHeading, c, message, "rename one of them")
 			c = ""
 		}
 		h.columns[i] = c

@@ -13,7 +13,7 @@ import (
 func ofOriginal(raw []byte) ([]byte, error) {
 	voters, err := desktop.Voters(raw)
 	if err != nil {
-		return nil, sheet.Unreadable("this is no whole "+desktop.VotersFile+" of the original server: "+err.Error(), "copy it again while the original server's programs are closed")
+		return nil, sheet.Unreadable("this is not a complete "+desktop.VotersFile+" of the original server: "+err.Error(), "copy it again while the original server's programs are closed")
 	}
 	var out bytes.Buffer
 	w := csv.NewWriter(&out)

@@ -51,7 +51,7 @@ func (t *table) checkTotals() {
 		read = total.rows
 		if total.sum != all && total.sum != group {
 			t.add(Finding{Line: total.line, Column: Letter(slices.Index(t.heading.columns, Weight)), Field: Weight, Asks: true, Reason: BadTotal, Cell: total.cell,
-				Message: fmt.Sprintf("the weights above this total add up to %d", all), Hint: "see whether somebody is missing or a weight is wrong; agree if only the total is wrong"})
+				Message: fmt.Sprintf("the weights above this total add up to %d", all), Hint: "check whether somebody is missing or a weight is wrong; agree if only the total is wrong"})
 		}
 		group = 0
 	}
@@ -168,7 +168,7 @@ const (
 	removeGone = "remove the line; agree only if the voter can vote"
 )
 
-const orRemove = "agree if it is one voter as it stands; otherwise correct the line, or remove it"
+const orRemove = "agree if it really is one voter; otherwise correct the line, or remove it"
 
 // crosses stand beside the names of the dead.
 const crosses = "†✝✞⚰"
@@ -178,11 +178,11 @@ func (c *cell) doubtName() {
 	words := strings.Fields(vault.Fold(c.text))
 	switch {
 	case strings.Contains(c.text, "?"):
-		c.reportQuestion(Garbled, "a question mark stands in this name: perhaps a letter was lost when the list was saved", "write the letter; agree only if the name is so")
+		c.reportQuestion(Garbled, "this name contains a question mark: perhaps a letter was lost when the list was saved", "write the letter; agree only if the name is correct")
 	case strings.ContainsAny(c.text, crosses) || len(words) > 1 && (words[0] == "late" || isGone(words)):
 		c.reportQuestion(Gone, hasGone, removeGone)
 	case severalNames(c.text, words):
-		c.reportQuestion(SeveralNames, "two people seem to stand in this row, and would have one card and one vote", "give each voter a line; agree only if it is one voter")
+		c.reportQuestion(SeveralNames, "this row seems to name two people, who would share one card and one vote", "give each voter a line; agree only if it is one voter")
 	case unicode.IsDigit([]rune(c.text)[0]), strings.ContainsAny(c.text, "@{}|=\\"):
 		c.reportQuestion(NoPerson, "this does not look like a name", orRemove)
 	}
@@ -245,7 +245,7 @@ func (t *table) findAlone() {
 	for _, i := range t.alone {
 		if i < len(t.rows) && t.rows[i].Person.Name != "" {
 			c := t.nameCell(&t.rows[i])
-			c.reportQuestion(Alone, "nothing stands beside this name, as with the heading of a group", orRemove)
+			c.reportQuestion(Alone, "there is nothing beside this name, so it may be the heading of a group", orRemove)
 		}
 	}
 }

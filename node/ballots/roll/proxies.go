@@ -37,7 +37,7 @@ func (t *table) findHolders() {
 		case t.o.Proxies == 0:
 			wrong("nobody can vote for somebody else in this ballot", "leave the column out, or define a ballot with proxies")
 		case vault.Fold(g.cell.text) == "" || len(found) == 0:
-			wrong("nobody on this list has this name or number, and only voters can vote for somebody else", "write the name or number as it stands in that voter's own line")
+			wrong("nobody on this list has this name or number, and only voters can vote for somebody else", "write the name or number as it appears in that voter's own line")
 		case len(found) > 1:
 			wrong("several voters on this list have this name", "write the number of the right one")
 		case found[0] == g.row:

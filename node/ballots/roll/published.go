@@ -35,7 +35,7 @@ func (t *table) askVoterIDs() {
 		return
 	}
 	t.add(Finding{Line: h.line, Column: Letter(at), Field: Voter, Asks: true, Reason: Published, Cell: quoted(h.cells[at]), Examples: examples,
-		Message: "what stands in this column would be published beside the votes, for ever",
+		Message: "the contents of this column would be published beside the votes, for ever",
 		Hint:    "agree only if it tells nobody who the voters are; otherwise leave the column out, and each voter gets a random number"})
 }
 

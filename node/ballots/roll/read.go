@@ -144,7 +144,7 @@ func Read(in io.Reader, o Options) (*Roll, error) {
 		return nil, err
 	}
 	if t.read == 0 && t.wrong == 0 {
-		return nil, sheet.Unreadable("there are headings, and nobody after them", "see that it is the right file, and whole")
+		return nil, sheet.Unreadable("there are headings, but no voters below them", "check that it is the right file, and complete")
 	}
 	t.settleDates()
 	t.findSame()
@@ -213,7 +213,7 @@ func tableOf(raw []byte, o Options) (found *table, name string, err error) {
 		return nil, "", none
 	}
 	if len(sheets) > 1 {
-		found.add(Finding{Line: found.heading.line, Reason: LeftOut, Message: "the other sheets of this workbook are left out", Hint: "see that nobody stands there"})
+		found.add(Finding{Line: found.heading.line, Reason: LeftOut, Message: "the other sheets of this workbook are left out", Hint: "check that they list no voters"})
 	}
 	return found, name, nil
 }
@@ -230,7 +230,7 @@ func noSheet(sheets []sheet.Sheet) error {
 func newTable(text string, o Options) (*table, error) {
 	text, skipped := o.separator(text)
 	if strings.TrimSpace(text) == "" {
-		return nil, sheet.Unreadable("there is nothing in the file", "see that it is the right one, and whole")
+		return nil, sheet.Unreadable("there is nothing in the file", "check that it is the right one, and complete")
 	}
 	t := &table{o: o, text: text, skipped: skipped}
 	return t, t.findHeading()
@@ -364,13 +364,13 @@ func (t *table) indexDesks() error {
 	if t.o.Otherwise != "" && t.o.Otherwise != Card {
 		label, ok := t.desks[headingKey(t.o.Otherwise)]
 		if !ok {
-			return sheet.Unreadable("the default desk is no desk of the ballot", t.deskChoices())
+			return sheet.Unreadable("the default desk is not a desk of the ballot", t.deskChoices())
 		}
 		t.o.Otherwise = label
 	}
 	if t.o.Otherwise == "" && !t.heading.has(At) {
 		t.add(Finding{Line: t.heading.line, Field: At, Wrong: true, Reason: NoDesk, Message: "no column says who votes by card, and who at which desk",
-			Hint: "add a column with the heading \"card\", or say what holds for all"})
+			Hint: "add a column with the heading \"card\", or choose one way of voting for everybody"})
 	}
 	return nil
 }
@@ -394,7 +394,7 @@ func (t *table) readRows() error {
 		switch {
 		case line < t.heading.line:
 			if !blank(cells) {
-				t.add(Finding{Line: line, Reason: LeftOut, Message: "this line stands above the headings, and is left out", Hint: "see that nobody stands there"})
+				t.add(Finding{Line: line, Reason: LeftOut, Message: "this line is above the headings, and is left out", Hint: "check that they list no voters"})
 			}
 		case line > t.heading.line && !blank(cells):
 			if t.leaveOut(line, cells) {
@@ -409,12 +409,12 @@ func (t *table) readRows() error {
 }
 
 func (t *table) badQuotes(bad *csv.ParseError) {
-	message := "a quotation mark stands where CSV does not have one"
+	message := "there is a quotation mark where CSV does not allow one"
 	if bad.Line > bad.StartLine {
 		message = fmt.Sprintf("a quotation mark opens a cell here, and the cell is not closed as it should be; lines up to %d are lost", bad.Line+t.skipped)
 	}
 	t.add(Finding{Line: bad.StartLine + t.skipped, Wrong: true, Reason: BadQuotes, Message: message,
-		Hint: "a cell with quotation marks stands in quotation marks, and those in it are doubled; spreadsheets write it so"})
+		Hint: "put the cell in quotation marks, and double those inside it, as spreadsheets do"})
 }
 
 func blank(cells []string) bool {

@@ -126,7 +126,7 @@ func (t *table) rightCells(line int, cells []string) bool {
 		return true
 	}
 	t.add(Finding{Line: line, Wrong: true, Reason: WrongCells, Message: fmt.Sprintf("it has %d cells, and there are %d headings", len(cells), headings),
-		Hint: "perhaps " + what + " stands in a cell that is not in quotation marks; save from the spreadsheet again"})
+		Hint: "perhaps " + what + " is in a cell without quotation marks; save from the spreadsheet again"})
 	return false
 }
 
@@ -163,7 +163,7 @@ func (t *table) checkName(row *Row) {
 	case name == "":
 		c.report(true, NoName, "there is no name", "write it, or remove the line")
 	case !strings.ContainsFunc(name, unicode.IsLetter):
-		c.report(true, NoName, "there is no letter in the name", "see that the cells stand in the right columns")
+		c.report(true, NoName, "there is no letter in the name", "check that the cells are in the right columns")
 	case len(name) > vault.MaxField:
 		c.report(true, BadText, fmt.Sprintf("the name is longer than %d bytes", vault.MaxField), "shorten it")
 	default:
@@ -208,13 +208,13 @@ func (c *cell) setText(text string) bool {
 	case strings.ContainsRune(c.text, '\ufffd'):
 		c.report(true, Garbled, "characters were lost here", "type the text again, and "+sheet.SaveAsUTF8)
 	case strings.ContainsAny(c.text, "ÂÃâØÙ") && twice().MatchString(c.text):
-		c.report(true, Garbled, "the text seems to be UTF-8 that was read in another encoding, and saved so", "type the text again, and "+sheet.SaveAsUTF8)
+		c.report(true, Garbled, "the text seems to be UTF-8 that was read in another encoding, and saved that way", "type the text again, and "+sheet.SaveAsUTF8)
 	case strings.HasPrefix(c.text, "="), strings.HasPrefix(c.text, "@"):
-		c.report(true, Formula, "this is a formula, not what it results in", "put values in the place of formulas (paste special), and save again")
+		c.report(true, Formula, "this is a formula, not its value", "replace formulas with their values (paste special), and save again")
 	case c.text[0] == '#' && fails().MatchString(c.text):
-		c.report(true, Formula, "this is what a spreadsheet shows of a formula that fails, or of a column that is too narrow", "see to the cell, and save again")
+		c.report(true, Formula, "this is what a spreadsheet shows of a formula that fails, or of a column that is too narrow", "fix the cell, and save again")
 	case strings.ContainsAny(c.text[:1], "+-") && c.column != Phone && c.column != Phone2:
-		c.report(false, Formula, "this begins like a formula", "see that it is what should stand there")
+		c.report(false, Formula, "this begins like a formula", "check that it is correct")
 		return true
 	default:
 		return true
@@ -227,7 +227,7 @@ func (c *cell) checkField() {
 	switch c.column {
 	case Phone, Phone2, Number, Zip, Voter, House:
 		if short().MatchString(c.text) {
-			c.report(true, Shortened, "the spreadsheet has shortened a long number", "give the column the format of text, type the number again, and save again")
+			c.report(true, Shortened, "the spreadsheet has shortened a long number", "format the column as text, type the number again, and save again")
 			return
 		}
 		if pointed().MatchString(c.text) {
@@ -289,7 +289,7 @@ func (c *cell) checkBorn(d sheet.Date) {
 	case d.Time().After(now):
 		c.report(true, BadDate, "this birth date is in the future", "correct it")
 	case d.Year < now.Year()-oldest:
-		c.report(false, BadDate, fmt.Sprintf("nobody is older than %d years", oldest), "see that it is right")
+		c.report(false, BadDate, fmt.Sprintf("nobody is older than %d years", oldest), "check that it is correct")
 	}
 }
 
@@ -313,7 +313,7 @@ func (t *table) settleDates() {
 		c.checkBorn(d)
 		if n == 0 {
 			c.report(false, UnclearDate, fmt.Sprintf("in %d dates, this one the first, day and month could be either way round; they were read as %s, like the one in line %d",
-				len(t.unclear), order, max(day, month)), "see that it is so")
+				len(t.unclear), order, max(day, month)), "check that this is correct")
 		}
 	}
 }
@@ -325,7 +325,7 @@ func (c *cell) weight() int64 {
 	case grouped().MatchString(text):
 		text = strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r < '0' || r > '9' }), "")
 	case thousands().MatchString(text):
-		c.report(true, BadWeight, "the mark in this weight could part thousands or decimals", "write whole numbers without marks")
+		c.report(true, BadWeight, "the mark in this weight could separate thousands or decimals", "write whole numbers without marks")
 		return 1
 	}
 	n, err := strconv.ParseInt(noCents().ReplaceAllString(text, ""), 10, 64)
@@ -349,7 +349,7 @@ func (c *cell) language() language.Tag {
 func (c *cell) key() election.CardKey {
 	key, err := election.ParseCardKey(strings.ToLower(c.text))
 	if err != nil {
-		c.report(true, BadKey, "this is no public key of a card", "it has 64 hex digits. The voter's computer shows it when the card is made")
+		c.report(true, BadKey, "this is not the public key of a card", "it has 64 hex digits. The voter's computer shows it when the card is made")
 	}
 	return key
 }
@@ -362,7 +362,7 @@ func (c *cell) desk() string {
 	key := headingKey(c.text)
 	label, ok := c.t.desks[key]
 	if !ok && !known().card[key] && !(c.t.heading.own && c.text == ownKey) {
-		c.report(true, UnknownDesk, "this is no desk of the ballot", c.t.deskChoices())
+		c.report(true, UnknownDesk, "this is not a desk of the ballot", c.t.deskChoices())
 	}
 	return label
 }
@@ -413,9 +413,9 @@ func (t *table) findSame() {
 			}
 			switch {
 			case p.Born != "" && same > 0:
-				find(row, Name, true, SamePerson, same, "the same name and birth date stand", "remove one of them; if they are two people, tell them apart by a second name")
+				find(row, Name, true, SamePerson, same, "the same name and birth date appear", "remove one of them; if they are two people, tell them apart by a second name")
 			case other > 0:
-				find(row, Name, false, SameName, other, "the same name stands", "see that they are two people; birth dates tell")
+				find(row, Name, false, SameName, other, "the same name stands", "check that they are two people; birth dates would show it")
 			}
 			firstLine(people, name+"|"+p.Born, row.Line)
 			if p.Born == "" {
@@ -431,12 +431,12 @@ func (t *table) findSame() {
 		}
 		if row.Key != (election.CardKey{}) {
 			if other := firstLine(keys, row.Key.String(), row.Line); other > 0 {
-				find(row, Key, true, SameKey, other, "the same public key stands", "each voter needs a key of his own")
+				find(row, Key, true, SameKey, other, "the same public key appears", "each voter needs a different key")
 			}
 		}
 		if p.Voter != "" {
 			if other := firstLine(voters, p.Voter, row.Line); other > 0 {
-				find(row, Voter, true, SameVoter, other, "the same voter ID stands", "correct one of them, or remove a line")
+				find(row, Voter, true, SameVoter, other, "the same voter ID appears", "correct one of them, or remove a line")
 			}
 		}
 	}

@@ -82,14 +82,14 @@ func (r *running) turn(ctx context.Context) (waits bool) {
 		if ctx.Err() != nil {
 			return false
 		}
-		r.tell(id, err)
+		r.logFailure(id, err)
 		waits = waits || !r.over[id]
 	}
 	return waits
 }
 
-// tell writes into the log why something could not be done, once as long as that stays so.
-func (r *running) tell(id record.ContentID, err error) {
+// logFailure writes into the log why something could not be done, once as long as that stays so.
+func (r *running) logFailure(id record.ContentID, err error) {
 	var text string
 	if err != nil {
 		text = err.Error()
@@ -107,7 +107,7 @@ func (r *running) ballot(ctx context.Context, id record.ContentID) error {
 		if err != nil {
 			return err
 		}
-		if _, step, _, err := r.look(ctx, secret); err != nil || step.Action == "" {
+		if _, step, _, err := r.nextStep(ctx, secret); err != nil || step.Action == "" {
 			return err
 		}
 		// What is owed is found out once more, from all that the store holds. If this node may sign before that, its
@@ -118,7 +118,7 @@ func (r *running) ballot(ctx context.Context, id record.ContentID) error {
 		if err := r.Elections.Update(ctx); err != nil {
 			return err
 		}
-		def, step, seen, err := r.look(ctx, secret)
+		def, step, seen, err := r.nextStep(ctx, secret)
 		if err != nil || step.Action == "" {
 			return err
 		}
@@ -141,8 +141,8 @@ func (r *running) ballot(ctx context.Context, id record.ContentID) error {
 	}
 }
 
-// look finds out what this node says next in a ballot.
-func (r *running) look(ctx context.Context, secret *Secret) (*election.Definition, Step, *Seen, error) {
+// nextStep finds out what this node says next in a ballot.
+func (r *running) nextStep(ctx context.Context, secret *Secret) (*election.Definition, Step, *Seen, error) {
 	def, err := r.Elections.Definition(ctx, secret.Ballot)
 	if errors.As(err, new(*election.UnknownBallotError)) { // its definition is on its way
 		return nil, Step{}, nil, nil

@@ -81,14 +81,14 @@ func (s *Secret) Bytes() ([]byte, error) {
 func Parse(raw []byte) (*Secret, error) {
 	f := new(secretFile)
 	if err := json.Unmarshal(raw, f); err != nil {
-		return nil, errors.New("it is no trustee's secret")
+		return nil, errors.New("it is not a trustee's secret")
 	}
 	seed, err := hex.DecodeString(f.Seed)
 	switch {
 	case f.Version > version:
 		return nil, &durable.NewerError{Version: f.Version, Known: version}
 	case f.Version < 1 || err != nil || len(seed) != len(sealed.TrusteeSeed{}) || f.Trustee < 1 || f.Trustee > sealed.MaxTrustees || f.Network.IsZero() || f.Ballot == (record.ContentID{}):
-		return nil, errors.New("it is no trustee's secret, or only a part of one")
+		return nil, errors.New("it is not a trustee's secret, or only part of one")
 	}
 	return &Secret{f.Network, f.Ballot, f.Trustee, sealed.TrusteeSeed(seed), f.Sum, (*election.Place)(f.Counted)}, nil
 }

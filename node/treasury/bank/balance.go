@@ -259,7 +259,7 @@ func (r *reading) balanced(p *part, entries []entry) (_ []entry, whole bool) {
 				entries = bare
 			}
 		case !told:
-			r.wrong(entries[i].Line.Line, "nothing tells whether its amount has the fee in it: if so say %s, and otherwise %s", r.Say(SayColumns, r.heading(Fee)+"=ignore"), r.Say(SayColumns, r.heading(Fee)+"=fee"))
+			r.wrong(entries[i].Line.Line, "it is unclear whether its amount includes the fee: if so say %s, and otherwise %s", r.Say(SayColumns, r.heading(Fee)+"=ignore"), r.Say(SayColumns, r.heading(Fee)+"=fee"))
 			return nil, false
 		}
 	}
@@ -287,7 +287,7 @@ func (r *reading) balanced(p *part, entries []entry) (_ []entry, whole bool) {
 	case owed:
 		r.wrong(at, "the balance goes the other way than the amounts: say %s if what has no minus left the account, or %s if the balance is what is owed", r.Say(SayOut, "+"), r.Say(SayOut, "-"))
 	default:
-		hint := "get the file again, whole"
+		hint := "get the complete file again"
 		if balance := r.heading(Balance); balance != "" {
 			hint += "; if lines were taken out on purpose, say " + r.Say(SayColumns, balance+"=ignore")
 		}

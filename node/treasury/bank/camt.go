@@ -79,7 +79,7 @@ func (r *reading) camt(text string) error {
 		}
 		line, _ := d.InputPos()
 		if err != nil || depth > maxDepth {
-			return sheet.Unreadable(fmt.Sprintf("this is XML that breaks off or is damaged at line %d", line), "save it from your bank's pages again")
+			return sheet.Unreadable(fmt.Sprintf("this is XML that breaks off or is damaged at line %d", line), "save it from your bank's website again")
 		}
 		switch token.(type) {
 		case xml.EndElement:
@@ -111,7 +111,7 @@ func (r *reading) camt(text string) error {
 			continue
 		}
 		if err = d.DecodeElement(into, &start); err != nil {
-			return sheet.Unreadable(fmt.Sprintf("this is XML that breaks off or is damaged at line %d", line), "save it from your bank's pages again")
+			return sheet.Unreadable(fmt.Sprintf("this is XML that breaks off or is damaged at line %d", line), "save it from your bank's website again")
 		}
 		depth--
 		switch of := into.(type) {
@@ -144,7 +144,7 @@ func camtSign(side string) string {
 // camtEntry adds an entry. One of several payments becomes a line for each, if they make up its amount.
 func (r *reading) camtEntry(line int, e *camtEntry) error {
 	if side := strings.TrimSpace(e.Side); side != "DBIT" && side != "CRDT" {
-		r.wrong(line, "nothing says whether its amount came in or left; save the file from your bank's pages again")
+		r.wrong(line, "nothing says whether its amount came in or left; save the file from your bank's website again")
 	}
 	s := moves
 	if status := strings.TrimSpace(e.Status.Value + e.Status.Code); status != "BOOK" && status != "" {

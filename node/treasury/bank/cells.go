@@ -123,7 +123,7 @@ func (r *reading) units(text string) (int64, string) {
 	}
 	units, err := book.Asset(r.asset.Name() + "/0").Units(whole + decimals)
 	if err != nil {
-		return 0, "its amount is too great"
+		return 0, "its amount is too large"
 	}
 	if a.negative {
 		units = -units

@@ -19,7 +19,7 @@ import (
 // Formats names those that are read, as people ask their bank for them.
 const Formats = "CSV, CAMT.053, MT940, OFX or QIF"
 
-const askFor = "ask your bank's pages for the statement as " + Formats
+const askFor = "download the statement from your bank's website as " + Formats
 
 // part is the statement of some days in a file: banks put several into one.
 type part struct {
@@ -113,7 +113,7 @@ var others = []struct {
 	{regexp.MustCompile(`^0{5}\d{9}05[^\n]{100,}`), "CODA"},
 	{regexp.MustCompile(`^11\d{18}\d{12}[12]\d{14}`), "Norma 43"},
 	{regexp.MustCompile(`^01\d{5} {4}\d{5}[^\n]{90,}`), "CFONB 120"},
-	{regexp.MustCompile(`(?i)^<(!doctype )?html`), "a page of the web"},
+	{regexp.MustCompile(`(?i)^<(!doctype )?html`), "a web page"},
 }
 
 // file takes the lines of a file, whatever its format.
@@ -121,7 +121,7 @@ func (r *reading) file(text string) error {
 	start := strings.TrimLeft(text[:min(len(text), 4096)], " \t\r\n")
 	switch {
 	case start == "":
-		return sheet.Unreadable("the file is empty", "save the statement from your bank's pages once more")
+		return sheet.Unreadable("the file is empty", "save the statement from your bank's website once more")
 	case strings.Contains(strings.ToUpper(start), "<OFX>") || strings.HasPrefix(start, "OFXHEADER"):
 		return r.finishParts(r.ofx(text))
 	case strings.HasPrefix(start, "<") && !others[len(others)-1].begins.MatchString(start):

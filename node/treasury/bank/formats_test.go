@@ -29,7 +29,7 @@ func TestFormats(t *testing.T) {
 		"CAMT": {camtHead + opening + closing + gifts + paid + pending + camtFoot,
 			"5 2026-11-16 2000 Ann & Ben| 0\n5 2026-11-16 3000 Eve|gift 0\n6 2026-11-17 -500 Shop| 0\nunmoved [7]\n"},
 		"CAMT on one line":        {strings.ReplaceAll(camtHead+gifts+paid+camtFoot, "\n", ""), "1 2026-11-16 2000 Ann & Ben| 0\n2 2026-11-16 3000 Eve|gift 0\n3 2026-11-17 -500 Shop| 0\n"},
-		"CAMT, a line is missing": {camtHead + opening + closing + gifts + camtFoot, "4: " + broken + "; get the file again, whole\n"},
+		"CAMT, a line is missing": {camtHead + opening + closing + gifts + camtFoot, "4: " + broken + "; get the complete file again\n"},
 		"CAMT in Latin-1":         {strings.Replace(camtHead+paid, "UTF-8", "ISO-8859-1", 1) + strings.Replace(paid, "Shop", "B\xe4cker", 1) + camtFoot, "3 2026-11-17 -500 Shop| 0\n4 2026-11-17 -500 Bäcker| 0\n"},
 		"MT940 of Germany": {"{1:F01BANKDEFF0000}{4:\r\n:20:STARTUMS\r\n:25:99999999/1\r\n:28C:1/1\r\n:60F:C261230EUR100,00\r\n:61:2612311231CR50,5NTRFNONREF//X\r\n:86:166?00GUTSCHRIFT?20EREF+N1?21SVWZ+Spende fuer B?22rot?30X?31DE11?32Anna ?33Geberin\r\n" +
 			":61:2612310101D5,NCHGNONREF\r\n:86:808?00ENTGELT\r\n:61:2701020102RC0,5NRTINONREF\r\n:62F:C270102EUR145,00\r\n:86:every text after it\r\n-}",
@@ -37,7 +37,7 @@ func TestFormats(t *testing.T) {
 		"MT940 of the Netherlands": {":20:940\n:25:NL00\n:60F:C261115EUR100,00\n:61:261116C50,00NTRFEREF\n:86:/TRTP/SEPA OVERBOEKING/IBAN/NL00/BIC/X/NAME/J. Smit/REMI/gift/EREF/1\n" +
 			":61:261116D10,00NTRFEREF\n:86:/CNTP/NL01/BANKNL2A/Winkel///REMI/USTD//brood/\n:62F:C261116EUR140,00\n-\n:20:940\n:25:NL00\n:60F:C261116EUR140,00\n:61:261117C1,00NTRFX\n:86:plain words\n:62F:C261117EUR141,00\n-\n",
 			"4 2026-11-16 5000 J. Smit|gift 0\n6 2026-11-16 -1000 Winkel|brood 0\n13 2026-11-17 100 |plain words 0\n"},
-		"MT940, a line is missing": {":20:1\n:25:1\n:60F:C261115EUR100,00\n:61:261116C50,00NTRFX\n:62F:D261116EUR150,00\n", "5: " + broken + "; get the file again, whole\n"},
+		"MT940, a line is missing": {":20:1\n:25:1\n:60F:C261115EUR100,00\n:61:261116C50,00NTRFX\n:62F:D261116EUR150,00\n", "5: " + broken + "; get the complete file again\n"},
 		"OFX 1": {"OFXHEADER:100\nDATA:OFXSGML\n\n<OFX><BANKMSGSRSV1><STMTTRNRS><STMTRS><CURDEF>EUR<BANKACCTFROM><ACCTID>1</BANKACCTFROM><BANKTRANLIST>\n" +
 			"<STMTTRN><TRNTYPE>CREDIT<DTPOSTED>20261116120000[0:GMT]<TRNAMT>50.00<FITID>1<NAME>Ann &amp; Ben<MEMO>gift</STMTTRN>\n<STMTTRN><TRNTYPE>SRVCHG<DTPOSTED>20261117<TRNAMT>-5.00<FITID>2\n</BANKTRANLIST><LEDGERBAL><BALAMT>45.00</LEDGERBAL></STMTRS></STMTTRNRS></BANKMSGSRSV1></OFX>",
 			"5 2026-11-16 5000 Ann & Ben|gift 0\n6 2026-11-17 -500 |fee 0\n"},
@@ -60,7 +60,7 @@ func TestFormats(t *testing.T) {
 		"%PDF-1.7\n":                      "a PDF document",
 		"PK\x03\x04statement.xml":         "a zip archive",
 		`{"transactions": []}`:            "JSON",
-		"<!DOCTYPE html><html>":           "a page of the web",
+		"<!DOCTYPE html><html>":           "a web page",
 		"<Document><CstmrCdtTrfInitn/>":   "PAIN",
 		"<D><BkToCstmrDbtCdtNtfctn/></D>": "CAMT.054",
 		"<Document><Stmt>":                "damaged",

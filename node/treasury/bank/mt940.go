@@ -70,7 +70,7 @@ func (r *reading) mt940(text string) error {
 		case "60F", "60M", "62F", "62M":
 			m := mt940Balance().FindStringSubmatch(f.all)
 			if m == nil {
-				r.wrong(f.line, "its balance cannot be read; save the file from your bank's pages again")
+				r.wrong(f.line, "its balance cannot be read; save the file from your bank's website again")
 				break
 			}
 			currency = m[3]
@@ -94,7 +94,7 @@ func (r *reading) mt940(text string) error {
 func (r *reading) mt940Entry(line int, said, info, currency string) error {
 	m := mt940Entry().FindStringSubmatch(said)
 	if m == nil {
-		r.wrong(line, "it cannot be read as a line of MT940; save the file from your bank's pages again")
+		r.wrong(line, "it cannot be read as a line of MT940; save the file from your bank's website again")
 		return nil
 	}
 	s, sign := moves, "+"

@@ -73,7 +73,7 @@ func (r *reading) table(text string) error {
 	}
 	bad := func(line int) {
 		if line > from {
-			r.wrong(line+skipped, "its quotation marks are not as CSV has them")
+			r.wrong(line+skipped, "its quotation marks are not valid CSV")
 		}
 	}
 	kept := 0
@@ -114,7 +114,7 @@ func (r *reading) headed(text, separators string) (from int, comma rune) {
 }
 
 func tooLong() error {
-	return sheet.Unreadable(fmt.Sprintf("the statement has more than %d lines", MaxLines), "take it apart, into whole days")
+	return sheet.Unreadable(fmt.Sprintf("the statement has more than %d lines", MaxLines), "split it into whole days")
 }
 
 // rows yields the rows of a table with the lines on which they begin, and calls bad for those that are
@@ -247,7 +247,7 @@ func (r *reading) read(of *row) (e entry, moved bool) {
 		r.wrong(of.line, "%s", why)
 	}
 	if of.state == unclear {
-		r.wrong(of.line, "nothing tells whether it moved money: its status is not known; remove the line if it did not, or say %s if the column means something else", r.Say(SayColumns, r.heading(Status)+"=ignore"))
+		r.wrong(of.line, "it is unclear whether it moved money: its status is not known; remove the line if it did not, or say %s if the column means something else", r.Say(SayColumns, r.heading(Status)+"=ignore"))
 	}
 	date := of.cells[Date]
 	d, bad := readDate(date)

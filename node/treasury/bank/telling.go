@@ -60,7 +60,7 @@ func (r *reading) detectColumns(text string, separators string) (line int, separ
 		}
 	}
 	if len(best.rows) == 0 || len(best.rows[0]) < 2 {
-		return 0, 0, sheet.Unreadable("this is no table with a date and an amount in "+r.asset.Name()+" in its lines, and none of the formats that are read", askFor)
+		return 0, 0, sheet.Unreadable("this is not a table with a date and an amount in "+r.asset.Name()+" in its lines, and none of the formats that are read", askFor)
 	}
 	width := len(slices.MaxFunc(best.rows, func(a, b []string) int { return len(a) - len(b) }))
 	isHeading := slices.ContainsFunc(r.headings, func(cell string) bool { return strings.ContainsFunc(cell, unicode.IsLetter) }) &&
@@ -195,7 +195,7 @@ func (u *unheaded) amounts(money []int) error {
 	if u.apart(free) {
 		return sheet.Unreadable(listed+". One has what came in, and another what left", "say which is which: "+u.Say(SayColumns, names[0]+"=out", names[1]+"=in")+", or the other way round")
 	}
-	return sheet.Unreadable(listed+", and nothing tells which of them moved", "say what each is, such as: "+u.Say(SayColumns, names[0]+"=amount", names[len(names)-1]+"=ignore"))
+	return sheet.Unreadable(listed+", and it is unclear which of them moved", "say what each is, such as: "+u.Say(SayColumns, names[0]+"=amount", names[len(names)-1]+"=ignore"))
 }
 
 // apart reports whether each line has an amount in one of two columns.

@@ -64,7 +64,7 @@ func TestTold(t *testing.T) {
 		"Tag,Eins,Zwei\n2026-11-13,-5.00,-6.00\n2026-11-14,-7.00,-9.00\n":                                               `columns Eins=amount, Zwei=ignore`,
 		"Date,Amount,Currency\n2026-11-13,5,USD\n":                                                                      "account in their currency",
 		"Date,Amount,Product\n2026-11-13,2,Current\n2026-11-13,3,Savings\n":                                             `number Current`,
-		"Dear members,\nour account holds more than it did.\n":                                                          "ask your bank",
+		"Dear members,\nour account holds more than it did.\n":                                                          "download the statement",
 		"<OFX><STMTRS><ACCTID>11<STMTTRN><TRNAMT>5.00</STMTTRN><STMTRS><ACCTID>22<STMTTRN><TRNAMT>5.00</STMTTRN></OFX>": `number 11`,
 	} {
 		_, err := Read(strings.NewReader(in), "EUR/2", Mapping{})

@@ -215,7 +215,7 @@ func (r *reading) findCard() error {
 	}
 	card := slices.ContainsFunc(r.headings, func(heading string) bool { return cards()[key(heading)] })
 	if turned && straight || card && !turned && !straight && !slices.Contains(r.columns, Balance) {
-		return sheet.Unreadable("this is a card's statement, and nothing tells whether purchases are the amounts with a minus or those without",
+		return sheet.Unreadable("this is a card's statement, and it is unclear whether purchases are the amounts with a minus or those without",
 			"look at one that you know: say "+r.Say(SayOut, "-")+" if it has a minus, or "+r.Say(SayOut, "+")+" if it has none")
 	}
 	r.way.turned = turned

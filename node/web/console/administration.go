@@ -149,7 +149,7 @@ func (c *console) setRoles(x *web.Exchange) error {
 		}
 	}
 	if name == x.User.Name && take.Has(accounts.Admin) {
-		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "nobody takes the role admin from himself", Hint: "another administrator can do it"}
+		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "you cannot remove your own role admin", Hint: "another administrator can do it"}
 	}
 	return c.changeUserAndReturn(x, "user role", name, fmt.Sprintf("given %v, taken %v", give, take), func() error {
 		_, err := c.users.ChangeRoles(x.Context(), name, give, take)

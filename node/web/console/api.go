@@ -370,7 +370,7 @@ func (c *console) apiBallotEvents(x *web.Exchange) error {
 	var after ledger.Hash
 	if p.After != "" {
 		if after, err = ledger.ParseHash(p.After); err != nil {
-			return web.BadRequest("give what the page before had as next, or leave it out", "after is no event of this list")
+			return web.BadRequest("give what the page before had as next, or leave it out", "after is not an event of this list")
 		}
 	}
 	q := ballots.EventsQuestion{BallotQuestion: c.ballotQuestion(x), Class: count.Class(x.URL.Query().Get("class")), Reason: count.Reason(x.URL.Query().Get("reason")), After: after, Rows: p.Rows + 1}
@@ -404,7 +404,7 @@ func (c *console) apiJournal(x *web.Exchange) error {
 	before := math.MaxInt
 	if p.After != "" {
 		if before, err = strconv.Atoi(p.After); err != nil || before < 1 {
-			return web.BadRequest("give what the page before had as next, or leave it out", "after is no place in the journal")
+			return web.BadRequest("give what the page before had as next, or leave it out", "after is not a place in the journal")
 		}
 	}
 	type line struct {

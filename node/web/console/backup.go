@@ -136,7 +136,7 @@ func (c *console) sendBackup(x *web.Exchange) error {
 	}
 	x.SetFileHeaders("backup "+fileName(m.Name)+" "+m.Time.Format(time.DateOnly)+".tar", "application/x-tar")
 	if err := backup.Pack(x.Context(), dir, x.LongAnswer()); err != nil {
-		c.log.Warn("a backup was not saved as a whole", x.LogAttr(), "error", err)
+		c.log.Warn("a backup was not saved completely", x.LogAttr(), "error", err)
 		panic(http.ErrAbortHandler) // so that the browser notices
 	}
 	return os.RemoveAll(dir)

@@ -143,10 +143,10 @@ func (c *console) readStatementForm(x *web.Exchange) (*bankData, error) {
 	each := func(typed string) []string { return strings.FieldsFunc(typed, func(r rune) bool { return r == ';' }) }
 	var ok bool
 	if data.Read.Columns, ok = bank.ReadColumns(each(data.Map)); !ok {
-		return nil, web.BadRequest("write each column as Heading=amount, with semicolons between them", "what the columns are cannot be read")
+		return nil, web.BadRequest("write each column as Heading=amount, with semicolons between them", "the list of columns cannot be read")
 	}
 	if data.Read.Transfers, ok = bank.ReadPairs(each(data.Transfers)); !ok {
-		return nil, web.BadRequest("write each as Words=Account, with semicolons between them", "what the transfers are cannot be read")
+		return nil, web.BadRequest("write each as Words=Account, with semicolons between them", "the list of transfers cannot be read")
 	}
 	for _, row := range rowsTyped(x, "line-", "ref", "mark", "what", "who", "account", "fund", "category", "settles") {
 		if data.Typed.Answers == nil {
@@ -205,7 +205,7 @@ func (c *console) statementSent(x *web.Exchange) ([]byte, error) {
 	}
 	raw, err := base64.StdEncoding.DecodeString(back)
 	if err != nil {
-		return nil, web.BadRequest("choose the file again", "the statement did not come back whole")
+		return nil, web.BadRequest("choose the file again", "the statement came back incomplete")
 	}
 	return raw, nil
 }

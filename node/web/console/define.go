@@ -176,7 +176,7 @@ func (c *console) readDraft(x *web.Exchange) (*ballots.BallotDraft, error) {
 		text := get(name)
 		n, err := strconv.Atoi(text)
 		if text != "" && err != nil && wrong == nil {
-			wrong = web.BadRequest("", "%s: %q is no whole number", what, web.Shorten(text))
+			wrong = web.BadRequest("", "%s: %q is not a whole number", what, web.Shorten(text))
 		}
 		return n
 	}
@@ -187,7 +187,7 @@ func (c *console) readDraft(x *web.Exchange) (*ballots.BallotDraft, error) {
 		}
 		var part [2]int64
 		if n, err := fmt.Sscanf(text+" ", "%d/%d ", &part[0], &part[1]); (n != 2 || err != nil) && wrong == nil {
-			wrong = web.BadRequest("", "%q is no share: want one such as 1/2", web.Shorten(text))
+			wrong = web.BadRequest("", "%q is not a share: want one such as 1/2", web.Shorten(text))
 		}
 		if get(least) != "" {
 			return &ballots.DraftThreshold{Least: part}

@@ -230,7 +230,7 @@ func (c *console) readDeskAct(x *web.Exchange, data *deskData) (ballots.Act, err
 		return a, nil
 	}
 	if !slices.Contains(deskActions, a.Action) || a.Voter == "" {
-		return a, web.BadRequest("begin with the voter's ID", "the form is not whole")
+		return a, web.BadRequest("begin with the voter's ID", "the form is incomplete")
 	}
 	a.Chosen = x.PostForm["chosen"]
 	return a, nil

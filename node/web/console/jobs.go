@@ -26,7 +26,7 @@ type job struct {
 }
 
 // errJobRunning says that the same job is still running.
-var errJobRunning = &problem.Problem{Class: problem.ClassFailure, Reason: "goes-on", Message: "this is being done already", Hint: "wait until it has ended"}
+var errJobRunning = &problem.Problem{Class: problem.ClassFailure, Reason: "goes-on", Message: "this is already in progress", Hint: "wait until it has ended"}
 
 // startJob starts a job, unless one with the same name is running.
 func (c *console) startJob(name string, do func(context.Context, problem.Progress) (any, error)) error {

@@ -133,7 +133,7 @@ func (c *console) enterList(x *web.Exchange) error {
 	}
 	raw, err := base64.StdEncoding.DecodeString(x.PostFormValue("list"))
 	if err != nil {
-		return web.BadRequest("choose the file again", "the list did not come back whole")
+		return web.BadRequest("choose the file again", "the list came back incomplete")
 	}
 	if c.vault.Locked() {
 		return vault.ErrLocked

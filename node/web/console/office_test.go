@@ -83,7 +83,7 @@ func TestOffice(t *testing.T) {
 		t.Error("the cards are still there")
 	}
 	voter := ballot + "/voter/" + regexp.MustCompile(`/voter/([0-9a-f]+)"`).FindStringSubmatch(s.Post(c, ballot+"/voters", "find", "plantagenet").Text)[1]
-	s.Confirm(c, voter+"/card", "Zephyrine &lt;b&gt;", "is worth nothing from then on", "The cards lead to")
+	s.Confirm(c, voter+"/card", "Zephyrine &lt;b&gt;", "is void from then on", "The cards lead to")
 	name := regexp.MustCompile(`card-[0-9a-f]+\.html`).FindString(s.Get(c, ballot+"/voters").Text)
 	s.Post(c, ballot+"/cards", "file", name).Want(t, http.StatusOK, votingPage+"/</b>")
 

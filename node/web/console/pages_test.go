@@ -58,7 +58,7 @@ func TestParties(t *testing.T) {
 	s.WaitFor(c, "/", "not connected to this node")
 
 	s.Accuse(g, key)
-	s.Get(c, "/").Want(t, http.StatusOK, "signed two histories", "South signed what cannot all be true")
+	s.Get(c, "/").Want(t, http.StatusOK, "signed two histories", "South signed contradictory statements")
 	page := s.Get(c, "/network").Want(t, http.StatusOK, "signed two different entries")
 	file := regexp.MustCompile(`/network/evidence/[0-9a-f]+`).FindString(page.Text)
 	_, err = records.VerifyEvidence(strings.NewReader(s.Get(c, file).Want(t, http.StatusOK).Text), "evidence", g)
@@ -152,7 +152,7 @@ func TestAdministration(t *testing.T) {
 	s.Post(c, "/administration/users/password", "name", "anna", "password", webtest.Password+"!").Want(t, http.StatusSeeOther)
 	s.Post(c, "/administration/users/enrol", "name", "anna").Want(t, http.StatusOK, "The old one stops working at once")
 	s.Post(c, "/administration/users/enrol", "name", "anna", "sure", "yes").Want(t, http.StatusOK, `<svg class="qr"`)
-	s.Post(c, "/administration/users/roles", "name", "anna").Want(t, http.StatusBadRequest, "nobody takes the role admin from himself")
+	s.Post(c, "/administration/users/roles", "name", "anna").Want(t, http.StatusBadRequest, "you cannot remove your own role admin")
 	s.Post(c, "/administration/users/delete", "name", "carol").Want(t, http.StatusBadRequest)
 	s.Post(c, "/administration/users/delete", "name", "carol", "again", "carol").Want(t, http.StatusSeeOther)
 

@@ -188,7 +188,7 @@ func (c *console) sendRecords(x *web.Exchange) error {
 	r := c.Node.Reader()
 	x.SetFileHeaders("records "+fileName(r.Genesis().Name)+" "+time.Now().Format(time.DateOnly)+".entries", "application/octet-stream")
 	if _, err := r.ExportEntries(x.Context(), x.LongAnswer(), func(uint64) {}); err != nil {
-		c.log.Warn("the records were not saved as a whole", x.LogAttr(), "error", err)
+		c.log.Warn("the records were not saved completely", x.LogAttr(), "error", err)
 		panic(http.ErrAbortHandler) // so that the browser notices
 	}
 	return nil

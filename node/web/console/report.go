@@ -87,7 +87,7 @@ func (c *console) showReport(x *web.Exchange) error {
 		}
 		return x.SendFile(data.Kind+".html", "text/html; charset=utf-8", out.Bytes())
 	default:
-		return web.BadRequest("", "there is no form %q; want csv or html", web.Shorten(as))
+		return web.BadRequest("", "there is no format %q; want csv or html", web.Shorten(as))
 	}
 }
 

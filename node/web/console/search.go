@@ -46,7 +46,7 @@ func (c *console) showSearch(x *web.Exchange) error {
 	if text := x.URL.Query().Get("after"); text != "" {
 		var err error
 		if after, err = strconv.Atoi(text); err != nil || after < 0 {
-			return web.BadRequest("begin at its first page", "after is no place in this list")
+			return web.BadRequest("begin at its first page", "after is not a place in this list")
 		}
 	} else {
 		data.Now = c.feed.currentID()

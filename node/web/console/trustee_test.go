@@ -85,7 +85,7 @@ func TestTrustee(t *testing.T) {
 	s.UploadAs(officer, key+"/restore", "file", saved.Text).Want(t, http.StatusOK, "never overwritten")
 	nodetest.Must(t, trustee.In(dir).Forget(t.Context(), defined.Ballot.ID)) // its disk broke
 	s.Get(officer, key).Want(t, http.StatusOK, "This machine does not have the part")
-	s.UploadAs(officer, key+"/restore", "file", "{}").Want(t, http.StatusOK, "no trustee")
+	s.UploadAs(officer, key+"/restore", "file", "{}").Want(t, http.StatusOK, "not a trustee")
 	s.UploadAs(officer, key+"/restore", "file", saved.Text).Want(t, http.StatusSeeOther)
 	s.Get(officer, key).Want(t, http.StatusOK, "Save a copy")
 	s.KeepsSecret(regexp.MustCompile(`"seed": "([0-9a-f]+)"`).FindStringSubmatch(saved.Text)[1])

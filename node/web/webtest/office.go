@@ -140,7 +140,7 @@ func (s *Site) Vote(c *http.Client, ballot string) {
 		last = slip
 	}
 	slip := regexp.MustCompile(`(?s)class="code">([^<]+)<br>([^<]+)<`).FindStringSubmatch(last.Text)
-	page := s.Post(c, desk, "voter", slip[1]+"-"+slip[2]).Want(t, http.StatusOK, "What stands in the ledger for this slip", "This vote counts.", "This is not what I did.")
+	page := s.Post(c, desk, "voter", slip[1]+"-"+slip[2]).Want(t, http.StatusOK, "What the ledger has for this slip", "This vote counts.", "This is not what I did.")
 	CheckPage(t, "objection", page.Text)
 	objection := []string{"action", "challenge", "code", slip[1] + "-" + slip[2], "text", "I chose <b>Yes</b>"}
 	page = s.Post(c, desk+"/review", objection...).Want(t, http.StatusOK, "Carla", "Publishes this objection to the vote", "I chose &lt;b&gt;Yes")

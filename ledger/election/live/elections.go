@@ -128,7 +128,7 @@ func (e *Elections) first(ctx context.Context) error {
 				began = true
 			} else {
 				e.mu.Lock()
-				e.look()
+				e.snapshotGraph()
 				e.mu.Unlock()
 			}
 			return e.take(ctx, batch)
@@ -221,7 +221,7 @@ func (e *Elections) goOn(ctx context.Context) error {
 // any more.
 func (e *Elections) begin(ctx context.Context, next *store.Held) error {
 	e.mu.Lock()
-	e.look()
+	e.snapshotGraph()
 	e.events.Grow(int(e.store.Count(election.KindBallot) + e.store.Count(election.KindVote)))
 	e.mu.Unlock()
 	var gone []count.ID
@@ -254,8 +254,8 @@ func (e *Elections) begin(ctx context.Context, next *store.Held) error {
 	return nil
 }
 
-// look looks at the entries that are counted now. The caller holds mu.
-func (e *Elections) look() {
+// snapshotGraph takes the entries that are counted now. The caller holds mu.
+func (e *Elections) snapshotGraph() {
 	e.counted.View(func(g *count.Graph, _ *count.Counter, _ *store.Held) { g.Snapshot(e.graph) })
 }
 
