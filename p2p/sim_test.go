@@ -26,6 +26,7 @@ func TestConverge(t *testing.T) {
 		for i := range sims(t) / size.part {
 			seed := uint64(size.honest*1000 + i)
 			t.Run(fmt.Sprintf("%d nodes, seed %d", size.honest, seed), func(t *testing.T) {
+				t.Parallel()
 				synctest.Test(t, func(t *testing.T) { converge(t, seed, size.honest, size.liars, size.steps) })
 			})
 		}
@@ -150,6 +151,7 @@ func TestConvergeOpen(t *testing.T) {
 	count := ledgertest.Number(t, "PYVNODE_STRANGERS", 2000/ledgertest.Stride)
 	for seed := range uint64(max(1, sims(t)/16)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
 			synctest.Test(t, func(t *testing.T) { convergeOpen(t, seed, 5, count) })
 		})
 	}
