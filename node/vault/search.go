@@ -18,7 +18,10 @@ const MaxFound = 1000
 func Fold(text string) string {
 	var out strings.Builder
 	gap := false
+	text = strings.ToValidUTF8(text, " ") // normalising would pass over the character after a stray byte
+	text = norm.NFKD.String(text)         // first, since it makes capitals of some characters, as of ™
 	for _, r := range norm.NFKD.String(cases.Fold().String(text)) {
+		r = unicode.ToLower(r) // folding swaps the cases of Cherokee
 		if unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf) || r == tatweel || r == '\'' || r == '’' {
 			continue
 		}

@@ -37,6 +37,16 @@ func TestFold(t *testing.T) {
 	}
 }
 
+// TestFoldEveryCharacter: folding what is folded changes nothing.
+func TestFoldEveryCharacter(t *testing.T) {
+	t.Parallel()
+	for r := range rune(0x20000) { // beyond are ideographs, which have no cases
+		if once := Fold(string(r)); Fold(once) != once {
+			t.Errorf("%U is compared as %q, and that as %q", r, once, Fold(once))
+		}
+	}
+}
+
 func FuzzFold(f *testing.F) {
 	f.Add("Núñez ٠١٢")
 	f.Fuzz(func(t *testing.T, text string) {
