@@ -51,6 +51,12 @@ func BenchmarkPages(b *testing.B) {
 			for end := time.Now().Add(10 * time.Minute); one.site.Get(one.c, path).StatusCode == http.StatusServiceUnavailable && time.Now().Before(end); {
 				time.Sleep(100 * time.Millisecond) // the first count is under way
 			}
+			for range 20 { // the overview does not wait for the first reading of the books, and gives up after a second
+				begin := time.Now()
+				if one.site.Get(one.c, path); time.Since(begin) < time.Second {
+					break
+				}
+			}
 			for b.Loop() {
 				one.site.Get(one.c, path).Want(b, http.StatusOK)
 			}
