@@ -19,7 +19,7 @@ func Fold(text string) string {
 	var out strings.Builder
 	gap := false
 	text = strings.ToValidUTF8(text, " ") // normalising would pass over the character after a stray byte
-	text = norm.NFKD.String(text)         // first, since it makes capitals of some characters, as of ™
+	text = norm.NFKD.String(text)         // before folding, because it turns some characters into capitals, such as ™
 	for _, r := range norm.NFKD.String(cases.Fold().String(text)) {
 		r = unicode.ToLower(r) // folding swaps the cases of Cherokee
 		if unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf) || r == tatweel || r == '\'' || r == '’' {

@@ -101,8 +101,8 @@ func (c *console) waitingApprovals(ctx context.Context, x *web.Exchange, _ *heal
 	return all, err
 }
 
-// readBooks reads the books to their end in the background. After a start that can take longer than a page waits, and each
-// visit would begin again.
+// readBooks reads the books to their end in the background. After a start, that can take longer than a page waits, and each
+// visit would otherwise begin again.
 func (c *console) readBooks() {
 	_ = c.startJob("read books", func(ctx context.Context, p problem.Progress) (any, error) { // fails only if it runs already, or the node stops
 		return c.Node.Books(nil).List(ctx, books.ListBooks{}, p)
