@@ -50,6 +50,12 @@ func (p *Pipeline) Add(batch []*ledger.Entry) error {
 	return p.add(func() (*Prepared, error) { return p.s.Prepare(batch, LastSignature) })
 }
 
+// AddVerified is Add with every signature checked at once, as by [Store.Ingest], which leaves nothing
+// for [Store.VerifySignatures] to read again.
+func (p *Pipeline) AddVerified(batch []*ledger.Entry) error {
+	return p.add(func() (*Prepared, error) { return p.s.Prepare(batch, EverySignature) })
+}
+
 // AddDisputed is Add for disputed entries, which are taken as by [Store.IngestDisputed]: those
 // before a bad one too.
 func (p *Pipeline) AddDisputed(batch []*ledger.Entry) error {

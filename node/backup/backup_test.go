@@ -219,6 +219,32 @@ func TestFlipped(t *testing.T) {
 	}
 }
 
+// TestBadSignature: a bad signature is found although the hashes of later entries lead to it.
+func TestBadSignature(t *testing.T) {
+	t.Parallel()
+	n, dir, to := node(t), t.TempDir(), t.TempDir()
+	log := &ledger.Log{Origin: ledgertest.Origin("mallory")}
+	var entries []*ledger.Entry
+	for i := range 5 {
+		e := ledgertest.Sign(t, n.Store.Genesis(), "mallory", log, i)
+		if i == 2 {
+			e.Signature[0] ^= 1
+		}
+		e, err := ledger.DecodeEntry(e.Append(nil)) // for the hash of what it is now
+		must(t, err)
+		log.Advance(e)
+		entries = append(entries, e)
+	}
+	_, err := n.Store.IngestRange(t.Context(), entries)
+	must(t, err)
+	write(t, dir, n)
+	_, err = Restore(t.Context(), dir, to, restoring())
+	var bad *ledger.InvalidError
+	if !errors.As(err, &bad) || bad.Seq != 2 || bad.Reason != ledger.ReasonSignature || len(files(t, to)) > 0 {
+		t.Errorf("%v, and there is %v", err, files(t, to))
+	}
+}
+
 // TestFails: a backup that fails or is killed at any moment leaves the last good one, and the next goes on.
 func TestFails(t *testing.T) {
 	t.Parallel()

@@ -6,17 +6,21 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"testing"
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/audit"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 )
 
 // BenchmarkBackup backs up a ledger on disk of PYVNODE_ENTRIES entries: all of it, then again when 1,000
 // more are there, and restores it. Beside it, restic does the same with the directory, if it is installed.
+// Its copy is then audited, which tells as much about it as restoring does.
 func BenchmarkBackup(b *testing.B) {
+	defer debug.SetGCPercent(debug.SetGCPercent(200)) // as the program does
 	many := ledgertest.Number(b, "PYVNODE_ENTRIES", 100_000)
 	data, to := filepath.Join(b.TempDir(), "data"), filepath.Join(b.TempDir(), "backup")
 	ok := func(err error) {
@@ -83,10 +87,21 @@ func BenchmarkBackup(b *testing.B) {
 		timed("s/next", write)
 		timed("restic-s/next", func() error { return restic("backup", data) })
 		timed("s/restore", func() error {
+			defer debug.SetGCPercent(debug.SetGCPercent(50)) // as the command does
 			_, err := Restore(b.Context(), to, filepath.Join(b.TempDir(), "new"), Restoring{Finish: func(string, *Manifest) error { return nil }})
 			return err
 		})
-		timed("restic-s/restore", func() error { return restic("restore", "latest", "--target", filepath.Join(b.TempDir(), "restic")) })
+		copied := b.TempDir()
+		timed("restic-s/restore", func() error { return restic("restore", "latest", "--target", copied) })
+		if missing == nil {
+			timed("restic-s/audit", func() error {
+				report, err := audit.Directory(b.Context(), filepath.Join(copied, data), audit.Options{})
+				if err == nil && (!report.Clean() || report.Entries != uint64(many+1000)) {
+					err = fmt.Errorf("restic's copy has %d entries and the findings %v", report.Entries, report.Findings)
+				}
+				return err
+			})
+		}
 		b.ReportMetric(size(to), "MB")
 		if missing == nil {
 			b.ReportMetric(size(repository), "restic-MB")

@@ -144,7 +144,7 @@ func takeSegment(ctx context.Context, s *store.Store, path string, progress func
 		return 0, err
 	}
 	defer func() { _ = f.Close() }()
-	sum, err := intake.NewImporter(s).ImportEntries(ctx, f, func(p intake.ImportProgress) { progress(uint64(p.Entries)) })
+	sum, err := intake.RestoreEntries(ctx, s, f, func(p intake.ImportProgress) { progress(uint64(p.Entries)) })
 	if err != nil {
 		return 0, fmt.Errorf("%s: %w", path, err)
 	}

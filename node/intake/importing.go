@@ -139,6 +139,19 @@ func NewImporter(s *store.Store) *Importer { return &Importer{s} }
 // Disputed entries are taken as nodes take them from each other: where an undisputed entry leads to
 // them.
 func (i *Importer) ImportEntries(ctx context.Context, in io.Reader, progress func(ImportProgress)) (EntrySummary, error) {
+	return i.importEntries(ctx, in, (*store.Pipeline).Add, progress)
+}
+
+// RestoreEntries is [Importer.ImportEntries] for a file of which the ledger holds next to nothing. It checks
+// each signature as its entry comes in, which is faster unless most entries are held already.
+func RestoreEntries(ctx context.Context, s *store.Store, in io.Reader, progress func(ImportProgress)) (EntrySummary, error) {
+	return NewImporter(s).importEntries(ctx, in, (*store.Pipeline).AddVerified, progress)
+}
+
+// addBatch is a way to send undisputed entries into a pipeline.
+type addBatch func(*store.Pipeline, []*ledger.Entry) error
+
+func (i *Importer) importEntries(ctx context.Context, in io.Reader, add addBatch, progress func(ImportProgress)) (EntrySummary, error) {
 	f, err := ledger.NewEntryFileReader(in)
 	if err != nil {
 		return EntrySummary{}, err
@@ -150,7 +163,7 @@ func (i *Importer) ImportEntries(ctx context.Context, in io.Reader, progress fun
 	if progress == nil {
 		progress = func(ImportProgress) {}
 	}
-	run := &importing{s: i.s, ctx: ctx, progress: progress}
+	run := &importing{s: i.s, ctx: ctx, addBatch: add, progress: progress}
 	run.pipeline = i.s.NewPipeline(ctx, 0, run.settled)
 	var failed error
 	for b := range readBatches(ctx, f) {
@@ -173,6 +186,7 @@ type importing struct {
 	s        *store.Store
 	ctx      context.Context
 	pipeline *store.Pipeline
+	addBatch addBatch
 	progress func(ImportProgress)
 	sum      EntrySummary
 	offset   int64
@@ -256,7 +270,7 @@ func (i *importing) send(run importRun) error {
 		return i.pipeline.AddDisputed(run.entries)
 	}
 	i.underWay = append(i.underWay, run)
-	return i.pipeline.Add(run.entries)
+	return i.addBatch(i.pipeline, run.entries)
 }
 
 // accuse takes evidence that was verified. What is not taken from everybody
