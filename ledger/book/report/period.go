@@ -100,12 +100,14 @@ func Activity(v *book.Book, since, until book.Date) []Sum {
 // owed returns the balances of accounts that say what is owed at the end of a day: less than 0 if others get it.
 func owed(v *book.Book, until book.Date) map[Sum]int64 {
 	all := map[Sum]int64{}
-	each(v, until, func(_ *booked, m *book.Move, units int64) {
-		for id, units := range map[record.ContentID]int64{m.From: -units, m.To: units} {
-			if a := v.Account(id); a.Class.Owed() {
-				all[Sum{Fund: m.Fund, Asset: a.Asset, Of: id}] += units
-			}
+	add := func(fund, account record.ContentID, units int64) {
+		if a := v.Account(account); a.Class.Owed() {
+			all[Sum{Fund: fund, Asset: a.Asset, Of: account}] += units
 		}
+	}
+	each(v, until, func(_ *booked, m *book.Move, units int64) {
+		add(m.Fund, m.From, -units)
+		add(m.Fund, m.To, units)
 	})
 	maps.DeleteFunc(all, func(_ Sum, units int64) bool { return units == 0 })
 	return all
