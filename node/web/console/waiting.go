@@ -71,10 +71,7 @@ func (c *console) waitingFor(x *web.Exchange, s *health.Status) (all []waiting, 
 
 // waitingApprovals returns payments and new writers that wait for this node's approval.
 func (c *console) waitingApprovals(ctx context.Context, x *web.Exchange, _ *health.Status) (all []waiting, err error) {
-	proposals, err := books.Proposals(ctx, c.books(x), "", nil)
-	if ctx.Err() != nil {
-		c.readBooks()
-	}
+	proposals, err := c.allProposals(ctx, c.books(x))
 	for _, p := range proposals {
 		path := "/books/" + p.BookName.ID.String()
 		if p.Type == "" && p.State == books.ProposalApproved {
@@ -101,12 +98,16 @@ func (c *console) waitingApprovals(ctx context.Context, x *web.Exchange, _ *heal
 	return all, err
 }
 
-// readBooks reads the books to their end in the background. After a start, that can take longer than a page waits, and each
-// visit would otherwise begin again.
-func (c *console) readBooks() {
-	_ = c.startJob("read books", func(ctx context.Context, p problem.Progress) (any, error) { // fails only if it runs already, or the node stops
-		return c.Node.Books(nil).List(ctx, books.ListBooks{}, p)
-	})
+// allProposals returns the proposals of all books. After a start, reading the books can take longer than a page waits. They are
+// then read to their end in the background, or each visit would begin again.
+func (c *console) allProposals(ctx context.Context, b books.Books) ([]books.ProposalOf, error) {
+	proposals, err := books.Proposals(ctx, b, "", nil)
+	if ctx.Err() != nil {
+		_ = c.startJob("read books", func(ctx context.Context, p problem.Progress) (any, error) { // fails only if it runs already, or the node stops
+			return c.Node.Books(nil).List(ctx, books.ListBooks{}, p)
+		})
+	}
+	return proposals, err
 }
 
 // urgent are the steps of a ballot that others wait for. Opening and ending it wait for their time.
