@@ -163,8 +163,8 @@ func (r *Registry) EnterRoll(ctx context.Context, in io.Reader, ask EnterRoll, p
 		return e.out, nil
 	}
 	if e.out.Asked > 0 && ask.Agreed != e.agreement() {
-		return e.out, problem.Refuse(problem.ClassUsage, "not-agreed", "look at them first, and agree",
-			"%s for your agreement, so nothing was written", problem.Plural(e.out.Asked, "thing of the list waits", "things of the list wait")).Try(problem.GiveOption, "dry-run")
+		return e.out, problem.Refuse(problem.ClassUsage, "not-agreed", "review the questions first, then agree",
+			"%s your agreement, so nothing was written", problem.Plural(e.out.Asked, "question about the list needs", "questions about the list need")).Try(problem.GiveOption, "dry-run")
 	}
 	if r.Vault == nil {
 		return e.out, vault.ErrNoVault
