@@ -649,6 +649,11 @@ func (c *campaign) run() {
 	time.Sleep(2 * time.Second)
 	c.steps(40)
 	c.noteSafe()
+	if len(c.safe) == 0 { // chance has kept a quorum apart, so votes must become safe once it is together
+		c.heal()
+		time.Sleep(4 * after)
+		c.noteSafe()
+	}
 	c.announce()
 	c.steps(15)
 	c.heal()
