@@ -6,7 +6,8 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"strings"
+	"net/url"
+	"path"
 	"testing"
 	"time"
 
@@ -192,7 +193,12 @@ func FuzzAPIRequest(f *testing.F) {
 	f.Add("GET", "/v1/status", []byte(nil))
 	f.Add("DELETE", "/../v1//peers;x", []byte(nil))
 	f.Fuzz(func(t *testing.T, method, target string, body []byte) {
-		if method == http.MethodPost && !strings.HasSuffix(target, "values") {
+		address, err := url.Parse("http://node" + target)
+		if err != nil {
+			t.Skip("no client could send that")
+		}
+		asked := path.Base(address.Path) // the query may contain any word
+		if method == http.MethodPost && asked != "values" {
 			t.Skip("a stream")
 		}
 		w := a.ask(t, method, target, body)
@@ -206,8 +212,8 @@ func FuzzAPIRequest(f *testing.F) {
 			return
 		}
 		answer := w.Body.Bytes()
-		switch {
-		case strings.Contains(target, "/pairs"):
+		switch asked {
+		case "pairs":
 			for len(answer) > 0 {
 				var pair store.Pair
 				var err error
@@ -218,7 +224,7 @@ func FuzzAPIRequest(f *testing.F) {
 					t.Errorf("under %q stands %x, want %x, %v", pair.Key, pair.Value, want, err)
 				}
 			}
-		case strings.Contains(target, "/values"):
+		case "values":
 			for len(body) > 0 && len(answer) > 0 {
 				var key, value []byte
 				var err error
