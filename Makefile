@@ -83,7 +83,7 @@ bench: build ## the table of docs/benchmarks.md: about 20 minutes, 5 GB of disk
 compare: build ## a node and the original server, asked by the same Python client: three minutes; needs Python and, the first time, PyPI
 	scripts/compare bin/pyvnode
 
-soak: build ## kills by the hundred, flips by the thousand, networks, a million records, fuzzing: about an hour and a half
+soak: build ## kills by the hundred, flips by the thousand, networks, a million records, fuzzing: about 70 minutes
 	scripts/soak
 
 fuzz: ## every fuzz target for FUZZTIME (30s)
