@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"pyvnode/ledger"
@@ -185,4 +186,56 @@ func TestJoinToRead(t *testing.T) {
 	if is := reader.Status(); is.Name != "Village" || is.Signing != p2p.SigningNever {
 		t.Errorf("it is in %q, and %s", is.Name, is.Signing)
 	}
+}
+
+// TestAgainAfterCommand has a command open the ledger just when the node has closed it: before the node carries out what was
+// decided, or after that. The node waits, and runs in the new network.
+func TestAgainAfterCommand(t *testing.T) {
+	t.Parallel()
+	for _, when := range []string{"before", "after"} {
+		t.Run(when, func(t *testing.T) {
+			t.Parallel()
+			dir, err := os.MkdirTemp("", "n") // short enough for a socket
+			must(t, err)
+			t.Cleanup(func() { _ = os.RemoveAll(dir) })
+			_, err = FoundMadeUp(t.Context(), dir)
+			must(t, err)
+			var command *Node
+			waited := false
+			log := slog.New(slog.NewTextHandler(logLines(func(line string) {
+				if strings.Contains(line, "waiting to start again") {
+					waited = true
+					must(t, command.Close())
+				}
+			}), nil))
+			o := RunOptions{Options: Options{Data: dir, Logger: log}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}
+			r, err := Run(t.Context(), o)
+			must(t, err)
+			must(t, r.foundAlone("Village poll", "Office"))
+			intrude := func(now string) {
+				if now == when && command == nil {
+					command, err = OpenForReading(t.Context(), Options{Data: dir})
+					must(t, err)
+				}
+			}
+			r, err = r.Again(t.Context(), func() (RunOptions, error) {
+				intrude("before")
+				defer intrude("after")
+				return o, Settle(t.Context(), dir, quietLog)
+			})
+			must(t, err)
+			defer func() { must(t, r.Close()) }()
+			if name := r.Status().Name; name != "Village poll" || !waited {
+				t.Errorf("the node runs in %q, and has waited: %v", name, waited)
+			}
+		})
+	}
+}
+
+// logLines is called with each line of a log.
+type logLines func(line string)
+
+func (l logLines) Write(line []byte) (int, error) {
+	l(string(line))
+	return len(line), nil
 }
