@@ -164,7 +164,7 @@ func (r *Running) Again(ctx context.Context, options func() (RunOptions, error))
 	if err := r.Close(); err != nil {
 		r.log.Error("the node did not stop in order", "error", err)
 	}
-	o, err := afterOthers(ctx, r.log, options)
+	o, err := retryWhileLocked(ctx, r.log, options)
 	if err != nil {
 		return nil, errors.Join(err, kept.Close())
 	}
@@ -177,7 +177,7 @@ func (r *Running) Again(ctx context.Context, options func() (RunOptions, error))
 	} else if err := kept.Close(); err != nil {
 		return nil, err
 	}
-	next, err := afterOthers(ctx, r.log, func() (*Running, error) { return Run(ctx, o) })
+	next, err := retryWhileLocked(ctx, r.log, func() (*Running, error) { return Run(ctx, o) })
 	if err != nil {
 		return nil, errors.Join(err, kept.Close())
 	}
@@ -188,9 +188,9 @@ func (r *Running) Again(ctx context.Context, options func() (RunOptions, error))
 // lockRetry is how often a node that starts again tries to get its data directory back.
 const lockRetry = 50 * time.Millisecond
 
-// afterOthers repeats a step for as long as the data directory is locked. A command that finds no node running opens the
+// retryWhileLocked repeats a step for as long as the data directory is locked. A command that finds no node running opens the
 // ledger itself, and nobody would be there to start the node again if it gave up.
-func afterOthers[T any](ctx context.Context, log *slog.Logger, step func() (T, error)) (T, error) {
+func retryWhileLocked[T any](ctx context.Context, log *slog.Logger, step func() (T, error)) (T, error) {
 	for first := true; ; first = false {
 		result, err := step()
 		if !errors.Is(err, durable.ErrLocked) {
