@@ -27,9 +27,6 @@ func (n *Network) serveGenesis(s network.Stream) {
 	if err == nil {
 		_, err = s.Write(n.genesis.Bytes())
 	}
-	if err == nil {
-		err = s.Close()
-	}
 	if err != nil {
 		n.log.Debug("a genesis document was not taken", "peer", s.Conn().RemotePeer(), "error", err)
 		_ = s.Reset()

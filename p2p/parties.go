@@ -73,9 +73,16 @@ type partyRecord struct {
 
 // said is what a neighbour said last.
 type said struct {
+	at        time.Time     // by its clock
 	ahead     time.Duration // of this node's clock
 	connected map[peer.ID]bool
 	counts    map[protocol.ID][]peer.ID // by [rulesProtocols], those of them that speak it
+}
+
+// overtook reports whether s was said later than another message, which came on another stream.
+// No message is on its way for longer than [ioTimeout]: one that is older tells of a clock that was set back.
+func (s said) overtook(other said) bool {
+	return s.at.After(other.at) && s.at.Sub(other.at) < ioTimeout
 }
 
 func newParties(n *Network) *parties {
@@ -191,7 +198,12 @@ func (p *parties) run() {
 		}
 		for _, b := range n.allNeighbours() {
 			if p.due(b) {
-				n.running.Go(func() { p.exchange(b) })
+				n.running.Go(func() {
+					if err := p.exchange(b); err != nil {
+						n.log.Debug("addresses of parties were not exchanged", "peer", b.id, "error", err)
+						p.tellAgain(b.id)
+					}
+				})
 			}
 		}
 		select {
@@ -227,6 +239,16 @@ func (p *parties) due(b *neighbour) bool {
 	return true
 }
 
+// tellAgain makes all of it due the next time that [parties.run] looks. It does not wake that, or a
+// neighbour that always fails would be asked without a pause.
+func (p *parties) tellAgain(id peer.ID) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if t := p.told[id]; t != nil {
+		*t = told{}
+	}
+}
+
 // message returns what a neighbour is told, and up to which change that is.
 func (p *parties) message(to peer.ID) (m partiesMessage, change int) {
 	p.mu.Lock()
@@ -252,7 +274,7 @@ func (p *parties) message(to peer.ID) (m partiesMessage, change int) {
 
 // exchange tells a neighbour what is known, and hears what it knows. Of a party that does not speak the
 // protocol the addresses are taken that it told libp2p, which are signed too.
-func (p *parties) exchange(b *neighbour) {
+func (p *parties) exchange(b *neighbour) error {
 	n := p.n
 	ctx, cancel := context.WithTimeout(b.ctx, ioTimeout)
 	defer cancel()
@@ -265,17 +287,14 @@ func (p *parties) exchange(b *neighbour) {
 				}
 			}
 		}
-		return
+		return err
 	}
 	defer func() { _ = s.Reset() }() // the answer is here by then
 	_ = s.SetDeadline(time.Now().Add(ioTimeout))
-	err = p.sendAddresses(s, b.id)
-	if err == nil {
-		err = p.hear(s, b.id)
+	if err := p.sendAddresses(s, b.id); err != nil {
+		return err
 	}
-	if err != nil {
-		n.log.Debug("addresses of parties were not exchanged", "peer", b.id, "error", err)
-	}
+	return p.hear(s, b.id)
 }
 
 func (p *parties) sendAddresses(s network.Stream, to peer.ID) error {
@@ -309,7 +328,8 @@ func (p *parties) hear(s network.Stream, from peer.ID) error {
 	if err != nil {
 		return err
 	}
-	heard := said{ahead: time.Until(time.UnixMilli(m.Time)), connected: map[peer.ID]bool{}, counts: map[protocol.ID][]peer.ID{}}
+	at := time.UnixMilli(m.Time)
+	heard := said{at: at, ahead: time.Until(at), connected: map[peer.ID]bool{}, counts: map[protocol.ID][]peer.ID{}}
 	for _, id := range m.Connected {
 		if p.news[id] != nil {
 			heard.connected[id] = true
@@ -319,7 +339,7 @@ func (p *parties) hear(s network.Stream, from peer.ID) error {
 		heard.counts[name] = slices.DeleteFunc(*speak, func(id peer.ID) bool { return !heard.connected[id] })
 	}
 	p.mu.Lock()
-	if p.told[from] != nil {
+	if p.told[from] != nil && !p.said[from].overtook(heard) {
 		p.said[from] = heard
 	}
 	p.mu.Unlock()

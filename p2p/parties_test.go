@@ -1,7 +1,9 @@
 package p2p_test
 
 import (
+	"encoding/json"
 	"fmt"
+	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,6 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/libp2p/go-libp2p/core/host"
+	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
 
@@ -84,6 +88,104 @@ func TestPartiesFindEachOther(t *testing.T) {
 		for _, p := range append(w.honest, office) {
 			if s := p.Overview(); s.Peers != 3 || len(s.Away) != 0 {
 				t.Errorf("%s has %d neighbours, and %v are away", p.Name, s.Peers, s.Away)
+			}
+		}
+	})
+}
+
+// TestPartiesKeepTelling: neighbours that stay connected tell each other of a party each time that it goes,
+// more often than a peer may have streams open, and no stream is left open by that.
+func TestPartiesKeepTelling(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := found(t, 4, []string{"office", "north", "south"}, nil, nil)
+		office, north, south := w.add("office"), w.add("north"), w.add("south")
+		for round := range 2 * p2p.SyncStreams {
+			time.Sleep(10 * time.Second)
+			south.leave()
+			time.Sleep(10 * time.Second)
+			for _, p := range []*party{office, north} {
+				if away := p.Overview().Away; len(away) != 1 || away[0].ID != ledgertest.Origin("south").PeerID() {
+					t.Fatalf("round %d: %s says that %v are away", round, p.Name, away)
+				}
+			}
+			south.start(p2p.Options{Alone: true})
+		}
+		for _, c := range office.Host().Network().ConnsToPeer(north.Host().ID()) {
+			for _, s := range c.GetStreams() {
+				if s.Protocol() == p2p.PartiesProtocolID {
+					t.Errorf("stream %s is still open", s.ID())
+				}
+			}
+		}
+	})
+}
+
+// officeAndNorth starts the office's node, and a bare host for the north that answers streams of the
+// parties protocol as it is told to. The south never comes.
+func officeAndNorth(t *testing.T, answer network.StreamHandler) (*party, host.Host) {
+	w := found(t, 5, []string{"office", "north", "south"}, nil, nil)
+	north := w.sim.Host("north", ledgertest.Key("north"))
+	t.Cleanup(func() { _ = north.Close() })
+	north.SetStreamHandler(p2p.PartiesProtocolID, answer)
+	return w.add("office"), north
+}
+
+// sayConnected sends a message of the parties protocol.
+func sayConnected(t *testing.T, s network.Stream, at time.Time, connected ...peer.ID) {
+	must(t, json.NewEncoder(s).Encode(map[string]any{"time": at.UnixMilli(), "connected": connected}))
+	must(t, s.CloseWrite())
+	_, _ = io.Copy(io.Discard, s)
+	_ = s.Close()
+}
+
+// TestPartiesAskAgain: an exchange that failed is repeated within a minute or so, although nothing has changed.
+func TestPartiesAskAgain(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		begin := time.Now()
+		office, _ := officeAndNorth(t, func(s network.Stream) {
+			if time.Since(begin) < 30*time.Second {
+				_ = s.Reset()
+				return
+			}
+			sayConnected(t, s, time.Now())
+		})
+		time.Sleep(30 * time.Second)
+		if s := office.Overview(); s.Peers != 1 || len(s.Away) != 0 {
+			t.Fatalf("before the north has said whom it sees: %d neighbours, and %v are away", s.Peers, s.Away)
+		}
+		time.Sleep(time.Minute)
+		if away := office.Overview().Away; len(away) != 1 {
+			t.Errorf("%v are away, want the south", away)
+		}
+	})
+}
+
+// TestPartiesOvertaken: what a neighbour said before does not replace what it said later, unless its
+// clock was set back.
+func TestPartiesOvertaken(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		office, north := officeAndNorth(t, func(s network.Stream) { sayConnected(t, s, time.Now()) })
+		time.Sleep(10 * time.Second)
+		now, south := time.Now(), []peer.ID{ledgertest.Origin("south").PeerID()}
+		for _, step := range []struct {
+			what      string
+			at        time.Time
+			connected []peer.ID
+			away      int
+		}{
+			{"it saw the south", now.Add(-2 * time.Second), south, 0},
+			{"the south has gone", now, nil, 1},
+			{"an older message comes late", now.Add(-time.Second), south, 1},
+			{"its clock was set back", now.Add(-time.Hour), south, 0},
+		} {
+			s, err := north.NewStream(t.Context(), office.Host().ID(), p2p.PartiesProtocolID)
+			must(t, err)
+			sayConnected(t, s, step.at, step.connected...)
+			if away := office.Overview().Away; len(away) != step.away {
+				t.Errorf("%s: %v are away, want %d", step.what, away, step.away)
 			}
 		}
 	})

@@ -36,7 +36,6 @@ func (n *Network) serve(s network.Stream) {
 		_ = s.SetDeadline(time.Now().Add(ioTimeout))
 		kind, body, err := f.read()
 		if err == io.EOF {
-			_ = s.Close()
 			return
 		}
 		if err == nil {
@@ -74,8 +73,9 @@ func (n *Network) serve(s network.Stream) {
 	}
 }
 
-// enter counts a stream among what Close waits for and ends, until leave is called. It refuses when
-// the node is closing or the peer has too many.
+// enter counts a stream among what Close waits for and ends. It refuses when the node is closing or
+// the peer has too many. Leave closes the stream: libp2p lists it, and it counts against the peer,
+// until this side has done so, whatever the other side did.
 func (n *Network) enter(s network.Stream) (leave func(), ok bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -102,6 +102,7 @@ func (n *Network) enter(s network.Stream) (leave func(), ok bool) {
 	n.running.Add(1)
 	stop := context.AfterFunc(n.ctx, func() { _ = s.Reset() })
 	return func() {
+		_ = s.Close()
 		stop()
 		if !known {
 			n.mu.Lock()
