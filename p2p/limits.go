@@ -164,7 +164,7 @@ const (
 	// twinTime is for how long a second node with one key is spoken of after it was last heard.
 	twinTime = time.Minute
 	// partiesInterval is how often neighbours tell each other all they know of where parties are. What
-	// is new they tell at once, and what failed again after a tenth of it.
+	// is new they tell at once. An exchange that failed is repeated within a tenth of this time.
 	partiesInterval = 10 * time.Minute
 	// awayTime is how long a party may be gone before that is worth a word: as long as a restart takes.
 	awayTime = 5 * time.Second
