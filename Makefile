@@ -25,8 +25,8 @@ test: ## all tests, about five minutes on two cores
 # Under the detector all takes about ten times as long, so it has no tests of packages that run nothing at once. The command
 # line is one of them but for one test, in which real nodes are written to from several sides and killed; its other tests
 # would mostly wait for processes to start. Tests that try one thing often do it less: see ledger/ledgertest/race.go.
-UNRACED = cmd/pyvnode cmd/pyvnode/original cmd/pyvnode/terminal ledger/count ledger/election ledger/proof ledger/store/raw \
-	legacy/chainfile legacy/client legacy/dataroot legacy/wire node/authority node/ballots/roll node/settings
+UNRACED = cmd/pyvnode cmd/pyvnode/legacycmd cmd/pyvnode/terminal ledger/count ledger/election ledger/proof ledger/store/raw \
+	legacy/chainfile legacy/client legacy/dataroot legacy/wire node/access/authority node/ballots/roll node/settings
 race: ## tests of what runs at once, under the race detector; fetches a newer Go for it
 	GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO) test -race -vet=off -shuffle=on -timeout 20m \
 		$(filter-out $(UNRACED:%=$(shell $(GO) list -m)/%),$(shell $(GO) list ./...))

@@ -3,8 +3,8 @@ package node
 import (
 	"context"
 
+	"pyvnode/node/access/journal"
 	"pyvnode/node/ballots"
-	"pyvnode/node/journal"
 )
 
 // attend does what officers of this node have decided before, such as to end a ballot at its planned end, until ctx ends.

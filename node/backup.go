@@ -15,12 +15,12 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
+	"pyvnode/node/books/bank"
 	"pyvnode/node/health"
-	"pyvnode/node/journal"
 	"pyvnode/node/settings"
-	"pyvnode/node/treasury/bank"
 	"pyvnode/node/vault"
 )
 
@@ -62,7 +62,7 @@ func (o *BackupOptions) openParts() []backup.Part {
 // can vote with it.
 func (o *BackupOptions) secretParts() []backup.Part {
 	parts := []backup.Part{{Name: settings.LegacyDirName, Path: o.LegacyDir}}
-	for _, name := range []string{IdentityFile, accounts.File, journal.File, bank.MappingsFile} {
+	for _, name := range []string{IdentityFile, users.File, journal.File, bank.MappingsFile} {
 		parts = append(parts, backup.Part{Name: name, Path: filepath.Join(o.Data, name)})
 	}
 	parts = append(parts, backup.Part{Name: EarlierDir, Path: filepath.Join(o.Data, EarlierDir), Only: o.earlierVaults()})

@@ -11,17 +11,17 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
-	"pyvnode/node/earlier"
 	"pyvnode/node/health"
+	"pyvnode/node/network/earlier"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
-	"pyvnode/node/tiles"
+	"pyvnode/node/tlog/tiles"
 	"pyvnode/node/web/public"
 	"pyvnode/p2p"
 )
@@ -30,7 +30,7 @@ import (
 type earlierNetwork struct {
 	*Node
 	own   ledger.Origin
-	live  *live.Ledger
+	live  *livecount.Ledger
 	tiles *tiles.Logs
 
 	elections ballots.Reader
@@ -79,7 +79,7 @@ func openPredecessor(ctx context.Context, data string, before *ledger.Predecesso
 	if held := n.Holding(); held.Network != before.Network || held.Digest != before.Digest {
 		return nil, errors.Join(fmt.Errorf("this node's copy has the digest %s, and its successor names %s", held.Digest.Beside(before.Digest), before.Digest.Beside(held.Digest)), n.Close())
 	}
-	e := &earlierNetwork{Node: n, own: own, live: live.New(n.store, own), elections: n.Elections(nil), books: books.NewBooks(n.Reader, nil, nil, nil)}
+	e := &earlierNetwork{Node: n, own: own, live: livecount.New(n.store, own), elections: n.Elections(nil), books: books.NewBooks(n.Reader, nil, nil, nil)}
 	e.tiles = tiles.New(n.store, func(context.Context, ledger.Origin, uint64) (*proof.Signed, error) { return nil, errEnded }, func(ledger.Origin) uint64 { return 0 })
 	return e, nil
 }

@@ -17,8 +17,8 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
-	"pyvnode/node/founding"
 	"pyvnode/node/health"
+	"pyvnode/node/network/founding"
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
 )

@@ -12,7 +12,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
-	"pyvnode/node/founding"
+	"pyvnode/node/network/founding"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
 	"pyvnode/p2p"

@@ -13,8 +13,8 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/client"
 	"pyvnode/legacy/legacytest"
-	"pyvnode/node/accounts"
-	"pyvnode/node/journal"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
 	"pyvnode/node/records"
 )
 
@@ -56,7 +56,7 @@ func TestJournalRecords(t *testing.T) {
 	must(t, err)
 	r, address := legacyNode(t, dir, nil)
 	must(t, r.users.Add(t.Context(), "olga", "pw", 0))
-	_, err = r.users.ChangeRoles(t.Context(), "olga", accounts.Officer, 0)
+	_, err = r.users.ChangeRoles(t.Context(), "olga", users.Officer, 0)
 	must(t, err)
 	w, err := dial(t, dir).Writer(t.Context())
 	must(t, err)

@@ -24,8 +24,8 @@ import (
 	"pyvnode/legacy/dataroot"
 	"pyvnode/legacy/legacytest"
 	"pyvnode/legacy/replicate"
-	"pyvnode/node/accounts"
-	"pyvnode/node/adapter"
+	"pyvnode/node/access/users"
+	"pyvnode/node/original"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
 	"pyvnode/p2p"
@@ -222,19 +222,19 @@ func TestLegacyOtherKind(t *testing.T) {
 func TestLegacyHops(t *testing.T) {
 	receiverDir := foundedFor(t)
 	_, to := legacyNode(t, receiverDir, nil)
-	users, err := accounts.Open(receiverDir, accounts.Options{})
+	accounts, err := users.Open(receiverDir, users.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = users.Close() }()
-	if err := users.AddReplicator(t.Context(), "branch", "secret", []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}); err != nil {
+	defer func() { _ = accounts.Close() }()
+	if err := accounts.AddReplicator(t.Context(), "branch", "secret", []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}); err != nil {
 		t.Fatal(err)
 	}
 	password := filepath.Join(t.TempDir(), "password")
 	if err := os.WriteFile(password, []byte("secret\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	dirs, peers := twoNodes(t, func(o *RunOptions) { o.Replication = adapter.Login{User: "branch", PasswordFile: password} })
+	dirs, peers := twoNodes(t, func(o *RunOptions) { o.Replication = original.Login{User: "branch", PasswordFile: password} })
 	a := legacytest.Record(t, 1)
 	a.Set(record.Text(record.KeyReplicated), record.NewInt(1))
 	if reply := peers[0].Call(t, "rput", "vote", a); !legacytest.IsOK(reply) {
@@ -269,12 +269,12 @@ func TestLegacyHops(t *testing.T) {
 func TestLegacyReplication(t *testing.T) {
 	receiverDir, dir := foundedFor(t), foundedFor(t)
 	_, to := legacyNode(t, receiverDir, nil)
-	users, err := accounts.Open(receiverDir, accounts.Options{})
+	accounts, err := users.Open(receiverDir, users.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = users.Close() }()
-	if err := users.AddReplicator(t.Context(), "branch", "secret", []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}); err != nil {
+	defer func() { _ = accounts.Close() }()
+	if err := accounts.AddReplicator(t.Context(), "branch", "secret", []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}); err != nil {
 		t.Fatal(err)
 	}
 	r, address := legacyNode(t, dir, nil)
@@ -299,7 +299,7 @@ func TestLegacyReplication(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := RunOptions{Options: Options{Data: dir}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}},
-		Legacy: &legacy.Options{Address: "127.0.0.1:0", Dir: filepath.Join(dir, settings.LegacyDirName)}, Replication: adapter.Login{User: "branch", PasswordFile: password}}
+		Legacy: &legacy.Options{Address: "127.0.0.1:0", Dir: filepath.Join(dir, settings.LegacyDirName)}, Replication: original.Login{User: "branch", PasswordFile: password}}
 	if _, err := Run(t.Context(), o); !errors.As(err, new(*durable.PermissionError)) {
 		t.Fatalf("a password that others can read: %v", err)
 	}
@@ -364,12 +364,12 @@ func TestLegacyProduction(t *testing.T) {
 	if reply := put(); legacytest.IsOK(reply) {
 		t.Fatalf("without a second factor: %s", legacytest.Show(reply))
 	}
-	users, err := accounts.Open(dir, accounts.Options{}) // as the command line does beside a node that runs
+	accounts, err := users.Open(dir, users.Options{}) // as the command line does beside a node that runs
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = users.Close() }()
-	enrolment, err := users.Enrol(t.Context(), "admin")
+	defer func() { _ = accounts.Close() }()
+	enrolment, err := accounts.Enrol(t.Context(), "admin")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -455,23 +455,23 @@ func TestLegacyImportRunning(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	users, err := accounts.Open(dir, accounts.Options{})
+	accounts, err := users.Open(dir, users.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = users.Close() }()
+	defer func() { _ = accounts.Close() }()
 	root, err := dataroot.Open(legacytest.DataRoot(t, "../legacy/testdata/dataroot.tar.gz"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = root.Close() }()
-	var problems []adapter.Problem
-	sum, err := adapter.Import(t.Context(), w.Writer, adapter.ImportOptions{Root: root, Dir: filepath.Join(dir, settings.LegacyDirName), Users: users, Running: true,
-		Problem: func(p adapter.Problem) error { problems = append(problems, p); return nil }})
+	var problems []original.Problem
+	sum, err := original.Import(t.Context(), w.Writer, original.ImportOptions{Root: root, Dir: filepath.Join(dir, settings.LegacyDirName), Users: accounts, Running: true,
+		Problem: func(p original.Problem) error { problems = append(problems, p); return nil }})
 	if err := errors.Join(err, w.Close()); err != nil {
 		t.Fatal(err)
 	}
-	if got := sum.Kinds["vote"]; got.Stored != 1001 || sum.Users.New != 1 || sum.Keys.New != 1 || sum.Files.New != 1 || sum.Site != (adapter.Taken{LeftOut: 1}) {
+	if got := sum.Kinds["vote"]; got.Stored != 1001 || sum.Users.New != 1 || sum.Keys.New != 1 || sum.Files.New != 1 || sum.Site != (original.Taken{LeftOut: 1}) {
 		t.Errorf("%+v, %+v", got, sum)
 	}
 	if len(problems) != 1 || problems[0].Fate != records.LeftOut || !strings.Contains(problems[0].Err.Error(), "the node is running") {

@@ -14,9 +14,9 @@ import (
 	"pyvnode/legacy"
 	"pyvnode/legacy/dataroot"
 	"pyvnode/node"
-	"pyvnode/node/accounts"
-	"pyvnode/node/adapter"
+	"pyvnode/node/access/users"
 	"pyvnode/node/bench"
+	"pyvnode/node/original"
 	"pyvnode/node/settings"
 )
 
@@ -61,16 +61,16 @@ func BenchmarkLegacyImport(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		users, err := accounts.Open(data, accounts.Options{})
+		accounts, err := users.Open(data, users.Options{})
 		if err != nil {
 			b.Fatal(err)
 		}
-		sum, err := adapter.Import(b.Context(), n.Writer, adapter.ImportOptions{Root: root, Kinds: []string{"vote"}, Users: users, Dir: filepath.Join(data, settings.LegacyDirName),
-			Problem: func(p adapter.Problem) error { return p.Err }})
+		sum, err := original.Import(b.Context(), n.Writer, original.ImportOptions{Root: root, Kinds: []string{"vote"}, Users: accounts, Dir: filepath.Join(data, settings.LegacyDirName),
+			Problem: func(p original.Problem) error { return p.Err }})
 		if err == nil && sum.Kinds["vote"].Stored+sum.Kinds["vote"].Duplicates != many {
 			b.Fatalf("%+v", sum.Kinds["vote"])
 		}
-		if err := errors.Join(err, users.Close(), n.Close()); err != nil {
+		if err := errors.Join(err, accounts.Close(), n.Close()); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -20,14 +20,14 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/upgrade"
 	"pyvnode/legacy/dataroot"
-	"pyvnode/node/adapter"
-	"pyvnode/node/authority"
+	"pyvnode/node/access/authority"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
-	"pyvnode/node/intake"
 	"pyvnode/node/localapi"
+	"pyvnode/node/original"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 	"pyvnode/node/settings"
 )
 
@@ -399,7 +399,7 @@ func openSnapshot(ctx context.Context, o Options, locked error) (*Node, error) {
 	return n, nil
 }
 
-// ExportOriginal writes a data directory of the original server; see [adapter.Export].
-func (n *Node) ExportOriginal(ctx context.Context, b *dataroot.Builder, o adapter.ExportOptions) (*adapter.Exported, error) {
-	return adapter.Export(ctx, n.store, b, o)
+// ExportOriginal writes a data directory of the original server; see [original.Export].
+func (n *Node) ExportOriginal(ctx context.Context, b *dataroot.Builder, o original.ExportOptions) (*original.Exported, error) {
+	return original.Export(ctx, n.store, b, o)
 }

@@ -12,8 +12,8 @@ import (
 
 	"pyvnode/ledger/store"
 	"pyvnode/node/backup"
-	"pyvnode/node/founding"
 	"pyvnode/node/health"
+	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
 )
 

@@ -14,8 +14,8 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/dataroot"
 	"pyvnode/legacy/legacytest"
-	"pyvnode/node/accounts"
-	"pyvnode/node/adapter"
+	"pyvnode/node/access/users"
+	"pyvnode/node/original"
 	"pyvnode/node/records"
 )
 
@@ -31,9 +31,9 @@ func TestAuthority(t *testing.T) {
 	alone := newNode(t)
 	var log syncedBuffer
 	r, address := legacyNode(t, dir, func(o *RunOptions) { o.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
-	users, err := accounts.Open(dir, accounts.Options{})
+	accounts, err := users.Open(dir, users.Options{})
 	must(t, err)
-	defer func() { _ = users.Close() }()
+	defer func() { _ = accounts.Close() }()
 
 	ways := map[string]func(kind string, packed []byte) error{
 		"operator, socket": func(kind string, packed []byte) error {
@@ -48,7 +48,7 @@ func TestAuthority(t *testing.T) {
 			return err
 		},
 		"fetched": func(kind string, packed []byte) error {
-			return adapter.NewLedger(adapter.Options{Store: r.node.store, Writer: r.node.Writer, Users: r.users, Log: r.log}).Put(t.Context(), kind, packed, 1)
+			return original.NewLedger(original.Options{Store: r.node.store, Writer: r.node.Writer, Users: r.users, Log: r.log}).Put(t.Context(), kind, packed, 1)
 		},
 		"data directory": func(kind string, packed []byte) error {
 			source := filepath.Join(t.TempDir(), "source")
@@ -65,19 +65,19 @@ func TestAuthority(t *testing.T) {
 			must(t, err)
 			defer func() { _ = root.Close() }()
 			var problem error
-			_, err = adapter.Import(t.Context(), alone.Writer, adapter.ImportOptions{Root: root, Kinds: []string{kind}, Dir: t.TempDir(),
-				Problem: func(p adapter.Problem) error { problem = p.Err; return nil }})
+			_, err = original.Import(t.Context(), alone.Writer, original.ImportOptions{Root: root, Kinds: []string{kind}, Dir: t.TempDir(),
+				Problem: func(p original.Problem) error { problem = p.Err; return nil }})
 			return errors.Join(err, problem)
 		},
 	}
-	for _, role := range append(accounts.RoleNames(), "none") {
+	for _, role := range append(users.RoleNames(), "none") {
 		if role == "replicator" {
-			must(t, users.AddReplicator(t.Context(), role, "pw", []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}))
+			must(t, accounts.AddReplicator(t.Context(), role, "pw", []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}))
 		} else {
-			must(t, users.Add(t.Context(), role, "pw", 0))
+			must(t, accounts.Add(t.Context(), role, "pw", 0))
 		}
-		if given, err := accounts.ParseRole(role); err == nil {
-			_, err := users.ChangeRoles(t.Context(), role, given, 0)
+		if given, err := users.ParseRole(role); err == nil {
+			_, err := accounts.ChangeRoles(t.Context(), role, given, 0)
 			must(t, err)
 		}
 		p := legacytest.Dial(t, address)

@@ -26,28 +26,28 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"pyvnode/ledger"
-	booklive "pyvnode/ledger/book/live"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/book/livebook"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/durable"
-	elections "pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/store"
 	"pyvnode/legacy"
 	"pyvnode/legacy/replicate"
-	"pyvnode/node/accounts"
-	"pyvnode/node/adapter"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/books"
-	"pyvnode/node/cosigning"
-	"pyvnode/node/earlier"
-	"pyvnode/node/founding"
 	"pyvnode/node/health"
-	"pyvnode/node/journal"
 	"pyvnode/node/localapi"
+	"pyvnode/node/network/earlier"
+	"pyvnode/node/network/founding"
+	"pyvnode/node/original"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
-	"pyvnode/node/tiles"
+	"pyvnode/node/tlog/cosign"
+	"pyvnode/node/tlog/tiles"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console"
 	"pyvnode/p2p"
@@ -80,7 +80,7 @@ type RunOptions struct {
 	Settings              []settings.Value // which the console shows
 	PublicPages           []string         // of other members, which the public pages link to
 	// Replication is how the node logs in to original servers that it sends records to.
-	Replication adapter.Login
+	Replication original.Login
 	Cast        bool             // take votes by card
 	Metrics     string           // address on which Prometheus finds metrics; empty for none
 	Levels      *settings.Levels // of the logger; nil if they cannot be changed
@@ -117,14 +117,14 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		Metrics:      c.Text(settings.Metrics),
 		WitnessAfter: time.Duration(c.Int(settings.WitnessAfter)) * time.Second,
 		ViewAfter:    time.Duration(c.Int(settings.ViewAfter)) * time.Second,
-		Legacy:       adapter.OptionsOf(c),
+		Legacy:       original.OptionsOf(c),
 		Backup:       BackupOptionsOf(c, logger),
 		BackupEvery:  time.Duration(c.Int(settings.BackupEvery)) * time.Hour,
 		AuditEvery:   time.Duration(c.Int(settings.AuditEvery)) * 24 * time.Hour,
 		Settings:     c.Values(),
 		Patience:     20 * time.Second, // several times as long as others need to answer
 		PublicPages:  c.List(settings.WebOthers),
-		Replication:  adapter.Login{User: c.Text(settings.LegacyUser), PasswordFile: c.Text(settings.LegacyPassword)},
+		Replication:  original.Login{User: c.Text(settings.LegacyUser), PasswordFile: c.Text(settings.LegacyPassword)},
 		Network: p2p.Options{
 			Listen:        c.List(settings.Listen),
 			Announce:      c.List(settings.Announce),
@@ -198,17 +198,17 @@ type Running struct {
 	api       *localapi.Server
 	where     localapi.Endpoint
 	metrics   *metricsServer
-	originals *adapter.Server
+	originals *original.Server
 	pages     pages
 	tail      *console.LogTail // of the log; nil without a console
 	casting   *casting.Server
-	cosigning *cosigning.Service
+	cosigning *cosign.Service
 	tiles     *tiles.Logs
-	users     *accounts.Accounts
+	users     *users.Accounts
 	journal   *journal.Journal
-	live      *live.Ledger
-	elections *elections.Elections
-	books     *booklive.Books
+	live      *livecount.Ledger
+	elections *livetally.Elections
+	books     *livebook.Books
 	acting    sync.Mutex // while somebody acts in an election
 	founding  *founding.Service
 	earlier   []*earlierNetwork // that this one succeeds, the newest first
@@ -437,7 +437,7 @@ func (r *Running) serveOriginals(ctx context.Context) error {
 		return nil
 	}
 	var err error
-	r.originals, err = adapter.Start(ctx, adapter.Options{
+	r.originals, err = original.Start(ctx, original.Options{
 		Server: *r.o.Legacy, Login: r.o.Replication, Store: r.node.store, Own: *r.node.own, Writer: r.node.Writer,
 		Users: r.users, Journal: r.journal, Log: part(r.o.Logger, settings.PartLegacy),
 	})
@@ -597,7 +597,7 @@ func (r *Running) overview() p2p.Overview {
 // peers returns the neighbours, and says of cosigners among them whether they are silent.
 func (r *Running) peers() (all []health.Peer) {
 	rules := r.live.Rules()
-	cosigners, parties, silent := map[peer.ID]bool{}, map[peer.ID]string{}, map[peer.ID]*live.Since{}
+	cosigners, parties, silent := map[peer.ID]bool{}, map[peer.ID]string{}, map[peer.ID]*livecount.Since{}
 	for _, o := range rules.Cosigners {
 		cosigners[o.PeerID()] = true
 	}

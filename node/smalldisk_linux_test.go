@@ -12,7 +12,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
-	"pyvnode/node/explain"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/settings"
 )
 

@@ -17,7 +17,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
-	"pyvnode/node/founding"
+	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )

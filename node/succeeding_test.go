@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"pyvnode/ledger"
-	"pyvnode/node/founding"
+	"pyvnode/node/network/founding"
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
 	"pyvnode/p2p"

@@ -9,36 +9,36 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"pyvnode/ledger"
-	booklive "pyvnode/ledger/book/live"
-	"pyvnode/ledger/count/live"
-	elections "pyvnode/ledger/election/live"
+	"pyvnode/ledger/book/livebook"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
-	"pyvnode/node/cosigning"
 	"pyvnode/node/health"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
-	"pyvnode/node/tiles"
+	"pyvnode/node/tlog/cosign"
+	"pyvnode/node/tlog/tiles"
 )
 
 // vouch lets the node write what it owes the others by itself, witness entries and its part in
 // elections, and keeps count of who vouches for what and of ballots, until the node is closed.
 func (r *Running) vouch() {
-	r.live = live.New(r.node.store, *r.node.own)
-	r.books = booklive.New(r.node.store, r.live)
-	r.elections = elections.New(r.node.store, r.live, *r.node.own)
-	r.elections.Remember(elections.OpenChecked(filepath.Join(r.o.Data, CheckedFile), r.log))
+	r.live = livecount.New(r.node.store, *r.node.own)
+	r.books = livebook.New(r.node.store, r.live)
+	r.elections = livetally.New(r.node.store, r.live, *r.node.own)
+	r.elections.Remember(livetally.OpenChecked(filepath.Join(r.o.Data, CheckedFile), r.log))
 	r.node.VouchedBy(records.Counting(r.live))
 	ctx, stop := context.WithCancel(context.Background())
 	r.stopVouching = stop
 	log := r.log
 	r.serving.Go(func() {
 		// A node that cannot count serves on.
-		if err := r.live.Run(ctx, live.Options{WitnessAfter: r.witnessAfter(), Vouch: r.witness, Logger: log}); err != nil {
+		if err := r.live.Run(ctx, livecount.Options{WitnessAfter: r.witnessAfter(), Vouch: r.witness, Logger: log}); err != nil {
 			log.Error("who vouches for what is not up to date any more", "error", err)
 		}
 	})
 	r.serving.Go(func() {
-		err := r.elections.Run(ctx, elections.Options{ViewAfter: r.o.ViewAfter, WitnessAfter: r.witnessAfter(), Write: r.write, MaySign: r.mayWrite, Logger: log})
+		err := r.elections.Run(ctx, livetally.Options{ViewAfter: r.o.ViewAfter, WitnessAfter: r.witnessAfter(), Write: r.write, MaySign: r.mayWrite, Logger: log})
 		if err != nil {
 			log.Error("elections are not up to date any more", "error", err)
 		}
@@ -49,7 +49,7 @@ func (r *Running) vouch() {
 
 // cosign lets the node sign checkpoints, its own and, if it cosigns, those of others.
 func (r *Running) cosign(key crypto.Signer) {
-	r.cosigning = cosigning.Serve(cosigning.Options{
+	r.cosigning = cosign.Serve(cosign.Options{
 		Host: r.net.Host(), Genesis: r.node.Genesis(), Own: *r.node.own, Key: key, Store: r.node.store, Live: r.live,
 		MaySign: r.net.MaySign, File: filepath.Join(r.o.Data, CosignedFile), Log: part(r.o.Logger, settings.PartAPI),
 	})
@@ -60,7 +60,7 @@ func (r *Running) witnessAfter() time.Duration {
 	if r.o.WitnessAfter > 0 {
 		return r.o.WitnessAfter
 	}
-	return live.DefaultWitnessAfter
+	return livecount.DefaultWitnessAfter
 }
 
 // witness writes a witness entry into the node's own log.
@@ -70,7 +70,7 @@ func (r *Running) witness(ctx context.Context, cite map[ledger.Origin]uint64) er
 
 // vouchingCollector tells Prometheus how far others vouch for what is held.
 type vouchingCollector struct {
-	live  *live.Ledger
+	live  *livecount.Ledger
 	after time.Duration
 }
 

@@ -15,19 +15,19 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/replicate"
+	"pyvnode/node/access/journal"
 	"pyvnode/node/backup"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/books"
-	"pyvnode/node/comparing"
-	"pyvnode/node/founding"
 	"pyvnode/node/health"
-	"pyvnode/node/intake"
-	"pyvnode/node/journal"
+	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/compare"
+	"pyvnode/node/records/intake"
 	"pyvnode/node/settings"
-	"pyvnode/node/tiles"
+	"pyvnode/node/tlog/tiles"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console"
@@ -79,7 +79,7 @@ func (n consoleNode) BeginAudit() error { return n.r.beginAudit(max(1, runtime.G
 func (r *Running) beginAudit(workers int) error {
 	return r.audits.Begin(r.node.store.Snapshot, r.node.Genesis(), workers, func(report *audit.Report, err error) {
 		if err == nil {
-			err = comparing.AuditError("the node's ledger", report)
+			err = compare.AuditError("the node's ledger", report)
 		}
 		r.note("audit", err)
 	})

@@ -9,7 +9,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node/authority"
+	"pyvnode/node/access/authority"
 	"pyvnode/node/records"
 	"pyvnode/p2p"
 )

@@ -13,9 +13,9 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
-	elections "pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
@@ -26,7 +26,7 @@ import (
 // Elections over several nodes: what each writes by itself, and what all come to. Package election
 // has the rules.
 
-const viewAfter = elections.DefaultViewAfter
+const viewAfter = livetally.DefaultViewAfter
 
 // poll is a ballot over a town.
 type poll struct {
@@ -154,7 +154,7 @@ func (p *poll) vote(v voter, option string, n uint64) *record.Dict {
 func (p *poll) draft(kind string, payload *record.Dict, err error) *ledger.Draft {
 	p.t.Helper()
 	must(p.t, err)
-	d, err := live.Draft(p.t.Context(), p.g, kind, payload, nil)
+	d, err := livecount.Draft(p.t.Context(), p.g, kind, payload, nil)
 	must(p.t, err)
 	return d
 }
@@ -167,7 +167,7 @@ func (p *poll) announce() { p.closing = p.officer(p.registrar, election.ActionCl
 func (p *poll) closeWhenReady() election.Place {
 	p.t.Helper()
 	until := time.Now().Add(2 * viewAfter)
-	ready := func(a elections.Awaited) bool {
+	ready := func(a livetally.Awaited) bool {
 		return a.Ballot == p.d.ID && (len(a.Views) == 0 || time.Now().After(until) && a.Viewed >= p.g.Quorum)
 	}
 	for !slices.ContainsFunc(p.registrar.elections.Awaited(), ready) {
@@ -575,8 +575,8 @@ func TestDeskForks(t *testing.T) {
 			if ev := of.Store.EvidenceOf(desk); ev == nil || ev.Seq() != 1 {
 				t.Errorf("%s: the evidence against the desk is %v, want a fork at entry 1", of.Name, ev)
 			}
-			fresh := live.New(of.Store, ledger.Origin{})
-			again := elections.New(of.Store, fresh, ledger.Origin{})
+			fresh := livecount.New(of.Store, ledger.Origin{})
+			again := livetally.New(of.Store, fresh, ledger.Origin{})
 			must(t, again.Update(t.Context()))
 			r, err := again.CountAt(t.Context(), p.d.ID, close, nil)
 			must(t, err)
@@ -685,7 +685,7 @@ func (c *campaign) run() {
 			t.Errorf("%s has written %d shuts and %d views", of.Name, shuts, views)
 		}
 		live, certainty, err := of.elections.Closed(t.Context(), c.d.ID, nil)
-		if err != nil || live.Close == nil || *live.Close != close || certainty != elections.Final {
+		if err != nil || live.Close == nil || *live.Close != close || certainty != livetally.Final {
 			t.Errorf("%s: %v, %q, %v; want the close to be final", of.Name, live, certainty, err)
 		}
 	}

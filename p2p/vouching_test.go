@@ -15,8 +15,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count/live"
-	elections "pyvnode/ledger/election/live"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
@@ -29,7 +29,7 @@ import (
 // write for it. Package count has the definitions and the argument.
 
 // after is how long something waits for a witness entry.
-const after = live.DefaultWitnessAfter
+const after = livecount.DefaultWitnessAfter
 
 // longest is how long it may take until all is confirmed that is undisputed. As a rule that is twice
 // after; but peers that were slow are left alone for a while, and gossip begins with them after that.
@@ -40,8 +40,8 @@ const longest = 2 * time.Minute
 type party struct {
 	*p2ptest.Node
 	town      *town
-	live      *live.Ledger
-	elections *elections.Elections
+	live      *livecount.Ledger
+	elections *livetally.Elections
 	data      *store.Memory
 	old       *store.Memory // a copy of the data, of some time ago
 	stop      func()        // nil while it is away
@@ -49,7 +49,7 @@ type party struct {
 
 	held  *store.Held // what was looked at
 	known []place     // all that was held at some time
-	stood map[place]live.Standing
+	stood map[place]livecount.Standing
 }
 
 // place names an entry.
@@ -59,7 +59,9 @@ type place struct {
 	event bool // others should vouch for it
 }
 
-func (p *party) standing(at place) live.Standing { return p.live.Standing(at.Origin, at.Seq, at.hash) }
+func (p *party) standing(at place) livecount.Standing {
+	return p.live.Standing(at.Origin, at.Seq, at.hash)
+}
 
 // town is a network of nodes and liars in one bubble of fake time.
 type town struct {
@@ -113,7 +115,7 @@ func found(t *testing.T, seed uint64, cosigners, members, liars []string) *town 
 
 // add starts a party's node, with other options than usual if some are given.
 func (w *town) add(name string, o ...p2p.Options) *party {
-	p := &party{town: w, data: store.NewMemory(), Node: &p2ptest.Node{Name: name}, stood: map[place]live.Standing{}}
+	p := &party{town: w, data: store.NewMemory(), Node: &p2ptest.Node{Name: name}, stood: map[place]livecount.Standing{}}
 	p.start(append(o, p2p.Options{Alone: true})[0])
 	w.t.Cleanup(func() { p.leave() })
 	return p
@@ -127,8 +129,8 @@ func (p *party) start(o p2p.Options) {
 	must(w.t, err)
 	o.Store, o.Peers, o.DropTime = s, w.peers[name], 1
 	p.Node = w.sim.Start(w.g, name, o)
-	p.live, p.held = live.New(s, ledgertest.Origin(name)), nil
-	p.elections = elections.New(s, p.live, ledgertest.Origin(name))
+	p.live, p.held = livecount.New(s, ledgertest.Origin(name)), nil
+	p.elections = livetally.New(s, p.live, ledgertest.Origin(name))
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	l, e := p.live, p.elections
@@ -141,12 +143,12 @@ func (p *party) start(o p2p.Options) {
 		vouch := func(ctx context.Context, cite map[ledger.Origin]uint64) error {
 			return write(ctx, ledger.KindWitness, new(record.Dict), cite)
 		}
-		if err := l.Run(ctx, live.Options{Vouch: vouch, Logger: slog.New(slog.DiscardHandler)}); err != nil {
+		if err := l.Run(ctx, livecount.Options{Vouch: vouch, Logger: slog.New(slog.DiscardHandler)}); err != nil {
 			w.t.Errorf("%s: %v", name, err)
 		}
 	})
 	running.Go(func() {
-		if err := e.Run(ctx, elections.Options{Write: write, MaySign: node.MaySign, Logger: slog.New(slog.DiscardHandler)}); err != nil {
+		if err := e.Run(ctx, livetally.Options{Write: write, MaySign: node.MaySign, Logger: slog.New(slog.DiscardHandler)}); err != nil {
 			w.t.Errorf("%s: %v", name, err)
 		}
 	})
@@ -160,7 +162,7 @@ func (p *party) start(o p2p.Options) {
 
 // write writes a record into a node's own log.
 func write(ctx context.Context, n *p2ptest.Node, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) (*ledger.Draft, store.Ack, error) {
-	d, err := live.Draft(ctx, n.Store.Genesis(), kind, payload, cite)
+	d, err := livecount.Draft(ctx, n.Store.Genesis(), kind, payload, cite)
 	if err != nil {
 		return nil, store.Ack{}, err
 	}
@@ -210,7 +212,7 @@ func (p *party) look() {
 		must(w.t, err)
 		at := place{store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq}, e.Hash, e.Header.Kind != ledger.KindWitness}
 		if _, known := p.stood[at]; !known {
-			p.known, p.stood[at] = append(p.known, at), live.Standing{}
+			p.known, p.stood[at] = append(p.known, at), livecount.Standing{}
 		}
 	}
 	p.held = now
@@ -251,7 +253,7 @@ func (p *party) reopen() {
 	for _, data := range []*store.Memory{killed, p.data} {
 		s, _, err := store.Open(t.Context(), data, p.town.g, store.Options{})
 		must(t, err)
-		l := live.New(s, ledger.Origin{})
+		l := livecount.New(s, ledger.Origin{})
 		_, err = l.Update(t.Context(), time.Now())
 		must(t, err)
 		for at, confirmed := range shown {
@@ -313,7 +315,7 @@ func (w *town) everything() {
 	first := w.honest[0]
 	for _, p := range w.honest {
 		p.look()
-		fresh := live.New(p.Store, ledger.Origin{})
+		fresh := livecount.New(p.Store, ledger.Origin{})
 		_, err := fresh.Update(w.t.Context(), time.Now())
 		must(w.t, err)
 		for _, at := range p.known {
@@ -589,7 +591,7 @@ func twoFaces(t *testing.T, cosigners, more int) {
 				t.Errorf("%s: an alarm names %v, want %v", p.Name, a.Both, named)
 			}
 		}
-		about := func(a live.Alarm) bool { return a.Origin == named[0] }
+		about := func(a livecount.Alarm) bool { return a.Origin == named[0] }
 		if slices.ContainsFunc(alarms, about) != (more > 0) {
 			t.Errorf("%s: alarms %v with %d liars too many", p.Name, alarms, more)
 		}

@@ -15,11 +15,11 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/store"
-	"pyvnode/node/comparing"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/compare"
 )
 
 func newAuditCmd(a *app) *cobra.Command {
@@ -51,7 +51,7 @@ If a node is running, the audit reads a snapshot of its entries and indexes, not
 			if len(args) == 1 {
 				path = args[0]
 			}
-			if against != "" && comparing.PeerOf(against) == nil {
+			if against != "" && compare.PeerOf(against) == nil {
 				return terminal.UsageError(fmt.Sprintf("--against %q is not the address of a node", against), "want a multiaddr that ends in /p2p/PEERID")
 			}
 			var want *ledger.Hash
@@ -77,7 +77,7 @@ If a node is running, the audit reads a snapshot of its entries and indexes, not
 			if against != "" {
 				differ = a.diff(cmd.Context(), path, against, listedMissing)
 			}
-			if err := comparing.AuditError(path, report); err != nil && (differ == nil || !comparing.CheckedNothing(report)) {
+			if err := compare.AuditError(path, report); err != nil && (differ == nil || !compare.CheckedNothing(report)) {
 				return err
 			}
 			return differ
@@ -102,7 +102,7 @@ func parseNetwork(text string) (*ledger.Hash, error) {
 func (a *app) audit(ctx context.Context, path string, network *ledger.Hash, noSignatures bool) (r *audit.Report, runs bool, err error) {
 	p := a.Progress("auditing", "entries", 0)
 	defer p.Stop()
-	r, err = comparing.Audit(ctx, path, comparing.Auditing{
+	r, err = compare.Audit(ctx, path, compare.Auditing{
 		Network: network,
 		Logger:  a.Log,
 		Running: func(ctx context.Context, dir string) (store.Snapshot, error) {
@@ -120,7 +120,7 @@ func (a *app) audit(ctx context.Context, path string, network *ledger.Hash, noSi
 		},
 	})
 	switch {
-	case errors.Is(err, comparing.ErrNoNetwork):
+	case errors.Is(err, compare.ErrNoNetwork):
 		return nil, false, terminal.UsageError(fmt.Sprintf("--network does not go with %s, which does not name its network", path),
 			"an entry file does: pyvnode export --raw")
 	case path == a.cfg.Data() && errors.Is(err, fs.ErrNotExist):
@@ -148,7 +148,7 @@ func auditResult(r *audit.Report) string {
 	switch {
 	case !r.Clean():
 		return problem.Plural(r.FindingsAll, "finding", "findings")
-	case comparing.CheckedNothing(r):
+	case compare.CheckedNothing(r):
 		return "nothing checked: there are no entries"
 	case r.Source == "records":
 		return "nothing found: every record is sound, but a readable export does not prove who published it"

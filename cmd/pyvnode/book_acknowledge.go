@@ -7,8 +7,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem"
-	"pyvnode/node/treasury"
 )
 
 func newBookAcknowledgeCmd(a *app) *cobra.Command {

@@ -8,8 +8,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem"
-	"pyvnode/node/treasury"
 )
 
 // newBookDonorsCmd makes a command for who gave each gift.

@@ -12,10 +12,10 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
 	"pyvnode/node/books"
+	"pyvnode/node/books/bank"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem"
-	"pyvnode/node/sheet"
-	"pyvnode/node/treasury"
-	"pyvnode/node/treasury/bank"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 

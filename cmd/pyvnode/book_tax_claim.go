@@ -9,8 +9,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem"
-	"pyvnode/node/treasury"
 )
 
 // newBookTaxClaimCmd makes a command for what a tax office wants to know.
@@ -21,7 +21,7 @@ func newBookTaxClaimCmd(a *app) *cobra.Command {
 		Use:   "tax-claim BOOK --scheme SCHEME",
 		Short: "List donors for a tax claim, such as Gift Aid",
 		Long: `Lists donors and amounts with the columns that a tax office wants: ` + strings.Join(treasury.Schemes(), ", ") + `. For another country, write a file like
-those in node/treasury/schemes, and give its name.
+those in node/books/treasury/schemes, and give its name.
 
 Only donors who made a declaration are in it. Enter its date in the column "declaration" of the table that
 "pyvnode book donors" writes and reads. Gifts in kind, and those that were corrected or returned, are left out.`,

@@ -14,7 +14,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
-	"pyvnode/node/treasury"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/vault"
 )
 

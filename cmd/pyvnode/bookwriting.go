@@ -11,11 +11,11 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
 	"pyvnode/node/books"
-	"pyvnode/node/intake"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
-	"pyvnode/node/treasury"
+	"pyvnode/node/records/intake"
 	"pyvnode/node/vault"
 )
 

@@ -12,9 +12,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node"
-	"pyvnode/node/comparing"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/compare"
 )
 
 // listedMissing is how many missing entries diff lists unless asked for more.
@@ -57,7 +57,7 @@ func checkLimit(limit int) error {
 
 // diff prints how two ledgers differ; the error says that they do.
 func (a *app) diff(ctx context.Context, nameA, nameB string, limit int) error {
-	sides := comparing.Sides{
+	sides := compare.Sides{
 		Open: func(ctx context.Context, dir string) (*records.Reader, func() error, error) {
 			o := a.options()
 			o.Data = dir
@@ -84,8 +84,8 @@ func (a *app) diff(ctx context.Context, nameA, nameB string, limit int) error {
 	return c.Err(nameA, nameB)
 }
 
-func printComparison(w io.Writer, c *comparing.Comparison, nameA, nameB string) error {
-	side := func(letter, name string, s comparing.SideSummary) [][2]string {
+func printComparison(w io.Writer, c *compare.Comparison, nameA, nameB string) error {
+	side := func(letter, name string, s compare.SideSummary) [][2]string {
 		return [][2]string{
 			{letter, name},
 			{"", fmt.Sprintf("%s in %s, digest %s", problem.Plural(s.Entries, "entry", "entries"), problem.Plural(uint64(s.Logs), "log", "logs"), s.Digest)},
@@ -114,16 +114,16 @@ func printComparison(w io.Writer, c *comparing.Comparison, nameA, nameB string) 
 }
 
 // logText says how two copies of a log differ.
-func logText(l *comparing.LogComparison) string {
+func logText(l *compare.LogComparison) string {
 	short, long, ahead := l.A, l.B, "B"
 	if l.A > l.B {
 		short, long, ahead = l.B, l.A, "A"
 	}
 	switch l.Verdict {
-	case comparing.Forked:
+	case compare.Forked:
 		return fmt.Sprintf("fork: the first %d are the same, then entry %d is %s on A and %s on B; A has %d, B has %d",
 			l.Common, l.Common, l.HashA, l.HashB, l.A, l.B)
-	case comparing.Disputed:
+	case compare.Disputed:
 		text := "disputed"
 		for _, f := range []struct {
 			who    string

@@ -14,11 +14,11 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node"
 	"pyvnode/node/ballots"
-	"pyvnode/node/intake"
 	"pyvnode/node/localapi"
-	"pyvnode/node/locale"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+	"pyvnode/node/text/locale"
 )
 
 func newElectionCmd(a *app) *cobra.Command {

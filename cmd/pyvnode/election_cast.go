@@ -15,9 +15,9 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
-	"pyvnode/node/registry"
 )
 
 func newElectionCastCmd(a *app) *cobra.Command {

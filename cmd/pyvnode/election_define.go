@@ -13,9 +13,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
-	"pyvnode/node/locale"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/records"
-	"pyvnode/node/registry"
+	"pyvnode/node/text/locale"
 )
 
 // draftFlags are a ballot that is given as a file, or by flags.

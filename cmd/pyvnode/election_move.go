@@ -10,8 +10,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/problem"
-	"pyvnode/node/registry"
 	"pyvnode/node/vault"
 )
 

@@ -10,7 +10,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
-	"pyvnode/node/registry"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/vault"
 )
 

@@ -15,12 +15,12 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/ballots/roll"
 	"pyvnode/node/localapi"
-	"pyvnode/node/locale"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
-	"pyvnode/node/registry"
+	"pyvnode/node/text/locale"
 	"pyvnode/node/vault"
 )
 

@@ -11,8 +11,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/problem"
-	"pyvnode/node/registry"
 )
 
 func newElectionVotersCmd(a *app) *cobra.Command {

@@ -17,7 +17,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
-	"pyvnode/node/registry"
+	"pyvnode/node/ballots/registry"
 )
 
 // office is a data directory with a vault, in which rolls are entered.

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"syscall"
 
-	"pyvnode/cmd/pyvnode/original"
+	"pyvnode/cmd/pyvnode/legacycmd"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
-	"pyvnode/node/explain"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
 )
@@ -49,7 +49,7 @@ func failureOf(err error) *terminal.Failure {
 	if errors.As(err, &listen) {
 		return explainListening(listen, set)
 	}
-	if f := original.Explain(err, set); f != nil {
+	if f := legacycmd.Explain(err, set); f != nil {
 		return f
 	}
 	p := explain.Error(err)

@@ -17,7 +17,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
-	"pyvnode/node/garbledtest"
+	"pyvnode/node/nodetest/garbledtest"
 	"pyvnode/node/records"
 )
 

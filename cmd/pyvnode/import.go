@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/intake"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 )
 
 func newImportCmd(a *app) *cobra.Command {

@@ -8,7 +8,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
-	"pyvnode/node/qr"
+	"pyvnode/node/text/qr"
 )
 
 func newInviteCmd(a *app) *cobra.Command {

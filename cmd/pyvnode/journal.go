@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/journal"
+	"pyvnode/node/access/journal"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )

@@ -40,7 +40,7 @@ func TestLayers(t *testing.T) {
 	// Files are no reason to know the ledger's database: packages that only keep files do so by
 	// ledger/durable.
 	keepFiles := func(path string) bool {
-		return path == "pyvnode/ledger/durable" || path == "pyvnode/node/accounts" || path == "pyvnode/node/vault" || layer(path) == "legacy" && path != "pyvnode/legacy/legacytest"
+		return path == "pyvnode/ledger/durable" || path == "pyvnode/node/access/users" || path == "pyvnode/node/vault" || layer(path) == "legacy" && path != "pyvnode/legacy/legacytest"
 	}
 	database := []string{"pyvnode/ledger/store", "github.com/cockroachdb/pebble/v2"}
 	// What knows the original server's files needs no server of it.
@@ -48,32 +48,32 @@ func TestLayers(t *testing.T) {
 	barred := []string{"net/http", "github.com/libp2p/go-libp2p", "github.com/cockroachdb/pebble/v2", "github.com/ipfs/go-datastore", "log/slog", "os/exec"}
 	// Rooms of a node, and those above them.
 	above := map[string][]string{
-		"pyvnode/node/problem":       {"pyvnode/node/explain", "pyvnode/node/settings", "pyvnode/node/accounts"}, // all can explain themselves by it
-		"pyvnode/node/settings":      {"pyvnode/node/explain"},
-		"pyvnode/node/accounts":      {"pyvnode/node/explain"},
-		"pyvnode/node/authority":     {"pyvnode/node/explain"},
-		"pyvnode/node/vault":         {"pyvnode/node/explain"},
-		"pyvnode/node/ballots/roll":  {"pyvnode/node/explain"},
-		"pyvnode/node/ballots/cards": {"pyvnode/node/explain"},
-		"pyvnode/node/treasury/bank": {"pyvnode/node/explain"},
-		"pyvnode/node/explain":       {"pyvnode/node/vault", "pyvnode/node/records"},
-		"pyvnode/node/health":        {"pyvnode/node/records"},
-		"pyvnode/node/intake":        {"pyvnode/node/ballots", "pyvnode/node/books", "pyvnode/node/comparing"},
-		"pyvnode/node/records":       {"pyvnode/node/ballots", "pyvnode/node/books", "pyvnode/node/comparing"},
-		"pyvnode/node/ballots":       {"pyvnode/node/intake", "pyvnode/node/registry", "pyvnode/node/books"},
-		"pyvnode/node/books":         {"pyvnode/node/intake", "pyvnode/node/treasury", "pyvnode/node/ballots"},
-		"pyvnode/node/localapi":      {"pyvnode/node", "pyvnode/node/adapter", "pyvnode/node/api"},
-		"pyvnode/node/backup":        {"pyvnode/node", "pyvnode/node/localapi", "pyvnode/node/adapter"},
-		"pyvnode/node/adapter":       {"pyvnode/node", "pyvnode/node/localapi", "pyvnode/node/api"},
-		"pyvnode/node/web":           {"pyvnode/node/web/console", "pyvnode/node/web/public", "pyvnode/node/records"},
-		"pyvnode/node/web/console":   {"pyvnode/node", "pyvnode/node/localapi", "pyvnode/node/adapter", "pyvnode/node/api"},
-		"pyvnode/node":               {"pyvnode/node/api"}, // which is for others
+		"pyvnode/node/problem":          {"pyvnode/node/problem/explain", "pyvnode/node/settings", "pyvnode/node/access/users"}, // all can explain themselves by it
+		"pyvnode/node/settings":         {"pyvnode/node/problem/explain"},
+		"pyvnode/node/access/users":     {"pyvnode/node/problem/explain"},
+		"pyvnode/node/access/authority": {"pyvnode/node/problem/explain"},
+		"pyvnode/node/vault":            {"pyvnode/node/problem/explain"},
+		"pyvnode/node/ballots/roll":     {"pyvnode/node/problem/explain"},
+		"pyvnode/node/ballots/cards":    {"pyvnode/node/problem/explain"},
+		"pyvnode/node/books/bank":       {"pyvnode/node/problem/explain"},
+		"pyvnode/node/problem/explain":  {"pyvnode/node/vault", "pyvnode/node/records"},
+		"pyvnode/node/health":           {"pyvnode/node/records"},
+		"pyvnode/node/records/intake":   {"pyvnode/node/ballots", "pyvnode/node/books", "pyvnode/node/records/compare"},
+		"pyvnode/node/records":          {"pyvnode/node/ballots", "pyvnode/node/books", "pyvnode/node/records/compare"},
+		"pyvnode/node/ballots":          {"pyvnode/node/records/intake", "pyvnode/node/ballots/registry", "pyvnode/node/books"},
+		"pyvnode/node/books":            {"pyvnode/node/records/intake", "pyvnode/node/books/treasury", "pyvnode/node/ballots"},
+		"pyvnode/node/localapi":         {"pyvnode/node", "pyvnode/node/original", "pyvnode/node/api"},
+		"pyvnode/node/backup":           {"pyvnode/node", "pyvnode/node/localapi", "pyvnode/node/original"},
+		"pyvnode/node/original":         {"pyvnode/node", "pyvnode/node/localapi", "pyvnode/node/api"},
+		"pyvnode/node/web":              {"pyvnode/node/web/console", "pyvnode/node/web/public", "pyvnode/node/records"},
+		"pyvnode/node/web/console":      {"pyvnode/node", "pyvnode/node/localapi", "pyvnode/node/original", "pyvnode/node/api"},
+		"pyvnode/node":                  {"pyvnode/node/api"}, // which is for others
 
 		"pyvnode/cmd/pyvnode/terminal": {"pyvnode/node"}, // it prints what the packages below hold
 	}
 	// What everybody sees can neither read the vault nor write a record, by any way.
-	open := []string{"pyvnode/node/published", "pyvnode/node/web", "pyvnode/node/web/public"}
-	private := []string{"pyvnode/node/vault", "pyvnode/node/registry", "pyvnode/node/treasury", "pyvnode/node/intake", "pyvnode/node/web/console"}
+	open := []string{"pyvnode/node/web/published", "pyvnode/node/web", "pyvnode/node/web/public"}
+	private := []string{"pyvnode/node/vault", "pyvnode/node/ballots/registry", "pyvnode/node/books/treasury", "pyvnode/node/records/intake", "pyvnode/node/web/console"}
 	seen := 0
 	for line := range strings.Lines(string(out)) {
 		path, deps, _ := strings.Cut(strings.TrimSpace(line), ": ")

@@ -3,14 +3,14 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"pyvnode/cmd/pyvnode/original"
+	"pyvnode/cmd/pyvnode/legacycmd"
 	"pyvnode/node/settings"
 )
 
 // newOriginalCmd returns the commands for the original server and its clients, which have a package
 // of their own.
 func newOriginalCmd(a *app) *cobra.Command {
-	return original.NewCommand(&original.App{
+	return legacycmd.NewCommand(&legacycmd.App{
 		Terminal: &a.Terminal,
 		Config:   func() *settings.Config { return a.cfg },
 		Reading:  a.readingNode,

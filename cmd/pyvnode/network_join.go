@@ -8,8 +8,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node"
-	"pyvnode/node/comparing"
 	"pyvnode/node/records"
+	"pyvnode/node/records/compare"
 	"pyvnode/node/settings"
 )
 
@@ -51,7 +51,7 @@ func (a *app) joinNetwork(cmd *cobra.Command, j joinFlags) error {
 		return terminal.UsageError("nothing but its own word says which network the node at --from is in",
 			"give the network's hash with --network, as somebody you trust reads it out from \"pyvnode network show\"; or believe the node, with --trust-peer")
 	default:
-		g, err = records.FetchGenesis(cmd.Context(), *comparing.PeerOf(j.from), network)
+		g, err = records.FetchGenesis(cmd.Context(), *compare.PeerOf(j.from), network)
 	}
 	if err != nil {
 		return err

@@ -12,12 +12,12 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/node"
+	"pyvnode/node/access/journal"
 	"pyvnode/node/ballots"
-	"pyvnode/node/intake"
-	"pyvnode/node/journal"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 )
 
 // ledgerSource says where a command reads ballots: in the ledger of the data directory, or in another one

@@ -11,7 +11,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/paper"
+	"pyvnode/node/text/paper"
 )
 
 // printable is an answer that can be printed as a page.

@@ -12,10 +12,10 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/explain"
-	"pyvnode/node/intake"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 )
 
 // putResult is what became of one record, as put prints it.

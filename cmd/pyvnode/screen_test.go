@@ -15,8 +15,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
-	"pyvnode/ledger/count/live"
-	elections "pyvnode/ledger/election/live"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/store"
 	"pyvnode/node/health"
 	"pyvnode/p2p"
@@ -51,7 +51,7 @@ func TestScreen(t *testing.T) {
 	a := new(app)
 	var b bytes.Buffer
 	peers := []health.Peer{
-		{Silent: &live.Since{At: now.Add(-100000 * time.Hour), AtStart: true}, PeerInfo: p2p.PeerInfo{ID: id, Addr: addr, Direction: "outbound", Since: now.Add(-100000 * time.Hour), Protected: true, Agent: evil, Latency: time.Hour,
+		{Silent: &livecount.Since{At: now.Add(-100000 * time.Hour), AtStart: true}, PeerInfo: p2p.PeerInfo{ID: id, Addr: addr, Direction: "outbound", Since: now.Add(-100000 * time.Hour), Protected: true, Agent: evil, Latency: time.Hour,
 			Digest: new(ledger.Hash), Entries: math.MaxUint64, LastError: evil}},
 		{Cosigner: true, PeerInfo: p2p.PeerInfo{ID: id, Protected: true, LastError: evil}},
 	}
@@ -65,7 +65,7 @@ func TestScreen(t *testing.T) {
 		Name: evil, Version: evil, Data: "/" + strings.Repeat("d", 100), API: "/" + strings.Repeat("d", 100) + "/api.sock", Legacy: "127.0.0.1:6666",
 		Vouched:  &health.Vouched{Cosigners: math.MaxInt, Quorum: math.MaxInt, Events: count.Reach{Entries: math.MaxUint64, Backed: math.MaxUint64}},
 		Warnings: []health.Warning{{Message: evil, Hint: evil}},
-		Awaited: []elections.Awaited{{Title: evil, Since: now.Add(-100000 * time.Hour), Shuts: make([]ledger.Origin, 9), Views: make([]ledger.Origin, 9),
+		Awaited: []livetally.Awaited{{Title: evil, Since: now.Add(-100000 * time.Hour), Shuts: make([]ledger.Origin, 9), Views: make([]ledger.Origin, 9),
 			Viewed: 1, Quorum: math.MaxInt}},
 		Metrics: "http://127.0.0.1:9471/metrics", Space: &store.Space{Free: math.MaxUint64}, Process: math.MaxInt32, Recovery: &store.Recovery{Unclean: true, Checked: math.MaxInt},
 	}

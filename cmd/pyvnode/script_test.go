@@ -29,7 +29,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/vault"
 )
 
@@ -38,7 +38,7 @@ func TestMain(m *testing.M) {
 	if flag.Lookup("test.parallel") != nil {
 		_ = flag.Set("test.parallel", strconv.Itoa(4*runtime.GOMAXPROCS(0)))
 	}
-	accounts.CheapInTests()
+	users.CheapInTests()
 	vault.CheapInTests()
 	passphraseWork = 10
 	testscript.Main(m, map[string]func(){

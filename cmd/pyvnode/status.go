@@ -10,7 +10,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/count"
-	elections "pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
@@ -111,7 +111,7 @@ func statusRows(s *health.Status, now time.Time) [][2]string {
 }
 
 // ballotName names a ballot for people: its title, and the beginning of its ID.
-func ballotName(a *elections.Awaited) string { return fmt.Sprintf("%q (%.8s)", a.Title, a.Ballot) }
+func ballotName(a *livetally.Awaited) string { return fmt.Sprintf("%q (%.8s)", a.Title, a.Ballot) }
 
 // vouchedRows says how far others vouch for what is held.
 func vouchedRows(v *health.Vouched) (rows [][2]string) {

@@ -11,7 +11,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 )
 
 // listedUser is a user as user list prints him.
@@ -20,7 +20,7 @@ type listedUser struct {
 	Flags        []string       `json:"flags"`
 	SecondFactor bool           `json:"second_factor"`
 	From         []netip.Prefix `json:"from,omitempty"` // of a replicator
-	Roles        accounts.Roles `json:"roles,omitempty"`
+	Roles        users.Roles    `json:"roles,omitempty"`
 }
 
 func newUserCmd(a *app) *cobra.Command {
@@ -37,17 +37,17 @@ func newUserCmd(a *app) *cobra.Command {
 }
 
 // accounts opens the users in the data directory.
-func (a *app) accounts(do func(*accounts.Accounts) error) error {
-	users, err := node.OpenAccounts(a.options())
+func (a *app) accounts(do func(*users.Accounts) error) error {
+	accounts, err := node.OpenAccounts(a.options())
 	if err != nil {
 		return err
 	}
-	err = do(users)
-	return errors.Join(err, users.Close())
+	err = do(accounts)
+	return errors.Join(err, accounts.Close())
 }
 
 // changeUser does something to a user and says that it was done.
-func (a *app) changeUser(ctx context.Context, name, status, done string, change func(*accounts.Accounts) error) error {
+func (a *app) changeUser(ctx context.Context, name, status, done string, change func(*users.Accounts) error) error {
 	err := a.noteInJournal(ctx, "user "+status, name, "", func() error { return a.accounts(change) })
 	if err != nil {
 		return ofUser(name, err)
@@ -65,14 +65,14 @@ func (a *app) changeUser(ctx context.Context, name, status, done string, change 
 // ofUser says which user an error is about.
 func ofUser(name string, err error) error {
 	switch {
-	case errors.Is(err, accounts.ErrNoUser), errors.Is(err, accounts.ErrUserExists), errors.Is(err, accounts.ErrInitialUser), errors.Is(err, accounts.ErrNoSecondFactor):
+	case errors.Is(err, users.ErrNoUser), errors.Is(err, users.ErrUserExists), errors.Is(err, users.ErrInitialUser), errors.Is(err, users.ErrNoSecondFactor):
 		return fmt.Errorf("%q: %w", name, err)
 	}
 	return err
 }
 
 // listUser returns a user as programs get him.
-func listUser(u accounts.User) listedUser {
+func listUser(u users.User) listedUser {
 	out := listedUser{Name: u.Name, Flags: []string{}, SecondFactor: u.Enrolled, From: u.From, Roles: u.Roles()}
 	if u.Flags != 0 {
 		out.Flags = strings.Split(u.Flags.String(), ",")
@@ -104,8 +104,8 @@ from.`,
 		Example: `  pyvnode user show anna`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.accounts(func(users *accounts.Accounts) error {
-				u, err := users.User(cmd.Context(), args[0])
+			return a.accounts(func(accounts *users.Accounts) error {
+				u, err := accounts.User(cmd.Context(), args[0])
 				if err != nil {
 					return ofUser(args[0], err)
 				}
@@ -131,7 +131,7 @@ disabled.`,
 		Example: `  pyvnode user delete anna`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.changeUser(cmd.Context(), args[0], "deleted", "deleted", func(users *accounts.Accounts) error { return users.Delete(cmd.Context(), args[0]) })
+			return a.changeUser(cmd.Context(), args[0], "deleted", "deleted", func(accounts *users.Accounts) error { return accounts.Delete(cmd.Context(), args[0]) })
 		},
 	}
 }
@@ -148,8 +148,8 @@ func newUserDisabledCmd(a *app, disabled bool) *cobra.Command {
 		Example: "  pyvnode user " + verb + " anna",
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.changeUser(cmd.Context(), args[0], verb+"d", verb+"d", func(users *accounts.Accounts) error {
-				return users.SetDisabled(cmd.Context(), args[0], disabled)
+			return a.changeUser(cmd.Context(), args[0], verb+"d", verb+"d", func(accounts *users.Accounts) error {
+				return accounts.SetDisabled(cmd.Context(), args[0], disabled)
 			})
 		},
 	}
@@ -169,8 +169,8 @@ the password was used there before, change it.`,
 			if off {
 				status, done = "not-web-only", "may use the original protocol:"
 			}
-			return a.changeUser(cmd.Context(), args[0], status, done, func(users *accounts.Accounts) error {
-				return users.SetWebOnly(cmd.Context(), args[0], !off)
+			return a.changeUser(cmd.Context(), args[0], status, done, func(accounts *users.Accounts) error {
+				return accounts.SetWebOnly(cmd.Context(), args[0], !off)
 			})
 		},
 	}
@@ -187,15 +187,15 @@ func newUserPasswordCmd(a *app) *cobra.Command {
 		Example: `  pyvnode user password anna`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.changeUser(cmd.Context(), args[0], "password-changed", "changed the password of", func(users *accounts.Accounts) error {
-				if _, err := users.User(cmd.Context(), args[0]); err != nil { // before asking for a password
+			return a.changeUser(cmd.Context(), args[0], "password-changed", "changed the password of", func(accounts *users.Accounts) error {
+				if _, err := accounts.User(cmd.Context(), args[0]); err != nil { // before asking for a password
 					return err
 				}
 				secret, err := password.Read(cmd.Context(), &a.Terminal)
 				if err != nil {
 					return err
 				}
-				return users.SetPassword(cmd.Context(), args[0], secret)
+				return accounts.SetPassword(cmd.Context(), args[0], secret)
 			})
 		},
 	}

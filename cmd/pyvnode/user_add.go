@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 )
 
 func newUserAddCmd(a *app) *cobra.Command {
@@ -39,29 +39,29 @@ password there.`,
 			if err != nil {
 				return err
 			}
-			name, err := accounts.NormalName(args[0])
+			name, err := users.NormalName(args[0])
 			if err != nil {
 				return err
 			}
-			var flags accounts.Flags
+			var flags users.Flags
 			if admin {
-				flags |= accounts.Administrator
+				flags |= users.Administrator
 			}
 			if webOnly {
-				flags |= accounts.WebOnly
+				flags |= users.WebOnly
 			}
-			return a.changeUser(cmd.Context(), name, "added", "added", func(users *accounts.Accounts) error {
-				if _, err := users.User(cmd.Context(), name); err == nil { // before asking for a password
-					return accounts.ErrUserExists
+			return a.changeUser(cmd.Context(), name, "added", "added", func(accounts *users.Accounts) error {
+				if _, err := accounts.User(cmd.Context(), name); err == nil { // before asking for a password
+					return users.ErrUserExists
 				}
 				secret, err := password.Read(cmd.Context(), &a.Terminal)
 				if err != nil {
 					return err
 				}
 				if replicator {
-					return users.AddReplicator(cmd.Context(), name, secret, prefixes)
+					return accounts.AddReplicator(cmd.Context(), name, secret, prefixes)
 				}
-				return users.Add(cmd.Context(), name, secret, flags)
+				return accounts.Add(cmd.Context(), name, secret, flags)
 			})
 		},
 	}

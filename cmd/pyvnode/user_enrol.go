@@ -10,7 +10,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 )
 
 func newUserEnrolCmd(a *app) *cobra.Command {
@@ -26,13 +26,13 @@ secret, and codes from the old one stop working.`,
   pyvnode user enrol anna --png anna.png`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if _, err := os.Lstat(image); image != "" && err == nil && !force && !wasOurs(image, accounts.IsPNG) {
+			if _, err := os.Lstat(image); image != "" && err == nil && !force && !wasOurs(image, users.IsPNG) {
 				return terminal.FileExists(image)
 			}
-			return a.accounts(func(users *accounts.Accounts) error {
-				var e *accounts.Enrolment
+			return a.accounts(func(accounts *users.Accounts) error {
+				var e *users.Enrolment
 				err := a.noteInJournal(cmd.Context(), "user enrol", args[0], "", func() (err error) {
-					e, err = users.Enrol(cmd.Context(), args[0])
+					e, err = accounts.Enrol(cmd.Context(), args[0])
 					return err
 				})
 				if err != nil {
@@ -56,7 +56,7 @@ secret, and codes from the old one stop working.`,
 	return cmd
 }
 
-func (a *app) printEnrolment(e *accounts.Enrolment, image string) error {
+func (a *app) printEnrolment(e *users.Enrolment, image string) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, struct {
 			Status string `json:"status"`

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 )
 
 func newUserListCmd(a *app) *cobra.Command {
@@ -18,8 +18,8 @@ func newUserListCmd(a *app) *cobra.Command {
 		Example: `  pyvnode user list`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.accounts(func(users *accounts.Accounts) error {
-				all, err := users.Users(cmd.Context())
+			return a.accounts(func(accounts *users.Accounts) error {
+				all, err := accounts.Users(cmd.Context())
 				if err != nil {
 					return err
 				}
@@ -29,7 +29,7 @@ func newUserListCmd(a *app) *cobra.Command {
 	}
 }
 
-func (a *app) printUsers(w io.Writer, all []accounts.User) error {
+func (a *app) printUsers(w io.Writer, all []users.User) error {
 	if a.JSON() {
 		for _, u := range all {
 			if err := terminal.PrintJSON(w, listUser(u)); err != nil {

@@ -8,19 +8,19 @@ import (
 	"github.com/spf13/pflag"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 )
 
 // changedRoles is what user role prints.
 type changedRoles struct {
-	Status string         `json:"status"`
-	Name   string         `json:"name"`
-	Roles  accounts.Roles `json:"roles"`
+	Status string      `json:"status"`
+	Name   string      `json:"name"`
+	Roles  users.Roles `json:"roles"`
 }
 
 func newUserRoleCmd(a *app) *cobra.Command {
 	var name string
-	var give, take accounts.Roles
+	var give, take users.Roles
 	cmd := &cobra.Command{
 		Use:   "role NAME {+ROLE | -ROLE} …",
 		Short: "Change what a user may do in this party's name",
@@ -37,10 +37,10 @@ A user without a role can still store records that carry no authority. The role 
   pyvnode user role bob +desk -officer`,
 		DisableFlagParsing: true, // -ROLE is no flag; Args reads what else there is
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			var changed accounts.User
+			var changed users.User
 			err := a.noteInJournal(cmd.Context(), "user role", name, fmt.Sprintf("given %v, taken %v", give, take), func() error {
-				return a.accounts(func(users *accounts.Accounts) (err error) {
-					changed, err = users.ChangeRoles(cmd.Context(), name, give, take)
+				return a.accounts(func(accounts *users.Accounts) (err error) {
+					changed, err = accounts.ChangeRoles(cmd.Context(), name, give, take)
 					return err
 				})
 			})
@@ -67,9 +67,9 @@ A user without a role can still store records that carry no authority. The role 
 		}
 		name = cmd.Flags().Arg(0)
 		for _, word := range roles {
-			role, err := accounts.ParseRole(word[1:])
+			role, err := users.ParseRole(word[1:])
 			if err != nil {
-				return terminal.UsageError(err.Error(), "there are: "+strings.Join(accounts.RoleNames(), ", "))
+				return terminal.UsageError(err.Error(), "there are: "+strings.Join(users.RoleNames(), ", "))
 			}
 			if word[0] == '+' {
 				give |= role

@@ -12,7 +12,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots"
-	"pyvnode/node/registry"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/vault"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/problem"
-	"pyvnode/node/registry"
 	"pyvnode/node/vault"
 )
 

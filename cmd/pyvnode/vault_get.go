@@ -5,7 +5,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/registry"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/vault"
 )
 

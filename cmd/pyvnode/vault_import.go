@@ -8,9 +8,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
-	"pyvnode/node/registry"
 	"pyvnode/node/vault"
 )
 

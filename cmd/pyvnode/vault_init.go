@@ -4,8 +4,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/records"
-	"pyvnode/node/registry"
 )
 
 func newVaultInitCmd(a *app) *cobra.Command {

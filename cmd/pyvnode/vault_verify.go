@@ -7,7 +7,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/registry"
+	"pyvnode/node/ballots/registry"
 )
 
 func newVaultVerifyCmd(a *app) *cobra.Command {

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
@@ -42,7 +42,7 @@ second factor or with the password of an original server are not let in.`,
 		Example: `  pyvnode web login anna`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := accounts.NormalName(args[0])
+			name, err := users.NormalName(args[0])
 			if err != nil {
 				return err
 			}
@@ -51,7 +51,7 @@ second factor or with the password of an original server are not let in.`,
 					return errors.Join(err, problem.ErrNoConsole)
 				}
 				if terminal.IsTerminal(a.Stdin) {
-					if err := a.accounts(func(users *accounts.Accounts) error { return a.prepareForWeb(cmd.Context(), users, name) }); err != nil {
+					if err := a.accounts(func(accounts *users.Accounts) error { return a.prepareForWeb(cmd.Context(), accounts, name) }); err != nil {
 						return ofUser(name, err)
 					}
 				}
@@ -78,17 +78,17 @@ func (a *app) printWebLogin(l *health.WebLogin) error {
 }
 
 // prepareForWeb offers on a terminal to make what a user needs to get into the console.
-func (a *app) prepareForWeb(ctx context.Context, users *accounts.Accounts, name string) error {
-	u, err := users.User(ctx, name)
-	if errors.Is(err, accounts.ErrNoUser) {
-		if u, err = a.addForWeb(ctx, users, name); err != nil {
+func (a *app) prepareForWeb(ctx context.Context, accounts *users.Accounts, name string) error {
+	u, err := accounts.User(ctx, name)
+	if errors.Is(err, users.ErrNoUser) {
+		if u, err = a.addForWeb(ctx, accounts, name); err != nil {
 			return err
 		}
 	}
 	switch {
 	case err != nil:
 		return err
-	case u.Flags.Has(accounts.Disabled), u.Flags.Has(accounts.Replicator):
+	case u.Flags.Has(users.Disabled), u.Flags.Has(users.Replicator):
 		return u.MayEnter()
 	case u.Imported:
 		a.Talk("%s still has the password of an original server. Give them another one.", terminal.Printable(name))
@@ -96,7 +96,7 @@ func (a *app) prepareForWeb(ctx context.Context, users *accounts.Accounts, name 
 		if err != nil {
 			return err
 		}
-		if err := a.noteInJournal(ctx, "user password-changed", name, "", func() error { return users.SetPassword(ctx, name, password) }); err != nil {
+		if err := a.noteInJournal(ctx, "user password-changed", name, "", func() error { return accounts.SetPassword(ctx, name, password) }); err != nil {
 			return err
 		}
 	}
@@ -109,7 +109,7 @@ func (a *app) prepareForWeb(ctx context.Context, users *accounts.Accounts, name 
 			return err
 		}
 	}
-	return a.enrolForWeb(ctx, users, name)
+	return a.enrolForWeb(ctx, accounts, name)
 }
 
 func (a *app) yes(ctx context.Context, question string) (bool, error) {
@@ -118,48 +118,48 @@ func (a *app) yes(ctx context.Context, question string) (bool, error) {
 	return line == "y" || line == "yes", err
 }
 
-func (a *app) addForWeb(ctx context.Context, users *accounts.Accounts, name string) (u accounts.User, err error) {
+func (a *app) addForWeb(ctx context.Context, accounts *users.Accounts, name string) (u users.User, err error) {
 	wanted, err := a.yes(ctx, fmt.Sprintf("There is no user %q. Make one?", terminal.Printable(name)))
 	if err != nil {
 		return u, err
 	}
 	if !wanted {
-		return u, accounts.ErrNoUser
+		return u, users.ErrNoUser
 	}
-	flags := accounts.WebOnly
+	flags := users.WebOnly
 	admin, err := a.yes(ctx, "Is this user an administrator of the node?")
 	if err != nil {
 		return u, err
 	}
 	if admin {
-		flags |= accounts.Administrator
+		flags |= users.Administrator
 	}
 	password, err := a.askWebPassword(ctx)
 	if err != nil {
 		return u, err
 	}
-	if err := a.noteInJournal(ctx, "user added", name, "", func() error { return users.Add(ctx, name, password, flags) }); err != nil {
+	if err := a.noteInJournal(ctx, "user added", name, "", func() error { return accounts.Add(ctx, name, password, flags) }); err != nil {
 		return u, err
 	}
-	return users.User(ctx, name)
+	return accounts.User(ctx, name)
 }
 
 // askWebPassword asks for a new password until it is long enough.
 func (a *app) askWebPassword(ctx context.Context) (string, error) {
 	for {
-		a.Talk("A password for the console has %d characters or more; four or five words are good.", accounts.MinWebPassword)
+		a.Talk("A password for the console has %d characters or more; four or five words are good.", users.MinWebPassword)
 		password, err := a.AskTwice(ctx, "password")
-		if err != nil || accounts.CheckWebPassword(password) == nil {
+		if err != nil || users.CheckWebPassword(password) == nil {
 			return password, err
 		}
 	}
 }
 
 // enrolForWeb makes a second factor for a user, who shows with a code that he has it.
-func (a *app) enrolForWeb(ctx context.Context, users *accounts.Accounts, name string) error {
-	var e *accounts.Enrolment
+func (a *app) enrolForWeb(ctx context.Context, accounts *users.Accounts, name string) error {
+	var e *users.Enrolment
 	err := a.noteInJournal(ctx, "user enrol", name, "", func() (err error) {
-		e, err = users.Enrol(ctx, name)
+		e, err = accounts.Enrol(ctx, name)
 		return err
 	})
 	if err != nil {
@@ -177,7 +177,7 @@ func (a *app) enrolForWeb(ctx context.Context, users *accounts.Accounts, name st
 		if err != nil {
 			return err
 		}
-		if err := users.VerifyCode(ctx, name, strings.TrimSpace(code), here); !errors.Is(err, accounts.ErrBadCode) {
+		if err := accounts.VerifyCode(ctx, name, strings.TrimSpace(code), here); !errors.Is(err, users.ErrBadCode) {
 			return err
 		}
 		a.Talk("That code is wrong. Wait for the next one; the clocks of this machine and of the telephone must be right.")
@@ -201,11 +201,11 @@ request, in the header "Authorization: Bearer TOKEN".`,
 			if days < 1 || days > maxTokenDays {
 				return terminal.UsageError(fmt.Sprintf("--days is %d; want 1 to %d", days, maxTokenDays), "")
 			}
-			var made accounts.Token
+			var made users.Token
 			var text string
 			err := a.noteInJournal(cmd.Context(), "web token made", args[0], fmt.Sprintf("for %s", problem.Plural(days, "day", "days")), func() error {
-				return a.accounts(func(users *accounts.Accounts) (err error) {
-					made, text, err = users.AddToken(cmd.Context(), args[0], time.Duration(days)*24*time.Hour, readOnly)
+				return a.accounts(func(accounts *users.Accounts) (err error) {
+					made, text, err = accounts.AddToken(cmd.Context(), args[0], time.Duration(days)*24*time.Hour, readOnly)
 					return err
 				})
 			})
@@ -215,7 +215,7 @@ request, in the header "Authorization: Bearer TOKEN".`,
 			if a.JSON() {
 				return terminal.PrintJSON(a.Stdout, struct {
 					Status string `json:"status"`
-					accounts.Token
+					users.Token
 					Text string `json:"token"`
 				}{"token-made", made, text})
 			}
@@ -238,8 +238,8 @@ func newWebTokenListCmd(a *app) *cobra.Command {
 		Example: `  pyvnode web token list`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.accounts(func(users *accounts.Accounts) error {
-				all, err := users.Tokens(cmd.Context())
+			return a.accounts(func(accounts *users.Accounts) error {
+				all, err := accounts.Tokens(cmd.Context())
 				if err != nil {
 					return err
 				}
@@ -249,7 +249,7 @@ func newWebTokenListCmd(a *app) *cobra.Command {
 	}
 }
 
-func (a *app) printTokens(w io.Writer, all []accounts.Token) error {
+func (a *app) printTokens(w io.Writer, all []users.Token) error {
 	if a.JSON() {
 		return terminal.EachJSON(w, all)
 	}
@@ -280,10 +280,10 @@ func newWebTokenRevokeCmd(a *app) *cobra.Command {
 		Example: `  pyvnode web token revoke 4KQ2M7XWZA`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var revoked accounts.Token
+			var revoked users.Token
 			err := a.noteInJournal(cmd.Context(), "web token revoked", args[0], "", func() error {
-				return a.accounts(func(users *accounts.Accounts) (err error) {
-					revoked, err = users.RevokeToken(cmd.Context(), args[0])
+				return a.accounts(func(accounts *users.Accounts) (err error) {
+					revoked, err = accounts.RevokeToken(cmd.Context(), args[0])
 					return err
 				})
 			})
@@ -293,7 +293,7 @@ func newWebTokenRevokeCmd(a *app) *cobra.Command {
 			if a.JSON() {
 				return terminal.PrintJSON(a.Stdout, struct {
 					Status string `json:"status"`
-					accounts.Token
+					users.Token
 				}{"token-revoked", revoked})
 			}
 			return terminal.PrintLine(a.Stdout, "revoked %s of %s", revoked.ID, revoked.User)

@@ -13,28 +13,28 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
-	booklive "pyvnode/ledger/book/live"
-	countlive "pyvnode/ledger/count/live"
+	"pyvnode/ledger/book/livebook"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
-	electionlive "pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node"
-	"pyvnode/node/authority"
+	"pyvnode/node/access/authority"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
-	"pyvnode/node/comparing"
-	"pyvnode/node/explain"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/health"
-	"pyvnode/node/intake"
 	"pyvnode/node/problem"
-	"pyvnode/node/published"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
-	"pyvnode/node/registry"
-	"pyvnode/node/treasury"
+	"pyvnode/node/records/compare"
+	"pyvnode/node/records/intake"
 	"pyvnode/node/vault"
+	"pyvnode/node/web/published"
 	"pyvnode/p2p"
 )
 
@@ -176,16 +176,16 @@ type (
 	UnbookedGifts        = books.UnbookedGifts
 )
 
-// Of package [pyvnode/node/comparing].
+// Of package [pyvnode/node/records/compare].
 type (
-	Auditing      = comparing.Auditing
-	Comparison    = comparing.Comparison
-	LogComparison = comparing.LogComparison
-	MissingEntry  = comparing.MissingEntry
-	SideError     = comparing.SideError
-	SideSummary   = comparing.SideSummary
-	Sides         = comparing.Sides
-	Verdict       = comparing.Verdict
+	Auditing      = compare.Auditing
+	Comparison    = compare.Comparison
+	LogComparison = compare.LogComparison
+	MissingEntry  = compare.MissingEntry
+	SideError     = compare.SideError
+	SideSummary   = compare.SideSummary
+	Sides         = compare.Sides
+	Verdict       = compare.Verdict
 )
 
 // Of package [pyvnode/node/health].
@@ -223,7 +223,7 @@ type (
 	Work             = problem.Work
 )
 
-// Of package [pyvnode/node/published].
+// Of package [pyvnode/node/web/published].
 type (
 	BookFlow      = published.BookFlow
 	Published     = published.Published
@@ -287,7 +287,7 @@ type (
 	WrongGenesisError   = records.WrongGenesisError
 )
 
-// Of package [pyvnode/node/registry].
+// Of package [pyvnode/node/ballots/registry].
 type (
 	BallotCheck     = registry.BallotCheck
 	CardFiles       = registry.CardFiles
@@ -311,7 +311,7 @@ type (
 	Verified        = registry.Verified
 )
 
-// Of package [pyvnode/node/treasury].
+// Of package [pyvnode/node/books/treasury].
 type (
 	Acknowledged      = treasury.Acknowledged
 	Claim             = treasury.Claim
@@ -382,13 +382,13 @@ const (
 	SpentLine        = books.SpentLine
 )
 
-// Of package [pyvnode/node/comparing].
+// Of package [pyvnode/node/records/compare].
 const (
-	Behind      = comparing.Behind
-	Disputed    = comparing.Disputed
-	Forked      = comparing.Forked
-	MaxCompared = comparing.MaxCompared
-	Same        = comparing.Same
+	Behind      = compare.Behind
+	Disputed    = compare.Disputed
+	Forked      = compare.Forked
+	MaxCompared = compare.MaxCompared
+	Same        = compare.Same
 )
 
 // Of package [pyvnode/node/health].
@@ -455,7 +455,7 @@ const (
 // HintNoLedger says what to do about a data directory without a ledger, to people who type commands.
 const HintNoLedger = "name the node's directory with --data; a new node has to join a network first"
 
-// Of package [pyvnode/node/registry].
+// Of package [pyvnode/node/ballots/registry].
 const (
 	MaxBallotFile    = registry.MaxBallotFile
 	NamesFile        = registry.NamesFile
@@ -468,7 +468,7 @@ const (
 	VotedTwice       = registry.VotedTwice
 )
 
-// Of package [pyvnode/node/treasury].
+// Of package [pyvnode/node/books/treasury].
 const (
 	LineAlike  = treasury.LineAlike
 	LineBooked = treasury.LineBooked
@@ -476,9 +476,9 @@ const (
 	LineWrong  = treasury.LineWrong
 )
 
-// Of package [pyvnode/node/comparing].
+// Of package [pyvnode/node/records/compare].
 var (
-	ErrNoNetwork = comparing.ErrNoNetwork
+	ErrNoNetwork = compare.ErrNoNetwork
 )
 
 // Of package [pyvnode/node/health].
@@ -502,16 +502,16 @@ var (
 // AccusationOf is [records.AccusationOf].
 func AccusationOf(ev *proof.Evidence) Accusation { return records.AccusationOf(ev) }
 
-// Audit is [comparing.Audit].
+// Audit is [compare.Audit].
 func Audit(ctx context.Context, path string, o Auditing) (*audit.Report, error) {
-	return comparing.Audit(ctx, path, o)
+	return compare.Audit(ctx, path, o)
 }
 
-// AuditError is [comparing.AuditError].
-func AuditError(path string, r *audit.Report) error { return comparing.AuditError(path, r) }
+// AuditError is [compare.AuditError].
+func AuditError(path string, r *audit.Report) error { return compare.AuditError(path, r) }
 
 // AwaitedText is [health.AwaitedText].
-func AwaitedText(a *electionlive.Awaited, parties ledger.Parties, now time.Time) string {
+func AwaitedText(a *livetally.Awaited, parties ledger.Parties, now time.Time) string {
 	return health.AwaitedText(a, parties, now)
 }
 
@@ -544,16 +544,16 @@ func CheckReceipt(g *ledger.Genesis, raw []byte) (*Receipt, error) {
 	return records.CheckReceipt(g, raw)
 }
 
-// CheckedNothing is [comparing.CheckedNothing].
-func CheckedNothing(r *audit.Report) bool { return comparing.CheckedNothing(r) }
+// CheckedNothing is [compare.CheckedNothing].
+func CheckedNothing(r *audit.Report) bool { return compare.CheckedNothing(r) }
 
-// Compare is [comparing.Compare].
+// Compare is [compare.Compare].
 func Compare(ctx context.Context, network ledger.Hash, a Side, b Side, limit int) (*Comparison, error) {
-	return comparing.Compare(ctx, network, a, b, limit)
+	return compare.Compare(ctx, network, a, b, limit)
 }
 
 // Counting is [records.Counting].
-func Counting(l *countlive.Ledger) Vouching { return records.Counting(l) }
+func Counting(l *livecount.Ledger) Vouching { return records.Counting(l) }
 
 // CreateVault is [registry.CreateVault].
 func CreateVault(ctx context.Context, data string, key vault.Key) error {
@@ -615,7 +615,7 @@ func KeepBackup(data string, b *BackedUp) error { return health.KeepBackup(data,
 func LastBackup(data string) (*BackedUp, error) { return health.LastBackup(data) }
 
 // Lasting is [health.Lasting].
-func Lasting(since countlive.Since, now time.Time) string { return health.Lasting(since, now) }
+func Lasting(since livecount.Since, now time.Time) string { return health.Lasting(since, now) }
 
 // Lines is [records.Lines].
 func Lines(r io.Reader, kind string) iter.Seq2[Input, error] { return records.Lines(r, kind) }
@@ -640,7 +640,7 @@ func NewBallotTable(ctx context.Context, e Elections, q BallotQuestion, name str
 }
 
 // NewBooks is [books.NewBooks].
-func NewBooks(r *Reader, w *Writer, follows *booklive.Books) Books {
+func NewBooks(r *Reader, w *Writer, follows *livebook.Books) Books {
 	if w == nil { // which in an interface would not be nil
 		return books.NewBooks(r, nil, follows, nil)
 	}
@@ -653,7 +653,7 @@ func NewDesk(s *store.Store, own ledger.Origin) *Desk { return intake.NewDesk(s,
 // ElectionOptions is [ballots.ElectionOptions].
 type ElectionOptions struct {
 	Writer    *Writer
-	Follows   *electionlive.Elections
+	Follows   *livetally.Elections
 	ViewAfter time.Duration
 	Acting    *sync.Mutex
 }
@@ -716,12 +716,12 @@ func Participation(ctx context.Context, e Elections, q BallotQuestion, p Progres
 }
 
 // PartiesOf is [health.PartiesOf].
-func PartiesOf(s *store.Store, l *countlive.Ledger, own ledger.Origin, overview *p2p.Overview, vouched *Vouched, peers []Peer) []Party {
+func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview *p2p.Overview, vouched *Vouched, peers []Peer) []Party {
 	return health.PartiesOf(s, l, own, overview, vouched, peers)
 }
 
-// PeerOf is [comparing.PeerOf].
-func PeerOf(text string) *peer.AddrInfo { return comparing.PeerOf(text) }
+// PeerOf is [compare.PeerOf].
+func PeerOf(text string) *peer.AddrInfo { return compare.PeerOf(text) }
 
 // Percent is [problem.Percent].
 func Percent(part int64, whole int64) string { return problem.Percent(part, whole) }
@@ -781,7 +781,7 @@ func ResilienceOf(r *ledger.Rules) Resilience { return health.ResilienceOf(r) }
 func SameAccusation(ev *proof.Evidence, file io.Reader) bool { return records.SameAccusation(ev, file) }
 
 // Silent is [health.Silent].
-func Silent(l *countlive.Ledger, now time.Time, witness time.Duration) []countlive.Silent {
+func Silent(l *livecount.Ledger, now time.Time, witness time.Duration) []livecount.Silent {
 	return health.Silent(l, now, witness)
 }
 
@@ -823,7 +823,7 @@ func VerifyRevelation(in io.Reader, published *ledger.Hash) (Verified, error) {
 }
 
 // VouchedIn is [health.VouchedIn].
-func VouchedIn(l *countlive.Ledger, now time.Time, witness time.Duration) *Vouched {
+func VouchedIn(l *livecount.Ledger, now time.Time, witness time.Duration) *Vouched {
 	return health.VouchedIn(l, now, witness)
 }
 

@@ -20,7 +20,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/store/storetest"
-	"pyvnode/node/explain"
+	"pyvnode/node/problem/explain"
 )
 
 func must(t *testing.T, err error) {

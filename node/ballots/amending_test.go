@@ -11,9 +11,9 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
-	"pyvnode/node/intake"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 )
 
 // votersOf returns who is on the roll, without what belongs to one ballot.

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"pyvnode/ledger/election"
-	electionlive "pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed/ceremony"
-	"pyvnode/node/explain"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 )
 
 // AttendOptions are the options of [Attend].
@@ -90,7 +90,7 @@ func (a *attending) turn(ctx context.Context) (next time.Time) {
 	}
 	for i := range all {
 		b := &all[i]
-		if b.Standing != electionlive.Official || b.Newest != b.ID || b.Phase == election.PhaseClosed {
+		if b.Standing != livetally.Official || b.Newest != b.ID || b.Phase == election.PhaseClosed {
 			continue
 		}
 		act, at, err := a.due(ctx, b)
@@ -107,7 +107,7 @@ func (a *attending) turn(ctx context.Context) (next time.Time) {
 }
 
 // due returns what is due in a ballot; or nothing, and when something will be.
-func (a *attending) due(ctx context.Context, b *electionlive.Ballot) (act election.Action, at time.Time, err error) {
+func (a *attending) due(ctx context.Context, b *livetally.Ballot) (act election.Action, at time.Time, err error) {
 	def, err := a.b.Definition(ctx, b.ID)
 	if err != nil {
 		return "", at, err

@@ -18,9 +18,9 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/ranked"
 	"pyvnode/ledger/record"
-	"pyvnode/node/locale"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/text/locale"
 )
 
 // BallotDraft is a ballot as an officer writes it down, before it is defined. What is left out gets

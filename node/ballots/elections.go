@@ -9,7 +9,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
-	electionlive "pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -219,13 +219,13 @@ type BallotStatus struct {
 }
 
 // Finality says what a count is worth.
-type Finality = electionlive.Certainty
+type Finality = livetally.Certainty
 
 // What a count is worth.
 const (
-	Provisional   = electionlive.Provisional
-	Final         = electionlive.Final
-	OnePartysWord = electionlive.OnePartysWord
+	Provisional   = livetally.Provisional
+	Final         = livetally.Final
+	OnePartysWord = livetally.OnePartysWord
 )
 
 // Step is a record of an officer, and how it stands.

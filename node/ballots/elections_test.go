@@ -13,8 +13,8 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/ballots"
-	"pyvnode/node/explain"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
 )
 

@@ -12,9 +12,9 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
-	electionlive "pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/problem"
@@ -25,7 +25,7 @@ import (
 type office struct {
 	r      *records.Reader
 	w      records.Writer // nil if nothing is written
-	b      *electionlive.Elections
+	b      *livetally.Elections
 	o      ElectionOptions
 	acting *sync.Mutex // what is checked stays so until it is written
 }
@@ -36,7 +36,7 @@ type ElectionOptions struct {
 	Writer records.Writer
 	// Follows is kept up to date by a node that runs. Without it the ledger is counted when
 	// somebody asks, and nothing comes in meanwhile.
-	Follows *electionlive.Elections
+	Follows *livetally.Elections
 	// ViewAfter is how long cosigners wait for desks to shut; 0 means the default.
 	ViewAfter time.Duration
 	// Acting is held while something is checked and written. Those who act on one ledger for different
@@ -51,12 +51,12 @@ type ElectionOptions struct {
 // NewElections answers from a ledger that is open.
 func NewElections(r *records.Reader, o ElectionOptions) Elections {
 	if o.ViewAfter == 0 {
-		o.ViewAfter = electionlive.DefaultViewAfter
+		o.ViewAfter = livetally.DefaultViewAfter
 	}
 	b := o.Follows
 	if b == nil {
 		own, _ := r.Own()
-		b = electionlive.New(r.Store(), live.New(r.Store(), own), own)
+		b = livetally.New(r.Store(), livecount.New(r.Store(), own), own)
 	}
 	if o.Acting == nil {
 		o.Acting = new(sync.Mutex)
@@ -90,19 +90,19 @@ func nameOf(d *election.Definition) BallotName {
 
 // find finds the official ballot that somebody names. Another one may have taken its place: then it is that one, and former is the
 // one that was named.
-func (o *office) find(ctx context.Context, name string) (b, former *electionlive.Ballot, err error) {
+func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ballot, err error) {
 	all, err := o.b.Ballots(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	var official, titled, others []electionlive.Ballot
+	var official, titled, others []livetally.Ballot
 	lower := strings.ToLower(name)
 	for _, b := range all {
 		byID := len(name) >= records.MinPrefix && strings.HasPrefix(b.ID.String(), lower)
 		byTitle := strings.EqualFold(b.Title, name)
 		switch {
 		case !byID && !byTitle:
-		case b.Standing != electionlive.Official:
+		case b.Standing != livetally.Official:
 			others = append(others, b)
 		case byID:
 			official = append(official, b)
@@ -110,11 +110,11 @@ func (o *office) find(ctx context.Context, name string) (b, former *electionlive
 			titled = append(titled, b)
 		}
 	}
-	current := func(b electionlive.Ballot) bool { return b.Newest == b.ID }
+	current := func(b livetally.Ballot) bool { return b.Newest == b.ID }
 	if len(official) == 0 {
 		official = titled
 		if slices.ContainsFunc(titled, current) { // others had the title before they were amended
-			official = slices.DeleteFunc(titled, func(b electionlive.Ballot) bool { return !current(b) })
+			official = slices.DeleteFunc(titled, func(b livetally.Ballot) bool { return !current(b) })
 		}
 	}
 	var names []string // of those that took the places of what is named
@@ -128,8 +128,8 @@ func (o *office) find(ctx context.Context, name string) (b, former *electionlive
 		if !slices.ContainsFunc(official, current) {
 			former = &official[0]
 		}
-		at := slices.IndexFunc(all, func(b electionlive.Ballot) bool {
-			return b.ID == official[0].Newest && b.Standing == electionlive.Official
+		at := slices.IndexFunc(all, func(b livetally.Ballot) bool {
+			return b.ID == official[0].Newest && b.Standing == livetally.Official
 		})
 		return &all[at], former, nil
 	case len(names) > 1:
@@ -144,13 +144,13 @@ func (o *office) find(ctx context.Context, name string) (b, former *electionlive
 // ballotState says how far a ballot is, for somebody who acts in it.
 type ballotState struct {
 	*election.Definition
-	former  *electionlive.Ballot // that was named, if another one took its place
-	at      election.Place       // of the definition
+	former  *livetally.Ballot // that was named, if another one took its place
+	at      election.Place    // of the definition
 	own     ledger.Origin
 	parties ledger.Parties
 	word    *election.Result // in brief, taking all that is held at its word; of a closed ballot its result
 	find    func(name string) ([]election.RegState, error)
-	course  *electionlive.Course
+	course  *livetally.Course
 	// closed is the result of the close, of which worth says what it is worth; nil without a valid
 	// one. It may be one that nobody vouches for yet.
 	closed *election.Result
@@ -462,7 +462,7 @@ func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 		case slices.Contains(def.Amends, b.ID):
 		case b.UUID == def.UUID:
 			p.changes("another ballot has the uuid %s already; programs of the original server cannot tell them apart", def.UUID)
-		case b.Standing == electionlive.Official && b.Newest == b.ID && b.Title == def.Title:
+		case b.Standing == livetally.Official && b.Newest == b.ID && b.Title == def.Title:
 			p.changes("another ballot has this title already, %s; name them by their IDs", b.ID.String()[:records.ShortBallot])
 		}
 	}
@@ -512,7 +512,7 @@ func (o *office) serve(ctx context.Context, p *planned, s *ballotState) error {
 		return err
 	}
 	for _, b := range others {
-		if b.UUID != s.UUID || b.ID == s.ID || b.Standing != electionlive.Official {
+		if b.UUID != s.UUID || b.ID == s.ID || b.Standing != livetally.Official {
 			continue
 		}
 		if course, err := o.b.Course(ctx, b.ID); err != nil {

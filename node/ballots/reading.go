@@ -10,7 +10,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
-	electionlive "pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
@@ -36,14 +36,14 @@ func (o *office) List(ctx context.Context, q ListBallots, p problem.Progress) ([
 				continue
 			}
 		}
-		if b.Standing == electionlive.Official && b.Newest != b.ID {
+		if b.Standing == livetally.Official && b.Newest != b.ID {
 			continue // another one took its place
 		}
-		l := ListedBallot{BallotName: BallotName{ID: b.ID, Title: b.Title, UUID: b.UUID, Test: b.Test}, Registrar: b.Registrar, Official: b.Standing == electionlive.Official, At: records.Place(b.At)}
+		l := ListedBallot{BallotName: BallotName{ID: b.ID, Title: b.Title, UUID: b.UUID, Test: b.Test}, Registrar: b.Registrar, Official: b.Standing == livetally.Official, At: records.Place(b.At)}
 		switch b.Standing {
-		case electionlive.Copied:
+		case livetally.Copied:
 			l.Why = fmt.Sprintf("a copy in the log of %v; its registrar is %v", b.At.Origin, b.Registrar)
-		case electionlive.Other:
+		case livetally.Other:
 			l.Why = fmt.Sprintf("its registrar, %v, is not named in the genesis document", b.Registrar)
 		default:
 			s, err := o.loadState(ctx, b.ID.String(), p)

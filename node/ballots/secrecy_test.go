@@ -15,8 +15,8 @@ import (
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
-	"pyvnode/node/explain"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
-	electionlive "pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/node/problem"
 )
 
@@ -51,7 +51,7 @@ func (o *office) Strays(ctx context.Context, _ ListBallots, p problem.Progress) 
 	}
 	var counted []*election.Result
 	for _, b := range ballots {
-		if b.Standing != electionlive.Official {
+		if b.Standing != livetally.Official {
 			continue
 		}
 		r, err := o.b.Result(ctx, b.ID, p.Counting)

@@ -19,7 +19,7 @@ import (
 	"pyvnode/ledger/election/ranked"
 	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
-	"pyvnode/node/sheet"
+	"pyvnode/node/text/sheet"
 )
 
 // Tables are the files that [WriteTables] writes, each as CSV and as JSON.

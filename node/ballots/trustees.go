@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger/election"
-	electionlive "pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/node/ballots/trustee"
@@ -189,9 +189,9 @@ func (o *office) refuseEarlyResult(r *election.Result) error {
 }
 
 // mayDecide reports whether it is worth a closer look whether this node's officer has something to decide as a trustee.
-func (o *office) mayDecide(ctx context.Context, b *electionlive.Ballot) (bool, error) {
+func (o *office) mayDecide(ctx context.Context, b *livetally.Ballot) (bool, error) {
 	own, _ := o.r.Own()
-	if b.Standing != electionlive.Official || b.Phase != election.PhaseDefined && b.Phase != election.PhaseClosed {
+	if b.Standing != livetally.Official || b.Phase != election.PhaseDefined && b.Phase != election.PhaseClosed {
 		return false, nil
 	}
 	def, err := o.b.Definition(ctx, b.ID)

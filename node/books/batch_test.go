@@ -11,9 +11,9 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
-	"pyvnode/node/explain"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 )
 
 // TestBatch: each record of a batch is tried after those before it, and none is written unless all are taken.

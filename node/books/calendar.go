@@ -10,9 +10,9 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
-	"pyvnode/node/paper"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/text/paper"
 )
 
 // NewBooking reserves a time for somebody who holds a part of a resource. Of one thing nothing else is reserved meanwhile.

@@ -16,7 +16,7 @@ import (
 	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
-	"pyvnode/node/sheet"
+	"pyvnode/node/text/sheet"
 )
 
 // Forms in which a book is exported.

@@ -10,19 +10,19 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
-	booklive "pyvnode/ledger/book/live"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/book/livebook"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/record"
-	"pyvnode/node/paper"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/text/paper"
 )
 
 // keeping is [Books] in this process.
 type keeping struct {
 	r *records.Reader
 	w records.Writer // nil if nothing is written
-	b *booklive.Books
+	b *livebook.Books
 
 	counts records.Counts // nil if this node is connected to no other one
 	words  paper.Words    // of dates and amounts in texts
@@ -42,10 +42,10 @@ func In(b Books, w paper.Words) Books {
 // NewBooks answers from a ledger that is open, and writes with a writer; nil if nothing is to be
 // written. Follows and counts are kept by a node that runs; without them the ledger is read when somebody asks, and of
 // other nodes nothing is known.
-func NewBooks(r *records.Reader, w records.Writer, follows *booklive.Books, counts records.Counts) Books {
+func NewBooks(r *records.Reader, w records.Writer, follows *livebook.Books, counts records.Counts) Books {
 	if follows == nil {
 		own, _ := r.Own()
-		follows = booklive.New(r.Store(), live.New(r.Store(), own))
+		follows = livebook.New(r.Store(), livecount.New(r.Store(), own))
 	}
 	return &keeping{r: r, w: w, b: follows, counts: counts}
 }

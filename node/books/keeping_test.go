@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"pyvnode/node/books"
-	"pyvnode/node/explain"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 )
 
 // refusedFor fails unless an act is refused, with some words.

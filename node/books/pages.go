@@ -7,8 +7,8 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
-	"pyvnode/node/paper"
 	"pyvnode/node/records"
+	"pyvnode/node/text/paper"
 )
 
 // about returns the heading of a page: the book, and the entry up to which it goes.

@@ -10,8 +10,8 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
-	"pyvnode/node/paper"
 	"pyvnode/node/problem"
+	"pyvnode/node/text/paper"
 )
 
 // NewPlan is what is to be spent from a fund on a category, or to come into it, in a month, a year or some days.

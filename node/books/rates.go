@@ -11,8 +11,8 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
-	"pyvnode/node/paper"
 	"pyvnode/node/problem"
+	"pyvnode/node/text/paper"
 )
 
 // NewRate says how much of one currency another one was worth.

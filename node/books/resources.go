@@ -7,9 +7,9 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
-	"pyvnode/node/paper"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/text/paper"
 )
 
 // A resource is a book that hands out a stock of something: hours of a machine, rooms, vouchers, a

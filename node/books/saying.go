@@ -6,8 +6,8 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
-	"pyvnode/node/paper"
 	"pyvnode/node/problem"
+	"pyvnode/node/text/paper"
 )
 
 // saying collects what a record says, so that people read it before it stands there for good.

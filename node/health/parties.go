@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/p2p"
@@ -16,13 +16,13 @@ import (
 // Party is this node, or an origin that the genesis document names, and how it stands to what is
 // held here.
 type Party struct {
-	Origin   ledger.Origin `json:"origin"`
-	Name     string        `json:"name,omitempty"`
-	Own      bool          `json:"own,omitempty"`
-	Cosigner bool          `json:"cosigner,omitempty"`
-	Entries  uint64        `json:"wrote"`              // of its log that are held here and not disputed
-	Disputed *uint64       `json:"disputed,omitempty"` // from which entry on its log is, because it lied
-	Silent   *live.Since   `json:"silent,omitempty"`   // of a cosigner: see [Vouched]
+	Origin   ledger.Origin    `json:"origin"`
+	Name     string           `json:"name,omitempty"`
+	Own      bool             `json:"own,omitempty"`
+	Cosigner bool             `json:"cosigner,omitempty"`
+	Entries  uint64           `json:"wrote"`              // of its log that are held here and not disputed
+	Disputed *uint64          `json:"disputed,omitempty"` // from which entry on its log is, because it lied
+	Silent   *livecount.Since `json:"silent,omitempty"`   // of a cosigner: see [Vouched]
 	// Away is since when it is connected neither to this node nor to one that this node sees.
 	Away *time.Time `json:"away,omitempty"`
 	// Unvouched is how many of this node's entries a cosigner does not vouch for yet.
@@ -46,7 +46,7 @@ const (
 
 // PartiesOf returns this node and the named origins, in the order of their names: this node first.
 // The count is that of the live ledger; vouched is nil if nobody cosigns; peers are the neighbours.
-func PartiesOf(s *store.Store, l *live.Ledger, own ledger.Origin, overview *p2p.Overview, vouched *Vouched, peers []Peer) []Party {
+func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview *p2p.Overview, vouched *Vouched, peers []Peer) []Party {
 	rules := l.Rules()
 	all := []Party{{Origin: own}}
 	for _, o := range rules.Named() {
@@ -70,7 +70,7 @@ func PartiesOf(s *store.Store, l *live.Ledger, own ledger.Origin, overview *p2p.
 			}
 		}
 		if vouched != nil {
-			if at := slices.IndexFunc(vouched.Silent, func(s live.Silent) bool { return s.Origin == p.Origin }); at >= 0 {
+			if at := slices.IndexFunc(vouched.Silent, func(s livecount.Silent) bool { return s.Origin == p.Origin }); at >= 0 {
 				p.Silent = &vouched.Silent[at].Since
 			}
 		}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"pyvnode/ledger"
-	vouching "pyvnode/ledger/count/live"
-	"pyvnode/ledger/election/live"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/p2p"
@@ -24,9 +24,9 @@ type KindInfo struct {
 // Peer is a neighbour of a running node, or a configured peer.
 type Peer struct {
 	p2p.PeerInfo
-	Party    string          `json:"party,omitempty"`
-	Cosigner bool            `json:"cosigner,omitempty"`
-	Silent   *vouching.Since `json:"silent,omitempty"` // of a cosigner: see [Vouched]
+	Party    string           `json:"party,omitempty"`
+	Cosigner bool             `json:"cosigner,omitempty"`
+	Silent   *livecount.Since `json:"silent,omitempty"` // of a cosigner: see [Vouched]
 }
 
 // Status is a snapshot of a node that runs.
@@ -52,7 +52,7 @@ type Status struct {
 	Vouched  *Vouched        `json:"vouched,omitempty"` // left out if nobody cosigns
 	// Awaited are the ballots whose end is announced and that are not closed, with those from whom
 	// something is awaited.
-	Awaited []live.Awaited `json:"awaited,omitempty"`
+	Awaited []livetally.Awaited `json:"awaited,omitempty"`
 	// NotTaken is left out if nothing of original servers was refused.
 	NotTaken *NotTaken  `json:"not_taken,omitempty"`
 	Named    []Party    `json:"named"`             // this node, and those whom the genesis document names
@@ -89,7 +89,7 @@ func (l *WebLogin) Page() string {
 }
 
 // AwaitedText says what is awaited for a ballot, from whom and for how long.
-func AwaitedText(a *live.Awaited, parties ledger.Parties, now time.Time) string {
+func AwaitedText(a *livetally.Awaited, parties ledger.Parties, now time.Time) string {
 	var parts []string
 	if len(a.Shuts) > 0 {
 		parts = append(parts, fmt.Sprintf("the shut of %s %s", problem.Plural(uint64(len(a.Shuts)), "desk", "desks"), parties.List(a.Shuts)))

@@ -7,19 +7,19 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/node/problem"
 )
 
 // Vouched says how far a running node's ledger is vouched for.
 type Vouched struct {
-	Cosigners int           `json:"cosigners"`
-	Quorum    int           `json:"quorum"`
-	Words     string        `json:"words"`  // what they are good for; see [Resilience]
-	Events    count.Reach   `json:"events"` // of undisputed entries; all but witness entries are events
-	Silent    []live.Silent `json:"silent"` // cosigners that have had something to vouch for, for a while
-	Alarms    []live.Alarm  `json:"alarms"`
-	CutOff    *live.Since   `json:"cut_off,omitempty"` // nobody else has vouched for this node's entries, for a while
+	Cosigners int                `json:"cosigners"`
+	Quorum    int                `json:"quorum"`
+	Words     string             `json:"words"`  // what they are good for; see [Resilience]
+	Events    count.Reach        `json:"events"` // of undisputed entries; all but witness entries are events
+	Silent    []livecount.Silent `json:"silent"` // cosigners that have had something to vouch for, for a while
+	Alarms    []livecount.Alarm  `json:"alarms"`
+	CutOff    *livecount.Since   `json:"cut_off,omitempty"` // nobody else has vouched for this node's entries, for a while
 }
 
 // silentAfter is how many times as long as something waits for a witness entry a cosigner is silent
@@ -27,20 +27,20 @@ type Vouched struct {
 const silentAfter = 4
 
 // Silent returns the cosigners that are silent for so long that an operator should know.
-func Silent(l *live.Ledger, now time.Time, witness time.Duration) []live.Silent {
+func Silent(l *livecount.Ledger, now time.Time, witness time.Duration) []livecount.Silent {
 	return l.Silent(now, silentAfter*witness)
 }
 
 // VouchedIn returns how far a ledger is vouched for, nil if nobody cosigns. Witness is how long
 // something waits for a witness entry.
-func VouchedIn(l *live.Ledger, now time.Time, witness time.Duration) *Vouched {
+func VouchedIn(l *livecount.Ledger, now time.Time, witness time.Duration) *Vouched {
 	r := l.Rules()
 	if r.Quorum == 0 {
 		return nil
 	}
 	v := &Vouched{
 		Cosigners: len(r.Cosigners), Quorum: r.Quorum, Words: ResilienceOf(r).Words, Events: l.Events(),
-		Silent: append([]live.Silent{}, Silent(l, now, witness)...), Alarms: append([]live.Alarm{}, l.Alarms()...),
+		Silent: append([]livecount.Silent{}, Silent(l, now, witness)...), Alarms: append([]livecount.Alarm{}, l.Alarms()...),
 	}
 	if since, ok := l.CutOff(); ok && now.Sub(since.At) >= silentAfter*witness {
 		v.CutOff = &since
@@ -49,7 +49,7 @@ func VouchedIn(l *live.Ledger, now time.Time, witness time.Duration) *Vouched {
 }
 
 // Lasting says in words for how long something has been so.
-func Lasting(since live.Since, now time.Time) string {
+func Lasting(since livecount.Since, now time.Time) string {
 	d := now.Sub(since.At).Round(time.Second)
 	if since.AtStart {
 		return fmt.Sprintf("since this node was started, %v ago, or longer", d)

@@ -10,7 +10,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/node/health"
@@ -28,7 +28,7 @@ func TestWarnings(t *testing.T) {
 	well := func() *health.Status {
 		return &health.Status{Overview: p2p.Overview{ID: n.Own.PeerID(), Peers: 1, Agreeing: 1, Signing: p2p.SigningReady}, Vouched: &health.Vouched{Cosigners: 4, Quorum: 3}}
 	}
-	silent := live.Silent{Origin: bob, Since: live.Since{At: now}}
+	silent := livecount.Silent{Origin: bob, Since: livecount.Since{At: now}}
 	for _, c := range []struct {
 		wrong func(*health.Status)
 		want  string // reasons
@@ -48,7 +48,7 @@ func TestWarnings(t *testing.T) {
 		{func(s *health.Status) { s.TooOld = []peer.ID{bob.PeerID()} }, "old-release", "nothing is exchanged with Oak Party"},
 		{func(s *health.Status) { s.TooNew = []peer.ID{bob.PeerID()} }, "upgrade", "is too old for Oak Party"},
 		{func(s *health.Status) { s.Vouched.CutOff = &silent.Since }, "cut-off", "possibly cut off"},
-		{func(s *health.Status) { s.Vouched.Silent = []live.Silent{silent} }, "cosigner-away", "Oak Party is away: one more and nothing is confirmed"},
+		{func(s *health.Status) { s.Vouched.Silent = []livecount.Silent{silent} }, "cosigner-away", "Oak Party is away: one more and nothing is confirmed"},
 		{func(s *health.Status) { s.Peers = 0 }, "alone", "no other node"},
 		{func(s *health.Status) { s.Syncing = &p2p.Progress{Peer: bob.PeerID(), Done: 1, Total: 1001} }, "behind", "1000 entries still to be fetched, from Oak Party"},
 		{func(s *health.Status) { s.Backups = &health.Backups{Every: time.Hour} }, "", ""},
@@ -93,10 +93,10 @@ func TestAway(t *testing.T) {
 		doc.Parties[ledgertest.Origin(name)] = name
 	}
 	n := nodetest.Opened(t, ledgertest.Genesis(t, doc), store.Options{Key: ledgertest.Key("alice")})
-	silent := []live.Silent{{Origin: ledgertest.Origin("bob"), Since: live.Since{At: time.Now()}}}
+	silent := []livecount.Silent{{Origin: ledgertest.Origin("bob"), Since: livecount.Since{At: time.Now()}}}
 	for _, c := range []struct {
 		away   []string
-		silent []live.Silent
+		silent []livecount.Silent
 		says   string
 		grave  bool
 	}{

@@ -9,8 +9,8 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node/accounts"
-	"pyvnode/node/authority"
+	"pyvnode/node/access/authority"
+	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
@@ -51,11 +51,11 @@ var carried = []carrier{
 	sentinel("read-only", store.ErrReadOnly),
 	sentinel("failed", store.ErrFailed),
 	sentinel("closed", store.ErrClosed),
-	sentinel("no-user", accounts.ErrNoUser),
-	sentinel("user-disabled", accounts.ErrDisabled),
-	sentinel("replicator", accounts.ErrNoSecondFactor),
-	sentinel("not-enrolled", accounts.ErrNotEnrolled),
-	sentinel("imported-password", accounts.ErrImportedPassword),
+	sentinel("no-user", users.ErrNoUser),
+	sentinel("user-disabled", users.ErrDisabled),
+	sentinel("replicator", users.ErrNoSecondFactor),
+	sentinel("not-enrolled", users.ErrNotEnrolled),
+	sentinel("imported-password", users.ErrImportedPassword),
 	sentinel("no-console", problem.ErrNoConsole),
 	sentinel("busy", problem.ErrBusy),
 	sentinel("stopping", problem.ErrStopping),

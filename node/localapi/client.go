@@ -16,9 +16,9 @@ import (
 
 	"pyvnode/legacy/replicate"
 	"pyvnode/node/health"
-	"pyvnode/node/intake"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 	"pyvnode/p2p"
 )
 

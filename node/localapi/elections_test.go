@@ -9,8 +9,8 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/ballots"
-	"pyvnode/node/explain"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 )
 
 // TestElections: what the running node says of ballots is what is said in its process, and a

@@ -16,10 +16,10 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node/authority"
-	"pyvnode/node/intake"
+	"pyvnode/node/access/authority"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 )
 
 // outcomeLine is a [records.Outcome] on its way, or the end of them.

@@ -26,9 +26,9 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/health"
-	"pyvnode/node/intake"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 	"pyvnode/node/settings"
 	"pyvnode/p2p"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"pyvnode/node/ballots"
-	"pyvnode/node/intake"
+	"pyvnode/node/records/intake"
 )
 
 const Commitment = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"

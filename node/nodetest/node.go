@@ -10,9 +10,9 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
-	"pyvnode/node/authority"
-	"pyvnode/node/intake"
+	"pyvnode/node/access/authority"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 )
 
 // Party is a node with its ledger in a directory, and all that can be done with it.

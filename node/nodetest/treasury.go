@@ -4,9 +4,9 @@ import (
 	"path/filepath"
 	"testing"
 
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
-	"pyvnode/node/registry"
-	"pyvnode/node/treasury"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/vault"
 )
 

@@ -9,8 +9,8 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node/explain"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 )
 
 // Checked is one thing that was checked of an entry.

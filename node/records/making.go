@@ -12,7 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/record"
 )
 
@@ -74,6 +74,6 @@ func (m *ToMake) make(ctx context.Context, g *ledger.Genesis, workers int) Input
 		}
 		header = &fresh
 	}
-	in.Made, in.Err = live.DraftAs(ctx, g, *header, m.Kind, m.Payload, m.MustCite, workers)
+	in.Made, in.Err = livecount.DraftAs(ctx, g, *header, m.Kind, m.Payload, m.MustCite, workers)
 	return in
 }

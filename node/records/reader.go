@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
 	"pyvnode/node/health"
@@ -30,7 +30,7 @@ type Reader struct {
 func NewReader(s *store.Store, own *ledger.Origin) *Reader {
 	r := &Reader{s: s, own: own}
 	if s.Genesis().Quorum > 0 {
-		r.vouching = &counting{l: live.New(s, ledger.Origin{}), asked: true}
+		r.vouching = &counting{l: livecount.New(s, ledger.Origin{}), asked: true}
 	}
 	return r
 }

@@ -14,8 +14,8 @@ import (
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node/paper"
 	"pyvnode/node/problem"
+	"pyvnode/node/text/paper"
 )
 
 // Receipts makes a receipt of an entry, in its one form; see [proof.Receipt]. The error may be an

@@ -8,8 +8,8 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
-	"pyvnode/node/explain"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 )
 
 // PutResult is what became of one record on its way in.

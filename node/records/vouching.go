@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 )
 
 // State says how far the cosigners of a network vouch for an entry; see docs/confirmed.md.
@@ -80,13 +80,13 @@ type Vouching interface {
 
 // counting counts in this process.
 type counting struct {
-	l *live.Ledger
+	l *livecount.Ledger
 	// asked says that nothing keeps the count up to date, so that every question does.
 	asked bool
 }
 
 // Counting answers from a count that is kept up to date elsewhere.
-func Counting(l *live.Ledger) Vouching { return &counting{l: l} }
+func Counting(l *livecount.Ledger) Vouching { return &counting{l: l} }
 
 // Standings implements [Vouching].
 func (c *counting) Standings(ctx context.Context, places []Place) ([]Standing, error) {
@@ -104,16 +104,16 @@ func (c *counting) Standings(ctx context.Context, places []Place) ([]Standing, e
 
 // Wait implements [Vouching].
 func (c *counting) Wait(ctx context.Context, at Place, want State) (Standing, error) {
-	s, err := c.l.Wait(ctx, at.Origin, at.Seq, at.Hash, func(s live.Standing) bool { return stateOf(s).AtLeast(want) })
+	s, err := c.l.Wait(ctx, at.Origin, at.Seq, at.Hash, func(s livecount.Standing) bool { return stateOf(s).AtLeast(want) })
 	return c.standing(s), err
 }
 
-func (c *counting) standing(s live.Standing) Standing {
+func (c *counting) standing(s livecount.Standing) Standing {
 	r := c.l.Rules()
 	return Standing{State: stateOf(s), Lapsed: s.Lapsed, Backers: s.Backers, Quorum: r.Quorum, Cosigners: len(r.Cosigners)}
 }
 
-func stateOf(s live.Standing) State {
+func stateOf(s livecount.Standing) State {
 	switch {
 	case s.Confirmed:
 		return Confirmed

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/node/health"
 	"pyvnode/node/records"
 )
@@ -31,7 +31,7 @@ func TestStandingInWords(t *testing.T) {
 func TestLasting(t *testing.T) {
 	t.Parallel()
 	now := time.Unix(1795310564, 0)
-	since := live.Since{At: now.Add(-90 * time.Second)}
+	since := livecount.Since{At: now.Add(-90 * time.Second)}
 	if got, want := health.Lasting(since, now), "for 1m30s"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}

@@ -17,7 +17,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
 	"pyvnode/node"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/web"
 	"pyvnode/node/web/webtest"
@@ -29,7 +29,7 @@ import (
 func BenchmarkPages(b *testing.B) {
 	entries := ledgertest.Number(b, "PYVNODE_ENTRIES", 20_000)
 	s, public, l, kept := newLedger(b, entries)
-	c := s.Officer("olga", accounts.Officer|accounts.Desk|accounts.Admin|accounts.Treasurer)
+	c := s.Officer("olga", users.Officer|users.Desk|users.Admin|users.Treasurer)
 	ballot, book := fmt.Sprintf("elections/%v", l.Ballot.ID), fmt.Sprintf("books/%v", kept.Book)
 	for _, one := range []struct {
 		site *webtest.Site

@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"strconv"
 
-	"pyvnode/node/accounts"
-	"pyvnode/node/explain"
+	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 )
 
 // Refusal is an error of a site itself, such as a page that does not exist. Its message is in the texts.
@@ -47,10 +47,10 @@ var statuses = map[problem.Class]int{
 
 // statusOf returns the HTTP status of an error.
 func statusOf(err error, p *problem.Problem) int {
-	var limited *accounts.LimitedError
+	var limited *users.LimitedError
 	var body *http.MaxBytesError
 	switch {
-	case errors.Is(err, problem.ErrBusy), errors.Is(err, problem.ErrStopping), errors.Is(err, accounts.ErrBusy):
+	case errors.Is(err, problem.ErrBusy), errors.Is(err, problem.ErrStopping), errors.Is(err, users.ErrBusy):
 		return http.StatusServiceUnavailable
 	case errors.As(err, &limited):
 		return http.StatusTooManyRequests
@@ -88,7 +88,7 @@ func (x *Exchange) sendError(err error) {
 	switch status {
 	case http.StatusTooManyRequests, http.StatusServiceUnavailable:
 		wait := 1.0
-		if limited := (*accounts.LimitedError)(nil); errors.As(err, &limited) {
+		if limited := (*users.LimitedError)(nil); errors.As(err, &limited) {
 			wait = limited.RetryAfter.Seconds()
 		}
 		x.Answer.Header().Set("Retry-After", strconv.Itoa(max(1, int(math.Ceil(wait)))))
@@ -106,7 +106,7 @@ func (x *Exchange) sendError(err error) {
 		_ = x.Redirect("/login" + nextQuery(x.URL))
 		return
 	}
-	if p.Reason == RoleNeeded && x.Method == http.MethodGet && x.HasRole(accounts.Admin) {
+	if p.Reason == RoleNeeded && x.Method == http.MethodGet && x.HasRole(users.Admin) {
 		if err := x.ShowPageAs(status, "role", roleData{offeredRoles(x.route.Needs), x.URL.RequestURI()}); err == nil {
 			return
 		}
@@ -132,10 +132,10 @@ type roleData struct {
 // offeredRole is a role and the key of its description.
 type offeredRole struct{ Name, Text string }
 
-func offeredRoles(needs accounts.Roles) (all []offeredRole) {
-	texts := map[accounts.Roles]string{accounts.Officer: "role.officer", accounts.Desk: "role.desk", accounts.Treasurer: "role.treasurer"}
+func offeredRoles(needs users.Roles) (all []offeredRole) {
+	texts := map[users.Roles]string{users.Officer: "role.officer", users.Desk: "role.desk", users.Treasurer: "role.treasurer"}
 	for _, name := range needs.Names() {
-		if role, err := accounts.ParseRole(name); err == nil && texts[role] != "" {
+		if role, err := users.ParseRole(name); err == nil && texts[role] != "" {
 			all = append(all, offeredRole{name, texts[role]})
 		}
 	}

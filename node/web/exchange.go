@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/text/language"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
 )
 
@@ -24,7 +24,7 @@ type Route struct {
 	// below a proxy is not in it.
 	Pattern string
 	// Needs are roles of which a user must have one; 0 lets in everybody who is logged in.
-	Needs accounts.Roles
+	Needs users.Roles
 	// Open lets in everybody.
 	Open bool
 	// Quiet requests are made by pages themselves: they do not keep a session alive.
@@ -53,7 +53,7 @@ type Exchange struct {
 	Answer   http.ResponseWriter
 	From     netip.Addr // the client's address, also behind a trusted proxy
 	Language string
-	User     accounts.User // zero if nobody is logged in
+	User     users.User // zero if nobody is logged in
 	// SessionID names the session, or the token, that the user came with. It is no secret.
 	SessionID string
 
@@ -66,7 +66,7 @@ type Exchange struct {
 func (x *Exchange) LoggedIn() bool { return x.User.Name != "" }
 
 // HasRole reports whether the user has one of some roles.
-func (x *Exchange) HasRole(roles accounts.Roles) bool { return x.User.Roles()&roles != 0 }
+func (x *Exchange) HasRole(roles users.Roles) bool { return x.User.Roles()&roles != 0 }
 
 // ShowPage answers with a page: templates/NAME.html, for some data.
 func (x *Exchange) ShowPage(name string, data any) error {

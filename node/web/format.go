@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"pyvnode/node/visible"
+	"pyvnode/node/text/visible"
 )
 
 // Longer texts of others are cut, in bytes.

@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 
 	"pyvnode/ledger"
-	"pyvnode/node/qr"
+	"pyvnode/node/text/qr"
 )
 
 // partyText shows who runs a node: the name of the party, or the end of the peer ID, where IDs differ.

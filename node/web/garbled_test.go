@@ -19,13 +19,13 @@ import (
 
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
-	"pyvnode/node/garbledtest"
 	"pyvnode/node/localapi"
 	"pyvnode/node/nodetest"
-	"pyvnode/node/tiles"
+	"pyvnode/node/nodetest/garbledtest"
+	"pyvnode/node/tlog/tiles"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console"
 	"pyvnode/node/web/public"
@@ -47,7 +47,7 @@ func TestGarbled(t *testing.T) {
 			s := webtest.RunSite(t, dir, web.Options{}, webtest.Alone, func(o *node.RunOptions) {
 				o.Cast, o.Public, o.CastPage = true, &web.Options{Listen: "127.0.0.1:0"}, &web.Options{Listen: "127.0.0.1:0"}
 			})
-			c := s.Officer("olga", accounts.Officer|accounts.Desk|accounts.Admin|accounts.Treasurer)
+			c := s.Officer("olga", users.Officer|users.Desk|users.Admin|users.Treasurer)
 			s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
 			values := listed(s)
 			for _, one := range []struct {

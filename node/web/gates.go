@@ -16,7 +16,7 @@ import (
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger/record"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
 )
 
@@ -205,7 +205,7 @@ func (x *Exchange) authenticate() (ok bool, err error) {
 	}
 	u, token, err := x.server.o.Users.ByToken(x.Context(), text)
 	switch {
-	case errors.Is(err, accounts.ErrNoToken), isLoginRefusal(err):
+	case errors.Is(err, users.ErrNoToken), isLoginRefusal(err):
 		return false, nil
 	case err != nil:
 		return false, err

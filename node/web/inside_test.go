@@ -31,10 +31,10 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/node/accounts"
-	"pyvnode/node/authority"
-	"pyvnode/node/explain"
+	"pyvnode/node/access/authority"
+	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
 )
@@ -49,9 +49,9 @@ func must(t testing.TB, err error) {
 // served returns a listener with some routes besides those of the login, and its users.
 func served(t testing.TB, o Options, routes ...Route) *Server {
 	t.Helper()
-	users, err := accounts.Open(t.TempDir(), accounts.Options{})
+	accounts, err := users.Open(t.TempDir(), users.Options{})
 	must(t, err)
-	o.Users, o.Log = users, slog.New(slog.DiscardHandler)
+	o.Users, o.Log = accounts, slog.New(slog.DiscardHandler)
 	o.Genesis = &ledger.Genesis{}
 	if o.Listen == "" {
 		o.Listen = "127.0.0.1:0"
@@ -61,7 +61,7 @@ func served(t testing.TB, o Options, routes ...Route) *Server {
 	must(t, err)
 	t.Cleanup(func() {
 		must(t, s.Shutdown())
-		must(t, users.Close())
+		must(t, accounts.Close())
 	})
 	return s
 }
@@ -154,7 +154,7 @@ func TestCodes(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c := newLoginCodes()
-		anna := accounts.User{Name: "anna"}
+		anna := users.User{Name: "anna"}
 		code, ends, err := c.create(anna)
 		must(t, err)
 		if left := time.Until(ends); left != codeLife {
@@ -177,10 +177,10 @@ func TestCodes(t *testing.T) {
 		time.Sleep(codeLife)
 		use("too late", second, false)
 		for i := range maxCodes {
-			_, _, err := c.create(accounts.User{Name: fmt.Sprint(i)})
+			_, _, err := c.create(users.User{Name: fmt.Sprint(i)})
 			must(t, err)
 		}
-		if _, _, err := c.create(anna); !errors.Is(err, accounts.ErrBusy) {
+		if _, _, err := c.create(anna); !errors.Is(err, users.ErrBusy) {
 			t.Errorf("too many: %v", err)
 		}
 	})
@@ -445,8 +445,8 @@ func TestStatuses(t *testing.T) {
 		{store.ErrNotFound, http.StatusNotFound},
 		{&store.DuplicateError{}, http.StatusConflict},
 		{&store.ConflictError{}, http.StatusConflict},
-		{accounts.ErrUserExists, http.StatusConflict},
-		{&accounts.LimitedError{RetryAfter: time.Second}, http.StatusTooManyRequests},
+		{users.ErrUserExists, http.StatusConflict},
+		{&users.LimitedError{RetryAfter: time.Second}, http.StatusTooManyRequests},
 		{problem.ErrBusy, http.StatusServiceUnavailable},
 		{problem.ErrStopping, http.StatusServiceUnavailable},
 		{&records.InputError{Reason: records.BadKind}, http.StatusBadRequest},

@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"pyvnode/node/accounts"
-	"pyvnode/node/journal"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
 	"pyvnode/node/localapi"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/web"
@@ -31,7 +31,7 @@ func TestLoginLimits(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	code := s.AddUser("anna", 0)
-	for i := range accounts.AttemptBurst + 1 {
+	for i := range users.AttemptBurst + 1 {
 		form := url.Values{"name": {"anna"}, "password": {fmt.Sprint("guess number ", i)}, "code": {"123456"}}
 		r, err := http.NewRequest(http.MethodPost, s.URL+"/login", strings.NewReader(form.Encode()))
 		nodetest.Must(t, err)
@@ -40,7 +40,7 @@ func TestLoginLimits(t *testing.T) {
 		r.Header.Set("Forwarded", fmt.Sprintf("for=192.0.2.%d", i))
 		r.Header.Set("X-Real-IP", fmt.Sprintf("192.0.2.%d", i))
 		a := s.Do(s.Browser(), r)
-		if i < accounts.AttemptBurst {
+		if i < users.AttemptBurst {
 			a.Want(t, http.StatusForbidden, "That did not work.")
 			continue
 		}
@@ -66,12 +66,12 @@ func TestSecondFactor(t *testing.T) {
 			t.Errorf("code %q is answered otherwise than a wrong password:\n%s", code, a.Text)
 		}
 	}
-	nodetest.Must(t, s.Users.Add(t.Context(), "bob", webtest.Password, accounts.Administrator))
+	nodetest.Must(t, s.Users.Add(t.Context(), "bob", webtest.Password, users.Administrator))
 	s.Post(s.Browser(), "/login", "name", "bob", "password", webtest.Password, "code", "").Want(t, http.StatusForbidden)
 	c, err := localapi.Dial(t.Context(), s.Dir)
 	nodetest.Must(t, err)
 	defer c.Close()
-	if _, err := c.WebLogin(t.Context(), "bob"); !errors.Is(err, accounts.ErrNotEnrolled) {
+	if _, err := c.WebLogin(t.Context(), "bob"); !errors.Is(err, users.ErrNotEnrolled) {
 		t.Errorf("a link for somebody without a second factor: %v", err)
 	}
 }
@@ -120,7 +120,7 @@ func TestRevoked(t *testing.T) {
 		"deleted":  func(name string) error { return s.Users.Delete(t.Context(), name) },
 		"password": func(name string) error { return s.Users.SetPassword(t.Context(), name, webtest.Password+"!") },
 		"role": func(name string) error {
-			_, err := s.Users.ChangeRoles(t.Context(), name, 0, accounts.Desk)
+			_, err := s.Users.ChangeRoles(t.Context(), name, 0, users.Desk)
 			return err
 		},
 		"factor": func(name string) error {
@@ -131,7 +131,7 @@ func TestRevoked(t *testing.T) {
 		c := s.Login(what, s.AddUser(what, 0))
 		_, token, err := s.Users.AddToken(t.Context(), what, time.Hour, true)
 		nodetest.Must(t, err)
-		_, err = s.Users.ChangeRoles(t.Context(), what, accounts.Desk, 0)
+		_, err = s.Users.ChangeRoles(t.Context(), what, users.Desk, 0)
 		nodetest.Must(t, err)
 		s.Get(c, "/").Want(t, http.StatusOK) // a new role needs no new login
 		nodetest.Must(t, change(what))
@@ -314,8 +314,8 @@ func TestPages(t *testing.T) {
 	s := webtest.NewSite(t, web.Options{})
 	s.PutHostile()
 	name := `<img src=x onerror=alert(6)> "bob"`
-	code := s.AddUser(name, accounts.Administrator)
-	_, err := s.Users.ChangeRoles(t.Context(), name, accounts.Officer|accounts.Desk|accounts.Treasurer, 0)
+	code := s.AddUser(name, users.Administrator)
+	_, err := s.Users.ChangeRoles(t.Context(), name, users.Officer|users.Desk|users.Treasurer, 0)
 	nodetest.Must(t, err)
 	c := s.Login(name, code)
 	const enough = 120 // pages
@@ -349,7 +349,7 @@ func TestFirstView(t *testing.T) {
 	t.Parallel()
 	const maxPlain, maxZipped = 150 << 10, 60 << 10
 	s := webtest.NewSite(t, web.Options{})
-	c := s.Login("anna", s.AddUser("anna", accounts.Administrator))
+	c := s.Login("anna", s.AddUser("anna", users.Administrator))
 	for _, path := range []string{"/login/code", "/"} {
 		page := s.Get(c, path).Want(t, http.StatusOK).Text
 		plain, zipped := len(page), zippedSize(t, page)

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/health"
 )
 
@@ -77,8 +77,8 @@ func (x *Exchange) logIn() error {
 // isLoginRefusal reports whether the user is to blame for an error, and not the node.
 func isLoginRefusal(err error) bool {
 	for _, why := range []error{
-		accounts.ErrNoUser, accounts.ErrBadPassword, accounts.ErrDisabled, accounts.ErrAddress, accounts.ErrBadCode, accounts.ErrNotEnrolled,
-		accounts.ErrNoSecondFactor, accounts.ErrImportedPassword, accounts.ErrShortPassword,
+		users.ErrNoUser, users.ErrBadPassword, users.ErrDisabled, users.ErrAddress, users.ErrBadCode, users.ErrNotEnrolled,
+		users.ErrNoSecondFactor, users.ErrImportedPassword, users.ErrShortPassword,
 	} {
 		if errors.Is(err, why) {
 			return true
@@ -87,7 +87,7 @@ func isLoginRefusal(err error) bool {
 	return false
 }
 
-func (x *Exchange) startSession(u accounts.User) error {
+func (x *Exchange) startSession(u users.User) error {
 	if err := x.server.sessions.start(x, u); err != nil {
 		return err
 	}
@@ -132,7 +132,7 @@ type loginCodes struct {
 }
 
 type loginCode struct {
-	user accounts.User
+	user users.User
 	ends time.Time
 }
 
@@ -147,7 +147,7 @@ func hashLoginCode(code string) [sha256.Size]byte {
 }
 
 // create returns a new code for a user.
-func (c *loginCodes) create(u accounts.User) (code string, ends time.Time, err error) {
+func (c *loginCodes) create(u users.User) (code string, ends time.Time, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := time.Now()
@@ -157,7 +157,7 @@ func (c *loginCodes) create(u accounts.User) (code string, ends time.Time, err e
 		}
 	}
 	if len(c.open) >= maxCodes {
-		return "", ends, accounts.ErrBusy
+		return "", ends, users.ErrBusy
 	}
 	code, ends = rand.Text()[:codeLength], now.Add(codeLife)
 	c.open[hashLoginCode(code)] = loginCode{u, ends}
@@ -168,7 +168,7 @@ func (c *loginCodes) create(u accounts.User) (code string, ends time.Time, err e
 func groupCode(code string) string { return code[:4] + "-" + code[4:8] + "-" + code[8:] }
 
 // redeem returns the user of a code, which then no longer works.
-func (c *loginCodes) redeem(code string) (accounts.User, bool) {
+func (c *loginCodes) redeem(code string) (users.User, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	h := hashLoginCode(code)
@@ -178,7 +178,7 @@ func (c *loginCodes) redeem(code string) (accounts.User, bool) {
 }
 
 // LoginCode makes a one-time code for a user, and replaces an earlier one. Callers handle the errors
-// [accounts.ErrNoUser], [accounts.ErrBusy] and those of [accounts.User.MayEnter].
+// [users.ErrNoUser], [users.ErrBusy] and those of [users.User.MayEnter].
 func (s *Server) LoginCode(ctx context.Context, name string) (*health.WebLogin, error) {
 	u, err := s.o.Users.User(ctx, name)
 	if err == nil {

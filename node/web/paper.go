@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger"
-	"pyvnode/node/locale"
+	"pyvnode/node/text/locale"
 )
 
 // paperLayout is the layout of a page that is a file.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/electiontest"
 	"pyvnode/ledger/ledgertest"
@@ -35,7 +35,7 @@ var trustees = []string{"office", "oak", "maple"}
 
 func (w *secretWorld) put(party, kind string, payload *record.Dict) (*ledger.Entry, record.ContentID) {
 	w.t.Helper()
-	d, err := live.Draft(w.t.Context(), w.genesis, kind, payload, nil)
+	d, err := livecount.Draft(w.t.Context(), w.genesis, kind, payload, nil)
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ import (
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
 	"pyvnode/node/settings"
 )
@@ -41,8 +41,8 @@ type Options struct {
 	Genesis *ledger.Genesis // names the network and its parties
 	// Commands are for what no page does, and for the hints of the API.
 	Commands problem.Commands
-	Own      ledger.Origin      // of the node
-	Users    *accounts.Accounts // who can log in; not used by public sites
+	Own      ledger.Origin   // of the node
+	Users    *users.Accounts // who can log in; not used by public sites
 	// WelcomeFile gets a link for the first administrator, as long as there is none; empty for no such link.
 	WelcomeFile string
 	// Unnamed is set while nobody has chosen a network for the node.
@@ -107,7 +107,7 @@ type Site struct {
 type MenuEntry struct {
 	Page  string // its name: of its template, and of its texts
 	Path  string
-	Needs accounts.Roles // of which a user must have one to see it, or be an administrator; 0 for all
+	Needs users.Roles // of which a user must have one to see it, or be an administrator; 0 for all
 }
 
 // Server serves the pages and the API of one site.

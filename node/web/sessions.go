@@ -13,13 +13,13 @@ import (
 	"github.com/alexedwards/scs/v2"
 
 	"pyvnode/ledger"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 )
 
 // sessions holds the users who are logged in. It is in memory, so a restart logs everybody out. The cookie has a token
 // of 32 random bytes, and only its hash is stored here.
 type sessions struct {
-	users *accounts.Accounts
+	users *users.Accounts
 	store *sessionStore
 	// Cookies over TLS have another name and are marked as secure.
 	plain, tls *scs.SessionManager
@@ -41,8 +41,8 @@ func cookieName(own ledger.Origin) string {
 	return "pyvnode-" + text[max(0, len(text)-16):]
 }
 
-func newSessions(users *accounts.Accounts, cookie string) *sessions {
-	s := &sessions{users: users, store: &sessionStore{items: map[string]storedSession{}}}
+func newSessions(accounts *users.Accounts, cookie string) *sessions {
+	s := &sessions{users: accounts, store: &sessionStore{items: map[string]storedSession{}}}
 	manager := func(tls bool) *scs.SessionManager {
 		m := &scs.SessionManager{ // scs.New would leave a goroutine behind
 			Store: s.store, Codec: scs.GobCodec{}, IdleTimeout: sessionIdle, Lifetime: sessionLife,
@@ -77,17 +77,17 @@ func (s *sessions) load(x *Exchange) (*scs.SessionManager, context.Context, erro
 
 // user returns the user of a request and the ID of the session. If the account has changed since the login, the session
 // ends.
-func (s *sessions) user(x *Exchange) (u accounts.User, id string, err error) {
+func (s *sessions) user(x *Exchange) (u users.User, id string, err error) {
 	m, ctx, err := s.load(x)
 	if err != nil || m.GetString(ctx, keyUser) == "" {
 		return u, "", err
 	}
 	u, err = s.users.User(ctx, m.GetString(ctx, keyUser))
 	switch {
-	case errors.Is(err, accounts.ErrNoUser), err == nil && (u.Generation != m.Get(ctx, keyGeneration) || u.MayEnter() != nil):
-		return accounts.User{}, "", m.Destroy(ctx)
+	case errors.Is(err, users.ErrNoUser), err == nil && (u.Generation != m.Get(ctx, keyGeneration) || u.MayEnter() != nil):
+		return users.User{}, "", m.Destroy(ctx)
 	case err != nil:
-		return accounts.User{}, "", err
+		return users.User{}, "", err
 	}
 	id = sessionIDOf(m.Token(ctx))
 	if !x.route.Quiet {
@@ -97,7 +97,7 @@ func (s *sessions) user(x *Exchange) (u accounts.User, id string, err error) {
 }
 
 // start logs a user in, with a new token. If he has too many sessions, the oldest ends.
-func (s *sessions) start(x *Exchange, u accounts.User) error {
+func (s *sessions) start(x *Exchange, u users.User) error {
 	s.entering.Lock()
 	defer s.entering.Unlock()
 	m, ctx, err := s.load(x)
@@ -123,7 +123,7 @@ func (s *sessions) start(x *Exchange, u accounts.User) error {
 }
 
 // keep lets a session continue after its own user changed the account. All other sessions of that user end.
-func (s *sessions) keep(x *Exchange, u accounts.User) error {
+func (s *sessions) keep(x *Exchange, u users.User) error {
 	m, ctx, err := s.load(x)
 	if err != nil {
 		return err
@@ -268,4 +268,4 @@ func (s *Server) Sessions() ([]Session, error) { return s.sessions.list() }
 func (s *Server) EndSession(id string) { s.sessions.store.end(id) }
 
 // KeepSession keeps the user logged in after he changed his own account. His other sessions end.
-func (x *Exchange) KeepSession(u accounts.User) error { return x.server.sessions.keep(x, u) }
+func (x *Exchange) KeepSession(u users.User) error { return x.server.sessions.keep(x, u) }

@@ -17,9 +17,9 @@ import (
 
 	"golang.org/x/text/language"
 
-	"pyvnode/node/accounts"
-	"pyvnode/node/locale"
+	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
+	"pyvnode/node/text/locale"
 )
 
 //go:embed templates/*.html texts/*.json
@@ -157,7 +157,7 @@ func (x *Exchange) layout(page string, data any) layout {
 		}
 	}
 	for _, m := range s.site.Menu {
-		if m.Needs == 0 || x.HasRole(m.Needs|accounts.Admin) { // administrators can give themselves the role
+		if m.Needs == 0 || x.HasRole(m.Needs|users.Admin) { // administrators can give themselves the role
 			l.Menu = append(l.Menu, menuLink{Path: x.localizedPath(m.Path), Text: m.Page + ".title", Here: m.Page == section})
 		}
 	}

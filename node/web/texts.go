@@ -9,7 +9,7 @@ import (
 
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
-	"pyvnode/node/locale"
+	"pyvnode/node/text/locale"
 )
 
 // readTexts reads the texts of all pages of a site, in all languages. A page has a file for each language,

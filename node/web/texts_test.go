@@ -16,8 +16,8 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/proof"
 	"pyvnode/node/ballots/casting"
-	"pyvnode/node/locale"
-	"pyvnode/node/locale/localetest"
+	"pyvnode/node/text/locale"
+	"pyvnode/node/text/locale/localetest"
 )
 
 // sites are the directories with templates and texts.

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"pyvnode/ledger/durable"
-	"pyvnode/node/accounts"
-	"pyvnode/node/explain"
+	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 )
 
 // WelcomeRoutes are the pages on which a node gets its first administrator. Whoever has a code from the node's own
@@ -33,7 +33,7 @@ type welcome struct {
 	mu    sync.Mutex
 	codes map[[sha256.Size]byte]time.Time // until when each is valid
 	link  string                          // with the newest code
-	first *accounts.First                 // who has a name and a password, and has not shown a code of the second factor
+	first *users.First                    // who has a name and a password, and has not shown a code of the second factor
 }
 
 // WelcomeLink returns the link by which the first administrator comes in; empty once there is one.
@@ -131,10 +131,10 @@ func (w *welcome) admits(code string) bool {
 type welcomeForm struct {
 	Code    string // of the link
 	Name    string
-	Factor  *accounts.Enrolment // once name and password are chosen
-	Done    bool                // somebody administers the node
-	Refused bool                // the code is not valid
-	Problem *problem.Problem    // with what was typed
+	Factor  *users.Enrolment // once name and password are chosen
+	Done    bool             // somebody administers the node
+	Refused bool             // the code is not valid
+	Problem *problem.Problem // with what was typed
 }
 
 func (x *Exchange) showWelcome() error {
@@ -186,14 +186,14 @@ func (x *Exchange) addFirst() error {
 	if first == nil { // the node was started anew meanwhile
 		return x.ShowPage("welcome", form)
 	}
-	var u accounts.User
+	var u users.User
 	err := x.server.o.NoteFirst(x.Context(), first.Name(), x.From.String(), func() (err error) {
 		u, err = first.Add(x.Context(), x.PostFormValue("factor"))
 		return err
 	})
 	if err != nil {
 		form.Name = first.Name()
-		if errors.Is(err, accounts.ErrBadCode) {
+		if errors.Is(err, users.ErrBadCode) {
 			if form.Factor, _ = first.Enrolment(); form.Factor == nil {
 				return err
 			}
@@ -208,7 +208,7 @@ func (x *Exchange) addFirst() error {
 
 // showWelcomeProblem shows the form again, with what is wrong.
 func (x *Exchange) showWelcomeProblem(form welcomeForm, err error) error {
-	if errors.Is(err, accounts.ErrAdministered) {
+	if errors.Is(err, users.ErrAdministered) {
 		return x.refuseWelcome()
 	}
 	p := explain.Error(err)

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"pyvnode/ledger/record"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 )
 
 // PasswordSource says where a password comes from.
@@ -62,7 +62,7 @@ func (p *PasswordSource) read(ctx context.Context, t *Terminal, ask func(ctx con
 
 // ReadPassword reads a password that is all there is, but for an end of line.
 func ReadPassword(in io.Reader) (string, error) {
-	raw, err := io.ReadAll(io.LimitReader(in, accounts.MaxPassword+6))
+	raw, err := io.ReadAll(io.LimitReader(in, users.MaxPassword+6))
 	if err != nil {
 		return "", fmt.Errorf("reading the password: %w", err)
 	}
@@ -70,7 +70,7 @@ func ReadPassword(in io.Reader) (string, error) {
 		return "", UsageError("where the password should be is "+what, hint)
 	}
 	text := strings.TrimSuffix(strings.TrimSuffix(string(record.TrimMark(raw)), "\n"), "\r")
-	if len(text) <= accounts.MaxPassword && strings.ContainsAny(text, "\r\n") {
+	if len(text) <= users.MaxPassword && strings.ContainsAny(text, "\r\n") {
 		return "", UsageError("there is more than one line where the password should be", "put it into a file by itself")
 	}
 	return text, nil

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/text/width"
 
-	"pyvnode/node/visible"
+	"pyvnode/node/text/visible"
 )
 
 // Everything that people see goes through printable: names of networks, kinds, payloads, what peers

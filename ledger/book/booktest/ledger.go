@@ -9,7 +9,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
-	counting "pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
@@ -66,7 +66,7 @@ func (l *Ledger) write(body any) record.ContentID {
 }
 
 func (l *Ledger) sign(who string, log *ledger.Log, kind string, payload *record.Dict, seen ...ledger.Citation) record.ContentID {
-	d, err := counting.Draft(l.tb.Context(), l.g, kind, payload, nil)
+	d, err := livecount.Draft(l.tb.Context(), l.g, kind, payload, nil)
 	must(l.tb, err)
 	e, err := log.Sign(l.g, ledgertest.Key(who), d, seen, 0, nil)
 	must(l.tb, err)

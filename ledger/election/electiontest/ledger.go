@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
-	counting "pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
@@ -82,7 +82,7 @@ const (
 
 func (l *Ledger) say(who int, kind string, payload *record.Dict, err error) record.ContentID {
 	must(l.tb, err)
-	d, err := counting.Draft(l.tb.Context(), l.g, kind, payload, nil)
+	d, err := livecount.Draft(l.tb.Context(), l.g, kind, payload, nil)
 	must(l.tb, err)
 	var seen []ledger.Citation
 	for i, other := range l.parties {

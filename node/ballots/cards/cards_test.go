@@ -18,9 +18,9 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
-	"pyvnode/node/locale"
-	"pyvnode/node/locale/localetest"
-	"pyvnode/node/sheet"
+	"pyvnode/node/text/locale"
+	"pyvnode/node/text/locale/localetest"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 

@@ -37,7 +37,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
-	"pyvnode/node/locale"
+	"pyvnode/node/text/locale"
 	"pyvnode/node/vault"
 )
 

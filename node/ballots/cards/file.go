@@ -17,8 +17,8 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
-	"pyvnode/node/locale"
-	"pyvnode/node/sheet"
+	"pyvnode/node/text/locale"
+	"pyvnode/node/text/sheet"
 )
 
 // columns are the headings of the file, in order.

@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/text/language"
 
-	"pyvnode/node/sheet"
+	"pyvnode/node/text/sheet"
 )
 
 // reminderColumns are the headings of the file of reminders: what programs for letters and e-mail call such fields, so

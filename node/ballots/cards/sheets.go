@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger/election"
-	"pyvnode/node/locale"
+	"pyvnode/node/text/locale"
 )
 
 //go:embed sheets.html slip.html texts/*.json

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/text/language"
 
-	"pyvnode/node/qr"
+	"pyvnode/node/text/qr"
 )
 
 // Paper is what a slip is printed on.

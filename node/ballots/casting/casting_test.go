@@ -21,8 +21,8 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
-	"pyvnode/node/intake"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 	"pyvnode/p2p"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
-	"pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/store"
@@ -14,10 +14,10 @@ import (
 )
 
 // Counted answers from the count of a node's ballots.
-func Counted(e *live.Elections, s *store.Store) Counts { return &counted{e, s} }
+func Counted(e *livetally.Elections, s *store.Store) Counts { return &counted{e, s} }
 
 type counted struct {
-	elections *live.Elections
+	elections *livetally.Elections
 	store     *store.Store
 }
 
@@ -83,7 +83,7 @@ func (c *counted) amended(ctx context.Context, ballot, newest record.ContentID, 
 		return nil, err
 	}
 	for _, b := range all {
-		if b.ID == ballot && b.Standing == live.Official {
+		if b.ID == ballot && b.Standing == livetally.Official {
 			e, err := c.entry(ctx, b.At)
 			return &Held{Definition: e, AmendedBy: &newest}, err
 		}

@@ -6,28 +6,28 @@ import (
 	"testing"
 	"time"
 
-	counting "pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
-	"pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/node/records"
 )
 
 // following makes a world whose server asks a count of the node's store.
-func following(t testing.TB, o worldOptions) (*world, *live.Elections) {
+func following(t testing.TB, o worldOptions) (*world, *livetally.Elections) {
 	t.Helper()
 	doc := ledgertest.Doc("office", "node", "observer")
 	o.doc = &doc // nobody cosigns, so nothing waits for others
 	w := newWorld(t, o)
-	e := live.New(w.store, counting.New(w.store, ledgertest.Origin("node")), ledgertest.Origin("node"))
+	e := livetally.New(w.store, livecount.New(w.store, ledgertest.Origin("node")), ledgertest.Origin("node"))
 	w.server.o.Counts = updating{e, Counted(e, w.store)}
 	return w, e
 }
 
 // updating counts all that is held before each question.
 type updating struct {
-	elections *live.Elections
+	elections *livetally.Elections
 	Counts
 }
 
@@ -153,7 +153,7 @@ func TestCarriedTooEarly(t *testing.T) {
 func TestStrangersMakeFewCounts(t *testing.T) {
 	t.Parallel()
 	w, e := following(t, worldOptions{})
-	var busy *live.BusyError
+	var busy *livetally.BusyError
 	refused := 0
 	for range 40 {
 		d := w.define("office", ledgertest.Origin("office"))

@@ -14,7 +14,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
-	"pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/store"
@@ -178,7 +178,7 @@ func (s *Server) answer(q *Request, from p2p.Address, waits func() bool) *Answer
 	ctx, cancel := context.WithTimeout(s.ctx, workTime)
 	defer cancel()
 	held, err := s.o.Counts.Held(ctx, q.Ballot, q.Card)
-	var busy *live.BusyError
+	var busy *livetally.BusyError
 	switch {
 	case errors.As(err, &busy):
 		return s.statementAnswer(q, nil, refuse(RefusedBusy, "%v", busy))

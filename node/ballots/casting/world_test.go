@@ -16,7 +16,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/electiontest"
 	"pyvnode/ledger/ledgertest"
@@ -24,9 +24,9 @@ import (
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/ledger/store"
-	"pyvnode/node/authority"
-	"pyvnode/node/intake"
+	"pyvnode/node/access/authority"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 )
 
 // world is a network in which the party "office" has defined a ballot and registered cards, and the
@@ -131,7 +131,7 @@ func (w *world) put(party, kind string, payload *record.Dict, err error) (*ledge
 	if err != nil {
 		w.tb.Fatal(err)
 	}
-	d, err := live.Draft(w.tb.Context(), w.g, kind, payload, nil)
+	d, err := livecount.Draft(w.tb.Context(), w.g, kind, payload, nil)
 	if err != nil {
 		w.tb.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"pyvnode/node/sheet"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 

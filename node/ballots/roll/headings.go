@@ -53,7 +53,7 @@ var again = map[Column]Column{Phone: Phone2, Email: Email2, "addr1": "addr2"}
 var telling = []Column{Born, Number, Voter, Weight, At, Key, Proxy}
 
 // ownFiles are headings by which files are known that pyvnode writes itself, see package cards and
-// [pyvnode/node/registry.WriteVoters]. Next year's roll is often made of them.
+// [pyvnode/node/ballots/registry.WriteVoters]. Next year's roll is often made of them.
 var ownFiles = [][]string{{"name", "votes", "code", "card", "voter", "entry"}, {"name", "votes", "stands", "voter", "registration"}}
 
 // ownColumns are the columns of such files that mean something else there. Voter IDs are not taken over: they would tell

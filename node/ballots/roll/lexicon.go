@@ -4,7 +4,7 @@ import (
 	_ "embed" // for the words
 	"sync"
 
-	"pyvnode/node/sheet"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"encoding/csv"
 
-	"pyvnode/node/desktop"
-	"pyvnode/node/sheet"
+	"pyvnode/node/original/desktop"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 

@@ -8,7 +8,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"pyvnode/node/sheet"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 

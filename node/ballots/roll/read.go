@@ -12,8 +12,8 @@ import (
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger/election"
-	"pyvnode/node/desktop"
-	"pyvnode/node/sheet"
+	"pyvnode/node/original/desktop"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 

@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/xuri/excelize/v2"
 
-	"pyvnode/node/sheet"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger/election"
-	"pyvnode/node/locale"
-	"pyvnode/node/sheet"
+	"pyvnode/node/text/locale"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
-	electionlive "pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed/ceremony"
 )
@@ -19,7 +19,7 @@ import (
 // Options are the options of [Run].
 type Options struct {
 	Secrets   *Secrets
-	Elections *electionlive.Elections
+	Elections *livetally.Elections
 	Own       ledger.Origin
 	// Write writes a record of a kind into this node's log. The entry cites some logs, each at a sequence
 	// number or a later one.
@@ -165,7 +165,7 @@ func (r *running) nextStep(ctx context.Context, secret *Secret) (*election.Defin
 }
 
 // Look finds out how far the trustees of a ballot are.
-func Look(ctx context.Context, e *electionlive.Elections, secret *Secret) (*Seen, error) {
+func Look(ctx context.Context, e *livetally.Elections, secret *Secret) (*Seen, error) {
 	seen := new(Seen)
 	var err error
 	if seen.Key, err = e.Key(ctx, secret.Ballot); err != nil {
@@ -184,7 +184,7 @@ func Look(ctx context.Context, e *electionlive.Elections, secret *Secret) (*Seen
 	}
 	for _, at := range places {
 		r, err := e.CountAt(ctx, secret.Ballot, at, nil)
-		if errors.As(err, new(*electionlive.NotFoundError)) { // a fork of the registrar's log took it away
+		if errors.As(err, new(*livetally.NotFoundError)) { // a fork of the registrar's log took it away
 			continue
 		}
 		if err != nil {
@@ -193,7 +193,7 @@ func Look(ctx context.Context, e *electionlive.Elections, secret *Secret) (*Seen
 		if r.Close == nil && (secret.Counted == nil || at != *secret.Counted) {
 			continue
 		}
-		c, err := CountOf(r, r.Close != nil && e.Certainty(*r.Close) == electionlive.Final)
+		c, err := CountOf(r, r.Close != nil && e.Certainty(*r.Close) == livetally.Final)
 		if err != nil {
 			return nil, err
 		}

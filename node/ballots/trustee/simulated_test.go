@@ -14,19 +14,19 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
-	counting "pyvnode/ledger/count/live"
+	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
-	electionlive "pyvnode/ledger/election/live"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed/ceremony"
 	"pyvnode/ledger/store"
-	"pyvnode/node/authority"
+	"pyvnode/node/access/authority"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
-	"pyvnode/node/explain"
-	"pyvnode/node/intake"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 	"pyvnode/p2p"
 	"pyvnode/p2p/p2ptest"
 )
@@ -39,7 +39,7 @@ type party struct {
 	data      *store.Memory
 	dir       string // of its secrets
 	node      *p2ptest.Node
-	elections *electionlive.Elections
+	elections *livetally.Elections
 	office    ballots.Elections
 	stop      func()
 	// lies is what the party's node says as a trustee instead; nil if it is honest.
@@ -103,7 +103,7 @@ func (p *party) start(alone bool) {
 			p.must(err)
 			payload = says.Payload(id)
 		}
-		d, err := counting.Draft(ctx, p.g, kind, payload, cite)
+		d, err := livecount.Draft(ctx, p.g, kind, payload, cite)
 		if err == nil {
 			_, err = node.Append(ctx, d)
 		}
@@ -112,13 +112,13 @@ func (p *party) start(alone bool) {
 	vouch := func(ctx context.Context, cite map[ledger.Origin]uint64) error {
 		return write(ctx, ledger.KindWitness, new(record.Dict), cite)
 	}
-	log, counted := slog.New(slog.DiscardHandler), counting.New(s, p.own)
-	p.elections = electionlive.New(s, counted, p.own)
+	log, counted := slog.New(slog.DiscardHandler), livecount.New(s, p.own)
+	p.elections = livetally.New(s, counted, p.own)
 	secrets := trustee.In(p.dir)
 	var running sync.WaitGroup
-	running.Go(func() { p.check(counted.Run(ctx, counting.Options{Vouch: vouch, Logger: log})) })
+	running.Go(func() { p.check(counted.Run(ctx, livecount.Options{Vouch: vouch, Logger: log})) })
 	running.Go(func() {
-		p.check(p.elections.Run(ctx, electionlive.Options{Write: write, MaySign: node.MaySign, Logger: log}))
+		p.check(p.elections.Run(ctx, livetally.Options{Write: write, MaySign: node.MaySign, Logger: log}))
 	})
 	running.Go(func() {
 		trustee.Run(ctx, trustee.Options{Secrets: secrets, Elections: p.elections, Own: p.own, Write: write, MaySign: node.MaySign, Logger: log})
@@ -297,7 +297,7 @@ func (w *world) cast(number int) {
 	w.must(s.Sign(ledgertest.Key(voter)))
 	payload, err := s.Payload(def, regs[0].Registration)
 	w.must(err)
-	d, err := counting.Draft(w.Context(), w.g, election.KindVote, payload, nil)
+	d, err := livecount.Draft(w.Context(), w.g, election.KindVote, payload, nil)
 	w.must(err)
 	_, err = registrar.node.Append(w.Context(), d)
 	w.must(err)
@@ -307,7 +307,7 @@ func (w *world) cast(number int) {
 func (w *world) newest(p *party) string {
 	w.Helper()
 	w.pass(time.Minute)
-	d, err := counting.Draft(w.Context(), w.g, "note", ledgertest.Texts("text", p.name), nil)
+	d, err := livecount.Draft(w.Context(), w.g, "note", ledgertest.Texts("text", p.name), nil)
 	w.must(err)
 	ack, err := p.node.Append(w.Context(), d)
 	w.must(err)
@@ -514,7 +514,7 @@ func TestOneSumOnly(t *testing.T) {
 		anna.refused(ballots.Act{Action: election.ActionCountSum, At: second}, "other-sum")
 		payload, err := ballots.ShareElsewhere(t.Context(), records.NewReader(anna.node.Store, &anna.own), trustee.In(anna.dir), w.ballot, nil)
 		w.must(err)
-		d, err := counting.Draft(t.Context(), w.g, election.KindBallot, payload, nil)
+		d, err := livecount.Draft(t.Context(), w.g, election.KindBallot, payload, nil)
 		w.must(err)
 		_, err = cora.node.Append(t.Context(), d) // as if anna's log were frozen
 		w.must(err)

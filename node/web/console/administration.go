@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"pyvnode/node/accounts"
-	"pyvnode/node/journal"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
 	"pyvnode/node/settings"
-	"pyvnode/node/sheet"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/web"
 )
 
@@ -35,14 +35,14 @@ func (c *console) administrationRoutes() []web.Route {
 		{Pattern: "POST /administration/files/delete", Handle: c.deleteUserFile},
 	}
 	for i := range routes {
-		routes[i].Needs = accounts.Admin
+		routes[i].Needs = users.Admin
 	}
 	return routes
 }
 
 // administrationData is what the page "administration" shows.
 type administrationData struct {
-	Users    []accounts.User
+	Users    []users.User
 	Sessions []shownSession
 	Roles    []string
 	Journal  []journal.Entry // the newest first
@@ -121,13 +121,13 @@ func (c *console) sendJournal(x *web.Exchange) error {
 
 // grantableRoles returns the roles that administrators can give and take.
 func grantableRoles() []string {
-	return slices.DeleteFunc(accounts.RoleNames(), func(name string) bool { return name == accounts.Pusher.String() })
+	return slices.DeleteFunc(users.RoleNames(), func(name string) bool { return name == users.Pusher.String() })
 }
 
 // addUser adds a user, who then still needs a second factor.
 func (c *console) addUser(x *web.Exchange) error {
 	name, password := x.PostFormValue("name"), x.PostFormValue("password")
-	if err := accounts.CheckWebPassword(password); err != nil {
+	if err := users.CheckWebPassword(password); err != nil {
 		return err
 	}
 	return c.changeUserAndReturn(x, "user added", name, "", func() error { return c.users.Add(x.Context(), name, password, 0) })
@@ -136,9 +136,9 @@ func (c *console) addUser(x *web.Exchange) error {
 // setRoles gives a user exactly the roles that are ticked.
 func (c *console) setRoles(x *web.Exchange) error {
 	name := x.PostFormValue("name")
-	var give, take accounts.Roles
+	var give, take users.Roles
 	for _, text := range grantableRoles() {
-		role, err := accounts.ParseRole(text)
+		role, err := users.ParseRole(text)
 		if err != nil {
 			return err
 		}
@@ -148,7 +148,7 @@ func (c *console) setRoles(x *web.Exchange) error {
 			take |= role
 		}
 	}
-	if name == x.User.Name && take.Has(accounts.Admin) {
+	if name == x.User.Name && take.Has(users.Admin) {
 		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "you cannot remove your own role admin", Hint: "another administrator can do it"}
 	}
 	return c.changeUserAndReturn(x, "user role", name, fmt.Sprintf("given %v, taken %v", give, take), func() error {
@@ -159,7 +159,7 @@ func (c *console) setRoles(x *web.Exchange) error {
 
 // addOwnRole gives an administrator a role that a page needs, and returns to that page.
 func (c *console) addOwnRole(x *web.Exchange) error {
-	role, err := accounts.ParseRole(x.PostFormValue("role"))
+	role, err := users.ParseRole(x.PostFormValue("role"))
 	if err != nil {
 		return err
 	}
@@ -177,7 +177,7 @@ func (c *console) disableUser(x *web.Exchange) error {
 	name, disabled := x.PostFormValue("name"), x.PostFormValue("disabled") == "yes"
 	what := map[bool]string{true: "user disabled", false: "user enabled"}[disabled]
 	return c.changeUserAndReturn(x, what, name, "", func() error {
-		return c.users.SetDisabled(x.Context(), name, disabled, accounts.KeepAdministrator)
+		return c.users.SetDisabled(x.Context(), name, disabled, users.KeepAdministrator)
 	})
 }
 
@@ -186,12 +186,12 @@ func (c *console) deleteUser(x *web.Exchange) error {
 	if x.PostFormValue("again") != name {
 		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "nothing was deleted: the name was not repeated", Hint: "type the user's name into the field beside the button"}
 	}
-	return c.changeUserAndReturn(x, "user deleted", name, "", func() error { return c.users.Delete(x.Context(), name, accounts.KeepAdministrator) })
+	return c.changeUserAndReturn(x, "user deleted", name, "", func() error { return c.users.Delete(x.Context(), name, users.KeepAdministrator) })
 }
 
 func (c *console) setPassword(x *web.Exchange) error {
 	name, password := x.PostFormValue("name"), x.PostFormValue("password")
-	if err := accounts.CheckWebPassword(password); err != nil {
+	if err := users.CheckWebPassword(password); err != nil {
 		return err
 	}
 	return c.changeUserAndReturn(x, "user password-changed", name, "", func() error { return c.users.SetPassword(x.Context(), name, password) })
@@ -213,7 +213,7 @@ func (c *console) changeUser(x *web.Exchange, what, name, detail string, change 
 	}
 	now, err := c.users.User(x.Context(), name)
 	switch {
-	case errors.Is(err, accounts.ErrNoUser): // he was deleted
+	case errors.Is(err, users.ErrNoUser): // he was deleted
 		return nil
 	case err != nil || now.Name != x.User.Name:
 		return err
@@ -242,15 +242,15 @@ func (c *console) endSession(x *web.Exchange) error {
 }
 
 // Has reports whether a user has a role, by its name.
-func (administrationData) Has(u accounts.User, role string) bool {
+func (administrationData) Has(u users.User, role string) bool {
 	return slices.Contains(u.Roles().Names(), role)
 }
 
 // Replicates reports whether a user is a server that pushes records here.
-func (administrationData) Replicates(u accounts.User) bool { return u.Flags.Has(accounts.Replicator) }
+func (administrationData) Replicates(u users.User) bool { return u.Flags.Has(users.Replicator) }
 
 // Disabled reports whether a user may not log in.
-func (administrationData) Disabled(u accounts.User) bool { return u.Flags.Has(accounts.Disabled) }
+func (administrationData) Disabled(u users.User) bool { return u.Flags.Has(users.Disabled) }
 
 // Value shows a setting as the command line does.
 func (administrationData) Value(s settings.Value) string {

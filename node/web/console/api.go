@@ -12,14 +12,14 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
-	"pyvnode/node/accounts"
-	"pyvnode/node/authority"
+	"pyvnode/node/access/authority"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/health"
-	"pyvnode/node/intake"
-	"pyvnode/node/journal"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 	"pyvnode/node/web"
 )
 
@@ -49,8 +49,8 @@ func (c *console) apiRoutes() []web.Route {
 		{Pattern: "GET /api/v1/audit", Handle: c.apiAudit},
 		{Pattern: "POST /api/v1/audit", Handle: c.apiStartAudit},
 		{Pattern: "DELETE /api/v1/audit", Handle: c.apiStopAudit},
-		{Pattern: "GET /api/v1/journal", Query: "after rows", Needs: accounts.Admin, Handle: c.apiJournal},
-		{Pattern: "GET /api/v1/users", Needs: accounts.Admin, Handle: c.apiUsers},
+		{Pattern: "GET /api/v1/journal", Query: "after rows", Needs: users.Admin, Handle: c.apiJournal},
+		{Pattern: "GET /api/v1/users", Needs: users.Admin, Handle: c.apiUsers},
 
 		{Pattern: "GET /api/v1/elections", Handle: c.apiElections},
 		{Pattern: "POST /api/v1/elections", Handle: c.apiElectionAct},
@@ -288,13 +288,13 @@ type apiUser struct {
 }
 
 func (c *console) apiUsers(x *web.Exchange) error {
-	users, err := c.users.Users(x.Context())
+	list, err := c.users.Users(x.Context())
 	if err != nil {
 		return err
 	}
 	all := []apiUser{}
-	for _, u := range users {
-		all = append(all, apiUser{u.Name, append([]string{}, u.Roles().Names()...), u.Enrolled, u.Flags.Has(accounts.Disabled)})
+	for _, u := range list {
+		all = append(all, apiUser{u.Name, append([]string{}, u.Roles().Names()...), u.Enrolled, u.Flags.Has(users.Disabled)})
 	}
 	return x.SendRows(all)
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/web"
 	"pyvnode/node/web/webtest"
 )
@@ -23,7 +23,7 @@ type put struct {
 func TestAPI(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
-	admin, officer, anybody := s.As("admin", accounts.Admin), s.As("olga", accounts.Officer), s.As("bob", 0)
+	admin, officer, anybody := s.As("admin", users.Admin), s.As("olga", users.Officer), s.As("bob", 0)
 
 	const gift = `{"kind": "gift", "header": "37e108b0-e613-11f1-aa1b-02fc00000001", "payload": {"donor": "Ana Núñez", "amount": 12}}`
 	first := webtest.Decode[put](t, anybody.Send("POST", "records", gift).Want(t, http.StatusCreated, `"status":"stored"`))
@@ -124,7 +124,7 @@ func TestPaging(t *testing.T) {
 func TestMisuse(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
-	p := s.As("admin", accounts.Admin)
+	p := s.As("admin", users.Admin)
 	for _, path := range []string{
 		"status?verbose=1", "records?rows=0", "records?rows=201", "records?rows=x", "records?kind=a&kind=b", "records?kind=%00", "records?from=yesterday",
 		"records?after=x", "records?after=1.x", "records?kind=gift&after=-1", "records?from=2000-01-01&after=x.1", "journal?after=x", "records/x/y", "records/x/1",

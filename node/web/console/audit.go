@@ -1,7 +1,7 @@
 package console
 
 import (
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 	"pyvnode/node/web"
@@ -17,7 +17,7 @@ type auditData struct {
 }
 
 func (c *console) showAudit(x *web.Exchange) error {
-	data := auditData{Now: c.feed.currentID(), Status: c.status(), Saves: x.HasRole(accounts.Admin | accounts.Officer | accounts.Treasurer)}
+	data := auditData{Now: c.feed.currentID(), Status: c.status(), Saves: x.HasRole(users.Admin | users.Officer | users.Treasurer)}
 	var err error
 	if data.Last, err = c.Node.Audits().Last(); err != nil {
 		data.Broken = problem.MessageOf(err)

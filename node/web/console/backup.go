@@ -14,11 +14,11 @@ import (
 
 	"filippo.io/age"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
-	"pyvnode/node/explain"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
 )
@@ -33,7 +33,7 @@ func (c *console) backupRoutes() []web.Route {
 		{Pattern: "POST /setup/restore", MaxBody: maxBackupUpload, Handle: c.restoreBackup},
 	}
 	for i := range routes {
-		routes[i].Needs = accounts.Admin
+		routes[i].Needs = users.Admin
 	}
 	return routes
 }
@@ -45,7 +45,7 @@ const (
 	// backupJob and restoreJob name the jobs.
 	backupJob, restoreJob = "backup", "restore"
 	// minPassphrase is how many characters the passphrase of a backup has at least.
-	minPassphrase = accounts.MinWebPassword
+	minPassphrase = users.MinWebPassword
 )
 
 // backupData is what the page "backup" shows.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/web"
@@ -16,7 +16,7 @@ import (
 func TestBackupPage(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
-	code := s.AddUser("anna", accounts.Administrator)
+	code := s.AddUser("anna", users.Administrator)
 	admin := s.Login("anna", code)
 	const passphrase = "four words for later"
 	s.Get(admin, "/backup/file").Want(t, http.StatusNotFound)
@@ -35,5 +35,5 @@ func TestBackupPage(t *testing.T) {
 		t.Errorf("the file has %+v, %v", m, err)
 	}
 	s.Get(admin, "/backup/file").Want(t, http.StatusNotFound) // once it is saved, nothing is left of it here
-	s.Get(s.Officer("olga", accounts.Officer), "/backup").Want(t, http.StatusForbidden)
+	s.Get(s.Officer("olga", users.Officer), "/backup").Want(t, http.StatusForbidden)
 }

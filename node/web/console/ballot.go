@@ -8,7 +8,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/roll"
 	"pyvnode/node/records"
@@ -44,7 +44,7 @@ func (c *console) ballotNamed(x *web.Exchange, page, name string) (ballotData, e
 		return ballotData{}, err
 	}
 	own, _ := c.Node.Reader().Own()
-	return ballotData{s, page, x.HasRole(accounts.Officer), x.HasRole(accounts.Desk) && (len(s.Desks) > 0 || s.Sealed != nil), own, c.deskNames(x)}, nil
+	return ballotData{s, page, x.HasRole(users.Officer), x.HasRole(users.Desk) && (len(s.Desks) > 0 || s.Sealed != nil), own, c.deskNames(x)}, nil
 }
 
 // Registers reports whether the user can register voters on this node.

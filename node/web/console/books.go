@@ -6,9 +6,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/books"
-	printed "pyvnode/node/paper"
+	printed "pyvnode/node/text/paper"
 	"pyvnode/node/web"
 )
 
@@ -34,7 +34,7 @@ func (c *console) bookRoutes() []web.Route {
 		{Pattern: "POST /books/{book}/do/{entry}/vault", Handle: c.unlockVaultForEntry},
 	}
 	for i := range routes {
-		routes[i].Needs = accounts.Treasurer
+		routes[i].Needs = users.Treasurer
 	}
 	return append(routes, c.donorRoutes()...)
 }

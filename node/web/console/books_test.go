@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/web"
 	"pyvnode/node/web/webtest"
 )
@@ -19,7 +19,7 @@ import (
 func TestBooks(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
-	c := s.Officer("tina", accounts.Treasurer|accounts.Officer)
+	c := s.Officer("tina", users.Treasurer|users.Officer)
 	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
 	s.Get(c, "/books").Want(t, http.StatusOK, "There are no books yet.")
 	webtest.CheckPage(t, "/books/new", s.Get(c, "/books/new").Want(t, http.StatusOK).Text)
@@ -69,7 +69,7 @@ func TestBooks(t *testing.T) {
 	s.Post(c, do+"donate/vault", "passphrase", "not the passphrase").Want(t, http.StatusOK, `role="alert"`)
 	s.Post(c, do+"donate/vault", "passphrase", "a boat for every member").Want(t, http.StatusSeeOther)
 	s.KeepsSecret("Plantagenet", url.QueryEscape("Plantagenet"), "a boat for every member")
-	other := s.Officer("olga", accounts.Officer)
+	other := s.Officer("olga", users.Officer)
 	s.Get(other, "/books").Want(t, http.StatusForbidden)
 	s.Post(other, do+"pay", "amount", "1", "do", "preview").Want(t, http.StatusForbidden)
 }
@@ -116,7 +116,7 @@ func keepsDebts(t *testing.T, s *webtest.Site, c *http.Client, book string) {
 func TestBankStatement(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
-	c := s.Officer("tina", accounts.Treasurer|accounts.Officer)
+	c := s.Officer("tina", users.Treasurer|users.Officer)
 	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
 	book := s.EnterForm(c, "/books/new", nil, "title", "Relief")
 	for label, class := range map[string]string{"Bank": "holding", "Till": "holding", "Gifts": "income", "Aid": "spending"} {

@@ -9,8 +9,8 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
-	"pyvnode/node/locale"
-	"pyvnode/node/registry"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/text/locale"
 	"pyvnode/node/web"
 )
 

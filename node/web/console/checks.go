@@ -2,7 +2,7 @@ package console
 
 import (
 	"pyvnode/node/ballots"
-	"pyvnode/node/registry"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/web"
 )
 

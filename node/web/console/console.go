@@ -17,22 +17,22 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/legacy"
 	"pyvnode/legacy/replicate"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
-	"pyvnode/node/founding"
 	"pyvnode/node/health"
-	"pyvnode/node/intake"
-	"pyvnode/node/journal"
-	"pyvnode/node/locale"
+	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
-	"pyvnode/node/published"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 	"pyvnode/node/settings"
-	"pyvnode/node/tiles"
+	"pyvnode/node/text/locale"
+	"pyvnode/node/tlog/tiles"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
+	"pyvnode/node/web/published"
 	"pyvnode/p2p"
 )
 
@@ -109,7 +109,7 @@ type Options struct {
 type console struct {
 	*web.Server
 	Options
-	users *accounts.Accounts
+	users *users.Accounts
 	log   *slog.Logger
 
 	commands       problem.Commands
@@ -151,10 +151,10 @@ var menu = []web.MenuEntry{
 	{Page: "records", Path: "/records"},
 	{Page: "network", Path: "/network"},
 	{Page: "audit", Path: "/audit"},
-	{Page: "elections", Path: "/elections", Needs: accounts.Officer | accounts.Desk},
-	{Page: "voters", Path: "/voters", Needs: accounts.Officer},
-	{Page: "books", Path: "/books", Needs: accounts.Treasurer},
-	{Page: "administration", Path: "/administration", Needs: accounts.Admin},
+	{Page: "elections", Path: "/elections", Needs: users.Officer | users.Desk},
+	{Page: "voters", Path: "/voters", Needs: users.Officer},
+	{Page: "books", Path: "/books", Needs: users.Treasurer},
+	{Page: "administration", Path: "/administration", Needs: users.Admin},
 }
 
 // sections names the page of the menu to which another page belongs.
@@ -179,9 +179,9 @@ func (c *console) routes() []web.Route {
 			{Pattern: "GET /{$}", Handle: c.showOverview},
 			{Pattern: "GET /find", Handle: c.find},
 			{Pattern: "POST /find", Handle: c.find},
-			{Pattern: "POST /overview/key-saved", Needs: accounts.Admin, Handle: c.confirmKeySaved},
+			{Pattern: "POST /overview/key-saved", Needs: users.Admin, Handle: c.confirmKeySaved},
 			{Pattern: "GET /live", Handle: c.showLive},
-			{Pattern: "POST /live/level", Needs: accounts.Admin, Handle: c.setLogLevels},
+			{Pattern: "POST /live/level", Needs: users.Admin, Handle: c.setLogLevels},
 			{Pattern: "GET /records", Handle: c.showRecords},
 			{Pattern: "GET /record", Handle: c.showRecord},
 			{Pattern: "GET /record/file", Handle: c.sendRecord},
@@ -192,8 +192,8 @@ func (c *console) routes() []web.Route {
 			{Pattern: "GET /network", Handle: c.showNetwork},
 			{Pattern: "GET /network/invite", Handle: c.showInvitation},
 			{Pattern: "GET /network/evidence/{id}", Handle: c.sendEvidence},
-			{Pattern: "POST /network/hosts", Needs: accounts.Admin, Handle: c.addOriginalServer},
-			{Pattern: "POST /network/hosts/remove", Needs: accounts.Admin, Handle: c.removeOriginalServer},
+			{Pattern: "POST /network/hosts", Needs: users.Admin, Handle: c.addOriginalServer},
+			{Pattern: "POST /network/hosts/remove", Needs: users.Admin, Handle: c.removeOriginalServer},
 			{Pattern: "GET /audit", Handle: c.showAudit},
 			{Pattern: "POST /audit", Handle: c.startAudit},
 			{Pattern: "POST /audit/stop", Handle: c.stopAudit},

@@ -18,9 +18,9 @@ import (
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/store"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
 	"pyvnode/node/health"
-	"pyvnode/node/journal"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
 	"pyvnode/node/web/scripttest"
@@ -36,20 +36,20 @@ func must(t testing.TB, err error) {
 // listening is a console with users, whose node is asked little.
 type listening struct {
 	*web.Server
-	users *accounts.Accounts
+	users *users.Accounts
 }
 
 func listen(t testing.TB, o Options) *listening {
 	t.Helper()
-	users, err := accounts.Open(t.TempDir(), accounts.Options{})
+	accounts, err := users.Open(t.TempDir(), users.Options{})
 	must(t, err)
-	s, err := Listen(t.Context(), web.Options{Listen: "127.0.0.1:0", Genesis: &ledger.Genesis{}, Users: users, Log: slog.New(slog.DiscardHandler)}, o)
+	s, err := Listen(t.Context(), web.Options{Listen: "127.0.0.1:0", Genesis: &ledger.Genesis{}, Users: accounts, Log: slog.New(slog.DiscardHandler)}, o)
 	must(t, err)
 	t.Cleanup(func() {
 		must(t, s.Shutdown())
-		must(t, users.Close())
+		must(t, accounts.Close())
 	})
-	return &listening{s, users}
+	return &listening{s, accounts}
 }
 
 func TestTemplates(t *testing.T) {
@@ -58,7 +58,7 @@ func TestTemplates(t *testing.T) {
 }
 
 // login adds a user and returns the cookie of his session.
-func (s *listening) login(t testing.TB, name string, roles accounts.Roles) *http.Cookie {
+func (s *listening) login(t testing.TB, name string, roles users.Roles) *http.Cookie {
 	t.Helper()
 	must(t, s.users.Add(t.Context(), name, "correct horse battery", 0))
 	_, err := s.users.Enrol(t.Context(), name)
@@ -161,9 +161,9 @@ func TestStopAudit(t *testing.T) {
 func TestOfficeRoles(t *testing.T) {
 	t.Parallel()
 	s := listen(t, Options{Node: &auditedNode{}})
-	nobody, desk := s.login(t, "nobody", 0), s.login(t, "dora", accounts.Desk|accounts.Treasurer)
+	nobody, desk := s.login(t, "nobody", 0), s.login(t, "dora", users.Desk|users.Treasurer)
 	for _, r := range append(new(console).electionRoutes(), new(console).vaultRoutes()...) {
-		if r.Needs&^(accounts.Officer|accounts.Desk) != 0 || r.Needs == 0 {
+		if r.Needs&^(users.Officer|users.Desk) != 0 || r.Needs == 0 {
 			t.Errorf("%s needs %v", r.Pattern, r.Needs)
 		}
 		method, path, _ := strings.Cut(r.Pattern, " ")
@@ -174,7 +174,7 @@ func TestOfficeRoles(t *testing.T) {
 		if code := s.ask(method, path, nil, nil).Code; code != http.StatusUnauthorized && code != http.StatusSeeOther {
 			t.Errorf("%s without a login: %d", r.Pattern, code)
 		}
-		if r.Needs == accounts.Officer {
+		if r.Needs == users.Officer {
 			if code := s.ask(method, path, desk, nil).Code; code != http.StatusForbidden {
 				t.Errorf("%s at a desk: %d", r.Pattern, code)
 			}

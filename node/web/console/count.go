@@ -9,7 +9,7 @@ import (
 
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
-	"pyvnode/node/locale"
+	"pyvnode/node/text/locale"
 	"pyvnode/node/web"
 	"pyvnode/node/web/public"
 )

@@ -16,10 +16,10 @@ import (
 	"pyvnode/ledger/election/ranked"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
-	"pyvnode/node/explain"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
-	"pyvnode/node/visible"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/text/visible"
 	"pyvnode/node/web"
 )
 

@@ -14,13 +14,13 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/election"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
-	"pyvnode/node/explain"
-	"pyvnode/node/locale"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/problem"
-	"pyvnode/node/registry"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/text/locale"
 	"pyvnode/node/web"
 	"pyvnode/node/web/public"
 )
@@ -33,7 +33,7 @@ func (c *console) deskRoutes() []web.Route {
 		{Pattern: "POST /elections/{ballot}/desk/save", Handle: c.saveDeskAct},
 	}
 	for i := range routes {
-		routes[i].Needs, routes[i].Camera = accounts.Desk, true
+		routes[i].Needs, routes[i].Camera = users.Desk, true
 	}
 	return routes
 }

@@ -7,13 +7,13 @@ import (
 
 	"golang.org/x/text/language"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/books"
-	"pyvnode/node/explain"
-	"pyvnode/node/locale"
-	printed "pyvnode/node/paper"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem"
-	"pyvnode/node/treasury"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/text/locale"
+	printed "pyvnode/node/text/paper"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )
@@ -28,7 +28,7 @@ func (c *console) donorRoutes() []web.Route {
 		{Pattern: "GET /books/{book}/schemes/{scheme}", Handle: c.sendScheme},
 	}
 	for i := range routes {
-		routes[i].Needs = accounts.Treasurer
+		routes[i].Needs = users.Treasurer
 	}
 	return routes
 }

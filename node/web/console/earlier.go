@@ -6,13 +6,13 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
-	"pyvnode/node/explain"
-	printed "pyvnode/node/paper"
 	"pyvnode/node/problem"
-	"pyvnode/node/registry"
+	"pyvnode/node/problem/explain"
+	printed "pyvnode/node/text/paper"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )
@@ -27,13 +27,13 @@ type Earlier struct {
 
 func (c *console) earlierRoutes() []web.Route {
 	return []web.Route{
-		{Pattern: "GET /earlier", Needs: accounts.Officer | accounts.Treasurer, Handle: c.showEarlier},
-		{Pattern: "POST /earlier/books/{book}", Needs: accounts.Treasurer, Handle: c.bringForward},
-		{Pattern: "POST /earlier/vault", MaxBody: 2 * web.MaxUpload, Needs: accounts.Officer | accounts.Treasurer, Handle: c.adoptVault},
-		{Pattern: "GET /earlier/vault", Needs: accounts.Officer | accounts.Treasurer, Handle: c.sendEarlierVault},
-		{Pattern: "GET /voters/vault", Needs: accounts.Officer, Handle: func(x *web.Exchange) error { return c.sendVault(x, c.Data) }},
-		{Pattern: "GET /books/{book}/opening", Needs: accounts.Treasurer, Handle: c.showOpening},
-		{Pattern: "POST /books/{book}/opening", Needs: accounts.Treasurer, Handle: c.confirmOpening},
+		{Pattern: "GET /earlier", Needs: users.Officer | users.Treasurer, Handle: c.showEarlier},
+		{Pattern: "POST /earlier/books/{book}", Needs: users.Treasurer, Handle: c.bringForward},
+		{Pattern: "POST /earlier/vault", MaxBody: 2 * web.MaxUpload, Needs: users.Officer | users.Treasurer, Handle: c.adoptVault},
+		{Pattern: "GET /earlier/vault", Needs: users.Officer | users.Treasurer, Handle: c.sendEarlierVault},
+		{Pattern: "GET /voters/vault", Needs: users.Officer, Handle: func(x *web.Exchange) error { return c.sendVault(x, c.Data) }},
+		{Pattern: "GET /books/{book}/opening", Needs: users.Treasurer, Handle: c.showOpening},
+		{Pattern: "POST /books/{book}/opening", Needs: users.Treasurer, Handle: c.confirmOpening},
 	}
 }
 
@@ -59,7 +59,7 @@ func (c *console) earlierData(x *web.Exchange) (data earlierData, err error) {
 	if before == nil {
 		return data, web.ErrNoPage
 	}
-	data.Digest, data.Treasurer = before.Digest, x.HasRole(accounts.Treasurer)
+	data.Digest, data.Treasurer = before.Digest, x.HasRole(users.Treasurer)
 	all := c.Node.Earlier()
 	if len(all) == 0 {
 		return data, nil

@@ -3,29 +3,29 @@ package console
 import (
 	"slices"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/web"
 )
 
 // electionRoutes are the pages about ballots.
 func (c *console) electionRoutes() []web.Route {
-	const both = accounts.Officer | accounts.Desk
+	const both = users.Officer | users.Desk
 	return slices.Concat([]web.Route{
 		{Pattern: "GET /elections", Needs: both, Handle: c.showElections},
-		{Pattern: "GET /elections/new", Needs: accounts.Officer, Handle: c.showDefine},
-		{Pattern: "POST /elections/new", Needs: accounts.Officer, Handle: c.previewBallot},
-		{Pattern: "POST /elections", Needs: accounts.Officer, Handle: c.defineBallot},
+		{Pattern: "GET /elections/new", Needs: users.Officer, Handle: c.showDefine},
+		{Pattern: "POST /elections/new", Needs: users.Officer, Handle: c.previewBallot},
+		{Pattern: "POST /elections", Needs: users.Officer, Handle: c.defineBallot},
 		{Pattern: "GET /elections/{ballot}", Needs: both, Handle: c.showBallot},
 		{Pattern: "GET /api/parts/elections/{ballot}", Needs: both, Quiet: true, Handle: c.followBallot},
-		{Pattern: "GET /elections/{ballot}/amend", Needs: accounts.Officer, Handle: c.showAmend},
-		{Pattern: "POST /elections/{ballot}/amend", Needs: accounts.Officer, Handle: c.previewBallot},
-		{Pattern: "GET /elections/{ballot}/do/{action}", Needs: accounts.Officer, Handle: c.confirmStep},
-		{Pattern: "POST /elections/{ballot}/do/{action}", Needs: accounts.Officer, Handle: c.performStep},
+		{Pattern: "GET /elections/{ballot}/amend", Needs: users.Officer, Handle: c.showAmend},
+		{Pattern: "POST /elections/{ballot}/amend", Needs: users.Officer, Handle: c.previewBallot},
+		{Pattern: "GET /elections/{ballot}/do/{action}", Needs: users.Officer, Handle: c.confirmStep},
+		{Pattern: "POST /elections/{ballot}/do/{action}", Needs: users.Officer, Handle: c.performStep},
 		{Pattern: "GET /elections/{ballot}/count", Needs: both, Handle: c.showCount},
 		{Pattern: "GET /api/parts/elections/{ballot}/count", Needs: both, Quiet: true, Handle: c.followCount},
 		{Pattern: "GET /elections/{ballot}/files/{file}", Needs: both, Handle: c.sendBallotFile},
-		{Pattern: "GET /elections/{ballot}/checks", Needs: accounts.Officer, Handle: c.showChecks},
+		{Pattern: "GET /elections/{ballot}/checks", Needs: users.Officer, Handle: c.showChecks},
 	}, c.rollRoutes(), c.deskRoutes(), c.keyPartRoutes())
 }
 
@@ -40,7 +40,7 @@ func (c *console) showElections(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	data := ballotsData{Officer: x.HasRole(accounts.Officer)}
+	data := ballotsData{Officer: x.HasRole(users.Officer)}
 	for _, b := range slices.Backward(all) { // the newest first
 		if b.Official {
 			data.Official = append(data.Official, b)

@@ -1,7 +1,7 @@
 package console
 
 import (
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/health"
 	"pyvnode/node/web"
 )
@@ -12,7 +12,7 @@ func (c *console) enrolUser(x *web.Exchange) error {
 	if u, err := c.users.User(x.Context(), name); err == nil && u.Enrolled && !c.isConfirmed(x) {
 		return c.showStep(x, stepData{Do: "administration.new-factor", Who: name, Of: x.Text("administration.title"), Back: "/administration", Changes: []string{x.Text("administration.factor-ends")}})
 	}
-	var e *accounts.Enrolment
+	var e *users.Enrolment
 	err := c.changeUser(x, "user enrol", name, "", func() (err error) {
 		e, err = c.users.Enrol(x.Context(), name)
 		return err

@@ -11,10 +11,10 @@ import (
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/books"
-	"pyvnode/node/explain"
-	printed "pyvnode/node/paper"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem"
-	"pyvnode/node/treasury"
+	"pyvnode/node/problem/explain"
+	printed "pyvnode/node/text/paper"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console"
@@ -20,7 +20,7 @@ func TestEvents(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	s.AddUser("admin", 0)
-	_, err := s.Users.ChangeRoles(t.Context(), "admin", accounts.Admin, 0)
+	_, err := s.Users.ChangeRoles(t.Context(), "admin", users.Admin, 0)
 	nodetest.Must(t, err)
 	p := s.Program("admin", true)
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"pyvnode/legacy/replicate"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -35,8 +35,8 @@ const (
 )
 
 // topics are all topics, with the roles that may follow them; 0 for everybody.
-var topics = map[topic]accounts.Roles{
-	topicRecords: 0, topicLog: accounts.Admin, topicReplicator: 0, topicReplication: 0, topicPace: 0, topicStatus: 0, topicStandings: 0, topicSearch: 0,
+var topics = map[topic]users.Roles{
+	topicRecords: 0, topicLog: users.Admin, topicReplicator: 0, topicReplication: 0, topicPace: 0, topicStatus: 0, topicStandings: 0, topicSearch: 0,
 }
 
 // news is what is new since some moment.

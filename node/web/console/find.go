@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
 	"pyvnode/node/records"
-	"pyvnode/node/registry"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )
@@ -49,9 +49,9 @@ func (c *console) find(x *web.Exchange) error {
 	ctx, cancel := context.WithTimeout(x.Context(), findTime)
 	defer cancel()
 	for _, f := range []struct {
-		role accounts.Roles
+		role users.Roles
 		find func(context.Context, *web.Exchange, *findData) error
-	}{{accounts.Officer | accounts.Desk, c.findBallots}, {accounts.Officer, c.findRegistered}, {accounts.Treasurer, c.findBooks}, {accounts.Officer, c.findStory}} {
+	}{{users.Officer | users.Desk, c.findBallots}, {users.Officer, c.findRegistered}, {users.Treasurer, c.findBooks}, {users.Officer, c.findStory}} {
 		if !x.HasRole(f.role) {
 			continue
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"pyvnode/node/books"
-	"pyvnode/node/paper"
+	"pyvnode/node/text/paper"
 )
 
 // Measures of the drawing, which fits a telephone.

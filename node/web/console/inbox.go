@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"pyvnode/node/books"
-	printed "pyvnode/node/paper"
+	printed "pyvnode/node/text/paper"
 	"pyvnode/node/web"
 )
 

@@ -1,8 +1,8 @@
 package console
 
 import (
-	"pyvnode/node/accounts"
-	"pyvnode/node/founding"
+	"pyvnode/node/access/users"
+	"pyvnode/node/network/founding"
 	"pyvnode/node/web"
 )
 
@@ -13,7 +13,7 @@ type inviteData struct {
 }
 
 func (c *console) showInvitation(x *web.Exchange) error {
-	if x.HasRole(accounts.Admin) && c.settingUp() { // nobody wants to read this network
+	if x.HasRole(users.Admin) && c.settingUp() { // nobody wants to read this network
 		return x.Redirect("/setup")
 	}
 	s := c.Node.Status()

@@ -4,9 +4,9 @@ import (
 	"context"
 	"sync"
 
-	"pyvnode/node/explain"
-	"pyvnode/node/journal"
+	"pyvnode/node/access/journal"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
 )
 

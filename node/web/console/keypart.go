@@ -1,11 +1,11 @@
 package console
 
 import (
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
-	"pyvnode/node/explain"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
 )
 
@@ -17,7 +17,7 @@ func (c *console) keyPartRoutes() []web.Route {
 		{Pattern: "POST /elections/{ballot}/key/forget", Handle: c.forgetKeyPart},
 	}
 	for i := range routes {
-		routes[i].Needs = accounts.Officer
+		routes[i].Needs = users.Officer
 	}
 	return routes
 }

@@ -9,10 +9,10 @@ import (
 	"slices"
 
 	"pyvnode/ledger/record"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/ballots/roll"
-	"pyvnode/node/explain"
 	"pyvnode/node/problem"
-	"pyvnode/node/registry"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )

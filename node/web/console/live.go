@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
 )
@@ -42,7 +42,7 @@ func (c *console) showLive(x *web.Exchange) error {
 	lines := replicatorLog(nil, now, time.Now())
 	lines = slices.DeleteFunc(lines, func(l replicatorLine) bool { return !matches(l.With, string(l.What), l.Details) })
 	data.Replicator = &newRows[replicatorLine]{Rows: lines[:min(len(lines), feedRows)], More: uint64(max(0, len(lines)-feedRows))}
-	if x.HasRole(accounts.Admin) {
+	if x.HasRole(users.Admin) {
 		data.Topics += ",log"
 		lines, _, _ := c.Tail.linesAfter(0, feedRows)
 		lines = slices.DeleteFunc(lines, func(l LogLine) bool { return !matches(l.Level, l.Part, l.Message, l.Details) })

@@ -1,7 +1,7 @@
 package console
 
 import (
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -20,8 +20,8 @@ type networkData struct {
 }
 
 func (c *console) showNetwork(x *web.Exchange) error {
-	data := networkData{Now: c.feed.currentID(), Status: c.status(), Originals: x.HasRole(accounts.Admin) && c.Node.Originals() != nil,
-		Admin: x.HasRole(accounts.Admin), Earlier: c.hasEarlier() && x.HasRole(accounts.Officer|accounts.Treasurer)}
+	data := networkData{Now: c.feed.currentID(), Status: c.status(), Originals: x.HasRole(users.Admin) && c.Node.Originals() != nil,
+		Admin: x.HasRole(users.Admin), Earlier: c.hasEarlier() && x.HasRole(users.Officer|users.Treasurer)}
 	var err error
 	if data.Replication, err = replicationOf(x.Context(), c.Node, data.Status); err != nil {
 		return err

@@ -11,7 +11,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/web"
 	"pyvnode/node/web/webtest"
@@ -28,7 +28,7 @@ func TestOffice(t *testing.T) {
 		nodetest.Must(t, err)
 		o.CastPage = &web.Options{Listen: "127.0.0.1:0", URL: at}
 	})
-	c := s.Officer("olga", accounts.Officer|accounts.Desk)
+	c := s.Officer("olga", users.Officer|users.Desk)
 	s.Get(c, "/elections").Want(t, http.StatusOK, "There are no ballots yet.")
 	const passphrase = "a boat for every member"
 	s.Post(c, "/voters/vault", "passphrase", passphrase, "again", "another").Want(t, http.StatusOK, "The two passphrases are not the same")
@@ -143,7 +143,7 @@ func TestOffice(t *testing.T) {
 func TestLists(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
-	c := s.Officer("olga", accounts.Officer)
+	c := s.Officer("olga", users.Officer)
 	s.Upload(c, "/elections/nothing/list", strings.Repeat("a", 9<<20)).Want(t, http.StatusRequestEntityTooLarge)
 	s.Upload(c, "/elections/nothing/list", "name\nAna").Want(t, http.StatusNotFound)
 	s.Get(c, "/elections/nothing").Want(t, http.StatusNotFound)

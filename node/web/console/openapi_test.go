@@ -21,9 +21,9 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
 	"pyvnode/node/health"
-	"pyvnode/node/intake"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 	"pyvnode/node/web"
 	"pyvnode/p2p"
 )

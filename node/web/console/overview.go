@@ -3,9 +3,9 @@ package console
 import (
 	"errors"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
 	"pyvnode/node/health"
-	"pyvnode/node/journal"
 	"pyvnode/node/web"
 )
 
@@ -32,7 +32,7 @@ type firstStep struct {
 func (f firstStep) Hint() string { return f.Text + "-hint" }
 
 func (c *console) showOverview(x *web.Exchange) error {
-	data := overviewData{Now: c.feed.currentID(), Status: c.status(), Vacant: x.HasRole(accounts.Admin) && c.settingUp()}
+	data := overviewData{Now: c.feed.currentID(), Status: c.status(), Vacant: x.HasRole(users.Admin) && c.settingUp()}
 	var err error
 	if data.First, err = c.firstSteps(x, data.Status); err != nil {
 		return err
@@ -58,19 +58,19 @@ func (c *console) firstSteps(x *web.Exchange, s *health.Status) (steps []firstSt
 		key.Done = key.Done || e.What == keySavedNote && e.Outcome == journal.Done
 	}
 	key.Done = key.Done || s.Backups != nil && s.Backups.Last != nil && !s.Backups.Last.Secrets.IsZero()
-	if !key.Done && x.HasRole(accounts.Admin) {
+	if !key.Done && x.HasRole(users.Admin) {
 		key.Action, key.Path = "/overview/key-saved", "/backup"
 	}
 	last, _ := c.Node.Audits().Last() // the page shows a warning if it cannot be read
 	steps = []firstStep{key, {Text: "overview.partner", Done: s.Peers > 0, Path: "/network/invite"}, {Text: "overview.audit", Done: last != nil, Path: "/audit"}}
-	users, err := c.users.Users(x.Context())
+	list, err := c.users.Users(x.Context())
 	if err != nil {
 		return nil, err
 	}
-	for _, u := range users {
-		if !u.Flags.Has(accounts.Replicator) && !u.Flags.Has(accounts.Disabled) && u.Roles() != 0 && !u.Enrolled {
+	for _, u := range list {
+		if !u.Flags.Has(users.Replicator) && !u.Flags.Has(users.Disabled) && u.Roles() != 0 && !u.Enrolled {
 			step := firstStep{Text: "overview.factor", On: u.Name}
-			if x.HasRole(accounts.Admin) {
+			if x.HasRole(users.Admin) {
 				step.Path = "/administration"
 			}
 			steps = append(steps, step)

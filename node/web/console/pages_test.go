@@ -17,7 +17,7 @@ import (
 	"pyvnode/legacy"
 	"pyvnode/legacy/legacytest"
 	"pyvnode/node"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/health"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/records"
@@ -42,7 +42,7 @@ func TestParties(t *testing.T) {
 	})
 	nodetest.Must(t, err)
 	s := webtest.RunSite(t, north, web.Options{}, webtest.Alone)
-	c := s.Login("anna", s.AddUser("anna", accounts.Administrator))
+	c := s.Login("anna", s.AddUser("anna", users.Administrator))
 	s.Get(c, "/").Want(t, http.StatusOK, "North &lt;b&gt;", "South", "not connected to this node", "Alone: no other node is connected.", "writing")
 
 	_, err = node.JoinNetwork(t.Context(), south, g, s.Node.Status().Listen...)
@@ -116,7 +116,7 @@ func TestAudit(t *testing.T) {
 func TestAdministration(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
-	code := s.AddUser("anna", accounts.Administrator)
+	code := s.AddUser("anna", users.Administrator)
 	c := s.Login("anna", code)
 	guest := s.Login("bob", s.AddUser("bob", 0))
 	s.Get(guest, "/administration").Want(t, http.StatusForbidden)
@@ -128,7 +128,7 @@ func TestAdministration(t *testing.T) {
 	s.Post(c, "/administration/users/enrol", "name", "carol").Want(t, http.StatusOK, `<svg class="qr"`, "It is not shown again.")
 	carol, err := s.Users.User(context.Background(), "carol")
 	nodetest.Must(t, err)
-	if carol.Roles() != accounts.Desk|accounts.Officer || !carol.Enrolled {
+	if carol.Roles() != users.Desk|users.Officer || !carol.Enrolled {
 		t.Errorf("carol is %+v", carol)
 	}
 
@@ -192,7 +192,7 @@ func TestOriginals(t *testing.T) {
 	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {
 		o.Legacy = &legacy.Options{Address: "127.0.0.1:0", Dir: filepath.Join(o.Data, "legacy"), ThrottleOff: true}
 	})
-	c := s.Login("anna", s.AddUser("anna", accounts.Administrator))
+	c := s.Login("anna", s.AddUser("anna", users.Administrator))
 	guest := s.Login("bob", s.AddUser("bob", 0))
 
 	const host = "192.0.2.7:6666"

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"pyvnode/node/ballots"
-	"pyvnode/node/explain"
-	"pyvnode/node/registry"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )

@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
-	"pyvnode/node/explain"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
 )

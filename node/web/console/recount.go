@@ -13,13 +13,13 @@ import (
 
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/store"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
-	"pyvnode/node/comparing"
-	"pyvnode/node/intake"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/records/compare"
+	"pyvnode/node/records/intake"
 	"pyvnode/node/web"
 )
 
@@ -31,7 +31,7 @@ func (c *console) recountRoutes() []web.Route {
 		{Pattern: "GET /audit/records", Handle: c.sendRecords},
 	}
 	for i := range routes {
-		routes[i].Needs = accounts.Admin | accounts.Officer | accounts.Treasurer
+		routes[i].Needs = users.Admin | users.Officer | users.Treasurer
 	}
 	return routes
 }
@@ -121,14 +121,14 @@ func (c *console) startRecount(x *web.Exchange) error {
 
 // recount checks everything in an entry file, and counts its elections.
 func (c *console) recount(ctx context.Context, path string, p problem.Progress) (*recount, error) {
-	report, err := comparing.Audit(ctx, path, comparing.Auditing{Logger: c.log, Options: audit.Options{Workers: 1, Progress: func(now audit.Progress) {
+	report, err := compare.Audit(ctx, path, compare.Auditing{Logger: c.log, Options: audit.Options{Workers: 1, Progress: func(now audit.Progress) {
 		p.Tell(problem.Work{What: "checking", Unit: "entries", Done: now.Done, Total: now.Total})
 	}}})
 	if err != nil {
 		return nil, err
 	}
 	found := &recount{Report: report, OtherNetwork: report.Network != c.Node.Reader().Genesis().Network()}
-	if !report.Clean() || comparing.CheckedNothing(report) {
+	if !report.Clean() || compare.CheckedNothing(report) {
 		return found, nil
 	}
 	r, err := intake.OpenEntries(ctx, path, store.DirOptions{Options: store.Options{Logger: c.log}, Frugal: true}, nil, nil)

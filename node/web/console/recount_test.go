@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/localapi"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/vault"
@@ -20,7 +20,7 @@ func TestRecount(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	_, file := nodetest.Exported(t, 5) // of another network
-	officer := s.Officer("olga", accounts.Officer)
+	officer := s.Officer("olga", users.Officer)
 	check := func(copied string, wants ...string) {
 		t.Helper()
 		s.Upload(officer, "/audit/copy", copied).Want(t, http.StatusBadRequest) // the field has another name
@@ -47,7 +47,7 @@ func TestRecount(t *testing.T) {
 func TestDestroyVault(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
-	officer := s.Officer("olga", accounts.Officer)
+	officer := s.Officer("olga", users.Officer)
 	s.Post(officer, "/voters/vault", "passphrase", "four words for voters", "again", "four words for voters").Want(t, http.StatusSeeOther)
 	s.Post(officer, "/voters/lock").Want(t, http.StatusSeeOther)
 	s.Post(officer, "/voters/destroy", "sure", "yes").Want(t, http.StatusForbidden)
@@ -57,8 +57,8 @@ func TestDestroyVault(t *testing.T) {
 	s.Post(officer, "/voters/passphrase", append(change, "four words")...).Want(t, http.StatusOK, "The two passphrases are not the same")
 	s.Post(officer, "/voters/passphrase", append(change, "four other words for them")...).Want(t, http.StatusOK, "The vault has the new passphrase.")
 	s.Post(officer, "/voters/passphrase", append(change, "four other words for them")...).Want(t, http.StatusOK, `class="answer bad"`) // the old one is over
-	s.Get(s.Officer("tina", accounts.Treasurer), "/voters/passphrase").Want(t, http.StatusOK)
-	s.Get(s.Officer("dora", accounts.Desk), "/voters/passphrase").Want(t, http.StatusForbidden)
+	s.Get(s.Officer("tina", users.Treasurer), "/voters/passphrase").Want(t, http.StatusOK)
+	s.Get(s.Officer("dora", users.Desk), "/voters/passphrase").Want(t, http.StatusForbidden)
 	s.Post(officer, "/voters/lock").Want(t, http.StatusSeeOther)
 	s.Post(officer, "/voters/unlock", "passphrase", "four words for voters").Want(t, http.StatusOK, `class="answer bad"`)
 	s.Post(officer, "/voters/unlock", "passphrase", "four other words for them").Want(t, http.StatusSeeOther)
@@ -77,12 +77,12 @@ func TestFind(t *testing.T) {
 	c, err := localapi.Dial(t.Context(), s.Dir)
 	nodetest.Must(t, err)
 	t.Cleanup(c.Close)
-	treasurer := s.Officer("tina", accounts.Treasurer)
+	treasurer := s.Officer("tina", users.Treasurer)
 	s.EnterForm(treasurer, "/books/new", nil, "title", "Roof fund")
 	if to := s.Post(treasurer, "/find", "q", "roof").Want(t, http.StatusSeeOther).Header.Get("Location"); !strings.HasPrefix(to, "/books/") {
 		t.Errorf("the book is not found, but %s", to)
 	}
 	s.Post(treasurer, "/find", "q", "nothing <b>").Want(t, http.StatusOK, "Nothing here is called", "nothing &lt;b&gt;")
-	s.Post(s.Officer("dora", accounts.Desk), "/find", "q", "roof").Want(t, http.StatusOK, "Nothing here is called")
+	s.Post(s.Officer("dora", users.Desk), "/find", "q", "roof").Want(t, http.StatusOK, "Nothing here is called")
 	s.Get(treasurer, "/find").Want(t, http.StatusOK, "Type the name")
 }

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"pyvnode/node/books"
-	printed "pyvnode/node/paper"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem"
-	"pyvnode/node/treasury"
+	printed "pyvnode/node/text/paper"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"pyvnode/node/accounts"
-	"pyvnode/node/registry"
+	"pyvnode/node/access/users"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )
@@ -32,7 +32,7 @@ func (c *console) rollRoutes() []web.Route {
 		{Pattern: "POST /elections/{ballot}/cards/remove", Handle: c.removeCards},
 	}
 	for i := range routes {
-		routes[i].Needs = accounts.Officer
+		routes[i].Needs = users.Officer
 	}
 	return routes
 }

@@ -12,11 +12,11 @@ import (
 	"github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
-	"pyvnode/node/accounts"
-	"pyvnode/node/explain"
-	"pyvnode/node/founding"
+	"pyvnode/node/access/users"
 	"pyvnode/node/health"
+	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
 )
@@ -38,7 +38,7 @@ func (c *console) setupRoutes() []web.Route {
 		{Pattern: "POST /setup/compared", Handle: c.comparePhrase},
 	}
 	for i := range routes {
-		routes[i].Needs = accounts.Admin
+		routes[i].Needs = users.Admin
 	}
 	return routes
 }

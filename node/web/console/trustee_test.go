@@ -12,7 +12,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/localapi"
@@ -43,7 +43,7 @@ func TestTrustee(t *testing.T) {
 	ballot := "/elections/" + defined.Ballot.ID.String()
 
 	// Whoever defines a ballot chooses who keeps the key.
-	officer := s.Officer("olga", accounts.Officer)
+	officer := s.Officer("olga", users.Officer)
 	s.Get(officer, "/elections/new").Want(t, http.StatusOK, "Who keeps the key", `name="trustee" value="`+bob.String()+`" checked`)
 	draft := []string{"title", "Chair", "votes", "secret", "questions", "1", "q0-text", "Who?", "q0-options", "Ana\nBen", "do", "preview", "trustee", bob.String()}
 	s.Post(officer, "/elections/new", draft...).Want(t, http.StatusOK, "at least 2 trustees")
@@ -52,7 +52,7 @@ func TestTrustee(t *testing.T) {
 	s.Post(officer, "/elections/new", append(draft, "2")...).Want(t, http.StatusOK, "This is how voters will see it.", "&#34;threshold&#34;:2")
 
 	const asked = ">Accept the role of trustee</a> <span><b><bdi>Board &lt;b&gt;"
-	desk := s.Officer("dora", accounts.Desk)
+	desk := s.Officer("dora", users.Desk)
 	if page := s.Get(desk, "/").Want(t, http.StatusOK); strings.Contains(page.Text, asked) {
 		t.Error("who is no officer is asked to decide for the party")
 	}
@@ -74,7 +74,7 @@ func TestTrustee(t *testing.T) {
 	webtest.CheckPage(t, key, s.Get(officer, key).Want(t, http.StatusOK, "in no backup", "needed until the count is final").Text)
 	s.Post(officer, key+"/save", "code", "000000").Want(t, http.StatusOK, "Wrong code")
 	code := s.AddUser("otto", 0)
-	_, err = s.Users.ChangeRoles(t.Context(), "otto", accounts.Officer, 0)
+	_, err = s.Users.ChangeRoles(t.Context(), "otto", users.Officer, 0)
 	nodetest.Must(t, err)
 	otto := s.Login("otto", code)
 	saved := s.Post(otto, key+"/save", "code", code()).Want(t, http.StatusOK, `"seed"`)

@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"pyvnode/legacy"
-	"pyvnode/node/explain"
 	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/web"
 )
 

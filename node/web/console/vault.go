@@ -6,9 +6,9 @@ import (
 
 	"github.com/google/uuid"
 
-	"pyvnode/node/explain"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/problem"
-	"pyvnode/node/registry"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"pyvnode/node/ballots"
-	"pyvnode/node/registry"
+	"pyvnode/node/ballots/registry"
 	"pyvnode/node/web"
 )
 

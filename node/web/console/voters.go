@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
@@ -28,14 +28,14 @@ func (c *console) vaultRoutes() []web.Route {
 		{Pattern: "POST /voters/person/{id}/register", Handle: c.registerPerson},
 	}
 	for i := range routes {
-		routes[i].Needs = accounts.Officer
+		routes[i].Needs = users.Officer
 	}
 	return routes
 }
 
 // passphraseRoutes are for treasurers too: the vault has voters and donors.
 func (c *console) passphraseRoutes() []web.Route {
-	const needs = accounts.Officer | accounts.Treasurer
+	const needs = users.Officer | users.Treasurer
 	return []web.Route{
 		{Pattern: "GET /voters/passphrase", Needs: needs, Handle: func(x *web.Exchange) error { return x.ShowPage("passphrase", passphraseData{}) }},
 		{Pattern: "POST /voters/passphrase", Needs: needs, Handle: c.changePassphrase},

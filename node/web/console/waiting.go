@@ -9,12 +9,12 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/election"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/health"
-	printed "pyvnode/node/paper"
 	"pyvnode/node/problem"
+	printed "pyvnode/node/text/paper"
 	"pyvnode/node/web"
 )
 
@@ -41,10 +41,10 @@ func (c *console) waitingFor(x *web.Exchange, s *health.Status) (all []waiting, 
 		return slices.ContainsFunc(s.Kinds, func(k health.KindInfo) bool { return k.Kind == kind })
 	}
 	for _, find := range []struct {
-		role accounts.Roles
+		role users.Roles
 		kind string
 		find func(context.Context, *web.Exchange, *health.Status) ([]waiting, error)
-	}{{accounts.Officer, election.KindBallot, c.waitingBallots}, {accounts.Treasurer, book.Kind, c.waitingApprovals}} {
+	}{{users.Officer, election.KindBallot, c.waitingBallots}, {users.Treasurer, book.Kind, c.waitingApprovals}} {
 		if !x.HasRole(find.role) || !holds(find.kind) {
 			continue
 		}
@@ -54,11 +54,11 @@ func (c *console) waitingFor(x *web.Exchange, s *health.Status) (all []waiting, 
 		}
 		all = append(all, some...)
 	}
-	if c.Node.Founding().Active() && !c.Node.Vacant() && x.HasRole(accounts.Admin) {
+	if c.Node.Founding().Active() && !c.Node.Vacant() && x.HasRole(users.Admin) {
 		all = append(all, waiting{Do: x.Text("overview.next"), Path: "/setup", What: x.Text("setup.next")})
 	}
 	for _, w := range s.Warnings {
-		if w.ToDo != nil && w.ToDo.Task == problem.BackUp && x.HasRole(accounts.Admin) {
+		if w.ToDo != nil && w.ToDo.Task == problem.BackUp && x.HasRole(users.Admin) {
 			all = append(all, waiting{Do: x.Text("overview.back-up"), Path: "/backup", What: web.Sentence(w.Message)})
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"pyvnode/node/books"
-	"pyvnode/node/intake"
 	"pyvnode/node/problem"
+	"pyvnode/node/records/intake"
 )
 
 // largeBooks are books that are only ever read to their end by somebody who does not give up.

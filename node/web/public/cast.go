@@ -15,10 +15,10 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
-	"pyvnode/node/locale"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
-	"pyvnode/node/visible"
+	"pyvnode/node/text/locale"
+	"pyvnode/node/text/visible"
 	"pyvnode/node/web"
 )
 

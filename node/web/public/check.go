@@ -5,7 +5,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node/health"
-	"pyvnode/node/tiles"
+	"pyvnode/node/tlog/tiles"
 	"pyvnode/node/web"
 )
 

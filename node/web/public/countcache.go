@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"pyvnode/ledger"
-	"pyvnode/node/published"
 	"pyvnode/node/web"
+	"pyvnode/node/web/published"
 )
 
 // countCache keeps counted ballots or books for the public. Visitors wait only for the first count or a quick one.

@@ -14,11 +14,11 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
-	"pyvnode/node/explain"
-	"pyvnode/node/locale"
 	"pyvnode/node/problem"
-	"pyvnode/node/published"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/text/locale"
 	"pyvnode/node/web"
+	"pyvnode/node/web/published"
 )
 
 // ballotOf returns the ballot that the path names. Only its full ID works, so that each page has one address.

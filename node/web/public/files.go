@@ -11,7 +11,7 @@ import (
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
-	printed "pyvnode/node/paper"
+	printed "pyvnode/node/text/paper"
 	"pyvnode/node/web"
 )
 

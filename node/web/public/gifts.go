@@ -1,8 +1,8 @@
 package public
 
 import (
-	"pyvnode/node/published"
 	"pyvnode/node/web"
+	"pyvnode/node/web/published"
 )
 
 // giftsData is what the page "gifts" shows: some gifts, or the parts of a long list.

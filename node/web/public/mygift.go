@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"pyvnode/ledger/book"
-	"pyvnode/node/published"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
+	"pyvnode/node/web/published"
 )
 
 // showMyGift shows the page on which donors find their gift. gift.js does it in the browser.

@@ -6,9 +6,9 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
-	"pyvnode/node/published"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
+	"pyvnode/node/web/published"
 )
 
 // myVoteData is what the page "myvote" shows. vote.js finds the vote in the browser.

@@ -7,11 +7,11 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/node/books"
-	"pyvnode/node/explain"
 	"pyvnode/node/problem"
-	"pyvnode/node/published"
+	"pyvnode/node/problem/explain"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
+	"pyvnode/node/web/published"
 )
 
 // bookRoutes are the pages about books. Everything on them is in the ledger.

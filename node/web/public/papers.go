@@ -11,10 +11,10 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
-	"pyvnode/node/locale"
 	"pyvnode/node/problem"
-	"pyvnode/node/published"
+	"pyvnode/node/text/locale"
 	"pyvnode/node/web"
+	"pyvnode/node/web/published"
 )
 
 // Papers about an election that is over: pages to be printed, and files.

@@ -13,11 +13,11 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/health"
-	"pyvnode/node/locale"
-	"pyvnode/node/published"
 	"pyvnode/node/records"
-	"pyvnode/node/tiles"
+	"pyvnode/node/text/locale"
+	"pyvnode/node/tlog/tiles"
 	"pyvnode/node/web"
+	"pyvnode/node/web/published"
 )
 
 // Node is what the public pages ask of the node that runs. Nothing in it writes.

@@ -12,7 +12,7 @@ import (
 	"pyvnode/ledger/election/electiontest"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/localapi"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/web"
@@ -55,7 +55,7 @@ func TestSecretPages(t *testing.T) {
 	for _, name := range []string{"result.json", "certificate.json", archive} {
 		o.Get(o.Browser(), files+name).Want(t, http.StatusNotFound)
 	}
-	officer, program := console.Officer("officer", accounts.Officer), console.As("program", accounts.Officer)
+	officer, program := console.Officer("officer", users.Officer), console.As("program", users.Officer)
 	office, api := "/elections/"+id, "elections/"+id
 	console.Get(officer, office+"/count").Want(t, http.StatusOK, "11 of 12 have voted", "The votes are secret")
 	console.Get(officer, office+"/files/result.json").Want(t, http.StatusConflict, "there is no result yet")

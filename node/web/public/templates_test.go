@@ -3,7 +3,7 @@ package public
 import (
 	"testing"
 
-	"pyvnode/node/locale"
+	"pyvnode/node/text/locale"
 	"pyvnode/node/web"
 	"pyvnode/node/web/scripttest"
 )

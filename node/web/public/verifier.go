@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"pyvnode/ledger/record"
-	"pyvnode/node/locale"
+	"pyvnode/node/text/locale"
 	"pyvnode/node/web"
 )
 

@@ -5,8 +5,8 @@ import (
 	"iter"
 	"strconv"
 
-	"pyvnode/node/published"
 	"pyvnode/node/web"
+	"pyvnode/node/web/published"
 )
 
 // votesData is what the page "votes" shows: some voters, or the parts of a long list.

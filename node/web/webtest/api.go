@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"pyvnode/ledger/ledgertest"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/localapi"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/records"
@@ -56,7 +56,7 @@ func Decode[T any](t testing.TB, a Answer) (v T) {
 }
 
 // As adds a user with some roles, and returns his program.
-func (s *Site) As(name string, roles accounts.Roles) Program {
+func (s *Site) As(name string, roles users.Roles) Program {
 	s.T.Helper()
 	s.AddUser(name, 0)
 	if roles != 0 {

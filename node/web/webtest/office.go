@@ -19,8 +19,8 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
-	"pyvnode/node/accounts"
-	"pyvnode/node/journal"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
 	"pyvnode/node/localapi"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/records"
@@ -46,7 +46,7 @@ func (s *Site) EnterForm(c *http.Client, path string, wants []string, pairs ...s
 }
 
 // Officer returns a browser of somebody with roles.
-func (s *Site) Officer(name string, roles accounts.Roles) *http.Client {
+func (s *Site) Officer(name string, roles users.Roles) *http.Client {
 	s.T.Helper()
 	code := s.AddUser(name, 0)
 	_, err := s.Users.ChangeRoles(s.T.Context(), name, roles, 0)

@@ -29,7 +29,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/node"
-	"pyvnode/node/accounts"
+	"pyvnode/node/access/users"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
@@ -37,7 +37,7 @@ import (
 )
 
 func init() {
-	accounts.CheapInTests()
+	users.CheapInTests()
 	vault.CheapInTests()
 }
 
@@ -63,7 +63,7 @@ type Site struct {
 	URL   string
 	Dir   string
 	Node  *node.Running
-	Users *accounts.Accounts
+	Users *users.Accounts
 	Log   *Log
 }
 
@@ -99,13 +99,13 @@ func RunSite(t testing.TB, dir string, o web.Options, more ...func(*node.RunOpti
 	}
 	r, err := node.Run(t.Context(), options)
 	nodetest.Must(t, err)
-	users, err := node.OpenAccounts(node.Options{Data: dir})
+	accounts, err := node.OpenAccounts(node.Options{Data: dir})
 	nodetest.Must(t, err)
 	t.Cleanup(func() {
-		nodetest.Must(t, users.Close())
+		nodetest.Must(t, accounts.Close())
 		nodetest.Must(t, r.Close())
 	})
-	return &Site{T: t, URL: r.Status().Web, Dir: dir, Node: r, Users: users, Log: log}
+	return &Site{T: t, URL: r.Status().Web, Dir: dir, Node: r, Users: accounts, Log: log}
 }
 
 // Log is a log that may be read while it is written.
@@ -129,7 +129,7 @@ func (b *Log) String() string {
 const Password = "correct horse battery"
 
 // AddUser adds a user who may enter, and returns what tells his codes: each call another one.
-func (s *Site) AddUser(name string, flags accounts.Flags) func() string {
+func (s *Site) AddUser(name string, flags users.Flags) func() string {
 	s.T.Helper()
 	nodetest.Must(s.T, s.Users.Add(context.Background(), name, Password, flags))
 	e, err := s.Users.Enrol(context.Background(), name)

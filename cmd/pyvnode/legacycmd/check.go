@@ -1,0 +1,140 @@
+package legacycmd
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/record"
+	"pyvnode/legacy/dataroot"
+	"pyvnode/node/problem"
+)
+
+func newCheckCmd(a *App) *cobra.Command {
+	strength := record.DefaultStrength
+	cmd := &cobra.Command{
+		Use:   "check DATAROOT",
+		Short: "Check a data directory of the original server, changing nothing",
+		Long: `Reads a whole data directory of the original server (which uses ~/pyvserver by default) and checks every chain: the
+format of its file and records, the indexes beside it, and the header, hash, proof of work and link of each record. It
+also checks the users, the site's ID, the key pairs, the list of servers to replicate to and the users' files.
+
+Every finding is printed as soon as it is made, with the file, the position in it and, if known, the record's header;
+then what import does not take and why ("not taken", which is not a finding), and what the directory contains. The exit
+code is 4 when there is a finding. Deleted records, and those replaced by a newer one with the same header, are counted
+but are not findings. The original server does not show them either.
+
+At most 1,000 findings per file and 10,000 in all are printed; the number of others is shown at the end.
+
+A damaged record is never taken for a whole one. Stop the original server first: what it writes meanwhile looks like
+damage.`,
+		Example: `  pyvnode legacy check ~/pyvserver
+  pyvnode --format json legacy check /srv/pyvserver`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if strength < 0 || strength > record.MaxStrength {
+				return terminal.UsageError(fmt.Sprintf("--strength is %d; 0 to %d are allowed", strength, record.MaxStrength), "")
+			}
+			root, err := dataroot.Open(args[0])
+			if err != nil {
+				return err
+			}
+			defer func() { _ = root.Close() }()
+			p := a.Progress("checking", "records", 0)
+			var report *dataroot.Report
+			err = a.Buffered(func(w io.Writer) (err error) {
+				var printing error
+				report, err = dataroot.Check(cmd.Context(), root, dataroot.Options{
+					Strength: strength,
+					Found: func(f dataroot.Finding) {
+						if printing == nil {
+							printing = a.printFinding(w, "finding", f)
+						}
+					},
+					Unused: func(f dataroot.Finding) {
+						if printing == nil {
+							printing = a.printFinding(w, "not taken", f)
+						}
+					},
+					Progress: p.Set,
+				})
+				p.Stop()
+				if err == nil {
+					err = printing
+				}
+				if err != nil {
+					return err
+				}
+				return a.printCheck(w, args[0], report)
+			})
+			if err != nil {
+				return err
+			}
+			if report.Findings > 0 {
+				return &terminal.Failure{Code: terminal.ExitBad, Reason: "check-findings", Message: fmt.Sprintf("%s: %s", args[0], problem.Plural(report.Findings, "finding", "findings")),
+					Hint: "keep a copy as it is; pyvnode legacy import takes what is sound"}
+			}
+			return nil
+		},
+	}
+	cmd.Flags().IntVar(&strength, "strength", strength, "proof of work that every record must have, in zero hex digits")
+	return cmd
+}
+
+// printFinding prints a finding as a line of its own, and says what it is.
+func (a *App) printFinding(w io.Writer, what string, f dataroot.Finding) error {
+	if a.JSON() {
+		return terminal.PrintJSON(w, map[string]dataroot.Finding{strings.ReplaceAll(what, " ", "_"): f})
+	}
+	_, err := fmt.Fprintf(w, "%s: %s\n", what, terminal.Printable(strings.ReplaceAll(f.String(), "\n", "; ")))
+	return err
+}
+
+func (a *App) printCheck(w io.Writer, path string, r *dataroot.Report) error {
+	if a.JSON() {
+		return terminal.PrintJSON(w, r)
+	}
+	rows := [][2]string{{"checked", path}}
+	var records uint64
+	for _, name := range slices.Sorted(maps.Keys(r.Kinds)) {
+		k := r.Kinds[name]
+		text := fmt.Sprintf("%s, %d sound", problem.Plural(k.Shown, "record", "records"), k.Sound)
+		for _, part := range []struct {
+			n    uint64
+			what string
+		}{{k.Linked, "linked"}, {k.Deleted, "deleted"}, {k.Older, "replaced by newer ones"}, {k.Damaged, "damaged places"}} {
+			if part.n > 0 {
+				text += fmt.Sprintf(", %d %s", part.n, part.what)
+			}
+		}
+		rows = append(rows, [2]string{"kind " + terminal.Printable(name), text})
+		records += k.Shown + k.Older + k.Deleted
+	}
+	site := r.Site
+	if site == "" {
+		site = "-"
+	}
+	rows = append(rows,
+		[2]string{"users", fmt.Sprint(r.Users)},
+		[2]string{"site ID", site},
+		[2]string{"key pairs", fmt.Sprint(r.Keys)},
+		[2]string{"hosts", fmt.Sprint(len(r.Hosts))},
+		[2]string{"users' files", fmt.Sprintf("%d, %d bytes", r.Files, r.Bytes)},
+		[2]string{"time", fmt.Sprintf("%v, %.0f records per second", r.Duration.Round(time.Millisecond), float64(records)/max(r.Duration.Seconds(), 1e-6))},
+	)
+	if err := terminal.Pairs(w, rows...); err != nil {
+		return err
+	}
+	result := "nothing found: everything is as it must be"
+	if r.Findings > 0 {
+		result = problem.Plural(r.Findings, "finding", "findings")
+	}
+	_, err := fmt.Fprintln(w, result)
+	return err
+}

@@ -1,0 +1,136 @@
+package legacycmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/legacy/dataroot"
+	"pyvnode/node"
+	"pyvnode/node/access/users"
+	"pyvnode/node/original"
+	"pyvnode/node/problem"
+	"pyvnode/node/settings"
+)
+
+func newExportCmd(a *App) *cobra.Command {
+	var setAside, administratorsOnly bool
+	var admin string
+	var password terminal.PasswordSource
+	cmd := &cobra.Command{
+		Use:   "export DIRECTORY",
+		Short: "Write a data directory for the original server",
+		Long: `Writes a new data directory for the original server: all records that this node stores, of every kind, in the order of
+their arrival here, with their indexes; the site's ID, key pairs, replication hosts and users' files; and the users
+whose passwords the original server can check, which are those that were imported and have not logged in since. Other
+users are left out, counted and named. The directory appears whole or not at all; its name must be unused, or that of an
+empty directory.
+
+The original server lets its first client create the first user only if there is none. So with users but no
+administrator, nobody could ever administer it. That is refused before anything is written: --admin creates an
+administrator there, with a password that is asked for or read from a file; --administrators-only leaves out all other
+users, and if no administrator is left, the first client creates one (uini).
+
+Use the result with: pyvserv -r /ABSOLUTE/DIRECTORY. Text outside code page 437, which the original server refuses, is
+exported unchanged.`,
+		Example: `  pyvnode legacy export /srv/pyvserver
+  pyvnode legacy export --admin admin --password-file admin.txt /srv/pyvserver`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if admin == "" && password.File != "" {
+				return terminal.UsageError("--password-file goes with --admin", terminal.HelpHint(cmd))
+			}
+			o := original.ExportOptions{Dir: a.Config().LegacyDir(), SetAside: setAside, AdministratorsOnly: administratorsOnly}
+			if cmd.Flags().Changed("admin") {
+				name, err := users.NormalName(admin)
+				if err != nil {
+					return err
+				}
+				secret, err := password.Read(cmd.Context(), a.Terminal)
+				if err != nil {
+					return err
+				}
+				if secret == "" {
+					return users.ErrPassword
+				}
+				o.Admin = original.Admin{Name: name, Password: secret}
+			}
+			// Keys and hashes of passwords leave the data directory.
+			return a.Noted(cmd.Context(), "legacy export", args[0], "", func() error {
+				return a.Reading(cmd.Context(), func(n *node.Node) error {
+					return a.Accounts(func(accounts *users.Accounts) error {
+						o.Users = accounts
+						return a.export(cmd.Context(), n, args[0], o)
+					})
+				})
+			})
+		},
+	}
+	terminal.AddSettings(cmd.Flags(), func(s settings.Setting) bool { return s.Name == settings.LegacyDir })
+	cmd.Flags().StringVar(&admin, "admin", "", "create this administrator there, or make the user of that name an administrator")
+	cmd.Flags().BoolVar(&administratorsOnly, "administrators-only", false, "leave out users who are not administrators")
+	password.AddFlag(cmd.Flags())
+	cmd.Flags().BoolVar(&setAside, "set-aside", false, "include the records of private kinds that import set aside")
+	return cmd
+}
+
+func (a *App) export(ctx context.Context, n *node.Node, dir string, o original.ExportOptions) (err error) {
+	b, err := dataroot.Create(dir)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, b.Abort()) }() // does nothing after Commit
+	p := a.Progress("exporting", "records", 0)
+	o.Progress = p.Tell
+	return a.Buffered(func(w io.Writer) error {
+		o.Problem = func(f dataroot.Finding) error {
+			if a.JSON() {
+				return terminal.PrintJSON(w, map[string]dataroot.Finding{"problem": f})
+			}
+			_, err := fmt.Fprintf(w, "left out: %s\n", terminal.Printable(f.String()))
+			return err
+		}
+		sum, err := n.ExportOriginal(ctx, b, o)
+		p.Stop()
+		if err == nil {
+			err = b.Commit()
+		}
+		if err != nil {
+			return err
+		}
+		return a.printExported(w, dir, sum)
+	})
+}
+
+func (a *App) printExported(w io.Writer, dir string, sum *original.Exported) error {
+	if a.JSON() {
+		return terminal.PrintJSON(w, struct {
+			Directory string `json:"directory"`
+			*original.Exported
+		}{dir, sum})
+	}
+	rows := [][2]string{{"written", dir}}
+	for _, kind := range slices.Sorted(maps.Keys(sum.Kinds)) {
+		rows = append(rows, [2]string{"kind " + kind, problem.Plural(sum.Kinds[kind], "record", "records")})
+	}
+	userCount := fmt.Sprint(sum.Users)
+	if sum.UsersLeftOut > 0 {
+		userCount += fmt.Sprintf(", %d left out", sum.UsersLeftOut)
+	}
+	site := "none: the original server makes one"
+	if sum.Site {
+		site = "as here"
+	}
+	return terminal.Pairs(w, append(rows,
+		[2]string{"users", userCount},
+		[2]string{"site ID", site},
+		[2]string{"key pairs", fmt.Sprint(sum.Keys)},
+		[2]string{"hosts", fmt.Sprint(sum.Hosts)},
+		[2]string{"users' files", fmt.Sprint(sum.Files)})...)
+}

@@ -1,0 +1,162 @@
+package legacycmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/legacy/dataroot"
+	"pyvnode/node/access/users"
+	"pyvnode/node/localapi"
+	"pyvnode/node/original"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+	"pyvnode/node/settings"
+)
+
+// problem is something that import does not take over, as it is printed.
+type foundProblem struct {
+	Fate records.Fate `json:"status"`
+	dataroot.Finding
+}
+
+func newImportCmd(a *App) *cobra.Command {
+	var only []string
+	var personal bool
+	cmd := &cobra.Command{
+		Use:   "import DATAROOT",
+		Short: "Import a data directory of the original server",
+		Long: `Imports a whole data directory of the original server, without changing it: the records of every kind go into this
+node's own log, as with "pyvnode put"; users with their passwords, the site's ID, key pairs, replication hosts and the
+users' files go into this node's own directories. Passwords are hashed again when their users next log in.
+
+Nothing here is replaced: what exists already counts as duplicate, and what conflicts with something here is left out
+and named. So you can interrupt and repeat the import. Records of kinds that the genesis document names private are
+never published; they are set aside in ` + original.SetAsideDir + `/KIND.pydb under the directory for original clients.
+
+Votes that contain birth dates or names of their voters are refused unless you give --personal: what is stored here is
+public for ever.
+
+Of the files of the original server's desktop programs, ballots (ballots.pydb) become records of kind "ballot", and
+voters (voters.pydb) are set aside, whatever the genesis document says.
+
+Whatever is not imported is printed with its place, the reason and, if known, the record's header; then a summary. At
+most 1,000 lines per file and 10,000 in all are printed, with the number of others. The exit code is 4 when records are
+damaged or refused.
+
+Stop the original server first. If a node runs on the data directory, records go through it; it keeps its site ID and
+its hosts, and uses new key pairs after a restart.`,
+		Example: `  pyvnode legacy import ~/pyvserver
+  pyvnode legacy import --only vote,ballot /srv/pyvserver`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			root, err := dataroot.Open(args[0])
+			if err != nil {
+				return err
+			}
+			defer func() { _ = root.Close() }()
+			var kinds []string
+			for _, s := range root.Sources(func(dataroot.Finding) {}) { // what is wrong with them is said later
+				if !slices.Contains(kinds, s.Kind) {
+					kinds = append(kinds, s.Kind)
+				}
+			}
+			for _, kind := range only {
+				if !slices.Contains(kinds, kind) {
+					return terminal.UsageError(fmt.Sprintf("--only: there is no kind %q in %s", kind, args[0]), "there are: "+strings.Join(kinds, ", "))
+				}
+			}
+			return a.Noted(cmd.Context(), "legacy import", args[0], strings.Join(only, ","), func() error {
+				return a.Writing(cmd.Context(), func(w *intake.Writer) error {
+					return a.Accounts(func(accounts *users.Accounts) error {
+						return a.takeOver(cmd.Context(), w, original.ImportOptions{Root: root, Kinds: only, Personal: personal, Users: accounts, Dir: a.Config().LegacyDir(),
+							Running: a.Running(cmd.Context(), func(*localapi.Client) error { return nil }) == nil})
+					})
+				})
+			})
+		},
+	}
+	terminal.AddSettings(cmd.Flags(), func(s settings.Setting) bool { return terminal.OfWriting(s) || s.Name == settings.LegacyDir })
+	cmd.Flags().BoolVar(&personal, "personal", false, "also publish votes that contain birth dates or names of their voters")
+	cmd.Flags().StringSliceVar(&only, "only", nil, "import only records of these kinds, separated by commas")
+	return cmd
+}
+
+func (a *App) takeOver(ctx context.Context, w *intake.Writer, o original.ImportOptions) error {
+	a.Memory(400) // a tenth of the processor for some 100 MiB
+	p := a.Progress("importing", "records", 0)
+	o.Progress = p.Set
+	var sum *original.Imported
+	err := a.Buffered(func(out io.Writer) (err error) {
+		o.Problem = func(problem original.Problem) error { return a.printProblem(out, problem) }
+		o.Unused = func(f dataroot.Finding) error { return a.printFinding(out, "not taken", f) }
+		sum, err = original.Import(ctx, w, o)
+		p.Stop()
+		return errors.Join(err, a.printSummary(out, sum))
+	})
+	if err != nil {
+		return err
+	}
+	return sum.Total().Err()
+}
+
+func (a *App) printProblem(w io.Writer, p original.Problem) error {
+	f := p.Finding
+	switch {
+	case p.Err != nil && p.Fate == records.LeftOut:
+		f.Reason, f.Detail = dataroot.Reason(records.LeftOut), p.Err.Error()
+	case p.Err != nil:
+		f.Reason = dataroot.Reason(a.Explain(p.Err).Reason)
+		f.Detail = strings.TrimPrefix(explain.Why(p.Err), string(f.Reason)+": ")
+	}
+	if a.JSON() {
+		return terminal.PrintJSON(w, map[string]foundProblem{"problem": {p.Fate, f}})
+	}
+	_, err := fmt.Fprintf(w, "%s: %s\n", p.Fate, terminal.Printable(strings.ReplaceAll(f.String(), "\n", "; ")))
+	return err
+}
+
+func (a *App) printSummary(w io.Writer, sum *original.Imported) error {
+	if a.JSON() {
+		return terminal.PrintJSON(w, sum)
+	}
+	var rows [][2]string
+	for _, kind := range slices.Sorted(maps.Keys(sum.Kinds)) {
+		k := sum.Kinds[kind]
+		text := terminal.SummaryText(k.Summary)
+		if k.Private {
+			text = fmt.Sprintf("private: %s, none published", strings.Replace(text, "stored", "set aside", 1))
+		}
+		for _, part := range []struct {
+			n    uint64
+			what string
+		}{{k.Damaged, "of them damaged"}, {k.Deleted, "deleted before"}, {k.Older, "replaced by newer ones before"}} {
+			if part.n > 0 {
+				text += fmt.Sprintf(", %d %s", part.n, part.what)
+			}
+		}
+		if k.SetAside != "" {
+			text += ": " + k.SetAside
+		}
+		rows = append(rows, [2]string{"kind " + terminal.Printable(kind), text})
+	}
+	for _, part := range []struct {
+		name string
+		n    original.Taken
+	}{{"users", sum.Users}, {"site ID", sum.Site}, {"key pairs", sum.Keys}, {"hosts", sum.Hosts}, {"users' files", sum.Files}} {
+		text := fmt.Sprintf("%d new, %d here already", part.n.New, part.n.Same)
+		if part.n.LeftOut > 0 {
+			text += fmt.Sprintf(", %d left out", part.n.LeftOut)
+		}
+		rows = append(rows, [2]string{part.name, text})
+	}
+	return terminal.Pairs(w, rows...)
+}

@@ -1,0 +1,549 @@
+package livecount
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/count"
+	"pyvnode/ledger/store"
+)
+
+// Ledger says which entries of a store are backed and confirmed. Its methods may be called
+// concurrently.
+type Ledger struct {
+	store *store.Store
+	rules *ledger.Rules
+	own   ledger.Origin
+
+	updating  chan struct{}    // is full during an update
+	soundness *store.Soundness // belongs to it, as does reached
+	reached   *store.Held      // what was being counted when an update was stopped
+	progress  func(counted, of uint64)
+
+	needed chan struct{} // closed once somebody needs the count although nobody cosigns
+	need   sync.Once
+
+	mu      sync.RWMutex
+	held    *store.Held  // what is counted; nil before the first update
+	graph   *count.Graph // of all that was ever counted: numbers stay, however often it is counted anew
+	counter *count.Counter
+	wider   *count.Counter // see lapsed.go; mostly nil
+	alarms  []count.Alarm
+	duties  duties
+	seen    seen
+	changed chan struct{} // closed by the next update
+}
+
+// New returns a view of a store that has counted nothing yet. Own is the origin whose duties are
+// followed, if it cosigns.
+func New(s *store.Store, own ledger.Origin) *Ledger {
+	l := &Ledger{store: s, rules: &s.Genesis().Rules, own: own, soundness: s.NewSoundness(), changed: make(chan struct{}), duties: newDuties(),
+		updating: make(chan struct{}, 1), needed: make(chan struct{}), graph: count.NewGraph(), seen: seen{confirmed: map[ledger.Origin]confirmedTo{}}}
+	l.counter = l.newCounter()
+	return l
+}
+
+func (l *Ledger) newCounter() *count.Counter {
+	c := count.NewCounter(l.graph, l.rules, nil)
+	c.Follow(l.own)
+	return c
+}
+
+// Need makes the ledger count although nobody cosigns, for those who ask what leads to what.
+func (l *Ledger) Need() { l.need.Do(func() { close(l.needed) }) }
+
+// counts reports whether there is a reason to count: somebody cosigns, or somebody needs it.
+func (l *Ledger) counts() bool {
+	select {
+	case <-l.needed:
+		return true
+	default:
+		return l.rules.Quorum > 0
+	}
+}
+
+// Rules returns the network's cosigners and quorum.
+func (l *Ledger) Rules() *ledger.Rules { return l.rules }
+
+// ShowProgress makes updates call a function after each few thousand entries, and at their end, when
+// all are counted. It must be set before the first update.
+func (l *Ledger) ShowProgress(show func(counted, of uint64)) { l.progress = show }
+
+// atOnce is how many entries are read before they are counted. Questions are answered in between.
+const atOnce = 1024
+
+// Update counts what the store holds now. If nobody cosigns there is nothing to count, unless
+// somebody needs it. Anew reports whether everything had to be counted from the beginning.
+func (l *Ledger) Update(ctx context.Context, now time.Time) (anew bool, err error) {
+	if !l.counts() {
+		return false, nil
+	}
+	select {
+	case l.updating <- struct{}{}:
+	case <-ctx.Done():
+		return false, ctx.Err()
+	}
+	defer func() { <-l.updating }()
+	return l.update(ctx, now, nil)
+}
+
+// Ahead looks at some thousand entries of a moment in canonical order, before they are counted and while
+// others are. It returns what is to be done once they are counted; an error of that ends the update.
+type Ahead func(next *store.Held, entries []store.HeldEntry) (counted func() error)
+
+// First is the first [Ledger.Update], for somebody who has to look at every entry too: so they are
+// read once. If something was counted before, First does nothing and returns nil.
+func (l *Ledger) First(ctx context.Context, now time.Time, ahead Ahead) (*store.Held, error) {
+	l.Need()
+	select {
+	case l.updating <- struct{}{}:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	defer func() { <-l.updating }()
+	if l.held != nil {
+		return nil, nil
+	}
+	if _, err := l.update(ctx, now, ahead); err != nil {
+		return nil, err
+	}
+	return l.held, nil
+}
+
+// update counts what the store holds now. The caller has filled updating.
+func (l *Ledger) update(ctx context.Context, now time.Time, ahead Ahead) (anew bool, err error) {
+	next := l.store.Held()
+	if next == l.held {
+		return false, nil
+	}
+	c, anew, err := l.forget(ctx, next)
+	if err != nil {
+		return anew, err
+	}
+	l.reached = next
+	l.mu.Lock()
+	l.graph.Grow(int(next.Entries))
+	l.mu.Unlock()
+	wider := l.wider
+	if anew {
+		wider = nil
+	}
+	if err := l.add(ctx, next, ahead, c, wider); err != nil {
+		return anew, err
+	}
+	if anew {
+		if wider, err = l.widen(ctx, c, next); err != nil {
+			return anew, err
+		}
+	}
+	l.reached = nil
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	c.Settle()
+	l.held, l.counter, l.wider, l.alarms = next, c, narrow(wider, c), c.Alarms()
+	if anew {
+		l.duties = l.duties.anew()
+	}
+	for _, o := range c.Touched() {
+		l.duties.note(o, l.owes(o), l.rules.Names(o), now)
+	}
+	close(l.changed)
+	l.changed = make(chan struct{})
+	return anew, nil
+}
+
+// forget takes out what the next moment does not cover any more. If that cannot be done one by one,
+// because a cosigner was frozen or entries of one are among them, the rest is counted anew, by a
+// counter of its own: meanwhile the one before answers.
+func (l *Ledger) forget(ctx context.Context, next *store.Held) (c *count.Counter, anew bool, err error) {
+	if l.held == nil {
+		return l.newCounter(), true, nil
+	}
+	gone := map[count.ID]bool{}
+	for _, before := range []*store.Held{l.held, l.reached} {
+		if before == nil {
+			continue
+		}
+		for e, err := range l.store.Gone(ctx, before, next) {
+			if err != nil {
+				return nil, false, err
+			}
+			if id, ok := l.graph.Find(e.Header.Origin, e.Header.Seq, e.Hash); ok && l.counter.Has(id) {
+				gone[id] = true
+			}
+		}
+	}
+	if !l.froze(next) && l.remove(gone) {
+		return l.counter, false, nil
+	}
+	c = l.newCounter()
+	for id := range l.counter.Domain().All() {
+		if err := ctx.Err(); err != nil {
+			return nil, true, err
+		}
+		if !gone[id] {
+			c.Add(id)
+		}
+	}
+	return c, true, nil
+}
+
+// froze reports whether a cosigner has been frozen since, or earlier than it was.
+func (l *Ledger) froze(next *store.Held) bool {
+	return slices.ContainsFunc(l.rules.Cosigners, func(o ledger.Origin) bool {
+		was, is := l.held.Evidence(o), next.Evidence(o)
+		return is != nil && (was == nil || was.Seq() != is.Seq())
+	})
+}
+
+// remove takes entries out, and reports whether that could be done.
+func (l *Ledger) remove(gone map[count.ID]bool) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for id := range gone {
+		if !l.counter.Remove(id) {
+			return false
+		}
+	}
+	return true
+}
+
+// add counts what the next moment covers besides the one before. Counters may be nil, as may ahead.
+func (l *Ledger) add(ctx context.Context, next *store.Held, ahead Ahead, counters ...*count.Counter) error {
+	done, all := uint64(0), next.Since(l.held)
+	type batch struct {
+		entries []store.HeldEntry
+		counted func() error
+	}
+	for b, err := range store.Batches(l.store.Added(ctx, l.held, next), all, atOnce, func(entries []store.HeldEntry) batch {
+		if ahead == nil {
+			return batch{entries, func() error { return nil }}
+		}
+		return batch{entries, ahead(next, entries)}
+	}) {
+		if err != nil {
+			return err
+		}
+		if err := l.count(ctx, b.entries, counters); err != nil {
+			return err
+		}
+		if err := b.counted(); err != nil {
+			return err
+		}
+		if done += uint64(len(b.entries)); l.progress != nil {
+			l.progress(min(done, all), all) // disputed entries are counted besides
+		}
+	}
+	if l.progress != nil {
+		l.progress(all, all)
+	}
+	return nil
+}
+
+// count counts some entries.
+func (l *Ledger) count(ctx context.Context, entries []store.HeldEntry, counters []*count.Counter) error {
+	valid, err := l.valid(ctx, entries)
+	if err != nil {
+		return err
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for i, e := range entries {
+		counted := count.EntryOf(e.Entry, valid[i])
+		id, err := l.graph.Add(&counted)
+		if err != nil {
+			return err
+		}
+		for _, c := range counters {
+			if c != nil {
+				c.Add(id)
+			}
+		}
+	}
+	return nil
+}
+
+// View calls f with what is counted: the entries with what they name, how they stand, and the
+// moment that is counted, which is nil before the first update. F must neither keep nor change
+// them, and be short: nothing is counted meanwhile. An entry keeps its number for good.
+func (l *Ledger) View(f func(g *count.Graph, c *count.Counter, held *store.Held)) {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	f(l.graph, l.counter, l.held)
+}
+
+// Held returns the moment that is counted, nil before the first update.
+func (l *Ledger) Held() *store.Held {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.held
+}
+
+// Changed returns a channel that the next update closes.
+func (l *Ledger) Changed() <-chan struct{} {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.changed
+}
+
+// Standing says how far others vouch for an entry.
+type Standing struct {
+	count.Standing
+	Counted bool // false if the entry is not of the live domain, or not counted yet
+	// Lapsed says that the entry is not confirmed, but was until a confirmer was frozen. Other nodes
+	// with the same digest may not know that; see lapsed.go.
+	Lapsed bool
+}
+
+// Standing returns how an entry stands.
+func (l *Ledger) Standing(o ledger.Origin, seq uint64, hash ledger.Hash) Standing {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.standing(o, seq, hash)
+}
+
+func (l *Ledger) standing(o ledger.Origin, seq uint64, hash ledger.Hash) Standing {
+	id, ok := l.graph.Find(o, seq, hash)
+	if !ok || !l.counter.Has(id) {
+		return Standing{}
+	}
+	s := Standing{Standing: l.counter.Standing(id), Counted: true}
+	s.Lapsed = !s.Confirmed && l.wider != nil && l.wider.Standing(id).Confirmed
+	return s
+}
+
+// Wait waits until an entry stands as wanted, and returns how it stands then. With an error it says
+// how it stood last.
+func (l *Ledger) Wait(ctx context.Context, o ledger.Origin, seq uint64, hash ledger.Hash, wanted func(Standing) bool) (Standing, error) {
+	for {
+		l.mu.RLock()
+		s, changed := l.standing(o, seq, hash), l.changed
+		l.mu.RUnlock()
+		if wanted(s) {
+			return s, nil
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return s, ctx.Err()
+		}
+	}
+}
+
+// Log returns how far the undisputed part of a log is vouched for.
+func (l *Ledger) Log(o ledger.Origin) count.Reach {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.log(o)
+}
+
+func (l *Ledger) log(o ledger.Origin) count.Reach {
+	if l.held == nil {
+		return count.Reach{}
+	}
+	return l.counter.Reach(o, l.held.Undisputed(o))
+}
+
+// SeenBacked returns how many undisputed entries of a log are backed in the past of this node's own
+// newest entry; 0 if it does not cosign.
+func (l *Ledger) SeenBacked(o ledger.Origin) uint64 {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	if l.held == nil {
+		return 0
+	}
+	return l.counter.SeenBacked(o, l.held.Undisputed(o))
+}
+
+// Events returns how many undisputed events there are in all, and how many are backed and
+// confirmed.
+func (l *Ledger) Events() (sum count.Reach) {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	if l.held == nil {
+		return sum
+	}
+	for i := range l.held.Frontier {
+		o := l.held.Frontier[i].Origin
+		log := l.counter.Events(o, l.log(o))
+		sum.Entries += log.Entries
+		sum.Backed += log.Backed
+		sum.Confirmed += log.Confirmed
+	}
+	return sum
+}
+
+// Unvouched returns the oldest undisputed event of a log that a cosigner does not vouch for; ok is
+// false if there is none.
+func (l *Ledger) Unvouched(cosigner, o ledger.Origin) (ref store.Ref, ok bool) {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	if l.held == nil {
+		return ref, false
+	}
+	seq, ok := l.counter.Unvouched(cosigner, o, l.held.Undisputed(o))
+	return store.Ref{Origin: o, Seq: seq}, ok
+}
+
+// Vouchers returns the cosigners that vouch for an undisputed entry.
+func (l *Ledger) Vouchers(o ledger.Origin, seq uint64) map[ledger.Origin]bool {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	all := map[ledger.Origin]bool{}
+	for _, cosigner := range l.rules.Cosigners {
+		if l.counter.Vouched(cosigner, o) > seq {
+			all[cosigner] = true
+		}
+	}
+	return all
+}
+
+// Alarm says that two entries of one log are backed of which neither precedes the other: more
+// cosigners lied than the network withstands.
+type Alarm struct {
+	Origin ledger.Origin   `json:"origin"`
+	A, B   store.Ref       `json:"-"`
+	Both   []ledger.Origin `json:"cosigners"` // those that vouch for both
+}
+
+// Alarms returns all alarms.
+func (l *Ledger) Alarms() []Alarm {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	var all []Alarm
+	for _, a := range l.alarms {
+		all = append(all, Alarm{Origin: a.Origin, Both: a.Both,
+			A: store.Ref{Origin: a.Origin, Seq: l.graph.Seq(a.A)}, B: store.Ref{Origin: a.Origin, Seq: l.graph.Seq(a.B)}})
+	}
+	return all
+}
+
+// Silent is a cosigner that has not vouched for something for a while.
+type Silent struct {
+	Origin ledger.Origin `json:"origin"`
+	Since
+}
+
+// Since says from when on something is so. A node knows nothing of the time before it was started.
+type Since struct {
+	At      time.Time `json:"since"`              // when this node noticed
+	AtStart bool      `json:"at_start,omitempty"` // it was so when this node was started, perhaps for long
+}
+
+// Silent returns the cosigners, this node excepted, that have had something of named origins to
+// vouch for during some time, and did not. The others' clocks do not matter.
+func (l *Ledger) Silent(now time.Time, during time.Duration) (silent []Silent) {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	for _, o := range l.rules.Cosigners {
+		if since, ok := l.seen.silent[o]; ok && o != l.own && now.Sub(since) >= during {
+			silent = append(silent, Silent{o, l.seen.since(since)})
+		}
+	}
+	return silent
+}
+
+// Confirmed returns when more of the log of a named origin was last found to be confirmed, since
+// this node was started; zero if nothing of it is. What was confirmed at the start counts as found
+// then.
+func (l *Ledger) Confirmed(o ledger.Origin) time.Time {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.seen.confirmed[o].at
+}
+
+// CutOff returns since when nobody else has vouched for something of this node; ok is false if
+// there is nothing.
+func (l *Ledger) CutOff() (since Since, ok bool) {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.seen.since(l.seen.cutOff), !l.seen.cutOff.IsZero()
+}
+
+// seen is what was noticed of the logs of named origins, and when.
+type seen struct {
+	began     time.Time
+	looked    time.Time
+	silent    map[ledger.Origin]time.Time
+	confirmed map[ledger.Origin]confirmedTo
+	cutOff    time.Time
+}
+
+func (s *seen) since(at time.Time) Since { return Since{at.UTC(), !at.After(s.began)} }
+
+type confirmedTo struct {
+	entries uint64
+	at      time.Time
+}
+
+// lookEvery is how often it is noticed who is silent. There may be many named origins.
+const lookEvery = time.Second
+
+// review notices who is silent and what was confirmed. It returns when to look again, zero if only a
+// change can make a difference.
+func (l *Ledger) review(now time.Time) time.Time {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if next := l.seen.looked.Add(lookEvery); now.Before(next) {
+		return next
+	}
+	l.seen.looked, l.seen.began = now, earlier(l.seen.began, now)
+	silent := map[ledger.Origin]time.Time{}
+	for i := range l.held.Frontier {
+		o := l.held.Frontier[i].Origin
+		if !l.rules.Names(o) {
+			continue
+		}
+		log := l.log(o)
+		if was := l.seen.confirmed[o]; log.Confirmed > was.entries {
+			l.seen.confirmed[o] = confirmedTo{log.Confirmed, now}
+		}
+		for _, cosigner := range l.rules.Cosigners {
+			if _, ok := silent[cosigner]; ok {
+				continue
+			}
+			if _, ok := l.counter.Unvouched(cosigner, o, log.Entries); ok {
+				silent[cosigner] = earlier(l.seen.silent[cosigner], now)
+			}
+		}
+	}
+	l.seen.silent = silent
+	alone := time.Time{}
+	if n := l.held.Undisputed(l.own); n > 0 && l.others() > 0 && !l.vouchedByOther(n) {
+		alone = earlier(l.seen.cutOff, now)
+	}
+	l.seen.cutOff = alone
+	return time.Time{}
+}
+
+func earlier(was, now time.Time) time.Time {
+	if was.IsZero() {
+		return now
+	}
+	return was
+}
+
+// others returns how many cosigners there are besides this node.
+func (l *Ledger) others() int {
+	n := len(l.rules.Cosigners)
+	if l.counter.Cosigns(l.own) {
+		n--
+	}
+	return n
+}
+
+// vouchedByOther reports whether another cosigner vouches for all events of this node.
+func (l *Ledger) vouchedByOther(entries uint64) bool {
+	for _, cosigner := range l.rules.Cosigners {
+		if cosigner == l.own {
+			continue
+		}
+		if _, ok := l.counter.Unvouched(cosigner, l.own, entries); !ok {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,37 @@
+package livecount
+
+import (
+	"context"
+	"errors"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/store"
+)
+
+// valid says of each entry whether it is signed well and breaks no rule. Of an undisputed one the
+// store has checked all but the signature, of a disputed one only that it can be held.
+func (l *Ledger) valid(ctx context.Context, entries []store.HeldEntry) ([]bool, error) {
+	valid := make([]bool, len(entries))
+	var unsure []*ledger.Entry
+	var at []int
+	for i, e := range entries {
+		switch {
+		case e.Verified:
+			valid[i] = true
+		case e.Disputed:
+			err := l.soundness.Check(ctx, e.Entry)
+			var unsound *ledger.InvalidError
+			if err != nil && !errors.As(err, &unsound) {
+				return nil, err
+			}
+			valid[i] = err == nil
+		default:
+			unsure, at = append(unsure, e.Entry), append(at, i)
+		}
+	}
+	bad := ledger.CheckSignatures(unsure) // nil if all are good
+	for i, n := range at {
+		valid[n] = bad == nil || bad[i] == nil
+	}
+	return valid, nil
+}

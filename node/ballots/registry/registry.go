@@ -1,0 +1,456 @@
+package registry
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	"golang.org/x/text/language"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/cards"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+	"pyvnode/node/text/locale"
+	"pyvnode/node/text/sheet"
+	"pyvnode/node/vault"
+)
+
+// Registry is the election office of a ballot's registrar: it knows who the voters are, and gives them
+// their cards. Nothing private leaves it but into files and answers that somebody asked for: errors,
+// the journal and the ledger know voters by their IDs.
+type Registry struct {
+	Elections ballots.Elections
+	Genesis   *ledger.Genesis
+	// Vault may be nil where nobody needs a name.
+	Vault *vault.Vault
+	// Names are what desks and parties are called whom the genesis document does not name, or who are
+	// called otherwise in this ballot.
+	Names map[ledger.Origin]string
+	// Nodes and Page are where cards can vote, see [cards.About].
+	Nodes []string
+	Page  string
+	// Language is that of cards and letters of voters who have none of their own; without one it is that of the ballot.
+	Language language.Tag
+	// Commands are for the cards, too: voters may have a computer with this program.
+	Commands problem.Commands
+}
+
+// Check refuses what cannot stand on a card.
+func (r *Registry) Check() error {
+	card := election.Card{Nodes: r.Nodes}
+	if _, err := election.ParseCard(card.Print()); len(r.Nodes) > 0 && err != nil {
+		return problem.Refuse(problem.ClassUsage, "bad-node", "a node's address ends in its peer ID: /dns4/node.example/tcp/4711/p2p/12D3KooW…", "%v", err)
+	}
+	if r.Page != "" && !strings.HasPrefix(r.Page, "https://") && !strings.HasPrefix(r.Page, "http://") || strings.ContainsAny(r.Page, "# \t\n") {
+		return problem.Refuse(problem.ClassUsage, "bad-page", "give it as https://vote.example.org/", "%q is not the address of a page", record.Shorten(r.Page))
+	}
+	return nil
+}
+
+// Doubt says what voters will have trouble with who want to vote where their cards tell them to; empty if it is
+// nothing.
+func (r *Registry) Doubt() string {
+	page, err := url.Parse(r.Page)
+	if r.Page == "" || err != nil {
+		return "the cards name no page for voting, so voters need a computer with the program pyvnode"
+	}
+	if at := net.ParseIP(page.Hostname()); page.Hostname() == "localhost" || at.IsLoopback() {
+		return "the cards lead to " + r.Page + ", which only this machine can open. Give an address that voters' telephones can reach"
+	}
+	return ""
+}
+
+// label returns what an origin is called.
+func (r *Registry) label(of ledger.Origin) string {
+	return cmp.Or(r.Names[of], r.Genesis.Parties.Of(of))
+}
+
+// about says what all cards of a ballot say.
+func (r *Registry) about(b *ballots.BallotStatus) *cards.About {
+	d := b.Definition
+	a := &cards.About{
+		ID: b.ID, First: b.First(), Title: b.Title, Language: cmp.Or(r.Language, locale.Spoken(b.Language)), Secret: d.Sealed != nil, Opens: d.Opens, Closes: d.Closes, Zone: d.Zone, Contact: d.Contact, Weights: d.Weights, Test: b.Test, Overwrite: -1,
+		Network: r.Genesis.Network(), NetworkName: r.Genesis.Name, Quorum: r.Genesis.Quorum, Nodes: r.Nodes, Page: r.Page,
+		Vote: r.Commands.Line(problem.Vote), MakeCard: r.Commands.Line(problem.MakeCard),
+	}
+	if len(r.Nodes) > 0 && r.Commands != nil {
+		a.Needs = []string{r.Commands.Line(problem.GiveOption, "ballot", b.ID.String()), r.Commands.Line(problem.GiveOption, "node", r.Nodes[0])}
+	}
+	if r.Page != "" {
+		a.MakeCard = strings.TrimSuffix(r.Page, "/") + "/" + ballots.OwnCardPage
+	}
+	if d.Overwrite != nil {
+		a.Overwrite = *d.Overwrite
+	}
+	for _, q := range d.Questions {
+		asked := cards.Question{Text: q.Text}
+		for _, o := range q.Options {
+			asked.Options = append(asked.Options, o.Label)
+		}
+		a.Questions = append(a.Questions, asked)
+	}
+	for _, c := range r.Genesis.Cosigners {
+		a.Parties = append(a.Parties, cards.Party{Name: cmp.Or(r.Names[c], r.Genesis.Parties[c]), Origin: c})
+	}
+	return a
+}
+
+// NamedVoter is a voter with who he is; the person is nil if the vault does not say.
+type NamedVoter struct {
+	ballots.Voter
+	By     string        `json:"by"` // "card", or what the desk is called
+	Entry  *uuid.UUID    `json:"entry,omitempty"`
+	Person *vault.Person `json:"person,omitempty"`
+}
+
+// Name returns the name of a voter, or the voter ID where the vault does not say it.
+func (n *NamedVoter) Name() string {
+	if n.Person == nil || n.Person.Name == "" {
+		return n.VoterID
+	}
+	return n.Person.Name
+}
+
+// OfVoters says of which voters somebody wants a list.
+type OfVoters struct {
+	Ballot   string
+	Voter    string // who has this voter ID; empty for all
+	NotVoted bool   // no vote of theirs stands, and they can still vote
+	Desk     string // what it is called, or its peer ID; "card" for those without one; empty for all
+	Find     string // a name, telephone number, e-mail address or number, see [vault.Vault.Search]; empty for all
+}
+
+// Voters lists voters of a ballot, with their names if there is a vault, in the order in which they
+// were registered. Those who were taken off the roll are left out.
+func (r *Registry) Voters(ctx context.Context, of OfVoters, p problem.Progress) ([]NamedVoter, error) {
+	voters := []NamedVoter{}
+	err := r.EachVoter(ctx, of, p, func(v *NamedVoter) { voters = append(voters, *v) })
+	return voters, err
+}
+
+// EachVoter is [Registry.Voters] for who keeps few of them: it calls each with one after the other, in
+// the same memory.
+func (r *Registry) EachVoter(ctx context.Context, of OfVoters, p problem.Progress, each func(*NamedVoter)) error {
+	entry := r.entryOf
+	if of.Voter == "" || of.Find != "" {
+		names, err := r.searchVault(of.Find)
+		if err != nil {
+			return err
+		}
+		entry = func(commit string) *vault.Entry { return names[commit] }
+	}
+	var n NamedVoter
+	labels := map[ledger.Origin]string{} // of desks
+	known := of.Desk == "" || strings.EqualFold(of.Desk, byCard)
+	err := r.Elections.Voters(ctx, ballots.VotersQuestion{Ballot: of.Ballot, Voter: of.Voter}, p, func(v *ballots.Voter) error {
+		n = NamedVoter{Voter: *v, By: byCard}
+		if v.Desk != nil {
+			if labels[*v.Desk] == "" {
+				labels[*v.Desk] = r.label(*v.Desk)
+			}
+			n.By = labels[*v.Desk]
+		}
+		there := of.Desk == "" || strings.EqualFold(of.Desk, n.By) || v.Desk != nil && of.Desk == v.Desk.String()
+		known = known || there
+		switch {
+		case !there, v.Class == election.OffRoll:
+		case of.NotVoted && (v.Stands == election.ActionCast || v.Stands == election.ActionWithdraw):
+		case of.Find != "" && entry(v.Commit) == nil:
+		default:
+			if e := entry(v.Commit); e != nil {
+				n.Entry, n.Person = &e.ID, &e.Person
+			}
+			each(&n)
+		}
+		return nil
+	})
+	if err != nil || known {
+		return err
+	}
+	return r.isDesk(ctx, of, p)
+}
+
+// isDesk refuses a name of which a ballot has no desk.
+func (r *Registry) isDesk(ctx context.Context, of OfVoters, p problem.Progress) error {
+	b, err := r.Elections.Status(ctx, ballots.BallotQuestion{Ballot: of.Ballot}, p)
+	if err != nil {
+		return err
+	}
+	names := []string{byCard}
+	for _, d := range b.Desks {
+		name := r.label(d.Origin)
+		if strings.EqualFold(of.Desk, name) || of.Desk == d.Origin.String() {
+			return nil
+		}
+		names = append(names, name)
+	}
+	return problem.Refuse(problem.ClassUsage, "not-a-desk", "name one of these: "+strings.Join(names, ", "), "the ballot has no desk %q", record.Shorten(of.Desk))
+}
+
+// WriteVoters writes a list of voters as a table for a spreadsheet.
+func WriteVoters(to io.Writer, voters []NamedVoter) error {
+	t, err := sheet.New(to, "name", "number", "phone", "phone2", "email", "email2", "votes", "stands", "weight", "voter", "registration",
+		"addr1", "addr2", "zip", "city", "terr", "country", "language")
+	if err != nil {
+		return err
+	}
+	for i := range voters {
+		v, p := &voters[i], &vault.Person{}
+		if v.Person != nil {
+			p = v.Person
+		}
+		if err := t.Row(p.Name, p.Number, p.Phone, p.Phone2, p.Email, p.Email2, v.By, string(v.Stands), strconv.FormatInt(v.Weight, 10), v.VoterID, v.Reg.String(),
+			p.Address, p.Address2, p.Zip, p.City, p.Territory, p.Country, p.Language); err != nil {
+			return err
+		}
+	}
+	return t.Flush()
+}
+
+// byCard is by what somebody votes who has no desk.
+const byCard = "card"
+
+// byCommitment returns the entries of the vault by what was published of them.
+func (r *Registry) byCommitment() (map[string]*vault.Entry, error) {
+	entries := map[string]*vault.Entry{}
+	if r.Vault == nil {
+		return entries, nil
+	}
+	for e, err := range r.Vault.All() {
+		if err != nil {
+			return nil, err
+		}
+		entries[e.Commitment(r.Vault.Network()).String()] = &e
+	}
+	return entries, nil
+}
+
+// searchVault returns the entries of the vault of whom somebody looks for, by what was published of them; all
+// if he looks for nobody.
+func (r *Registry) searchVault(text string) (map[string]*vault.Entry, error) {
+	if text == "" {
+		return r.byCommitment()
+	}
+	if r.Vault == nil {
+		return nil, vault.ErrLocked
+	}
+	all, _, err := r.Vault.Search(text, "", vault.MaxFound)
+	entries := make(map[string]*vault.Entry, len(all))
+	for i := range all {
+		entries[all[i].Commitment(r.Vault.Network()).String()] = &all[i]
+	}
+	return entries, err
+}
+
+// NameOf returns the name of the voter for whom something is done; empty if nobody here knows it.
+func (r *Registry) NameOf(a *ballots.Acted) string {
+	if e := r.entryOf(a.Commit); e != nil {
+		return e.Person.Name
+	}
+	return ""
+}
+
+// entryOf returns the entry of the vault of which a commitment was published; nil if there is none, or no
+// vault.
+func (r *Registry) entryOf(commit string) *vault.Entry {
+	of, err := ledger.ParseHash(commit)
+	if r.Vault == nil || err != nil {
+		return nil
+	}
+	e, err := r.Vault.ByCommitment(of)
+	if err != nil {
+		return nil
+	}
+	return &e
+}
+
+// Reissue gives a voter another card.
+type Reissue struct {
+	Ballot string
+	Voter  string // a voter ID, a prefix of a registration's content ID, or the ID of an entry in the vault
+	Key    string // public key that the voter made; otherwise a card is made
+	// InPerson takes the vote back from whoever holds it for the voter.
+	InPerson bool
+	DryRun   bool
+}
+
+// Reissue gives a voter another card in place of the one that he has. Keep gets the new one before
+// it is registered, and has to make it durable: so there is no registered card that nobody has. If the
+// registration fails after that, the card is good for nothing. Keep is not called in a dry run.
+func (r *Registry) Reissue(ctx context.Context, of Reissue, p problem.Progress, keep func(*cards.About, *cards.Voter) error) (*ballots.Acted, error) {
+	b, err := r.Elections.Status(ctx, ballots.BallotQuestion{Ballot: of.Ballot}, p)
+	if err != nil {
+		return nil, err
+	}
+	about := r.about(b)
+	voter, err := r.voterNamed(ctx, of.Ballot, of.Voter, p)
+	if err != nil {
+		return nil, err
+	}
+	card := cards.Voter{VoterID: voter.VoterID, Weight: voter.Weight}
+	if voter.Person != nil {
+		card.Person, card.Entry = *voter.Person, *voter.Entry
+	}
+	key := strings.ToLower(of.Key)
+	if key == "" {
+		card.Code = election.NewCode()
+		key = about.CardKey(&card).String()
+	} else if card.Key, err = election.ParseCardKey(key); err != nil {
+		return nil, problem.Refuse(problem.ClassUsage, "bad-card", "the voter's computer shows it when the card is made", "%v", err).Try(problem.MakeCard)
+	}
+	act := ballots.Act{Action: election.ActionRegister, Ballot: about.ID.String(), DryRun: true, Register: &ballots.Registering{Card: key, Replaces: voter.Reg.String(), InPerson: of.InPerson}}
+	plan, err := r.Elections.Act(ctx, act, p) // so that no card is made in vain
+	if err != nil || of.DryRun {
+		return plan, err
+	}
+	given := map[string]string{}
+	if of.InPerson {
+		given[card.VoterID] = ""
+	}
+	made := []cards.Voter{card}
+	if err := r.sayProxies(ctx, b, made, given, p); err != nil {
+		return nil, err
+	}
+	card = made[0]
+	if err := keep(about, &card); err != nil {
+		return nil, err
+	}
+	act.DryRun = false
+	done, err := r.Elections.Act(ctx, act, p)
+	if err == nil && !card.Code.IsZero() {
+		done.Code, done.CardText = card.Code.Print(), about.Text(&card)
+	}
+	return done, err
+}
+
+// Register registers somebody who is in the vault for a ballot: by "card", or at the desk of a name. Keep
+// gets the card or letter before that, as in [Registry.Reissue]; without it this is a dry run.
+func (r *Registry) Register(ctx context.Context, e *vault.Entry, by string, p problem.Progress, keep func(*cards.About, *cards.Voter) error) (*ballots.Acted, error) {
+	b, err := r.Elections.Status(ctx, ballots.BallotQuestion{Ballot: e.Ballot}, p)
+	if err != nil {
+		return nil, err
+	}
+	about := r.about(b)
+	card := cards.Voter{Person: e.Person, Entry: e.ID, VoterID: cmp.Or(e.Person.Voter, uuid.NewString()), Weight: 1}
+	in := &ballots.Registering{VoterID: card.VoterID, Commit: e.Commitment(r.Genesis.Network()).String()}
+	if by == byCard {
+		card.Code = election.NewCode()
+		in.Card = about.CardKey(&card).String()
+	} else {
+		at := slices.IndexFunc(b.Desks, func(d ballots.DeskStatus) bool { return r.label(d.Origin) == by })
+		if at < 0 {
+			return nil, problem.Refuse(problem.ClassUsage, "not-a-desk", "choose one of the list", "this is not a desk of the ballot")
+		}
+		card.Desk, in.Desk = by, b.Desks[at].Origin.String()
+	}
+	act := ballots.Act{Action: election.ActionRegister, Ballot: about.ID.String(), DryRun: true, Register: in}
+	if plan, err := r.Elections.Act(ctx, act, p); err != nil || keep == nil { // so that no card is made in vain
+		return plan, err
+	}
+	if err := keep(about, &card); err != nil {
+		return nil, err
+	}
+	act.DryRun = false
+	return r.Elections.Act(ctx, act, p)
+}
+
+// voterNamed finds a voter whom somebody names.
+func (r *Registry) voterNamed(ctx context.Context, ballot, voter string, p problem.Progress) (found *NamedVoter, err error) {
+	wanted := newNames([]string{voter})
+	err = r.EachVoter(ctx, OfVoters{Ballot: ballot}, p, func(v *NamedVoter) {
+		if wanted.mean(v) {
+			found = new(*v)
+		}
+	})
+	return found, errors.Join(err, wanted.check(ballot))
+}
+
+// names are those by which somebody names voters.
+type names struct {
+	wanted []string
+	found  map[string]int // how many voters each means
+}
+
+func newNames(wanted []string) *names {
+	n := &names{found: map[string]int{}}
+	for _, name := range wanted {
+		if _, twice := n.found[name]; !twice {
+			n.wanted, n.found[name] = append(n.wanted, name), 0
+		}
+	}
+	return n
+}
+
+// mean reports whether one of the names is that of a voter: the voter ID, the ID of the entry in the vault, or the beginning
+// of the registration's ID.
+func (n *names) mean(v *NamedVoter) (yes bool) {
+	reg := v.Reg.String()
+	for _, name := range n.wanted {
+		lower := strings.ToLower(name)
+		byReg := len(lower) >= records.MinPrefix && strings.HasPrefix(reg, lower)
+		if v.VoterID == name || byReg || v.Entry != nil && v.Entry.String() == lower {
+			n.found[name]++
+			yes = true
+		}
+	}
+	return yes
+}
+
+// check refuses names that mean nobody, or several voters.
+func (n *names) check(ballot string) error {
+	for _, name := range n.wanted {
+		switch n.found[name] {
+		case 0:
+			return problem.Refuse(problem.ClassNotFound, "not-registered", "a voter with a new card has a new ID; see who is registered", "no voter of the ballot has the ID %q", record.Shorten(name)).Try(problem.ListVoters, record.Shorten(ballot))
+		case 1:
+		default:
+			return problem.Refuse(problem.ClassUsage, "ambiguous", "give the whole voter ID", "%q names %s", record.Shorten(name), problem.Plural(n.found[name], "voter", "voters"))
+		}
+	}
+	return nil
+}
+
+// SlipOf returns what a voter takes home who has just voted at this node's desk, in the language of the ballot.
+func SlipOf(g *ledger.Genesis, done *ballots.Acted, now time.Time) *cards.SlipOf {
+	s := &cards.SlipOf{Ballot: done.Ballot.Short(), Title: done.Ballot.Title, Test: done.Ballot.Test, Code: done.Slip, At: now.Format("2 January 2006, 15:04 -07:00"), Time: now,
+		Language: locale.Spoken(done.Ballot.Language)}
+	if done.Put != nil && done.Put.Origin != nil {
+		s.Desk = g.Parties[*done.Put.Origin]
+	}
+	return s
+}
+
+// NameOrigins reads what origins are called, as NAME=PEERID.
+func NameOrigins(texts []string) (map[ledger.Origin]string, error) {
+	names := map[ledger.Origin]string{}
+	for _, text := range texts {
+		at := strings.LastIndexByte(text, '=')
+		name := vault.Clean(text[:max(at, 0)])
+		if name == "" || len(name) > election.MaxLabel {
+			return nil, problem.Refuse(problem.ClassUsage, "bad-name", "give it as \"Town hall=12D3KooW…\"", "%q names nobody", record.Shorten(text))
+		}
+		of, err := ledger.ParseOrigin(text[at+1:])
+		if err != nil {
+			return nil, problem.Refuse(problem.ClassUsage, "bad-name", "a node shows its own peer ID", "what follows %q is not a peer ID", record.Shorten(name)).Try(problem.ShowIdentity)
+		}
+		for other, is := range names {
+			if strings.EqualFold(is, name) && other != of {
+				return nil, problem.Refuse(problem.ClassUsage, "bad-name", "rename one of them", "two are called %q", record.Shorten(name))
+			}
+		}
+		names[of] = name
+	}
+	return names, nil
+}

@@ -1,0 +1,215 @@
+package registry
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/record"
+	"pyvnode/node/ballots"
+	"pyvnode/node/original/desktop"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+	"pyvnode/node/vault"
+)
+
+// VaultEntry is an entry of the vault as whoever may see it gets it. Its salt stays in the vault
+// until it is revealed.
+type VaultEntry struct {
+	ID     uuid.UUID    `json:"id"`
+	Ballot string       `json:"ballot,omitempty"`
+	Commit ledger.Hash  `json:"commit"`
+	Person vault.Person `json:"person"`
+}
+
+// Kept says that an entry is in the vault: what may be published of it, and its ID. The status is
+// "stored", or "held" if it was there before.
+type Kept struct {
+	Status string      `json:"status"`
+	ID     uuid.UUID   `json:"id"`
+	Commit ledger.Hash `json:"commit"`
+}
+
+// CreateVault makes the vault of a data directory that holds a ledger.
+func CreateVault(ctx context.Context, data string, key vault.Key) error {
+	g, err := records.OwnGenesis(data)
+	if err != nil {
+		return err
+	}
+	return vault.Create(ctx, data, g.Network(), key)
+}
+
+// OpenVault opens the vault of a data directory that holds a ledger.
+func OpenVault(ctx context.Context, data string, key vault.Key) (*vault.Vault, error) {
+	g, err := records.OwnGenesis(data)
+	if err != nil {
+		return nil, err
+	}
+	return vault.Open(ctx, data, g.Network(), key)
+}
+
+// VaultEntryOf returns an entry of a vault.
+func VaultEntryOf(v *vault.Vault, e vault.Entry) VaultEntry {
+	return VaultEntry{e.ID, e.Ballot, e.Commitment(v.Network()), e.Person}
+}
+
+// maxPersonLine is how long a line with a person may be, in bytes.
+const maxPersonLine = 64 << 10
+
+// ReadPeople reads people, one JSON object a line, or the original server's voters.pydb, for one write to a
+// vault. Errors say the line or the place, and do not quote it.
+func ReadPeople(in io.Reader) ([]vault.Person, error) {
+	buffered := bufio.NewReader(in)
+	if start, _ := buffered.Peek(len(chainStart)); desktop.Is(start) {
+		return readOriginalVoters(buffered)
+	}
+	var people []vault.Person
+	lines := bufio.NewScanner(buffered)
+	lines.Buffer(nil, maxPersonLine)
+	n := 0
+	for n = 1; lines.Scan(); n++ {
+		line := lines.Bytes()
+		if n == 1 {
+			line = record.TrimMark(line)
+		}
+		if strings.TrimSpace(string(line)) == "" {
+			continue
+		}
+		p, err := vault.ParsePerson(line)
+		if err != nil {
+			return nil, &PersonError{n, err}
+		}
+		if len(people) == vault.MaxBatch {
+			return nil, &PersonError{n, fmt.Errorf("more than %d people at once", vault.MaxBatch)}
+		}
+		people = append(people, p)
+	}
+	if errors.Is(lines.Err(), bufio.ErrTooLong) {
+		return nil, &PersonError{n, fmt.Errorf("it is longer than %d bytes", maxPersonLine)}
+	}
+	if lines.Err() == nil && len(people) == 0 {
+		return nil, &PersonError{n, errors.New("there is nobody in it")}
+	}
+	return people, lines.Err()
+}
+
+// PersonError says which line of a file is no person.
+type PersonError struct {
+	Line int
+	Err  error
+}
+
+func (e *PersonError) Error() string { return fmt.Sprintf("line %d: %v", e.Line, e.Err) }
+
+// Unwrap returns what is wrong with it.
+func (e *PersonError) Unwrap() error { return e.Err }
+
+// Explain implements [problem.Explained].
+func (e *PersonError) Explain() *problem.Problem {
+	return problem.Because(problem.ClassUsage, "bad-person", "")
+}
+
+// PutPeople puts people into a vault, all or none, each under a random ID, for one ballot or for
+// none. Who is in there already with the same data keeps that entry.
+func PutPeople(ctx context.Context, v *vault.Vault, ballot string, people []vault.Person) ([]Kept, error) {
+	entered, err := v.Enter(ctx, ballot, people...)
+	kept := make([]Kept, len(entered))
+	for i, e := range entered {
+		kept[i] = Kept{"held", e.ID, e.Commitment(v.Network())}
+		if e.New {
+			kept[i].Status = "stored"
+		}
+	}
+	return kept, err
+}
+
+// KeptUnder returns the ID under which the vault keeps people for a ballot, or a book: that which the ballot had before it was amended.
+// What no ballot is, as far as somebody can tell, stays as it is.
+func KeptUnder(ctx context.Context, e ballots.Elections, ballot string) string {
+	if s, err := e.Status(ctx, ballots.BallotQuestion{Ballot: ballot}, nil); err == nil {
+		return s.First().String()
+	}
+	return ballot
+}
+
+// EntriesOf returns the IDs of a ballot's entries.
+func EntriesOf(v *vault.Vault, ballot string) (ids []uuid.UUID, err error) {
+	for e, err := range v.All() {
+		if err != nil {
+			return nil, err
+		}
+		if e.Ballot == ballot {
+			ids = append(ids, e.ID)
+		}
+	}
+	return ids, nil
+}
+
+// Verified is what a revelation shows.
+type Verified struct {
+	Status  string       `json:"status"`
+	Network ledger.Hash  `json:"network"`
+	ID      uuid.UUID    `json:"id"`
+	Commit  ledger.Hash  `json:"commit"`
+	Person  vault.Person `json:"person"`
+}
+
+// RevelationError says that a file does not reveal what it should.
+type RevelationError struct{ Err error }
+
+func (e *RevelationError) Error() string { return e.Err.Error() }
+
+// Unwrap returns what is wrong with it.
+func (e *RevelationError) Unwrap() error { return e.Err }
+
+// Explain implements [problem.Explained].
+func (e *RevelationError) Explain() *problem.Problem {
+	if errors.Is(e.Err, vault.ErrMismatch) {
+		return problem.Because(problem.ClassBad, "commitment-mismatch", "it was changed, or is of somebody else; ask for it again")
+	}
+	return problem.Because(problem.ClassBad, "bad-revelation", "ask whoever sent it to make the file again").Try(problem.RevealPerson)
+}
+
+// VerifyRevelation reads a revelation, and checks that it is of a published commitment. Without one
+// whoever reads it has to compare.
+func VerifyRevelation(in io.Reader, published *ledger.Hash) (Verified, error) {
+	raw, err := io.ReadAll(io.LimitReader(in, vault.MaxRevelation+1))
+	if err != nil {
+		return Verified{}, err
+	}
+	r, err := vault.ParseRevelation(raw)
+	if err != nil {
+		return Verified{}, &RevelationError{err}
+	}
+	if published != nil && *published != r.Commit {
+		return Verified{}, &RevelationError{fmt.Errorf("%w: it is of the commitment %s, not of %s", vault.ErrMismatch, r.Commit.Beside(*published), published.Beside(r.Commit))}
+	}
+	return Verified{"verified", r.Network, r.ID, r.Commit, r.Person}, nil
+}
+
+// AdoptVault takes the people of an earlier network's vault over into this one's, and returns how many were not here. Both are opened by
+// the same key; without a vault here, one is made with it. Earlier is the data directory of the earlier network.
+func AdoptVault(ctx context.Context, data, earlier string, key vault.Key) (added int, err error) {
+	old, err := OpenVault(ctx, earlier, key)
+	if err != nil {
+		return 0, err
+	}
+	defer func() { err = errors.Join(err, old.Close()) }()
+	if !vault.Exists(data) {
+		if err := CreateVault(ctx, data, key); err != nil {
+			return 0, err
+		}
+	}
+	now, err := OpenVault(ctx, data, key)
+	if err != nil {
+		return 0, err
+	}
+	added, err = now.Adopt(ctx, old)
+	return added, errors.Join(err, now.Close())
+}

@@ -1,0 +1,210 @@
+package bank
+
+import (
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"pyvnode/node/text/sheet"
+)
+
+// What is read of CAMT.053 and CAMT.052 (ISO 20022, BankToCustomerStatement and BankToCustomerAccountReport). Newer versions have
+// some texts one element deeper.
+type (
+	camtAmount struct {
+		Value    string `xml:",chardata"`
+		Currency string `xml:"Ccy,attr"`
+	}
+	camtCode struct {
+		Value string `xml:",chardata"`
+		Code  string `xml:"Cd"`
+	}
+	camtDay struct {
+		Day  string `xml:"Dt"`
+		Time string `xml:"DtTm"`
+	}
+	camtParty struct {
+		Name  string `xml:"Nm"`
+		Party struct {
+			Name string `xml:"Nm"`
+		} `xml:"Pty"`
+	}
+	camtAccount struct {
+		ID struct {
+			IBAN  string `xml:"IBAN"`
+			Other string `xml:"Othr>Id"`
+		} `xml:"Id"`
+	}
+	camtBalance struct {
+		Type   string     `xml:"Tp>CdOrPrtry>Cd"`
+		Amount camtAmount `xml:"Amt"`
+		Side   string     `xml:"CdtDbtInd"`
+	}
+	camtPayment struct {
+		Amount   camtAmount `xml:"Amt"`
+		Within   camtAmount `xml:"AmtDtls>TxAmt>Amt"`
+		Side     string     `xml:"CdtDbtInd"`
+		Debtor   camtParty  `xml:"RltdPties>Dbtr"`
+		Creditor camtParty  `xml:"RltdPties>Cdtr"`
+		Texts    []string   `xml:"RmtInf>Ustrd"`
+		Refs     []string   `xml:"RmtInf>Strd>CdtrRefInf>Ref"`
+	}
+	camtEntry struct {
+		Amount   camtAmount    `xml:"Amt"`
+		Side     string        `xml:"CdtDbtInd"`
+		Reversal string        `xml:"RvslInd"`
+		Status   camtCode      `xml:"Sts"`
+		Booked   camtDay       `xml:"BookgDt"`
+		Valued   camtDay       `xml:"ValDt"`
+		Kind     string        `xml:"BkTxCd>Domn>Fmly>SubFmlyCd"`
+		Payments []camtPayment `xml:"NtryDtls>TxDtls"`
+		Text     string        `xml:"AddtlNtryInf"`
+	}
+)
+
+const maxDepth = 100 // of elements
+
+// camt reads CAMT.053 and CAMT.052. No entity is expanded but those of XML itself.
+func (r *reading) camt(text string) error {
+	d := xml.NewDecoder(strings.NewReader(text))
+	d.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil } // it is UTF-8 by now
+	r.Decimal = "."
+	var p *part
+	for depth := 0; ; {
+		token, err := d.Token()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		line, _ := d.InputPos()
+		if err != nil || depth > maxDepth {
+			return sheet.Unreadable(fmt.Sprintf("this is XML that breaks off or is damaged at line %d", line), "save it from your bank's website again")
+		}
+		switch token.(type) {
+		case xml.EndElement:
+			depth--
+			continue
+		case xml.StartElement:
+			depth++
+		default:
+			continue
+		}
+		start, _ := token.(xml.StartElement)
+		into := any(nil)
+		switch name := start.Name.Local; {
+		case name == "BkToCstmrDbtCdtNtfctn":
+			return sheet.Unreadable("this is CAMT.054, which has notices of single payments and no statement", askFor)
+		case name == "CstmrCdtTrfInitn" || name == "CstmrDrctDbtInitn":
+			return sheet.Unreadable("this is PAIN, orders that a bank is given, and no statement", askFor)
+		case name == "Stmt" || name == "Rpt":
+			p = r.begin()
+		case p == nil:
+		case name == "Acct":
+			into = new(camtAccount)
+		case name == "Bal":
+			into = new(camtBalance)
+		case name == "Ntry":
+			into = new(camtEntry)
+		}
+		if into == nil {
+			continue
+		}
+		if err = d.DecodeElement(into, &start); err != nil {
+			return sheet.Unreadable(fmt.Sprintf("this is XML that breaks off or is damaged at line %d", line), "save it from your bank's website again")
+		}
+		depth--
+		switch of := into.(type) {
+		case *camtAccount:
+			r.ofAccount(of.ID.IBAN + of.ID.Other)
+		case *camtBalance:
+			at := &held{line, camtSign(of.Side) + of.Amount.Value}
+			switch of.Type {
+			case "OPBD", "PRCD":
+				p.opening = at
+			case "CLBD":
+				p.closing = at
+			}
+		case *camtEntry:
+			err = r.camtEntry(line, of)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+func camtSign(side string) string {
+	if strings.TrimSpace(side) == "DBIT" {
+		return "-"
+	}
+	return "+"
+}
+
+// camtEntry adds an entry. One of several payments becomes a line for each, if they make up its amount.
+func (r *reading) camtEntry(line int, e *camtEntry) error {
+	if side := strings.TrimSpace(e.Side); side != "DBIT" && side != "CRDT" {
+		r.wrong(line, "nothing says whether its amount came in or left; save the file from your bank's website again")
+	}
+	s := moves
+	if status := strings.TrimSpace(e.Status.Value + e.Status.Code); status != "BOOK" && status != "" {
+		s = unmoved
+	}
+	day := strings.TrimSpace(e.Booked.Day + e.Booked.Time)
+	if day == "" {
+		day = strings.TrimSpace(e.Valued.Day + e.Valued.Time)
+	}
+	day = day[:min(len(day), len("2026-11-16"))]
+	whole, payments := camtSign(e.Side)+strings.TrimSpace(e.Amount.Value), e.Payments
+	amounts := r.camtAmounts(e)
+	if amounts == nil {
+		amounts = []string{whole}
+		payments = payments[:min(len(payments), 1)]
+		if len(e.Payments) != 1 {
+			payments = []camtPayment{{}}
+		}
+	}
+	for i := range amounts {
+		p := &payments[i]
+		who := p.Debtor
+		if (strings.TrimSpace(e.Side) == "DBIT") != (strings.TrimSpace(e.Reversal) == "true") {
+			who = p.Creditor
+		}
+		texts := append(p.Texts, p.Refs...)
+		if len(texts) == 0 && e.Text != "" {
+			texts = []string{e.Text}
+		}
+		if e.Kind == "CHRG" || e.Kind == "FEES" {
+			texts = append(texts, "fee")
+		}
+		if err := r.add(line, s, map[Column]string{Date: day, Amount: amounts[i], Who: who.Name + who.Party.Name, Text: strings.Join(texts, "; "), Currency: e.Amount.Currency}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// camtAmounts returns the amounts of an entry's payments; nil if they do not make up that of the entry.
+func (r *reading) camtAmounts(e *camtEntry) (amounts []string) {
+	sum, why := r.units(e.Amount.Value)
+	if why != "" || len(e.Payments) < 2 {
+		return nil
+	}
+	for i := range e.Payments {
+		p := &e.Payments[i]
+		amount := p.Amount
+		if strings.TrimSpace(amount.Value) == "" {
+			amount = p.Within
+		}
+		units, why := r.units(amount.Value)
+		if why != "" || units <= 0 || amount.Currency != e.Amount.Currency || p.Side != "" && p.Side != e.Side {
+			return nil
+		}
+		sum -= units
+		amounts = append(amounts, camtSign(e.Side)+strings.TrimSpace(amount.Value))
+	}
+	if sum != 0 {
+		return nil
+	}
+	return amounts
+}

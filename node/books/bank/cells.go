@@ -1,0 +1,146 @@
+package bank
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"unicode"
+
+	"golang.org/x/text/currency"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/text/sheet"
+	"pyvnode/node/vault"
+)
+
+var clock = sheet.Pattern(`[T ]+\d{1,2}:\d{2}(:\d{2}(\.\d+)?)?( ?[AP]M)?( ?Z| ?[+-]\d{2}:?\d{2}| ?UTC| ?GMT)?$`)
+
+// readDate reads the day of a line. Banks write years of two digits, and times.
+func readDate(text string) (sheet.Date, sheet.BadDate) {
+	d, bad := sheet.ReadDate(strings.TrimRight(clock().ReplaceAllString(strings.TrimSpace(vault.ASCIIDigits(text)), ""), ". "))
+	if bad == sheet.ShortYear {
+		d.Year, bad = 2000+d.Year, ""
+	}
+	return d, bad
+}
+
+// written is an amount: a number, and what may stand on both sides of it, such as signs and a currency.
+var written = sync.OnceValue(func() *regexp.Regexp {
+	const signs, word = `[-+() ]`, `(?:\pL\.?){0,4}\p{Sc}?`
+	return regexp.MustCompile(`^(` + signs + `*` + word + signs + `*)([\d.,' ]*)(` + signs + `*` + word + `(?:` + signs + `+` + word + `)?` + signs + `*)$`)
+})
+
+var marks = strings.NewReplacer("\u00a0", " ", "\u2009", " ", "\u202f", " ", "\u200e", "", "\u200f", "", "’", "'", "−", "-", "–", "-", "٫", ".", "٬", ",")
+
+// amount is an amount as it is written.
+type amount struct {
+	number   string // "" if there is none
+	negative bool
+	positive bool     // by a sign
+	words    []string // beside the number, in small letters, such as a currency
+}
+
+// parse takes an amount apart; ok reports whether it is one, or says that there is none.
+func parse(text string) (a amount, ok bool) {
+	m := written().FindStringSubmatch(marks.Replace(vault.ASCIIDigits(text)))
+	if m == nil {
+		return a, false
+	}
+	beside := strings.ToLower(m[1] + " " + m[3])
+	a = amount{number: strings.TrimSpace(m[2]), words: strings.FieldsFunc(beside, func(r rune) bool { return strings.ContainsRune("-+(). ", r) })}
+	a.negative = strings.ContainsAny(beside, "-(") || slices.ContainsFunc(a.words, func(word string) bool { return sides()[word] < 0 })
+	a.positive = !a.negative && (strings.Contains(beside, "+") || slices.ContainsFunc(a.words, func(word string) bool { return sides()[word] > 0 }))
+	return a, a.number != "" || len(a.words) == 0 || strings.Contains(beside, "-") // a dash says that there is none
+}
+
+// foreign reports whether a word is the code of another currency than the account's.
+func (r *reading) foreign(word string) bool {
+	held, unknown := currency.ParseISO(r.asset.Name())
+	code, none := currency.ParseISO(cmp.Or(renamed[strings.ToUpper(word)], word))
+	return unknown == nil && none == nil && code != held
+}
+
+// renamed are codes that banks write for currencies that have others since.
+var renamed = map[string]string{"RUR": "RUB", "CNH": "CNY"}
+
+const isForeign = "it is in another currency than the account; remove the line, and book it in an account of that currency"
+
+// markOf returns the decimal mark of an amount if that is plain; "" if it has none, or could be read in
+// two ways.
+func markOf(text string) string {
+	a, _ := parse(text)
+	number := a.number
+	at := strings.LastIndexAny(number, ",.")
+	if at < 0 {
+		return ""
+	}
+	before, mark, after := number[:at], number[at:at+1], number[at+1:]
+	switch {
+	case strings.Contains(before, mark): // it parts groups, so the other one is the decimal mark
+		return map[string]string{",": ".", ".": ","}[mark]
+	case len(after) != 3 || strings.ContainsAny(before, ",.' ") || len(before) > 3 || before == "0":
+		return mark
+	}
+	return ""
+}
+
+var groups = strings.NewReplacer(",", "", ".", "", "'", "", " ", "")
+
+var plain = sheet.Pattern(`^\d+$`)
+
+// units reads an amount; 0 if there is none.
+func (r *reading) units(text string) (int64, string) {
+	const noAmount = "its amount cannot be read; write it as a number, such as 1250.00"
+	a, ok := parse(text)
+	number := a.number
+	switch {
+	case !ok:
+		return 0, noAmount
+	case strings.Trim(number, "0.,") == "":
+		return 0, ""
+	case slices.ContainsFunc(a.words, r.foreign):
+		return 0, isForeign
+	}
+	whole, decimals := number, ""
+	if at := strings.LastIndexAny(number, ",."); at >= 0 {
+		switch {
+		case r.Decimal == "" && markOf(text) == "":
+			return 0, "its amount could be read in two ways; say " + r.Say(SayDecimal, ",") + " or " + r.Say(SayDecimal, ".")
+		case number[at:at+1] == r.Decimal, r.Decimal == "" && number[at:at+1] == markOf(text):
+			whole, decimals = number[:at], number[at+1:]
+		}
+	}
+	places := r.asset.Places()
+	if spare := strings.TrimRight(decimals, "0"); len(spare) > places || !grouped().MatchString(whole) {
+		return 0, noAmount
+	}
+	whole = groups.Replace(whole)
+	decimals = (decimals + strings.Repeat("0", places))[:places]
+	if !plain().MatchString(whole + decimals) {
+		return 0, noAmount
+	}
+	units, err := book.Asset(r.asset.Name() + "/0").Units(whole + decimals)
+	if err != nil {
+		return 0, "its amount is too large"
+	}
+	if a.negative {
+		units = -units
+	}
+	return units, ""
+}
+
+// grouped is a whole number, with or without marks between groups of three digits, or of two as in India.
+var grouped = sheet.Pattern(`^(\d*|\d{1,3}(,\d{3})+|\d{1,2}(,\d{2})+,\d{3}|\d{1,3}(\.\d{3})+|\d{1,3}( \d{3})+|\d{1,3}('\d{3})+)$`)
+
+// shorten returns what is kept of a text.
+func shorten(text string) string {
+	text = strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return -1
+		}
+		return r
+	}, text)
+	return vault.Clean(strings.ToValidUTF8(text[:min(len(text), maxText)], ""))
+}

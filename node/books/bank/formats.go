@@ -1,0 +1,160 @@
+package bank
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/htmlindex"
+
+	"pyvnode/node/text/sheet"
+	"pyvnode/node/vault"
+)
+
+// Formats names those that are read, as people ask their bank for them.
+const Formats = "CSV, CAMT.053, MT940, OFX or QIF"
+
+const askFor = "download the statement from your bank's website as " + Formats
+
+// part is the statement of some days in a file: banks put several into one.
+type part struct {
+	from    int // in the rows of the reading
+	account string
+	other   bool // it is of another account than the one that is read
+	opening *held
+	closing *held
+}
+
+func (r *reading) begin() *part {
+	r.parts = append(r.parts, part{from: len(r.rows), account: r.account})
+	return &r.parts[len(r.parts)-1]
+}
+
+// add adds a line of a format that says what is what. Its columns are in the order of [fixed].
+func (r *reading) add(line int, s state, cells map[Column]string) error {
+	if len(r.rows) == MaxLines {
+		return tooLong()
+	}
+	written := make([]string, len(fixed))
+	for i, c := range fixed {
+		cells[c] = vault.Clean(cells[c])
+		written[i] = cells[c]
+	}
+	r.rows = append(r.rows, row{line: line, written: written, words: wordsOf(written), cells: cells, account: r.account, state: s})
+	return nil
+}
+
+// fixed are the columns of the formats that say what is what.
+var fixed = []Column{Date, Amount, Who, Text, Currency, Direction}
+
+// joined joins texts as they are kept.
+func joined(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), "; ")
+}
+
+// textOf returns the text of a file. Markup says itself which encoding it has.
+func textOf(raw []byte, given string) (string, error) {
+	start := bytes.TrimLeft(bytes.TrimPrefix(raw, []byte(sheet.Mark)), " \t\r\n")
+	if !bytes.HasPrefix(start, []byte("<")) {
+		text, _, err := sheet.Text(raw, cmp.Or(given, sheet.EncodingByWords(raw, knownWords)))
+		if bad := new(sheet.FileError); errors.As(err, &bad) && given == "" {
+			return "", named(raw, bad)
+		}
+		return text, err
+	}
+	if utf8.Valid(start) {
+		return string(start), nil
+	}
+	enc, _ := htmlindex.Get("windows-1252")
+	if m := declared().FindSubmatch(start[:min(len(start), 200)]); m != nil {
+		if said, err := htmlindex.Get(string(m[1])); err == nil {
+			enc = said
+		}
+	}
+	out, err := enc.NewDecoder().Bytes(start)
+	if err != nil || enc == charmap.XUserDefined {
+		return "", sheet.Unreadable("its encoding cannot be read", askFor)
+	}
+	return string(out), nil
+}
+
+var declared = sheet.Pattern(`(?i)encoding=["']([\w.-]+)["']`)
+
+// named says of a file that is no text what to ask the bank for.
+func named(raw []byte, bad *sheet.FileError) error {
+	if bytes.HasPrefix(raw, []byte("PK\x03\x04")) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("xl/")) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("[Content_Types]")) &&
+		!bytes.Contains(raw[:min(len(raw), 200)], []byte("mimetype")) {
+		return sheet.Unreadable("this is a zip archive", "unpack it, and give the statements in it one by one")
+	}
+	for start, what := range map[string]string{"%PDF-": "a PDF document, which is for people to read", "\x89PNG": "a picture", "\xff\xd8\xff": "a picture"} {
+		if bytes.HasPrefix(raw, []byte(start)) {
+			return sheet.Unreadable("this is "+what, askFor)
+		}
+	}
+	hint := askFor
+	if bad.Hint != "" {
+		hint = bad.Hint + "; or " + hint
+	}
+	return sheet.Unreadable(strings.TrimSuffix(bad.Message, ", not a CSV file"), hint)
+}
+
+// others are formats that are known and not read, by how they begin.
+var others = []struct {
+	begins *regexp.Regexp
+	name   string
+}{
+	{regexp.MustCompile(`^\s*[{\[]\s*["{\[}\]]`), "JSON"},
+	{regexp.MustCompile(`^01,[^,\n]*,[^,\n]*,\d{6},\d{4},[^\n]*/`), "BAI2"},
+	{regexp.MustCompile(`^0{5}\d{9}05[^\n]{100,}`), "CODA"},
+	{regexp.MustCompile(`^11\d{18}\d{12}[12]\d{14}`), "Norma 43"},
+	{regexp.MustCompile(`^01\d{5} {4}\d{5}[^\n]{90,}`), "CFONB 120"},
+	{regexp.MustCompile(`(?i)^<(!doctype )?html`), "a web page"},
+}
+
+// file takes the lines of a file, whatever its format.
+func (r *reading) file(text string) error {
+	start := strings.TrimLeft(text[:min(len(text), 4096)], " \t\r\n")
+	switch {
+	case start == "":
+		return sheet.Unreadable("the file is empty", "save the statement from your bank's website once more")
+	case strings.Contains(strings.ToUpper(start), "<OFX>") || strings.HasPrefix(start, "OFXHEADER"):
+		return r.finishParts(r.ofx(text))
+	case strings.HasPrefix(start, "<") && !others[len(others)-1].begins.MatchString(start):
+		return r.finishParts(r.camt(text))
+	case mt940Begins().MatchString(start), mt940Within().MatchString(start):
+		return r.finishParts(r.mt940(text))
+	case strings.HasPrefix(strings.ToLower(start), "!type:"), strings.HasPrefix(strings.ToLower(start), "!account"), strings.HasPrefix(strings.ToLower(start), "!option:"):
+		return r.finishParts(r.qif(text))
+	}
+	for _, other := range others {
+		if other.begins.MatchString(start) {
+			return sheet.Unreadable("this is "+other.name+", which is not read", askFor)
+		}
+	}
+	r.begin()
+	return r.table(text)
+}
+
+// finishParts checks the statements that a format with named fields has yielded.
+func (r *reading) finishParts(err error) error {
+	if err != nil {
+		return err
+	}
+	if len(r.parts) == 0 {
+		return sheet.Unreadable("there is no statement in the file", askFor)
+	}
+	r.columns = fixed
+	r.headings = make([]string, len(fixed))
+	if slices.ContainsFunc(r.rows, func(of row) bool { return of.line != r.rows[0].line }) || len(r.rows) < 2 {
+		return nil
+	}
+	for i := range r.rows { // all on one line of the file: they are counted instead
+		r.rows[i].line = i + 1
+	}
+	return nil
+}

@@ -1,0 +1,189 @@
+package bank
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"pyvnode/node/text/sheet"
+)
+
+var (
+	mt940Within = sheet.Pattern(`(?s)\n:20:.*\n:25:.*\n:6[01]`)
+	mt940Begins = sheet.Pattern(`^(\{1:|:20:|:25:|:940:|[A-Z0-9]{8,16}\s+940\s|940\s*\n:20:)`)
+	mt940Field  = sheet.Pattern(`^:(\d{2}[A-Z]?):(.*)$`)
+	// value date, entry date, mark, third letter of the currency, amount, kind, references (SWIFT MT 940, field 61)
+	mt940Entry   = sheet.Pattern(`^(\d{6})(\d{4})?(R?[CD]|E[CD])([A-Z])?(\d[\d,]*)([SNF][A-Z0-9]{3})?`)
+	mt940Balance = sheet.Pattern(`^([CD])(\d{6})([A-Z]{3})([\d,]+)`)
+)
+
+// mt940 reads MT940, and MT942, which has no balances.
+func (r *reading) mt940(text string) error {
+	r.Decimal = ","
+	type field struct {
+		line      int
+		name, all string
+	}
+	var (
+		fields   []field
+		p        *part
+		currency string
+		entry    *field
+		err      error
+	)
+	line := 0
+	for one := range strings.SplitSeq(text, "\n") {
+		line++
+		if m := mt940Field().FindStringSubmatch(one); m != nil {
+			fields = append(fields, field{line, m[1], m[2]})
+		} else if n := len(fields); n > 0 && one != "-" && !strings.HasPrefix(one, "-}") && !strings.HasPrefix(one, "{") {
+			f := &fields[n-1]
+			if f.name == "61" || f.name == "86" && len(f.all)%65 != 0 {
+				one = "\n" + one
+			}
+			if len(f.all) < 8*maxText {
+				f.all += one
+			}
+		}
+	}
+	add := func(info string) {
+		if entry != nil && err == nil {
+			err = r.mt940Entry(entry.line, entry.all, info, currency)
+		}
+		entry = nil
+	}
+	for i := range fields {
+		f := &fields[i]
+		if f.name == "86" {
+			add(f.all)
+			continue
+		}
+		add("")
+		if f.name == "20" || p == nil {
+			p = r.begin()
+		}
+		switch f.name {
+		case "25":
+			r.ofAccount(f.all)
+		case "34F":
+			currency = f.all[:min(len(f.all), 3)]
+		case "60F", "60M", "62F", "62M":
+			m := mt940Balance().FindStringSubmatch(f.all)
+			if m == nil {
+				r.wrong(f.line, "its balance cannot be read; save the file from your bank's website again")
+				break
+			}
+			currency = m[3]
+			at := &held{f.line, map[string]string{"C": "+", "D": "-"}[m[1]] + m[4]}
+			if f.name[:2] == "60" {
+				p.opening = at
+			} else {
+				p.closing = at
+			}
+		case "61":
+			entry = f
+		}
+		if err != nil {
+			return err
+		}
+	}
+	add("")
+	return err
+}
+
+func (r *reading) mt940Entry(line int, said, info, currency string) error {
+	m := mt940Entry().FindStringSubmatch(said)
+	if m == nil {
+		r.wrong(line, "it cannot be read as a line of MT940; save the file from your bank's website again")
+		return nil
+	}
+	s, sign := moves, "+"
+	switch m[3] {
+	case "D", "RC": // RC takes a credit back
+		sign = "-"
+	case "EC", "ED":
+		s = unmoved
+	}
+	who, what := mt940Info(info)
+	if _, more, _ := strings.Cut(said, "\n"); what == "" {
+		what = more
+	}
+	if kind := m[6]; strings.HasSuffix(kind, "CHG") || strings.HasSuffix(kind, "BRF") {
+		what = joined(what, "fee")
+	}
+	return r.add(line, s, map[Column]string{Date: mt940Day(m[1], m[2]), Amount: sign + m[5], Who: who, Text: what, Currency: currency})
+}
+
+// mt940Day returns the day of booking, which has no year: it is close to that of the value.
+func mt940Day(value, booked string) string {
+	year, _ := strconv.Atoi(value[:2])
+	month, day := value[2:4], value[4:]
+	if booked != "" {
+		switch {
+		case month == "01" && booked[:2] == "12":
+			year--
+		case month == "12" && booked[:2] == "01":
+			year++
+		}
+		month, day = booked[:2], booked[2:]
+	}
+	return fmt.Sprintf("20%02d-%s-%s", year, month, day)
+}
+
+var (
+	sepaTag  = sheet.Pattern(`(EREF|KREF|MREF|CRED|DEBT|COAM|OAMT|SVWZ|ABWA|ABWE|IBAN|BIC)\+`)
+	slashTag = sheet.Pattern(`/(TRTP|IBAN|BIC|NAME|REMI|EREF|ORDP|BENM|CNTP|RTRN|MARF|CSID|PREF|ISDT|PURP|ULTD|ULTC|SVCL|KREF|CREF|ID|ADDR|TRCD|RREF)/`)
+)
+
+// mt940Info takes names and texts out of field 86, which banks of Germany and its neighbours part by codes such as ?20, and those of
+// the Netherlands by words such as /REMI/.
+func mt940Info(info string) (who, what string) {
+	bare := strings.ReplaceAll(info, "\n", "")
+	if len(bare) > 6 && plain().MatchString(bare[:3]) && strings.ContainsRune("?~<>^|+", rune(bare[3])) {
+		texts, purpose := []string{}, ""
+		for _, sub := range strings.Split(bare[3:], bare[3:4])[1:] {
+			if len(sub) < 2 {
+				continue
+			}
+			switch code, text := sub[:2], sub[2:]; {
+			case code == "00":
+				texts = append(texts, text)
+			case "20" <= code && code <= "29" || "60" <= code && code <= "63":
+				purpose += text
+			case code == "32" || code == "33":
+				who += text
+			}
+		}
+		if at := strings.Index(purpose, "SVWZ+"); at >= 0 {
+			purpose = purpose[at+len("SVWZ+"):]
+			if end := sepaTag().FindStringIndex(purpose); end != nil {
+				purpose = purpose[:end[0]]
+			}
+		}
+		if purpose != "" {
+			texts = append(texts, purpose)
+		}
+		return who, strings.Join(texts, "; ")
+	}
+	tags := slashTag().FindAllStringSubmatchIndex(bare, -1)
+	if len(tags) == 0 {
+		return "", strings.ReplaceAll(info, "\n", " ")
+	}
+	for i, at := range tags {
+		end := len(bare)
+		if i+1 < len(tags) {
+			end = tags[i+1][0]
+		}
+		switch value := strings.Trim(bare[at[1]:end], "/ "); bare[at[2]:at[3]] {
+		case "NAME":
+			who = value
+		case "CNTP": // account, BIC, name, place
+			if parts := strings.Split(value, "/"); len(parts) > 2 {
+				who = parts[2]
+			}
+		case "REMI":
+			what = strings.TrimPrefix(strings.TrimPrefix(value, "USTD//"), "STRD/")
+		}
+	}
+	return who, what
+}

@@ -1,0 +1,77 @@
+package bank
+
+import (
+	"slices"
+	"strings"
+
+	"pyvnode/node/text/sheet"
+)
+
+// qif reads QIF: a line for each field, which begins with its letter, and ^ after each transaction.
+func (r *reading) qif(text string) error {
+	cells, begun, line := map[Column]string{}, 0, 0
+	kind := ""
+	end := func() (err error) {
+		if len(cells) > 0 && kind == "transactions" {
+			err = r.add(begun, moves, cells)
+			if of := &r.rows[max(0, len(r.rows)-1)]; err == nil {
+				of.held = slices.ContainsFunc(of.words, func(word string) bool { return heldWord(word) != 0 })
+			}
+		}
+		cells, begun = map[Column]string{}, 0
+		return err
+	}
+	for one := range strings.SplitSeq(text, "\n") {
+		line++
+		if one = strings.TrimSpace(one); one == "" {
+			continue
+		}
+		field, value := one[:1], strings.TrimSpace(one[1:])
+		switch {
+		case field == "!":
+			if err := end(); err != nil {
+				return err
+			}
+			name := strings.ToLower(value)
+			switch {
+			case slices.Contains([]string{"type:bank", "type:ccard", "type:cash", "type:oth a", "type:oth l"}, name):
+				kind = "transactions"
+				r.begin()
+			case name == "account":
+				kind = name
+			case strings.HasPrefix(name, "type:invst"):
+				return sheet.Unreadable("this is the QIF of an investment account, which is not read", askFor)
+			case strings.HasPrefix(name, "type:"):
+				kind = "" // lists of categories and such
+			}
+			continue
+		case field == "^":
+			if err := end(); err != nil {
+				return err
+			}
+			continue
+		case kind == "account" && field == "N":
+			r.account = value // of what begins next
+		case kind != "transactions":
+			continue
+		}
+		if begun == 0 {
+			begun = line
+		}
+		switch field {
+		case "D": // years after 1999 follow an apostrophe, and single digits a space
+			cells[Date] = strings.NewReplacer("'", "/", " ", "").Replace(value)
+		case "T":
+			cells[Amount] = value
+		case "U":
+			if cells[Amount] == "" {
+				cells[Amount] = value
+			}
+		case "P":
+			cells[Who] = value
+		case "M":
+			cells[Text] = value
+		}
+	}
+	return end()
+}

@@ -1,0 +1,282 @@
+package bank
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"pyvnode/node/text/sheet"
+	"pyvnode/node/vault"
+)
+
+// way is how a table says whether an amount came in or left: with signs, by a word in a column, or as cards do, whose purchases
+// have no minus.
+type way struct {
+	signed bool   // an amount has a sign
+	turned bool   // what has no minus left
+	marked bool   // what came in has a plus or CR, and what left has nothing
+	column int    // of the words; -1 if there is none
+	in     string // a word of that column which says that an amount came in, as the only other one says that it left
+}
+
+// sides are the words by which banks say of an amount that it left (-1) or came in (1). Lastschrift is none: the account's holder
+// may have drawn it.
+var sides = sync.OnceValue(func() map[string]int {
+	all := map[string]int{"-": -1, "+": 1}
+	for text := range keys("debit,dr,db,d,dbit,soll,s,withdrawal,out,af,afschrijving,debet,débito,cargo,debe,dare,addebito,uit,sortie,ausgang,belastung,ausgabe,outgoing,expense,sent,money out,paid out," +
+		"uscita,gasto,obciążenie,ud,uttag,borç,расход,списание,дебет,支出,借,付,مدين,سحب") {
+		all[text] = -1
+	}
+	for text := range keys("credit,cr,c,crdt,haben,h,deposit,in,bij,bijschrijving,crédito,abono,haber,avere,accredito,entrée,eingang,gutschrift,einnahme,incoming,income,received,money in,paid in," +
+		"entrata,ingreso,uznanie,ind,insättning,alacak,приход,зачисление,пополнение,кредит,收入,贷,收,دائن,إيداع") {
+		all[text] = 1
+	}
+	return all
+})
+
+// word is how cells are compared with what banks say in them; "" if one is too long for that.
+func word(cell string) string {
+	if cell = strings.TrimSpace(cell); cell == "+" || cell == "-" || len(cell) > 60 {
+		return map[string]string{"+": "+", "-": "-"}[cell]
+	}
+	return key(cell)
+}
+
+func wordsOf(cells []string) []string {
+	words := make([]string, len(cells))
+	for i, cell := range cells {
+		words[i] = word(cell)
+	}
+	return words
+}
+
+// Words by which cards are known: purchases, and what the holder pays for them.
+var (
+	purchases = onceKeys("purchase,purchases,sale,card purchase,kauf,achat,aankoop,compra,acquisto")
+	paidOff   = []string{"payment received", "payment thank you", "thank you for your payment", "autopay payment", "automatic payment thank", "internet payment thank", "zahlung erhalten", "ihre zahlung dankend", "paiement recu", "betaling ontvangen", "bedankt voor uw betaling", "prelevement automatique enregistre", "pagamento recebido", "pago recibido"}
+	cards     = onceKeys("card member,cardmember,member name,cardholder,card holder,cardholder name,karteninhaber,titulaire de la carte,kaarthouder")
+)
+
+// findWay finds out which way amounts went. The error asks for it.
+func (r *reading) findWay() error {
+	r.way.column = -1
+	if !slices.Contains(r.columns, Amount) {
+		return r.findOther()
+	}
+	plus, minus, bare := 0, 0, 0
+	for i := range r.rows {
+		switch a, _ := parse(r.rows[i].cells[Amount]); {
+		case strings.Trim(a.number, "0.,") == "" || r.rows[i].other:
+		case a.negative:
+			minus++
+		case a.positive || slices.Contains(r.rows[i].words, "cr"): // which may stand in a cell of its own
+			plus++
+		default:
+			bare++
+		}
+	}
+	r.way.signed = plus+minus > 0
+	switch said := r.Out; said {
+	case "+", "-":
+		r.way.turned, r.way.signed = said == "+", true
+		return nil
+	case "":
+	default:
+		r.way.signed = false
+		return nil
+	}
+	out, in := r.wordsIn()
+	most := 0
+	for i := range out {
+		if said := out[i] + in[i]; said > most && out[i] > 0 && (!r.way.signed || in[i] > 0) { // one word in all lines means something else
+			r.way.column, most = i, said
+		}
+	}
+	if r.way.column >= 0 {
+		r.way.in = r.otherLetter(r.way.column)
+		return nil
+	}
+	if slices.Contains(r.columns, In) || slices.Contains(r.columns, Out) {
+		return nil
+	}
+	if r.way.marked = minus == 0 && plus > 0 && bare > 0; r.way.marked {
+		return nil
+	}
+	if r.way.signed {
+		return r.findCard()
+	}
+	for i, heading := range r.headings {
+		if r.columns[i] == Direction && r.countFilled(i) > out[i]+in[i] || r.columns[i] == "" && r.halves(i) {
+			return sheet.Unreadable(fmt.Sprintf("no amount has a sign, and the column %q may say which of them left the account", shorten(heading)),
+				"say which of its two words means that: "+r.Say(SayOut, "WORD")+". If all came in, say "+r.Say(SayOut, "-"))
+		}
+	}
+	r.way.turned = r.Card
+	return nil
+}
+
+// otherLetter returns the other one of two letters, of which one is known to say that an amount left: banks write D and K.
+func (r *reading) otherLetter(column int) string {
+	all := map[string]bool{}
+	for i := range r.rows {
+		if words := r.rows[i].words; column < len(words) && words[column] != "" {
+			all[words[column]] = true
+		}
+	}
+	other := ""
+	for word := range all {
+		switch {
+		case len(word) != 1 || len(all) != 2:
+			return ""
+		case sides()[word] == 0:
+			other = word
+		}
+	}
+	return other
+}
+
+// findOther asks for the other one of two columns of amounts, where some lines have nothing in the one that is known.
+func (r *reading) findOther() error {
+	one, other, what := In, Out, "left"
+	if slices.Contains(r.columns, Out) {
+		one, other, what = Out, In, "came in"
+	}
+	if slices.Contains(r.columns, other) || !slices.ContainsFunc(r.rows, func(of row) bool {
+		return of.state != unmoved && !of.held && of.cells[Date] != "" && of.cells[one] == ""
+	}) {
+		return nil
+	}
+	return sheet.Unreadable("no column is known to have what "+what+", and some lines have no amount without it", "say which it is, such as: "+r.Say(SayColumns, "HEADING="+string(other)))
+}
+
+// wordsIn counts, by column, the lines in which it says that an amount left or came in.
+func (r *reading) wordsIn() (out, in []int) {
+	out, in = make([]int, len(r.columns)), make([]int, len(r.columns))
+	for i := range r.rows {
+		for c, word := range r.rows[i].words {
+			if c >= len(r.columns) || slices.Contains([]Column{Ignore, Who, Payer, Payee}, r.columns[c]) {
+				continue
+			}
+			switch side := sides()[word]; {
+			case side < 0:
+				out[c]++
+			case side > 0:
+				in[c]++
+			}
+		}
+	}
+	return out, in
+}
+
+// countFilled counts the lines in which a column has a value.
+func (r *reading) countFilled(column int) (n int) {
+	for i := range r.rows {
+		if cells := r.rows[i].written; column < len(cells) && strings.TrimSpace(cells[column]) != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// halves reports whether a column has one of two words in each line, more than once.
+func (r *reading) halves(column int) bool {
+	count := map[string]int{}
+	for i := range r.rows {
+		if cells := r.rows[i].written; r.rows[i].cells[Amount] != "" {
+			if column >= len(cells) || strings.TrimSpace(cells[column]) == "" || strings.ContainsAny(cells[column], "0123456789") {
+				return false
+			}
+			count[r.rows[i].words[column]]++
+		}
+		if len(count) > 2 {
+			return false
+		}
+	}
+	return len(count) == 2 && len(r.rows) > 2
+}
+
+// findCard finds out whether the file is of a card whose purchases have no minus.
+func (r *reading) findCard() error {
+	turned, straight := false, false
+	for i := range r.rows {
+		of := &r.rows[i]
+		a, _ := parse(of.cells[Amount])
+		if strings.Trim(a.number, "0.,") == "" {
+			continue
+		}
+		said := vault.Fold(of.cells[Who] + " " + of.cells[Text])
+		bought := slices.ContainsFunc(of.words, func(word string) bool { return purchases()[word] })
+		paid := slices.ContainsFunc(paidOff, func(words string) bool { return strings.Contains(said, words) })
+		if bought != paid {
+			turned = turned || bought != a.negative
+			straight = straight || bought == a.negative
+		}
+	}
+	card := slices.ContainsFunc(r.headings, func(heading string) bool { return cards()[key(heading)] })
+	if turned && straight || card && !turned && !straight && !slices.Contains(r.columns, Balance) {
+		return sheet.Unreadable("this is a card's statement, and it is unclear whether purchases are the amounts with a minus or those without",
+			"look at one that you know: say "+r.Say(SayOut, "-")+" if it has a minus, or "+r.Say(SayOut, "+")+" if it has none")
+	}
+	r.way.turned = turned
+	return nil
+}
+
+// moved returns what a line moved; why says what is wrong with it.
+func (r *reading) moved(of *row) (units int64, why string) {
+	var all [3]int64
+	for i, c := range []Column{Amount, In, Out} {
+		if all[i], why = r.units(of.cells[c]); why != "" {
+			return 0, why
+		}
+	}
+	amount, in, out := all[0], all[1], all[2]
+	if out > 0 { // some write what left with a sign besides
+		out = -out
+	}
+	switch beside := in + out; {
+	case in != 0 && out != 0 || amount != 0 && beside != 0 && amount != beside && (amount != -beside || amount < 0):
+		return 0, "it has two amounts, which differ; say which column is which, such as: " + r.Say(SayColumns, "HEADING=ignore")
+	case beside != 0:
+		return beside, ""
+	case amount == 0:
+		return 0, ""
+	}
+	return r.signed(of, amount)
+}
+
+// signed returns the amount of a line with its sign. One that is written goes before all that stands beside it.
+func (r *reading) signed(of *row, amount int64) (units int64, why string) {
+	said := 0
+	switch {
+	case r.way.turned:
+		return -amount, ""
+	case r.Out != "" && !r.way.signed:
+		if slices.Contains(of.words, word(r.Out)) {
+			return -amount, ""
+		}
+		return amount, ""
+	case r.way.marked:
+		if a, _ := parse(of.cells[Amount]); a.positive || slices.Contains(of.words, "cr") {
+			return amount, ""
+		}
+		return -amount, ""
+	case r.way.column < 0:
+		return amount, ""
+	case r.way.column < len(of.written):
+		word := of.words[r.way.column]
+		if said = sides()[word]; word != "" && word == r.way.in {
+			said = 1
+		}
+	}
+	a, _ := parse(of.cells[Amount])
+	switch {
+	case a.negative || a.positive || said > 0 || r.way.signed && said == 0:
+		return amount, ""
+	case r.way.signed:
+		return 0, "its amount has no minus, and a word beside it says that it left; write the minus, or say " + r.Say(SayOut, "-") + " if the word means something else"
+	case said < 0:
+		return -amount, ""
+	}
+	return 0, "nothing says whether its amount came in or left; write credit or debit beside it, as in other lines"
+}

@@ -1,0 +1,50 @@
+package treasury
+
+import (
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/books"
+	"pyvnode/node/books/bank"
+	"pyvnode/node/text/sheet"
+)
+
+// changed is what banks write beside money that goes into another currency of its owner.
+var changed = []string{"converted", "exchanged to", "exchanged from", "currency exchange"}
+
+var otherAmount = sheet.Pattern(`(\d[\d.,]*) ?([A-Z]{3})\b`)
+
+// exchange says what a line was changed into, or from, if the bank says both and there is one account in that currency; otherwise why asks.
+func (s *statement) exchange(l *bank.Line) (a Answer, why string) {
+	if !l.Says(changed...) || s.account.Class != book.Holding {
+		return a, ""
+	}
+	for _, m := range otherAmount().FindAllStringSubmatch(l.Text, -1) {
+		var fit []books.BookAccount
+		for _, other := range s.balance.Accounts {
+			if other.Class == book.Holding && !other.Retired && other.Asset.Name() == m[2] && other.Asset != s.account.Asset {
+				fit = append(fit, other)
+			}
+		}
+		if len(fit) != 1 {
+			continue
+		}
+		if units, err := fit[0].Asset.Units(m[1]); err == nil {
+			return Answer{What: AsExchange, Account: fit[0].Label, Settles: fit[0].Asset.Text(units)}, ""
+		}
+	}
+	return a, "it looks like money that was changed into another currency. If both accounts are in the book it is an exchange: name the other one, and the amount there as what it settles"
+}
+
+// exchanged fills in a transaction with an account in another currency.
+func exchanged(t *books.NewTransaction, units int64, other string, asset book.Asset) {
+	t.Type, t.Gets = string(book.Exchange), other
+	if units > 0 {
+		t.Units, t.Amount, t.Gets = 0, other, asset.Text(units)
+	}
+}
+
+// crosses reports whether a transaction has another end that is the party's too, and whose bank has another day for it.
+func (s *statement) crosses(l *books.BookLine) bool {
+	return s.between[l.Ref] || slices.Contains([]book.Type{book.Transfer, book.Exchange}, l.Type)
+}

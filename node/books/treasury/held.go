@@ -1,0 +1,88 @@
+package treasury
+
+import (
+	"fmt"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/books/bank"
+)
+
+// ComparedHeld is what an account held after the newest line of a statement: by the bank's file, and by the book once the
+// lines are booked that can be.
+type ComparedHeld struct {
+	Date book.Date `json:"date"`
+	File string    `json:"file"`
+	Book string    `json:"book"`
+	Off  string    `json:"off,omitempty"` // the first less the second; empty if they agree
+	Why  HeldOff   `json:"why,omitempty"`
+}
+
+// HeldOff says why a book has another balance than the bank.
+type HeldOff string
+
+// Why a book has another balance.
+const (
+	OffByLines   HeldOff = "lines"   // lines of this statement that are not booked make up all of it
+	OffByOpening HeldOff = "opening" // the book has nothing from before this statement
+	OffBefore    HeldOff = "before"  // something is missing or too much in the book that is not of this statement
+)
+
+// compareHeld compares what the file says that the account held with what the book will have.
+func (s *statement) compareHeld(file *bank.Held) {
+	if file == nil {
+		return
+	}
+	first, booked, before := file.Date, int64(0), false
+	for i := range s.out.Lines {
+		if d := s.out.Lines[i].Date; d > 0 {
+			first = min(first, d)
+		}
+	}
+	sign := int64(1)
+	if s.isCard() { // a bank has it the other way round
+		sign = -1
+	}
+	for i := range s.book.Lines {
+		l := &s.book.Lines[i]
+		if l.Date <= file.Date {
+			booked += sign * l.Units
+		}
+		before = before || l.Date < first
+	}
+	for i := range s.acts {
+		if l := &s.out.Lines[s.acts[i].at]; l.Date <= file.Date {
+			booked += l.Units
+		}
+	}
+	left := int64(0)
+	for i := range s.out.Lines {
+		if l := &s.out.Lines[i]; l.State == LineWrong || l.State == LineSkipped {
+			left += l.Units
+		}
+	}
+	c := &ComparedHeld{Date: file.Date, File: s.out.Asset.Text(file.Units), Book: s.out.Asset.Text(booked)}
+	if off := file.Units - booked; off != 0 {
+		c.Off = s.out.Asset.Text(off)
+		switch {
+		case off == left:
+			c.Why = OffByLines
+		case !before:
+			c.Why = OffByOpening
+		default:
+			c.Why = OffBefore
+		}
+	}
+	s.out.Held = c
+}
+
+// String says how the balances compare.
+func (c *ComparedHeld) String() string {
+	if c.Off == "" {
+		return fmt.Sprintf("%s on %v, in the file and in the book", c.File, c.Date)
+	}
+	return fmt.Sprintf("%s on %v in the file, and %s in the book: off by %s. %s", c.File, c.Date, c.Book, c.Off, map[HeldOff]string{
+		OffByLines:   "The lines that are not booked make up the difference",
+		OffByOpening: "The book does not have what the account held before this statement: book it as an opening balance",
+		OffBefore:    "Something from before or beside this statement is missing in the book, or is booked twice",
+	}[c.Why])
+}

@@ -1,0 +1,105 @@
+package treasury
+
+import (
+	"cmp"
+	"embed"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/text/language"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/text/locale"
+	"pyvnode/node/text/paper"
+	"pyvnode/node/vault"
+)
+
+//go:embed texts/*.json
+var letterFiles embed.FS
+
+var letterTexts = sync.OnceValue(func() *locale.Catalogue {
+	all, err := locale.Read(letterFiles)
+	if err != nil {
+		panic(err) // they are part of the program
+	}
+	return all
+})
+
+// letter is what a donor gets on paper. Without a language it is English, with dates and amounts as in files.
+type letter struct {
+	*locale.Texts
+	written paper.Words
+}
+
+func letterIn(tag language.Tag) letter {
+	l := letter{Texts: letterTexts().In(cmp.Or(tag, language.English))}
+	if tag != language.Und {
+		l.written.Format = l.Format
+	}
+	return l
+}
+
+func (l letter) say(key string, pairs ...any) string { return l.Plain("letter."+key, pairs...) }
+
+// postalOf returns an address in one line.
+func postalOf(who *vault.Person) string {
+	return strings.Join(slices.DeleteFunc([]string{who.Address, who.Address2, strings.TrimSpace(who.Zip + " " + who.City), who.Country}, func(s string) bool { return s == "" }), ", ")
+}
+
+// Page returns a donor's statement as it is printed.
+func (d *Donated) Page() *paper.Page {
+	l := letterIn(d.Language)
+	days := d.Days.String()
+	if l.written.Format != nil {
+		days = l.written.Day(d.Days.Since) + " – " + l.written.Day(d.Days.Until)
+	}
+	p := &paper.Page{Language: d.Language, Title: l.say("gifts-to", "Title", d.Title), About: [][2]string{{l.say("donor"), d.Donor}, {l.say("period"), days}}, Notes: []string{l.say("kept-note")}}
+	if d.person != nil {
+		if address := postalOf(d.person); address != "" {
+			p.About = slices.Insert(p.About, 1, [2]string{l.say("address"), address})
+		}
+	}
+	for _, key := range []string{"date", "reference", "fund", "given", "kept", "asset"} {
+		p.Heads = append(p.Heads, paper.Head{Name: l.say(key), Amount: key == "given" || key == "kept"})
+	}
+	for _, sum := range d.Totals {
+		p.About = append(p.About, [2]string{l.say("in-all"), l.written.Amount(sum.Balance) + " " + sum.Asset.Name()})
+	}
+	for _, g := range d.Gifts {
+		p.Rows = append(p.Rows, []string{l.written.Day(g.Date), g.Ref, g.Fund, l.written.Amount(g.Given), l.written.Amount(g.Kept), g.Asset.Name()})
+	}
+	return p
+}
+
+// Page returns an acknowledgement as it is printed.
+func (a *Acknowledged) Page() *paper.Page {
+	g, l := &a.Gift, letterIn(a.Language)
+	p := &paper.Page{Language: a.Language, Title: l.say("gift", "Number", a.Number),
+		About: [][2]string{{l.say("received-by"), cmp.Or(a.By, a.Title)}, {l.say("donor"), cmp.Or(a.Donor, l.say("private"))}}}
+	add := func(key, value string) {
+		if value != "" {
+			p.About = append(p.About, [2]string{l.say(key), value})
+		}
+	}
+	if who := a.Person; who != nil {
+		add("address", postalOf(who))
+	}
+	for _, given := range g.Given {
+		add("amount", l.written.Amount(given.Balance)+" "+given.Asset.Name())
+	}
+	for _, back := range g.Refunded {
+		add("given-back", l.written.Amount(back.Balance)+" "+back.Asset.Name())
+	}
+	if g.Type == book.InKind {
+		add("in-kind", l.say("yes"))
+	}
+	add("date", l.written.Day(g.Date))
+	add("for", g.Moves[0].Fund)
+	add("purpose", g.Purpose)
+	add("book", a.Title+", "+a.Short())
+	add("reference", g.Ref)
+	add("content-id", g.ID.String())
+	p.Notes = []string{l.say("public")}
+	return p
+}

@@ -1,0 +1,83 @@
+package treasury
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pyvnode/node/books/bank"
+	"pyvnode/node/problem"
+	"pyvnode/node/text/paper"
+)
+
+// Page returns what became of a bank's statement as it is printed. Nothing that the bank says is in it.
+func (s *ImportedStatement) Page() *paper.Page {
+	p := &paper.Page{Title: "Import into " + s.Account, About: [][2]string{{"book", s.Title}, {"account", s.Account + ", in " + s.Asset.Name()}}, Heads: paper.Heads("line,date,#amount,what,reference,note")}
+	if s.DryRun {
+		p.About = append(p.About, [2]string{"dry run", "nothing was written"})
+	}
+	if len(s.Unmoved) > 0 {
+		p.About = append(p.About, [2]string{"not moved", s.Pending() + ": pending or failed, as the bank says"})
+	}
+	if n := len(s.LeftOut) - len(s.Unmoved); n > 0 {
+		p.About = append(p.About, [2]string{"left out", problem.Plural(n, "line", "lines") + " that moved nothing"})
+	}
+	if len(s.Others) > 0 {
+		p.About = append(p.About, [2]string{"others", problem.Plural(len(s.Others), "line", "lines") + " of other accounts or currencies: import the file again for those"})
+	}
+	if len(s.Told) > 0 {
+		p.About = append(p.About, [2]string{"told", strings.Join(s.Told, ", ") + ": by what is in the columns. If that is wrong, say what they are: " + s.options.Say(bank.SayColumns, "HEADING=COLUMN")})
+	}
+	if len(s.Unread) > 0 {
+		p.About = append(p.About, [2]string{"not read", strings.Join(s.Unread, ", ") + ": say what such a column is with " + s.options.Say(bank.SayColumns, "HEADING=COLUMN")})
+	}
+	if s.Held != nil {
+		p.About = append(p.About, [2]string{"balance", s.Held.String()})
+	}
+	for i := range s.Lines {
+		l := &s.Lines[i]
+		p.Rows = append(p.Rows, []string{lineNumber(l.Line), l.Date.String(), l.Amount, l.State, l.Ref, strings.Join(l.notes(), "; ")})
+	}
+	if slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.State == LineAlike }) {
+		p.Notes = append(p.Notes, "What is alike was not booked: the transaction that is named looks the same. If it is another one, import again with "+s.options.Say(SayAlike)+".")
+	}
+	return p
+}
+
+// notes are what is said of a line beside its state.
+func (l *ImportedLine) notes() (notes []string) {
+	if l.Why != "" {
+		notes = append(notes, l.Why)
+	}
+	if l.Promise != "" {
+		notes = append(notes, "settles "+l.Promise)
+	}
+	if l.Fee {
+		notes = append(notes, "a fee")
+	}
+	if l.Transfer != "" {
+		notes = append(notes, "a transfer, "+l.Transfer)
+	}
+	if l.Rule && l.State == LineBooked {
+		notes = append(notes, "as before: "+strings.Join(slices.DeleteFunc([]string{l.Answer.Account, l.Answer.Fund, l.Answer.Category}, func(text string) bool { return text == "" }), ", "))
+	}
+	return append(notes, l.Breaches...)
+}
+
+// lineNumber returns the number of a line of a file.
+func lineNumber(line int) string { return strconv.Itoa(line) }
+
+// Pending names the lines that the bank calls pending or failed.
+func (s *ImportedStatement) Pending() string {
+	const shown = 20
+	var lines []string
+	for _, line := range s.Unmoved[:min(len(s.Unmoved), shown)] {
+		lines = append(lines, strconv.Itoa(line))
+	}
+	text := map[bool]string{true: "line ", false: "lines "}[len(s.Unmoved) == 1] + strings.Join(lines, ", ")
+	if more := len(s.Unmoved) - len(lines); more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return text
+}

@@ -1,0 +1,92 @@
+package treasury
+
+import (
+	"encoding/csv"
+	"errors"
+	"io"
+	"slices"
+	"strings"
+
+	"pyvnode/node/problem"
+	"pyvnode/node/text/sheet"
+	"pyvnode/node/vault"
+)
+
+const (
+	maxTable     = 16 << 20 // bytes
+	maxTableRows = 100_000
+)
+
+// readTable reads a table that was written here and changed in a spreadsheet, whatever that saved it as: each row by the
+// headings, of which some must be there.
+func readTable(in io.Reader, needed ...string) ([]map[string]string, error) {
+	refuse := func(message, hint string) error {
+		return problem.Refuse(problem.ClassBad, "bad-table", hint, "%s", message)
+	}
+	raw, err := sheet.ReadAll(in, maxTable)
+	text := ""
+	if err == nil {
+		text, _, err = sheet.Text(raw, "")
+	}
+	if bad := new(sheet.FileError); errors.As(err, &bad) {
+		return nil, refuse(bad.Message, bad.Hint)
+	}
+	if err != nil {
+		return nil, err
+	}
+	said, text := sheet.Separator(text)
+	for _, separator := range sheet.Separators {
+		if said != 0 && separator != said {
+			continue
+		}
+		c := csv.NewReader(strings.NewReader(text))
+		c.Comma, c.FieldsPerRecord = separator, -1
+		headings, err := c.Read()
+		if err != nil {
+			continue
+		}
+		for i := range headings {
+			headings[i] = strings.ToLower(vault.Clean(headings[i]))
+		}
+		if slices.ContainsFunc(needed, func(heading string) bool { return !slices.Contains(headings, heading) }) {
+			continue
+		}
+		rows, err := rowsBy(headings, c)
+		if err != nil {
+			return nil, refuse(err.Error(), "save it from the spreadsheet again")
+		}
+		return rows, nil
+	}
+	return nil, refuse("this table does not have the columns "+strings.Join(needed, " and "), "leave the first line and its headings as they were written")
+}
+
+func rowsBy(headings []string, c *csv.Reader) (rows []map[string]string, err error) {
+	for {
+		cells, err := c.Read()
+		switch {
+		case errors.Is(err, io.EOF):
+			return rows, nil
+		case err != nil:
+			return nil, errors.New("the quotation marks of the table are not valid CSV")
+		case len(rows) == maxTableRows:
+			return nil, errors.New("the table has too many rows")
+		}
+		row := map[string]string{}
+		for i := range min(len(cells), len(headings)) {
+			if text := vault.Clean(armed(cells[i])); text != "" {
+				row[headings[i]] = text
+			}
+		}
+		if len(row) > 0 {
+			rows = append(rows, row)
+		}
+	}
+}
+
+// armed returns a cell as it was before [sheet.Disarmed].
+func armed(cell string) string {
+	if bare, ok := strings.CutPrefix(cell, "'"); ok && sheet.Disarmed(bare) == cell {
+		return bare
+	}
+	return cell
+}

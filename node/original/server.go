@@ -1,0 +1,168 @@
+package original
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"strings"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+	"pyvnode/legacy"
+	"pyvnode/legacy/replicate"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
+	"pyvnode/node/health"
+	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+	"pyvnode/node/settings"
+)
+
+// OptionsOf returns the options for the server of the original protocol, nil when it is off.
+func OptionsOf(c *settings.Config) *legacy.Options {
+	address := c.Text(settings.LegacyListen)
+	if address == settings.Off {
+		return nil
+	}
+	return &legacy.Options{
+		Address:        address,
+		Dir:            c.LegacyDir(),
+		Production:     c.Text(settings.LegacyMode) == settings.LegacyProduction,
+		Timeout:        time.Duration(c.Int(settings.LegacyTimeout)) * time.Second,
+		ThrottleOff:    !c.Bool(settings.LegacyThrottle),
+		UiniOff:        !c.Bool(settings.LegacyUini),
+		ReplicationOff: !c.Bool(settings.LegacyReplication),
+	}
+}
+
+// Options are what original clients are served with, and from.
+type Options struct {
+	Server  legacy.Options // without Logger
+	Login   Login          // for original servers to which records are sent
+	Store   *store.Store
+	Own     ledger.Origin
+	Writer  *intake.Writer
+	Users   *users.Accounts
+	Journal *journal.Journal
+	Log     *slog.Logger
+}
+
+// Login is how a node logs in to original servers; without a file it does not.
+type Login struct{ User, PasswordFile string }
+
+// Server serves the original protocol, and sends records to original servers that administrators
+// named.
+type Server struct {
+	o           Options
+	server      *legacy.Server
+	replication *replicate.Replication // nil if nothing is sent
+	ledger      Ledger
+}
+
+// Start begins to serve.
+func Start(ctx context.Context, o Options) (*Server, error) {
+	s := &Server{o: o}
+	accounts := accountsOf{o.Users, o.Journal}
+	o.Server.Logger, o.Server.Noted = o.Log, accounts.noted
+	var err error
+	s.ledger = NewLedger(o)
+	if s.ledger.not, err = openRefusals(o.Server.Dir, o.Log); err != nil {
+		return nil, err
+	}
+	if s.server, err = legacy.Start(ctx, o.Server, s.ledger, accounts); err != nil {
+		return nil, err
+	}
+	if err := s.replicate(); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+// Addr returns where original clients connect.
+func (s *Server) Addr() net.Addr { return s.server.Addr() }
+
+// NotTaken says which records of original servers were refused; nil if none was.
+func (s *Server) NotTaken() *health.NotTaken { return s.ledger.not.summary() }
+
+// AddHost adds an original server, as host:port, to which records are sent on.
+func (s *Server) AddHost(host string) error { return s.server.AddHost(host) }
+
+// RemoveHost sends nothing more to an original server.
+func (s *Server) RemoveHost(host string) error { return s.server.RemoveHost(host) }
+
+// Files returns some files that a user keeps on the server, and how many there are.
+func (s *Server) Files(user string, most int) ([]legacy.File, int, error) {
+	return s.server.Files(user, most)
+}
+
+// OpenFile opens a user's file for reading.
+func (s *Server) OpenFile(user, name string) (*os.File, int64, error) {
+	return s.server.OpenFile(user, name)
+}
+
+// DeleteFile deletes a user's file.
+func (s *Server) DeleteFile(user, name string) error { return s.server.DeleteFile(user, name) }
+
+// Close stops sending and serving.
+func (s *Server) Close() error {
+	var err error
+	if s.replication != nil {
+		err = s.replication.Close()
+	}
+	return errors.Join(err, s.server.Close())
+}
+
+// Replication says how the original servers that administrators named get records: all of them,
+// also when nothing is sent.
+func (s *Server) Replication(ctx context.Context) ([]replicate.HostInfo, error) {
+	if s.replication != nil {
+		return s.replication.Hosts(ctx)
+	}
+	all := []replicate.HostInfo{}
+	for _, host := range s.server.Hosts() {
+		all = append(all, replicate.HostInfo{Host: host, State: replicate.HostOff, Why: "no password is configured (" + settings.LegacyPassword + ")"})
+	}
+	return all, nil
+}
+
+// maxPasswordFile is the greatest length of a file with a password in bytes.
+const maxPasswordFile = 4096
+
+// replicate begins to send records to the original servers that administrators named.
+func (s *Server) replicate() error {
+	if s.o.Server.ReplicationOff {
+		return nil
+	}
+	if s.o.Login.PasswordFile == "" {
+		if hosts := s.server.Hosts(); len(hosts) > 0 {
+			s.o.Log.Warn("nothing is sent to the original servers that administrators named: no password is configured", "hosts", hosts, "setting", settings.LegacyPassword)
+		}
+		return nil
+	}
+	file := s.o.Login.PasswordFile
+	info, err := os.Stat(file)
+	if err == nil {
+		err = durable.CheckPrivate(file, info)
+	}
+	if err != nil {
+		return fmt.Errorf("password for original servers: %w", err)
+	}
+	password, err := durable.ReadFile(file, maxPasswordFile)
+	if err == nil {
+		err = records.CheckForm(password)
+	}
+	if err != nil {
+		return fmt.Errorf("password for original servers: %s: %w", file, err)
+	}
+	s.replication, err = replicate.Start(replicate.Options{
+		Dir: s.o.Server.Dir, Hosts: s.server.Hosts, User: s.o.Login.User, Password: strings.TrimRight(string(record.TrimMark(password)), "\r\n"),
+		MaxHops: uint32(s.o.Store.Genesis().MaxHops), Logger: s.o.Log,
+	}, replicated{s.ledger, s.o.Own})
+	return err
+}

@@ -1,0 +1,317 @@
+package explain
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"path/filepath"
+	"syscall"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
+	"pyvnode/ledger/proof"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+	"pyvnode/ledger/upgrade"
+	"pyvnode/legacy/chainfile"
+	"pyvnode/node/access/authority"
+	"pyvnode/node/access/users"
+	"pyvnode/node/problem"
+	"pyvnode/node/settings"
+	"pyvnode/p2p"
+)
+
+// Error says of any error what sort of problem it is, and what to do about it.
+func Error(err error) *problem.Problem {
+	var p *problem.Problem
+	if errors.As(err, &p) {
+		return p
+	}
+	for _, explain := range []func(error) *problem.Problem{
+		explainItself, explainReceipts, explainInput, explainNode, explainAccounts, explainRunning, explainElections, explainStore, explainSystem,
+	} {
+		if p := explain(err); p != nil {
+			if p.Message == "" {
+				p.Message = problem.MessageOf(err)
+			}
+			return p
+		}
+	}
+	return &problem.Problem{Reason: "failure", Message: problem.MessageOf(err)}
+}
+
+// Why returns reason and detail of an error about one record, without repeating either.
+func Why(err error) string {
+	p := Error(err)
+	var bad *record.Error
+	if errors.As(err, &bad) {
+		return p.Reason + ": " + bad.Detail
+	}
+	return p.Reason + ": " + p.Message
+}
+
+func explainItself(err error) *problem.Problem {
+	var explained problem.Explained
+	if errors.As(err, &explained) {
+		return explained.Explain()
+	}
+	return nil
+}
+
+// explainReceipts knows what can be wrong with receipts.
+func explainReceipts(err error) *problem.Problem {
+	var bad *proof.ReceiptError
+	switch {
+	case errors.As(err, &bad):
+		hint := "ask for another one at any node of the network"
+		if bad.Reason == proof.ReasonNetwork {
+			hint = "take the genesis document of the receipt's own network, if that is one that you trust"
+		}
+		return problem.Because(problem.ClassBad, "receipt-"+string(bad.Reason), hint)
+	case errors.As(err, new(*proof.CosignersError)):
+		return problem.Because(problem.ClassPending, "not-cosigned", "try again when enough of them are back; see who is away").Try(problem.ShowStatus)
+	}
+	return nil
+}
+
+// explainInput knows what can be wrong with records and entries.
+func explainInput(err error) *problem.Problem {
+	var (
+		denied  *authority.DeniedError
+		bad     *record.Error
+		invalid *ledger.InvalidError
+	)
+	switch {
+	case errors.As(err, &denied) && denied.NodeOnly:
+		return problem.Because(problem.ClassDenied, "node-only", "the node writes such records when its rules say so")
+	case errors.As(err, &denied):
+		return problem.Because(problem.ClassDenied, "role-needed", "the operator can store it, or give the user the role").Try(problem.SetRoles)
+	case errors.As(err, &bad):
+		return explainRecord(bad.Reason)
+	case errors.As(err, &invalid):
+		return problem.Because(problem.ClassBad, string(invalid.Reason), "get the file again, or ask its sender; what came before it is kept")
+	case errors.Is(err, ledger.ErrEntryFile), errors.Is(err, chainfile.ErrDamaged):
+		return problem.Because(problem.ClassBad, "damaged-file", "get the file again; what came before the damage is kept")
+	}
+	return nil
+}
+
+func explainRecord(reason record.Reason) *problem.Problem {
+	p := problem.Because(problem.ClassBad, string(reason), "")
+	switch reason {
+	case record.WeakProof:
+		p.Hint = "make the record again, with as much proof of work as this network asks for"
+		return p.Try(problem.MakeRecordHard)
+	case record.HashMismatch, record.ProofMismatch, record.LinkMismatch, record.MissingHash, record.MissingProof:
+		p.Hint = "the record was changed after it was made, or is incomplete; ask its author for it again"
+	}
+	return p
+}
+
+// explainNode knows what can be wrong with configuration, key and data directory.
+func explainNode(err error) *problem.Problem {
+	var (
+		config     *settings.Error
+		permission *durable.PermissionError
+	)
+	switch {
+	case errors.As(err, &config):
+		return problem.Because(problem.ClassUsage, "bad-config", config.Hint)
+	case errors.As(err, &permission):
+		return problem.Because(problem.ClassDenied, "permissions-too-wide", "chmod 600 "+permission.Path)
+	}
+	return nil
+}
+
+// explainAccounts knows what can be wrong with users.
+func explainAccounts(err error) *problem.Problem {
+	var file *users.FileError
+	switch {
+	case errors.As(err, &file):
+		return problem.Because(problem.ClassBad, "bad-accounts", "put a sound copy of it back, or move it away and add the users again")
+	case errors.Is(err, users.ErrNoUser):
+		return problem.Because(problem.ClassNotFound, "no-such-user", "see which users there are").Try(problem.ListUsers)
+	case errors.Is(err, users.ErrUserExists):
+		return problem.Because(problem.ClassFailure, "user-exists", "give the user a new password instead").Try(problem.SetPassword)
+	case errors.Is(err, users.ErrAdministered):
+		return problem.Because(problem.ClassDenied, "administered", "ask an administrator to add you")
+	case errors.Is(err, users.ErrUserName):
+		return problem.Because(problem.ClassUsage, "bad-user-name", "")
+	case errors.Is(err, users.ErrPassword):
+		return problem.Because(problem.ClassUsage, "bad-password", "")
+	case errors.Is(err, users.ErrFlags), errors.Is(err, users.ErrNoSecondFactor):
+		return problem.Because(problem.ClassUsage, "user-kind", "")
+	case errors.Is(err, users.ErrRoles):
+		return problem.Because(problem.ClassUsage, "user-roles", "")
+	case errors.Is(err, users.ErrInitialUser):
+		return problem.Because(problem.ClassDenied, "initial-user", "keep the user from logging in instead").Try(problem.DisableUser)
+	case errors.Is(err, users.ErrDisabled):
+		return problem.Because(problem.ClassDenied, "user-disabled", "let the user log in again").Try(problem.AllowUser)
+	case errors.Is(err, users.ErrNotEnrolled):
+		return problem.Because(problem.ClassDenied, "no-second-factor", "set one up for the user").Try(problem.EnrolUser)
+	case errors.Is(err, users.ErrImportedPassword):
+		return problem.Because(problem.ClassDenied, "old-password", "give the user a new one").Try(problem.SetPassword)
+	case errors.Is(err, users.ErrShortPassword):
+		return problem.Because(problem.ClassUsage, "bad-password", "")
+	case errors.Is(err, users.ErrBadCode):
+		return problem.Because(problem.ClassDenied, "bad-code", "try the next one; the clocks of this machine and of the telephone must be right")
+	case errors.As(err, new(*users.LimitedError)):
+		return problem.Because(problem.ClassDenied, "too-many-attempts", "wait; nobody gets in by trying more often")
+	case errors.Is(err, users.ErrBusy):
+		return problem.Because(problem.ClassFailure, "busy", "try again in a moment")
+	case errors.Is(err, users.ErrNoToken):
+		return problem.Because(problem.ClassNotFound, "no-such-token", "see which tokens there are").Try(problem.ListTokens)
+	case errors.Is(err, users.ErrTooManyTokens):
+		return problem.Because(problem.ClassFailure, "too-many-tokens", "revoke those that are no longer needed").Try(problem.RevokeToken)
+	case errors.Is(err, users.ErrTooMany):
+		return problem.Because(problem.ClassFailure, "too-many-users", "delete users who are no longer needed")
+	}
+	return nil
+}
+
+// explainRunning knows what can be wrong with a node that runs, with its network and with peers.
+func explainRunning(err error) *problem.Problem {
+	var (
+		notReady    *p2p.NotReadyError
+		unreachable *p2p.UnreachableError
+		level       *settings.LevelError
+	)
+	switch {
+	case errors.As(err, &unreachable):
+		return problem.Because(problem.ClassUnreachable, "unreachable", "check the address, and that a node runs there. Its operator can see where it listens").Try(problem.ShowStatusThere)
+	case errors.As(err, &notReady):
+		return explainSigning(notReady)
+	case errors.As(err, &level):
+		return problem.Because(problem.ClassUsage, "usage", "")
+	}
+	return nil
+}
+
+// explainSigning says what to do about a node that does not write.
+func explainSigning(e *p2p.NotReadyError) *problem.Problem {
+	switch e.State {
+	case p2p.SigningNever:
+		return (&problem.NotMemberError{}).Explain()
+	case p2p.SigningStopped:
+		return problem.Because(problem.ClassDisagree, "own-log-forked", "before anything else, find out who else has this node's key").Try(problem.ShowStatus)
+	}
+	return problem.Because(problem.ClassFailure, "not-ready", "the node writes as soon as its peers have said how far its log goes; see who is connected").Try(problem.ShowPeers)
+}
+
+// explainElections knows what can be wrong with what is asked about ballots.
+func explainElections(err error) *problem.Problem {
+	if errors.As(err, new(*livetally.NotFoundError)) {
+		return problem.Because(problem.ClassNotFound, "not-found", "see how much of that log this node holds").Try(problem.ShowHeld)
+	}
+	if errors.As(err, new(*election.UnknownBallotError)) {
+		return problem.Because(problem.ClassNotFound, "no-such-ballot", "if you count the past of an entry, name a later one; see which ballots there are").Try(problem.ListBallots)
+	}
+	return nil
+}
+
+// explainStore knows what can happen to a ledger on disk.
+func explainStore(err error) *problem.Problem {
+	var (
+		duplicate *store.DuplicateError
+		conflict  *store.ConflictError
+		missing   *store.MissingError
+		fork      *store.ForkError
+		double    *store.DoubleCitationError
+		must      *store.MustCiteError
+		frozen    *store.FrozenError
+		damage    *store.DamageError
+		rollback  *store.RollbackError
+		lost      *store.LostEvidenceError
+		log       *store.LogDamageError
+		file      *durable.DamageError
+	)
+	switch {
+	case errors.As(err, new(*durable.NewerError)):
+		return problem.Because(problem.ClassBad, "newer-release", "use the newest pyvnode that this directory was ever used with; or restore a backup from before the upgrade: docs/operations.md says how")
+	case errors.As(err, new(*upgrade.SpaceError)):
+		return problem.Because(problem.ClassBad, "no-room-to-upgrade", "make room on the disk, then start again; the release that wrote it still works with it")
+	case errors.As(err, new(*upgrade.AuditError)):
+		return problem.Because(problem.ClassBad, "damaged-ledger", "the release that wrote it still opens it; make a new data directory with this node's identity.pem, join the network there, and let other nodes bring the ledger")
+	case errors.As(err, &log):
+		return problem.Because(problem.ClassBad, "damaged-ledger", "keep a copy as it is; what is intact can be read, checked and exported. Then make a new data directory with this node's "+
+			"identity.pem, join the network there, import the export, and let other nodes bring the rest")
+	case errors.As(err, &file):
+		return explainDamage(filepath.Base(file.Path))
+	case errors.As(err, &duplicate):
+		return problem.Because(problem.ClassFailure, "duplicate", "nothing needs to be done; see the record that is there").Try(problem.ShowRecord, duplicate.Ref.String())
+	case errors.As(err, &conflict):
+		return problem.Because(problem.ClassFailure, "header-conflict", "see the other record").Try(problem.ShowRecord, conflict.Ref.String())
+	case errors.As(err, &fork):
+		return problem.Because(problem.ClassBad, "fork", "keep both files: together they prove that this origin signed two histories")
+	case errors.As(err, &double):
+		return problem.Because(problem.ClassBad, "double-citation", "keep the file: it proves that this origin vouched for two histories of another")
+	case errors.As(err, &must):
+		return problem.Because(problem.ClassFailure, "must-cite", "see how much of that log this node holds").Try(problem.ShowHeld)
+	case errors.As(err, &frozen):
+		return problem.Because(problem.ClassDisagree, "frozen-log", "see what that party signed").Try(problem.ShowEvidenceList)
+	case errors.As(err, &missing):
+		return problem.Because(problem.ClassBad, "missing-entry", "import a file that holds the missing entry first, or let a running node fetch it from others")
+	case errors.As(err, &rollback):
+		return problem.Because(problem.ClassBad, "rollback", "do not write with this directory; put the newest copy back, or import the missing entries from another node into a new one")
+	case errors.As(err, &lost):
+		return problem.Because(problem.ClassBad, "lost-evidence", "put the newest copy of the data directory back; or make a new one with this node's "+
+			"identity.pem, join the network there, and import an export or let other nodes bring the ledger: they have the evidence")
+	case errors.As(err, &damage):
+		return problem.Because(problem.ClassBad, "damaged-ledger", "other nodes and exports have the entries; see how much is damaged").Try(problem.Audit)
+	case errors.Is(err, store.ErrLedgerExists):
+		return problem.Because(problem.ClassFailure, "ledger-exists", "a ledger is never overwritten. To connect to more nodes, list them in its "+settings.BootstrapFile+"; for a new ledger, take another directory").Try(problem.GiveOption, "data")
+	case errors.Is(err, store.ErrNoDatabase):
+		return problem.Because(problem.ClassBad, "lost-ledger", "put the newest copy of the data directory back, or start again in another one and import an export")
+	case errors.Is(err, durable.ErrLocked):
+		return problem.Because(problem.ClassDenied, "locked", "end the other pyvnode that uses this directory, or wait for it")
+	case errors.Is(err, store.ErrOtherNetwork):
+		return problem.Because(problem.ClassBad, string(ledger.ReasonNetwork), "networks never mix; use the data directory of the right one")
+	case errors.Is(err, store.ErrNotFound):
+		return problem.Because(problem.ClassNotFound, "not-found", "")
+	case errors.Is(err, store.ErrReadOnly):
+		return problem.Because(problem.ClassDenied, "read-only", "")
+	case errors.Is(err, store.ErrFailed):
+		return problem.Because(problem.ClassFailure, "write-failed", "make room if the disk is full, or repair it if it is damaged, and restart the node if one runs. "+
+			"Then run the command again: what was reported as stored is stored, and recognised")
+	case errors.As(err, new(*store.SpaceError)):
+		return problem.Because(problem.ClassFailure, "disk-full", "make room, then run the same again; the setting "+settings.MinFree+" says how much of the disk stays free")
+	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
+		return problem.Because(problem.ClassFailure, "disk-full", "make room, then run the same again; what was reported as stored is stored")
+	case errors.Is(err, syscall.EROFS):
+		return problem.Because(problem.ClassDenied, "read-only", "what only reads the ledger still works, such as an audit or an export")
+	}
+	return nil
+}
+
+// explainDamage says what to do about a damaged file of the data directory.
+func explainDamage(name string) *problem.Problem {
+	p := problem.Because(problem.ClassBad, "damaged-file", "put an undamaged copy of it back")
+	switch name {
+	case store.GenesisFile:
+		p.Hint = "put it back exactly as it was, from another member or a backup; the ledger has a copy of it, too"
+		return p.Try(problem.SaveGenesis)
+	case store.WatermarkFile, store.AcknowledgedFile:
+		p.Hint = "if there is no newer copy of this directory, and an audit finds nothing else, move the file away; a new one is made"
+		return p.Try(problem.Audit)
+	case "api.json": // of package localapi
+		p.Hint = "if no node runs on this directory, remove it"
+	}
+	return p
+}
+
+// explainSystem knows what the operating system says, and what whoever waits does.
+func explainSystem(err error) *problem.Problem {
+	switch {
+	case errors.Is(err, context.Canceled):
+		p := problem.Because(problem.ClassFailure, "interrupted", "what was reported as stored is stored; run the same command again to go on")
+		p.Message = "interrupted"
+		return p
+	case errors.Is(err, fs.ErrPermission):
+		return problem.Because(problem.ClassDenied, "permission", "run as the user who owns the files, or give that user access")
+	case errors.Is(err, fs.ErrNotExist):
+		return problem.Because(problem.ClassNotFound, "no-such-file", "")
+	}
+	return nil
+}

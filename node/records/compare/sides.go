@@ -1,0 +1,152 @@
+package compare
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/store"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+	"pyvnode/p2p"
+)
+
+// Sides opens the ledgers that are to be compared.
+type Sides struct {
+	// Open opens the ledger of a data directory for reading, and returns how to close it.
+	Open func(ctx context.Context, dir string) (*records.Reader, func() error, error)
+	// Genesis returns the document with which to talk to nodes, if both sides are nodes that run.
+	Genesis func() (*ledger.Genesis, error)
+}
+
+// openSide is one of two ledgers that are compared, with what must be closed afterwards.
+type openSide struct {
+	records.Side
+	genesis *ledger.Genesis
+	close   func() error
+}
+
+// Compare compares two ledgers of one network, each of them a data directory, an entry file, or a
+// running node by its address with /p2p/PEERID. See [Compare].
+func (s Sides) Compare(ctx context.Context, a, b string, limit int) (c *Comparison, err error) {
+	names := [2]string{a, b}
+	sides, err := s.open(ctx, names)
+	defer func() {
+		for _, side := range sides {
+			if side != nil {
+				if closing := side.close(); err == nil {
+					err = closing
+				}
+			}
+		}
+	}()
+	if err != nil {
+		return nil, err
+	}
+	x, y := sides[0].genesis, sides[1].genesis
+	if x.Network() != y.Network() {
+		return nil, fmt.Errorf("%w: %s is of %q (%s), %s of %q (%s)", store.ErrOtherNetwork,
+			a, x.Name, x.Network().Beside(y.Network()), b, y.Name, y.Network().Beside(x.Network()))
+	}
+	return Compare(ctx, x.Network(), sides[0], sides[1], limit)
+}
+
+// open opens both sides. Peers are dialled last, because it takes the genesis document of the other
+// side to talk to them. Those that are open are returned also with an error.
+func (s Sides) open(ctx context.Context, names [2]string) (sides [2]*openSide, err error) {
+	var g *ledger.Genesis
+	for i, name := range names {
+		if PeerOf(name) == nil {
+			if sides[i], err = s.openPath(ctx, name); err != nil {
+				return sides, err
+			}
+			g = sides[i].genesis
+		}
+	}
+	for i, name := range names {
+		if to := PeerOf(name); to != nil {
+			if g == nil {
+				if g, err = s.Genesis(); err != nil {
+					return sides, err
+				}
+			}
+			if sides[i], err = dialSide(ctx, *to, g); err != nil {
+				return sides, err
+			}
+		}
+	}
+	return sides, nil
+}
+
+func (s Sides) openPath(ctx context.Context, path string) (*openSide, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, err
+	}
+	if info.IsDir() {
+		r, closing, err := s.Open(ctx, path)
+		if err != nil {
+			return nil, err
+		}
+		return &openSide{r.Side(), r.Genesis(), closing}, nil
+	}
+	f, err := intake.OpenEntryFile(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	return &openSide{f, f.Genesis(), f.Close}, nil
+}
+
+func dialSide(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis) (*openSide, error) {
+	const patience = 30 * time.Second
+	dialling, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	c, err := p2p.Dial(dialling, to, g)
+	if err != nil {
+		return nil, err
+	}
+	return &openSide{c, g, c.Close}, nil
+}
+
+// PeerOf returns whom a multiaddr with a peer ID names; nil for anything else, which is a path.
+func PeerOf(text string) *peer.AddrInfo {
+	if !strings.Contains(text, "/p2p/") {
+		return nil
+	}
+	info, err := peer.AddrInfoFromString(text)
+	if err != nil {
+		return nil
+	}
+	return info
+}
+
+// Err is the error of two ledgers that differ, or of which neither holds anything; nil if they are
+// the same. The names are for people.
+func (c *Comparison) Err(a, b string) error {
+	p := &problem.Problem{Class: problem.ClassDisagree, Reason: string(c.Verdict)}
+	logs := problem.Plural(c.Differ, "log", "logs")
+	switch c.Verdict {
+	case Same:
+		if c.A.Entries == 0 && c.A.Logs == 0 {
+			return problem.Empty(problem.ClassNotFound, a+" and "+b, "nothing was compared: neither holds an entry")
+		}
+		return nil
+	case Behind:
+		p.Message = fmt.Sprintf("not the same: A lacks %d and B lacks %s, in %s; nothing contradicts",
+			c.A.Lacks, problem.Plural(c.B.Lacks, "entry", "entries"), logs)
+		p.Hint, p.ToDo = "nodes that are connected catch up by themselves; otherwise export the entries here and import them there", problem.Do(problem.ExportEntries)
+	case Disputed:
+		p.Message = fmt.Sprintf("not the same: one holds evidence that the other lacks, about %s", logs)
+		p.Hint = "nodes that are connected exchange evidence by themselves"
+	default:
+		p.Message = "not the same: an origin has signed two different entries for one place"
+		p.Hint = "keep both ledgers as they are: the two entries together prove it"
+	}
+	return p
+}

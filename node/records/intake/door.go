@@ -1,0 +1,120 @@
+package intake
+
+import (
+	"context"
+	"errors"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/store"
+	"pyvnode/node/access/authority"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+)
+
+// writing is one record on its way into the node's own log.
+type writing struct {
+	in    records.Input
+	out   records.Outcome
+	draft *ledger.Draft // nil if it was refused
+	need  authority.Need
+}
+
+// admit is the door through which everything comes into the node's own log, whoever brings it and by whatever way. The
+// bytes of a record are read once here, and all rules go by what was found then: form, proof of work, who may know who the
+// voter is, who may speak for the party, and what the entry has to cite.
+func (w *Writer) admit(ctx context.Context, checker *ledger.Checker, one *writing) {
+	in, out := &one.in, &one.out
+	*out = records.Outcome{Line: in.Line, Offset: in.Offset, Key: in.KeptAs, Kind: in.Kind, Fate: records.Refused}
+	d, err := w.read(checker, in, out)
+	if out.Err = err; err != nil {
+		return
+	}
+	out.Header, out.ContentID = d.Facts.Header, d.Facts.ContentID
+	claims := authority.ReadClaims(d.Kind, d.Payload)
+	if one.need, out.Err = w.check(ctx, in, d, &claims); out.Err != nil {
+		return
+	}
+	if d.Hops, d.MustCite = in.Hops, in.MustCite; d.MustCite == nil {
+		d.MustCite = w.desk.cites(ctx, d.Kind, &claims)
+	}
+	one.draft = d
+}
+
+// read makes a draft of what somebody brings.
+func (w *Writer) read(checker *ledger.Checker, in *records.Input, out *records.Outcome) (*ledger.Draft, error) {
+	if in.Err == nil && in.Made != nil {
+		return in.Made, nil
+	}
+	kind, packed, err := in.Read()
+	if out.Kind = kind; err != nil {
+		return nil, err
+	}
+	if err := w.CheckWritable(kind); err != nil {
+		return nil, err
+	}
+	d, err := checker.Draft(kind, packed)
+	if err == nil {
+		return d, nil
+	}
+	if w.privacy == NoPersonalVotes { // that it would publish somebody goes before whatever else is wrong
+		if personal := CheckAnonymous(kind, packed); personal != nil {
+			return nil, personal
+		}
+	}
+	if tooLong := (*ledger.RecordLengthError)(nil); errors.As(err, &tooLong) {
+		return nil, &records.InputError{Reason: records.RecordTooLong, Detail: tooLong.Error()}
+	}
+	return nil, err
+}
+
+// check holds a record against the rules of this node, and says what it asks of whoever brings it.
+func (w *Writer) check(ctx context.Context, in *records.Input, d *ledger.Draft, claims *authority.Claims) (need authority.Need, err error) {
+	if w.privacy == NoPersonalVotes && claims.Personal != "" {
+		return need, anonymousOnly(claims.Personal)
+	}
+	if err := records.CheckKept(in.KeptAs, d.Facts.Header); err != nil {
+		return need, err
+	}
+	if need, err = authority.Check(w.by, d.Kind, claims, w.Serves); err != nil {
+		return need, err
+	}
+	if w.privacy == NoPersonalVotesServed {
+		if err := w.desk.checkPersonal(ctx, claims); err != nil {
+			return need, err
+		}
+	}
+	if w.journal != nil && !need.None() {
+		return need, w.journal.Ready(RecordPut)
+	}
+	return need, nil
+}
+
+// setOutcome says what became of a record that was submitted.
+func (w *writing) setOutcome(a store.Appended) {
+	out := &w.out
+	if a.Err == nil {
+		out.Fate, out.Ack, out.Err = records.Stored, a.Ack, nil
+		return
+	}
+	var duplicate *store.DuplicateError
+	var conflict *store.ConflictError
+	switch out.Err = a.Err; {
+	case errors.As(a.Err, &duplicate):
+		out.Fate, out.Held = records.Duplicate, duplicate.Ref
+	case errors.As(a.Err, &conflict):
+		out.Fate, out.Held = records.Conflict, conflict.Ref
+	default:
+		out.Fate = records.Failed
+	}
+}
+
+// CheckWritable refuses a kind that can never be stored in the node's network.
+func (w *Writer) CheckWritable(kind string) error {
+	if err := ledger.CheckKind(kind); err != nil {
+		return &records.InputError{Reason: records.BadKind, Detail: err.Error()}
+	}
+	if g := w.genesis; g.IsPrivate(kind) {
+		return &problem.PrivateKindError{Kind: kind, Network: g.Name}
+	}
+	return nil
+}

@@ -1,0 +1,105 @@
+package intake_test
+
+import (
+	"maps"
+	"strings"
+	"testing"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/store"
+	"pyvnode/node/access/authority"
+	"pyvnode/node/access/users"
+	"pyvnode/node/nodetest"
+	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+)
+
+// TestDesk: as soon as a node has said that it serves a ballot, a vote in it takes the desk's role;
+// what others say that they serve is nothing to it.
+func TestDesk(t *testing.T) {
+	t.Parallel()
+	n := nodetest.NewNode(t)
+	put := func(w *intake.Writer, kind string, pairs ...string) (records.Outcome, error) {
+		return w.WriteOne(t.Context(), records.Input{Kind: kind, Text: ledgertest.Fresh(t, ledgertest.Texts(pairs...))})
+	}
+	defined, err := put(n.Writer, "ballot", "Action", "define", "title", "Board", "uuid", "u-1")
+	nodetest.Must(t, err)
+	ballot := defined.ContentID.String()
+	w := n.Writer.Serving(intake.NewDesk(n.S, n.Own))
+	foreign := n.Writer.Serving(intake.NewDesk(n.S, ledgertest.Origin("bob")))
+	user, desk := authority.Author{Who: "user"}, authority.Author{Who: "desk", Roles: users.Desk}
+
+	_, err = put(w.By(user), "vote", "Action", "cast", "ballot", ballot)
+	nodetest.Must(t, err)
+	_, err = put(w, "ballot", "Action", "serve", "ballot", ballot)
+	nodetest.Must(t, err)
+	for _, named := range [][]string{{"ballot", ballot}, {"buuid", "u-1"}} {
+		_, err = put(w.By(user), "vote", append([]string{"Action", "cast"}, named...)...)
+		if err == nil || !strings.Contains(err.Error(), "needs the role desk") {
+			t.Errorf("%v by a user without role: %v", named, err)
+		}
+		_, err = put(w.By(desk), "vote", append([]string{"Action", "cast"}, named...)...)
+		nodetest.Must(t, err)
+		_, err = put(foreign.By(user), "vote", append([]string{"Action", "cast"}, named...)...)
+		nodetest.Must(t, err)
+	}
+	_, err = put(w.By(user), "vote", "Action", "cast", "ballot", strings.Repeat("0", 64))
+	nodetest.Must(t, err)
+}
+
+// TestVotesCiteTheOpening: a vote that somebody brings, with the ballot's ID or, at its desk, with
+// its uuid only, must cite where the registrar opened the ballot, and nothing that others call its
+// opening.
+func TestVotesCiteTheOpening(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "carol"))
+	by := map[string]*nodetest.Party{}
+	for _, name := range []string{"alice", "bob", "carol"} {
+		by[name] = nodetest.Opened(t, g, store.Options{Key: ledgertest.Key(name)})
+	}
+	put := func(p *nodetest.Party, pairs ...string) records.Outcome {
+		t.Helper()
+		out, err := p.Writer.WriteOne(t.Context(), records.Input{Kind: "ballot", Text: ledgertest.Fresh(t, ledgertest.Texts(pairs...))})
+		nodetest.Must(t, err)
+		return out
+	}
+	take := func(from, by *nodetest.Party, out records.Outcome) {
+		t.Helper()
+		e, err := from.S.Get(t.Context(), out.Ack.Ref)
+		nodetest.Must(t, err)
+		_, err = by.S.IngestRange(t.Context(), []*ledger.Entry{e.Entry})
+		nodetest.Must(t, err)
+	}
+	alice, bob := by["alice"], by["bob"]
+	defined := put(bob, "Action", "define", "title", "Board", "uuid", "u-1")
+	ballot := defined.ContentID.String()
+	w := alice.Writer.Serving(intake.NewDesk(alice.S, alice.Own))
+	cites := func(pairs ...string) map[ledger.Origin]uint64 {
+		t.Helper()
+		d, err := (&ledger.Checker{Genesis: g}).Draft("vote", ledgertest.Fresh(t, ledgertest.Texts(pairs...)))
+		nodetest.Must(t, err)
+		w.Cite(t.Context(), d)
+		return d.MustCite
+	}
+	take(bob, alice, defined)
+	take(by["carol"], alice, put(by["carol"], "Action", "open", "ballot", ballot))
+	if got := cites("Action", "cast", "ballot", ballot); got != nil {
+		t.Errorf("before the opening a vote must cite %v", got)
+	}
+	take(bob, alice, put(bob, "Action", "open", "ballot", ballot))
+	want := map[ledger.Origin]uint64{ledgertest.Origin("bob"): 1}
+	if got := cites("Action", "cast", "ballot", ballot); !maps.Equal(got, want) {
+		t.Errorf("a vote must cite %v, want %v", got, want)
+	}
+	if got := cites("buuid", "u-1", "nuuid", "v"); got != nil {
+		t.Errorf("where the ballot is not served, a vote that names only its uuid must cite %v", got)
+	}
+	put(alice, "Action", "serve", "ballot", ballot)
+	if got := cites("buuid", "u-1", "nuuid", "v"); !maps.Equal(got, want) {
+		t.Errorf("at a desk a vote of the original must cite %v, want %v", got, want)
+	}
+	if got := cites("Action", "cast", "ballot", strings.Repeat("0", 64)); got != nil {
+		t.Errorf("a vote in an unknown ballot must cite %v", got)
+	}
+}

@@ -1,0 +1,365 @@
+package cosign
+
+import (
+	"context"
+	"crypto"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/host"
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/proof"
+	"pyvnode/ledger/store"
+	"pyvnode/node/records"
+)
+
+const (
+	answerTime = 20 * time.Second // for a whole exchange: as long as its answer may take to gather
+	seenTime   = 2 * time.Second  // that a cosigner waits until it has seen that entries are backed
+	maxStreams = 16               // served at once, and as many questions to others
+	maxKept    = 4096             // checkpoints of others' logs
+)
+
+// Options say what a [Service] works with.
+type Options struct {
+	Host    host.Host
+	Genesis *ledger.Genesis
+	Own     ledger.Origin
+	Key     crypto.Signer
+	Store   *store.Store
+	Live    *livecount.Ledger
+	// MaySign returns nil if the node knows how far its own log goes.
+	MaySign func() error
+	// File is where it is remembered which checkpoints this node has signed; empty forgets them when the
+	// service ends.
+	File string
+	Log  *slog.Logger
+}
+
+// Service signs checkpoints, and has those of its own log signed.
+type Service struct {
+	o       Options
+	ctx     context.Context
+	stop    context.CancelFunc
+	streams chan struct{} // a place for each that is served
+
+	asking    chan struct{} // a place for each who has others asked for a checkpoint
+	gathering chan struct{} // held by whoever asks cosigners: one at a time
+	mu        sync.Mutex
+	running   sync.WaitGroup
+	newest    map[ledger.Origin]*proof.Signed // that enough cosigners signed
+	last      *last
+}
+
+// Serve starts a service.
+func Serve(o Options) *Service {
+	s := &Service{o: o, streams: make(chan struct{}, maxStreams), asking: make(chan struct{}, maxStreams), gathering: make(chan struct{}, 1), newest: map[ledger.Origin]*proof.Signed{}}
+	s.last = &last{file: o.File, rules: &o.Genesis.Rules}
+	s.ctx, s.stop = context.WithCancel(context.Background())
+	o.Host.SetStreamHandler(ProtocolID, s.serve)
+	return s
+}
+
+// Close ends all streams and returns when nothing of the service runs any more.
+func (s *Service) Close() {
+	s.o.Host.RemoveStreamHandler(ProtocolID)
+	s.mu.Lock()
+	s.stop()
+	s.mu.Unlock()
+	s.running.Wait()
+}
+
+// serve answers one stream.
+func (s *Service) serve(stream network.Stream) {
+	s.mu.Lock()
+	closing := s.ctx.Err() != nil
+	if !closing {
+		s.running.Add(1)
+	}
+	s.mu.Unlock()
+	if closing {
+		_ = stream.Reset()
+		return
+	}
+	defer s.running.Done()
+	ctx, cancel := context.WithTimeout(s.ctx, answerTime)
+	defer cancel()
+	stop := context.AfterFunc(ctx, func() { _ = stream.Reset() })
+	defer stop()
+	a := new(answer)
+	select {
+	case s.streams <- struct{}{}:
+		defer func() { <-s.streams }()
+		signed, err := s.answer(ctx, stream)
+		if err != nil {
+			s.o.Log.Debug("a checkpoint was not signed", "peer", stream.Conn().RemotePeer(), "error", err)
+			a.Refused = err.Error()
+		} else {
+			a.Checkpoint = signed.Note
+		}
+	default:
+		a.Refused = "the node is too busy at the moment"
+	}
+	raw, err := json.Marshal(a)
+	if err == nil {
+		_, err = stream.Write(raw)
+	}
+	if err != nil || stream.Close() != nil {
+		_ = stream.Reset()
+	}
+}
+
+func (s *Service) answer(ctx context.Context, stream network.Stream) (*proof.Signed, error) {
+	if err := stream.Scope().SetService("cosign"); err != nil {
+		return nil, err
+	}
+	q := new(request)
+	if err := read(stream, q); err != nil {
+		return nil, err
+	}
+	switch {
+	case q.Sign != nil && q.Of == nil:
+		c, err := proof.OpenCheckpoint(s.o.Genesis, q.Sign)
+		if err != nil {
+			return nil, err
+		}
+		if c.Origin.PeerID() != stream.Conn().RemotePeer() {
+			return nil, errors.New("only the party whose log it is can have a checkpoint signed")
+		}
+		return s.cosign(ctx, c)
+	case q.Of != nil && q.Sign == nil:
+		return s.held(ctx, q.Of.Origin, q.Of.Seq)
+	}
+	return nil, errors.New("a request has either a checkpoint or an entry")
+}
+
+// cosign signs a checkpoint as a cosigner, if it may.
+func (s *Service) cosign(ctx context.Context, c *proof.Signed) (*proof.Signed, error) {
+	if err := s.o.MaySign(); err != nil {
+		return nil, err
+	}
+	if err := s.see(ctx, c.Origin, c.Size); err != nil {
+		return nil, err
+	}
+	root, err := s.o.Store.Root(ctx, c.Origin, c.Size)
+	switch {
+	case err != nil:
+		return nil, err
+	case root != c.Root:
+		return nil, fmt.Errorf("by what this node holds, the first %d entries have the root %s, not %s", c.Size, root.Beside(c.Root), c.Root.Beside(root))
+	}
+	var cosigned *proof.Signed
+	err = s.last.sign(c.Origin, c.Size, func() (err error) {
+		cosigned, err = c.Cosign(s.o.Genesis, s.o.Own, s.o.Key, time.Now())
+		return err
+	})
+	return cosigned, err
+}
+
+// see waits until the first entries of a log are backed in the past of this node's newest entry. Its
+// count may be a moment late.
+func (s *Service) see(ctx context.Context, o ledger.Origin, size uint64) error {
+	ctx, cancel := context.WithTimeout(ctx, seenTime)
+	defer cancel()
+	for {
+		changed := s.o.Live.Changed()
+		seen := s.o.Live.SeenBacked(o)
+		if size > 0 && size <= seen {
+			return nil
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return fmt.Errorf("of %v this node has seen %d entries that enough others vouch for, not %d", o, seen, size)
+		}
+	}
+}
+
+// Checkpoint returns a checkpoint that covers an entry and that a quorum of cosigners signed. The
+// error may be an [*records.UnconfirmedError] or a [*proof.CosignersError]. For
+// another party's log that party is asked, and then those who may have been given one before.
+func (s *Service) Checkpoint(ctx context.Context, o ledger.Origin, seq uint64) (*proof.Signed, error) {
+	c, err := s.held(ctx, o, seq)
+	if err == nil || o == s.o.Own {
+		return c, err
+	}
+	select {
+	case s.asking <- struct{}{}:
+		defer func() { <-s.asking }()
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+	var failed []error
+	asked := map[ledger.Origin]bool{s.o.Own: true}
+	for _, from := range append([]ledger.Origin{o}, s.o.Genesis.Cosigners...) {
+		if asked[from] {
+			continue
+		}
+		asked[from] = true
+		c, err := s.ask(ctx, from, &request{Of: &entry{o, seq}})
+		if err == nil {
+			err = s.keep(ctx, c, o, seq)
+		}
+		if err == nil {
+			return c, nil
+		}
+		failed = append(failed, fmt.Errorf("%v: %w", from, err))
+	}
+	return nil, fmt.Errorf("%w: %w", &proof.CosignersError{Quorum: s.o.Genesis.Quorum}, errors.Join(failed...))
+}
+
+// held returns a checkpoint that is here, or that this node can have signed.
+func (s *Service) held(ctx context.Context, o ledger.Origin, seq uint64) (*proof.Signed, error) {
+	s.mu.Lock()
+	c := s.newest[o]
+	s.mu.Unlock()
+	switch {
+	case c != nil && seq < c.Size:
+		return c, nil
+	case o == s.o.Own:
+		return s.gather(ctx, seq)
+	}
+	return nil, errors.New("no checkpoint of that log is here that has the entry")
+}
+
+// keep checks a checkpoint that another node sent, and keeps it.
+func (s *Service) keep(ctx context.Context, c *proof.Signed, o ledger.Origin, seq uint64) error {
+	if c.Origin != o || c.Size <= seq {
+		return errors.New("it sent a different checkpoint from the one requested")
+	}
+	if err := c.Enough(s.o.Genesis); err != nil {
+		return err
+	}
+	if root, err := s.o.Store.Root(ctx, o, c.Size); err == nil && root != c.Root {
+		return fmt.Errorf("its checkpoint has the root %s, and the log that is held here has %s", c.Root.Beside(root), root.Beside(c.Root))
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if had := s.newest[o]; had == nil || had.Size < c.Size {
+		if had == nil && len(s.newest) >= maxKept {
+			clear(s.newest)
+		}
+		s.newest[o] = c
+	}
+	return nil
+}
+
+// Covered returns how many entries of a log a checkpoint can cover: those that are confirmed. If nobody
+// cosigns, a checkpoint is its origin's word for all that is undisputed.
+func (s *Service) Covered(o ledger.Origin) uint64 {
+	if s.o.Genesis.Quorum > 0 {
+		return s.o.Live.Log(o).Confirmed
+	}
+	info, _ := s.o.Store.LogInfo(o)
+	return info.Undisputed
+}
+
+// gather signs a checkpoint of all that is confirmed of the own log, and has cosigners sign it.
+func (s *Service) gather(ctx context.Context, seq uint64) (*proof.Signed, error) {
+	select {
+	case s.gathering <- struct{}{}:
+		defer func() { <-s.gathering }()
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+	if err := s.o.MaySign(); err != nil {
+		return nil, err
+	}
+	size := s.Covered(s.o.Own)
+	if seq >= size {
+		return nil, &records.UnconfirmedError{Origin: s.o.Own, Seq: seq}
+	}
+	root, err := s.o.Store.Root(ctx, s.o.Own, size)
+	if err != nil {
+		return nil, err
+	}
+	c, err := proof.SignCheckpoint(s.o.Genesis, s.o.Key, proof.Checkpoint{Origin: s.o.Own, Size: size, Root: root})
+	if err != nil {
+		return nil, err
+	}
+	if c, err = s.gatherFrom(ctx, c); err != nil {
+		return nil, err
+	}
+	return c, s.keep(ctx, c, s.o.Own, seq)
+}
+
+// gatherFrom asks all cosigners at once, until enough have signed.
+func (s *Service) gatherFrom(ctx context.Context, c *proof.Signed) (*proof.Signed, error) {
+	type signature struct {
+		by  ledger.Origin
+		c   *proof.Signed
+		err error
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	signatures := make(chan signature, len(s.o.Genesis.Cosigners))
+	first := c
+	for _, by := range s.o.Genesis.Cosigners {
+		go func() {
+			var signed *proof.Signed
+			var err error
+			if by == s.o.Own {
+				signed, err = s.cosign(ctx, first)
+			} else {
+				signed, err = s.ask(ctx, by, &request{Sign: first.Note})
+			}
+			signatures <- signature{by, signed, err}
+		}()
+	}
+	var refused []string
+	for range s.o.Genesis.Cosigners {
+		if c.Enough(s.o.Genesis) == nil {
+			break
+		}
+		one := <-signatures
+		if one.err == nil {
+			one.c, one.err = c.Merge(s.o.Genesis, one.c)
+		}
+		if one.err == nil {
+			c = one.c
+		} else {
+			refused = append(refused, fmt.Sprintf("%v: %v", one.by, one.err))
+		}
+	}
+	if err := c.Enough(s.o.Genesis); err != nil {
+		return nil, fmt.Errorf("%w: %s", err, strings.Join(refused, "; "))
+	}
+	return c, nil
+}
+
+// ask sends a request to another node, and returns the checkpoint that it answers with.
+func (s *Service) ask(ctx context.Context, o ledger.Origin, q *request) (*proof.Signed, error) {
+	raw, err := json.Marshal(q)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, answerTime)
+	defer cancel()
+	stream, err := s.o.Host.NewStream(ctx, peer.ID(o.PeerID()), ProtocolID)
+	if err != nil {
+		return nil, fmt.Errorf("it is not reached: %w", err)
+	}
+	stop := context.AfterFunc(ctx, func() { _ = stream.Reset() })
+	defer stop()
+	defer func() { _ = stream.Reset() }() // the answer is here by then
+	if _, err = stream.Write(raw); err == nil {
+		err = stream.CloseWrite()
+	}
+	a := new(answer)
+	if reading := read(stream, a); reading != nil {
+		return nil, errors.Join(err, reading)
+	}
+	if a.Refused != "" {
+		return nil, fmt.Errorf("it refuses: %.300s", a.Refused)
+	}
+	return proof.OpenCheckpoint(s.o.Genesis, a.Checkpoint)
+}
