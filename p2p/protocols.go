@@ -42,7 +42,7 @@ const (
 	InviteProtocolID = "/pyvnode/invite/1"
 	// EarlierProtocolID is the protocol by which a node gets the ledger of the network that its own one succeeds. It sends the hash
 	// of that network, 32 bytes, and gets an entry file, or nothing.
-	EarlierProtocolID = "/pyvnode/network/earlier/1"
+	EarlierProtocolID = "/pyvnode/earlier/1"
 
 	entriesTopic  = "/pyvnode/entries/1/"  // and the network in hex: runs of entries
 	evidenceTopic = "/pyvnode/evidence/1/" // likewise: evidence
