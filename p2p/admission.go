@@ -14,27 +14,27 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 )
 
-// Who may stay connected is decided here, in three classes. Configured peers, and the parties that
-// the genesis document names, always have a place. Of other nodes [connHigh] are neighbours. All
-// else are visitors: programs that ask something and leave, such as those of voters, and whoever has
-// not said yet what he speaks. Visitors have places of their own, so neither class crowds out
+// Connection admission distinguishes three classes of peer. Configured peers and the parties named
+// in the genesis document always have a slot. Up to [connHigh] other nodes become neighbours. All
+// remaining peers are visitors: short-lived clients, such as voters' programs, and peers that have
+// not yet announced their protocols. Visitors have their own slots, so no class can crowd out
 // another.
 //
-// Many can share one address, so an address has no small limit. But when places run out, they are
-// taken from the address that has most of them.
+// Many clients can share one IP address, so the per-address limit is generous. When slots run out,
+// connections are evicted from the address that has the most.
 
-// Visits bounds the connections of visitors.
+// Visits limits visitor connections.
 type Visits struct {
-	All, Address int     // at once, in all and from one address
-	Rate         float64 // new connections a second from one address
-	Burst        int     // and how many of them at once
+	All, Address int     // concurrent connections, in total and per address
+	Rate         float64 // new connections per second per address
+	Burst        int     // burst size for Rate
 }
 
-// Address stands for clients that share their limits: an IPv4 address, the /64 network of an IPv6
-// address, or all clients without an address.
+// Address identifies a group of clients that share their limits: an IPv4 address, an IPv6 /64
+// network, or all clients without an address.
 type Address netip.Prefix
 
-// AddressOf returns from where a connection comes.
+// AddressOf returns the Address of the remote end of c.
 func AddressOf(c network.Conn) Address {
 	ip, err := manet.ToIP(c.RemoteMultiaddr())
 	if err != nil {
@@ -44,7 +44,7 @@ func AddressOf(c network.Conn) Address {
 	return AddressIn(a)
 }
 
-// AddressIn returns what an IP address belongs to.
+// AddressIn returns the Address that contains a.
 func AddressIn(a netip.Addr) Address {
 	bits := addressBits6
 	if a = a.Unmap(); a.Is4() {
@@ -56,8 +56,8 @@ func AddressIn(a netip.Addr) Address {
 
 const addressBits6 = 64
 
-// resources returns what bounds all that libp2p holds for peers. Its own limits follow the memory of
-// the machine, and let 8 in from one address.
+// resources returns the libp2p resource manager. The default limits are unsuitable: they scale with
+// the machine's memory and allow only 8 connections per address.
 func resources(v Visits, known int) (network.ResourceManager, error) {
 	conns := connHigh + v.All + peerConns*known
 	ofPeer := rcmgr.ResourceLimits{
@@ -79,7 +79,7 @@ func resources(v Visits, known int) (network.ResourceManager, error) {
 	}
 	conns4, rate4 := of(32)
 	conns6, rate6 := of(addressBits6)
-	var here []rate.PrefixLimit // without a limit
+	var here []rate.PrefixLimit // exempt from rate limiting
 	for _, l := range slices.Concat(rcmgr.DefaultNetworkPrefixLimitV4, rcmgr.DefaultNetworkPrefixLimitV6) {
 		here = append(here, rate.PrefixLimit{Prefix: l.Network})
 	}
@@ -90,15 +90,15 @@ func resources(v Visits, known int) (network.ResourceManager, error) {
 		}))
 }
 
-// isNode reports whether a peer said that it speaks the sync protocol, in any version.
+// isNode reports whether the peer has announced any version of the sync protocol.
 func (n *Network) isNode(id peer.ID) bool {
 	protocols, err := n.host.Peerstore().GetProtocols(id)
 	return err == nil && slices.ContainsFunc(protocols, func(p protocol.ID) bool { return syncVersion(p) > 0 })
 }
 
-// place finds a place for a node among the neighbours, and reports whether there is one. If all are
-// taken, the node that has been there longest goes, of the address that has most. It keeps its place
-// for [leastStay], unless its address has taken more than its share. The caller holds mu.
+// findSlot reports whether the node can become a neighbour. If all slots are taken, it evicts the
+// oldest neighbour of the address that has the most. A neighbour is safe from eviction for
+// [minStay], unless its address exceeds its fair share. The caller holds mu.
 func (n *Network) place(id peer.ID) bool {
 	if n.known[id] {
 		return true
@@ -138,15 +138,15 @@ func (n *Network) addressOf(id peer.ID) Address {
 	return Address{}
 }
 
-// end ends the connections to a peer for which there is no place.
+// disconnect closes the connections to a peer for which there is no slot.
 func (n *Network) end(id peer.ID) {
 	for _, c := range n.host.Network().ConnsToPeer(id) {
 		n.running.Go(func() { _ = c.CloseWithError(network.ConnResourceLimitExceeded) })
 	}
 }
 
-// sendOff ends connections of visitors if there are too many: of the address that has most of them,
-// first one on which nothing is asked, and first the oldest.
+// evictVisitors closes visitor connections above the limit. It picks from the address with the most
+// connections, preferring idle connections and then older ones.
 func (n *Network) sendOff() {
 	var all []network.Conn
 	from := map[Address]int{}
@@ -170,7 +170,7 @@ func (n *Network) sendOff() {
 	}
 }
 
-// sooner reports whether one visitor has to go before another.
+// evictsBefore reports whether a should be evicted before b.
 func (n *Network) sooner(a, b network.Conn, from map[Address]int) bool {
 	asks := func(c network.Conn) int { return min(len(c.GetStreams()), 1) }
 	return cmp.Or(cmp.Compare(from[AddressOf(b)], from[AddressOf(a)]), cmp.Compare(asks(a), asks(b)), a.Stat().Opened.Compare(b.Stat().Opened)) < 0

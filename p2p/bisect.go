@@ -7,7 +7,7 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// bisectAll bisects logs up to the heads of rows.
+// bisectAll bisects each row's log up to the row's head.
 func (b *neighbour) bisectAll(rows []ledger.Row) (err error) {
 	if len(rows) == 0 {
 		return nil
@@ -25,9 +25,9 @@ func (b *neighbour) bisectAll(rows []ledger.Row) (err error) {
 	return nil
 }
 
-// bisect finds the first entry at which the peer's history of a log differs from the one here. It
-// looks up to an entry of the peer's at top, and asks nothing about what is disputed here already.
-// Two good signatures for one place are evidence; anything less says nothing about anybody.
+// bisect finds the first entry at which the peer's copy of a log diverges from the local one. It
+// searches up to sequence number top and skips entries that are already disputed. Two valid
+// signatures for one position are evidence of a fork; anything less proves nothing.
 func (b *neighbour) bisect(s *session, o ledger.Origin, top uint64) error {
 	n := b.n
 	own, ok := n.store.Row(o)
@@ -35,7 +35,7 @@ func (b *neighbour) bisect(s *session, o ledger.Origin, top uint64) error {
 		return nil
 	}
 	low, high := uint64(0), min(top, own.Seq)
-	// The first of the peer's entries that is known to differ. The very first that differs is in
+	// first is the earliest entry of the peer known to differ. The point of divergence is in
 	// low…high.
 	first, err := s.statement(o, high)
 	if err != nil || first == nil || n.holds(first.Citation()) {
@@ -55,7 +55,7 @@ func (b *neighbour) bisect(s *session, o ledger.Origin, top uint64) error {
 	}
 	mine, err := n.store.Get(b.ctx, store.Ref{Origin: o, Seq: low})
 	if errors.Is(err, store.ErrNotFound) {
-		return nil // this node's log ends before the first difference, and what comes is disputed
+		return nil // the local log ends before the divergence, and the rest is disputed
 	}
 	if err != nil || mine.Hash == first.Hash {
 		return err

@@ -11,19 +11,19 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// disputedEntry is an entry on a disputed branch that is to be fetched.
+// disputedEntry describes an entry on a disputed branch that must be fetched.
 type disputedEntry struct {
 	ledger.Citation
 	prev   ledger.Hash
 	length int
 }
 
-// fetchPast gets an entry and everything in its past that is disputed and not held. If that is very
-// much, it gets the oldest part, and the next comparison goes on. What is undisputed comes by a
-// pull. Until it has come, the entry cannot be taken.
+// fetchPast fetches an entry and all its missing disputed ancestors. If there are too many, it
+// fetches the oldest and leaves the rest to the next comparison. Undisputed ancestors arrive by a
+// regular pull, and the entry cannot be stored until they do.
 func (b *neighbour) fetchPast(s *session, c ledger.Citation) (all store.Result, err error) {
-	// First it finds out which entries there are, from the newest back. Only then does it fetch
-	// them, from the oldest on, so that little is in memory.
+	// Discover the entries from newest to oldest, then fetch them from oldest to newest. This keeps
+	// few of them in memory.
 	past, err := b.disputedPast(s, c)
 	if err != nil {
 		return all, err
@@ -57,9 +57,9 @@ func (b *neighbour) fetchPast(s *session, c ledger.Citation) (all store.Result, 
 	return all, nil
 }
 
-// disputedPast finds the entries that fetchPast gets, in canonical order: at most the first
-// [maxPast]. What a peer shows of the disputed part of a log need not be signed, so it can make it
-// up as it goes. However much that is, a bounded part is remembered and a bounded part looked at.
+// disputedPast lists the entries for fetchPast in canonical order, up to the first [maxPast].
+// Entries in the disputed part of a log need not be signed, so a peer can invent them endlessly.
+// Both memory and work are therefore bounded.
 func (b *neighbour) disputedPast(s *session, c ledger.Citation) ([]disputedEntry, error) {
 	var failed error
 	p := past{most: maxPast, known: map[ledger.Hash]bool{}, below: ledger.MaxHeight + 1, lacks: func(c ledger.Citation) bool {
@@ -68,7 +68,7 @@ func (b *neighbour) disputedPast(s *session, c ledger.Citation) ([]disputedEntry
 		return disputed && !b.n.holds(c)
 	}}
 	if c.Height == 0 {
-		c.Height = ledger.MaxHeight // it was named as a predecessor
+		c.Height = ledger.MaxHeight // cited as a predecessor, so the height is unknown
 	}
 	p.cite(c)
 	for looks := 0; len(p.todo) > 0; {
@@ -90,7 +90,7 @@ func (b *neighbour) disputedPast(s *session, c ledger.Citation) ([]disputedEntry
 				p.cite(cited)
 			}
 			if before, ok := predecessor(e); ok && i == len(entries)-1 {
-				before.Height = at.Height - 1 // at most
+				before.Height = at.Height - 1 // upper bound
 				p.cite(before)
 			}
 		}
@@ -101,18 +101,18 @@ func (b *neighbour) disputedPast(s *session, c ledger.Citation) ([]disputedEntry
 	return p.first(), failed
 }
 
-// past is what is known of the disputed entries that one leads to. If it is too much, the lowest
-// are kept: what they lead to is lower still.
+// ancestors collects the disputed ancestors of an entry. When there are too many it keeps the
+// lowest, whose own ancestors are lower still.
 type past struct {
 	most  int
-	known map[ledger.Hash]bool // true when found, false while it is in todo
+	known map[ledger.Hash]bool // true once found, false while in todo
 	found []disputedEntry
 	todo  pastHeap // lowest first
-	below uint64   // nothing as high counts any more
+	below uint64   // entries at or above this height are ignored
 	lacks func(ledger.Citation) bool
 }
 
-// cite adds an entry that is to be found.
+// cite queues a cited entry for discovery.
 func (p *past) cite(c ledger.Citation) {
 	if _, known := p.known[c.Hash]; known || c.Height >= p.below || !p.lacks(c) {
 		return
@@ -127,7 +127,7 @@ func (p *past) cite(c ledger.Citation) {
 
 func (p *past) next() ledger.Citation { return heap.Pop(&p.todo).(ledger.Citation) }
 
-// find adds an entry that was found, unless it was before or does not count any more.
+// find records a discovered entry. It returns false if the entry is known or above the cutoff.
 func (p *past) find(e *ledger.Entry) bool {
 	if p.known[e.Hash] || e.Header.Height >= p.below {
 		return false
@@ -140,7 +140,7 @@ func (p *past) find(e *ledger.Entry) bool {
 	return true
 }
 
-// cut forgets all that is as high or higher.
+// cut discards all entries at or above height.
 func (p *past) cut(height uint64) {
 	p.below = height
 	high := func(c ledger.Citation) bool {
@@ -154,7 +154,7 @@ func (p *past) cut(height uint64) {
 	heap.Init(&p.todo)
 }
 
-// first returns what was found in canonical order.
+// first returns the discovered entries in canonical order.
 func (p *past) first() []disputedEntry {
 	slices.SortFunc(p.found, func(a, b disputedEntry) int {
 		return cmp.Or(cmp.Compare(a.Height, b.Height), a.Origin.Compare(b.Origin), cmp.Compare(a.Seq, b.Seq), a.Hash.Compare(b.Hash))
@@ -162,7 +162,7 @@ func (p *past) first() []disputedEntry {
 	return p.found
 }
 
-// pastHeap has the lowest first.
+// pastHeap is a min-heap ordered by height.
 type pastHeap []ledger.Citation
 
 func (h pastHeap) Len() int           { return len(h) }
@@ -175,8 +175,8 @@ func (h *pastHeap) Pop() any {
 	return last
 }
 
-// branch asks for an entry by its hash, and for those before it in its log as far as they are
-// disputed. It returns some of them, newest first, and count at most.
+// branch requests an entry by hash, along with its disputed predecessors. It returns up to count
+// entries, newest first.
 func (s *session) branch(c ledger.Citation, count int) ([]*ledger.Entry, error) {
 	q := branchQuery{place{origin: c.Origin, seq: c.Seq, hash: c.Hash}, uint16(count)}
 	kind, body, err := s.ask(frameBranch, q.append(nil))
@@ -204,7 +204,7 @@ func (s *session) branch(c ledger.Citation, count int) ([]*ledger.Entry, error) 
 		if before, ok := predecessor(e); ok {
 			c = before
 		} else {
-			c = ledger.Citation{} // nothing is before it
+			c = ledger.Citation{} // first entry of the log
 		}
 		kind, body, err = s.answer()
 	}

@@ -19,8 +19,8 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Client asks a node what it holds, without being a node: for audits against a peer and comparisons
-// of two. Its methods must not be called concurrently.
+// Client queries a node's ledger without joining the network as a node. It is used to audit a peer
+// and to compare two peers. It is not safe for concurrent use.
 type Client struct {
 	host     host.Host
 	to       peer.AddrInfo
@@ -28,8 +28,8 @@ type Client struct {
 	frontier ledger.Frontier
 }
 
-// Dial connects to a node with an identity made for the occasion. The error is an
-// [*UnreachableError], or wraps [store.ErrOtherNetwork].
+// Dial connects to a node using an ephemeral identity. The error is an [*UnreachableError] or wraps
+// [store.ErrOtherNetwork].
 func Dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis) (*Client, error) {
 	h, err := NewClientHost()
 	if err != nil {
@@ -45,11 +45,10 @@ func Dial(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis) (*Client, er
 	return c, nil
 }
 
-// NewClientHost makes a host that dials and does not listen, with an identity made for the
-// occasion.
+// NewClientHost returns a dial-only host with an ephemeral identity.
 func NewClientHost() (host.Host, error) { return newClientHost() }
 
-// NewClientHostOf makes such a host for a node that asks under its own name, but not as a node.
+// NewClientHostOf returns a dial-only host that identifies itself with key.
 func NewClientHostOf(key ed25519.PrivateKey) (host.Host, error) {
 	identity, err := crypto.UnmarshalEd25519PrivateKey(key)
 	if err != nil {
@@ -62,7 +61,7 @@ func newClientHost(more ...libp2p.Option) (host.Host, error) {
 	return libp2p.New(append(more, transports(), libp2p.NoListenAddrs, libp2p.DisableRelay(), libp2p.DisableMetrics(), libp2p.UserAgent(userAgent))...)
 }
 
-// UnreachableError says that a peer could not be reached.
+// UnreachableError reports that a peer could not be reached.
 type UnreachableError struct {
 	Peer peer.AddrInfo
 	Err  error
@@ -80,7 +79,7 @@ func (e *UnreachableError) Error() string {
 	return fmt.Sprintf("cannot reach %s: %s", at, oneLine(e.Err))
 }
 
-// Unwrap returns why.
+// Unwrap returns the underlying error.
 func (e *UnreachableError) Unwrap() error { return e.Err }
 
 func (c *Client) open(ctx context.Context) (*session, func(error), error) {
@@ -93,7 +92,7 @@ func (c *Client) open(ctx context.Context) (*session, func(error), error) {
 	return session, func(err error) { stop(); session.close(err) }, nil
 }
 
-// Frontier returns what the node says it holds.
+// Frontier returns the frontier that the node reports.
 func (c *Client) Frontier(ctx context.Context) (f ledger.Frontier, err error) {
 	s, end, err := c.open(ctx)
 	if err != nil {
@@ -108,8 +107,8 @@ func (c *Client) Frontier(ctx context.Context) (f ledger.Frontier, err error) {
 	return slices.Clone(c.frontier), err
 }
 
-// Entries yields the node's entries of one log, from one sequence number up to and without another.
-// They are decoded, not checked.
+// Entries yields the node's entries of one log with from ≤ seq < to. They are decoded but not
+// validated.
 func (c *Client) Entries(ctx context.Context, o ledger.Origin, from, to uint64) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		for seq := from; seq < to; {
@@ -141,8 +140,8 @@ func (c *Client) Entries(ctx context.Context, o ledger.Origin, from, to uint64) 
 	}
 }
 
-// pullFrom pulls one log from a place on. The node is asked first which entry comes before, since a
-// pull goes on after a known one.
+// pullFrom pulls one log starting at from. A pull must name the preceding entry, so it asks the
+// node for that entry first.
 func (c *Client) pullFrom(ctx context.Context, o ledger.Origin, from uint64) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		s, end, err := c.open(ctx)
@@ -194,8 +193,8 @@ func (c *Client) pullFrom(ctx context.Context, o ledger.Origin, from uint64) ite
 	}
 }
 
-// Evidence returns the node's evidence against an origin in its encoding, nil when it has none. It
-// is not verified.
+// Evidence returns the node's encoded evidence against an origin, or nil if it has none. The
+// evidence is not verified.
 func (c *Client) Evidence(ctx context.Context, o ledger.Origin) (raw []byte, err error) {
 	s, end, err := c.open(ctx)
 	if err != nil {
@@ -210,5 +209,5 @@ func (c *Client) Evidence(ctx context.Context, o ledger.Origin) (raw []byte, err
 	return slices.Clone(body), nil
 }
 
-// Close ends the connection.
+// Close closes the connection.
 func (c *Client) Close() error { return c.host.Close() }

@@ -1,39 +1,40 @@
-// Package p2p connects the nodes of a network: it carries entries and evidence from node to node
-// until all hold the same.
+// Package p2p replicates entries and evidence between the nodes of a network until all nodes
+// converge.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// # Gossip is a hint, sync is the truth
+// # Gossip and sync
 //
-// A new entry is published on the network's GossipSub topic at once and reaches every node in a few
-// hops. Whatever gossip loses, or brings before its predecessors, is fetched by comparing frontiers
-// with neighbours ("I have / you have") on the stream protocol /pyvnode/sync/1. Replication links
-// push to configured peers besides, and count hops.
+// A new entry is published immediately on the network's GossipSub topic and reaches every node in a
+// few hops. Gossip is best effort. Entries that are lost, or that arrive before their predecessors,
+// are recovered by anti-entropy: neighbours compare frontiers over the sync protocol ([ProtocolID])
+// and pull what they lack. Replication links additionally push entries to configured peers, with a
+// hop count.
 //
-// Every peer is taken to be hostile. Messages are bounded before they are read. Entries are checked
-// before they are kept or passed on. A peer that sends what is provably wrong is dropped. What a
-// peer says of a third party counts only if that party signed it.
+// Any peer may be Byzantine. Messages are size-checked before they are read, and entries are
+// validated before they are stored or forwarded. A peer that sends provably invalid data is
+// dropped. A claim about a third party counts only if that party signed it.
 //
-// A node does not fork its own log by accident: before its first signature after a start it asks
-// others for the newest entry of its own that they hold.
+// A node guards against forking its own log by accident: before its first signature after a start,
+// it asks its peers for the newest entry of that log that they hold.
 //
 // # Files
 //
-//	network.go                    joining and leaving, and writing to this node's log
-//	options.go, overview.go       what a caller sets, and what it can see; received.go counts arrivals
-//	host.go, discovery.go         the libp2p host, and finding peers; reach.go remembers failed dials
-//	admission.go                  who may stay connected
-//	parties.go                    telling others where parties are reached, and who is away
-//	gossip.go, link.go            the two ways by which entries come unasked; score.go tunes gossip
-//	intake.go                     the steps that both ways take; limiter.go and parked.go serve it
-//	neighbour.go                  comparing with one peer; session.go is the stream on which a node asks
-//	bisect.go, pull.go, cited.go  finding a fork, fetching what is missing, fetching disputed entries
-//	turns.go                      which peers are pulled from now
-//	serve.go                      answering; view.go and history.go are what is answered from
+//	network.go                    joining and leaving, and appending to this node's log
+//	options.go, overview.go       configuration and status; received.go counts incoming entries
+//	host.go, discovery.go         the libp2p host and peer discovery; reach.go tracks failed dials
+//	admission.go                  connection limits and eviction
+//	parties.go                    exchanging party addresses and detecting offline parties
+//	gossip.go, link.go            the two push paths; score.go tunes GossipSub
+//	intake.go                     validating pushed entries; limiter.go and parked.go support it
+//	neighbour.go                  the sync loop for one peer; session.go is the client side of a stream
+//	bisect.go, pull.go, cited.go  locating a fork, fetching missing entries, fetching disputed entries
+//	turns.go                      scheduling pulls among peers
+//	serve.go                      the sync server; view.go and history.go hold the state it serves
 //	wire.go                       the frames of the sync protocol
-//	protocols.go, older.go        the names of all protocols; nodes of earlier releases
-//	evidence.go                   making evidence of what peers show
-//	signing.go, twin.go           whether this node may sign yet, and whether it alone has its key
-//	genesis.go, client.go         asking a node for the genesis document, or what it holds
-//	limits.go                     every bound on what peers can make a node hold, send or do
+//	protocols.go, compat.go       protocol IDs; compatibility with earlier releases
+//	evidence.go                   building and exchanging evidence of equivocation and invalid entries
+//	headcheck.go, twin.go         the own-head check; detecting a second node with the same key
+//	genesis.go, client.go         clients that fetch a node's genesis document or entries
+//	limits.go                     all limits on the resources that peers can consume
 package p2p

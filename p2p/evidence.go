@@ -13,24 +13,26 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// A node that finds that an origin's statements cannot all be true makes evidence of it. It stores
-// the evidence, and publishes it before anything else. Evidence is of the origin that signed, never
-// of the peer that sent it.
+// When a node finds that an origin's signed statements are inconsistent, it builds evidence, stores
+// it and publishes it with priority. Evidence always accuses the signer, never the peer that
+// relayed the entries.
 
-// accuseFork makes evidence of two different entries for one place. Either may lack its record.
+// accuseFork builds evidence of equivocation from two different entries at one position. Either
+// entry may lack its record.
 func (n *Network) accuseFork(held, other *ledger.Entry, from peer.ID) {
 	n.accuse(from)(proof.Fork(n.genesis, held, other))
 }
 
-// accuseDouble makes evidence of two citations of two branches. It reports false if there is none.
+// accuseDouble builds evidence that an origin cited both branches of a fork. It reports whether it
+// succeeded.
 func (n *Network) accuseDouble(double *store.DoubleCitationError, from peer.ID) bool {
 	ev, err := n.store.ProveDoubleCitation(n.ctx, double)
 	n.accuse(from)(ev, err)
 	return err == nil
 }
 
-// accuseInvalid makes evidence of an entry that its bytes and the genesis document prove invalid.
-// Often there is none, because nobody signed those bytes.
+// accuseInvalid builds evidence from an entry that is invalid given only its bytes and the genesis
+// document. Often there is none, because the bytes are not validly signed.
 func (n *Network) accuseInvalid(e *ledger.Entry, why *ledger.InvalidError, from peer.ID) {
 	if why.Reason == ledger.ReasonSignature || why.Reason == ledger.ReasonNetwork || !e.VerifySignature() {
 		return
@@ -38,8 +40,8 @@ func (n *Network) accuseInvalid(e *ledger.Entry, why *ledger.InvalidError, from 
 	n.accuse(from)(proof.InvalidEntry(n.genesis, e))
 }
 
-// accuseLinked makes evidence of a signed entry that contradicts the entries it builds on, all of
-// which are held.
+// accuseLinked builds evidence from a signed entry that is inconsistent with the entries it builds
+// on, all of which must be stored.
 func (n *Network) accuseLinked(e *ledger.Entry, why *ledger.InvalidError, from peer.ID) {
 	h := &e.Header
 	if !e.VerifySignature() {
@@ -112,8 +114,8 @@ func (n *Network) accuseRepeated(e *ledger.Entry, accuse func(*proof.Evidence, e
 	accuse(nil, errors.Join(errors.New("the first copy is not held"), err))
 }
 
-// accuseSignature makes evidence of an entry in a range that was taken by hashing and whose own
-// signature is bad: a later signed entry commits to it.
+// accuseSignature builds evidence from an entry with a bad signature that was accepted as part of a
+// hash-chained range. A later signed entry commits to it.
 func (n *Network) accuseSignature(bad *ledger.InvalidError) {
 	e, err := n.store.Get(n.ctx, store.Ref{Origin: bad.Origin, Seq: bad.Seq})
 	if err != nil {
@@ -132,7 +134,7 @@ func (n *Network) accuseSignature(bad *ledger.InvalidError) {
 	}
 }
 
-// leaves yields the entry hashes of a log, which are the leaves of its tree.
+// leaves yields the entry hashes of a log, which are the leaves of its Merkle tree.
 func (n *Network) leaves(o ledger.Origin) proof.Leaves {
 	return func(from, to uint64) iter.Seq2[ledger.Hash, error] {
 		return func(yield func(ledger.Hash, error) bool) {
@@ -149,7 +151,7 @@ func (n *Network) leaves(o ledger.Origin) proof.Leaves {
 	}
 }
 
-// accuse returns what takes the result of making evidence.
+// accuse returns a function that handles the result of building evidence.
 func (n *Network) accuse(from peer.ID) func(*proof.Evidence, error) {
 	return func(ev *proof.Evidence, err error) {
 		if err != nil {
@@ -162,7 +164,7 @@ func (n *Network) accuse(from peer.ID) func(*proof.Evidence, error) {
 	}
 }
 
-// takeEvidence stores evidence that was verified, and passes on what is new.
+// storeEvidence stores verified evidence and publishes it if it is new.
 func (n *Network) takeEvidence(ev *proof.Evidence, from peer.ID) {
 	held := n.store.EvidenceOf(ev.Origin())
 	again := held != nil
@@ -183,24 +185,24 @@ func (n *Network) takeEvidence(ev *proof.Evidence, from peer.ID) {
 		n.log.Error("this node's own log is frozen; not signing any more", "seq", ev.Seq(), "what", ev.String())
 	}
 	if again && held.Seq() == ev.Seq() || len(ev.Bytes()) > MaxMessage {
-		return // it changes nothing for a node that has the other; comparing frontiers brings it
+		return // a node with the earlier evidence gains nothing; sync delivers it
 	}
 	select {
 	case n.gossip.accuse <- ev:
-	default: // others find it by comparing frontiers
+	default: // peers get it by sync
 	}
 }
 
-// accusable reports whether evidence against an origin is taken from any peer: if the genesis
-// document names the origin, or something of it is known here. Keys cost nothing, so in an open
-// network anybody could make evidence against any number of new origins. Evidence against others is
-// taken if an entry cites what it disputes ([neighbour.disputes]).
+// accusable reports whether evidence against an origin is accepted from any peer, which is the case
+// if the genesis document names the origin or the store knows it. Keys are free, so in an open
+// network anyone could otherwise produce evidence against unlimited new origins. Evidence against
+// other origins is accepted only if an entry cites an entry it disputes ([neighbour.disputes]).
 func (n *Network) accusable(o ledger.Origin) bool {
 	return n.store.Accusable(o)
 }
 
-// blame deals with an error of a pull. It makes evidence of a fork or a double citation, and drops
-// a peer that sent what it must have known to be wrong.
+// blame handles an error from a pull. It builds evidence of a fork or a double citation, and drops
+// a peer that sent data it must have known to be invalid.
 func (n *Network) blame(id peer.ID, err error) {
 	var fork *store.ForkError
 	var double *store.DoubleCitationError
@@ -213,7 +215,7 @@ func (n *Network) blame(id peer.ID, err error) {
 			n.drop(id, err)
 		}
 	case errors.As(err, &invalid):
-		n.drop(id, err) // honest nodes pass on only what they checked
+		n.drop(id, err) // honest nodes forward only validated entries
 	}
 }
 
@@ -229,9 +231,9 @@ func (n *Network) readEvidence(body []byte) (*proof.Evidence, error) {
 	return ev, nil
 }
 
-// exchangeEvidence gets the evidence that a peer's rows show and this node lacks. It tells the peer
-// of evidence that the peer lacks and could not know to ask for. It stops asking when the peer has
-// claimed as many pieces that it does not have as claims says, and holds that against it.
+// exchangeEvidence fetches the evidence that the peer's rows mention and this node lacks. It also
+// sends evidence that the peer lacks and cannot know to request. Each piece that the peer claims
+// but does not deliver decrements *claims. At zero, requests stop and the peer is penalised.
 func (b *neighbour) exchangeEvidence(s *session, theirs ledger.Frontier, claims *int) error {
 	n := b.n
 	for i := range theirs {
@@ -255,14 +257,14 @@ func (b *neighbour) exchangeEvidence(s *session, theirs ledger.Frontier, claims 
 	return nil
 }
 
-// betterEvidence reports whether a freeze goes before the one that is known here.
+// betterEvidence reports whether f takes precedence over the locally known evidence.
 func (n *Network) betterEvidence(o ledger.Origin, f *ledger.Freeze) bool {
 	ev := n.store.EvidenceOf(o)
 	return ev == nil || cmp.Or(cmp.Compare(f.Seq, ev.Seq()), f.Evidence.Compare(ev.ID())) < 0
 }
 
-// askEvidence gets a peer's evidence against an origin, and takes it as far as the limits allow. It
-// reports whether the peer has some.
+// askEvidence fetches the peer's evidence against an origin and stores it, subject to rate limits.
+// It reports whether the peer has any.
 func (b *neighbour) askEvidence(s *session, o ledger.Origin) (has bool, err error) {
 	n := b.n
 	if !n.limits.takesEvidence(o, false) {
@@ -287,8 +289,8 @@ func (b *neighbour) askEvidence(s *session, o ledger.Origin) (has bool, err erro
 	return true, nil
 }
 
-// tellEvidence tells a peer of evidence that disputes what its row shows as good, and that this
-// node's frontier does not show, because nothing undisputed is left of that log.
+// tellEvidence sends the peer evidence that disputes entries its row shows as good. This is needed
+// only when nothing undisputed remains of the log, so that the local frontier omits it.
 func (b *neighbour) tellEvidence(s *session, row *ledger.Row) error {
 	n := b.n
 	ev := n.store.EvidenceOf(row.Origin)
@@ -322,9 +324,9 @@ func (n *Network) answerAccuse(f *framer, from peer.ID, body []byte) error {
 	return f.send(frameNone, nil)
 }
 
-// disputes reports whether a cited entry is in the disputed part of its log. If this node knows
-// nothing of the origin, it asks the peer for evidence. What an entry cites must be held, so the
-// peer owes it for any origin. An origin that is made up costs an entry, with its proof of work.
+// disputes reports whether a cited entry is in the disputed part of its log. If the origin is
+// unknown, it asks the peer for evidence. A peer must hold everything its entries cite, so it must
+// supply evidence for any origin. Inventing an origin costs an entry with its proof of work.
 func (b *neighbour) disputes(s *session, c ledger.Citation) (bool, error) {
 	if !b.n.accusable(c.Origin) {
 		if _, err := b.askEvidence(s, c.Origin); err != nil {

@@ -13,7 +13,7 @@ import (
 	"pyvnode/ledger"
 )
 
-// serveGenesis answers one stream of the genesis protocol.
+// serveGenesis handles one stream of the genesis protocol.
 func (n *Network) serveGenesis(s network.Stream) {
 	leave, ok := n.enter(s)
 	if !ok {
@@ -33,10 +33,10 @@ func (n *Network) serveGenesis(s network.Stream) {
 	}
 }
 
-// FetchGenesis asks a node for the genesis document of its network, and waits for at most 20
-// seconds. What comes has at most [ledger.MaxGenesis] bytes and is not checked: the caller compares
-// its SHA-256 with what is known of the network, or believes the peer. The error is an
-// [*UnreachableError], or says what the peer did wrong.
+// FetchGenesis fetches a node's genesis document, waiting up to 20 seconds. The result is at most
+// [ledger.MaxGenesis] bytes long and is not validated: the caller must compare its SHA-256 with the
+// network ID or trust the peer. The error is an [*UnreachableError] or describes the peer's
+// protocol violation.
 func FetchGenesis(ctx context.Context, from peer.AddrInfo) (raw []byte, err error) {
 	ctx, cancel := context.WithTimeout(ctx, ioTimeout)
 	defer cancel()
@@ -54,7 +54,7 @@ func FetchGenesis(ctx context.Context, from peer.AddrInfo) (raw []byte, err erro
 	}
 	stop := context.AfterFunc(ctx, func() { _ = s.Reset() })
 	defer stop()
-	_ = s.CloseWrite() // fails over QUIC if the node has answered by now: it asked for nothing more
+	_ = s.CloseWrite() // fails over QUIC if the node has already answered and stopped reading
 	raw, err = io.ReadAll(io.LimitReader(s, ledger.MaxGenesis+1))
 	switch {
 	case ctx.Err() != nil:
@@ -64,7 +64,7 @@ func FetchGenesis(ctx context.Context, from peer.AddrInfo) (raw []byte, err erro
 	case len(raw) > ledger.MaxGenesis:
 		err = fmt.Errorf("%w: a genesis document of more than %d bytes", errFrame, ledger.MaxGenesis)
 	}
-	_ = s.Reset() // all that counts has come
+	_ = s.Reset() // the response is complete
 	if err != nil {
 		return nil, err
 	}

@@ -19,18 +19,18 @@ import (
 	"pyvnode/ledger/proof"
 )
 
-// gossip publishes this node's entries and takes those of others, on topics of the network.
+// gossip publishes this node's entries and receives those of other nodes on the network's topics.
 //
-// A message is a run of entries that follow each other in one log, or exactly one piece of
-// evidence. Nothing else is around it: an entry is signed by its origin, so GossipSub's own
-// signatures are off, and the message ID is the SHA-256 of the bytes.
+// A message is either a run of consecutive entries of one log or one piece of evidence, with no
+// envelope. Entries are signed by their origin, so GossipSub's own signatures are disabled. The
+// message ID is the SHA-256 of the message.
 type gossip struct {
 	n        *Network
 	entries  *pubsub.Topic
 	evidence *pubsub.Topic
 	in       *pubsub.Subscription
 	accused  *pubsub.Subscription
-	accuse   chan *proof.Evidence // to be published
+	accuse   chan *proof.Evidence // evidence to publish
 }
 
 func newGossip(n *Network) (*gossip, error) {
@@ -40,7 +40,7 @@ func newGossip(n *Network) (*gossip, error) {
 	}
 	network := n.genesis.Network().String()
 	ps, err := pubsub.NewGossipSub(n.ctx, agreeing{n.host, n},
-		pubsub.WithSubscriptionFilter(pubsub.WrapLimitSubscriptionFilter( // no topics without end
+		pubsub.WithSubscriptionFilter(pubsub.WrapLimitSubscriptionFilter( // bounds the topics a peer can subscribe to
 			pubsub.NewAllowlistSubscriptionFilter(entriesTopic+network, evidenceTopic+network), 16)),
 		pubsub.WithMessageSignaturePolicy(pubsub.StrictNoSign),
 		pubsub.WithNoAuthor(),
@@ -79,13 +79,13 @@ func newGossip(n *Network) (*gossip, error) {
 	return g, nil
 }
 
-// include has GossipSub begin with a connected peer that it has left out. It tries to reach each once,
-// and if that fails, as on a line that is slow just then, never again while the connection lasts.
+// include makes GossipSub retry a connected peer that it has left out. GossipSub tries each peer
+// only once per connection, and that attempt can fail on a slow link.
 func (g *gossip) include(id peer.ID) error {
 	if slices.Contains(g.entries.ListPeers(), id) {
 		return nil
 	}
-	updated, err := g.n.host.EventBus().Emitter(new(event.EvtPeerProtocolsUpdated)) // from which GossipSub learns of peers
+	updated, err := g.n.host.EventBus().Emitter(new(event.EvtPeerProtocolsUpdated)) // GossipSub learns of peers from this event
 	if err != nil {
 		return err
 	}
@@ -110,12 +110,12 @@ func (g *gossip) close() error {
 	return errors.Join(errs...)
 }
 
-// appendRun adds an entry to a message: its length as uvarint, and its bytes.
+// appendRun appends an entry to a message, prefixed with its length as a uvarint.
 func appendRun(dst []byte, e *ledger.Entry) []byte {
 	return e.Append(binary.AppendUvarint(dst, uint64(e.Len())))
 }
 
-// parseRun reads a message: one to [maxRun] entries of one log, each following the one before.
+// parseRun parses a message of 1 to [maxRun] consecutive entries of one log.
 func parseRun(message []byte) ([]*ledger.Entry, error) {
 	var run []*ledger.Entry
 	for len(message) > 0 {
@@ -140,12 +140,12 @@ func parseRun(message []byte) ([]*ledger.Entry, error) {
 	return run, nil
 }
 
-// validateEntries lets a message through to this node and to others if the intake takes it. A
-// message that is ignored is not delivered again before GossipSub has forgotten it.
+// validateEntries accepts a message for delivery and forwarding if the intake accepts it. An
+// ignored message is not redelivered until it expires from GossipSub's seen cache.
 func (g *gossip) validateEntries(_ context.Context, from peer.ID, m *pubsub.Message) pubsub.ValidationResult {
 	n := g.n
 	if from == n.host.ID() {
-		return pubsub.ValidationAccept // it has just been read from the ledger
+		return pubsub.ValidationAccept // just read from the local ledger
 	}
 	if len(m.Data) > MaxMessage {
 		return pubsub.ValidationReject
@@ -171,30 +171,30 @@ func (g *gossip) validateEntries(_ context.Context, from peer.ID, m *pubsub.Mess
 	return pubsub.ValidationIgnore
 }
 
-// receive submits what the validator let through.
+// receive submits the messages that the validator accepted.
 func (g *gossip) receive(ctx context.Context) {
 	for {
 		m, err := g.in.Next(ctx)
 		if err != nil {
 			return
 		}
-		if a, ok := m.ValidatorData.(*arrival); ok { // this node's own are none
+		if a, ok := m.ValidatorData.(*arrival); ok { // this node's own messages carry no arrival
 			g.n.intake.submit(ctx, a)
 		}
 	}
 }
 
-// publish sends out this node's own entries once they are durable, in order. The first of several
-// goes at once. What is written in the moment after it goes together. A node that starts does not
-// publish what it wrote earlier: a node that lacks it compares frontiers.
+// publish publishes this node's entries in order once they are durable. The first entry of a burst
+// is sent immediately, and those written just after it are batched. Entries written before the node
+// started are not published; peers get them by sync.
 func (g *gossip) publish(ctx context.Context) {
 	changed, stop := g.n.store.Watch()
 	defer stop()
 	row, _ := g.n.store.Row(g.n.own)
 	next := row.Size()
 	var pause *time.Timer
-	var due <-chan time.Time // while entries are gathered
-	written := false         // something, since it was last published
+	var due <-chan time.Time // non-nil while entries are being batched
+	written := false         // the ledger changed since the last publish
 	for {
 		select {
 		case <-changed:
@@ -242,7 +242,7 @@ func (g *gossip) publishRuns(ctx context.Context, from, to uint64) error {
 			if err := g.entries.Publish(ctx, message); err != nil {
 				return err
 			}
-			message, count = nil, 0 // GossipSub keeps what it was given
+			message, count = nil, 0 // GossipSub retains the slice
 		}
 		message, count = appendRun(message, e), count+1
 	}

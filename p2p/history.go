@@ -7,8 +7,8 @@ import (
 	"pyvnode/ledger"
 )
 
-// history remembers earlier frontiers of this node, so that neighbours that have seen one are told
-// only what changed.
+// history stores this node's recent frontiers, so that a neighbour that has seen one can be sent
+// only the changes.
 type history struct {
 	mu      sync.Mutex
 	list    []snapshot // oldest first
@@ -37,9 +37,9 @@ func (h *history) note(v *view) {
 	}
 }
 
-// changes returns the rows of a frontier that are not in the one with a digest, and a row of only
-// an origin for each that went away ([isGone]); ok is false if that frontier is not remembered. A
-// row goes away when evidence disputes all of a log and nothing leads to it.
+// changes returns the rows of f that differ from the frontier with digest since, plus a tombstone
+// for each removed row (see [isGone]). ok is false if that frontier is no longer stored. A row is
+// removed when evidence disputes its entire log and nothing cites it.
 func (h *history) changes(f ledger.Frontier, since ledger.Hash) (changed []ledger.Row, ok bool) {
 	h.mu.Lock()
 	i := slices.IndexFunc(h.list, func(s snapshot) bool { return s.digest == since })
@@ -65,7 +65,7 @@ func (h *history) changes(f ledger.Frontier, since ledger.Hash) (changed []ledge
 	return changed, true
 }
 
-// isGone reports whether a row among changes says that there is none any more.
+// isGone reports whether a changed row is a tombstone.
 func isGone(r *ledger.Row) bool { return r.Size() == 0 && r.Frozen == nil }
 
 func sameRow(a, b *ledger.Row) bool {

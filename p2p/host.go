@@ -24,15 +24,17 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 )
 
-// userAgent is what a node says it is.
+// userAgent is the agent string that nodes announce.
 const userAgent = "pyvnode"
 
-// transports are those that nodes speak: QUIC and TCP, and nothing else. What encrypts them must not
-// depend on clocks. A certificate of libp2p's TLS is valid from an hour before it was made, so a node
-// whose clock is behind would refuse others, and one whose clock is ahead would be refused. Its dates
-// mean nothing: a new one is made at each start, and the peer's key signs it. So over QUIC, which has
-// no other encryption, nodes show one that is always valid. Over TCP they speak Noise, which has no
-// certificates, and which nodes that would rather speak TLS speak too.
+// transports configures QUIC and TCP as the only transports. Their encryption must not depend on
+// clocks.
+//
+// A default libp2p TLS certificate is valid from an hour before its creation, so a node with a slow
+// clock would reject its peers and a node with a fast clock would be rejected. The dates carry no
+// meaning, since the certificate is created at each start and signed by the peer's key. QUIC
+// requires TLS, so nodes present a certificate that is always valid. TCP uses Noise, which has no
+// certificates and is also supported by nodes that prefer TLS.
 func transports() libp2p.Option {
 	return libp2p.ChainOptions(
 		libp2p.Transport(tcp.NewTCPTransport),
@@ -41,7 +43,7 @@ func transports() libp2p.Option {
 	)
 }
 
-// alwaysValid has a certificate be valid at all times that one can name (RFC 5280, 4.1.2.5).
+// alwaysValid gives the certificate an unlimited validity period (RFC 5280, 4.1.2.5).
 func alwaysValid(c *libp2ptls.IdentityConfig) {
 	c.CertTemplate = &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{SerialNumber: "1"},
@@ -49,7 +51,7 @@ func alwaysValid(c *libp2ptls.IdentityConfig) {
 	}
 }
 
-// newHost makes the host of a node that knows some peers, for which it always has a place.
+// newHost creates the node's host, reserving connections for the given number of known peers.
 func newHost(o *Options, known int) (host.Host, error) {
 	key, err := crypto.UnmarshalEd25519PrivateKey(o.Key)
 	if err != nil {
@@ -103,12 +105,12 @@ func newHost(o *Options, known int) (host.Host, error) {
 	return h, nil
 }
 
-// behindNAT lets nodes that nobody can dial take part. Nodes that can be dialled relay for those
-// that cannot. The latter make a reservation with up to two of their peers, are dialled through
-// them, and then both sides try for a direct connection at once. What goes through a relay is
-// little and short: nodes do not compare frontiers over it.
+// behindNAT returns the options for NAT traversal. Publicly reachable nodes act as relays. A node
+// behind NAT reserves a slot with up to two of its peers and is dialled through them, after which
+// both sides attempt hole punching. Relayed connections are limited in size and duration and are
+// not used for sync.
 //
-// The host that is made with the options is to be sent to made, which has room for it.
+// The caller must send the resulting host on made, which must be buffered.
 func behindNAT(made chan host.Host) []libp2p.Option {
 	peers := func(ctx context.Context, count int) <-chan peer.AddrInfo {
 		found := make(chan peer.AddrInfo)
@@ -143,8 +145,8 @@ func behindNAT(made chan host.Host) []libp2p.Option {
 	}
 }
 
-// rankAddrs dials as libp2p does by default, but within one machine TCP first: QUIC costs three
-// times as much processor time there and gains nothing.
+// rankAddrs uses libp2p's default dial order, but prefers TCP on loopback, where QUIC takes three
+// times the CPU for no gain.
 func rankAddrs(addrs []ma.Multiaddr) []network.AddrDelay {
 	if !loopbackOnly(addrs) {
 		return swarm.DefaultDialRanker(addrs)

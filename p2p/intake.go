@@ -13,28 +13,27 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// intake is the one way into the ledger for entries that peers send unasked. What comes by gossip
-// and what comes over a link takes the same steps, and ends in the same outcome:
+// intake is the single path into the ledger for entries that peers push. Entries from gossip and
+// from links go through the same steps:
 //
-//	admit    may this node look at so many bytes of the peer's now?
-//	prepare  are the entries valid by themselves, and are they news?
-//	submit   hands them to the store, after the entry before them; until then they are parked
-//	settle   counts what joined, parks what lacks something, accuses a liar, and answers
+//	admit    applies the peer's rate limit
+//	prepare  validates the entries in isolation and skips known ones
+//	submit   passes them to the store in log order, parking any that arrive early
+//	finish   counts new entries, parks those with missing dependencies, builds evidence, replies
 //
-// A way only says the outcome in its own terms: GossipSub passes a message on, ignores or rejects
-// it, and a link answers with done or refused. What this node pulls was asked for, so it takes
-// another path ([neighbour.pull]).
+// Each transport only translates the outcome: GossipSub accepts, ignores or rejects the message,
+// and a link replies with done or refused. Pulled entries take a different path ([neighbour.pull]).
 type intake struct {
 	n         *Network
-	turn      chan struct{} // holds a token while arrivals are handed to the store
+	turn      chan struct{} // semaphore held while arrivals are passed to the store
 	submitted chan submitted
 
-	// newest is the last entry of each log that was handed to the store. It is bounded, and guarded
+	// newest is the last entry of each log passed to the store. It is bounded in size and guarded
 	// by turn.
 	newest map[ledger.Origin]ledger.Citation
 }
 
-// submitted is an arrival on its way into the ledger.
+// submitted is an arrival that is waiting to become durable.
 type submitted struct {
 	*arrival
 	pending store.Pending
@@ -49,36 +48,36 @@ func newIntake(n *Network) *intake {
 	}
 }
 
-// outcome is what becomes of an arrival.
+// outcome is the intake's verdict on an arrival.
 type outcome byte
 
 const (
-	outcomeTaken   outcome = iota // it is on its way into the ledger
-	outcomeHeld                   // it is in the ledger already
-	outcomeRefused                // not now, or not this way; comparing frontiers may bring it
-	outcomeInvalid                // no honest node sends it
+	outcomeTaken   outcome = iota // accepted for storage
+	outcomeHeld                   // already in the ledger
+	outcomeRefused                // declined for now; sync may deliver it later
+	outcomeInvalid                // never sent by an honest node
 )
 
-// Reasons to refuse an arrival that is valid. Peers read them.
+// Reasons for refusing a valid arrival. They are sent to peers.
 var (
 	errOverLimit = errors.New("over the limit of entries each second; comparing frontiers brings it")
 	errDisputed  = errors.New("evidence disputes it; it is fetched if an undisputed entry cites it")
 )
 
-// arrival is what a peer sent unasked: one or more entries that follow each other in one log.
+// arrival is a run of one or more consecutive entries of one log that a peer pushed.
 type arrival struct {
 	run    []*ledger.Entry
 	from   peer.ID
-	hops   uint32      // how often the entries were sent on before they came here
-	counts *cameCounts // by the way they came
-	answer func(error) // is told once whether all is durable here; may be nil; must not wait
+	hops   uint32      // times the entries were forwarded before reaching this node
+	counts *cameCounts // counters of the transport that delivered it
+	answer func(error) // called once, with nil if all entries are durable; may be nil; must not block
 
 	prepared *store.Prepared
-	counted  int // entries that have been counted
+	counted  int // entries already added to counts
 
-	// What follows belongs to parked.
-	parked time.Time // when; zero before
-	need   need      // what it waits for
+	// The remaining fields are owned by parked.
+	parked time.Time // when it was parked; zero if never
+	need   need      // the entry it is waiting for
 	place  *list.Element
 }
 
@@ -91,7 +90,7 @@ func (a *arrival) len() (bytes int) {
 	return bytes
 }
 
-// at returns the entry that an error is about, or nil.
+// at returns the entry that the error refers to, or nil.
 func (a *arrival) at(invalid *ledger.InvalidError) *ledger.Entry {
 	for _, e := range a.run {
 		if e.Header.Origin == invalid.Origin && e.Header.Seq == invalid.Seq {
@@ -101,16 +100,16 @@ func (a *arrival) at(invalid *ledger.InvalidError) *ledger.Entry {
 	return nil
 }
 
-// count counts what has become of an arrival. What was counted before it was parked is held when it
-// is stored again.
+// count adds a store result to the counters. Entries counted before the arrival was parked are
+// reported as held on resubmission and are not counted twice.
 func (a *arrival) count(r store.Result) {
 	r.Held -= min(r.Held, a.counted)
 	a.counted += r.Joined + r.Held
 	a.counts.add(r)
 }
 
-// admit returns nil if so many bytes of entries from a peer may be looked at now. It comes before
-// any work on them.
+// admit applies the peer's rate limit to a message of the given size. It must be called before any
+// work is done on the message.
 func (in *intake) admit(from peer.ID, bytes int) error {
 	if !in.n.limits.checks(from, 1+bytes/entryBytes) {
 		return errOverLimit
@@ -118,9 +117,9 @@ func (in *intake) admit(from peer.ID, bytes int) error {
 	return nil
 }
 
-// prepare checks an arrival by itself. It is invalid only if its bytes and the genesis document
-// prove that. What it names may be missing: a peer that was refused need not send it again. The
-// error says why an arrival is refused or invalid.
+// prepare validates an arrival in isolation. An arrival is invalid only if its bytes and the
+// genesis document prove it so. Its dependencies may be missing, because a peer need not resend
+// refused entries. The error explains a refused or invalid outcome.
 func (in *intake) prepare(a *arrival) (outcome, error) {
 	n := in.n
 	first, last := a.run[0], a.run[len(a.run)-1]
@@ -153,8 +152,9 @@ func (in *intake) prepare(a *arrival) (outcome, error) {
 	return outcomeTaken, nil
 }
 
-// submit hands arrivals to the store, and whatever waited for them. They are prepared side by side,
-// and so come out of order: a run from beyond the end of its log waits for the entry before it.
+// submit passes arrivals to the store, followed by any parked arrivals that were waiting for them.
+// Arrivals are prepared concurrently and so can be reordered: a run that starts beyond the end of
+// its log is parked until its predecessor arrives.
 func (in *intake) submit(ctx context.Context, arrivals ...*arrival) {
 	select {
 	case in.turn <- struct{}{}:
@@ -189,10 +189,10 @@ func (in *intake) submit(ctx context.Context, arrivals ...*arrival) {
 	}
 }
 
-// beyond reports whether an entry is beyond the end of its log, and what was handed to the store
-// does not lead to it. The store decides about any other at once: it joins, or it contradicts what
-// is held. It decides about this node's own too, for they show that its log has gone on elsewhere.
-// The caller holds the turn.
+// beyond reports whether e lies beyond the end of its log and does not follow the last submitted
+// entry. The store can decide on any other entry immediately: it either extends the log or
+// conflicts with it. Entries of this node's own log always go to the store, because they show that
+// the log was continued elsewhere. The caller holds turn.
 func (in *intake) beyond(e *ledger.Entry) (before ledger.Citation, beyond bool) {
 	before, ok := predecessor(e)
 	if !ok || before.Origin == in.n.own {
@@ -205,7 +205,7 @@ func (in *intake) beyond(e *ledger.Entry) (before ledger.Citation, beyond bool) 
 	return before, (last.Seq != before.Seq || last.Hash != before.Hash) && !in.n.holds(before)
 }
 
-// run settles what was submitted, in order, until the context ends.
+// run finishes submitted arrivals in order until ctx is done.
 func (in *intake) run(ctx context.Context) {
 	for {
 		select {
@@ -218,10 +218,11 @@ func (in *intake) run(ctx context.Context) {
 	}
 }
 
-// finishArrival deals with what became of an arrival. Without an error, all of it is durable.
+// finishArrival handles the store's result for an arrival. If err is nil, all its entries are
+// durable.
 func (in *intake) finishArrival(a *arrival, result store.Result, err error) {
 	answer := a.answer
-	a.answer = nil // what is parked comes here again
+	a.answer = nil // a parked arrival passes through here again
 	a.count(result)
 	var missing *store.MissingError
 	var fork *store.ForkError
@@ -244,13 +245,13 @@ func (in *intake) finishArrival(a *arrival, result store.Result, err error) {
 	}
 }
 
-// park keeps an arrival until an entry it names is held. If gossip does not bring that soon, the
-// peer that sent the arrival is asked.
+// park holds an arrival until a missing dependency is stored. If gossip does not deliver the
+// dependency soon, the node syncs with the peer that sent the arrival.
 func (in *intake) park(a *arrival, missing ledger.Citation) {
 	n := in.n
 	if !n.parked.add(a, missing) {
 		n.log.Debug("no room to park entries", "origin", a.origin(), "seq", a.run[0].Header.Seq, "entries", len(a.run))
-	} else if n.holds(missing) { // it has joined meanwhile, and nothing may change for long
+	} else if n.holds(missing) { // stored in the meantime; the next change may be a long way off
 		select {
 		case n.retry <- struct{}{}:
 		default:
@@ -268,16 +269,15 @@ func (in *intake) park(a *arrival, missing ledger.Citation) {
 	}
 }
 
-// unpark submits parked arrivals for which nothing is missing any more, as far as was known when
-// they were parked.
+// unpark resubmits the parked arrivals whose known missing dependency has been stored.
 func (in *intake) unpark(ctx context.Context) {
 	if entries, _ := in.n.parked.size(); entries > 0 {
 		in.submit(ctx, in.n.parked.ready(in.n.store.Row, in.n.holds)...)
 	}
 }
 
-// predecessor returns what an entry names as the one before it, without its height; ok is false for
-// a log's first.
+// predecessor returns a citation, without height, of the entry before e. ok is false for the first
+// entry of a log.
 func predecessor(e *ledger.Entry) (c ledger.Citation, ok bool) {
 	if e.Header.Seq == 0 {
 		return c, false

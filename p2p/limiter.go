@@ -10,9 +10,8 @@ import (
 	"pyvnode/ledger"
 )
 
-// limiter bounds how many entries are taken by gossip and links: from each peer that forwards and
-// in all, before they are checked, and of each origin, once it is known that it signed them.
-// Evidence is bounded likewise.
+// limiter rate-limits entries from gossip and links: per peer and in total before validation, and
+// per origin once the signature is verified. It also rate-limits evidence and sync requests.
 type limiter struct {
 	mu       sync.Mutex
 	all      *rate.Limiter
@@ -32,7 +31,7 @@ func newLimiter() *limiter {
 	}
 }
 
-// checks reports whether so many entries from a peer may be checked.
+// allowPeer reports whether the given number of entries from a peer may be validated now.
 func (l *limiter) checks(from peer.ID, entries int) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -40,17 +39,18 @@ func (l *limiter) checks(from peer.ID, entries int) bool {
 	return Bucket(l.peers, limitedNames, from, peerRate, peerBurst).AllowN(now, entries) && l.all.AllowN(now, entries)
 }
 
-// takes reports whether so many entries, which an origin signed, may be taken. Others cannot use up
-// its share.
+// allowOrigin reports whether the given number of entries signed by an origin may be stored now.
+// Because the signature is verified first, others cannot use up the origin's quota.
 func (l *limiter) takes(o ledger.Origin, entries int) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return Bucket(l.origins, limitedNames, o, originRate, originBurst).AllowN(time.Now(), entries)
 }
 
-// takesEvidence reports whether evidence against an origin may be taken once it is verified. Each
-// new piece may change what is disputed, which is work, and a liar can make one for each of its
-// entries. With verified false it only reports whether there is room, before the work of verifying.
+// allowEvidence reports whether evidence against an origin may be stored now. Each new piece can
+// force the disputed set to be recomputed, and a Byzantine origin can produce one for each of its
+// entries. If verified is false, it checks for a token without consuming it, so that the caller can
+// skip verification.
 func (l *limiter) takesEvidence(o ledger.Origin, verified bool) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -61,17 +61,17 @@ func (l *limiter) takesEvidence(o ledger.Origin, verified bool) bool {
 	return of.AllowN(now, 1)
 }
 
-// questions returns the bucket of a peer's questions, on all its streams. A peer that asks too much
-// is answered later.
+// requests returns the token bucket for a peer's requests, shared by all its streams. Requests over
+// the limit are delayed.
 func (l *limiter) questions(from peer.ID) *rate.Limiter {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return Bucket(l.asking, limitedNames, from, questionRate, questionBurst)
 }
 
-// Bucket returns the token bucket of a name among at most so many. When there are too many, all of
-// them are forgotten, which is as if they had been idle: what must hold whatever others do needs
-// one more bucket, for all names together.
+// Bucket returns the token bucket for name, creating it if needed. When the map holds most buckets
+// it is cleared, as if every client had been idle. A limit that must hold under attack therefore
+// needs an additional global bucket.
 func Bucket[K comparable](all map[K]*rate.Limiter, most int, name K, r rate.Limit, burst int) *rate.Limiter {
 	b := all[name]
 	if b == nil {
@@ -84,7 +84,7 @@ func Bucket[K comparable](all map[K]*rate.Limiter, most int, name K, r rate.Limi
 	return b
 }
 
-// weigh returns what entries count: each one, and more when they are long.
+// weigh returns the token cost of a run: one per entry, plus more for large entries.
 func weigh(run []*ledger.Entry) (entries int) {
 	for _, e := range run {
 		entries += 1 + e.Len()/entryBytes
@@ -92,16 +92,16 @@ func weigh(run []*ledger.Entry) (entries int) {
 	return entries
 }
 
-// quiet bounds the lines that strangers can make a node write to its log: some at once, then one a
-// minute. Each says how many were left out before it.
+// logThrottle limits the log lines that untrusted peers can trigger to an initial burst and then
+// one per minute. Each line reports how many were suppressed before it.
 type quiet struct {
 	mu   sync.Mutex
-	left int // lines that may be written at once
-	more int // that were left out
+	left int // remaining burst
+	more int // suppressed lines
 	last time.Time
 }
 
-// mayLog reports whether a line may be written, and how many were left out since the last.
+// mayLog reports whether a line may be logged, and how many were suppressed since the last one.
 func (q *quiet) mayLog() (more int, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -27,12 +27,12 @@ const (
 	frameRefused frameKind = 34
 )
 
-// linkWindow is how many entries are pushed before the first of them is answered.
+// linkWindow is the maximum number of unacknowledged entries on a link.
 const linkWindow = 256
 
-// link pushes entries to a configured peer: this node's own, and those of others that were sent on
-// fewer times than the network allows. Nothing is lost for good: each connection begins with what
-// the peer says it holds.
+// link pushes entries to a configured peer: this node's own, and those of others that are below the
+// network's hop limit. Each connection starts from the peer's frontier, so no entry is lost for
+// good.
 type link struct {
 	n  *Network
 	to peer.AddrInfo
@@ -42,7 +42,7 @@ type link struct {
 	sent      uint64
 	failed    error
 	next      time.Time
-	theirs    map[ledger.Origin]uint64 // how many entries of each log it has, or is not to be sent
+	theirs    map[ledger.Origin]uint64 // per log, the number of entries the peer has or need not be sent
 }
 
 func newLink(n *Network, to peer.AddrInfo) *link {
@@ -64,7 +64,7 @@ func (l *link) status() LinkInfo {
 	return s
 }
 
-// run keeps the link up, waiting longer each time it fails.
+// run keeps the link up, reconnecting with exponential backoff.
 func (l *link) run(ctx context.Context) {
 	l.n.host.Peerstore().AddAddrs(l.to.ID, l.to.Addrs, peerstore.PermanentAddrTTL)
 	wait := retryMin
@@ -81,7 +81,7 @@ func (l *link) run(ctx context.Context) {
 		l.mu.Lock()
 		level := slog.LevelDebug
 		if !tooSoon(err) {
-			if l.connected || l.failed == nil { // it was up, or this is the first try
+			if l.connected || l.failed == nil { // the link was up, or this is the first attempt
 				level = slog.LevelWarn
 			}
 			l.failed = err
@@ -98,7 +98,7 @@ func (l *link) run(ctx context.Context) {
 	}
 }
 
-// push connects and pushes until something fails or the context ends.
+// push connects and pushes entries until an error occurs or ctx is done.
 func (l *link) push(ctx context.Context) (err error) {
 	n := l.n
 	ctx, stop := context.WithCancel(ctx)
@@ -130,22 +130,22 @@ func (l *link) push(ctx context.Context) (err error) {
 		window: make(chan store.Ref, linkWindow), ended: make(chan error, 1)}
 	var reading sync.WaitGroup
 	defer reading.Wait()
-	defer func() { _ = s.Reset() }() // it ends the reading
+	defer func() { _ = s.Reset() }() // unblocks the reader
 	reading.Go(func() { p.ended <- p.readAnswers() })
 	return p.follow(ctx)
 }
 
-// pushing is a link that is up.
+// linkConn is the sending side of a connected link.
 type pushing struct {
 	*link
 	*framer
 	s      network.Stream
-	pushed map[ledger.Origin]uint64 // how many entries of each log have been, or need not be
-	window chan store.Ref           // that are not answered yet
-	ended  chan error               // why no answers come any more
+	pushed map[ledger.Origin]uint64 // per log, the number of entries pushed or skipped
+	window chan store.Ref           // unacknowledged entries
+	ended  chan error               // receives the reader's error
 }
 
-// follow pushes what is due, and again whenever the ledger has changed.
+// follow pushes pending entries, and again after each change to the ledger.
 func (p *pushing) follow(ctx context.Context) error {
 	changed, unwatch := p.n.store.Watch()
 	defer unwatch()
@@ -171,8 +171,7 @@ func (p *pushing) follow(ctx context.Context) error {
 	}
 }
 
-// pushEntry pushes an entry once there is room in the window, unless it has been sent on often
-// enough.
+// pushEntry pushes an entry once the window has room. It skips entries at the hop limit.
 func (p *pushing) pushEntry(ctx context.Context, e *store.Stored) error {
 	if e.Hops >= uint32(p.n.genesis.MaxHops) {
 		p.markHeld(e.Ref(), false)
@@ -189,7 +188,7 @@ func (p *pushing) pushEntry(ctx context.Context, e *store.Stored) error {
 	return p.write(framePush, e.Append([]byte{byte(e.Hops + 1)}))
 }
 
-// ask finds out what the peer holds already.
+// ask fetches the peer's frontier.
 func (l *link) ask(ctx context.Context) (err error) {
 	n := l.n
 	s, err := n.open(ctx, l.to.ID)
@@ -212,8 +211,8 @@ func (l *link) ask(ctx context.Context) (err error) {
 	return nil
 }
 
-// due yields what was not pushed yet and has its signatures checked, in canonical order, and notes
-// it as pushed.
+// due yields the verified entries that have not been pushed yet, in canonical order, and marks them
+// as pushed.
 func (p *pushing) due(ctx context.Context) iter.Seq2[*store.Stored, error] {
 	m := p.n.store.NewMerge()
 	for _, log := range p.n.store.Logs() {
@@ -225,7 +224,7 @@ func (p *pushing) due(ctx context.Context) iter.Seq2[*store.Stored, error] {
 	return m.All(ctx)
 }
 
-// readAnswers notes the answers until something fails.
+// readAnswers processes acknowledgements until an error occurs.
 func (p *pushing) readAnswers() error {
 	for {
 		kind, body, err := p.read()
@@ -242,7 +241,7 @@ func (p *pushing) readAnswers() error {
 		case frameDone:
 			p.markHeld(ref, true)
 		case frameRefused:
-			p.markHeld(ref, false) // it has its reasons; comparing frontiers brings what it can take
+			p.markHeld(ref, false) // do not resend; the peer can fetch it by sync
 			p.mu.Lock()
 			p.failed = fmt.Errorf("entry %v: %w", ref, remoteError(body))
 			p.mu.Unlock()
@@ -252,7 +251,7 @@ func (p *pushing) readAnswers() error {
 	}
 }
 
-// markHeld notes that the peer has an entry, or is not to be sent it.
+// markHeld records that the peer has an entry or need not be sent it.
 func (l *link) markHeld(ref store.Ref, sent bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -262,23 +261,23 @@ func (l *link) markHeld(ref store.Ref, sent bool) {
 	l.theirs[ref.Origin] = max(l.theirs[ref.Origin], ref.Seq+1)
 }
 
-// servedLink is a link on which a peer pushes.
+// servedLink is the receiving side of a link.
 type servedLink struct {
 	*framer
 	n      *Network
 	s      network.Stream
 	from   peer.ID
-	pushes chan push // that are to be answered, in order
-	room   *room     // for their entries
+	pushes chan push // pushes awaiting a reply, in order
+	room   *room     // limits the bytes in flight
 }
 
-// push is an entry that a peer pushed, until it is answered.
+// push is a received entry that is awaiting its reply.
 type push struct {
 	bytes int
-	done  chan error // receives once, nil when the entry is durable here; has room for it
+	done  chan error // buffered; receives one value, nil if the entry is durable
 }
 
-// serveLink takes what a peer pushes.
+// serveLink handles one stream of the link protocol.
 func (n *Network) serveLink(s network.Stream) {
 	leave, ok := n.enter(s)
 	if !ok {
@@ -307,8 +306,8 @@ func (n *Network) serveLink(s network.Stream) {
 	}
 }
 
-// take gives a pushed entry to the intake. It fails if the peer sent what no honest node sends:
-// honest nodes push only what they checked.
+// take passes a pushed entry to the intake. It returns an error only for invalid data, which honest
+// nodes never push.
 func (l *servedLink) take(kind frameKind, body []byte) error {
 	hops, raw, err := parsePush(kind, body)
 	if err != nil {
@@ -343,8 +342,8 @@ func (l *servedLink) take(kind frameKind, body []byte) error {
 	return nil
 }
 
-// parsePush reads a push frame: how often the entry was sent on, and its bytes, which are valid
-// until the next frame.
+// parsePush parses a push frame into the hop count and the encoded entry. raw is valid until the
+// next frame is read.
 func parsePush(kind frameKind, body []byte) (hops uint32, raw []byte, err error) {
 	if kind != framePush || len(body) < 2 || body[0] < 1 || body[0] > ledger.MaxHops {
 		return 0, nil, fmt.Errorf("%w on a link", errFrame)
@@ -352,8 +351,8 @@ func parsePush(kind frameKind, body []byte) (hops uint32, raw []byte, err error)
 	return uint32(body[0]), body[1:], nil
 }
 
-// answer answers pushes in order. When the peer does not read its answers any more, what it pushed
-// is still waited for.
+// answer replies to pushes in order. If the peer stops reading, it still waits for the pending
+// pushes to finish.
 func (l *servedLink) answer() {
 	broken := false
 	for p := range l.pushes {
@@ -384,7 +383,7 @@ func (l *servedLink) answer() {
 	}
 }
 
-// room is a number of bytes that something may take up.
+// byteSemaphore is a semaphore weighted in bytes.
 type room struct {
 	mu   sync.Mutex
 	some sync.Cond
@@ -397,7 +396,7 @@ func newRoom(bytes int) *room {
 	return r
 }
 
-// take waits until there is room. What is taken must be given back.
+// take blocks until the bytes are available. The caller must release them with give.
 func (r *room) take(bytes int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -14,7 +14,7 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// neighbour compares frontiers with one connected peer and fetches what it has more.
+// neighbour compares frontiers with one connected peer and fetches the entries this node lacks.
 type neighbour struct {
 	n      *Network
 	id     peer.ID
@@ -22,22 +22,22 @@ type neighbour struct {
 	ctx    context.Context
 	stop   context.CancelFunc
 	wake   chan struct{}
-	served chan struct{} // holds a token while a pull of the peer is answered
+	served chan struct{} // semaphore held while the peer's pull is served
 
 	mu      sync.Mutex
 	syncs   bool
-	digest  *ledger.Hash // of its frontier, as it last said
+	digest  *ledger.Hash // the frontier digest the peer last reported
 	entries uint64
 	heard   time.Time
 	failed  error
 	runs    runs
-	accord  accord // whether it understands this node
-	asked   bool   // it holds nothing newer of this node's log; guarded by signing.mu
+	accord  accord // whether the peer's release is compatible
+	asked   bool   // the peer has no newer entry of this node's log; guarded by headCheck.mu
 
-	// What follows belongs to run.
-	rows       ledger.Frontier // its frontier when it had rowsDigest
+	// The remaining fields are owned by run.
+	rows       ledger.Frontier // the peer's frontier at rowsDigest
 	rowsDigest ledger.Hash
-	work       time.Duration // of the last comparison, without waiting for the peer
+	work       time.Duration // local processing time of the last comparison
 }
 
 func newNeighbour(n *Network, id peer.ID) *neighbour {
@@ -46,7 +46,7 @@ func newNeighbour(n *Network, id peer.ID) *neighbour {
 	return b
 }
 
-// kick makes the neighbour compare soon.
+// kick schedules a comparison.
 func (b *neighbour) kick() {
 	select {
 	case b.wake <- struct{}{}:
@@ -54,8 +54,8 @@ func (b *neighbour) kick() {
 	}
 }
 
-// run compares at once, then on every change and every [haveInterval], but not more often than
-// every [compareDelay], and less and less often while nothing comes of it.
+// run compares frontiers immediately, then on every change and every [haveInterval]. It waits at
+// least [compareDelay] between comparisons and backs off while they yield nothing.
 func (b *neighbour) run() {
 	defer b.stop()
 	for {
@@ -74,7 +74,7 @@ func (b *neighbour) run() {
 			pause.Stop()
 			return
 		}
-		// A little earlier or later each time, so that neighbours do not fall into step.
+		// Add jitter so that neighbours do not synchronise.
 		idle := time.NewTimer(haveInterval - haveInterval/10 + rand.N(haveInterval/5))
 		select {
 		case <-b.wake:
@@ -96,7 +96,7 @@ func (b *neighbour) note(err error) {
 	}
 }
 
-// hear notes what the peer says it holds, and reports whether that is news.
+// hear records the peer's have message and reports whether its digest changed.
 func (b *neighbour) hear(h *have) (news bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -110,7 +110,7 @@ func (b *neighbour) hear(h *have) (news bool) {
 	return news
 }
 
-// have is what this node says to the neighbour in a comparison.
+// have returns the have message to send to this neighbour.
 func (b *neighbour) have(v *view) have {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -148,7 +148,7 @@ func (b *neighbour) status(own ledger.Hash) PeerInfo {
 	return s
 }
 
-// compare exchanges digests with the peer, and fetches what it has more.
+// compare exchanges digests with the peer and fetches the entries this node lacks.
 func (b *neighbour) compare() (err error) {
 	n := b.n
 	s, err := n.open(b.ctx, b.id)
@@ -167,7 +167,7 @@ func (b *neighbour) compare() (err error) {
 	}
 	s.until = time.Now().Add(rowsTime)
 	theirs, err := s.have(&own, b.rows)
-	if errors.Is(err, store.ErrOtherNetwork) && n.parties.news[b.id] != nil { // a party that was named, and has not joined yet
+	if errors.Is(err, store.ErrOtherNetwork) && n.parties.news[b.id] != nil { // a named party that has not joined yet
 		return err
 	}
 	if errors.Is(err, store.ErrOtherNetwork) || errors.Is(err, errFrame) {
@@ -186,7 +186,7 @@ func (b *neighbour) compare() (err error) {
 		n.standings.agrees(b.id)
 	}
 	if len(b.rows) > min(rememberedRows, fewRows+2*len(mine.Frontier)) {
-		b.rows = nil // nobody has signed them
+		b.rows = nil // too many unsigned rows to cache
 	}
 	if theirs.digest == own.digest {
 		return nil
@@ -205,15 +205,15 @@ func (b *neighbour) compare() (err error) {
 			return b.ctx.Err()
 		}
 	}
-	s.close(nil) // or the peer would lose patience with it while others are pulled from
+	s.close(nil) // an idle stream would time out while this peer waits for its turn
 	if err = b.fetch(w); errors.Is(err, errFrame) {
 		n.drop(b.id, err)
 	}
 	return err
 }
 
-// findMissing finds out what a peer has that this node lacks, and gets its evidence first. Of a peer that
-// is slow to say it, the rest counts as wanted.
+// findMissing determines which of the peer's entries this node lacks, fetching the peer's evidence
+// first. If the peer is too slow to list its rows, all remaining ranges are treated as missing.
 func (b *neighbour) findMissing(s *session, mine *view, theirs *answered) (*want, error) {
 	n, w := b.n, new(want)
 	claims := unansweredEvidence

@@ -21,7 +21,7 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Network is a node's part in its network. Its methods may be called concurrently.
+// Network is a node's connection to its peer-to-peer network. It is safe for concurrent use.
 type Network struct {
 	o       Options
 	host    host.Host
@@ -45,35 +45,35 @@ type Network struct {
 	received  received
 	reach     reach
 	parties   *parties
-	saving    sync.Mutex      // while what is remembered is written
-	recalled  []peer.AddrInfo // peers of earlier runs; set before start
+	saving    sync.Mutex      // held while the peers file is written
+	recalled  []peer.AddrInfo // peers saved by earlier runs; set before start
 	links     []*link
 	configure map[peer.ID]bool // configured peers; set before start
-	known     map[peer.ID]bool // these, and the parties of the network; set before start
-	arrived   chan struct{}    // wakes what sends visitors off
+	known     map[peer.ID]bool // configured peers and parties; set before start
+	arrived   chan struct{}    // signals a new connection, to trigger visitor eviction
 
 	viewing   viewing
 	serving   serving
 	standings *standings
-	turns     *turns // one at a time: what a pull brings decides what the next must
+	turns     *turns // one at a time, since each pull changes what the next must fetch
 	slowTurns *turns // for pulls that need disputed entries
 	progress  atomic.Pointer[Progress]
-	asking    atomic.Bool   // a neighbour is going to be asked for what parked entries wait for
-	retry     chan struct{} // wakes what puts parked entries into the ledger
-	verify    chan struct{} // wakes the check of signatures inside ranges
+	asking    atomic.Bool   // a sync for the dependencies of parked entries is scheduled
+	retry     chan struct{} // triggers a retry of parked entries
+	verify    chan struct{} // triggers deferred signature verification
 
-	quiet     quiet // about dropped peers
-	quietLies quiet // about origins that lied
+	quiet     quiet // for dropped peers
+	quietLies quiet // for Byzantine origins
 
 	mu         sync.Mutex
-	streams    int // that peers have open and are served, those known aside
+	streams    int // inbound streams being served, excluding those of known peers
 	neighbours map[peer.ID]*neighbour
-	met        []peer.AddrInfo       // configured since the start
-	dropped    map[peer.ID]time.Time // until when they stay so
+	met        []peer.AddrInfo       // peers configured after the start
+	dropped    map[peer.ID]time.Time // when each ban expires
 }
 
-// New joins a network and returns when the node listens. The error says which address cannot be
-// listened on, or which option is wrong.
+// New joins a network and returns once the node is listening. The error names the invalid option or
+// the address that could not be bound.
 func New(ctx context.Context, o Options) (*Network, error) {
 	if o.Store == nil || len(o.Key) != ed25519.PrivateKeySize {
 		return nil, errors.New("p2p: a store and a key are needed")
@@ -160,7 +160,7 @@ func (n *Network) start() error {
 	n.running.Go(n.followStore)
 	n.running.Go(n.parties.run)
 	n.running.Go(n.verifyLater)
-	n.VerifySoon() // what an earlier run left
+	n.VerifySoon() // finish verification left over from an earlier run
 	n.running.Go(func() { n.gossip.publish(n.ctx) })
 	n.running.Go(func() { n.intake.run(n.ctx) })
 	n.running.Go(func() { n.gossip.receive(n.ctx) })
@@ -175,9 +175,9 @@ func (n *Network) start() error {
 	return n.discover()
 }
 
-// Close leaves the network and returns when nothing of it runs any more. The store stays open.
+// Close leaves the network and waits for all its goroutines to exit. It does not close the store.
 func (n *Network) Close() error {
-	n.mu.Lock() // what starts something looks under mu whether the node is closing
+	n.mu.Lock() // code that starts goroutines checks for shutdown under mu
 	n.stop()
 	n.mu.Unlock()
 	for _, name := range syncProtocols {
@@ -199,8 +199,8 @@ func (n *Network) Close() error {
 // Host returns the libp2p host.
 func (n *Network) Host() host.Host { return n.host }
 
-// Append puts a record into this node's own log, once the own-head check allows it. A
-// [*NotReadyError] says why it does not. Other errors are those of [store.Store.Append].
+// Append appends a record to this node's own log. It returns a [*NotReadyError] if the own-head
+// check does not allow signing. Other errors come from [store.Store.Append].
 func (n *Network) Append(ctx context.Context, d *ledger.Draft) (store.Ack, error) {
 	if err := n.signing.check(); err != nil {
 		return store.Ack{}, err
@@ -208,7 +208,7 @@ func (n *Network) Append(ctx context.Context, d *ledger.Draft) (store.Ack, error
 	return n.store.Append(ctx, d)
 }
 
-// Submit is Append without the wait, for several records.
+// Submit is like Append, but takes several records and does not wait until they are durable.
 func (n *Network) Submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error) {
 	if err := n.signing.check(); err != nil {
 		return store.Pending{}, err
@@ -216,7 +216,7 @@ func (n *Network) Submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pe
 	return n.store.Submit(ctx, drafts...)
 }
 
-// followPeers keeps a neighbour for each connected node that has a place.
+// followPeers maintains a neighbour for each connected node that has a slot.
 func (n *Network) followPeers(events event.Subscription) {
 	defer func() { _ = events.Close() }()
 	notify := &network.NotifyBundle{ConnectedF: func(network.Network, network.Conn) {
@@ -249,8 +249,8 @@ func (n *Network) followPeers(events event.Subscription) {
 	}
 }
 
-// updateNeighbour makes a peer a neighbour if it is one now, or ends that. An event says what was so when it was
-// sent: since then the peer may have gone, or come back.
+// updateNeighbour adds or removes the neighbour for a peer. It checks the current connection state,
+// because the peer may have left or returned since the event was sent.
 func (n *Network) updateNeighbour(id peer.ID) {
 	connected := n.host.Network().Connectedness(id) == network.Connected
 	n.mu.Lock()
@@ -261,7 +261,7 @@ func (n *Network) updateNeighbour(id peer.ID) {
 	case n.neighbours[id] != nil || n.ctx.Err() != nil:
 	case n.outFor(id) > 0:
 		n.running.Go(func() { _ = n.host.Network().ClosePeer(id) })
-	case !n.known[id] && !n.isNode(id): // a visitor, or it has not said yet
+	case !n.known[id] && !n.isNode(id): // a visitor, or not identified yet
 	case !n.place(id):
 		n.end(id)
 	default:
@@ -272,7 +272,7 @@ func (n *Network) updateNeighbour(id peer.ID) {
 	}
 }
 
-// forget ends what is done with a neighbour. The caller holds mu.
+// forget stops and removes a neighbour. The caller holds mu.
 func (n *Network) forget(id peer.ID) {
 	if b := n.neighbours[id]; b != nil {
 		b.stop()
@@ -297,13 +297,13 @@ func (n *Network) allNeighbours() []*neighbour {
 	return all
 }
 
-// followStore does what is due when the ledger has changed: parked entries may join, and neighbours
-// hear of it, not more often than every changeDelay.
+// followStore reacts to ledger changes: it retries parked entries and notifies neighbours, at most
+// once per changeDelay.
 func (n *Network) followStore() {
 	changed, stop := n.store.Watch()
 	defer stop()
 	var tell, later <-chan time.Time
-	// Until when parked entries are not looked at. Looking must not take all of the time.
+	// Parked entries are not scanned before this time, which limits the CPU spent on them.
 	var rest time.Time
 	unpark := func() {
 		if wait := time.Until(rest); wait > 0 {
@@ -325,7 +325,7 @@ func (n *Network) followStore() {
 			unpark()
 		case <-changed:
 			unpark()
-			_, _ = n.signing.state() // entries of this node's log may have turned up
+			_, _ = n.signing.state() // entries of this node's own log may have arrived
 			if tell == nil {
 				tell = time.After(changeDelay)
 			}
@@ -341,7 +341,7 @@ func (n *Network) followStore() {
 	}
 }
 
-// verifyLater checks the signatures inside fetched ranges, which are not on the critical path.
+// verifyLater verifies the signatures inside fetched ranges, off the critical path.
 func (n *Network) verifyLater() {
 	for {
 		select {
@@ -362,15 +362,15 @@ func (n *Network) verifyLater() {
 			n.log.Error("signatures could not be checked", "error", err)
 		}
 		if again && n.store.Unverified() > 0 {
-			// Another log has a bad one too, or entries came by gossip after those that were being
-			// checked. Each check syncs the disk, so it waits for more of them.
+			// Another log also has a bad signature, or gossip delivered entries during
+			// verification. Each pass syncs the disk, so wait for more entries to accumulate.
 			time.AfterFunc(changeDelay, n.VerifySoon)
 		}
 	}
 }
 
-// VerifySoon wakes the check of signatures that ranges left unchecked. It is for ranges that were
-// taken by other ways than a pull.
+// VerifySoon triggers deferred signature verification. Call it after ingesting a range by any means
+// other than a pull.
 func (n *Network) VerifySoon() {
 	select {
 	case n.verify <- struct{}{}:
@@ -378,13 +378,13 @@ func (n *Network) VerifySoon() {
 	}
 }
 
-// drop ends the connection to a peer that sent what no honest node sends, and shuts it out.
+// drop disconnects and bans a peer that violated the protocol.
 func (n *Network) drop(id peer.ID, why error) {
 	n.shutOut(id, why)
 	_ = n.host.Network().ClosePeer(id)
 }
 
-// shutOut has a peer get no answers for [Options.DropTime].
+// ban refuses the peer's streams for [Options.DropTime].
 func (n *Network) shutOut(id peer.ID, why error) {
 	if more, ok := n.quiet.mayLog(); ok {
 		n.log.Warn("dropping a peer", "peer", id, "error", why, "others_dropped", more)
@@ -392,12 +392,12 @@ func (n *Network) shutOut(id peer.ID, why error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if len(n.dropped) >= limitedNames {
-		clear(n.dropped) // a peer with so many keys can come with another as well
+		clear(n.dropped) // an attacker with this many keys can simply use another
 	}
 	n.dropped[id] = time.Now().Add(n.o.DropTime)
 }
 
-// outFor returns how long a peer that was dropped still stays out. The caller holds mu.
+// banRemaining returns how much longer a dropped peer is banned. The caller holds mu.
 func (n *Network) outFor(id peer.ID) time.Duration {
 	until, ok := n.dropped[id]
 	if !ok {
@@ -410,7 +410,7 @@ func (n *Network) outFor(id peer.ID) time.Duration {
 	return max(left, 0)
 }
 
-// Overview returns a snapshot.
+// Overview returns a snapshot of the network's status.
 func (n *Network) Overview() Overview {
 	held := n.store.Held()
 	f := held.Frontier
@@ -449,7 +449,7 @@ func (n *Network) Overview() Overview {
 	return s
 }
 
-// Addrs returns the addresses under which others can dial this node, with its peer ID.
+// Addrs returns this node's dialable addresses, including its peer ID.
 func (n *Network) Addrs() []string {
 	var texts []string
 	for _, a := range n.host.Addrs() {
@@ -458,8 +458,7 @@ func (n *Network) Addrs() []string {
 	return texts
 }
 
-// Peers returns all neighbours and all configured peers that are not connected, configured ones
-// first.
+// Peers returns all neighbours and all disconnected configured peers. Configured peers come first.
 func (n *Network) Peers() []PeerInfo {
 	own := n.store.Frontier().Digest(n.genesis.Network())
 	all := n.absent()

@@ -14,29 +14,29 @@ import (
 	"github.com/libp2p/go-libp2p/core/protocol"
 )
 
-// Three languages went by the name /pyvnode/sync/1 before names stood for their bytes. Whoever
-// speaks one of the later two is understood, as long as the number of this run is kept from those
-// that write it as 16 bytes (before d408fb7). The first (8684926) asks for logs in another form, and
-// its nodes take an honest log for a lying one when it has the same content under two kinds. So
-// nothing is sent to such a node, by whatever way, but that it has to be upgraded.
+// Three wire formats shared the ID /pyvnode/sync/1 before protocol IDs were versioned strictly. The
+// later two are supported, provided that the run ID is not sent to nodes that encode it as 16 bytes
+// (before d408fb7). The first (8684926) requests logs in a different form, and its nodes mistake an
+// honest log for a Byzantine one if it has the same content under two kinds. Such a node is sent
+// nothing, on any protocol, except a request to upgrade.
 //
-// It has no name of its own and no other sign but one: in its comparisons it does not say which run
-// of a node this is. Others say so as soon as they are connected.
+// The only way to recognise the first format is that its have messages carry no run ID. Later
+// releases send one as soon as they connect.
 
-// Upgrade says which of two connected nodes has to be upgraded before they can work together.
+// Upgrade identifies which of two connected nodes must be upgraded before they can interoperate.
 type Upgrade string
 
-// The values of an [Upgrade]; it is empty for nodes that understand each other.
+// The values of an [Upgrade]. It is empty for compatible nodes.
 const (
-	UpgradePeer Upgrade = "peer" // the other one
-	UpgradeSelf Upgrade = "self" // this one
+	UpgradePeer Upgrade = "peer" // the peer must upgrade
+	UpgradeSelf Upgrade = "self" // this node must upgrade
 )
 
-// tellWait is how long a node may take to say which run it is.
+// runIDTimeout is how long a peer may take to send its run ID.
 const tellWait = 3 * time.Second
 
-// upgradeYours is what a node that is too old is told. Its operator finds it where that release shows
-// anything of the kind: beside its peers and links.
+// upgradeYours is sent to a node that is too old. That release displays it in its list of peers and
+// links.
 const upgradeYours = "your node is too old for this one, so neither takes anything from the other: upgrade pyvnode on your side"
 
 var (
@@ -45,7 +45,7 @@ var (
 	errNoNode = errors.New("it is no node: it speaks no protocol by which nodes compare what they hold")
 )
 
-// accord says whether a peer and this node understand each other. It is an error that says why not.
+// compatibility holds the reason why a peer is incompatible with this node, or nil.
 type accord struct{ error }
 
 var (
@@ -60,7 +60,7 @@ func (a accord) upgrade() Upgrade {
 	return map[accord]Upgrade{tooOld: UpgradePeer, tooNew: UpgradeSelf}[a]
 }
 
-// accordWith returns what is known so far.
+// compatibilityOf returns the peer's compatibility as far as it is known.
 func (n *Network) accordWith(id peer.ID) accord {
 	listed, _ := n.host.Peerstore().GetProtocols(id)
 	newest := 0
@@ -90,14 +90,14 @@ func (n *Network) accordWith(id peer.ID) accord {
 	return untold
 }
 
-// readsRuns reports whether a peer reads the number of a run as this node writes it. Of those that
-// speak the older protocol these are the releases that let cards vote.
+// readsRuns reports whether a peer understands this node's run ID encoding. Among peers on the
+// older protocol, those are the releases that support [CastProtocolID].
 func readsRuns(listed []protocol.ID) bool {
 	return slices.Contains(listed, ProtocolID) || slices.Contains(listed, OlderProtocolID) && slices.Contains(listed, CastProtocolID)
 }
 
-// agree returns nil once a peer is known to understand this node, and otherwise why it does not. A
-// peer of which that cannot be told yet gets a moment to say it.
+// checkCompatible returns nil if the peer is compatible, and otherwise the reason. If that is not
+// known yet, it waits briefly for the peer to identify itself.
 func (n *Network) agree(ctx context.Context, id peer.ID) error {
 	patience := time.NewTimer(tellWait)
 	defer patience.Stop()
@@ -122,7 +122,7 @@ func (n *Network) agree(ctx context.Context, id peer.ID) error {
 	return a.error
 }
 
-// setAccord notes whether the neighbour understands this node, and tells the operator if it does not.
+// setCompatibility records the neighbour's compatibility and logs a warning if it is incompatible.
 func (b *neighbour) setAccord(a accord) {
 	if b == nil {
 		return
@@ -142,20 +142,20 @@ func (b *neighbour) whoUpgrades() Upgrade {
 	return b.accord.upgrade()
 }
 
-// olderRun makes a number of a run that is written as bytes.
+// olderRun converts a run ID encoded as bytes to a number.
 func olderRun(data []byte) uint64 {
 	sum := sha256.Sum256(data)
 	return 1 + binary.BigEndian.Uint64(sum[:])%maxRunID
 }
 
-// refuses reports whether a peer is known not to understand this node.
+// incompatible reports whether the peer is known to be incompatible.
 func (n *Network) refuses(id peer.ID) bool {
 	b := n.neighbour(id)
 	return b != nil && b.whoUpgrades() != ""
 }
 
-// agreeing is a host that opens streams only to peers that understand this node. GossipSub gets it:
-// all that it sends goes over a stream that it opened.
+// compatHost is a host that opens streams only to compatible peers. It is passed to GossipSub,
+// which sends only on streams that it opened.
 type agreeing struct {
 	host.Host
 	n *Network

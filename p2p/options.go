@@ -16,44 +16,45 @@ import (
 // Options configure [New].
 type Options struct {
 	Store *store.Store
-	// Key is the node's identity, and what the store signs with if it may write.
+	// Key is the node's identity. The store signs with the same key if the node may write.
 	Key ed25519.PrivateKey
-	// Listen are multiaddrs such as /ip4/127.0.0.1/udp/0/quic-v1 and /ip4/127.0.0.1/tcp/0. When all
-	// are loopback, mDNS, DHT, relay and hole punching stay off.
+	// Listen lists multiaddrs such as /ip4/127.0.0.1/udp/0/quic-v1 and /ip4/127.0.0.1/tcp/0. If all
+	// are loopback addresses, mDNS, DHT, relaying and hole punching are disabled.
 	Listen []string
-	// Announce are multiaddrs under which others reach the node besides, such as that of a router.
+	// Announce lists additional multiaddrs at which the node is reachable, such as a router's.
 	Announce []string
-	// Peers are configured peers, from the peer list: dialled at start and again whenever they are
-	// gone, and protected.
+	// Peers are the configured peers from the peer list. They are dialled at start, redialled when
+	// disconnected, and never evicted.
 	Peers []peer.AddrInfo
-	// Links are peers to push entries to, with hop counts. They are configured peers too.
+	// Links are peers to which entries are pushed, with hop counts. They also count as configured
+	// peers.
 	Links []peer.AddrInfo
-	// Visits bounds the connections of those who are no nodes; zero lets a few in.
+	// Visits limits connections from clients that are not nodes. The zero value admits a few.
 	Visits Visits
-	// PeersFile is the file in which addresses of peers are remembered between runs; empty
-	// remembers none.
+	// PeersFile is the file that stores peer addresses between runs. If empty, none are stored.
 	PeersFile string
-	// MDNS finds nodes on the local network, DHT finds them through others.
+	// MDNS enables discovery on the local network. DHT enables discovery through other nodes.
 	MDNS, DHT bool
-	// Alone signs without asking others first for the newest entry of this node's own log.
+	// Alone skips the own-head check: the node signs without first asking peers for the newest
+	// entry of its own log.
 	Alone bool
-	// Restored says that the ledger comes from a backup, and nobody was asked since. Then a node that
-	// otherwise would have nobody to ask does not sign either, unless it is to be Alone.
+	// Restored indicates that the ledger was restored from a backup and no peer has confirmed it
+	// since. The node then refuses to sign even if it has no peers to ask, unless Alone is set.
 	Restored bool
-	// Confirmed is called when others have said how far this node's own log goes, and it may sign; may
-	// be nil.
+	// Confirmed, if not nil, is called when peers have confirmed the head of this node's log and it
+	// may sign.
 	Confirmed func()
-	// Confirmations is how many members or configured peers must have said what they hold of this
-	// node's own log before the first signature; 0 means 1.
+	// Confirmations is the number of members or configured peers that must report their head of
+	// this node's log before it signs. Zero means 1.
 	Confirmations int
 	Logger        *slog.Logger
-	// Metrics registers what is counted; nil counts for nobody.
+	// Metrics, if not nil, registers the metrics.
 	Metrics prometheus.Registerer
-	// DropTime is for how long a peer that sent what no honest node sends may not come back; 0
-	// means a minute.
+	// DropTime is how long a peer that violated the protocol is banned. Zero means one minute.
 	DropTime time.Duration
-	// Gater decides who may connect; nil lets everybody.
+	// Gater filters connections. If nil, all are allowed.
 	Gater connmgr.ConnectionGater
-	// Host replaces the host that New would make, in tests. It is closed with the network.
+	// Host, if not nil, replaces the host that New would create. It is meant for tests and is
+	// closed with the network.
 	Host host.Host
 }

@@ -9,27 +9,27 @@ import (
 	"pyvnode/ledger"
 )
 
-// parked holds arrivals that name what is not held yet. They are tried again when it is held. When
-// there are too many, they are thrown away: comparing frontiers brings them again.
+// parked buffers arrivals with missing dependencies and retries them when the dependency is stored.
+// When the buffer is full, arrivals are discarded and later fetched by sync.
 type parked struct {
 	mu      sync.Mutex
-	waiting map[ledger.Origin]*waited // by the log of the one missing entry that each waits for
+	waiting map[ledger.Origin]*waited // keyed by the log of the missing entry
 	origins map[ledger.Origin]*parkedLog
-	oldest  list.List // of *arrival, in the order in which they were parked
+	oldest  list.List // of *arrival, in parking order
 	bytes   int
 	entries int
 }
 
-// need is an entry that something waits for.
+// need identifies a missing dependency.
 type need struct {
 	origin ledger.Origin
 	seq    uint64
 	hash   ledger.Hash
 }
 
-// waited is what waits for entries of one log.
+// waitList holds the arrivals that are waiting for entries of one log.
 type waited struct {
-	row   ledger.Row // of the log, when it was last looked at; zero before
+	row   ledger.Row // the log's row at the last scan; zero before the first
 	needs map[need][]*arrival
 }
 
@@ -39,7 +39,7 @@ func newParked() *parked {
 	return &parked{waiting: map[ledger.Origin]*waited{}, origins: map[ledger.Origin]*parkedLog{}}
 }
 
-// add parks an arrival until an entry is held. It reports false when there is no room.
+// add parks an arrival until the missing entry is stored. It returns false if the buffer is full.
 func (p *parked) add(a *arrival, missing ledger.Citation) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -62,7 +62,7 @@ func (p *parked) add(a *arrival, missing ledger.Citation) bool {
 		w = &waited{needs: map[need][]*arrival{}}
 		p.waiting[missing.Origin] = w
 	}
-	w.row = ledger.Row{} // it may have joined since it was missed
+	w.row = ledger.Row{} // force a scan: the entry may have been stored in the meantime
 	a.need = need{missing.Origin, missing.Seq, missing.Hash}
 	if slices.ContainsFunc(w.needs[a.need], func(o *arrival) bool {
 		return len(o.run) == len(a.run) && o.run[len(o.run)-1].Hash == a.run[len(a.run)-1].Hash
@@ -80,7 +80,7 @@ func (p *parked) add(a *arrival, missing ledger.Citation) bool {
 	return true
 }
 
-// remove takes what waits for an entry out. The caller holds mu.
+// remove removes and returns the arrivals waiting for key. The caller holds mu.
 func (p *parked) remove(key need) []*arrival {
 	w := p.waiting[key.origin]
 	if w == nil {
@@ -104,8 +104,8 @@ func (p *parked) remove(key need) []*arrival {
 	return list
 }
 
-// expire throws away what was parked before a time, and everything else that waits for the same
-// entry. The caller holds mu.
+// expire discards the arrivals parked before the given time, along with all others waiting for the
+// same entries. The caller holds mu.
 func (p *parked) expire(before time.Time) {
 	for e := p.oldest.Front(); e != nil; e = p.oldest.Front() {
 		a := e.Value.(*arrival)
@@ -116,7 +116,7 @@ func (p *parked) expire(before time.Time) {
 	}
 }
 
-// after removes and returns what waits for one of some entries.
+// after removes and returns the arrivals waiting for any entry in run.
 func (p *parked) after(run []*ledger.Entry) (list []*arrival) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -129,8 +129,8 @@ func (p *parked) after(run []*ledger.Entry) (list []*arrival) {
 	return list
 }
 
-// ready removes and returns all for which what they waited for is held now. It looks only at logs
-// of which something has changed.
+// ready removes and returns the arrivals whose missing entry is now stored. It scans only logs that
+// have changed.
 func (p *parked) ready(row func(ledger.Origin) (ledger.Row, bool), held func(ledger.Citation) bool) []*arrival {
 	p.mu.Lock()
 	var keys []need

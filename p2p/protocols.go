@@ -7,56 +7,57 @@ import (
 	"github.com/libp2p/go-libp2p/core/protocol"
 )
 
-// All that nodes say to each other goes by one of these names. A name stands for its bytes: what
-// goes by it is never changed, since nodes of several releases run in one network. To say more, add
-// a field that older nodes pass over, or a new name beside the old one. Serve the old name as long as
-// a release that speaks only it may be about, and ask by the newest name that both sides know.
-// docs/formats.md has the rules and the bytes; scripts/releases runs released nodes beside today's.
+// These IDs cover all communication between nodes. The wire format behind an ID never changes,
+// because nodes of several releases share one network. To extend a protocol, add a field that older
+// nodes ignore, or add a new ID. Keep serving the old ID while a release that needs it may be in
+// use, and negotiate the newest ID that both sides support. docs/formats.md specifies the formats;
+// scripts/releases tests released nodes against the current one.
 const (
-	// ProtocolID is the protocol by which nodes compare what they hold and fetch what they lack.
+	// ProtocolID is the sync protocol, with which nodes compare frontiers and fetch missing
+	// entries.
 	ProtocolID = "/pyvnode/sync/2"
-	// OlderProtocolID is what releases before that speak: see older.go.
+	// OlderProtocolID is the sync protocol of earlier releases. See compat.go.
 	OlderProtocolID = "/pyvnode/sync/1"
-	// LinkProtocolID is the protocol of replication links: one side sends push frames (hops, 1 byte,
-	// and an entry), the other answers each with done, once the entry is durable there or held
-	// already, or with refused and a reason.
+	// LinkProtocolID is the protocol of replication links. One side sends push frames, each a
+	// one-byte hop count and an entry. The other replies to each with done, once the entry is
+	// durable, or with refused and a reason.
 	LinkProtocolID = "/pyvnode/link/1"
-	// GenesisProtocolID is the protocol by which a node gives any other the genesis document of its
-	// network. The side that opens a stream sends nothing, and gets the document, to the end of the
-	// stream. It is public, and known by its hash.
+	// GenesisProtocolID serves the network's genesis document to any peer. The client sends nothing
+	// and reads to the end of the stream. The document is public and identified by its hash.
 	GenesisProtocolID = "/pyvnode/genesis/1"
-	// PartiesProtocolID is the protocol by which nodes tell each other where the parties of their
-	// network are reached. Each side of a stream sends one JSON object: the side that opened it first.
+	// PartiesProtocolID exchanges the addresses of the network's parties. Each side sends one JSON
+	// object, the initiator first.
 	PartiesProtocolID = "/pyvnode/parties/1"
-	// CastProtocolID is the protocol by which cards vote: see package casting.
+	// CastProtocolID is the protocol for casting votes with voting cards. See package casting.
 	CastProtocolID = "/pyvnode/cast/1"
-	// BallotsProtocolID says that a node counts ballots by rules 3, those of motions. Nothing goes by it: nodes hear of
-	// it as of all names, when they connect.
+	// BallotsProtocolID advertises support for version 3 of the ballot rules, which adds motions.
+	// It carries no data: peers see it in the protocol list when they connect.
 	BallotsProtocolID = "/pyvnode/ballots/3"
-	// BooksProtocolID says likewise that a node counts books by rules 2, those with accounts for what is owed.
+	// BooksProtocolID likewise advertises support for version 2 of the book rules, which adds
+	// receivable and payable accounts.
 	BooksProtocolID = "/pyvnode/books/2"
-	// CosignProtocolID is the protocol by which checkpoints get signed: see package cosigning.
+	// CosignProtocolID is the protocol for cosigning checkpoints. See package cosign.
 	CosignProtocolID = "/pyvnode/cosign/1"
-	// InviteProtocolID is the protocol by which parties answer an invitation to a network that is not founded yet: see
-	// package founding.
+	// InviteProtocolID is the protocol with which parties answer an invitation to found a network.
+	// See package founding.
 	InviteProtocolID = "/pyvnode/invite/1"
-	// EarlierProtocolID is the protocol by which a node gets the ledger of the network that its own one succeeds. It sends the hash
-	// of that network, 32 bytes, and gets an entry file, or nothing.
+	// EarlierProtocolID fetches the ledger of a predecessor network. The client sends that
+	// network's 32-byte hash and receives an entry file or nothing.
 	EarlierProtocolID = "/pyvnode/earlier/1"
 
-	entriesTopic  = "/pyvnode/entries/1/"  // and the network in hex: runs of entries
-	evidenceTopic = "/pyvnode/evidence/1/" // likewise: evidence
+	entriesTopic  = "/pyvnode/entries/1/"  // runs of entries; followed by the network ID in hex
+	evidenceTopic = "/pyvnode/evidence/1/" // evidence; followed by the network ID in hex
 )
 
-// rulesProtocols are the names by which nodes hear what another one counts.
+// rulesProtocols advertise the counting rules that a node supports.
 var rulesProtocols = []protocol.ID{BallotsProtocolID, BooksProtocolID}
 
-// syncProtocols are the names by which this node compares, the one that it prefers first.
+// syncProtocols lists the supported sync protocols in order of preference.
 var syncProtocols = []protocol.ID{ProtocolID, OlderProtocolID}
 
 const syncName = "/pyvnode/sync/"
 
-// syncVersion is the number in the name of a protocol by which nodes compare; 0 if it is another.
+// syncVersion returns the version of a sync protocol ID, or 0 for any other protocol.
 func syncVersion(id protocol.ID) int {
 	number, ok := strings.CutPrefix(string(id), syncName)
 	if !ok {
@@ -69,7 +70,7 @@ func syncVersion(id protocol.ID) int {
 	return max(0, version)
 }
 
-// sameService reports whether two protocols are one thing in several versions.
+// sameService reports whether a and b are versions of the same protocol.
 func sameService(a, b protocol.ID) bool {
 	return a == b || syncVersion(a) > 0 && syncVersion(b) > 0
 }

@@ -13,22 +13,24 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// want is what a peer seems to have and this node lacks. Entries name entries of other logs, so
-// what is pulled must hold together: all that is missing is asked for at once, and comes in
-// canonical order, causes before effects. However little of it comes in a turn, that can be kept.
+// want describes the entries that a peer appears to have and this node lacks. Entries cite entries
+// of other logs, so a pull must be causally complete: everything missing is requested at once and
+// arrives in canonical order, causes before effects. Any prefix of the response can therefore be
+// stored.
 //
-// Few logs are named. Of many, ranges of origins are asked for, with what is held in them.
+// A few logs are named individually. Many logs are requested as origin ranges, with the local
+// position in each log of the range.
 type want struct {
-	logs    []ledger.Origin // in order, outside the ranges
-	ranges  []originRange   // in order
-	entries uint64          // about how many are missing
-	missing []ledger.Row    // some of the rows that promise them, at most [maxOthers]
-	other   []ledger.Row    // rows that do not go with what is held here, at most [maxOthers]
+	logs    []ledger.Origin // sorted; outside the ranges
+	ranges  []originRange   // sorted
+	entries uint64          // estimated number of missing entries
+	missing []ledger.Row    // a sample of the rows that are ahead, at most [maxOthers]
+	other   []ledger.Row    // rows that diverge from the local log, at most [maxOthers]
 }
 
 func (w *want) empty() bool { return len(w.logs) == 0 && len(w.ranges) == 0 }
 
-// over reports whether nothing that was wanted is missing any more, as far as that is known.
+// satisfied reports whether all wanted entries are known to be stored by now.
 func (w *want) over(n *Network) bool {
 	for i := range w.missing {
 		own, _ := n.store.Row(w.missing[i].Origin)
@@ -39,7 +41,7 @@ func (w *want) over(n *Network) bool {
 	return len(w.ranges) == 0 && len(w.logs) <= len(w.missing)
 }
 
-// missing returns how many entries a peer's row promises that are not held and not disputed here.
+// missing returns how many entries in the peer's row are neither stored nor disputed locally.
 func missing(own, theirs *ledger.Row) uint64 {
 	limit := theirs.Size()
 	if own.Frozen != nil {
@@ -48,7 +50,7 @@ func missing(own, theirs *ledger.Row) uint64 {
 	return limit - min(limit, own.Size())
 }
 
-// add takes account of the rows that a peer has in some ranges.
+// add compares the peer's rows in the given ranges with the local ones and records the differences.
 func (w *want) add(n *Network, rows []ledger.Row, ranges []originRange) {
 	var logs []ledger.Origin
 	for i := range rows {
@@ -84,14 +86,14 @@ func (w *want) addRanges(ranges []originRange) {
 	}
 }
 
-// pullRequest is a want as it is asked for.
+// pullRequest is a want resolved to log positions.
 type pullRequest struct {
 	view   *view
-	named  []logStart // in order
+	named  []logStart // sorted
 	ranges []originRange
 }
 
-// start returns the place from which a log is wanted; ok is false when it was not asked for.
+// start returns the position from which a log was requested. ok is false if it was not requested.
 func (p *pullRequest) start(o ledger.Origin) (s logStart, ok bool) {
 	if i, named := slices.BinarySearchFunc(p.named, o, func(s logStart, o ledger.Origin) int { return s.origin.Compare(o) }); named {
 		return p.named[i], true
@@ -107,7 +109,7 @@ func (p *pullRequest) start(o ledger.Origin) (s logStart, ok bool) {
 	return startOf(&row), true
 }
 
-// startOf returns the place from which more is wanted of a log.
+// startOf returns the position from which to request more of a log.
 func startOf(own *ledger.Row) logStart {
 	s := logStart{origin: own.Origin, size: own.Size(), head: own.Hash, before: newest}
 	if own.Frozen != nil {
@@ -116,8 +118,8 @@ func startOf(own *ledger.Row) logStart {
 	return s
 }
 
-// request makes what is to be asked for now out of a want. Another peer may have brought some of it
-// meanwhile.
+// request builds a pull request from the current state of the store, since another peer may have
+// delivered part of w in the meantime.
 func (n *Network) request(w *want) *pullRequest {
 	p := &pullRequest{view: n.view(), ranges: w.ranges}
 	for _, o := range w.logs {
@@ -128,7 +130,7 @@ func (n *Network) request(w *want) *pullRequest {
 	return p
 }
 
-// write sends the request, and returns how many starts of logs are in it.
+// write sends the request and returns the number of log positions in it.
 func (p *pullRequest) write(f *framer) (starts int, err error) {
 	body := make([]byte, 0, rowsFrame+logStartLen)
 	flush := func() {
@@ -167,7 +169,7 @@ func (p *pullRequest) write(f *framer) (starts int, err error) {
 	return starts, f.send(framePull, body)
 }
 
-// fetch pulls what is missing. If two histories of a log differ, it finds the first difference.
+// fetch pulls the missing entries and bisects any log on which the peer diverges.
 func (b *neighbour) fetch(w *want) error {
 	var pulled error
 	if !w.empty() {
@@ -185,12 +187,12 @@ func (b *neighbour) fetch(w *want) error {
 	return errors.Join(pulled, b.bisectAll(w.other))
 }
 
-// take pulls what is missing when it is the peer's turn, and returns the logs of which the peer has
-// another history.
+// take waits for the peer's turn and pulls the missing entries. It returns the logs on which the
+// peer diverges.
 func (b *neighbour) take(w *want) (other []ledger.Origin, err error) {
 	n := b.n
 	if err := n.store.Taking(); err != nil {
-		return nil, err // what comes could not be kept, and that is not the peer's fault
+		return nil, err // the store cannot accept entries, which is not the peer's fault
 	}
 	ctx, leave, err := n.turns.wait(b.ctx, b.id)
 	if err != nil {
@@ -204,7 +206,7 @@ func (b *neighbour) take(w *want) (other []ledger.Origin, err error) {
 	if !slowly {
 		return other, err
 	}
-	// A peer that is asked for disputed entries must not keep others from their turns.
+	// Fetching disputed entries is slow and must not block other peers' turns.
 	ctx, leave, err = n.slowTurns.wait(b.ctx, b.id)
 	if err != nil {
 		return nil, err
@@ -213,20 +215,20 @@ func (b *neighbour) take(w *want) (other []ledger.Origin, err error) {
 	return nil, b.takeSlowly(ctx, w)
 }
 
-// gained is what came of a turn.
+// pullStats records the yield of one turn.
 type gained struct {
 	*patience
-	bytes        int // that were taken
-	joined, held int // entries
+	bytes        int // received
+	joined, held int // new and already stored entries
 }
 
 func (g *gained) count(r store.Result) { g.joined, g.held = g.joined+r.Joined, g.held+r.Held }
 
-// note keeps account of a turn. If nothing more is wanted of the peer in the end, another one has
-// brought it meanwhile, and nothing is held against the peer.
+// note updates the peer's score after a turn. There is no penalty if another peer delivered the
+// wanted entries in the meantime.
 func (g *gained) note(n *Network, id peer.ID, w *want, failed error) {
 	if errors.Is(failed, store.ErrFailed) || errors.Is(failed, store.ErrClosed) || errors.As(failed, new(*store.SpaceError)) {
-		return // which is no peer's fault
+		return // not the peer's fault
 	}
 	worth := 0
 	if g.joined > 0 {
@@ -237,11 +239,11 @@ func (g *gained) note(n *Network, id peer.ID, w *want, failed error) {
 	}
 }
 
-// takeFast pulls what is missing, with several batches under way at once. It stops when something
-// cites what is not held, and then slowly is true.
+// takeFast pulls the missing entries with several batches in flight. If an entry cites a missing
+// entry, it stops and sets slowly.
 func (b *neighbour) takeFast(ctx context.Context, w *want) (other []ledger.Origin, slowly bool, err error) {
 	n := b.n
-	if w.over(n) { // another peer has brought it meanwhile
+	if w.over(n) { // another peer delivered the entries in the meantime
 		return nil, false, nil
 	}
 	request := n.request(w)
@@ -269,7 +271,7 @@ func (b *neighbour) takeFast(ctx context.Context, w *want) (other []ledger.Origi
 	_, failed := p.Close()
 	var missing *store.MissingError
 	if slowly = errors.As(failed, &missing); slowly {
-		s.close(errStopped) // what is still on its way is not wanted
+		s.close(errStopped) // discard the rest of the response
 		return nil, true, nil
 	}
 	g.note(n, b.id, w, errors.Join(failed, err))
@@ -280,9 +282,9 @@ func (b *neighbour) takeFast(ctx context.Context, w *want) (other []ledger.Origi
 	return other, false, err
 }
 
-// takeSlowly is for what cites disputed entries. It takes entry by entry, and gets what each cites
-// before it. Its turn is longer, because nothing of a branch is kept before its oldest entry is
-// found.
+// takeSlowly pulls entries that cite disputed entries. It stores them one by one, fetching each
+// one's dependencies first. Its turn is longer, because nothing of a branch can be stored until the
+// oldest entry is found.
 func (b *neighbour) takeSlowly(ctx context.Context, w *want) (err error) {
 	n := b.n
 	request := n.request(w)
@@ -291,7 +293,7 @@ func (b *neighbour) takeSlowly(ctx context.Context, w *want) (err error) {
 		return err
 	}
 	defer func() { s.close(err) }()
-	aside, err := n.open(ctx, b.id) // for disputed entries, while the pull goes on
+	aside, err := n.open(ctx, b.id) // second stream, for disputed entries
 	if err != nil {
 		return err
 	}
@@ -311,7 +313,7 @@ func (b *neighbour) takeSlowly(ctx context.Context, w *want) (err error) {
 		n.received.sync.add(result)
 		g.count(result)
 		if !errors.As(failed, &missing) {
-			return failed // most batches cite nothing of that kind
+			return failed // most batches cite no disputed entries
 		}
 		for _, e := range batch {
 			for range 1 + ledger.MaxSeen {
@@ -343,8 +345,8 @@ func (b *neighbour) takeSlowly(ctx context.Context, w *want) (err error) {
 	return err
 }
 
-// pull fetches what was asked for and gives it to take, batch by batch, until it returns an error.
-// It returns some logs that the peer cannot go on with, because its history of them is another one.
+// pull sends the request and passes each batch of the response to take, stopping if take fails. It
+// returns some of the logs that the peer cannot continue because its copy diverges.
 func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take func([]*ledger.Entry) error) (other []ledger.Origin, err error) {
 	n := b.n
 	done := uint64(0)
@@ -356,7 +358,7 @@ func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take 
 	var body []byte
 	asked, err := request.write(s.framer)
 	if err == nil {
-		// It looks all of them up first.
+		// Allow time for the peer to look up every position.
 		s.patience.waited -= time.Duration(asked) * time.Second / startsEachSecond
 		kind, body, err = s.answer()
 	}
@@ -365,7 +367,7 @@ func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take 
 		case frameEntry:
 			if err := p.addEntry(body); err != nil {
 				if !errors.Is(err, errFrame) {
-					n.drop(b.id, err) // it does not decode
+					n.drop(b.id, err) // the entry does not decode
 				}
 				return nil, err
 			}
@@ -396,22 +398,23 @@ func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take 
 		}
 	}
 	if len(p.batch) > 0 {
-		// Over a slow line it may be all that comes in a turn. The caller knows of take's errors.
+		// On a slow link a partial batch may be all that arrives in one turn. The caller tracks
+		// take's errors.
 		_ = take(p.batch)
 	}
 	return nil, err
 }
 
-// pulled is what has come of a pull.
+// pullResponse accumulates the response to a pull.
 type pulled struct {
 	request *pullRequest
-	next    map[ledger.Origin]uint64 // of each log of which something came, the entry that is due
-	batch   []*ledger.Entry          // that were not taken yet
-	bytes   int                      // of the batch
-	other   []ledger.Origin          // at most [maxOthers]
+	next    map[ledger.Origin]uint64 // next expected seq of each log received so far
+	batch   []*ledger.Entry          // entries not yet passed on
+	bytes   int                      // size of batch
+	other   []ledger.Origin          // diverging logs, at most [maxOthers]
 }
 
-// addEntry adds an entry to the batch, if it is the next of a log that was asked for.
+// addEntry adds an entry to the batch. It must be the next entry of a requested log.
 func (p *pulled) addEntry(body []byte) error {
 	if len(p.batch) == store.RangeEntries || p.bytes >= store.RangeBytes {
 		return fmt.Errorf("%w: a batch of more than %d entries or %d bytes", errFrame, store.RangeEntries, store.RangeBytes)
@@ -434,7 +437,7 @@ func (p *pulled) addEntry(body []byte) error {
 	return nil
 }
 
-// addOther notes a log with which the peer cannot go on.
+// addOther records a log on which the peer diverges.
 func (p *pulled) addOther(body []byte) error {
 	var o ledger.Origin
 	if len(body) != len(o) {
@@ -447,5 +450,5 @@ func (p *pulled) addOther(body []byte) error {
 	return nil
 }
 
-// errStopped says that a pull was ended here.
+// errStopped indicates that this node aborted a pull.
 var errStopped = errors.New("stopped taking entries")

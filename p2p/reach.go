@@ -12,14 +12,14 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 )
 
-// reach is what came of dialling configured peers that are not connected.
+// dialErrors records why disconnected configured peers could not be dialled.
 type reach struct {
 	mu     sync.Mutex
-	failed map[peer.ID]error // why the last attempt failed
+	failed map[peer.ID]error // error of the last attempt
 }
 
-// note notes how an attempt ended, and reports whether it is the first that failed since the peer
-// was connected last.
+// note records the result of a dial and reports whether it is the first failure since the peer was
+// last connected.
 func (r *reach) note(id peer.ID, err error) (first bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -47,7 +47,7 @@ func (r *reach) lastError(id peer.ID) string {
 	return ""
 }
 
-// absent returns the configured peers that are dialled and not connected.
+// absent returns the configured peers that are being dialled but are not connected.
 func (n *Network) absent() (all []PeerInfo) {
 	n.mu.Lock()
 	configured := slices.Concat(n.o.Peers, n.met)
@@ -65,8 +65,8 @@ func (n *Network) absent() (all []PeerInfo) {
 	return all
 }
 
-// tooSoon reports whether a dial failed only because another one failed a moment ago, which says
-// nothing new.
+// isDialBackoff reports whether a dial failed only because of libp2p's backoff after an earlier
+// failure.
 func tooSoon(err error) bool {
 	var dial *swarm.DialError
 	if !errors.As(err, &dial) || len(dial.DialErrors) == 0 {
@@ -80,8 +80,7 @@ func tooSoon(err error) bool {
 	return true
 }
 
-// oneLine is the message of an error on one line. Of a failed dial it says what came of each
-// attempt, of which libp2p writes a list.
+// oneLine formats an error on a single line. For a failed dial it lists the result of each attempt.
 func oneLine(err error) string {
 	var parts []string
 	var dial *swarm.DialError
@@ -99,8 +98,8 @@ func oneLine(err error) string {
 	return strings.Join(parts, "; ")
 }
 
-// Answers reports whether a node listens at an address and holds the key of the peer ID in it. A
-// node that asks for its own peer ID before it listens learns from it that its key is used
+// Answers reports whether a node with the given peer ID is listening at the address. Before it
+// starts listening, a node can probe its own ID this way to detect that its key is in use
 // elsewhere.
 func Answers(ctx context.Context, at peer.AddrInfo) bool {
 	h, err := NewClientHost()

@@ -6,25 +6,25 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Received counts the entries that have come from other nodes since the node started, by the way
-// they came. What was refused is not among them.
+// Received counts the entries received since the node started, by transport. Refused entries are
+// not counted.
 type Received struct {
 	Gossip Came `json:"gossip"`
 	Links  Came `json:"links"`
-	Sync   Came `json:"sync"` // by pulls and branches, after frontiers were compared
+	Sync   Came `json:"sync"` // pulls and branch requests
 }
 
-// Came counts entries. Copies of a gossip message are not among them, because GossipSub knows
-// messages again.
+// Came counts received entries. Duplicate gossip messages are not counted, because GossipSub
+// filters them out.
 type Came struct {
 	New  uint64 `json:"new"`
-	Held uint64 `json:"held"` // already: they came for nothing
+	Held uint64 `json:"held"` // entries that were already stored
 }
 
-// received is a [Received] that counts.
+// received is the atomic counterpart of [Received].
 type received struct{ gossip, links, sync cameCounts }
 
-// cameCounts is a [Came] that counts.
+// entryCounters is the atomic counterpart of [Came].
 type cameCounts struct{ new, held atomic.Uint64 }
 
 func (c *cameCounts) add(r store.Result) {

@@ -7,15 +7,15 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 )
 
-// scoreParams makes GossipSub turn away from peers that send what is invalid. After a few such
-// messages a peer is not listened to until they are forgotten. Nothing else is held against a peer,
-// since nodes on slow lines are honest too. Configured peers start with a credit.
+// scoreParams makes GossipSub penalise peers that send invalid messages. After a few, the peer is
+// ignored until the penalty decays. There are no other penalties, since honest nodes may be on slow
+// links. Configured peers get a bonus.
 func scoreParams(n *Network) (*pubsub.PeerScoreParams, *pubsub.PeerScoreThresholds) {
 	topic := func() *pubsub.TopicScoreParams {
 		return &pubsub.TopicScoreParams{
 			SkipAtomicValidation:           true,
 			TopicWeight:                    1,
-			TimeInMeshQuantum:              time.Second, // divided by, although its weight is zero
+			TimeInMeshQuantum:              time.Second, // used as a divisor even though its weight is zero
 			InvalidMessageDeliveriesWeight: -10,
 			InvalidMessageDeliveriesDecay:  pubsub.ScoreParameterDecay(time.Hour),
 		}
@@ -45,10 +45,10 @@ func scoreParams(n *Network) (*pubsub.PeerScoreParams, *pubsub.PeerScoreThreshol
 		}
 }
 
-// gossipParams are GossipSub's defaults but for two things, by which eight nodes on one machine
-// spend a third less on a message. A node forwards to four others instead of six. It tells them
-// that it has a message already only if that is shorter than to send the message twice. What gets
-// lost that way, comparing frontiers brings.
+// gossipParams returns GossipSub's defaults with two changes, which cut the cost per message by a
+// third for eight nodes on one machine. The mesh degree is four instead of six, and IDONTWANT is
+// sent only when that is cheaper than a duplicate message. Sync recovers any messages lost as a
+// result.
 func gossipParams() pubsub.GossipSubParams {
 	p := pubsub.DefaultGossipSubParams()
 	p.D, p.Dlo, p.Dhi, p.Dscore, p.Dout = 4, 3, 6, 3, 1

@@ -16,7 +16,7 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// serve answers one stream of the sync protocol.
+// serve handles one stream of the sync protocol.
 func (n *Network) serve(s network.Stream) {
 	leave, ok := n.enter(s)
 	if !ok {
@@ -53,7 +53,7 @@ func (n *Network) serve(s network.Stream) {
 			}
 			refused := errors.Is(err, errFrame) || errors.Is(err, errBusy) || errors.Is(err, errTooOld)
 			if refused && f.send(frameError, []byte(why)) == nil {
-				_ = s.Close() // a reset would overtake what was said
+				_ = s.Close() // a reset would discard the error frame
 			} else {
 				_ = s.Reset()
 			}
@@ -73,9 +73,9 @@ func (n *Network) serve(s network.Stream) {
 	}
 }
 
-// enter counts a stream among what Close waits for and ends. It refuses when the node is closing or
-// the peer has too many. Leave closes the stream: libp2p lists it, and it counts against the peer,
-// until this side has done so, whatever the other side did.
+// enter registers an inbound stream so that Close can reset it and wait for its handler. It refuses
+// the stream if the node is closing or the peer has too many. leave closes the stream, which counts
+// against the peer until this side has closed it, whatever the peer does.
 func (n *Network) enter(s network.Stream) (leave func(), ok bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -113,7 +113,7 @@ func (n *Network) enter(s network.Stream) (leave func(), ok bool) {
 	}, true
 }
 
-// cost is what a question takes from the peer's bucket: at least about what it costs to answer.
+// cost returns the token cost of a request, a rough upper bound on the work of serving it.
 func cost(kind frameKind, body []byte) int {
 	switch kind {
 	case frameHave, frameEvidence:
@@ -128,13 +128,13 @@ func cost(kind frameKind, body []byte) int {
 	return 1
 }
 
-// answering is one stream of the sync protocol on which a peer asks.
+// serverStream is the server side of a sync stream.
 type answering struct {
 	*framer
 	n    *Network
 	s    network.Stream
 	from peer.ID
-	pull *servedPull // that is being asked for
+	pull *servedPull // the pull request being received
 }
 
 func (a *answering) answer(kind frameKind, body []byte) error {
@@ -191,7 +191,7 @@ func (n *Network) answerHave(a *answering, body []byte) error {
 		}
 	}
 	if n.neighbour(from) == nil {
-		n.updateNeighbour(from) // or what it says now would be lost
+		n.updateNeighbour(from) // otherwise this have message would be lost
 	}
 	mine := n.view()
 	n.history.note(mine)
@@ -217,8 +217,8 @@ func (n *Network) answerHave(a *answering, body []byte) error {
 	return f.flush()
 }
 
-// writeHeld says what is held: what has changed since a frontier that the peer knows, all rows if
-// they are few, or an outline.
+// writeHeld sends the local frontier: the changes since a frontier that the peer knows, all rows if
+// there are few, or an outline.
 func (n *Network) writeHeld(f *framer, mine *view, known *ledger.Hash) error {
 	if known != nil {
 		if changed, ok := n.history.changes(mine.Frontier, *known); ok && len(changed) <= fewRows {
@@ -231,8 +231,8 @@ func (n *Network) writeHeld(f *framer, mine *view, known *ledger.Hash) error {
 	return f.writeOutline(mine.outline())
 }
 
-// answerRows sends the rows in ranges, or the first of them. A peer that does not read them holds
-// no more of this node's memory than their bytes.
+// answerRows sends the first page of rows in the ranges. A peer that does not read them pins only
+// their encoded bytes.
 func (n *Network) answerRows(f *framer, ranges []originRange) error {
 	v := n.view()
 	var list []ledger.Row
@@ -252,16 +252,17 @@ func (n *Network) answerRows(f *framer, ranges []originRange) error {
 	return f.flush()
 }
 
-// serving bounds the pulls that are answered at once.
+// pullLimiter limits the pulls served concurrently.
 type serving struct {
 	mu     sync.Mutex
-	logs   int           // of all of them
-	others chan struct{} // places for peers that are no neighbours
+	logs   int           // total across all pulls
+	others chan struct{} // slots for peers that are not neighbours
 }
 
 func newServing() serving { return serving{others: make(chan struct{}, servedPulls)} }
 
-// reserve asks for room for logs. There is room for one pull, however long.
+// reserve reserves capacity for the given number of logs. A reservation of any size succeeds if
+// nothing else is reserved.
 func (s *serving) reserve(logs int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -280,22 +281,22 @@ func (s *serving) release(logs int) {
 
 var errBusy = errors.New("busy with other pulls; ask again later")
 
-// servedPull is what a peer asks for in one or more frames, in order of origins.
+// servedPull is a peer's pull request, received in one or more frames sorted by origin.
 type servedPull struct {
 	n     *Network
 	from  peer.ID
 	place chan struct{}
-	ends  time.Time // when all of it must have been asked for
+	ends  time.Time // deadline for the complete request
 	view  *view
 	merge *store.Merge
-	logs  int             // that are reserved
-	other []ledger.Origin // of which the peer has another history
-	open  *originRange    // what is left of the last range
-	next  ledger.Origin   // no less may come next
-	done  bool            // nothing may come next
+	logs  int             // reserved in pullLimiter
+	other []ledger.Origin // logs on which the peer diverges
+	open  *originRange    // remainder of the last range
+	next  ledger.Origin   // lowest origin allowed next
+	done  bool            // no further origin is allowed
 }
 
-// answerPull takes a part of a pull. The last part is answered.
+// answerPull handles one frame of a pull request and responds after the last.
 func (a *answering) answerPull(kind frameKind, body []byte) (err error) {
 	if a.pull == nil {
 		if a.pull, err = a.n.servePull(a.from); err != nil {
@@ -335,7 +336,7 @@ func (a *answering) endPull() {
 	}
 }
 
-// servePull waits for a place to answer a peer's pull.
+// servePull waits for a slot to serve a peer's pull.
 func (n *Network) servePull(from peer.ID) (*servedPull, error) {
 	place := n.serving.others
 	if b := n.neighbour(from); b != nil {
@@ -368,8 +369,7 @@ func (p *servedPull) addRange(r originRange) error {
 	return nil
 }
 
-// closeRange adds what there is of the open range before an origin, or all of it before the zero
-// one.
+// closeRange adds the logs of the open range that precede before, or all of them if before is zero.
 func (p *servedPull) closeRange(before ledger.Origin) error {
 	if p.open == nil {
 		return nil
@@ -416,8 +416,8 @@ func (p *servedPull) addStart(s *logStart) error {
 	return p.addLog(s.origin, s.size, s.before)
 }
 
-// addLog adds what is held of a log from one entry on, and before another one. Only entries whose
-// signatures were checked are sent.
+// addLog adds the entries of a log with size ≤ seq < before to the response. Only entries with
+// verified signatures are sent.
 func (p *servedPull) addLog(o ledger.Origin, size, before uint64) error {
 	if o == p.n.own {
 		p.n.signing.serves(p.from, size)
@@ -433,8 +433,7 @@ func (p *servedPull) addLog(o ledger.Origin, size, before uint64) error {
 	return nil
 }
 
-// sendPull sends what was asked for in canonical order, so that each entry comes after those it
-// names.
+// sendPull sends the requested entries in canonical order, so that each follows its dependencies.
 func (n *Network) sendPull(s network.Stream, f *framer, p *servedPull) error {
 	ctx, stop := context.WithCancel(n.ctx)
 	defer stop()
@@ -475,7 +474,7 @@ func (n *Network) sendPull(s network.Stream, f *framer, p *servedPull) error {
 			credit++
 		}
 	}
-	// A peer may have asked for more than there was. That comes before its next question.
+	// Drain the peer's outstanding more frames, which precede its next request.
 	if err := f.send(frameEnd, nil); err != nil {
 		return err
 	}
@@ -509,8 +508,8 @@ func (n *Network) answerStatement(f *framer, p place) error {
 	return f.send(frameStatement, appendStatement(nil, e.Entry))
 }
 
-// answerBranch sends an entry and, while they are disputed, those before it: as many as were asked
-// for, unless they are longer than a batch.
+// answerBranch sends an entry and its disputed predecessors, up to the requested count or the batch
+// size.
 func (n *Network) answerBranch(f *framer, q branchQuery) error {
 	ref, hash, bytes := store.Ref{Origin: q.origin, Seq: q.seq}, q.hash, 0
 	for count := range q.count {
@@ -519,7 +518,7 @@ func (n *Network) answerBranch(f *framer, q branchQuery) error {
 			return f.send(frameNone, nil)
 		}
 		if err != nil {
-			return err // whose predecessor is held too
+			return err // predecessors of a stored entry are always stored
 		}
 		if bytes += e.Len(); count > 0 && bytes > store.RangeBytes {
 			break

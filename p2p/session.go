@@ -14,25 +14,24 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// session is a stream on which this node asks.
+// session is the client side of a sync stream.
 type session struct {
 	*framer
 	s         network.Stream
-	readsRuns bool      // the peer reads the number of a run
-	patience  *patience // while others wait for the end of this session; otherwise nil
-	until     time.Time // when all must have been said; zero for no such time
+	readsRuns bool      // the peer understands run IDs
+	patience  *patience // nil unless the session holds a pull turn
+	until     time.Time // overall deadline; zero for none
 }
 
-// patience is how long a peer may still make this node wait, while other peers wait for their
-// turns. It is [pullPatience] at first, and as much again for each [pullPace] bytes that come. Only
-// the waiting counts, not what this node does meanwhile. While others do wait, it is
-// [crowdPatience].
+// waitBudget limits how long a peer may stall during its turn. The budget is [pullPatience], or
+// [crowdPatience] while other peers are waiting, and is replenished by pullPatience for every
+// [pullPace] bytes received. Only time spent waiting for the peer counts, not local processing.
 type patience struct {
 	turns       *turns
 	waited, all time.Duration
 }
 
-// deadline is when the peer must have answered.
+// deadline returns the time by which the peer must respond.
 func (p *patience) deadline(now time.Time) time.Time {
 	if p == nil {
 		return now.Add(ioTimeout)
@@ -44,7 +43,7 @@ func (p *patience) deadline(now time.Time) time.Time {
 	return now.Add(most - p.waited)
 }
 
-// brought notes that something came.
+// record accounts for received bytes and the time spent waiting for them.
 func (p *patience) brought(bytes int, waited time.Duration) {
 	if p != nil {
 		p.waited = max(0, p.waited+waited-pullPatience*time.Duration(bytes)/pullPace)
@@ -53,7 +52,7 @@ func (p *patience) brought(bytes int, waited time.Duration) {
 }
 
 func (n *Network) open(ctx context.Context, id peer.ID) (*session, error) {
-	if n.accordWith(id) != noNode { // which the attempt finds out itself
+	if n.accordWith(id) != noNode { // for noNode, NewStream reports the error
 		if err := n.agree(ctx, id); err != nil {
 			return nil, err
 		}
@@ -66,7 +65,7 @@ func (n *Network) open(ctx context.Context, id peer.ID) (*session, error) {
 	return &session{framer: newFramer(s), s: s, readsRuns: readsRuns(listed)}, nil
 }
 
-// close ends the session. After an error the other side need not finish either.
+// close ends the session. If err is not nil, it resets the stream so that the peer can stop too.
 func (s *session) close(err error) {
 	if err != nil {
 		_ = s.s.Reset()
@@ -75,7 +74,7 @@ func (s *session) close(err error) {
 	_ = s.s.Close()
 }
 
-// ask sends a question and returns the first frame of the answer.
+// ask sends a request and returns the first frame of the response.
 func (s *session) ask(kind frameKind, body []byte) (frameKind, []byte, error) {
 	_ = s.s.SetDeadline(time.Now().Add(ioTimeout))
 	if err := s.send(kind, body); err != nil {
@@ -106,15 +105,15 @@ func (s *session) answer() (frameKind, []byte, error) {
 
 func unexpected(kind frameKind) error { return fmt.Errorf("%w: unexpected kind %d", errFrame, kind) }
 
-// answered is what a peer says it holds: nothing more if the digests are equal, all its rows if
-// they are few, or its outline.
+// haveResponse describes a peer's frontier: just the digest if it matches, all rows if there are
+// few, or an outline.
 type answered struct {
 	have
 	rows    ledger.Frontier
 	outline []chunk
 }
 
-// have exchanges digests, and returns what the peer holds unless the digests are equal.
+// have exchanges digests and, if they differ, returns the peer's rows or outline.
 func (s *session) have(own *have, known ledger.Frontier) (a answered, err error) {
 	kind, body, err := s.ask(frameHave, own.append(nil))
 	if err != nil {
@@ -156,7 +155,7 @@ func (s *session) have(own *have, known ledger.Frontier) (a answered, err error)
 	return a, nil
 }
 
-// readRows reads an answer of at most so many rows, of which the first frame has come.
+// readRows reads a response of up to most rows, given its first frame.
 func (s *session) readRows(kind frameKind, body []byte, most int) (list []ledger.Row, changes, cut bool, err error) {
 	size := 0
 	for first := true; ; first = false {
@@ -218,7 +217,8 @@ func (s *session) readOutline(body []byte) (all []chunk, err error) {
 	return all, nil
 }
 
-// page asks for the rows in ranges, and returns those that came and the ranges that are left.
+// page requests the rows in ranges. It returns the rows received, the ranges they cover and the
+// remaining ranges.
 func (s *session) page(ranges []originRange) (rows ledger.Frontier, asked, left []originRange, err error) {
 	asked, left = ranges[:min(len(ranges), maxRanges)], ranges[min(len(ranges), maxRanges):]
 	kind, body, err := s.ask(frameRows, appendRanges(nil, asked))
@@ -233,7 +233,7 @@ func (s *session) page(ranges []originRange) (rows ledger.Frontier, asked, left 
 	if err := rows.Check(); err != nil {
 		return nil, nil, nil, fmt.Errorf("%w: %w", errFrame, err)
 	}
-	at := 0 // the range that rows are in
+	at := 0 // index of the current range
 	for i := range rows {
 		for at < len(asked) && !asked[at].holds(rows[i].Origin) {
 			at++
@@ -260,8 +260,8 @@ func (s *session) page(ranges []originRange) (rows ledger.Frontier, asked, left 
 	return rows, asked, append(rest, left...), nil
 }
 
-// frontier returns all rows of a peer. It asks only for those that are not in mine, which may be
-// nil. It takes up to [clientRows] of them: it is for audits and configured peers.
+// frontier returns the peer's complete frontier, requesting only rows that differ from mine, which
+// may be nil. It accepts up to [clientRows] rows and is meant for audits and configured peers.
 func (s *session) frontier(own *have, mine *view) (have, ledger.Frontier, error) {
 	if mine == nil {
 		mine = &view{Held: new(store.Held), network: own.network}
@@ -304,7 +304,7 @@ func (s *session) frontier(own *have, mine *view) (have, ledger.Frontier, error)
 	return a.have, append(all, mine.rows(originRange{from: from})...), nil
 }
 
-// after returns the origin after another.
+// after returns the successor of o in sort order.
 func after(o ledger.Origin) ledger.Origin {
 	for i := len(o) - 1; i >= 0; i-- {
 		if o[i]++; o[i] != 0 {
@@ -314,7 +314,7 @@ func after(o ledger.Origin) ledger.Origin {
 	return o
 }
 
-// statement asks for the signed header of an entry; nil when the peer does not hold one there.
+// statement requests the signed header of an entry. It returns nil if the peer has no such entry.
 func (s *session) statement(o ledger.Origin, seq uint64) (*ledger.Entry, error) {
 	p := place{origin: o, seq: seq}
 	kind, body, err := s.ask(frameStatement, p.append(nil))

@@ -13,29 +13,29 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// signing is the own-head check: no node forks itself by accident. A directory that was put back
-// from an old backup, or copied, does not know what was signed with its key since. To go on signing
-// would be a fork. So before the first signature after a start, a node asks others for the newest
-// entry of its own log that they hold, and fetches what it lacks.
+// headCheck is the own-head check, which keeps a node from forking its own log by accident. A data
+// directory that was copied or restored from a backup lacks the entries signed since, so signing
+// from it would equivocate. Before its first signature after a start, a node therefore asks its
+// peers for the newest entry of its own log and fetches any that are missing.
 //
-// An entry with this node's signature is proof, whichever peer shows it, and no vote overrides it:
-// the store keeps the newest one as its floor and signs nothing until that is held
-// ([store.Store.NoteSigned]). That there is nothing newer cannot be proved. For that there are only
-// votes: of the members, cosigners and configured peers. A peer that holds nothing of a log that
-// has entries here knows nothing about it. Such a vote counts only together with a majority.
+// An entry with this node's signature is proof, whichever peer presents it, and no vote overrides
+// it. The store records the newest one and signs nothing until it has that entry
+// ([store.Store.NoteSigned]). The absence of a newer entry cannot be proved, so it is decided by
+// the votes of members, cosigners and configured peers. A peer that has none of a non-empty log
+// knows nothing about it, so its vote counts only as part of a majority.
 type signing struct {
 	n      *Network
 	wanted int
-	others map[peer.ID]bool // whose votes count; set before start
+	others map[peer.ID]bool // peers whose votes count; set before start
 
 	mu       sync.Mutex
 	stage    SigningState
 	why      string
 	asking   map[peer.ID]bool
-	knows    map[peer.ID]bool // that hold of this node's log what is held here, and nothing newer
-	none     map[peer.ID]bool // that held nothing of it when first asked: more they have from here
+	knows    map[peer.ID]bool // peers that hold part or all of the local log and nothing newer
+	none     map[peer.ID]bool // peers that had none of the log when first asked, so any entries came from here
 	settling bool
-	returned uint64 // how many own entries had come from elsewhere when the votes began
+	returned uint64 // own entries received from peers when voting began
 }
 
 func newSigning(n *Network) *signing {
@@ -65,12 +65,12 @@ func newSigning(n *Network) *signing {
 	return s
 }
 
-// nobodyToAsk reports whether nobody else has a reason to hold this node's log.
+// nobodyToAsk reports whether no other node can be expected to hold this node's log.
 func (s *signing) nobodyToAsk() bool {
 	return len(s.others) == 0 && !s.n.genesis.Open && !s.n.o.Restored
 }
 
-// wait begins to wait for votes. The caller holds mu.
+// wait starts a new round of voting. The caller holds mu.
 func (s *signing) wait() {
 	clear(s.knows)
 	s.stage = SigningWaiting
@@ -94,7 +94,7 @@ func (s *signing) state() (SigningState, string) {
 	return SigningReady, ""
 }
 
-// MaySign returns nil, or a [*NotReadyError].
+// MaySign returns nil if the node may sign, and a [*NotReadyError] otherwise.
 func (n *Network) MaySign() error {
 	if err := n.signing.check(); err != nil {
 		return err
@@ -102,8 +102,8 @@ func (n *Network) MaySign() error {
 	return nil
 }
 
-// check returns why this node does not sign, or nil. Evidence against its log ends signing, however
-// it came into the ledger.
+// check returns the reason why this node may not sign, or nil. Any stored evidence against its log
+// stops signing.
 func (s *signing) check() *NotReadyError {
 	ev := s.n.store.EvidenceOf(s.n.own)
 	s.mu.Lock()
@@ -118,9 +118,9 @@ func (s *signing) check() *NotReadyError {
 	return nil
 }
 
-// followOwnLog follows what the ledger says of this node's log: entries of it that turned up from
-// elsewhere, or are known to exist. An earlier run signed them, unless this one has signed too:
-// then somebody else has this node's key. The caller holds mu.
+// followOwnLog updates the state when entries of this node's log arrive from peers or are known to
+// exist. Such entries were signed by an earlier run, unless this run has also signed, in which case
+// another node has the same key. The caller holds mu.
 func (s *signing) followOwnLog() {
 	own := s.n.store.OwnLog()
 	turnedUp := own.Returned > s.returned
@@ -155,14 +155,14 @@ func (s *signing) followOwnLog() {
 func (s *signing) enough() bool {
 	none := len(s.none)
 	if row, _ := s.n.store.Row(s.n.own); row.Size() == 0 {
-		return len(s.knows)+none >= s.wanted || s.nobodyToAsk() // nothing is what is held here too
+		return len(s.knows)+none >= s.wanted || s.nobodyToAsk() // the local log is empty too
 	}
 	return len(s.knows) >= s.wanted || s.nobodyToAsk() ||
 		len(s.knows)+none >= s.wanted && len(s.knows)+none > len(s.others)/2
 }
 
-// waitForNewerEntries gives all connected peers whose votes count the time to show something newer, then lets
-// this node sign.
+// waitForNewerEntries gives all connected voting peers time to present a newer entry, then enables
+// signing.
 func (s *signing) waitForNewerEntries() {
 	begin := time.Now()
 	for pause := settleTime; ; pause = settleStep {
@@ -203,8 +203,7 @@ func (s *signing) answered(id peer.ID) bool {
 	return s.knows[id] || s.none[id]
 }
 
-// serves notes that a peer asks for this node's log from its beginning, which says that it held
-// nothing of it.
+// serves records that a peer requested this node's log from the beginning, and so had none of it.
 func (s *signing) serves(id peer.ID, size uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -213,8 +212,8 @@ func (s *signing) serves(id peer.ID, size uint64) {
 	}
 }
 
-// heard is called after each comparison with a neighbour, before what it has more is fetched. While
-// nothing is signed, every neighbour is asked: an entry is proof whichever peer has it.
+// heard is called after each comparison with a neighbour, before any entries are fetched. Until the
+// first signature every neighbour is asked, because an entry is proof whichever peer has it.
 func (s *signing) heard(b *neighbour) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -237,7 +236,7 @@ func (s *signing) heard(b *neighbour) {
 	})
 }
 
-// ask lets a neighbour say which entry of this node's log is the newest it holds.
+// ask asks a neighbour for its newest entry of this node's log.
 func (s *signing) ask(b *neighbour) (err error) {
 	n := s.n
 	session, err := n.open(b.ctx, b.id)
@@ -271,11 +270,11 @@ func (s *signing) ask(b *neighbour) (err error) {
 	if err != nil {
 		return err
 	}
-	b.kick() // the next comparison fetches it, and asks again
+	b.kick() // the next comparison fetches the entry and asks again
 	return nil
 }
 
-// NotReadyError says why a node does not sign yet, and what to do.
+// NotReadyError explains why a node may not sign and what to do about it.
 type NotReadyError struct {
 	State SigningState
 	Why   string

@@ -10,8 +10,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 )
 
-// turns lets a few peers at a time be pulled from. Next is the peer of which most is to be
-// expected. A turn ends only if others wait.
+// turns schedules pulls so that only a few run at a time. The peer with the best score goes next. A
+// turn is preempted only if other peers are waiting.
 type turns struct {
 	length    time.Duration
 	standings *standings
@@ -36,8 +36,8 @@ func newTurns(places int, length time.Duration, s *standings) *turns {
 	return &turns{length: length, standings: s, free: places, holders: map[*turn]bool{}}
 }
 
-// wait returns when it is a peer's turn, with a context that ends with the turn. The turn must be
-// left.
+// wait blocks until it is the peer's turn and returns a context that is cancelled when the turn
+// ends. The caller must call leave.
 func (t *turns) wait(ctx context.Context, id peer.ID) (_ context.Context, leave func(), err error) {
 	t.mu.Lock()
 	if t.free > 0 {
@@ -62,7 +62,7 @@ func (t *turns) wait(ctx context.Context, id peer.ID) (_ context.Context, leave 
 					return nil, nil, ctx.Err()
 				}
 			}
-			t.next() // it was its turn already
+			t.next() // the turn was already granted; pass it on
 			return nil, nil, ctx.Err()
 		}
 		t.mu.Lock()
@@ -88,14 +88,14 @@ func (t *turns) wait(ctx context.Context, id peer.ID) (_ context.Context, leave 
 	}, nil
 }
 
-// crowded reports whether others wait.
+// crowded reports whether any peer is waiting.
 func (t *turns) crowded() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return len(t.waiting) > 0
 }
 
-// next passes a free place on. The caller holds mu.
+// next hands a free slot to the next peer. The caller holds mu.
 func (t *turns) next() {
 	if len(t.waiting) == 0 {
 		t.free++
@@ -106,7 +106,7 @@ func (t *turns) next() {
 	t.waiting = append(t.waiting[:best], t.waiting[best+1:]...)
 }
 
-// standings remember what came of the turns of peers, also of those that have left.
+// pullScores tracks how useful each peer's turns have been, including for disconnected peers.
 type standings struct {
 	trusted map[peer.ID]bool
 
@@ -114,22 +114,22 @@ type standings struct {
 	all map[peer.ID]*standing
 }
 
-// standing says what came of a peer's turns.
+// pullScore summarises one peer's turns.
 type standing struct {
-	fruitless int           // turns of which nothing came, since something did
-	owed      time.Duration // how long it made this node wait, less what the entries that joined are worth
+	fruitless int           // consecutive turns that yielded nothing
+	owed      time.Duration // time spent waiting for the peer, less a credit for new entries
 }
 
 func newStandings(trusted map[peer.ID]bool) *standings {
 	return &standings{trusted: trusted, all: map[peer.ID]*standing{}}
 }
 
-// of returns a peer's standing. The caller holds mu.
+// of returns a peer's score. The caller holds mu.
 func (s *standings) of(id peer.ID) *standing {
 	p := s.all[id]
 	if p == nil {
 		if len(s.all) >= limitedNames {
-			clear(s.all) // a peer with so many keys can come with another as well
+			clear(s.all) // an attacker with this many keys can simply use another
 		}
 		p = new(standing)
 		s.all[id] = p
@@ -137,8 +137,8 @@ func (s *standings) of(id peer.ID) *standing {
 	return p
 }
 
-// best returns which of several peers is next: the one that has had the fewest fruitless turns
-// since a fruitful one, then the one that owes least, then a configured peer, then any.
+// best returns the index of the peer to schedule next. It prefers the fewest consecutive fruitless
+// turns, then the lowest penalty, then configured peers, and breaks ties randomly.
 func (s *standings) best(count int, id func(int) peer.ID) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -163,7 +163,7 @@ func trust(yes bool) int {
 	return 0
 }
 
-// note takes account of a turn: how long the peer let this node wait, and how many bytes joined.
+// note records a turn: the time spent waiting for the peer and the bytes of new entries.
 func (s *standings) note(id peer.ID, waited time.Duration, joined int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -176,7 +176,7 @@ func (s *standings) note(id peer.ID, waited time.Duration, joined int) {
 	p.owed = min(max(0, p.owed+waited-pullPatience*time.Duration(joined)/pullPace), mostOwed)
 }
 
-// agrees notes that a peer holds the same as this node.
+// agrees records that the peer's frontier matches the local one.
 func (s *standings) agrees(id peer.ID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -185,7 +185,7 @@ func (s *standings) agrees(id peer.ID) {
 	}
 }
 
-// pause returns how long a peer is left alone after the turns of which nothing came.
+// pause returns the peer's backoff after fruitless turns.
 func (s *standings) pause(id peer.ID) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()

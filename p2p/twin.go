@@ -8,33 +8,33 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 )
 
-// Two nodes that run with one key (a copied directory) do not meet: each takes the other for
-// itself. But a third that both are connected to hears them in turn under one name. So a node says
-// whenever it asks for a comparison which run of it this is, a random number, and is told if
-// somebody else goes by its name too. That is a warning before either has signed a fork. It stops
-// nothing: who says so may lie.
+// Two nodes with the same key (twins, from a copied directory) never connect to each other, because
+// each takes the other for itself. A third node connected to both, however, hears them alternately
+// under one peer ID. Each comparison request therefore carries a random run ID, and the response
+// reports whether the peer has seen two. This warns the operator before either twin signs a fork.
+// It does not stop signing, because the reporting peer may be lying.
 
-// runID is what a node chooses anew at each start. It is small, since every comparison carries it:
-// of 16,383 pairs of twins one is not told apart.
+// runID is a random number chosen at each start. It is small because every comparison carries it,
+// so one in 16,383 pairs of twins goes undetected.
 type runID uint16
 
 const maxRunID = 1<<14 - 1 // two bytes on the wire
 
 func newRunID() runID { return 1 + rand.N[runID](maxRunID) }
 
-// runs are those that a neighbour has said last. After a restart the earlier one is not heard
-// again, so two that take turns are two nodes.
+// runTracker holds the last two run IDs of a neighbour. The old ID does not recur after a restart,
+// so two alternating IDs indicate two nodes.
 type runs struct {
 	now, before runID
-	turns       int // how often they changed places
+	turns       int // number of alternations
 	at          time.Time
 }
 
-// twinTurns is how many turns it takes, since what a node sent before it was restarted may be heard
-// late.
+// twinTurns is the number of alternations that indicate a twin. One is not enough, since a message
+// sent before a restart may arrive late.
 const twinTurns = 2
 
-// hear notes a run.
+// hear records a run ID.
 func (r *runs) hear(id runID, now time.Time) {
 	switch {
 	case id == 0 || id == r.now:
@@ -48,19 +48,19 @@ func (r *runs) hear(id runID, now time.Time) {
 	r.now, r.before = id, r.now
 }
 
-// twin reports whether two nodes have answered to the name lately.
+// twin reports whether two nodes have recently used this peer ID.
 func (r *runs) twin(now time.Time) bool {
 	return r.turns >= twinTurns && now.Sub(r.at) < twinTime
 }
 
-// twin is what this node was told of another one with its key.
+// twinReport is the latest report of another node with this node's key.
 type twin struct {
 	mu   sync.Mutex
 	from peer.ID
 	at   time.Time
 }
 
-// told notes that a peer hears another node with this node's key.
+// toldOfTwin records that a peer has seen another node with this node's key.
 func (n *Network) toldOfTwin(from peer.ID) {
 	t := &n.twin
 	t.mu.Lock()
@@ -71,8 +71,7 @@ func (n *Network) toldOfTwin(from peer.ID) {
 	t.from, t.at = from, time.Now()
 }
 
-// seenBy returns the peer that hears another node with this node's key; empty if none has said so
-// lately.
+// seenBy returns the peer that recently reported a twin, or "" if there is none.
 func (t *twin) seenBy() peer.ID {
 	t.mu.Lock()
 	defer t.mu.Unlock()

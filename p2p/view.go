@@ -9,7 +9,7 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// view is what this node holds, as it says it to peers. It is shared and never changes.
+// view is an immutable snapshot of the local frontier, as served to peers.
 type view struct {
 	*store.Held
 	network ledger.Hash
@@ -17,8 +17,8 @@ type view struct {
 	chunks  []chunk
 }
 
-// chunk is a part of a frontier: the rows of origins from one on, up to the first of the next
-// chunk, and the digest of a frontier of these rows only.
+// chunk summarises part of a frontier: its first origin, and the digest of the rows from there up
+// to the next chunk.
 type chunk struct {
 	from   ledger.Origin
 	digest ledger.Hash
@@ -26,7 +26,7 @@ type chunk struct {
 
 const chunkLen = len(ledger.Origin{}) + ledger.HashSize
 
-// originRange is the origins with from ≤ origin < before; a zero before is after all.
+// originRange is the half-open interval from ≤ origin < before. A zero before means no upper bound.
 type originRange struct{ from, before ledger.Origin }
 
 const originRangeLen = 2 * len(ledger.Origin{})
@@ -35,8 +35,8 @@ func (r *originRange) holds(o ledger.Origin) bool {
 	return r.from.Compare(o) <= 0 && (r.before == ledger.Origin{} || o.Compare(r.before) < 0)
 }
 
-// viewing works the view out. It spends at most one part in [viewShare] of the time on it, so if
-// much is written, or peers ask often, they see a view that is a moment old.
+// viewCache caches the view. Recomputing it takes at most 1/[viewShare] of the time, so under heavy
+// load peers see a slightly stale view.
 type viewing struct {
 	mu   sync.Mutex
 	view *view
@@ -58,7 +58,7 @@ func (n *Network) view() *view {
 	return v.view
 }
 
-// have is what the view says in a comparison.
+// have returns the have message for the view.
 func (v *view) have() have {
 	return have{network: v.network, digest: v.Digest, entries: v.Entries}
 }
@@ -76,8 +76,8 @@ func (v *view) rows(r originRange) ledger.Frontier {
 	return v.Frontier[from:before]
 }
 
-// row returns the row of a log, also of one that the frontier does not cover. A pull begins after
-// it.
+// row returns the row of a log, including one that the frontier omits. A pull starts after this
+// row.
 func (v *view) row(o ledger.Origin) ledger.Row {
 	row, ok := v.Frontier.Row(o)
 	if !ok {
@@ -87,7 +87,7 @@ func (v *view) row(o ledger.Origin) ledger.Row {
 	return row
 }
 
-// known returns the rows in a range with those that the frontier does not cover.
+// known returns the rows in a range, including those that the frontier omits.
 func (v *view) known(r originRange) ledger.Frontier {
 	rows := v.rows(r)
 	if len(v.Hidden) == 0 {
@@ -103,7 +103,7 @@ func (v *view) known(r originRange) ledger.Frontier {
 	return rows
 }
 
-// outline returns the chunks of the frontier: few enough for one answer, each of few rows.
+// outline splits the frontier into small chunks, few enough for one response.
 func (v *view) outline() []chunk {
 	v.once.Do(func() {
 		size := max(chunkRows, (len(v.Frontier)+maxChunks-1)/maxChunks)
@@ -117,7 +117,7 @@ func (v *view) outline() []chunk {
 	return v.chunks
 }
 
-// differing returns the ranges of a peer's outline in which this node does not hold the same.
+// differing returns the ranges in which a peer's outline differs from the view.
 func (v *view) differing(theirs []chunk) (ranges []originRange) {
 	for i, c := range theirs {
 		r := originRange{from: c.from}
@@ -131,7 +131,7 @@ func (v *view) differing(theirs []chunk) (ranges []originRange) {
 	return ranges
 }
 
-// holds reports whether exactly the cited entry is held.
+// holds reports whether the cited entry, with that exact hash, is stored.
 func (n *Network) holds(c ledger.Citation) bool {
 	_, err := n.store.Exact(n.ctx, store.Ref{Origin: c.Origin, Seq: c.Seq}, c.Hash)
 	return err == nil

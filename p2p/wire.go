@@ -13,24 +13,23 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// The sync protocol, [ProtocolID]. A node opens a stream and asks; the other answers each
-// question in turn. Both send frames: a length as uvarint, then a kind, one byte, and the body.
-// Bodies of several fields are in protobuf wire format.
+// frameKind identifies a frame of the sync protocol, [ProtocolID]. The client opens a stream and
+// sends requests, which the server answers in order. A frame is a uvarint length, a one-byte kind
+// and the body. Bodies with several fields use the protobuf wire format.
 //
-//	have       network, own digest, own entries, known digest    → have, then, if the digests differ, rows (several), or
-//	                                                               the outline of many (several)
-//	rows       ranges of origins                                 → rows (several) in them, or the first of them
-//	from       starts of logs, before a pull that goes on          (no answer)
-//	range      ranges of origins, before a pull that goes on       (no answer)
-//	pull       starts of logs                                    → entry (many), batch after every 256 or 1 MiB,
-//	                                                               other for a log that does not go on as the start
-//	                                                               says, end
-//	more       one batch more may be sent                          (only while a pull is answered)
-//	statement  origin, seq                                       → statement or none
-//	branch     origin, seq, hash, count                          → entry (that one and those before it, as far as they
-//	                                                               are disputed) and end, or none
-//	evidence   origin                                            → evidence or none
-//	accuse     evidence                                          → none
+//	have       network, digest, entry count, known digest   → have; if the digests differ, rows frames,
+//	                                                          or outline frames for a large frontier
+//	rows       origin ranges                                → rows frames with the first page of rows
+//	from       log positions; a pull frame follows            (no response)
+//	range      origin ranges; a pull frame follows            (no response)
+//	pull       log positions                                → other for each diverging log; entry frames,
+//	                                                          with batch after every 256 or 1 MiB; end
+//	more       credit for one more batch                      (only during a pull)
+//	statement  origin, seq                                  → statement or none
+//	branch     origin, seq, hash, count                     → entry frames (the entry and its disputed
+//	                                                          predecessors) and end, or none
+//	evidence   origin                                       → evidence or none
+//	accuse     evidence                                     → none
 
 type frameKind byte
 
@@ -54,7 +53,7 @@ const (
 	frameAccuse    frameKind = 17
 )
 
-// errFrame is wrapped by errors about bytes that no node of this kind sends.
+// errFrame is wrapped by all errors for protocol violations.
 var errFrame = errors.New("malformed message")
 
 // framer reads and writes frames. One goroutine may read while another writes.
@@ -91,7 +90,7 @@ func (f *framer) read() (frameKind, []byte, error) {
 	return frameKind(buf[0]), buf[1:], nil
 }
 
-// write adds a frame to what the next flush sends.
+// write buffers a frame until the next flush.
 func (f *framer) write(kind frameKind, body []byte) error {
 	f.out = binary.AppendUvarint(f.out[:0], uint64(len(body)+1))
 	f.out = append(f.out, byte(kind))
@@ -102,7 +101,7 @@ func (f *framer) write(kind frameKind, body []byte) error {
 	return err
 }
 
-// writeAll adds whole frames.
+// writeAll buffers frames that are already encoded.
 func (f *framer) writeAll(frames []byte) error {
 	_, err := f.w.Write(frames)
 	return err
@@ -118,14 +117,14 @@ func (f *framer) send(kind frameKind, body []byte) error {
 	return f.flush()
 }
 
-// have says what a node holds.
+// have is the message that summarises a node's frontier.
 type have struct {
 	network ledger.Hash
 	digest  ledger.Hash
 	entries uint64
-	known   *ledger.Hash // a digest of the other's whose rows the sender still has
-	run     runID        // of the sender; zero if it does not say
-	twin    bool         // the sender hears two nodes with the receiver's key
+	known   *ledger.Hash // an earlier digest of the receiver whose rows the sender has cached
+	run     runID        // the sender's run ID; zero if not sent
+	twin    bool         // the sender has seen two nodes with the receiver's key
 }
 
 const (
@@ -170,7 +169,7 @@ func parseHave(body []byte) (have, error) {
 			h.known = new(ledger.Hash)
 			return hashField(h.known, data)
 		case haveRun:
-			if data != nil { // as releases before d408fb7 write it
+			if data != nil { // encoding of releases before d408fb7
 				value = olderRun(data)
 			}
 			if value > maxRunID {
@@ -180,7 +179,7 @@ func parseHave(body []byte) (have, error) {
 		case haveTwin:
 			h.twin = value == 1
 		}
-		return nil // a later version may say more
+		return nil // ignore fields added by later versions
 	})
 	if err == nil && seen != 3 {
 		err = fmt.Errorf("%w: have without network or digest", errFrame)
@@ -188,12 +187,12 @@ func parseHave(body []byte) (have, error) {
 	return h, err
 }
 
-// rows carries a part of a frontier, or of what changed in it since a digest.
+// rows carries part of a frontier, or part of the changes since a known digest.
 type rows struct {
-	changes bool // since the known digest; otherwise all rows
+	changes bool // changes since the known digest rather than all rows
 	last    bool
-	cut     bool // of the ranges that were asked for, only the first rows
-	gone    bool // some of the rows are gone: of these only the origin is set
+	cut     bool // truncated: the requested ranges have more rows
+	gone    bool // some rows are tombstones, with only the origin set
 	rows    []ledger.Row
 }
 
@@ -235,7 +234,7 @@ func parseRows(body []byte) (rows, error) {
 	return r, err
 }
 
-// appendRows adds frames with rows to a buffer, as many as it takes.
+// appendRows appends the rows to dst in as many frames as needed.
 func appendRows(dst []byte, list []ledger.Row, changes, cut bool) []byte {
 	var body, row []byte
 	flag := func(field protowire.Number) {
@@ -267,7 +266,7 @@ func appendRows(dst []byte, list []ledger.Row, changes, cut bool) []byte {
 	return appendFrame(dst, frameRows, body)
 }
 
-// writeRows sends rows in as many frames as it takes.
+// writeRows writes the rows in as many frames as needed.
 func (f *framer) writeRows(list []ledger.Row, changes bool) error {
 	return f.writeAll(appendRows(nil, list, changes, false))
 }
@@ -277,7 +276,7 @@ func appendFrame(dst []byte, kind frameKind, body []byte) []byte {
 	return append(append(dst, byte(kind)), body...)
 }
 
-// writeOutline sends the chunks of a frontier: each frame begins with whether it is the last.
+// writeOutline writes the chunks of a frontier. The first byte of each frame marks the last frame.
 func (f *framer) writeOutline(chunks []chunk) error {
 	body := []byte{0}
 	for i, c := range chunks {
@@ -314,7 +313,7 @@ func appendRanges(dst []byte, ranges []originRange) []byte {
 	return dst
 }
 
-// parseRanges reads ranges of origins in order, which do not overlap.
+// parseRanges parses sorted, non-overlapping origin ranges.
 func parseRanges(body []byte) ([]originRange, error) {
 	if len(body) == 0 || len(body)%originRangeLen != 0 || len(body) > maxRanges*originRangeLen {
 		return nil, fmt.Errorf("%w: ranges of %d bytes", errFrame, len(body))
@@ -332,12 +331,12 @@ func parseRanges(body []byte) ([]originRange, error) {
 	return ranges, nil
 }
 
-// logStart says which part of a log is wanted: after its first size entries, the last of which has
-// the hash head, and before another entry, from which on the log is disputed on the asking side.
+// logStart requests the entries of a log with size ≤ seq < before. head is the hash of entry
+// size-1. before is where the disputed part of the requester's log begins.
 type logStart struct {
 	origin ledger.Origin
 	size   uint64
-	head   ledger.Hash // zero when size is
+	head   ledger.Hash // zero if size is zero
 	before uint64
 }
 
@@ -350,7 +349,7 @@ func (s *logStart) append(dst []byte) []byte {
 	return binary.BigEndian.AppendUint64(dst, s.before)
 }
 
-// parsePull reads starts of logs.
+// parsePull parses a list of log positions.
 func parsePull(body []byte) ([]logStart, error) {
 	if len(body)%logStartLen != 0 || len(body) > maxPullLogs*logStartLen {
 		return nil, fmt.Errorf("%w: starts of logs of %d bytes", errFrame, len(body))
@@ -370,8 +369,8 @@ func parsePull(body []byte) ([]logStart, error) {
 	return starts, nil
 }
 
-// place names an entry: by origin and seq, and by hash if several are possible. The newest is at
-// seq [newest].
+// entryRef identifies an entry by origin and seq, and also by hash where branches are possible. The
+// seq [newest] means the head of the log.
 type place struct {
 	origin ledger.Origin
 	seq    uint64
@@ -399,7 +398,7 @@ func parsePlace(body []byte) (place, error) {
 	return p, nil
 }
 
-// branchQuery asks for an entry and those before it: 1 to [store.RangeEntries].
+// branchQuery requests an entry and its predecessors, 1 to [store.RangeEntries] in total.
 type branchQuery struct {
 	place
 	count uint16
@@ -431,7 +430,7 @@ func appendStatement(dst []byte, e *ledger.Entry) []byte {
 	return protowire.AppendBytes(protowire.AppendTag(dst, statementSignature, protowire.BytesType), e.Signature[:])
 }
 
-// parseStatement reads a signed header. Whether the signature is good is for the caller to check.
+// parseStatement parses a signed header. The caller must verify the signature.
 func parseStatement(body []byte) (*ledger.Entry, error) {
 	var header []byte
 	var signature [64]byte

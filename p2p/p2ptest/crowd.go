@@ -11,17 +11,17 @@ import (
 	"pyvnode/ledger/ledgertest"
 )
 
-// Crowd is any number of strangers in an open network. None of them is a node, or known to anybody:
-// each has a key of its own, writes a few entries, which cite those of others, and has them pushed
-// by one host for all.
+// Crowd simulates many unknown writers in an open network. They are not nodes: each has its own key
+// and writes a few entries that cite the others, and a single host pushes the entries for all of
+// them.
 type Crowd struct {
 	Host    host.Host
-	Entries int // that honest strangers have written
+	Entries int // number written by honest strangers
 
 	tb      testing.TB
 	genesis *ledger.Genesis
 	rand    *rand.Rand
-	drafts  []*ledger.Draft // records that each may write once
+	drafts  []*ledger.Draft // records that each stranger may write once
 	logs    []*stranger
 	liars   int
 }
@@ -32,10 +32,10 @@ type stranger struct {
 	head ledger.Citation
 }
 
-// mostOfOne is how many entries a stranger writes at most.
+// maxStrangerEntries is the maximum number of entries that one stranger writes.
 const mostOfOne = 4
 
-// NewCrowd makes a crowd of nobody.
+// NewCrowd returns an empty crowd.
 func NewCrowd(tb testing.TB, g *ledger.Genesis, h host.Host, seed uint64) *Crowd {
 	c := &Crowd{Host: h, tb: tb, genesis: g, rand: rand.New(rand.NewPCG(seed, 3))}
 	for i := range mostOfOne + 1 {
@@ -44,11 +44,10 @@ func NewCrowd(tb testing.TB, g *ledger.Genesis, h host.Host, seed uint64) *Crowd
 	return c
 }
 
-// Strangers returns how many there are, liars among them.
+// Strangers returns the number of strangers, including Byzantine ones.
 func (c *Crowd) Strangers() int { return len(c.logs) + c.liars }
 
-// Write lets new strangers, and some that have written before, write entries, one each, in an order
-// that respects causality.
+// Write signs entries by new and existing strangers and returns them in causal order.
 func (c *Crowd) Write(entries int) (list []*ledger.Entry) {
 	for range entries {
 		s := new(stranger)
@@ -87,7 +86,8 @@ func (c *Crowd) sign(s *stranger, log *ledger.Log, d *ledger.Draft) *ledger.Entr
 	return e
 }
 
-// Fork lets a new stranger write entries, of which the last has another one in its place.
+// Fork creates a stranger that equivocates, and returns two branches that differ in their last
+// entry.
 func (c *Crowd) Fork(common int) (one, other []*ledger.Entry) {
 	c.liars++
 	s := &stranger{name: fmt.Sprint("liar ", c.drafts[0].Hash, c.liars)}
@@ -101,8 +101,8 @@ func (c *Crowd) Fork(common int) (one, other []*ledger.Entry) {
 	return append(one, c.sign(s, &s.log, c.drafts[common+1])), other
 }
 
-// Push sends entries to a node over the link protocol, and reports whether it took them all. What
-// it refuses, or cannot be reached for, it misses.
+// Push sends entries to a node over the link protocol and reports whether it accepted them all.
+// Refused or undelivered entries are not resent.
 func (c *Crowd) Push(to *Node, entries ...*ledger.Entry) bool {
 	took := 0
 	err := push(c.tb, c.Host, to, entries, func(*ledger.Entry) { took++ })

@@ -18,8 +18,8 @@ import (
 	"pyvnode/p2p"
 )
 
-// Liar is a member of a network that says whatever it likes. It is a host of its own, and no node:
-// what it wants others to believe it pushes to them.
+// Liar is a Byzantine member of a network. It is a bare host rather than a node, and pushes its
+// entries directly to its targets.
 type Liar struct {
 	Name string
 	Host host.Host
@@ -27,16 +27,16 @@ type Liar struct {
 	tb      testing.TB
 	genesis *ledger.Genesis
 	rand    *rand.Rand
-	log     []*ledger.Entry   // the branch it goes on with
-	shown   [][]*ledger.Entry // branches that it showed somebody, the newest few
-	secret  []*ledger.Entry   // a branch that it shows later
+	log     []*ledger.Entry   // the branch that it continues
+	shown   [][]*ledger.Entry // the last few branches that it revealed
+	secret  []*ledger.Entry   // a branch withheld until later
 	allies  []*Liar
 	next    int // record number
-	// Taken is what each node took of it: entry hashes by node and seq.
+	// Taken holds the hashes of the liar's entries that nodes accepted, by node name and seq.
 	Taken map[string]map[uint64]ledger.Hash
 }
 
-// NewLiar makes a liar on a host.
+// NewLiar returns a liar that uses the given host.
 func NewLiar(tb testing.TB, g *ledger.Genesis, name string, h host.Host, seed uint64) *Liar {
 	return &Liar{Name: name, Host: h, tb: tb, genesis: g, rand: rand.New(rand.NewPCG(seed, 2)),
 		next: 1_000_000 * (1 + int(seed%1000)), Taken: map[string]map[uint64]ledger.Hash{}}
@@ -53,13 +53,14 @@ func Conspire(all []*Liar) {
 	}
 }
 
-// show notes branches that others may build on.
+// show records branches that allies may build on.
 func (l *Liar) show(branches ...[]*ledger.Entry) {
 	l.shown = append(l.shown, branches...)
 	l.shown = l.shown[max(0, len(l.shown)-6):]
 }
 
-// Act tells one lie, or for once the truth, to some of the nodes, and returns which it was.
+// Act performs one random action, usually Byzantine, against some of the nodes and returns its
+// name.
 func (l *Liar) Act(nodes []*Node) string {
 	some := func() []*Node {
 		l.rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
@@ -85,7 +86,7 @@ func (l *Liar) Act(nodes []*Node) string {
 			l.log = one
 			l.show(one, other)
 		}},
-		{"conspiracy", func() { // a fork, each side of which vouches for another branch of an ally
+		{"conspiracy", func() { // a fork whose sides vouch for different branches of an ally
 			if len(l.allies) == 0 {
 				return
 			}
@@ -166,7 +167,7 @@ func (l *Liar) Act(nodes []*Node) string {
 				}
 				branch = append(branch, e)
 			}
-			// As if the node had pulled it: the last signature vouches for the range.
+			// Simulate a pull, in which the last signature authenticates the whole range.
 			n := some()[0]
 			l.Push([]*Node{n}, l.log...)
 			if _, err := n.Store.IngestRange(l.tb.Context(), branch[len(l.log):]); err == nil {
@@ -182,13 +183,13 @@ func (l *Liar) Act(nodes []*Node) string {
 	return lie.name
 }
 
-// lie is one way to lie.
+// lie is one named Byzantine behaviour.
 type lie struct {
 	name string
 	tell func()
 }
 
-// Unsigned returns an entry with a signature that is not its origin's.
+// Unsigned returns a copy of e with an invalid signature.
 func Unsigned(tb testing.TB, e *ledger.Entry) *ledger.Entry {
 	bad := *e
 	bad.Signature[0] ^= 1
@@ -218,7 +219,7 @@ func (l *Liar) signKind(kind string, branch []*ledger.Entry, seen []ledger.Citat
 	return l.signRecord(branch, seen, change, d.Record, ledger.Header{RecordUUID: d.Facts.Header, Kind: kind})
 }
 
-// signRecord signs the next entry of a branch over record bytes, after a change to the header.
+// signRecord signs the next entry of a branch over the record, after applying change to the header.
 func (l *Liar) signRecord(branch []*ledger.Entry, seen []ledger.Citation, change func(*ledger.Header), record []byte, like ledger.Header) *ledger.Entry {
 	var tree ledger.Tree
 	for _, e := range branch {
@@ -237,8 +238,8 @@ func (l *Liar) signRecord(branch []*ledger.Entry, seen []ledger.Citation, change
 	return ledger.Sign(ledgertest.Key(l.Name), h, record)
 }
 
-// Push sends entries to nodes over the link protocol, and notes which they take. Nodes that cannot
-// be reached miss them.
+// Push sends entries to nodes over the link protocol and records which are accepted. Unreachable
+// nodes are skipped.
 func (l *Liar) Push(to []*Node, entries ...*ledger.Entry) {
 	for _, n := range to {
 		if err := l.push(n, entries); err != nil {
@@ -260,7 +261,7 @@ func (l *Liar) push(n *Node, entries []*ledger.Entry) error {
 	})
 }
 
-// push sends entries from a host to a node over the link protocol, and tells which it takes.
+// push sends entries to a node over the link protocol and calls taken for each one it accepts.
 func push(tb testing.TB, from host.Host, n *Node, entries []*ledger.Entry, taken func(*ledger.Entry)) error {
 	ctx, cancel := context.WithTimeout(tb.Context(), 5*time.Second)
 	defer cancel()
@@ -295,7 +296,7 @@ func push(tb testing.TB, from host.Host, n *Node, entries []*ledger.Entry, taken
 	return nil
 }
 
-// Forked reports whether two nodes took different entries for one place.
+// Forked reports whether two nodes accepted different entries at the same position.
 func (l *Liar) Forked() bool {
 	first := map[uint64]ledger.Hash{}
 	for _, taken := range l.Taken {

@@ -1,14 +1,14 @@
-// Package p2ptest makes networks of real nodes in one process, for tests: over loopback, or over
-// simulated links in fake time.
+// Package p2ptest runs networks of real nodes in one process for tests, either over loopback or
+// over simulated links in fake time.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Start] starts a [Node] on loopback. A [Sim] is a network of simulated links, which can lose
-// packets, be split and have firewalls. It is used inside [testing/synctest], so that hours pass in
-// a moment. [Agree] and [WaitFor] wait until nodes have come to something.
+// [Start] starts a [Node] on loopback. A [Sim] is a simulated network with packet loss, partitions
+// and firewalls. It runs inside [testing/synctest], so hours pass in an instant. [Agree] and
+// [WaitFor] wait for nodes to reach a state.
 //
-// A [Liar] (liar.go, and vouching.go if it cosigns) is a party that breaks the rules, and a [Crowd]
-// (crowd.go) is many strangers in an open network.
+// A [Liar] (liar.go, and cosigner.go for its behaviour as a cosigner) is a Byzantine party. A
+// [Crowd] (crowd.go) simulates many unknown writers in an open network.
 package p2ptest
 
 import (
@@ -39,13 +39,13 @@ type Node struct {
 	gate  *gate
 }
 
-// Info returns how others reach the node.
+// Info returns the node's peer ID and addresses.
 func (n *Node) Info() peer.AddrInfo {
 	return peer.AddrInfo{ID: n.Host().ID(), Addrs: n.Host().Addrs()}
 }
 
-// Start starts a node of a party on loopback, with a ledger in memory unless the options bring one.
-// It is closed with the test.
+// Start starts a party's node on loopback, with an in-memory ledger unless o.Store is set. The node
+// is closed when the test ends.
 func Start(tb testing.TB, g *ledger.Genesis, name string, o p2p.Options) *Node {
 	tb.Helper()
 	key := ledgertest.Key(name)
@@ -79,7 +79,7 @@ func Start(tb testing.TB, g *ledger.Genesis, name string, o p2p.Options) *Node {
 	return n
 }
 
-// Put lets a node store a record and returns its entry.
+// Put appends a test record to the node's log and returns the acknowledgement.
 func (n *Node) Put(tb testing.TB, number int) store.Ack {
 	tb.Helper()
 	ack, err := n.Append(tb.Context(), ledgertest.Draft(tb, n.Store.Genesis(), "vote", number))
@@ -89,12 +89,10 @@ func (n *Node) Put(tb testing.TB, number int) store.Ack {
 	return ack
 }
 
-// patience is how long tests wait for what should come about: longer than the longest pause of a
-// node.
+// patience is the timeout for waiting on a condition. It exceeds a node's longest pause.
 const patience = 3 * time.Minute
 
-// WaitFor waits until a condition holds, asking again whenever one of the ledgers has changed, and
-// now and then.
+// WaitFor waits until condition holds, checking periodically and after each ledger change.
 func WaitFor(tb testing.TB, what string, nodes []*Node, condition func() bool) {
 	tb.Helper()
 	changed := make(chan struct{}, 1)
@@ -135,7 +133,7 @@ func WaitFor(tb testing.TB, what string, nodes []*Node, condition func() bool) {
 	}
 }
 
-// Agree waits until all nodes have one digest and a number of undisputed entries.
+// Agree waits until all nodes have the same digest and the given number of undisputed entries.
 func Agree(tb testing.TB, nodes []*Node, entries uint64) {
 	tb.Helper()
 	WaitFor(tb, fmt.Sprintf("one digest of %d entries", entries), nodes, func() bool {
@@ -162,7 +160,7 @@ func Ready(tb testing.TB, nodes ...*Node) {
 	})
 }
 
-// Cut ends all connections of a node and lets no new ones come about, until heal is called.
+// Cut closes all of a node's connections and blocks new ones until heal is called.
 func Cut(n *Node) (heal func()) {
 	n.gate.shut.Store(true)
 	for _, c := range n.Host().Network().Conns() {

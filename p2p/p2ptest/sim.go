@@ -26,8 +26,8 @@ import (
 	"pyvnode/p2p"
 )
 
-// Sim is a network of simulated links between real QUIC hosts. It is to be used inside
-// [testing/synctest], in which its time is the bubble's.
+// Sim is a network of simulated links between real QUIC hosts. It must be used inside a
+// [testing/synctest] bubble.
 type Sim struct {
 	tb      testing.TB
 	net     *simnet.Simnet
@@ -35,17 +35,17 @@ type Sim struct {
 
 	mu      sync.Mutex
 	rand    *rand.Rand
-	packets uint64                     // that were sent
-	loss    float64                    // of all packets, 0 to 1
+	packets uint64                     // packets sent
+	loss    float64                    // packet loss rate, 0 to 1
 	sides   map[string]int             // by IP address; packets between different sides are lost
-	slow    map[string]time.Duration   // by IP address: how much later its packets come, and those to it
-	name    map[string]string          // of hosts, by IP address
-	addr    map[string]net.IP          // of hosts, by name: a host that starts again has the address it had
-	walled  map[string]map[string]bool // of hosts behind a firewall, by IP address: to which addresses they have sent
+	slow    map[string]time.Duration   // extra latency in both directions, by IP address
+	name    map[string]string          // host names by IP address
+	addr    map[string]net.IP          // IP addresses by host name, stable across restarts
+	walled  map[string]map[string]bool // for each firewalled IP address, the addresses it has sent to
 }
 
-// counter counts what streams send. libp2p's own counter has a goroutine for all of the process,
-// which fake time does not allow.
+// counter counts the bytes sent on streams. libp2p's own counter uses a process-wide goroutine,
+// which synctest does not allow.
 type counter struct {
 	metrics.Reporter
 	sent atomic.Int64
@@ -58,9 +58,9 @@ func (c *counter) LogRecvMessageStream(int64, protocol.ID, peer.ID) {}
 
 const (
 	simLatency = 20 * time.Millisecond
-	// simLost is the latency of packets that are lost: by then nobody waits for them.
+	// simLost is the latency of a lost packet, far beyond any timeout.
 	simLost = 240 * time.Hour
-	// EverySide is the side of hosts that reach all others, however a network is split.
+	// EverySide is the side for hosts that can reach all others despite a partition.
 	EverySide = -1
 )
 
@@ -73,7 +73,7 @@ func NewSim(tb testing.TB, seed uint64) *Sim {
 	return s
 }
 
-// Close stops the links. Hosts are to be closed before.
+// Close stops the links. Close the hosts first.
 func (s *Sim) Close() { s.net.Close() }
 
 func (s *Sim) latency(p *simnet.Packet) time.Duration {
@@ -94,21 +94,22 @@ func (s *Sim) latency(p *simnet.Packet) time.Duration {
 	return simLatency/2 + time.Duration(s.rand.Int64N(int64(simLatency))) + s.slow[from] + s.slow[to]
 }
 
-// Sent returns how many UDP packets all hosts have sent, and how many bytes in streams.
+// Sent returns the total number of UDP packets and stream bytes sent.
 func (s *Sim) Sent() (packets uint64, bytes int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.packets, s.counter.sent.Load()
 }
 
-// Loss sets which part of all packets is lost.
+// Loss sets the fraction of packets that are lost.
 func (s *Sim) Loss(part float64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.loss = part
 }
 
-// Split puts hosts on sides; those it does not name are on side 0. Nil heals.
+// Split partitions the network by assigning hosts to sides. Unlisted hosts are on side 0, so nil
+// heals the partition.
 func (s *Sim) Split(sides map[string]int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -118,8 +119,7 @@ func (s *Sim) Split(sides map[string]int) {
 	}
 }
 
-// Slow lets everything that a host sends, and all that is sent to it, come later by a time. Zero
-// ends that.
+// Slow adds latency to all packets to and from a host. Zero removes it.
 func (s *Sim) Slow(name string, by time.Duration) {
 	s.listen(name)
 	s.mu.Lock()
@@ -127,8 +127,8 @@ func (s *Sim) Slow(name string, by time.Duration) {
 	s.slow[s.addr[name].String()] = by
 }
 
-// Wall puts a host behind a firewall that lets in only what comes from an address to which the host
-// has sent before.
+// Wall puts a host behind a stateful firewall, which admits packets only from addresses that the
+// host has sent to.
 func (s *Sim) Wall(name string) {
 	s.listen(name)
 	s.mu.Lock()
@@ -136,7 +136,7 @@ func (s *Sim) Wall(name string) {
 	s.walled[s.addr[name].String()] = map[string]bool{}
 }
 
-// Info returns how a party's host is reached, whether it is up or not.
+// Info returns the peer ID and address of a party's host, whether or not it is running.
 func (s *Sim) Info(name string) peer.AddrInfo {
 	return peer.AddrInfo{ID: ledgertest.Origin(name).PeerID(), Addrs: []ma.Multiaddr{ma.StringCast(s.listen(name))}}
 }
@@ -152,7 +152,7 @@ func (s *Sim) listen(name string) string {
 	return fmt.Sprintf("/ip4/%s/udp/8000/quic-v1", ip)
 }
 
-// Host makes a host with a key on a link of its own. More options come after those of all.
+// Host creates a host with the given key on its own link. The options in more follow the defaults.
 func (s *Sim) Host(name string, key ed25519.PrivateKey, more ...libp2p.Option) host.Host {
 	s.tb.Helper()
 	k, err := crypto.UnmarshalEd25519PrivateKey(key)
@@ -179,7 +179,7 @@ func (s *Sim) Host(name string, key ed25519.PrivateKey, more ...libp2p.Option) h
 	return h
 }
 
-// Start starts a node of a party on a link of its own.
+// Start starts a party's node on its own link.
 func (s *Sim) Start(g *ledger.Genesis, name string, o p2p.Options) *Node {
 	s.tb.Helper()
 	o.Host = s.Host(name, ledgertest.Key(name))

@@ -9,9 +9,9 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// What a liar does that is a cosigner: its entries vouch for others.
+// This file holds the Byzantine behaviours of a cosigner, whose entries vouch for other entries.
 
-// vouching returns the lies of a cosigner.
+// cosignerLies returns the Byzantine behaviours available to a cosigner.
 func (l *Liar) vouching(nodes []*Node, some func() []*Node) []lie {
 	return []lie{
 		{"flood of witness entries", func() {
@@ -58,7 +58,7 @@ func (l *Liar) vouching(nodes []*Node, some func() []*Node) []lie {
 				return
 			}
 		}},
-		{"unsound entries", func() { // that the liar signed, and that an ally cites
+		{"unsound entries", func() { // signed by the liar and cited by an ally
 			n := some()[0]
 			ev := n.Store.EvidenceOf(ledgertest.Origin(l.Name))
 			if ev == nil || ev.Seq() > uint64(len(l.log)) || len(l.allies) == 0 {
@@ -82,8 +82,7 @@ func (l *Liar) vouching(nodes []*Node, some func() []*Node) []lie {
 	}
 }
 
-// Behave does what an honest cosigner would do: it writes an event, and vouches for what some node
-// holds.
+// Behave acts like an honest cosigner: it writes an event and vouches for a random node's heads.
 func (l *Liar) Behave(nodes []*Node) {
 	n := nodes[l.rand.IntN(len(nodes))]
 	l.log = append(l.log, l.Event(l.log, l.Heads(n)...))
@@ -91,12 +90,12 @@ func (l *Liar) Behave(nodes []*Node) {
 	l.Push([]*Node{n}, l.log...)
 }
 
-// Event signs the next entry of a branch, as one that others should vouch for.
+// Event signs the next entry of a branch as an event that others should vouch for.
 func (l *Liar) Event(branch []*ledger.Entry, seen ...ledger.Citation) *ledger.Entry {
 	return l.sign(branch, seen, nil)
 }
 
-// Witness signs the next entry of a branch, as one that only vouches for others.
+// Witness signs the next entry of a branch as a witness entry.
 func (l *Liar) Witness(branch []*ledger.Entry, seen ...ledger.Citation) *ledger.Entry {
 	return l.signKind(ledger.KindWitness, branch, seen, nil)
 }
@@ -106,13 +105,13 @@ func (l *Liar) Say(branch []*ledger.Entry, d *ledger.Draft, seen ...ledger.Citat
 	return l.signRecord(branch, seen, nil, d.Record, ledger.Header{RecordUUID: d.Facts.Header, Kind: d.Kind})
 }
 
-// Tell goes on with the liar's log, with a record that it tells one node.
+// Tell appends a record to the liar's log and pushes the log to one node.
 func (l *Liar) Tell(n *Node, d *ledger.Draft) {
 	l.log = append(l.log, l.Say(l.log, d, l.Heads(n)...))
 	l.Push([]*Node{n}, l.log...)
 }
 
-// Heads returns some heads that a node holds, at most as many as an entry can cite.
+// Heads returns a random selection of the node's heads, at most as many as an entry can cite.
 func (l *Liar) Heads(n *Node) (heads []ledger.Citation) {
 	rows := n.Store.Frontier()
 	l.rand.Shuffle(len(rows), func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
@@ -124,8 +123,7 @@ func (l *Liar) Heads(n *Node) (heads []ledger.Citation) {
 	return heads
 }
 
-// branches returns two branches that the liar showed somebody and of which neither leads to the
-// other; nil if there are none.
+// branches returns two revealed branches that diverge, or nil if there are none.
 func (l *Liar) branches() (a, b []*ledger.Entry) {
 	for i, a := range l.shown {
 		for _, b := range l.shown[:i] {
@@ -137,8 +135,8 @@ func (l *Liar) branches() (a, b []*ledger.Entry) {
 	return nil, nil
 }
 
-// invent makes an entry of a frozen log, which its origin never signed, and which cites what a node
-// holds. It returns nil if the log is not frozen on that node.
+// invent forges an entry in a frozen log that cites the node's heads. It returns nil if the log is
+// not frozen on that node.
 func (l *Liar) invent(n *Node, o ledger.Origin) *ledger.Entry {
 	ev := n.Store.EvidenceOf(o)
 	if ev == nil {
@@ -165,8 +163,8 @@ func (l *Liar) invent(n *Node, o ledger.Origin) *ledger.Entry {
 	return ledger.Sign(ledgertest.Key(l.Name), h, d.Record)
 }
 
-// Hand gives entries to a node as if it had pulled them, disputed ones too. What does not join is
-// lost.
+// Hand gives entries, including disputed ones, to a node as if it had pulled them. Rejected entries
+// are dropped.
 func (l *Liar) Hand(n *Node, entries ...*ledger.Entry) {
 	ctx := l.tb.Context()
 	for _, e := range entries {
