@@ -8,53 +8,55 @@ import (
 	"time"
 )
 
-// Accounts are the users of a node.
+// Accounts is the server's interface to a node's user database.
 type Accounts interface {
-	// Authenticate checks a password given from an address. The errors are [ErrNoUser],
+	// Authenticate checks a password sent from the given address. The errors are [ErrNoUser],
 	// [ErrBadPassword], [ErrDisabled], [ErrAddress] and *[LimitedError].
 	Authenticate(ctx context.Context, name, password string, from netip.Addr) (User, error)
-	// Initialise makes the first user, an administrator. The errors are [ErrHasInitial], whatever
-	// name and password are, [ErrUserName] and [ErrPassword]; empty ones are refused.
+	// Initialise creates the first user, an administrator. It returns [ErrHasInitial] if users
+	// exist, regardless of the arguments, and otherwise [ErrUserName] or [ErrPassword] for an
+	// invalid or empty name or password.
 	Initialise(ctx context.Context, name, password string) error
-	// Add makes a user. The errors are [ErrUserExists], [ErrUserName] and [ErrPassword].
+	// Add creates a user. The errors are [ErrUserExists], [ErrUserName] and [ErrPassword].
 	Add(ctx context.Context, name, password string, flags Flags) error
 	// Delete removes a user. The errors are [ErrNoUser], [ErrInitialUser] and
 	// [ErrLastAdministrator].
 	Delete(ctx context.Context, name string) error
-	// SetDisabled locks a user out, or lets one in again. The errors are [ErrNoUser],
-	// [ErrInitialUser] and [ErrLastAdministrator].
+	// SetDisabled disables or re-enables a user. The errors are [ErrNoUser], [ErrInitialUser] and
+	// [ErrLastAdministrator].
 	SetDisabled(ctx context.Context, name string, disabled bool) error
 	// SetPassword changes a password. The errors are [ErrNoUser] and [ErrPassword].
 	SetPassword(ctx context.Context, name, password string) error
-	// ChangePassword is SetPassword by a user who is logged in, on himself, and returns him as he
-	// is then. If he is of another generation by now, the error is [ErrNoUser].
+	// ChangePassword changes the password of the logged-in user u and returns the updated user. It
+	// returns [ErrNoUser] if the user's generation has changed since u was read.
 	ChangePassword(ctx context.Context, u User, password string) (User, error)
-	// User returns a user, or [ErrNoUser]. It is asked before every command, so it answers from
-	// memory.
+	// User returns a user, or [ErrNoUser]. It is called before every command, so it must answer
+	// from memory.
 	User(ctx context.Context, name string) (User, error)
-	// Users returns all users in the order of their names.
+	// Users returns all users, sorted by name.
 	Users(ctx context.Context) ([]User, error)
-	// VerifyCode checks a code of the second factor. The errors are [ErrBadCode], [ErrNotEnrolled]
-	// and *[LimitedError].
+	// VerifyCode checks a TOTP code. The errors are [ErrBadCode], [ErrNotEnrolled] and
+	// *[LimitedError].
 	VerifyCode(ctx context.Context, name, code string, from netip.Addr) error
-	// QRImage returns the user's secret for the second factor as a PNG image. The errors are
-	// [ErrNotEnrolled] and, unless the user has just proved to have it, [ErrAlreadyShown].
+	// QRImage returns the user's TOTP secret as a QR code in PNG format. The errors are
+	// [ErrNotEnrolled] and, unless verified is set because the user has just entered a valid code,
+	// [ErrAlreadyShown].
 	QRImage(ctx context.Context, name string, verified bool) ([]byte, error)
 }
 
-// Flags say what a user is. The first three have the original's bits (docs/original-protocol.md
-// §5).
+// Flags describe a user's role and status. The first three use the original server's bit values
+// (docs/original-protocol.md §5).
 type Flags uint8
 
 const (
-	// Initial is the user that `uini` made, who cannot be deleted.
+	// Initial marks the user created by `uini`, who cannot be deleted.
 	Initial Flags = 1 << iota
-	// Administrator manages users and the server.
+	// Administrator may manage users and the server.
 	Administrator
-	// Disabled is locked out.
+	// Disabled marks a user who may not log in.
 	Disabled
-	// Replicator is another server that pushes records: it can use the record commands only, from
-	// addresses listed for it, and has no second factor.
+	// Replicator marks the account of another server that pushes records. It may use only the
+	// record commands, only from its allowed addresses, and has no second factor.
 	Replicator
 )
 
@@ -62,16 +64,16 @@ const (
 type User struct {
 	Name     string
 	Flags    Flags
-	Enrolled bool // has a second factor
-	// Generation is another number whenever the user's password, second factor or flags were
-	// changed, or the user was deleted and made anew. A session ends with its generation.
+	Enrolled bool // enrolled in TOTP
+	// Generation changes whenever the user's password, second factor or flags change, or the user
+	// is deleted and recreated. A change invalidates the user's sessions.
 	Generation uint64
 }
 
-// Is reports whether a user has one of the flags.
+// Is reports whether the user has any of the flags in f.
 func (u User) Is(f Flags) bool { return u.Flags&f != 0 }
 
-// Errors of [Accounts].
+// Errors returned by [Accounts].
 var (
 	ErrNoUser      = errors.New("no such user")
 	ErrBadPassword = errors.New("wrong password")
@@ -89,9 +91,9 @@ var (
 	ErrAlreadyShown      = errors.New("the secret was shown before")
 )
 
-// LimitedError says that there were too many failed attempts.
+// LimitedError reports that a user is locked out after too many failed attempts.
 type LimitedError struct {
-	Wait time.Duration // before the next attempt is looked at
+	Wait time.Duration // time until the next attempt is allowed
 }
 
 func (e *LimitedError) Error() string {

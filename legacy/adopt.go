@@ -20,22 +20,24 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// ErrOther says that there is something else already in the place in which an [Adopter] is to put
-// something. It stays.
+// ErrConflictingItem is returned when an [Adopter] finds different content at the destination. The
+// existing content is kept.
 var ErrOther = errors.New("there is another one already, which stays")
 
-// An Adopter takes what an original server had into an adapter's directory. It never replaces
-// anything. If the same is there, its methods report false. If something else is, they return
-// [ErrOther]. What they report as taken is durable. It is not for use by several goroutines. A
-// server that runs on the directory sees new files of users at once, and everything else when it is
-// started again; the list of hosts must not be changed under it.
+// An Adopter imports an original server's site ID, keys, hosts and user files into an adapter
+// directory. It never overwrites anything: its methods return false if an identical item exists and
+// [ErrConflictingItem] if a different one does. Items reported as taken are durable. An Adopter is
+// not safe for concurrent use.
+//
+// A server running on the directory sees new user files immediately and everything else after a
+// restart. The host list must not be changed while it runs.
 type Adopter struct {
 	dir   string
 	homes *homes
-	home  *home // of the last file's user
+	home  *home // home of the most recent file's owner
 }
 
-// NewAdopter makes the directory if it is missing.
+// NewAdopter returns an Adopter for dir, creating the directory if necessary.
 func NewAdopter(dir string) (*Adopter, error) {
 	payload := filepath.Join(dir, payloadDir)
 	if err := durable.MkdirAll(payload); err != nil {
@@ -47,7 +49,7 @@ func NewAdopter(dir string) (*Adopter, error) {
 	return &Adopter{dir: dir, homes: &homes{dir: payload, limits: Limits{}.withDefaults(), open: map[string]*home{}}}, nil
 }
 
-// Close ends it.
+// Close releases the open user directory.
 func (a *Adopter) Close() {
 	if a.home != nil {
 		a.home.release()
@@ -55,7 +57,7 @@ func (a *Adopter) Close() {
 	}
 }
 
-// SiteID takes over the ID of the site, by which clients know a server.
+// SiteID imports the site ID, by which clients identify a server.
 func (a *Adopter) SiteID(id uuid.UUID) (taken bool, err error) {
 	s := &site{dir: a.dir}
 	text, err := s.read(siteFile)
@@ -74,7 +76,7 @@ func (a *Adopter) SiteID(id uuid.UUID) (taken bool, err error) {
 	return false, nil
 }
 
-// Key takes over a key pair, under a name that its files have without directory and ending.
+// Key imports a key pair. name is the base name of its files, without extension.
 func (a *Adopter) Key(name string, k *wire.PrivateKey) (taken bool, err error) {
 	if name == "" || strings.ContainsAny(name, `/\`) || !fs.ValidPath(name) || len(name) > maxPathPart {
 		return false, fmt.Errorf("%.64q is no name of a key", name)
@@ -104,14 +106,14 @@ func (a *Adopter) Key(name string, k *wire.PrivateKey) (taken bool, err error) {
 	if err := durable.WriteFile(filepath.Join(a.dir, publicDir, name+publicExt), []byte(k.Public().Text()), 0o644); err != nil {
 		return false, err
 	}
-	// The private one is last: with it the pair counts as taken.
+	// Write the private key last: its presence marks the pair as imported.
 	if err := durable.WriteFile(private, []byte(k.Text()), 0o600); err != nil {
 		return false, err
 	}
 	return true, nil
 }
 
-// Host adds a server to replicate to. The list must not be full.
+// Host adds a replication host. It fails if the list is full.
 func (a *Adopter) Host(host string) (taken bool, err error) {
 	s := &site{dir: a.dir}
 	if err := s.readHosts(); err != nil {
@@ -126,8 +128,8 @@ func (a *Adopter) Host(host string) (taken bool, err error) {
 	return true, nil
 }
 
-// Fits says whether a file of a number of bytes is not too large to be taken over; before it is
-// read.
+// Fits returns an error if a file of the given size is too large to import. Call it before reading
+// the file.
 func (a *Adopter) Fits(size int64) error {
 	if limit := a.homes.limits.FileSize; size > limit {
 		return fmt.Errorf("it has %d bytes, and users' files have at most %d", size, limit)
@@ -135,7 +137,7 @@ func (a *Adopter) Fits(size int64) error {
 	return nil
 }
 
-// File takes over a file of a user, with a name in the user's directory, with slashes.
+// File imports a user's file. name is slash-separated and relative to the user's directory.
 func (a *Adopter) File(user, name string, content io.Reader) (taken bool, err error) {
 	if err := checkFileName(name); err != nil {
 		return false, err
@@ -194,7 +196,7 @@ func (a *Adopter) File(user, name string, content io.Reader) (taken bool, err er
 	return true, p.commit()
 }
 
-// checkFileName refuses what clients could not name.
+// checkFileName rejects names that clients could not refer to.
 func checkFileName(name string) error {
 	parts := strings.Split(name, "/")
 	bad := !fs.ValidPath(name) || name == "." || len(name) > maxPath || !utf8.ValidString(name) || parts[0] == partDir ||
@@ -220,17 +222,17 @@ func sameContent(a, b io.Reader) (bool, error) {
 			}
 		}
 		if errA != nil || errB != nil {
-			return true, nil // both ended at once, or one would have had more
+			return true, nil // the chunks were equal, so both readers ended together
 		}
 	}
 }
 
-// Hosts returns the list of hosts to replicate to of an adapter's directory.
+// Hosts returns the replication hosts stored in an adapter directory.
 func Hosts(dir string) ([]string, error) {
 	s := &site{dir: dir}
 	err := s.readHosts()
 	return s.hostList, err
 }
 
-// IsUnfinished reports whether a name in a user's directory is that of an upload under way.
+// IsUnfinished reports whether a name in a user's directory belongs to an upload in progress.
 func IsUnfinished(name string) bool { return name == partDir || strings.HasPrefix(name, partDir+"/") }

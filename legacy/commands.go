@@ -10,8 +10,8 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// need says what a session must have shown before a command (docs/original-protocol.md §5: states
-// 0, 5 and 6).
+// authLevel is the authentication that a command requires (docs/original-protocol.md §5: states 0,
+// 5 and 6).
 type need int
 
 const (
@@ -20,29 +20,28 @@ const (
 	needProof         // state 6 in production mode, 5 in development mode
 )
 
-// command is a row of the table from which help, the checks before a command and the way to its
-// handler come.
+// command is a row of the command table, which drives help, precondition checks and dispatch.
 type command struct {
 	name   string
-	usage  string // its arguments, for help
+	usage  string // arguments, as shown by help
 	help   string
 	needs  need
 	params []param
-	// notAdmin is the reply to users who are not administrators. It is nil if all users may.
+	// notAdmin is the reply to non-administrators. It is nil if the command is open to all users.
 	notAdmin record.Value
-	// replicator says that accounts of other servers may use the command.
+	// replicator allows the command for replicator accounts.
 	replicator bool
 	run        func(*session, context.Context, request) reply
 }
 
-// param is an argument that a command must have.
+// param is a required argument of a command.
 type param struct {
-	missing string // what the reply says when it is not there; empty means that the handler sees to it
-	any     bool   // it need not be text
+	missing string // reply if the argument is missing; if empty, the handler checks
+	any     bool   // accepts values other than text
 }
 
-// commands is the table, in the order in which `help` lists it. It is filled at start because
-// `help` is in it.
+// commands is the command table, in the order in which `help` lists it. It is filled in init
+// because `help` refers back to it.
 var commands []command
 
 var commandByName = map[string]*command{}
@@ -140,8 +139,8 @@ func init() {
 	}
 }
 
-// handle answers one decoded message. It reads and changes the session and what the session refers
-// to. The connection is left to what it returns.
+// handle executes one decoded message. It may change the session, but leaves all I/O to the
+// returned reply.
 func (s *session) handle(ctx context.Context, message record.Value) (r reply) {
 	in, isCommand := parseRequest(message)
 	if !isCommand {
@@ -184,9 +183,9 @@ func (s *session) handle(ctx context.Context, message record.Value) (r reply) {
 	return c.run(s, WithRequester(ctx, by), in)
 }
 
-// refresh looks the user up again. So a user who is deleted, disabled or otherwise changed is out
-// at once, and rights that are taken away are gone. A session is one of its user as he was when he
-// logged in: not of somebody who has his name since, nor of a thief of the password from before.
+// refresh reloads the session's user, so that deletion, disabling and revoked rights take effect
+// immediately. A session is tied to the user's generation at login. It therefore does not carry
+// over to a new user of the same name, and changing a stolen password ends it.
 func (s *session) refresh(ctx context.Context) error {
 	if s.state < statePassword {
 		return nil
@@ -204,7 +203,7 @@ func (s *session) refresh(ctx context.Context) error {
 	return nil
 }
 
-// same returns the user as he is now, or [ErrNoUser] if he is not the one any more who logged in.
+// currentUser returns the session's user, or [ErrNoUser] if the account has changed since login.
 func (s *session) same(ctx context.Context) (User, error) {
 	account, err := s.server.accounts.User(ctx, s.account.Name)
 	if err == nil && (account.Is(Disabled) || account.Generation != s.account.Generation) {
@@ -213,13 +212,13 @@ func (s *session) same(ctx context.Context) (User, error) {
 	return account, err
 }
 
-// may reports whether the session has shown what a command needs.
+// may reports whether the session has reached the given authentication level.
 func (s *session) may(n need) bool {
 	switch n {
 	case needPassword:
 		return s.state >= statePassword
 	case needProof:
-		// A replicator has no second factor; what it may do is in the table.
+		// Replicators have no second factor; the command table restricts them instead.
 		return s.state >= stateProven || s.state >= statePassword && (!s.server.options.Production || s.account.Is(Replicator))
 	}
 	return true
@@ -250,7 +249,8 @@ func (s *session) help(_ context.Context, in request) reply {
 	return ok("Usage: " + usage + " -- " + c.help)
 }
 
-// statFields explains the reply of `stat`. Clients show it; its text is that of the original.
+// statFields describes the reply of `stat`. Clients display it, and its text matches the
+// original's.
 const statFields = `
     stat fields2:
        1.  ST_MODE Inode protection mode.

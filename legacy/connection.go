@@ -17,7 +17,7 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// connection carries the messages of a session.
+// connection handles the I/O of one session.
 type connection struct {
 	server  *Server
 	conn    net.Conn
@@ -27,7 +27,7 @@ type connection struct {
 	session *session
 
 	mu      sync.Mutex
-	stopped bool // read deadlines are no longer set
+	stopped bool // set by stopReading; read deadlines must not be extended
 }
 
 func (s *Server) newConnection(conn net.Conn, from netip.Addr) *connection {
@@ -36,7 +36,7 @@ func (s *Server) newConnection(conn net.Conn, from netip.Addr) *connection {
 	return c
 }
 
-// Reasons for the end of a connection.
+// Reasons for closing a connection.
 var (
 	errIdle    = errors.New("idle for too long")
 	errStopped = errors.New("the server stops")
@@ -46,17 +46,17 @@ var (
 	errClosed  = errors.New("it closed the connection")
 )
 
-// errMessage wraps the errors of frames that hold no message.
+// errMessage is wrapped by errors for frames that cannot be decoded.
 var errMessage = errors.New("undecodable message")
 
-// refuse sends a reason instead of the greeting. It does not wait: a new connection takes a few
-// bytes at once.
+// refuse sends an error instead of the greeting and closes the connection. It does not block,
+// because a new connection always has room for a few bytes.
 func (c *connection) refuse(reason string) {
 	_ = c.send(list("ERR", reason))
 	_ = c.conn.Close()
 }
 
-// serve greets and answers until the connection ends.
+// serve sends the greeting and handles messages until the connection ends.
 func (c *connection) serve() {
 	defer func() { _ = c.conn.Close() }()
 	defer c.session.forget()
@@ -77,7 +77,7 @@ func (c *connection) serve() {
 	c.session.leaves(err.Error())
 }
 
-// turn answers one message.
+// serveMessage reads and answers one message.
 func (c *connection) turn() error {
 	message, err := c.receive()
 	if errors.Is(err, errMessage) {
@@ -87,7 +87,7 @@ func (c *connection) turn() error {
 		return err
 	}
 	if message == nil {
-		return errZero // outside of a transfer
+		return errZero // valid only during a transfer
 	}
 	r := c.session.handle(c.server.ctx, message)
 	if r.finally != nil {
@@ -116,8 +116,8 @@ func (c *connection) turn() error {
 	return nil
 }
 
-// receive waits for a frame and decodes it; nil stands for a frame of length 0. A frame that holds
-// no message is an [errMessage], and the connection can go on; other errors end it.
+// receive reads and decodes the next frame. It returns nil for an empty frame. The connection
+// remains usable after an [errMessage]; other errors are fatal.
 func (c *connection) receive() (record.Value, error) {
 	if err := c.readBefore(c.session.timeout); err != nil {
 		return nil, err
@@ -144,7 +144,7 @@ func (c *connection) receive() (record.Value, error) {
 	return message, nil
 }
 
-// readBefore sets the deadline for what is read next.
+// readBefore sets the deadline for the next read.
 func (c *connection) readBefore(timeout time.Duration) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -154,7 +154,7 @@ func (c *connection) readBefore(timeout time.Duration) error {
 	return c.conn.SetReadDeadline(time.Now().Add(timeout))
 }
 
-// stopReading ends a read that waits, and all later ones.
+// stopReading interrupts the current read and fails all later ones.
 func (c *connection) stopReading() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -176,14 +176,14 @@ func (c *connection) readError(err error) error {
 	return err
 }
 
-// send encodes a reply and writes it. One that is too long for a frame becomes an error for the
-// client.
+// send encodes and writes a reply. A reply that does not fit in a frame is replaced by an error
+// reply.
 func (c *connection) send(value record.Value) error {
 	payload, err := c.encode(value)
 	if errors.Is(err, wire.ErrTooLong) {
 		payload, err = c.encode(tooLong().value)
 	}
-	if err != nil { // a value that cannot be packed; a mistake in this package or in what it was given
+	if err != nil { // unpackable value: a bug in this package or its caller
 		c.session.log.Error("a reply cannot be encoded", "error", err)
 		if payload, err = c.encode(failed(internalError).value); err != nil {
 			return err
@@ -201,13 +201,13 @@ func (c *connection) encode(value record.Value) ([]byte, error) {
 	return c.codec.EncodeReply(c.session.key, value)
 }
 
-// tooLong is the answer instead of one that does not fit a frame.
+// tooLong returns the error reply for a response that does not fit in a frame.
 func tooLong() reply {
 	return failed("the reply would be longer than " + strconv.Itoa(wire.MaxFrame) + " bytes; ask for less at once")
 }
 
-// linger lets the other side read the last reply: a connection that is closed with something unread
-// is cut, and with it what is under way to the other side.
+// linger gives the client time to read the last reply. Closing a connection with unread input
+// resets it, which discards output still in flight.
 func (c *connection) linger() {
 	if half, canHalf := c.conn.(interface{ CloseWrite() error }); canHalf {
 		if half.CloseWrite() != nil {
@@ -219,8 +219,8 @@ func (c *connection) linger() {
 	}
 }
 
-// watch returns a context that ends when the other side is gone or the server stops. Nothing else
-// may read from the connection until stop is called.
+// watch returns a context that is cancelled when the client disconnects or the server stops.
+// Nothing else may read from the connection until stop is called.
 func (c *connection) watch(ctx context.Context) (watched context.Context, stop context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	if c.readBefore(maxTimeout) != nil {
@@ -235,7 +235,7 @@ func (c *connection) watch(ctx context.Context) (watched context.Context, stop c
 		}
 	}()
 	return ctx, func() {
-		_ = c.conn.SetReadDeadline(time.Unix(1, 0)) // the next read sets its own
+		_ = c.conn.SetReadDeadline(time.Unix(1, 0)) // the next read sets a new deadline
 		<-ended
 		cancel()
 	}

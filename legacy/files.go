@@ -11,7 +11,7 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// open opens the user's directory for the first command that needs it.
+// open opens the user's directory on first use.
 func (s *session) open() (*home, error) {
 	if s.home == nil {
 		h, err := s.server.homes.acquire(s.account.Name)
@@ -23,8 +23,8 @@ func (s *session) open() (*home, error) {
 	return s.home, nil
 }
 
-// place opens the user's directory and finds the path that an argument means in it. When fine is
-// false the reply says why not.
+// locate opens the user's directory and resolves name in it. If fine is false, r is the error
+// reply.
 func (s *session) place(name string) (h *home, where string, r reply, fine bool) {
 	h, err := s.open()
 	if err != nil {
@@ -37,15 +37,14 @@ func (s *session) place(name string) (h *home, where string, r reply, fine bool)
 	return h, where, reply{}, true
 }
 
-// fileReplies are the replies to what can go wrong with files; each command has its own words for
-// the first ones.
+// fileReplies holds the error texts that differ between file commands.
 type fileReplies struct {
-	missing string // there is no such thing
-	exists  string // there is one
-	other   string // it is something else
+	missing string // the file does not exist
+	exists  string // the file already exists
+	other   string // the file has the wrong type
 }
 
-// fileError answers for an error of a home.
+// fileError converts an error from a home into a reply.
 func (s *session) fileError(err error, words fileReplies, name string) reply {
 	switch {
 	case errors.Is(err, errQuota):
@@ -77,8 +76,8 @@ func (s *session) fileError(err error, words fileReplies, name string) reply {
 func (s *session) ls(_ context.Context, in request) reply  { return s.listing(in, false) }
 func (s *session) lsd(_ context.Context, in request) reply { return s.listing(in, true) }
 
-// listing lists a directory. What begins with a slash is looked up from the user's own directory,
-// as in the original and as `pwd` shows it; the other commands refuse such names, as there.
+// listDirectory lists a directory. As in the original, a leading slash is relative to the user's
+// home, matching the output of `pwd`, while all other commands reject such names.
 func (s *session) listing(in request, directories bool) reply {
 	name := in.text(0)
 	cwd, path := s.cwd, name
@@ -99,7 +98,7 @@ func (s *session) listing(in request, directories bool) reply {
 		return s.fileError(err, words, name)
 	}
 	if !info.IsDir() {
-		return ok(name, in.name) // as the original answers for a file
+		return ok(name, in.name) // the original's reply for a regular file
 	}
 	names, err := h.list(where, directories)
 	if err != nil {
@@ -112,9 +111,9 @@ func (s *session) listing(in request, directories bool) reply {
 	return reply{value: answer}
 }
 
-// fileName makes text of a name that somebody may have put there in another encoding.
+// fileName converts a file name, which may not be valid UTF-8, to text.
 func fileName(name string) record.Text {
-	return record.Text([]rune(name)) // what is not UTF-8 becomes U+FFFD
+	return record.Text([]rune(name)) // invalid UTF-8 becomes U+FFFD
 }
 
 func (s *session) cd(_ context.Context, in request) reply {
@@ -171,7 +170,7 @@ func (s *session) del(_ context.Context, in request) reply {
 	return ok("File deleted", name)
 }
 
-// stat answers with ten numbers as text; `help fields` explains them.
+// stat replies with ten numbers as text; `help fields` describes them.
 func (s *session) stat(_ context.Context, in request) reply {
 	name := in.text(0)
 	h, where, r, fine := s.place(name)
@@ -194,8 +193,8 @@ func (s *session) stat(_ context.Context, in request) reply {
 	return r
 }
 
-// file begins the older kind of upload, in which `data` writes pieces at offsets. The file appears
-// when it is complete.
+// file starts an old-style upload, in which `data` writes chunks at offsets. The file appears once
+// it is complete.
 func (s *session) file(_ context.Context, in request) reply {
 	name := in.text(0)
 	h, where, r, fine := s.place(name)
@@ -217,7 +216,7 @@ func (s *session) file(_ context.Context, in request) reply {
 	return ok("Send file", name)
 }
 
-// data writes to the file that `file` began; no bytes end it.
+// data writes a chunk to the upload started by `file`. An empty chunk completes it.
 func (s *session) data(_ context.Context, in request) reply {
 	if s.part == nil {
 		return refuse("No filename for data", in.name)
@@ -250,7 +249,7 @@ func (s *session) data(_ context.Context, in request) reply {
 	return ok("Empty Data, assuming EOF; Closing file", in.name)
 }
 
-// abandonUpload leaves nothing of a file that `file` began and that did not become complete.
+// abandonUpload discards an incomplete upload started by `file`.
 func (s *session) abandonUpload() {
 	if s.part != nil {
 		s.part.abort()

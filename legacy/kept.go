@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// File is a file that a user keeps on the server.
+// File describes a user's file on the server.
 type File struct {
-	Name    string // from the user's directory, with slashes
+	Name    string // slash-separated, relative to the user's directory
 	Size    int64  // bytes
 	Changed time.Time
 }
 
-// Files returns the files of a user by their names, at most so many, and how many there are.
+// Files returns up to most of a user's files, sorted by name, and their total number.
 func (s *Server) Files(user string, most int) (some []File, all int, err error) {
 	err = s.homes.visit(user, func(h *home) error {
 		return fs.WalkDir(h.root.FS(), ".", func(name string, e fs.DirEntry, err error) error {
@@ -33,7 +33,7 @@ func (s *Server) Files(user string, most int) (some []File, all int, err error) 
 			return nil
 		})
 	})
-	if errors.Is(err, fs.ErrNotExist) { // the user never had any, or one was deleted just now
+	if errors.Is(err, fs.ErrNotExist) { // the user has no directory, or a file was just deleted
 		err = nil
 	}
 	return some, all, err
@@ -51,7 +51,7 @@ func (s *Server) OpenFile(user, name string) (f *os.File, size int64, err error)
 	return f, size, err
 }
 
-// DeleteFile deletes a user's file, as the user can.
+// DeleteFile deletes a user's file.
 func (s *Server) DeleteFile(user, name string) error {
 	return s.homes.visit(user, func(h *home) error {
 		if !kept(name) {
@@ -61,12 +61,12 @@ func (s *Server) DeleteFile(user, name string) error {
 	})
 }
 
-// kept reports whether a name can be that of a file which a user keeps.
+// isUserFileName reports whether name is valid for a user's completed file.
 func kept(name string) bool {
 	return fs.ValidPath(name) && !IsUnfinished(name) && !strings.Contains(name, "\x00")
 }
 
-// visit uses a user's directory, which must be there.
+// visit calls use with a user's home, which must already exist.
 func (h *homes) visit(user string, use func(*home) error) error {
 	if _, err := os.Lstat(filepath.Join(h.dir, UserDirectory(user))); err != nil {
 		return err
@@ -77,7 +77,7 @@ func (h *homes) visit(user string, use func(*home) error) error {
 	}
 	defer u.release()
 	err = use(u)
-	if errors.Is(err, errIsDir) || errors.Is(err, errNoAccess) { // whatever else is there is no file of the user
+	if errors.Is(err, errIsDir) || errors.Is(err, errNoAccess) { // anything but a regular file counts as missing
 		return fs.ErrNotExist
 	}
 	return err

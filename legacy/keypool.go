@@ -17,11 +17,11 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// DirName is the name of the adapter's directory inside a node's data directory. It is laid out
-// like the data directory of the original (docs/original-protocol.md §9).
+// DirName is the name of the adapter directory inside a node's data directory. It is laid out like
+// the original's data directory (docs/original-protocol.md §9).
 const DirName = "legacy"
 
-// The places of keys in the adapter's directory: each pair is in two files of the same name.
+// Key locations in the adapter directory. The two files of a pair share a base name.
 const (
 	publicDir  = "keys"
 	publicExt  = ".pub"
@@ -29,14 +29,14 @@ const (
 	privateExt = ".pem"
 )
 
-// ErrKeyReadable is wrapped when others on this machine can read a private key.
+// ErrKeyReadable indicates that other users of this machine can read a private key.
 var ErrKeyReadable = errors.New("can be read by other users of this machine")
 
-// ErrTooManyKeys is wrapped when a pool has, or would have, more than [dataroot.MaxKeys] pairs.
+// ErrTooManyKeys indicates that a pool has, or would have, more than [dataroot.MaxKeys] pairs.
 var ErrTooManyKeys = fmt.Errorf("more than %d key pairs", dataroot.MaxKeys)
 
-// KeyFileError says that a file of a key pool cannot be used: it wraps [wire.ErrKey],
-// [ErrKeyReadable] or an error of the file system.
+// KeyFileError reports an unusable key file. It wraps [wire.ErrKey], [ErrKeyReadable] or a file
+// system error.
 type KeyFileError struct {
 	Path string
 	Err  error
@@ -46,15 +46,15 @@ func (e *KeyFileError) Error() string { return e.Path + ": " + e.Err.Error() }
 
 func (e *KeyFileError) Unwrap() error { return e.Err }
 
-// A KeyPool is the key pairs of a server. It answers each akey with a random one of them
-// (docs/original-protocol.md §4). It is safe for use by several goroutines.
+// A KeyPool holds a server's key pairs. The server answers each akey command with a random one
+// (docs/original-protocol.md §4). A KeyPool is safe for concurrent use.
 type KeyPool struct {
 	keys []*wire.PrivateKey
 }
 
-// OpenKeyPool reads all private keys of an adapter's directory. If there is none, it makes one
-// first, of [wire.DefaultKeyBits]. A file that is no key, or that others can read, gets a
-// [*KeyFileError]; other names than those of keys do not matter.
+// OpenKeyPool reads all private keys in an adapter directory. If there are none, it generates one
+// of [wire.DefaultKeyBits]. It returns a [*KeyFileError] for a key file that is invalid or readable
+// by others, and ignores files with other extensions.
 func OpenKeyPool(dir string) (*KeyPool, error) {
 	names, err := keyNames(dir)
 	if err != nil {
@@ -89,9 +89,9 @@ func KeyFiles(dir string, id wire.KeyID) (public, private string) {
 	return filepath.Join(dir, publicDir, id.String()+publicExt), filepath.Join(dir, privateDir, id.String()+privateExt)
 }
 
-// GenerateKey makes a key pair of 256, 384 or 521 bits and adds it to an adapter's directory, which
-// it makes if it is missing. When it returns without an error the pair is on disk. The error wraps
-// [wire.ErrKey] for other sizes, and [ErrTooManyKeys] when the directory is full.
+// GenerateKey generates a key pair of 256, 384 or 521 bits and stores it durably in an adapter
+// directory, which it creates if necessary. The error wraps [wire.ErrKey] for other sizes and
+// [ErrTooManyKeys] if the pool is full.
 func GenerateKey(dir string, bits int) (*wire.PrivateKey, error) {
 	names, err := keyNames(dir)
 	if err != nil {
@@ -109,7 +109,8 @@ func GenerateKey(dir string, bits int) (*wire.PrivateKey, error) {
 			return nil, err
 		}
 	}
-	// The private half is first: it holds both, and without it the public one would be of no use.
+	// Write the private key first: it contains both halves, and the public key is useless without
+	// it.
 	public, private := KeyFiles(dir, k.ID())
 	if err := durable.WriteFile(private, []byte(k.Text()), 0o600); err != nil {
 		return nil, err
@@ -120,7 +121,7 @@ func GenerateKey(dir string, bits int) (*wire.PrivateKey, error) {
 	return k, durable.SyncDir(filepath.Dir(filepath.Clean(dir)))
 }
 
-// keyNames lists the files of private keys. A directory that does not exist has none.
+// keyNames lists the private key files. A missing directory is treated as empty.
 func keyNames(dir string) ([]string, error) {
 	entries, err := os.ReadDir(filepath.Join(dir, privateDir))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -143,7 +144,7 @@ func readPrivateKey(dir, name string) (*wire.PrivateKey, error) {
 	bad := func(err error) (*wire.PrivateKey, error) { return nil, &KeyFileError{Path: path, Err: err} }
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, err // it names the file
+		return nil, err // already names the file
 	}
 	defer func() { _ = f.Close() }()
 	if readable, err := othersCanRead(f); err != nil {
@@ -162,10 +163,10 @@ func readPrivateKey(dir, name string) (*wire.PrivateKey, error) {
 	return k, nil
 }
 
-// othersCanRead reports whether the modes of a file and of its directory let other users read it.
-// The original makes files that all may read in a directory that is closed.
+// othersCanRead reports whether the modes of a file and its directory let other users read it. Both
+// matter, because the original creates world-readable files in a private directory.
 func othersCanRead(f *os.File) (bool, error) {
-	if runtime.GOOS == "windows" { // has no such bits
+	if runtime.GOOS == "windows" { // no permission bits
 		return false, nil
 	}
 	file, err := f.Stat()

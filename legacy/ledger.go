@@ -8,60 +8,62 @@ import (
 	"github.com/google/uuid"
 )
 
-// Ledger is what the server needs of a node's ledger. A record is one kind with one content. If it
-// is held more than once, because others wrote it too, it counts once. A position is a record's
-// place in the order of arrival at this node, from 0, and never changes. Records of one kind with
-// one header and different contents are different records.
+// Ledger is the server's interface to a node's ledger. A record is identified by its kind and
+// content, and counts once even if several origins wrote it. Records with the same kind and header
+// but different content are distinct. A record's position is its zero-based index in this node's
+// arrival order and never changes.
 type Ledger interface {
-	// Put stores a packed record, its keys in any order, that was sent on hops times, and returns
-	// when it is durable. The errors that are the client's to know are *[record.Error],
-	// [ErrDuplicate], [ErrConflict] and *[RefusedError].
+	// Put stores a packed record, whose keys may be in any order, with the given hop count. It
+	// returns once the record is durable. The errors that may be shown to the client are
+	// *[record.Error], [ErrDuplicate], [ErrConflict] and *[RefusedError].
 	Put(ctx context.Context, kind string, packed []byte, hops uint32) error
-	// Known reports whether there are records of a kind, or could be without anybody being
-	// surprised.
+	// Known reports whether the kind has records or is expected to have some.
 	Known(kind string) bool
-	// Strength is the number of zero hex digits that proofs of a kind must end in.
+	// Strength returns the number of trailing zero hex digits required in the kind's proofs of
+	// work.
 	Strength(kind string) int
-	// Count returns how many records of a kind are held.
+	// Count returns the number of records of a kind.
 	Count(ctx context.Context, kind string) (uint64, error)
-	// Get returns the record with a header, or [ErrNotFound]. Of several it is the one that was put
-	// here, if any was.
+	// Get returns the record with a header, or [ErrNotFound]. If there are several, it prefers the
+	// one written by this node.
 	Get(ctx context.Context, kind string, header uuid.UUID) (Record, error)
 	// At returns the record at a position, or [ErrNotFound].
 	At(ctx context.Context, kind string, position uint64) (Record, error)
 	// Position returns the position of the record with a header, or [ErrNotFound].
 	Position(ctx context.Context, kind string, header uuid.UUID) (uint64, error)
-	// Between returns up to limit headers whose own time, in Unix seconds, is after from and before
-	// to: the latest arrival first, one for each record, and whether there are more.
+	// Between returns up to limit headers whose timestamp, in Unix seconds, is strictly between
+	// from and to, and reports whether there are more. It returns one header per record, latest
+	// arrival first.
 	Between(ctx context.Context, kind string, from, to float64, limit int) (headers []uuid.UUID, more bool, err error)
-	// CountBetween returns how many headers have a time from from to to, both included.
+	// CountBetween returns the number of headers with from ≤ timestamp ≤ to.
 	CountBetween(ctx context.Context, kind string, from, to float64) (uint64, error)
-	// All yields the records of a kind in the order of arrival, each read anew.
+	// All yields the records of a kind in arrival order, reading each from storage.
 	All(ctx context.Context, kind string) iter.Seq2[Record, error]
 }
 
-// Record is a record as a node holds it.
+// Record is a stored record.
 type Record struct {
 	Header uuid.UUID
 	Packed []byte // in normal form
-	Hops   uint32 // how often it was sent on before it came here; original clients see it as Replicated
+	Hops   uint32 // times it was forwarded before reaching this node; original clients see it as Replicated
 }
 
-// Errors of a [Ledger].
+// Errors returned by a [Ledger].
 var (
-	// ErrNotFound says that no record is held under that name.
+	// ErrNotFound indicates that there is no such record.
 	ErrNotFound = errors.New("no such record")
-	// ErrDuplicate says that the record is held already.
+	// ErrDuplicate indicates that the record is already stored.
 	ErrDuplicate = errors.New("the record is held already")
-	// ErrConflict says that a record with this kind and header and other content is held.
+	// ErrConflict indicates that a record with the same kind and header but different content is
+	// stored.
 	ErrConflict = errors.New("another record with this header is held")
 )
 
-// RefusedError says why the ledger does not take a record, in words for the client: they hold no
-// path and nothing else that is the operator's own.
+// RefusedError explains to the client why the ledger rejected a record. The reason must not contain
+// paths or other details private to the operator.
 type RefusedError struct {
 	Reason string
-	// NotNow says that it is not for the record's sake: it could be taken another time.
+	// NotNow marks a temporary refusal: the record may be accepted later.
 	NotNow bool
 }
 

@@ -6,22 +6,20 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// Limits bound what clients together can make a server hold and do. A zero field means the default.
+// Limits bound the resources that clients can consume. A zero field selects the default.
 type Limits struct {
-	// Connections is how many there may be at once, and PerAddress how many of them from one
-	// address.
+	// Connections and PerAddress limit concurrent connections, in total and per address.
 	Connections int // 4096
 	PerAddress  int // 1024
-	// Delayed is how many connections may wait for their greeting at once because of the throttle;
-	// more are refused.
+	// Delayed limits the connections whose greeting the throttle is delaying. Further ones are
+	// refused.
 	Delayed int // 256
-	// Transfers is how many up- and downloads may go on at once, and UserTransfers how many of one
-	// user.
+	// Transfers and UserTransfers limit concurrent uploads and downloads, in total and per user.
 	Transfers     int // 64
 	UserTransfers int // 8
-	// FileSize is the greatest length of a user's file in bytes, Quota that of all of a user's
-	// files together, uploads under way included, and Files how many files and directories a user
-	// may have.
+	// FileSize is the maximum size of a file in bytes. Quota is the maximum total size of a user's
+	// files, including uploads in progress. Files is the maximum number of files and directories
+	// per user.
 	FileSize int64 // 1 GiB
 	Quota    int64 // 4 GiB
 	Files    int   // 10,000
@@ -46,62 +44,61 @@ func setDefault[T comparable](field *T, value T) {
 	}
 }
 
-// Bounds that are not configured.
+// Fixed limits.
 const (
-	// maxTimeout is the longest idle time that `tout` can ask for.
+	// maxTimeout is the longest idle timeout that `tout` can set.
 	maxTimeout = time.Hour
-	// frameTimeout is how long a frame may take to arrive once it has begun, and writeTimeout how
-	// long the other side may take to accept what is written at once: a frame, or 32 KiB of a
-	// download.
+	// frameTimeout limits the time to receive the rest of a frame after its first byte.
+	// writeTimeout limits each write: one frame, or 32 KiB of a download.
 	frameTimeout = 20 * time.Second
 	writeTimeout = 20 * time.Second
-	// lingerTimeout and lingerBytes bound the wait for the other side to read the last reply before
-	// the connection is cut.
+	// lingerTimeout and lingerBytes limit the wait for the client to read the last reply before the
+	// connection is closed.
 	lingerTimeout = time.Second
 	lingerBytes   = 64 << 10
 
-	// More than throttleBurst connections from an address within throttleWindow wait throttleDelay
-	// for their greeting (docs/original-protocol.md §5).
+	// After throttleBurst connections from one address within throttleWindow, the greeting is
+	// delayed by throttleDelay (docs/original-protocol.md §5).
 	throttleBurst  = 6
 	throttleWindow = 5 * time.Second
 	throttleDelay  = 3 * time.Second
-	// throttleAddresses is how many addresses the throttle remembers.
+	// throttleAddresses is the maximum number of addresses that the throttle tracks.
 	throttleAddresses = 4096
 
-	// maxFailures is how many failed attempts at a password or code end the connection.
+	// maxFailures is the number of wrong passwords or codes after which the connection is closed.
 	maxFailures = 3
-	// maxName is the greatest length of a user's name in bytes, as a client gives it.
+	// maxName is the maximum length in bytes of a user name sent by a client.
 	maxName = 256
 
-	// smallFrame is the size of the buffer that an idle connection keeps, in bytes.
+	// smallFrame is the size in bytes of an idle connection's buffer.
 	smallFrame = 512
-	// maxCoding is how many messages may be decoded or encoded at once; each can take some MiB.
+	// maxCoding limits concurrent message encoding and decoding, which can take a few MiB each.
 	maxCoding = 16
 
-	// MaxListed is how many headers `rlist` returns.
+	// MaxListed is the maximum number of headers that `rlist` returns.
 	MaxListed = 100
-	// maxReplyRecords bounds the packed records of one reply in bytes, before they are compressed.
-	maxReplyRecords = wire.MaxText * 3 / 4 // in base64 they are a third longer
-	// maxFailedPositions is how many positions of bad records `rcheck` names.
+	// maxReplyRecords limits the packed records in one reply, in bytes before compression.
+	maxReplyRecords = wire.MaxText * 3 / 4 // base64 adds a third
+	// maxFailedPositions is the maximum number of bad records that `rcheck` lists.
 	maxFailedPositions = 1000
 
-	// maxHosts is how many hosts to replicate to there may be.
+	// maxHosts is the maximum number of replication hosts.
 	maxHosts = 64
-	// maxImage is the greatest length of the site's QR image in bytes; the reply that shows it must
-	// fit a frame.
+	// maxImage is the maximum size in bytes of the site's QR image, whose reply must fit in a
+	// frame.
 	maxImage = 20 << 10
-	// maxSiteFile bounds the files that the server keeps for itself, in bytes.
+	// maxSiteFile is the maximum size in bytes of the server's own state files.
 	maxSiteFile = 64 << 10
 
-	// defaultChunk is the length of the frames of a download unless `buff` sets another, and
-	// maxChunk the greatest that it takes.
+	// defaultChunk is the default frame size of a download, and maxChunk the largest that `buff`
+	// accepts.
 	defaultChunk = 4096
 	maxChunk     = 61440
-	// maxDiscarded is how much of an upload that has failed is still read, for the client to see
-	// the reply.
+	// maxDiscarded is how many bytes of a failed upload are drained so that the client can read the
+	// reply.
 	maxDiscarded = 64 << 20
 
-	// maxPath and maxPathPart are the greatest lengths of a path and of a name in it, in bytes.
+	// maxPath and maxPathPart are the maximum lengths in bytes of a path and of a path element.
 	maxPath     = 1024
 	maxPathPart = 200
 )

@@ -9,7 +9,7 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// uini makes the first user. Only somebody at this machine can.
+// uini creates the first user. It is allowed only from loopback.
 func (s *session) uini(ctx context.Context, in request) reply {
 	name, password := in.text(0), in.text(1)
 	switch {
@@ -43,8 +43,8 @@ func (s *session) user(_ context.Context, in request) reply {
 	return ok("Send pass for", name)
 }
 
-// pass logs in as the user that was named. The third failure of `pass` and `twofa` together ends
-// the connection.
+// pass authenticates the user named by `user`. The third failure, counting both `pass` and `twofa`,
+// closes the connection.
 func (s *session) pass(ctx context.Context, in request) reply {
 	if !in.has(0) {
 		return s.failure(refuse("Must specify pass.", in.name))
@@ -81,7 +81,7 @@ func (s *session) pass(ctx context.Context, in request) reply {
 	return s.failure(s.internal("accounts", err))
 }
 
-// limited logs that somebody was not even heard, after too many failures.
+// logLockout logs an attempt that was rejected unchecked after too many failures.
 func (s *session) limited(user string, err *LimitedError) {
 	s.stranger(slog.LevelWarn, lockedOut, "user", shown(user), "wait", err.Wait.Round(time.Second))
 }
@@ -100,7 +100,7 @@ func (s *session) logout(context.Context, request) reply {
 	return ok("Logged out.", name)
 }
 
-// twofa shows that the user has the second factor. Nothing but a valid code raises the state.
+// twofa verifies a TOTP code. Only a valid code raises the session's state.
 func (s *session) twofa(ctx context.Context, in request) reply {
 	code, isText := in.args[0].(record.Text)
 	if n, isInt := in.args[0].(record.Int); isInt {
@@ -126,9 +126,9 @@ func (s *session) twofa(ctx context.Context, in request) reply {
 	return s.failure(s.internal("accounts", err))
 }
 
-// qr shows the user's secret as an image: once after enrolment, and later to a user who has proved
-// to have it. A user who has not enrolled sees the image of the site, which an administrator can
-// set.
+// qr returns the user's TOTP secret as a QR image: once after enrolment, and after that only if the
+// session has verified a code. A user who is not enrolled gets the site's image, which an
+// administrator can set.
 func (s *session) qr(ctx context.Context, in request) reply {
 	if in.has(0) {
 		return s.setQR(in)

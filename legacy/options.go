@@ -6,43 +6,44 @@ import (
 	"time"
 )
 
-// DefaultAddress has the port on which the original server listens and its clients look for it. It
-// is on loopback, because the protocol's encryption is weak.
+// DefaultAddress uses the original server's port, where its clients expect it. It is on loopback
+// because the protocol's encryption is weak.
 const DefaultAddress = "127.0.0.1:6666"
 
-// Version is what the server calls itself, in the greeting and in `ver`: the version of the
-// protocol.
+// Version is the protocol version that the server reports in its greeting and in `ver`.
 const Version = "1.2.0"
 
-// DefaultTimeout is how long a connection may be idle unless `tout` sets another time.
+// DefaultTimeout is the idle timeout of a connection unless `tout` changes it.
 const DefaultTimeout = 20 * time.Second
 
 // Options configure [Start].
 type Options struct {
-	// Address to listen on, "host:port"; empty means [DefaultAddress]. Port 0 takes a free one.
+	// Address is the "host:port" to listen on. Empty means [DefaultAddress]. Port 0 picks a free
+	// port.
 	Address string
-	// Dir is the adapter's directory, the data root: the users' files (payload/<user>), the key
-	// pool, the site's ID, its QR image and the list of replication hosts. It is made if it is
-	// missing.
+	// Dir is the adapter directory, or data root. It holds user files (payload/<user>), the key
+	// pool, the site ID, the site's QR image and the list of replication hosts. It is created if
+	// necessary.
 	Dir string
-	// Production asks for the second factor before `rput` and `rcheck`. Without it the server is in
-	// development mode, the original's default, and warns.
+	// Production requires the second factor for `rput` and `rcheck`. Otherwise the server runs in
+	// development mode, the original's default, and logs a warning.
 	Production bool
-	// Timeout is how long a connection may be idle; 0 means [DefaultTimeout].
+	// Timeout is the idle timeout of a connection. Zero means [DefaultTimeout].
 	Timeout time.Duration
-	// ThrottleOff leaves out the delay of the greeting for addresses that connect often.
-	// Administrators can change it.
+	// ThrottleOff disables the greeting delay for addresses that connect often. Administrators can
+	// change this at run time.
 	ThrottleOff bool
-	// UiniOff refuses `uini`: the first user is made by the operator. A tunnel makes everybody a
-	// client of this machine.
+	// UiniOff disables `uini`, so that only the operator can create the first user. This matters
+	// behind a tunnel, where every client appears to be local.
 	UiniOff bool
-	// ReplicationOff refuses hosts to replicate to.
+	// ReplicationOff prevents replication hosts from being added.
 	ReplicationOff bool
-	// Noted does what an administrator asks of the server itself, and notes it: what is done, and
-	// to what. Nil only does it. The context says who asks ([RequesterOf]).
+	// Audit runs an administrator's change to the server by calling do, and records the action and
+	// its target in the audit trail. If nil, the change is not recorded. The context identifies the
+	// client ([RequesterOf]).
 	Noted  func(ctx context.Context, what, on string, do func() error) error
 	Limits Limits
-	// Logger receives what the operator should know; nil discards it.
+	// Logger receives the server's log. If nil, nothing is logged.
 	Logger *slog.Logger
 }
 

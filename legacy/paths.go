@@ -11,16 +11,15 @@ import (
 	"unicode/utf8"
 )
 
-// errNoAccess says that a path leads out of the user's directory, or is none.
+// errNoAccess indicates a path that is invalid or escapes the user's directory.
 var errNoAccess = errors.New("no access")
 
-// partDir is the directory of unfinished uploads in each user's directory. Users neither see it nor
-// name it.
+// partDir holds unfinished uploads in each user's directory. Users can neither list nor access it.
 const partDir = ".part"
 
-// resolve finds what a path that a client gave means, seen from the directory cwd: a clean path
-// with slashes, relative to the user's directory, "." for that itself. It never leads out; that no
-// symbolic link in it does is [os.Root]'s matter.
+// resolve interprets a client's path relative to cwd. It returns a clean, slash-separated path
+// relative to the user's directory, or "." for the directory itself. The result never escapes
+// lexically; [os.Root] guards against symbolic links.
 func resolve(cwd, name string) (string, error) {
 	name = unescape(name)
 	if len(name) > maxPath || strings.HasPrefix(name, "/") || !utf8.ValidString(name) {
@@ -57,8 +56,8 @@ func resolve(cwd, name string) (string, error) {
 	return clean, nil
 }
 
-// unescape undoes the escapes of names: '%' and two decimal digits are the character whose number
-// they are in hexadecimal, as %20 is a space (docs/original-protocol.md §7).
+// unescape decodes escapes in names: '%' followed by two decimal digits, which are read as
+// hexadecimal, so %20 is a space (docs/original-protocol.md §7).
 func unescape(name string) string {
 	if !strings.Contains(name, "%") {
 		return name
@@ -84,9 +83,9 @@ func unescape(name string) string {
 	return out.String()
 }
 
-// UserDirectory is the name of a user's directory, in the directory of them all. Names of letters,
-// digits, '_', '-' and inner dots are as they are; what could mean something else to a file system
-// is written as '%' and two hex digits. So no two users share one, and none leads anywhere else.
+// UserDirectory returns the name of a user's home directory. Letters, digits, '_', '-' and inner
+// dots are kept, and anything that could be special to a file system is percent-encoded. The result
+// is unique per user and is always a single path element.
 func UserDirectory(user string) string {
 	var out strings.Builder
 	for i := 0; i < len(user); {
@@ -94,7 +93,7 @@ func UserDirectory(user string) string {
 		switch {
 		case r == '.' && i > 0, r == '_', r == '-', unicode.IsLetter(r), unicode.IsDigit(r), unicode.IsMark(r):
 			out.WriteRune(r)
-		default: // bytes that are not UTF-8 among them
+		default: // includes invalid UTF-8
 			for _, b := range []byte(user[i : i+size]) {
 				fmt.Fprintf(&out, "%%%02x", b)
 			}
@@ -102,12 +101,12 @@ func UserDirectory(user string) string {
 		i += size
 	}
 	name := out.String()
-	if strings.HasSuffix(name, ".") { // Windows takes it away
+	if strings.HasSuffix(name, ".") { // Windows strips trailing dots
 		name = strings.TrimSuffix(name, ".") + "%2e"
 	}
 	if len(name) > maxPathPart || name == "" {
 		sum := sha256.Sum256([]byte(user))
-		name = "~" + hex.EncodeToString(sum[:]) // '~' is never written otherwise
+		name = "~" + hex.EncodeToString(sum[:]) // '~' is otherwise always escaped
 	}
 	return name
 }

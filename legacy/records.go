@@ -14,7 +14,8 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// knownKind refuses a kind that there is nothing of, in the words of two groups of commands.
+// knownKind rejects an unknown kind. The caller passes the reply text, which differs between
+// commands.
 func (s *session) knownKind(kind, unknown string) (reply, bool) {
 	switch {
 	case looksLikePath(kind):
@@ -25,8 +26,8 @@ func (s *session) knownKind(kind, unknown string) (reply, bool) {
 	return reply{}, true
 }
 
-// looksLikePath reports whether a kind would lead out of the directory of kinds that the original
-// has. Here kinds are no directories; the reply is the same.
+// looksLikePath reports whether a kind would escape the original's chain directory. Kinds are not
+// directories here, but they get the same reply.
 func looksLikePath(kind string) bool {
 	return strings.HasPrefix(kind, "/") || kind == ".." || strings.HasPrefix(kind, "../") || strings.Contains(kind, "/..")
 }
@@ -36,7 +37,7 @@ const (
 	noKindDirectory = "Blockchain 'kind' directory does not exist."
 )
 
-// rput puts a record into the ledger. OK means that it is durable.
+// rput stores a record in the ledger. An OK reply means that it is durable.
 func (s *session) rput(ctx context.Context, in request) reply {
 	kind := in.text(0)
 	if looksLikePath(kind) {
@@ -59,7 +60,8 @@ func (s *session) rput(ctx context.Context, in request) reply {
 		return refuse("Header must be a UUID in small letters, with hyphens, not saved", in.name)
 	}
 	if !hasTimes(fields) {
-		// The original makes the times that are missing, and finds that the hash is not over them.
+		// The original fills in missing timestamps and then finds that the hash does not cover
+		// them.
 		return refuse("Error on block hash.", in.name)
 	}
 	packed, err := record.AppendPack(nil, fields)
@@ -102,12 +104,13 @@ func (s *session) rput(ctx context.Context, in request) reply {
 	return refuse("Not saved: "+bad.Detail, in.name)
 }
 
-// notAgain begins the answer to an original server's replicator whose record is never taken. Its word
-// "Duplicate" ends the matter there. Without it the replicator would try for days, and meanwhile send
-// nothing else here: it keeps one record for each host.
+// notAgain prefixes the reply to an original replicator whose record is permanently rejected. The
+// word "Duplicate" makes it give up. Otherwise it would retry for days and send nothing else in the
+// meantime, because it queues one record per host.
 const notAgain = "Not saved, and not to be sent again, as if it were a Duplicate: "
 
-// forGood says why a record is never taken; empty if it is, is held already, or may be another time.
+// permanentRefusal returns the reason if err rejects a record permanently. It returns "" for
+// success, duplicates and temporary errors.
 func forGood(err error) string {
 	var bad *record.Error
 	var refused *RefusedError
@@ -120,8 +123,7 @@ func forGood(err error) string {
 	return ""
 }
 
-// position is the place of a record that is held already. It is 0 if the record is held in another
-// place.
+// position returns the position of a stored record, or 0 if it has none under this kind and header.
 func (s *session) position(ctx context.Context, kind string, header record.Value) int {
 	text, _ := header.(record.Text)
 	id, isHeader := canonicalHeader(string(text))
@@ -135,20 +137,21 @@ func (s *session) position(ctx context.Context, kind string, header record.Value
 	return int(n)
 }
 
-// originalForm reports whether a header is written in the one way in which the ledger names
-// records, if it is a UUID at all. The original takes others and knows a record by its header's
-// text, so that one UUID can name several.
+// originalForm reports whether a header is either a canonical UUID or not a UUID at all. The
+// original accepts other spellings and identifies records by the header's text, so one UUID could
+// name several records.
 func originalForm(header record.Value) bool {
 	text, _ := header.(record.Text)
 	id, err := uuid.Parse(string(text))
 	return err != nil || id.String() == string(text)
 }
 
-// timeKeys are when a record was made, in three forms. All that the original makes has them.
+// timeKeys hold a record's creation time in three formats. Every record that the original creates
+// has all three.
 var timeKeys = []record.Text{record.KeyNow, record.KeyStamp, record.KeyISO}
 
-// hasTimes reports whether a record has all that the original needs: one without can go to no
-// original server.
+// hasTimes reports whether a record has all timeKeys. Original servers reject a record without
+// them.
 func hasTimes(fields *record.Dict) bool {
 	for _, key := range timeKeys {
 		if _, has := fields.Get(key); !has {
@@ -158,7 +161,7 @@ func hasTimes(fields *record.Dict) bool {
 	return true
 }
 
-// Hops reads how often a record was sent on, which nothing in it vouches for.
+// Hops returns a record's hop count, which is not authenticated, and whether it is valid.
 func Hops(fields *record.Dict) (uint32, bool) {
 	v, found := fields.Get(record.Text(record.KeyReplicated))
 	if !found {
@@ -215,7 +218,7 @@ func (s *session) rcount(ctx context.Context, in request) reply {
 	return ok(int(n), "records")
 }
 
-// span reads the arguments of rlist and rcount.
+// span parses the arguments of rlist and rcount.
 func (s *session) span(in request) (kind string, from, to float64, r reply, fine bool) {
 	kind = in.text(0)
 	if r, known := s.knownKind(kind, noDirectory); !known {
@@ -248,13 +251,13 @@ func (s *session) rhave(ctx context.Context, in request) reply {
 	return ok("Data found", in.args[1])
 }
 
-// canonicalHeader reads a header as records have it: 36 characters, in lower case.
+// canonicalHeader parses a header in canonical form: 36 lower-case characters.
 func canonicalHeader(text string) (uuid.UUID, bool) {
 	id, err := uuid.Parse(text)
 	return id, err == nil && id.String() == text
 }
 
-// rget returns records by their headers: one, a list of them, or several in one text.
+// rget returns records by header. It accepts a list of headers or a space-separated string.
 func (s *session) rget(ctx context.Context, in request) reply {
 	kind := in.text(0)
 	if r, known := s.knownKind(kind, noKindDirectory); !known {
@@ -301,7 +304,7 @@ func (s *session) rget(ctx context.Context, in request) reply {
 	return found.reply()
 }
 
-// rabs returns records by their positions.
+// rabs returns records by position.
 func (s *session) rabs(ctx context.Context, in request) reply {
 	kind := in.text(0)
 	if r, known := s.knownKind(kind, noKindDirectory); !known {
@@ -340,7 +343,7 @@ func (s *session) rabs(ctx context.Context, in request) reply {
 	return found.reply()
 }
 
-// found gathers the records of a reply, within bounds.
+// recordBatch collects the records of a reply, up to a size limit.
 type found struct {
 	items record.List
 	bytes int
@@ -376,15 +379,15 @@ func (s *session) foundError(err error) reply {
 	return s.internal("ledger", err)
 }
 
-// clientOrder is the order in which original clients write the fields of a record, and so get them
-// back. What else there is follows in sorted order.
+// clientOrder is the order in which original clients write a record's fields, and in which they get
+// them back. Any other fields follow in sorted order.
 var clientOrder = []record.Text{
 	record.KeyHeader, record.KeyPayload, record.KeyNow, record.KeyStamp, record.KeyISO, record.KeyReplicated,
 	record.KeyHash, record.KeyPowRand, record.KeyProof, record.KeyPrevHash, record.KeyLink,
 }
 
-// ClientForm packs a record as an original client wrote it and an original server stores it, with
-// the count of how often it was sent on.
+// ClientForm packs a record as an original client writes it and an original server stores it,
+// including its hop count.
 func ClientForm(r Record) ([]byte, error) {
 	fields, err := ClientFields(r)
 	if err != nil {
@@ -393,7 +396,7 @@ func ClientForm(r Record) ([]byte, error) {
 	return record.AppendPack(make([]byte, 0, len(r.Packed)+16), fields)
 }
 
-// ClientFields is [ClientForm] before it is packed.
+// ClientFields is like [ClientForm] but returns the fields unpacked.
 func ClientFields(r Record) (*record.Dict, error) {
 	parsed, err := record.Parse(r.Packed)
 	if err != nil {
@@ -408,14 +411,13 @@ func ClientFields(r Record) (*record.Dict, error) {
 		}
 	}
 	for key, v := range stored.All() {
-		out.Set(key, v) // keys that are there keep their place
+		out.Set(key, v) // existing keys keep their position
 	}
 	return &out, nil
 }
 
-// rcheck reads every record of a kind from the ledger and checks it: its hash, its proof of work,
-// or whether it is a record at all, in the form in which records are stored. One check goes on at a
-// time.
+// rcheck reads every record of a kind and checks its hash, its proof of work, or that it is a
+// well-formed record in normal form. Only one check runs at a time.
 func (s *session) rcheck(ctx context.Context, in request) reply {
 	kind := in.text(0)
 	what, _ := in.args[1].(record.Text)
@@ -459,7 +461,7 @@ func (s *session) rcheck(ctx context.Context, in request) reply {
 	return ok("No errors.", what, total, "total")
 }
 
-// recordChecks are what `rcheck` can look at. Each reports whether a record is at fault there.
+// recordChecks are the checks that `rcheck` offers. Each reports whether a record fails.
 var recordChecks = map[record.Text]func(c *record.Checker, r Record, strength int) bool{
 	"hash": func(c *record.Checker, r Record, strength int) bool {
 		_, err := c.Check(r.Packed, strength)
@@ -473,7 +475,7 @@ var recordChecks = map[record.Text]func(c *record.Checker, r Record, strength in
 		if !onlyFails(err, record.HashMismatch, record.MissingHash) {
 			return true
 		}
-		// The hash is wrong; the proof does not depend on it.
+		// The hash is wrong, but the proof does not depend on it.
 		parsed, err := record.Parse(r.Packed)
 		if err != nil {
 			return true
@@ -496,8 +498,8 @@ var recordChecks = map[record.Text]func(c *record.Checker, r Record, strength in
 	},
 }
 
-// onlyFails reports whether the first failure of a record is one of some reasons. Failures come in
-// the order of header, hash, strength, proof and link.
+// onlyFails reports whether a record's first failure is one of reasons. Records are checked in the
+// order header, hash, strength, proof, link.
 func onlyFails(err error, reasons ...record.Reason) bool {
 	first := record.ReasonOf(err)
 	for _, r := range reasons {

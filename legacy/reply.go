@@ -5,26 +5,26 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// reply is what a command answers, and what it does to the connection after that.
+// reply is a command's response, along with any follow-up action on the connection.
 type reply struct {
 	value   record.Value
-	key     wire.SessionKey         // if not empty, in force from the next message on
-	then    func(*connection) error // if not nil, takes over the connection until it returns
-	finally func()                  // if not nil, must be called when then has returned or will never be called
-	end     bool                    // "Disconnected." follows, and the end
+	key     wire.SessionKey         // if set, the session key from the next message on
+	then    func(*connection) error // if set, takes over the connection until it returns
+	finally func()                  // if set, must be called at the end, whether or not then runs
+	end     bool                    // send "Disconnected." and close the connection
 }
 
-// ok answers ["OK", …].
+// ok returns the reply ["OK", …].
 func ok(rest ...any) reply { return reply{value: list("OK", rest...)} }
 
-// refuse answers ["ERR", …].
+// refuse returns the reply ["ERR", …].
 func refuse(rest ...any) reply { return reply{value: list("ERR", rest...)} }
 
-// failed answers for a command that cannot do its work, with the reason (docs/original-protocol.md
+// failed returns the reply for a command that could not be processed (docs/original-protocol.md
 // §5).
 func failed(reason string) reply { return refuse("on processing request.", reason) }
 
-// asTuple is for the replies that are tuples in the original.
+// asTuple converts the reply to a tuple, for commands to which the original replies with one.
 func (r reply) asTuple() reply {
 	if l, isList := r.value.(record.List); isList {
 		r.value = record.Tuple(l)
@@ -32,7 +32,7 @@ func (r reply) asTuple() reply {
 	return r
 }
 
-// list makes a list of strings, numbers, bytes and values.
+// list builds a list from strings, numbers, bytes and values.
 func list(first any, rest ...any) record.List {
 	l := make(record.List, 0, 1+len(rest))
 	l = append(l, value(first))
@@ -59,5 +59,5 @@ func value(v any) record.Value {
 		}
 		return l
 	}
-	panic("legacy: a reply of a type that the protocol does not have") // a mistake in this package
+	panic("legacy: a reply of a type that the protocol does not have") // a bug in this package
 }

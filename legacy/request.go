@@ -14,8 +14,7 @@ type request struct {
 	args []record.Value
 }
 
-// parseRequest takes a decoded message apart: a list or tuple that begins with the name of a
-// command.
+// parseRequest parses a decoded message: a list or tuple that starts with a command name.
 func parseRequest(v record.Value) (request, bool) {
 	var items []record.Value
 	switch v := v.(type) {
@@ -31,11 +30,10 @@ func parseRequest(v record.Value) (request, bool) {
 	return request{name: string(name), args: items[1:]}, isText
 }
 
-// has reports whether there is an argument i.
+// has reports whether argument i is present.
 func (r request) has(i int) bool { return i < len(r.args) }
 
-// text returns argument i, which the table of commands says is text. It returns "" if there is
-// none.
+// text returns argument i, or "" if it is missing or not text.
 func (r request) text(i int) string {
 	if i < len(r.args) {
 		if t, isText := r.args[i].(record.Text); isText {
@@ -45,7 +43,7 @@ func (r request) text(i int) string {
 	return ""
 }
 
-// Integer reads a whole number in any of the ways in which clients send one.
+// Integer parses an integer in any of the encodings that clients use.
 func Integer(v record.Value) (int64, bool) {
 	var text string
 	switch v := v.(type) {
@@ -65,7 +63,7 @@ func Integer(v record.Value) (int64, bool) {
 	return n, err == nil
 }
 
-// seconds reads a time in Unix seconds.
+// seconds parses a time in Unix seconds.
 func seconds(v record.Value) (float64, bool) {
 	switch v := v.(type) {
 	case record.Float:

@@ -5,24 +5,23 @@ import (
 	"net/netip"
 )
 
-// Requester is the client for whom a command is executed, or the server that a record is fetched
-// from.
+// Requester identifies the client that issued a command, or the server from which a record is
+// fetched.
 type Requester struct {
-	User   User // without a name before the login, and of a server
+	User   User // empty before login, and for a server
 	From   netip.Addr
-	Server bool // a record is fetched from an original server at From
+	Server bool // the record is being fetched from an original server at From
 }
 
 type requesterKey struct{}
 
-// WithRequester returns a context for what is done for a client.
+// WithRequester returns a context that carries c.
 func WithRequester(ctx context.Context, c Requester) context.Context {
 	return context.WithValue(ctx, requesterKey{}, c)
 }
 
-// RequesterOf returns the client for whom the server asks something of a [Ledger] or of [Accounts].
-// Every command's context says so, and that of a record that is fetched from an original server; ok
-// is false for everything else.
+// RequesterOf returns the client on whose behalf a [Ledger] or [Accounts] method is called. It is
+// set for every command and for records fetched from an original server. Otherwise ok is false.
 func RequesterOf(ctx context.Context) (c Requester, ok bool) {
 	c, ok = ctx.Value(requesterKey{}).(Requester)
 	return c, ok

@@ -16,11 +16,10 @@ import (
 	"pyvnode/legacy/dataroot"
 )
 
-// Server speaks the original protocol with original clients, over a node's ledger and accounts.
+// Server serves the original protocol from a node's ledger and accounts.
 //
-// The protocol's encryption keeps out the merely curious: every message of a session is encrypted
-// with the same key stream, and nothing authenticates it. So the server listens on loopback unless
-// told otherwise.
+// The protocol's encryption deters only casual eavesdroppers: all messages of a session share one
+// key stream and none is authenticated. The server therefore listens on loopback by default.
 type Server struct {
 	options  Options
 	ledger   Ledger
@@ -32,12 +31,12 @@ type Server struct {
 	throttle  *throttle
 	visits    visits
 	listener  net.Listener
-	checking  chan struct{} // holds the one `rcheck` that goes on
-	transfers chan struct{} // hold up- and downloads that go on
-	coding    chan struct{} // hold messages that are being decoded or encoded
+	checking  chan struct{} // semaphore for the single running `rcheck`
+	transfers chan struct{} // semaphore for uploads and downloads
+	coding    chan struct{} // semaphore for encoding and decoding messages
 
 	stopping chan struct{}   // closed when Close begins
-	ctx      context.Context // ends when commands must
+	ctx      context.Context // cancelled when running commands must abort
 	cancel   context.CancelFunc
 	lastID   atomic.Uint64
 	done     sync.WaitGroup
@@ -45,15 +44,15 @@ type Server struct {
 	mu      sync.Mutex
 	closing bool
 	open    map[*connection]struct{}
-	from    map[netip.Prefix]int // open connections
-	delayed int                  // of them, those that wait for their greeting
+	from    map[netip.Prefix]int // open connections per address
+	delayed int                  // connections whose greeting is being delayed
 }
 
-// closeGrace is how long [Server.Close] lets commands under way come to their end.
+// closeGrace is how long [Server.Close] waits for running commands.
 const closeGrace = 5 * time.Second
 
-// Start opens the data root, listens, and serves until Close. The errors are those of the file
-// system and of listening. They tell what to do if that is not plain.
+// Start opens the data root, listens and serves until Close is called. Errors come from the file
+// system or the listener, and include advice where the fix is not obvious.
 func Start(ctx context.Context, o Options, ledger Ledger, accounts Accounts) (*Server, error) {
 	s, err := newServer(o, ledger, accounts)
 	if err != nil {
@@ -69,7 +68,7 @@ func Start(ctx context.Context, o Options, ledger Ledger, accounts Accounts) (*S
 	return s, nil
 }
 
-// Serve is [Start] on a listener that is there already, which Close closes.
+// Serve is like [Start] but uses an existing listener, which Close closes.
 func Serve(listener net.Listener, o Options, ledger Ledger, accounts Accounts) (*Server, error) {
 	s, err := newServer(o, ledger, accounts)
 	if err != nil {
@@ -85,7 +84,7 @@ func (s *Server) listen(listener net.Listener) {
 	s.done.Go(s.accept)
 }
 
-// newServer makes a server that does not listen.
+// newServer returns a server that is not listening yet.
 func newServer(o Options, ledger Ledger, accounts Accounts) (*Server, error) {
 	o = o.withDefaults()
 	if o.Dir == "" {
@@ -109,7 +108,7 @@ func newServer(o Options, ledger Ledger, accounts Accounts) (*Server, error) {
 	return s, nil
 }
 
-// announce tells the operator what this server is not safe against.
+// announce logs the server's address and its security warnings.
 func (s *Server) announce() {
 	s.log.Info("serving the original protocol", "address", s.Addr().String(), "version", Version, "site", s.site.id)
 	s.log.Warn("the encryption of the original protocol is weak: one key stream for all messages of a session, and nothing that tells when they were changed")
@@ -124,10 +123,10 @@ func (s *Server) announce() {
 // Addr returns the address on which the server listens.
 func (s *Server) Addr() net.Addr { return s.listener.Addr() }
 
-// Hosts returns the hosts that administrators want records to be sent on to.
+// Hosts returns the configured replication hosts.
 func (s *Server) Hosts() []string { return s.site.hosts() }
 
-// AddHost adds a host, as host:port, to which records are sent on from then on.
+// AddHost adds a replication host, given as host:port.
 func (s *Server) AddHost(host string) error {
 	switch {
 	case !dataroot.IsHost(host):
@@ -138,11 +137,11 @@ func (s *Server) AddHost(host string) error {
 	return s.site.addHost(host)
 }
 
-// RemoveHost takes a host off the list.
+// RemoveHost removes a replication host.
 func (s *Server) RemoveHost(host string) error { return s.site.deleteHost(host) }
 
-// Close stops accepting, ends idle connections at once and others when their command is done, or
-// after some seconds, and returns when nothing of the server runs any more.
+// Close stops accepting connections and waits for the server to shut down. Idle connections are
+// closed immediately, and others when their command finishes or after a grace period.
 func (s *Server) Close() error {
 	var err error
 	if s.listener != nil {
@@ -178,8 +177,8 @@ func (s *Server) accept() {
 			return
 		}
 		if err != nil {
-			// Out of file descriptors, or a client that was gone before we looked. What is open
-			// goes on.
+			// Out of file descriptors, or the client disconnected early. Existing connections are
+			// unaffected.
 			s.log.Warn("a connection could not be accepted", "error", err)
 			select {
 			case <-time.After(100 * time.Millisecond):
@@ -192,7 +191,7 @@ func (s *Server) accept() {
 	}
 }
 
-// serve takes a connection, or refuses it with a reason, and returns at once.
+// serve starts serving a connection or refuses it with a reason. It does not block.
 func (s *Server) serve(conn net.Conn) {
 	c := s.newConnection(conn, remoteAddr(conn))
 	wait, refusal := s.admit(c)
@@ -218,7 +217,8 @@ func remoteAddr(conn net.Conn) netip.Addr {
 	return netip.Addr{}
 }
 
-// admit counts a connection, and says how long its greeting has to wait, or why there is none.
+// admit registers a connection and returns the delay for its greeting, or the reason for refusing
+// it.
 func (s *Server) admit(c *connection) (wait time.Duration, refusal string) {
 	from := neighbourhood(c.session.from)
 	wait = s.throttle.delay(from, time.Now())
@@ -243,7 +243,7 @@ func (s *Server) admit(c *connection) (wait time.Duration, refusal string) {
 	return wait, ""
 }
 
-// pause waits before a greeting; false means that the server stops.
+// pause delays a greeting. It returns false if the server is stopping.
 func (s *Server) pause(wait time.Duration) bool {
 	defer func() {
 		s.mu.Lock()

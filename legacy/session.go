@@ -15,7 +15,7 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// state is how far a session has come (docs/original-protocol.md §5).
+// state is a session's authentication state (docs/original-protocol.md §5).
 type state int
 
 const (
@@ -24,29 +24,30 @@ const (
 	stateProven   state = 6
 )
 
-// session is what the server remembers of a connection between two commands. It belongs to the
-// connection's goroutine.
+// session holds the state of a connection between commands. It is owned by the connection's
+// goroutine.
 type session struct {
 	server *Server
 	log    *slog.Logger
-	id     string // of the connection
+	id     string // connection ID
 	from   netip.Addr
 
 	key     wire.SessionKey // "" until `sess`
 	offered *wire.PrivateKey
 	timeout time.Duration
-	chunk   int // length of the frames of a download
+	chunk   int // frame size for downloads
 
 	state     state
-	candidate string // the name that `user` gave
-	account   User   // from statePassword on
-	failures  int    // of `pass` and `twofa`, over the whole connection
+	candidate string // the name given to `user`
+	account   User   // valid from statePassword on
+	failures  int    // failed `pass` and `twofa` attempts on this connection
 
-	home *home  // the user's directory, open while it is in use
-	cwd  string // in it; "." at the top
-	part *part  // the upload that `file` began
+	home *home  // the user's directory, opened on first use
+	cwd  string // relative to home; "." at the top
+	part *part  // the upload started by `file`
 
-	// watch is for commands that take long: it returns a context that ends when the client is gone.
+	// watch returns a context that is cancelled when the client disconnects. Long-running commands
+	// use it.
 	watch func(context.Context) (watched context.Context, stop context.CancelFunc)
 }
 
@@ -57,7 +58,7 @@ func (s *Server) newSession(id string, from netip.Addr) *session {
 	}
 }
 
-// forget logs the session out. An upload that was under way is gone.
+// reset logs the session out and discards any unfinished upload.
 func (s *session) forget() {
 	s.abandonUpload()
 	if s.home != nil {
@@ -69,7 +70,7 @@ func (s *session) forget() {
 
 const internalError = "internal error, see the server's log"
 
-// internal answers for an error that is the operator's to know.
+// internal logs err and returns a generic error reply that reveals nothing to the client.
 func (s *session) internal(what string, err error) reply {
 	s.log.Error("a command failed", "part", what, "error", err)
 	return failed(internalError)
@@ -94,7 +95,7 @@ func (s *session) dmode(context.Context, request) reply {
 	return ok("1")
 }
 
-// tout shows or sets the time that the connection may be idle. The reply is a list inside a tuple.
+// tout shows or sets the idle timeout. The reply is a list inside a tuple.
 func (s *session) tout(_ context.Context, in request) reply {
 	answer := func(words ...any) reply { return reply{value: record.Tuple{list("OK", words...)}} }
 	if !in.has(0) {
@@ -111,7 +112,7 @@ func (s *session) tout(_ context.Context, in request) reply {
 	return answer("Timeout set to ", strconv.FormatInt(n, 10))
 }
 
-// throt shows the throttle, and administrators set it.
+// throt shows whether the throttle is on. Administrators can also set it.
 func (s *session) throt(ctx context.Context, in request) reply {
 	words := map[bool]string{true: "ON", false: "OFF"}
 	if !in.has(0) {
@@ -135,16 +136,16 @@ func (s *session) throt(ctx context.Context, in request) reply {
 	return ok("Throttle turned " + words[on])
 }
 
-// akey hands out a public key, under which the client encrypts a session key
-// (docs/original-protocol.md §4).
+// akey returns a public key with which the client encrypts a session key (docs/original-protocol.md
+// §4).
 func (s *session) akey(context.Context, request) reply {
 	s.offered = s.server.site.keys.Pick()
 	public := s.offered.Public().Text()
 	return ok(hexSum(public), public)
 }
 
-// sess takes the session key, which the client has encrypted under the key that it was offered
-// last. The reply is still under the old one.
+// sess installs the session key, which the client encrypted with the last key offered. The reply
+// still uses the previous session key.
 func (s *session) sess(_ context.Context, in request) reply {
 	if !in.has(2) {
 		return refuse("Not enough arguments for session.")
@@ -153,7 +154,7 @@ func (s *session) sess(_ context.Context, in request) reply {
 	if hexSum(message) != sum {
 		return refuse("session key damaged on transport.")
 	}
-	if s.offered == nil { // the client knows one from another connection
+	if s.offered == nil { // the client may have a key from another connection
 		s.offered = s.server.site.keys.Pick()
 	}
 	plain, err := s.offered.Decrypt(message)
@@ -174,8 +175,8 @@ func hexSum(text string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// buff sets the length of the frames of downloads. The reply names the default, whatever is set, as
-// in the original.
+// buff sets the frame size for downloads. As in the original, the reply always reports the default
+// size.
 func (s *session) buff(_ context.Context, in request) reply {
 	n, isInteger := Integer(in.args[0])
 	if !isInteger {

@@ -15,15 +15,15 @@ import (
 	"pyvnode/legacy/dataroot"
 )
 
-// Names in the adapter's directory, beside those of the key pool.
+// File names in the adapter directory, other than those of the key pool.
 const (
-	siteFile   = "pyservid.init" // a line is the site's ID, as in the original
-	hostsFile  = "ihosts"        // host:port, line by line
+	siteFile   = "pyservid.init" // one line holds the site ID, as in the original
+	hostsFile  = "ihosts"        // one host:port per line
 	imageFile  = "qr.png"
-	payloadDir = "payload" // <user>/, as in the original
+	payloadDir = "payload" // one subdirectory per user, as in the original
 )
 
-// site is what a server keeps between runs, apart from the users' files.
+// site is the server's persistent state, apart from user files.
 type site struct {
 	dir  string
 	id   string // a UUID
@@ -34,7 +34,7 @@ type site struct {
 	qr       []byte
 }
 
-// openSite reads an adapter's directory, and makes what is missing.
+// openSite loads an adapter directory, creating any missing parts.
 func openSite(dir string) (*site, error) {
 	if err := durable.MkdirAll(dir); err != nil {
 		return nil, err
@@ -51,7 +51,7 @@ func openSite(dir string) (*site, error) {
 	return s, err
 }
 
-// read returns a file of the site, nil when there is none.
+// read returns the content of a site file, or nil if it does not exist.
 func (s *site) read(name string) ([]byte, error) {
 	data, err := durable.ReadFile(filepath.Join(s.dir, name), maxSiteFile)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -86,7 +86,7 @@ func (s *site) readID() error {
 	return fmt.Errorf("%s holds no UUID; put back the one that clients know, or delete the file to get a new one", filepath.Join(s.dir, siteFile))
 }
 
-// Errors of the list of hosts.
+// Errors from changing the host list.
 var (
 	errDuplicateHost = errors.New("the host is in the list already")
 	errNoHost        = errors.New("the host is not in the list")
@@ -135,7 +135,7 @@ func (s *site) deleteHost(host string) error {
 	return s.setHosts(slices.Delete(slices.Clone(s.hostList), i, i+1))
 }
 
-// setHosts makes the list durable before it is used.
+// setHosts saves the list durably and then installs it.
 func (s *site) setHosts(hosts []string) error {
 	if err := s.write(hostsFile, []byte(strings.Join(append(slices.Clone(hosts), ""), "\n"))); err != nil {
 		return err

@@ -2,9 +2,9 @@ package legacy
 
 import "io/fs"
 
-// portableStat knows of a file what every system knows; the rest is 0.
+// portableStat returns the stat fields available on every platform. The others are 0.
 func portableStat(info fs.FileInfo) [10]uint64 {
-	const regular, directory = 0o100000, 0o040000 // as in every Unix
+	const regular, directory = 0o100000, 0o040000 // the same on every Unix
 	mode := uint64(info.Mode().Perm()) | regular
 	if info.IsDir() {
 		mode = uint64(info.Mode().Perm()) | directory

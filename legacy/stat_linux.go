@@ -5,8 +5,8 @@ import (
 	"syscall"
 )
 
-// statNumbers returns mode, inode, device, links, user, group, size and the times of access,
-// modification and change of metadata in Unix seconds.
+// statNumbers returns the mode, inode, device, link count, user, group and size, and the access,
+// modification and change times in Unix seconds.
 func statNumbers(info fs.FileInfo) [10]uint64 {
 	st, isStat := info.Sys().(*syscall.Stat_t)
 	if !isStat {

@@ -4,6 +4,6 @@ package legacy
 
 import "io/fs"
 
-// statNumbers returns mode, inode, device, links, user, group, size and the times of access,
-// modification and change of metadata in Unix seconds, as far as all systems know them.
+// statNumbers returns the mode, inode, device, link count, user, group and size, and the access,
+// modification and change times in Unix seconds, as far as they are portable.
 func statNumbers(info fs.FileInfo) [10]uint64 { return portableStat(info) }

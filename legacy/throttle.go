@@ -6,17 +6,17 @@ import (
 	"time"
 )
 
-// throttle slows down addresses that connect often: more than [throttleBurst] connections within
-// [throttleWindow] wait [throttleDelay] for their greeting (docs/original-protocol.md §5). It is of
-// the whole server.
+// throttle slows down addresses that connect often: after [throttleBurst] connections within
+// [throttleWindow], the greeting is delayed by [throttleDelay] (docs/original-protocol.md §5). One
+// throttle covers the whole server.
 type throttle struct {
 	mu     sync.Mutex
 	active bool
 	recent map[netip.Prefix]*recentConnections
-	swept  time.Time // when old addresses were forgotten last
+	swept  time.Time // when stale addresses were last evicted
 }
 
-// recentConnections are the times of the last connections of an address, in a ring.
+// recentConnections is a ring buffer of an address's latest connection times.
 type recentConnections struct {
 	times [throttleBurst]time.Time
 	next  int
@@ -39,7 +39,7 @@ func (t *throttle) set(active bool) {
 	clear(t.recent)
 }
 
-// delay notes a connection and returns how long its greeting waits.
+// delay records a connection and returns the delay for its greeting.
 func (t *throttle) delay(from netip.Prefix, now time.Time) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -61,8 +61,7 @@ func (t *throttle) delay(from netip.Prefix, now time.Time) time.Duration {
 	return throttleDelay
 }
 
-// makeRoom forgets addresses that have not connected for a while; if there are too many even so,
-// any.
+// makeRoom evicts stale addresses from a full table, and arbitrary ones if that is not enough.
 func (t *throttle) makeRoom(now time.Time) {
 	if len(t.recent) < throttleAddresses {
 		return
@@ -83,8 +82,8 @@ func (t *throttle) makeRoom(now time.Time) {
 	}
 }
 
-// neighbourhood is what counts as one address: an IPv4 address, or the /64 of an IPv6 address, all
-// of which one customer usually has.
+// clientPrefix returns the prefix that counts as one client: an IPv4 address, or an IPv6 /64, which
+// usually belongs to a single customer.
 func neighbourhood(a netip.Addr) netip.Prefix {
 	a = a.Unmap()
 	bits := a.BitLen()

@@ -13,8 +13,8 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// beginTransfer takes one of the user's and one of the server's transfers. The function that it
-// returns gives them back.
+// beginTransfer takes a per-user and a server-wide transfer slot. The returned function releases
+// both.
 func (s *session) beginTransfer(h *home) (end func(), err error) {
 	if err := h.beginTransfer(); err != nil {
 		return nil, err
@@ -31,7 +31,7 @@ func (s *session) beginTransfer(h *home) (end func(), err error) {
 	}, nil
 }
 
-// fput begins an upload. The client sends the content in messages, an empty one at the end.
+// fput starts an upload. The client sends the content as messages, ending with an empty one.
 func (s *session) fput(_ context.Context, in request) reply {
 	name := in.text(0)
 	h, where, r, fine := s.place(name)
@@ -67,19 +67,19 @@ func (s *session) fput(_ context.Context, in request) reply {
 	return r
 }
 
-// uploadError is a failure of an upload after which the connection can go on.
+// uploadError is an upload failure after which the connection remains usable.
 type uploadError struct{ error }
 
 func (e *uploadError) Unwrap() error { return e.error }
 
-// Failures of uploads.
+// Upload errors.
 var (
 	errCommandInside = errors.New("a command came in the middle of an upload")
 	errBadPiece      = errors.New("a piece of the upload could not be decoded")
 )
 
-// receiveFile takes messages until an empty one, or a frame of length 0. When something fails it
-// reads on to the end, up to a bound, because the client looks for the reply only there.
+// receiveFile reads messages until an empty message or an empty frame. After a failure it drains
+// the rest of the upload, up to a limit, because the client reads the reply only at the end.
 func (c *connection) receiveFile(p *part) error {
 	var failure error
 	var length, discarded int64
@@ -100,7 +100,7 @@ func (c *connection) receiveFile(p *part) error {
 			}
 		case message == nil || isBytes && len(piece) == 0:
 			if failure == nil {
-				_, failure = c.session.same(c.server.ctx) // the upload may have taken long
+				_, failure = c.session.same(c.server.ctx) // the account may have changed during a long upload
 			}
 			if failure == nil {
 				failure = p.commit()
@@ -122,8 +122,8 @@ func (c *connection) receiveFile(p *part) error {
 	}
 }
 
-// fget begins a download. The content follows the reply in raw frames, encrypted as one stream,
-// with an empty frame at the end, and a second reply.
+// fget starts a download. The reply is followed by the content in raw frames, encrypted as one
+// stream, then an empty frame and a second reply.
 func (s *session) fget(_ context.Context, in request) reply {
 	name := in.text(0)
 	h, where, r, fine := s.place(name)
@@ -161,8 +161,8 @@ func (s *session) fget(_ context.Context, in request) reply {
 	return r
 }
 
-// sendFile writes the frames of a download; whole is false when the file could not be read to its
-// end.
+// sendFile writes the frames of a download. whole is false if the file could not be read
+// completely.
 func (c *connection) sendFile(f *os.File, size int64) (whole bool, err error) {
 	out := bufio.NewWriterSize(impatientWriter{c}, wire.MaxFrame+2)
 	stream := c.session.key.Stream()
@@ -186,7 +186,7 @@ func (c *connection) sendFile(f *os.File, size int64) (whole bool, err error) {
 	return left == 0, out.Flush()
 }
 
-// impatientWriter gives each write a deadline of its own.
+// deadlineWriter sets a new deadline for each write.
 type impatientWriter struct{ c *connection }
 
 func (w impatientWriter) Write(data []byte) (int, error) {

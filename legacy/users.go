@@ -44,7 +44,7 @@ func (s *session) udel(ctx context.Context, in request) reply {
 	return ok("deleted user", name)
 }
 
-// uena lets a user in or locks one out. All its replies but one are tuples.
+// uena enables or disables a user. All but one of its replies are tuples.
 func (s *session) uena(ctx context.Context, in request) reply {
 	if !in.has(1) {
 		return refuse("Must specify user name and flag.", in.name).asTuple()
@@ -73,11 +73,12 @@ func (s *session) uena(ctx context.Context, in request) reply {
 	return ok(name, word).asTuple()
 }
 
-// userNames writes names as the original lists them, which is as it keeps them in its file
+// userNames escapes names as the original does in listings and in its password file
 // (docs/original-protocol.md §9).
 var userNames = strings.NewReplacer("%", "%%", " ", "%20", ",", "%2c", "'", "%27", `"`, "%22")
 
-// ulist lists users; as users, those who are nothing more. Its reply is the bare list of names.
+// ulist lists the users in a category, where "user" means those without flags. The reply is a bare
+// list of names.
 func (s *session) ulist(ctx context.Context, in request) reply {
 	if !in.has(0) {
 		return refuse("Must specify user / admin flag", in.name).asTuple()
@@ -105,7 +106,8 @@ func (s *session) ulist(ctx context.Context, in request) reply {
 	return reply{value: names}
 }
 
-// chpass changes a password. A user who knows the old one may change his own, an administrator any.
+// chpass changes a password. Users may change their own if they know the old one, and
+// administrators may change any.
 func (s *session) chpass(ctx context.Context, in request) reply {
 	name, old, password := in.text(0), in.text(1), in.text(2)
 	if !s.account.Is(Administrator) {
@@ -139,8 +141,8 @@ func (s *session) chpass(ctx context.Context, in request) reply {
 	return ok("Pass changed", name)
 }
 
-// setPassword changes a password. All sessions that the user has end with it, but not the one in
-// which he changed it himself.
+// setPassword changes a password. This ends all of the user's sessions, except the one in which
+// they changed their own password.
 func (s *session) setPassword(ctx context.Context, name, password string) error {
 	if name != s.account.Name {
 		return s.server.accounts.SetPassword(ctx, name, password)
@@ -152,7 +154,7 @@ func (s *session) setPassword(ctx context.Context, name, password string) error 
 	return err
 }
 
-// accountError answers for the errors that accounts of every kind of change can have.
+// accountError converts the errors common to all account changes into replies.
 func (s *session) accountError(err error, in request, name string) reply {
 	switch {
 	case errors.Is(err, ErrUserExists):

@@ -8,13 +8,13 @@ import (
 	"unicode/utf8"
 )
 
-// What is logged of clients: that one connects, logs in, fails to, and leaves, with the address
-// and, once there is one, the user. A password or code is never logged. Names that strangers gave
-// are cut, and quoted by the log's handler.
+// Log messages for client events: connecting, logging in, failing to log in and leaving. Each line
+// has the address and, once known, the user. Passwords and codes are never logged. Names sent by
+// unauthenticated clients are truncated, and quoted by the log handler.
 //
-// A stranger can come and fail as often as he likes. So of what needs no login each sort of line is
-// logged visitBurst times at once and then once in visitPeriod; the next line says how many were
-// left out. Lines of users who are logged in are all written: each cost a password.
+// Unauthenticated clients can trigger these events at will, so each message is limited to a burst
+// of logBurst lines and then one per logPeriod. The next line reports how many were suppressed.
+// Lines for authenticated users are never suppressed, since each required a password.
 const (
 	connected   = "client connected"
 	refused     = "client refused"
@@ -26,10 +26,10 @@ const (
 const (
 	visitBurst  = 100
 	visitPeriod = time.Second
-	maxShown    = 64 // characters of a name that somebody gave
+	maxShown    = 64 // characters logged of a client-supplied name
 )
 
-// visits says which lines about strangers are logged.
+// logLimiter rate-limits log lines about unauthenticated clients.
 type visits struct {
 	mu     sync.Mutex
 	bySort map[string]*visit
@@ -37,10 +37,10 @@ type visits struct {
 
 type visit struct {
 	full    time.Time // when the bucket will be full again
-	leftOut int       // lines since the last that was logged
+	leftOut int       // lines suppressed since the last one logged
 }
 
-// take reports whether a line may be logged, and how many before it were not.
+// take reports whether a line may be logged, and how many were suppressed before it.
 func (v *visits) take(sort string, now time.Time) (leftOut int, ok bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -64,8 +64,8 @@ func (v *visits) take(sort string, now time.Time) (leftOut int, ok bool) {
 	return leftOut, true
 }
 
-// stranger logs a line about somebody who is not logged in. The sort is one of the constants above:
-// there must be few.
+// logAnonymous logs a line about an unauthenticated client. sort must be one of the constants
+// above, since each value gets its own bucket.
 func (s *session) stranger(level slog.Level, sort string, args ...any) {
 	if !s.log.Enabled(context.Background(), level) {
 		return
@@ -80,7 +80,7 @@ func (s *session) stranger(level slog.Level, sort string, args ...any) {
 	s.log.Log(context.Background(), level, sort, args...)
 }
 
-// shown is a name as somebody gave it, short enough for a line.
+// truncateName shortens a client-supplied name for logging.
 func shown(name string) string {
 	if utf8.RuneCountInString(name) <= maxShown {
 		return name
@@ -88,7 +88,7 @@ func shown(name string) string {
 	return string([]rune(name)[:maxShown-1]) + "…"
 }
 
-// leaves logs the end of a connection.
+// logDisconnect logs the end of a connection.
 func (s *session) leaves(reason string) {
 	if s.state >= statePassword {
 		s.log.Info(left, "user", s.account.Name, "reason", reason)

@@ -11,42 +11,42 @@ import (
 	"iter"
 )
 
-// Bounds of a chain file.
+// Limits of a chain file.
 const (
-	// MaxKey is the greatest length of a key in bytes; a key is a record's header, 36 characters.
+	// MaxKey is the maximum length of a key in bytes. A key is normally a record's 36-character
+	// header.
 	MaxKey = 256
-	// MaxData is the greatest length of a packed record in bytes, padding included.
+	// MaxData is the maximum length of a packed record in bytes, including padding.
 	MaxData = 1 << 20
 )
 
-// Is reports whether the first bytes of a file are those of a chain file.
+// Is reports whether start is the beginning of a chain file.
 func Is(start []byte) bool { return bytes.HasPrefix(start, fileHeader) }
 
-// The file header is 32 bytes: this, then zeros. After it each record is
+// fileHeader, padded with zeros to 32 bytes, starts a chain file. Each following record is
 //
 //	"RECB" · hash of the key · length · key · "RECS" · hash of the data · length · data
 //
-// with numbers of 4 bytes, little-endian. A deleted record begins with "RECX" instead. The hash is
-// the first 4 bytes of the SHA-256, read as a big-endian number (docs/original-protocol.md §9).
+// where numbers are 4 bytes, little-endian. A deleted record starts with "RECX" instead. The hash
+// is the first 4 bytes of the SHA-256, read as a big-endian number (docs/original-protocol.md §9).
 var fileHeader = []byte("PYDB\x03\xdd\xcc\xbb\xaa\xaa\xbb\xcc\xdd\xff")
 
 const headerSize = 32
 
-// ErrDamaged is wrapped by every error about the form of a chain file.
+// ErrDamaged is wrapped by all errors about a malformed chain file.
 var ErrDamaged = errors.New("damaged chain file")
 
 // Record is one record of a chain file.
 type Record struct {
-	Key    string // the record's header, as the file has it
-	Packed []byte // the packed record, without the spaces that pad a rewritten one
-	Offset int64  // of the record in the file
+	Key    string // the record's header, as stored in the file
+	Packed []byte // the packed record, without the padding left by a rewrite
+	Offset int64  // position in the file
 }
 
-// Read yields the records of a chain file of the original server ("chain/<kind>/initial.pydb") in
-// the order in which they were written, without the deleted ones. Where a key occurs more than once
-// the original shows the last. Errors wrap [ErrDamaged] or come from the reader. A record whose
-// hashes are wrong is yielded with its error, and reading goes on after it; any other error is the
-// last.
+// Read yields the undeleted records of an original chain file ("chain/<kind>/initial.pydb") in the
+// order in which they were written. If a key occurs more than once, the original uses the last
+// record. Errors wrap [ErrDamaged] or come from r. A record with a wrong hash is yielded with its
+// error and reading continues; any other error ends the sequence.
 func Read(r io.Reader) iter.Seq2[Record, error] {
 	return func(yield func(Record, error) bool) {
 		c := &reader{r: bufio.NewReaderSize(r, 64<<10)}
@@ -83,7 +83,7 @@ type reader struct {
 	offset int64
 }
 
-// hashError says that a record is framed well and its content is not what was written.
+// hashError reports a well-framed record whose content does not match its hash.
 type hashError struct{ error }
 
 func (e *hashError) Unwrap() error { return e.error }
@@ -108,7 +108,7 @@ func isHashError(err error) bool {
 	return errors.As(err, &h)
 }
 
-// part reads a mark, a hash, a length and that many bytes.
+// part reads a marker, a hash, a length and that many bytes.
 func (c *reader) part(limit uint32, marks ...string) (mark string, data []byte, err error) {
 	at := c.offset
 	head, err := c.take(12)
@@ -149,8 +149,8 @@ func (c *reader) take(n int) ([]byte, error) {
 	return buf, nil
 }
 
-// Hash is the hash that chain files and their indexes have: the first 4 bytes of the SHA-256, read
-// as a big-endian number.
+// Hash returns the checksum used in chain files and their indexes: the first 4 bytes of the
+// SHA-256, read as a big-endian number.
 func Hash[T ~string | ~[]byte](data T) uint32 {
 	sum := sha256.Sum256([]byte(data))
 	return binary.BigEndian.Uint32(sum[:])

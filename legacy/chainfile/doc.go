@@ -1,15 +1,15 @@
-// Package chainfile knows what a chain file of the original server, PyvServer, looks like
-// (docs/original-protocol.md §9): the records of one kind, chain/<kind>/initial.pydb, and two
-// indexes beside it.
+// Package chainfile reads and writes the chain files of the original server, PyvServer
+// (docs/original-protocol.md §9). A chain holds the records of one kind in
+// chain/<kind>/initial.pydb, with two index files next to it.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Read] yields the records of a sound file, from any reader. [Scan] goes over all that stands in a
-// file, even if it is damaged, and finds the records after the damage. [Writer] writes all three
-// files. Whether a record is valid, and what it is for, is no affair of this package.
+// [Read] streams the records of an intact file from any reader. [Scan] covers every byte of a
+// possibly damaged file and resynchronises after damage. [Writer] writes all three files. The
+// package does not validate or interpret records.
 //
-// Files may be made to harm: keys, records and the search for records after damage are bounded.
+// Files may be malicious, so keys, records and the work of resynchronising are bounded.
 //
-// Reading is in chainfile.go, the search through damaged files in scan.go, and the indexes and the
-// writer of all three files in index.go.
+// chainfile.go has the reader, scan.go the scanner for damaged files, and index.go the indexes and
+// the writer.
 package chainfile

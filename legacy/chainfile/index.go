@@ -10,24 +10,23 @@ import (
 	"math"
 )
 
-// Names of the files of a chain, beside each other (docs/original-protocol.md §9).
+// File names in a chain's directory (docs/original-protocol.md §9).
 const (
 	Name      = "initial.pydb"
 	IndexName = "initial.pidx"    // see [IndexRow]
-	IDsName   = "initial.hash.id" // the hash of each record's key again; it begins like a chain file
+	IDsName   = "initial.hash.id" // a second list of key hashes; has a chain file's header
 )
 
-// IndexRow is what the index of a chain file says of one of its records. They are in the order of
-// the file; deleted records keep theirs.
+// IndexRow is the index entry for one record. Rows are in file order and include deleted records.
 type IndexRow struct {
-	Offset uint32 // of the record
-	Hash   uint32 // of its key, see [Hash]
+	Offset uint32 // position of the record
+	Hash   uint32 // hash of its key; see [Hash]
 }
 
 var indexHeader = []byte("PYIX\xdd\xcc\xbb\xaa\xaa\xbb\xcc\xdd\xff")
 
-// ReadIndex reads an index. The error wraps [ErrDamaged]; rows before the damage are returned with
-// it.
+// ReadIndex parses an index. The error wraps [ErrDamaged], and the rows before the damage are
+// returned with it.
 func ReadIndex(raw []byte) ([]IndexRow, error) {
 	if len(raw) < headerSize || !bytes.HasPrefix(raw, indexHeader) {
 		return nil, fmt.Errorf("%w: the index does not begin with %x", ErrDamaged, indexHeader)
@@ -43,7 +42,7 @@ func ReadIndex(raw []byte) ([]IndexRow, error) {
 	return rows, nil
 }
 
-// ReadIDs reads the hashes of the keys, likewise.
+// ReadIDs parses the list of key hashes. It reports errors like [ReadIndex].
 func ReadIDs(raw []byte) ([]uint32, error) {
 	if len(raw) < headerSize || !Is(raw) {
 		return nil, fmt.Errorf("%w: the list of hashes does not begin with %x", ErrDamaged, fileHeader)
@@ -59,13 +58,13 @@ func ReadIDs(raw []byte) ([]uint32, error) {
 	return ids, nil
 }
 
-// Writer writes a chain file with what stands beside it.
+// Writer writes a chain file and its indexes.
 type Writer struct {
 	chain, index, ids *bufio.Writer
 	offset            uint64
 }
 
-// NewWriter begins the three files of a chain; those beside the chain file may be nil.
+// NewWriter writes the headers of a chain's three files. index and ids may be nil.
 func NewWriter(chain, index, ids io.Writer) *Writer {
 	buffered := func(w io.Writer) *bufio.Writer {
 		if w == nil {
@@ -83,7 +82,7 @@ func NewWriter(chain, index, ids io.Writer) *Writer {
 	return w
 }
 
-// ErrFull says that a chain file has no place for a record: what it names by number must be below 4
+// ErrFull indicates that a chain file has no room for another record, since offsets must be below 4
 // GiB.
 var ErrFull = errors.New("a chain file of the original cannot be larger than 4 GiB")
 
@@ -116,7 +115,7 @@ func (w *Writer) Add(key string, packed []byte) error {
 	return errors.Join(err1, err2, err3)
 }
 
-// Flush writes what is buffered. The files are whole then.
+// Flush writes any buffered data, leaving the files complete.
 func (w *Writer) Flush() error {
 	return errors.Join(w.chain.Flush(), w.index.Flush(), w.ids.Flush())
 }

@@ -12,58 +12,57 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Frame is what stands at one place of a chain file: a record, one that was deleted, or bytes that
-// are neither.
+// Frame is a region of a chain file: a record, a deleted record or damaged bytes.
 type Frame struct {
-	Record        // of a damaged one the key, where that is sound, and the place
-	Deleted bool  // it was marked as deleted
+	Record        // for a damaged frame, only the offset and, if intact, the key
+	Deleted bool  // marked as deleted
 	End     int64 // where the next frame begins
-	Err     error // what is wrong; it wraps [ErrDamaged]
+	Err     error // the damage, if any; wraps [ErrDamaged]
 }
 
 const (
-	frameHead = 12 // mark, hash and length, before a key and before data
+	frameHead = 12 // marker, hash and length, preceding both key and data
 
-	// maxFoundAgain is the greatest length of the data of a record after damage. A record is never
-	// longer; a file made to take long can hold a mark at every few bytes.
+	// maxResyncData is the maximum data length of a candidate record when resynchronising. No real
+	// record is longer, and a malicious file could have a marker every few bytes.
 	maxFoundAgain = 2 * record.MaxRecord
 
-	// maxEffort is how many bytes of damage a scan looks through, and hashes, to find a record
-	// again: far more than a file that broke can ask for. A file made to take long could ask for
-	// the square of its size, and one with holes has any size.
+	// maxEffort is the number of damaged bytes that a scan searches and hashes while
+	// resynchronising. It far exceeds what accidental damage needs. Without it a malicious file
+	// could take quadratic time, and a sparse file can have any size.
 	maxEffort = 1 << 30
 )
 
-// MaxFile is the greatest length of a chain file in bytes: its last record begins below 4 GiB (see
-// [ErrFull]).
+// MaxFile is the maximum size of a chain file in bytes, given that its last record starts below 4
+// GiB (see [ErrFull]).
 const MaxFile = 1<<32 + 2*frameHead + MaxKey + MaxData
 
-// Effort bounds, over any number of scans, what looking for records after damage costs. The zero
-// value has none left.
+// Effort is a budget for resynchronising after damage, shared by any number of scans. The zero
+// value is exhausted.
 type Effort struct{ left atomic.Int64 }
 
-// NewEffort returns an effort of a number of bytes.
+// NewEffort returns a budget of the given number of bytes.
 func NewEffort(bytes int64) *Effort {
 	e := new(Effort)
 	e.left.Store(bytes)
 	return e
 }
 
-// spend takes from the effort, and reports whether there was any left.
+// spend deducts from the budget and reports whether any was left.
 func (e *Effort) spend(bytes int64) bool { return e.left.Add(-bytes) > -bytes }
 
-// Scan yields everything that stands in a chain file of a number of bytes, to its end, whatever is
-// damaged: deleted records and damaged places too. Frames follow each other without gaps; only the
-// file's own header is not among them when it is sound. What a frame holds packed is good until the
-// next. An error of the sequence is one of reading, and the last.
+// Scan yields every frame of a chain file of the given size, including deleted records and damaged
+// regions. The frames cover the file without gaps, except for an intact file header. A frame's
+// Packed is valid only until the next frame. An error from the sequence is a read error and ends
+// it.
 //
-// If a record is damaged the scan goes on at the next place at which there must be one: a record
-// whose hashes are right, and which either is named by the file's index (named may be nil) or has a
-// record or the end of the file right after it. So what only looks like a record inside another
-// record's data is not taken for one.
+// After a damaged record, the scan resumes at the next certain record: one with correct hashes that
+// is either listed in the index (named, which may be nil) or directly followed by another record or
+// the end of the file. Bytes inside a record's data that merely look like a record are therefore
+// not mistaken for one.
 //
-// Looking for records after damage is bounded: by effort, nil for as much as any file that broke
-// needs. When it is used up the rest of the file is one damaged frame.
+// effort bounds the work of resynchronising; nil is enough for any accidental damage. Once it is
+// exhausted, the rest of the file is yielded as one damaged frame.
 func Scan(r io.ReaderAt, size int64, named func(offset int64) bool, effort *Effort) iter.Seq2[Frame, error] {
 	return func(yield func(Frame, error) bool) {
 		c := newScan(r, size, named, effort)
@@ -85,7 +84,7 @@ func Scan(r io.ReaderAt, size int64, named func(offset int64) bool, effort *Effo
 	}
 }
 
-// ScanFrom is [Scan] from a place on at which a frame begins.
+// ScanFrom is like [Scan] but starts at from, which must be the start of a frame.
 func ScanFrom(r io.ReaderAt, size int64, named func(offset int64) bool, effort *Effort, from int64) iter.Seq2[Frame, error] {
 	return func(yield func(Frame, error) bool) { newScan(r, size, named, effort).frames(from, yield) }
 }
@@ -100,7 +99,7 @@ func newScan(r io.ReaderAt, size int64, named func(int64) bool, effort *Effort) 
 	return &scan{r: r, size: size, named: named, effort: effort}
 }
 
-// frames yields the frames from a place to the end of the file.
+// frames yields the frames from an offset to the end of the file.
 func (c *scan) frames(at int64, yield func(Frame, error) bool) {
 	for at < c.size {
 		f, err := c.frame(at)
@@ -111,18 +110,18 @@ func (c *scan) frames(at int64, yield func(Frame, error) bool) {
 	}
 }
 
-// scan reads a chain file at any place through one buffer.
+// scan provides buffered random access to a chain file.
 type scan struct {
 	r     io.ReaderAt
 	size  int64
 	named func(int64) bool
 
 	effort    *Effort
-	searching bool // for a record after damage, which takes from the effort
-	gaveUp    bool // there was none left: the frame under way goes to the end of the file
+	searching bool // resynchronising, which is charged to effort
+	gaveUp    bool // effort is exhausted, so the current frame extends to the end of the file
 
 	buf []byte
-	at  int64 // of the buffer in the file
+	at  int64 // file offset of buf
 }
 
 const scanBuffer = 256 << 10
@@ -133,7 +132,7 @@ func (c *scan) spend(bytes int) {
 	}
 }
 
-// bytes returns n bytes of the file, good until the next call; nil if there are not as many.
+// bytes returns n bytes at an offset, valid until the next call, or nil if the file is too short.
 func (c *scan) bytes(at int64, n int) ([]byte, error) {
 	if at < 0 || at > c.size-int64(n) {
 		return nil, nil
@@ -147,7 +146,7 @@ func (c *scan) bytes(at int64, n int) ([]byte, error) {
 		c.at, c.buf = at, c.buf[:want]
 		m, err := c.r.ReadAt(c.buf, at)
 		c.buf = c.buf[:m]
-		if m < n { // the file was cut meanwhile, or cannot be read
+		if m < n { // truncated concurrently, or a read error
 			if err == io.EOF {
 				err = io.ErrUnexpectedEOF
 			}
@@ -158,22 +157,22 @@ func (c *scan) bytes(at int64, n int) ([]byte, error) {
 	return c.buf[from : from+int64(n) : from+int64(n)], nil
 }
 
-// span is a part of a frame, with the hash that stands before it.
+// span locates a frame's key or data, with its stored hash.
 type span struct {
 	at   int64
 	size int
 	hash uint32
 }
 
-// layout is where the parts of a frame are.
+// layout locates the parts of a frame.
 type layout struct {
 	mark      string
 	key, data span
 	end       int64
 }
 
-// layout reads the marks and lengths of a frame. The first error is about them and wraps
-// [ErrDamaged]; what was read before is returned with it.
+// layout reads a frame's markers and lengths. form wraps [ErrDamaged] if they are malformed, in
+// which case l holds the parts read so far. err is a read error.
 func (c *scan) layout(at int64) (l layout, form, err error) {
 	l.mark, l.key, form, err = c.head(at, MaxKey, keyMarks)
 	if form != nil || err != nil {
@@ -184,10 +183,10 @@ func (c *scan) layout(at int64) (l layout, form, err error) {
 	return l, form, err
 }
 
-// What a frame and its data begin with.
+// The markers that start a frame and its data.
 var keyMarks, dataMarks = []string{"RECB", "RECX"}, []string{"RECS"}
 
-// head reads what stands before a part.
+// head reads the marker, hash and length that precede a key or data.
 func (c *scan) head(at int64, limit uint32, marks []string) (mark string, s span, form, err error) {
 	damaged := func(format string, args ...any) (string, span, error, error) {
 		return "", span{}, fmt.Errorf("%w: %s", ErrDamaged, fmt.Sprintf(format, args...)), nil
@@ -218,7 +217,7 @@ func (c *scan) head(at int64, limit uint32, marks []string) (mark string, s span
 	return mark, s, nil, nil
 }
 
-// read returns a part, and what is wrong with it.
+// read returns the bytes of a span. wrong is set if they do not match the stored hash.
 func (c *scan) read(s span) (data []byte, wrong, err error) {
 	if data, err = c.bytes(s.at, s.size); err != nil {
 		return nil, nil, err
@@ -229,7 +228,7 @@ func (c *scan) read(s span) (data []byte, wrong, err error) {
 	return data, wrong, nil
 }
 
-// frame reads what stands at a place.
+// frame reads the frame at an offset.
 func (c *scan) frame(at int64) (f Frame, err error) {
 	f.Offset = at
 	l, form, err := c.layout(at)
@@ -274,7 +273,7 @@ func (c *scan) frame(at int64) (f Frame, err error) {
 	return f, c.giveUp(&f, err)
 }
 
-// giveUp makes the rest of the file a part of a damaged frame when there is no effort left.
+// giveUp extends a damaged frame to the end of the file if the budget is exhausted.
 func (c *scan) giveUp(f *Frame, err error) error {
 	if err == nil && c.gaveUp {
 		f.End = c.size
@@ -283,8 +282,7 @@ func (c *scan) giveUp(f *Frame, err error) error {
 	return err
 }
 
-// Unpadded returns packed text without the spaces that pad a record that was rewritten in its
-// place.
+// Unpadded strips the spaces that pad a record rewritten in place.
 func Unpadded(data []byte) []byte {
 	packed := bytes.TrimRight(data, " ")
 	if bytes.HasPrefix(packed, []byte("pg ")) && len(packed) < len(data) {
@@ -293,7 +291,8 @@ func Unpadded(data []byte) []byte {
 	return packed
 }
 
-// bounded reports whether a frame can end at a place: the file does, or another frame begins there.
+// isBoundary reports whether a frame can end at an offset, because the file ends or another frame
+// starts there.
 func (c *scan) bounded(at int64) (bool, error) {
 	if at == c.size || c.named(at) {
 		return true, nil
@@ -302,7 +301,7 @@ func (c *scan) bounded(at int64) (bool, error) {
 	return string(mark) == "RECB" || string(mark) == "RECX", err
 }
 
-// next returns the first place from one on at which there must be a record, or the limit.
+// next returns the offset of the first certain record at or after from, or limit if there is none.
 func (c *scan) next(from, limit int64) (int64, error) {
 	mark := []byte("REC")
 	c.searching, c.gaveUp = true, false
@@ -310,7 +309,7 @@ func (c *scan) next(from, limit int64) (int64, error) {
 	for from < limit {
 		n := int64(scanBuffer)
 		if ahead := c.at + int64(len(c.buf)) - from; from >= c.at && ahead >= int64(len(mark)) {
-			n = ahead // what is in the buffer first
+			n = ahead // search the buffered bytes first
 		}
 		window, err := c.bytes(from, int(min(limit-from, n)))
 		if err != nil {
@@ -336,7 +335,7 @@ func (c *scan) next(from, limit int64) (int64, error) {
 	return limit, nil
 }
 
-// sound reports whether there must be a record at a place.
+// isRecordAt reports whether a record certainly starts at an offset.
 func (c *scan) sound(at int64) (bool, error) {
 	l, form, err := c.layout(at)
 	if form != nil || err != nil || l.data.size > maxFoundAgain {

@@ -1,14 +1,14 @@
-// Package client is a client of the original protocol (docs/original-protocol.md). It talks to
-// original servers, and to the adapter of a node.
+// Package client implements a client for the original protocol (docs/original-protocol.md). It
+// works with original servers and with a node's adapter.
 //
-// [Dial] makes a [Conn], on which commands are sent one after the other: [Conn.Call] returns any
-// reply, and [Conn.Do] makes a [*RefusedError] of one that is not OK. [Conn.StartSession] turns the
-// protocol's weak encryption on, and [Conn.Login] logs in. [Conn.Upload] and [Conn.Download], in
-// files.go, move files.
+// [Dial] returns a [Conn], which sends one command at a time. [Conn.Call] returns any reply, while
+// [Conn.Do] turns a reply other than OK into a [*RefusedError]. [Conn.StartSession] enables the
+// protocol's weak encryption, and [Conn.Login] logs in. [Conn.Upload] and [Conn.Download], in
+// files.go, transfer files.
 //
-// Servers may be hostile: replies are bounded, an exchange takes no longer than [Options] allow,
-// and no error shows a password. When an exchange breaks off, the connection is closed, because
-// nobody knows then what the server would send next.
+// Servers may be hostile: replies are bounded, every exchange has a timeout ([Options]), and errors
+// never contain passwords. An interrupted exchange closes the connection, because its protocol
+// state is then unknown.
 package client
 
 import (
@@ -30,59 +30,58 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// DefaultPort is where the original server listens (docs/original-protocol.md §5).
+// DefaultPort is the original server's port (docs/original-protocol.md §5).
 const DefaultPort = 6666
 
-// DefaultTimeout is how long an exchange may take unless [Options] say otherwise. The original
-// throttles: it may keep a new connection waiting for 3 s.
+// DefaultTimeout is the default time limit for an exchange. It allows for the original's throttle,
+// which can delay a new connection by 3 s.
 const DefaultTimeout = 30 * time.Second
 
-// ErrReply is wrapped when a server's reply is not what the original protocol says it is.
+// ErrReply indicates a reply that violates the protocol.
 var ErrReply = errors.New("not a reply of the original protocol")
 
-// A RefusedError is a reply that is not OK.
+// A RefusedError is a reply other than OK.
 type RefusedError struct {
-	Command string       // its name only: the arguments may be secret
-	Reply   record.Value // all of it, with the "ERR" in front
+	Command string       // the name only, since arguments may be secret
+	Reply   record.Value // the complete reply, including the leading "ERR"
 }
 
 func (e *RefusedError) Error() string {
 	return fmt.Sprintf("the server refused %s: %s", e.Command, e.Text())
 }
 
-// Text is the reply in one line, without the "ERR" and no longer than a message should be.
+// Text returns the reply as one line, without the "ERR" and truncated for display.
 func (e *RefusedError) Text() string { return replyText(e.Reply) }
 
-// Options of a connection. The zero value will do.
+// Options configure a connection. The zero value is valid.
 type Options struct {
-	// Timeout is how long dialling and each exchange may take; of a file transfer, each frame. 0 is
+	// Timeout limits dialling, each exchange, and each frame of a file transfer. Zero means
 	// [DefaultTimeout].
 	Timeout time.Duration
-	// Dial opens the connection. nil is TCP.
+	// Dial opens the connection. If nil, TCP is used.
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
 }
 
-// A Conn is a connection to a server. It is for one goroutine at a time; only Close may be called
-// from any.
+// A Conn is a connection to a server. Apart from Close, its methods are not safe for concurrent
+// use.
 //
-// When an exchange breaks off, because its context ends or for any other reason, the connection is
-// closed, since what the server would send next is then not known; further calls return an error
-// that wraps [net.ErrClosed].
+// If an exchange is interrupted, by its context or otherwise, the connection is closed because its
+// protocol state is unknown. Later calls return an error that wraps [net.ErrClosed].
 type Conn struct {
 	addr    string
 	timeout time.Duration
 	conn    net.Conn
 	in      *bufio.Reader
-	buf     []byte // of frames
+	buf     []byte // frame buffer
 	codec   wire.Codec
 	key     wire.SessionKey
-	broken  error // what ended the connection
+	broken  error // the error that closed the connection
 
-	// Greeting is the first reply of the server: OK, its version, the ID of the connection.
+	// Greeting is the server's first reply: OK, its version and the connection ID.
 	Greeting record.Value
 }
 
-// Remote returns the address of the server; invalid if the connection does not tell.
+// Remote returns the server's IP address, or the zero Addr if the connection has none.
 func (c *Conn) Remote() netip.Addr {
 	at, err := netip.ParseAddrPort(c.conn.RemoteAddr().String())
 	if err != nil {
@@ -122,8 +121,8 @@ func Dial(ctx context.Context, addr string, opts Options) (*Conn, error) {
 	return c, nil
 }
 
-// Close ends the connection without a word. It may be called more than once, and during another
-// call, which then fails.
+// Close closes the connection without sending quit. It may be called more than once, and during
+// another call, which then fails.
 func (c *Conn) Close() error {
 	err := c.conn.Close()
 	if errors.Is(err, net.ErrClosed) {
@@ -135,16 +134,16 @@ func (c *Conn) Close() error {
 // Encrypted reports whether the connection has a session key.
 func (c *Conn) Encrypted() bool { return c.key != "" }
 
-// exchange runs do, which talks to the server, and closes the connection when that fails or ctx
-// ends.
+// exchange runs do, which performs I/O with the server. It closes the connection if do fails or ctx
+// is cancelled.
 func (c *Conn) exchange(ctx context.Context, do func() error) error {
 	if c.broken != nil {
 		return c.broken
 	}
 	if err := c.extend(ctx); err != nil {
-		return c.wrap(err) // nothing was sent, so the connection stays as it is
+		return c.wrap(err) // nothing was sent, so the connection is still usable
 	}
-	stop := context.AfterFunc(ctx, func() { _ = c.conn.Close() }) // ends what waits on the connection
+	stop := context.AfterFunc(ctx, func() { _ = c.conn.Close() }) // unblocks pending I/O
 	err := do()
 	if !stop() {
 		c.broken = c.wrap(fmt.Errorf("%w: %w", net.ErrClosed, context.Cause(ctx)))
@@ -158,14 +157,14 @@ func (c *Conn) exchange(ctx context.Context, do func() error) error {
 	err = c.wrap(err)
 	if c.broken == nil {
 		c.broken = fmt.Errorf("%w after: %w", net.ErrClosed, err)
-		_ = c.conn.Close() // the first error counts
+		_ = c.conn.Close() // only the first error is reported
 	}
 	return err
 }
 
 func (c *Conn) wrap(err error) error { return fmt.Errorf("original server %s: %w", c.addr, err) }
 
-// extend gives the server its time anew.
+// extend resets the deadline.
 func (c *Conn) extend(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -201,17 +200,19 @@ func (c *Conn) writeRequest(request record.Value) error {
 	return wire.WriteFrame(c.conn, payload)
 }
 
-// A Secret is a text argument, such as a password, that no error of Do shows, not even when the
-// server sends it back, as the original does.
+// A Secret is a text argument, such as a password, that Do redacts from errors even if the server
+// echoes it, as the original does.
 type Secret string
 
-// Call sends a command, its name first, and returns the reply, a List or a Tuple, whatever it says;
-// [Refusal] makes an error of one that is not OK. An argument is a [record.Value], or a string,
-// [Secret], []byte, int, int64, float64 or []string, which become Text, Text, Bytes, Int, Float and
-// a List of Text. Text that is not valid UTF-8, and what does not fit a frame, gets an error and is
-// not sent. No error shows an argument, since it may be a password.
+// Call sends a command, name first, and returns the reply, a List or a Tuple, whether or not it is
+// OK. [Refusal] converts a reply to an error.
 //
-// Commands that move files have more than one reply: see Upload and Download.
+// An argument is a [record.Value], a string or [Secret] (sent as Text), a []byte (Bytes), an int or
+// int64 (Int), a float64 (Float) or a []string (a List of Text). Invalid UTF-8 and commands that do
+// not fit in a frame are rejected without being sent. Errors never contain arguments, which may be
+// passwords.
+//
+// File transfers involve more than one reply: use Upload and Download.
 func (c *Conn) Call(ctx context.Context, args ...any) (record.Value, error) {
 	command, err := values(args)
 	if err != nil {
@@ -219,7 +220,7 @@ func (c *Conn) Call(ctx context.Context, args ...any) (record.Value, error) {
 	}
 	payload, err := c.codec.EncodeRequest(c.key, command)
 	if bad := (*record.Error)(nil); errors.As(err, &bad) {
-		err = fmt.Errorf("an argument cannot be sent: %s", bad.Reason) // its detail would show the argument
+		err = fmt.Errorf("an argument cannot be sent: %s", bad.Reason) // the detail would reveal the argument
 	}
 	if err != nil {
 		return nil, fmt.Errorf("command %s: %w", commandName(command), err)
@@ -238,9 +239,9 @@ func (c *Conn) Call(ctx context.Context, args ...any) (record.Value, error) {
 	return reply, nil
 }
 
-// Do is Call, with an error for a reply that is not OK, and no reply then. The two commands whose
-// replies have a form of their own in the original get one that begins with OK too: ulist has the
-// bare names, and tout has its reply inside another.
+// Do is like Call, but returns an error instead of a reply that is not OK. It also normalises two
+// irregular replies of the original to start with OK: the bare list of names from ulist and the
+// nested reply from tout.
 func (c *Conn) Do(ctx context.Context, args ...any) (record.Value, error) {
 	reply, err := c.Call(ctx, args...)
 	if err != nil {
@@ -259,7 +260,7 @@ func (c *Conn) Do(ctx context.Context, args ...any) (record.Value, error) {
 	return reply, nil
 }
 
-// values turns the arguments of Call into what is sent.
+// values converts the arguments of Call to protocol values.
 func values(args []any) (record.List, error) {
 	if len(args) == 0 {
 		return nil, errors.New("a command without a name")
@@ -294,7 +295,7 @@ func values(args []any) (record.List, error) {
 	return out, nil
 }
 
-// commandName returns the name of a command for errors, and never an argument of it.
+// commandName returns a command's name for use in errors. It never returns an argument.
 func commandName(command record.List) string {
 	if name, ok := command[0].(record.Text); ok && len(name) <= 20 {
 		return string(name)
@@ -302,7 +303,7 @@ func commandName(command record.List) string {
 	return "without a name"
 }
 
-// Refusal returns nil when a reply begins with OK, and otherwise a [*RefusedError].
+// Refusal returns nil if a reply starts with OK, and a [*RefusedError] otherwise.
 func Refusal(command string, reply record.Value) error {
 	if items := Items(reply); len(items) > 0 && items[0] == record.Value(record.Text("OK")) {
 		return nil
@@ -310,7 +311,7 @@ func Refusal(command string, reply record.Value) error {
 	return &RefusedError{Command: command, Reply: reply}
 }
 
-// Items returns what is in a reply, which is a List or, rarely, a Tuple.
+// Items returns the elements of a reply, which is a List or, rarely, a Tuple.
 func Items(reply record.Value) []record.Value {
 	switch reply := reply.(type) {
 	case record.List:
@@ -321,7 +322,7 @@ func Items(reply record.Value) []record.Value {
 	return nil
 }
 
-// text returns item i of a reply when it is text.
+// text returns item i of a reply if it is text.
 func text(reply record.Value, i int) (string, bool) {
 	items := Items(reply)
 	if i >= len(items) {
@@ -331,11 +332,10 @@ func text(reply record.Value, i int) (string, bool) {
 	return string(text), ok
 }
 
-// maxShownReply is how much of a reply an error shows, in characters.
+// maxShownReply is the maximum number of characters of a reply shown in an error.
 const maxShownReply = 200
 
-// replyText joins the items of a reply for an error message, without what a terminal would obey
-// rather than show.
+// replyText joins the items of a reply for an error message, replacing terminal control characters.
 func replyText(reply record.Value) string {
 	var text []rune
 	for i, item := range Items(reply) {
@@ -357,8 +357,8 @@ func replyText(reply record.Value) string {
 	return string(text)
 }
 
-// StartSession gives the connection a session key of its own making; both sides encrypt from the
-// next command on. It may be repeated. What this protects against is little: see the package wire.
+// StartSession generates a session key and sends it to the server. Both sides encrypt from the next
+// command on. It may be called again to change the key. The encryption is weak: see package wire.
 func (c *Conn) StartSession(ctx context.Context) error {
 	reply, err := c.Do(ctx, "akey")
 	if err != nil {
@@ -393,8 +393,8 @@ func digest(text string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// Login sends user and pass. The password is in no error. After the third refusal on a connection
-// the server closes it.
+// Login sends the user and pass commands. Errors never contain the password. The server closes the
+// connection after the third failure.
 func (c *Conn) Login(ctx context.Context, user, password string) error {
 	if _, err := c.Do(ctx, "user", user); err != nil {
 		return err
@@ -403,8 +403,7 @@ func (c *Conn) Login(ctx context.Context, user, password string) error {
 	return err
 }
 
-// hide takes secret arguments out of the reply in a RefusedError, in case the server sent them
-// back.
+// redact removes secret arguments from the reply in a RefusedError, in case the server echoed them.
 func hide(err error, args []any) error {
 	refused, ok := err.(*RefusedError)
 	if !ok {

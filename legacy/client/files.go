@@ -10,17 +10,17 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// uploadPart is how many bytes of a file one message carries. As base64, and where it cannot be
-// compressed, it still fits a frame.
+// uploadPart is the number of file bytes per message. It fits in a frame even when base64-encoded
+// and incompressible.
 const uploadPart = 16 << 10
 
-// ErrClearText is returned by Download before StartSession: the original does not send files in
-// clear text.
+// ErrClearText is returned by Download before StartSession, because the original does not send
+// files unencrypted.
 var ErrClearText = errors.New("the original protocol sends files only in a session: start one first")
 
-// Upload stores what r yields as the user's file name (docs/original-protocol.md §7). When r or the
-// connection fails the connection is closed: there is no other way to say that what was sent is not
-// the whole file. What the server then keeps is its affair.
+// Upload stores the content of r as the user's file name (docs/original-protocol.md §7). If r or
+// the connection fails, the connection is closed, which is the only way to signal an incomplete
+// file. Whether the partial file is kept depends on the server.
 func (c *Conn) Upload(ctx context.Context, name string, r io.Reader) error {
 	if _, err := c.Do(ctx, "fput", name); err != nil {
 		return err
@@ -57,9 +57,9 @@ func (c *Conn) Upload(ctx context.Context, name string, r io.Reader) error {
 	return Refusal("fput", reply)
 }
 
-// Download writes the user's file name to w and returns its size in bytes. It fails, and the
-// connection is closed, when the server sends another number of bytes than it announced; w then has
-// a part of the file.
+// Download writes the user's file name to w and returns its size in bytes. If the server sends more
+// or fewer bytes than it announced, Download fails and closes the connection, and w holds a partial
+// file.
 func (c *Conn) Download(ctx context.Context, name string, w io.Writer) (int64, error) {
 	if c.key == "" {
 		return 0, ErrClearText

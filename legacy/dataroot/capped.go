@@ -6,19 +6,19 @@ import (
 	"slices"
 )
 
-// What is told of a directory, so that one which was made to harm, or is one great ruin, does not
-// bury what is read with what is not.
+// Limits on reported findings, so that a malicious or badly damaged directory does not flood the
+// report.
 const (
-	MaxTold    = 1_000  // findings of one file
-	MaxToldAll = 10_000 // findings of a directory
+	MaxTold    = 1_000  // findings per file
+	MaxToldAll = 10_000 // findings per directory
 )
 
-// Capped says which findings are told one by one; the others are counted. The zero value is ready
-// for use.
+// FindingLimiter decides which findings are reported individually and counts the rest. The zero
+// value is ready to use.
 type Capped struct {
 	told   int
-	byFile map[string]*capped // of files of which findings were told
-	others uint64             // findings of other files
+	byFile map[string]*capped // files with reported findings
+	others uint64             // findings in all other files
 }
 
 type capped struct {
@@ -26,7 +26,7 @@ type capped struct {
 	more uint64
 }
 
-// Tell counts a finding of a file, and reports whether it is to be told.
+// Allow counts a finding for a file and reports whether it should be reported.
 func (c *Capped) Tell(file string) bool {
 	f := c.byFile[file]
 	switch {
@@ -48,8 +48,8 @@ func (c *Capped) Tell(file string) bool {
 	return true
 }
 
-// Rest returns a finding for each file of which some were not told, and one for all other files.
-// They are told besides.
+// Rest summarises the suppressed findings: one finding for each partly reported file, and one for
+// all other files. The summaries are exempt from the limits.
 func (c *Capped) Rest() (rest []Finding) {
 	for _, file := range slices.Sorted(maps.Keys(c.byFile)) {
 		if f := c.byFile[file]; f.more > 0 {

@@ -23,45 +23,45 @@ import (
 // A Chain is a chain file, open for reading.
 type Chain struct {
 	Source
-	Size int64 // of the chain file in bytes
+	Size int64 // size of the chain file in bytes
 
 	indexPath, idsPath string
 	effort             *chainfile.Effort
 
 	file  *os.File
-	index []chainfile.IndexRow // as it stands there
-	named []uint32             // offsets in the index, in order
+	index []chainfile.IndexRow // in stored order
+	named []uint32             // the offsets in the index, sorted
 	ids   []uint32
-	older map[int64]bool // places of records that a newer one with their key replaces
+	older map[int64]bool // offsets of records superseded by a newer one with the same key
 }
 
-// Counts says what a chain file holds. They do not overlap.
+// Counts tallies the frames of a chain file. The categories are disjoint.
 type Counts struct {
-	Shown   uint64 `json:"records"` // that the original shows
+	Shown   uint64 `json:"records"` // records that the original serves
 	Deleted uint64 `json:"deleted"`
-	Older   uint64 `json:"older"`   // replaced by a newer one with the same header
-	Damaged uint64 `json:"damaged"` // places
+	Older   uint64 `json:"older"`   // superseded by a newer record with the same header
+	Damaged uint64 `json:"damaged"` // damaged regions
 }
 
-// Verdict says what a frame of a chain file is.
+// Verdict classifies a frame of a chain file.
 type Verdict int
 
-// What a frame is.
+// The classes of frame.
 const (
 	Shown   Verdict = iota // the newest record with its key
-	Older                  // a record that a newer one replaces
-	Deleted                // a record that was marked as deleted
-	Broken                 // no record, or not the one that was written; see the frame's Err
+	Older                  // a superseded record
+	Deleted                // a record marked as deleted
+	Broken                 // malformed or corrupted; see the frame's Err
 )
 
-// Item is a frame of a chain file, and what it is.
+// Item is a frame of a chain file with its classification.
 type Item struct {
 	chainfile.Frame
 	Verdict Verdict
 }
 
-// Chain opens a chain file. When that cannot be read the chain is nil, and a finding says why.
-// Damage to the indexes beside it is a finding, too: they can be made anew.
+// Chain opens a chain file. If the file cannot be read, it reports a finding and returns nil.
+// Damage to the indexes is only a finding, since they can be rebuilt.
 func (r *Root) Chain(s Source, found func(Finding)) *Chain {
 	c := &Chain{Source: s, effort: r.effort, indexPath: strings.TrimSuffix(s.File, path.Ext(s.File)) + path.Ext(chainfile.IndexName)}
 	if s.File == chainPath(s.Kind, chainfile.Name) {
@@ -69,7 +69,7 @@ func (r *Root) Chain(s Source, found func(Finding)) *Chain {
 	}
 	var err error
 	if c.file, c.Size, err = r.open(s.File); err != nil {
-		if !errors.Is(err, fs.ErrNotExist) { // a kind that nobody has put anything of yet
+		if !errors.Is(err, fs.ErrNotExist) { // a kind without records has no file
 			found(unreadable(s.File, err))
 		}
 		return nil
@@ -78,7 +78,7 @@ func (r *Root) Chain(s Source, found func(Finding)) *Chain {
 		found(Finding{File: s.File, Kind: s.Kind, Reason: TooLarge, Detail: fmt.Sprintf("it has %d bytes; the original can use %d, and only those are read", c.Size, int64(chainfile.MaxFile))})
 		c.Size = chainfile.MaxFile
 	}
-	// An index has as many rows as the chain file has records; some more are read to be reported.
+	// An index has one row per record. Allow a few more, so that surplus rows can be reported.
 	limit := 8*min(c.Size/leastRecord, maxRecords) + 64<<10
 	raw, err := r.read(c.indexPath, limit)
 	switch {
@@ -100,7 +100,7 @@ func (r *Root) Chain(s Source, found func(Finding)) *Chain {
 	}
 	raw, err = r.read(c.idsPath, limit)
 	switch {
-	case errors.Is(err, fs.ErrNotExist): // it is made when the first record is looked up
+	case errors.Is(err, fs.ErrNotExist): // the original creates it at the first lookup
 	case err != nil:
 		found(unreadable(c.idsPath, err))
 	default:
@@ -114,7 +114,7 @@ func (r *Root) Chain(s Source, found func(Finding)) *Chain {
 // Close closes the chain file.
 func (c *Chain) Close() error { return c.file.Close() }
 
-// scan yields the frames of the chain file, from a place on at which one begins.
+// scan yields the frames of the chain file starting at from, which must be the start of a frame.
 func (c *Chain) scan(from int64) iter.Seq2[chainfile.Frame, error] {
 	named := func(at int64) bool { return c.namedIn(at, at+1) > 0 }
 	if from == 0 {
@@ -123,8 +123,8 @@ func (c *Chain) scan(from int64) iter.Seq2[chainfile.Frame, error] {
 	return chainfile.ScanFrom(c.file, c.Size, named, c.effort, from)
 }
 
-// prepare finds out which records are the newest with their keys. A damaged record replaces older
-// ones, too, when its key is sound: what it replaced is not what was there last.
+// prepare finds the newest record for each key. A damaged record with an intact key also supersedes
+// older ones, since those are no longer the latest version.
 func (c *Chain) prepare(ctx context.Context) error {
 	if c.older != nil {
 		return nil
@@ -139,20 +139,20 @@ func (c *Chain) prepare(ctx context.Context) error {
 	return err
 }
 
-// ErrManyRecords says that a chain file holds so many records that they are not told apart. None of
-// them is yielded.
+// ErrManyRecords indicates a chain file with too many records to deduplicate. None of them is
+// yielded.
 var ErrManyRecords = fmt.Errorf("it holds more than %d records, more than any chain file of the original", maxRecords)
 
-// keys says which records of a part of the chain file are the newest with their keys.
+// keyIndex tracks the newest record for each key in a section of the chain file.
 type keys struct {
 	newest map[string]int64 // offset by key
-	older  map[int64]bool   // those that they replace
-	end    int64            // of the last frame in the part
+	older  map[int64]bool   // offsets of superseded records
+	end    int64            // end of the section's last frame
 }
 
-// keysOf reads the chain file in parts, side by side: the index says where records begin. What a
-// frame is depends on nothing but where it begins, so a part is good when the one before ends where
-// it begins, and is read again, from that end on, when not.
+// keysOf scans the chain file in parallel sections, split at offsets from the index. Parsing a
+// frame depends only on its offset, so a section is valid if the previous one ends exactly at its
+// start. Otherwise it is rescanned from that end.
 func (c *Chain) keysOf(ctx context.Context, parts int) (keys, error) {
 	bounds := []int64{0}
 	for i := 1; i < parts; i++ {
@@ -185,10 +185,9 @@ func (c *Chain) keysOf(ctx context.Context, parts int) (keys, error) {
 	return all, nil
 }
 
-// keysBetween reads the frames that begin in a part of the chain file, at the beginning of which
-// one does.
+// keysBetween scans the frames that start in [from, to). A frame must start at from.
 func (c *Chain) keysBetween(ctx context.Context, from, to int64) (keys, error) {
-	const few = 1 << 16 // an index that lies must not take memory
+	const few = 1 << 16 // a forged index must not cause a large allocation
 	k := keys{newest: make(map[string]int64, min(few, c.namedIn(from, to))), older: map[int64]bool{}, end: from}
 	if from >= to {
 		return k, nil
@@ -219,7 +218,7 @@ func (k *keys) note(key string, offset int64) {
 	k.newest[key] = offset
 }
 
-// follow adds what is in the next part.
+// follow merges in the next section.
 func (k *keys) follow(next keys) {
 	for key, offset := range next.newest {
 		k.note(key, offset)
@@ -228,8 +227,7 @@ func (k *keys) follow(next keys) {
 	k.end = next.end
 }
 
-// Items yields everything that stands in the chain file, in its order. The error is one of reading
-// or of the context, and the last.
+// Items yields every frame of the chain file in order. A read or context error ends the sequence.
 func (c *Chain) Items(ctx context.Context) iter.Seq2[Item, error] {
 	return func(yield func(Item, error) bool) {
 		if err := c.prepare(ctx); err != nil {
@@ -247,7 +245,7 @@ func (c *Chain) Items(ctx context.Context) iter.Seq2[Item, error] {
 			item := Item{Frame: f}
 			if len(f.Packed) <= 2*record.MaxRecord {
 				item.Packed = bytes.Clone(f.Packed)
-			} else { // and not kept: others may be under way
+			} else { // drop it: many items may be in flight
 				item.Packed, item.Err = nil, fmt.Errorf("%w: %d bytes, more than any record has", chainfile.ErrDamaged, len(f.Packed))
 			}
 			f.Err = item.Err
@@ -266,7 +264,7 @@ func (c *Chain) Items(ctx context.Context) iter.Seq2[Item, error] {
 	}
 }
 
-// Count adds an item.
+// Count adds one item to the tally.
 func (n *Counts) Count(v Verdict) {
 	switch v {
 	case Shown:
@@ -280,7 +278,7 @@ func (n *Counts) Count(v Verdict) {
 	}
 }
 
-// Finding returns what is wrong with a broken item.
+// Finding returns the finding for a broken item.
 func (c *Chain) Finding(i Item) Finding {
 	reason := Damaged
 	if i.Offset == 0 {
@@ -297,7 +295,7 @@ func (c *Chain) Finding(i Item) Finding {
 	return Finding{File: c.File, Kind: c.Kind, Offset: &at, Header: i.Key, Reason: reason, Detail: detail}
 }
 
-// namedIn returns how many records the index names in a part of the file.
+// namedIn returns the number of index rows with an offset in [from, to).
 func (c *Chain) namedIn(from, to int64) int {
 	first := func(at int64) int {
 		return sort.Search(len(c.named), func(i int) bool { return int64(c.named[i]) >= at })
@@ -305,13 +303,13 @@ func (c *Chain) namedIn(from, to int64) int {
 	return first(to) - first(from)
 }
 
-// indexCheck compares the indexes with what stands in the chain file, frame by frame.
+// indexCheck compares the indexes with the chain file, frame by frame.
 type indexCheck struct {
 	chain *Chain
 	found func(Finding)
-	rows  []chainfile.IndexRow // by offset
-	next  int                  // of rows
-	n     int                  // records so far
+	rows  []chainfile.IndexRow // sorted by offset
+	next  int                  // index into rows
+	n     int                  // records seen so far
 }
 
 func (c *Chain) checkIndex(found func(Finding)) *indexCheck {
@@ -328,7 +326,7 @@ func (x *indexCheck) report(format string, args ...any) {
 	x.found(Finding{File: x.chain.indexPath, Kind: x.chain.Kind, Reason: Index, Detail: fmt.Sprintf(format, args...)})
 }
 
-// frame compares what stands at one place.
+// frame checks the indexes against one frame.
 func (x *indexCheck) frame(i Item) {
 	if x.chain.index == nil {
 		x.id(i)
@@ -346,7 +344,7 @@ func (x *indexCheck) frame(i Item) {
 	} else if i.Err == nil {
 		x.report("the record at byte %d is not in it", i.Offset)
 	}
-	// Rows inside damage are of records that cannot be read any more.
+	// Rows that point into a damaged region belong to lost records.
 	for ; i.Err != nil && x.next < len(x.rows) && int64(x.rows[x.next].Offset) < i.End; x.next++ {
 		at := int64(x.rows[x.next].Offset)
 		x.found(Finding{File: x.chain.File, Kind: x.chain.Kind, Offset: &at, Reason: Damaged, Detail: "the index names a record here, which cannot be read"})
@@ -354,7 +352,7 @@ func (x *indexCheck) frame(i Item) {
 	x.id(i)
 }
 
-// id compares the list of hashes, which begins to fit nothing after the first damage.
+// id checks the list of key hashes, which loses its alignment at the first damage.
 func (x *indexCheck) id(i Item) {
 	if x.n < 0 || i.Err != nil {
 		x.n = -1
@@ -370,7 +368,7 @@ func (x *indexCheck) id(i Item) {
 	x.n++
 }
 
-// end reports what is left over.
+// end reports surplus rows.
 func (x *indexCheck) end() {
 	for ; x.next < len(x.rows); x.next++ {
 		x.report("it names byte %d, where no record begins", x.rows[x.next].Offset)

@@ -21,37 +21,37 @@ import (
 
 // Options configure a check.
 type Options struct {
-	Strength int           // that proofs must have, in zero hex digits
-	Found    func(Finding) // is called with what is wrong, in the order of the files, within the bounds of [Capped]
-	Unused   func(Finding) // is called with what nothing here reads, likewise; see [Root.Unused]
+	Strength int           // required proof of work, in zero hex digits
+	Found    func(Finding) // receives faults in file order, limited by [FindingLimiter]
+	Unused   func(Finding) // likewise receives ignored files; see [Root.Unused]
 	Progress func(done uint64)
 }
 
-// Report says what a data directory holds.
+// Report summarises a data directory.
 type Report struct {
 	Kinds    map[string]*KindReport `json:"kinds"`
 	Users    int                    `json:"users"`
 	Site     string                 `json:"site_id,omitempty"`
 	Keys     int                    `json:"keys"`
 	Hosts    []string               `json:"hosts"`
-	Files    int                    `json:"files"` // of users
+	Files    int                    `json:"files"` // user files
 	Bytes    int64                  `json:"file_bytes"`
-	Findings uint64                 `json:"findings"` // those that were only counted too
+	Findings uint64                 `json:"findings"` // including suppressed findings
 	Unused   uint64                 `json:"not_taken"`
 	Duration time.Duration          `json:"-"`
 	Millis   int64                  `json:"duration_ms"`
 }
 
-// KindReport says what the chain of a kind holds.
+// KindReport summarises the chain of one kind.
 type KindReport struct {
 	Counts
-	Sound  uint64 `json:"sound"`  // whose hash, proof and link are right, of those that are shown
-	Linked uint64 `json:"linked"` // of them, with a link
+	Sound  uint64 `json:"sound"`  // current records with a valid hash, proof and link
+	Linked uint64 `json:"linked"` // valid records that have a link
 	Bytes  int64  `json:"bytes"`
 }
 
-// Check reads a data directory whole. An error is of reading or of the context; whatever is wrong
-// with the directory is a finding.
+// Check reads and validates an entire data directory. Faults in the directory are reported as
+// findings; the error is only for read and context errors.
 func Check(ctx context.Context, r *Root, o Options) (*Report, error) {
 	start := time.Now()
 	c := &check{Options: o, root: r, report: &Report{Kinds: map[string]*KindReport{}, Hosts: []string{}}}
@@ -137,7 +137,7 @@ func (c *check) all(ctx context.Context) error {
 	return nil
 }
 
-// foundFile takes findings that may be no faults.
+// foundFile routes a finding to the faults or the ignored files.
 func (c *check) foundFile(f Finding) {
 	if f.Reason == NotTaken {
 		c.unused(f)
@@ -146,7 +146,7 @@ func (c *check) foundFile(f Finding) {
 	}
 }
 
-// checked is a record on its way through the check.
+// checkedRecord is a record with the result of its check.
 type checked struct {
 	Item
 	facts record.Facts
@@ -155,7 +155,7 @@ type checked struct {
 	err   error
 }
 
-// source checks a chain file, and what is to be replicated of it.
+// source checks a chain file and its replication queues.
 func (c *check) source(ctx context.Context, s Source) error {
 	if err := ledger.CheckKind(s.Kind); err != nil {
 		c.found(Finding{File: path.Dir(s.File), Kind: s.Kind, Reason: BadKind, Detail: err.Error()})
@@ -189,7 +189,7 @@ func (c *check) chain(ctx context.Context, chain *Chain) error {
 	}
 	kind.Bytes += chain.Size
 	index := chain.checkIndex(c.found)
-	links := map[string]bool{} // of the records so far
+	links := map[string]bool{} // links of the records seen so far
 	settle := func(batch []checked) {
 		for i := range batch {
 			one := &batch[i]
@@ -227,7 +227,7 @@ func (c *check) chain(ctx context.Context, chain *Chain) error {
 	return nil
 }
 
-// reportRecord reports what is wrong with a record that can be read.
+// reportRecord reports the faults of a readable record.
 func (c *check) reportRecord(chain *Chain, kind *KindReport, one *checked, links map[string]bool) {
 	at := one.Offset
 	report := func(reason Reason, detail string) {
@@ -255,7 +255,7 @@ func (c *check) reportRecord(chain *Chain, kind *KindReport, one *checked, links
 	links[one.link] = true
 }
 
-// records checks records on all cores.
+// records validates a batch in parallel.
 func (c *check) records(batch []checked) {
 	workers := runtime.GOMAXPROCS(0)
 	var wg sync.WaitGroup
@@ -292,8 +292,8 @@ func checkRecord(checker *record.Checker, packed []byte, strength int) (facts re
 	return facts, text(record.KeyPrevHash), text(record.KeyLink), err
 }
 
-// queue checks that the records of a file about replication are what was written. What is in them
-// is not looked at: it is about deliveries, and no part of the chain.
+// queue checks the integrity of a replication queue file. The content is not examined, since it
+// tracks deliveries and is not part of the chain.
 func (c *check) queue(ctx context.Context, name, kind string) error {
 	f, size, err := c.root.open(name)
 	if errors.Is(err, fs.ErrNotExist) {

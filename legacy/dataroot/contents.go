@@ -14,24 +14,23 @@ import (
 	"pyvnode/legacy/chainfile"
 )
 
-// Files of the original's desktop programs, which work on the data directory itself
+// Files of the original's desktop programs, which access the data directory directly
 // (docs/original-protocol.md §10).
 const (
 	ballotsFile = "ballots.pydb"
 	votersFile  = "voters.pydb"
 )
 
-// Source is a chain file, and what its records are.
+// Source identifies a chain file and the kind of its records.
 type Source struct {
 	Kind string
-	File string // in the data directory, with slashes
-	// Private says that its records must not be published, whatever the network's genesis document
-	// says.
+	File string // slash-separated, relative to the data directory
+	// Private marks records that must not be published, regardless of the genesis document.
 	Private bool
 }
 
-// Sources returns the chain files that hold records, in order: one for each kind, then those of the
-// desktop programs.
+// Sources returns the chain files that hold records: one per kind in sorted order, then those of
+// the desktop programs.
 func (r *Root) Sources(found func(Finding)) (sources []Source) {
 	for _, kind := range r.kinds(found) {
 		sources = append(sources, Source{Kind: kind, File: chainPath(kind, chainfile.Name)})
@@ -44,8 +43,8 @@ func (r *Root) Sources(found func(Finding)) (sources []Source) {
 	return sources
 }
 
-// What there is in a data directory that is not read, and why. A name that ends in a slash is a
-// directory; nothing in it is looked at.
+// notTaken describes the known files that are not imported. A name that ends in a slash is a
+// directory, whose content is not examined.
 var notTaken = map[string]string{
 	"pyservid.init.backup":    "a copy of the site's ID",
 	"ihosts.pidx":             indexOnly,
@@ -67,9 +66,9 @@ const (
 	unknown   = "it is none of the files that the original's programs are known to write"
 )
 
-// Unused tells what there is in the data directory that nothing here reads, and why, in the order
-// of the names: the reason of each finding is [NotTaken]. They are no faults. Users' files are not
-// among them, see [Root.Files].
+// Unused reports the files in the data directory that this package ignores, in name order, as
+// findings with the reason [NotTaken]. They are not faults. User files are covered by [Root.Files]
+// instead.
 func (r *Root) Unused(found func(Finding)) {
 	tell := func(name, why string) { found(Finding{File: name, Reason: NotTaken, Detail: why}) }
 	look := func(dir string, known func(name string) bool) {
@@ -118,13 +117,13 @@ func (r *Root) Unused(found func(Finding)) {
 
 var errNotDirectory = errors.New("it is no directory")
 
-// maxListed is how many names in a directory are looked at; keeping them takes some 20 MB.
+// maxListed is the maximum number of entries read from one directory, about 20 MB of memory.
 const maxListed = 100_000
 
-// list returns the names in a directory, in order, at most so many; more are a finding, and so is a
-// directory that cannot be read. Without the directory there are none.
+// list returns up to limit entries of a directory, sorted by name. Excess entries and read errors
+// are reported as findings. A missing directory is treated as empty.
 func (r *Root) list(dir string, limit int, found func(Finding)) (entries []fs.DirEntry) {
-	info, err := r.root.Stat(dir) // opening a pipe could wait for ever
+	info, err := r.root.Stat(dir) // opening a pipe could block forever
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

@@ -1,31 +1,32 @@
-// Package dataroot reads, checks and writes whole data directories of the original server,
-// PyvServer (docs/original-protocol.md §9):
+// Package dataroot reads, checks and writes data directories of the original server, PyvServer
+// (docs/original-protocol.md §9).
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-//	chain/<kind>/initial.pydb      the records of a kind; beside it initial.pidx and initial.hash.id, indexes of it,
-//	                               and replic.pydb, rstate.pydb, what is still to be replicated
-//	.pyvserv/passwd.secret         users
+// A data directory contains:
+//
+//	chain/<kind>/initial.pydb        the records of a kind, next to the indexes initial.pidx and
+//	                                 initial.hash.id and the replication queues replic.pydb and rstate.pydb
+//	.pyvserv/passwd.secret           users
 //	keys/<id>.pub, private/<id>.pem  key pairs
-//	pyservid.init                  the site's ID
-//	ihosts.pydb                    the servers to replicate to
-//	payload/<user>/                users' files
+//	pyservid.init                    the site ID
+//	ihosts.pydb                      replication hosts
+//	payload/<user>/                  user files
 //
-// [Open] opens a directory for reading, [Check] reports what it holds and what is wrong with it,
-// and a [Builder] writes a new one.
+// [Open] opens a directory for reading, [Check] reports its content and faults, and a [Builder]
+// writes a new one.
 //
-// Reading changes nothing, and trusts nothing: directories may be damaged in any way, or made to
-// harm. Nothing outside the directory is reached, whatever symbolic links there are in it. What
-// cannot be read is a [Finding] with its place and reason. The rest is read all the same, and
-// nothing is made up.
+// Reading never modifies the directory and treats it as possibly damaged or malicious. Symbolic
+// links cannot escape it. Anything unreadable is reported as a [Finding] with its location and
+// reason, and the rest is still read. Missing data is never guessed.
 //
 // # Files
 //
-//	root.go                        the directory, and findings
-//	contents.go                    what is in it
+//	root.go                        the open directory, and findings
+//	contents.go                    listing its content
 //	chain.go                       the records of a kind
-//	users.go, site.go, files.go    users; ID, keys and hosts; users' files
-//	check.go                       a report on all of it
-//	capped.go, limits.go           bounds on findings, and on what is read
-//	write.go                       a new directory
+//	users.go, site.go, files.go    users; site ID, keys and hosts; user files
+//	check.go                       the full check and its report
+//	findinglimit.go, limits.go     limits on findings and on input
+//	write.go                       writing a new directory
 package dataroot

@@ -12,24 +12,24 @@ import (
 	"unicode/utf8"
 )
 
-// Bounds of users' files. A client can name no path longer than maxUserPath.
+// Limits on user files. Clients cannot refer to a path longer than maxUserPath.
 const (
-	maxUserPath  = 1024 // bytes, in the user's directory
+	maxUserPath  = 1024 // bytes, relative to the user's directory
 	maxUserFiles = 1_000_000
 )
 
-// UserFile is a file that a user has on the server.
+// UserFile is a user's file on the server.
 type UserFile struct {
 	User string
-	Name string // in the user's directory, with slashes
+	Name string // slash-separated, relative to the user's directory
 	Size int64
 	root *Root
 }
 
-// Path is where the file is in the data directory.
+// Path returns the file's path in the data directory.
 func (f UserFile) Path() string { return path.Join(payloadDir, f.User, f.Name) }
 
-// Open opens the file for reading, as long as it was when it was found: it may grow.
+// Open opens the file for reading. The reader stops at Size, even if the file has grown since.
 func (f UserFile) Open() (io.ReadCloser, error) {
 	file, _, err := f.root.open(f.Path())
 	if err != nil {
@@ -45,9 +45,9 @@ type cutFile struct {
 
 func (f *cutFile) Close() error { return f.file.Close() }
 
-// Files yields the users' files, in order. What is no file or cannot be read is a finding, and so
-// are symbolic links: they are not followed. An empty directory is one that is no fault
-// ([NotTaken]). The error of the sequence is that of the context.
+// Files yields the user files in sorted order. Unreadable and irregular files are reported as
+// findings, including symbolic links, which are not followed. Empty directories are reported as
+// [NotTaken]. The only error yielded is the context's.
 func (r *Root) Files(ctx context.Context, found func(Finding)) iter.Seq2[UserFile, error] {
 	return func(yield func(UserFile, error) bool) {
 		w := &fileWalk{root: r, ctx: ctx, found: found, yield: yield}
@@ -77,18 +77,18 @@ func notRegular(mode fs.FileMode) string {
 	return fmt.Sprintf("it is no regular file but %v", mode.Type())
 }
 
-// fileWalk goes through users' directories.
+// fileWalk walks the user directories.
 type fileWalk struct {
 	root  *Root
 	ctx   context.Context
 	found func(Finding)
 	yield func(UserFile, error) bool
 	files int
-	left  int // files over the bound
+	left  int // files over the limit
 	ended bool
 }
 
-// dir goes through a directory of a user, "" for his own.
+// dir walks a subdirectory of a user's home, or the home itself if inside is "".
 func (w *fileWalk) dir(user, inside string) {
 	where := path.Join(payloadDir, user, inside)
 	if len(inside) > maxUserPath {
@@ -123,7 +123,7 @@ func (w *fileWalk) entry(user, name string, e fs.DirEntry) {
 	at := path.Join(payloadDir, user, name)
 	info, err := w.root.root.Lstat(at)
 	switch {
-	case errors.Is(err, fs.ErrNotExist): // it went meanwhile
+	case errors.Is(err, fs.ErrNotExist): // deleted concurrently
 	case err != nil:
 		w.found(unreadable(at, err))
 	case !utf8.ValidString(name):

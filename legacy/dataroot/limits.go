@@ -6,13 +6,14 @@ import (
 	"strings"
 )
 
-// MaxKeys is how many key pairs a directory may have. Each takes up to some milliseconds to read.
+// MaxKeys is the maximum number of key pairs in a directory. Each takes up to a few milliseconds to
+// read.
 const MaxKeys = 1000
 
-// maxHost is the greatest length in bytes of a host with its port.
+// maxHost is the maximum length of a host:port in bytes.
 const maxHost = 270
 
-// IsHost reports whether text is a host and a port, as the list of hosts to replicate to has them.
+// IsHost reports whether text is a valid host:port for the list of replication hosts.
 func IsHost(text string) bool {
 	host, port, err := net.SplitHostPort(text)
 	if err != nil || host == "" || len(text) > maxHost || strings.ContainsFunc(host, func(r rune) bool { return r <= ' ' || r == 0x7f }) {

@@ -12,11 +12,11 @@ import (
 	"pyvnode/legacy/chainfile"
 )
 
-// Names in a data directory.
+// File names in a data directory.
 const (
 	chainDir   = "chain"
 	replicFile = "replic.pydb" // records to replicate
-	stateFile  = "rstate.pydb" // how far that is
+	stateFile  = "rstate.pydb" // replication progress
 
 	usersDir  = ".pyvserv"
 	usersFile = usersDir + "/passwd.secret"
@@ -32,54 +32,54 @@ const (
 	payloadDir = "payload"
 )
 
-// Bounds of what is read. Users' files have none here: they are read piece by piece.
+// Input limits. User files need no size limit because they are streamed.
 const (
 	maxKinds     = 10_000
-	maxSmallFile = 1 << 20 // bytes of site ID and key files
+	maxSmallFile = 1 << 20 // bytes, for the site ID and key files
 	maxUsersFile = 16 << 20
 	maxHostsFile = 16 << 20
-	maxHosts     = 64 // as many as a node replicates to
+	maxHosts     = 64 // matches a node's limit on replication hosts
 
-	// maxRecords is how many records of one chain file are told apart by their headers; keeping
-	// those takes up to 2 GB. The original's chain files cannot be so large that they hold more.
+	// maxRecords is the maximum number of records per chain file. Tracking their headers takes up
+	// to 2 GB. An original chain file is too small to hold more.
 	maxRecords = 10_000_000
-	// leastRecord is less than any record takes in a chain file, in bytes: its hash, proof and
-	// header alone are 164.
+	// minRecordSize is a lower bound on the size of a record in a chain file, in bytes. The hash,
+	// proof and header alone take 164.
 	leastRecord = 300
-	// maxEffort is how many bytes of damage, over all chain files, are looked through for records
-	// after it.
+	// maxEffort is the number of damaged bytes searched for further records, across all chain
+	// files.
 	maxEffort = 1 << 30
 )
 
-// Reason says, for programs, what kind of thing is wrong.
+// Reason is the machine-readable category of a finding.
 type Reason string
 
-// The reasons of findings, besides those of records (see [record.Reason]).
+// The reasons for findings, in addition to those for records (see [record.Reason]).
 const (
-	WrongHeader  Reason = "wrong-header"   // a file that does not begin as its kind of file does
-	Damaged      Reason = "damaged-record" // a record of a chain file that cannot be read, or is not what was written
+	WrongHeader  Reason = "wrong-header"   // a file with the wrong magic bytes
+	Damaged      Reason = "damaged-record" // an unreadable or corrupted record
 	Mismatch     Reason = "header-mismatch"
-	Missing      Reason = "missing"        // a file that must be there
-	Index        Reason = "index-mismatch" // an index that does not fit its chain file
-	BrokenLink   Reason = "broken-link"    // a link to a record that is not there
+	Missing      Reason = "missing"        // a required file is missing
+	Index        Reason = "index-mismatch" // an index that does not match its chain file
+	BrokenLink   Reason = "broken-link"    // a link to a missing record
 	BadKind      Reason = "bad-kind"
 	BadUser      Reason = "bad-user"
 	BadKey       Reason = "bad-key"
 	BadSite      Reason = "bad-site-id"
 	BadHost      Reason = "bad-host"
-	BadFile      Reason = "bad-file" // a file that cannot be read, or is no file
+	BadFile      Reason = "bad-file" // an unreadable or irregular file
 	TooMany      Reason = "too-many"
 	TooLarge     Reason = "too-large"
-	NotTaken     Reason = "not-taken"    // something that nothing here reads; no fault
-	NotAUsersDir Reason = "no-such-user" // files of somebody who is no user
+	NotTaken     Reason = "not-taken"    // an ignored file; not a fault
+	NotAUsersDir Reason = "no-such-user" // files that belong to no known user
 )
 
-// Finding is one thing that is not as it must be.
+// Finding describes one problem in a data directory.
 type Finding struct {
-	File   string `json:"file"`             // in the data directory, with slashes
-	Kind   string `json:"kind,omitempty"`   // of the record
-	Offset *int64 `json:"offset,omitempty"` // of the record in the file
-	Header string `json:"header,omitempty"` // of the record, where that is known
+	File   string `json:"file"`             // slash-separated, relative to the data directory
+	Kind   string `json:"kind,omitempty"`   // the record's kind
+	Offset *int64 `json:"offset,omitempty"` // the record's position in the file
+	Header string `json:"header,omitempty"` // the record's header, if known
 	Reason Reason `json:"reason"`
 	Detail string `json:"detail"`
 }
@@ -102,15 +102,15 @@ type Root struct {
 	effort *chainfile.Effort
 }
 
-// NotDataRootError says that a directory is no data directory of the original.
+// NotDataRootError reports that a directory is not a data directory of the original server.
 type NotDataRootError struct{ Path string }
 
 func (e *NotDataRootError) Error() string {
 	return fmt.Sprintf("%s is no data directory of the original server: it has none of %s, %s, %s and %s", e.Path, chainDir, usersDir, siteFile, privateDir)
 }
 
-// Open opens a data directory for reading. The error is a [*NotDataRootError] or one of the file
-// system.
+// Open opens a data directory for reading. The error is a [*NotDataRootError] or a file system
+// error.
 func Open(dir string) (*Root, error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
@@ -131,7 +131,7 @@ var errNotRegular = errors.New("it is no regular file")
 
 // open opens a regular file.
 func (r *Root) open(name string) (*os.File, int64, error) {
-	info, err := r.root.Stat(name) // opening something else, such as a pipe, could wait for ever
+	info, err := r.root.Stat(name) // opening a pipe or similar could block forever
 	if err != nil {
 		return nil, 0, err
 	}
@@ -151,7 +151,7 @@ func (r *Root) open(name string) (*os.File, int64, error) {
 	return f, info.Size(), nil
 }
 
-// read returns a whole file of bounded size.
+// read returns the content of a file of up to limit bytes.
 func (r *Root) read(name string, limit int64) ([]byte, error) {
 	f, size, err := r.open(name)
 	if err != nil {
@@ -168,21 +168,21 @@ func (r *Root) read(name string, limit int64) ([]byte, error) {
 	return raw, err
 }
 
-// unreadable is the finding that a file cannot be used.
+// unreadable returns the finding for a file that cannot be read.
 func unreadable(file string, err error) Finding {
 	var inside *fs.PathError
 	if errors.As(err, &inside) {
-		err = inside.Err // the path is said already
+		err = inside.Err // the finding already has the path
 	}
 	return Finding{File: file, Reason: BadFile, Detail: err.Error()}
 }
 
-// missing is the finding that a file is not there.
+// missing returns the finding for a missing file.
 func missing(file, detail string) Finding {
 	return Finding{File: file, Reason: Missing, Detail: detail}
 }
 
-// kinds returns the kinds that there are directories of, in order.
+// kinds returns the sorted names of the kinds that have a directory.
 func (r *Root) kinds(found func(Finding)) (kinds []string) {
 	for _, e := range r.list(chainDir, maxKinds, found) {
 		if e.IsDir() {
@@ -194,7 +194,7 @@ func (r *Root) kinds(found func(Finding)) (kinds []string) {
 
 func chainPath(kind, name string) string { return path.Join(chainDir, kind, name) }
 
-// recordFinding is the finding that an error of package record means.
+// recordFinding converts an error from package record to a reason and a detail.
 func recordFinding(err error) (Reason, string) {
 	var bad *record.Error
 	if errors.As(err, &bad) {

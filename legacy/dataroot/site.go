@@ -16,8 +16,8 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// SiteID returns the site's ID: the first line of its file that is a UUID. Without one it is zero,
-// and a finding says why.
+// SiteID returns the site ID: the first line of its file that is a UUID. If there is none, it
+// reports a finding and returns the zero UUID.
 func (r *Root) SiteID(found func(Finding)) uuid.UUID {
 	raw, err := r.read(siteFile, maxSmallFile)
 	switch {
@@ -38,14 +38,14 @@ func (r *Root) SiteID(found func(Finding)) uuid.UUID {
 	return uuid.UUID{}
 }
 
-// KeyPair is one of the key pool.
+// KeyPair is a member of the key pool.
 type KeyPair struct {
-	Name    string // of its two files, without directory and ending; the original chooses it at random
+	Name    string // base name of its two files, without extension; random in the original
 	Private *wire.PrivateKey
 }
 
-// Keys returns the key pairs that can be read. A public key follows from its private one, and need
-// not be there.
+// Keys returns the readable key pairs. A pair without its public key file is still returned, since
+// the public key can be derived.
 func (r *Root) Keys(found func(Finding)) (keys []KeyPair) {
 	bad := func(file, format string, args ...any) {
 		found(Finding{File: file, Reason: BadKey, Detail: fmt.Sprintf(format, args...)})
@@ -102,7 +102,7 @@ func (r *Root) Keys(found func(Finding)) (keys []KeyPair) {
 	return keys
 }
 
-// Hosts returns the servers to replicate to, in the order in which they were added.
+// Hosts returns the replication hosts in the order in which they were added.
 func (r *Root) Hosts(ctx context.Context, found func(Finding)) (hosts []string, err error) {
 	f, size, err := r.open(hostsFile)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -146,7 +146,7 @@ func (r *Root) Hosts(ctx context.Context, found func(Finding)) (hosts []string, 
 	return hosts, nil
 }
 
-// hostKey is where a record of the list of hosts has its host, in its payload.
+// hostKey is the payload field that holds the host in a host list record.
 const hostKey = record.Text("host")
 
 func hostOf(packed []byte) (string, error) {

@@ -13,15 +13,15 @@ import (
 	"unicode/utf8"
 )
 
-// User is a line of passwd.secret: name, flags and password, with commas between them.
+// User is a line of passwd.secret: name, flags and password hash, separated by commas.
 type User struct {
-	Name     string // with the file's escapes undone
+	Name     string // unescaped
 	Flags    uint8  // [Initial], [Administrator], [Disabled] (docs/original-protocol.md §5)
 	Password Secret
 }
 
-// Secret is what the original keeps of a password: sha256hex(password + salt) + salt, 72
-// characters. It prints as nothing.
+// Secret is the original's password hash: sha256hex(password + salt) + salt, 72 characters. It is
+// redacted when printed.
 type Secret string
 
 // Format implements [fmt.Formatter].
@@ -30,7 +30,7 @@ func (Secret) Format(f fmt.State, _ rune) { _, _ = f.Write([]byte("[redacted]"))
 // MarshalText implements [encoding.TextMarshaler].
 func (Secret) MarshalText() ([]byte, error) { return []byte("[redacted]"), nil }
 
-// NewSecret returns what the original keeps of a password, with a fresh salt.
+// NewSecret hashes a password in the original's format, with a fresh salt.
 func NewSecret(password string) Secret {
 	salt := make([]byte, 4)
 	_, _ = rand.Read(salt) // never fails
@@ -46,7 +46,7 @@ const (
 	Disabled      = 4
 )
 
-// Administers reports whether the user can log in and make others users.
+// Administers reports whether the user is an enabled administrator.
 func (u User) Administers() bool { return u.Flags&Administrator != 0 && u.Flags&Disabled == 0 }
 
 const (
@@ -55,7 +55,7 @@ const (
 	maxName   = 256 // bytes
 )
 
-// Users returns the users. Lines that are none are findings.
+// Users returns the users. Invalid lines are reported as findings.
 func (r *Root) Users(found func(Finding)) []User {
 	raw, err := r.read(usersFile, maxUsersFile)
 	switch {
@@ -94,7 +94,7 @@ func parseUsers(text string, found func(Finding)) (users []User) {
 	return users
 }
 
-// parseUser reads a line. Its errors do not quote the password.
+// parseUser parses a line. Its errors never contain the password hash.
 func parseUser(line string) (User, error) {
 	fields := strings.SplitN(line, ",", 4)
 	if len(fields) != 3 {
@@ -114,7 +114,7 @@ func parseUser(line string) (User, error) {
 	return User{Name: name, Flags: uint8(flags), Password: Secret(fields[2])}, nil
 }
 
-// escaped is what stands for a character in names.
+// escaped lists the characters that are percent-encoded in names.
 const escaped = ` ,'"`
 
 func escape(name string) string {
@@ -162,7 +162,7 @@ func unescape(text string) (string, error) {
 	return out.String(), nil
 }
 
-// line returns a user as passwd.secret has him.
+// line formats the user as a line of passwd.secret.
 func (u User) line() (string, error) {
 	line := fmt.Sprintf("%s,%d,%s", escape(u.Name), u.Flags, string(u.Password))
 	if back, err := parseUser(line); err != nil {

@@ -19,30 +19,29 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// A Builder writes a data directory that the original opens. It appears under its name whole or not
-// at all: until Commit it is beside it, under another name. After an error nothing of it is any
-// good.
+// A Builder writes a data directory that the original server can open. It builds in a temporary
+// sibling directory, which Commit renames atomically. After an error it must be aborted.
 type Builder struct {
 	path string
 	tmp  string
-	root *os.Root // nil when it is done
+	root *os.Root // nil after Commit or Abort
 }
 
-// NotEmptyError says that a directory cannot be written because there is something already.
+// NotEmptyError reports that the destination already has content.
 type NotEmptyError struct{ Path string }
 
 func (e *NotEmptyError) Error() string {
 	return e.Path + " is there already, and is not an empty directory"
 }
 
-// Create begins a data directory. There must be nothing under its name, or an empty directory.
-// Abort or Commit must follow.
+// Create starts a data directory at dir, which must be missing or empty. The caller must call
+// Commit or Abort.
 func Create(dir string) (*Builder, error) {
 	dir = filepath.Clean(dir)
 	if err := vacant(dir); err != nil {
 		return nil, err
 	}
-	tmp, err := os.MkdirTemp(filepath.Dir(dir), filepath.Base(dir)+".*.part") // of mode 0700, as the original makes it
+	tmp, err := os.MkdirTemp(filepath.Dir(dir), filepath.Base(dir)+".*.part") // mode 0700, as in the original
 	if err != nil {
 		return nil, err
 	}
@@ -71,7 +70,7 @@ func vacant(dir string) error {
 	return nil
 }
 
-// Commit makes the directory durable under its name.
+// Commit makes the directory durable under its final name.
 func (b *Builder) Commit() error {
 	err := fs.WalkDir(b.root.FS(), ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || !e.IsDir() {
@@ -83,7 +82,7 @@ func (b *Builder) Commit() error {
 		err = vacant(b.path)
 	}
 	if err == nil {
-		if err = os.Remove(b.path); errors.Is(err, fs.ErrNotExist) { // not everywhere can an empty directory be replaced
+		if err = os.Remove(b.path); errors.Is(err, fs.ErrNotExist) { // not every platform can rename over an empty directory
 			err = nil
 		}
 	}
@@ -97,17 +96,17 @@ func (b *Builder) Commit() error {
 	return durable.SyncDir(filepath.Dir(b.path))
 }
 
-// Abort leaves nothing. After Commit it does nothing.
+// Abort removes the temporary directory. It does nothing after Commit.
 func (b *Builder) Abort() error {
 	if b.root == nil {
 		return nil
 	}
-	_ = b.root.Close() // may be closed
+	_ = b.root.Close() // may already be closed
 	b.root = nil
 	return os.RemoveAll(b.tmp)
 }
 
-// create makes a file for its owner alone.
+// create creates a file that only its owner can access.
 func (b *Builder) create(name string) (*os.File, error) {
 	return b.root.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 }
@@ -127,7 +126,7 @@ type ChainBuilder struct {
 	files []*os.File
 }
 
-// Chain begins the chain of a kind. It must be closed.
+// Chain starts the chain of a kind. The caller must close it.
 func (b *Builder) Chain(kind string) (*ChainBuilder, error) {
 	if err := b.root.Mkdir(path.Join(chainDir, kind), 0o700); err != nil {
 		return nil, err
@@ -160,8 +159,8 @@ func (c *ChainBuilder) closeFiles() (err error) {
 	return err
 }
 
-// Users writes the users. Without any there is no file, and the original lets the first client make
-// the first user.
+// Users writes the users file. If there are no users it writes nothing, and the original then lets
+// the first client create one.
 func (b *Builder) Users(users []User) error {
 	var text strings.Builder
 	for _, u := range users {
@@ -191,8 +190,8 @@ func (b *Builder) Key(name string, k *wire.PrivateKey) error {
 		b.write(path.Join(privateDir, name+privateExt), []byte(k.Text())))
 }
 
-// Hosts writes the list of servers to replicate to, added at a time by nobody in particular.
-// Without any there is no file.
+// Hosts writes the list of replication hosts, dated now and with a placeholder operator. If there
+// are no hosts it writes nothing.
 func (b *Builder) Hosts(hosts []string, now time.Time) error {
 	if len(hosts) == 0 {
 		return nil
@@ -218,7 +217,7 @@ func (b *Builder) Hosts(hosts []string, now time.Time) error {
 	return c.Close()
 }
 
-// hostRecord returns a record of the list of hosts. It is a record without hash and proof.
+// hostRecord returns a host list record, which has no hash or proof.
 func hostRecord(host string, now time.Time) (header string, packed []byte, err error) {
 	id, err := uuid.NewUUID()
 	if err != nil {
@@ -243,7 +242,7 @@ func hostRecord(host string, now time.Time) (header string, packed []byte, err e
 	return header, packed, err
 }
 
-// File writes a file of a user. The user's directory has the user's name.
+// File writes a user's file into the directory named after the user.
 func (b *Builder) File(user, name string, content io.Reader) error {
 	if strings.ContainsAny(user, "/\x00") || user == "." || user == ".." || user == "" {
 		return fmt.Errorf("%.64q is no user name", user)

@@ -11,16 +11,16 @@ import (
 	"pyvnode/legacy"
 )
 
-// Accounts is a [legacy.Accounts] in memory.
+// Accounts is an in-memory [legacy.Accounts].
 type Accounts struct {
-	// Limit, unless nil, may refuse an attempt at a password or code before it is looked at.
+	// Limit, if not nil, may reject a password or code attempt before it is checked.
 	Limit func(name string) error
-	// Last is the one administrator who must stay; empty for none.
+	// Last, if set, names the only administrator, who cannot be deleted or disabled.
 	Last string
 
 	mu    sync.Mutex
 	users map[string]*account
-	last  uint64 // generation
+	last  uint64 // last generation issued
 }
 
 type account struct {
@@ -28,13 +28,13 @@ type account struct {
 	password string
 	code     string
 	shown    bool
-	from     netip.Addr // if valid, the one address to log in from
+	from     netip.Addr // if valid, the only address allowed to log in
 }
 
-// NewAccounts returns accounts without a user.
+// NewAccounts returns an empty Accounts.
 func NewAccounts() *Accounts { return &Accounts{users: map[string]*account{}} }
 
-// Enrol gives a user a second factor with one code that is valid for ever.
+// Enrol gives a user a second factor with a single code that never expires.
 func (a *Accounts) Enrol(name, code string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -57,7 +57,7 @@ func (a *Accounts) user(name string) (*account, error) {
 	return u, nil
 }
 
-// renew gives a user another generation.
+// renew starts a new generation for the user.
 func (a *Accounts) renew(u *account) {
 	a.last++
 	u.Generation = a.last

@@ -9,8 +9,9 @@ import (
 	"testing"
 )
 
-// DataRoot unpacks a data directory that the original server wrote, and returns where it is: 1,001
-// votes, one user (admin, 1234), one key pair, one file of that user. The archive is a path.
+// DataRoot unpacks the archive at the given path, a data directory written by the original server,
+// and returns the directory. It holds 1,001 votes, one user (admin, 1234), one key pair and one
+// user file.
 func DataRoot(t testing.TB, archive string) string {
 	t.Helper()
 	f, err := os.Open(archive)

@@ -18,13 +18,13 @@ import (
 	"pyvnode/legacy"
 )
 
-// Ledger is a [legacy.Ledger] over a store in memory with one origin, so that each record has one
+// Ledger is a [legacy.Ledger] backed by an in-memory store with one origin, so each record has one
 // entry.
 type Ledger struct {
 	Store *store.Store
-	// BeforePut, unless nil, is called before a record is stored, and may refuse it.
+	// BeforePut, if not nil, is called before a record is stored and may reject it.
 	BeforePut func(ctx context.Context) error
-	// Change, unless nil, may change a record on its way from the store, as a damaged disk would.
+	// Change, if not nil, may modify a record as it is read, to simulate disk corruption.
 	Change func(*legacy.Record)
 
 	genesis *ledger.Genesis
@@ -37,8 +37,7 @@ type hopsKey struct {
 	header uuid.UUID
 }
 
-// NewLedger returns an empty ledger in which records need the proof of work that original servers
-// ask for.
+// NewLedger returns an empty ledger that requires the same proof of work as original servers.
 func NewLedger(tb testing.TB) *Ledger {
 	tb.Helper()
 	doc := ledgertest.Doc("a")
@@ -88,7 +87,7 @@ func (l *Ledger) Put(ctx context.Context, kind string, packed []byte, hops uint3
 	return err
 }
 
-// Known implements [legacy.Ledger]. The original knows votes from the start.
+// Known implements [legacy.Ledger]. As in the original, the kind "vote" always exists.
 func (l *Ledger) Known(kind string) bool { return kind == "vote" || l.Store.Count(kind) > 0 }
 
 // Strength implements [legacy.Ledger].

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 )
 
-// Listener is a listener in memory, for servers in fake time.
+// Listener is an in-memory listener for servers that run in fake time.
 type Listener struct {
 	dialled chan net.Conn
 	closed  chan struct{}
@@ -15,12 +15,12 @@ type Listener struct {
 	open    atomic.Int32
 }
 
-// NewListener returns a listener at which nobody has called yet.
+// NewListener returns a new Listener.
 func NewListener() *Listener {
 	return &Listener{dialled: make(chan net.Conn), closed: make(chan struct{})}
 }
 
-// Dial connects to whoever accepts.
+// Dial connects to the listener, blocking until the connection is accepted.
 func (l *Listener) Dial(ctx context.Context) (net.Conn, error) {
 	ours, theirs := net.Pipe()
 	select {
@@ -44,16 +44,16 @@ func (l *Listener) Accept() (net.Conn, error) {
 	}
 }
 
-// Open returns how many connections were accepted and are not closed.
+// Open returns the number of accepted connections that are still open.
 func (l *Listener) Open() int { return int(l.open.Load()) }
 
-// Close ends Accept and Dial.
+// Close unblocks Accept and Dial.
 func (l *Listener) Close() error {
 	l.close.Do(func() { close(l.closed) })
 	return nil
 }
 
-// Addr returns an address that leads nowhere.
+// Addr returns a placeholder address.
 func (l *Listener) Addr() net.Addr { return &net.UnixAddr{Name: "memory", Net: "memory"} }
 
 type accepted struct {

@@ -20,8 +20,8 @@ import (
 // patience is how long a peer waits for a frame before the test fails.
 const patience = 30 * time.Second
 
-// Peer is the other side of a connection, frame by frame, for tests: it says what it is told to,
-// also what no client would say.
+// Peer is a frame-level test client. It sends whatever it is given, including input that no real
+// client would send.
 type Peer struct {
 	net.Conn
 	Greeting record.Value
@@ -41,7 +41,7 @@ func Dial(tb testing.TB, address string) *Peer {
 	return p
 }
 
-// TryDial is Dial for those who count on failures.
+// TryDial is like Dial but returns an error instead of failing the test.
 func TryDial(address string) (*Peer, error) {
 	d := net.Dialer{Timeout: patience}
 	conn, err := d.DialContext(context.Background(), "tcp", address)
@@ -79,7 +79,7 @@ func (p *Peer) Receive() (record.Value, error) {
 	return p.codec.DecodeReply(p.Key, payload)
 }
 
-// Raw writes bytes as they are.
+// Raw writes bytes without framing or encoding.
 func (p *Peer) Raw(data []byte) error {
 	if err := p.SetWriteDeadline(time.Now().Add(patience)); err != nil {
 		return err
@@ -100,7 +100,7 @@ func (p *Peer) Send(message record.Value) error {
 	return wire.WriteFrame(p.Conn, payload)
 }
 
-// Request makes a command of Go values.
+// Request builds a command from Go values.
 func Request(words ...any) record.List {
 	l := record.List{}
 	for _, w := range words {
@@ -130,7 +130,7 @@ func (p *Peer) TryCall(words ...any) (record.Value, error) {
 	return p.Receive()
 }
 
-// Call is TryCall for those who count on a reply.
+// Call is like TryCall but fails the test on error.
 func (p *Peer) Call(tb testing.TB, words ...any) record.Value {
 	tb.Helper()
 	reply, err := p.TryCall(words...)
@@ -150,7 +150,7 @@ func (p *Peer) StartSession(tb testing.TB) record.Value {
 	return reply
 }
 
-// TryStartSession is StartSession with an error.
+// TryStartSession is like StartSession but returns an error instead of failing the test.
 func (p *Peer) TryStartSession() (record.Value, error) {
 	offer, err := p.TryCall("akey")
 	if err != nil {
@@ -179,7 +179,7 @@ func (p *Peer) TryStartSession() (record.Value, error) {
 	return reply, err
 }
 
-// Login logs in.
+// Login logs in, failing the test if the password is rejected.
 func (p *Peer) Login(tb testing.TB, user, password string) {
 	tb.Helper()
 	p.Call(tb, "user", user)
@@ -234,7 +234,7 @@ func (p *Peer) Download(tb testing.TB, name string) (content []byte, reply recor
 	return out.Bytes(), reply
 }
 
-// Ended returns nil when the server has closed the connection, with nothing left to read.
+// Ended returns nil if the server has closed the connection with no further data.
 func (p *Peer) Ended() error {
 	if err := p.SetReadDeadline(time.Now().Add(patience)); err != nil {
 		return err
@@ -246,7 +246,7 @@ func (p *Peer) Ended() error {
 	if ne, isNet := err.(net.Error); isNet && ne.Timeout() {
 		return err
 	}
-	return nil // the end, or a cut
+	return nil // EOF or a reset
 }
 
 func hexSum(text string) string {

@@ -1,11 +1,10 @@
-// Package legacytest tests servers of the original protocol. [Replay] replays what the original
-// server was recorded to answer.
+// Package legacytest helps to test servers of the original protocol. [Replay] checks a server
+// against recorded transcripts of the original.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// The rest is what such tests need: a [Ledger] and [Accounts] in memory, a data directory that the
-// original server wrote ([DataRoot]), and a [Peer], which is a client that also says what no client
-// would say.
+// It also provides an in-memory [Ledger] and [Accounts], a data directory written by the original
+// server ([DataRoot]), and [Peer], a client that can send invalid input.
 package legacytest
 
 import (
@@ -24,8 +23,8 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// transcripts are steps that the original server was recorded to take, in development mode: eight
-// cases against one data directory.
+// transcripts are recordings of the original server in development mode: eight cases against one
+// data directory.
 //
 //go:embed testdata/transcripts.json
 var transcripts []byte
@@ -37,7 +36,7 @@ type recordedCase struct {
 }
 
 type recordedSession struct {
-	Encrypted       any // true, false, or by a step
+	Encrypted       any // true, false, or a note that a step starts the session
 	Login           []string
 	OpensBeforeStep int `json:"opens_before_step"`
 }
@@ -54,11 +53,11 @@ type recordedStep struct {
 	StartSessionAgain *typedValue `json:"start_session_again"`
 }
 
-// Replay runs all recorded cases, in their order, against a server with an empty data root, ledger
-// and accounts, in development mode. A reply must be the recorded one in type and content. What
-// docs/original-protocol.md excepts is not compared: IDs of connections and of the site, the
-// numbers of `stat` other than mode and size, paths of the server, the order of listings, and the
-// words after "on processing request.".
+// Replay runs all recorded cases in order against a server in development mode with an empty data
+// root, ledger and accounts. Each reply must match the recording in type and content. The
+// exceptions in docs/original-protocol.md are not compared: connection and site IDs, `stat` fields
+// other than mode and size, server paths, the order of listings, and the text after "on processing
+// request.".
 func Replay(t *testing.T, address string) {
 	t.Helper()
 	var cases []recordedCase
@@ -77,9 +76,9 @@ func Replay(t *testing.T, address string) {
 type replay struct {
 	address string
 	steps   int
-	site    string          // ID of the server, as it said first
-	ids     map[string]bool // of connections
-	content []byte          // of the last upload
+	site    string          // the first site ID that the server reported
+	ids     map[string]bool // connection IDs seen
+	content []byte          // content of the last upload
 }
 
 func (r *replay) run(t *testing.T, c recordedCase) {
@@ -126,7 +125,7 @@ func connectionID(p *Peer) string {
 	return string(id)
 }
 
-// step takes one step and returns what is wrong with the reply.
+// step runs one step and describes any mismatch in the reply.
 func (r *replay) step(t *testing.T, p *Peer, step recordedStep) string {
 	switch {
 	case step.Greeting != nil:
@@ -141,7 +140,7 @@ func (r *replay) step(t *testing.T, p *Peer, step recordedStep) string {
 		}
 		return problem
 	case step.Upload != "":
-		name, _, _ := strings.Cut(step.Upload, " ") // a second time it says "(again)"
+		name, _, _ := strings.Cut(step.Upload, " ") // a repeated upload is labelled "(again)"
 		r.content = make([]byte, step.Bytes)
 		random := rand.New(rand.NewPCG(uint64(r.steps), 0))
 		for i := range r.content {
@@ -170,8 +169,8 @@ func (r *replay) step(t *testing.T, p *Peer, step recordedStep) string {
 	return ""
 }
 
-// disconnected comes without a request after the third failed password; the request that it was
-// recorded with was never looked at.
+// disconnected is sent unprompted after the third failed password. The server never read the
+// request recorded with it.
 var disconnected = record.List{record.Text("ERR"), record.Text("Disconnected.")}
 
 // Equal reports whether two values are the same in type and content.
@@ -181,7 +180,7 @@ func Equal(a, b record.Value) bool {
 
 const recordedSite = "50541286-29cb-48db-87a4-c6081b6f351a"
 
-// compare returns how a reply differs from the recorded one.
+// compare describes how a reply differs from the recorded one, or returns "".
 func (r *replay) compare(p *Peer, command string, recorded, reply record.Value) string {
 	want := Items(recorded)
 	got := Items(reply)

@@ -21,7 +21,7 @@ func Items(v record.Value) []record.Value {
 	return nil
 }
 
-// IsOK reports whether a reply begins with OK, whatever it is wrapped in.
+// IsOK reports whether a reply, possibly nested, starts with OK.
 func IsOK(reply record.Value) bool {
 	items := Items(reply)
 	if len(items) == 1 && Items(items[0]) != nil { // `tout`
@@ -36,7 +36,7 @@ func IsError(reply record.Value) bool {
 	return len(items) > 0 && items[0] == record.Text("ERR")
 }
 
-// Show returns a value for messages.
+// Show formats a value for test messages.
 func Show(v record.Value) string {
 	if v == nil {
 		return "nothing"
@@ -44,7 +44,7 @@ func Show(v record.Value) string {
 	return record.PythonStr(v)
 }
 
-// typedValue reads the typed values of recorded steps, such as {"list": [{"int": "7"}, {"str":
+// typedValue decodes the typed values in recorded steps, such as {"list": [{"int": "7"}, {"str":
 // "x"}]}.
 type typedValue struct{ record.Value }
 
@@ -84,7 +84,7 @@ func (t *typedValue) read(kind string, raw json.RawMessage) error {
 		t.Value = d
 		return nil
 	case "bytes":
-		var b []byte // base64, as encoding/json has it
+		var b []byte // encoding/json decodes base64
 		err := json.Unmarshal(raw, &b)
 		t.Value = record.Bytes(b)
 		return err
@@ -117,8 +117,8 @@ func values(items []typedValue) []record.Value {
 	return out
 }
 
-// Record returns record number n as clients send one, with the proof of work that original servers
-// ask for.
+// Record returns test record n as a client would send it, with the proof of work that original
+// servers require.
 func Record(tb testing.TB, n int) *record.Dict {
 	tb.Helper()
 	r, err := record.Parse(ledgertest.Minted(tb, n, record.DefaultStrength))

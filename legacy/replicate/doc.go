@@ -1,12 +1,12 @@
-// Package replicate moves records between servers of the original protocol. Section numbers are
-// those of docs/original-protocol.md.
+// Package replicate copies records between servers of the original protocol. Section numbers refer
+// to docs/original-protocol.md.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Start] sends a ledger's records to original servers for as long as it runs, and fetches theirs
-// (replication.go, fetch.go). What original replicators push comes through the server of package
-// legacy, as from any client, but they lose much: so this package fetches besides.
+// [Start] continuously sends a ledger's records to original servers and fetches theirs
+// (replication.go, fetch.go). Original replicators push to the server in package legacy like any
+// client, but they lose many records, so this package also pulls.
 //
-// [Sync] copies what one server lacks from another, once, when somebody asks for it (sync.go,
+// [Sync] is a one-off copy of the records that one server lacks from another (sync.go,
 // syncside.go). Neither side needs to be a node.
 package replicate

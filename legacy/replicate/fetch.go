@@ -12,30 +12,29 @@ import (
 )
 
 const (
-	// fetchEvery is how often it is looked what a host has, besides at the start and whenever it
-	// was not reached before.
+	// fetchEvery is the interval for polling a host. It is also polled at start and after a
+	// connection failure.
 	fetchEvery = 30 * time.Second
-	// fetchHidden is how often a host is asked that does not show its records.
+	// fetchHidden is the polling interval for a host that denies access to its records.
 	fetchHidden = time.Hour
-	// fetchAgain is the pause before records are fetched again that the ledger does not take at the
-	// moment.
+	// fetchAgain is the retry delay after the ledger temporarily refuses a record.
 	fetchAgain = 5 * time.Second
-	// fetchTurn is how many records are fetched before new ones are sent.
+	// fetchTurn is the number of records fetched before switching back to sending.
 	fetchTurn = 64
-	// maxFetchKinds bounds of how many kinds records are fetched.
+	// maxFetchKinds is the maximum number of kinds fetched.
 	maxFetchKinds = 1000
 )
 
-// fetchSome takes records that the host has and the ledger has not: by their positions, which an
-// original server never gives to another record. A host that does not show them, such as a node,
-// which gives a replicator few rights, is only sent to. Of kinds that nobody here knows the
-// original protocol says nothing.
+// fetchSome fetches records that the host has and the ledger lacks. It reads by position, which an
+// original server never reuses. A host that denies this, such as a node with its restricted
+// replicator accounts, is only sent to. Only locally known kinds are fetched, because the protocol
+// cannot list kinds.
 func (s *sender) fetchSome(ctx context.Context) error {
 	if err := s.connect(ctx); err != nil {
 		return err
 	}
 	kinds := s.r.source.Kinds()
-	if !slices.Contains(kinds, "vote") { // an original server has these from the start
+	if !slices.Contains(kinds, "vote") { // every original server has this kind
 		kinds = append(kinds, "vote")
 	}
 	left := uint64(fetchTurn)
@@ -47,7 +46,7 @@ func (s *sender) fetchSome(ctx context.Context) error {
 		if errors.Is(err, ErrNoKind) || refusal(err) != nil {
 			continue
 		}
-		if err == nil && s.t.Fetched[kind] > size { // its chain was replaced by a shorter one; only this goroutine changes the map
+		if err == nil && s.t.Fetched[kind] > size { // the chain was replaced by a shorter one; only this goroutine writes the map
 			s.r.change(s.t, func() { s.t.Fetched[kind] = 0 })
 		}
 		if err == nil {
@@ -73,7 +72,7 @@ func (s *sender) fetchSome(ctx context.Context) error {
 		case err != nil:
 			return err
 		case left == 0:
-			if useful { // else it may be inventing positions
+			if useful { // otherwise the host may be inventing positions
 				s.fetch = time.Time{}
 			}
 			return nil
@@ -82,10 +81,10 @@ func (s *sender) fetchSome(ctx context.Context) error {
 	return nil
 }
 
-// take puts the next record of a kind into the ledger, unless the host cannot show it; good is
-// whether it is held then. The error may be a [*legacy.RefusedError] that says not now.
+// take stores the next record of a kind, unless the host could not supply it. good reports whether
+// the ledger now has it. The error may be a temporary [*legacy.RefusedError].
 func (s *sender) take(ctx context.Context, kind string, packed []byte, err error) (good bool, _ error) {
-	gone := errors.Is(err, errGone) // deleted there
+	gone := errors.Is(err, errGone) // deleted on the host
 	if err == nil {
 		err = s.put(ctx, kind, packed)
 	}

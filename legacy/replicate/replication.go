@@ -23,41 +23,42 @@ import (
 	"pyvnode/legacy/dataroot"
 )
 
-// Source is what replication needs of a ledger.
+// Source is the ledger interface that replication uses.
 type Source interface {
-	// Kinds returns the kinds of which there are records.
+	// Kinds returns the kinds that have records.
 	Kinds() []string
 	Count(ctx context.Context, kind string) (uint64, error)
 	At(ctx context.Context, kind string, position uint64) (legacy.Record, error)
-	// Watch returns a channel that receives after the ledger has changed, until stop is called.
+	// Watch returns a channel that is signalled after each ledger change, until stop is called.
 	Watch() (changed <-chan struct{}, stop func())
-	// Put is that of [legacy.Ledger].
+	// Put behaves as in [legacy.Ledger].
 	Put(ctx context.Context, kind string, packed []byte, hops uint32) error
 }
 
 // Options configure [Start].
 type Options struct {
-	// Dir is the data root, where it is kept how far each host has come.
+	// Dir is the data root, which stores each host's progress.
 	Dir string
-	// Hosts returns the hosts to send records to, "host:port". It is asked again and again.
+	// Hosts returns the "host:port" addresses to replicate to. It is polled regularly.
 	Hosts func() []string
-	// User and Password are the login at those hosts. The original's own replicator uses admin and
-	// 1234.
+	// User and Password are the credentials for those hosts. The original's replicator uses admin
+	// and 1234.
 	User, Password string
-	// MaxHops is how often a record may have been sent on in all: one that came here with fewer is
-	// sent.
+	// MaxHops is the hop limit. Only records that arrived with fewer hops are forwarded.
 	MaxHops uint32
-	// Dial opens connections; nil is TCP.
+	// Dial opens connections. If nil, TCP is used.
 	Dial   func(ctx context.Context, network, addr string) (net.Conn, error)
 	Logger *slog.Logger
 }
 
-// Replication sends the records of a ledger to original servers (docs/original-protocol.md §8),
-// each to each once: what a server has already counts as sent. A host that is down gets everything
-// when it is back. What it refuses is tried again, at once and then with growing pauses, for four
-// days, and then given up. It also fetches what those servers have and the ledger has not, since
-// their own replicators soon give up when a node is away. How far each host has come is kept over
-// restarts; at worst the last second of it is done again.
+// Replication sends each record of a ledger once to each of a set of original servers
+// (docs/original-protocol.md §8). A record that a server already has counts as sent, and a host
+// that is down catches up when it returns. Refused records are retried with exponential backoff for
+// four days.
+//
+// Replication also fetches the records that the ledger lacks, because the original's replicator
+// soon gives up on an offline node. Each host's progress survives restarts; at most the last second
+// is repeated.
 type Replication struct {
 	o      Options
 	source Source
@@ -68,22 +69,22 @@ type Replication struct {
 
 	mu      sync.Mutex
 	hosts   map[string]*target
-	changed bool // since the state was written
+	changed bool // the state has unsaved changes
 }
 
-// target is a host to replicate to.
+// target is a replication host.
 type target struct {
-	stop context.CancelFunc // nil while nobody sends to it
+	stop context.CancelFunc // nil until its sender is started
 	wake chan struct{}
 
 	mu sync.Mutex
 	hostState
 }
 
-// hostState is what is kept of a host over restarts.
+// hostState is the persistent state of a host.
 type hostState struct {
-	Next    map[string]uint64 `json:"next"`    // by kind, the position of the first record that was not looked at
-	Fetched map[string]uint64 `json:"fetched"` // by kind, the position at the host of the first record that was not looked at
+	Next    map[string]uint64 `json:"next"`    // by kind, the next local position to send
+	Fetched map[string]uint64 `json:"fetched"` // by kind, the next remote position to fetch
 	Refused []refusedRecord   `json:"refused,omitempty"`
 	Counts
 	State        HostState `json:"state"`
@@ -91,18 +92,17 @@ type hostState struct {
 	FailingSince time.Time `json:"failing_since,omitzero"`
 }
 
-// Counts says what became of records at a host, and of those that were fetched from it, since it
-// was added.
+// Counts tallies the records sent to and fetched from a host since it was added.
 type Counts struct {
 	Sent     uint64 `json:"sent"`
-	Held     uint64 `json:"held"`     // that it had already
-	NotSent  uint64 `json:"not_sent"` // that had been sent on as often as may be
+	Held     uint64 `json:"held"`     // already on the host
+	NotSent  uint64 `json:"not_sent"` // skipped because of the hop limit
 	GivenUp  uint64 `json:"given_up"`
-	Taken    uint64 `json:"taken"`     // fetched, and new here
-	NotTaken uint64 `json:"not_taken"` // that the host cannot show, or the ledger does not take
+	Taken    uint64 `json:"taken"`     // fetched and newly stored
+	NotTaken uint64 `json:"not_taken"` // unreadable on the host, or rejected by the ledger
 }
 
-// refusedRecord is a record that a host refused, and that it gets again.
+// refusedRecord is a record that a host refused and that will be retried.
 type refusedRecord struct {
 	Kind     string    `json:"kind"`
 	Position uint64    `json:"position"`
@@ -111,52 +111,52 @@ type refusedRecord struct {
 	Why      string    `json:"why"`
 }
 
-// HostState says how a host is doing.
+// HostState is the health of a replication host.
 type HostState string
 
 // The states of a host.
 const (
-	HostOff         HostState = "off"         // the node does not replicate
-	HostNew         HostState = "new"         // nothing was sent yet
-	HostGood        HostState = "good"        // the last exchange went well
-	HostUnreachable HostState = "unreachable" // there is no connection, or it breaks off
-	HostLogin       HostState = "login"       // it does not take the login
-	HostProduction  HostState = "production"  // it wants a second factor before it takes records, which no replicator has
+	HostOff         HostState = "off"         // replication is disabled
+	HostNew         HostState = "new"         // nothing has been sent yet
+	HostGood        HostState = "good"        // the last exchange succeeded
+	HostUnreachable HostState = "unreachable" // the connection fails or is interrupted
+	HostLogin       HostState = "login"       // the host rejects the login
+	HostProduction  HostState = "production"  // the host requires a second factor, which replicators lack
 )
 
-// HostInfo says how replication to a host is going.
+// HostInfo is the replication status of a host.
 type HostInfo struct {
 	Host    string    `json:"host"`
 	State   HostState `json:"state"`
 	Why     string    `json:"why,omitempty"`
-	Behind  uint64    `json:"behind"`  // records that it was not offered yet
-	Refused int       `json:"refused"` // that it refused and is going to be offered again
+	Behind  uint64    `json:"behind"`  // records not yet offered to the host
+	Refused int       `json:"refused"` // refused records awaiting a retry
 	Counts
 	FailingSince time.Time `json:"failing_since,omitzero"`
 }
 
 const (
 	replicationFile = "replication.json"
-	// maxReplicationFile bounds that file in bytes, and maxRefused the refused records of a host in
-	// it. While there are so many a host gets no new records.
+	// maxReplicationFile is the maximum size of that file in bytes. maxRefused is the maximum
+	// number of refused records per host; at that limit the host is sent no new records.
 	maxReplicationFile = 64 << 20
 	maxRefused         = 10_000
-	// giveUpAfter is for how long a refused record is tried again.
+	// giveUpAfter is how long a refused record is retried.
 	giveUpAfter = 4 * 24 * time.Hour
-	// retryFirst and retryLongest bound the pause before a host or a refused record is tried again.
+	// retryFirst and retryLongest bound the backoff for hosts and refused records.
 	retryFirst, retryLongest = 2 * time.Second, time.Hour
-	// replicationIdle is for how long a connection is kept when there is nothing to send; the
-	// original's ends after 20 s.
+	// replicationIdle is how long an idle connection is kept open. The original closes it after 20
+	// s.
 	replicationIdle = 5 * time.Second
-	// saveEvery is how often the state is written while it changes.
+	// saveEvery is the interval for saving changed state.
 	saveEvery = time.Second
-	// hostsEvery is how often it is looked whether hosts were added or removed.
+	// hostsEvery is the interval for checking the host list for changes.
 	hostsEvery = time.Second
-	// pushTimeout is how long a host may take for an exchange; it may delay its greeting by 3 s.
+	// pushTimeout is the time limit for one exchange. A host may delay its greeting by 3 s.
 	pushTimeout = 20 * time.Second
 )
 
-// Start begins to send records, until Close.
+// Start starts replication, which runs until Close is called.
 func Start(o Options, source Source) (*Replication, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -202,14 +202,14 @@ func readReplication(dir string) (map[string]*hostState, error) {
 	return states, nil
 }
 
-// Close ends replication and returns when nothing of it runs any more.
+// Close stops replication, waits for its goroutines and saves the state.
 func (r *Replication) Close() error {
 	r.stop()
 	r.done.Wait()
 	return r.save()
 }
 
-// Hosts returns how replication to each host is going, by host.
+// Hosts returns the status of each host, sorted by host.
 func (r *Replication) Hosts(ctx context.Context) ([]HostInfo, error) {
 	r.mu.Lock()
 	hosts := make(map[string]*target, len(r.hosts))
@@ -236,7 +236,7 @@ func (r *Replication) Hosts(ctx context.Context) ([]HostInfo, error) {
 	return all, nil
 }
 
-// run wakes the senders when there is something new, and keeps the state on disk.
+// run wakes the senders when the ledger changes, and saves the state periodically.
 func (r *Replication) run() {
 	changed, unwatch := r.source.Watch()
 	defer unwatch()
@@ -270,7 +270,7 @@ func (t *target) kick() {
 	}
 }
 
-// followHosts begins to send to hosts that were added, and forgets those that were removed.
+// followHosts starts senders for added hosts and stops those of removed hosts.
 func (r *Replication) followHosts() {
 	wanted := r.o.Hosts()
 	r.mu.Lock()
@@ -325,7 +325,7 @@ func (r *Replication) save() error {
 	return err
 }
 
-// change changes a host's state.
+// change updates a host's state under its lock and marks the state as unsaved.
 func (r *Replication) change(t *target, how func()) {
 	t.mu.Lock()
 	how()
@@ -335,14 +335,14 @@ func (r *Replication) change(t *target, how func()) {
 	r.mu.Unlock()
 }
 
-// sender sends to one host, and fetches from it. Its fields belong to its goroutine.
+// sender sends to and fetches from one host. Its fields are owned by its goroutine.
 type sender struct {
 	r     *Replication
 	t     *target
 	host  string
 	log   *slog.Logger
 	conn  *client.Conn
-	fetch time.Time // when to look next what the host has
+	fetch time.Time // time of the next poll
 }
 
 func (s *sender) run(ctx context.Context) {
@@ -361,7 +361,7 @@ func (s *sender) run(ctx context.Context) {
 			s.hangUp()
 			s.failed(err)
 			s.fetch = time.Time{}
-			// Hosts that wait for each other must not fall into step.
+			// Add jitter so that hosts waiting for each other do not synchronise.
 			again = time.After(pause/2 + rand.N(pause))
 			pause = min(2*pause, retryLongest)
 			select {
@@ -399,7 +399,7 @@ func (s *sender) hangUp() {
 	}
 }
 
-// hostError is why a host gets nothing.
+// hostError is a replication failure that implies a host state.
 type hostError struct {
 	state HostState
 	err   error
@@ -408,7 +408,7 @@ type hostError struct {
 func (e *hostError) Error() string { return e.err.Error() }
 func (e *hostError) Unwrap() error { return e.err }
 
-// failed notes why a host gets nothing, and tells the operator when that is news.
+// failed records a replication failure and logs it if the host's state changed.
 func (s *sender) failed(err error) {
 	state := HostUnreachable
 	if e := (*hostError)(nil); errors.As(err, &e) {
@@ -460,7 +460,7 @@ func (s *sender) connect(ctx context.Context) error {
 	return nil
 }
 
-// sendAll sends what is due.
+// sendAll sends all due retries and new records.
 func (s *sender) sendAll(ctx context.Context) error {
 	if err := s.sendRefused(ctx); err != nil {
 		return err
@@ -470,7 +470,7 @@ func (s *sender) sendAll(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		for s.t.Next[kind] < count { // only this goroutine changes it
+		for s.t.Next[kind] < count { // only this goroutine writes it
 			if len(s.t.Refused) >= maxRefused {
 				return fmt.Errorf("it refuses %d records; the last: %s", len(s.t.Refused), s.t.Refused[len(s.t.Refused)-1].Why)
 			}
@@ -491,7 +491,7 @@ func (s *sender) sendAll(ctx context.Context) error {
 	return nil
 }
 
-// sendRefused tries refused records whose time has come.
+// sendRefused retries the refused records that are due.
 func (s *sender) sendRefused(ctx context.Context) error {
 	for i := 0; i < len(s.t.Refused); {
 		rec := s.t.Refused[i]
@@ -514,7 +514,7 @@ func (s *sender) sendRefused(ctx context.Context) error {
 				s.t.Refused = slices.Delete(s.t.Refused, i, i+1)
 				s.log.Error("a record is given up: the server refused it for four days", "kind", rec.Kind, "position", rec.Position, "reply", why)
 			default:
-				// Each pause is as long as all before it together.
+				// Each delay equals the sum of all previous ones.
 				s.t.Refused[i].Again = now.Add(max(retryFirst, min(age, retryLongest)))
 				s.t.Refused[i].Why = why
 				i++
@@ -533,17 +533,17 @@ func (s *sender) nextRefused() (next time.Time, ok bool) {
 	return next, ok
 }
 
-// sent is what became of a record at a host.
+// sendOutcome is the result of offering a record to a host.
 type sent int
 
 const (
 	sentNow sent = iota
 	sentBefore
-	sentNever // it was sent on often enough
+	sentNever // hop limit reached
 	sentRefused
 )
 
-// count counts an outcome, and reports whether it is the last of that record. The caller holds mu.
+// count tallies an outcome and reports whether it is final. The caller holds mu.
 func (t *target) count(outcome sent) bool {
 	switch outcome {
 	case sentNow:

@@ -14,89 +14,89 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// Caller sends commands of the original protocol and returns the replies that are OK; others are a
-// [*client.RefusedError]. A [*client.Conn] is one.
+// Caller sends commands of the original protocol. It returns OK replies, and a
+// [*client.RefusedError] for any other. [*client.Conn] implements it.
 type Caller interface {
 	Do(ctx context.Context, args ...any) (record.Value, error)
 }
 
-// SyncWay is how [Sync] finds records.
+// SyncMethod is the method by which [Sync] enumerates records.
 type SyncWay string
 
-// The ways. Both find every record.
+// The methods. Each finds every record.
 const (
-	// SyncAuto takes the way that is likely to be the faster one.
+	// SyncAuto picks the method that is likely to be faster.
 	SyncAuto SyncWay = "auto"
-	// SyncByTime lists headers window by window on both sides, and reads only the records that are
-	// missing. What no window shows is then found by position.
+	// SyncByTime lists headers in time windows on both sides and reads only the missing records.
+	// Records that appear in no window are then found by position.
 	SyncByTime SyncWay = "time"
-	// SyncByPosition reads all records, of the target too. Original servers, which read their whole
-	// chain for a window but not for a position, are much faster that way.
+	// SyncByPosition reads all records on both sides. This is much faster on original servers,
+	// which scan their whole chain for each time window but not for a position.
 	SyncByPosition SyncWay = "position"
-	// syncBoth is by time, and then by position.
+	// syncBoth is SyncByTime followed by SyncByPosition.
 	syncBoth SyncWay = "time, then position"
 )
 
 // SyncOptions configure [Sync].
 type SyncOptions struct {
 	Kind string
-	// From and To, unless zero, leave out records whose header's own time is before From, or not
-	// before To. Headers without a time are then left out too.
+	// From and To, if not zero, restrict the sync to headers with From ≤ timestamp < To. Headers
+	// without a timestamp are then excluded.
 	From, To time.Time
-	// By is SyncAuto when empty.
+	// By defaults to SyncAuto.
 	By SyncWay
-	// DryRun only reports what is missing.
+	// DryRun reports missing records without copying them.
 	DryRun bool
-	// Report, unless nil, gets every record that the target does not hold in the end, and every one
-	// that could not be read.
+	// Report, if not nil, receives every record that is unreadable or still missing from the
+	// target.
 	Report func(SyncRecord) error
-	// Progress, unless nil, is called with the number of records looked at on both sides, and of
-	// those to look at.
+	// Progress, if not nil, receives the number of records examined on both sides and the expected
+	// total.
 	Progress func(done, total uint64)
 }
 
-// SyncRecord is a record that was not brought over.
+// SyncRecord describes a record that was not copied.
 type SyncRecord struct {
 	Kind    string      `json:"kind"`
 	Status  SyncOutcome `json:"status"`
-	Header  string      `json:"header,omitempty"`   // as the source says it; empty when it is not known
-	At      *uint64     `json:"position,omitempty"` // at the source, when the header is not known
+	Header  string      `json:"header,omitempty"`   // as reported by the source; empty if unknown
+	At      *uint64     `json:"position,omitempty"` // position at the source, if the header is unknown
 	Because string      `json:"reason,omitempty"`
 }
 
-// SyncOutcome says why a record was not brought over.
+// SyncOutcome is the reason why a record was not copied.
 type SyncOutcome string
 
 // The outcomes.
 const (
-	SyncMissing    SyncOutcome = "missing"    // it would have been, but for DryRun
-	SyncConflict   SyncOutcome = "conflict"   // the target has another record with its header
+	SyncMissing    SyncOutcome = "missing"    // skipped because of DryRun
+	SyncConflict   SyncOutcome = "conflict"   // the target has a different record with the same header
 	SyncRefused    SyncOutcome = "refused"    // by the target
 	SyncUnreadable SyncOutcome = "unreadable" // at the source
 )
 
-// SyncSummary counts what became of the records of a kind.
+// SyncSummary tallies the outcomes for the records of one kind.
 type SyncSummary struct {
 	Kind   string  `json:"kind"`
 	By     SyncWay `json:"by"`
-	Why    string  `json:"why,omitempty"` // of By
-	Source uint64  `json:"source"`        // how many records the source had at the beginning, between From and To if it can tell
-	Seen   uint64  `json:"seen"`          // that were looked at
-	Held   uint64  `json:"held"`          // by the target already
+	Why    string  `json:"why,omitempty"` // why that method was used
+	Source uint64  `json:"source"`        // records on the source at the start, limited to From and To if it can tell
+	Seen   uint64  `json:"seen"`          // records examined
+	Held   uint64  `json:"held"`          // already on the target
 	Stored uint64  `json:"stored"`
 
 	Missing    uint64 `json:"missing"`
 	Conflicts  uint64 `json:"conflicts"`
 	Refused    uint64 `json:"refused"`
 	Unreadable uint64 `json:"unreadable"`
-	// Gone are positions at which the source says that it has no record. An original server says so
-	// of deleted ones.
+	// Gone counts positions at which the source reports no record, as an original server does for
+	// deleted records.
 	Gone uint64 `json:"gone"`
-	// Complete says that every record that the source had at the beginning was looked at.
+	// Complete is true if every record that the source had at the start was examined.
 	Complete bool `json:"complete"`
 }
 
-// Errors of [Sync] that somebody can do something about.
+// Errors from [Sync] that the user can act on.
 var (
 	ErrNoKind    = errors.New("the source has no records of this kind")
 	ErrNotProven = errors.New("the target takes no records from this login: it is in production mode, and wants the code of the second factor")
@@ -105,29 +105,26 @@ var (
 )
 
 const (
-	// syncTimeout is for how long a side may be left alone while the other one is read, in seconds.
-	// The original's own is 20 s.
+	// syncTimeout is the idle timeout, in seconds, requested from each side so that it waits while
+	// the other is read. The original's default is 20 s.
 	syncTimeout = "3600"
-	// syncMeasured is how many records there must be before it is worth measuring which way is
-	// faster.
+	// syncMeasured is the minimum number of records for which the two methods are benchmarked.
 	syncMeasured = 200
-	// maxSyncHeaders is how many headers of a kind are remembered at once. An original server's
-	// chain file, at most 4 GiB, holds fewer records.
+	// maxSyncHeaders is the maximum number of headers tracked per kind. An original chain file, at
+	// most 4 GiB, holds fewer records.
 	maxSyncHeaders = 8 << 20
 )
 
-// Sync brings the records of one kind that the source holds and the target does not to the target:
-// the "I have, you have" walk. What the target has already counts as held, so Sync may be repeated,
-// and goes on where it was cut off. Records are told apart by their headers, as the original does:
-// a record that the target holds with other content under the same header counts as held, except
-// when it is offered and a node says otherwise.
+// Sync copies the records of one kind that the target lacks from the source. It is idempotent, so
+// an interrupted run can be resumed by calling it again. As in the original, records are identified
+// by header. A target record with the same header but different content counts as held, unless it
+// is offered and a node reports the conflict.
 //
-// A record arrives with Replicated one higher than at the source, and is brought however high that
-// is: someone who asks for the records wants all of them, and the count keeps servers that
-// replicate from sending them round once more.
+// A record arrives with Replicated incremented and is copied regardless of its hop count. The user
+// asked for all records, and the count stops replicating servers from circulating them again.
 //
-// The summary says how far it came also when there is an error. The errors are those above, and
-// those of the servers; a [*client.RefusedError] among them is about the login, not about a record.
+// The summary is valid even if there is an error. Errors are those declared in this package or come
+// from the servers. A [*client.RefusedError] concerns the login, not a record.
 func Sync(ctx context.Context, source, target Caller, o SyncOptions) (SyncSummary, error) {
 	s := &syncing{SyncOptions: o, source: syncSide{source, o.Kind}, target: syncSide{target, o.Kind}, span: syncSpanOf(o.From, o.To)}
 	s.sum.Kind = o.Kind
@@ -141,11 +138,11 @@ type syncing struct {
 	span           syncSpan
 	sum            SyncSummary
 
-	empty      bool // the target has nothing of the kind
+	empty      bool // the target has no records of this kind
 	targetSize uint64
-	timed      bool      // every record at the source matches a window
-	seen       headerSet // at the source, by time
-	loaded     uint64    // records of the target that were looked at, for progress
+	timed      bool      // every source record falls in some time window
+	seen       headerSet // source headers seen by time
+	loaded     uint64    // target records examined, for progress
 }
 
 func (s *syncing) run(ctx context.Context) error {
@@ -184,12 +181,12 @@ func (s *syncing) run(ctx context.Context) error {
 	return nil
 }
 
-// plan decides on the way.
+// plan chooses the method.
 func (s *syncing) plan(ctx context.Context) (SyncWay, error) {
 	if s.By == SyncByPosition {
 		return s.By, nil
 	}
-	// Original servers list nothing by time once a record was deleted.
+	// Original servers cannot list by time once a record has been deleted.
 	matching, err := s.source.count(ctx, s.span)
 	if err == nil {
 		_, err = s.source.list(ctx, syncNever)
@@ -224,8 +221,8 @@ func (s *syncing) plan(ctx context.Context) (SyncWay, error) {
 	return s.faster(ctx, matching)
 }
 
-// faster measures which way is. A window costs an original server as much as its chain is long, and
-// a node next to nothing; a position costs both the record that is there.
+// faster benchmarks the two methods. A time window costs an original server a scan of its whole
+// chain, and a node almost nothing. A position costs either one a single record read.
 func (s *syncing) faster(ctx context.Context, matching uint64) (SyncWay, error) {
 	begin := time.Now()
 	_, err := s.source.list(ctx, syncNever)
@@ -254,9 +251,9 @@ func (s *syncing) faster(ctx context.Context, matching uint64) (SyncWay, error) 
 	return SyncByPosition, nil
 }
 
-// byTime goes over the windows of the span, as long as will do for the replies, and reports whether
-// it saw all records that the source had at the beginning. That is so when it saw as many as there
-// are in the end; or as many as there were, if more came and every header had a time.
+// byTime walks the span in windows sized to fit a reply, and reports whether it saw every record
+// that the source had at the start. That holds if it saw as many as the source has at the end, or
+// at least the initial number if records were added and every header had a timestamp.
 func (s *syncing) byTime(ctx context.Context) (complete bool, err error) {
 	complete = true
 	longest := s.span.end - s.span.begin
@@ -296,7 +293,7 @@ func (s *syncing) byTime(ctx context.Context) (complete bool, err error) {
 	return false, nil
 }
 
-// window deals with the headers of the source in a window.
+// window processes the source's headers in one time window.
 func (s *syncing) window(ctx context.Context, w syncSpan, headers []syncHeader) error {
 	for _, h := range headers {
 		s.seen.add(h.key)
@@ -318,7 +315,7 @@ func (s *syncing) window(ctx context.Context, w syncSpan, headers []syncHeader) 
 		}
 		return nil
 	}
-	slices.Reverse(missing) // the oldest first
+	slices.Reverse(missing) // oldest first
 	return s.source.get(ctx, missing, func(h syncHeader, packed []byte, err error) error {
 		if err != nil {
 			return s.report(SyncRecord{Status: SyncUnreadable, Header: h.text, Because: err.Error()})
@@ -327,7 +324,7 @@ func (s *syncing) window(ctx context.Context, w syncSpan, headers []syncHeader) 
 	})
 }
 
-// missing returns which headers the target does not have.
+// missing returns the headers that the target lacks.
 func (s *syncing) missing(ctx context.Context, w syncSpan, headers []syncHeader) ([]syncHeader, error) {
 	if s.empty {
 		return headers, nil
@@ -344,7 +341,7 @@ func (s *syncing) missing(ctx context.Context, w syncSpan, headers []syncHeader)
 	var missing []syncHeader
 	for _, h := range headers {
 		has := held.has(h.key)
-		if !has && (!listed || !h.timed) { // not every server lists headers of every version
+		if !has && (!listed || !h.timed) { // not every server lists every UUID version
 			if has, err = s.target.have(ctx, h.text); err != nil {
 				return nil, err
 			}
@@ -356,7 +353,7 @@ func (s *syncing) missing(ctx context.Context, w syncSpan, headers []syncHeader)
 	return missing, nil
 }
 
-// byPosition goes over the positions of the source. After byTime it leaves out what that saw.
+// byPosition walks the source's positions. If after is set, it skips the records that byTime saw.
 func (s *syncing) byPosition(ctx context.Context, after bool) error {
 	known := &s.seen
 	if !after {
@@ -404,11 +401,11 @@ func (s *syncing) byPosition(ctx context.Context, after bool) error {
 	})
 }
 
-// load reads which headers the target has.
+// load reads the target's headers into known.
 func (s *syncing) load(ctx context.Context, known *headerSet) error {
 	err := s.target.positions(ctx, 0, s.targetSize, func(_ uint64, header string, _ []byte, err error) error {
 		if err != nil {
-			known.partial = true // its header is not known
+			known.partial = true // header unknown
 			return nil
 		}
 		known.add(newSyncHeader(header).key)
@@ -416,7 +413,7 @@ func (s *syncing) load(ctx context.Context, known *headerSet) error {
 		s.progress()
 		return nil
 	})
-	if errors.As(err, new(*client.RefusedError)) { // a restricted account may ask for headers only
+	if errors.As(err, new(*client.RefusedError)) { // a restricted account may query only by header
 		known.partial = true
 		return nil
 	}
@@ -450,7 +447,7 @@ func (s *syncing) put(ctx context.Context, header string, packed []byte) error {
 	return s.report(r)
 }
 
-// sentOn returns a record that was sent on once more.
+// withNextHop returns the record's fields with the hop count incremented.
 func sentOn(header string, packed []byte) (*record.Dict, error) {
 	parsed, err := record.Parse(packed)
 	if err != nil {
@@ -460,7 +457,7 @@ func sentOn(header string, packed []byte) (*record.Dict, error) {
 	if inside, _ := fields.Get(record.Text(record.KeyHeader)); inside != record.Value(record.Text(header)) {
 		return nil, errors.New("the record under this header has another one")
 	}
-	hops, _ := legacy.Hops(fields) // who does not say it right has not sent it on
+	hops, _ := legacy.Hops(fields) // an invalid count is treated as zero
 	fields.Set(record.Text(record.KeyReplicated), record.NewInt(int64(min(hops, math.MaxInt16-1))+1))
 	return fields, nil
 }

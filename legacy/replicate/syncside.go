@@ -16,15 +16,14 @@ import (
 	"pyvnode/legacy/client"
 )
 
-// A syncSide asks a server about the records of a kind. Errors that are a [*client.RefusedError]
-// are about what was asked for; when the login is what is wrong, or the connection, they are a
-// [deniedError] or others.
+// A syncSide queries one server for the records of a kind. A [*client.RefusedError] concerns the
+// requested item. Login failures are a [deniedError], and connection failures are other errors.
 type syncSide struct {
 	Caller
 	kind string
 }
 
-// syncBatch is how many records are asked for at once, unless the reply gets too long.
+// syncBatch is the number of records per request. It is reduced if a reply is too long.
 const syncBatch = 32
 
 var (
@@ -32,18 +31,19 @@ var (
 	errGone          = errors.New("there is no record at this position")
 )
 
-// deniedError is a refusal that has nothing to do with a record, so that it is no use to go on.
+// deniedError is a refusal unrelated to any record, so continuing is pointless.
 type deniedError struct{ *client.RefusedError }
 
 func (e *deniedError) Unwrap() error { return e.RefusedError }
 
-// refusal returns the refusal that an error is, unless it is a deniedError.
+// refusal returns err as a RefusedError, or nil if it is a deniedError or any other error.
 func refusal(err error) *client.RefusedError {
 	refused, _ := err.(*client.RefusedError)
 	return refused
 }
 
-// containsAny reports whether a reply has one of some words, which are how servers tell refusals apart.
+// containsAny reports whether the error text contains any of the words. Servers distinguish
+// refusals only by their text.
 func containsAny(err error, words ...string) bool {
 	for _, word := range words {
 		if strings.Contains(err.Error(), word) {
@@ -53,7 +53,7 @@ func containsAny(err error, words ...string) bool {
 	return false
 }
 
-// ask is Do for commands that need no more than a login.
+// ask calls Do with the kind as first argument, and wraps authorisation failures in a deniedError.
 func (s syncSide) ask(ctx context.Context, command string, args ...any) ([]record.Value, error) {
 	reply, err := s.Do(ctx, append([]any{command, s.kind}, args...)...)
 	if refused := refusal(err); refused != nil && containsAny(err, "Out of Sequence", "cannot use this command", "No Access", "Timeout occured") {
@@ -62,7 +62,7 @@ func (s syncSide) ask(ctx context.Context, command string, args ...any) ([]recor
 	return client.Items(reply), err
 }
 
-// size returns how many records the server has, or [ErrNoKind].
+// size returns the server's number of records, or [ErrNoKind].
 func (s syncSide) size(ctx context.Context) (uint64, error) {
 	items, err := s.ask(ctx, "rsize")
 	if refusal(err) != nil && containsAny(err, "does not exist") {
@@ -71,7 +71,7 @@ func (s syncSide) size(ctx context.Context) (uint64, error) {
 	return number("rsize", items, err)
 }
 
-// count returns how many headers have a time in a span.
+// count returns the number of headers with a timestamp in the span.
 func (s syncSide) count(ctx context.Context, w syncSpan) (uint64, error) {
 	items, err := s.ask(ctx, "rcount", unixSeconds(w.begin), unixSeconds(w.end-1))
 	return number("rcount", items, err)
@@ -89,11 +89,10 @@ func number(command string, items []record.Value, err error) (uint64, error) {
 	return 0, fmt.Errorf("%w: %s without a number", client.ErrReply, command)
 }
 
-// list returns the headers whose time is in a window, each once, the latest arrival first. The
-// error may be errTooManyListed.
+// list returns the distinct headers with a timestamp in the window, latest arrival first. The error
+// may be errTooManyListed.
 func (s syncSide) list(ctx context.Context, w syncSpan) ([]syncHeader, error) {
-	// Servers leave out both ends, and compare times as floating-point numbers: a wider window is
-	// asked for.
+	// Servers exclude both endpoints and compare times as floats, so request a wider window.
 	items, err := s.ask(ctx, "rlist", unixSeconds(w.begin-syncSlack), unixSeconds(w.end+syncSlack))
 	if refusal(err) != nil && containsAny(err, "Too many records") {
 		return nil, errTooManyListed
@@ -121,13 +120,13 @@ func (s syncSide) list(ctx context.Context, w syncSpan) ([]syncHeader, error) {
 // have reports whether the server has a record.
 func (s syncSide) have(ctx context.Context, header string) (bool, error) {
 	_, err := s.ask(ctx, "rhave", header)
-	if refusal(err) != nil { // what it is asked about in a form that it does not know it does not have
+	if refusal(err) != nil { // a server that rejects the header's form does not have the record
 		return false, nil
 	}
 	return err == nil, err
 }
 
-// get calls do with the records of headers, in this order, or with why one cannot be read.
+// get calls do for each header in order, with its record or the reason why it cannot be read.
 func (s syncSide) get(ctx context.Context, headers []syncHeader, do func(h syncHeader, packed []byte, err error) error) error {
 	for i, batch := 0, syncBatch; i < len(headers); {
 		texts := []string{}
@@ -157,7 +156,7 @@ func (s syncSide) get(ctx context.Context, headers []syncHeader, do func(h syncH
 	return nil
 }
 
-// at returns n records from a position on.
+// at returns n records starting at position.
 func (s syncSide) at(ctx context.Context, position uint64, n int) ([]packedRecord, error) {
 	args := make([]any, n)
 	for i := range args {
@@ -167,7 +166,7 @@ func (s syncSide) at(ctx context.Context, position uint64, n int) ([]packedRecor
 	return packedRecords("rabs", n, items, err)
 }
 
-// positions calls do with the records from one position to before another, or with why one cannot
+// positions calls do for each position in [from, to), with its record or the reason why it cannot
 // be read, which may be errGone.
 func (s syncSide) positions(ctx context.Context, from, to uint64, do func(at uint64, header string, packed []byte, err error) error) error {
 	for at, batch := from, uint64(syncBatch); at < to; {
@@ -203,7 +202,7 @@ type packedRecord struct {
 	err    error
 }
 
-// packedRecords reads a reply with n records.
+// packedRecords parses a reply with n records.
 func packedRecords(command string, n int, items []record.Value, err error) ([]packedRecord, error) {
 	if err != nil {
 		return nil, err
@@ -228,7 +227,7 @@ func packedRecords(command string, n int, items []record.Value, err error) ([]pa
 	return records, nil
 }
 
-// putOutcome is what a server does with a record.
+// putOutcome is a server's response to a record.
 type putOutcome int
 
 const (
@@ -238,8 +237,8 @@ const (
 	putRefused
 )
 
-// put sends a record. why is what the server says when it refuses it. The errors may be
-// [ErrNotProven] and [ErrPrivate].
+// put sends a record. If the server refuses it, why is the server's message. The error may be
+// [ErrNotProven] or [ErrPrivate].
 func (s syncSide) put(ctx context.Context, fields *record.Dict) (outcome putOutcome, why string, err error) {
 	_, err = s.ask(ctx, "rput", fields)
 	refused := refusal(err)
@@ -260,12 +259,12 @@ func (s syncSide) put(ctx context.Context, fields *record.Dict) (outcome putOutc
 	return putRefused, refused.Text(), nil
 }
 
-// A syncHeader is a header as a server says it.
+// A syncHeader is a record header as reported by a server.
 type syncHeader struct {
 	text  string
 	key   headerKey
-	at    int64 // microseconds since 1970, as the original takes them from a UUID of whatever version; noTime if it is none
-	timed bool  // version 1, so at is a time to everybody
+	at    int64 // Unix microseconds, extracted as the original does for any UUID version; noTime if not a UUID
+	timed bool  // a version 1 UUID, so all servers agree on at
 }
 
 const noTime = math.MinInt64
@@ -286,20 +285,20 @@ func newSyncHeader(text string) syncHeader {
 	return h
 }
 
-// micros turns a time as UUIDs have it, in units of 100 ns since 15 October 1582 (RFC 9562 §5.1),
-// into microseconds since 1970.
+// micros converts a UUID timestamp, in units of 100 ns since 15 October 1582 (RFC 9562 §5.1), to
+// Unix microseconds.
 func micros(ticks int64) int64 {
 	const epoch = 0x01b21dd213814000
 	return (ticks - ticks%10 - epoch) / 10 // the epoch is a whole number of microseconds
 }
 
-// headerKey stands for a header: the UUID, or the beginning of the SHA-256 of what is none.
+// headerKey identifies a header: its UUID, or a truncated SHA-256 if it is not a canonical UUID.
 type headerKey [16]byte
 
 // A headerSet is a set of at most maxSyncHeaders headers.
 type headerSet struct {
 	in      map[headerKey]struct{}
-	partial bool // something is not in it that should be
+	partial bool // some headers are missing from the set
 }
 
 func (s *headerSet) has(k headerKey) bool {
@@ -307,7 +306,7 @@ func (s *headerSet) has(k headerKey) bool {
 	return in
 }
 
-// add reports whether the header was not in the set and is now.
+// add adds a header and reports whether it was newly inserted.
 func (s *headerSet) add(k headerKey) bool {
 	if s.has(k) {
 		return false
@@ -323,21 +322,20 @@ func (s *headerSet) add(k headerKey) bool {
 	return true
 }
 
-// A syncSpan is a span of time in microseconds since 1970, from begin on and before end.
+// A syncSpan is the time interval [begin, end) in Unix microseconds.
 type syncSpan struct {
 	begin, end int64
-	all        bool // nobody asked for less
+	all        bool // no time restriction was requested
 }
 
-// syncSlack is by how much windows are asked for wider than they are, in microseconds. It is more
-// than the error of a floating-point number of seconds anywhere in the span of time that UUIDs
-// have.
+// syncSlack is the margin added to requested windows, in microseconds. It exceeds the rounding
+// error of floating-point seconds over the whole range of UUID timestamps.
 const syncSlack = 100
 
 var (
 	syncEarliest = micros(0)
 	syncLatest   = micros(1<<60-1) + 1
-	// syncNever is a window in which there is nothing, in 1970.
+	// syncNever is a window in 1970 that contains no records.
 	syncNever = syncSpan{begin: 0, end: 1}
 )
 
@@ -352,7 +350,8 @@ func syncSpanOf(from, to time.Time) syncSpan {
 	return w
 }
 
-// has reports whether a header belongs to a span. One without a time belongs to all there is only.
+// has reports whether a header is in the span. A header without a timestamp is only in the
+// unrestricted span.
 func (w syncSpan) has(h syncHeader) bool { return w.all || h.at >= w.begin && h.at < w.end }
 
 func (w syncSpan) String() string { return time.UnixMicro(w.begin).UTC().Format(time.RFC3339Nano) }

@@ -9,28 +9,27 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// MaxText is the greatest length of a message's packed text in bytes, that is when it is decrypted
-// and inflated. Real messages are far from it: what compresses to [MaxFrame] rarely has four times
-// its length.
+// MaxText is the maximum length in bytes of a message's packed text, after decryption and
+// decompression. Real messages are far smaller: text that compresses to [MaxFrame] is rarely four
+// times as long.
 const MaxText = 256 << 10
 
-// ErrMessage is wrapped when the payload of a frame is no message, often because it was made with
-// another session key. The original answers it with "cannot unwrap / decode data." and keeps the
-// connection.
+// ErrMessage indicates that a frame's payload is not a valid message, often because of a wrong
+// session key. The original replies "cannot unwrap / decode data." and keeps the connection open.
 var ErrMessage = errors.New("not a message of the original protocol")
 
 // A Codec encodes and decodes the messages of one connection (docs/original-protocol.md §3). The
-// zero value is ready. It is not for use by several goroutines at once.
+// zero value is ready to use. A Codec is not safe for concurrent use.
 //
-// What it encodes is the caller's, and what it decodes does not share memory with the payload. The
-// caller's payload is never changed.
+// The caller owns encoded payloads. Decoding neither modifies the payload nor shares memory with
+// it.
 type Codec struct {
-	key   SessionKey // of block
+	key   SessionKey // the key from which block was derived
 	block cipher.Block
 }
 
-// The lengths of the random bytes around what a message says (docs/original-protocol.md §3). They
-// are not secret and nobody checks them: their use is that equal commands do not have equal frames.
+// padding gives the lengths of the random bytes around a message (docs/original-protocol.md §3).
+// They are neither secret nor checked, and only make equal commands produce different frames.
 type padding struct{ beforeMin, beforeMax, afterMin, afterMax int }
 
 var (
@@ -38,22 +37,22 @@ var (
 	replyPadding   = padding{14, 24, 24, 36}
 )
 
-// EncodeRequest returns the payload of a frame with a client's message: a command, its name first.
-// The error wraps [ErrTooLong], or is a [*record.Error] when a value cannot be packed.
+// EncodeRequest encodes a command, name first, as a frame payload. The error wraps [ErrTooLong], or
+// is a [*record.Error] if a value cannot be packed.
 func (c *Codec) EncodeRequest(key SessionKey, command []record.Value) ([]byte, error) {
 	return c.EncodeRequestValue(key, record.List(command))
 }
 
-// EncodeRequestValue is EncodeRequest for a message that need not be a command: Bytes are a part of
-// a file that is uploaded, and empty Bytes its end (docs/original-protocol.md §7).
+// EncodeRequestValue is like EncodeRequest for any value. A Bytes value is a chunk of an upload,
+// and an empty one ends the upload (docs/original-protocol.md §7).
 func (c *Codec) EncodeRequestValue(key SessionKey, request record.Value) ([]byte, error) {
 	w := getWorkspace()
 	defer w.put()
 	return c.encode(w, key, requestPadding, request)
 }
 
-// EncodeReply returns the payload of a frame with a server's message. The error wraps [ErrTooLong],
-// or is a [*record.Error] when a value cannot be packed.
+// EncodeReply encodes a server's reply as a frame payload. The error wraps [ErrTooLong], or is a
+// [*record.Error] if a value cannot be packed.
 func (c *Codec) EncodeReply(key SessionKey, reply record.Value) ([]byte, error) {
 	w := getWorkspace()
 	defer w.put()
@@ -86,17 +85,15 @@ func (c *Codec) encode(w *workspace, key SessionKey, p padding, middle record.Va
 	return payload, nil
 }
 
-// DecodeRequest reads a client's message and returns what it says: a List, which is a command, or
-// Bytes, which are a part of a file that is uploaded. Other values are for the caller to refuse.
-// The error wraps [ErrMessage].
+// DecodeRequest decodes a client's message: a List for a command, or Bytes for a chunk of an
+// upload. The caller must reject other values. The error wraps [ErrMessage].
 func (c *Codec) DecodeRequest(key SessionKey, payload []byte) (record.Value, error) {
 	w := getWorkspace()
 	defer w.put()
 	return c.decode(w, key, payload)
 }
 
-// DecodeReply reads a server's message and returns the reply, a List or a Tuple. The error wraps
-// [ErrMessage].
+// DecodeReply decodes a server's reply, a List or a Tuple. The error wraps [ErrMessage].
 func (c *Codec) DecodeReply(key SessionKey, payload []byte) (record.Value, error) {
 	w := getWorkspace()
 	defer w.put()
@@ -145,7 +142,7 @@ func (c *Codec) decode(w *workspace, key SessionKey, payload []byte) (record.Val
 	return items[1], nil
 }
 
-// stream is key.Stream, but keeps the part of the cipher that is the same for all messages.
+// stream is like key.Stream but caches the block cipher across messages.
 func (c *Codec) stream(key SessionKey) cipher.Stream {
 	if key == "" {
 		return nil
@@ -156,7 +153,7 @@ func (c *Codec) stream(key SessionKey) cipher.Stream {
 	return key.stream(c.block)
 }
 
-// pad returns between least and most random bytes, in the workspace's memory from offset on.
+// pad returns between least and most random bytes, stored in w.pads at offset.
 func (w *workspace) pad(least, most, offset int) record.Bytes {
 	pad := w.pads[offset:][:least+rand.IntN(most-least+1)]
 	for i := range pad {

@@ -12,23 +12,23 @@ import (
 	"sync"
 )
 
-// maxStored is up to how many bytes a text is stored as it is, in the form that zlib has for that:
-// it fits a frame anyway, and compressing it takes longer than sending it. It must be below 64 Ki,
-// the limit of one stored block.
+// maxStored is the size in bytes up to which text is sent as an uncompressed zlib block. Such text
+// fits in a frame anyway, and compressing it takes longer than sending it. The value must be below
+// 64 KiB, the limit of a stored block.
 const maxStored = 2 << 10
 
-// A workspace is the memory in which a message is encoded or decoded. It is shared by all
-// connections, so that an idle one holds none.
+// A workspace holds the buffers for encoding or decoding one message. Workspaces are pooled, so
+// idle connections hold none.
 type workspace struct {
 	text  []byte   // packed text
-	inner []byte   // packed text of a reply, which is packed once more
+	inner []byte   // packed reply, which is then packed again
 	plain []byte   // a decrypted payload
 	pads  [64]byte // random bytes
 
 	in       bytes.Reader
-	inflater io.ReadCloser // nil until it is needed, then also a zlib.Resetter
+	inflater io.ReadCloser // created on first use; also a zlib.Resetter
 	out      bytes.Buffer
-	deflater *zlib.Writer // nil until it is needed
+	deflater *zlib.Writer // created on first use
 }
 
 var workspaces = sync.Pool{New: func() any { return new(workspace) }}
@@ -36,12 +36,12 @@ var workspaces = sync.Pool{New: func() any { return new(workspace) }}
 func getWorkspace() *workspace { return workspaces.Get().(*workspace) }
 
 func (w *workspace) put() {
-	w.in.Reset(nil) // the payload is the caller's
+	w.in.Reset(nil) // do not retain the caller's payload
 	workspaces.Put(w)
 }
 
-// deflate returns text in zlib form (RFC 1950), in memory of its own. The original compresses
-// everything at level 1; it reads any level.
+// deflate returns text in zlib format (RFC 1950), in a new slice. The original compresses at level
+// 1 but reads any level.
 func (w *workspace) deflate(text []byte) ([]byte, error) {
 	if len(text) <= maxStored {
 		return store(text), nil
@@ -62,7 +62,7 @@ func (w *workspace) deflate(text []byte) ([]byte, error) {
 	return bytes.Clone(w.out.Bytes()), nil
 }
 
-// store returns text, of less than 64 KiB, in zlib form without compressing it (RFC 1951, 3.2.4).
+// store wraps text of less than 64 KiB in zlib format without compression (RFC 1951, 3.2.4).
 func store(text []byte) []byte {
 	out := make([]byte, 0, 2+5+len(text)+4)
 	out = append(out, 0x78, 0x01) // deflate with a window of 32 KiB, fastest
@@ -73,7 +73,7 @@ func store(text []byte) []byte {
 	return binary.BigEndian.AppendUint32(out, adler32.Checksum(text))
 }
 
-// inflate returns the text in w.text.
+// inflate decompresses payload into w.text and returns it.
 func (w *workspace) inflate(payload []byte) ([]byte, error) {
 	w.in.Reset(payload)
 	if w.inflater == nil {

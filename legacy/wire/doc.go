@@ -1,42 +1,40 @@
-// Package wire is what passes over a connection of the original server, PyvServer: frames,
-// messages, and the encryption of both. Section numbers are those of docs/original-protocol.md.
+// Package wire implements the wire format of the original server, PyvServer: frames, messages and
+// their encryption. Section numbers refer to docs/original-protocol.md.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A connection carries frames (docs/original-protocol.md §1), each a length and a payload
-// ([ReadFrame], [WriteFrame]). The payload of nearly every frame is a message
-// (docs/original-protocol.md §3): a command list from the client, a reply list from the server,
-// packed between random bytes, compressed, and encrypted once both sides have a session key
-// ([Codec]). The client makes that key and sends it under the server's public key
-// (docs/original-protocol.md §4: [SessionKey], [PublicKey], [PrivateKey]).
+// A connection carries length-prefixed frames (§1: [ReadFrame], [WriteFrame]). Nearly every frame
+// holds a message (§3): a command list from the client or a reply list from the server. A message
+// is packed between random padding, compressed, and encrypted once there is a session key
+// ([Codec]). The client generates that key and sends it encrypted with the server's public key (§4:
+// [SessionKey], [PublicKey], [PrivateKey]).
 //
 // # This encryption is weak
 //
-// It is here because the original's clients speak it, and for nothing else. Take it that every
-// reader of a connection knows what is in it, passwords included, and that everybody who can write
-// to it can change it:
+// It exists only for compatibility with the original's clients. Assume that an eavesdropper can
+// read everything, including passwords, and that an active attacker can modify it:
 //
-//   - every message of a session, in both directions, is encrypted with the same key stream, so two messages reveal
-//     each other if one of them can be guessed;
-//   - nothing is authenticated: a bit flipped on the way is a bit flipped in the text, and anyone in between can give
-//     the client a public key of their own;
-//   - consecutive bytes of the key stream under which the session key travels share seven of their eight bits.
+//   - Every message of a session, in both directions, reuses the same key stream, so one guessed
+//     message reveals the others.
+//   - Nothing is authenticated. The ciphertext is malleable, and a man in the middle can substitute
+//     their own public key.
+//   - In the key stream that protects the session key, consecutive bytes share seven of their eight
+//     bits.
 //
-// So it belongs on the loopback interface, or inside a tunnel that is a real one.
+// Use it only on loopback or inside a secure tunnel.
 //
-// # Bounds
+// # Limits
 //
-// Everything read is taken to be hostile. A frame is at most [MaxFrame] bytes. A message is at most
-// [MaxText] bytes when unpacked from it, and nested at most [record.MaxDepth] deep. Beyond that it
-// is refused while it is read, so no frame costs more than some milliseconds or more memory than a
-// small multiple of MaxText. Decrypting a session key takes a tenth of a millisecond with a key of
-// 256 bits and some milliseconds with one of 521. How often a client may ask for that is for the
-// server to bound.
+// All input is treated as hostile. A frame is at most [MaxFrame] bytes. A decompressed message is
+// at most [MaxText] bytes and [record.MaxDepth] levels deep. The limits are enforced while reading,
+// so no frame costs more than a few milliseconds or a small multiple of MaxText in memory.
+// Decrypting a session key takes 0.1 ms with a 256-bit key and a few milliseconds with a 521-bit
+// key. The server is responsible for rate-limiting that.
 //
 // # Files
 //
 //	frame.go              frames
 //	codec.go              messages; deflate.go compresses them
-//	session.go, keys.go   session keys, and the key pairs under which they travel
-//	rabbit.go             the stream cipher
+//	session.go, keys.go   session keys, and the key pairs that encrypt them
+//	rabbit.go             the Rabbit stream cipher
 package wire

@@ -8,24 +8,23 @@ import (
 	"sync"
 )
 
-// MaxFrame is the greatest length of a frame's payload in bytes: the length is a signed number of
-// 16 bits (docs/original-protocol.md §1).
+// MaxFrame is the maximum payload size in bytes, since the length prefix is a signed 16-bit integer
+// (docs/original-protocol.md §1).
 const MaxFrame = 1<<15 - 1
 
 const frameHeader = 2 // bytes before the payload
 
 var (
-	// ErrFrame is wrapped when what should be a frame has a negative length. Nothing after it can
-	// be read.
+	// ErrFrame indicates a frame with a negative length. The stream cannot be read any further.
 	ErrFrame = errors.New("not a frame of the original protocol")
-	// ErrTooLong is wrapped when a message does not fit one frame.
+	// ErrTooLong indicates a message that does not fit in one frame.
 	ErrTooLong = errors.New("too long for one frame of the original protocol")
 )
 
-// ReadFrame reads one frame and returns its payload, in buf if that has the capacity. The payload
-// of a frame of length 0, which ends the data of a file transfer, is empty and not nil. The error
-// is io.EOF when r ends before the frame, io.ErrUnexpectedEOF when it ends inside, and wraps
-// [ErrFrame] when the length is negative.
+// ReadFrame reads one frame and returns its payload, reusing buf if it is large enough. An empty
+// frame, which ends a file transfer, yields an empty, non-nil payload. The error is io.EOF if r
+// ends before the frame, io.ErrUnexpectedEOF if it ends inside it, and wraps [ErrFrame] if the
+// length is negative.
 func ReadFrame(r io.Reader, buf []byte) ([]byte, error) {
 	if cap(buf) < frameHeader {
 		buf = make([]byte, frameHeader, 512)
@@ -53,8 +52,8 @@ func ReadFrame(r io.Reader, buf []byte) ([]byte, error) {
 
 var frames = sync.Pool{New: func() any { return new([frameHeader + MaxFrame]byte) }}
 
-// WriteFrame writes one frame in one call of w.Write. The error wraps [ErrTooLong], and nothing is
-// written, when the payload is longer than [MaxFrame].
+// WriteFrame writes one frame with a single call to w.Write. If the payload exceeds [MaxFrame], it
+// writes nothing and the error wraps [ErrTooLong].
 func WriteFrame(w io.Writer, payload []byte) error {
 	if len(payload) > MaxFrame {
 		return fmt.Errorf("%w: %d bytes, %d fit", ErrTooLong, len(payload), MaxFrame)

@@ -14,24 +14,24 @@ import (
 	"unicode/utf8"
 )
 
-// MaxKeyText is the greatest length of the text of a key in bytes; the longest that is written, a
-// private key of 521 bits, has about 480.
+// MaxKeyText is the maximum length in bytes of a key's text form. The longest real key, a 521-bit
+// private key, takes about 480.
 const MaxKeyText = 2048
 
-// DefaultKeyBits is the size of the keys that the original makes unless told otherwise.
+// DefaultKeyBits is the original's default key size.
 const DefaultKeyBits = 256
 
-// ErrKey is wrapped when a text is not a key of the original protocol, or bits are no size of one.
-// It shows nothing of a private key.
+// ErrKey indicates an invalid key or key size. Errors that wrap it reveal nothing about a private
+// key.
 var ErrKey = errors.New("not a key of the original protocol")
 
-// ErrCiphertext is wrapped when a text was not encrypted for a key.
+// ErrCiphertext indicates a ciphertext that is not valid for the key.
 var ErrCiphertext = errors.New("not encrypted for this key")
 
-// A size is one of the NIST curves that keys are on.
+// A curveSize describes one of the supported NIST curves.
 type size struct {
 	bits  int
-	bytes int // of a coordinate and of a scalar
+	bytes int // length of a coordinate or scalar
 	curve ecdh.Curve
 }
 
@@ -50,8 +50,8 @@ func sizeOf(bits int) (*size, error) {
 	return nil, fmt.Errorf("%w: %d bits, want 256, 384 or 521", ErrKey, bits)
 }
 
-// A KeyID names a key pair: the first 8 bytes of the SHA-1 over the point of its public key, as
-// text in UTF-8 (docs/original-protocol.md §4). It is a label, not a proof.
+// A KeyID identifies a key pair: the first 8 bytes of the SHA-1 of its public point, encoded as
+// UTF-8 text (docs/original-protocol.md §4). It is only a label and authenticates nothing.
 type KeyID [8]byte
 
 // String returns the ID in hex.
@@ -63,19 +63,19 @@ func keyID(point []byte) (id KeyID) {
 	return id
 }
 
-// A PublicKey is what a client encrypts its session key under.
+// A PublicKey is a server key with which a client encrypts its session key.
 type PublicKey struct {
 	key  *ecdh.PublicKey
 	size *size
 }
 
-// A PrivateKey is one of the server's pool. It prints as its ID.
+// A PrivateKey is a key from the server's pool. It prints as its ID.
 type PrivateKey struct {
 	key  *ecdh.PrivateKey
 	size *size
 }
 
-// GenerateKey makes a key pair of 256, 384 or 521 bits. Other sizes get an error that wraps
+// GenerateKey generates a key pair of 256, 384 or 521 bits. For other sizes the error wraps
 // [ErrKey].
 func GenerateKey(rand io.Reader, bits int) (*PrivateKey, error) {
 	size, err := sizeOf(bits)
@@ -89,10 +89,10 @@ func GenerateKey(rand io.Reader, bits int) (*PrivateKey, error) {
 	return &PrivateKey{key, size}, nil
 }
 
-// generate takes random numbers until one is a scalar of the curve: below its order, and not 0.
+// generate draws a private key by rejection sampling: a non-zero scalar below the curve's order.
 func (s *size) generate(rand io.Reader) (*ecdh.PrivateKey, error) {
 	scalar := make([]byte, s.bytes)
-	for range 128 { // not one in 2^32 numbers is no scalar of P-256, and every other one is of P-521
+	for range 128 { // rejection is rare: less than 1 in 2^32 for P-256, and at most 1 in 2 for P-521
 		if _, err := io.ReadFull(rand, scalar); err != nil {
 			return nil, fmt.Errorf("key of %d bits: %w", s.bits, err)
 		}
@@ -104,7 +104,7 @@ func (s *size) generate(rand io.Reader) (*ecdh.PrivateKey, error) {
 	return nil, fmt.Errorf("key of %d bits: the random numbers are not random", s.bits)
 }
 
-// Public returns the public half.
+// Public returns the public key.
 func (k *PrivateKey) Public() *PublicKey { return &PublicKey{k.key.PublicKey(), k.size} }
 
 // ID returns the ID of the pair.
@@ -122,13 +122,13 @@ func (k *PublicKey) Bits() int { return k.size.bits }
 // String returns the ID and nothing secret; the key itself is [PrivateKey.Text].
 func (k *PrivateKey) String() string { return "private key " + k.ID().String() }
 
-// GoString is String.
+// GoString returns the same as String.
 func (k *PrivateKey) GoString() string { return k.String() }
 
 // String returns the ID; the key itself is [PublicKey.Text].
 func (k *PublicKey) String() string { return "public key " + k.ID().String() }
 
-// The text of a key is a line, base64, and a line.
+// A key's text form is a begin line, one line of base64 and an end line.
 const (
 	publicKind  = "PUBLIC"
 	privateKind = "PRIVATE"
@@ -137,17 +137,16 @@ const (
 func beginLine(kind string) string { return "-----BEGIN " + kind + " ECC-----" }
 func endLine(kind string) string   { return "-----END " + kind + " ECC-----" }
 
-// Text returns the key as the original sends and stores it, without a line end after the last
-// line.
+// Text returns the key in the form that the original sends and stores, without a trailing newline.
 func (k *PublicKey) Text() string { return k.text(publicKind, nil) }
 
-// Text returns the key, with what is secret in it, as the original stores it, without a line end
-// after the last line.
+// Text returns the key, including its secret, in the form that the original stores, without a
+// trailing newline.
 func (k *PrivateKey) Text() string {
 	return k.Public().text(privateKind, bytes.TrimLeft(k.key.Bytes(), "\x00"))
 }
 
-// text writes key ID · bits · length · x‖y · length · d.
+// text encodes key ID · bits · length · x‖y · length · d.
 func (k *PublicKey) text(kind string, d []byte) string {
 	id, xy := k.ID(), point(k.key)
 	out := id[:]
@@ -157,8 +156,8 @@ func (k *PublicKey) text(kind string, d []byte) string {
 	return beginLine(kind) + "\n" + base64.StdEncoding.EncodeToString([]byte(textOf(out))) + "\n" + endLine(kind)
 }
 
-// ParsePublicKey reads what [PublicKey.Text] writes; white space around the lines does not matter.
-// The error wraps [ErrKey].
+// ParsePublicKey parses the output of [PublicKey.Text], ignoring white space around the lines. The
+// error wraps [ErrKey].
 func ParsePublicKey(text string) (*PublicKey, error) {
 	public, d, err := parseKey(publicKind, text)
 	if err == nil && len(d) > 0 {
@@ -170,8 +169,8 @@ func ParsePublicKey(text string) (*PublicKey, error) {
 	return public, nil
 }
 
-// ParsePrivateKey reads what [PrivateKey.Text] writes; white space around the lines does not
-// matter. The error wraps [ErrKey].
+// ParsePrivateKey parses the output of [PrivateKey.Text], ignoring white space around the lines.
+// The error wraps [ErrKey].
 func ParsePrivateKey(text string) (*PrivateKey, error) {
 	public, d, err := parseKey(privateKind, text)
 	if err != nil {
@@ -232,10 +231,10 @@ func parseKey(kind, text string) (*PublicKey, []byte, error) {
 	return &PublicKey{key, size}, d, nil
 }
 
-// Encrypt encrypts a session key, or other text of which every byte stands for a character, under
-// the key (docs/original-protocol.md §4). The result is UTF-8: length · point of a key of one use ·
-// length · ciphertext. It fails only when rand does, or with an error that wraps [ErrTooLong] when
-// plain is longer than [MaxFrame].
+// Encrypt encrypts a session key, or other text with one byte per character
+// (docs/original-protocol.md §4). The result is the UTF-8 encoding of length · ephemeral public
+// point · length · ciphertext. It fails only if rand does, or with an error that wraps [ErrTooLong]
+// if plain exceeds [MaxFrame].
 func (k *PublicKey) Encrypt(rand io.Reader, plain []byte) (string, error) {
 	if len(plain) > MaxFrame {
 		return "", fmt.Errorf("%w: %d bytes to be encrypted", ErrTooLong, len(plain))
@@ -254,8 +253,8 @@ func (k *PublicKey) Encrypt(rand io.Reader, plain []byte) (string, error) {
 	return textOf(out), nil
 }
 
-// Decrypt reads what [PublicKey.Encrypt] made. The error wraps [ErrCiphertext] when the text is
-// malformed; there is nothing in it by which to see that it was encrypted for another key.
+// Decrypt reverses [PublicKey.Encrypt]. The error wraps [ErrCiphertext] if the text is malformed.
+// The format has no integrity check, so a ciphertext for another key is not detected.
 func (k *PrivateKey) Decrypt(text string) ([]byte, error) {
 	if len(text) > MaxFrame {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d are allowed", ErrCiphertext, len(text), MaxFrame)
@@ -280,8 +279,8 @@ func (k *PrivateKey) Decrypt(text string) ([]byte, error) {
 	return r.rest, nil
 }
 
-// crypt encrypts or decrypts text in place. The key is the x coordinate of the point that both
-// sides can compute, without leading zeros, of which the first 16 bytes count.
+// crypt encrypts or decrypts text in place. The cipher key is the first 16 bytes of the ECDH shared
+// x coordinate, after stripping leading zeros.
 func crypt(private *ecdh.PrivateKey, public *ecdh.PublicKey, text []byte) error {
 	x, err := private.ECDH(public)
 	if err != nil {
@@ -295,9 +294,9 @@ func crypt(private *ecdh.PrivateKey, public *ecdh.PublicKey, text []byte) error 
 	return nil
 }
 
-// point returns x‖y, each without leading zeros and then filled up to the length of the longer one.
+// point returns x‖y, with leading zeros stripped and both padded to the length of the longer one.
 func point(k *ecdh.PublicKey) []byte {
-	xy := k.Bytes()[1:] // after the mark of an uncompressed point
+	xy := k.Bytes()[1:] // skip the uncompressed-point prefix
 	x, y := xy[:len(xy)/2], xy[len(xy)/2:]
 	for len(x) > 0 && x[0] == 0 && y[0] == 0 {
 		x, y = x[1:], y[1:]
@@ -305,7 +304,7 @@ func point(k *ecdh.PublicKey) []byte {
 	return append(append([]byte{}, x...), y...)
 }
 
-// parsePoint reads what point returns, and checks that the point is on the curve.
+// parsePoint parses the output of point and checks that it is on the curve.
 func (s *size) parsePoint(xy []byte) (*ecdh.PublicKey, error) {
 	half := len(xy) / 2
 	if len(xy)%2 != 0 || half > s.bytes {
@@ -333,8 +332,7 @@ func appendShort(dst, part []byte) []byte {
 	return append(dst, part...)
 }
 
-// A reader takes parts from the front of bytes. What is not there reads as zeros, and failed says
-// so.
+// A reader consumes fields from a byte slice. Reading past the end returns zeros and sets failed.
 type reader struct {
 	rest   []byte
 	failed bool
@@ -352,7 +350,7 @@ func (r *reader) take(n int) []byte {
 
 func (r *reader) short() []byte { return r.take(int(binary.BigEndian.Uint16(r.take(2)))) }
 
-// textOf returns the text whose characters are the bytes, in UTF-8.
+// textOf interprets raw as Latin-1 and returns it as UTF-8.
 func textOf(raw []byte) string {
 	out := make([]byte, 0, 2*len(raw))
 	for _, c := range raw {
@@ -361,11 +359,11 @@ func textOf(raw []byte) string {
 	return string(out)
 }
 
-// bytesOf is the inverse of textOf. It reports false for text that no bytes have.
+// bytesOf is the inverse of textOf. It returns false if text has characters above U+00FF.
 func bytesOf(text string) ([]byte, bool) {
 	out := make([]byte, 0, len(text))
 	for _, c := range text {
-		if c > 0xff { // what is not UTF-8 reads as U+FFFD
+		if c > 0xff { // invalid UTF-8 decodes as U+FFFD
 			return nil, false
 		}
 		out = append(out, byte(c))

@@ -5,14 +5,13 @@ import (
 	"math/bits"
 )
 
-// rabbit is the stream cipher of RFC 4503 with a 128-bit key and no IV. Numbers in the names of
-// fields and in the code are those of the RFC. It has no branches and no table look-ups that depend
-// on the key.
+// rabbit is the Rabbit stream cipher (RFC 4503) with a 128-bit key and no IV. Field names and
+// indexes follow the RFC. It has no key-dependent branches or table lookups.
 type rabbit struct {
 	x, c  [8]uint32 // state variables and counters
 	carry uint32
-	block [4]uint32 // of key stream, least significant word first
-	used  int       // bytes of the block that are used
+	block [4]uint32 // key stream, least significant word first
+	used  int       // bytes of block consumed
 }
 
 const rabbitKey = 16 // bytes
@@ -64,7 +63,7 @@ func (r *rabbit) next() {
 	}
 }
 
-// extract makes the next block of key stream (RFC 4503, 2.7).
+// extract generates the next block of key stream (RFC 4503, 2.7).
 func (r *rabbit) extract() {
 	r.next()
 	for i := range r.block {
@@ -73,9 +72,9 @@ func (r *rabbit) extract() {
 	}
 }
 
-// XORKeyStream encrypts or decrypts the way the original does (docs/original-protocol.md §4): of
-// each block it takes 16 bytes, but each one bit further on, not eight. So bytes overlap in seven
-// bits, and of 128 bits of key stream only 23 are used.
+// XORKeyStream encrypts or decrypts as the original does (docs/original-protocol.md §4). It takes
+// 16 bytes from each block but advances by one bit instead of eight. Consecutive bytes therefore
+// overlap in seven bits, and only 23 of the 128 bits are used.
 func (r *rabbit) XORKeyStream(dst, src []byte) {
 	for i, c := range src {
 		if r.used == rabbitKey {

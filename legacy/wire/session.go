@@ -10,9 +10,8 @@ import (
 	"log/slog"
 )
 
-// The bounds of a session key in characters. The original's clients make keys of 172, the base64 of
-// 128 bytes; at least the 32 that are the key of the cipher and the 8 that are its nonce must be
-// there.
+// The length limits of a session key in characters. Original clients use 172, the base64 of 128
+// bytes. The minimum covers the 32 characters of the cipher key and the 8 of the nonce.
 const (
 	MinSessionKey = aesKey + aesNonce
 	MaxSessionKey = 1024
@@ -23,16 +22,16 @@ const (
 	aesNonce = 8  // characters from the end
 )
 
-// A SessionKey is the text that both sides of a connection derive their cipher from
-// (docs/original-protocol.md §4). The empty one stands for clear text; any other comes from
-// [NewSessionKey] or [ParseSessionKey]. It prints as a placeholder, so that it cannot get into a
-// log; string(k) is the key.
+// A SessionKey is the text from which both sides of a connection derive their cipher
+// (docs/original-protocol.md §4). The empty key means no encryption; any other must come from
+// [NewSessionKey] or [ParseSessionKey]. It prints as a placeholder to keep it out of logs. Use
+// string(k) for the key itself.
 type SessionKey string
 
-// ErrSessionKey is wrapped when a text cannot be a session key.
+// ErrSessionKey indicates an invalid session key.
 var ErrSessionKey = errors.New("not a session key")
 
-// NewSessionKey makes a key the way the original's clients do: base64 of 128 random bytes, 172
+// NewSessionKey generates a key as the original's clients do: the base64 of 128 random bytes, 172
 // characters.
 func NewSessionKey(rand io.Reader) (SessionKey, error) {
 	var random [128]byte
@@ -42,8 +41,8 @@ func NewSessionKey(rand io.Reader) (SessionKey, error) {
 	return SessionKey(base64.StdEncoding.EncodeToString(random[:])), nil
 }
 
-// ParseSessionKey checks a key that a client sent: between [MinSessionKey] and [MaxSessionKey]
-// printable ASCII characters. The error wraps [ErrSessionKey] and shows nothing of the key.
+// ParseSessionKey validates a client's key, which must have [MinSessionKey] to [MaxSessionKey]
+// printable ASCII characters. The error wraps [ErrSessionKey] and reveals nothing of the key.
 func ParseSessionKey(text []byte) (SessionKey, error) {
 	if len(text) < MinSessionKey || len(text) > MaxSessionKey {
 		return "", fmt.Errorf("%w: it has %d characters, want %d to %d", ErrSessionKey, len(text), MinSessionKey, MaxSessionKey)
@@ -56,9 +55,9 @@ func ParseSessionKey(text []byte) (SessionKey, error) {
 	return SessionKey(text), nil
 }
 
-// Stream returns the cipher of one message, or of one file that is downloaded: AES-256-CTR with a
-// 64-bit counter from 0, and each time the same key stream. It is nil for the empty key. It panics
-// for a key shorter than [MinSessionKey].
+// Stream returns the cipher for one message or one download: AES-256-CTR with a 64-bit counter
+// starting at 0, so every call yields the same key stream. It returns nil for the empty key and
+// panics if the key is shorter than [MinSessionKey].
 func (k SessionKey) Stream() cipher.Stream {
 	if k == "" {
 		return nil
@@ -72,13 +71,13 @@ func (k SessionKey) block() cipher.Block {
 	}
 	block, err := aes.NewCipher([]byte(k[:aesKey]))
 	if err != nil {
-		panic(err) // the length is right
+		panic(err) // unreachable: the key length is fixed
 	}
 	return block
 }
 
 func (k SessionKey) stream(block cipher.Block) cipher.Stream {
-	var iv [aes.BlockSize]byte // nonce, and the counter after it
+	var iv [aes.BlockSize]byte // nonce, then counter
 	copy(iv[:], k[len(k)-aesNonce:])
 	return cipher.NewCTR(block, iv[:])
 }
