@@ -118,7 +118,8 @@ func newElectionClosingCmd(a *app) *cobra.Command {
 This takes a minute or two, and votes that reach the cosigners in time still count. Then close the ballot with "pyvnode
 election close".
 
-On a terminal the command asks first before the planned end, or if at least half of the voters have not voted.`)
+On a terminal the command asks first before the planned end, if at least half of the voters (or of their weight) have
+not voted, or if a minimum turnout is not reached.`)
 	end := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if dry, _ := cmd.Flags().GetBool("dry-run"); !yes && !dry && !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stderr) {
@@ -375,11 +376,19 @@ func definitionRows(d *ballots.BallotDraft) (rows [][2]string) {
 	}
 	for _, q := range d.Questions {
 		rows = append(rows, [2]string{"question", q.ID + ": " + q.Text + " (" + choiceText(&q) + ")"})
-		for _, o := range q.Options {
-			rows = append(rows, [2]string{"  " + o.ID, o.Label})
+		for i, o := range q.Options {
+			rows = append(rows, [2]string{"  " + o.ID, optionText(&q, i)})
 		}
 	}
 	return rows
+}
+
+// optionText returns the label of an option, with its role if the question is a motion.
+func optionText(q *ballots.DraftQuestion, i int) string {
+	if role := q.Role(i); role != "" {
+		return q.Options[i].Label + "  (counts as " + role + ")"
+	}
+	return q.Options[i].Label
 }
 
 func choiceText(q *ballots.DraftQuestion) string {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,6 +20,7 @@ type amendFlags struct {
 	questions, options  []string
 	autoclose, print    bool
 	pick                string
+	answers             ballots.MotionAnswers
 }
 
 func newElectionAmendCmd(a *app) *cobra.Command {
@@ -44,9 +46,12 @@ are the same. Each trustee then saves the new secret with "pyvnode election trus
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&f.print, "draft", false, "change nothing; print the ballot as a draft, to be edited")
-	flags.StringVar(&f.title, "title", "", "new title")
+	flags.StringVar(&f.title, "title", "", "new title; a single question that repeats the title changes with it")
 	flags.StringArrayVar(&f.questions, "question", nil, "new text of a question, as ID=TEXT; repeat for more")
 	flags.StringArrayVar(&f.options, "option", nil, "new label of an option, as ID=LABEL, or QUESTION.ID=LABEL if several questions have the ID; repeat for more")
+	flags.StringVar(&f.answers.For, "for", "", "new label of the answer in favour, if the ballot has one motion")
+	flags.StringVar(&f.answers.Against, "against", "", "new label of the answer against, likewise")
+	flags.StringVar(&f.answers.Abstain, "abstain", "", "new label of the answer that abstains, likewise")
 	flags.StringVar(&f.opens, "opens", "", "announced start of voting: 2026-12-01T08:00:00+01:00, or 2026-12-01 08:00 in the ballot's time zone")
 	flags.StringVar(&f.closes, "closes", "", "announced end of voting, likewise")
 	flags.StringVar(&f.zone, "zone", "", "name of the time zone, such as Europe/Madrid")
@@ -59,7 +64,7 @@ are the same. Each trustee then saves the new secret with "pyvnode election trus
 
 func (f *amendFlags) run(a *app, cmd *cobra.Command, args []string) error {
 	var changed []string
-	for _, name := range []string{"title", "question", "option", "opens", "closes", "zone", "autoclose", "contact"} {
+	for _, name := range []string{"title", "question", "option", "for", "against", "abstain", "opens", "closes", "zone", "autoclose", "contact"} {
 		if cmd.Flags().Changed(name) {
 			changed = append(changed, name)
 		}
@@ -98,6 +103,9 @@ func (f *amendFlags) run(a *app, cmd *cobra.Command, args []string) error {
 
 // apply changes a draft as the flags say.
 func (f *amendFlags) apply(cmd *cobra.Command, d *ballots.BallotDraft) error {
+	if cmd.Flags().Changed("title") && len(d.Questions) == 1 && d.Questions[0].Text == d.Title {
+		d.Questions[0].Text = f.title
+	}
 	for _, text := range []struct {
 		flag     string
 		to, from *string
@@ -122,6 +130,23 @@ func (f *amendFlags) apply(cmd *cobra.Command, d *ballots.BallotDraft) error {
 			return terminal.UsageError(fmt.Sprintf("--option %q: want ID=LABEL, with the ID of one option", text), "see the IDs: pyvnode election status "+quoted(cmd.Flags().Arg(0)))
 		}
 	}
+	return f.applyAnswers(cmd, d)
+}
+
+// applyAnswers relabels the answers of the ballot's only motion.
+func (f *amendFlags) applyAnswers(cmd *cobra.Command, d *ballots.BallotDraft) error {
+	if f.answers == (ballots.MotionAnswers{}) {
+		return nil
+	}
+	isMotion := func(q ballots.DraftQuestion) bool { return q.Motion }
+	at := slices.IndexFunc(d.Questions, isMotion)
+	if at < 0 || slices.ContainsFunc(d.Questions[at+1:], isMotion) {
+		return terminal.UsageError("--for, --against and --abstain need a ballot with exactly one motion: use --option or a file", terminal.HelpHint(cmd))
+	}
+	q := &d.Questions[at]
+	q.NameAnswers()
+	q.For, q.Against, q.Abstain = cmp.Or(f.answers.For, q.For), cmp.Or(f.answers.Against, q.Against), cmp.Or(f.answers.Abstain, q.Abstain)
+	q.NoAbstain = q.Abstain == ""
 	return nil
 }
 

@@ -106,7 +106,7 @@ func (a *app) checkCertificate(ctx context.Context, file string, s ledgerSource)
 		err := a.askElections(ctx, s, func(e ballots.Elections) error {
 			of, err := e.Status(ctx, ballots.BallotQuestion{Ballot: c.Document.Ballot.String()}, nil)
 			if err == nil {
-				c.Definition = of.Definition
+				c.SetDefinition(of.Definition)
 			}
 			return err
 		})

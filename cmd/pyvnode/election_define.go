@@ -46,9 +46,13 @@ voters, open the ballot and close it. A definition never changes. If there is a 
 FILE is a draft in JSON; --example prints one with every field. What a draft leaves out gets its default. A ballot of one question
 needs no file: flags are enough. Try it with --dry-run first, which shows the ballot as voters and desks will see it.
 
-A motion (--motion, or "motion": true in the draft) is carried or rejected. Without options, people can choose Yes, No or Abstain. It
-is carried if more votes are for it than against it; --threshold asks for another majority. Every other question is an election among
-its options, in which "No" could be elected. With --rule, people rank the options; that takes an open ballot.
+A motion (--motion, or "motion": true in the draft) is carried or rejected. Its answers are Yes, No and Abstain, in the ballot's
+language. --for, --against and --abstain ("for", "against" and "abstain" in the draft) give them other labels. Options count in that
+order too, and are refused if they read as if they were in another. The motion is carried if more votes are for it than against it;
+--threshold asks for another majority. Every other question is an election among its options, in which "No" could be elected. With
+--rule, people rank the options; that takes an open ballot.
+
+An automatic end (--autoclose) must be in the future.
 
 A ballot is counted by the newest rules only if the nodes of all cosigners, desks and trustees know them. Otherwise it gets older ones,
 and motions and rankings are refused until those nodes are upgraded.
@@ -59,6 +63,7 @@ prints it, so that you can edit it first.`,
 		Example: `  pyvnode election define --example > board.json
   pyvnode election define board.json --dry-run
   pyvnode election define --title "New roof" --motion
+  pyvnode election define --title "Fee" --motion --for "Yes, raise it" --against "No, keep it"
   pyvnode election define --title "New statutes" --motion --threshold at-least-2/3:valid --turnout at-least-1/5
   pyvnode election define --title "Chair" --option "Ana Núñez" --option "Ben Okoro"`,
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
@@ -98,7 +103,11 @@ func (d *draftFlags) addFlags(flags *pflag.FlagSet) {
 	flags.IntVar(&d.question.Min, "min", 0, "minimum number of options to choose; a blank vote is always allowed")
 	flags.IntVar(&d.question.Max, "max", 1, "maximum number of options to choose")
 	flags.IntVar(&d.question.Seats, "seats", 1, "how many options are elected")
-	flags.BoolVar(&d.question.Motion, "motion", false, "make the question a motion, which is carried or rejected; its options are for, against and abstain")
+	flags.BoolVar(&d.question.Motion, "motion", false, "make the question a motion, which is carried or rejected")
+	flags.StringVar(&d.question.For, "for", "", "label of the answer in favour of the motion (default: Yes, in the ballot's language)")
+	flags.StringVar(&d.question.Against, "against", "", "label of the answer against the motion (default: No, likewise)")
+	flags.StringVar(&d.question.Abstain, "abstain", "", "label of the answer that abstains (default: Abstain, likewise)")
+	flags.BoolVar(&d.question.NoAbstain, "no-abstain", false, "the motion has no answer that abstains")
 	flags.StringVar((*string)(&d.question.Rule), "rule", "", "let people rank the options, and count them by this rule: instant-runoff for one seat, or scottish-stv")
 	flags.StringVar(&d.threshold, "threshold", "", "share that an option must exceed, as 1/2:valid, or reach, as at-least-2/3:valid; of valid, cast or registered, and for-and-against in a motion")
 	flags.StringVar(&d.turnout, "turnout", "", "share of the registered voters who have to vote, as at-least-1/5 or more-than-1/2")

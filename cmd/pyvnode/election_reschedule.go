@@ -19,7 +19,9 @@ func newElectionRescheduleCmd(a *app) *cobra.Command {
 
 The planned end is what voters are told. Voting goes on until the end is announced with "pyvnode election closing", unless the ballot
 closes by itself: with --autoclose this node announces the end at that time, waits for the others, and closes the ballot. If it is off
-then, it does so as soon as it runs. --autoclose=false leaves it to you again.`,
+then, it does so as soon as it runs. --autoclose=false leaves it to you again.
+
+A new end, and any automatic one, must be in the future.`,
 		Example: `  pyvnode election reschedule 4f1d22 "2026-12-01 21:00"
   pyvnode election reschedule 4f1d22 2026-12-01T21:00:00+01:00 --autoclose
   pyvnode election reschedule 4f1d22 --autoclose=false`,

@@ -114,8 +114,8 @@ func rollText(s *ballots.BallotStatus) string {
 
 func turnoutText(s *ballots.BallotStatus) string {
 	text := amountText(s.Roll.Voted, s.Definition.Weights)
-	if n := s.Roll.Registered.Number; n > 0 {
-		text += ", " + problem.Percent(s.Roll.Voted.Number, n)
+	if percent := s.Roll.Turnout(s.Definition.Weights).Percent(); percent != "" {
+		text += ", " + percent
 	}
 	if more := s.Held.Voted.Number - s.Roll.Voted.Number; more > 0 {
 		text += fmt.Sprintf("; %d more not vouched for yet", more)

@@ -65,7 +65,7 @@ func printTally(w io.Writer, t *ballots.Tally) error {
 	}
 	if secrecy == "" {
 		for i := range t.Document.Questions {
-			if err := printQuestion(w, t, &t.Definition.Questions[i], &t.Document.Questions[i]); err != nil {
+			if err := printQuestion(w, t, i); err != nil {
 				return err
 			}
 		}
@@ -87,14 +87,15 @@ func printTally(w io.Writer, t *ballots.Tally) error {
 func votedText(t *ballots.Tally) string {
 	all := &t.Document.Questions[0].All
 	text := amountText(all.Voted(), t.Definition.Weights) + " of " + amountText(all.Registered, t.Definition.Weights)
-	if n := all.Registered.Number; n > 0 {
-		text += ", " + problem.Percent(all.Voted().Number, n)
+	if percent := t.FiguresOf(0).Turnout.Percent(); percent != "" {
+		text += ", " + percent
 	}
 	return text
 }
 
 // printQuestion prints the count of one question: the options in the order of their votes.
-func printQuestion(w io.Writer, t *ballots.Tally, q *ballots.DraftQuestion, r *election.QuestionResult) error {
+func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
+	q, r, f := &t.Definition.Questions[question], &t.Document.Questions[question], t.FiguresOf(question)
 	weights, alone := t.Definition.Weights, r.All.WeightsAlone()
 	err := errors.Join(terminal.PrintLine(w, ""), terminal.Pairs(w, [2]string{q.ID + ":", q.Text + " (" + choiceText(q) + ")"}))
 	heads, widths := []string{"  VOTES", "  SHARE", "OPTION"}, []int{7, 7, 0}
@@ -105,25 +106,13 @@ func printQuestion(w io.Writer, t *ballots.Tally, q *ballots.DraftQuestion, r *e
 		heads, widths = []string{"  VOTES", "    WEIGHT", "  SHARE", "OPTION"}, []int{7, 10, 7, 0}
 	}
 	err = errors.Join(err, terminal.Columns(w, widths, heads...))
-	measure := func(a election.Amount) int64 {
-		if weights {
-			return a.Weight
-		}
-		return a.Number
-	}
 	order := make([]int, len(q.Options))
 	for i := range order {
 		order[i] = i
 	}
-	slices.SortStableFunc(order, func(a, b int) int {
-		return int(min(max(measure(r.All.Options[b].Amount)-measure(r.All.Options[a].Amount), -1), 1))
-	})
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(f.Options[b].Votes, f.Options[a].Votes) })
 	for _, i := range order {
 		got := r.All.Options[i].Amount
-		share := "-"
-		if valid := measure(r.All.Valid); valid > 0 {
-			share = problem.Percent(measure(got), valid)
-		}
 		var cells []string
 		if !alone {
 			cells = append(cells, fmt.Sprintf("%7d", got.Number))
@@ -131,7 +120,7 @@ func printQuestion(w io.Writer, t *ballots.Tally, q *ballots.DraftQuestion, r *e
 		if weights {
 			cells = append(cells, fmt.Sprintf("%10d", got.Weight))
 		}
-		cells = append(cells, fmt.Sprintf("%7s", share), q.Options[i].Label+markText(t, r, q.Options[i].ID))
+		cells = append(cells, fmt.Sprintf("%7s", cmp.Or(f.Options[i].Share(), "-")), optionText(q, i)+markText(t, r, q.Options[i].ID))
 		err = errors.Join(err, terminal.Columns(w, widths, cells...))
 	}
 	err = errors.Join(err, printRounds(w, q, r))
@@ -143,7 +132,7 @@ func printQuestion(w io.Writer, t *ballots.Tally, q *ballots.DraftQuestion, r *e
 	for _, line := range []string{
 		fmt.Sprintf("%s, not voted %s, withdrawn %s: together the %s registered", voted,
 			amountText(all.NotVoted, weights), amountText(all.Withdrawn, weights), amountText(all.Registered, weights)),
-		motionText(t, q, r), tieText(r), missedText(q, r), dependsText(r, weights),
+		thresholdLine(t, q, r, &f), reversalLine(q), tieText(r), turnoutLine(q, r, &f), dependsText(r, weights), doubtfulLine(q, &f),
 	} {
 		if line != "" {
 			err = errors.Join(err, terminal.Indented(w, line))
@@ -200,21 +189,50 @@ func printRounds(w io.Writer, q *ballots.DraftQuestion, r *election.QuestionResu
 	return err
 }
 
-// motionText says what became of a motion, and by which votes.
-func motionText(t *ballots.Tally, q *ballots.DraftQuestion, r *election.QuestionResult) string {
-	if r.Motion == "" {
+// thresholdLine gives the figures that the threshold is applied to, and the decision on a motion.
+func thresholdLine(t *ballots.Tally, q *ballots.DraftQuestion, r *election.QuestionResult, f *ballots.Figures) string {
+	switch {
+	case q.Threshold == nil:
 		return ""
+	case r.Motion == "":
+		return fmt.Sprintf("Shares are of %d. An option needs %s, which is %d.", f.Base, thresholdText(q.Threshold), f.Needed)
 	}
-	votes, of := r.Support(t.Definition.Weights)
-	return fmt.Sprintf("The motion is %s: %d of %d are for it, and it takes %s.", t.MotionOutcome(r), votes, of, thresholdText(q.Threshold))
+	return fmt.Sprintf("The motion is %s: %d of %d are for it, and it takes %s, which is %d.",
+		t.MotionOutcome(r), f.Options[0].Votes, f.Base, thresholdText(q.Threshold), f.Needed)
 }
 
-// missedText says that too few voted.
-func missedText(q *ballots.DraftQuestion, r *election.QuestionResult) string {
-	if r.TurnoutMissed == 0 {
+func reversalLine(q *ballots.DraftQuestion) string {
+	if warning := q.ReversalWarning(); warning != "" {
+		return "WARNING: " + warning + "."
+	}
+	return ""
+}
+
+// turnoutLine gives the turnout where it has a minimum, or is not the number of voters.
+func turnoutLine(q *ballots.DraftQuestion, r *election.QuestionResult, f *ballots.Figures) string {
+	switch {
+	case r.TurnoutMissed == 1:
+		return fmt.Sprintf("Too few voted: %s have to. The turnout is %v, and it takes %d.", thresholdText(q.Turnout), f.Turnout, f.TurnoutNeeded)
+	case q.Turnout != nil:
+		return fmt.Sprintf("The turnout is %v, and it takes %d.", f.Turnout, f.TurnoutNeeded)
+	case f.Turnout.ByWeight:
+		return fmt.Sprintf("The turnout is %v.", f.Turnout)
+	}
+	return ""
+}
+
+// doubtfulLine names the candidates whose outcome doubtful voters could have changed.
+func doubtfulLine(q *ballots.DraftQuestion, f *ballots.Figures) string {
+	var labels []string
+	for i, o := range f.Options {
+		if o.Doubtful {
+			labels = append(labels, q.Options[i].Label)
+		}
+	}
+	if q.Motion || len(labels) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("Too few voted: %s have to.", thresholdText(q.Turnout))
+	return "They could have changed the outcome for: " + strings.Join(labels, "; ") + "."
 }
 
 func tieText(r *election.QuestionResult) string {

@@ -84,6 +84,7 @@ func TestScripts(t *testing.T) {
 			"tree":      tree,
 			"long":      long,
 			"moment":    moment,
+			"soon":      soon,
 			"logsin":    logsIn,
 			"bytes":     writeBytes,
 			"encode":    encode,
@@ -359,6 +360,11 @@ func fits(ts *testscript.TestScript, _ bool, args []string) {
 			ts.Fatalf("%s: %v", file, err)
 		}
 	}
+}
+
+// soon VAR sets a variable to a time that is just far enough ahead for the next command.
+func soon(ts *testscript.TestScript, _ bool, args []string) {
+	ts.Setenv(args[0], time.Now().Add(10*time.Second).UTC().Format(time.RFC3339))
 }
 
 // moment FILE N writes N records of kind vote that were all made at one moment.

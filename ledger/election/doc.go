@@ -54,6 +54,7 @@
 //	taking.go, holding.go                which events of a registration take part, and which holds
 //	voting.go, totals.go                 voters and sums
 //	outcome.go                           what the sums decide, and whether doubtful voters could have turned it
+//	doubtful.go                          the options whose own outcome they could have changed
 //	statutes.go                          versions of the rules; motions, majorities and turnouts
 //	ranking.go                           questions whose options are ranked; package ranked counts them
 //	verdicts.go, fate.go, summary.go     every event's verdict, and what belongs beside the sums

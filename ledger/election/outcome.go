@@ -43,12 +43,7 @@ type box struct {
 }
 
 func (t *Totals) box(weights bool) *box {
-	measure := func(a Amount) int64 {
-		if weights {
-			return a.Weight
-		}
-		return a.Number
-	}
+	measure := func(a Amount) int64 { return a.Measure(weights) }
 	b := &box{registered: measure(t.Registered), cast: measure(t.Valid) + measure(t.Blank) + measure(t.Sealed), valid: measure(t.Valid), options: make([]int64, len(t.Options))}
 	for i, got := range t.Options {
 		b.options[i] = measure(got)
@@ -110,13 +105,21 @@ func (o *Outcome) tie(h *Threshold) []string {
 
 // Support returns how many votes are for a motion, and of how many its threshold asks for a share.
 func (r *QuestionResult) Support(weights bool) (votes, of int64) {
+	return r.All.Options[votesFor].Measure(weights), r.Base(weights)
+}
+
+// Base returns the total of which the threshold is a share, or the valid votes if there is no
+// threshold. The votes of a secret ballot must have been decrypted.
+func (r *QuestionResult) Base(weights bool) int64 {
+	if r.Threshold == nil {
+		return r.All.Valid.Measure(weights)
+	}
 	all := r.All.Totals
 	all.Options = nil
 	for _, o := range r.All.Options {
 		all.Options = append(all.Options, o.Amount)
 	}
-	b := all.box(weights)
-	return b.options[votesFor], r.Threshold.base(b)
+	return r.Threshold.base(all.box(weights))
 }
 
 // outcome computes what the sums of a question say.
@@ -217,6 +220,20 @@ func (h *Threshold) passed(votes int64, b *box) bool {
 		return base > 0 && !greater(base, h.Least[0], votes, h.Least[1])
 	}
 	return base > 0 && greater(votes, h.More[1], base, h.More[0])
+}
+
+// Needed returns the fewest votes that pass the threshold for a base. It is at least 1.
+func (h *Threshold) Needed(base int64) int64 {
+	b := &box{registered: base, cast: base, valid: base, options: []int64{votesFor: base, votesAgainst: 0}}
+	low, high := int64(1), base+1
+	for low < high {
+		if mid := low + (high-low)/2; h.passed(mid, b) {
+			high = mid
+		} else {
+			low = mid + 1
+		}
+	}
+	return low
 }
 
 // base returns of how much the threshold is a share.

@@ -8,6 +8,14 @@ type Amount struct {
 	Weight int64 `json:"weight"`
 }
 
+// Measure returns the weight if votes are weighted, and otherwise the number of voters.
+func (a Amount) Measure(weights bool) int64 {
+	if weights {
+		return a.Weight
+	}
+	return a.Number
+}
+
 // Add adds an amount.
 func (a *Amount) Add(b Amount) {
 	a.Number += b.Number

@@ -108,6 +108,9 @@ func (o *office) inherited(ctx context.Context, s *ballotState, d *BallotDraft) 
 		}
 		was := &old.Questions[at]
 		q.ID, q.Options = was.ID, slices.Clone(q.Options)
+		if len(q.Options) == 0 && q.expandAnswers(d.Language) == nil { // Definition reports an error
+			q.inheritAnswerIDs(was)
+		}
 		for n := range q.Options {
 			if at := slices.IndexFunc(was.Options, func(one DraftOption) bool { return one.Label == q.Options[n].Label }); at >= 0 && q.Options[n].ID == "" {
 				q.Options[n].ID = was.Options[at].ID

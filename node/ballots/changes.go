@@ -140,12 +140,21 @@ func (d *differences) question(before, after *DraftQuestion) {
 		}
 		return ""
 	}
-	for _, o := range before.Options {
-		d.add(ChangedOption, o.Label, label(after, o.ID))
-	}
-	for _, o := range after.Options {
-		if label(before, o.ID) == "" {
-			d.add(ChangedOption, "", o.Label)
+	if before.Motion && after.Motion { // by role, so that swapped answers are reported
+		was, is := *before, *after
+		was.NameAnswers()
+		is.NameAnswers()
+		d.add(ChangedOption, was.For, is.For)
+		d.add(ChangedOption, was.Against, is.Against)
+		d.add(ChangedOption, was.Abstain, is.Abstain)
+	} else {
+		for _, o := range before.Options {
+			d.add(ChangedOption, o.Label, label(after, o.ID))
+		}
+		for _, o := range after.Options {
+			if label(before, o.ID) == "" {
+				d.add(ChangedOption, "", o.Label)
+			}
 		}
 	}
 	choices := func(q *DraftQuestion) string {

@@ -189,6 +189,7 @@ func (o *office) stateResult(ctx context.Context, p *planned, s *ballotState, at
 	}
 	p.payload, err = claim.Payload(s.ID)
 	p.cites(s.own, r.Domain)
+	p.Warnings = append(p.Warnings, s.draft().reversalWarnings()...)
 	p.changes("this node says that it computed the result document with digest %s", claim.Digest)
 	if r.Close == nil {
 		p.changes("there is no close: agreed by enough cosigners it is a result without the registrar, and never final")

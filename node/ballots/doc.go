@@ -13,6 +13,11 @@
 //	draft.go, choosing.go  a ballot as an officer writes it; what was chosen, as people read it
 //	amending.go            a ballot that takes the place of one that is not open
 //	changes.go             what is different between the two
+//	motion.go              the answers of a motion: roles, defaults, and detecting a reversed order
+//	motionwords.go         the words by which answers are recognised
+//	labels.go              comparing labels
+//	schedule.go            parsing and validating a ballot's times
+//	figures.go             the shares and the turnout that decide a question
 //	timing.go              the planned end, and moving it
 //	attending.go           what a node does by itself, because its officers decided it before
 //	rules.go               by which rules a new ballot is counted

@@ -51,15 +51,23 @@ type BallotDraft struct {
 type DraftQuestion struct {
 	ID        string          `json:"id,omitempty"` // q1, q2, …
 	Text      string          `json:"text"`
-	Options   []DraftOption   `json:"options"`
+	Options   []DraftOption   `json:"options,omitempty"`
 	Min       int             `json:"min,omitempty"`   // 0
 	Max       int             `json:"max,omitempty"`   // 1
 	Seats     int             `json:"seats,omitempty"` // 1
 	Threshold *DraftThreshold `json:"threshold,omitempty"`
-	// Motion makes the question one that is carried or rejected. Its options are for it, against it and, if there is a
-	// third, to abstain: Yes, No and Abstain. Without a threshold it takes more votes for it than against.
+	// Motion makes the question one that is carried or rejected. Without a threshold it needs more
+	// votes for than against. Its answers are named by For, Against and Abstain, or listed in Options
+	// in that order.
 	Motion  bool            `json:"motion,omitempty"`
 	Turnout *DraftThreshold `json:"turnout,omitempty"` // what share of the registered has to vote
+	// For, Against and Abstain are the labels of a motion's answers. Each defaults to the usual word
+	// in the ballot's language. Setting any of them, or NoAbstain, implies Motion. A defined ballot
+	// reports its answers in Options.
+	For       string `json:"for,omitempty"`
+	Against   string `json:"against,omitempty"`
+	Abstain   string `json:"abstain,omitempty"`
+	NoAbstain bool   `json:"no_abstain,omitempty"` // the motion offers only For and Against
 	// Rule makes people rank the options, as many as they like, and says how rankings are counted.
 	Rule ranked.Rule `json:"rule,omitempty"`
 	Lot  []string    `json:"lot,omitempty"` // IDs of all options in an order that was drawn, for ties that the rule leaves open
@@ -99,7 +107,7 @@ func ExampleDraft() *BallotDraft {
 			Options: []DraftOption{{"ana", "Ana Núñez"}, {"ben", "Ben Okoro"}},
 		}, {
 			ID: "fee", Text: "Shall the fee be raised to 30 euros?", Max: 1, Seats: 1, Motion: true,
-			Options:   []DraftOption{{"yes", "Yes"}, {"no", "No"}, {"abstain", "Abstain"}},
+			For: "Yes", Against: "No", Abstain: "Abstain",
 			Threshold: &DraftThreshold{Of: election.OfForAndAgainst, More: [2]int64{1, 2}},
 		}},
 		Voters: "both", Desks: []string{"this"},
@@ -206,7 +214,7 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 		def.Voters = election.ByCard
 	}
 	for i := range d.Questions {
-		q, err := d.Questions[i].question(i)
+		q, err := d.Questions[i].question(i, d.Language)
 		if err != nil {
 			return nil, bad("%v", err)
 		}
@@ -218,10 +226,10 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 	if d.Personal && !d.Original {
 		return nil, bad("personal is about votes of the original server's programs, which it does not take: set original too")
 	}
-	if def.Opens, err = d.moment(d.Opens); err != nil {
+	if def.Opens, _, err = parseTime(d.Opens, d.Zone); err != nil {
 		return nil, bad("opens: %v", err)
 	}
-	if def.Closes, err = d.moment(d.Closes); err != nil {
+	if def.Closes, _, err = parseTime(d.Closes, d.Zone); err != nil {
 		return nil, bad("closes: %v", err)
 	}
 	if def.Autoclose && def.Closes == "" {
@@ -249,39 +257,36 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 
 func isNone(o election.Option) bool { return o.Label == "None" }
 
-// moment returns a time as a definition has it; empty stays empty.
-func (d *BallotDraft) moment(text string) (string, error) {
-	if text == "" {
-		return "", nil
+// checkDraft adds the warnings about a draft, given the definition that was made from it.
+func (p *planned) checkDraft(d *BallotDraft, def *election.Definition) error {
+	if refusal := p.checkEnd(election.Schedule{Closes: def.Closes, Autoclose: def.Autoclose}, def.Zone); refusal != nil {
+		return refusal
 	}
-	if _, err := time.Parse(time.RFC3339, text); err == nil {
-		return text, nil
-	}
-	zone, err := time.LoadLocation(d.Zone)
-	if err != nil {
-		return "", fmt.Errorf("this machine knows no time zone %q: want one such as Europe/Madrid, or times such as 2026-12-01T08:00:00+01:00", record.Shorten(d.Zone))
-	}
-	if d.Zone == "" {
-		return "", fmt.Errorf("%q: want 2026-12-01T08:00:00+01:00, or 2026-12-01 08:00 with a zone such as Europe/Madrid", record.Shorten(text))
-	}
-	for _, layout := range []string{"2006-01-02 15:04", "2006-01-02 15:04:05"} {
-		if t, err := time.ParseInLocation(layout, strings.Replace(text, "T", " ", 1), zone); err == nil { // browsers write the T
-			return t.Format(time.RFC3339), nil
+	for _, text := range []string{d.Opens, d.Closes} {
+		if _, warning, _ := parseTime(text, d.Zone); warning != "" { // Definition has reported errors
+			p.warns("%s", warning)
 		}
 	}
-	return "", fmt.Errorf("%q is not a time: want 2026-12-01 08:00 or 2026-12-01T08:00:00+01:00", record.Shorten(text))
+	for _, q := range DraftOf(def).Questions {
+		p.Warnings = append(p.Warnings, q.similarOptions()...)
+	}
+	return nil
 }
 
 // question fills in what the i-th question of a draft leaves out.
-func (q *DraftQuestion) question(i int) (election.Question, error) {
+func (q DraftQuestion) question(i int, lang string) (election.Question, error) {
+	q.ID = cmp.Or(q.ID, "q"+strconv.Itoa(i+1))
+	if err := q.expandAnswers(lang); err != nil {
+		return election.Question{}, fmt.Errorf("question %s: %w", q.ID, err)
+	}
+	if q.LooksReversed() {
+		return election.Question{}, fmt.Errorf("question %s: the answers of the motion look reversed: %s. "+
+			"Give them as for, against and abstain, with labels and IDs that say so", q.ID, q.countedAs())
+	}
 	out := election.Question{ID: q.ID, Text: strings.TrimSpace(q.Text), Min: q.Min, Max: max(q.Max, 1), Seats: max(q.Seats, 1),
 		Motion: q.Motion, Threshold: q.Threshold.threshold(), Turnout: q.Turnout.threshold(), Rule: q.Rule, Lot: q.Lot}
 	if q.Rule != "" && q.Max == 0 {
 		out.Max = max(len(q.Options), 1)
-	}
-	options := q.Options
-	if q.Motion && len(options) == 0 {
-		options = []DraftOption{{"yes", "Yes"}, {"no", "No"}, {"abstain", "Abstain"}}
 	}
 	if q.Motion && out.Threshold == nil {
 		out.Threshold = &election.Threshold{Of: election.OfForAndAgainst, More: [2]int64{1, 2}}
@@ -289,21 +294,18 @@ func (q *DraftQuestion) question(i int) (election.Question, error) {
 	if out.Turnout != nil {
 		out.Turnout.Of = cmp.Or(out.Turnout.Of, election.OfRegistered)
 	}
-	if out.ID == "" {
-		out.ID = "q" + strconv.Itoa(i+1)
-	}
 	if q.Max < 0 || q.Seats < 0 {
 		return out, fmt.Errorf("question %s: max and seats are at least 1", out.ID)
 	}
 	taken, labels := map[string]bool{}, map[string]bool{}
-	for _, o := range options {
+	for _, o := range q.Options {
 		label := strings.TrimSpace(o.Label)
 		if labels[label] {
 			return out, fmt.Errorf("question %s: two options are called %q, and nobody could tell them apart", out.ID, record.Shorten(label))
 		}
 		taken[o.ID], labels[label] = true, true
 	}
-	for n, o := range options {
+	for n, o := range q.Options {
 		option := election.Option{ID: o.ID, Label: strings.TrimSpace(o.Label)}
 		if option.ID == "" {
 			option.ID = idOf(option.Label, n, taken)

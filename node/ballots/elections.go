@@ -174,6 +174,7 @@ type Acted struct {
 	CardText   string             `json:"card_text,omitempty"`  // likewise, see [election.Card]
 	Put        *records.PutResult `json:"put,omitempty"`        // nil if nothing was written
 	Definition *BallotDraft       `json:"definition,omitempty"` // what was defined
+	Motions    []MotionAnswers    `json:"motions,omitempty"`    // how the options of its motions are counted
 	Amended    []Change           `json:"amended,omitempty"`    // what is different from the ballot before
 	TakenOver  *Enrolled          `json:"taken_over,omitempty"` // of the roll of the ballot before
 	Drawn      []string           `json:"drawn,omitempty"`      // fields of the payload that are random
@@ -206,7 +207,8 @@ type BallotStatus struct {
 	Closing    *Step          `json:"closing"`
 	Close      *Step          `json:"close"`
 	Roll       Roll           `json:"roll"`
-	Held       Roll           `json:"held"` // the same if all that is held were vouched for
+	Held       Roll           `json:"held"`    // the same if all that is held were vouched for
+	Turnout    Turnout        `json:"turnout"` // of Roll, in the unit that decides
 	Desks      []DeskStatus   `json:"desks"`
 	Views      []ViewStatus   `json:"views"` // of cosigners, once the end is announced
 	Quorum     int            `json:"quorum"`
@@ -289,9 +291,11 @@ type Tally struct {
 	Definition *BallotDraft       `json:"definition"`
 	At         *records.Place     `json:"at,omitempty"` // the entry whose past was counted, if one was named
 	Document   *election.Document `json:"document"`
-	Digest     ledger.Hash        `json:"digest"` // of the document
-	Bytes      []byte             `json:"bytes"`  // the document
-	Beside     []string           `json:"beside"` // what was found later, which changes no result
+	Digest     ledger.Hash        `json:"digest"`             // of the document
+	Bytes      []byte             `json:"bytes"`              // the document
+	Figures    []Figures          `json:"figures"`            // that decide each question
+	Warnings   []string           `json:"warnings,omitempty"` // about motions that look reversed
+	Beside     []string           `json:"beside"`             // what was found later, which changes no result
 	// Sealed says how far the trustees of a secret ballot are; nil of another one. As long as it hides what was chosen, the
 	// document has the turnout alone.
 	Sealed *SealedStatus `json:"sealed,omitempty"`

@@ -446,6 +446,9 @@ func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 		def.Amends = append(slices.Clone(former.Amends), former.ID)
 	}
 	p := &planned{Acted: &Acted{Ballot: nameOf(def), Kind: election.KindBallot, MustCite: []records.Place{}, Changes: []string{}}}
+	if err := p.checkDraft(d, def); err != nil {
+		return nil, nil, err
+	}
 	if err := o.chooseRules(p, def); err != nil {
 		return nil, nil, err
 	}
@@ -467,6 +470,7 @@ func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 		}
 	}
 	p.Definition = DraftOf(def)
+	p.Motions = p.Definition.motions()
 	if d.UUID == "" {
 		p.Drawn = append(p.Drawn, "uuid")
 	}
@@ -544,6 +548,10 @@ func (o *office) open(ctx context.Context, p *planned, s *ballotState) (err erro
 	if s.word.Opened != nil {
 		return problem.Refuse(problem.ClassFailure, "already", "see how far it is", "the ballot was opened already, with entry %s", placeText(*s.word.Opened)).Try(problem.ShowBallot, p.Ballot.Short())
 	}
+	if err := p.checkEndAtOpening(s); err != nil {
+		return err
+	}
+	p.Warnings = append(p.Warnings, s.draft().reversalWarnings()...)
 	if err := o.refusePartOfRoll(ctx, s); err != nil {
 		return err
 	}
@@ -598,7 +606,7 @@ func (o *office) closing(p *planned, s *ballotState) (err error) {
 		p.changes("%s not voted, and no longer can", problem.Plural(uint64(left), "voter has", "voters have"))
 	}
 	p.comesEarly("voting ends", s.plan().Closes, s.Zone)
-	p.missesVoters(on)
+	p.checkTurnout(s.Definition, on)
 	if s.course.Quorum == 0 {
 		p.changes("desks shut for it")
 		return err

@@ -106,6 +106,7 @@ func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 		Phase: s.phase(), Final: s.worth, Roll: rollOf(r), Held: rollOf(s.word), Quorum: s.course.Quorum, Desks: []DeskStatus{}, Views: []ViewStatus{}, Results: []StatedResult{},
 		Awaited: []Awaited{}, Challenges: len(beside.Challenges), Warnings: []string{},
 	}
+	b.Turnout = b.Roll.Turnout(s.Weights)
 	if err := o.addSteps(ctx, b, s); err != nil {
 		return nil, err
 	}
@@ -132,6 +133,7 @@ func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 	}
 	o.addAwaited(b, s)
 	b.warn(r)
+	b.Warnings = append(b.Warnings, b.Definition.reversalWarnings()...)
 	return b, nil
 }
 
@@ -362,6 +364,10 @@ func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 		}
 		t.Digest = sha256.Sum256(t.Bytes)
 	}
+	t.Weights, t.Warnings = s.Weights, t.Definition.reversalWarnings()
+	if err := t.addFigures(r); err != nil {
+		return nil, err
+	}
 	if t.Sealed, err = o.sealedStatus(ctx, s, r); err != nil {
 		return nil, err
 	}
@@ -445,6 +451,30 @@ type CheckedCertificate struct {
 	Signed   []ledger.Origin    `json:"signed"` // by these cosigners
 	// Definition says what the IDs in the document stand for; nil where the ballot is not held.
 	Definition *BallotDraft `json:"definition,omitempty"`
+	Warnings   []string     `json:"warnings,omitempty"` // about motions that look reversed
+}
+
+// SetDefinition names the questions and options of the certificate, and renews the warnings.
+func (c *CheckedCertificate) SetDefinition(d *BallotDraft) {
+	c.Definition, c.Warnings = d, nil
+	for i := range c.Document.Questions {
+		if text := c.question(i).ReversalWarning(); text != "" {
+			c.Warnings = append(c.Warnings, text)
+		}
+	}
+}
+
+// question returns a question from the definition. Without one, it has only the document's IDs.
+func (c *CheckedCertificate) question(i int) *DraftQuestion {
+	if c.Definition != nil {
+		return &c.Definition.Questions[i]
+	}
+	r := &c.Document.Questions[i]
+	q := &DraftQuestion{ID: r.ID, Motion: r.Motion != ""}
+	for _, o := range r.All.Options {
+		q.Options = append(q.Options, DraftOption{ID: o.ID})
+	}
+	return q
 }
 
 // Results says in words what each question came to, as its name and text. Options are called by their IDs where the
@@ -456,23 +486,29 @@ func (c *CheckedCertificate) Results() (all [][2]string) {
 		t.Phase = election.PhaseClosed
 	}
 	for i := range d.Questions {
-		r, labels := &d.Questions[i], map[string]string{}
+		r, q := &d.Questions[i], c.question(i)
 		if c.Definition != nil {
-			q := &c.Definition.Questions[i]
-			for _, o := range q.Options {
-				labels[o.ID] = o.Label
-			}
 			all = append(all, [2]string{r.ID, q.Text})
 		}
-		for _, o := range r.All.Options {
-			text := fmt.Sprintf("%s: %d (weight %d)", cmp.Or(labels[o.ID], o.ID), o.Number, o.Weight)
+		for n, o := range r.All.Options {
+			label := cmp.Or(q.Options[n].Label, o.ID)
+			if q.Motion {
+				label += " (" + q.Role(n) + ")"
+			}
+			text := fmt.Sprintf("%s: %d (weight %d)", label, o.Number, o.Weight)
 			if r.All.WeightsAlone() {
-				text = fmt.Sprintf("%s: weight %d", cmp.Or(labels[o.ID], o.ID), o.Weight)
+				text = fmt.Sprintf("%s: weight %d", label, o.Weight)
 			}
 			if outcome := t.Outcome(r, o.ID); outcome != "" {
 				text += ", " + outcome
 			}
 			all = append(all, [2]string{r.ID, text})
+		}
+		if r.OutcomeDepends == 1 {
+			all = append(all, [2]string{r.ID, "the outcome depends on late, replaced or contested voters"})
+		}
+		if text := q.ReversalWarning(); text != "" {
+			all = append(all, [2]string{"warning", text})
 		}
 	}
 	return all
@@ -489,5 +525,7 @@ func CheckCertificate(g *ledger.Genesis, file string) (*CheckedCertificate, erro
 	if err != nil {
 		return nil, problem.Refuse(problem.ClassBad, "bad-certificate", "do not rely on it; ask whoever gave it to you, and other parties, for theirs", "%s proves nothing: %v", file, err)
 	}
-	return &CheckedCertificate{Document: doc, Signed: signed}, nil
+	c := &CheckedCertificate{Document: doc, Signed: signed}
+	c.SetDefinition(nil)
+	return c, nil
 }

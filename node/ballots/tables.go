@@ -158,6 +158,9 @@ func writeResults(to io.Writer, t *Tally) error {
 				outcome := ""
 				if group.name == "all" {
 					outcome = t.Outcome(r, o.ID)
+					if n == roleFor && q.LooksReversed() {
+						outcome += "; " + q.ReversalWarning()
+					}
 				}
 				if err := row(o.ID, q.Options[n].Label, o.Amount, outcome); err != nil {
 					return err
@@ -232,7 +235,7 @@ func (t *Tally) Outcome(r *election.QuestionResult, id string) string {
 	case r.Threshold != nil && !slices.Contains(r.Passed, id):
 		words = append(words, "below the threshold")
 	}
-	if r.OutcomeDepends == 1 {
+	if t.isDoubtful(r.ID, id) {
 		words = append(words, "depends on late, replaced or contested voters")
 	}
 	return strings.Join(words, "; ")

@@ -1,6 +1,7 @@
 package ballots
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -96,8 +97,12 @@ func (o *office) reschedule(p *planned, s *ballotState, a *Act) (err error) {
 	}
 	now := before
 	if a.Closes != "" {
-		if now.Closes, err = s.moment(a.Closes, a.Zone); err != nil {
+		closes, warning, err := parseTime(a.Closes, cmp.Or(a.Zone, s.Zone))
+		if err != nil {
 			return problem.Refuse(problem.ClassUsage, "bad-time", "", "%v", err)
+		}
+		if now.Closes = inZone(closes, s.Zone); warning != "" {
+			p.warns("%s", warning)
 		}
 	}
 	if a.Autoclose != nil {
@@ -110,10 +115,13 @@ func (o *office) reschedule(p *planned, s *ballotState, a *Act) (err error) {
 		return problem.Refuse(problem.ClassFailure, "unchanged", "", "that is already the planned end: %s", s.endWords(before))
 	case ending != nil:
 		return problem.Refuse(problem.ClassUsage, "bad-time", "say when the ballot is to end", "the ballot has no planned end")
-	case a.Closes != "" && !end.After(time.Now()):
+	case now.Closes != before.Closes && !end.After(time.Now()):
 		return problem.Refuse(problem.ClassUsage, "bad-time", "to end the voting now, announce the end", "%s is over", problem.TimeInZone(now.Closes, s.Zone)).Try(problem.AnnounceClosing, ballot)
 	case s.word.Opened == nil && opening == nil && !end.After(opens):
 		return problem.Refuse(problem.ClassUsage, "bad-time", "", "the ballot is to open on %s, which is not earlier", problem.TimeInZone(s.Opens, s.Zone))
+	}
+	if refusal := p.checkEnd(now, s.Zone); refusal != nil {
+		return refusal
 	}
 	p.payload, err = now.Payload(s.ID)
 	if now.Closes != before.Closes {
@@ -122,12 +130,9 @@ func (o *office) reschedule(p *planned, s *ballotState, a *Act) (err error) {
 	if was, parsing := time.Parse(time.RFC3339, before.Closes); parsing == nil && end.Before(was) && s.word.Opened != nil {
 		p.warns("people were told that they could vote until %s, which is %s later", problem.TimeInZone(before.Closes, s.Zone), Span(was.Sub(end)))
 	}
-	switch {
-	case now.Autoclose && end.Before(time.Now()):
-		p.warns("that time is over, so this node ends the voting at once")
-	case now.Autoclose:
+	if now.Autoclose {
 		p.changes("this node ends the voting then by itself, and closes the ballot; it has to run")
-	default:
+	} else {
 		p.changes("voting goes on until you end it")
 		p.next("when time is up, announce the end", problem.AnnounceClosing)
 	}
@@ -144,29 +149,4 @@ func (s *ballotState) endWords(plan election.Schedule) string {
 		words += ", and this node ends it by itself"
 	}
 	return words
-}
-
-// moment reads a time that an officer writes, and returns it in the ballot's time zone.
-func (s *ballotState) moment(text, zone string) (string, error) {
-	d := BallotDraft{Zone: zone}
-	if zone == "" {
-		d.Zone = s.Zone
-	}
-	text, err := d.moment(text)
-	if err != nil || s.Zone == "" {
-		return text, err
-	}
-	at, err := time.Parse(time.RFC3339, text)
-	if in, unknown := time.LoadLocation(s.Zone); err == nil && unknown == nil {
-		text = at.In(in).Format(time.RFC3339)
-	}
-	return text, err
-}
-
-// missesVoters warns of an end at which most people have not voted.
-func (p *planned) missesVoters(on Roll) {
-	left := on.Registered.Number - on.Voted.Number - on.Withdrawn.Number
-	if 2*left >= on.Registered.Number && left > 0 {
-		p.warns("%d of %s not voted", left, problem.Plural(uint64(on.Registered.Number), "voter has", "voters have"))
-	}
 }
