@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -229,6 +230,7 @@ func (n *Network) keep(p peer.AddrInfo) {
 type rememberedFile struct {
 	Peers   []peer.AddrInfo `json:"peers"`
 	Parties [][]byte        `json:"parties,omitempty"` // where they are reached, as they signed it
+	Rules   KnownRules      `json:"rules,omitempty"`
 }
 
 // remember writes the addresses of peers that were connected lately, and those of parties.
@@ -238,7 +240,7 @@ func (n *Network) remember() {
 	}
 	n.saving.Lock()
 	defer n.saving.Unlock()
-	file := rememberedFile{Parties: n.parties.all()}
+	file := rememberedFile{Parties: n.parties.all(), Rules: n.parties.knownRules()}
 	for _, b := range n.allNeighbours() {
 		if digest, _ := b.lastHave(); digest == nil {
 			continue // not of this network
@@ -251,7 +253,7 @@ func (n *Network) remember() {
 	if len(file.Peers) == 0 {
 		file.Peers = n.recalled // what an earlier run knew is better than nothing
 	}
-	if len(file.Peers) == 0 && len(file.Parties) == 0 {
+	if len(file.Peers) == 0 && len(file.Parties) == 0 && len(file.Rules) == 0 {
 		return
 	}
 	slices.SortFunc(file.Peers, func(a, b peer.AddrInfo) int { return slices.Compare([]byte(a.ID), []byte(b.ID)) })
@@ -277,6 +279,7 @@ func (n *Network) recall() {
 		n.log.Warn("remembered peers cannot be read; going on without", "file", n.o.PeersFile, "error", err)
 	}
 	n.recalled = file.Peers
+	maps.Copy(n.parties.rules, file.Rules)
 	for _, raw := range file.Parties {
 		n.parties.take(raw)
 	}

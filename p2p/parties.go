@@ -20,8 +20,6 @@ import (
 	"github.com/libp2p/go-libp2p/core/record"
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
-
-	"pyvnode/ledger"
 )
 
 // partiesMessage is what one side sends. Members that a reader does not know are passed over.
@@ -56,6 +54,7 @@ type parties struct {
 	told    map[peer.ID]*told        // neighbours, all of them
 	said    map[peer.ID]said         // by neighbours
 	gone    map[peer.ID]time.Time    // parties that are not connected, since when; zero for others
+	rules   KnownRules
 }
 
 // told is up to which change a neighbour was told, and up to which that was tried, and when.
@@ -87,7 +86,7 @@ func (s said) overtook(other said) bool {
 
 func newParties(n *Network) *parties {
 	p := &parties{n: n, news: map[peer.ID]chan struct{}{}, wake: make(chan struct{}, 1), records: map[peer.ID]*partyRecord{},
-		told: map[peer.ID]*told{}, said: map[peer.ID]said{}, gone: map[peer.ID]time.Time{}}
+		told: map[peer.ID]*told{}, said: map[peer.ID]said{}, gone: map[peer.ID]time.Time{}, rules: KnownRules{}}
 	for _, o := range slices.Concat(n.genesis.Cosigners, n.genesis.Members) {
 		if id := o.PeerID(); o != n.own && p.news[id] == nil && len(p.kept) < keptParties {
 			p.kept = append(p.kept, id)
@@ -189,6 +188,7 @@ func (p *parties) run() {
 	saved := 0
 	for {
 		p.announce()
+		p.learnRules(n.genesis.Named()...)
 		p.mu.Lock()
 		change := p.change
 		p.mu.Unlock()
@@ -343,6 +343,7 @@ func (p *parties) hear(s network.Stream, from peer.ID) error {
 		p.said[from] = heard
 	}
 	p.mu.Unlock()
+	p.learnRules(p.n.genesis.Named()...)
 	news := false
 	for _, raw := range m.Records[:min(len(m.Records), keptParties+1)] {
 		news = p.take(raw) || news
@@ -413,19 +414,6 @@ func (m *partiesMessage) counts() map[protocol.ID]*[]peer.ID {
 func (n *Network) speaks(id peer.ID, name protocol.ID) bool {
 	listed, _ := n.host.Peerstore().GetProtocols(id)
 	return slices.Contains(listed, name)
-}
-
-// Counts reports whether the node of a party speaks [BallotsProtocolID] or [BooksProtocolID]. That is known if it is
-// connected to this node, or to a neighbour that says so.
-func (n *Network) Counts(party ledger.Origin, name protocol.ID) (counts, known bool) {
-	id := party.PeerID()
-	if party == n.own {
-		return true, true
-	}
-	if n.neighbour(id) != nil {
-		return n.speaks(id, name), true
-	}
-	return n.parties.saysCounts(id, name)
 }
 
 // saysCounts returns what neighbours say of a party that is connected to them.

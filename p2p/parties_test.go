@@ -73,8 +73,12 @@ func TestPartiesFindEachOther(t *testing.T) {
 			if away := p.Overview().Away; len(away) != 1 || away[0].ID != ledgertest.Origin("office").PeerID() {
 				t.Errorf("%s says that %v are away", p.Name, away)
 			}
-			if got := counts(p, "office"); got != strings.Repeat("false false\n", 2) {
-				t.Errorf("%s knows of the newest rules of who is away: %s", p.Name, got)
+			if got := counts(p, "office"); got != strings.Repeat("true true\n", 2) {
+				t.Errorf("%s forgot the rules of an offline party: %s", p.Name, got)
+			}
+			saved := p2p.ReadKnownRules(options(p.Name).PeersFile)
+			if yes, known := saved.Counts(ledgertest.Origin("office"), p2p.BallotsProtocolID); !yes || !known {
+				t.Errorf("%s did not save the rules of an offline party: %v", p.Name, saved)
 			}
 		}
 		all("was written without the first")

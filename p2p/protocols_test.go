@@ -1,0 +1,19 @@
+package p2p
+
+import "testing"
+
+// Released nodes use these names on the wire. Some look like import paths, so a search and replace
+// can change them without breaking any test that runs one release only.
+func TestProtocolNames(t *testing.T) {
+	for _, c := range []struct{ got, want string }{
+		{ProtocolID, "sync/2"}, {OlderProtocolID, "sync/1"}, {LinkProtocolID, "link/1"},
+		{GenesisProtocolID, "genesis/1"}, {PartiesProtocolID, "parties/1"}, {CastProtocolID, "cast/1"},
+		{BallotsProtocolID, "ballots/3"}, {BooksProtocolID, "books/2"}, {CosignProtocolID, "cosign/1"},
+		{InviteProtocolID, "invite/1"}, {EarlierProtocolID, "earlier/1"},
+		{entriesTopic, "entries/1/"}, {evidenceTopic, "evidence/1/"},
+	} {
+		if want := "/pyvnode/" + c.want; c.got != want {
+			t.Errorf("protocol name is %q, want %q", c.got, want)
+		}
+	}
+}
