@@ -48,18 +48,20 @@
 //
 // # Files
 //
-//	node.go, running.go, reloading.go     opening a ledger; running a node; what it takes anew on SIGHUP
-//	identity.go, users.go                 the key, the users
-//	backup.go, backingup.go               what belongs to a backup; the node makes one
-//	restoring.go                          a backup takes the place of a new node
-//	chores.go                             what it does by itself: backups and audits
-//	founding.go                           it founds or joins the network that its administrator chose
-//	succeeding.go, earlier.go             networks that have ended: their ledgers are set aside, and read
-//	vouching.go                           the node vouches for others, and counts who vouches for what
-//	writing.go                            who writes waits until the node may; what the node writes by itself
-//	casting.go, web.go                    it takes votes by card; it shows pages
-//	attending.go                          it does what officers decided before, such as to end a ballot at its planned end
-//	trustee.go                            it does its part as a trustee of secret ballots
-//	nice_linux.go, nice_other.go          what can wait gives way to the rest
-//	metrics.go                            what Prometheus reads
+//	node.go                       opening a ledger, founding and joining a network
+//	running.go, runoptions.go     starting and stopping a node, and its options
+//	services.go, listen.go        the servers of a running node, and their fallback ports
+//	samekey.go                    refusing to run beside a node with the same key
+//	status.go, metrics.go         the node's status and Prometheus metrics
+//	reload.go                     reloading settings on SIGHUP
+//	identity.go, users.go         the node's key and user accounts
+//	backup.go, restore.go         the contents of a backup, and restoring one in the console
+//	chores.go, autobackup.go      periodic backups and audits
+//	nice_linux.go, nice_other.go  lowering the priority of background work
+//	founding.go                   founding or joining the network chosen in the console
+//	succession.go, earlier.go     replacing a network, and serving its predecessors' ledgers
+//	witness.go                    writing witness entries and tracking confirmations
+//	write.go                      waiting until the node may sign, and the node's own records
+//	casting.go, web.go            taking card votes and serving pages
+//	scheduler.go, trustee.go      scheduled ballot actions and trustee duties
 package node

@@ -1,0 +1,147 @@
+package node
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"io/fs"
+	"log/slog"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/legacy"
+	"pyvnode/node/ballots/casting"
+	"pyvnode/node/original"
+	"pyvnode/node/problem"
+	"pyvnode/node/settings"
+	"pyvnode/node/web"
+	"pyvnode/p2p"
+)
+
+// RunOptions say how to run a node.
+type RunOptions struct {
+	Options
+	Version string // of the program, for status
+	// Network is what the node's part in its network is to be. Run sets Store, Key, Alone,
+	// PeersFile, Logger and Metrics.
+	Network p2p.Options
+	// Legacy says how to serve the original protocol; nil does not. Run sets Logger.
+	Legacy *legacy.Options
+	// Web says how to serve the operator's console, Public the pages for everybody, and CastPage that
+	// on which cards vote; nil does not. Run sets what the node has.
+	Web, Public, CastPage *web.Options
+	Settings              []settings.Value // which the console shows
+	PublicPages           []string         // of other members, which the public pages link to
+	// Replication is how the node logs in to original servers that it sends records to.
+	Replication original.Login
+	Cast        bool             // take votes by card
+	Metrics     string           // address on which Prometheus finds metrics; empty for none
+	Levels      *settings.Levels // of the logger; nil if they cannot be changed
+	Commands    problem.Commands // for hints of the console's API, and what no page does; nil if there are none
+	// WitnessAfter is how long something waits before a witness entry vouches for it; 0 means the
+	// default.
+	WitnessAfter time.Duration
+	// ViewAfter is how long this node waits for desks to shut before it says what it has seen of a
+	// ballot; 0 means the default.
+	ViewAfter time.Duration
+	// Backup says where to the node backs itself up, and BackupEvery how often; it does not if either is
+	// left out.
+	Backup      BackupOptions
+	BackupEvery time.Duration
+	AuditEvery  time.Duration // how often the node audits its ledger by itself; 0 never
+	// GiveWay names the settings whose addresses nobody asked for: where another program listens
+	// there, any free port does.
+	GiveWay []string
+	// Progress is called while the proof of work of a new log is searched.
+	Progress func(done uint64, expected float64)
+
+	// Patience is how long after its start the node makes writers wait until it may write, instead of refusing them.
+	Patience time.Duration
+
+	join func(context.Context, p2p.Options) (network, error) // in place of p2p.New, in tests
+}
+
+// RunOptionsOf returns the options that a configuration makes. It reads the list of peers.
+func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Levels) (RunOptions, error) {
+	o := RunOptions{
+		Options:      OptionsOf(c, logger),
+		Levels:       levels,
+		Cast:         c.Bool(settings.Cast),
+		Metrics:      c.Text(settings.Metrics),
+		WitnessAfter: time.Duration(c.Int(settings.WitnessAfter)) * time.Second,
+		ViewAfter:    time.Duration(c.Int(settings.ViewAfter)) * time.Second,
+		Legacy:       original.OptionsOf(c),
+		Backup:       BackupOptionsOf(c, logger),
+		BackupEvery:  time.Duration(c.Int(settings.BackupEvery)) * time.Hour,
+		AuditEvery:   time.Duration(c.Int(settings.AuditEvery)) * 24 * time.Hour,
+		Settings:     c.Values(),
+		Patience:     20 * time.Second, // several times as long as others need to answer
+		PublicPages:  c.List(settings.WebOthers),
+		Replication:  original.Login{User: c.Text(settings.LegacyUser), PasswordFile: c.Text(settings.LegacyPassword)},
+		Network: p2p.Options{
+			Listen:        c.List(settings.Listen),
+			Announce:      c.List(settings.Announce),
+			MDNS:          c.Bool(settings.MDNS),
+			DHT:           c.Bool(settings.DHT),
+			Confirmations: c.Int(settings.Confirmations),
+		},
+	}
+	for _, name := range []string{settings.Listen, settings.LegacyListen, settings.WebListen, settings.WebPublicListen, settings.WebCastListen} {
+		if !c.Insisted(name) {
+			o.GiveWay = append(o.GiveWay, name)
+		}
+	}
+	var err error
+	for _, l := range []struct {
+		to              **web.Options
+		listen, outside string
+	}{{&o.Web, settings.WebListen, settings.WebURL}, {&o.Public, settings.WebPublicListen, settings.WebPublicURL}, {&o.CastPage, settings.WebCastListen, settings.WebCastURL}} {
+		if *l.to, err = web.OptionsOf(c, l.listen, l.outside); err != nil {
+			return o, err
+		}
+	}
+	if o.CastPage != nil && !o.Cast {
+		return o, &settings.Error{Where: settings.WebCastListen, Detail: "this node takes no votes by card", Hint: "set " + settings.Cast + " to true, or leave the page out"}
+	}
+	if o.Network.Links, err = settings.ParsePeers(c.List(settings.Links)); err != nil {
+		return o, &settings.Error{Where: settings.Links, Detail: err.Error()}
+	}
+	o.Network.Peers, err = readPeerSetting(c)
+	return o, err
+}
+
+func readPeerSetting(c *settings.Config) ([]peer.AddrInfo, error) {
+	if file := c.Text(settings.Peers); file != "" {
+		return settings.ReadPeers(file)
+	}
+	peers, err := settings.ReadPeers(filepath.Join(c.Data(), settings.BootstrapFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return peers, err
+}
+
+// networkOptions returns what the node's part in its network is to be.
+func (r *Running) networkOptions(key ed25519.PrivateKey, own peer.ID) p2p.Options {
+	o := r.o.Network
+	o.Store, o.Key, o.Logger = r.node.store, key, part(r.o.Logger, settings.PartP2P)
+	o.Alone, o.PeersFile = r.o.Alone, filepath.Join(r.o.Data, RememberedFile)
+	forget := func() {
+		if err := forgetRestored(r.o.Data); err != nil {
+			r.log.Warn("the node will ask others again when it starts next", "error", err)
+		}
+	}
+	o.Restored, o.Confirmed = restored(r.o.Data) && !o.Alone, forget
+	if o.Alone {
+		forget()
+	}
+	if o.Visits = (p2p.Visits{}); r.o.Cast {
+		o.Visits = casting.Visits
+	}
+	notOwn := func(p peer.AddrInfo) bool { return p.ID == own } // one list of peers serves every node
+	o.Peers, o.Links = slices.DeleteFunc(slices.Clone(o.Peers), notOwn), slices.DeleteFunc(slices.Clone(o.Links), notOwn)
+	return o
+}

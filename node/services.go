@@ -1,0 +1,120 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+
+	"github.com/libp2p/go-libp2p/core/protocol"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"pyvnode/ledger"
+	"pyvnode/legacy/replicate"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/ballots"
+	"pyvnode/node/books"
+	"pyvnode/node/localapi"
+	"pyvnode/node/original"
+	"pyvnode/node/records"
+	"pyvnode/node/settings"
+	"pyvnode/p2p"
+)
+
+// serveAll begins to serve metrics, if there is a registry of them, the local API and original
+// clients.
+func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) error {
+	if err := r.listenPages(ctx); err != nil {
+		return err
+	}
+	writer := r.node.Noting(r.journal, journal.Entry{Way: journal.Socket, Who: "operator"})
+	o := localapi.Options{
+		Writer:    writer,
+		Elections: r.office(writer),
+		Books:     books.NewBooks(r.node.Reader, writer, r.books, r.counts(p2p.BooksProtocolID)),
+		Importer:  r.node.Importer, Vouching: records.Counting(r.live), Snapshot: r.node.store.Snapshot,
+		Status: r.Status, Peers: r.peers, Links: r.net.Links, Replication: r.replication,
+		Welcome: r.WelcomeLink, Levels: r.o.Levels, Log: part(r.o.Logger, settings.PartAPI), Receipts: r.tiles.Receipt,
+		Note: func(ctx context.Context, what, detail string) error {
+			return r.journal.Note(ctx, journal.Entry{Way: journal.Socket, Who: "operator", What: what, Detail: detail}, nil)
+		},
+	}
+	if r.pages.console != nil {
+		o.WebLogin = r.pages.console.LoginCode
+	}
+	var err error
+	if registry != nil {
+		if r.metrics, err = listenMetrics(r.o.Metrics, registry, r.ready); err != nil {
+			return listening(settings.Metrics, err)
+		}
+		o.Count = countRequests(registry)
+		r.serve(r.metrics.serve)
+	}
+	r.api = localapi.NewServer(o)
+	var l net.Listener
+	if l, r.where, err = localapi.Listen(r.o.Data); err != nil {
+		return fmt.Errorf("local API: %w", err)
+	}
+	err = r.givingWay(settings.LegacyListen, func() error { return r.serveOriginals(ctx) }, func() { r.o.Legacy.Address = anyPort(r.o.Legacy.Address) })
+	if err != nil {
+		_ = l.Close()
+		return err
+	}
+	r.serve(func() error { return r.api.Serve(l) })
+	for _, s := range r.pages.all() { // they show all that was set until now
+		r.serve(s.Serve)
+	}
+	return nil
+}
+
+// ready returns why the node is not ready: it does not listen everywhere yet, or the ledger takes
+// nothing now.
+func (r *Running) ready() error {
+	if !r.listens.Load() {
+		return errors.New("the node is starting")
+	}
+	return r.node.store.Taking()
+}
+
+// Answers reads from the ledger. While the store hangs it does not return.
+func (r *Running) Answers(ctx context.Context) error { return r.node.store.Answers(ctx) }
+
+// office answers about ballots, and acts in them with a writer.
+func (r *Running) office(w records.Writer) ballots.Elections {
+	return ballots.NewElections(r.node.Reader, ballots.ElectionOptions{Writer: w, Follows: r.elections, ViewAfter: r.o.ViewAfter, Acting: &r.acting, Secrets: r.node.secrets, Rules: r.counts(p2p.BallotsProtocolID)})
+}
+
+// counts says of each party whether its node speaks a protocol that stands for the newest rules of ballots or books.
+func (r *Running) counts(rules protocol.ID) records.Counts {
+	return func(party ledger.Origin) (counts, known bool) { return r.net.Counts(party, rules) }
+}
+
+// serveOriginals begins to serve the original protocol, if that is wanted.
+func (r *Running) serveOriginals(ctx context.Context) error {
+	if r.o.Legacy == nil {
+		return nil
+	}
+	var err error
+	r.originals, err = original.Start(ctx, original.Options{
+		Server: *r.o.Legacy, Login: r.o.Replication, Store: r.node.store, Own: *r.node.own, Writer: r.node.Writer,
+		Users: r.users, Journal: r.journal, Log: part(r.o.Logger, settings.PartLegacy),
+	})
+	return err
+}
+
+// replication says how the original servers that administrators named get records.
+func (r *Running) replication(ctx context.Context) ([]replicate.HostInfo, error) {
+	if r.originals == nil {
+		return []replicate.HostInfo{}, nil
+	}
+	return r.originals.Replication(ctx)
+}
+
+func (r *Running) serve(serve func() error) {
+	r.serving.Go(func() {
+		if err := serve(); err != nil {
+			r.log.Error("a listener failed", "error", err)
+			r.failed <- err
+		}
+	})
+}

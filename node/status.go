@@ -1,0 +1,97 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/store"
+	"pyvnode/node/health"
+	"pyvnode/node/localapi"
+	"pyvnode/p2p"
+)
+
+// overview returns how the node stands in its network. Who could sign cannot if nothing can be
+// stored.
+func (r *Running) overview() p2p.Overview {
+	s := r.net.Overview()
+	if err := r.node.store.Taking(); err != nil && s.Signing != p2p.SigningNever && s.Signing != p2p.SigningStopped {
+		s.Signing, s.SigningWhy = p2p.SigningWaiting, err.Error()
+		if errors.Is(err, store.ErrFailed) {
+			s.SigningWhy += "; " + restartHint
+		}
+	}
+	return s
+}
+
+// peers returns the neighbours, and says of cosigners among them whether they are silent.
+func (r *Running) peers() (all []health.Peer) {
+	rules := r.live.Rules()
+	cosigners, parties, silent := map[peer.ID]bool{}, map[peer.ID]string{}, map[peer.ID]*livecount.Since{}
+	for _, o := range rules.Cosigners {
+		cosigners[o.PeerID()] = true
+	}
+	for o, name := range rules.Parties {
+		parties[o.PeerID()] = name
+	}
+	for _, s := range health.Silent(r.live, time.Now(), r.witnessAfter()) {
+		silent[s.Origin.PeerID()] = &s.Since
+	}
+	for _, p := range r.net.Peers() {
+		all = append(all, health.Peer{PeerInfo: p, Party: parties[p.ID], Cosigner: cosigners[p.ID], Silent: silent[p.ID]})
+	}
+	return all
+}
+
+// restartHint says what to do about a ledger that stopped writing.
+const restartHint = "check the disk, then start the node again"
+
+// kindsShown is of how many kinds a status says how many records there are.
+const kindsShown = 20
+
+// Status returns a snapshot.
+func (r *Running) Status() health.Status {
+	g := r.node.Genesis()
+	data, err := filepath.Abs(r.o.Data)
+	if err != nil {
+		data = r.o.Data
+	}
+	s := health.Status{
+		Overview: r.overview(), Name: g.Name, Parties: g.Parties, Network: g.Network(), Version: r.o.Version, Process: os.Getpid(),
+		Data: data, API: r.where.Address, Started: r.started.UTC(), Recovery: r.node.Recovery,
+		Vouched: health.VouchedIn(r.live, time.Now(), r.witnessAfter()), Awaited: r.elections.Awaited(),
+		Space: r.node.store.Space(),
+	}
+	if s.Records = s.Entries; s.Vouched != nil {
+		s.Records = s.Vouched.Events.Entries
+	}
+	if err := r.node.store.Failure(); err != nil {
+		s.Stopped = err.Error()
+	}
+	if r.where.Network == "unix" {
+		s.API = filepath.Join(data, localapi.Socket)
+	}
+	if r.metrics != nil {
+		s.Metrics = r.metrics.url()
+	}
+	if r.originals != nil {
+		s.Legacy = r.originals.Addr().String()
+		s.NotTaken = r.originals.NotTaken()
+	}
+	s.Web, s.Public, s.CastPage = r.pages.addresses()
+	s.Named = health.PartiesOf(r.node.store, r.live, *r.node.own, &s.Overview, s.Vouched, r.peers())
+	if s.Kinds, s.KindsAll, err = r.node.Kinds(context.Background(), kindsShown); err != nil {
+		r.log.Warn("what is here of each kind cannot be read", "error", err)
+	}
+	if run, ok := r.audits.Run(); ok {
+		s.Audit = &run
+	}
+	s.Backups = r.backups.state()
+	s.Warnings = r.node.Warnings(context.Background(), &s, r.audits, time.Now())
+	return s
+}
