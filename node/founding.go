@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -223,31 +224,46 @@ func samePorts(listen []string, h host.Host) []string {
 	return fixed
 }
 
-// found decides on the network that was planned, once all parties have answered.
-func (r *Running) found(ctx context.Context) error {
+// plannedGenesis drafts the genesis document of the planned network, once all parties have answered.
+// The succession is nil if the network is the node's first.
+func (r *Running) plannedGenesis(ctx context.Context) (doc ledger.GenesisDoc, peers []string, s *Succession, err error) {
 	plan := r.founding.State().Plan
-	held := r.node.Holding()
-	if plan == nil || !r.vacant() && (plan.Succeeds == nil || *plan.Succeeds != held.Network) {
-		return founding.ErrInUse
+	if plan == nil || !r.vacant() && (plan.Succeeds == nil || *plan.Succeeds != r.node.Genesis().Network()) {
+		return doc, nil, nil, founding.ErrInUse
 	}
-	parties, peers, err := plan.Members()
+	doc = DefaultGenesis()
+	if doc.Parties, peers, err = plan.Members(); err != nil {
+		return doc, nil, nil, err
+	}
+	doc.Name, doc.Members = plan.Network, slices.SortedFunc(maps.Keys(doc.Parties), ledger.Origin.Compare)
+	doc.Parties[*r.node.own] = plan.Party
+	if plan.Succeeds != nil {
+		if s, err = r.node.succession(ctx, r.office(nil)); err != nil {
+			return doc, nil, nil, err
+		}
+		s.Inherit(&doc) // [seal] updates the digest once the ledger is closed
+	}
+	return doc, peers, s, nil
+}
+
+// foundingWarnings lists what would be lost by founding the planned network.
+func (r *Running) foundingWarnings(ctx context.Context) ([]string, error) {
+	doc, _, s, err := r.plannedGenesis(ctx)
+	if s == nil {
+		return nil, err
+	}
+	return s.Warnings(&doc), nil
+}
+
+// found decides on the planned network. With force, it abandons unfinished ballots.
+func (r *Running) found(ctx context.Context, force bool) error {
+	doc, peers, s, err := r.plannedGenesis(ctx)
+	if s != nil && !force {
+		err = s.CheckBallots(*r.node.own, &doc)
+	}
 	if err != nil {
 		return err
 	}
-	own := *r.node.own
-	doc := DefaultGenesis()
-	doc.Name, doc.Parties = plan.Network, parties
-	if plan.Succeeds != nil {
-		if err := r.checkEnded(ctx); err != nil {
-			return err
-		}
-		doc.Predecessor = &ledger.Predecessor{Network: held.Network, Digest: held.Digest} // [seal] has the last word
-	}
-	for o := range parties {
-		doc.Members = append(doc.Members, o)
-	}
-	slices.SortFunc(doc.Members, ledger.Origin.Compare)
-	parties[own] = plan.Party
 	return r.decide(doc, peers...)
 }
 

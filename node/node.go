@@ -281,6 +281,12 @@ func FindOriginProof(ctx context.Context, g *ledger.Genesis, own ledger.Origin, 
 // directory gets a key where it has none, and an empty ledger. The zero origin stands for this node in
 // Parties.
 func FoundNetwork(ctx context.Context, dir string, doc ledger.GenesisDoc) (*ledger.Genesis, ledger.Origin, error) {
+	if key, err := ReadIdentity(dir); err == nil && doc.Predecessor != nil {
+		// Validate first: an invalid successor must not set the old ledger aside.
+		if _, err := newGenesis(ledger.OriginOf(key), doc); err != nil {
+			return nil, ledger.Origin{}, err
+		}
+	}
 	return initialise(ctx, dir, doc.Predecessor, func(own ledger.Origin) (*ledger.Genesis, error) { return newGenesis(own, doc) })
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -91,21 +92,81 @@ func seal(ctx context.Context, dir string, state *founding.State, next *ledger.G
 	return next, state.Write(dir)
 }
 
-// checkEnded refuses to end a network in which somebody may still vote, or votes are still to be counted.
-func (r *Running) checkEnded(ctx context.Context) error {
-	all, err := r.office(nil).List(ctx, ballots.ListBallots{}, nil)
+// Succession describes a network that is about to be replaced by a successor. Commands and pages
+// both use it, so that they apply the same checks and defaults.
+type Succession struct {
+	Old *ledger.Genesis
+	// Predecessor names the old network and its current digest, for the new genesis document.
+	Predecessor ledger.Predecessor
+	// Unfinished lists the ballots that are open, or closed but not yet decrypted.
+	Unfinished []ballots.ListedBallot
+}
+
+// ReadSuccession describes the network in a data directory.
+func ReadSuccession(ctx context.Context, o Options) (_ *Succession, err error) {
+	n, err := OpenForReading(ctx, o)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	var open []string
-	for _, b := range all {
-		if b.Official && (b.Phase == election.PhaseOpen || b.Phase == election.PhaseClosing || b.Hidden) {
-			open = append(open, b.Title)
+	defer func() { err = errors.Join(err, n.Close()) }()
+	return n.succession(ctx, n.Elections(nil))
+}
+
+func (n *Node) succession(ctx context.Context, e ballots.Reader) (*Succession, error) {
+	all, err := e.List(ctx, ballots.ListBallots{}, nil)
+	if err != nil {
+		return nil, err
+	}
+	held := n.Holding()
+	return &Succession{
+		Old:         n.Genesis(),
+		Predecessor: ledger.Predecessor{Network: held.Network, Digest: held.Digest},
+		Unfinished: slices.DeleteFunc(all, func(b ballots.ListedBallot) bool {
+			// A ballot that never opened has no votes to lose.
+			return !b.Official || b.Phase == election.PhaseDefined || b.Phase == election.PhaseClosed && !b.Hidden
+		}),
+	}, nil
+}
+
+// Inherit makes doc the successor of the old network, with the same rules for records. Private
+// kinds are only ever added to, because a published record cannot be taken back.
+func (s *Succession) Inherit(doc *ledger.GenesisDoc) {
+	doc.Predecessor = &s.Predecessor
+	doc.Strength, doc.KindStrength = s.Old.Strength, maps.Clone(s.Old.KindStrength)
+	doc.MaxHops, doc.MaxRecord = s.Old.MaxHops, s.Old.MaxRecord
+	kinds := slices.Concat(doc.PrivateKinds, s.Old.PrivateKinds)
+	slices.Sort(kinds)
+	doc.PrivateKinds = slices.Compact(kinds)
+}
+
+// CheckBallots refuses the successor doc, founded by own, if a registrar that stays has an unfinished
+// ballot. The ballots of a registrar that leaves do not count: it may be lost, and nobody else can
+// close them.
+func (s *Succession) CheckBallots(own ledger.Origin, doc *ledger.GenesisDoc) error {
+	var titles []string
+	for _, b := range s.Unfinished {
+		if b.Registrar == own || slices.Contains(doc.Members, b.Registrar) || slices.Contains(doc.Cosigners, b.Registrar) {
+			titles = append(titles, b.Title)
 		}
 	}
-	if len(open) == 0 {
+	if len(titles) == 0 {
 		return nil
 	}
-	return problem.New(problem.ClassFailure, "ballots-open", "not closed and counted yet: "+strings.Join(open, ", "),
-		"close these ballots first: nobody can vote in a network that has ended")
+	return problem.Refuse(problem.ClassFailure, "ballots-open",
+		"close and count them first, because nobody can vote in a network that has ended; or abandon them",
+		"these ballots are not closed and counted yet: %s", strings.Join(titles, ", ")).Try(problem.GiveOption, "force")
+}
+
+// Warnings lists the losses that come with the successor doc.
+func (s *Succession) Warnings(doc *ledger.GenesisDoc) []string {
+	var all []string
+	for _, b := range s.Unfinished {
+		all = append(all, fmt.Sprintf("the ballot %q is unfinished, and can never be completed once the network ends", b.Title))
+	}
+	for _, kind := range s.Old.PrivateKinds {
+		if !slices.Contains(doc.PrivateKinds, kind) {
+			all = append(all, fmt.Sprintf("records of kind %q are private in the old network, but the new one publishes them", kind))
+		}
+	}
+	return all
 }

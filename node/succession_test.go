@@ -60,7 +60,7 @@ func TestSucceed(t *testing.T) {
 	must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(home) })
 	board, next := filepath.Join(home, "a"), filepath.Join(home, "b")
-	old, _, err := FoundNetwork(t.Context(), board, ledger.GenesisDoc{Name: "Relief 2026", Strength: 1, Parties: ledger.Parties{{}: "Board"}})
+	old, _, err := FoundNetwork(t.Context(), board, ledger.GenesisDoc{Name: "Relief 2026", Strength: 1, PrivateKinds: []string{"patient"}, Parties: ledger.Parties{{}: "Board"}})
 	must(t, err)
 	putNote(t, board)
 	_, err = FoundMadeUp(t.Context(), next)
@@ -75,7 +75,7 @@ func TestSucceed(t *testing.T) {
 	must(t, b.founding.Answer(t.Context(), i, "Nadia"))
 	must(t, b.founding.Compared(true))
 	must(t, a.founding.Confirm(guest.ID(), b.founding.State().Joining.Phrase))
-	must(t, a.found(t.Context()))
+	must(t, a.found(t.Context(), false))
 	a.again(t)
 	b.again(t) // in the new network
 	b.again(t) // with the ledger of before
@@ -83,6 +83,9 @@ func TestSucceed(t *testing.T) {
 		g := one.node.Genesis()
 		if g.Name != "Relief 2027" || g.Predecessor == nil || *g.Predecessor != (ledger.Predecessor{Network: old.Network(), Digest: held.Digest}) {
 			t.Errorf("it is in %q, which succeeds %v", g.Name, g.Predecessor)
+		}
+		if g.Strength != 1 || !g.IsPrivate("patient") {
+			t.Errorf("the successor has strength %d and private kinds %q", g.Strength, g.PrivateKinds)
 		}
 		if len(one.earlier) != 1 || one.earlier[0].Holding().Digest != held.Digest {
 			t.Fatalf("it has the ledgers of %d earlier networks", len(one.earlier))

@@ -108,9 +108,14 @@ func (n consoleNode) Restore(ctx context.Context, from string, alone bool, unloc
 
 func (n consoleNode) Founding() *founding.Service            { return n.r.founding }
 func (n consoleNode) Vacant() bool                           { return n.r.vacant() }
-func (n consoleNode) Found(ctx context.Context) error        { return n.r.found(ctx) }
 func (n consoleNode) FoundAlone(network, party string) error { return n.r.foundAlone(network, party) }
 func (n consoleNode) Restart()                               { n.r.restart() }
+
+func (n consoleNode) Found(ctx context.Context, force bool) error { return n.r.found(ctx, force) }
+
+func (n consoleNode) FoundingWarnings(ctx context.Context) ([]string, error) {
+	return n.r.foundingWarnings(ctx)
+}
 
 func (n consoleNode) CastingPage() string {
 	_, _, cast := n.r.pages.addresses()

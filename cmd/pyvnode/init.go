@@ -120,4 +120,4 @@ func (a *app) dataFlag() string {
 }
 
 // foundingFlags are the names of the flags that founding.addFlags adds.
-var foundingFlags = []string{"name", "party", "open", "origin-bits", "member", "strength", "private-kind", "cosigner", "quorum", "no-cosigners", "successor-of"}
+var foundingFlags = []string{"name", "party", "open", "origin-bits", "member", "strength", "private-kind", "cosigner", "quorum", "no-cosigners", "successor-of", "force"}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -12,7 +11,6 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node"
-	"pyvnode/node/records"
 )
 
 // networkFlags say what a new network is to be like.
@@ -23,6 +21,7 @@ type networkFlags struct {
 	cosigners   []string
 	noCosigners bool
 	successorOf string
+	force       bool
 }
 
 func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
@@ -36,6 +35,7 @@ func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
 	flags.IntVar(&f.doc.Quorum, "quorum", 0, "how many cosigners confirm an entry (default: the fewest that are safe while fewer than a third lie)")
 	flags.BoolVar(&f.noCosigners, "no-cosigners", false, "have nobody vouch for the entries of others")
 	flags.StringVar(&f.successorOf, "successor-of", "", "network that the new one succeeds: its data directory, or NETWORK:DIGEST")
+	flags.BoolVar(&f.force, "force", false, "with --successor-of: do not ask, and abandon the old network's unfinished ballots")
 	flags.IntVar(&f.doc.Strength, "strength", f.doc.Strength, "proof of work that each record needs, in zero hex digits")
 	flags.StringArrayVar(&f.doc.PrivateKinds, "private-kind", f.doc.PrivateKinds, "kind of records that must never be published; repeat for more")
 }
@@ -66,7 +66,7 @@ func (a *app) foundNetwork(cmd *cobra.Command, f *networkFlags) error {
 		f.doc.Cosigners = []ledger.Origin{}
 	}
 	if f.successorOf != "" {
-		if f.doc.Predecessor, err = a.predecessor(cmd.Context(), f.successorOf); err != nil {
+		if proceed, err := a.planSuccessor(cmd, f); err != nil || !proceed {
 			return err
 		}
 	}
@@ -103,31 +103,6 @@ func cutLast(text, separator string) (before, after string, found bool) {
 	return "", text, false
 }
 
-// predecessor reads the value of --successor-of.
-func (a *app) predecessor(ctx context.Context, text string) (*ledger.Predecessor, error) {
-	network, digest, _ := strings.Cut(text, ":")
-	if n, err := ledger.ParseHash(network); err == nil {
-		d, err := ledger.ParseHash(digest)
-		if err != nil {
-			return nil, terminal.UsageError(fmt.Sprintf("--successor-of: %v", err), successorHint)
-		}
-		return &ledger.Predecessor{Network: n, Digest: d}, nil
-	}
-	o := a.options()
-	o.Data = text
-	old, err := node.OpenForReading(ctx, o)
-	if errors.As(err, new(*records.NoLedgerError)) {
-		return nil, terminal.UsageError(fmt.Sprintf("--successor-of: %v", err), successorHint)
-	}
-	if err != nil {
-		return nil, err
-	}
-	holding := old.Holding()
-	return &ledger.Predecessor{Network: holding.Network, Digest: holding.Digest}, old.Close()
-}
-
-const successorHint = "name a data directory of the network that came before, or NETWORK:DIGEST: its hash and last digest, which \"pyvnode frontier\" prints there"
-
 func newNetworkCreateCmd(a *app) *cobra.Command {
 	var f networkFlags
 	cmd := &cobra.Command{
@@ -138,7 +113,11 @@ func newNetworkCreateCmd(a *app) *cobra.Command {
 
 Cosigners vouch for the entries of others: what a quorum of them has seen stays in the ledger, whatever its own node
 does later. By default all members are cosigners, if there are several; --cosigner names them one by one, in an open
-network too. The command prints how many of them may lie, and how many may be offline.`,
+network too. The command prints how many of them may lie, and how many may be offline.
+
+With --successor-of, the new network replaces an old one and inherits its private kinds and proof-of-work strength. The
+command refuses while a registrar that stays has an open or uncounted ballot, and on a terminal it asks first. --force
+skips both.`,
 		Example: `  pyvnode network create --name "City election 2026" --party "Electoral office" --member "Oak Party=12D3KooW..."
   pyvnode network create --name forum --open --cosigner 12D3KooW... --cosigner 12D3KooW... --quorum 2`,
 		Args: terminal.Arguments(cobra.NoArgs),

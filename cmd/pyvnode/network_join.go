@@ -56,6 +56,15 @@ func (a *app) joinNetwork(cmd *cobra.Command, j joinFlags) error {
 	if err != nil {
 		return err
 	}
+	ended, err := a.localSuccession(cmd.Context(), g.Predecessor)
+	if err != nil {
+		return err
+	}
+	if ended != nil {
+		if proceed, err := a.confirmSuccession(cmd.Context(), ended, &g.GenesisDoc, false); err != nil || !proceed {
+			return err
+		}
+	}
 	own, err := node.JoinNetwork(cmd.Context(), a.cfg.Data(), g, j.peers...)
 	if err != nil {
 		return err
@@ -80,7 +89,10 @@ hex digits, which "pyvnode network show" prints on every node: have somebody you
 which you know only the address could send any document; --trust-peer accepts it.
 
 Each PEER is the address of a node of that network, as that node prints it when it starts. They are added, with the one
-of --from, to the list of peers to which this node connects when it runs.`,
+of --from, to the list of peers to which this node connects when it runs.
+
+If the network succeeds the one in the data directory, the old ledger is moved to earlier/. On a terminal the command
+asks first.`,
 		Example: `  pyvnode network join genesis.json /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW...
   pyvnode network join --from /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW... --network dcd60b6d335c759f...`,
 		Args: cobra.ArbitraryArgs,

@@ -73,8 +73,11 @@ type Node interface {
 	// Vacant reports whether nobody has chosen the node's network, nor written in it.
 	Vacant() bool
 	// Found founds the network that was planned, and FoundAlone one of this node only. Both have the node start again.
-	Found(context.Context) error
+	// With force, Found abandons the unfinished ballots of the network that ends.
+	Found(ctx context.Context, force bool) error
 	FoundAlone(network, party string) error
+	// FoundingWarnings lists what would be lost by founding the planned network.
+	FoundingWarnings(context.Context) ([]string, error)
 	// BackUp makes a backup in a directory, whose secrets are for some recipients. Restore has a backup take the place of a
 	// node that is vacant; alone says that nobody else has its ledger.
 	BackUp(ctx context.Context, dir string, to []age.Recipient, p problem.Progress) (*backup.Manifest, error)

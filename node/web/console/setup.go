@@ -376,9 +376,18 @@ func (c *console) foundPlanned(x *web.Exchange) error {
 		} else if len(names) == 3 {
 			changes = append(changes, x.Text("setup.found-three"))
 		}
-		return c.showStep(x, stepData{Do: "setup.found", Of: x.Text("setup.title"), Back: "/setup", Changes: changes})
+		step := stepData{Do: "setup.found", Of: x.Text("setup.title"), Back: "/setup", Changes: changes}
+		var err error
+		if step.Warnings, err = c.Node.FoundingWarnings(x.Context()); err != nil {
+			return c.showSetupProblem(x, err)
+		}
+		if len(step.Warnings) > 0 { // the page makes the user tick a box to accept them
+			step.Fields = []field{{"force", "yes"}}
+		}
+		return c.showStep(x, step)
 	}
-	if err := c.withJournal(x, "network created", plan.Network, "", func() error { return c.Node.Found(x.Context()) }); err != nil {
+	force := x.PostFormValue("force") != ""
+	if err := c.withJournal(x, "network created", plan.Network, "", func() error { return c.Node.Found(x.Context(), force) }); err != nil {
 		return c.showSetupProblem(x, err)
 	}
 	return x.Redirect("/")

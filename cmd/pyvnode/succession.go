@@ -1,0 +1,107 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/node"
+	"pyvnode/node/records"
+)
+
+// planSuccessor makes f.doc the successor of the network that --successor-of names, and reports
+// whether to go ahead.
+func (a *app) planSuccessor(cmd *cobra.Command, f *networkFlags) (proceed bool, err error) {
+	ctx := cmd.Context()
+	named, s, err := a.readPredecessor(ctx, f.successorOf)
+	if err != nil {
+		return false, err
+	}
+	if s == nil {
+		f.doc.Predecessor = named
+		a.Talk("The old ledger is not in this data directory, so its ballots cannot be checked and its rules are not inherited. " +
+			"Repeat its --private-kind and --strength.")
+		return true, nil
+	}
+	strength := f.doc.Strength
+	s.Inherit(&f.doc)
+	if f.doc.Predecessor = named; cmd.Flags().Changed("strength") {
+		f.doc.Strength = strength
+	}
+	if !f.force {
+		var own ledger.Origin // zero without a key: a new node is nobody's registrar
+		if key, err := node.ReadIdentity(a.cfg.Data()); err == nil {
+			own = ledger.OriginOf(key)
+		}
+		if err := s.CheckBallots(own, &f.doc); err != nil {
+			return false, err
+		}
+	}
+	return a.confirmSuccession(ctx, s, &f.doc, f.force)
+}
+
+// readPredecessor parses the value of --successor-of. The succession is nil if the old ledger is
+// not at hand.
+func (a *app) readPredecessor(ctx context.Context, text string) (*ledger.Predecessor, *node.Succession, error) {
+	usage := func(err error) error {
+		return terminal.UsageError(fmt.Sprintf("--successor-of: %v", err),
+			`give the old network's data directory, or NETWORK:DIGEST as "pyvnode frontier" prints them there`)
+	}
+	network, digest, _ := strings.Cut(text, ":")
+	if n, err := ledger.ParseHash(network); err == nil {
+		d, err := ledger.ParseHash(digest)
+		if err != nil {
+			return nil, nil, usage(err)
+		}
+		named := &ledger.Predecessor{Network: n, Digest: d}
+		s, err := a.localSuccession(ctx, named)
+		return named, s, err
+	}
+	o := a.options()
+	o.Data = text
+	s, err := node.ReadSuccession(ctx, o)
+	if errors.As(err, new(*records.NoLedgerError)) {
+		err = usage(err)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	return &s.Predecessor, s, nil
+}
+
+// localSuccession describes the network in the data directory if it is the named predecessor, and
+// returns nil otherwise.
+func (a *app) localSuccession(ctx context.Context, named *ledger.Predecessor) (*node.Succession, error) {
+	g, err := records.OwnGenesis(a.cfg.Data())
+	if err != nil || named == nil || g.Network() != named.Network {
+		return nil, nil
+	}
+	s, err := node.ReadSuccession(ctx, a.options())
+	if err != nil && ctx.Err() == nil {
+		// A damaged ledger is one reason to start a successor, so it must not prevent one.
+		a.Talk("The old ledger cannot be read, so its ballots are not checked: %v", err)
+		return &node.Succession{Old: g, Predecessor: *named}, nil
+	}
+	return s, err
+}
+
+// confirmSuccession names the network that ends and, on a terminal, asks whether to go ahead.
+func (a *app) confirmSuccession(ctx context.Context, s *node.Succession, next *ledger.GenesisDoc, force bool) (bool, error) {
+	a.Talk("This ends the network %q (%s).", s.Old.Name, s.Old.Network().Short())
+	for _, warning := range s.Warnings(next) {
+		a.Talk("Warning: %s.", warning)
+	}
+	if force || a.JSON() || !terminal.IsTerminal(a.Stdin) || !terminal.IsTerminal(a.Stderr) {
+		return true, nil
+	}
+	sure, err := a.Asker().Yes(ctx, fmt.Sprintf("End %q for good?", s.Old.Name))
+	if err == nil && !sure {
+		a.Talk("Nothing was changed.")
+	}
+	return sure, err
+}
