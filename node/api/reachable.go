@@ -1,0 +1,334 @@
+package api
+
+import (
+	"pyvnode/ledger/book/livebook"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/election/livetally"
+	"pyvnode/ledger/election/ranked"
+	"pyvnode/ledger/sealed"
+	"pyvnode/ledger/sealed/ceremony"
+	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/raw"
+	"pyvnode/legacy/chainfile"
+	"pyvnode/legacy/dataroot"
+	"pyvnode/legacy/wire"
+	"pyvnode/node/access/authority"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
+	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/cards"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/ballots/roll"
+	"pyvnode/node/books"
+	"pyvnode/node/books/bank"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/original"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+	"pyvnode/node/text/locale"
+	"pyvnode/node/text/paper"
+	"pyvnode/node/text/sheet"
+	"pyvnode/node/vault"
+	"pyvnode/node/web/published"
+	"pyvnode/p2p"
+)
+
+// The types in this file appear in the signatures, fields and methods of those in api.go. The aliases
+// let callers name them without importing an internal package.
+
+// From package [pyvnode/ledger/book/livebook].
+type (
+	LiveBooks = livebook.Books
+)
+
+// From package [pyvnode/ledger/count/livecount].
+type (
+	EntryStatus     = livecount.Standing
+	LiveLedger      = livecount.Ledger
+	SilentCosigner  = livecount.Silent
+	VouchingAhead   = livecount.Ahead
+	VouchingAlarm   = livecount.Alarm
+	VouchingOptions = livecount.Options
+	VouchingSince   = livecount.Since
+)
+
+// From package [pyvnode/ledger/election/livetally].
+type (
+	AwaitedStep         = livetally.Awaited
+	BallotAuthenticity  = livetally.Standing
+	BallotProgress      = livetally.Course
+	DeskProgress        = livetally.DeskCourse
+	LiveBallot          = livetally.Ballot
+	LiveElectionOptions = livetally.Options
+	LiveElections       = livetally.Elections
+	LiveMovedEnd        = livetally.MovedEnd
+	SignatureCache      = livetally.Checked
+	VoteSafety          = livetally.Safety
+)
+
+// From package [pyvnode/ledger/election/ranked].
+type (
+	RankedAction = ranked.Action
+	RankedBallot = ranked.Ballot
+	RankedRule   = ranked.Rule
+)
+
+// From package [pyvnode/ledger/sealed].
+type (
+	SealedArchive         = sealed.Archive
+	SealedCeremony        = sealed.Ceremony
+	SealedComplaint       = sealed.Complaint
+	SealedDeal            = sealed.Deal
+	SealedElection        = sealed.Election
+	SealedKey             = sealed.Key
+	SealedOffer           = sealed.Offer
+	SealedOpening         = sealed.Opening
+	SealedPoint           = sealed.Point
+	SealedProof           = sealed.Proof
+	SealedQuestion        = sealed.Question
+	SealedScalar          = sealed.Scalar
+	SealedShare           = sealed.Share
+	SealedSignedMessage   = sealed.SignedMessage
+	SealedSum             = sealed.Sum
+	SealedTotals          = sealed.Totals
+	SealedVerificationKey = sealed.VerificationKey
+	SealedVoter           = sealed.Voter
+)
+
+// From package [pyvnode/ledger/sealed/ceremony].
+type (
+	CeremonyBallot     = ceremony.Ballot
+	CeremonyCountStage = ceremony.CountStage
+	CeremonyCountState = ceremony.CountState
+	CeremonyHeld       = ceremony.Held
+	CeremonyKeyState   = ceremony.KeyState
+	CeremonyProblem    = ceremony.Problem
+	CeremonyRecord     = ceremony.Record
+	CeremonyStage      = ceremony.Stage
+	CeremonyStatement  = ceremony.Statement
+)
+
+// From package [pyvnode/ledger/store].
+type (
+	Datastore           = store.Datastore
+	DoubleCitationError = store.DoubleCitationError
+	Store               = store.Store
+	StoreAck            = store.Ack
+	StoreAppended       = store.Appended
+	StoreCommit         = store.Commit
+	StoreDiskStats      = store.DiskStats
+	StoreHeld           = store.Held
+	StoreHeldEntry      = store.HeldEntry
+	StoreLogInfo        = store.LogInfo
+	StoreMerge          = store.Merge
+	StoreOptions        = store.Options
+	StoreOwnLog         = store.OwnLog
+	StorePending        = store.Pending
+	StorePipeline       = store.Pipeline
+	StorePrepared       = store.Prepared
+	StoreRecovery       = store.Recovery
+	StoreRef            = store.Ref
+	StoreResult         = store.Result
+	StoreSignatures     = store.Signatures
+	StoreSnapshot       = store.Snapshot
+	StoreSoundness      = store.Soundness
+	StoreSpace          = store.Space
+	StoreTimeSpan       = store.TimeSpan
+	StoreTimed          = store.Timed
+	StoreWatermark      = store.Watermark
+	StoredEntry         = store.Stored
+)
+
+// From package [pyvnode/ledger/store/raw].
+type (
+	StorePair = raw.Pair
+)
+
+// From package [pyvnode/legacy/chainfile].
+type (
+	ChainFileWriter = chainfile.Writer
+)
+
+// From package [pyvnode/legacy/dataroot].
+type (
+	DataRootBuilder      = dataroot.Builder
+	DataRootChainBuilder = dataroot.ChainBuilder
+	DataRootFinding      = dataroot.Finding
+	DataRootReason       = dataroot.Reason
+	DataRootSecret       = dataroot.Secret
+	DataRootUser         = dataroot.User
+)
+
+// From package [pyvnode/legacy/wire].
+type (
+	WireKeyID      = wire.KeyID
+	WirePrivateKey = wire.PrivateKey
+	WirePublicKey  = wire.PublicKey
+)
+
+// From package [pyvnode/node/access/authority].
+type (
+	Author = authority.Author
+)
+
+// From package [pyvnode/node/access/journal].
+type (
+	Journal      = journal.Journal
+	JournalEntry = journal.Entry
+	JournalQuery = journal.Query
+	JournalWay   = journal.Way
+)
+
+// From package [pyvnode/node/access/users].
+type (
+	FirstUser      = users.First
+	ImportedUser   = users.Imported
+	User           = users.User
+	UserAccounts   = users.Accounts
+	UserEnrolment  = users.Enrolment
+	UserFlags      = users.Flags
+	UserLegacyHash = users.LegacyHash
+	UserRoles      = users.Roles
+	UserRule       = users.Rule
+	UserToken      = users.Token
+)
+
+// From package [pyvnode/node/ballots].
+type (
+	BallotAmendment  = ballots.Amendment
+	BallotChange     = ballots.Change
+	BallotChangeKind = ballots.Changed
+	BallotMovedEnd   = ballots.MovedEnd
+	TrusteeState     = ballots.TrusteeState
+)
+
+// From package [pyvnode/node/ballots/cards].
+type (
+	CardAbout    = cards.About
+	CardParty    = cards.Party
+	CardQuestion = cards.Question
+	CardReminder = cards.Reminder
+	CardVoter    = cards.Voter
+	Slip         = cards.SlipOf
+)
+
+// From package [pyvnode/node/ballots/registry].
+type (
+	MovedVoters = registry.Moved
+	Proxies     = registry.Proxies
+	Proxy       = registry.Proxy
+	Reminders   = registry.Reminders
+	VoterMove   = registry.Moving
+)
+
+// From package [pyvnode/node/ballots/roll].
+type (
+	RollColumn        = roll.Column
+	RollFinding       = roll.Finding
+	RollFindingReason = roll.FindingReason
+	RollOptions       = roll.Options
+	RollWeighing      = roll.Weighing
+)
+
+// From package [pyvnode/node/books].
+type (
+	BatchedAct  = books.BatchedAct
+	BookForward = books.BookForward
+)
+
+// From package [pyvnode/node/books/bank].
+type (
+	BankColumn  = bank.Column
+	BankLine    = bank.Line
+	BankMapping = bank.Mapping
+)
+
+// From package [pyvnode/node/books/treasury].
+type (
+	TreasuryAnswer       = treasury.Answer
+	TreasuryComparedHeld = treasury.ComparedHeld
+	TreasuryDonors       = treasury.Donors
+	TreasuryGiftOf       = treasury.GiftOf
+	TreasuryHeldOff      = treasury.HeldOff
+	TreasuryLineSum      = treasury.LineSum
+	TreasuryRule         = treasury.Rule
+	TreasuryRules        = treasury.Rules
+)
+
+// From package [pyvnode/node/original].
+type (
+	OriginalAdmin         = original.Admin
+	OriginalExportOptions = original.ExportOptions
+	OriginalExported      = original.Exported
+)
+
+// From package [pyvnode/node/problem].
+type (
+	ProblemCommands = problem.Commands
+	ProblemOption   = problem.Option
+	ProblemOptions  = problem.Options
+	Task            = problem.Task
+	ToDo            = problem.ToDo
+)
+
+// From package [pyvnode/node/records].
+type (
+	RecordWriter = records.Writer
+)
+
+// From package [pyvnode/node/records/intake].
+type (
+	Privacy = intake.Privacy
+)
+
+// From package [pyvnode/node/text/locale].
+type (
+	LocaleFormat = locale.Format
+)
+
+// From package [pyvnode/node/text/paper].
+type (
+	PaperExact   = paper.Exact
+	PaperHead    = paper.Head
+	PaperPage    = paper.Page
+	PaperWords   = paper.Words
+	PaperWritten = paper.Written
+)
+
+// From package [pyvnode/node/text/sheet].
+type (
+	DateOrder = sheet.DateOrder
+)
+
+// From package [pyvnode/node/vault].
+type (
+	StoredVaultEntry = vault.Entry
+	Vault            = vault.Vault
+	VaultDeriver     = vault.Deriver
+	VaultEntered     = vault.Entered
+	VaultField       = vault.Field
+	VaultKey         = vault.Key
+	VaultPerson      = vault.Person
+	VaultRevelation  = vault.Revelation
+	VaultSalt        = vault.Salt
+)
+
+// From package [pyvnode/node/web/published].
+type (
+	BookMonth   = published.BookMonth
+	BookMonths  = published.BookMonths
+	TurnoutPart = published.TurnoutPart
+)
+
+// From package [pyvnode/p2p].
+type (
+	NetworkOverview = p2p.Overview
+	OfflinePeer     = p2p.Away
+	PeerArrivals    = p2p.Came
+	PeerInfo        = p2p.PeerInfo
+	PeerUpgrade     = p2p.Upgrade
+	ReceivedEntries = p2p.Received
+	SigningState    = p2p.SigningState
+	SyncProgress    = p2p.Progress
+)
