@@ -25,6 +25,7 @@
 //	host.go, discovery.go         the libp2p host and peer discovery; reach.go tracks failed dials
 //	admission.go                  connection limits and eviction
 //	parties.go                    exchanging party addresses and detecting offline parties
+//	rules.go                      the counting rules that each party supports
 //	gossip.go, link.go            the two push paths; score.go tunes GossipSub
 //	intake.go                     validating pushed entries; limiter.go and parked.go support it
 //	neighbour.go                  the sync loop for one peer; session.go is the client side of a stream
