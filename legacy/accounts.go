@@ -79,16 +79,16 @@ var (
 	ErrBadPassword = errors.New("wrong password")
 	ErrDisabled    = errors.New("the user is disabled")
 	ErrAddress     = errors.New("the user may not log in from this address")
-	ErrHasInitial  = errors.New("there are users already")
-	ErrUserExists  = errors.New("there is such a user already")
-	ErrUserName    = errors.New("not a name for a user")
-	ErrPassword    = errors.New("not a usable password")
-	ErrInitialUser = errors.New("the initial user stays")
+	ErrHasInitial  = errors.New("users already exist")
+	ErrUserExists  = errors.New("the user already exists")
+	ErrUserName    = errors.New("invalid user name")
+	ErrPassword    = errors.New("invalid password")
+	ErrInitialUser = errors.New("the initial user cannot be deleted or disabled")
 	ErrBadCode     = errors.New("wrong code")
 
-	ErrLastAdministrator = errors.New("the only administrator stays")
+	ErrLastAdministrator = errors.New("the only administrator cannot be deleted or disabled")
 	ErrNotEnrolled       = errors.New("the user has no second factor")
-	ErrAlreadyShown      = errors.New("the secret was shown before")
+	ErrAlreadyShown      = errors.New("the secret has already been shown")
 )
 
 // LimitedError reports that a user is locked out after too many failed attempts.

@@ -22,7 +22,7 @@ import (
 
 // ErrConflictingItem is returned when an [Adopter] finds different content at the destination. The
 // existing content is kept.
-var ErrOther = errors.New("there is another one already, which stays")
+var ErrOther = errors.New("a different one already exists and is kept")
 
 // An Adopter imports an original server's site ID, keys, hosts and user files into an adapter
 // directory. It never overwrites anything: its methods return false if an identical item exists and
@@ -71,7 +71,7 @@ func (a *Adopter) SiteID(id uuid.UUID) (taken bool, err error) {
 		return false, err
 	}
 	if s.id != id.String() {
-		return false, fmt.Errorf("%w: %s; to take this one over, stop the node, delete %s and import again", ErrOther, s.id, filepath.Join(a.dir, siteFile))
+		return false, fmt.Errorf("%w: %s; to import this one, stop the node, delete %s and import again", ErrOther, s.id, filepath.Join(a.dir, siteFile))
 	}
 	return false, nil
 }
@@ -79,7 +79,7 @@ func (a *Adopter) SiteID(id uuid.UUID) (taken bool, err error) {
 // Key imports a key pair. name is the base name of its files, without extension.
 func (a *Adopter) Key(name string, k *wire.PrivateKey) (taken bool, err error) {
 	if name == "" || strings.ContainsAny(name, `/\`) || !fs.ValidPath(name) || len(name) > maxPathPart {
-		return false, fmt.Errorf("%.64q is no name of a key", name)
+		return false, fmt.Errorf("invalid key name %.64q", name)
 	}
 	names, err := keyNames(a.dir)
 	if err != nil {
@@ -132,7 +132,7 @@ func (a *Adopter) Host(host string) (taken bool, err error) {
 // the file.
 func (a *Adopter) Fits(size int64) error {
 	if limit := a.homes.limits.FileSize; size > limit {
-		return fmt.Errorf("it has %d bytes, and users' files have at most %d", size, limit)
+		return fmt.Errorf("file size of %d bytes exceeds the limit of %d", size, limit)
 	}
 	return nil
 }
@@ -203,7 +203,7 @@ func checkFileName(name string) error {
 		strings.ContainsFunc(name, unicode.IsControl) ||
 		slices.ContainsFunc(parts, func(part string) bool { return len(part) > maxPathPart })
 	if bad {
-		return fmt.Errorf("%.64q is no name that a client can give", name)
+		return fmt.Errorf("file name %.64q cannot be used by clients", name)
 	}
 	return nil
 }

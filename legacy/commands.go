@@ -148,7 +148,7 @@ func (s *session) handle(ctx context.Context, message record.Value) (r reply) {
 	}
 	defer func() {
 		if cause := recover(); cause != nil {
-			s.log.Error("a command ended in a panic; the connection goes on", "command", in.name, "panic", cause, "stack", string(debug.Stack()))
+			s.log.Error("command panicked; the connection stays open", "command", in.name, "panic", cause, "stack", string(debug.Stack()))
 			r = failed(internalError)
 		}
 	}()
@@ -192,7 +192,7 @@ func (s *session) refresh(ctx context.Context) error {
 	}
 	account, err := s.same(ctx)
 	if errors.Is(err, ErrNoUser) {
-		s.log.Info("logged out, because the user was changed", "user", s.account.Name)
+		s.log.Info("logged out because the account changed", "user", s.account.Name)
 		s.forget()
 		return nil
 	}

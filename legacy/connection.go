@@ -39,11 +39,11 @@ func (s *Server) newConnection(conn net.Conn, from netip.Addr) *connection {
 // Reasons for closing a connection.
 var (
 	errIdle    = errors.New("idle for too long")
-	errStopped = errors.New("the server stops")
-	errEnd     = errors.New("it quit")
+	errStopped = errors.New("the server is stopping")
+	errEnd     = errors.New("the client quit")
 	errFailed  = errors.New("too many failed attempts")
-	errZero    = errors.New("it sent an empty frame")
-	errClosed  = errors.New("it closed the connection")
+	errZero    = errors.New("the client sent an empty frame")
+	errClosed  = errors.New("the client closed the connection")
 )
 
 // errMessage is wrapped by errors for frames that cannot be decoded.
@@ -184,7 +184,7 @@ func (c *connection) send(value record.Value) error {
 		payload, err = c.encode(tooLong().value)
 	}
 	if err != nil { // unpackable value: a bug in this package or its caller
-		c.session.log.Error("a reply cannot be encoded", "error", err)
+		c.session.log.Error("cannot encode reply", "error", err)
 		if payload, err = c.encode(failed(internalError).value); err != nil {
 			return err
 		}

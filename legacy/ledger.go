@@ -53,10 +53,10 @@ var (
 	// ErrNotFound indicates that there is no such record.
 	ErrNotFound = errors.New("no such record")
 	// ErrDuplicate indicates that the record is already stored.
-	ErrDuplicate = errors.New("the record is held already")
+	ErrDuplicate = errors.New("the record is already stored")
 	// ErrConflict indicates that a record with the same kind and header but different content is
 	// stored.
-	ErrConflict = errors.New("another record with this header is held")
+	ErrConflict = errors.New("a different record with this header is already stored")
 )
 
 // RefusedError explains to the client why the ledger rejected a record. The reason must not contain

@@ -27,7 +27,7 @@ func (s *session) uini(ctx context.Context, in request) reply {
 	case err != nil:
 		return s.accountError(err, in, name)
 	}
-	s.log.Info("initial user made", "user", name)
+	s.log.Info("initial user created", "user", name)
 	return ok("Added initial user", name)
 }
 

@@ -155,7 +155,7 @@ func TestVisitsAreLogged(t *testing.T) {
 		`msg="second factor" connection=2 from=127.0.0.1 user=bob`,
 		`msg="password changed" connection=2 from=127.0.0.1 user=bob`,
 		`msg=logout connection=2 from=127.0.0.1 user=bob`,
-		`msg="client left" connection=2 from=127.0.0.1 user=bob reason="it quit"`,
+		`msg="client left" connection=2 from=127.0.0.1 user=bob reason="the client quit"`,
 	} {
 		if !strings.Contains(said, want) {
 			t.Errorf("not said: %s", want)

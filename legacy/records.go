@@ -132,7 +132,7 @@ func (s *session) position(ctx context.Context, kind string, header record.Value
 	}
 	n, err := s.server.ledger.Position(ctx, kind, id)
 	if err != nil && !errors.Is(err, ErrNotFound) {
-		s.log.Error("the position of a record was not found", "kind", kind, "error", err)
+		s.log.Error("cannot look up the position of a record", "kind", kind, "error", err)
 	}
 	return int(n)
 }
@@ -455,7 +455,7 @@ func (s *session) rcheck(ctx context.Context, in request) reply {
 		total++
 	}
 	if faults > 0 {
-		s.log.Error("the check of a kind found damaged records", "kind", kind, "check", string(what), "faults", faults, "records", total)
+		s.log.Error("rcheck found damaged records", "kind", kind, "check", string(what), "faults", faults, "records", total)
 		return refuse(bad, faults, "errors", what, total, "total")
 	}
 	return ok("No errors.", what, total, "total")

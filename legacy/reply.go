@@ -59,5 +59,5 @@ func value(v any) record.Value {
 		}
 		return l
 	}
-	panic("legacy: a reply of a type that the protocol does not have") // a bug in this package
+	panic("legacy: unsupported value type in reply") // a bug in this package
 }

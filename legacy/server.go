@@ -62,7 +62,7 @@ func Start(ctx context.Context, o Options, ledger Ledger, accounts Accounts) (*S
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", o.Address)
 	if err != nil {
 		s.cancel()
-		return nil, fmt.Errorf("the server of the original protocol cannot listen on %s (is another one running?): %w", o.Address, err)
+		return nil, fmt.Errorf("cannot listen on %s for the original protocol (is another server running?): %w", o.Address, err)
 	}
 	s.listen(listener)
 	return s, nil
@@ -88,7 +88,7 @@ func (s *Server) listen(listener net.Listener) {
 func newServer(o Options, ledger Ledger, accounts Accounts) (*Server, error) {
 	o = o.withDefaults()
 	if o.Dir == "" {
-		return nil, errors.New("the server of the original protocol needs a directory for its files")
+		return nil, errors.New("the server for the original protocol requires a directory")
 	}
 	site, err := openSite(o.Dir)
 	if err != nil {
@@ -111,12 +111,12 @@ func newServer(o Options, ledger Ledger, accounts Accounts) (*Server, error) {
 // announce logs the server's address and its security warnings.
 func (s *Server) announce() {
 	s.log.Info("serving the original protocol", "address", s.Addr().String(), "version", Version, "site", s.site.id)
-	s.log.Warn("the encryption of the original protocol is weak: one key stream for all messages of a session, and nothing that tells when they were changed")
+	s.log.Warn("the encryption of the original protocol is weak: all messages of a session share one key stream, and tampering is not detected")
 	if a, isTCP := s.Addr().(*net.TCPAddr); isTCP && !a.IP.IsLoopback() {
-		s.log.Warn("other machines can reach the server of the original protocol; let it listen on loopback and clients come through a tunnel", "address", a.String())
+		s.log.Warn("the original protocol is reachable from other machines; listen on loopback and connect clients through a tunnel", "address", a.String())
 	}
 	if !s.options.Production {
-		s.log.Warn("development mode: rput and rcheck ask for no second factor")
+		s.log.Warn("development mode: rput and rcheck do not require a second factor")
 	}
 }
 
@@ -130,7 +130,7 @@ func (s *Server) Hosts() []string { return s.site.hosts() }
 func (s *Server) AddHost(host string) error {
 	switch {
 	case !dataroot.IsHost(host):
-		return errors.New("that is no host with its port")
+		return errors.New("the host must be given as host:port")
 	case s.options.ReplicationOff:
 		return errors.New("replication is off on this server")
 	}
@@ -179,7 +179,7 @@ func (s *Server) accept() {
 		if err != nil {
 			// Out of file descriptors, or the client disconnected early. Existing connections are
 			// unaffected.
-			s.log.Warn("a connection could not be accepted", "error", err)
+			s.log.Warn("cannot accept connection", "error", err)
 			select {
 			case <-time.After(100 * time.Millisecond):
 			case <-s.stopping:

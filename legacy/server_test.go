@@ -432,7 +432,7 @@ func TestAnnouncement(t *testing.T) {
 		here, anywhere bool
 	}{
 		{"the encryption of the original protocol is weak", true, true},
-		{"other machines can reach", false, true},
+		{"reachable from other machines", false, true},
 		{"development mode", true, false},
 	} {
 		if strings.Contains(loopback, c.words) != c.here || strings.Contains(everywhere, c.words) != c.anywhere {

@@ -83,14 +83,14 @@ func (s *site) readID() error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%s holds no UUID; put back the one that clients know, or delete the file to get a new one", filepath.Join(s.dir, siteFile))
+	return fmt.Errorf("%s contains no UUID; restore the one that clients know, or delete the file to generate a new one", filepath.Join(s.dir, siteFile))
 }
 
 // Errors from changing the host list.
 var (
-	errDuplicateHost = errors.New("the host is in the list already")
+	errDuplicateHost = errors.New("the host is already in the list")
 	errNoHost        = errors.New("the host is not in the list")
-	errManyHosts     = errors.New("the list is full")
+	errManyHosts     = errors.New("the host list is full")
 )
 
 func (s *site) readHosts() error {

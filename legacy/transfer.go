@@ -74,8 +74,8 @@ func (e *uploadError) Unwrap() error { return e.error }
 
 // Upload errors.
 var (
-	errCommandInside = errors.New("a command came in the middle of an upload")
-	errBadPiece      = errors.New("a piece of the upload could not be decoded")
+	errCommandInside = errors.New("command received during an upload")
+	errBadPiece      = errors.New("cannot decode an upload chunk")
 )
 
 // receiveFile reads messages until an empty message or an empty frame. After a failure it drains
@@ -171,7 +171,7 @@ func (c *connection) sendFile(f *os.File, size int64) (whole bool, err error) {
 	for left > 0 {
 		piece := chunk[:min(int64(len(chunk)), left)]
 		if _, err := io.ReadFull(f, piece); err != nil {
-			c.session.log.Error("a file could not be read to its end", "error", err)
+			c.session.log.Error("cannot read the whole file", "error", err)
 			break
 		}
 		left -= int64(len(piece))

@@ -23,7 +23,7 @@ func (s *session) add(ctx context.Context, in request, flags Flags, done string)
 	if err := s.server.accounts.Add(ctx, name, password, flags); err != nil {
 		return s.accountError(err, in, name)
 	}
-	s.log.Info("user made", "user", name, "flags", flags, "by", s.account.Name)
+	s.log.Info("user created", "user", name, "flags", flags, "by", s.account.Name)
 	return ok(done, name)
 }
 

@@ -333,7 +333,7 @@ func TestLegacyRefusals(t *testing.T) {
 	}
 	for _, c := range []struct{ name, dir, kind, want string }{
 		{"a private kind", dir, "voter", `never published`},
-		{"a node that is no member", stranger, "vote", `does not let`},
+		{"a node that is no member", stranger, "vote", `does not allow`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r, address := legacyNode(t, c.dir, func(o *RunOptions) { o.Alone = true })

@@ -116,7 +116,7 @@ func TestWritingNeedsANode(t *testing.T) {
 				if refused := errors.As(err, new(*problem.NeedsNodeError)); refused != (c.asks && !alone) {
 					t.Fatalf("alone %v: %v", alone, err)
 				}
-				if warned := strings.Contains(log.String(), "without asking others"); warned != (c.asks && alone) {
+				if warned := strings.Contains(log.String(), "without checking peers"); warned != (c.asks && alone) {
 					t.Errorf("alone %v: it says %q", alone, &log)
 				}
 				if n == nil {

@@ -39,7 +39,7 @@ func (b *neighbour) fetchPast(s *session, c ledger.Citation) (all store.Result, 
 			return all, err
 		}
 		if len(entries) != run || entries[run-1].Hash != past[0].Hash {
-			return all, fmt.Errorf("%w: a branch that is not what it was before", errFrame)
+			return all, fmt.Errorf("%w: the branch changed between requests", errFrame)
 		}
 		slices.Reverse(entries)
 		result, err := b.n.store.IngestDisputed(b.ctx, entries...)
@@ -80,7 +80,7 @@ func (b *neighbour) disputedPast(s *session, c ledger.Citation) ([]disputedEntry
 		for i, e := range entries {
 			at := e.Citation()
 			if i == 0 && at.Height > c.Height {
-				return nil, fmt.Errorf("%w: entry %d of %v is higher than was said", errFrame, at.Seq, at.Origin)
+				return nil, fmt.Errorf("%w: entry %d of %v exceeds its cited height", errFrame, at.Seq, at.Origin)
 			}
 			if i > 0 && !p.lacks(at) || !p.find(e) {
 				break
@@ -95,7 +95,7 @@ func (b *neighbour) disputedPast(s *session, c ledger.Citation) ([]disputedEntry
 			}
 		}
 		if looks > pastLooks {
-			return nil, fmt.Errorf("entry %d of %v leads to more than %d disputed ones", c.Seq, c.Origin, pastLooks)
+			return nil, fmt.Errorf("entry %d of %v has more than %d disputed ancestors", c.Seq, c.Origin, pastLooks)
 		}
 	}
 	return p.first(), failed
@@ -198,7 +198,7 @@ func (s *session) branch(c ledger.Citation, count int) ([]*ledger.Entry, error) 
 			return nil, bad
 		}
 		if e.Hash != c.Hash || e.Header.Origin != c.Origin || e.Header.Seq != c.Seq {
-			return nil, fmt.Errorf("%w: another entry than was asked for", errFrame)
+			return nil, fmt.Errorf("%w: wrong entry in response", errFrame)
 		}
 		entries = append(entries, e)
 		if before, ok := predecessor(e); ok {

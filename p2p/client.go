@@ -120,7 +120,7 @@ func (c *Client) Entries(ctx context.Context, o ledger.Origin, from, to uint64) 
 					break
 				}
 				if e.Header.Origin != o || e.Header.Seq != seq+n {
-					failed = fmt.Errorf("%w: not the entry that was asked for", errFrame)
+					failed = fmt.Errorf("%w: wrong entry in response", errFrame)
 					break
 				}
 				n++

@@ -51,7 +51,7 @@ func (n *Network) accuseLinked(e *ledger.Entry, why *ledger.InvalidError, from p
 	if h.Seq > 0 {
 		held, err := n.store.Get(n.ctx, store.Ref{Origin: h.Origin, Seq: h.Seq - 1})
 		if err != nil {
-			n.log.Error("no evidence could be made", "origin", h.Origin, "seq", h.Seq, "error", err)
+			n.log.Error("cannot build evidence", "origin", h.Origin, "seq", h.Seq, "error", err)
 			return
 		}
 		prev = held.Entry
@@ -111,7 +111,7 @@ func (n *Network) accuseRepeated(e *ledger.Entry, accuse func(*proof.Evidence, e
 		accuse(proof.Repeated(n.genesis, first.Entry, e, n.leaves(e.Header.Origin)))
 		return
 	}
-	accuse(nil, errors.Join(errors.New("the first copy is not held"), err))
+	accuse(nil, errors.Join(errors.New("the first copy is not stored"), err))
 }
 
 // accuseSignature builds evidence from an entry with a bad signature that was accepted as part of a
@@ -119,12 +119,12 @@ func (n *Network) accuseRepeated(e *ledger.Entry, accuse func(*proof.Evidence, e
 func (n *Network) accuseSignature(bad *ledger.InvalidError) {
 	e, err := n.store.Get(n.ctx, store.Ref{Origin: bad.Origin, Seq: bad.Seq})
 	if err != nil {
-		n.log.Error("no evidence could be made", "origin", bad.Origin, "seq", bad.Seq, "error", err)
+		n.log.Error("cannot build evidence", "origin", bad.Origin, "seq", bad.Seq, "error", err)
 		return
 	}
 	for head, err := range n.store.Log(n.ctx, bad.Origin, bad.Seq+1, ^uint64(0)) {
 		if err != nil {
-			n.log.Error("no evidence could be made", "origin", bad.Origin, "seq", bad.Seq, "error", err)
+			n.log.Error("cannot build evidence", "origin", bad.Origin, "seq", bad.Seq, "error", err)
 			return
 		}
 		if head.VerifySignature() {
@@ -155,7 +155,7 @@ func (n *Network) leaves(o ledger.Origin) proof.Leaves {
 func (n *Network) accuse(from peer.ID) func(*proof.Evidence, error) {
 	return func(ev *proof.Evidence, err error) {
 		if err != nil {
-			n.log.Debug("no evidence of what a peer sent", "peer", from, "error", err)
+			n.log.Debug("cannot build evidence from the peer's data", "peer", from, "error", err)
 			return
 		}
 		if n.accusable(ev.Origin()) {
@@ -171,7 +171,7 @@ func (n *Network) takeEvidence(ev *proof.Evidence, from peer.ID) {
 	added, err := n.store.AddEvidence(n.ctx, ev)
 	if err != nil {
 		if n.ctx.Err() == nil {
-			n.log.Error("evidence was not stored", "origin", ev.Origin(), "error", err)
+			n.log.Error("cannot store evidence", "origin", ev.Origin(), "error", err)
 		}
 		return
 	}
@@ -179,10 +179,10 @@ func (n *Network) takeEvidence(ev *proof.Evidence, from peer.ID) {
 		return
 	}
 	if more, ok := n.quietLies.mayLog(); ok || n.genesis.Names(ev.Origin()) {
-		n.log.Warn("an origin lied; its log is frozen", "origin", ev.Origin(), "seq", ev.Seq(), "evidence", ev.ID(), "what", ev.String(), "peer", from, "others", more)
+		n.log.Warn("an origin broke the rules; its log is frozen", "origin", ev.Origin(), "seq", ev.Seq(), "evidence", ev.ID(), "what", ev.String(), "peer", from, "others", more)
 	}
 	if ev.Origin() == n.own {
-		n.log.Error("this node's own log is frozen; not signing any more", "seq", ev.Seq(), "what", ev.String())
+		n.log.Error("this node's own log is frozen; signing has stopped", "seq", ev.Seq(), "what", ev.String())
 	}
 	if again && held.Seq() == ev.Seq() || len(ev.Bytes()) > MaxMessage {
 		return // a node with the earlier evidence gains nothing; sync delivers it
@@ -277,7 +277,7 @@ func (b *neighbour) askEvidence(s *session, o ledger.Origin) (has bool, err erro
 	}
 	ev, err := n.readEvidence(body)
 	if err == nil && ev.Origin() != o {
-		err = fmt.Errorf("%w: evidence against %v, which was not asked for", errFrame, ev.Origin())
+		err = fmt.Errorf("%w: unsolicited evidence against %v", errFrame, ev.Origin())
 	}
 	if err != nil {
 		n.drop(b.id, err)

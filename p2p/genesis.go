@@ -28,7 +28,7 @@ func (n *Network) serveGenesis(s network.Stream) {
 		_, err = s.Write(n.genesis.Bytes())
 	}
 	if err != nil {
-		n.log.Debug("a genesis document was not taken", "peer", s.Conn().RemotePeer(), "error", err)
+		n.log.Debug("cannot send the genesis document", "peer", s.Conn().RemotePeer(), "error", err)
 		_ = s.Reset()
 	}
 }
@@ -58,11 +58,11 @@ func FetchGenesis(ctx context.Context, from peer.AddrInfo) (raw []byte, err erro
 	raw, err = io.ReadAll(io.LimitReader(s, ledger.MaxGenesis+1))
 	switch {
 	case ctx.Err() != nil:
-		err = &UnreachableError{from, fmt.Errorf("it does not send the genesis document: %w", context.Cause(ctx))}
+		err = &UnreachableError{from, fmt.Errorf("no genesis document received: %w", context.Cause(ctx))}
 	case err != nil:
 		err = &UnreachableError{from, err}
 	case len(raw) > ledger.MaxGenesis:
-		err = fmt.Errorf("%w: a genesis document of more than %d bytes", errFrame, ledger.MaxGenesis)
+		err = fmt.Errorf("%w: genesis document exceeds %d bytes", errFrame, ledger.MaxGenesis)
 	}
 	_ = s.Reset() // the response is complete
 	if err != nil {

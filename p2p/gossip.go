@@ -129,7 +129,7 @@ func parseRun(message []byte) ([]*ledger.Entry, error) {
 		}
 		if len(run) > 0 {
 			if last := run[len(run)-1]; e.Header.Origin != last.Header.Origin || e.Header.Seq != last.Header.Seq+1 || e.Header.Prev != last.Hash {
-				return nil, fmt.Errorf("%w: entry %d of %v does not follow the one before", errFrame, e.Header.Seq, e.Header.Origin)
+				return nil, fmt.Errorf("%w: entry %d of %v does not follow its predecessor", errFrame, e.Header.Seq, e.Header.Origin)
 			}
 		}
 		run, message = append(run, e), message[n+int(length):]
@@ -203,7 +203,7 @@ func (g *gossip) publish(ctx context.Context) {
 			due = nil
 		case ev := <-g.accuse:
 			if err := g.evidence.Publish(ctx, ev.Bytes()); err != nil && ctx.Err() == nil {
-				g.n.log.Debug("evidence was not published", "error", err)
+				g.n.log.Debug("cannot publish evidence", "error", err)
 			}
 		case <-ctx.Done():
 			return
@@ -217,7 +217,7 @@ func (g *gossip) publish(ctx context.Context) {
 			continue
 		}
 		if err := g.publishRuns(ctx, next, row.Size()); err != nil && ctx.Err() == nil {
-			g.n.log.Debug("entries were not published; others find them by comparing frontiers", "error", err)
+			g.n.log.Debug("cannot publish entries; peers will get them by sync", "error", err)
 		}
 		next = row.Size()
 		if pause == nil {

@@ -60,8 +60,8 @@ const (
 
 // Reasons for refusing a valid arrival. They are sent to peers.
 var (
-	errOverLimit = errors.New("over the limit of entries each second; comparing frontiers brings it")
-	errDisputed  = errors.New("evidence disputes it; it is fetched if an undisputed entry cites it")
+	errOverLimit = errors.New("entry rate limit exceeded; the entry will be fetched by sync")
+	errDisputed  = errors.New("the entry is disputed; it will be fetched if an undisputed entry cites it")
 )
 
 // arrival is a run of one or more consecutive entries of one log that a peer pushed.
@@ -124,7 +124,7 @@ func (in *intake) prepare(a *arrival) (outcome, error) {
 	n := in.n
 	first, last := a.run[0], a.run[len(a.run)-1]
 	if first.Header.Network != n.genesis.Network() {
-		return outcomeInvalid, fmt.Errorf("%w: an entry of another network", errFrame)
+		return outcomeInvalid, fmt.Errorf("%w: entry belongs to another network", errFrame)
 	}
 	row, known := n.store.Row(a.origin())
 	switch {
@@ -172,7 +172,7 @@ func (in *intake) submit(ctx context.Context, arrivals ...*arrival) {
 		pending, err := in.n.store.SubmitPrepared(ctx, a.prepared)
 		if err != nil {
 			h := &a.run[0].Header
-			in.n.log.Debug("entries were not stored", "origin", h.Origin, "seq", h.Seq, "entries", len(a.run), "error", err)
+			in.n.log.Debug("cannot store entries", "origin", h.Origin, "seq", h.Seq, "entries", len(a.run), "error", err)
 			in.finishArrival(a, store.Result{}, err)
 			continue
 		}

@@ -88,7 +88,7 @@ func (l *link) run(ctx context.Context) {
 		}
 		l.connected, l.next = false, time.Now().Add(pause)
 		l.mu.Unlock()
-		l.n.log.Log(ctx, level, "a link is down, and is tried again and again", "peer", l.to.ID, "error", oneLine(err), "next", pause)
+		l.n.log.Log(ctx, level, "link is down; retrying", "peer", l.to.ID, "error", oneLine(err), "next", pause)
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():
@@ -235,7 +235,7 @@ func (p *pushing) readAnswers() error {
 		select {
 		case ref = <-p.window:
 		default:
-			return fmt.Errorf("%w: an answer to nothing", errFrame)
+			return fmt.Errorf("%w: unsolicited acknowledgement", errFrame)
 		}
 		switch kind {
 		case frameDone:

@@ -92,7 +92,7 @@ func (b *neighbour) note(err error) {
 	if err == nil {
 		b.syncs = true
 	} else if b.ctx.Err() == nil {
-		b.n.log.Debug("comparing with a peer failed", "peer", b.id, "error", err)
+		b.n.log.Debug("sync with peer failed", "peer", b.id, "error", err)
 	}
 }
 

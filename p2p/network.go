@@ -76,7 +76,7 @@ type Network struct {
 // the address that could not be bound.
 func New(ctx context.Context, o Options) (*Network, error) {
 	if o.Store == nil || len(o.Key) != ed25519.PrivateKeySize {
-		return nil, errors.New("p2p: a store and a key are needed")
+		return nil, errors.New("p2p: a store and a key are required")
 	}
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -355,11 +355,11 @@ func (n *Network) verifyLater() {
 		switch {
 		case err == nil || n.ctx.Err() != nil:
 		case errors.As(err, &bad):
-			n.log.Error("a log holds a bad signature", "origin", bad.Origin, "seq", bad.Seq)
+			n.log.Error("a log contains a bad signature", "origin", bad.Origin, "seq", bad.Seq)
 			n.accuseSignature(bad)
 			again = n.store.Disputed(store.Ref{Origin: bad.Origin, Seq: bad.Seq})
 		default:
-			n.log.Error("signatures could not be checked", "error", err)
+			n.log.Error("cannot verify signatures", "error", err)
 		}
 		if again && n.store.Unverified() > 0 {
 			// Another log also has a bad signature, or gossip delivered entries during
@@ -489,5 +489,5 @@ func (n *Network) Links() []LinkInfo {
 }
 
 func remoteError(body []byte) error {
-	return fmt.Errorf("the peer says: %q", body[:min(len(body), 200)])
+	return fmt.Errorf("peer reported: %q", body[:min(len(body), 200)])
 }

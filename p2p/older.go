@@ -37,12 +37,12 @@ const tellWait = 3 * time.Second
 
 // upgradeYours is sent to a node that is too old. That release displays it in its list of peers and
 // links.
-const upgradeYours = "your node is too old for this one, so neither takes anything from the other: upgrade pyvnode on your side"
+const upgradeYours = "your node is too old to exchange data with this one: upgrade pyvnode on your side"
 
 var (
 	errTooOld = errors.New("its release of pyvnode is too old for this node: its operator has to upgrade it")
 	errTooNew = errors.New("its release of pyvnode is too new for this node: upgrade this one")
-	errNoNode = errors.New("it is no node: it speaks no protocol by which nodes compare what they hold")
+	errNoNode = errors.New("the peer is not a node: it does not support the sync protocol")
 )
 
 // compatibility holds the reason why a peer is incompatible with this node, or nil.
@@ -50,7 +50,7 @@ type accord struct{ error }
 
 var (
 	understood = accord{}
-	untold     = accord{errors.New("it has not said yet of which release it is")}
+	untold     = accord{errors.New("the peer has not identified its release yet")}
 	tooOld     = accord{errTooOld}
 	tooNew     = accord{errTooNew}
 	noNode     = accord{errNoNode}
@@ -132,7 +132,7 @@ func (b *neighbour) setAccord(a accord) {
 	b.accord = a
 	b.mu.Unlock()
 	if news && a.upgrade() != "" {
-		b.n.log.Warn("nothing is exchanged with a node of another release", "peer", b.id, "error", a.error)
+		b.n.log.Warn("not exchanging data with a node of an incompatible release", "peer", b.id, "error", a.error)
 	}
 }
 

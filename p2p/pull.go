@@ -373,7 +373,7 @@ func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take 
 			}
 		case frameBatch, frameEnd:
 			if len(p.batch) == 0 && kind == frameBatch {
-				return nil, fmt.Errorf("%w: a batch of nothing", errFrame)
+				return nil, fmt.Errorf("%w: empty batch", errFrame)
 			}
 			if len(p.batch) > 0 {
 				done += uint64(len(p.batch))
@@ -417,7 +417,7 @@ type pulled struct {
 // addEntry adds an entry to the batch. It must be the next entry of a requested log.
 func (p *pulled) addEntry(body []byte) error {
 	if len(p.batch) == store.RangeEntries || p.bytes >= store.RangeBytes {
-		return fmt.Errorf("%w: a batch of more than %d entries or %d bytes", errFrame, store.RangeEntries, store.RangeBytes)
+		return fmt.Errorf("%w: batch exceeds %d entries or %d bytes", errFrame, store.RangeEntries, store.RangeBytes)
 	}
 	e, err := ledger.DecodeEntry(slices.Clone(body))
 	if err != nil {
@@ -430,7 +430,7 @@ func (p *pulled) addEntry(body []byte) error {
 		due = start.size
 	}
 	if !asked || e.Header.Seq != due {
-		return fmt.Errorf("%w: entry %d of %v, which was not asked for", errFrame, e.Header.Seq, e.Header.Origin)
+		return fmt.Errorf("%w: unsolicited entry %d of %v", errFrame, e.Header.Seq, e.Header.Origin)
 	}
 	p.next[e.Header.Origin] = due + 1
 	p.batch, p.bytes = append(p.batch, e), p.bytes+len(body)
@@ -441,7 +441,7 @@ func (p *pulled) addEntry(body []byte) error {
 func (p *pulled) addOther(body []byte) error {
 	var o ledger.Origin
 	if len(body) != len(o) {
-		return fmt.Errorf("%w: log of %d bytes", errFrame, len(body))
+		return fmt.Errorf("%w: origin of %d bytes", errFrame, len(body))
 	}
 	copy(o[:], body)
 	if len(p.other) < maxOthers {
@@ -451,4 +451,4 @@ func (p *pulled) addOther(body []byte) error {
 }
 
 // errStopped indicates that this node aborted a pull.
-var errStopped = errors.New("stopped taking entries")
+var errStopped = errors.New("pull aborted")

@@ -279,7 +279,7 @@ func (s *serving) release(logs int) {
 	s.logs -= logs
 }
 
-var errBusy = errors.New("busy with other pulls; ask again later")
+var errBusy = errors.New("busy with other pulls; try again later")
 
 // servedPull is a peer's pull request, received in one or more frames sorted by origin.
 type servedPull struct {
@@ -305,7 +305,7 @@ func (a *answering) answerPull(kind frameKind, body []byte) (err error) {
 	}
 	p := a.pull
 	if time.Now().After(p.ends) {
-		return fmt.Errorf("%w: a pull without an end", errFrame)
+		return fmt.Errorf("%w: pull request timed out", errFrame)
 	}
 	if kind == frameRange {
 		ranges, err := parseRanges(body)
@@ -356,7 +356,7 @@ func (n *Network) servePull(from peer.ID) (*servedPull, error) {
 
 func (p *servedPull) inOrder(o ledger.Origin) error {
 	if p.done || o.Compare(p.next) < 0 {
-		return fmt.Errorf("%w: a pull out of order", errFrame)
+		return fmt.Errorf("%w: pull request out of order", errFrame)
 	}
 	return nil
 }

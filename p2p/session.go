@@ -95,7 +95,7 @@ func (s *session) answer() (frameKind, []byte, error) {
 	s.patience.brought(len(body), time.Since(begin))
 	var late interface{ Timeout() bool }
 	if s.patience != nil && errors.As(err, &late) && late.Timeout() {
-		err = fmt.Errorf("it answers too slowly while others wait, and is asked again later: %w", err)
+		err = fmt.Errorf("the peer responds too slowly while others wait; will retry later: %w", err)
 	}
 	if err == nil && kind == frameError {
 		err = remoteError(body)
@@ -150,7 +150,7 @@ func (s *session) have(own *have, known ledger.Frontier) (a answered, err error)
 		return a, fmt.Errorf("%w: %w", errFrame, err)
 	}
 	if a.rows.Digest(own.network) != a.digest {
-		return a, fmt.Errorf("%w: the rows do not make the digest", errFrame)
+		return a, fmt.Errorf("%w: rows do not match the digest", errFrame)
 	}
 	return a, nil
 }
@@ -170,11 +170,11 @@ func (s *session) readRows(kind frameKind, body []byte, most int) (list []ledger
 			changes = r.changes
 		}
 		if r.changes != changes || r.gone && !changes || len(r.rows) == 0 && !r.last || r.cut && !r.last {
-			return nil, false, false, fmt.Errorf("%w: rows without an end", errFrame)
+			return nil, false, false, fmt.Errorf("%w: inconsistent or unterminated rows", errFrame)
 		}
 		list = append(list, r.rows...)
 		if size += len(body); len(list) > most || size > most*rowBytes {
-			return nil, false, false, fmt.Errorf("%w: more than %d frontier rows or %d bytes of them", errFrame, most, most*rowBytes)
+			return nil, false, false, fmt.Errorf("%w: frontier exceeds %d rows or %d bytes", errFrame, most, most*rowBytes)
 		}
 		if r.last {
 			return list, changes, r.cut, nil
@@ -197,7 +197,7 @@ func (s *session) readOutline(body []byte) (all []chunk, err error) {
 		}
 		all = append(all, chunks...)
 		if len(all) > maxChunks {
-			return nil, fmt.Errorf("%w: an outline of more than %d chunks", errFrame, maxChunks)
+			return nil, fmt.Errorf("%w: outline exceeds %d chunks", errFrame, maxChunks)
 		}
 		if last {
 			break
@@ -207,11 +207,11 @@ func (s *session) readOutline(body []byte) (all []chunk, err error) {
 		}
 	}
 	if (all[0].from != ledger.Origin{}) {
-		return nil, fmt.Errorf("%w: an outline without its beginning", errFrame)
+		return nil, fmt.Errorf("%w: outline lacks its first chunk", errFrame)
 	}
 	for i := range all[1:] {
 		if all[i].from.Compare(all[i+1].from) >= 0 {
-			return nil, fmt.Errorf("%w: an outline out of order", errFrame)
+			return nil, fmt.Errorf("%w: outline out of order", errFrame)
 		}
 	}
 	return all, nil
@@ -239,14 +239,14 @@ func (s *session) page(ranges []originRange) (rows ledger.Frontier, asked, left 
 			at++
 		}
 		if at == len(asked) {
-			return nil, nil, nil, fmt.Errorf("%w: rows that were not asked for", errFrame)
+			return nil, nil, nil, fmt.Errorf("%w: unsolicited rows", errFrame)
 		}
 	}
 	if !cut {
 		return rows, asked, left, nil
 	}
 	if len(rows) == 0 {
-		return nil, nil, nil, fmt.Errorf("%w: rows without an end", errFrame)
+		return nil, nil, nil, fmt.Errorf("%w: inconsistent or unterminated rows", errFrame)
 	}
 	// The rest begins after the last row.
 	cutAt := after(rows[len(rows)-1].Origin)
@@ -331,7 +331,7 @@ func (s *session) statement(o ledger.Origin, seq uint64) (*ledger.Entry, error) 
 		return nil, err
 	}
 	if e.Header.Origin != o || seq != newest && e.Header.Seq != seq {
-		return nil, fmt.Errorf("%w: a statement that was not asked for", errFrame)
+		return nil, fmt.Errorf("%w: wrong statement in response", errFrame)
 	}
 	return e, nil
 }

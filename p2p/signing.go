@@ -53,11 +53,11 @@ func newSigning(n *Network) *signing {
 	}
 	switch {
 	case !n.genesis.MayWrite(n.own):
-		s.stage, s.why = SigningNever, fmt.Sprintf("the genesis document of %q does not let %v write", n.genesis.Name, n.own)
+		s.stage, s.why = SigningNever, fmt.Sprintf("the genesis document of %q does not allow %v to write", n.genesis.Name, n.own)
 	case s.nobodyToAsk():
 		s.stage = SigningReady
 	case n.o.Alone:
-		n.log.Warn("signing without asking others for the newest entry of this node's log: if this directory is a copy or from a backup, this forks the log")
+		n.log.Warn("signing without checking peers for newer entries of this node's log: if this directory is a copy or a restored backup, this forks the log")
 		s.stage = SigningReady
 	default:
 		s.wait()
@@ -74,9 +74,9 @@ func (s *signing) nobodyToAsk() bool {
 func (s *signing) wait() {
 	clear(s.knows)
 	s.stage = SigningWaiting
-	s.why = fmt.Sprintf("waiting for %d of the members, cosigners or configured peers to say which entries of this node's log they hold; "+
-		"one that holds none of a log that has entries here counts only together with a majority. "+
-		"If this directory is surely the only and newest copy, the setting alone lets the node sign without asking", s.wanted)
+	s.why = fmt.Sprintf("waiting for %d of the members, cosigners or configured peers to report which entries of this node's log they hold; "+
+		"a peer that holds none of a non-empty log counts only as part of a majority. "+
+		"If you are sure that this directory is the only and newest copy, the setting alone lets the node sign without asking", s.wanted)
 	if len(s.n.configure) == 0 {
 		s.why += ". No peer is configured: list other nodes in bootstrap.json, unless they find this one"
 	}
@@ -84,7 +84,7 @@ func (s *signing) wait() {
 
 func frozenWhy(ev *proof.Evidence) string {
 	return fmt.Sprintf("its own log is frozen at entry %d: %s. Find out who else has this node's key (a copied or restored directory, or a thief), "+
-		"and go on with a new identity", ev.Seq(), ev)
+		"and continue with a new identity", ev.Seq(), ev)
 }
 
 func (s *signing) state() (SigningState, string) {
@@ -130,18 +130,18 @@ func (s *signing) followOwnLog() {
 			s.stage = SigningStopped
 			s.why = "entries of its own log came from another node, although this one has signed since it started. Stop the other node " +
 				"that has this node's key (a copied or restored directory, or a thief), then start this one again"
-			s.n.log.Error("somebody else signs with this node's key; not signing any more")
+			s.n.log.Error("another node is signing with this node's key; signing has stopped")
 			return
 		}
-		s.n.log.Warn("others hold more of this node's log than was here; asking them anew")
+		s.n.log.Warn("peers had newer entries of this node's log; asking them again")
 		s.wait()
 	}
 	switch {
 	case s.stage == SigningWaiting && own.Missing != nil:
 		s.stage = SigningBehind
-		s.why = fmt.Sprintf("others hold entry %d of this node's log, which is not here: this directory is not the newest. "+
-			"What is missing is being fetched. If nobody has it any more, go on with a new identity", own.Missing.Seq)
-		s.n.log.Warn("others hold more of this node's log than is here; fetching it", "seq", own.Missing.Seq)
+		s.why = fmt.Sprintf("peers hold entry %d of this node's log, which is missing here: this directory is not the newest. "+
+			"The missing entries are being fetched. If no peer has them any more, continue with a new identity", own.Missing.Seq)
+		s.n.log.Warn("peers have newer entries of this node's log; fetching them", "seq", own.Missing.Seq)
 	case s.stage == SigningBehind && own.Missing == nil:
 		s.wait()
 	}
@@ -230,7 +230,7 @@ func (s *signing) heard(b *neighbour) {
 		defer s.mu.Unlock()
 		delete(s.asking, b.id)
 		if err != nil {
-			s.n.log.Debug("a peer did not say what it holds of this node's log", "peer", b.id, "error", err)
+			s.n.log.Debug("cannot get the peer's head of this node's log", "peer", b.id, "error", err)
 		}
 		s.followOwnLog()
 	})

@@ -71,7 +71,7 @@ func TestFrozenBesides(t *testing.T) {
 	must(t, err)
 	_, err = alice.Store.AddEvidence(t.Context(), ev)
 	must(t, err)
-	if s := alice.Overview(); s.Signing != p2p.SigningStopped || !strings.Contains(s.SigningWhy, "go on with a new identity") {
+	if s := alice.Overview(); s.Signing != p2p.SigningStopped || !strings.Contains(s.SigningWhy, "continue with a new identity") {
 		t.Errorf("status: %s: %s", s.Signing, s.SigningWhy)
 	}
 	var notReady *p2p.NotReadyError

@@ -66,7 +66,7 @@ func (n *Network) toldOfTwin(from peer.ID) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if time.Since(t.at) >= twinTime {
-		n.log.Error("another node runs with this node's key; stop one of them before both write, since two nodes with one key sign two histories", "peer", from)
+		n.log.Error("another node runs with this node's key; stop one of them before both write, or they will fork the log", "peer", from)
 	}
 	t.from, t.at = from, time.Now()
 }

@@ -173,7 +173,7 @@ func parseHave(body []byte) (have, error) {
 				value = olderRun(data)
 			}
 			if value > maxRunID {
-				return fmt.Errorf("%w: run %d, at most %d is one", errFrame, value, maxRunID)
+				return fmt.Errorf("%w: run ID %d exceeds %d", errFrame, value, maxRunID)
 			}
 			h.run = runID(value)
 		case haveTwin:
@@ -182,7 +182,7 @@ func parseHave(body []byte) (have, error) {
 		return nil // ignore fields added by later versions
 	})
 	if err == nil && seen != 3 {
-		err = fmt.Errorf("%w: have without network or digest", errFrame)
+		err = fmt.Errorf("%w: have frame lacks the network or digest", errFrame)
 	}
 	return h, err
 }
@@ -324,7 +324,7 @@ func parseRanges(body []byte) ([]originRange, error) {
 		copy(r.from[:], body)
 		copy(r.before[:], body[len(r.from):])
 		if i := len(ranges); (r.before != ledger.Origin{} && r.before.Compare(r.from) <= 0) || i > 0 && ranges[i-1].holds(r.from) {
-			return nil, fmt.Errorf("%w: ranges of origins out of order", errFrame)
+			return nil, fmt.Errorf("%w: origin ranges out of order", errFrame)
 		}
 		ranges = append(ranges, r)
 	}
@@ -352,7 +352,7 @@ func (s *logStart) append(dst []byte) []byte {
 // parsePull parses a list of log positions.
 func parsePull(body []byte) ([]logStart, error) {
 	if len(body)%logStartLen != 0 || len(body) > maxPullLogs*logStartLen {
-		return nil, fmt.Errorf("%w: starts of logs of %d bytes", errFrame, len(body))
+		return nil, fmt.Errorf("%w: log position list of %d bytes", errFrame, len(body))
 	}
 	starts := make([]logStart, 0, len(body)/logStartLen)
 	for ; len(body) > 0; body = body[logStartLen:] {
@@ -362,7 +362,7 @@ func parsePull(body []byte) ([]logStart, error) {
 		copy(s.head[:], body[len(s.origin)+8:])
 		s.before = binary.BigEndian.Uint64(body[logStartLen-8:])
 		if s.size > ledger.MaxSeq {
-			return nil, fmt.Errorf("%w: start of %v at %d", errFrame, s.origin, s.size)
+			return nil, fmt.Errorf("%w: log %v has invalid start %d", errFrame, s.origin, s.size)
 		}
 		starts = append(starts, s)
 	}
@@ -390,7 +390,7 @@ func (p *place) append(dst []byte) []byte {
 func parsePlace(body []byte) (place, error) {
 	var p place
 	if len(body) != placeLen {
-		return p, fmt.Errorf("%w: place of %d bytes", errFrame, len(body))
+		return p, fmt.Errorf("%w: entry reference of %d bytes", errFrame, len(body))
 	}
 	copy(p.origin[:], body)
 	p.seq = binary.BigEndian.Uint64(body[len(p.origin):])
@@ -410,11 +410,11 @@ func (q *branchQuery) append(dst []byte) []byte {
 
 func parseBranchQuery(body []byte) (q branchQuery, err error) {
 	if len(body) != placeLen+2 {
-		return q, fmt.Errorf("%w: question for a branch of %d bytes", errFrame, len(body))
+		return q, fmt.Errorf("%w: branch request of %d bytes", errFrame, len(body))
 	}
 	q.count = binary.BigEndian.Uint16(body[placeLen:])
 	if q.count == 0 || q.count > store.RangeEntries {
-		return q, fmt.Errorf("%w: %d entries of a branch", errFrame, q.count)
+		return q, fmt.Errorf("%w: branch request for %d entries", errFrame, q.count)
 	}
 	q.place, err = parsePlace(body[:placeLen])
 	return q, err

@@ -121,17 +121,17 @@ func (c *reader) part(limit uint32, marks ...string) (mark string, data []byte, 
 		known = known || m == mark
 	}
 	if !known {
-		return "", nil, fmt.Errorf("%w: at byte %d stands %q instead of %q", ErrDamaged, at, mark, marks)
+		return "", nil, fmt.Errorf("%w: at byte %d: found %q, want %q", ErrDamaged, at, mark, marks)
 	}
 	sum, length := binary.LittleEndian.Uint32(head[4:]), binary.LittleEndian.Uint32(head[8:])
 	if length > limit {
-		return "", nil, fmt.Errorf("%w: at byte %d a length of %d, more than the limit of %d bytes", ErrDamaged, at, length, limit)
+		return "", nil, fmt.Errorf("%w: at byte %d: length %d exceeds the limit of %d bytes", ErrDamaged, at, length, limit)
 	}
 	if data, err = c.take(int(length)); err != nil {
 		return "", nil, err
 	}
 	if got := Hash(data); got != sum {
-		err = &hashError{fmt.Errorf("%w: at byte %d the hash is %08x, of what stands there %08x", ErrDamaged, at, sum, got)}
+		err = &hashError{fmt.Errorf("%w: at byte %d: stored hash is %08x, computed hash is %08x", ErrDamaged, at, sum, got)}
 	}
 	return mark, data, err
 }
@@ -141,7 +141,7 @@ func (c *reader) take(n int) ([]byte, error) {
 	m, err := io.ReadFull(c.r, buf)
 	c.offset += int64(m)
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
-		return nil, fmt.Errorf("%w: cut short at byte %d", ErrDamaged, c.offset)
+		return nil, fmt.Errorf("%w: truncated at byte %d", ErrDamaged, c.offset)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("at byte %d: %w", c.offset, err)

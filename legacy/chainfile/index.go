@@ -90,7 +90,7 @@ var ErrFull = errors.New("a chain file of the original cannot be larger than 4 G
 func (w *Writer) Add(key string, packed []byte) error {
 	switch {
 	case len(key) > MaxKey || len(packed) > MaxData:
-		return fmt.Errorf("record %.64q: a key of %d bytes and data of %d; %d and %d are allowed", key, len(key), len(packed), MaxKey, MaxData)
+		return fmt.Errorf("record %.64q: key of %d bytes and data of %d bytes; the limits are %d and %d", key, len(key), len(packed), MaxKey, MaxData)
 	case w.offset > math.MaxUint32:
 		return ErrFull
 	}

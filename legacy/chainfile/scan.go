@@ -72,7 +72,7 @@ func Scan(r io.ReaderAt, size int64, named func(offset int64) bool, effort *Effo
 			yield(Frame{}, err)
 			return
 		case header == nil:
-			yield(Frame{End: size, Err: fmt.Errorf("%w: cut short at byte %d", ErrDamaged, size)}, nil)
+			yield(Frame{End: size, Err: fmt.Errorf("%w: truncated at byte %d", ErrDamaged, size)}, nil)
 			return
 		case !Is(header):
 			f := Frame{End: headerSize, Err: fmt.Errorf("%w: it does not begin with %x", ErrDamaged, fileHeader)}
@@ -196,7 +196,7 @@ func (c *scan) head(at int64, limit uint32, marks []string) (mark string, s span
 		return "", s, nil, err
 	}
 	if raw == nil {
-		return damaged("cut short at byte %d", c.size)
+		return damaged("truncated at byte %d", c.size)
 	}
 	for _, m := range marks {
 		if m == string(raw[:4]) {
@@ -204,15 +204,15 @@ func (c *scan) head(at int64, limit uint32, marks []string) (mark string, s span
 		}
 	}
 	if mark == "" {
-		return damaged("at byte %d stands %q instead of %q", at, raw[:4], marks)
+		return damaged("at byte %d: found %q, want %q", at, raw[:4], marks)
 	}
 	length := binary.LittleEndian.Uint32(raw[8:])
 	if length > limit {
-		return damaged("at byte %d a length of %d, more than the limit of %d bytes", at, length, limit)
+		return damaged("at byte %d: length %d exceeds the limit of %d bytes", at, length, limit)
 	}
 	s = span{at: at + frameHead, size: int(length), hash: binary.LittleEndian.Uint32(raw[4:])}
 	if s.at+int64(s.size) > c.size {
-		return damaged("cut short at byte %d", c.size)
+		return damaged("truncated at byte %d", c.size)
 	}
 	return mark, s, nil, nil
 }
@@ -223,7 +223,7 @@ func (c *scan) read(s span) (data []byte, wrong, err error) {
 		return nil, nil, err
 	}
 	if got := Hash(data); got != s.hash {
-		wrong = fmt.Errorf("%w: at byte %d the hash is %08x, of what stands there %08x", ErrDamaged, s.at-frameHead, s.hash, got)
+		wrong = fmt.Errorf("%w: at byte %d: stored hash is %08x, computed hash is %08x", ErrDamaged, s.at-frameHead, s.hash, got)
 	}
 	return data, wrong, nil
 }
@@ -277,7 +277,7 @@ func (c *scan) frame(at int64) (f Frame, err error) {
 func (c *scan) giveUp(f *Frame, err error) error {
 	if err == nil && c.gaveUp {
 		f.End = c.size
-		f.Err = fmt.Errorf("%w; behind it so much is damaged that the rest of the file, %d bytes, was not read", f.Err, c.size-f.Offset)
+		f.Err = fmt.Errorf("%w; too much damage follows, so the remaining %d bytes were not read", f.Err, c.size-f.Offset)
 	}
 	return err
 }

@@ -263,7 +263,7 @@ func (c *Conn) Do(ctx context.Context, args ...any) (record.Value, error) {
 // values converts the arguments of Call to protocol values.
 func values(args []any) (record.List, error) {
 	if len(args) == 0 {
-		return nil, errors.New("a command without a name")
+		return nil, errors.New("empty command")
 	}
 	out := make(record.List, len(args))
 	for i, arg := range args {
@@ -289,7 +289,7 @@ func values(args []any) (record.List, error) {
 			}
 			out[i] = list
 		default:
-			return nil, fmt.Errorf("argument %d of a command has the type %T, which the original protocol does not know", i, arg)
+			return nil, fmt.Errorf("command argument %d has unsupported type %T", i, arg)
 		}
 	}
 	return out, nil
@@ -367,7 +367,7 @@ func (c *Conn) StartSession(ctx context.Context) error {
 	hash, _ := text(reply, 1)
 	public, ok := text(reply, 2)
 	if !ok || hash != digest(public) {
-		return c.wrap(fmt.Errorf("%w: the hash of its key is wrong", ErrReply))
+		return c.wrap(fmt.Errorf("%w: the server's key does not match its hash", ErrReply))
 	}
 	server, err := wire.ParsePublicKey(public)
 	if err != nil {

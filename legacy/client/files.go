@@ -73,7 +73,7 @@ func (c *Conn) Download(ctx context.Context, name string, w io.Writer) (int64, e
 		announced, _ := text(reply, 1)
 		size, err := strconv.ParseInt(announced, 10, 64)
 		if err != nil || size < 0 {
-			return fmt.Errorf("%w: a file of %q bytes", ErrReply, announced)
+			return fmt.Errorf("%w: invalid file size %q", ErrReply, announced)
 		}
 		for stream := c.key.Stream(); ; {
 			part, err := c.readFrame()
@@ -84,7 +84,7 @@ func (c *Conn) Download(ctx context.Context, name string, w io.Writer) (int64, e
 				break
 			}
 			if written+int64(len(part)) > size {
-				return fmt.Errorf("%w: a file announced with %d bytes is longer", ErrReply, size)
+				return fmt.Errorf("%w: file is longer than the announced %d bytes", ErrReply, size)
 			}
 			stream.XORKeyStream(part, part)
 			n, err := w.Write(part)
@@ -97,7 +97,7 @@ func (c *Conn) Download(ctx context.Context, name string, w io.Writer) (int64, e
 			}
 		}
 		if written != size {
-			return fmt.Errorf("%w: a file announced with %d bytes has %d", ErrReply, size, written)
+			return fmt.Errorf("%w: %d bytes announced, %d received", ErrReply, size, written)
 		}
 		reply, err = c.readReply()
 		return err

@@ -53,11 +53,11 @@ func (c *Capped) Tell(file string) bool {
 func (c *Capped) Rest() (rest []Finding) {
 	for _, file := range slices.Sorted(maps.Keys(c.byFile)) {
 		if f := c.byFile[file]; f.more > 0 {
-			rest = append(rest, Finding{File: file, Reason: TooMany, Detail: fmt.Sprintf("%d more in it, which are not listed", f.more)})
+			rest = append(rest, Finding{File: file, Reason: TooMany, Detail: fmt.Sprintf("%d more findings are not listed", f.more)})
 		}
 	}
 	if c.others > 0 {
-		rest = append(rest, Finding{File: "all other files", Reason: TooMany, Detail: fmt.Sprintf("%d more in them, which are not listed", c.others)})
+		rest = append(rest, Finding{File: "all other files", Reason: TooMany, Detail: fmt.Sprintf("%d more findings are not listed", c.others)})
 	}
 	return rest
 }

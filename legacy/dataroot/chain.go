@@ -75,7 +75,7 @@ func (r *Root) Chain(s Source, found func(Finding)) *Chain {
 		return nil
 	}
 	if c.Size > chainfile.MaxFile {
-		found(Finding{File: s.File, Kind: s.Kind, Reason: TooLarge, Detail: fmt.Sprintf("it has %d bytes; the original can use %d, and only those are read", c.Size, int64(chainfile.MaxFile))})
+		found(Finding{File: s.File, Kind: s.Kind, Reason: TooLarge, Detail: fmt.Sprintf("the file has %d bytes; only the first %d, which the original can use, are read", c.Size, int64(chainfile.MaxFile))})
 		c.Size = chainfile.MaxFile
 	}
 	// An index has one row per record. Allow a few more, so that surplus rows can be reported.
@@ -83,7 +83,7 @@ func (r *Root) Chain(s Source, found func(Finding)) *Chain {
 	raw, err := r.read(c.indexPath, limit)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		found(missing(c.indexPath, "the index is not there; the original makes it anew when it opens the chain, unless a record is deleted"))
+		found(missing(c.indexPath, "the index is missing; the original rebuilds it when it opens the chain, unless a record has been deleted"))
 	case err != nil:
 		found(unreadable(c.indexPath, err))
 	default:
@@ -141,7 +141,7 @@ func (c *Chain) prepare(ctx context.Context) error {
 
 // ErrManyRecords indicates a chain file with too many records to deduplicate. None of them is
 // yielded.
-var ErrManyRecords = fmt.Errorf("it holds more than %d records, more than any chain file of the original", maxRecords)
+var ErrManyRecords = fmt.Errorf("the file has more than %d records, more than any original chain file can hold", maxRecords)
 
 // keyIndex tracks the newest record for each key in a section of the chain file.
 type keys struct {
@@ -246,7 +246,7 @@ func (c *Chain) Items(ctx context.Context) iter.Seq2[Item, error] {
 			if len(f.Packed) <= 2*record.MaxRecord {
 				item.Packed = bytes.Clone(f.Packed)
 			} else { // drop it: many items may be in flight
-				item.Packed, item.Err = nil, fmt.Errorf("%w: %d bytes, more than any record has", chainfile.ErrDamaged, len(f.Packed))
+				item.Packed, item.Err = nil, fmt.Errorf("%w: %d bytes exceeds the maximum record size", chainfile.ErrDamaged, len(f.Packed))
 			}
 			f.Err = item.Err
 			switch {
@@ -287,7 +287,7 @@ func (c *Chain) Finding(i Item) Finding {
 	at := i.Offset
 	detail := fmt.Sprintf("%v (bytes %d to %d)", i.Err, at, i.End)
 	if n := c.namedIn(at+1, i.End); n > 0 {
-		detail += fmt.Sprintf("; the index names %d more in it", n)
+		detail += fmt.Sprintf("; the index lists %d more records in this range", n)
 	}
 	if i.Deleted {
 		detail += "; it was deleted"
@@ -316,7 +316,7 @@ func (c *Chain) checkIndex(found func(Finding)) *indexCheck {
 	x := &indexCheck{chain: c, found: found, rows: c.index}
 	byOffset := func(a, b chainfile.IndexRow) int { return int(int64(a.Offset) - int64(b.Offset)) }
 	if !slices.IsSortedFunc(x.rows, byOffset) {
-		x.report("its rows are not in the order of the records")
+		x.report("the rows are not in record order")
 		x.rows = slices.SortedFunc(slices.Values(x.rows), byOffset)
 	}
 	return x
@@ -333,21 +333,21 @@ func (x *indexCheck) frame(i Item) {
 		return
 	}
 	for ; x.next < len(x.rows) && int64(x.rows[x.next].Offset) < i.Offset; x.next++ {
-		x.report("it names byte %d, where no record begins", x.rows[x.next].Offset)
+		x.report("the index points to byte %d, where no record begins", x.rows[x.next].Offset)
 	}
 	named := x.next < len(x.rows) && int64(x.rows[x.next].Offset) == i.Offset
 	if named {
 		if row := x.rows[x.next]; i.Key != "" && row.Hash != chainfile.Hash(i.Key) {
-			x.report("at byte %d it has hash %08x, the record has %08x", row.Offset, row.Hash, chainfile.Hash(i.Key))
+			x.report("the row for byte %d has hash %08x, but the record has %08x", row.Offset, row.Hash, chainfile.Hash(i.Key))
 		}
 		x.next++
 	} else if i.Err == nil {
-		x.report("the record at byte %d is not in it", i.Offset)
+		x.report("the record at byte %d is missing from the index", i.Offset)
 	}
 	// Rows that point into a damaged region belong to lost records.
 	for ; i.Err != nil && x.next < len(x.rows) && int64(x.rows[x.next].Offset) < i.End; x.next++ {
 		at := int64(x.rows[x.next].Offset)
-		x.found(Finding{File: x.chain.File, Kind: x.chain.Kind, Offset: &at, Reason: Damaged, Detail: "the index names a record here, which cannot be read"})
+		x.found(Finding{File: x.chain.File, Kind: x.chain.Kind, Offset: &at, Reason: Damaged, Detail: "the index lists a record here, but it cannot be read"})
 	}
 	x.id(i)
 }
@@ -371,10 +371,10 @@ func (x *indexCheck) id(i Item) {
 // end reports surplus rows.
 func (x *indexCheck) end() {
 	for ; x.next < len(x.rows); x.next++ {
-		x.report("it names byte %d, where no record begins", x.rows[x.next].Offset)
+		x.report("the index points to byte %d, where no record begins", x.rows[x.next].Offset)
 	}
 	if x.n >= 0 && len(x.chain.ids) > x.n {
 		x.found(Finding{File: x.chain.idsPath, Kind: x.chain.Kind, Reason: Index,
-			Detail: fmt.Sprintf("it has %d rows, the chain %d records", len(x.chain.ids), x.n)})
+			Detail: fmt.Sprintf("the list has %d rows, but the chain has %d records", len(x.chain.ids), x.n)})
 	}
 }

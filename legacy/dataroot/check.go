@@ -131,7 +131,7 @@ func (c *check) all(ctx context.Context) error {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(strangers)) {
-		c.found(Finding{File: payloadDir + "/" + name, Reason: NotAUsersDir, Detail: "files of somebody who is no user"})
+		c.found(Finding{File: payloadDir + "/" + name, Reason: NotAUsersDir, Detail: "the files belong to no known user"})
 	}
 	c.root.Unused(c.foundFile)
 	return nil
@@ -239,7 +239,7 @@ func (c *check) reportRecord(chain *Chain, kind *KindReport, one *checked, links
 		return
 	}
 	if header := one.facts.Header.String(); header != one.Key {
-		report(Mismatch, fmt.Sprintf("it was kept under this header and has the header %s", header))
+		report(Mismatch, fmt.Sprintf("stored under this header, but the record's own header is %s", header))
 		return
 	}
 	if one.Verdict == Shown {
@@ -250,7 +250,7 @@ func (c *check) reportRecord(chain *Chain, kind *KindReport, one *checked, links
 	}
 	kind.Linked++
 	if one.prev != "" && !links[one.prev] && len(links) > 0 {
-		report(BrokenLink, "no record before it has the link that it names as its predecessor's")
+		report(BrokenLink, "no earlier record has the link that it names as its predecessor")
 	}
 	links[one.link] = true
 }
@@ -305,7 +305,7 @@ func (c *check) queue(ctx context.Context, name, kind string) error {
 	}
 	defer func() { _ = f.Close() }()
 	if size > chainfile.MaxFile {
-		c.found(Finding{File: name, Kind: kind, Reason: TooLarge, Detail: fmt.Sprintf("it has %d bytes; the original can use %d, and only those are read", size, int64(chainfile.MaxFile))})
+		c.found(Finding{File: name, Kind: kind, Reason: TooLarge, Detail: fmt.Sprintf("the file has %d bytes; only the first %d, which the original can use, are read", size, int64(chainfile.MaxFile))})
 		size = chainfile.MaxFile
 	}
 	for frame, err := range chainfile.Scan(f, size, nil, c.root.effort) {

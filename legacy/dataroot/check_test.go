@@ -168,30 +168,30 @@ func TestDamage(t *testing.T) {
 		{"none", func(*original) {}, nil, all, all},
 		{"no index", func(o *original) { o.index = nil }, []string{"initial.pidx: missing"}, all, all},
 		{"empty index", func(o *original) { o.index = []byte{} }, []string{"initial.pidx: wrong-header"}, all, all},
-		{"index cut short", func(o *original) { o.index = o.index[:len(o.index)-3] }, []string{"middle of row 7", "is not in it"}, all, all},
-		{"index of another file", func(o *original) { o.index[32] ^= 1 }, []string{"not in it", "byte 33, where no record begins"}, all, all},
-		{"index with a wrong hash", func(o *original) { o.index[36] ^= 1 }, []string{"it has hash"}, all, all},
+		{"index cut short", func(o *original) { o.index = o.index[:len(o.index)-3] }, []string{"middle of row 7", "is missing from the index"}, all, all},
+		{"index of another file", func(o *original) { o.index[32] ^= 1 }, []string{"missing from the index", "byte 33, where no record begins"}, all, all},
+		{"index with a wrong hash", func(o *original) { o.index[36] ^= 1 }, []string{"has hash"}, all, all},
 		{"index in another order", func(o *original) {
 			row := bytes.Clone(o.index[32:40])
 			copy(o.index[32:], o.index[40:48])
 			copy(o.index[40:], row)
-		}, []string{"not in the order"}, all, all},
-		{"row too many", func(o *original) { o.index = append(o.index, o.index[32:40]...) }, []string{"not in the order", "byte 32, where no record begins"}, all, all},
+		}, []string{"not in record order"}, all, all},
+		{"row too many", func(o *original) { o.index = append(o.index, o.index[32:40]...) }, []string{"not in record order", "byte 32, where no record begins"}, all, all},
 		{"wrong header", func(o *original) { copy(o.chain, "PXDB") }, []string{"byte 0: wrong-header"}, all, all},
 		{"empty file", func(o *original) { o.chain = nil; o.index = o.index[:32] }, []string{"byte 0: wrong-header"}, 0, 0},
 		{"only a header", func(o *original) { o.chain = o.chain[:32]; o.index = o.index[:32] }, nil, 0, 0},
-		{"cut short", func(o *original) { o.chain = o.chain[:len(o.chain)-1] }, []string{"damaged-record: damaged chain file: cut short"}, all - 1, all - 1},
+		{"cut short", func(o *original) { o.chain = o.chain[:len(o.chain)-1] }, []string{"damaged-record: damaged chain file: truncated"}, all - 1, all - 1},
 		{"cut between records", func(o *original) { o.chain = o.chain[:o.starts[7]] }, []string{"where no record begins"}, all - 1, all - 1},
 		{"surplus bytes", func(o *original) { o.chain = append(o.chain, "RECB is not enough"...) }, []string{"damaged-record"}, all, all},
 		{"deleted", func(o *original) { copy(o.chain[o.starts[2]:], "RECX") }, nil, all - 1, all - 1},
-		{"mark gone", func(o *original) { copy(o.chain[o.starts[2]:], "xxxx") }, []string{`stands "xxxx"`}, all - 1, all - 1},
-		{"mark gone without an index", func(o *original) { copy(o.chain[o.starts[2]:], "xxxx"); o.index = nil }, []string{"missing", `stands "xxxx"`}, all - 1, all - 1},
+		{"mark gone", func(o *original) { copy(o.chain[o.starts[2]:], "xxxx") }, []string{`found "xxxx"`}, all - 1, all - 1},
+		{"mark gone without an index", func(o *original) { copy(o.chain[o.starts[2]:], "xxxx"); o.index = nil }, []string{"missing", `found "xxxx"`}, all - 1, all - 1},
 		{"two marks gone", func(o *original) { copy(o.chain[o.starts[2]:], "xxxx"); copy(o.chain[o.starts[3]:], "xxxx") },
-			[]string{`stands "xxxx"`, "the index names a record here"}, all - 2, all - 2},
+			[]string{`found "xxxx"`, "the index lists a record here"}, all - 2, all - 2},
 		{"the one between two marks that are gone", func(o *original) { copy(o.chain[o.starts[2]:], "xxxx"); copy(o.chain[o.starts[4]:], "xxxx") },
-			[]string{`stands "xxxx"`, `stands "xxxx"`}, all - 2, all - 2},
-		{"key changed", func(o *original) { o.chain[o.starts[2]+12] ^= 1 }, []string{"the hash is"}, all - 1, all - 1},
-		{"data changed", func(o *original) { o.chain[o.starts[2]+200] ^= 1 }, []string{"the hash is"}, all - 1, all - 1},
+			[]string{`found "xxxx"`, `found "xxxx"`}, all - 2, all - 2},
+		{"key changed", func(o *original) { o.chain[o.starts[2]+12] ^= 1 }, []string{"stored hash is"}, all - 1, all - 1},
+		{"data changed", func(o *original) { o.chain[o.starts[2]+200] ^= 1 }, []string{"stored hash is"}, all - 1, all - 1},
 		{"content changed, hash made anew", func(o *original) {
 			at := o.starts[2] + bytes.Index(o.chain[o.starts[2]:], []byte("'Voter "))
 			o.chain[at+7] = 'x'
@@ -206,16 +206,16 @@ func TestDamage(t *testing.T) {
 			key := o.chain[o.starts[2]+12 : o.starts[2]+48]
 			key[0] ^= 1
 			binary.LittleEndian.PutUint32(o.chain[o.starts[2]+4:], chainfile.Hash(key))
-		}, []string{"it has hash", "header-mismatch"}, all, all - 1},
+		}, []string{"has hash", "header-mismatch"}, all, all - 1},
 		{"not packed", func(o *original) {
 			copy(o.chain[o.starts[2]+60:], "hello")
 			o.refresh(2)
 		}, []string{"malformed-packing"}, all, all - 1},
 		{"huge length", func(o *original) { binary.LittleEndian.PutUint32(o.chain[o.starts[2]+56:], 1<<31) },
-			[]string{"more than the limit"}, all - 1, all - 1},
+			[]string{"exceeds the limit"}, all - 1, all - 1},
 		{"a length that swallows the next record", func(o *original) {
 			binary.LittleEndian.PutUint32(o.chain[o.starts[2]+56:], uint32(o.end(3)-o.starts[2]-60))
-		}, []string{"the hash is"}, all - 1, all - 1},
+		}, []string{"stored hash is"}, all - 1, all - 1},
 		{"rewritten", func(o *original) { // a newer one with the same key
 			o.index = append(o.index, o.index[32+16:32+24]...)
 			binary.LittleEndian.PutUint32(o.index[len(o.index)-8:], uint32(len(o.chain)))
@@ -226,7 +226,7 @@ func TestDamage(t *testing.T) {
 			binary.LittleEndian.PutUint32(o.index[len(o.index)-8:], uint32(len(o.chain)))
 			o.chain = append(o.chain, o.chain[o.starts[2]:o.end(2)]...)
 			o.chain[len(o.chain)-3] ^= 1
-		}, []string{"the hash is"}, all - 1, all - 1}, // what was replaced is not shown again
+		}, []string{"stored hash is"}, all - 1, all - 1}, // what was replaced is not shown again
 		{"rewritten in its place", func(o *original) { // shorter, and padded with spaces
 			data := o.chain[o.starts[2]+60 : o.end(2)]
 			shorter := o.chain[o.starts[1]+60 : o.end(1)]
@@ -378,7 +378,7 @@ func TestOtherFiles(t *testing.T) {
 		{"users", write(".pyvserv/passwd.secret", strings.Join([]string{
 			"admin,3," + hash, "two words,0," + hash, "a%20b%2c%27%22%%,2," + hash, "admin,0," + hash, "x,8," + hash, "y,0,abc", "z,0", ",0," + hash,
 			"second,1," + hash, "bad%,0," + hash, "bad%4z,0," + hash, "\xff,0," + hash, "last,4," + hash}, "\n")),
-			[]string{"line 4: user \"admin\" stands there twice", "line 5", "line 6", "line 7: 2 fields", "line 8", "line 9", "line 10", "line 11", "line 12"}},
+			[]string{"line 4: duplicate user \"admin\"", "line 5", "line 6", "line 7: 2 fields", "line 8", "line 9", "line 10", "line 11", "line 12"}},
 		{"no site ID", remove("pyservid.init"), []string{"pyservid.init: missing"}},
 		{"bad site ID", write("pyservid.init", "# nothing\n\nhello\n"), []string{"pyservid.init: bad-site-id"}},
 		{"no private key", remove("private"), []string{"private/" + key + ".pem: missing"}},
@@ -396,7 +396,7 @@ func TestOtherFiles(t *testing.T) {
 				t.Fatal(err)
 			}
 			write("keys/"+key+".pub", k.Public().Text())(t, dir)
-		}, []string{key + ".pub: bad-key: it is the key "}},
+		}, []string{key + ".pub: bad-key: public key "}},
 		{"bad hosts", write("ihosts.pydb", "hello"), []string{"ihosts.pydb byte 0: wrong-header"}},
 		{"damaged queue", write("chain/vote/rstate.pydb", "hello"), []string{"rstate.pydb byte 0: wrong-header"}},
 		{"bad kind", write("chain/a b/initial.pydb", ""), []string{"bad-kind", "initial.pidx: missing", "wrong-header"}},
@@ -422,7 +422,7 @@ func TestOtherFiles(t *testing.T) {
 			if err := errors.Join(os.Remove(chainFile(dir)), os.Mkdir(chainFile(dir), 0o700)); err != nil {
 				t.Fatal(err)
 			}
-		}, []string{"initial.pydb: bad-file: it is no regular file"}},
+		}, []string{"initial.pydb: bad-file: not a regular file"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()

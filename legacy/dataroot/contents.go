@@ -50,20 +50,20 @@ var notTaken = map[string]string{
 	"ihosts.pidx":             indexOnly,
 	"ballots.pidx":            indexOnly,
 	"voters.pidx":             indexOnly,
-	"audit.pydb":              "what operators of the desktop programs did; it is no record of the ledger",
+	"audit.pydb":              "the audit log of the desktop programs; not ledger records",
 	"audit.pidx":              indexOnly,
-	"auth.pydb":               "who was logged in to the desktop programs",
+	"auth.pydb":               "the logins of the desktop programs",
 	"auth.pidx":               indexOnly,
-	"qr.png":                  "the image of the second factor that all users of the original share; here each gets one of his own",
-	"log/":                    "what the original server logged",
+	"qr.png":                  "the second-factor image shared by all users of the original; here each user gets their own",
+	"log/":                    "the original server's logs",
 	"tmp/":                    "the original's locks and temporary files",
-	usersFile + ".lock":       "a lock of the original",
-	usersDir + "/keys.secret": "a file of keys that none of the original's programs uses",
+	usersFile + ".lock":       "a lock file of the original",
+	usersDir + "/keys.secret": "a key file that none of the original's programs uses",
 }
 
 const (
-	indexOnly = "an index, which is made anew where it is needed"
-	unknown   = "it is none of the files that the original's programs are known to write"
+	indexOnly = "an index, which is rebuilt when needed"
+	unknown   = "not a file that the original's programs are known to write"
 )
 
 // Unused reports the files in the data directory that this package ignores, in name order, as
@@ -104,7 +104,7 @@ func (r *Root) Unused(found func(Finding)) {
 			case chainfile.IndexName, chainfile.IDsName:
 				return true
 			case replicFile, stateFile, "replic.pidx", "rstate.pidx":
-				tell(name, "what the original had still to send to other servers; a node keeps its own list")
+				tell(name, "the original's replication queue; a node keeps its own")
 				return true
 			}
 			return false
@@ -115,7 +115,7 @@ func (r *Root) Unused(found func(Finding)) {
 	}
 }
 
-var errNotDirectory = errors.New("it is no directory")
+var errNotDirectory = errors.New("not a directory")
 
 // maxListed is the maximum number of entries read from one directory, about 20 MB of memory.
 const maxListed = 100_000
@@ -154,7 +154,7 @@ func (r *Root) list(dir string, limit int, found func(Finding)) (entries []fs.Di
 		}
 	}
 	if more > 0 {
-		found(Finding{File: dir, Reason: TooMany, Detail: fmt.Sprintf("it holds %d names more than %d, which are not looked at", more, limit)})
+		found(Finding{File: dir, Reason: TooMany, Detail: fmt.Sprintf("%d entries beyond the limit of %d are ignored", more, limit)})
 	}
 	slices.SortFunc(entries, func(a, b fs.DirEntry) int { return cmp.Compare(a.Name(), b.Name()) })
 	return entries

@@ -60,21 +60,21 @@ func (r *Root) Files(ctx context.Context, found func(Finding)) iter.Seq2[UserFil
 			case e.IsDir() && utf8.ValidString(name):
 				w.dir(e.Name(), "")
 			case e.IsDir():
-				found(Finding{File: name, Reason: BadFile, Detail: "its name is not UTF-8"})
+				found(Finding{File: name, Reason: BadFile, Detail: "the name is not valid UTF-8"})
 			case !e.Type().IsRegular():
 				found(Finding{File: name, Reason: BadFile, Detail: notRegular(e.Type())})
 			default:
-				found(Finding{File: name, Reason: BadFile, Detail: "it is in no user's directory"})
+				found(Finding{File: name, Reason: BadFile, Detail: "not inside a user's directory"})
 			}
 		}
 		if w.left > 0 {
-			found(Finding{File: payloadDir, Reason: TooMany, Detail: fmt.Sprintf("%d files more than %d, which are left out", w.left, maxUserFiles)})
+			found(Finding{File: payloadDir, Reason: TooMany, Detail: fmt.Sprintf("%d files beyond the limit of %d are skipped", w.left, maxUserFiles)})
 		}
 	}
 }
 
 func notRegular(mode fs.FileMode) string {
-	return fmt.Sprintf("it is no regular file but %v", mode.Type())
+	return fmt.Sprintf("not a regular file: %v", mode.Type())
 }
 
 // fileWalk walks the user directories.
@@ -92,7 +92,7 @@ type fileWalk struct {
 func (w *fileWalk) dir(user, inside string) {
 	where := path.Join(payloadDir, user, inside)
 	if len(inside) > maxUserPath {
-		w.found(Finding{File: where, Reason: BadFile, Detail: fmt.Sprintf("its path has more than %d bytes, which no client can give; nothing in it is looked at", maxUserPath)})
+		w.found(Finding{File: where, Reason: BadFile, Detail: fmt.Sprintf("the path exceeds %d bytes, so clients cannot use it; its content is skipped", maxUserPath)})
 		return
 	}
 	problems := 0
@@ -127,7 +127,7 @@ func (w *fileWalk) entry(user, name string, e fs.DirEntry) {
 	case err != nil:
 		w.found(unreadable(at, err))
 	case !utf8.ValidString(name):
-		w.found(Finding{File: at, Reason: BadFile, Detail: "its name is not UTF-8"})
+		w.found(Finding{File: at, Reason: BadFile, Detail: "the name is not valid UTF-8"})
 	case !info.Mode().IsRegular():
 		w.found(Finding{File: at, Reason: BadFile, Detail: notRegular(info.Mode())})
 	case w.files == maxUserFiles:

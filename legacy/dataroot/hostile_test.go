@@ -76,7 +76,7 @@ func TestCheckHostile(t *testing.T) { // alone, since it measures memory
 		"an index of rows that name nothing": {func(t *testing.T, dir string) {
 			sparse(t, dir, "chain/vote/initial.pydb", chainHead, 300<<20)
 			sparse(t, dir, "chain/vote/initial.pidx", indexHead, 1<<20)
-		}, "more in it, which are not listed"},
+		}, "more findings are not listed"},
 		"queues and hosts with holes": {func(t *testing.T, dir string) {
 			sparse(t, dir, "chain/vote/replic.pydb", chainHead, 1<<40)
 			sparse(t, dir, "ihosts.pydb", chainHead, 1<<40)
@@ -94,11 +94,11 @@ func TestCheckHostile(t *testing.T) { // alone, since it measures memory
 		}, "damaged-record"},
 		"many damaged records": {func(t *testing.T, dir string) {
 			write(t, dir, "chain/vote/initial.pydb", append(bytes.Clone(chainHead), bytes.Repeat(frame("k", "d", false), 20_000)...))
-		}, "more in it, which are not listed"},
+		}, "more findings are not listed"},
 		"records that are none": {func(t *testing.T, dir string) {
 			big := "pg s1 'd' " + strings.Repeat("x", 900_000)
 			write(t, dir, "chain/vote/initial.pydb", append(bytes.Clone(chainHead), bytes.Repeat(frame("k", big, true), 30)...))
-		}, "more than any record has"},
+		}, "exceeds the maximum record size"},
 		"users without end": {func(t *testing.T, dir string) {
 			write(t, dir, ".pyvserv/passwd.secret", bytes.Repeat([]byte("\n"), 200_000))
 		}, ".pyvserv/passwd.secret: too-many"},
@@ -119,7 +119,7 @@ func TestCheckHostile(t *testing.T) { // alone, since it measures memory
 				must(t, os.Mkdir("bob", 0o700))
 				must(t, os.Chdir("bob"))
 			}
-		}, "which no client can give"},
+		}, "so clients cannot use it"},
 		"many kinds, names and files": {func(t *testing.T, dir string) {
 			for i := range 10_001 {
 				must(t, os.Mkdir(filepath.Join(dir, "chain", fmt.Sprintf("kind%d", i)), 0o700))
@@ -136,7 +136,7 @@ func TestCheckHostile(t *testing.T) { // alone, since it measures memory
 			for _, name := range []string{"ballots.pydb", "keys", "payload/bob/link", "payload/link"} {
 				must(t, os.Symlink("/", filepath.Join(dir, name)))
 			}
-		}, "it is no regular file"},
+		}, "not a regular file"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -240,9 +240,9 @@ func TestDesktop(t *testing.T) {
 		}
 	}
 	for name, why := range map[string]string{
-		"audit.pydb": "operators", "auth.pydb": "logged in", "qr.png": "second factor", "notes.txt": "none of the files", "log": "logged",
-		"chain/stray": "none of the files", "chain/vote/notes": "none of the files", "chain/vote/replic.pydb": "still to send", "chain/unused": "without records",
-		"keys/readme": "none of the files", ".pyvserv/keys.secret": "keys", "payload/empty/inner": "empty directory", "ballots.pidx": "index",
+		"audit.pydb": "audit log", "auth.pydb": "logins", "qr.png": "second-factor", "notes.txt": "not a file that", "log": "logs",
+		"chain/stray": "not a file that", "chain/vote/notes": "not a file that", "chain/vote/replic.pydb": "replication queue", "chain/unused": "without records",
+		"keys/readme": "not a file that", ".pyvserv/keys.secret": "keys", "payload/empty/inner": "empty directory", "ballots.pidx": "index",
 	} {
 		if !strings.Contains(unused[name], why) {
 			t.Errorf("%s is named with %q, want %q", name, unused[name], why)

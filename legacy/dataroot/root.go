@@ -106,7 +106,7 @@ type Root struct {
 type NotDataRootError struct{ Path string }
 
 func (e *NotDataRootError) Error() string {
-	return fmt.Sprintf("%s is no data directory of the original server: it has none of %s, %s, %s and %s", e.Path, chainDir, usersDir, siteFile, privateDir)
+	return fmt.Sprintf("%s is not a data directory of the original server: it has none of %s, %s, %s and %s", e.Path, chainDir, usersDir, siteFile, privateDir)
 }
 
 // Open opens a data directory for reading. The error is a [*NotDataRootError] or a file system
@@ -127,7 +127,7 @@ func Open(dir string) (*Root, error) {
 // Close closes the directory.
 func (r *Root) Close() error { return r.root.Close() }
 
-var errNotRegular = errors.New("it is no regular file")
+var errNotRegular = errors.New("not a regular file")
 
 // open opens a regular file.
 func (r *Root) open(name string) (*os.File, int64, error) {
@@ -159,11 +159,11 @@ func (r *Root) read(name string, limit int64) ([]byte, error) {
 	}
 	defer func() { _ = f.Close() }()
 	if size > limit {
-		return nil, fmt.Errorf("it has %d bytes, more than the limit of %d", size, limit)
+		return nil, fmt.Errorf("file size of %d bytes exceeds the limit of %d", size, limit)
 	}
 	raw, err := io.ReadAll(io.LimitReader(f, limit+1))
 	if err == nil && int64(len(raw)) > limit {
-		err = fmt.Errorf("it has more than the limit of %d bytes", limit)
+		err = fmt.Errorf("file size exceeds the limit of %d bytes", limit)
 	}
 	return raw, err
 }

@@ -34,7 +34,7 @@ func (r *Root) SiteID(found func(Finding)) uuid.UUID {
 			return id
 		}
 	}
-	found(Finding{File: siteFile, Reason: BadSite, Detail: "no line of it is a UUID"})
+	found(Finding{File: siteFile, Reason: BadSite, Detail: "no line contains a UUID"})
 	return uuid.UUID{}
 }
 
@@ -57,7 +57,7 @@ func (r *Root) Keys(found func(Finding)) (keys []KeyPair) {
 			}
 		}
 		if len(ids) > MaxKeys {
-			found(Finding{File: dir, Reason: TooMany, Detail: fmt.Sprintf("%d keys; those behind the first %d are left out", len(ids), MaxKeys)})
+			found(Finding{File: dir, Reason: TooMany, Detail: fmt.Sprintf("%d keys; only the first %d are read", len(ids), MaxKeys)})
 			ids = ids[:MaxKeys]
 		}
 		return ids
@@ -65,7 +65,7 @@ func (r *Root) Keys(found func(Finding)) (keys []KeyPair) {
 	public, private := names(publicDir, publicExt), names(privateDir, privateExt)
 	for _, id := range public {
 		if !slices.Contains(private, id) {
-			found(missing(path.Join(privateDir, id+privateExt), "a public key has no private one"))
+			found(missing(path.Join(privateDir, id+privateExt), "a public key has no matching private key"))
 		}
 	}
 	for _, id := range private {
@@ -84,7 +84,7 @@ func (r *Root) Keys(found func(Finding)) (keys []KeyPair) {
 		raw, err = r.read(file, wire.MaxKeyText)
 		switch {
 		case errors.Is(err, fs.ErrNotExist):
-			found(missing(file, "a private key has no public one"))
+			found(missing(file, "a private key has no matching public key"))
 		case err != nil:
 			found(unreadable(file, err))
 			continue
@@ -93,7 +93,7 @@ func (r *Root) Keys(found func(Finding)) (keys []KeyPair) {
 				bad(file, "%v", err)
 				continue
 			} else if p.ID() != k.ID() {
-				bad(file, "it is the key %v, the private one of its name %v", p.ID(), k.ID())
+				bad(file, "public key %v does not match private key %v of the same name", p.ID(), k.ID())
 				continue
 			}
 		}
@@ -114,7 +114,7 @@ func (r *Root) Hosts(ctx context.Context, found func(Finding)) (hosts []string, 
 	}
 	defer func() { _ = f.Close() }()
 	if size > maxHostsFile {
-		found(Finding{File: hostsFile, Reason: TooLarge, Detail: fmt.Sprintf("it has %d bytes; the first %d are read", size, maxHostsFile)})
+		found(Finding{File: hostsFile, Reason: TooLarge, Detail: fmt.Sprintf("the file has %d bytes; only the first %d are read", size, maxHostsFile)})
 		size = maxHostsFile
 	}
 	for frame, err := range chainfile.Scan(f, size, nil, r.effort) {
@@ -138,7 +138,7 @@ func (r *Root) Hosts(ctx context.Context, found func(Finding)) (hosts []string, 
 			note(BadHost, err.Error())
 		case slices.Contains(hosts, host):
 		case len(hosts) == maxHosts:
-			note(TooMany, fmt.Sprintf("one more than %d", maxHosts))
+			note(TooMany, fmt.Sprintf("more than %d hosts", maxHosts))
 		default:
 			hosts = append(hosts, host)
 		}
@@ -160,5 +160,5 @@ func hostOf(packed []byte) (string, error) {
 			return string(host), nil
 		}
 	}
-	return "", errors.New("its payload names no host:port")
+	return "", errors.New("the payload has no valid host:port")
 }

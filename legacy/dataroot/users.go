@@ -60,7 +60,7 @@ func (r *Root) Users(found func(Finding)) []User {
 	raw, err := r.read(usersFile, maxUsersFile)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		found(missing(usersFile, "there is no file of users"))
+		found(missing(usersFile, "the users file is missing"))
 	case err != nil:
 		found(unreadable(usersFile, err))
 	default:
@@ -79,7 +79,7 @@ func parseUsers(text string, found func(Finding)) (users []User) {
 		switch {
 		case err != nil:
 		case known[u.Name]:
-			err = fmt.Errorf("user %q stands there twice; the first line counts", u.Name)
+			err = fmt.Errorf("duplicate user %q; the first line is used", u.Name)
 		case u.Flags&1 != 0 && initial:
 			err = fmt.Errorf("user %q is a second initial user", u.Name)
 		}
@@ -106,7 +106,7 @@ func parseUser(line string) (User, error) {
 	}
 	flags, err := strconv.ParseUint(fields[1], 10, 8)
 	if err != nil || flags&^allFlags != 0 {
-		return User{}, fmt.Errorf("user %q: its flags are no number from 0 to %d", name, allFlags)
+		return User{}, fmt.Errorf("user %q: flags must be a number from 0 to %d", name, allFlags)
 	}
 	if len(fields[2]) != secretLen || strings.Trim(fields[2], "0123456789abcdef") != "" {
 		return User{}, fmt.Errorf("user %q: the password is not %d hex digits", name, secretLen)
@@ -135,7 +135,7 @@ func escape(name string) string {
 func unescape(text string) (string, error) {
 	var out strings.Builder
 	if text == "" || len(text) > maxName || !utf8.ValidString(text) || strings.ContainsFunc(text, unicode.IsControl) {
-		return "", fmt.Errorf("%.64q is no user name", text)
+		return "", fmt.Errorf("invalid user name %.64q", text)
 	}
 	for rest := text; rest != ""; {
 		before, after, found := strings.Cut(rest, "%")
@@ -153,7 +153,7 @@ func unescape(text string) (string, error) {
 				n, err = strconv.ParseUint(rest[:2], 16, 7)
 			}
 			if err != nil || !strings.ContainsRune(escaped, rune(n)) {
-				return "", fmt.Errorf("%.64q is no user name: a %% in it is followed by what the original does not write", text)
+				return "", fmt.Errorf("invalid user name %.64q: unknown %% escape", text)
 			}
 			out.WriteByte(byte(n))
 			rest = rest[2:]
@@ -168,7 +168,7 @@ func (u User) line() (string, error) {
 	if back, err := parseUser(line); err != nil {
 		return "", err
 	} else if back != u {
-		return "", fmt.Errorf("user %q cannot be written for the original", u.Name)
+		return "", fmt.Errorf("user %q cannot be represented in the original's format", u.Name)
 	}
 	return line + "\n", nil
 }

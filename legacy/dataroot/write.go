@@ -31,7 +31,7 @@ type Builder struct {
 type NotEmptyError struct{ Path string }
 
 func (e *NotEmptyError) Error() string {
-	return e.Path + " is there already, and is not an empty directory"
+	return e.Path + " already exists and is not an empty directory"
 }
 
 // Create starts a data directory at dir, which must be missing or empty. The caller must call
@@ -184,7 +184,7 @@ func (b *Builder) SiteID(id uuid.UUID) error {
 // Key writes a key pair.
 func (b *Builder) Key(name string, k *wire.PrivateKey) error {
 	if strings.Contains(name, "/") {
-		return fmt.Errorf("%.64q is no name of a key", name)
+		return fmt.Errorf("invalid key name %.64q", name)
 	}
 	return errors.Join(b.write(path.Join(publicDir, name+publicExt), []byte(k.Public().Text())),
 		b.write(path.Join(privateDir, name+privateExt), []byte(k.Text())))
@@ -245,7 +245,7 @@ func hostRecord(host string, now time.Time) (header string, packed []byte, err e
 // File writes a user's file into the directory named after the user.
 func (b *Builder) File(user, name string, content io.Reader) error {
 	if strings.ContainsAny(user, "/\x00") || user == "." || user == ".." || user == "" {
-		return fmt.Errorf("%.64q is no user name", user)
+		return fmt.Errorf("invalid user name %.64q", user)
 	}
 	full := path.Join(payloadDir, user, name)
 	if err := b.root.MkdirAll(path.Dir(full), 0o700); err != nil {

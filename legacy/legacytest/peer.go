@@ -116,7 +116,7 @@ func Request(words ...any) record.List {
 		case []byte:
 			l = append(l, record.Bytes(w))
 		default:
-			panic(fmt.Sprintf("no value of the protocol: %T", w))
+			panic(fmt.Sprintf("unsupported value type %T", w))
 		}
 	}
 	return l
@@ -158,7 +158,7 @@ func (p *Peer) TryStartSession() (record.Value, error) {
 	}
 	text, _ := Items(offer)[2].(record.Text)
 	if want := hexSum(string(text)); Items(offer)[1] != record.Text(want) {
-		return nil, fmt.Errorf("the sum of the public key is %s, not %s", Items(offer)[1], want)
+		return nil, fmt.Errorf("public key hash is %s, want %s", Items(offer)[1], want)
 	}
 	public, err := wire.ParsePublicKey(string(text))
 	if err != nil {
@@ -241,7 +241,7 @@ func (p *Peer) Ended() error {
 	}
 	rest, err := io.ReadAll(p.Conn)
 	if len(rest) > 0 {
-		return fmt.Errorf("%d bytes instead of the end", len(rest))
+		return fmt.Errorf("got %d bytes, want EOF", len(rest))
 	}
 	if ne, isNet := err.(net.Error); isNet && ne.Timeout() {
 		return err

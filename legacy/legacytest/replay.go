@@ -69,7 +69,7 @@ func Replay(t *testing.T, address string) {
 		t.Run(c.Case, func(t *testing.T) { r.run(t, c) })
 	}
 	if r.steps != 218 {
-		t.Errorf("%d steps were replayed, of 218", r.steps)
+		t.Errorf("replayed %d steps, want 218", r.steps)
 	}
 }
 
@@ -104,7 +104,7 @@ func (r *replay) open(t *testing.T, s recordedSession) *Peer {
 	p := Dial(t, r.address)
 	id := connectionID(p)
 	if id == "" || r.ids[id] {
-		t.Errorf("greeting %s: the ID of the connection is empty or was there before", Show(p.Greeting))
+		t.Errorf("greeting %s: the connection ID is empty or reused", Show(p.Greeting))
 	}
 	r.ids[id] = true
 	if s.Encrypted == true {
@@ -150,7 +150,7 @@ func (r *replay) step(t *testing.T, p *Peer, step recordedStep) string {
 	case step.Download != "":
 		content, reply := p.Download(t, step.Download)
 		if !bytes.Equal(content, r.content) {
-			return fmt.Sprintf("%d bytes came back, other than the %d that were sent", len(content), len(r.content))
+			return fmt.Sprintf("downloaded %d bytes that differ from the %d uploaded", len(content), len(r.content))
 		}
 		return r.compare(p, "fget", step.Response.Value, reply)
 	}
@@ -184,7 +184,7 @@ const recordedSite = "50541286-29cb-48db-87a4-c6081b6f351a"
 func (r *replay) compare(p *Peer, command string, recorded, reply record.Value) string {
 	want := Items(recorded)
 	got := Items(reply)
-	differ := fmt.Sprintf("answered %s, recorded is %s", Show(reply), Show(recorded))
+	differ := fmt.Sprintf("got %s, want %s", Show(reply), Show(recorded))
 	if fmt.Sprintf("%T", recorded) != fmt.Sprintf("%T", reply) || len(want) != len(got) {
 		return differ
 	}

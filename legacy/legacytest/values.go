@@ -106,7 +106,7 @@ func (t *typedValue) read(kind string, raw json.RawMessage) error {
 		t.Value = record.Float(f)
 		return err
 	}
-	return fmt.Errorf("a value of kind %q", kind)
+	return fmt.Errorf("unknown value kind %q", kind)
 }
 
 func values(items []typedValue) []record.Value {

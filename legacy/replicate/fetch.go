@@ -62,11 +62,11 @@ func (s *sender) fetchSome(ctx context.Context) error {
 		var refused *legacy.RefusedError
 		switch {
 		case errors.As(err, &refused):
-			s.log.Warn("records of an original server are not taken now", "error", err)
+			s.log.Warn("the ledger is temporarily refusing records from an original server", "error", err)
 			s.fetch = time.Now().Add(fetchAgain)
 			return nil
 		case errors.As(err, new(*deniedError)):
-			s.log.Debug("an original server does not show its records by position", "error", err)
+			s.log.Debug("an original server denies reading records by position", "error", err)
 			s.fetch = time.Now().Add(fetchHidden)
 			return nil
 		case err != nil:
@@ -98,7 +98,7 @@ func (s *sender) take(ctx context.Context, kind string, packed []byte, err error
 	case gone:
 	case refusal(err) != nil, errors.As(err, new(*record.Error)), errors.Is(err, legacy.ErrConflict), errors.As(err, &refused) && !refused.NotNow:
 		bad = 1
-		s.log.Debug("a record of an original server is not taken", "kind", kind, "position", s.t.Fetched[kind], "error", err)
+		s.log.Debug("rejected a record from an original server", "kind", kind, "position", s.t.Fetched[kind], "error", err)
 	default:
 		return false, err
 	}
@@ -119,7 +119,7 @@ func (s *sender) put(ctx context.Context, kind string, packed []byte) error {
 	}
 	hops, isCount := legacy.Hops(r.Dict())
 	if !isCount {
-		return &record.Error{Reason: record.NotRecord, Detail: "Replicated is no small whole number"}
+		return &record.Error{Reason: record.NotRecord, Detail: "Replicated is not a small non-negative integer"}
 	}
 	if s.conn != nil {
 		ctx = legacy.WithRequester(ctx, legacy.Requester{From: s.conn.Remote(), Server: true})

@@ -197,7 +197,7 @@ func readReplication(dir string) (map[string]*hostState, error) {
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s, which says how far replication has come: %w; without the file everything is offered again, which does no harm", file, err)
+		return nil, fmt.Errorf("replication state %s: %w; it is safe to delete the file, and all records are then offered again", file, err)
 	}
 	return states, nil
 }
@@ -255,7 +255,7 @@ func (r *Replication) run() {
 			r.followHosts()
 		case <-save.C:
 			if err := r.save(); err != nil {
-				r.log.Error("it cannot be kept how far replication has come; after a restart hosts are offered what they have", "error", err)
+				r.log.Error("cannot save the replication state; after a restart some records will be offered again", "error", err)
 			}
 		case <-r.ctx.Done():
 			return
@@ -416,7 +416,7 @@ func (s *sender) failed(err error) {
 	}
 	s.r.change(s.t, func() {
 		if s.t.State != state {
-			s.log.Warn("records are not sent to an original server", "state", string(state), "error", err)
+			s.log.Warn("cannot send records to an original server", "state", string(state), "error", err)
 		}
 		if s.t.FailingSince.IsZero() {
 			s.t.FailingSince = time.Now()
@@ -443,7 +443,7 @@ func (s *sender) connect(ctx context.Context) error {
 		return err
 	}
 	if items := client.Items(mode); len(items) == 2 && items[1] == record.Value(record.Text("0")) {
-		return &hostError{HostProduction, errors.New("the server is in production mode: it takes records only after a second factor, which a replicator cannot give. Let it run in development mode, or send to a node")}
+		return &hostError{HostProduction, errors.New("the server is in production mode and requires a second factor, which a replicator cannot provide. Run it in development mode, or send to a node")}
 	}
 	if err := c.Login(ctx, s.r.o.User, s.r.o.Password); err != nil {
 		if refused := (*client.RefusedError)(nil); errors.As(err, &refused) {
@@ -472,7 +472,7 @@ func (s *sender) sendAll(ctx context.Context) error {
 		}
 		for s.t.Next[kind] < count { // only this goroutine writes it
 			if len(s.t.Refused) >= maxRefused {
-				return fmt.Errorf("it refuses %d records; the last: %s", len(s.t.Refused), s.t.Refused[len(s.t.Refused)-1].Why)
+				return fmt.Errorf("the host has refused %d records; the last: %s", len(s.t.Refused), s.t.Refused[len(s.t.Refused)-1].Why)
 			}
 			position := s.t.Next[kind]
 			outcome, why, err := s.send(ctx, kind, position)
@@ -512,7 +512,7 @@ func (s *sender) sendRefused(ctx context.Context) error {
 			case age >= giveUpAfter:
 				s.t.GivenUp++
 				s.t.Refused = slices.Delete(s.t.Refused, i, i+1)
-				s.log.Error("a record is given up: the server refused it for four days", "kind", rec.Kind, "position", rec.Position, "reply", why)
+				s.log.Error("giving up on a record that the server has refused for four days", "kind", rec.Kind, "position", rec.Position, "reply", why)
 			default:
 				// Each delay equals the sum of all previous ones.
 				s.t.Refused[i].Again = now.Add(max(retryFirst, min(age, retryLongest)))

@@ -99,9 +99,9 @@ type SyncSummary struct {
 // Errors from [Sync] that the user can act on.
 var (
 	ErrNoKind    = errors.New("the source has no records of this kind")
-	ErrNotProven = errors.New("the target takes no records from this login: it is in production mode, and wants the code of the second factor")
-	ErrPrivate   = errors.New("the target does not take records of this kind: it keeps them private")
-	ErrTooMany   = errors.New("there are too many records to remember")
+	ErrNotProven = errors.New("the target is in production mode and requires the code of the second factor")
+	ErrPrivate   = errors.New("the target does not accept records of this kind: it keeps them private")
+	ErrTooMany   = errors.New("too many records to track")
 )
 
 const (
@@ -168,12 +168,12 @@ func (s *syncing) run(ctx context.Context) error {
 			return err
 		}
 		if s.seen.partial {
-			return fmt.Errorf("%w: only windows of time were looked at; go over fewer records at a time", ErrTooMany)
+			return fmt.Errorf("%w: only time windows were examined; sync fewer records at a time", ErrTooMany)
 		}
 		s.sum.By = syncBoth
 	}
 	if err := s.byPosition(ctx, way == SyncByTime); errors.As(err, new(*deniedError)) {
-		return fmt.Errorf("%s, and then records are found by position only: %w", s.sum.Why, err)
+		return fmt.Errorf("%s, so records must be read by position: %w", s.sum.Why, err)
 	} else if err != nil {
 		return err
 	}
@@ -195,7 +195,7 @@ func (s *syncing) plan(ctx context.Context) (SyncWay, error) {
 		_, err = s.target.list(ctx, syncNever)
 	}
 	if refusal(err) != nil {
-		s.sum.Why = "windows of time cannot be listed: " + err.Error()
+		s.sum.Why = "cannot list by time: " + err.Error()
 		return SyncByPosition, nil
 	}
 	if err != nil {
@@ -265,7 +265,7 @@ func (s *syncing) byTime(ctx context.Context) (complete bool, err error) {
 			continue
 		} else if tooMany || refusal(err) != nil {
 			complete = false
-			s.sum.Why = fmt.Sprintf("more than %d headers are of one moment, %v", legacy.MaxListed, w)
+			s.sum.Why = fmt.Sprintf("more than %d headers share the time %v", legacy.MaxListed, w)
 			if !tooMany {
 				s.sum.Why = err.Error()
 			}
@@ -289,7 +289,7 @@ func (s *syncing) byTime(ctx context.Context) (complete bool, err error) {
 	if !complete || s.sum.Seen == now || s.timed && s.sum.Seen >= s.sum.Source && s.sum.Seen <= now {
 		return complete, nil
 	}
-	s.sum.Why = fmt.Sprintf("windows of time show %d records, and the source says that it has %d", s.sum.Seen, now)
+	s.sum.Why = fmt.Sprintf("listing by time found %d records, but the source reports %d", s.sum.Seen, now)
 	return false, nil
 }
 
@@ -430,7 +430,7 @@ func (s *syncing) put(ctx context.Context, header string, packed []byte) error {
 	outcome, why, err := s.target.put(ctx, fields)
 	switch {
 	case errors.Is(err, wire.ErrTooLong):
-		r.Because = "it does not fit into a message of the original protocol"
+		r.Because = "too large for a message of the original protocol"
 		return s.report(r)
 	case err != nil:
 		return err
@@ -455,7 +455,7 @@ func sentOn(header string, packed []byte) (*record.Dict, error) {
 	}
 	fields := parsed.Dict()
 	if inside, _ := fields.Get(record.Text(record.KeyHeader)); inside != record.Value(record.Text(header)) {
-		return nil, errors.New("the record under this header has another one")
+		return nil, errors.New("the record stored under this header has a different header")
 	}
 	hops, _ := legacy.Hops(fields) // an invalid count is treated as zero
 	fields.Set(record.Text(record.KeyReplicated), record.NewInt(int64(min(hops, math.MaxInt16-1))+1))

@@ -434,10 +434,10 @@ func TestSyncFallsBack(t *testing.T) {
 		why     string
 		gone    uint64
 	}{
-		"a moment":  {moment, func(*shelf) {}, replicate.SyncByTime, "time, then position", "of one moment", 0},
+		"a moment":  {moment, func(*shelf) {}, replicate.SyncByTime, "time, then position", "share the time", 0},
 		"no time":   {append(evenly(5), "no UUID"), func(*shelf) {}, replicate.SyncAuto, replicate.SyncByPosition, "1 headers have no time", 0},
-		"no time 2": {append(evenly(5), "no UUID"), func(*shelf) {}, replicate.SyncByTime, "time, then position", "show 5 records, and the source says that it has 6", 0},
-		"deleted":   {evenly(5), func(s *shelf) { s.delete(2) }, replicate.SyncAuto, replicate.SyncByPosition, "cannot be listed", 1},
+		"no time 2": {append(evenly(5), "no UUID"), func(*shelf) {}, replicate.SyncByTime, "time, then position", "found 5 records, but the source reports 6", 0},
+		"deleted":   {evenly(5), func(s *shelf) { s.delete(2) }, replicate.SyncAuto, replicate.SyncByPosition, "cannot list by time", 1},
 	} {
 		source, target := newShelf(c.headers...), newShelf()
 		c.change(source)
@@ -488,7 +488,7 @@ func TestSyncRestricted(t *testing.T) {
 	}
 	source.denies = []string{"rabs"}
 	sum, _, err := runSync(t, source, target, replicate.SyncOptions{By: replicate.SyncByTime})
-	if err == nil || sum.Complete || !strings.Contains(err.Error(), "by position only") {
+	if err == nil || sum.Complete || !strings.Contains(err.Error(), "must be read by position") {
 		t.Errorf("%v, %+v", err, sum)
 	}
 }

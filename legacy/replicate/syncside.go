@@ -27,7 +27,7 @@ type syncSide struct {
 const syncBatch = 32
 
 var (
-	errTooManyListed = errors.New("more headers than a reply holds")
+	errTooManyListed = errors.New("too many headers for one reply")
 	errGone          = errors.New("there is no record at this position")
 )
 
@@ -86,7 +86,7 @@ func number(command string, items []record.Value, err error) (uint64, error) {
 			return uint64(n), nil
 		}
 	}
-	return 0, fmt.Errorf("%w: %s without a number", client.ErrReply, command)
+	return 0, fmt.Errorf("%w: %s returned no number", client.ErrReply, command)
 }
 
 // list returns the distinct headers with a timestamp in the window, latest arrival first. The error
@@ -101,14 +101,14 @@ func (s syncSide) list(ctx context.Context, w syncSpan) ([]syncHeader, error) {
 		return nil, err
 	}
 	if len(items) < 2 || client.Items(items[1]) == nil {
-		return nil, fmt.Errorf("%w: rlist without a list", client.ErrReply)
+		return nil, fmt.Errorf("%w: rlist returned no list", client.ErrReply)
 	}
 	var headers []syncHeader
 	var listed headerSet
 	for _, item := range client.Items(items[1]) {
 		text, ok := item.(record.Text)
 		if !ok {
-			return nil, fmt.Errorf("%w: rlist with something that is no header", client.ErrReply)
+			return nil, fmt.Errorf("%w: rlist returned an item that is not a header", client.ErrReply)
 		}
 		if h := newSyncHeader(string(text)); h.at >= w.begin && h.at < w.end && listed.add(h.key) {
 			headers = append(headers, h)
@@ -207,7 +207,7 @@ func packedRecords(command string, n int, items []record.Value, err error) ([]pa
 	if err != nil {
 		return nil, err
 	}
-	wrong := fmt.Errorf("%w: %s without the records that were asked for", client.ErrReply, command)
+	wrong := fmt.Errorf("%w: %s did not return the requested records", client.ErrReply, command)
 	if len(items) < 4 || len(client.Items(items[3])) != n {
 		return nil, wrong
 	}

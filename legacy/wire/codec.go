@@ -77,7 +77,7 @@ func (c *Codec) encode(w *workspace, key SessionKey, p padding, middle record.Va
 		return nil, err
 	}
 	if len(payload) > MaxFrame {
-		return nil, fmt.Errorf("%w: %d bytes when compressed, %d fit", ErrTooLong, len(payload), MaxFrame)
+		return nil, fmt.Errorf("%w: %d bytes after compression, the limit is %d", ErrTooLong, len(payload), MaxFrame)
 	}
 	if stream := c.stream(key); stream != nil {
 		stream.XORKeyStream(payload, payload)
@@ -103,7 +103,7 @@ func (c *Codec) DecodeReply(key SessionKey, payload []byte) (record.Value, error
 	}
 	packed, ok := middle.(record.Text)
 	if !ok {
-		return nil, fmt.Errorf("%w: a reply is not packed twice", ErrMessage)
+		return nil, fmt.Errorf("%w: the reply is not double-packed", ErrMessage)
 	}
 	w.inner = append(w.inner[:0], packed...)
 	items, err := record.Unpack(w.inner)
@@ -116,7 +116,7 @@ func (c *Codec) DecodeReply(key SessionKey, payload []byte) (record.Value, error
 			return items[0], nil
 		}
 	}
-	return nil, fmt.Errorf("%w: a reply is not one list", ErrMessage)
+	return nil, fmt.Errorf("%w: the reply is not a single list", ErrMessage)
 }
 
 func (c *Codec) decode(w *workspace, key SessionKey, payload []byte) (record.Value, error) {

@@ -94,7 +94,7 @@ func (w *workspace) inflate(payload []byte) ([]byte, error) {
 		text = text[:len(text)+n]
 		w.text = text
 		if len(text) > MaxText {
-			return nil, fmt.Errorf("its text is longer than %d bytes", MaxText)
+			return nil, fmt.Errorf("decompressed text is longer than %d bytes", MaxText)
 		}
 		if err == io.EOF {
 			break

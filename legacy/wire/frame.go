@@ -35,7 +35,7 @@ func ReadFrame(r io.Reader, buf []byte) ([]byte, error) {
 	}
 	length := int(int16(binary.BigEndian.Uint16(header)))
 	if length < 0 {
-		return nil, fmt.Errorf("%w: its length is %d", ErrFrame, length)
+		return nil, fmt.Errorf("%w: length %d", ErrFrame, length)
 	}
 	if cap(buf) < length {
 		buf = make([]byte, length)
@@ -56,7 +56,7 @@ var frames = sync.Pool{New: func() any { return new([frameHeader + MaxFrame]byte
 // writes nothing and the error wraps [ErrTooLong].
 func WriteFrame(w io.Writer, payload []byte) error {
 	if len(payload) > MaxFrame {
-		return fmt.Errorf("%w: %d bytes, %d fit", ErrTooLong, len(payload), MaxFrame)
+		return fmt.Errorf("%w: %d bytes, the limit is %d", ErrTooLong, len(payload), MaxFrame)
 	}
 	frame := frames.Get().(*[frameHeader + MaxFrame]byte)
 	defer frames.Put(frame)

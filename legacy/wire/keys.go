@@ -101,7 +101,7 @@ func (s *size) generate(rand io.Reader) (*ecdh.PrivateKey, error) {
 			return key, nil
 		}
 	}
-	return nil, fmt.Errorf("key of %d bits: the random numbers are not random", s.bits)
+	return nil, fmt.Errorf("key of %d bits: the random source is broken", s.bits)
 }
 
 // Public returns the public key.
@@ -161,7 +161,7 @@ func (k *PublicKey) text(kind string, d []byte) string {
 func ParsePublicKey(text string) (*PublicKey, error) {
 	public, d, err := parseKey(publicKind, text)
 	if err == nil && len(d) > 0 {
-		err = fmt.Errorf("%w: a public key holds a private one", ErrKey)
+		err = fmt.Errorf("%w: the public key contains a private key", ErrKey)
 	}
 	if err != nil {
 		return nil, err
@@ -178,14 +178,14 @@ func ParsePrivateKey(text string) (*PrivateKey, error) {
 	}
 	size := public.size
 	if len(d) > size.bytes {
-		return nil, fmt.Errorf("%w: a number of %d bytes is too long for %d bits", ErrKey, len(d), size.bits)
+		return nil, fmt.Errorf("%w: a scalar of %d bytes is too long for %d bits", ErrKey, len(d), size.bits)
 	}
 	key, err := size.curve.NewPrivateKey(leftPad(d, size.bytes))
 	if err != nil {
-		return nil, fmt.Errorf("%w: the private number is 0 or too great", ErrKey)
+		return nil, fmt.Errorf("%w: the private scalar is 0 or too large", ErrKey)
 	}
 	if !key.PublicKey().Equal(public.key) {
-		return nil, fmt.Errorf("%w: its private half does not belong to its public half", ErrKey)
+		return nil, fmt.Errorf("%w: the private key does not match the public key", ErrKey)
 	}
 	return &PrivateKey{key, size}, nil
 }
@@ -203,11 +203,11 @@ func parseKey(kind, text string) (*PublicKey, []byte, error) {
 	}
 	utf, err := base64.StdEncoding.Strict().DecodeString(strings.TrimSpace(body))
 	if err != nil {
-		return nil, nil, fmt.Errorf("%w: between its first and its last line is not one line of base64", ErrKey)
+		return nil, nil, fmt.Errorf("%w: the body is not one line of base64", ErrKey)
 	}
 	raw, ok := bytesOf(string(utf))
 	if !ok {
-		return nil, nil, fmt.Errorf("%w: it is not UTF-8 of byte values", ErrKey)
+		return nil, nil, fmt.Errorf("%w: not a UTF-8 encoding of byte values", ErrKey)
 	}
 	r := reader{rest: raw}
 	id := KeyID(r.take(len(KeyID{})))
@@ -215,7 +215,7 @@ func parseKey(kind, text string) (*PublicKey, []byte, error) {
 	xy := r.short()
 	d := r.short()
 	if r.failed || len(r.rest) > 0 {
-		return nil, nil, fmt.Errorf("%w: its parts do not have the lengths it states", ErrKey)
+		return nil, nil, fmt.Errorf("%w: field lengths do not match the data", ErrKey)
 	}
 	size, err := sizeOf(bits)
 	if err != nil {
@@ -226,7 +226,7 @@ func parseKey(kind, text string) (*PublicKey, []byte, error) {
 		return nil, nil, fmt.Errorf("%w: %w", ErrKey, err)
 	}
 	if want := keyID(xy); id != want {
-		return nil, nil, fmt.Errorf("%w: its ID is %v, but that of its point is %v", ErrKey, id, want)
+		return nil, nil, fmt.Errorf("%w: stored ID %v does not match computed ID %v", ErrKey, id, want)
 	}
 	return &PublicKey{key, size}, d, nil
 }
@@ -237,7 +237,7 @@ func parseKey(kind, text string) (*PublicKey, []byte, error) {
 // if plain exceeds [MaxFrame].
 func (k *PublicKey) Encrypt(rand io.Reader, plain []byte) (string, error) {
 	if len(plain) > MaxFrame {
-		return "", fmt.Errorf("%w: %d bytes to be encrypted", ErrTooLong, len(plain))
+		return "", fmt.Errorf("%w: %d bytes of plaintext", ErrTooLong, len(plain))
 	}
 	once, err := k.size.generate(rand)
 	if err != nil {
@@ -261,13 +261,13 @@ func (k *PrivateKey) Decrypt(text string) ([]byte, error) {
 	}
 	raw, ok := bytesOf(text)
 	if !ok {
-		return nil, fmt.Errorf("%w: it is not UTF-8 of byte values", ErrCiphertext)
+		return nil, fmt.Errorf("%w: not a UTF-8 encoding of byte values", ErrCiphertext)
 	}
 	r := reader{rest: raw}
 	xy := r.short()
 	length := binary.BigEndian.Uint32(r.take(4))
 	if r.failed || uint64(length) != uint64(len(r.rest)) {
-		return nil, fmt.Errorf("%w: its parts do not have the lengths it states", ErrCiphertext)
+		return nil, fmt.Errorf("%w: field lengths do not match the data", ErrCiphertext)
 	}
 	once, err := k.size.parsePoint(xy)
 	if err != nil {
@@ -308,15 +308,15 @@ func point(k *ecdh.PublicKey) []byte {
 func (s *size) parsePoint(xy []byte) (*ecdh.PublicKey, error) {
 	half := len(xy) / 2
 	if len(xy)%2 != 0 || half > s.bytes {
-		return nil, fmt.Errorf("%d bytes are no point of %d bits", len(xy), s.bits)
+		return nil, fmt.Errorf("%d bytes is not a valid length for a %d-bit point", len(xy), s.bits)
 	}
 	raw := append([]byte{4}, leftPad(xy[:half], s.bytes)...)
 	key, err := s.curve.NewPublicKey(append(raw, leftPad(xy[half:], s.bytes)...))
 	if err != nil {
-		return nil, fmt.Errorf("its point is not on the curve of %d bits", s.bits)
+		return nil, fmt.Errorf("the point is not on the %d-bit curve", s.bits)
 	}
 	if !bytes.Equal(point(key), xy) {
-		return nil, errors.New("its point has leading zeros")
+		return nil, errors.New("the point has leading zeros")
 	}
 	return key, nil
 }

@@ -97,7 +97,7 @@ func TestImportCapsProblems(t *testing.T) {
 		t.Errorf("%+v", sum.Kinds["vote"])
 	}
 	lines := strings.Count(problems, "\n")
-	if lines < dataroot.MaxTold || lines > dataroot.MaxTold+10 || !strings.Contains(problems, "chain/vote/initial.pydb: too-many: 2000 more in it, which are not listed") {
+	if lines < dataroot.MaxTold || lines > dataroot.MaxTold+10 || !strings.Contains(problems, "chain/vote/initial.pydb: too-many: 2000 more findings are not listed") {
 		t.Errorf("%d lines, the last: %s", lines, problems[max(0, len(problems)-300):])
 	}
 }
