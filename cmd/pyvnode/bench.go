@@ -110,5 +110,6 @@ func probeInProcess(ctx context.Context, dir string) (p bench.ProbeResult, err e
 		}
 		return p, err
 	}
-	return p, json.Unmarshal(out, &p)
+	err = json.Unmarshal(out, &p)
+	return p, err
 }

@@ -38,11 +38,12 @@ donor. The next statement import knows the bank's spelling. The book does not ch
 			return t.Donors(ctx, q, days, p)
 		}
 		var changed *treasury.Donors
-		return changed, a.readTable(ctx, "book donors", args[0], table, func(in io.Reader) (err error) {
+		err := a.readTable(ctx, "book donors", args[0], table, func(in io.Reader) (err error) {
 			if changed, err = t.NameDonors(ctx, q, in, p); err == nil {
 				a.Talk("%s another donor now.", problem.Plural(len(changed.Gifts), "gift has", "gifts have"))
 			}
 			return err
 		})
+		return changed, err
 	})
 }

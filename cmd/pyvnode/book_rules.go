@@ -41,10 +41,11 @@ Rules name people, so they are stored in the vault.`,
 		if table == "" {
 			return t.Rules(ctx, q, p)
 		}
-		return out, a.readTable(ctx, "book rules", args[0], table, func(in io.Reader) error {
+		err = a.readTable(ctx, "book rules", args[0], table, func(in io.Reader) error {
 			out, err = t.ChangeRules(ctx, q, in, p)
 			return err
 		})
+		return out, err
 	})
 }
 

@@ -44,8 +44,9 @@ func schemeOf(name string) (s *treasury.Scheme, err error) {
 	if !strings.HasSuffix(name, ".json") {
 		return treasury.SchemeNamed(name)
 	}
-	return s, terminal.WithFile(name, func(f *os.File) (err error) {
+	err = terminal.WithFile(name, func(f *os.File) (err error) {
 		s, err = treasury.ReadScheme(f)
 		return err
 	})
+	return s, err
 }

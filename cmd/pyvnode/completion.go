@@ -90,21 +90,23 @@ func (a *app) complete(names func(*app, context.Context) ([]string, error)) cobr
 }
 
 func (a *app) ballotNames(ctx context.Context) (names []string, err error) {
-	return names, a.askElections(ctx, ledgerSource{}, func(e ballots.Elections) error {
+	err = a.askElections(ctx, ledgerSource{}, func(e ballots.Elections) error {
 		all, err := e.List(ctx, ballots.ListBallots{}, nil)
 		for _, b := range all {
 			names = append(names, b.Title)
 		}
 		return err
 	})
+	return names, err
 }
 
 func (a *app) bookNames(ctx context.Context) (names []string, err error) {
-	return names, a.askBooks(ctx, ledgerSource{}, func(b books.Books) error {
+	err = a.askBooks(ctx, ledgerSource{}, func(b books.Books) error {
 		all, err := b.List(ctx, books.ListBooks{}, nil)
 		for _, book := range all {
 			names = append(names, book.Title)
 		}
 		return err
 	})
+	return names, err
 }

@@ -40,7 +40,8 @@ func (t *tally) report() (*Result, error) {
 	if err := t.steps.ended(); err != nil {
 		return nil, err
 	}
-	return r.result, r.check()
+	err := r.check()
+	return r.result, err
 }
 
 // verdicts returns about how many verdicts there are.

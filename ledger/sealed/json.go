@@ -93,5 +93,6 @@ func ParseMessage[M Message](text string) (M, error) {
 	if len(text) > maxMessage {
 		return m, fmt.Errorf("the message has %d bytes; %d are allowed", len(text), maxMessage)
 	}
-	return m, decodeJSON([]byte(text), &m)
+	err := decodeJSON([]byte(text), &m)
+	return m, err
 }

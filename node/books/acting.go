@@ -96,10 +96,11 @@ func (k *keeping) planOne(ctx context.Context, a *BookAct) (plan *BookActed, toM
 		toMake, err = k.planBook(ctx, plan, own, a)
 		return plan, toMake, err
 	}
-	return plan, toMake, k.view(ctx, a.Book, nil, func(v *bookFound) error {
+	err = k.view(ctx, a.Book, nil, func(v *bookFound) error {
 		toMake, err = v.planRecord(plan, own, a, v.Try)
 		return err
 	})
+	return plan, toMake, err
 }
 
 // planBook plans a new book.

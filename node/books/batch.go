@@ -55,7 +55,7 @@ func (k *keeping) actAll(ctx context.Context, a *BookAct, p problem.Progress) (*
 // before under the header of one of them is not made again.
 func (k *keeping) rehearse(ctx context.Context, a *BookAct, out *BookActed) (toMake []records.ToMake, err error) {
 	own, _ := k.r.Own()
-	return toMake, k.view(ctx, a.Book, nil, func(v *bookFound) error {
+	err = k.view(ctx, a.Book, nil, func(v *bookFound) error {
 		out.Book = v.BookName
 		v.Rehearse(func(copied *book.Book, play func(book.Event) book.Outcome) {
 			ahead := &bookFound{Book: copied, BookName: v.BookName, parties: v.parties, other: v.other, words: v.words}
@@ -85,6 +85,7 @@ func (k *keeping) rehearse(ctx context.Context, a *BookAct, out *BookActed) (toM
 		})
 		return err
 	})
+	return toMake, err
 }
 
 // planNext plans one record of a batch.

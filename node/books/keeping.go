@@ -119,7 +119,7 @@ func (k *keeping) List(ctx context.Context, _ ListBooks, p problem.Progress) ([]
 
 // Balance implements [Books].
 func (k *keeping) Balance(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookBalance, err error) {
-	return out, k.view(ctx, q.Book, p, func(v *bookFound) error {
+	err = k.view(ctx, q.Book, p, func(v *bookFound) error {
 		out = &BookBalance{BookName: v.BookName, UpTo: records.Place(v.Newest()), Rules: v.Definition().RulesOf(), Closed: v.Closed(), Before: v.Predecessors(), After: v.Successors(), Accounts: []BookAccount{}, Balances: []FundBalance{}, Promises: v.promises(), Templates: v.templatesShown(), Bookings: v.bookings(), Trustees: v.Definition().Trustees}
 		if approver := v.Definition().Approver; approver != (ledger.Origin{}) {
 			out.Approver = &approver
@@ -149,6 +149,7 @@ func (k *keeping) Balance(ctx context.Context, q BookQuestion, p problem.Progres
 		out.Forward = v.forwardShown(own)
 		return nil
 	})
+	return out, err
 }
 
 // heldAmounts sums up what holding accounts have: in all, and for each fund.

@@ -101,7 +101,7 @@ func (v *bookFound) promises() []OpenPromise {
 // Inbox implements [Books].
 func (k *keeping) Inbox(ctx context.Context, q BookQuestion, p problem.Progress) ([]BookIncoming, error) {
 	all := []BookIncoming{}
-	return all, k.view(ctx, q.Book, p, func(v *bookFound) error {
+	err := k.view(ctx, q.Book, p, func(v *bookFound) error {
 		for _, in := range v.Inbox() {
 			one := BookIncoming{Place: records.Place(in.Place), Kind: book.Kind, Paid: []AssetBalance{}, Backed: in.Backed}
 			if in.Unbooked != nil {
@@ -116,11 +116,12 @@ func (k *keeping) Inbox(ctx context.Context, q BookQuestion, p problem.Progress)
 		}
 		return nil
 	})
+	return all, err
 }
 
 // Check implements [Books].
 func (k *keeping) Check(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookCheck, err error) {
-	return out, k.view(ctx, q.Book, p, func(v *bookFound) error {
+	err = k.view(ctx, q.Book, p, func(v *bookFound) error {
 		out = &BookCheck{BookName: v.BookName, UpTo: records.Place(v.Newest()), Breaches: []BookBreach{}, Assertions: []BookAssertion{},
 			Doubtful: []string{}, NearLimit: []string{}, Proposals: []string{}, Successors: []string{}}
 		for b := range v.Breaches() {
@@ -165,6 +166,7 @@ func (k *keeping) Check(ctx context.Context, q BookQuestion, p problem.Progress)
 		}
 		return nil
 	})
+	return out, err
 }
 
 // UnbookedGifts are gifts that programs of the original recorded and no balance has, by the text of

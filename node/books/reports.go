@@ -67,7 +67,7 @@ func (k *keeping) Statement(ctx context.Context, q StatementQuestion, p problem.
 	if err != nil {
 		return nil, err
 	}
-	return out, k.view(ctx, q.Book, p, func(v *bookFound) error {
+	err = k.view(ctx, q.Book, p, func(v *bookFound) error {
 		all := []record.ContentID{}
 		for id := range v.Accounts() {
 			all = append(all, id)
@@ -112,6 +112,7 @@ func (k *keeping) Statement(ctx context.Context, q StatementQuestion, p problem.
 		slices.SortFunc(out.Totals, func(a, b StatementTotals) int { return cmp.Compare(a.Asset, b.Asset) })
 		return nil
 	})
+	return out, err
 }
 
 // totals are those of an asset in a statement.
@@ -140,7 +141,7 @@ func (k *keeping) Report(ctx context.Context, q ReportQuestion, p problem.Progre
 	if err != nil {
 		return nil, err
 	}
-	return out, k.view(ctx, q.Book, p, func(v *bookFound) error {
+	err = k.view(ctx, q.Book, p, func(v *bookFound) error {
 		out = &BookReport{BookName: v.BookName, Days: days, UpTo: records.Place(v.Newest()), Kind: q.Kind, Lines: []ReportLine{}}
 		add := func(fund record.ContentID, what, of string, a book.Asset, units int64) {
 			out.Lines = append(out.Lines, ReportLine{FundID: fund, Fund: v.Label(fund), What: what, Of: of, Asset: a, Amount: a.Text(units), Units: units})
@@ -189,4 +190,5 @@ func (k *keeping) Report(ctx context.Context, q ReportQuestion, p problem.Progre
 		}
 		return nil
 	})
+	return out, err
 }

@@ -235,7 +235,7 @@ func HistoryOfResource(ctx context.Context, b Books, q BookQuestion, p problem.P
 		return nil, err
 	}
 	out := &ResourceHistory{BookName: s.BookName, UpTo: s.UpTo, Steps: []ResourceStep{}}
-	return out, b.Transactions(ctx, TransactionsQuestion{BookQuestion: q}, p, func(t *BookTransaction) error {
+	err = b.Transactions(ctx, TransactionsQuestion{BookQuestion: q}, p, func(t *BookTransaction) error {
 		step := ResourceStep{Ref: t.Ref, Date: t.Date, What: string(t.Type), Purpose: t.Purpose, Reversed: t.Reversed}
 		if t.Target != "" {
 			step.What += " of " + t.Target
@@ -248,6 +248,7 @@ func HistoryOfResource(ctx context.Context, b Books, q BookQuestion, p problem.P
 		out.Steps = append(out.Steps, step)
 		return nil
 	})
+	return out, err
 }
 
 // resourceStep says what a move of a resource is called.

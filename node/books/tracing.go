@@ -12,7 +12,7 @@ import (
 
 // Trace implements [Books].
 func (k *keeping) Trace(ctx context.Context, q TraceQuestion, p problem.Progress) (out *BookTrace, err error) {
-	return out, k.view(ctx, q.Book, p, func(v *bookFound) error {
+	err = k.view(ctx, q.Book, p, func(v *bookFound) error {
 		of, ok := v.Find(q.Ref)
 		if !ok {
 			return problem.Refuse(problem.ClassNotFound, "no-such-transaction", v.See("transactions"), "the book has no transaction %q", record.Shorten(q.Ref)).
@@ -46,6 +46,7 @@ func (k *keeping) Trace(ctx context.Context, q TraceQuestion, p problem.Progress
 		}
 		return nil
 	})
+	return out, err
 }
 
 // addTraces says of transactions what was paid with them and what is left. Their numbers ascend.

@@ -201,27 +201,32 @@ func (c *Client) Status(ctx context.Context) (*health.Status, error) {
 
 // Peers returns the node's neighbours, configured ones first.
 func (c *Client) Peers(ctx context.Context) (peers []health.Peer, err error) {
-	return peers, c.call(ctx, http.MethodGet, "/v1/peers", nil, &peers)
+	err = c.call(ctx, http.MethodGet, "/v1/peers", nil, &peers)
+	return peers, err
 }
 
 // Replication returns how the original servers that the node replicates to get records, by host.
 func (c *Client) Replication(ctx context.Context) (hosts []replicate.HostInfo, err error) {
-	return hosts, c.call(ctx, http.MethodGet, "/v1/replication", nil, &hosts)
+	err = c.call(ctx, http.MethodGet, "/v1/replication", nil, &hosts)
+	return hosts, err
 }
 
 // Links returns the node's replication links.
 func (c *Client) Links(ctx context.Context) (links []p2p.LinkInfo, err error) {
-	return links, c.call(ctx, http.MethodGet, "/v1/links", nil, &links)
+	err = c.call(ctx, http.MethodGet, "/v1/links", nil, &links)
+	return links, err
 }
 
 // Levels returns the least level of what each part of the node logs.
 func (c *Client) Levels(ctx context.Context) (levels map[string]string, err error) {
-	return levels, c.call(ctx, http.MethodGet, "/v1/levels", nil, &levels)
+	err = c.call(ctx, http.MethodGet, "/v1/levels", nil, &levels)
+	return levels, err
 }
 
 // SetLevels sets levels as [settings.Levels.Set] does, and returns all.
 func (c *Client) SetLevels(ctx context.Context, texts ...string) (levels map[string]string, err error) {
-	return levels, c.call(ctx, http.MethodPut, "/v1/levels", texts, &levels)
+	err = c.call(ctx, http.MethodPut, "/v1/levels", texts, &levels)
+	return levels, err
 }
 
 // Welcome returns the link by which the node's first administrator comes in; empty if there is one.

@@ -96,10 +96,11 @@ func (q question[T, In, Out]) serve(s *Server, of T) (string, func(http.Response
 
 // ask asks the running node a question that has one answer.
 func (q question[T, In, Out]) ask(ctx context.Context, c *Client, in In, p problem.Progress) (out Out, err error) {
-	return out, q.askEach(ctx, c, in, p, func(item Out) error {
+	err = q.askEach(ctx, c, in, p, func(item Out) error {
 		out = item
 		return nil
 	})
+	return out, err
 }
 
 // askEach asks the running node a question that is answered with a list.

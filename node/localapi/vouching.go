@@ -60,7 +60,8 @@ func (s *Server) await(w http.ResponseWriter, r *http.Request) error {
 
 // Standings implements [records.Vouching].
 func (c *Client) Standings(ctx context.Context, places []records.Place) (all []records.Standing, err error) {
-	return all, c.call(ctx, http.MethodPost, "/v1/standings", standingQuestion{Places: places}, &all)
+	err = c.call(ctx, http.MethodPost, "/v1/standings", standingQuestion{Places: places}, &all)
+	return all, err
 }
 
 // Wait implements [records.Vouching].
@@ -107,5 +108,6 @@ func (s *Server) receipt(w http.ResponseWriter, r *http.Request) error {
 
 // Receipt has the running node make a receipt. It is an [records.Receipts].
 func (c *Client) Receipt(ctx context.Context, at store.Ref) (receipt []byte, err error) {
-	return receipt, c.call(ctx, http.MethodPost, "/v1/receipts", at, &receipt)
+	err = c.call(ctx, http.MethodPost, "/v1/receipts", at, &receipt)
+	return receipt, err
 }

@@ -64,7 +64,8 @@ func parseLevel(text string) (parts []string, level slog.Level, err error) {
 	case !slices.Contains(logLevels, name):
 		return nil, 0, &LevelError{fmt.Sprintf("%q is not a level: want %s", record.Shorten(name), strings.Join(logLevels, ", "))}
 	}
-	return parts, level, level.UnmarshalText([]byte(name))
+	err = level.UnmarshalText([]byte(name))
+	return parts, level, err
 }
 
 // checkLevel refuses what is not PART=LEVEL.

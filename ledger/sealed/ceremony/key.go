@@ -70,7 +70,8 @@ func (b *Ballot) KeyState(held *Held) (*KeyState, error) {
 	}
 	r := &rounds{Ballot: b, KeyState: new(KeyState), frozen: held.Frozen, records: inOrder(held.Records)}
 	r.pin(held.Opened)
-	return r.KeyState, r.run()
+	err := r.run()
+	return r.KeyState, err
 }
 
 // inOrder returns records in an order that does not depend on how they came.

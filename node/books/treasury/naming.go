@@ -100,7 +100,7 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 			people[e.ID.String()] = &e
 		}
 	}
-	return out, t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
+	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
 		if len(givenBy(one)) == 0 || one.Date < days.Since || one.Date > days.Until {
 			return nil
 		}
@@ -118,6 +118,7 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 		out.Gifts = append(out.Gifts, gift)
 		return nil
 	})
+	return out, err
 }
 
 // NameDonors takes the donors of a table, as [Donors.Page] writes it, for gifts where they are others now, and returns those. The book

@@ -148,7 +148,7 @@ func (t *Treasury) Of(ctx context.Context, q books.BookQuestion, who string, p p
 	if len(named) > 0 { // the book has others, or nobody
 		ask.People = nil
 	}
-	return of, t.Books.Transactions(ctx, ask, p, func(one *books.BookTransaction) error {
+	err = t.Books.Transactions(ctx, ask, p, func(one *books.BookTransaction) error {
 		donor := one.Donor
 		if id, ok := named[one.Ref]; ok {
 			donor = id.String()
@@ -158,4 +158,5 @@ func (t *Treasury) Of(ctx context.Context, q books.BookQuestion, who string, p p
 		}
 		return nil
 	})
+	return of, err
 }

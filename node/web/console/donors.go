@@ -57,7 +57,7 @@ func (c *console) donors(x *web.Exchange, d *reportData, of books.BookQuestion) 
 	if d.Locked = c.vault.Locked(); d.Locked {
 		return &printed.Page{Title: "Donors"}, nil
 	}
-	return sheet, c.vault.Use(func(open *vault.Vault) error {
+	err = c.vault.Use(func(open *vault.Vault) error {
 		t := &treasury.Treasury{Books: c.books(x), Vault: open}
 		switch d.Kind {
 		case statementsReport:
@@ -77,6 +77,7 @@ func (c *console) donors(x *web.Exchange, d *reportData, of books.BookQuestion) 
 		}
 		return err
 	})
+	return sheet, err
 }
 
 // unlockVaultForReport opens the vault, or makes it, and returns to the report that has names.

@@ -12,10 +12,11 @@ import (
 
 // voterName returns the name of a voter; empty if it is unknown here.
 func (c *console) voterName(x *web.Exchange, a *ballots.Acted) (name string, err error) {
-	return name, c.withRegistry(x, func(r *registry.Registry) error {
+	err = c.withRegistry(x, func(r *registry.Registry) error {
 		name = r.NameOf(a)
 		return nil
 	})
+	return name, err
 }
 
 // voterData is what the page "voter" shows: what happened to one voter.
