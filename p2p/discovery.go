@@ -22,9 +22,9 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// discover finds peers. Configured ones and parties are dialled until they are there, and whenever they
-// are gone. Those remembered from earlier runs are dialled once. Beyond loopback, it also looks for
-// nodes on the local network and for those that others know.
+// discover starts peer discovery. Configured peers and parties are redialled whenever they are
+// disconnected. Peers saved by earlier runs are dialled once. Unless the node listens only on
+// loopback, it also searches with mDNS and the DHT.
 func (n *Network) discover() error {
 	for i, p := range n.o.Peers {
 		if p.ID != n.host.ID() && i < configuredOutbound {
@@ -66,8 +66,7 @@ func (n *Network) discover() error {
 	return nil
 }
 
-// Meet connects to peers that were added to the list of configured ones since the node started, and
-// keeps them connected.
+// Meet connects to peers that were configured after the node started, and keeps them connected.
 func (n *Network) Meet(peers []peer.AddrInfo) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -82,13 +81,13 @@ func (n *Network) Meet(peers []peer.AddrInfo) {
 	}
 }
 
-// found takes the peers that mDNS finds.
+// mdnsNotifee receives the peers that mDNS finds.
 type found func(peer.AddrInfo)
 
 // HandlePeerFound implements [mdns.Notifee].
 func (f found) HandlePeerFound(p peer.AddrInfo) { f(p) }
 
-// nearby dials a peer that the local network has, unless the node is closing.
+// nearby dials a peer found on the local network, unless the node is closing.
 func (n *Network) nearby(p peer.AddrInfo) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -97,7 +96,7 @@ func (n *Network) nearby(p peer.AddrInfo) {
 	}
 }
 
-// search announces this node in a DHT of the network's nodes, and dials those it finds there.
+// search advertises this node in the network's DHT and dials the nodes it finds there.
 func (n *Network) search(name string) error {
 	d, err := dht.New(n.host, dht.Mode(dht.ModeAutoServer), dht.ProtocolPrefix("/pyvnode"), dht.BootstrapPeers(n.o.Peers...))
 	if err != nil {
@@ -138,7 +137,7 @@ func (n *Network) search(name string) error {
 	}
 }
 
-// dial connects to a peer, unless it is there, and reports whether it then is.
+// dial connects to a peer if necessary and reports whether it is connected.
 func (n *Network) dial(p peer.AddrInfo) bool {
 	if p.ID == n.host.ID() {
 		return false
@@ -152,10 +151,10 @@ func (n *Network) dial(p peer.AddrInfo) bool {
 	return err == nil
 }
 
-// keep dials a configured peer or a party, and again whenever the connection is gone, waiting longer
-// each time it fails. It goes by what was configured and by what the party said of itself.
+// keepConnected dials a configured peer or a party, and redials with exponential backoff whenever
+// the connection is lost. It uses both the configured addresses and those the party announced.
 func (n *Network) keep(p peer.AddrInfo) {
-	news := n.parties.news[p.ID] // nil if it is no party
+	news := n.parties.news[p.ID] // nil unless the peer is a party
 	n.host.Peerstore().AddAddrs(p.ID, p.Addrs, peerstore.PermanentAddrTTL)
 	gone := make(chan struct{}, 1)
 	notify := &network.NotifyBundle{DisconnectedF: func(_ network.Network, c network.Conn) {
@@ -196,14 +195,14 @@ func (n *Network) keep(p peer.AddrInfo) {
 		first := n.reach.note(p.ID, err)
 		if err == nil {
 			since := time.Now()
-			for there := true; there; there = n.host.Network().Connectedness(p.ID) == network.Connected { // it can have several connections
+			for there := true; there; there = n.host.Network().Connectedness(p.ID) == network.Connected { // a peer can have several connections
 				select {
 				case <-gone:
 				case <-n.ctx.Done():
 					return
 				}
 			}
-			if time.Since(since) > wait { // or it has no place for this node
+			if time.Since(since) > wait { // a quick disconnect means that the peer has no free slot
 				wait = retryMin
 			}
 		} else {
@@ -226,14 +225,14 @@ func (n *Network) keep(p peer.AddrInfo) {
 	}
 }
 
-// rememberedFile is the content of the file of remembered peers.
+// peersFile is the format of the saved peers file.
 type rememberedFile struct {
 	Peers   []peer.AddrInfo `json:"peers"`
-	Parties [][]byte        `json:"parties,omitempty"` // where they are reached, as they signed it
+	Parties [][]byte        `json:"parties,omitempty"` // signed address records
 	Rules   KnownRules      `json:"rules,omitempty"`
 }
 
-// remember writes the addresses of peers that were connected lately, and those of parties.
+// savePeers writes the addresses of recently connected peers and of parties to the peers file.
 func (n *Network) remember() {
 	if n.o.PeersFile == "" {
 		return
@@ -243,7 +242,7 @@ func (n *Network) remember() {
 	file := rememberedFile{Parties: n.parties.all(), Rules: n.parties.knownRules()}
 	for _, b := range n.allNeighbours() {
 		if digest, _ := b.lastHave(); digest == nil {
-			continue // not of this network
+			continue // not part of this network
 		}
 		if p := n.host.Peerstore().PeerInfo(b.id); len(p.Addrs) > 0 && len(file.Peers) < rememberedPeers {
 			p.Addrs = p.Addrs[:min(len(p.Addrs), rememberedAddrs)]
@@ -251,7 +250,7 @@ func (n *Network) remember() {
 		}
 	}
 	if len(file.Peers) == 0 {
-		file.Peers = n.recalled // what an earlier run knew is better than nothing
+		file.Peers = n.recalled // keep the previous run's peers rather than none
 	}
 	if len(file.Peers) == 0 && len(file.Parties) == 0 && len(file.Rules) == 0 {
 		return
@@ -266,10 +265,10 @@ func (n *Network) remember() {
 	}
 }
 
-// maxPeersFile is the greatest length of the file of remembered peers in bytes.
+// maxPeersFile is the maximum size of the peers file in bytes.
 const maxPeersFile = 256 << 10
 
-// recall takes up what earlier runs remembered.
+// loadPeers reads the peers saved by earlier runs.
 func (n *Network) recall() {
 	if n.o.PeersFile == "" {
 		return

@@ -22,64 +22,67 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 )
 
-// partiesMessage is what one side sends. Members that a reader does not know are passed over.
+// partiesMessage is the message of the parties protocol. Readers ignore unknown fields.
 type partiesMessage struct {
-	Time int64 `json:"time"` // by the sender's clock, in milliseconds since 1970
-	// Records are peer records of libp2p: a party's addresses, signed by its key.
+	Time int64 `json:"time"` // sender's clock, in Unix milliseconds
+	// Records are libp2p peer records: a party's addresses, signed with its key.
 	Records [][]byte `json:"records,omitempty"`
-	// Connected are parties to which the sender is connected now.
+	// Connected lists the parties to which the sender is currently connected.
 	Connected []peer.ID `json:"connected,omitempty"`
-	// Ballots are those of them that speak [BallotsProtocolID], and Books those that speak [BooksProtocolID].
+	// Ballots and Books list the connected parties that support [BallotsProtocolID] and
+	// [BooksProtocolID], respectively.
 	Ballots []peer.ID `json:"ballots,omitempty"`
 	Books   []peer.ID `json:"books,omitempty"`
 }
 
-// parties are those that the genesis document names, as far as they are kept in touch with: cosigners
-// first, up to [keptParties]. Whoever joined a network through one of them knows the address of that
-// one only. So their addresses travel from node to node and are kept for the next start, and each
-// node connects to those it has.
+// parties tracks the addresses of up to [keptParties] parties named in the genesis document,
+// cosigners first. A node that joined through one party knows only that party's address. Addresses
+// are therefore relayed between nodes and saved for the next start, and each node connects to every
+// party it has an address for.
 //
-// A record counts only if the party signed it, whoever brings it, and if it is newer than the one
-// that is held. A party orders its records by its clock. If that was ahead and was set right, others
-// show it the old record, and it makes one that is newer still.
+// A record is accepted from any peer, provided that the party signed it and it is newer than the
+// stored one. Parties number their records by their clock. If a fast clock is corrected, the party
+// receives its old record from peers and issues one with a higher number.
 type parties struct {
 	n    *Network
-	kept []peer.ID                 // without this node
-	news map[peer.ID]chan struct{} // wakes who dials a party; set before start
+	kept []peer.ID                 // excludes this node
+	news map[peer.ID]chan struct{} // wakes the goroutine that dials the party; set before start
 	wake chan struct{}
 
 	mu      sync.Mutex
-	records map[peer.ID]*partyRecord // this node's own too
-	change  int                      // grows with what there is to tell
-	told    map[peer.ID]*told        // neighbours, all of them
-	said    map[peer.ID]said         // by neighbours
-	gone    map[peer.ID]time.Time    // parties that are not connected, since when; zero for others
+	records map[peer.ID]*partyRecord // includes this node's own
+	change  int                      // version, incremented on every change
+	told    map[peer.ID]*told        // one per neighbour
+	said    map[peer.ID]said         // each neighbour's last report
+	gone    map[peer.ID]time.Time    // when each party disconnected; zero while connected
 	rules   KnownRules
 }
 
-// told is up to which change a neighbour was told, and up to which that was tried, and when.
+// sendState records the last version sent to a neighbour, and the version and time of the last
+// attempt.
 type told struct {
 	change, tried int
 	at            time.Time
 }
 
 type partyRecord struct {
-	raw    []byte // sealed
+	raw    []byte // signed envelope
 	seq    uint64
 	addrs  []ma.Multiaddr
 	change int
 }
 
-// said is what a neighbour said last.
+// partiesReport is a neighbour's most recent report.
 type said struct {
-	at        time.Time     // by its clock
-	ahead     time.Duration // of this node's clock
+	at        time.Time     // by the neighbour's clock
+	ahead     time.Duration // offset from the local clock
 	connected map[peer.ID]bool
-	counts    map[protocol.ID][]peer.ID // by [rulesProtocols], those of them that speak it
+	counts    map[protocol.ID][]peer.ID // the connected parties that support each of [rulesProtocols]
 }
 
-// overtook reports whether s was said later than another message, which came on another stream.
-// No message is on its way for longer than [ioTimeout]: one that is older tells of a clock that was set back.
+// overtook reports whether s was sent later than other, which arrived on a different stream. No
+// message is in flight for longer than [ioTimeout], so a larger gap means that the sender's clock
+// was set back.
 func (s said) overtook(other said) bool {
 	return s.at.After(other.at) && s.at.Sub(other.at) < ioTimeout
 }
@@ -97,10 +100,10 @@ func newParties(n *Network) *parties {
 	return p
 }
 
-// travels reports whether a party's addresses are told to others.
+// relayed reports whether the peer's addresses are relayed to other nodes.
 func (p *parties) travels(id peer.ID) bool { return p.news[id] != nil || id == p.n.host.ID() }
 
-// addrs returns where a party was last said to be reached.
+// addrs returns a party's last announced addresses.
 func (p *parties) addrs(id peer.ID) []ma.Multiaddr {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -110,7 +113,8 @@ func (p *parties) addrs(id peer.ID) []ma.Multiaddr {
 	return nil
 }
 
-// take takes a party's record if it is newer than what is held, and reports whether it is.
+// take stores a party's record if it is valid and newer than the stored one, and reports whether it
+// did.
 func (p *parties) take(raw []byte) bool {
 	if len(raw) > maxPartyRecord {
 		return false
@@ -136,14 +140,14 @@ func (p *parties) take(raw []byte) bool {
 	return true
 }
 
-// announce signs this node's addresses, unless what others have of it says the same.
+// announce signs a new record of this node's addresses if they differ from the current record.
 func (p *parties) announce() {
 	if !p.n.genesis.Names(p.n.own) {
 		return
 	}
 	own := p.n.host.ID()
 	all := p.n.host.Addrs()
-	if !loopbackOnly(all) { // others cannot use those of this machine alone
+	if !loopbackOnly(all) { // loopback addresses are useless to other machines
 		all = slices.DeleteFunc(all, manet.IsIPLoopback)
 	}
 	all = all[:min(len(all), rememberedAddrs)]
@@ -172,7 +176,7 @@ func (p *parties) announce() {
 	}
 }
 
-// run tells neighbours what they do not know yet, and connects to parties.
+// run announces this node's addresses, saves changes and sends them to neighbours.
 func (p *parties) run() {
 	n := p.n
 	addresses, err := n.host.EventBus().Subscribe(new(event.EvtLocalAddressesUpdated))
@@ -213,7 +217,7 @@ func (p *parties) run() {
 		case <-n.ctx.Done():
 			return
 		}
-		select { // what comes together is told together
+		select { // batch changes that arrive together
 		case <-time.After(changeDelay):
 		case <-n.ctx.Done():
 			return
@@ -221,16 +225,16 @@ func (p *parties) run() {
 	}
 }
 
-// due reports whether a neighbour is to be told something now, and notes that it is.
+// due reports whether an exchange with the neighbour is due, and if so records the attempt.
 func (p *parties) due(b *neighbour) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	t := p.told[b.id]
-	if t == nil { // it has just gone
+	if t == nil { // just disconnected
 		return false
 	}
 	if time.Since(t.at) >= partiesInterval {
-		*t = told{tried: -1} // all of it, now and then
+		*t = told{tried: -1} // periodically resend everything
 	}
 	if t.tried == p.change {
 		return false
@@ -239,8 +243,8 @@ func (p *parties) due(b *neighbour) bool {
 	return true
 }
 
-// tellAgain makes all of it due the next time that [parties.run] looks. It does not wake that, or a
-// neighbour that always fails would be asked without a pause.
+// tellAgain schedules a full resend for the next iteration of [parties.run]. It does not wake run,
+// which would busy-loop on a neighbour that always fails.
 func (p *parties) tellAgain(id peer.ID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -249,7 +253,7 @@ func (p *parties) tellAgain(id peer.ID) {
 	}
 }
 
-// message returns what a neighbour is told, and up to which change that is.
+// message returns the message for a neighbour and the version that it reflects.
 func (p *parties) message(to peer.ID) (m partiesMessage, change int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -272,8 +276,8 @@ func (p *parties) message(to peer.ID) (m partiesMessage, change int) {
 	return m, p.change
 }
 
-// exchange tells a neighbour what is known, and hears what it knows. Of a party that does not speak the
-// protocol the addresses are taken that it told libp2p, which are signed too.
+// exchange swaps address records with a neighbour. For a party that does not support the protocol,
+// it uses the signed record from libp2p's identify protocol instead.
 func (p *parties) exchange(b *neighbour) error {
 	n := p.n
 	ctx, cancel := context.WithTimeout(b.ctx, ioTimeout)
@@ -289,7 +293,7 @@ func (p *parties) exchange(b *neighbour) error {
 		}
 		return err
 	}
-	defer func() { _ = s.Reset() }() // the answer is here by then
+	defer func() { _ = s.Reset() }() // the response has been read by then
 	_ = s.SetDeadline(time.Now().Add(ioTimeout))
 	if err := p.sendAddresses(s, b.id); err != nil {
 		return err
@@ -354,7 +358,7 @@ func (p *parties) hear(s network.Stream, from peer.ID) error {
 	return nil
 }
 
-// serveParties answers one stream of the parties protocol.
+// serveParties handles one stream of the parties protocol.
 func (n *Network) serveParties(s network.Stream) {
 	leave, ok := n.enter(s)
 	if !ok {
@@ -382,9 +386,8 @@ func (n *Network) serveParties(s network.Stream) {
 	}
 }
 
-// away returns the parties that have gone from the network, as far as this node can see: they are
-// connected neither to it nor to a neighbour. Of those that may be connected to a party that does not
-// say so it returns none.
+// away returns the parties that appear to be offline: those connected neither to this node nor to a
+// neighbour. It returns none while a neighbouring party has not reported its connections.
 func (p *parties) away() (all []Away) {
 	neighbours := p.n.allNeighbours()
 	p.mu.Lock()
@@ -406,7 +409,7 @@ func (p *parties) away() (all []Away) {
 	return all
 }
 
-// counts returns the lists of who speaks each of [rulesProtocols].
+// counts maps each of [rulesProtocols] to the message's list of parties that support it.
 func (m *partiesMessage) counts() map[protocol.ID]*[]peer.ID {
 	return map[protocol.ID]*[]peer.ID{BallotsProtocolID: &m.Ballots, BooksProtocolID: &m.Books}
 }
@@ -416,20 +419,20 @@ func (n *Network) speaks(id peer.ID, name protocol.ID) bool {
 	return slices.Contains(listed, name)
 }
 
-// saysCounts returns what neighbours say of a party that is connected to them.
+// saysCounts returns what neighbours connected to the party report about its protocol support.
 func (p *parties) saysCounts(id peer.ID, name protocol.ID) (counts, known bool) {
 	neighbours := p.n.allNeighbours()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, b := range neighbours {
-		if said := p.said[b.id]; said.connected[id] && p.n.speaks(b.id, name) { // others would not say who does
+		if said := p.said[b.id]; said.connected[id] && p.n.speaks(b.id, name) { // a neighbour without the protocol does not report on it
 			counts, known = counts || slices.Contains(said.counts[name], id), true
 		}
 	}
 	return counts, known
 }
 
-// ahead returns by how much a neighbour's clock is ahead of this machine's; nil if it has not said.
+// ahead returns how far a neighbour's clock is ahead of the local one, or nil if unknown.
 func (p *parties) ahead(id peer.ID) *time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -439,7 +442,7 @@ func (p *parties) ahead(id peer.ID) *time.Duration {
 	return nil
 }
 
-// all returns the records that are held, as they were signed.
+// all returns the stored records in signed form.
 func (p *parties) all() (raw [][]byte) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -449,7 +452,7 @@ func (p *parties) all() (raw [][]byte) {
 	return raw
 }
 
-// noteNeighbour notes that a node came or left.
+// noteNeighbour records that a neighbour connected or disconnected.
 func (p *parties) noteNeighbour(id peer.ID, there bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -467,7 +470,7 @@ func (p *parties) noteNeighbour(id peer.ID, there bool) {
 	kick(p.wake)
 }
 
-// kick wakes who waits for a channel, which has room for one.
+// kick signals c, which must have a buffer of one, without blocking.
 func kick(c chan struct{}) {
 	select {
 	case c <- struct{}{}:

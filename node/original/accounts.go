@@ -10,13 +10,13 @@ import (
 	"pyvnode/node/access/users"
 )
 
-// accountsOf are a node's users to the server of the original protocol.
+// legacyAccounts adapts a node's users to [legacy.Accounts].
 type accountsOf struct {
 	*users.Accounts
 	journal *journal.Journal
 }
 
-// errorsOf says which of its errors the adapter knows an error by.
+// legacyErrors maps errors of package users to those of package legacy.
 var errorsOf = []struct{ ours, theirs error }{
 	{users.ErrNoUser, legacy.ErrNoUser},
 	{users.ErrBadPassword, legacy.ErrBadPassword},
@@ -58,8 +58,8 @@ func (a accountsOf) Authenticate(ctx context.Context, name, password string, fro
 	return userOf(a.Accounts.Authenticate(ctx, name, password, from))
 }
 
-// mayKnow returns the error of a user whom original clients may not know: what they say of him can be
-// overheard, a new password for him too.
+// checkVisible returns ErrNoUser for a web-only user. Such users are hidden from original clients,
+// whose traffic, including a new password, can be overheard.
 func (a accountsOf) mayKnow(ctx context.Context, name string) error {
 	if u, err := a.Accounts.User(ctx, name); err == nil && u.Flags.Has(users.WebOnly) {
 		return legacy.ErrNoUser
@@ -67,7 +67,7 @@ func (a accountsOf) mayKnow(ctx context.Context, name string) error {
 	return nil
 }
 
-// notedOn is noted of what is done to a user.
+// auditUser is like audit for an action on a user, who must be visible to original clients.
 func (a accountsOf) notedOn(ctx context.Context, what, name string, do func() error) error {
 	if err := a.mayKnow(ctx, name); err != nil {
 		return err
@@ -75,14 +75,14 @@ func (a accountsOf) notedOn(ctx context.Context, what, name string, do func() er
 	return a.noted(ctx, what, name, do)
 }
 
-// noted does what a client asks, and notes it.
+// audit runs a client's action and records it in the journal.
 func (a accountsOf) noted(ctx context.Context, what, on string, do func() error) error {
 	e := byClient(ctx)
 	e.What, e.On = what, on
 	return a.journal.Do(ctx, e, do)
 }
 
-// byClient begins what the journal says of something that a client does, or a server that is
+// byClient returns a journal entry attributed to the requesting client, or to the server being
 // fetched from.
 func byClient(ctx context.Context) journal.Entry {
 	e := journal.Entry{Way: journal.Original, Who: "nobody"}

@@ -25,59 +25,59 @@ import (
 	"pyvnode/node/records/intake"
 )
 
-// SetAsideDir is the directory, in that of what original clients have on the server, of records
-// that must not be published: a chain file <kind>.pydb for each private kind, for its owner alone.
+// SetAsideDir is the subdirectory of the adapter directory for records that must not be published.
+// It holds one chain file, <kind>.pydb, per private kind, readable only by its owner.
 const SetAsideDir = "set-aside"
 
-// ImportOptions says how to take over a data directory of the original server.
+// ImportOptions configure [Import].
 type ImportOptions struct {
 	Root  *dataroot.Root
-	Kinds []string // only these, and records only; empty means everything
-	// Personal takes votes also if they say when their voters were born, or what they are called. They
-	// are refused otherwise: what is stored is public.
+	Kinds []string // import only records of these kinds; empty means everything
+	// Personal accepts votes that contain the voter's birth date or name. They are refused by
+	// default, because the ledger is public.
 	Personal bool
 
-	Dir   string          // the adapter's
-	Users *users.Accounts // to be added to
-	// Running says that a node serves the adapter's directory: what it keeps in memory is left out
-	// then.
+	Dir   string          // the adapter directory
+	Users *users.Accounts // receives the imported users
+	// Running indicates that a node is serving the adapter directory. Items that the node caches in
+	// memory are then skipped.
 	Running bool
 
-	// Problem is called with what is not taken over, and why, within the bounds of
-	// [dataroot.Capped]: what is over them is counted, and told at the end. Progress is called with
-	// the records that are settled. Both are called from one goroutine.
+	// Problem is called for each item that is not imported, up to the limits of
+	// [dataroot.FindingLimiter]; the rest are counted and summarised at the end. Progress receives
+	// the number of records processed. Both are called from one goroutine.
 	Problem  func(Problem) error
 	Progress func(records uint64)
-	// Unused, unless nil, is called as Problem is, with what there is that is not to be taken over:
-	// see [dataroot.Root.Unused].
+	// Unused, if not nil, is called like Problem for files that are never imported. See
+	// [dataroot.Root.Unused].
 	Unused func(dataroot.Finding) error
 }
 
-// Problem is something of a data directory that is not taken over.
+// Problem describes an item that was not imported.
 type Problem struct {
-	Finding dataroot.Finding // where; without reason and detail where Err says them
-	Fate    records.Fate     // Conflict, Refused or Failed, or LeftOut
+	Finding dataroot.Finding // the location; reason and detail are empty if Err is set
+	Fate    records.Fate     // Conflict, Refused, Failed or LeftOut
 	Err     error
 }
 
-// Taken counts what became of things of one sort.
+// ItemCounts tallies the import of one category of items.
 type Taken struct {
 	New     int `json:"new"`
-	Same    int `json:"same"` // were here before
+	Same    int `json:"same"` // already present
 	LeftOut int `json:"left_out"`
 }
 
-// ImportedKind says what became of a chain.
+// ImportedKind summarises the import of one chain.
 type ImportedKind struct {
 	Deleted         uint64 `json:"deleted"`
-	Older           uint64 `json:"older"`   // replaced by newer ones, and left out
-	Damaged         uint64 `json:"damaged"` // places; those that cannot be read and others
+	Older           uint64 `json:"older"`   // superseded by newer records, and skipped
+	Damaged         uint64 `json:"damaged"` // damaged regions and records
 	Private         bool   `json:"private"`
-	SetAside        string `json:"set_aside,omitempty"` // of a private kind: the file
-	records.Summary        // of the others; of a private kind those that were set aside count as stored
+	SetAside        string `json:"set_aside,omitempty"` // for a private kind, the file that holds its records
+	records.Summary        // the remaining records; those set aside count as stored
 }
 
-// Imported says what became of a data directory.
+// Imported summarises the import of a data directory.
 type Imported struct {
 	Kinds map[string]*ImportedKind `json:"kinds"`
 	Users Taken                    `json:"users"`
@@ -87,7 +87,7 @@ type Imported struct {
 	Files Taken                    `json:"files"`
 }
 
-// Total adds up the records of all kinds; damaged places count as refused.
+// Total sums the records of all kinds. Damaged regions count as refused.
 func (s *Imported) Total() (sum records.Summary) {
 	for _, k := range s.Kinds {
 		sum.Add(k.Summary)
@@ -95,7 +95,7 @@ func (s *Imported) Total() (sum records.Summary) {
 	return sum
 }
 
-// importing is one under way.
+// importer holds the state of a running import.
 type importing struct {
 	ImportOptions
 	w    *intake.Writer
@@ -103,10 +103,11 @@ type importing struct {
 	done uint64
 
 	capped, cappedUnused dataroot.Capped
-	told                 error // the first of Problem and Unused
+	told                 error // first error returned by Problem or Unused
 }
 
-// problem tells what is not taken over. Its error is the first that Problem ever returned.
+// problem reports an item that was not imported. It returns the first error that Problem has
+// returned so far.
 func (i *importing) problem(p Problem) error {
 	if i.told == nil && i.capped.Tell(p.Finding.File) {
 		i.told = i.Problem(p)
@@ -114,8 +115,8 @@ func (i *importing) problem(p Problem) error {
 	return i.told
 }
 
-// found tells what cannot be read, or is not. Its error comes from [importing.problem] the next
-// time.
+// found reports an unreadable or ignored item. Any error is returned by the next call to
+// [importer.problem].
 func (i *importing) found(f dataroot.Finding) {
 	switch {
 	case f.Reason != dataroot.NotTaken:
@@ -125,12 +126,14 @@ func (i *importing) found(f dataroot.Finding) {
 	}
 }
 
-// Import takes over a data directory of the original server, which it only reads: users with their
-// passwords, site ID, key pairs, replication hosts and users' files into this node's own
-// directories, records into its log. Nothing that is there is replaced, so it can be repeated, and
-// goes on where it was interrupted; what it reported stays. Records of private kinds are never
-// published, but set aside. The summary is of what was done also when there is an error, which is
-// that of the store, of reading, of Problem or of ctx.
+// Import imports an original server's data directory without modifying it. Users with their
+// passwords, the site ID, key pairs, replication hosts and user files go into this node's
+// directories, and records go into its log. Records of private kinds are set aside instead of
+// published.
+//
+// Import never overwrites anything, so it can be repeated to resume after an interruption.
+// Everything it has reported is durable. The summary is valid even if there is an error, which
+// comes from the store, from reading, from Problem or from ctx.
 func Import(ctx context.Context, w *intake.Writer, o ImportOptions) (*Imported, error) {
 	i := &importing{ImportOptions: o, w: w, sum: &Imported{Kinds: map[string]*ImportedKind{}}}
 	if len(o.Kinds) == 0 {
@@ -166,7 +169,7 @@ func (i *importing) wants(kind string) bool {
 	return len(i.Kinds) == 0 || slices.Contains(i.Kinds, kind)
 }
 
-// take counts what became of a thing, and reports it where it was left out.
+// take tallies the result for one item, and reports the item if it was skipped.
 func (i *importing) take(sum *Taken, file string, taken bool, err error) error {
 	switch {
 	case err != nil:
@@ -180,10 +183,10 @@ func (i *importing) take(sum *Taken, file string, taken bool, err error) error {
 	return nil
 }
 
-// errRunning says why something is left out that a running server keeps in memory.
+// errRunning is the reason for skipping an item that a running server caches in memory.
 var errRunning = errors.New("the node is running and has its own in memory; stop it and import again")
 
-// site takes over everything but records.
+// site imports everything except records.
 func (i *importing) site(ctx context.Context) error {
 	if err := i.users(ctx); err != nil {
 		return err
@@ -264,7 +267,7 @@ func (i *importing) files(ctx context.Context, a *legacy.Adopter) error {
 }
 
 func adoptFile(a *legacy.Adopter, f dataroot.UserFile) (bool, error) {
-	name, err := users.NormalName(f.User) // the form in which the adapter knows users
+	name, err := users.NormalName(f.User) // the adapter uses normalised user names
 	if err != nil {
 		return false, err
 	}
@@ -279,8 +282,7 @@ func adoptFile(a *legacy.Adopter, f dataroot.UserFile) (bool, error) {
 	return a.File(name, f.Name, content)
 }
 
-// source takes over a chain file. Of a kind there may be two: one of the server and one of the
-// desktop programs.
+// source imports a chain file. A kind may have two: the server's and the desktop programs'.
 func (i *importing) source(ctx context.Context, s dataroot.Source) (err error) {
 	chain := i.Root.Chain(s, i.found)
 	if i.told != nil || chain == nil {
@@ -290,7 +292,7 @@ func (i *importing) source(ctx context.Context, s dataroot.Source) (err error) {
 	kind := s.Kind
 	name := kind
 	if s.Private && !i.w.Genesis().IsPrivate(kind) {
-		name = s.File // beside what is published of that kind
+		name = s.File // counted separately from the published records of that kind
 	}
 	sum := i.sum.Kinds[name]
 	if sum == nil {
@@ -306,9 +308,9 @@ func (i *importing) source(ctx context.Context, s dataroot.Source) (err error) {
 		sum.Private = true
 		return i.setAside(ctx, chain, sum)
 	}
-	wrong := ledger.CheckKind(kind) // which every record is refused for
+	wrong := ledger.CheckKind(kind) // if set, every record is refused for this reason
 	counts := new(chainCounts)
-	// It cannot be told who put them there, so nothing among them speaks for this node's party.
+	// The records' authors are unknown, so none of them may speak for this node's party.
 	w := i.w.By(authority.Author{Who: "an original server's data directory"})
 	if !i.Personal {
 		w = w.Guarding(intake.NoPersonalVotes)
@@ -332,7 +334,7 @@ func (i *importing) source(ctx context.Context, s dataroot.Source) (err error) {
 	return err
 }
 
-// chainCounts counts what was read, which may still go on when an import is given up.
+// chainCounts is atomic because the reader may still be running after an import is aborted.
 type chainCounts struct{ deleted, older, damaged atomic.Uint64 }
 
 func (i *importing) settled() {
@@ -341,7 +343,7 @@ func (i *importing) settled() {
 	}
 }
 
-// inputs yields what is shown of a chain, and what is damaged in it as inputs with an error.
+// inputs yields a chain's current records, and its damaged regions as inputs with an error.
 func (i *importing) inputs(ctx context.Context, chain *dataroot.Chain, counts *chainCounts) iter.Seq2[records.Input, error] {
 	return func(yield func(records.Input, error) bool) {
 		n := 0
@@ -378,11 +380,11 @@ func damagedError(chain *dataroot.Chain, item dataroot.Item) error {
 	return &records.InputError{Reason: records.InputReason(f.Reason), Detail: f.Detail}
 }
 
-// setAside keeps what is shown of a private kind in a file of its own, beside what is there from
-// before. The file is replaced whole or not at all.
+// setAside merges the current records of a private kind into that kind's set-aside file. The file
+// is replaced atomically.
 func (i *importing) setAside(ctx context.Context, chain *dataroot.Chain, sum *ImportedKind) (err error) {
 	if err := ledger.CheckKind(chain.Kind); err != nil {
-		return err // no genesis document names such a kind
+		return err // unreachable: a genesis document cannot name an invalid kind
 	}
 	dir := filepath.Join(i.Dir, SetAsideDir)
 	if err := durable.MkdirAll(dir); err != nil {
@@ -453,7 +455,7 @@ func (i *importing) setAside(ctx context.Context, chain *dataroot.Chain, sum *Im
 	return durable.SyncDir(i.Dir)
 }
 
-// contentOf says what a record is, or why it cannot be kept.
+// contentOf validates a record and returns its content ID.
 func contentOf(checker *record.Checker, chain *dataroot.Chain, item dataroot.Item, strength int) (record.ContentID, error) {
 	if item.Verdict == dataroot.Broken {
 		return record.ContentID{}, damagedError(chain, item)
@@ -465,7 +467,7 @@ func contentOf(checker *record.Checker, chain *dataroot.Chain, item dataroot.Ite
 	return facts.ContentID, records.CheckKept(item.Key, facts.Header)
 }
 
-// keepSetAside copies what was set aside before, and notes it by header.
+// keepSetAside copies the records set aside earlier to out and indexes them by header in held.
 func keepSetAside(path string, out *chainfile.Writer, held map[string]record.ContentID) error {
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -22,27 +22,27 @@ import (
 	"pyvnode/p2p"
 )
 
-// records are what is held, to original clients.
+// ledgerRecords gives original clients read access to the store.
 type ledgerRecords struct{ s *store.Store }
 
-// Ledger is a node's ledger to original clients. It implements [legacy.Ledger].
+// Ledger adapts a node's ledger to [legacy.Ledger].
 type Ledger struct {
 	ledgerRecords
 	w     *intake.Writer
 	users *users.Accounts
 	log   *slog.Logger
 	notes *journal.Journal
-	not   *refusals // nil if nobody is to know what was refused
+	not   *refusals // nil if refusals are not tracked
 }
 
-// NewLedger returns the ledger that clients are served from.
+// NewLedger returns the ledger from which original clients are served.
 func NewLedger(o Options) Ledger {
 	return Ledger{ledgerRecords{o.Store}, o.Writer, o.Users, o.Log, o.Journal, nil}
 }
 
-// author says who puts a record: a user with the roles that he has at this moment; or an original
-// server that it is fetched from, with the roles of the account as which that server may push. Who
-// put it there, nobody can say.
+// author identifies the submitter of a record. For a client, that is the user with their current
+// roles. For a fetched record, whose real author is unknown, it is the original server with the
+// roles of the account that the server may push as.
 func (l Ledger) author(ctx context.Context) authority.Author {
 	c, ok := legacy.RequesterOf(ctx)
 	if !ok {
@@ -74,12 +74,13 @@ func (l Ledger) Put(ctx context.Context, kind string, packed []byte, hops uint32
 	return err
 }
 
-// explain says in the words of the original protocol why a record was not stored.
+// explain converts a storage error to the corresponding error of package legacy.
 func (l Ledger) explain(ctx context.Context, out *records.Outcome, by authority.Author, err error) error {
 	var denied *authority.DeniedError
 	var personal *intake.PersonalDataError
 	if errors.As(err, &denied) || errors.As(err, &personal) {
-		// Records come back from the original servers that they were sent to, so what is held is a duplicate whoever brings it.
+		// Original servers echo back the records they are sent, so a stored record is a duplicate
+		// regardless of who submits it.
 		held, failed := l.s.ByContent(ctx, out.Kind, out.ContentID)
 		switch {
 		case failed != nil:
@@ -117,10 +118,10 @@ func (l Ledger) explain(ctx context.Context, out *records.Outcome, by authority.
 		l.log.Error("a record was refused because the ledger cannot be written", "error", err)
 		return &legacy.RefusedError{Reason: "the node cannot write to its disk any more; tell its operator", NotNow: true}
 	}
-	return err // a [*record.Error] among others, for which original clients have words of their own
+	return err // includes [*record.Error], for which package legacy has its own replies
 }
 
-// Known implements [legacy.Ledger]. An original server has a directory for votes from the start.
+// Known implements [legacy.Ledger]. As on an original server, the kind "vote" always exists.
 func (r ledgerRecords) Known(kind string) bool { return kind == "vote" || r.s.Count(kind) > 0 }
 
 // Strength implements [legacy.Ledger].
@@ -204,8 +205,8 @@ func (r ledgerRecords) All(ctx context.Context, kind string) iter.Seq2[legacy.Re
 	}
 }
 
-// Kinds implements [replicate.Source]. Witness entries say nothing to original servers, and have no
-// proof of work that they would take.
+// Kinds implements [replicate.Source]. It omits witness entries, which mean nothing to original
+// servers and lack the proof of work they require.
 func (r ledgerRecords) Kinds() []string {
 	return slices.DeleteFunc(r.s.Kinds(), func(kind string) bool { return kind == ledger.KindWitness })
 }
@@ -213,11 +214,10 @@ func (r ledgerRecords) Kinds() []string {
 // Watch implements [replicate.Source].
 func (r ledgerRecords) Watch() (changed <-chan struct{}, stop func()) { return r.s.Watch() }
 
-// replicated is a node's ledger to replication. How often a record was sent on counts between
-// original servers and nodes. The way from node to node does not count: it is a matter of the
-// network, is not told by entries, and could not make a record go round, since a network holds it
-// once. So what a client or an original server put at another node goes from here as what a client
-// put here does.
+// replicationSource adapts a node's ledger to [replicate.Source]. It counts only hops that involve
+// original servers. Hops between nodes are internal to the network, are not recorded in entries,
+// and cannot cause loops, since a network stores a record once. A record submitted at another node
+// is therefore forwarded as if a client had submitted it here.
 type replicated struct {
 	Ledger
 	own ledger.Origin
@@ -233,8 +233,8 @@ func (l replicated) At(ctx context.Context, kind string, position uint64) (legac
 	return r, err
 }
 
-// spanOf returns the span between two times in Unix seconds, with or without them; ok is false when
-// nothing is between them.
+// spanOf returns the span between two times in Unix seconds, with or without the endpoints. ok is
+// false if the span is empty.
 func spanOf(from, to float64, inclusive bool) (span store.TimeSpan, ok bool) {
 	if math.IsNaN(from) || math.IsNaN(to) {
 		return span, false
@@ -243,16 +243,15 @@ func spanOf(from, to float64, inclusive bool) (span store.TimeSpan, ok bool) {
 	if inclusive {
 		first, end = ticks(from, math.Ceil), ticks(to, math.Floor)+1
 	}
-	first = max(first, 1) // headers without a time are at 0, and no time is as early
+	first = max(first, 1) // 0 is reserved for headers without a timestamp
 	if first >= end {
 		return span, false
 	}
 	return store.TimeSpan{From: uint64(first), To: uint64(end)}, true
 }
 
-// ticks returns a time in Unix seconds as version-1 UUIDs have it, in units of 100 ns since 15
-// October 1582 (RFC 9562 §5.1), with its last part rounded. Times before 1582 or after 5236 are as
-// good as the first or last that there are.
+// ticks converts Unix seconds to a version 1 UUID timestamp, in units of 100 ns since 15 October
+// 1582 (RFC 9562 §5.1), rounding with round. Times before 1582 or after 5236 are clamped.
 func ticks(unix float64, round func(float64) float64) int64 {
 	const epoch, last = 0x01b21dd213814000, 1 << 60
 	unix = max(-epoch/1e7, min(unix, (last-epoch)/1e7))

@@ -20,9 +20,9 @@ import (
 	"pyvnode/node/health"
 )
 
-// refusals remembers which records of original servers were refused. Nobody sits there to read an
-// answer: the server's replicator tries for some days, and then gives up. So it is said here, also
-// after a restart.
+// refusals is a persistent list of the refused records from original servers. No person sees the
+// replies to those servers, whose replicator retries for a few days and then gives up, so the node
+// reports them itself.
 type refusals struct {
 	file string
 	log  *slog.Logger
@@ -33,14 +33,14 @@ type refusals struct {
 
 const (
 	refusalsFile = "refused.json"
-	// maxRefusals bounds that file in bytes.
+	// maxRefusals is the maximum size of that file in bytes.
 	maxRefusals = 1 << 20
-	// maxWhy bounds what is kept of a reason and of a header, in characters.
+	// maxWhy is the maximum stored length of a reason or header, in characters.
 	maxWhy = 600
 )
 
-// openRefusals reads what was refused before. A file that cannot be read is begun anew: nothing but
-// this list is lost.
+// openRefusals loads the list. A damaged file is replaced by an empty list, which loses nothing
+// else.
 func openRefusals(dir string, log *slog.Logger) (*refusals, error) {
 	r := &refusals{file: filepath.Join(dir, refusalsFile), log: log}
 	raw, err := durable.ReadFile(r.file, maxRefusals)
@@ -57,7 +57,7 @@ func openRefusals(dir string, log *slog.Logger) (*refusals, error) {
 	return r, nil
 }
 
-// summary returns what was refused; nil if nothing was.
+// summary returns the refusals, or nil if there are none.
 func (r *refusals) summary() *health.NotTaken {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -67,8 +67,8 @@ func (r *refusals) summary() *health.NotTaken {
 	return &health.NotTaken{Total: r.Total, Last: slices.Clone(r.Last)}
 }
 
-// fromServer reports whether an original server brings a record: it is fetched from there, or was sent
-// on, which clients do not do.
+// fromServer reports whether a record comes from an original server, because it was either fetched
+// or forwarded. Clients never forward records.
 func fromServer(ctx context.Context, hops uint32) (from string, ok bool) {
 	c, known := legacy.RequesterOf(ctx)
 	if !known {
@@ -77,7 +77,7 @@ func fromServer(ctx context.Context, hops uint32) (from string, ok bool) {
 	return c.From.String(), c.Server || hops > 0
 }
 
-// note notes what became of a record that somebody brought.
+// note records the outcome of a submitted record.
 func (r *refusals) note(ctx context.Context, kind string, header uuid.UUID, packed []byte, hops uint32, err error) {
 	from, ok := fromServer(ctx, hops)
 	if r == nil || !ok {
@@ -94,7 +94,7 @@ func (r *refusals) note(ctx context.Context, kind string, header uuid.UUID, pack
 	case errors.As(err, &refused) && !refused.NotNow:
 		why = refused.Reason
 	default:
-		return // it comes again, or the node is stopping
+		return // temporary: the record will be retried, or the node is stopping
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -102,7 +102,7 @@ func (r *refusals) note(ctx context.Context, kind string, header uuid.UUID, pack
 		return
 	}
 	named := header.String()
-	if header == (uuid.UUID{}) { // it could not be read so far
+	if header == (uuid.UUID{}) { // rejected before the header was parsed
 		named = headerOf(packed)
 	}
 	at := slices.IndexFunc(r.Last, func(o health.RefusedRecord) bool { return o.Kind == kind && o.Header == named && o.From == from })
@@ -129,7 +129,7 @@ func (r *refusals) note(ctx context.Context, kind string, header uuid.UUID, pack
 	}
 	r.Last = slices.Insert(r.Last, 0, one)
 	r.Last = r.Last[:min(len(r.Last), health.MaxNotTaken)]
-	if !known { // that it was tried again is not worth a write
+	if !known { // a mere retry is not worth a disk write
 		r.save()
 	}
 }
@@ -144,7 +144,7 @@ func (r *refusals) save() {
 	}
 }
 
-// headerOf returns the header of a record as it was given, whatever it is.
+// headerOf returns a record's header text, even if it is invalid.
 func headerOf(packed []byte) string {
 	r, err := record.Parse(packed)
 	if err != nil {

@@ -24,7 +24,7 @@ import (
 	"pyvnode/node/settings"
 )
 
-// OptionsOf returns the options for the server of the original protocol, nil when it is off.
+// OptionsOf returns the server options for the original protocol, or nil if it is disabled.
 func OptionsOf(c *settings.Config) *legacy.Options {
 	address := c.Text(settings.LegacyListen)
 	if address == settings.Off {
@@ -41,10 +41,10 @@ func OptionsOf(c *settings.Config) *legacy.Options {
 	}
 }
 
-// Options are what original clients are served with, and from.
+// Options configure [Start].
 type Options struct {
-	Server  legacy.Options // without Logger
-	Login   Login          // for original servers to which records are sent
+	Server  legacy.Options // Logger is ignored
+	Login   Login          // credentials for replication hosts
 	Store   *store.Store
 	Own     ledger.Origin
 	Writer  *intake.Writer
@@ -53,19 +53,19 @@ type Options struct {
 	Log     *slog.Logger
 }
 
-// Login is how a node logs in to original servers; without a file it does not.
+// Login holds a node's credentials for original servers. Without a password file, the node does not
+// replicate.
 type Login struct{ User, PasswordFile string }
 
-// Server serves the original protocol, and sends records to original servers that administrators
-// named.
+// Server serves the original protocol and replicates to the configured original servers.
 type Server struct {
 	o           Options
 	server      *legacy.Server
-	replication *replicate.Replication // nil if nothing is sent
+	replication *replicate.Replication // nil if replication is off
 	ledger      Ledger
 }
 
-// Start begins to serve.
+// Start starts the server.
 func Start(ctx context.Context, o Options) (*Server, error) {
 	s := &Server{o: o}
 	accounts := accountsOf{o.Users, o.Journal}
@@ -84,19 +84,19 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 	return s, nil
 }
 
-// Addr returns where original clients connect.
+// Addr returns the address on which the server listens.
 func (s *Server) Addr() net.Addr { return s.server.Addr() }
 
-// NotTaken says which records of original servers were refused; nil if none was.
+// NotTaken returns the refused records from original servers, or nil if there are none.
 func (s *Server) NotTaken() *health.NotTaken { return s.ledger.not.summary() }
 
-// AddHost adds an original server, as host:port, to which records are sent on.
+// AddHost adds a replication host, given as host:port.
 func (s *Server) AddHost(host string) error { return s.server.AddHost(host) }
 
-// RemoveHost sends nothing more to an original server.
+// RemoveHost removes a replication host.
 func (s *Server) RemoveHost(host string) error { return s.server.RemoveHost(host) }
 
-// Files returns some files that a user keeps on the server, and how many there are.
+// Files returns up to most of a user's files, and their total number.
 func (s *Server) Files(user string, most int) ([]legacy.File, int, error) {
 	return s.server.Files(user, most)
 }
@@ -109,7 +109,7 @@ func (s *Server) OpenFile(user, name string) (*os.File, int64, error) {
 // DeleteFile deletes a user's file.
 func (s *Server) DeleteFile(user, name string) error { return s.server.DeleteFile(user, name) }
 
-// Close stops sending and serving.
+// Close stops replication and the server.
 func (s *Server) Close() error {
 	var err error
 	if s.replication != nil {
@@ -118,8 +118,7 @@ func (s *Server) Close() error {
 	return errors.Join(err, s.server.Close())
 }
 
-// Replication says how the original servers that administrators named get records: all of them,
-// also when nothing is sent.
+// Replication returns the status of every configured host, even if replication is off.
 func (s *Server) Replication(ctx context.Context) ([]replicate.HostInfo, error) {
 	if s.replication != nil {
 		return s.replication.Hosts(ctx)
@@ -131,10 +130,10 @@ func (s *Server) Replication(ctx context.Context) ([]replicate.HostInfo, error) 
 	return all, nil
 }
 
-// maxPasswordFile is the greatest length of a file with a password in bytes.
+// maxPasswordFile is the maximum size of a password file in bytes.
 const maxPasswordFile = 4096
 
-// replicate begins to send records to the original servers that administrators named.
+// replicate starts replication to the configured original servers.
 func (s *Server) replicate() error {
 	if s.o.Server.ReplicationOff {
 		return nil

@@ -14,7 +14,7 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Accusation is evidence, and what it says.
+// Accusation describes a piece of evidence of Byzantine behaviour.
 type Accusation struct {
 	Origin  ledger.Origin `json:"origin"` // the accused
 	Seq     uint64        `json:"seq"`    // the first disputed entry
@@ -22,20 +22,20 @@ type Accusation struct {
 	ID      ledger.Hash   `json:"id"`
 	What    string        `json:"what"`
 	Network ledger.Hash   `json:"network"`
-	Bytes   []byte        `json:"bytes,omitempty"` // the evidence itself, if it was asked for
+	Bytes   []byte        `json:"bytes,omitempty"` // the encoded evidence, if requested
 }
 
-// AccusationOf says what evidence says.
+// AccusationOf describes ev.
 func AccusationOf(ev *proof.Evidence) Accusation {
 	return Accusation{
 		Origin: ev.Origin(), Seq: ev.Seq(), Kind: ev.Kind().String(), ID: ev.ID(), What: ev.Reason(), Network: ev.Network(),
 	}
 }
 
-// FindEvidence returns the evidence that is held against an origin, or that has an ID that begins
-// with at least 12 digits.
+// FindEvidence returns the stored evidence identified by name: the accused origin, or an ID prefix
+// of at least 12 digits.
 func (r *Reader) FindEvidence(name string) (*proof.Evidence, error) {
-	const least = 12 // digits, which is what a list shows
+	const least = 12 // the number of digits shown in lists
 	for _, ev := range r.s.Evidence() {
 		if ev.Origin().String() == name || len(name) >= least && strings.HasPrefix(ev.ID().String(), strings.ToLower(name)) {
 			return ev, nil
@@ -45,8 +45,8 @@ func (r *Reader) FindEvidence(name string) (*proof.Evidence, error) {
 		Hint: "see what evidence there is", ToDo: problem.Do(problem.ShowEvidenceList)}
 }
 
-// VerifyEvidence reads evidence, as its bytes or in base64, and checks it by itself and the genesis
-// document. The name of the file is for people.
+// VerifyEvidence reads binary or base64 evidence and verifies it using only the genesis document.
+// file is used in error messages.
 func VerifyEvidence(in io.Reader, file string, g *ledger.Genesis) (*proof.Evidence, error) {
 	raw, err := readEvidenceText(in, file)
 	if err != nil {
@@ -60,10 +60,10 @@ func VerifyEvidence(in io.Reader, file string, g *ledger.Genesis) (*proof.Eviden
 	return ev, nil
 }
 
-// readEvidenceText tells bytes from base64: evidence begins with the number of a field, which is no
-// digit of base64.
+// readEvidenceText reads evidence, decoding base64 if necessary. Binary evidence starts with a
+// field tag, which is not a base64 character.
 func readEvidenceText(in io.Reader, file string) ([]byte, error) {
-	const limit = 2 * proof.MaxEvidence // base64 with ends of lines included
+	const limit = 2 * proof.MaxEvidence // allows for base64 with line breaks
 	raw, err := io.ReadAll(io.LimitReader(in, limit))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
@@ -81,7 +81,7 @@ func readEvidenceText(in io.Reader, file string) ([]byte, error) {
 	return raw, nil
 }
 
-// ReadEvidence reads and verifies evidence. The bytes may be changed afterwards.
+// ReadEvidence parses and verifies evidence. It does not retain raw.
 func ReadEvidence(raw []byte, g *ledger.Genesis) (*proof.Evidence, error) {
 	ev, err := proof.ParseEvidence(raw)
 	if err == nil {

@@ -10,8 +10,8 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// WrittenUnder returns what was written under a header before, and the record; nil if nothing was. So what is
-// asked for twice is written once.
+// WrittenUnder returns the result and record of an earlier write with this kind and header, or nil
+// if there was none. It lets callers use the header as an idempotency key.
 func (r *Reader) WrittenUnder(ctx context.Context, kind string, header *uuid.UUID) (*PutResult, *record.Record, error) {
 	if header == nil {
 		return nil, nil, nil

@@ -11,25 +11,25 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Watch returns a channel that receives after the ledger has changed; changes while nobody receives
-// are one. Stop ends it.
+// Watch returns a channel that is signalled after ledger changes, until stop is called. Changes are
+// coalesced while the receiver is busy.
 func (r *Reader) Watch() (changed <-chan struct{}, stop func()) { return r.s.Watch() }
 
-// Arrivals tells what arrives at a node. It reads no more than it tells, however much comes, so it
-// is never in the way of what stores it. One goroutine uses it.
+// Arrivals is a feed of the entries that arrive at a node. It reads only the entries it returns,
+// however many arrive, so it never slows down storage. It is not safe for concurrent use.
 type Arrivals struct {
 	r    *Reader
-	seen map[string]uint64 // by kind: how many entries were there
+	seen map[string]uint64 // number of entries seen, by kind
 }
 
-// Arrivals begins to tell what arrives from now on.
+// Arrivals returns a feed of the entries that arrive from now on.
 func (r *Reader) Arrivals() *Arrivals {
 	a := &Arrivals{r: r, seen: map[string]uint64{}}
 	a.arrived()
 	return a
 }
 
-// arrivedOf is how many entries of a kind arrived since somebody last asked.
+// kindCount is the number of entries of a kind that arrived since the last call.
 type arrivedOf struct {
 	kind string
 	n    uint64
@@ -45,15 +45,15 @@ func (a *Arrivals) arrived() (since []arrivedOf) {
 	return since
 }
 
-// Next returns what arrived since it was last called, the newest first, without witness entries. Of
-// more than most entries it returns so many, some of each kind, and how many others there are. What
-// cannot be read is not told again.
+// Next returns the entries that arrived since the last call, newest first and excluding witness
+// entries. If there are more than most, it returns a sample across all kinds and the number
+// omitted. Entries that cannot be read are not retried.
 func (a *Arrivals) Next(ctx context.Context, most int) (entries []Listed, others uint64, err error) {
 	since := a.arrived()
 	slices.SortFunc(since, func(a, b arrivedOf) int { return cmp.Compare(a.n, b.n) })
 	var refs []store.Ref
 	for i, of := range since {
-		share := min(of.n, uint64((most-len(refs))/(len(since)-i))) // what rare kinds leave, others get
+		share := min(of.n, uint64((most-len(refs))/(len(since)-i))) // frequent kinds get the quota that rare kinds leave
 		to := a.seen[of.kind]
 		some, err := a.r.s.Arrivals(ctx, of.kind, to-share, to)
 		if err != nil {
@@ -74,14 +74,14 @@ func (a *Arrivals) Next(ctx context.Context, most int) (entries []Listed, others
 	return entries, others, nil
 }
 
-// maxLine bounds what is shown of a record's content, in bytes.
+// maxLine is the maximum length in bytes of a content preview.
 const maxLine = 400
 
-// contentLine returns the beginning of what a record says, as it was sent, in one line.
+// contentLine returns a one-line preview of a record's payload.
 func contentLine(e *store.Stored) string {
 	r, err := record.Parse(e.Record)
 	if err != nil {
-		return "" // checking it says why; see [Reader.Check]
+		return "" // [Reader.Check] reports the reason
 	}
 	var line []byte
 	for name, value := range r.Payload().All() {
@@ -96,11 +96,11 @@ func contentLine(e *store.Stored) string {
 	return string(line)
 }
 
-// appendPlain appends text as it is, and other values as JSON.
+// appendPlain appends text verbatim and other values as JSON.
 func appendPlain(to []byte, v record.Value) []byte {
 	if text, ok := v.(record.Text); ok {
 		return append(to, text...)
 	}
-	to, _ = record.AppendJSON(to, v) // what has no JSON form is left out
+	to, _ = record.AppendJSON(to, v) // values without a JSON form are omitted
 	return to
 }

@@ -13,15 +13,15 @@ import (
 	"pyvnode/node/problem/explain"
 )
 
-// Checked is one thing that was checked of an entry.
+// Checked is the result of one verification step for an entry.
 type Checked struct {
 	What   string `json:"what"`
 	OK     bool   `json:"ok"`
-	Detail string `json:"detail"` // what was found
+	Detail string `json:"detail"` // what the step found
 }
 
-// Check checks an entry that is held anew from its bytes, step by step, as an audit does for all: its
-// record, its signature, and that it stands where it says.
+// Check re-verifies one stored entry from its bytes, step by step, as an audit does for all
+// entries: its record, its signature and its position in the log.
 func (r *Reader) Check(ctx context.Context, at store.Ref) ([]Checked, error) {
 	e, err := r.s.Get(ctx, at)
 	if err != nil {
@@ -69,7 +69,7 @@ func (r *Reader) checkPrevious(ctx context.Context, e *store.Stored) error {
 	return err
 }
 
-// recordSteps checks a record as any client of the original protocol can.
+// recordSteps runs the checks that any client of the original protocol can run on a record.
 func recordSteps(packed []byte, strength int) []Checked {
 	var c record.Checker
 	facts, err := c.Check(packed, strength)

@@ -6,12 +6,13 @@ import (
 	"pyvnode/ledger"
 )
 
-// Counts says whether a party's node counts ballots, or books, by the newest rules, if that is known. A node that does not
-// know the rules of one does not count it at all. A nil Counts knows of no other node.
+// Counts reports whether a party's node supports the newest counting rules for ballots or books,
+// and whether that is known. A node does not count a ballot or book whose rules it does not
+// support. A nil Counts knows nothing about other nodes.
 type Counts func(party ledger.Origin) (counts, known bool)
 
-// Behind returns which parties have a node that does not count by the newest rules, and of which that is not known. This
-// node, which is one of them, does.
+// Behind returns the parties whose nodes lack the newest rules, and those for which this is
+// unknown. This node, own, always supports them.
 func (c Counts) Behind(own ledger.Origin, parties ...ledger.Origin) (older, unknown []ledger.Origin) {
 	parties = slices.SortedFunc(slices.Values(parties), ledger.Origin.Compare)
 	for _, party := range slices.Compact(parties) {

@@ -11,8 +11,8 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// ExportEntries writes an entry file of all that the frontier covers: evidence, and entries in
-// canonical order, of which it returns the number. Progress is called after each.
+// ExportEntries writes an entry file with everything that the frontier covers: the evidence, then
+// the entries in canonical order. It returns the number of entries and calls progress after each.
 func (r *Reader) ExportEntries(ctx context.Context, w io.Writer, progress func(done uint64)) (uint64, error) {
 	f, err := ledger.NewEntryFileWriter(w, r.s.Genesis())
 	if err != nil {
@@ -39,9 +39,9 @@ func (r *Reader) ExportEntries(ctx context.Context, w io.Writer, progress func(d
 	return done, f.Close()
 }
 
-// ExportLines writes a line for every entry that [Reader.ExportEntries] would write, in the same
-// order, see [ledger.JSONLine], and returns their number. A kind that is not empty leaves out all
-// others. Progress is called after each entry, written or not.
+// ExportLines is like [Reader.ExportEntries] but writes one [ledger.JSONLine] per entry. If kind is
+// not empty, other kinds are skipped. It returns the number of lines and calls progress after each
+// entry, including skipped ones.
 func (r *Reader) ExportLines(ctx context.Context, w io.Writer, kind string, progress func(done uint64)) (uint64, error) {
 	out := bufio.NewWriterSize(w, 256<<10)
 	var line []byte
@@ -72,9 +72,8 @@ func (r *Reader) ExportLines(ctx context.Context, w io.Writer, kind string, prog
 	return written, out.Flush()
 }
 
-// Exported reports whether a file is an export of this ledger, in either form, or empty: a newer
-// export can take its place, and nothing is lost. What comes from another ledger may be all there is
-// of it.
+// Exported reports whether a file is empty or an export of this ledger in either format, so that a
+// newer export can safely overwrite it. An export of another ledger might be its only copy.
 func (r *Reader) Exported(ctx context.Context, file io.Reader) bool {
 	in := bufio.NewReaderSize(file, ledger.MaxJSONLine)
 	start, err := in.Peek(1)
@@ -97,7 +96,7 @@ func (r *Reader) Exported(ctx context.Context, file io.Reader) bool {
 	return err == nil && held.Hash == *l.Hash
 }
 
-// SameAccusation reports whether a file is evidence against the origin that this evidence is against.
+// SameAccusation reports whether a file holds evidence against the same origin as ev.
 func SameAccusation(ev *proof.Evidence, file io.Reader) bool {
 	raw, err := io.ReadAll(io.LimitReader(file, ledger.MaxItem+1))
 	if err != nil {

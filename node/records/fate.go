@@ -10,21 +10,21 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Fate says what became of a record, or what it is among those that are held.
+// Fate is the outcome of writing a record, or a stored record's status among its copies.
 type Fate string
 
 // The fates of records.
 const (
-	Stored    Fate = "stored"    // now, in this node's own log
+	Stored    Fate = "stored"    // newly stored in this node's own log
 	Held      Fate = "held"      // the first copy in canonical order
-	Duplicate Fate = "duplicate" // the same record is held already; or a further copy of it
-	Conflict  Fate = "conflict"  // another record with its kind and header is held
-	Refused   Fate = "refused"   // for its content
-	Failed    Fate = "failed"    // for another reason
-	LeftOut   Fate = "left-out"  // sound; but something else is in its place, or what it belongs to is left out
+	Duplicate Fate = "duplicate" // the record is already stored, or this is a later copy
+	Conflict  Fate = "conflict"  // a different record with the same kind and header is stored
+	Refused   Fate = "refused"   // rejected because of its content
+	Failed    Fate = "failed"    // not stored for another reason
+	LeftOut   Fate = "left-out"  // valid, but skipped because its destination is occupied or its parent was skipped
 )
 
-// Summary counts fates of records on their way in.
+// Summary tallies the fates of submitted records.
 type Summary struct {
 	Stored     int `json:"stored"`
 	Duplicates int `json:"duplicates"`
@@ -33,7 +33,7 @@ type Summary struct {
 	Failed     int `json:"failed"`
 }
 
-// Count counts one more record.
+// Count adds one record to the tally.
 func (s *Summary) Count(fate Fate) {
 	switch fate {
 	case Stored:
@@ -49,10 +49,10 @@ func (s *Summary) Count(fate Fate) {
 	}
 }
 
-// Total returns how many records there were.
+// Total returns the number of records.
 func (s Summary) Total() int { return s.Stored + s.Duplicates + s.Conflicts + s.Refused + s.Failed }
 
-// Bad returns how many records are neither stored now nor were before.
+// Bad returns the number of records that were neither stored nor duplicates.
 func (s Summary) Bad() int { return s.Conflicts + s.Refused + s.Failed }
 
 // Add adds the counts of another summary.
@@ -64,8 +64,7 @@ func (s *Summary) Add(o Summary) {
 	s.Failed += o.Failed
 }
 
-// Err returns the error of a run in which some records were not stored; nil if all were, or were
-// held already.
+// Err returns an error if any record was neither stored nor a duplicate.
 func (s Summary) Err() error {
 	const hint = "the output says for each line why; the others are stored"
 	total := problem.Plural(s.Total(), "record", "records")
@@ -79,17 +78,17 @@ func (s Summary) Err() error {
 	return nil
 }
 
-// Outcome says what became of one record. Header and ContentID are zero if the record could not
-// be read so far.
+// Outcome is the result of writing one record. Header and ContentID are zero if the record was
+// rejected before they were parsed.
 type Outcome struct {
 	Line      int
-	Offset    int64  // in a chain file
-	Key       string // in a chain file: the header as which it was kept
+	Offset    int64  // position in a chain file
+	Key       string // the key under which a chain file stored it
 	Kind      string
 	Header    uuid.UUID
 	ContentID record.ContentID
 	Fate      Fate
 	Ack       store.Ack // where it was stored
-	Held      store.Ref // where the one stands that it duplicates or conflicts with
-	Err       error     // of every fate but Stored
+	Held      store.Ref // position of the duplicate or conflicting record
+	Err       error     // set for every fate except Stored
 }

@@ -16,9 +16,8 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Reference names records in one of three ways: by header, by content or by place. A header, and a
-// content, may be that of several records, of different kinds or, as far as headers go, also of
-// one.
+// Reference identifies records by header, content ID or position. A content ID can match records of
+// several kinds, and a header can also match several records of one kind.
 type Reference struct {
 	Header  *uuid.UUID
 	Content *record.ContentID
@@ -29,7 +28,7 @@ type Reference struct {
 // String returns the reference as it was written.
 func (r Reference) String() string { return r.text }
 
-// ParseReference reads a record header (a UUID), a content ID (64 hex digits) or a place
+// ParseReference parses a record header (a UUID), a content ID (64 hex digits) or a position
 // ("origin/seq").
 func ParseReference(text string) (Reference, error) {
 	r := Reference{text: text}
@@ -58,12 +57,12 @@ func ParseReference(text string) (Reference, error) {
 	return r, fmt.Errorf("%q names no record: want its header (a UUID), its content ID (64 hex digits) or its place (ORIGIN/SEQ)", record.Shorten(text))
 }
 
-// Found is an entry that a reference names.
+// Found is an entry that matches a reference.
 type Found struct {
-	// Fate is Held for the first copy of a record, a kind with a content, in canonical order,
-	// Duplicate for all others.
+	// Fate is Held for the first copy, in canonical order, of a given kind and content, and
+	// Duplicate for later copies.
 	Fate       Fate             `json:"status"`
-	Conflict   bool             `json:"header_conflict"` // records with this kind and header and other contents are held
+	Conflict   bool             `json:"header_conflict"` // records with the same kind and header but different content exist
 	Kind       string           `json:"kind"`
 	Header     uuid.UUID        `json:"header"`
 	ContentID  record.ContentID `json:"content_id"`
@@ -71,18 +70,18 @@ type Found struct {
 	Seq        uint64           `json:"seq"`
 	Hash       ledger.Hash      `json:"hash"`
 	Height     uint64           `json:"height"`
-	Time       problem.Moment   `json:"time,omitzero"`        // of the entry
-	RecordTime problem.Moment   `json:"record_time,omitzero"` // in the record's header
+	Time       problem.Moment   `json:"time,omitzero"`        // the entry's timestamp
+	RecordTime problem.Moment   `json:"record_time,omitzero"` // the timestamp in the record's header
 	Position   uint64           `json:"position"`
 	Hops       uint32           `json:"hops"`
 	Disputed   bool             `json:"disputed,omitempty"`
-	Standing   *Standing        `json:"standing,omitempty"` // left out if nobody cosigns
+	Standing   *Standing        `json:"standing,omitempty"` // omitted if the network has no cosigners
 	Record     json.RawMessage  `json:"record"`
-	Packed     []byte           `json:"-"` // the record as the original protocol has it
+	Packed     []byte           `json:"-"` // the record in the original protocol's packed form
 }
 
-// Find returns the entries that a reference names, in canonical order; of one kind unless kind is
-// empty. None is [store.ErrNotFound].
+// Find returns the entries that match a reference, in canonical order, restricted to kind if it is
+// not empty. It returns [store.ErrNotFound] if there are none.
 func (r *Reader) Find(ctx context.Context, ref Reference, kind string) ([]Found, error) {
 	places, err := r.places(ctx, ref, kind)
 	if err != nil {
@@ -119,15 +118,15 @@ func (r *Reader) Find(ctx context.Context, ref Reference, kind string) ([]Found,
 	return found, nil
 }
 
-// Presence says whether a reference names a record that is held.
+// Presence reports whether a reference matches a stored record.
 type Presence struct {
 	Ref   string   `json:"ref"`
 	Held  bool     `json:"held"`
-	Kinds []string `json:"kinds"` // of the records that are held under it, in order
+	Kinds []string `json:"kinds"` // kinds of the matching records, sorted
 }
 
-// Have says of which kinds records are held that a reference names; of one kind unless kind is
-// empty.
+// Have returns the kinds of the stored records that match a reference, restricted to kind if it is
+// not empty.
 func (r *Reader) Have(ctx context.Context, ref Reference, kind string) (Presence, error) {
 	p := Presence{Ref: ref.String(), Kinds: []string{}}
 	places, err := r.places(ctx, ref, kind)
@@ -149,8 +148,8 @@ func (r *Reader) Have(ctx context.Context, ref Reference, kind string) (Presence
 	return p, nil
 }
 
-// places returns where the entries stand that a reference may name; those of a place may be of
-// another kind than was asked for.
+// places returns the positions of the entries that may match a reference. A reference by position
+// may yield an entry of a different kind.
 func (r *Reader) places(ctx context.Context, ref Reference, kind string) ([]store.Ref, error) {
 	switch {
 	case ref.Place != nil:
@@ -177,7 +176,7 @@ func (r *Reader) places(ctx context.Context, ref Reference, kind string) ([]stor
 	return places, nil
 }
 
-// describe finds out how an entry stands to others with its content or header.
+// describe builds the result for an entry, checking for duplicates and header conflicts.
 func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
 	h := &e.Header
 	parsed, id, err := ContentOf(e)
@@ -223,7 +222,7 @@ func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
 	return f, nil
 }
 
-// ContentOf reads the record of an entry.
+// ContentOf parses an entry's record and returns it with its content ID.
 func ContentOf(e *store.Stored) (*record.Record, record.ContentID, error) {
 	r, err := record.Parse(e.Record)
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"pyvnode/p2p"
 )
 
-// NoLedgerError says that a data directory holds no ledger.
+// NoLedgerError reports that a data directory has no ledger.
 type NoLedgerError struct{ Path string }
 
 func (e *NoLedgerError) Error() string { return "there is no ledger in " + e.Path }
@@ -27,11 +27,12 @@ func (e *NoLedgerError) Explain() *problem.Problem {
 	return problem.Because(problem.ClassNotFound, "no-ledger", HintNoLedger).Try(problem.JoinNetwork)
 }
 
-// HintNoLedger says what to do about a data directory without a ledger. Mostly it is the wrong one, and
-// to make one there would found a network that nobody wants.
+// HintNoLedger is the advice for a data directory without a ledger. Usually the path is wrong, and
+// creating a ledger there would found an unwanted network.
 const HintNoLedger = "name the node's directory; a new node has to join a network first"
 
-// MissingLedger says of an error that a file is missing what that means for a data directory.
+// MissingLedger converts a file-not-found error to a [*NoLedgerError] and returns other errors
+// unchanged.
 func MissingLedger(path string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return &NoLedgerError{Path: path}
@@ -39,12 +40,12 @@ func MissingLedger(path string, err error) error {
 	return err
 }
 
-// GenesisError says that a genesis document cannot found a network.
+// GenesisError reports an invalid genesis document.
 type GenesisError struct{ Err error }
 
 func (e *GenesisError) Error() string { return e.Err.Error() }
 
-// Unwrap returns what is wrong.
+// Unwrap returns the underlying error.
 func (e *GenesisError) Unwrap() error { return e.Err }
 
 // Explain implements [problem.Explained].
@@ -52,15 +53,15 @@ func (e *GenesisError) Explain() *problem.Problem {
 	return problem.Because(problem.ClassUsage, "bad-genesis", "")
 }
 
-// OwnGenesis reads the genesis document of a data directory. Without one the error is a
-// [*NoLedgerError].
+// OwnGenesis reads the genesis document of a data directory. It returns a [*NoLedgerError] if there
+// is none.
 func OwnGenesis(dir string) (*ledger.Genesis, error) {
 	g, err := store.ReadGenesisFile(dir)
 	return g, MissingLedger(dir, err)
 }
 
-// ReadGenesis reads a genesis document from a file: the document itself, or an entry file, which
-// begins with it.
+// ReadGenesis reads a genesis document from a file, which is either the document itself or an entry
+// file.
 func ReadGenesis(file string) (*ledger.Genesis, error) {
 	f, err := os.Open(file)
 	if err != nil {
@@ -93,10 +94,9 @@ func ReadGenesis(file string) (*ledger.Genesis, error) {
 	return g, nil
 }
 
-// WrongGenesisError says that a genesis document is of another network than the one that was
-// wanted.
+// WrongGenesisError reports a genesis document that belongs to a different network than expected.
 type WrongGenesisError struct {
-	Where    string // the document, for people
+	Where    string // human-readable description of the document
 	Is, Want ledger.Hash
 }
 
@@ -109,7 +109,7 @@ func (e *WrongGenesisError) Explain() *problem.Problem {
 	return problem.Because(problem.ClassBad, string(ledger.ReasonNetwork), "check the hash with whoever gave it to you; this is another network, and others may write in it")
 }
 
-// FetchedGenesisError says that what a node sent is no genesis document.
+// FetchedGenesisError reports that a peer sent an invalid genesis document.
 type FetchedGenesisError struct {
 	From peer.AddrInfo
 	Err  error
@@ -119,7 +119,7 @@ func (e *FetchedGenesisError) Error() string {
 	return fmt.Sprintf("%v sends no genesis document: %v", e.From.ID, e.Err)
 }
 
-// Unwrap returns what is wrong with it.
+// Unwrap returns the underlying error.
 func (e *FetchedGenesisError) Unwrap() error { return e.Err }
 
 // Explain implements [problem.Explained].
@@ -127,8 +127,8 @@ func (e *FetchedGenesisError) Explain() *problem.Problem {
 	return problem.Because(problem.ClassBad, "bad-genesis", "ask another node, or get the document as a file").Try(problem.JoinNetwork)
 }
 
-// FetchGenesis asks a node that runs for the genesis document of its network. It must be that of a
-// network; nil means that the peer is believed. The error is a [*p2p.UnreachableError], a
+// FetchGenesis fetches the genesis document from a running node and checks that its hash is
+// network. If network is nil, the peer is trusted. The error is a [*p2p.UnreachableError], a
 // [*WrongGenesisError] or a [*FetchedGenesisError].
 func FetchGenesis(ctx context.Context, from peer.AddrInfo, network *ledger.Hash) (*ledger.Genesis, error) {
 	raw, err := p2p.FetchGenesis(ctx, from)

@@ -10,8 +10,8 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Kinds returns what is held, by kind, the most numerous first: the first so many, and how many
-// kinds there are. Witness entries are left out.
+// Kinds returns statistics for up to limit kinds, largest first, and the total number of kinds.
+// Witness entries are excluded.
 func (r *Reader) Kinds(ctx context.Context, limit int) (some []health.KindInfo, all int, err error) {
 	for _, kind := range r.s.Kinds() {
 		if kind != ledger.KindWitness {

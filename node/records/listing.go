@@ -14,41 +14,41 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Order is an order of records.
+// Order is the sort order of a listing.
 type Order string
 
 // The orders of [Reader.List].
 const (
 	ByChain   Order = "chain"   // canonical: causes before effects, the same on every node
-	ByTime    Order = "time"    // by the time in record headers, which is what their makers' clocks said
-	ByArrival Order = "arrival" // as they arrived at this node, each kind by itself
+	ByTime    Order = "time"    // by the timestamp in record headers, which comes from the author's clock
+	ByArrival Order = "arrival" // by arrival at this node, one kind after another
 )
 
-// Listing says which records to list and how. The zero value lists all in canonical order.
+// Listing selects and orders records. The zero value lists all records in canonical order.
 type Listing struct {
 	Kind    string    // empty means all
-	From    time.Time // of the time in record headers, inclusive; zero means no bound
-	To      time.Time // exclusive; zero means no bound
+	From    time.Time // lower bound on the header timestamp, inclusive; zero means none
+	To      time.Time // upper bound, exclusive; zero means none
 	Order   Order
-	Reverse bool // the newest first; by arrival only
-	// Witness lists witness entries too, which say nothing but that a node has seen others; see
+	Reverse bool // newest first; only with ByArrival
+	// Witness includes witness entries, which only attest that a node has seen other entries. See
 	// docs/confirmed.md.
 	Witness bool
 }
 
-// Listed is an entry as a list has it.
+// Listed is the summary of an entry in a list.
 type Listed struct {
 	Kind       string         `json:"kind"`
 	Header     uuid.UUID      `json:"header"`
-	RecordTime problem.Moment `json:"record_time,omitzero"` // in the record's header
+	RecordTime problem.Moment `json:"record_time,omitzero"` // the timestamp in the record's header
 	Origin     ledger.Origin  `json:"origin"`
 	Seq        uint64         `json:"seq"`
 	Hash       ledger.Hash    `json:"hash"`
 	Height     uint64         `json:"height"`
-	Time       problem.Moment `json:"time,omitzero"` // of the entry
+	Time       problem.Moment `json:"time,omitzero"` // the entry's timestamp
 	Disputed   bool           `json:"disputed,omitempty"`
-	Standing   *Standing      `json:"standing,omitempty"` // left out if nobody cosigns
-	Says       string         `json:"says,omitempty"`     // the beginning of its content, if it is new: see [Arrivals]
+	Standing   *Standing      `json:"standing,omitempty"` // omitted if the network has no cosigners
+	Says       string         `json:"says,omitempty"`     // content preview, set only by [Arrivals]
 }
 
 // List yields entries in constant memory.
@@ -117,7 +117,7 @@ func (l Listing) kinds(r *Reader) []string {
 	return kinds
 }
 
-// leavesOut reports whether the listing does not ask for records of a kind.
+// excludes reports whether the listing excludes a kind.
 func (l Listing) leavesOut(kind string) bool {
 	if l.Kind != "" {
 		return kind != l.Kind
@@ -125,7 +125,7 @@ func (l Listing) leavesOut(kind string) bool {
 	return kind == ledger.KindWitness && !l.Witness
 }
 
-// within leaves out what the listing does not ask for.
+// filter drops the entries that the listing does not select.
 func (l Listing) within(entries iter.Seq2[*ledger.Entry, error]) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		for e, err := range entries {
@@ -142,19 +142,18 @@ func (l Listing) within(entries iter.Seq2[*ledger.Entry, error]) iter.Seq2[*ledg
 	}
 }
 
-// Entries are read in blocks: through a node that runs each reading is a request, which costs as
-// much as ten entries. The first blocks are small, because often a few entries are all that is
-// asked for.
+// Entries are read in blocks, because through a running node each read is a request that costs as
+// much as ten entries. Blocks start small, since callers often need only a few entries.
 const (
 	firstBlock = 16
 	maxBlock   = 256
 )
 
-// entriesAt yields the entries at groups of places, those of a group in canonical order.
+// entriesAt yields the entries for groups of positions, sorting each group in canonical order.
 func (r *Reader) entriesAt(ctx context.Context, groups iter.Seq2[[]store.Ref, error]) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		var refs []store.Ref
-		var ends []int // of groups in refs
+		var ends []int // end index of each group in refs
 		flush := func() bool {
 			entries, err := r.s.GetAll(ctx, refs)
 			if err == nil {
@@ -230,12 +229,12 @@ func (r *Reader) byTime(ctx context.Context, l Listing) iter.Seq2[*ledger.Entry,
 	return r.entriesAt(ctx, r.refsByTime(ctx, l))
 }
 
-// refsByTime merges the kinds by time, and yields the places of the entries of each record header.
+// refsByTime merges all kinds by time and yields the entry positions for each record header.
 func (r *Reader) refsByTime(ctx context.Context, l Listing) iter.Seq2[[]store.Ref, error] {
 	span := store.TimeSpan{From: uuidTicks(l.From), To: uuidTicks(l.To)}
 	return func(yield func([]store.Ref, error) bool) {
 		if !l.To.IsZero() && span.To == 0 {
-			return // before all times that a header can hold
+			return // earlier than any header timestamp
 		}
 		type cursor struct {
 			head store.Timed
@@ -289,11 +288,11 @@ func compareTimed(a, b store.Timed) int {
 	return slices.Compare(a.Header[:], b.Header[:])
 }
 
-// uuidTicks returns a time in the units of version-1 UUIDs, 100 ns since 15 October 1582 (RFC 9562
-// §5.1); 0 for the zero time and all before.
+// uuidTicks converts t to a version 1 UUID timestamp, in units of 100 ns since 15 October 1582 (RFC
+// 9562 §5.1). It returns 0 for the zero time and for earlier times.
 func uuidTicks(t time.Time) uint64 {
-	const gregorian = 12219292800 // seconds from then to 1970
-	const maxSeconds = 1 << 37    // beyond what 60 bits hold
+	const gregorian = 12219292800 // seconds from 1582 to 1970
+	const maxSeconds = 1 << 37    // beyond the 60-bit range
 	if t.IsZero() || t.Unix() < -gregorian {
 		return 0
 	}

@@ -16,23 +16,23 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// ToMake is a record that the node makes of a payload.
+// ToMake describes a record for the node to mint from a payload.
 type ToMake struct {
-	Line    int // that its [Outcome] gets; 0 is its place among those that are made with it, from 1
+	Line    int // reported in its [Outcome]; 0 means its position in the batch, from 1
 	Kind    string
 	Payload *record.Dict
-	Header  *uuid.UUID // nil makes one
-	// MustCite says what its entry has to cite, see [ledger.Draft].
+	Header  *uuid.UUID // generated if nil
+	// MustCite lists the entries that the new entry must cite. See [ledger.Draft].
 	MustCite map[ledger.Origin]uint64
 }
 
-// Make makes a record with its proof of work, and leaves half of the processors to others. Why it could not is the error of
-// the input.
+// Make mints a record with its proof of work, using half of the CPUs. A failure is reported in the
+// input's Err.
 func Make(ctx context.Context, g *ledger.Genesis, m ToMake) Input {
 	return m.make(ctx, g, max(1, runtime.GOMAXPROCS(0)/2))
 }
 
-// MakeAll makes records on all processors, each with its proof of work, and yields them in their order.
+// MakeAll mints records with their proofs of work on all CPUs and yields them in order.
 func MakeAll(ctx context.Context, g *ledger.Genesis, all []ToMake) iter.Seq2[Input, error] {
 	return func(yield func(Input, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)

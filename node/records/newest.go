@@ -7,8 +7,8 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Newest returns what arrived last at this node, the newest first, without witness entries, and how
-// many others are older. Of all kinds together it returns some of each.
+// Newest returns the latest arrivals at this node, newest first and sampled across all kinds, and
+// the number of older entries. Witness entries are excluded.
 func (r *Reader) Newest(ctx context.Context, most int) (entries []Listed, older uint64, err error) {
 	all := &Arrivals{r: r, seen: map[string]uint64{}}
 	if entries, older, err = all.Next(ctx, most); err != nil {
@@ -17,9 +17,9 @@ func (r *Reader) Newest(ctx context.Context, most int) (entries []Listed, older 
 	return entries, older, r.addStandings(ctx, entries)
 }
 
-// Arrived returns up to so many entries of a kind in the order in which they arrived at this node,
-// the newest first: those before a position, or the last ones if it is 0. Next is the position to go
-// on before; 0 means that there are no more.
+// Arrived returns up to most entries of a kind that arrived before the given position, newest
+// first. A position of 0 starts at the end. next is the position for the following page, or 0 if
+// there is none.
 func (r *Reader) Arrived(ctx context.Context, kind string, before uint64, most int) (entries []Listed, next uint64, err error) {
 	if held := r.s.Count(kind); before == 0 || before > held {
 		before = held
@@ -39,8 +39,8 @@ func (r *Reader) Arrived(ctx context.Context, kind string, before uint64, most i
 	return entries, from, r.addStandings(ctx, entries)
 }
 
-// Refresh brings up to date what changes of entries after they were read: whether they are disputed,
-// and how they stand.
+// Refresh updates the fields of listed entries that can change: whether they are disputed, and
+// their confirmation state.
 func (r *Reader) Refresh(ctx context.Context, entries []Listed) error {
 	for i, e := range entries {
 		entries[i].Disputed = r.s.Disputed(store.Ref{Origin: e.Origin, Seq: e.Seq})

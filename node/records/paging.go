@@ -17,22 +17,22 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Paged asks for a page of records. Without a time it is the newest first: of one kind as they
-// arrived here, of all kinds in canonical order. With a time it is the earliest first, by the times in
-// the records' headers. Witness entries are left out unless they are the kind.
+// Paged requests a page of records. Without time bounds the newest come first, in arrival order for
+// one kind and in canonical order for all kinds. With time bounds the earliest come first, by
+// header timestamp. Witness entries are excluded unless Kind selects them.
 type Paged struct {
 	Kind     string    // empty for all
-	From, To time.Time // From is inclusive, To is not; zero means no bound
-	After    string    // what the page before gave as next; empty for the first page
-	Rows     int       // at most so many
+	From, To time.Time // From is inclusive, To exclusive; zero means no bound
+	After    string    // the cursor returned with the previous page; empty for the first
+	Rows     int       // maximum page size
 }
 
-// maxLooked is how many entries are looked at for one page. A page can have fewer rows than it could
-// then, and a next one.
+// maxScanned is the maximum number of entries examined for one page. A page that reaches it may be
+// short and still have a successor.
 const maxLooked = 2000
 
-// Page returns a page of records, and what to ask the next one with, empty at the end. It takes as
-// long wherever the page is. A bad After is a [*problem.Problem].
+// Page returns a page of records and the cursor for the next page, which is empty at the end. Its
+// cost does not depend on the page's position. An invalid After yields a [*problem.Problem].
 func (r *Reader) Page(ctx context.Context, p Paged) (entries []Listed, next string, err error) {
 	switch {
 	case !p.From.IsZero() || !p.To.IsZero():
@@ -55,10 +55,11 @@ func (r *Reader) Page(ctx context.Context, p Paged) (entries []Listed, next stri
 
 var errAfter = &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "after is not a place in this list", Hint: "give what the page before had as next, or leave it out"}
 
-// pageByTime goes on after a number of entries with one header: copies stand side by side.
+// pageByTime pages by header timestamp. Copies of a record are adjacent, so the cursor is a header
+// and the number of its entries already shown.
 func (r *Reader) pageByTime(ctx context.Context, p Paged) (entries []Listed, next string, err error) {
 	var last uuid.UUID
-	var same int // entries with that header that were shown
+	var same int // entries with that header already shown
 	l := Listing{Kind: p.Kind, From: p.From, To: p.To, Order: ByTime}
 	if p.After != "" {
 		header, number, _ := strings.Cut(p.After, ".")
@@ -99,15 +100,15 @@ func (r *Reader) pageByTime(ctx context.Context, p Paged) (entries []Listed, nex
 	return entries, "", nil
 }
 
-// backwards reads a log from an entry on towards its beginning.
+// reverseCursor reads a log backwards from a given entry.
 type backwards struct {
 	origin ledger.Origin
-	left   uint64          // entries that were not read
-	height uint64          // of the next one
-	read   []*store.Stored // the next one last
+	left   uint64          // entries not yet fetched
+	height uint64          // height of the next entry
+	read   []*store.Stored // buffered entries, with the next one last
 }
 
-// compare puts the logs in the canonical order of their next entries.
+// compare orders cursors by the canonical order of their next entries.
 func (b *backwards) compare(o *backwards) int {
 	return cmp.Or(cmp.Compare(b.height, o.height), b.origin.Compare(o.origin))
 }
@@ -143,7 +144,8 @@ func (b *backwards) fill(ctx context.Context, s *store.Store) (err error) {
 	return err
 }
 
-// pageOfAll merges the logs from their ends on. Next names the entry with which the page after begins.
+// pageOfAll merges all logs backwards from their heads. The cursor identifies the first entry of
+// the following page.
 func (r *Reader) pageOfAll(ctx context.Context, p Paged) (entries []Listed, next string, err error) {
 	logs, err := r.backwards(ctx, p.After)
 	if err != nil {
@@ -169,7 +171,8 @@ func (r *Reader) pageOfAll(ctx context.Context, p Paged) (entries []Listed, next
 	return entries, next, r.addStandings(ctx, entries)
 }
 
-// backwards returns all logs from an entry on that a page named; from their ends if it is empty.
+// reverseCursors returns a cursor for each log, positioned at the page cursor from, or at the head
+// if from is empty.
 func (r *Reader) backwards(ctx context.Context, from string) ([]*backwards, error) {
 	bound := &backwards{height: 1<<64 - 1}
 	if from != "" {
@@ -197,9 +200,10 @@ func (r *Reader) backwards(ctx context.Context, from string) ([]*backwards, erro
 	return logs, nil
 }
 
-// lower finds the last entry of a log that is not after a bound. Heights rise within a log.
+// seek positions b at the log's last entry that is not after bound. It uses binary search, since
+// heights increase within a log.
 func (r *Reader) lower(ctx context.Context, b, bound *backwards) error {
-	low, high := uint64(0), b.left-1 // entries below low are not after it; that at high is
+	low, high := uint64(0), b.left-1 // entries below low are not after bound; the entry at high is
 	for low < high {
 		mid := low + (high-low)/2
 		e, err := r.s.Get(ctx, store.Ref{Origin: b.origin, Seq: mid})

@@ -17,16 +17,15 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Reader reads a ledger: that of a data directory, a snapshot of what a running node holds, or that
-// of an entry file.
+// Reader reads a ledger from a data directory, a snapshot of a running node, or an entry file.
 type Reader struct {
 	s        *store.Store
 	own      *ledger.Origin
-	vouching Vouching // nil if nobody cosigns
+	vouching Vouching // nil if the network has no cosigners
 }
 
-// NewReader returns a reader of a ledger. Own is the origin of the key in the data directory, nil
-// if there is none, or none that can be used.
+// NewReader returns a reader for a store. own is the origin of the data directory's key, or nil if
+// there is no usable key.
 func NewReader(s *store.Store, own *ledger.Origin) *Reader {
 	r := &Reader{s: s, own: own}
 	if s.Genesis().Quorum > 0 {
@@ -35,22 +34,23 @@ func NewReader(s *store.Store, own *ledger.Origin) *Reader {
 	return r
 }
 
-// VouchedBy makes a reader ask something else who vouches for what, rather than count by itself.
+// VouchedBy makes the reader get confirmation states from v instead of computing them.
 func (r *Reader) VouchedBy(v Vouching) {
 	if r.vouching != nil {
 		r.vouching = v
 	}
 }
 
-// ShowCounting makes a reader that counts by itself who vouches for what call a function while it
-// does, and when it is done. It must be set before the first question.
+// ShowCounting sets a progress callback, which is called while the reader computes confirmation
+// states itself and when it has finished. Call it before the first query.
 func (r *Reader) ShowCounting(show func(counted, of uint64)) {
 	if c, ok := r.vouching.(*counting); ok && c.asked {
 		c.l.ShowProgress(show)
 	}
 }
 
-// Standings returns how entries stand, in their order; nil if nobody cosigns.
+// Standings returns the confirmation state of each entry, in order. The elements are nil if the
+// network has no cosigners.
 func (r *Reader) Standings(ctx context.Context, places []Place) ([]*Standing, error) {
 	all := make([]*Standing, len(places))
 	if r.vouching == nil || len(places) == 0 {
@@ -68,14 +68,13 @@ func (r *Reader) Standings(ctx context.Context, places []Place) ([]*Standing, er
 	return all, nil
 }
 
-// Genesis returns the document that founds the network of the ledger.
+// Genesis returns the network's genesis document.
 func (r *Reader) Genesis() *ledger.Genesis { return r.s.Genesis() }
 
-// Store returns where the ledger is held.
+// Store returns the underlying store.
 func (r *Reader) Store() *store.Store { return r.s }
 
-// Own returns the origin of the key in the data directory; ok is false if there is none, or none
-// that can be used.
+// Own returns the origin of the data directory's key. ok is false if there is no usable key.
 func (r *Reader) Own() (o ledger.Origin, ok bool) {
 	if r.own == nil {
 		return o, false
@@ -83,15 +82,15 @@ func (r *Reader) Own() (o ledger.Origin, ok bool) {
 	return *r.own, true
 }
 
-// Evidence returns the evidence that is held, in the order of those it accuses.
+// Evidence returns the stored evidence, sorted by accused origin.
 func (r *Reader) Evidence() []*proof.Evidence { return r.s.Evidence() }
 
-// Warnings returns what is wrong with the node that holds the ledger. See [health.WarningsOf].
+// Warnings returns the node's health warnings. See [health.WarningsOf].
 func (r *Reader) Warnings(ctx context.Context, s *health.Status, audits *health.Audits, now time.Time) []health.Warning {
 	return health.WarningsOf(ctx, r.s, r.own, s, audits, now)
 }
 
-// Holding says exactly what a node holds.
+// Holding is a node's frontier with its digest, which identifies exactly what the node stores.
 type Holding struct {
 	Network ledger.Hash     `json:"network"`
 	Digest  ledger.Hash     `json:"digest"`
@@ -99,32 +98,32 @@ type Holding struct {
 	Logs    ledger.Frontier `json:"logs"`
 }
 
-// MarshalJSON writes the rows as results show them.
+// MarshalJSON encodes the rows in their display form.
 func (h Holding) MarshalJSON() ([]byte, error) {
-	type plain Holding // without this method
+	type plain Holding // drops this method to avoid recursion
 	return json.Marshal(struct {
 		plain
 		Logs []ledger.ShownRow `json:"logs"`
 	}{plain(h), h.Logs.Shown()})
 }
 
-// Holding returns what is held.
+// Holding returns the ledger's frontier.
 func (r *Reader) Holding() Holding {
 	f, network := r.s.Frontier(), r.s.Genesis().Network()
 	return Holding{Network: network, Digest: f.Digest(network), Entries: f.Entries(), Logs: append(ledger.Frontier{}, f...)}
 }
 
-// LogInfo is a log as a list of logs has it.
+// LogInfo is the summary of a log in a list.
 type LogInfo struct {
 	Origin   ledger.Origin `json:"origin"`
 	Entries  uint64        `json:"entries"`
 	Height   uint64        `json:"height"`
 	Head     ledger.Hash   `json:"head"`
-	Verified uint64        `json:"verified"` // entries whose signatures are checked
+	Verified uint64        `json:"verified"` // entries with verified signatures
 	Own      bool          `json:"own"`
 }
 
-// Logs returns the logs that are held.
+// Logs returns all stored logs.
 func (r *Reader) Logs() []LogInfo {
 	var logs []LogInfo
 	for _, l := range r.s.Logs() {
@@ -136,7 +135,7 @@ func (r *Reader) Logs() []LogInfo {
 	return logs
 }
 
-// HoldsLog reports whether something of a log is held.
+// HoldsLog reports whether any part of a log is stored.
 func (r *Reader) HoldsLog(o ledger.Origin) bool {
 	_, ok := r.s.Frontier().Row(o)
 	return ok
@@ -147,7 +146,7 @@ type LogEntry struct {
 	Network    ledger.Hash       `json:"network"`
 	Origin     ledger.Origin     `json:"origin"`
 	Seq        uint64            `json:"seq"`
-	Hash       ledger.Hash       `json:"hash"` // of the entry
+	Hash       ledger.Hash       `json:"hash"` // the entry's hash
 	Prev       ledger.Hash       `json:"prev"`
 	Root       ledger.Hash       `json:"root"`
 	Height     uint64            `json:"height"`
@@ -159,8 +158,8 @@ type LogEntry struct {
 	Seen       []ledger.Citation `json:"seen"`
 }
 
-// Log returns the entries of a log with from ≤ seq < to, in order. A log that is not held, or that
-// ends before from, is [store.ErrNotFound].
+// Log returns the entries of a log with from ≤ seq < to, in order. It returns [store.ErrNotFound]
+// if the log is not stored or ends before from.
 func (r *Reader) Log(ctx context.Context, o ledger.Origin, from, to uint64) (iter.Seq2[LogEntry, error], error) {
 	row, ok := r.s.Frontier().Row(o)
 	if !ok {

@@ -18,11 +18,11 @@ import (
 	"pyvnode/node/text/paper"
 )
 
-// Receipts makes a receipt of an entry, in its one form; see [proof.Receipt]. The error may be an
-// [*UnconfirmedError] or a [*proof.CosignersError].
+// Receipts returns an entry's receipt in canonical encoding; see [proof.Receipt]. The error may be
+// an [*UnconfirmedError] or a [*proof.CosignersError].
 type Receipts func(ctx context.Context, at store.Ref) ([]byte, error)
 
-// UnconfirmedError says that an entry cannot have a receipt yet.
+// UnconfirmedError reports that an entry is not confirmed yet and so cannot have a receipt.
 type UnconfirmedError struct {
 	Origin ledger.Origin `json:"origin"`
 	Seq    uint64        `json:"seq"`
@@ -37,21 +37,22 @@ func (e *UnconfirmedError) Explain() *problem.Problem {
 	return problem.Because(problem.ClassPending, "not-confirmed", "wait until the others vouch for it; see how far it is").Try(problem.ShowRecord, fmt.Sprintf("%v/%d", e.Origin, e.Seq))
 }
 
-// Receipt is what a receipt proves, with the receipt itself.
+// Receipt is a verified receipt (an inclusion proof with a cosigned checkpoint) and the facts it
+// proves.
 type Receipt struct {
 	Kind      string           `json:"kind"`
 	Header    uuid.UUID        `json:"header"`
 	ContentID record.ContentID `json:"content_id"`
 	Place     Place            `json:"place"`
-	Party     string           `json:"party,omitempty"` // whose log it is in, if it has a name
-	Made      problem.Moment   `json:"made"`            // as the record says
-	Stored    problem.Moment   `json:"stored"`          // as its origin says
+	Party     string           `json:"party,omitempty"` // name of the log's party, if it has one
+	Made      problem.Moment   `json:"made"`            // according to the record
+	Stored    problem.Moment   `json:"stored"`          // according to its origin
 	Network   ledger.Hash      `json:"network"`
-	Entries   uint64           `json:"entries"` // of the log, that the checkpoint covers
+	Entries   uint64           `json:"entries"` // number of log entries that the checkpoint covers
 	Quorum    int              `json:"quorum"`
-	Cosigned  []Cosigned       `json:"cosigned"` // in the order of their times
+	Cosigned  []Cosigned       `json:"cosigned"` // sorted by time
 	Record    json.RawMessage  `json:"record"`
-	Text      string           `json:"receipt"` // in its one form; see [proof.Receipt]
+	Text      string           `json:"receipt"` // canonical encoding; see [proof.Receipt]
 }
 
 // Cosigned is a cosigner's signature of a checkpoint.
@@ -61,7 +62,7 @@ type Cosigned struct {
 	Time   problem.Moment `json:"time"`
 }
 
-// Receipt makes a receipt of the first copy of a record that a reference names.
+// Receipt returns a receipt for the first copy of the record that matches a reference.
 func (r *Reader) Receipt(ctx context.Context, ref Reference, kind string, receipts Receipts) (*Receipt, error) {
 	found, err := r.Find(ctx, ref, kind)
 	if err != nil {
@@ -74,11 +75,11 @@ func (r *Reader) Receipt(ctx context.Context, ref Reference, kind string, receip
 	if err != nil {
 		return nil, err
 	}
-	return CheckReceipt(r.Genesis(), raw) // nothing leaves that does not hold
+	return CheckReceipt(r.Genesis(), raw) // never hand out a receipt that does not verify
 }
 
-// Page returns the receipt as it is printed, with the record as people read it. Public is the address of
-// pages for everybody on which it is found; it may be empty.
+// Page returns the printable form of the receipt. record is the human-readable record, and public
+// is the base URL of the public pages, or empty.
 func (r *Receipt) Page(record, public string) *paper.Page {
 	place := fmt.Sprintf("%v/%d", r.Place.Origin, r.Place.Seq)
 	p := &paper.Page{
@@ -98,8 +99,8 @@ func (r *Receipt) Page(record, public string) *paper.Page {
 	return p
 }
 
-// CheckReceipt says what a receipt proves, with the genesis document and nothing else. If it proves
-// nothing, the error is a [*proof.ReceiptError].
+// CheckReceipt verifies a receipt using only the genesis document and returns what it proves. For
+// an invalid receipt the error is a [*proof.ReceiptError].
 func CheckReceipt(g *ledger.Genesis, raw []byte) (*Receipt, error) {
 	r, err := proof.ParseReceipt(raw)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"pyvnode/node/problem/explain"
 )
 
-// PutResult is what became of one record on its way in.
+// PutResult is the outcome of submitting one record.
 type PutResult struct {
 	Fate      Fate              `json:"status"`
 	File      string            `json:"file,omitempty"`
@@ -24,13 +24,13 @@ type PutResult struct {
 	Seq       *uint64           `json:"seq,omitempty"`
 	Hash      *ledger.Hash      `json:"hash,omitempty"`
 	Height    uint64            `json:"height,omitempty"`
-	Position  *uint64           `json:"position,omitempty"` // among the records of its kind here
-	Held      string            `json:"held,omitempty"`     // place of the record that is in the way
+	Position  *uint64           `json:"position,omitempty"` // index among this node's records of its kind
+	Held      string            `json:"held,omitempty"`     // position of the duplicate or conflicting record
 	Error     *problem.Problem  `json:"error,omitempty"`    // why it was not stored
-	Why       string            `json:"-"`                  // likewise, in short, for people
+	Why       string            `json:"-"`                  // short, human-readable form of Error
 }
 
-// Result returns an outcome as programs get it. The name of the file is for people.
+// Result converts an outcome to its API form. file is the source name to display.
 func (o *Outcome) Result(file string) PutResult {
 	r := PutResult{Fate: o.Fate, File: file, Line: o.Line, Kind: o.Kind}
 	if o.Header != (uuid.UUID{}) && o.Fate != Refused {
@@ -51,10 +51,12 @@ func (o *Outcome) Result(file string) PutResult {
 	return r
 }
 
-// MaxProblems is how many records that were not stored an [intake.Imported] lists; the others are counted.
+// MaxProblems is the maximum number of failed records that an [intake.Imported] lists. The rest are
+// only counted.
 const MaxProblems = 1000
 
-// OfSource names the file that is not what it should be, and nothing else.
+// OfSource prefixes an [*InputError] with the name of its source and returns other errors
+// unchanged.
 func OfSource(name string, err error) error {
 	if errors.As(err, new(*InputError)) {
 		return fmt.Errorf("%s: %w", name, err)

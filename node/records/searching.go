@@ -12,42 +12,41 @@ import (
 	"pyvnode/node/problem"
 )
 
-// MaxHits is how many records a search finds at most.
+// MaxHits is the maximum number of search results.
 const MaxHits = 1000
 
-// Search is a search for a text in all records, in the background: the newest first, each kind by
-// itself. Capital letters do not matter.
+// Search is the state of a case-insensitive background search through all records. It scans one
+// kind after another, newest first.
 type Search struct {
 	Text  string    `json:"text"`
 	Kind  string    `json:"kind,omitempty"` // empty for all
 	Begun time.Time `json:"begun"`
-	Done  uint64    `json:"done"` // entries that were looked through
+	Done  uint64    `json:"done"` // entries scanned
 	Total uint64    `json:"total"`
 	Under bool      `json:"under_way"`
-	Full  bool      `json:"full,omitempty"` // it ended with MaxHits records; there may be more
+	Full  bool      `json:"full,omitempty"` // stopped at MaxHits results; there may be more
 	Error string    `json:"error,omitempty"`
 	Hits  []Listed  `json:"hits"`
 }
 
-// Searches are the searches of a node, of which one goes on at a time. Methods may be called
-// concurrently.
+// Searches runs a node's searches, one at a time. It is safe for concurrent use.
 type Searches struct {
 	r *Reader
 
 	mu   sync.Mutex
-	is   *Search // under way, or the newest that ended
+	is   *Search // the running or most recent search
 	stop context.CancelFunc
 	done chan struct{}
 }
 
-// NewSearches returns the searches of a node.
+// NewSearches returns a Searches that reads from r.
 func NewSearches(r *Reader) *Searches { return &Searches{r: r} }
 
-// ErrSearching says that a search is under way already.
+// ErrSearching indicates that a search is already running.
 var ErrSearching = problem.New(problem.ClassFailure, "searching", "a search is under way already", "wait until it has ended, or stop it")
 
-// Begin begins a search, which ends with the context. The errors that are the caller's to handle are
-// [ErrSearching] and a [*problem.Problem].
+// Begin starts a search, which stops if ctx is cancelled. The error is [ErrSearching] or a
+// [*problem.Problem].
 func (s *Searches) Begin(ctx context.Context, text, kind string) error {
 	const longest = 256 // bytes
 	text = strings.TrimSpace(text)
@@ -102,7 +101,7 @@ func (s *Searches) run(ctx context.Context, is *Search, l Listing, done chan str
 	}
 }
 
-// mentions reports whether a text in small letters is in a value, or in a part of it.
+// mentions reports whether v or any nested value contains text, which must be in lower case.
 func mentions(v record.Value, text string) bool {
 	switch v := v.(type) {
 	case record.Text:
@@ -123,8 +122,7 @@ func mentions(v record.Value, text string) bool {
 	return false
 }
 
-// Newest returns the search that is under way, or the newest that ended; ok is false if there was
-// none.
+// Newest returns the running or most recent search. ok is false if there has been none.
 func (s *Searches) Newest() (is Search, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -136,7 +134,7 @@ func (s *Searches) Newest() (is Search, ok bool) {
 	return is, true
 }
 
-// Stop stops the search that is under way, if there is one, and waits until it has ended.
+// Stop cancels any running search and waits for it to finish.
 func (s *Searches) Stop() {
 	s.mu.Lock()
 	stop, done := s.stop, s.done

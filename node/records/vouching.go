@@ -9,10 +9,11 @@ import (
 	"pyvnode/ledger/count/livecount"
 )
 
-// State says how far the cosigners of a network vouch for an entry; see docs/confirmed.md.
+// State is an entry's confirmation level, which depends on the cosigners that vouch for it. See
+// docs/confirmed.md.
 type State string
 
-// The states, from the least on.
+// The states, in increasing order.
 const (
 	Recorded  State = "recorded"
 	Backed    State = "backed"
@@ -30,14 +31,14 @@ func (s State) rank() int {
 	return 0
 }
 
-// AtLeast reports whether a state is another one or more.
+// AtLeast reports whether s is other or a higher state.
 func (s State) AtLeast(other State) bool { return s.rank() >= other.rank() }
 
-// Standing says how an entry stands.
+// Standing is an entry's confirmation status.
 type Standing struct {
 	State     State `json:"state"`
-	Lapsed    bool  `json:"lapsed,omitempty"` // it was confirmed, as far as this node knows, until a confirmer was frozen
-	Backers   int   `json:"backers"`          // how many cosigners vouch for it
+	Lapsed    bool  `json:"lapsed,omitempty"` // it was confirmed, as far as this node knows, until a confirming cosigner was frozen
+	Backers   int   `json:"backers"`          // number of cosigners that vouch for it
 	Quorum    int   `json:"quorum"`
 	Cosigners int   `json:"cosigners"`
 }
@@ -54,7 +55,7 @@ func (s Standing) String() string {
 	return fmt.Sprintf("%s: %d of %d cosigners vouch for it; %d make it backed", s.State, s.Backers, s.Cosigners, s.Quorum)
 }
 
-// Place names one entry exactly.
+// Place identifies an entry by its position and hash.
 type Place struct {
 	Origin ledger.Origin `json:"origin"`
 	Seq    uint64        `json:"seq"`
@@ -66,26 +67,26 @@ func PlaceOf(e *ledger.Entry) Place {
 	return Place{Origin: e.Header.Origin, Seq: e.Header.Seq, Hash: e.Hash}
 }
 
-// MaxPlaces is of how many entries is asked at once.
+// MaxPlaces is the maximum number of entries in one query.
 const MaxPlaces = 256
 
-// Vouching says how far the cosigners of a network vouch for entries.
+// Vouching reports the confirmation status of entries.
 type Vouching interface {
-	// Standings returns how up to [MaxPlaces] entries stand, in their order.
+	// Standings returns the status of up to [MaxPlaces] entries, in order.
 	Standings(ctx context.Context, places []Place) ([]Standing, error)
-	// Wait waits until an entry is in a state or a later one, or the context ends, and returns how
-	// it stands then.
+	// Wait blocks until an entry reaches at least the wanted state or ctx is done, and returns its
+	// status at that point.
 	Wait(ctx context.Context, at Place, want State) (Standing, error)
 }
 
-// counting counts in this process.
+// localVouching computes confirmation states in this process.
 type counting struct {
 	l *livecount.Ledger
-	// asked says that nothing keeps the count up to date, so that every question does.
+	// asked is set if nothing updates the count in the background, so each query must.
 	asked bool
 }
 
-// Counting answers from a count that is kept up to date elsewhere.
+// Counting returns a Vouching backed by a count that the caller keeps up to date.
 func Counting(l *livecount.Ledger) Vouching { return &counting{l: l} }
 
 // Standings implements [Vouching].

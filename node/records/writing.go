@@ -9,29 +9,30 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Writer writes records into the node's own log. Package intake makes the only one there is, so who imports this package
-// cannot write unless somebody hands him a writer.
+// Writer appends records to the node's own log. The only implementation is in package intake, so
+// importing this package alone does not grant write access.
 type Writer interface {
-	// Genesis returns the document that founds the node's network.
+	// Genesis returns the network's genesis document.
 	Genesis() *ledger.Genesis
 	// WriteOne writes one record.
 	WriteOne(context.Context, Input) (Outcome, error)
-	// Write writes many, and reports each in their order. With failFast the first that is refused ends it.
+	// Write writes many records and reports each outcome in order. With failFast it stops at the
+	// first refusal.
 	Write(ctx context.Context, inputs iter.Seq2[Input, error], failFast bool, report func(Outcome) error) (Summary, error)
-	// NotedOnce calls do with a writer whose records make one line in the journal together.
+	// NotedOnce calls do with a writer whose records share a single journal line.
 	NotedOnce(ctx context.Context, on string, do func(Writer) (detail string, err error)) error
 }
 
-// Submitter sends checked records on their way into this node's own log, in the order of the calls,
-// and returns what to wait with until they are durable or refused. Its errors are those of
-// [store.Store.Submit] and, of a node that runs, [*p2p.NotReadyError].
+// Submitter queues validated records for this node's own log, in call order, and returns a function
+// that waits until they are durable or refused. Its errors are those of [store.Store.Submit] and,
+// on a running node, [*p2p.NotReadyError].
 type Submitter func(ctx context.Context, drafts ...*ledger.Draft) (Waiter, error)
 
-// Waiter returns what became of each record; when the context ends first, its error is that of
-// each.
+// Waiter waits for and returns the result of each record. If ctx is done first, every result has
+// its error.
 type Waiter func(ctx context.Context) []store.Appended
 
-// MayWrite refuses a node that cannot write.
+// MayWrite returns an error if the node has no key or is not allowed to write.
 func MayWrite(r *Reader) error {
 	own, ok := r.Own()
 	if !ok {

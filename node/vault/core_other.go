@@ -2,5 +2,6 @@
 
 package vault
 
-// noCore does nothing: here the system writes no cores into a process's directory.
+// disableCoreDumps does nothing, since these platforms do not write core files to the process's
+// directory.
 func noCore() {}

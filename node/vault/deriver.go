@@ -11,9 +11,10 @@ import (
 	"log/slog"
 )
 
-// Deriver makes references, IDs and salts that come out the same again, on another machine too: those
-// of lines, such as a bank's, that somebody may import twice. Whoever has its secret and the line can
-// tell whose entry it was, even after the vault forgot it. It prints as nothing.
+// Deriver derives references, IDs and salts deterministically, even across machines, so that
+// importing a line twice, such as from a bank statement, yields the same values. Anyone with the
+// secret and the line can link the entry to its person, even after the vault has forgotten it. A
+// Deriver is redacted when printed.
 type Deriver struct{ key []byte }
 
 // Format implements [fmt.Formatter].
@@ -24,13 +25,14 @@ func (Deriver) LogValue() slog.Value { return slog.StringValue(private) }
 
 const deriverDomain = "pyvnode/vault/derived/1\n"
 
-// NewDeriver derives from a secret that is kept with a backup: the seed of the node's key.
+// NewDeriver returns a Deriver for a secret that is included in backups: the seed of the node's
+// key.
 func NewDeriver(secret []byte) (Deriver, error) {
 	key, err := hkdf.Key(sha256.New, secret, nil, deriverDomain, keySize)
 	return Deriver{key}, err
 }
 
-// sum returns the HMAC-SHA256 of texts, each after its length: 8 bytes, big-endian.
+// sum returns the HMAC-SHA256 of texts, each prefixed with its length as 8 big-endian bytes.
 func (d Deriver) sum(texts ...string) []byte {
 	h := hmac.New(sha256.New, d.key)
 	for _, text := range texts {
@@ -40,16 +42,16 @@ func (d Deriver) sum(texts ...string) []byte {
 	return h.Sum(nil)
 }
 
-// Ref returns a reference for a line, by all that tells it from others: "b-" and 20 hex digits.
+// Ref derives a reference, "b-" and 20 hex digits, from the fields that identify a line.
 func (d Deriver) Ref(line ...string) string {
 	return "b-" + hex.EncodeToString(d.sum(append([]string{"ref"}, line...)...)[:10])
 }
 
-// Entry returns an entry whose ID and salt follow from the reference of a line in a ballot or book,
-// and from what the person is to it, such as its donor.
+// Entry returns an entry whose ID and salt are derived from a ballot or book, a line's reference,
+// and the person's role in that line, such as donor.
 func (d Deriver) Entry(ballot, ref, as string, p Person) Entry {
 	e := Entry{Ballot: ballot, Salt: Salt(d.sum("salt", ballot, ref, as)), Person: p}
 	copy(e.ID[:], d.sum("id", ballot, ref, as))
-	e.ID[6], e.ID[8] = e.ID[6]&0x0f|0x40, e.ID[8]&0x3f|0x80 // as of a random one, see RFC 9562
+	e.ID[6], e.ID[8] = e.ID[6]&0x0f|0x40, e.ID[8]&0x3f|0x80 // version and variant bits of a random UUID (RFC 9562)
 	return e
 }

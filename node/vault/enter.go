@@ -6,24 +6,24 @@ import (
 	"slices"
 )
 
-// Entered is the entry of somebody who was to be entered.
+// Entered is the result of [Vault.Enter] for one person.
 type Entered struct {
 	Entry
-	New bool // otherwise it was there before
+	New bool // false if the entry already existed
 }
 
-// Enter puts people in for one ballot or book, or for none, and returns their entries in the order of
-// the people. Whoever is in there already, for the same and with the same data to the letter, keeps
-// that entry: so what was interrupted can be done again, and enters nobody twice. Of several people
-// with the same data each has an entry.
+// Enter adds people for one ballot or book, or for none, and returns their entries in the same
+// order. It is idempotent: a person who already has an entry for that ballot with identical data
+// keeps it, so an interrupted call can be repeated. Several people with identical data get one
+// entry each.
 //
-// Up to [MaxBatch] are entered all or none; more are in several writes. Errors are those of
+// Up to [MaxBatch] people are added atomically; more take several writes. Errors are as for
 // [Vault.Put].
 func (v *Vault) Enter(ctx context.Context, ballot string, people ...Person) ([]Entered, error) {
 	if err := CheckBallot(ballot); err != nil {
 		return nil, err
 	}
-	wanted := make(map[string][]int, len(people)) // who has no entry yet, by canonical bytes
+	wanted := make(map[string][]int, len(people)) // indexes of people without an entry yet, by canonical bytes
 	for i := range people {
 		if err := people[i].Check(); err != nil {
 			return nil, fmt.Errorf("entry %d: %w", i+1, err)

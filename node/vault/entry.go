@@ -16,7 +16,7 @@ import (
 	"pyvnode/ledger"
 )
 
-// Salt makes a commitment impossible to guess. It prints as nothing.
+// Salt blinds a commitment against guessing. It is redacted when printed.
 type Salt [32]byte
 
 // Format implements [fmt.Formatter].
@@ -25,7 +25,8 @@ func (Salt) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, private) }
 // LogValue implements [slog.LogValuer].
 func (Salt) LogValue() slog.Value { return slog.StringValue(private) }
 
-// MarshalText implements [encoding.TextMarshaler]: the file of the vault and revelations have it.
+// MarshalText implements [encoding.TextMarshaler]. It is not redacted, since the vault file and
+// revelations contain the salt.
 func (s Salt) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, s[:]), nil }
 
 // UnmarshalText implements [encoding.TextUnmarshaler]: 64 lower-case hex digits.
@@ -39,11 +40,11 @@ func (s *Salt) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// Entry is a person under an ID.
+// Entry is a person stored under an ID.
 type Entry struct {
 	ID uuid.UUID
-	// Ballot is the content ID of the ballot, or of the book, that the entry is for: 64 hex digits;
-	// empty for neither. It is no part of the commitment.
+	// Ballot is the content ID, in 64 hex digits, of the ballot or book that the entry belongs to,
+	// or empty. It is not part of the commitment.
 	Ballot string
 	Salt   Salt
 	Person Person
@@ -56,7 +57,7 @@ func NewEntry(ballot string, p Person) Entry {
 	return e
 }
 
-// Format implements [fmt.Formatter]: of an entry its ID is printed.
+// Format implements [fmt.Formatter]. It prints only the ID.
 func (e Entry) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, e.ID.String()) }
 
 // LogValue implements [slog.LogValuer].
@@ -72,7 +73,7 @@ func (e *Entry) check() error {
 	return e.Person.Check()
 }
 
-// CheckBallot returns a [*FieldError] for what is neither empty nor a content ID.
+// CheckBallot returns a [*FieldError] unless ballot is empty or a content ID.
 func CheckBallot(ballot string) error {
 	if ballot == "" {
 		return nil
@@ -94,12 +95,12 @@ func commitment(network ledger.Hash, id uuid.UUID, salt Salt, person []byte) led
 	return ledger.Hash(h.Sum(nil))
 }
 
-// Commitment returns the entry's commitment, which is all of it that is published.
+// Commitment returns the entry's commitment, the only value published for it.
 func (e *Entry) Commitment(network ledger.Hash) ledger.Hash {
 	return commitment(network, e.ID, e.Salt, e.Person.Canonical())
 }
 
-// Revelation is an entry with all that it takes to check what was published of it.
+// Revelation is the opening of a commitment: an entry with everything needed to verify it.
 type Revelation struct {
 	Format  string      `json:"format"`
 	Version int         `json:"version"`
@@ -113,7 +114,7 @@ type Revelation struct {
 const (
 	revelationFormat  = "pyvnode-vault-revelation"
 	revelationVersion = 1
-	// MaxRevelation is the greatest length of a revelation in bytes.
+	// MaxRevelation is the maximum size of a revelation in bytes.
 	MaxRevelation = 64 << 10
 )
 
@@ -122,8 +123,8 @@ func (e *Entry) Reveal(network ledger.Hash) Revelation {
 	return Revelation{revelationFormat, revelationVersion, network, e.ID, e.Salt, e.Person, e.Commitment(network)}
 }
 
-// ParseRevelation reads a revelation and checks it: [ErrMismatch] if its commitment is not that of
-// what it reveals. Other errors say why it is none. None quotes it.
+// ParseRevelation parses and verifies a revelation. It returns [ErrMismatch] if the commitment does
+// not match the revealed data, and other errors for malformed input. Errors never quote the input.
 func ParseRevelation(raw []byte) (*Revelation, error) {
 	if len(raw) > MaxRevelation {
 		return nil, fmt.Errorf("it is longer than %d bytes", MaxRevelation)

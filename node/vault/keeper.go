@@ -7,25 +7,24 @@ import (
 	"time"
 )
 
-// IdleTime is after how long without use a node locks a vault that it holds open.
+// IdleTime is the default period of inactivity after which a node locks an open vault.
 const IdleTime = 10 * time.Minute
 
-// Keeper holds a vault open for a process that goes on, such as a node that serves pages, and locks
-// it when it has not been used for a while. Its methods may be called concurrently. The zero Keeper
-// is locked.
+// Keeper holds a vault open for a long-running process, such as a node that serves pages, and locks
+// it after a period of inactivity. It is safe for concurrent use. The zero Keeper is locked.
 type Keeper struct {
-	// Idle is after how long it locks itself; 0 means [IdleTime]. Set before use.
+	// Idle is the inactivity timeout. Zero means [IdleTime]. Set it before use.
 	Idle time.Duration
 
 	mu    sync.Mutex
 	vault *Vault
 	timer *time.Timer
-	uses  int       // that go on
-	used  time.Time // when a use ended last
+	uses  int       // calls to Use in progress
+	used  time.Time // when the last use ended
 }
 
-// Unlock opens the vault, in place of one that is open. Whoever opens it has given the key, so a
-// wrong one leaves what is open as it is.
+// Unlock opens the vault by calling open, replacing any open one. If open fails, as it does for a
+// wrong key, an already open vault stays open.
 func (k *Keeper) Unlock(ctx context.Context, open func(context.Context) (*Vault, error)) error {
 	v, err := open(ctx)
 	if err != nil {
@@ -39,7 +38,7 @@ func (k *Keeper) Unlock(ctx context.Context, open func(context.Context) (*Vault,
 	return err
 }
 
-// expire locks the vault that a timer was started for, unless it was used meanwhile.
+// expire locks v when its timer fires, unless it has been used in the meantime.
 func (k *Keeper) expire(v *Vault) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -50,7 +49,7 @@ func (k *Keeper) expire(v *Vault) {
 	case rest > 0:
 		k.timer.Reset(rest)
 	default:
-		_ = k.lock() // there is nobody to tell; nothing is lost
+		_ = k.lock() // no caller to report to, and no data is at risk
 	}
 }
 
@@ -61,7 +60,7 @@ func (k *Keeper) idle() time.Duration {
 	return IdleTime
 }
 
-// Lock locks the vault at once. A use that goes on gets [ErrLocked] from then on.
+// Lock locks the vault immediately. Uses in progress get [ErrLocked] from then on.
 func (k *Keeper) Lock() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -85,9 +84,8 @@ func (k *Keeper) Locked() bool {
 	return k.vault == nil
 }
 
-// Use calls do with the vault, and the idle time begins anew when it ends. There can be several uses
-// at once. [ErrLocked] if the vault is locked; it is from then on if another process has given it
-// another key.
+// Use calls do with the vault and restarts the idle timer afterwards. Uses may overlap. It returns
+// [ErrLocked] if the vault is locked, and locks the vault if another process has changed its key.
 func (k *Keeper) Use(do func(*Vault) error) (err error) {
 	k.mu.Lock()
 	v := k.vault

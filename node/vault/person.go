@@ -17,15 +17,15 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Bounds of a person's fields, in bytes of UTF-8.
+// Length limits for a person's fields, in bytes of UTF-8.
 const (
 	MaxField = 1000
 	MaxNotes = 4000
 )
 
-// Person is what is kept of a person. The names of the fields are those of the original's kind
-// "voter" (docs/original-protocol.md §10), and "number", which is the association's own. Only the
-// name must be there. All texts are as [Clean] makes them.
+// Person holds a person's data. The JSON names follow the original's kind "voter"
+// (docs/original-protocol.md §10), plus "number", which the association assigns. Only the name is
+// required. All values must be in the form that [Clean] returns.
 type Person struct {
 	Name      string `json:"name"`
 	Born      string `json:"dob,omitempty"` // YYYY-MM-DD
@@ -42,18 +42,18 @@ type Person struct {
 	Email     string `json:"email,omitempty"`
 	Email2    string `json:"email2,omitempty"`
 	Notes     string `json:"notes,omitempty"`
-	Number    string `json:"number,omitempty"`   // of the member, the household, the customer
-	Voter     string `json:"uuid,omitempty"`     // the voter ID, if it existed before
-	Language  string `json:"language,omitempty"` // of letters: a tag such as de; empty for that of the others
+	Number    string `json:"number,omitempty"`   // member, household or customer number
+	Voter     string `json:"uuid,omitempty"`     // the voter ID, if one already existed
+	Language  string `json:"language,omitempty"` // language tag for letters, such as de; empty for the default
 }
 
-// Field is a field of a person, to be read and set.
+// Field gives read and write access to one field of a person.
 type Field struct {
-	Name string // as the original has it
+	Name string // the JSON name
 	Text *string
 }
 
-// Fields returns the fields of a person in the order of their names.
+// Fields returns the person's fields, sorted by name.
 func (p *Person) Fields() []Field {
 	return []Field{
 		{"addr1", &p.Address}, {"addr2", &p.Address2}, {"city", &p.City}, {"country", &p.Country}, {"dob", &p.Born}, {"email", &p.Email},
@@ -62,7 +62,7 @@ func (p *Person) Fields() []Field {
 	}
 }
 
-// FieldNames returns the names of the fields in their order.
+// FieldNames returns the sorted field names.
 func FieldNames() (names []string) {
 	for _, f := range new(Person).Fields() {
 		names = append(names, f.Name)
@@ -70,22 +70,21 @@ func FieldNames() (names []string) {
 	return names
 }
 
-// private is what is printed of what nobody should see.
+// private is printed in place of redacted values.
 const private = "[private]"
 
-// Format implements [fmt.Formatter]: people are not for printing. What shows one to somebody who may
-// see him names the fields.
+// Format implements [fmt.Formatter] and redacts the person. Code that shows a person to an
+// authorised user must access the fields explicitly.
 func (Person) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, private) }
 
 // LogValue implements [slog.LogValuer].
 func (Person) LogValue() slog.Value { return slog.StringValue(private) }
 
-// Clean returns a text in the form that a field has: Unicode's normalisation form C, every run of
-// white space one space, none at its ends. What cannot be in a field stays, for [Person.Check] to
-// find.
+// Clean normalises a field value: Unicode NFC, with white space trimmed and collapsed to single
+// spaces. It leaves invalid characters for [Person.Check] to report.
 func Clean(text string) string { return strings.Join(strings.Fields(norm.NFC.String(text)), " ") }
 
-// Check returns a [*FieldError] for the first field that cannot be kept.
+// Check returns a [*FieldError] for the first invalid field.
 func (p *Person) Check() error {
 	for _, f := range p.Fields() {
 		if err := CheckField(f.Name, *f.Text); err != nil {
@@ -95,7 +94,7 @@ func (p *Person) Check() error {
 	return nil
 }
 
-// CheckField returns a [*FieldError] for a text that a field cannot have.
+// CheckField returns a [*FieldError] if text is not a valid value for the field.
 func CheckField(name, text string) error {
 	limit := MaxField
 	if name == "notes" {
@@ -122,8 +121,8 @@ func CheckField(name, text string) error {
 	return nil
 }
 
-// unprintable reports whether a character cannot be in a field. The joiners, which some scripts
-// need, can.
+// unprintable reports whether r is forbidden in a field. The zero-width joiners are allowed, since
+// some scripts need them.
 func unprintable(r rune) bool {
 	const joiner, nonJoiner = '\u200d', '\u200c'
 	return !unicode.IsPrint(r) && r != joiner && r != nonJoiner
@@ -134,7 +133,7 @@ func isDate(text string) bool {
 	return err == nil
 }
 
-// Canonical returns the bytes to which a commitment is made; see the package's introduction.
+// Canonical returns the bytes that a commitment covers. See the package documentation.
 func (p *Person) Canonical() []byte {
 	out := []byte{'{'}
 	for _, f := range p.Fields() {
@@ -156,8 +155,8 @@ func (p *Person) Canonical() []byte {
 	return append(out, '}')
 }
 
-// ParsePerson reads a JSON object with fields of a person, which are cleaned and checked. Errors do
-// not quote it.
+// ParsePerson parses a JSON object of a person's fields, and cleans and validates them. Errors
+// never quote the input.
 func ParsePerson(raw []byte) (Person, error) {
 	var p Person
 	if !utf8.Valid(raw) {
@@ -178,7 +177,7 @@ func ParsePerson(raw []byte) (Person, error) {
 	return p, p.Check()
 }
 
-// objectOfTexts reads a flat JSON object in which every name stands once.
+// parseStringObject parses a flat JSON object of strings and rejects duplicate names.
 func objectOfTexts(raw []byte) (map[string]string, error) {
 	texts := map[string]string{}
 	broken := errors.New("it is not a JSON object whose values are all texts")

@@ -14,12 +14,13 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// Forget destroys entries, all or none: salts and data go from the file, which is written anew with
-// another data key, and the old one is overwritten. What was published of them stays, and nobody can
-// tell any more whose it was. [ErrNoEntry] if one is not there. Overwritten says whether the old
-// file could be overwritten; if the file system does not allow it, its bytes, which the vault's key
-// opens, may stay on the disk until others take their place. So may they on disks that write
-// elsewhere (SSDs, snapshots), and in backups always.
+// Forget erases entries atomically. It rewrites the file without their salts and data under a new
+// data key, and overwrites the old file. Their published commitments remain but can no longer be
+// linked to a person. It returns [ErrNoEntry] if any entry is missing.
+//
+// overwritten reports whether the old file could be overwritten. If not, its bytes, which the
+// vault's key still opens, may remain on disk until the space is reused. They may also survive on
+// storage that remaps writes (SSDs, snapshots), and always do in backups.
 func (v *Vault) Forget(ctx context.Context, ids ...uuid.UUID) (overwritten bool, err error) {
 	err = v.writing(ctx, func() error {
 		gone := map[uuid.UUID]bool{}
@@ -35,8 +36,8 @@ func (v *Vault) Forget(ctx context.Context, ids ...uuid.UUID) (overwritten bool,
 	return overwritten, err
 }
 
-// Rotate gives the vault another key, and every entry is encrypted anew. The old key opens only
-// copies that were made before. Overwritten is as of [Vault.Forget].
+// Rotate changes the vault's key and re-encrypts every entry. The old key opens only earlier
+// copies. overwritten is as for [Vault.Forget].
 func (v *Vault) Rotate(ctx context.Context, key Key) (overwritten bool, err error) {
 	how := newDerivation(key)
 	wrapping, err := how.wrapping(key)
@@ -50,7 +51,8 @@ func (v *Vault) Rotate(ctx context.Context, key Key) (overwritten bool, err erro
 	return overwritten, err
 }
 
-// rewrite puts a new file with what is kept in place of the old one, which it then overwrites.
+// rewrite replaces the file with one that has only the entries to keep, then overwrites the old
+// file.
 func (v *Vault) rewrite(how derivation, wrapping []byte, keep func(*held) bool) (overwritten bool, err error) {
 	next := v.file.header
 	next.derivation, next.Before = how, v.writes+1
@@ -70,17 +72,18 @@ func (v *Vault) rewrite(how derivation, wrapping []byte, keep func(*held) bool) 
 		}
 	}
 	raw, writes := file.raw, next.Before
-	const together = MaxBatch / 10 // keeps what is encrypted at once small
+	const together = MaxBatch / 10 // limits the plaintext buffered at once
 	for some := range slices.Chunk(kept, together) {
 		writes++
 		if raw, err = s.appendFrame(raw, writes, some); err != nil {
 			return false, err
 		}
 	}
-	// The old file keeps a name until it is overwritten, so that a crash cannot prevent it.
+	// Keep a link to the old file until it is overwritten, so that the overwrite can be finished
+	// after a crash.
 	linked := os.Link(v.path(Sealed), v.path(old)) == nil && durable.SyncDir(v.dir) == nil
 	if err := durable.WriteFile(v.path(Sealed), raw, 0o600); err != nil {
-		return false, err // the next write tidies up
+		return false, err // the next write cleans up
 	}
 	if &wrapping[0] != &v.wrapping[0] {
 		clear(v.wrapping)
@@ -92,14 +95,14 @@ func (v *Vault) rewrite(how derivation, wrapping []byte, keep func(*held) bool) 
 	return linked, v.refresh()
 }
 
-// tidy removes what crashes left, if there is any.
+// tidy finishes a rewrite that a crash interrupted, if there was one.
 func (v *Vault) tidy(ctx context.Context) (err error) {
 	if _, err := os.Lstat(v.path(old)); err != nil {
-		return nil // what else may be left can wait for the next write
+		return nil // other leftovers can wait for the next write
 	}
 	unlock, err := v.lock(ctx)
 	if errors.As(err, new(*fs.PathError)) {
-		return nil // a copy that can only be read
+		return nil // a read-only copy
 	}
 	if err != nil {
 		return err
@@ -112,7 +115,8 @@ func (v *Vault) tidyLocked() error {
 	return errors.Join(durable.RemoveUnfinished(v.dir, Sealed, Mark), v.destroyOld())
 }
 
-// destroyOld overwrites the old file and removes it; only the name goes if it is still the vault.
+// destroyOld overwrites and removes the old file. If that is still the current file, it removes
+// only the link.
 func (v *Vault) destroyOld() (err error) {
 	was, err := os.Lstat(v.path(old))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -123,10 +127,10 @@ func (v *Vault) destroyOld() (err error) {
 	}
 	is, err := os.Lstat(v.path(Sealed))
 	if err != nil {
-		return err // then it may be all there is
+		return err // the old file may be the only copy
 	}
 	if !os.SameFile(was, is) && was.Mode().IsRegular() {
-		if err := durable.SyncDir(v.dir); err != nil { // a power cut could bring it back in the place of the new one
+		if err := durable.SyncDir(v.dir); err != nil { // otherwise a power failure could undo the rename
 			return err
 		}
 		f, err := os.OpenFile(v.path(old), os.O_WRONLY, 0)

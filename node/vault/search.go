@@ -9,17 +9,18 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// MaxFound is how many entries a search returns at most.
+// MaxFound is the maximum number of search results.
 const MaxFound = 1000
 
-// Fold returns a text as it is compared: small letters without marks, every run of anything that is
-// neither letter nor digit one space, digits of any script as 0 to 9, and the forms of Arabic letters
-// that keyboards confuse as one. "  Núñez-ÖZIL, Ana" and "nunez ozil ana" are the same.
+// Fold normalises text for comparison. It lower-cases letters, strips diacritics, collapses
+// everything except letters and digits to single spaces, maps digits of any script to 0 to 9, and
+// unifies Arabic letters that keyboards confuse. " Núñez-ÖZIL, Ana" and "nunez ozil ana" fold to
+// the same text.
 func Fold(text string) string {
 	var out strings.Builder
 	gap := false
-	text = strings.ToValidUTF8(text, " ") // normalising would pass over the character after a stray byte
-	text = norm.NFKD.String(text)         // before folding, because it turns some characters into capitals, such as ™
+	text = strings.ToValidUTF8(text, " ") // normalisation would skip the character after an invalid byte
+	text = norm.NFKD.String(text)         // before folding, since it turns some characters, such as ™, into capitals
 	for _, r := range norm.NFKD.String(cases.Fold().String(text)) {
 		r = unicode.ToLower(r) // folding swaps the cases of Cherokee
 		if unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf) || r == tatweel || r == '\'' || r == '’' {
@@ -43,7 +44,7 @@ func Fold(text string) string {
 
 const tatweel = '\u0640'
 
-// sameLetter is how letters are compared that Unicode does not take apart.
+// sameLetter maps letters that have no Unicode decomposition to their equivalents.
 var sameLetter = map[rune]string{
 	'ø': "o", 'ł': "l", 'đ': "d", 'ħ': "h", 'ı': "i", 'æ': "ae", 'œ': "oe", 'þ': "th", 'ð': "d",
 	'ى': "ي", 'ة': "ه", 'ک': "ك", 'ی': "ي",
@@ -57,7 +58,7 @@ func digit(r rune) (rune, bool) {
 	if !unicode.Is(unicode.Nd, r) {
 		return r, false
 	}
-	// Scripts have theirs in tens, from zero on.
+	// Each script's digits are contiguous, in groups of ten starting at zero.
 	for _, table := range unicode.Nd.R16 {
 		if rune(table.Lo) <= r && r <= rune(table.Hi) {
 			return '0' + (r-rune(table.Lo))%10, true
@@ -71,7 +72,7 @@ func digit(r rune) (rune, bool) {
 	return r, false
 }
 
-// Digits returns the digits of a text as 0 to 9, as telephone numbers are compared.
+// Digits returns only the digits of text, as 0 to 9, for comparing phone numbers.
 func Digits(text string) string {
 	return strings.Map(func(r rune) rune {
 		if d, ok := digit(r); ok {
@@ -81,7 +82,7 @@ func Digits(text string) string {
 	}, text)
 }
 
-// ASCIIDigits returns a text with the digits of every script as 0 to 9.
+// ASCIIDigits replaces the digits of every script with 0 to 9.
 func ASCIIDigits(text string) string {
 	return strings.Map(func(r rune) rune {
 		r, _ = digit(r)
@@ -89,15 +90,15 @@ func ASCIIDigits(text string) string {
 	}, text)
 }
 
-// minPhone is how many digits of a telephone number are enough to look for it.
+// minPhone is the minimum number of digits in a phone number search.
 const minPhone = 4
 
-// query is a search, taken apart.
+// query is a parsed search.
 type query struct {
-	words  []string // of a name
+	words  []string // words of a name
 	number string
-	digits string // of a telephone number, without what is dialled before it; "" for none
-	email  string // with an @, or ""
+	digits string // phone digits without leading zeros; "" if not a phone number
+	email  string // "" unless the query contains @
 }
 
 func newQuery(text string) query {
@@ -137,7 +138,7 @@ func (q *query) matches(p *Person) bool {
 	return len(q.words) > 0 && named(strings.Fields(Fold(p.Name+" "+p.Nick)), q.words)
 }
 
-// named reports whether each word begins another one of the name's.
+// matchesName reports whether each word is a prefix of a distinct word of name.
 func named(name, words []string) bool {
 	used := make([]bool, len(name))
 next:
@@ -153,11 +154,13 @@ next:
 	return true
 }
 
-// Search returns the entries of people with a name, telephone number, e-mail address or number, for
-// one ballot or, if that is empty, for all: at most limit of them, 1 to [MaxFound], and how many
-// more there are. Of a name the beginnings of its words are enough, in any order, however they are
-// written; of a telephone number its last digits, with or without what is dialled before it; of an
-// e-mail address its beginning up to and with the @. A number must be whole.
+// Search finds people by name, phone number, email address or number, in one ballot or, if ballot
+// is empty, in all. It returns up to limit entries, with limit clamped to between 1 and [MaxFound],
+// and the number of further matches.
+//
+// A name matches by word prefixes, in any order and ignoring case and accents. A phone number
+// matches by its last digits, with or without a dialling prefix. An email address matches by a
+// prefix that includes the @. A number must match in full.
 func (v *Vault) Search(text, ballot string, limit int) (found []Entry, more int, err error) {
 	limit = max(1, min(limit, MaxFound))
 	q := newQuery(text)

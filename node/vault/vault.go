@@ -22,7 +22,7 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// Names in a data directory, and in the directory of the vault in it.
+// Names of the vault's directory and of the files in it.
 const (
 	Dir      = "vault"
 	Sealed   = "sealed"
@@ -33,28 +33,30 @@ const (
 	maxMark = 4096
 )
 
-// Vault is a vault that is open. Its methods may be called concurrently, also while other processes
-// use the same one. What returns without error is durable. Besides the errors that each method names
-// there are those of the disk, [*durable.DamageError], [*RollbackError], [*durable.PermissionError],
-// [ErrWrongKey] if another process gave it another key, [durable.ErrLocked] if others hold it too
-// long, [ErrLocked] after [Vault.Close], and the context's.
+// Vault is an open vault. It is safe for concurrent use, including by several processes. A write
+// that returns nil is durable.
+//
+// Besides the errors it documents, any method can return a disk or context error,
+// [*durable.DamageError], [*RollbackError], [*durable.PermissionError], [ErrWrongKey] if another
+// process changed the key, [durable.ErrLocked] if another process holds the lock too long, and
+// [ErrLocked] after [Vault.Close].
 type Vault struct {
-	dir     string // of the vault, absolute
+	dir     string // absolute path
 	network ledger.Hash
 
-	mu       sync.Mutex // guards what follows
-	wrapping []byte     // opens whatever file of this vault has this key
-	file     *opening   // of the file that was read
+	mu       sync.Mutex // guards the remaining fields
+	wrapping []byte     // the wrapping key, valid across rewrites
+	file     *opening   // preamble of the current file
 	sealer   *sealer
-	size     int64  // how far the file was read
-	writes   uint64 // up to there
+	size     int64  // bytes of the file read so far
+	writes   uint64 // writes read so far
 	byID     map[uuid.UUID]*held
 	byCommit map[ledger.Hash]*held
-	order    []*held // as they came in
+	order    []*held // in insertion order
 	closed   bool
 }
 
-// held is an entry in memory.
+// memEntry is the in-memory form of an entry.
 type held struct {
 	id     uuid.UUID
 	ballot string
@@ -71,7 +73,8 @@ func (h *held) entry() (Entry, error) {
 	return e, nil
 }
 
-// Create makes an empty vault in a data directory. The error is [ErrExists] if there is one.
+// Create creates an empty vault in a data directory. It returns [ErrExists] if there already is
+// one.
 func Create(ctx context.Context, data string, network ledger.Hash, key Key) (err error) {
 	v, err := in(data, network)
 	if err != nil {
@@ -123,8 +126,9 @@ func in(data string, network ledger.Hash) (*Vault, error) {
 	return &Vault{dir: dir, network: network}, nil
 }
 
-// Open opens the vault in a data directory, reads all of it and checks every byte. Errors beside
-// those of every method are [ErrNoVault], [ErrWrongKey], [ErrKeyKind] and [ErrNetwork].
+// Open opens the vault in a data directory, reading and authenticating all of it. In addition to
+// the errors listed for [Vault], it can return [ErrNoVault], [ErrWrongKey], [ErrKeyKind] and
+// [ErrNetwork].
 func Open(ctx context.Context, data string, network ledger.Hash, key Key) (*Vault, error) {
 	v, err := in(data, network)
 	if err != nil {
@@ -146,7 +150,7 @@ func Open(ctx context.Context, data string, network ledger.Hash, key Key) (*Vaul
 	return v, nil
 }
 
-// Close forgets all that was read, and overwrites it in memory.
+// Close zeroes and discards the decrypted data.
 func (v *Vault) Close() error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -156,7 +160,7 @@ func (v *Vault) Close() error {
 	return nil
 }
 
-// forgetAll overwrites in memory what was read of the file.
+// forgetAll zeroes and discards everything read from the file.
 func (v *Vault) forgetAll() {
 	for _, h := range v.order {
 		clear(h.person)
@@ -166,7 +170,7 @@ func (v *Vault) forgetAll() {
 	v.byID, v.byCommit, v.order = map[uuid.UUID]*held{}, map[ledger.Hash]*held{}, nil
 }
 
-// Format implements [fmt.Formatter]: of a vault its directory is printed.
+// Format implements [fmt.Formatter]. It prints only the directory.
 func (v *Vault) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, v.dir) }
 
 // LogValue implements [slog.LogValuer].
@@ -178,8 +182,8 @@ func (v *Vault) lock(ctx context.Context) (func() error, error) {
 	return durable.Lock(ctx, v.path(lockFile))
 }
 
-// Undisturbed calls a function while nobody writes into the vault of a data directory, if there is one:
-// so its files can be copied as they belong together. Those who write meanwhile wait.
+// WithWriteLock calls do while holding the write lock of the data directory's vault, if there is
+// one, so that its files can be copied consistently. Writers wait in the meantime.
 func Undisturbed(ctx context.Context, data string, do func() error) (err error) {
 	if !Exists(data) || !durable.CanWrite(filepath.Join(data, Dir)) {
 		return do()
@@ -196,7 +200,7 @@ func Undisturbed(ctx context.Context, data string, do func() error) (err error) 
 	return do()
 }
 
-// Destroy removes the vault of a data directory with all that is in it. An open one must be closed before.
+// Destroy removes a data directory's vault and all its content. Close any open Vault first.
 func Destroy(ctx context.Context, data string) error {
 	return Undisturbed(ctx, data, func() error {
 		var errs []error
@@ -216,7 +220,7 @@ func (v *Vault) damaged(name string, err error) error {
 	return &damagedFileError{durable.DamageError{Path: v.path(name), Detail: err.Error()}}
 }
 
-// opening reads what stands before the frames.
+// loadPreamble reads the file's preamble.
 func (v *Vault) opening() (*opening, error) {
 	f, err := v.openFile()
 	if err != nil {
@@ -226,7 +230,7 @@ func (v *Vault) opening() (*opening, error) {
 	return v.readOpening(f)
 }
 
-// openFile opens the file, which nobody else may be able to read.
+// openFile opens the sealed file, which must not be readable by other users.
 func (v *Vault) openFile() (*os.File, error) {
 	f, err := os.Open(v.path(Sealed))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -264,12 +268,12 @@ func (v *Vault) readOpening(f *os.File) (*opening, error) {
 	return file, nil
 }
 
-// refresh takes over what is in the file and was not read yet. It needs no lock of the directory:
-// the mark is written after the file and read before it, so the file holds at least what the mark
-// says; and what may be cut off after that is a write that goes on, or that a crash cut short.
+// refresh reads any new frames. It needs no directory lock: the mark is written after the file and
+// read before it, so the file has at least the writes that the mark records. A partial frame beyond
+// those is a write in progress or one interrupted by a crash.
 //
-// Another process may write the file anew meanwhile, and overwrite the one that is being read here.
-// So damage counts when it is found twice.
+// Another process may rewrite the vault and overwrite the file being read, so damage is reported
+// only if a second attempt also finds it.
 func (v *Vault) refresh() error {
 	if v.closed {
 		return ErrLocked
@@ -303,7 +307,7 @@ func (v *Vault) catchUp() error {
 	if err != nil {
 		return err
 	}
-	if v.file == nil || !bytes.Equal(file.raw, v.file.raw) || info.Size() < v.size { // the first time, or another file
+	if v.file == nil || !bytes.Equal(file.raw, v.file.raw) || info.Size() < v.size { // first read, or the file was replaced
 		if err := v.begin(file); err != nil {
 			return err
 		}
@@ -317,7 +321,7 @@ func (v *Vault) catchUp() error {
 	return nil
 }
 
-// begin makes a file the one that is read.
+// begin resets the vault to read a new file from its start.
 func (v *Vault) begin(file *opening) error {
 	data, err := file.open(v.wrapping)
 	if err != nil {
@@ -333,7 +337,7 @@ func (v *Vault) begin(file *opening) error {
 	return nil
 }
 
-// readFrames reads on to the last whole frame.
+// readFrames reads up to the last complete frame.
 func (v *Vault) readFrames(f *os.File, acknowledged uint64) error {
 	if _, err := f.Seek(v.size, io.SeekStart); err != nil {
 		return err
@@ -345,7 +349,7 @@ func (v *Vault) readFrames(f *os.File, acknowledged uint64) error {
 		case errors.Is(err, io.EOF):
 			return nil
 		case (errors.Is(err, errCutFrame) || errors.Is(err, errBadFrame)) && v.writes >= acknowledged:
-			return nil // nobody was told that this was written
+			return nil // this write was never acknowledged
 		case errors.Is(err, errCutFrame) || errors.Is(err, errBadFrame):
 			return v.damaged(Sealed, fmt.Errorf("%w, in write %d", err, v.writes+1))
 		case err != nil:
@@ -356,19 +360,19 @@ func (v *Vault) readFrames(f *os.File, acknowledged uint64) error {
 	}
 }
 
-// take adds entries to those in memory.
+// take adds entries to the in-memory indexes.
 func (v *Vault) take(entries []stored) {
 	for _, e := range entries {
 		h := &held{e.ID, e.Ballot, e.Salt, e.Person, commitment(v.network, e.ID, e.Salt, e.Person)}
 		if n := len(v.order); n > 0 && v.order[n-1].ballot == h.ballot {
-			h.ballot = v.order[n-1].ballot // one text for all
+			h.ballot = v.order[n-1].ballot // share one string
 		}
 		v.byID[h.id], v.byCommit[h.commit] = h, h
 		v.order = append(v.order, h)
 	}
 }
 
-// readMark returns the mark, and whether there is one.
+// readMark returns the mark and whether it exists.
 func (v *Vault) readMark() (m mark, ok bool, err error) {
 	raw, err := durable.ReadFile(v.path(Mark), maxMark)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -383,7 +387,8 @@ func (v *Vault) readMark() (m mark, ok bool, err error) {
 	return m, true, nil
 }
 
-// acknowledge notes how many writes there are, before anybody is told so.
+// acknowledge records the number of writes in the mark. It must be called before a write is
+// reported as successful.
 func (v *Vault) acknowledge(vault uuid.UUID, writes uint64) error {
 	raw, err := json.Marshal(mark{markFormat, sealedVersion, vault, writes})
 	if err != nil {
@@ -392,7 +397,7 @@ func (v *Vault) acknowledge(vault uuid.UUID, writes uint64) error {
 	return durable.WriteFile(v.path(Mark), append(raw, '\n'), 0o600)
 }
 
-// reading calls do with all that is in the file.
+// read refreshes the vault and calls do with mu held.
 func (v *Vault) reading(do func() error) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -402,7 +407,7 @@ func (v *Vault) reading(do func() error) error {
 	return do()
 }
 
-// writing is reading while nobody else writes, and after what crashes left was tidied away.
+// update is like read, but also takes the write lock and cleans up after crashes.
 func (v *Vault) writing(ctx context.Context, do func() error) (err error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -423,10 +428,9 @@ func (v *Vault) writing(ctx context.Context, do func() error) (err error) {
 	return do()
 }
 
-// Put adds entries, all or none, and returns how many were new. One that is held already, with the
-// same salt and person, is left as it is, so that what was interrupted can be done again; [ErrOther]
-// refuses another one of that ID. [*FieldError] and [ErrTooMany] say which entry, from 1, they are
-// about.
+// Put adds entries atomically and returns the number that were new. An identical existing entry is
+// left unchanged, so an interrupted call can be repeated. A different entry with the same ID fails
+// with [ErrOther]. Errors about one entry give its position, counting from 1.
 func (v *Vault) Put(ctx context.Context, entries ...Entry) (added int, err error) {
 	if len(entries) > MaxBatch {
 		return 0, fmt.Errorf("%w: at most %d entries at once", errTooLarge, MaxBatch)
@@ -476,20 +480,20 @@ func (v *Vault) append(entries []stored) error {
 	if err != nil {
 		return err
 	}
-	err = f.Truncate(v.size) // of what a crash cut short
+	err = f.Truncate(v.size) // drop a partial frame left by a crash
 	if err == nil {
 		_, err = f.WriteAt(frame, v.size)
 	}
 	if err == nil {
 		err = f.Sync()
 	}
-	if err != nil { // as it was, or what a crash could leave
+	if err != nil { // roll back; at worst this leaves what a crash would
 		return errors.Join(err, f.Truncate(v.size), f.Close())
 	}
 	if err := f.Close(); err != nil {
 		return err
 	}
-	if err := v.acknowledge(v.file.Vault, v.writes+1); err != nil { // the frame stays: the mark may have been written
+	if err := v.acknowledge(v.file.Vault, v.writes+1); err != nil { // keep the frame: the mark may have been written
 		return err
 	}
 	v.take(entries)
@@ -497,13 +501,13 @@ func (v *Vault) append(entries []stored) error {
 	return nil
 }
 
-// Get returns the entry of an ID, or [ErrNoEntry].
+// Get returns the entry with an ID, or [ErrNoEntry].
 func (v *Vault) Get(id uuid.UUID) (e Entry, err error) {
 	err = v.reading(func() error { e, err = v.found(v.byID[id]); return err })
 	return e, err
 }
 
-// Missing returns those IDs of which there is no entry.
+// Missing returns the IDs that have no entry.
 func (v *Vault) Missing(ids ...uuid.UUID) (none []uuid.UUID, err error) {
 	err = v.reading(func() error {
 		none = slices.DeleteFunc(slices.Clone(ids), func(id uuid.UUID) bool { return v.byID[id] != nil })
@@ -525,14 +529,14 @@ func (v *Vault) found(h *held) (Entry, error) {
 	return h.entry()
 }
 
-// Len returns how many entries there are.
+// Len returns the number of entries.
 func (v *Vault) Len() (n int, err error) {
 	err = v.reading(func() error { n = len(v.order); return nil })
 	return n, err
 }
 
-// All yields the entries that there are when it begins, in the order in which they came in. What is
-// forgotten meanwhile is left out. An error ends it.
+// All yields the entries that exist when iteration starts, in insertion order, skipping any that
+// are forgotten in the meantime. An error ends the sequence.
 func (v *Vault) All() iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		var ids []uuid.UUID
@@ -573,5 +577,5 @@ func (v *Vault) All() iter.Seq2[Entry, error] {
 	}
 }
 
-// Network returns the network whose vault it is.
+// Network returns the ID of the vault's network.
 func (v *Vault) Network() ledger.Hash { return v.network }

@@ -1,6 +1,6 @@
-// Package legacycmd holds the commands for the original server, PyvServer, and its clients: "pyvnode
-// legacy" and what is below it. Some talk to servers or look at their files and need no node. The
-// others work on this node, by way of an [App].
+// Package legacycmd implements "pyvnode legacy", the commands for the original server, PyvServer,
+// and its clients. Some talk to servers or inspect their files and need no node. The others access
+// this node through an [App].
 //
 // This package is internal to pyvnode, and can change with every release.
 package legacycmd
@@ -16,22 +16,22 @@ import (
 	"pyvnode/node/settings"
 )
 
-// App is what these commands need of the program that they are part of. They call nothing of it
-// before they run.
+// App provides the services that these commands need from the main program. None of its functions
+// is called before a command runs.
 type App struct {
 	*terminal.Terminal
-	Config func() *settings.Config // what the program was told
+	Config func() *settings.Config // the resolved settings
 
-	// These open the node of the data directory, or go through the one that runs on it.
+	// These functions open the node in the data directory, or connect to it if it is running.
 	Reading  func(ctx context.Context, do func(*node.Node) error) error
 	Writing  func(ctx context.Context, do func(*intake.Writer) error) error
 	Running  func(ctx context.Context, do func(*localapi.Client) error) error
 	Accounts func(do func(*users.Accounts) error) error
 
-	// Noted does something in the party's name and notes it in the node's journal.
+	// Audit runs an action on behalf of the party and records it in the node's journal.
 	Noted func(ctx context.Context, what, on, detail string, do func() error) error
-	// Explain says what an error means to whoever gave the command.
+	// Explain converts an error to a message for the user.
 	Explain func(error) *terminal.Failure
-	// Memory sets by how many percent the heap grows before garbage is collected.
+	// Memory sets the garbage collection target percentage, like GOGC.
 	Memory func(percent int)
 }

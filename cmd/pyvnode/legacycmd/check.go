@@ -87,7 +87,7 @@ damage.`,
 	return cmd
 }
 
-// printFinding prints a finding as a line of its own, and says what it is.
+// printFinding prints a finding on one line, labelled with what.
 func (a *App) printFinding(w io.Writer, what string, f dataroot.Finding) error {
 	if a.JSON() {
 		return terminal.PrintJSON(w, map[string]dataroot.Finding{strings.ReplaceAll(what, " ", "_"): f})

@@ -27,7 +27,7 @@ import (
 	"pyvnode/node/records"
 )
 
-// clientOptions are how legacy client connects and logs in.
+// clientOptions holds the connection and login flags of legacy client.
 type clientOptions struct {
 	serverLogin
 	plain   bool
@@ -79,13 +79,13 @@ line. They are sent only in sessions. A session's encryption is weak; use it on 
 	return cmd
 }
 
-// session is a connection and how it shows what comes.
+// session is a client connection with its input and output.
 type session struct {
 	*App
 	conn   *client.Conn
-	stdin  *bufio.Reader // of who is no person
-	editor *editor       // of a person; nil when there is no shell
-	ended  bool          // by quit
+	stdin  *bufio.Reader // non-interactive input
+	editor *editor       // interactive input; nil outside the shell
+	ended  bool          // set by quit
 }
 
 func (a *App) client(ctx context.Context, o clientOptions, addr string, command []string) error {
@@ -93,7 +93,7 @@ func (a *App) client(ctx context.Context, o clientOptions, addr string, command 
 	if err != nil {
 		return err
 	}
-	defer func() { _ = conn.Close() }() // what was asked is answered by now
+	defer func() { _ = conn.Close() }() // all replies have been received by then
 	c := &session{App: a, conn: conn, stdin: bufio.NewReader(a.Stdin)}
 	if !o.plain {
 		if err := conn.StartSession(ctx); err != nil {
@@ -111,7 +111,8 @@ func (a *App) client(ctx context.Context, o clientOptions, addr string, command 
 	return c.shell(ctx)
 }
 
-// secrets says which commands end in secret arguments, and how many others come before.
+// secrets lists the commands that end in secret arguments, with the number of ordinary arguments
+// before them.
 var secrets = map[string]struct {
 	others int
 	names  []string
@@ -124,7 +125,7 @@ var secrets = map[string]struct {
 	"chpass": {1, []string{"old password", "new password"}},
 }
 
-// local are the commands that are done here, with their usage.
+// local maps the commands handled on the client side to their usage.
 var local = map[string]string{
 	"put":  "put FILE [AS] -- upload a file",
 	"get":  "get NAME [TO] -- download a file; TO must not exist yet, - is standard output",
@@ -212,7 +213,7 @@ func ifNone(err error, do func() error) error {
 
 func last(args []string) string { return args[len(args)-1] }
 
-// unixTime reads a number of seconds since 1970, or a time as "pyvnode list" takes it.
+// unixTime parses Unix seconds or any time that "pyvnode list" accepts.
 func unixTime(text string, end bool) (float64, error) {
 	if seconds, err := strconv.ParseFloat(text, 64); err == nil {
 		return seconds, nil
@@ -224,7 +225,7 @@ func unixTime(text string, end bool) (float64, error) {
 	return float64(t.UnixMilli()) / 1000, nil
 }
 
-// doSecret runs a command with secret arguments, which it asks for.
+// doSecret runs a command, prompting for its secret arguments.
 func (c *session) doSecret(ctx context.Context, name string, args []string, others int, secrets []string) error {
 	if !c.conn.Encrypted() {
 		return terminal.UsageError(name+" is not sent in clear text", "leave out --plain")
@@ -250,7 +251,7 @@ func (c *session) doSecret(ctx context.Context, name string, args []string, othe
 	return c.show(name, reply)
 }
 
-// askOrRead asks for a secret on the terminal, or takes the next line.
+// askOrRead prompts for a secret on the terminal, or reads the next line of input.
 func (c *session) askOrRead(ctx context.Context, what string) (string, error) {
 	switch {
 	case c.editor != nil:
@@ -265,12 +266,12 @@ func (c *session) askOrRead(ctx context.Context, what string) (string, error) {
 	return line, err
 }
 
-// say prints a sentence as the answer to a command.
+// say prints text as if it were the command's reply.
 func (c *session) say(name, text string) error {
 	return c.show(name, record.List{record.Text("OK"), record.Text(text)})
 }
 
-// show prints a reply that is OK: its items on one line, those of lists on a line each.
+// show prints an OK reply on one line, except that list elements get a line each.
 func (c *session) show(name string, reply record.Value) error {
 	if c.JSON() {
 		raw, err := record.AppendJSON(nil, reply)
@@ -305,7 +306,7 @@ func (c *session) show(name string, reply record.Value) error {
 	return err
 }
 
-// statNames are what stat replies with (docs/original-protocol.md §7).
+// statNames labels the fields of a stat reply (docs/original-protocol.md §7).
 var statNames = []string{"name", "mode", "inode", "device", "links", "user", "group", "size", "accessed", "modified", "changed"}
 
 func (c *session) showStat(items []record.Value) error {
@@ -325,7 +326,7 @@ func (c *session) showStat(items []record.Value) error {
 	return terminal.Pairs(c.Stdout, rows...)
 }
 
-// counted counts the bytes that go through it.
+// progressCounter counts the bytes read or written and updates a progress display.
 type counted struct {
 	io.Reader
 	io.Writer
@@ -347,7 +348,7 @@ func (c *counted) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// put uploads a file; without a name of its own there, as is the file named the same.
+// put uploads a file. The remote name defaults to the file's base name.
 func (c *session) put(ctx context.Context, file, as string) error {
 	if as == file {
 		as = filepath.Base(file)
@@ -371,7 +372,7 @@ func (c *session) put(ctx context.Context, file, as string) error {
 	})
 }
 
-// get downloads a file. It appears under its name when it is complete.
+// get downloads a file, which appears under its name only once it is complete.
 func (c *session) get(ctx context.Context, name, to string) error {
 	if to == name {
 		to = filepath.Base(filepath.FromSlash(name))
@@ -401,7 +402,7 @@ func (c *session) get(ctx context.Context, name, to string) error {
 	return c.moved("get", "downloaded", to, out.n)
 }
 
-// free makes an error of a file that exists.
+// checkAbsent returns an error if the file exists.
 func free(file string) error {
 	if _, err := os.Lstat(file); err == nil {
 		return &terminal.Failure{Code: terminal.ExitFailure, Reason: "file-exists", Message: file + " exists", Hint: "it is not overwritten; give another name after the file's name"}
@@ -421,8 +422,8 @@ func (c *session) moved(command, done, file string, size uint64) error {
 	return err
 }
 
-// rput puts the records in a file, one per line. The first that the server does not take ends it,
-// but for those that it has already.
+// rput submits the records in a file, one per line. It stops at the first refusal other than a
+// duplicate.
 func (c *session) rput(ctx context.Context, kind, file string) error {
 	if err := ledger.CheckKind(kind); err != nil {
 		return terminal.UsageError(err.Error(), "")
@@ -454,7 +455,7 @@ func (c *session) rputOne(ctx context.Context, kind string, r *record.Record) er
 		return err
 	}
 	if _, ok := r.Get(record.KeyReplicated); !ok {
-		r.Set(record.KeyReplicated, record.NewInt(0)) // the original server counts from there
+		r.Set(record.KeyReplicated, record.NewInt(0)) // the original server increments this field
 	}
 	fate := records.Stored
 	_, err = c.conn.Do(ctx, "rput", kind, r.Dict())
@@ -475,14 +476,14 @@ func (c *session) rputOne(ctx context.Context, kind string, r *record.Record) er
 	return err
 }
 
-// duplicate reports whether a server says that it has a record already, and not another one with
-// the same header. The original server does not tell the two apart.
+// duplicate reports whether the server refused a record as a duplicate rather than as a header
+// conflict. The original server reports both as duplicates.
 func duplicate(err error) bool {
 	var refused *client.RefusedError
 	return errors.As(err, &refused) && strings.Contains(refused.Error(), "Duplicate block")
 }
 
-// records prints records as lines, after checking them.
+// records fetches and validates records and prints them as JSON lines.
 func (c *session) records(ctx context.Context, name string, args []string) error {
 	kind := args[0]
 	if err := ledger.CheckKind(kind); err != nil {
@@ -533,7 +534,7 @@ func (c *session) records(ctx context.Context, name string, args []string) error
 	})
 }
 
-// qr saves the image that shows the secret of the second factor, for its owner's eyes.
+// qr saves the QR code of the TOTP secret in a file that only its owner can read.
 func (c *session) qr(ctx context.Context, file string) error {
 	if err := free(file); err != nil {
 		return err
@@ -556,7 +557,7 @@ func (c *session) qr(ctx context.Context, file string) error {
 	return c.moved("qr", "saved", file, uint64(len(image)))
 }
 
-// explainServer says what can be wrong with a server of the original protocol.
+// explainServer adds an exit code and a hint to an error from a server of the original protocol.
 func explainServer(err error) error {
 	var refused *client.RefusedError
 	set := func(code int, reason, hint string) error {

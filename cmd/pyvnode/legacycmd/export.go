@@ -61,7 +61,7 @@ exported unchanged.`,
 				}
 				o.Admin = original.Admin{Name: name, Password: secret}
 			}
-			// Keys and hashes of passwords leave the data directory.
+			// Audited, because keys and password hashes leave the data directory.
 			return a.Noted(cmd.Context(), "legacy export", args[0], "", func() error {
 				return a.Reading(cmd.Context(), func(n *node.Node) error {
 					return a.Accounts(func(accounts *users.Accounts) error {

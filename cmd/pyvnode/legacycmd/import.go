@@ -22,7 +22,7 @@ import (
 	"pyvnode/node/settings"
 )
 
-// problem is something that import does not take over, as it is printed.
+// foundProblem is the printed form of an item that was not imported.
 type foundProblem struct {
 	Fate records.Fate `json:"status"`
 	dataroot.Finding
@@ -64,7 +64,7 @@ its hosts, and uses new key pairs after a restart.`,
 			}
 			defer func() { _ = root.Close() }()
 			var kinds []string
-			for _, s := range root.Sources(func(dataroot.Finding) {}) { // what is wrong with them is said later
+			for _, s := range root.Sources(func(dataroot.Finding) {}) { // the import itself reports these findings
 				if !slices.Contains(kinds, s.Kind) {
 					kinds = append(kinds, s.Kind)
 				}
@@ -91,7 +91,7 @@ its hosts, and uses new key pairs after a restart.`,
 }
 
 func (a *App) takeOver(ctx context.Context, w *intake.Writer, o original.ImportOptions) error {
-	a.Memory(400) // a tenth of the processor for some 100 MiB
+	a.Memory(400) // trades about 100 MiB for a tenth less CPU
 	p := a.Progress("importing", "records", 0)
 	o.Progress = p.Set
 	var sum *original.Imported

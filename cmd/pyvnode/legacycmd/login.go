@@ -15,17 +15,16 @@ import (
 	"pyvnode/node/access/users"
 )
 
-// serverLogin says who logs in at a server of the original protocol, and which files hold the
-// secrets. Secrets are never arguments.
+// serverLogin holds the user name for a server of the original protocol and the files that contain
+// its secrets. Secrets are never passed as arguments.
 type serverLogin struct {
-	side     string // "source " or "target ", for people, if there are two servers
+	side     string // "source " or "target " in prompts, if there are two servers
 	user     string
 	password string // file; - is standard input
 	code     string // file; - is standard input
 }
 
-// addFlags adds --user, --password-file and --code-file, with the side in front if there are
-// two.
+// addFlags adds --user, --password-file and --code-file, prefixed with side if it is not empty.
 func (l *serverLogin) addFlags(flags *pflag.FlagSet, side string) {
 	at := ""
 	if side != "" {
@@ -38,8 +37,8 @@ func (l *serverLogin) addFlags(flags *pflag.FlagSet, side string) {
 
 func (l *serverLogin) flag(name string) string { return strings.ReplaceAll(l.side, " ", "-") + name }
 
-// logIn sends the password and, where the server wants one and there is one, the code; askCode says
-// whether a person is asked for it.
+// logIn sends the password, and the TOTP code if the server requires one and it is available.
+// askCode allows prompting for the code.
 func (a *App) logIn(ctx context.Context, conn *client.Conn, stdin *bufio.Reader, l serverLogin, askCode bool) error {
 	password, err := a.secret(ctx, stdin, l.password, fmt.Sprintf("%spassword of %s: ", l.side, terminal.Printable(l.user)), "--"+l.flag("password-file"))
 	if err != nil {
@@ -54,7 +53,7 @@ func (a *App) logIn(ctx context.Context, conn *client.Conn, stdin *bufio.Reader,
 	}
 	production := len(client.Items(mode)) > 1 && record.PythonStr(client.Items(mode)[1]) == "0"
 	if !production || l.code == "" && !(askCode && terminal.IsTerminal(a.Stdin)) {
-		return nil // no code is needed, or there is none: much works without
+		return nil // no code is required or available; many commands work without one
 	}
 	code, err := a.secret(ctx, stdin, l.code, l.side+"code of the second factor (none: some commands will not work): ", "--"+l.flag("code-file"))
 	if err != nil || code == "" {
@@ -64,7 +63,7 @@ func (a *App) logIn(ctx context.Context, conn *client.Conn, stdin *bufio.Reader,
 	return err
 }
 
-// secret reads a secret from a file, or asks for it.
+// secret reads a secret from a file or prompts for it.
 func (a *App) secret(ctx context.Context, stdin *bufio.Reader, file, prompt, flag string) (secret string, err error) {
 	switch {
 	case file == "-":

@@ -19,14 +19,14 @@ import (
 	"pyvnode/legacy/client"
 )
 
-// maxLine is the greatest length of a line of commands from a file, in bytes.
+// maxLine is the maximum length in bytes of a command line read from a file.
 const maxLine = 64 << 10
 
-// idleSeconds is how long a server should wait for a person.
+// idleSeconds is the idle timeout that the shell requests from the server.
 const idleSeconds = "3600"
 
-// shell runs commands, line by line. On a terminal an error is shown, and the next line comes;
-// elsewhere it ends the shell.
+// shell runs commands line by line. On a terminal it prints errors and continues; otherwise it
+// stops at the first error.
 func (c *session) shell(ctx context.Context) error {
 	if _, err := c.conn.Do(ctx, "tout", idleSeconds); err != nil && !errors.As(err, new(*client.RefusedError)) {
 		return err
@@ -65,7 +65,7 @@ func (c *session) shell(ctx context.Context) error {
 	return nil
 }
 
-// commandNames returns what the server and this program have for commands.
+// commandNames returns the names of the server's commands and the client-side ones.
 func (c *session) commandNames(ctx context.Context) ([]string, error) {
 	names := slices.Collect(maps.Keys(local))
 	reply, err := c.conn.Do(ctx, "help")
@@ -81,7 +81,7 @@ func (c *session) commandNames(ctx context.Context) ([]string, error) {
 	return slices.Compact(names), nil
 }
 
-// readLine reads a line that no person types. At the end of the input it returns io.EOF.
+// readLine reads a line of non-interactive input. It returns io.EOF at the end.
 func (c *session) readLine() (string, error) {
 	var line []byte
 	for {
@@ -98,7 +98,7 @@ func (c *session) readLine() (string, error) {
 	}
 }
 
-// splitWords splits a line at white space. Quotes, ' or ", keep words together.
+// splitWords splits a line at white space outside single or double quotes.
 func splitWords(line string) ([]string, error) {
 	var (
 		words []string
@@ -132,13 +132,13 @@ func splitWords(line string) ([]string, error) {
 	return words, nil
 }
 
-// editor reads lines from a person's terminal, with history and completion. What it shows goes to
-// standard error, so that results can go elsewhere.
+// editor reads lines from a terminal, with history and completion. It writes to standard error, so
+// that results can be redirected.
 type editor struct {
 	ctx   context.Context
 	term  *term.Terminal
 	fd    int
-	names []string // of commands
+	names []string // command names
 }
 
 func (c *session) newEditor(ctx context.Context, names []string) *editor {
@@ -155,15 +155,15 @@ func (c *session) newEditor(ctx context.Context, names []string) *editor {
 // readLine returns io.EOF at Ctrl-D or Ctrl-C.
 func (e *editor) readLine() (string, error) { return e.read(e.term.ReadLine) }
 
-// readSecret reads a line that is not shown and does not become history.
+// readSecret reads a line without echoing it or adding it to the history.
 func (e *editor) readSecret(prompt string) (string, error) {
 	return e.read(func() (string, error) { return e.term.ReadPassword(prompt) })
 }
 
-// read calls a function that reads from the terminal, which is in the editor's mode only meanwhile.
+// read calls from with the terminal in raw mode, and restores the mode afterwards.
 func (e *editor) read(from func() (string, error)) (string, error) {
 	if width, height, err := term.GetSize(e.fd); err == nil && width > 0 {
-		_ = e.term.SetSize(width, height) // for the look of it
+		_ = e.term.SetSize(width, height) // only cosmetic
 	}
 	before, err := term.MakeRaw(e.fd)
 	if err != nil {
@@ -174,7 +174,7 @@ func (e *editor) read(from func() (string, error)) (string, error) {
 		err  error
 	}
 	answers := make(chan answer, 1)
-	go func() { // reading cannot be interrupted; the process ends without it
+	go func() { // the read cannot be cancelled, so this goroutine may last until the process exits
 		line, err := from()
 		answers <- answer{line, err}
 	}()
@@ -186,8 +186,8 @@ func (e *editor) read(from func() (string, error)) (string, error) {
 	}
 }
 
-// complete is called for every key. Tab completes the name of a command, and the name of a file
-// here after put.
+// complete is called for every key press. Tab completes command names, and local file names after
+// put.
 func (e *editor) complete(line string, pos int, key rune) (string, int, bool) {
 	if key != '\t' {
 		return "", 0, false
@@ -208,7 +208,7 @@ func (e *editor) complete(line string, pos int, key rune) (string, int, bool) {
 	return before[:at] + completed + line[pos:], at + len(completed), true
 }
 
-// candidates returns what a word may become, after the words before it.
+// candidates returns the completions of word, given the text before it.
 func (e *editor) candidates(before, word string) (found []string) {
 	switch strings.TrimSpace(before) {
 	case "", "help":
@@ -240,7 +240,7 @@ func (e *editor) candidates(before, word string) (found []string) {
 	return found
 }
 
-// commonPrefix returns the longest text that all begin with.
+// commonPrefix returns the longest common prefix of words.
 func commonPrefix(words []string) string {
 	prefix := words[0]
 	for _, word := range words[1:] {

@@ -19,11 +19,11 @@ import (
 	"pyvnode/node/problem"
 )
 
-// syncKinds are what is brought over when no kind is named: servers do not say which they have.
-// Voters' names are not among them.
+// syncKinds are the kinds copied by default, since servers cannot list theirs. Voter records are
+// deliberately excluded.
 var syncKinds = []string{"vote", "ballot", "charity"}
 
-// syncOptions are what legacy sync is asked for.
+// syncOptions holds the flags of legacy sync.
 type syncOptions struct {
 	source, target serverLogin
 	kinds          []string
@@ -76,7 +76,7 @@ Passwords and codes are never arguments: leave them out, and they are asked for.
 	return cmd
 }
 
-// plan checks the options and returns what they ask of every kind.
+// plan validates the flags and returns the options shared by all kinds.
 func (o *syncOptions) plan() (plan replicate.SyncOptions, err error) {
 	plan = replicate.SyncOptions{By: replicate.SyncWay(o.by), DryRun: o.dryRun}
 	piped := 0
@@ -149,7 +149,7 @@ func (a *App) sync(ctx context.Context, o syncOptions, source, target string) er
 			switch {
 			case errors.Is(err, replicate.ErrNoKind) && len(o.kinds) == 0:
 			case errors.Is(err, replicate.ErrNoKind), errors.Is(err, replicate.ErrPrivate), errors.As(err, new(*terminal.Failure)):
-				problems = append(problems, err) // the other kinds can be brought all the same
+				problems = append(problems, err) // continue with the other kinds
 			case err != nil:
 				return err
 			}
@@ -171,13 +171,14 @@ func (a *App) syncSide(ctx context.Context, stdin *bufio.Reader, addr string, l 
 		err = a.logIn(ctx, conn, stdin, l, askCode)
 	}
 	if err != nil {
-		_ = conn.Close() // the first error counts
+		_ = conn.Close() // only the first error is reported
 		return nil, err
 	}
 	return conn, nil
 }
 
-// syncKind brings records of one kind. Where some could not be brought the error is a [*failure].
+// syncKind copies the records of one kind. If some could not be copied, the error is a
+// [*terminal.Failure].
 func (a *App) syncKind(ctx context.Context, w io.Writer, source, target replicate.Caller, plan replicate.SyncOptions) error {
 	p := a.Progress("comparing "+plan.Kind, "records", 0)
 	defer p.Stop()
@@ -241,7 +242,7 @@ func (a *App) printSyncSummary(w io.Writer, sum replicate.SyncSummary, dryRun bo
 	return err
 }
 
-// explainSync says what can be wrong between two servers.
+// explainSync adds an exit code and a hint to an error from a sync.
 func explainSync(err error) error {
 	set := func(code int, reason, hint string) error {
 		return &terminal.Failure{Code: code, Reason: reason, Message: err.Error(), Hint: hint}

@@ -1,12 +1,13 @@
-// Package desktop knows the files that the original's desktop programs keep in a data directory beside
-// its chains (docs/original-protocol.md §10): ballots.pydb of pyvballot, and voters.pydb of pyvpeople,
-// from both of which pyvvote makes votes.
+// Package desktop reads and writes the files that the original's desktop programs keep in a data
+// directory (docs/original-protocol.md §10): pyvballot's ballots.pydb and pyvpeople's voters.pydb.
+// pyvvote builds votes from both.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Ballots] and [Voters] read them; a [Writer] writes them. What pyvvote copies from voters.pydb into a
-// vote is public for ever. So a [Voter] is written with a number in place of the name and zeros in
-// place of the birth date, unless the ballot allows more; pyvvote is content with both.
+// [Ballots] and [Voters] read the files, and a [Writer] writes them. Anything that pyvvote copies
+// from voters.pydb into a vote is public forever. Unless the ballot allows personal data, a [Voter]
+// is therefore written with a number instead of a name and zeros instead of a birth date, both of
+// which pyvvote accepts.
 package desktop
 
 import (
@@ -29,10 +30,10 @@ const (
 	VotersFile  = "voters.pydb"
 )
 
-// MaxFile is the greatest length in bytes of a file that is read.
+// MaxFile is the maximum size in bytes of a file to read.
 const MaxFile = 64 << 20
 
-// Is reports whether the first bytes of a file are those of a chain file, as both are.
+// Is reports whether start is the beginning of a chain file, the format of both files.
 func Is(start []byte) bool { return chainfile.Is(start) }
 
 // row is the newest record with its header.
@@ -50,8 +51,8 @@ func (r *row) text(name string) string {
 	return strings.TrimSpace(string(text))
 }
 
-// read returns the newest record for each header, in the order in which the headers came first. That is
-// what the programs show.
+// read returns the newest record for each header, in order of first appearance, which is what the
+// programs display.
 func read(raw []byte, field, program string) ([]row, error) {
 	at := map[string]int{}
 	var rows []row
@@ -83,10 +84,10 @@ func read(raw []byte, field, program string) ([]row, error) {
 // Ballot is a ballot of pyvballot.
 type Ballot struct {
 	Name, UUID, Date string
-	Packed           []byte // its record
+	Packed           []byte // the packed record
 }
 
-// Ballots reads ballots.pydb. The error is about the file.
+// Ballots parses ballots.pydb.
 func Ballots(raw []byte) ([]Ballot, error) {
 	rows, err := read(raw, "can1", "pyvballot")
 	ballots := make([]Ballot, len(rows))
@@ -97,8 +98,8 @@ func Ballots(raw []byte) ([]Ballot, error) {
 	return ballots, err
 }
 
-// Voters reads voters.pydb. Their IDs are their voter IDs. The error is about the file, and does not
-// quote it; whether the fields can be kept is not looked at, see [vault.Person.Check].
+// Voters parses voters.pydb. Each person's ID is their voter ID. Errors never quote the file. The
+// fields are not validated; see [vault.Person.Check].
 func Voters(raw []byte) ([]vault.Person, error) {
 	rows, err := read(raw, "lob", "pyvpeople")
 	people := make([]vault.Person, len(rows))
@@ -111,8 +112,8 @@ func Voters(raw []byte) ([]vault.Person, error) {
 	return people, err
 }
 
-// isoDate returns a date of the programs, 2026/2/9, as YYYY-MM-DD. What is none stays; zeros are no
-// date.
+// isoDate converts a date in the programs' format, 2026/2/9, to YYYY-MM-DD. It returns "" for an
+// all-zero date and other text unchanged.
 func isoDate(text string) string {
 	if strings.Trim(text, "0/") == "" {
 		return ""
@@ -123,7 +124,7 @@ func isoDate(text string) string {
 	return text
 }
 
-// originalDate returns a date as the programs write it.
+// originalDate converts a date to the programs' format.
 func originalDate(text string) string {
 	if len(text) < len(time.DateOnly) {
 		return ""
@@ -131,21 +132,20 @@ func originalDate(text string) string {
 	return strings.ReplaceAll(text[:len(time.DateOnly)], "-", "/")
 }
 
-// noDate is a birth date that says nothing.
+// noDate is the placeholder for an undisclosed birth date.
 const noDate = "0000/00/00"
 
-// Number returns what a voter is called where no name may be: a number sign and the beginning of the
-// voter ID.
+// Number returns the pseudonym used in place of a voter's name: "#" and a prefix of the voter ID.
 func Number(voterID string) string {
-	const shown = 13 // of a UUID: the first two groups
+	const shown = 13 // the first two groups of a UUID
 	id := []rune(strings.Join(strings.Fields(voterID), ""))
 	return "#" + string(id[:min(len(id), shown)])
 }
 
-// sameOrder sorts voters by what they are called, as somebody looks for them.
+// compareVoters orders voters by displayed name, which is how operators look them up.
 func sameOrder(a, b *Voter) int {
 	return cmp.Or(cmp.Compare(a.name(), b.name()), cmp.Compare(a.ID, b.ID))
 }
 
-// Sort puts voters in the order in which they are written.
+// Sort sorts voters into the order in which they are written.
 func Sort(voters []Voter) { slices.SortFunc(voters, func(a, b Voter) int { return sameOrder(&a, &b) }) }

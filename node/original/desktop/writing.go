@@ -19,18 +19,18 @@ import (
 	"pyvnode/node/vault"
 )
 
-// NewBallot is a ballot to be written, of one question.
+// NewBallot is a single-question ballot to write.
 type NewBallot struct {
 	Title, UUID, Notes string
-	Opens              string   // RFC 3339, of which the programs show the date
-	Labels             []string // of at most [MaxOptions] options
+	Opens              string   // RFC 3339; the programs show only the date
+	Labels             []string // at most [MaxOptions] option labels
 }
 
-// Voter is a voter of a desk.
+// Voter is a voter registered at a desk.
 type Voter struct {
-	ID string // a UUID, or pyvvote takes no vote
-	// Person is written if the ballot allows that votes publish names and birth dates; nil writes a
-	// number.
+	ID string // must be a UUID, or pyvvote rejects the vote
+	// Person is set if the ballot allows votes to publish names and birth dates. If nil, a number
+	// is written instead.
 	Person *vault.Person
 }
 
@@ -43,15 +43,15 @@ func (v *Voter) name() string {
 
 // Writer writes files for the desktop programs of one site.
 type Writer struct {
-	Dir   string    // is made if it is missing
-	Site  uuid.UUID // stands for the site and the organisation
-	Force bool      // replace files that are there
+	Dir   string    // created if necessary
+	Site  uuid.UUID // used as both site and organisation ID
+	Force bool      // overwrite existing files
 	Now   time.Time
-	// Strength of the proofs of work; 0 is what the original asks for.
+	// Strength is the proof-of-work strength. Zero means the original's default.
 	Strength int
 }
 
-// MaxOptions is how many options a ballot of the programs has.
+// MaxOptions is the maximum number of options on a desktop ballot.
 const MaxOptions = 8
 
 // Ballots writes ballots.pydb.
@@ -71,7 +71,8 @@ func (w *Writer) Ballots(ctx context.Context, ballots ...NewBallot) error {
 	})
 }
 
-// Voters writes voters.pydb, which only its owner can read. Progress is told how many are written.
+// Voters writes voters.pydb, readable only by its owner. progress receives the number of voters
+// written.
 func (w *Writer) Voters(ctx context.Context, voters []Voter, progress func(done int)) error {
 	return w.write(ctx, VotersFile, len(voters), func(i int) (string, *record.Dict, error) {
 		progress(i)
@@ -91,7 +92,7 @@ func (w *Writer) Voters(ctx context.Context, voters []Voter, progress func(done 
 	})
 }
 
-// texts makes a payload of names and values.
+// texts builds a payload from alternating names and values.
 func texts(pairs ...string) *record.Dict {
 	d := new(record.Dict).Set(record.Text("Default"), record.Text("None"))
 	for i := 0; i < len(pairs); i += 2 {
@@ -100,8 +101,8 @@ func texts(pairs ...string) *record.Dict {
 	return d
 }
 
-// write writes a chain file and its index, whole or not at all. Indexes that the programs made of an
-// older file are removed: they make them anew.
+// write atomically writes a chain file and its index. It removes stale hash indexes, which the
+// programs rebuild.
 func (w *Writer) write(ctx context.Context, name string, count int, payload func(i int) (header string, p *record.Dict, err error)) (err error) {
 	if err := durable.MkdirAll(w.Dir); err != nil {
 		return err

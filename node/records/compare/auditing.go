@@ -18,21 +18,21 @@ import (
 	"pyvnode/node/records/intake"
 )
 
-// Auditing says how to audit.
+// AuditOptions configure [Audit].
 type Auditing struct {
 	audit.Options
-	Network *ledger.Hash // what the genesis document must have as its hash; nil takes any
-	// Running returns a snapshot of what the node holds that runs on a directory; nil if none does.
+	Network *ledger.Hash // the expected genesis hash; nil accepts any
+	// Running returns a snapshot from the node running on a directory, or nil if there is none.
 	Running func(ctx context.Context, dir string) (store.Snapshot, error)
-	Logger  *slog.Logger // told of the upgrade of a ledger that an earlier release wrote; may be nil
+	Logger  *slog.Logger // logs the migration of a ledger from an earlier release; may be nil
 }
 
-// ErrNoNetwork says that a file does not say of which network it is.
+// ErrNoNetwork indicates a file that does not identify its network.
 var ErrNoNetwork = errors.New("it does not name its network")
 
-// Audit checks everything at a path anew: in a data directory, or what the node holds that runs on
-// it; in an entry file; or in a readable export. The errors that are the caller's to handle are
-// [*records.WrongGenesisError], [ErrNoNetwork] and [*records.InputError].
+// Audit re-verifies everything at a path: a data directory (or the node running on it), an entry
+// file or a JSON lines export. Callers should handle [*records.WrongGenesisError], [ErrNoNetwork]
+// and [*records.InputError].
 func Audit(ctx context.Context, path string, o Auditing) (*audit.Report, error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -49,7 +49,7 @@ func Audit(ctx context.Context, path string, o Auditing) (*audit.Report, error) 
 	} else {
 		report, err = auditFile(ctx, path, o)
 	}
-	if err == nil && o.Network != nil && report.Network != *o.Network { // it was another file just now
+	if err == nil && o.Network != nil && report.Network != *o.Network { // the file was replaced after the first check
 		err = wrongNetwork(path, report.Network, *o.Network)
 	}
 	if err != nil {
@@ -58,7 +58,7 @@ func Audit(ctx context.Context, path string, o Auditing) (*audit.Report, error) 
 	return report, nil
 }
 
-// checkNetwork refuses what is of another network before the long work.
+// checkNetwork rejects a ledger from another network before the slow audit starts.
 func checkNetwork(path string, isDir bool, want ledger.Hash) error {
 	var g *ledger.Genesis
 	var err error
@@ -131,11 +131,10 @@ func auditDirectory(ctx context.Context, path string, o Auditing) (*audit.Report
 	return report, nil
 }
 
-// CheckedNothing reports whether an audit found nothing because there was nothing.
+// CheckedNothing reports whether an audit was clean only because the ledger was empty.
 func CheckedNothing(r *audit.Report) bool { return r.Clean() && r.Entries == 0 && len(r.Evidence) == 0 }
 
-// AuditError is the error of an audit that found something, or had nothing to check; nil if all is
-// well.
+// AuditError returns an error if an audit had findings or nothing to check.
 func AuditError(path string, r *audit.Report) error {
 	if CheckedNothing(r) {
 		class := problem.ClassBad

@@ -15,55 +15,55 @@ import (
 	"pyvnode/node/records"
 )
 
-// Verdict says how two ledgers, or two copies of a log, relate.
+// Verdict classifies the difference between two ledgers or two copies of a log.
 type Verdict string
 
-// The verdicts, from the best to the worst.
+// The verdicts, from best to worst.
 const (
 	Same     Verdict = "same"
-	Behind   Verdict = "behind"   // one lacks what the other holds, and nothing contradicts
+	Behind   Verdict = "behind"   // one lacks entries of the other, with no conflict
 	Disputed Verdict = "disputed" // one holds evidence that the other lacks
-	Forked   Verdict = "fork"     // they hold different entries for one place
+	Forked   Verdict = "fork"     // they have different entries at the same position
 )
 
 var verdicts = []Verdict{Same, Behind, Disputed, Forked}
 
-// Comparison says how two ledgers, A and B, differ.
+// Comparison describes the differences between two ledgers, A and B.
 type Comparison struct {
-	Verdict Verdict         `json:"verdict"` // the worst of all logs
+	Verdict Verdict         `json:"verdict"` // the worst verdict of any log
 	A       SideSummary     `json:"a"`
 	B       SideSummary     `json:"b"`
 	Differ  int             `json:"differ"`  // logs that differ
-	Logs    []LogComparison `json:"logs"`    // of those, at most MaxCompared
-	Missing []MissingEntry  `json:"missing"` // at most as many as were asked for
+	Logs    []LogComparison `json:"logs"`    // up to MaxCompared of them
+	Missing []MissingEntry  `json:"missing"` // up to the requested limit
 }
 
-// SideSummary says what one side holds, and how much of the other's it does not.
+// SideSummary summarises one side of a comparison.
 type SideSummary struct {
 	Digest  ledger.Hash `json:"digest"`
 	Entries uint64      `json:"entries"`
 	Logs    int         `json:"logs"`
-	Lacks   uint64      `json:"lacks"` // entries
+	Lacks   uint64      `json:"lacks"` // entries that only the other side has
 }
 
-// LogComparison says how two copies of a log differ.
+// LogComparison describes the difference between two copies of a log.
 type LogComparison struct {
 	Origin  ledger.Origin  `json:"origin"`
 	Verdict Verdict        `json:"verdict"`
-	A       uint64         `json:"a"`      // entries that A holds, up to where it disputes them
-	B       uint64         `json:"b"`      // likewise
-	Common  uint64         `json:"common"` // how many of the first ones are the same
+	A       uint64         `json:"a"`      // undisputed entries in A
+	B       uint64         `json:"b"`      // undisputed entries in B
+	Common  uint64         `json:"common"` // length of the common prefix
 	FrozenA *ledger.Freeze `json:"freeze_a,omitempty"`
 	FrozenB *ledger.Freeze `json:"freeze_b,omitempty"`
-	// HashA and HashB are of the first entry that differs, which the origin has signed twice. Only
-	// of a fork.
+	// HashA and HashB are set for a fork. They are the hashes of the first differing entries, both
+	// signed by the origin.
 	HashA *ledger.Hash `json:"hash_a,omitempty"`
 	HashB *ledger.Hash `json:"hash_b,omitempty"`
 }
 
-// MarshalJSON writes freezes also under the names that they had in the first release.
+// MarshalJSON also writes the freezes under their names from the first release.
 func (l LogComparison) MarshalJSON() ([]byte, error) {
-	type plain LogComparison // without this method
+	type plain LogComparison // drops this method to avoid recursion
 	return json.Marshal(struct {
 		plain
 		A *ledger.Freeze `json:"frozen_a,omitempty"`
@@ -78,13 +78,13 @@ type MissingEntry struct {
 	Seq    uint64        `json:"seq"`
 	Hash   ledger.Hash   `json:"hash"`
 	Kind   string        `json:"kind"`
-	Header uuid.UUID     `json:"header"` // of the record
+	Header uuid.UUID     `json:"header"` // the record's header
 }
 
-// MaxCompared is how many logs that differ a [Comparison] lists.
+// MaxCompared is the maximum number of differing logs that a [Comparison] lists.
 const MaxCompared = 1000
 
-// SideError says that a side contradicts itself, so it cannot be compared.
+// SideError reports that a side's responses are inconsistent, so it cannot be compared.
 type SideError struct {
 	Side   string // "A" or "B"
 	Detail string
@@ -97,10 +97,10 @@ func (e *SideError) Explain() *problem.Problem {
 	return problem.Because(problem.ClassBad, "contradiction", "it says one thing and gives another; audit it")
 }
 
-// Compare finds how two ledgers of a network differ, and where first. Of a log that goes on
-// differently it asks for as many entries as its length has binary digits: hashes link backwards,
-// so all before an equal one are equal. At most so many missing entries are listed as limit says.
-// Entries on which the verdict or the list rests have their signatures checked.
+// Compare finds where two ledgers of one network differ. It locates a fork by binary search, with a
+// logarithmic number of requests: entries are hash-chained, so equal entries imply equal prefixes.
+// It lists up to limit missing entries, and verifies the signatures of the entries on which the
+// verdict and the list rest.
 func Compare(ctx context.Context, network ledger.Hash, a, b records.Side, limit int) (*Comparison, error) {
 	c := &comparing{ctx: ctx, network: network, limit: limit}
 	c.out = &Comparison{Verdict: Same, Logs: []LogComparison{}, Missing: []MissingEntry{}}
@@ -125,7 +125,7 @@ func Compare(ctx context.Context, network ledger.Hash, a, b records.Side, limit 
 	return c.out, nil
 }
 
-// comparing is a comparison under way.
+// comparer holds the state of a running comparison.
 type comparing struct {
 	ctx     context.Context
 	network ledger.Hash
@@ -141,7 +141,7 @@ type comparedSide struct {
 	summary  *SideSummary
 }
 
-// bothFrontiers yields each origin of two frontiers with its rows; nil if one has none.
+// bothFrontiers yields each origin with its row in both frontiers, or nil where it has none.
 func bothFrontiers(a, b ledger.Frontier) iter.Seq2[ledger.Origin, [2]*ledger.Row] {
 	return func(yield func(ledger.Origin, [2]*ledger.Row) bool) {
 		for len(a) > 0 || len(b) > 0 {
@@ -202,7 +202,7 @@ func (c *comparing) log(o ledger.Origin, rows [2]*ledger.Row) error {
 		c.out.Logs = append(c.out.Logs, l)
 	}
 	if l.Verdict == Disputed {
-		return nil // neither lacks entries as such
+		return nil // the difference is in the evidence, not in missing entries
 	}
 	for i := range c.sides {
 		if err := c.missing(i, o, common, sizes[1-i]); err != nil {
@@ -212,8 +212,8 @@ func (c *comparing) log(o ledger.Origin, rows [2]*ledger.Row) error {
 	return nil
 }
 
-// common returns how many entries two copies of a log have in common, and, of a fork, the first two
-// that differ.
+// common returns the length of the common prefix of two copies of a log and, for a fork, the first
+// differing entries.
 func (c *comparing) common(o ledger.Origin, rows [2]*ledger.Row, sizes [2]uint64) (uint64, [2]*ledger.Entry, error) {
 	none := [2]*ledger.Entry{}
 	shorter := min(sizes[0], sizes[1])
@@ -247,7 +247,7 @@ func (c *comparing) common(o ledger.Origin, rows [2]*ledger.Row, sizes [2]uint64
 			}
 		}
 		if both[0].Hash == both[1].Hash {
-			if middle == high { // the heads differ, says one side, and gives the same
+			if middle == high { // the reported heads differ, but the entries are equal
 				return 0, none, &SideError{"A or B", fmt.Sprintf("says that entry %d of %v has another hash than the one it gives", high, o)}
 			}
 			low = middle + 1
@@ -267,7 +267,7 @@ func (c *comparing) common(o ledger.Origin, rows [2]*ledger.Row, sizes [2]uint64
 	return low, first, nil
 }
 
-// entry asks a side for one entry that it says it holds.
+// entry fetches one entry that a side claims to hold.
 func (c *comparing) entry(side int, o ledger.Origin, seq uint64) (*ledger.Entry, error) {
 	for e, err := range c.entries(side, o, seq, seq+1) {
 		return e, err
@@ -275,7 +275,7 @@ func (c *comparing) entry(side int, o ledger.Origin, seq uint64) (*ledger.Entry,
 	return nil, &SideError{c.sides[side].name, fmt.Sprintf("says that it holds entry %d of %v and does not give it", seq, o)}
 }
 
-// entries asks a side for entries and checks that they are those.
+// entries fetches entries from a side and checks that they are the ones requested.
 func (c *comparing) entries(side int, o ledger.Origin, from, to uint64) iter.Seq2[*ledger.Entry, error] {
 	s := &c.sides[side]
 	return func(yield func(*ledger.Entry, error) bool) {
@@ -295,7 +295,7 @@ func (c *comparing) entries(side int, o ledger.Origin, from, to uint64) iter.Seq
 	}
 }
 
-// missing counts the entries of a log that a side lacks, and lists them while there is room.
+// missing counts the entries of a log that a side lacks, and lists them up to the limit.
 func (c *comparing) missing(side int, o ledger.Origin, from, to uint64) error {
 	if from >= to {
 		return nil

@@ -1,14 +1,14 @@
-// Package compare checks ledgers: each by itself, and against each other.
+// Package compare audits ledgers and compares them with each other.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Audit] checks everything anew from the bytes. [Compare] says how two ledgers of one network
-// differ: one is behind, one lacks evidence, or somebody signed two histories. [Sides] opens what a
-// person names, be it a data directory, an entry file or the address of a running node.
+// [Audit] re-verifies a ledger from its raw bytes. [Compare] finds how two ledgers of one network
+// differ: one is behind, one lacks evidence, or an origin has equivocated (forked its log). [Sides]
+// opens a ledger given as a data directory, an entry file or the address of a running node.
 //
 // # Files
 //
-//	auditing.go   a directory or a file checked anew
-//	comparing.go  how two ledgers differ
-//	sides.go      opening what is to be compared
+//	audit.go    auditing a directory or file
+//	compare.go  comparing two ledgers
+//	sides.go    opening the ledgers to compare
 package compare

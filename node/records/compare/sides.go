@@ -17,23 +17,23 @@ import (
 	"pyvnode/p2p"
 )
 
-// Sides opens the ledgers that are to be compared.
+// Sides opens the ledgers to compare.
 type Sides struct {
-	// Open opens the ledger of a data directory for reading, and returns how to close it.
+	// Open opens a data directory's ledger for reading and returns a function that closes it.
 	Open func(ctx context.Context, dir string) (*records.Reader, func() error, error)
-	// Genesis returns the document with which to talk to nodes, if both sides are nodes that run.
+	// Genesis returns the genesis document to use if both sides are running nodes.
 	Genesis func() (*ledger.Genesis, error)
 }
 
-// openSide is one of two ledgers that are compared, with what must be closed afterwards.
+// openSide is an open side of a comparison.
 type openSide struct {
 	records.Side
 	genesis *ledger.Genesis
 	close   func() error
 }
 
-// Compare compares two ledgers of one network, each of them a data directory, an entry file, or a
-// running node by its address with /p2p/PEERID. See [Compare].
+// Compare compares two ledgers of one network. Each is a data directory, an entry file, or the
+// address of a running node ending in /p2p/PEERID. See [Compare].
 func (s Sides) Compare(ctx context.Context, a, b string, limit int) (c *Comparison, err error) {
 	names := [2]string{a, b}
 	sides, err := s.open(ctx, names)
@@ -57,8 +57,8 @@ func (s Sides) Compare(ctx context.Context, a, b string, limit int) (c *Comparis
 	return Compare(ctx, x.Network(), sides[0], sides[1], limit)
 }
 
-// open opens both sides. Peers are dialled last, because it takes the genesis document of the other
-// side to talk to them. Those that are open are returned also with an error.
+// open opens both sides. It dials peers last, because that needs the other side's genesis document.
+// Sides that were opened are returned even with an error.
 func (s Sides) open(ctx context.Context, names [2]string) (sides [2]*openSide, err error) {
 	var g *ledger.Genesis
 	for i, name := range names {
@@ -114,7 +114,8 @@ func dialSide(ctx context.Context, to peer.AddrInfo, g *ledger.Genesis) (*openSi
 	return &openSide{c, g, c.Close}, nil
 }
 
-// PeerOf returns whom a multiaddr with a peer ID names; nil for anything else, which is a path.
+// PeerOf parses a multiaddr with a peer ID. It returns nil for any other text, which is treated as
+// a path.
 func PeerOf(text string) *peer.AddrInfo {
 	if !strings.Contains(text, "/p2p/") {
 		return nil
@@ -126,8 +127,7 @@ func PeerOf(text string) *peer.AddrInfo {
 	return info
 }
 
-// Err is the error of two ledgers that differ, or of which neither holds anything; nil if they are
-// the same. The names are for people.
+// Err returns an error if the ledgers differ or are both empty. a and b are their display names.
 func (c *Comparison) Err(a, b string) error {
 	p := &problem.Problem{Class: problem.ClassDisagree, Reason: string(c.Verdict)}
 	logs := problem.Plural(c.Differ, "log", "logs")

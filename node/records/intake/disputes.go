@@ -6,22 +6,23 @@ import (
 	"pyvnode/ledger"
 )
 
-// Bounds of what waits in disputes: as much as nodes fetch from each other for one citation, and
-// park in all.
+// Limits on buffered disputed entries. They match what nodes fetch from each other for one citation
+// and park in total.
 const (
 	maxWaiting      = 1 << 16
 	maxWaitingBytes = 64 << 20
 )
 
-// disputes holds disputed entries of a file back until an undisputed one leads to them: others do
-// not belong to a ledger, and nobody need have signed them. The zero value is ready for use.
+// disputes buffers a file's disputed entries until an undisputed entry cites them, directly or
+// indirectly. Uncited ones are not part of the ledger and may be unsigned. The zero value is ready
+// to use.
 type disputes struct {
 	waiting map[ledger.Hash]*ledger.Entry
 	bytes   int
-	left    int // entries for which there was no room
+	left    int // entries dropped because the buffer was full
 }
 
-// hold takes a disputed entry. It reports false if there is no room.
+// hold buffers a disputed entry. It returns false if the buffer is full.
 func (d *disputes) hold(e *ledger.Entry) bool {
 	if d.waiting[e.Hash] != nil {
 		return true
@@ -38,13 +39,13 @@ func (d *disputes) hold(e *ledger.Entry) bool {
 	return true
 }
 
-// lead returns what waits and an undisputed entry leads to, in canonical order. It waits no more.
+// release removes and returns the buffered ancestors of an undisputed entry, in canonical order.
 func (d *disputes) lead(e *ledger.Entry) []*ledger.Entry {
 	if len(d.waiting) == 0 {
 		return nil
 	}
 	var led []*ledger.Entry
-	_ = ledger.Follow(e.Header.Names(), func(n ledger.Named) (*ledger.Header, error) { // it has no way to fail
+	_ = ledger.Follow(e.Header.Names(), func(n ledger.Named) (*ledger.Header, error) { // the callback never fails
 		waiting := d.waiting[n.Hash]
 		if waiting == nil {
 			return nil, nil
@@ -58,5 +59,5 @@ func (d *disputes) lead(e *ledger.Entry) []*ledger.Entry {
 	return led
 }
 
-// uncited returns how many entries no undisputed one led to.
+// uncited returns the number of entries that no undisputed entry cited.
 func (d *disputes) uncited() int { return len(d.waiting) + d.left }

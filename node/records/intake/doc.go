@@ -1,20 +1,21 @@
-// Package intake writes into the ledger of a node. It is the only package that does.
+// Package intake is the write path into a node's ledger. No other package writes to it.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A [Writer] puts records into the node's own log. Whatever brings a record, be it a command, a page, an original client, a
-// voter's card, a file or the node itself, comes through one door (door.go). There its bytes are read once, and every check is
-// made: form and proof of work, roles, private kinds, personal data, and what a vote must cite. Package records says what became
-// of each record ([records.Fate]).
+// A [Writer] appends records to the node's own log. Every record passes through one admission
+// function (admit.go), whether it comes from a command, a page, an original client, a voter's card,
+// a file or the node itself. Admission parses the record once and checks its form, proof of work,
+// required roles, private kinds, personal data and, for a vote, required citations. The outcome is
+// a [records.Fate].
 //
-// An [Importer] takes entries that other nodes signed, which keep their authors.
+// An [Importer] imports entries signed by other nodes, which keep their origin.
 //
 // # Files
 //
-//	writing.go, door.go           a record into the node's own log, and the checks on its way
-//	stream.go                     many records, with some being checked while others are stored
-//	making.go                     a record that a program sends, or only its payload
-//	serving.go, personal.go       what holds for votes of the ballots that this node serves
-//	importing.go, disputes.go     entries of others
-//	filereading.go, entryfile.go  an entry file read like a ledger, and as a side of a comparison
+//	writer.go, admit.go          writing one record; the admission checks
+//	stream.go                    the pipeline for writing many records
+//	put.go                       a record or bare payload submitted through the API
+//	desk.go, personal.go         rules for votes in the ballots that this node serves
+//	import.go, disputes.go       importing other nodes' entries
+//	filereader.go, entryfile.go  reading an entry file as a ledger, or as one side of a comparison
 package intake

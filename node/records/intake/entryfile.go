@@ -15,26 +15,26 @@ import (
 	"pyvnode/node/records"
 )
 
-// EntryFileSide is a [records.Side] of an entry file. It remembers where each undisputed entry stands and
-// reads it when asked.
+// EntryFileSide is a [records.Side] backed by an entry file. It indexes the offsets of the
+// undisputed entries and reads them on demand.
 type EntryFileSide struct {
 	file    *os.File
 	genesis *ledger.Genesis
 	logs    map[ledger.Origin]*fileLog
 	frozen  map[ledger.Origin]*proof.Evidence
-	reached map[ledger.Hash]ledger.Citation // disputed entries that undisputed ones lead to
-	before  map[ledger.Hash]bool            // what these name as predecessor
+	reached map[ledger.Hash]ledger.Citation // disputed ancestors of undisputed entries
+	before  map[ledger.Hash]bool            // the predecessors of the entries in reached
 }
 
 type fileLog struct {
 	head    ledger.Citation
-	offsets []int64 // of entries, by seq
+	offsets []int64 // entry offsets, by seq
 	lengths []uint32
 }
 
-// OpenEntryFile reads an entry file through. Entries must follow each other, so that the newest
-// hashes vouch for all; evidence is verified, signatures and records of entries are not checked.
-// The error wraps [ledger.ErrEntryFile] where the file is not what it should be.
+// OpenEntryFile scans an entry file. It checks each log's hash chain, so that the head
+// authenticates the whole log, and verifies evidence. It does not check the entries' signatures or
+// records. The error wraps [ledger.ErrEntryFile] if the file is malformed.
 func OpenEntryFile(ctx context.Context, path string) (*EntryFileSide, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -103,11 +103,11 @@ func (s *EntryFileSide) read(ctx context.Context) error {
 	}
 }
 
-// take notes where the next entry stands. Disputed ones wait for an undisputed one that leads to them.
+// take indexes the next entry. A disputed entry is buffered until an undisputed one cites it.
 func (s *EntryFileSide) take(e *ledger.Entry, raw []byte, offset int64, waiting *disputes) error {
 	h := &e.Header
 	if ev := s.frozen[h.Origin]; ev != nil && h.Seq >= ev.Seq() {
-		e, err := ledger.DecodeEntry(bytes.Clone(raw)) // the other one is used again
+		e, err := ledger.DecodeEntry(bytes.Clone(raw)) // the caller reuses e and raw
 		if err == nil && !waiting.hold(e) {
 			err = errors.New("more disputed entries wait for an undisputed one that leads to them than there is room for")
 		}
@@ -131,7 +131,7 @@ func (s *EntryFileSide) take(e *ledger.Entry, raw []byte, offset int64, waiting 
 	return nil
 }
 
-// Genesis returns the genesis document that the file carries.
+// Genesis returns the file's genesis document.
 func (s *EntryFileSide) Genesis() *ledger.Genesis { return s.genesis }
 
 // Close closes the file.

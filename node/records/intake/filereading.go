@@ -13,7 +13,7 @@ import (
 	"pyvnode/node/records"
 )
 
-// ReadForm opens a file whose form is told by its start. Errors about the form name the file.
+// ReadForm opens a file, detects its format and calls do. Format errors include the file name.
 func ReadForm(path string, do func(in *bufio.Reader, format InputFormat) error) error {
 	f, err := os.Open(path)
 	if err != nil {
@@ -28,20 +28,19 @@ func ReadForm(path string, do func(in *bufio.Reader, format InputFormat) error) 
 	return do(in, format)
 }
 
-// FileReader is a [records.Reader] of an entry file. It must be closed.
+// FileReader is a [records.Reader] for an entry file. It must be closed.
 type FileReader struct {
 	*records.Reader
 	close func() error
 }
 
-// Close removes what was kept for reading.
+// Close removes the reader's temporary files.
 func (r *FileReader) Close() error { return r.close() }
 
-// OpenEntries opens what an entry file holds, for reading. Everything in the file is checked as an
-// import checks it, and kept in a directory for temporary files until the reader is closed. Own is
-// the origin whose log is the reader's own; nil if there is none. The error is an [*records.InputError] or
-// wraps [ledger.ErrEntryFile] if the file is not what it should be, or is one of
-// [Importer.ImportEntries].
+// OpenEntries opens an entry file for reading. It imports the file, with full validation, into a
+// temporary directory that exists until the reader is closed. own is the reader's own origin, or
+// nil. For a malformed file the error is an [*records.InputError] or wraps [ledger.ErrEntryFile];
+// other errors come from [Importer.ImportEntries].
 func OpenEntries(ctx context.Context, path string, o store.DirOptions, own *ledger.Origin, progress func(ImportProgress)) (*FileReader, error) {
 	var r *FileReader
 	err := ReadForm(path, func(in *bufio.Reader, format InputFormat) error {
@@ -66,9 +65,9 @@ func OpenEntries(ctx context.Context, path string, o store.DirOptions, own *ledg
 	return r, err
 }
 
-// openTemporary makes and opens a ledger in a directory that goes when the ledger is closed.
+// openTemporary creates a ledger in a temporary directory, which is removed on close.
 func openTemporary(ctx context.Context, g *ledger.Genesis, o store.DirOptions) (*store.Store, func() error, error) {
-	dir, err := os.MkdirTemp("", "pyvnode-*") // of mode 0700
+	dir, err := os.MkdirTemp("", "pyvnode-*") // mode 0700
 	if err != nil {
 		return nil, nil, err
 	}

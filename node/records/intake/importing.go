@@ -20,21 +20,21 @@ import (
 	"pyvnode/node/records"
 )
 
-// InputFormat is what a file to be imported holds.
+// InputFormat is the format of a file to import.
 type InputFormat string
 
-// The formats that [DetectFormat] tells apart.
+// The formats that [DetectFormat] recognises.
 const (
-	EntryFormat InputFormat = "entries" // an entry file: signed entries, which keep their place in their logs
-	LineFormat  InputFormat = "records" // lines of records, which go into this node's own log
-	ChainFormat InputFormat = "chain"   // a chain file of the original server, likewise
+	EntryFormat InputFormat = "entries" // an entry file: signed entries, which stay in their origins' logs
+	LineFormat  InputFormat = "records" // one record per line, appended to this node's own log
+	ChainFormat InputFormat = "chain"   // a chain file of the original server, also appended to the own log
 )
 
 // chainMagic begins the chain files of the original server (docs/original-protocol.md §9).
 const chainMagic = "PYDB"
 
-// DetectFormat looks at the start of a file without consuming it. The error is one of reading, or
-// an [*records.InputError] where the start says that it is something else.
+// DetectFormat inspects the start of a file without consuming it. The error is a read error, or an
+// [*records.InputError] for an unsupported format.
 func DetectFormat(in *bufio.Reader) (InputFormat, error) {
 	if err := records.PeekForm(in); err != nil {
 		return "", err
@@ -52,25 +52,25 @@ func DetectFormat(in *bufio.Reader) (InputFormat, error) {
 	return LineFormat, nil
 }
 
-// EntrySummary counts what became of the entries of a file.
+// EntrySummary tallies the import of an entry file.
 type EntrySummary struct {
-	Read     int `json:"read"`   // whole entries in the file, up to the first error
-	Proofs   int `json:"proofs"` // pieces of evidence in it, likewise
+	Read     int `json:"read"`   // complete entries read, up to the first error
+	Proofs   int `json:"proofs"` // pieces of evidence read, up to the first error
 	New      int `json:"new"`
-	Held     int `json:"held"`     // already before
-	Uncited  int `json:"uncited"`  // disputed here, and left out because no undisputed entry leads to them
-	Evidence int `json:"evidence"` // pieces that are new, or better than what was held
+	Held     int `json:"held"`     // already stored
+	Uncited  int `json:"uncited"`  // disputed here, and skipped because no undisputed entry cites them
+	Evidence int `json:"evidence"` // pieces that are new or supersede stored ones
 }
 
-// ChainIndex says which records of a chain file are the newest with their keys: those that the
-// original shows.
+// ChainIndex identifies the newest record for each key in a chain file, which is the one that the
+// original serves.
 type ChainIndex struct {
 	newest map[string]int64 // offset by key
 	older  int
 }
 
-// IndexChain reads a chain file to its end, or to where it cannot be read on, which
-// [ChainIndex.Inputs] reports.
+// IndexChain reads a chain file up to its end or the first fatal damage, which [ChainIndex.Inputs]
+// reports.
 func IndexChain(ctx context.Context, r io.Reader) (*ChainIndex, error) {
 	x := &ChainIndex{newest: map[string]int64{}}
 	for c, err := range chainfile.Read(r) {
@@ -88,11 +88,11 @@ func IndexChain(ctx context.Context, r io.Reader) (*ChainIndex, error) {
 	return x, nil
 }
 
-// Older returns how many records [ChainIndex.Inputs] leaves out, because a newer one has their key.
+// Older returns the number of superseded records, which [ChainIndex.Inputs] skips.
 func (x *ChainIndex) Older() int { return x.older }
 
-// Inputs yields the records of the same chain file, all of one kind, numbered from 1. A record that
-// is not what was written is an input with an error; a file that cannot be read on is an error that
+// Inputs yields the records of the indexed chain file as inputs of the given kind, numbered from 1.
+// A corrupt record is an input with an error. Fatal damage ends the sequence with an error that
 // wraps [chainfile.ErrDamaged].
 func (x *ChainIndex) Inputs(r io.Reader, kind string) iter.Seq2[records.Input, error] {
 	return func(yield func(records.Input, error) bool) {
@@ -116,39 +116,41 @@ func (x *ChainIndex) Inputs(r io.Reader, kind string) iter.Seq2[records.Input, e
 	}
 }
 
-// ImportProgress says how far an import of entries is.
+// ImportProgress reports the progress of an entry import.
 type ImportProgress struct {
-	Entries  int    // taken or held
-	Offset   int64  // bytes read of the file
-	Verified uint64 // signatures checked at the end
+	Entries  int    // stored or already present
+	Offset   int64  // bytes of the file read
+	Verified uint64 // signatures verified in the final pass
 }
 
-// Importer takes entries of others into a ledger.
+// Importer imports other nodes' entries into a ledger.
 type Importer struct{ s *store.Store }
 
-// NewImporter returns an importer into a ledger.
+// NewImporter returns an importer for a store.
 func NewImporter(s *store.Store) *Importer { return &Importer{s} }
 
-// ImportEntries takes the evidence and the entries of a file into the logs of their origins. Each
-// batch of entries is taken by hashing, which the signatures of its newest entries vouch for; all
-// the others are checked before ImportEntries returns. On an error the batch that it came in is
-// left out, and so is what builds on it; all the rest is kept. The error says which entry or place
-// in the file it is about, and wraps [ledger.ErrEntryFile], [store.ErrOtherNetwork], or is one of
-// [store.Store.Ingest].
+// ImportEntries imports a file's evidence and entries into the logs of their origins. Each batch is
+// authenticated by its hash chain and the signatures of its newest entries. The remaining
+// signatures are verified before ImportEntries returns.
 //
-// Disputed entries are taken as nodes take them from each other: where an undisputed entry leads to
-// them.
+// On error, the failing batch and everything that depends on it are skipped, and the rest is kept.
+// The error identifies the entry or file offset, and wraps [ledger.ErrEntryFile] or
+// [store.ErrOtherNetwork] or comes from [store.Store.Ingest].
+//
+// As in sync between nodes, a disputed entry is stored only if an undisputed entry cites it,
+// directly or indirectly.
 func (i *Importer) ImportEntries(ctx context.Context, in io.Reader, progress func(ImportProgress)) (EntrySummary, error) {
 	return i.importEntries(ctx, in, (*store.Pipeline).Add, progress)
 }
 
-// RestoreEntries is [Importer.ImportEntries] for a file of which the ledger holds next to nothing. It checks
-// each signature as its entry comes in, which is faster unless most entries are held already.
+// RestoreEntries is like [Importer.ImportEntries] for a ledger that has almost none of the file's
+// entries. It verifies each signature immediately, which is faster unless most entries are already
+// stored.
 func RestoreEntries(ctx context.Context, s *store.Store, in io.Reader, progress func(ImportProgress)) (EntrySummary, error) {
 	return NewImporter(s).importEntries(ctx, in, (*store.Pipeline).AddVerified, progress)
 }
 
-// addBatch is a way to send undisputed entries into a pipeline.
+// addBatch adds undisputed entries to a pipeline.
 type addBatch func(*store.Pipeline, []*ledger.Entry) error
 
 func (i *Importer) importEntries(ctx context.Context, in io.Reader, add addBatch, progress func(ImportProgress)) (EntrySummary, error) {
@@ -174,14 +176,14 @@ func (i *Importer) importEntries(ctx context.Context, in io.Reader, add addBatch
 	}
 	failed = cmp.Or(run.finish(), failed, context.Cause(ctx))
 	if ctx.Err() != nil {
-		return run.sum, failed // the store remembers what is not checked, and the next import checks it
+		return run.sum, failed // the store tracks unverified entries, and the next import verifies them
 	}
-	// What was taken is checked whether or not all could be.
+	// Verify the stored entries even if the import failed part way.
 	err = i.s.VerifySignatures(ctx, func(done uint64) { run.reportProgress(done) })
 	return run.sum, cmp.Or(failed, err)
 }
 
-// importing is an import of an entry file under way.
+// entryImport holds the state of a running entry file import.
 type importing struct {
 	s        *store.Store
 	ctx      context.Context
@@ -190,22 +192,22 @@ type importing struct {
 	progress func(ImportProgress)
 	sum      EntrySummary
 	offset   int64
-	underWay []importRun // of which it is not known what became of them
+	underWay []importRun // runs whose result is pending
 	disputes disputes
-	// Evidence against origins that the genesis document does not name and of which nothing is
-	// held: it counts once the file has an entry of them. Keys cost nothing, so anybody can make as
-	// much of it as he likes.
+	// Deferred evidence against origins that are neither named in the genesis document nor stored.
+	// It takes effect once the file has an entry of that origin. Keys are free, so anyone can
+	// produce unlimited evidence of this sort.
 	later      map[ledger.Origin]*proof.Evidence
 	laterBytes int
 }
 
-// Bounds of importing.later, in pieces and in bytes.
+// Limits on deferred evidence, in pieces and in bytes.
 const (
 	maxLater      = 4096
 	maxLaterBytes = 16 << 20
 )
 
-// importRun is a part of a batch as the store gets it.
+// importRun is the part of a batch that is passed to the store in one call.
 type importRun struct {
 	entries  []*ledger.Entry
 	disputed bool
@@ -222,7 +224,7 @@ func (i *importing) settled(r store.Result) {
 	i.reportProgress(0)
 }
 
-// add takes what a batch of a file holds.
+// add imports one batch of the file.
 func (i *importing) add(b importBatch) error {
 	for _, ev := range b.evidence {
 		if err := i.accuse(ev); err != nil {
@@ -273,8 +275,8 @@ func (i *importing) send(run importRun) error {
 	return i.addBatch(i.pipeline, run.entries)
 }
 
-// accuse takes evidence that was verified. What is not taken from everybody
-// ([store.Store.Accusable]) is kept for when something of its origin joins.
+// accuse stores verified evidence. Evidence against an unknown origin ([store.Store.Accusable]) is
+// deferred until an entry of that origin appears.
 func (i *importing) accuse(ev *proof.Evidence) error {
 	o := ev.Origin()
 	if i.s.Accusable(o) {
@@ -299,7 +301,7 @@ func (i *importing) accuse(ev *proof.Evidence) error {
 	return nil
 }
 
-// keep keeps evidence, and returns when it is durable and the log is frozen.
+// keep stores evidence and returns once it is durable and the log is frozen.
 func (i *importing) keep(ev *proof.Evidence) error {
 	added, err := i.s.AddEvidence(i.ctx, ev)
 	if added {
@@ -308,8 +310,8 @@ func (i *importing) keep(ev *proof.Evidence) error {
 	return err
 }
 
-// finish waits for what is under way and returns the first error of it. Of a run with an invalid
-// entry, those before it are taken.
+// finish waits for the pending runs and returns the first error. If a run has an invalid entry, the
+// entries before it are stored.
 func (i *importing) finish() error {
 	_, err := i.pipeline.Close()
 	i.sum.Uncited = i.disputes.uncited()
@@ -323,8 +325,8 @@ func (i *importing) finish() error {
 	return err
 }
 
-// takeBefore takes the entries of a batch that stand before an invalid one, and returns why it took
-// no more.
+// takeBefore stores the entries of a batch that precede an invalid one, and returns the error that
+// stopped it.
 func (i *importing) takeBefore(invalid *ledger.InvalidError, batch []*ledger.Entry) (store.Result, error) {
 	for {
 		good := slices.IndexFunc(batch, func(e *ledger.Entry) bool {
@@ -338,23 +340,23 @@ func (i *importing) takeBefore(invalid *ledger.InvalidError, batch []*ledger.Ent
 		if err == nil {
 			return result, invalid
 		}
-		if !errors.As(err, &invalid) { // an earlier one, whose signature was not the last of its log before
+		if !errors.As(err, &invalid) { // on an earlier invalid entry, whose signature has only now become its log's last, retry
 			return result, err
 		}
 	}
 }
 
-// importBatch is a part of an entry file that was read.
+// importBatch is a decoded section of an entry file.
 type importBatch struct {
 	evidence []*proof.Evidence // verified
 	entries  []*ledger.Entry
-	offset   int64 // after it, in the file
-	end      error // io.EOF after the last one, or what ended the reading
+	offset   int64 // file offset after the batch
+	end      error // io.EOF in the last batch, or the read error
 }
 
-// readBatches yields an entry file in batches, and reads the next meanwhile. It ends after the
-// last one, or when the context does. The reading is not waited for: it may hang in a read that
-// only its source can end.
+// readBatches yields an entry file in batches, reading one ahead. It ends after the last batch or
+// when ctx is done. It does not wait for the reading goroutine, which may be blocked in a read that
+// cannot be cancelled.
 func readBatches(ctx context.Context, f *ledger.EntryFileReader) iter.Seq[importBatch] {
 	return func(yield func(importBatch) bool) {
 		ctx, stop := context.WithCancel(ctx)
@@ -384,7 +386,7 @@ func readBatches(ctx context.Context, f *ledger.EntryFileReader) iter.Seq[import
 	}
 }
 
-// nextBatch reads up to the bounds of a batch.
+// nextBatch reads until the batch is full.
 func nextBatch(f *ledger.EntryFileReader, order *ledger.EntryFileOrder) (b importBatch) {
 	for size := 0; b.end == nil && len(b.evidence)+len(b.entries) < store.RangeEntries && size < store.RangeBytes; {
 		at := f.Offset()
@@ -423,7 +425,7 @@ func nextBatch(f *ledger.EntryFileReader, order *ledger.EntryFileOrder) (b impor
 	return b
 }
 
-// Imported says what became of a file.
+// Imported summarises the import of a file.
 type Imported struct {
 	Format     InputFormat         `json:"format"`
 	New        int                 `json:"new"`
@@ -432,11 +434,12 @@ type Imported struct {
 	Refused    int                 `json:"refused"`
 	Failed     int                 `json:"failed"`
 	Evidence   int                 `json:"evidence,omitempty"` // new pieces
-	Uncited    int                 `json:"uncited,omitempty"`  // disputed entries that were left out
+	Uncited    int                 `json:"uncited,omitempty"`  // disputed entries that were skipped
 	Problems   []records.PutResult `json:"problems"`           // at most MaxProblems
 }
 
-// ImportedEntries says what became of an entry file, of which err is why it was not taken whole.
+// ImportedEntries builds the summary for an entry file. err is the error that ended the import, if
+// any.
 func ImportedEntries(sum EntrySummary, err error) Imported {
 	out := Imported{
 		Format: EntryFormat, New: sum.New, Duplicates: sum.Held, Evidence: sum.Evidence, Uncited: sum.Uncited, Problems: []records.PutResult{},
@@ -450,8 +453,8 @@ func ImportedEntries(sum EntrySummary, err error) Imported {
 	return out
 }
 
-// ImportRecords puts the records of a file into the node's own log, as [Writer.Write] does.
-// Progress is called with how many are settled.
+// ImportRecords appends a file's records to the node's own log, like [Writer.Write]. progress
+// receives the number of records processed.
 func (w *Writer) ImportRecords(
 	ctx context.Context, format InputFormat, inputs iter.Seq2[records.Input, error], progress func(done uint64),
 ) (Imported, records.Summary, error) {

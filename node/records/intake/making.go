@@ -13,22 +13,22 @@ import (
 	"pyvnode/node/records"
 )
 
-// Wanted is a record that a program wants to be stored: one that exists, or one to be made.
+// PutRequest asks to store a record, either an existing one or one minted from a payload.
 type Wanted struct {
 	Kind string `json:"kind"`
-	// Record is a whole record, with its proof of work.
+	// Record is a complete record, including its proof of work.
 	Record json.RawMessage `json:"record,omitempty"`
-	// Payload is an object of which a record is made, with its proof of work.
+	// Payload is a JSON object from which the node mints a record with its proof of work.
 	Payload json.RawMessage `json:"payload,omitempty"`
-	// Header is that of the record to be made, see [record.Make]: sent twice it is one record. Without
-	// it one is made.
+	// Header is the header of the record to mint; see [record.Make]. It makes the request
+	// idempotent. If omitted, a header is generated.
 	Header *uuid.UUID `json:"header,omitempty"`
 }
 
-// makingPatience is how long a record's proof of work may take that a node makes for others.
+// mintTimeout limits the proof of work that a node computes on behalf of a client.
 const makingPatience = 20 * time.Second
 
-// Put makes a record if that is wanted, and stores it. A duplicate is no error.
+// Put stores the requested record, minting it first if necessary. A duplicate is not an error.
 func (w *Writer) Put(ctx context.Context, wanted Wanted) (records.Outcome, error) {
 	in := records.Input{Kind: wanted.Kind, Text: wanted.Record}
 	if wanted.Payload != nil || wanted.Record == nil {
@@ -51,7 +51,7 @@ func (w *Writer) Put(ctx context.Context, wanted Wanted) (records.Outcome, error
 	return out, err
 }
 
-// makeWanted makes a record of a payload in JSON.
+// mint builds a record from a JSON payload.
 func (w *Writer) makeWanted(ctx context.Context, wanted *Wanted) records.Input {
 	value, err := record.ParseJSONValue(wanted.Payload)
 	if err != nil {

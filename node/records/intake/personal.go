@@ -12,18 +12,18 @@ import (
 	"pyvnode/node/records"
 )
 
-// Privacy says which votes a [Writer] refuses since they say who their voter is: when he was born, or what he is called, as
-// the original's desktop programs write it. What is stored is public for ever.
+// Privacy selects which votes a [Writer] refuses for identifying the voter by birth date or name,
+// as the original's desktop programs do. The ledger is public and permanent.
 type Privacy int
 
-// The guards of voters' privacy.
+// The privacy levels.
 const (
-	AnyVote               Privacy = iota // whoever brings them means it
-	NoPersonalVotesServed                // none in ballots that this node serves, unless the ballot allows them
-	NoPersonalVotes                      // none at all
+	AnyVote               Privacy = iota // accept all; the submitter has opted in
+	NoPersonalVotesServed                // refuse them in ballots that this node serves, unless the ballot allows them
+	NoPersonalVotes                      // always refuse them
 )
 
-// PersonalDataError says that a vote would publish who its voter is.
+// PersonalDataError reports that a vote would publish its voter's identity.
 type PersonalDataError struct {
 	Field string `json:"field"`
 }
@@ -40,13 +40,13 @@ func (e *PersonalDataError) Explain() *problem.Problem {
 
 var personalFields = map[string]string{authority.FieldBorn: "when the voter was born", authority.FieldName: "a part of the voter's name"}
 
-// anonymousOnly refuses a vote that has a field in which it says who its voter is.
+// anonymousOnly returns the error for a vote with a field that identifies the voter.
 func anonymousOnly(field string) error {
 	return &records.InputError{Reason: records.PersonalData, Detail: fmt.Sprintf("it says %s (%s), and what is stored here is public for ever", personalFields[field], field), Hint: "leave it out; or take it all the same", ToDo: problem.Do(problem.GiveOption, "personal")}
 }
 
-// CheckAnonymous refuses a record of an original server that would publish who a voter is. The error is an
-// [*records.InputError]. What is no record is for others to refuse.
+// CheckAnonymous returns an [*records.InputError] if a record from an original server would
+// identify a voter. It ignores malformed records, which other checks reject.
 func CheckAnonymous(kind string, packed []byte) error {
 	if kind != election.KindVote {
 		return nil
@@ -61,15 +61,15 @@ func CheckAnonymous(kind string, packed []byte) error {
 	return nil
 }
 
-// CheckPersonal refuses a vote as a writer does that is [Writer.Guarding] with [NoPersonalVotesServed]. The error is a
-// [*PersonalDataError], or the store's.
+// CheckPersonal applies the [NoPersonalVotesServed] rule to a vote. The error is a
+// [*PersonalDataError] or comes from the store.
 func (w *Writer) CheckPersonal(ctx context.Context, d *ledger.Draft) error {
 	claims := authority.ReadClaims(d.Kind, d.Payload)
 	return w.desk.checkPersonal(ctx, &claims)
 }
 
-// checkPersonal refuses a vote that says who its voter is, if the node serves its ballot and the ballot does not allow that.
-// What is in no such ballot is taken as the original server takes it.
+// checkPersonal rejects a vote that identifies its voter if the node serves its ballot and the
+// ballot forbids personal data. Other votes are accepted, as on the original server.
 func (d *Desk) checkPersonal(ctx context.Context, vote *authority.Claims) error {
 	if vote.Personal == "" {
 		return nil
@@ -80,8 +80,8 @@ func (d *Desk) checkPersonal(ctx context.Context, vote *authority.Claims) error 
 	return &PersonalDataError{Field: vote.Personal}
 }
 
-// forbidsPersonal reports whether the ballot of a vote is one that this node serves, and whose
-// definition does not allow that programs of the original publish birth dates and names.
+// forbidsPersonal reports whether this node serves the vote's ballot and that ballot forbids
+// publishing birth dates and names.
 func (d *Desk) forbidsPersonal(ctx context.Context, vote *authority.Claims) (bool, error) {
 	if d == nil {
 		return false, nil

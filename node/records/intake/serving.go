@@ -14,26 +14,27 @@ import (
 	"pyvnode/node/records"
 )
 
-// Desk knows which ballots a node serves: those of the serve records in its own log. It also knows
-// where named registrars opened their ballots, which the node's entries about votes have to cite.
+// Desk tracks the ballots that a node serves, according to the serve records in its own log. It
+// also tracks the entries in which named registrars opened their ballots, which the node's vote
+// entries must cite.
 type Desk struct {
 	s   *store.Store
 	own ledger.Origin
 
 	mu      sync.Mutex
-	done    uint64 // so many of the records of kind ballot were read, as they arrived
+	done    uint64 // ballot records processed, in arrival order
 	ballots map[string]bool
-	uuids   map[string]string    // of the same ballots: which it is
-	opened  map[string]store.Ref // by ballot: the newest opening in the log of its registrar
+	uuids   map[string]string    // maps the UUID of a served ballot to its content ID
+	opened  map[string]store.Ref // by ballot, the newest opening in its registrar's log
 }
 
-// NewDesk returns the desk that a node is.
+// NewDesk returns the desk for a node.
 func NewDesk(s *store.Store, own ledger.Origin) *Desk {
 	return &Desk{s: s, own: own, ballots: map[string]bool{}, uuids: map[string]string{}, opened: map[string]store.Ref{}}
 }
 
-// Serves implements [authority.Served]. If the ledger cannot be read, everything is served: then a
-// role is asked for where none may be needed. A nil Desk serves none.
+// Serves implements [authority.Served]. It fails closed: if the ledger cannot be read, it returns
+// true, so that a role is required even where none may be needed. A nil Desk serves nothing.
 func (d *Desk) Serves(ballot, buuid string) bool {
 	if d == nil {
 		return false
@@ -49,9 +50,9 @@ func (d *Desk) Serves(ballot, buuid string) bool {
 	return d.uuids[buuid] != ""
 }
 
-// cites says what the entry of a vote has to cite, whoever brings the record: the opening of its
-// ballot, without which no vote counts. It is nil for other records, and where there is none to
-// cite.
+// cites returns the citation that a vote's entry needs, whoever submits it: the opening of its
+// ballot, without which the vote does not count. It returns nil for other records and if there is
+// nothing to cite.
 func (d *Desk) cites(ctx context.Context, kind string, vote *authority.Claims) map[ledger.Origin]uint64 {
 	if d == nil || kind != election.KindVote {
 		return nil
@@ -68,13 +69,13 @@ func (d *Desk) cites(ctx context.Context, kind string, vote *authority.Claims) m
 	return map[ledger.Origin]uint64{at.Origin: at.Seq}
 }
 
-// ballotOf returns the ballot that a vote is in, by the content ID of its definition. Programs of the original name it by its
-// uuid, which is known of ballots that the node serves.
+// ballotOf returns the content ID of a vote's ballot. The original's programs refer to a ballot by
+// UUID, which can be resolved only for ballots that this node serves.
 func (d *Desk) ballotOf(vote *authority.Claims) string {
 	return cmp.Or(vote.Ballot, d.uuids[vote.BUUID])
 }
 
-// readBallots reads the records of kind ballot that arrived since it did so last.
+// readBallots processes the ballot records that arrived since the last call.
 func (d *Desk) readBallots(ctx context.Context) error {
 	const atOnce = 1024
 	for now := d.s.Count(election.KindBallot); d.done < now; {
@@ -85,7 +86,7 @@ func (d *Desk) readBallots(ctx context.Context) error {
 		}
 		for _, ref := range refs {
 			if ref.Origin != d.own && !d.s.Genesis().Names(ref.Origin) {
-				continue // strangers open nothing, and there may be any number of them
+				continue // unnamed origins cannot open ballots, and their number is unbounded
 			}
 			if err := d.learn(ctx, ref); err != nil {
 				return err
@@ -96,7 +97,7 @@ func (d *Desk) readBallots(ctx context.Context) error {
 	return nil
 }
 
-// learn reads which ballot a record opens, or serves if it is in the node's own log.
+// learn processes an open record, or a serve record in the node's own log.
 func (d *Desk) learn(ctx context.Context, ref store.Ref) error {
 	r, err := d.read(ctx, ref)
 	if err != nil {

@@ -15,29 +15,29 @@ import (
 	"pyvnode/p2p"
 )
 
-// Records of one [Writer.Write] go their way in runs of up to writeRun: those that have come by the
-// time the ones before are on their way, so that nothing waits for what is not there yet. At most
-// writeRuns runs are being checked, and as many are being stored: enough that group commit has
-// something to group, and little enough to bound memory.
+// [Writer.Write] processes records in runs of up to writeRun. A run takes the records that are
+// available, and never waits for more. At most writeRuns runs are being validated and as many are
+// being stored, which is enough for effective group commit and still bounds memory.
 const (
 	writeRun  = 64
 	writeRuns = 16
 )
 
-// run is some records on their way, in the order of the inputs.
+// run is a batch of records in input order.
 type run struct {
 	records []writing
-	drafts  []*ledger.Draft // of those records that have one
+	drafts  []*ledger.Draft // drafts of the admitted records
 	wait    records.Waiter  // nil if there is nothing to wait for
 	checked chan struct{}   // closed when the drafts are set
 }
 
-// Write puts records into the node's own log. They are read one after the other, checked on all
-// cores, and stored with many under way; report gets every outcome in the order of the inputs, from
-// the calling goroutine, as soon as it is durable or refused. A record that cannot be stored does
-// not stop the others unless failFast; those under way by then are still stored and reported. An
-// error of inputs, of report, of the store or of ctx ends it all; what was reported as stored stays
-// stored.
+// Write appends records to the node's own log. It reads them sequentially, validates them in
+// parallel and pipelines their storage. report receives each outcome in input order, on the calling
+// goroutine, as soon as the record is durable or refused.
+//
+// A failed record does not stop the others unless failFast is set, and even then the records in
+// flight are stored and reported. An error from inputs, report, the store or ctx ends the call.
+// Records already reported as stored remain stored.
 func (w *Writer) Write(ctx context.Context, inputs iter.Seq2[records.Input, error], failFast bool, report func(records.Outcome) error) (records.Summary, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -47,7 +47,7 @@ func (w *Writer) Write(ctx context.Context, inputs iter.Seq2[records.Input, erro
 	submitted := make(chan *run, writeRuns)
 	readError := make(chan error, 1)
 
-	go func() { // not waited for: it may hang in a read that only its source can end
+	go func() { // not waited for: it may be blocked in a read that cannot be cancelled
 		readError <- readInputs(ctx, inputs, read)
 		close(read)
 	}()
@@ -62,7 +62,8 @@ func (w *Writer) Write(ctx context.Context, inputs iter.Seq2[records.Input, erro
 	stopped := false
 	for r := range submitted {
 		if r.wait != nil {
-			// What is on its way gets stored, so its outcome is told even when ctx has ended.
+			// Submitted records are stored regardless, so report their outcomes even if ctx is
+			// done.
 			r.setOutcomes(r.wait(context.WithoutCancel(ctx)))
 		}
 		for i := range r.records {
@@ -94,7 +95,7 @@ func (w *Writer) Write(ctx context.Context, inputs iter.Seq2[records.Input, erro
 	return sum, <-readError // everything was submitted, so reading has ended
 }
 
-// endsWriting reports whether all records that follow would fail in the same way.
+// endsWriting reports whether err would also fail all later records.
 func endsWriting(err error) bool {
 	if err == nil {
 		return false
@@ -107,7 +108,7 @@ func endsWriting(err error) bool {
 	return errors.As(err, new(*p2p.NotReadyError)) || errors.As(err, new(*store.SpaceError))
 }
 
-// readInputs hands on what somebody brings, until there is no more.
+// readInputs sends the inputs to read until they are exhausted.
 func readInputs(ctx context.Context, inputs iter.Seq2[records.Input, error], read chan<- records.Input) error {
 	for in, err := range inputs {
 		if err != nil {
@@ -122,7 +123,7 @@ func readInputs(ctx context.Context, inputs iter.Seq2[records.Input, error], rea
 	return nil
 }
 
-// formRuns makes runs of what was read.
+// formRuns groups inputs into runs.
 func formRuns(ctx context.Context, read <-chan records.Input, inOrder, unchecked chan<- *run) {
 	defer close(inOrder)
 	defer close(unchecked)
@@ -150,7 +151,7 @@ func formRuns(ctx context.Context, read <-chan records.Input, inOrder, unchecked
 	}
 }
 
-// admitRuns takes runs through the door until there are no more.
+// admitRuns runs admission on each run until the channel is closed.
 func (w *Writer) admitRuns(ctx context.Context, unchecked <-chan *run) {
 	checker := ledger.Checker{Genesis: w.genesis}
 	for {
@@ -163,7 +164,7 @@ func (w *Writer) admitRuns(ctx context.Context, unchecked <-chan *run) {
 			for i := range r.records {
 				one := &r.records[i]
 				w.admit(ctx, &checker, one)
-				one.in = records.Input{} // its text may be large
+				one.in = records.Input{} // release the text, which may be large
 				if one.draft != nil {
 					r.drafts = append(r.drafts, one.draft)
 				}
@@ -175,7 +176,7 @@ func (w *Writer) admitRuns(ctx context.Context, unchecked <-chan *run) {
 	}
 }
 
-// submitRuns sends admitted records on their way, in order.
+// submitRuns submits admitted records to the store, in order.
 func (w *Writer) submitRuns(ctx context.Context, failFast bool, inOrder <-chan *run, submitted chan<- *run) {
 	defer close(submitted)
 	for {
@@ -219,7 +220,7 @@ func (r *run) cutAfterRefused() {
 	r.records, r.drafts = r.records[:first+1], r.drafts[:first]
 }
 
-// setOutcomes says what became of the records that were submitted.
+// setOutcomes records the store's results for the submitted records.
 func (r *run) setOutcomes(appended []store.Appended) {
 	for i := range r.records {
 		if w := &r.records[i]; w.draft != nil {

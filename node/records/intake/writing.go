@@ -12,7 +12,7 @@ import (
 	"pyvnode/node/records"
 )
 
-// SubmitTo makes a submitter of a method Submit, that of a store or of a network over one.
+// SubmitTo adapts the Submit method of a store or network to a [records.Submitter].
 func SubmitTo(submit func(context.Context, ...*ledger.Draft) (store.Pending, error)) records.Submitter {
 	return func(ctx context.Context, drafts ...*ledger.Draft) (records.Waiter, error) {
 		pending, err := submit(ctx, drafts...)
@@ -29,55 +29,56 @@ func SubmitTo(submit func(context.Context, ...*ledger.Draft) (store.Pending, err
 	}
 }
 
-// Writer puts records into a node's own log: into the ledger of a data directory, or through the
-// node that runs on it.
+// Writer appends records to a node's own log, either directly in a data directory or through the
+// running node.
 type Writer struct {
 	genesis *ledger.Genesis
 	submit  records.Submitter
 	by      authority.Author
 	privacy Privacy
 	desk    *Desk            // nil without a key
-	journal *journal.Journal // nil if nothing is noted
+	journal *journal.Journal // nil if writes are not journalled
 	as      journal.Entry
 }
 
-// NewWriter returns a writer for what somebody brings.
+// NewWriter returns a writer for records submitted by the given author.
 func NewWriter(g *ledger.Genesis, submit records.Submitter, by authority.Author) *Writer {
 	return &Writer{genesis: g, submit: submit, by: by}
 }
 
-// By returns the writer for what somebody else brings.
+// By returns a writer for a different author.
 func (w *Writer) By(who authority.Author) *Writer {
 	by := NewWriter(w.genesis, w.submit, who)
 	by.desk = w.desk
 	return by
 }
 
-// Serving returns a writer of a node that may serve ballots as a desk: a vote in one of them rests
-// on the node's word, so it takes the desk's role. What it writes of votes cites their opening.
+// Serving returns a writer for a node that may act as a ballot's desk. A vote in such a ballot
+// rests on the node's authority, so it requires the desk role, and its entry cites the ballot's
+// opening.
 func (w *Writer) Serving(desk *Desk) *Writer {
 	serving := *w
 	serving.desk = desk
 	return &serving
 }
 
-// Guarding returns a writer that refuses votes that say who their voter is.
+// Guarding returns a writer that enforces a voter privacy level.
 func (w *Writer) Guarding(p Privacy) *Writer {
 	guarding := *w
 	guarding.privacy = p
 	return &guarding
 }
 
-// Noting returns a writer that notes in a journal the records that carry authority, each before its
-// outcome is told. The entry says who brings them by which way. What cannot be noted is refused.
+// Noting returns a writer that journals each record that carries authority before reporting its
+// outcome. as identifies the submitter and channel. A record that cannot be journalled is refused.
 func (w *Writer) Noting(j *journal.Journal, as journal.Entry) *Writer {
 	noting := *w
 	noting.journal, noting.as = j, as
 	return &noting
 }
 
-// NotedOnce calls do with a writer that notes nothing, and notes in the journal once what do says that
-// it did.
+// NotedOnce calls do with a writer that does not journal, then writes a single journal line with
+// the detail that do returns.
 func (w *Writer) NotedOnce(ctx context.Context, on string, do func(records.Writer) (detail string, err error)) error {
 	if w.journal == nil {
 		_, err := do(w)
@@ -94,13 +95,13 @@ func (w *Writer) NotedOnce(ctx context.Context, on string, do func(records.Write
 	return errors.Join(err, w.journal.Note(ctx, entry, err))
 }
 
-// Genesis returns the document that founds the node's network.
+// Genesis returns the network's genesis document.
 func (w *Writer) Genesis() *ledger.Genesis { return w.genesis }
 
-// Serves says which ballots the node serves.
+// Serves reports whether the node serves a ballot.
 func (w *Writer) Serves(ballot, buuid string) bool { return w.desk.Serves(ballot, buuid) }
 
-// WriteOne puts one record into the node's own log.
+// WriteOne appends one record to the node's own log.
 func (w *Writer) WriteOne(ctx context.Context, in records.Input) (records.Outcome, error) {
 	one := writing{in: in}
 	w.admit(ctx, &ledger.Checker{Genesis: w.genesis}, &one)
@@ -111,7 +112,7 @@ func (w *Writer) WriteOne(ctx context.Context, in records.Input) (records.Outcom
 	if err != nil {
 		one.out.Fate, one.out.Err = records.Failed, err
 	} else {
-		one.setOutcome(wait(context.WithoutCancel(ctx))[0]) // what is on its way gets stored
+		one.setOutcome(wait(context.WithoutCancel(ctx))[0]) // a submitted record is stored even if ctx is cancelled
 	}
 	if noting := w.noteInJournal(ctx, &one); noting != nil {
 		return one.out, errors.Join(one.out.Err, noting)
@@ -119,10 +120,11 @@ func (w *Writer) WriteOne(ctx context.Context, in records.Input) (records.Outcom
 	return one.out, one.out.Err
 }
 
-// RecordPut is what the journal says of a record that carries authority.
+// RecordPut is the journal action for a record that carries authority.
 const RecordPut = "record put"
 
-// noteInJournal notes what became of a record that carries authority. A duplicate changed nothing.
+// noteInJournal journals the outcome of a record that carries authority. Duplicates change nothing
+// and are skipped.
 func (w *Writer) noteInJournal(ctx context.Context, one *writing) error {
 	if w.journal == nil || one.need.None() || one.draft == nil || one.out.Fate == records.Duplicate {
 		return nil
@@ -132,13 +134,13 @@ func (w *Writer) noteInJournal(ctx context.Context, one *writing) error {
 	return w.journal.Note(ctx, e, one.out.Err)
 }
 
-// Submit sends records on their way that the caller has checked, and may put. [Writer.WriteOne] and [Writer.Write] check
-// them.
+// Submit queues records without admission checks. The caller must already have validated and
+// authorised them, as [Writer.WriteOne] and [Writer.Write] do.
 func (w *Writer) Submit(ctx context.Context, drafts ...*ledger.Draft) (records.Waiter, error) {
 	return w.submit(ctx, drafts...)
 }
 
-// Cite says in a draft what its entry has to cite, unless it says so itself.
+// Cite sets a draft's required citations unless it already has some.
 func (w *Writer) Cite(ctx context.Context, d *ledger.Draft) {
 	if d.MustCite == nil {
 		claims := authority.ReadClaims(d.Kind, d.Payload)

@@ -23,13 +23,13 @@ import (
 )
 
 const (
-	answerTime = 20 * time.Second // for a whole exchange: as long as its answer may take to gather
-	seenTime   = 2 * time.Second  // that a cosigner waits until it has seen that entries are backed
-	maxStreams = 16               // served at once, and as many questions to others
-	maxKept    = 4096             // checkpoints of others' logs
+	answerTime = 20 * time.Second // limit for a whole exchange, including gathering cosignatures
+	seenTime   = 2 * time.Second  // how long a cosigner waits to see the entries backed
+	maxStreams = 16               // concurrent streams served, and concurrent outgoing requests
+	maxKept    = 4096             // cached checkpoints of other logs
 )
 
-// Options say what a [Service] works with.
+// Options configure a [Service].
 type Options struct {
 	Host    host.Host
 	Genesis *ledger.Genesis
@@ -37,26 +37,26 @@ type Options struct {
 	Key     crypto.Signer
 	Store   *store.Store
 	Live    *livecount.Ledger
-	// MaySign returns nil if the node knows how far its own log goes.
+	// MaySign returns nil once the node has confirmed the head of its own log.
 	MaySign func() error
-	// File is where it is remembered which checkpoints this node has signed; empty forgets them when the
-	// service ends.
+	// File stores the sizes of the checkpoints that this node has cosigned. If empty, they are kept
+	// only in memory.
 	File string
 	Log  *slog.Logger
 }
 
-// Service signs checkpoints, and has those of its own log signed.
+// Service cosigns other nodes' checkpoints and collects cosignatures for its own.
 type Service struct {
 	o       Options
 	ctx     context.Context
 	stop    context.CancelFunc
-	streams chan struct{} // a place for each that is served
+	streams chan struct{} // semaphore for streams being served
 
-	asking    chan struct{} // a place for each who has others asked for a checkpoint
-	gathering chan struct{} // held by whoever asks cosigners: one at a time
+	asking    chan struct{} // semaphore for outgoing checkpoint requests
+	gathering chan struct{} // held while collecting cosignatures
 	mu        sync.Mutex
 	running   sync.WaitGroup
-	newest    map[ledger.Origin]*proof.Signed // that enough cosigners signed
+	newest    map[ledger.Origin]*proof.Signed // newest checkpoint of each log with a quorum of cosignatures
 	last      *last
 }
 
@@ -69,7 +69,7 @@ func Serve(o Options) *Service {
 	return s
 }
 
-// Close ends all streams and returns when nothing of the service runs any more.
+// Close resets all streams and waits for their handlers to return.
 func (s *Service) Close() {
 	s.o.Host.RemoveStreamHandler(ProtocolID)
 	s.mu.Lock()
@@ -78,7 +78,7 @@ func (s *Service) Close() {
 	s.running.Wait()
 }
 
-// serve answers one stream.
+// serve handles one stream.
 func (s *Service) serve(stream network.Stream) {
 	s.mu.Lock()
 	closing := s.ctx.Err() != nil
@@ -142,7 +142,7 @@ func (s *Service) answer(ctx context.Context, stream network.Stream) (*proof.Sig
 	return nil, errors.New("a request has either a checkpoint or an entry")
 }
 
-// cosign signs a checkpoint as a cosigner, if it may.
+// cosign cosigns a checkpoint if the rules in the package documentation allow it.
 func (s *Service) cosign(ctx context.Context, c *proof.Signed) (*proof.Signed, error) {
 	if err := s.o.MaySign(); err != nil {
 		return nil, err
@@ -165,8 +165,8 @@ func (s *Service) cosign(ctx context.Context, c *proof.Signed) (*proof.Signed, e
 	return cosigned, err
 }
 
-// see waits until the first entries of a log are backed in the past of this node's newest entry. Its
-// count may be a moment late.
+// waitBacked waits until the first size entries of a log are backed in the causal past of this
+// node's newest entry. The live count may lag slightly.
 func (s *Service) see(ctx context.Context, o ledger.Origin, size uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, seenTime)
 	defer cancel()
@@ -184,9 +184,9 @@ func (s *Service) see(ctx context.Context, o ledger.Origin, size uint64) error {
 	}
 }
 
-// Checkpoint returns a checkpoint that covers an entry and that a quorum of cosigners signed. The
-// error may be an [*records.UnconfirmedError] or a [*proof.CosignersError]. For
-// another party's log that party is asked, and then those who may have been given one before.
+// Checkpoint returns a checkpoint that covers an entry and is signed by a quorum of cosigners. For
+// another party's log it asks that party first and then the cosigners, which may have one cached.
+// The error may be an [*records.UnconfirmedError] or a [*proof.CosignersError].
 func (s *Service) Checkpoint(ctx context.Context, o ledger.Origin, seq uint64) (*proof.Signed, error) {
 	c, err := s.held(ctx, o, seq)
 	if err == nil || o == s.o.Own {
@@ -217,7 +217,7 @@ func (s *Service) Checkpoint(ctx context.Context, o ledger.Origin, seq uint64) (
 	return nil, fmt.Errorf("%w: %w", &proof.CosignersError{Quorum: s.o.Genesis.Quorum}, errors.Join(failed...))
 }
 
-// held returns a checkpoint that is here, or that this node can have signed.
+// localCheckpoint returns a cached checkpoint or, for this node's own log, collects a new one.
 func (s *Service) held(ctx context.Context, o ledger.Origin, seq uint64) (*proof.Signed, error) {
 	s.mu.Lock()
 	c := s.newest[o]
@@ -231,7 +231,7 @@ func (s *Service) held(ctx context.Context, o ledger.Origin, seq uint64) (*proof
 	return nil, errors.New("no checkpoint of that log is here that has the entry")
 }
 
-// keep checks a checkpoint that another node sent, and keeps it.
+// keep verifies a checkpoint and caches it.
 func (s *Service) keep(ctx context.Context, c *proof.Signed, o ledger.Origin, seq uint64) error {
 	if c.Origin != o || c.Size <= seq {
 		return errors.New("it sent a different checkpoint from the one requested")
@@ -253,8 +253,9 @@ func (s *Service) keep(ctx context.Context, c *proof.Signed, o ledger.Origin, se
 	return nil
 }
 
-// Covered returns how many entries of a log a checkpoint can cover: those that are confirmed. If nobody
-// cosigns, a checkpoint is its origin's word for all that is undisputed.
+// Covered returns the number of entries of a log that a checkpoint can cover: the confirmed ones.
+// In a network without cosigners, a checkpoint rests on its origin alone and covers all undisputed
+// entries.
 func (s *Service) Covered(o ledger.Origin) uint64 {
 	if s.o.Genesis.Quorum > 0 {
 		return s.o.Live.Log(o).Confirmed
@@ -263,7 +264,8 @@ func (s *Service) Covered(o ledger.Origin) uint64 {
 	return info.Undisputed
 }
 
-// gather signs a checkpoint of all that is confirmed of the own log, and has cosigners sign it.
+// gather signs a checkpoint of the confirmed part of this node's log and collects cosignatures for
+// it.
 func (s *Service) gather(ctx context.Context, seq uint64) (*proof.Signed, error) {
 	select {
 	case s.gathering <- struct{}{}:
@@ -292,7 +294,7 @@ func (s *Service) gather(ctx context.Context, seq uint64) (*proof.Signed, error)
 	return c, s.keep(ctx, c, s.o.Own, seq)
 }
 
-// gatherFrom asks all cosigners at once, until enough have signed.
+// gatherFrom asks all cosigners concurrently and stops at a quorum.
 func (s *Service) gatherFrom(ctx context.Context, c *proof.Signed) (*proof.Signed, error) {
 	type signature struct {
 		by  ledger.Origin
@@ -336,7 +338,7 @@ func (s *Service) gatherFrom(ctx context.Context, c *proof.Signed) (*proof.Signe
 	return c, nil
 }
 
-// ask sends a request to another node, and returns the checkpoint that it answers with.
+// ask sends a request to another node and returns the checkpoint in its response.
 func (s *Service) ask(ctx context.Context, o ledger.Origin, q *request) (*proof.Signed, error) {
 	raw, err := json.Marshal(q)
 	if err != nil {
@@ -350,7 +352,7 @@ func (s *Service) ask(ctx context.Context, o ledger.Origin, q *request) (*proof.
 	}
 	stop := context.AfterFunc(ctx, func() { _ = stream.Reset() })
 	defer stop()
-	defer func() { _ = stream.Reset() }() // the answer is here by then
+	defer func() { _ = stream.Reset() }() // the response has been read by then
 	if _, err = stream.Write(raw); err == nil {
 		err = stream.CloseWrite()
 	}

@@ -1,20 +1,22 @@
-// Package cosign has checkpoints signed by those who vouch for others: /pyvnode/cosign/1, both
-// sides of it. Receipts are made of such checkpoints; see package proof.
+// Package cosign implements both sides of /pyvnode/cosign/1, the protocol with which a network's
+// cosigners (witnesses, in transparency log terms) countersign checkpoints. Receipts are built from
+// cosigned checkpoints; see package proof.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A node signs checkpoints of its own log, and asks the network's cosigners to sign them too. Nothing
-// of this is in the ledger, and nothing happens until somebody wants a receipt.
+// A node signs a checkpoint of its own log and asks the cosigners to sign it too. This happens only
+// when a receipt is requested, and nothing is written to the ledger.
 //
-// # What a cosigner signs
+// # When a cosigner signs
 //
-// It signs a checkpoint only for its log's origin, which must have signed it first, and only if
+// A cosigner signs a checkpoint only at the request of the log's origin, which must have signed it
+// first, and only if
 //
-//   - all entries of the checkpoint are backed in the past of its own newest entry, and
-//   - the log has that root by what it holds itself, and
-//   - it has signed none with more entries of that log.
+//   - all entries of the checkpoint are backed in the causal past of the cosigner's newest entry,
+//   - the root matches the cosigner's own copy of the log, and
+//   - it has not signed a larger checkpoint of that log.
 //
-// So the signatures of a quorum mean that the entries are confirmed. What a cosigner signs follows
-// from its own log, which all others hold: one that is restored from an old copy cannot contradict
-// what it signed before, because it writes and signs nothing until it has its log back.
+// A quorum of signatures therefore means that the entries are confirmed. A cosigner's decisions
+// follow from its own log, which all other nodes replicate. One that is restored from an old backup
+// cannot equivocate, because it neither writes nor signs until it has recovered its log.
 package cosign

@@ -12,31 +12,32 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// maxLast is of how many logs it is remembered how long they were when this node signed, besides those
-// of named parties. maxLastFile bounds the file in bytes.
+// maxLast is the maximum number of tracked logs, in addition to those of named parties. maxLastFile
+// is the maximum size of the file in bytes.
 const (
 	maxLast     = 4096
 	maxLastFile = 1 << 20
 )
 
-// last is how many entries each log had in the newest checkpoint of it that this node signed for
-// others. A cosigner signs no older one afterwards (C2SP tlog-cosignature): who asks several for the
-// newest state could be shown an old one. So it is on the disk before a signature leaves.
+// signedSizes tracks the size of the newest checkpoint of each log that this node has cosigned. A
+// cosigner never signs an older one afterwards (C2SP tlog-cosignature), or a client asking for the
+// newest state could be shown a stale one. The size is therefore made durable before the signature
+// is released.
 type last struct {
-	file  string // empty remembers for this run only
+	file  string // if empty, nothing is persisted
 	rules *ledger.Rules
 
-	mu     sync.Mutex // held until a signature is made
+	mu     sync.Mutex // held while signing
 	read   bool
 	logs   map[ledger.Origin]uint64
-	others int // of them not named
+	others int // logs whose origin is not a named party
 }
 
 type lastFile struct {
 	Logs map[ledger.Origin]uint64 `json:"logs"`
 }
 
-// sign calls what signs a checkpoint of a log with so many entries, unless a longer one was signed.
+// sign records size and calls sign, unless a larger checkpoint of the log has already been signed.
 func (l *last) sign(o ledger.Origin, size uint64, sign func() error) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -52,7 +53,7 @@ func (l *last) sign(o ledger.Origin, size uint64, sign func() error) error {
 	case size > had:
 		l.logs[o] = size
 		if err := l.save(); err != nil {
-			l.logs[o] = had // it may be on the disk: then less is signed than could be
+			l.logs[o] = had // the size may have reached the disk, which errs on the side of refusing
 			return err
 		}
 		if !known && !l.rules.Names(o) {
@@ -62,7 +63,7 @@ func (l *last) sign(o ledger.Origin, size uint64, sign func() error) error {
 	return sign()
 }
 
-// load reads the file once. While it cannot be read, nothing is signed.
+// load reads the file on first use. Nothing is signed while it is unreadable.
 func (l *last) load() error {
 	if l.read {
 		return nil

@@ -11,18 +11,19 @@ import (
 	"pyvnode/p2p"
 )
 
-// ProtocolID is the protocol. Each stream has one request, which is a JSON object to the end of what
-// is asked, and one answer, a JSON object to the end of the stream.
+// ProtocolID identifies the protocol. Each stream carries one request and one response, each a JSON
+// object terminated by closing that direction.
 const ProtocolID = p2p.CosignProtocolID
 
-// maxMessage bounds a request and an answer in bytes: a checkpoint in base64, and some words.
+// maxMessage is the maximum size of a message in bytes: a base64 checkpoint plus some overhead.
 const maxMessage = 4*proof.MaxCheckpoint/3 + 1<<10
 
-// request has one of both.
+// request has exactly one of its fields set.
 type request struct {
-	// Sign is a checkpoint of the log of who asks, signed by its origin.
+	// Sign asks for a cosignature on a checkpoint of the requester's own log, which the requester
+	// has signed.
 	Sign []byte `json:"sign,omitempty"`
-	// Of is an entry for which a checkpoint is wanted that enough cosigners signed.
+	// Of asks for a checkpoint with a quorum of cosignatures that covers this entry.
 	Of *entry `json:"of,omitempty"`
 }
 
@@ -31,7 +32,7 @@ type entry struct {
 	Seq    uint64        `json:"seq"`
 }
 
-// answer is a signed checkpoint, or why there is none.
+// answer is a signed checkpoint or the reason for a refusal.
 type answer struct {
 	Checkpoint []byte `json:"checkpoint,omitempty"`
 	Refused    string `json:"refused,omitempty"`

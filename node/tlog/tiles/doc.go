@@ -1,15 +1,17 @@
-// Package tiles shows every log that a node holds as a transparency log in the forms of C2SP
-// tlog-tiles, so that tools that exist can read, check and mirror it; and it makes receipts.
+// Package tiles exposes each of a node's logs as a transparency log in the C2SP tlog-tiles format,
+// so that existing tools can read, verify and mirror it. It also builds receipts (inclusion
+// proofs).
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A log is named by the SHA-256 of the first line of its checkpoints, in hex. Below that name are
+// A log's name is the hex SHA-256 of the first line of its checkpoints. The paths below that name
+// are
 //
-//	checkpoint                 newest, signed by the log's origin and enough cosigners
-//	tile/<level>/<number>      256 hashes of the tree, or fewer: <number>.p/<how many>
-//	tile/entries/<number>      256 leaves, or fewer: for each its length in two bytes, and header ‖ signature
-//	record/<number>            the record of an entry, whose SHA-256 is in its header
+//	checkpoint                 the newest checkpoint, signed by the origin and a quorum of cosigners
+//	tile/<level>/<number>      256 Merkle tree hashes; a partial tile is <number>.p/<count>
+//	tile/entries/<number>      up to 256 leaves, each a two-byte length and header ‖ signature
+//	record/<number>            an entry's record, whose SHA-256 is in the header
 //
-// Tiles are computed when they are asked for. What it takes, 64 bytes of memory for each entry of a
-// log, is read when the log is first asked for.
+// Tiles are computed on demand. The tree hashes, 64 bytes of memory per entry, are loaded when a
+// log is first requested.
 package tiles

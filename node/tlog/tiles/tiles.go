@@ -20,16 +20,16 @@ import (
 )
 
 const (
-	height   = 8       // of a tile: C2SP tlog-tiles
-	maxLevel = 5       // of tiles: no log has 2^48 entries
-	maxLogs  = 1 << 12 // of which nodes are kept at once
+	height   = 8       // tile height, fixed by C2SP tlog-tiles
+	maxLevel = 5       // highest tile level; no log has 2^48 entries
+	maxLogs  = 1 << 12 // logs whose tree hashes are cached
 )
 
-// Cosigned returns a checkpoint that covers an entry and that enough cosigners signed. The error may
-// be an [*records.UnconfirmedError] or a [*proof.CosignersError].
+// Cosigned returns a checkpoint that covers an entry and is signed by a quorum of cosigners. The
+// error may be an [*records.UnconfirmedError] or a [*proof.CosignersError].
 type Cosigned func(ctx context.Context, o ledger.Origin, seq uint64) (*proof.Signed, error)
 
-// Logs are those of a store. Methods can be called at once.
+// Logs serves the logs of a store. It is safe for concurrent use.
 type Logs struct {
 	store     *store.Store
 	cosigned  Cosigned
@@ -40,7 +40,8 @@ type Logs struct {
 	nodes map[ledger.Origin]*proof.Nodes
 }
 
-// New returns the logs of a store. Confirmed says how many entries of a log a checkpoint can cover.
+// New returns the logs of a store. confirmed returns the number of entries of a log that a
+// checkpoint can cover.
 func New(s *store.Store, cosigned Cosigned, confirmed func(ledger.Origin) uint64) *Logs {
 	return &Logs{store: s, cosigned: cosigned, confirmed: confirmed, names: map[ledger.Hash]ledger.Origin{}, nodes: map[ledger.Origin]*proof.Nodes{}}
 }
@@ -62,7 +63,7 @@ func (l *Logs) Find(name string) (ledger.Origin, error) {
 		return o, nil
 	}
 	logs := l.store.Logs()
-	if len(logs) != len(l.names) { // logs never go
+	if len(logs) != len(l.names) { // logs are never removed
 		for _, info := range logs {
 			l.names[Name(l.store.Genesis().Network(), info.Origin)] = info.Origin
 		}
@@ -74,7 +75,7 @@ func (l *Logs) Find(name string) (ledger.Origin, error) {
 	return o, nil
 }
 
-// nodesOf returns the nodes of a log's tree, as far as they are here.
+// nodesOf returns the cached Merkle tree nodes of a log.
 func (l *Logs) nodesOf(o ledger.Origin) *proof.Nodes {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -105,8 +106,8 @@ func (l *Logs) leaves(ctx context.Context, o ledger.Origin) proof.Leaves {
 	}
 }
 
-// Receipt returns a receipt of an entry, as [proof.Receipt] has it. The error may be
-// [store.ErrNotFound], or one that [Cosigned] has.
+// Receipt returns an entry's receipt, encoded as a [proof.Receipt]. The error may be
+// [store.ErrNotFound] or one from [Cosigned].
 func (l *Logs) Receipt(ctx context.Context, at store.Ref) ([]byte, error) {
 	e, err := l.store.Get(ctx, at)
 	if err != nil {
@@ -127,7 +128,7 @@ func (l *Logs) Receipt(ctx context.Context, at store.Ref) ([]byte, error) {
 	return r.Append(nil), nil
 }
 
-// ReceiptOf returns a receipt of the entry that an origin and a number name, as in the path of an address.
+// ReceiptOf is like Receipt but takes the origin and sequence number as text, as in a URL path.
 func (l *Logs) ReceiptOf(ctx context.Context, origin, seq string) ([]byte, error) {
 	ref, err := records.ParseReference(origin + "/" + seq)
 	if err != nil || ref.Place == nil {
@@ -136,7 +137,7 @@ func (l *Logs) ReceiptOf(ctx context.Context, origin, seq string) ([]byte, error
 	return l.Receipt(ctx, *ref.Place)
 }
 
-// Checkpoint returns a checkpoint of all that is confirmed of a log. Errors are those of [Logs.Receipt].
+// Checkpoint returns a checkpoint of the confirmed part of a log. Errors are as for [Logs.Receipt].
 func (l *Logs) Checkpoint(ctx context.Context, o ledger.Origin) ([]byte, error) {
 	size := l.confirmed(o)
 	if size == 0 {
@@ -149,8 +150,7 @@ func (l *Logs) Checkpoint(ctx context.Context, o ledger.Origin) ([]byte, error) 
 	return c.Note, nil
 }
 
-// Tile returns a tile, which never changes, by its path below "tile/". Without it the error is
-// [store.ErrNotFound].
+// Tile returns the tile at a path below "tile/", or [store.ErrNotFound]. Tiles are immutable.
 func (l *Logs) Tile(ctx context.Context, o ledger.Origin, path string) ([]byte, error) {
 	missing := fmt.Errorf("tile %.80q: %w", path, store.ErrNotFound)
 	t, ok := parseTile(path)
@@ -158,7 +158,7 @@ func (l *Logs) Tile(ctx context.Context, o ledger.Origin, path string) ([]byte, 
 	if !ok || !held {
 		return nil, missing
 	}
-	first, span := uint64(t.N)<<height, uint64(1) // hashes or leaves, and how many leaves each has
+	first, span := uint64(t.N)<<height, uint64(1) // index of the first hash, and leaves per hash
 	if t.L > 0 {
 		span <<= height * t.L
 	}
@@ -171,7 +171,7 @@ func (l *Logs) Tile(ctx context.Context, o ledger.Origin, path string) ([]byte, 
 	return l.nodesOf(o).Tile(t, l.leaves(ctx, o))
 }
 
-// Record returns the record of an entry, in its normal form, by the entry's number.
+// Record returns the record of the entry with the given sequence number, in normal form.
 func (l *Logs) Record(ctx context.Context, o ledger.Origin, seq string) ([]byte, error) {
 	n, err := strconv.ParseUint(seq, 10, 64)
 	if err != nil || strconv.FormatUint(n, 10) != seq {
@@ -189,7 +189,7 @@ func parseTile(path string) (t tlog.Tile, ok bool) {
 	level, number, _ := strings.Cut(path, "/")
 	switch level {
 	case "entries":
-		level = "data" // as package tlog calls it
+		level = "data" // package tlog's name for this level
 	case "data":
 		return t, false
 	}
