@@ -23,7 +23,7 @@ func newElectionVotersCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "voters BALLOT",
 		Short: "List the voters of a ballot, and who has not voted yet",
-		Long: `Lists the voters of a ballot with their names from the vault, in the order of their registration: how each of them
+		Long: `Lists the voters of a ballot with their names from the vault, sorted by name: how each of them
 votes, and whether they have voted. --not-voted lists only those who can still vote and have not, so that you can remind
 them. --desk lists the voters of one desk. All records that this node has are considered, confirmed or not.
 

@@ -3,6 +3,7 @@ package ballots
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -175,13 +176,15 @@ func (o *office) newRegistrations(ctx context.Context, s *ballotState, voters []
 	if err != nil {
 		return nil, err
 	}
+	if i := slices.IndexFunc(voters, func(in Registering) bool { return in.VoterID == "" || in.NewCard }); i >= 0 {
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "", "voter %d has no voter ID, or is to get a card, which is made one by one", i+1)
+	}
+	voters = slices.Clone(voters)
+	SortRegistrations(voters)
 	for i := range voters {
 		in := &voters[i]
 		r := &election.Registration{
 			Ballot: s.ID, BUUID: s.UUID, VoterID: in.VoterID, ElectronicID: uuid.NewString(), Weight: max(in.Weight, 1), Commit: in.Commit, Proxy: in.Proxy,
-		}
-		if r.VoterID == "" || in.NewCard {
-			return nil, problem.Refuse(problem.ClassUsage, "usage", "", "voter %d has no voter ID, or is to get a card, which is made one by one", i+1)
 		}
 		other := roll.voters[r.VoterID]
 		if in.Replaces != "" {

@@ -630,9 +630,6 @@ func (e *entering) register(ctx context.Context) error {
 		}
 		voters = append(voters, in)
 	}
-	slices.SortStableFunc(voters, func(a, b ballots.Registering) int { // whoever votes for others comes before them
-		return cmp.Compare(min(len(a.Proxy), 1), min(len(b.Proxy), 1))
-	})
 	last, err := e.enroll(ctx, voters)
 	e.out.Last = last
 	return err
@@ -640,6 +637,7 @@ func (e *entering) register(ctx context.Context) error {
 
 // enroll registers voters, a part of them after the other. It returns the last entry that was written; nil if there is none.
 func (e *entering) enroll(ctx context.Context, voters []ballots.Registering) (last *records.Place, err error) {
+	ballots.SortRegistrations(voters)
 	done := 0
 	for some := range slices.Chunk(voters, ballots.MaxEnrolled) {
 		enrolled, err := e.Elections.Enroll(ctx, ballots.Enrolling{Ballot: e.ballot.ID.String(), Voters: some}, func(w problem.Work) {

@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/vault"
 )
 
 // Moving says which voters are to vote in another way: by card, or at another desk.
@@ -108,6 +109,7 @@ func (m *moving) choose(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	sortByName(m.chosen, func(v NamedVoter) *vault.Person { return v.Person }) // for the letters
 	return wanted.check(m.asked.Ballot)
 }
 

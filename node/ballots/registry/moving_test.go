@@ -217,7 +217,7 @@ func TestProxyList(t *testing.T) {
 	}
 	voters, err := r.Voters(t.Context(), registry.OfVoters{Ballot: ballot}, nil)
 	nodetest.Must(t, err)
-	if last := voters[2]; last.Person.Name != "Ana" || last.Proxy != voters[1].VoterID || voters[1].Person.Name != "Cem" {
+	if ana, cem := voters[0], voters[2]; ana.Person.Name != "Ana" || ana.Proxy != cem.VoterID || ana.At.Seq < cem.At.Seq {
 		t.Errorf("%+v", voters)
 	}
 	sheets, err := os.ReadFile(got.Sheets[0])

@@ -132,16 +132,33 @@ type OfVoters struct {
 	Find     string // a name, telephone number, e-mail address or number, see [vault.Vault.Search]; empty for all
 }
 
-// Voters lists voters of a ballot, with their names if there is a vault, in the order in which they
-// were registered. Those who were taken off the roll are left out.
+// Voters lists the voters of a ballot: sorted by name if there is a vault, otherwise in the order
+// of registration. Voters who were taken off the roll are left out.
 func (r *Registry) Voters(ctx context.Context, of OfVoters, p problem.Progress) ([]NamedVoter, error) {
 	voters := []NamedVoter{}
 	err := r.EachVoter(ctx, of, p, func(v *NamedVoter) { voters = append(voters, *v) })
+	sortByName(voters, func(v NamedVoter) *vault.Person { return v.Person })
 	return voters, err
 }
 
-// EachVoter is [Registry.Voters] for who keeps few of them: it calls each with one after the other, in
-// the same memory.
+// sortByName sorts a list for officers to read. Items without a person come first.
+func sortByName[T any](list []T, person func(T) *vault.Person) {
+	folded := map[string]string{}
+	name := func(item T) string {
+		p := person(item)
+		if p == nil {
+			return ""
+		}
+		if _, ok := folded[p.Name]; !ok {
+			folded[p.Name] = vault.Fold(p.Name)
+		}
+		return folded[p.Name]
+	}
+	slices.SortStableFunc(list, func(a, b T) int { return strings.Compare(name(a), name(b)) })
+}
+
+// EachVoter calls each for every voter that [Registry.Voters] would list, in the order of
+// registration. It reuses the memory of the argument.
 func (r *Registry) EachVoter(ctx context.Context, of OfVoters, p problem.Progress, each func(*NamedVoter)) error {
 	entry := r.entryOf
 	if of.Voter == "" || of.Find != "" {

@@ -288,7 +288,7 @@ func TestReissue(t *testing.T) {
 		}
 	}
 	left, err := r.Voters(t.Context(), registry.OfVoters{Ballot: ballot, NotVoted: true}, nil)
-	if err != nil || len(left) != 2 || left[0].Person.Name != "Cem" || left[1].Person.Name != "Ana" || *left[1].Card != own {
+	if err != nil || len(left) != 2 || left[1].Person.Name != "Cem" || left[0].Person.Name != "Ana" || *left[0].Card != own {
 		t.Errorf("not voted: %+v, %v", left, err)
 	}
 	nodetest.Must(t, balanced(r, t, ballot))

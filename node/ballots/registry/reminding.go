@@ -72,6 +72,7 @@ func (r *Registry) Remind(ctx context.Context, ballot string, p problem.Progress
 		}
 		out.people = append(out.people, one)
 	})
+	sortByName(out.people, func(v cards.Voter) *vault.Person { return &v.Person })
 	out.Voters = len(out.people)
 	return out, err
 }

@@ -11,6 +11,7 @@
 //
 //	treasury.go   a book with the vault beside it
 //	statement.go  a bank's statement becomes transactions
+//	order.go      the order in which its lines are published
 //	proposing.go  as what each line is booked
 //	matching.go   what of it is in the book already, or moved between accounts of the party
 //	held.go       the balance in the file beside that of the book

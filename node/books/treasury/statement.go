@@ -171,6 +171,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	for i := range read.Lines {
 		s.take(&read.Lines[i])
 	}
+	s.sortActs()
 	if err := s.try(ctx, p); err != nil {
 		return nil, err
 	}
@@ -289,6 +290,7 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 			return errors.Join(err, s.forgetUnwritten(context.WithoutCancel(ctx), fresh))
 		}
 	}
+	slices.SortFunc(s.acts, func(a, b bankAct) int { return a.at - b.at }) // the answer to the last line wins
 	for i := range s.acts {
 		if learned := s.acts[i].learned; learned != nil {
 			s.learned = append(s.learned, *learned)

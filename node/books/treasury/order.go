@@ -1,0 +1,50 @@
+package treasury
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// sortActs puts the lines of each day into the order in which they are published. Banks list
+// direct debits and batch payments by name or member number, so their order would identify donors
+// and recipients. The new order depends only on what the book shows anyway.
+//
+// Money comes in before it goes out, so no balance is lower than in the bank's order. A line that
+// may depend on an earlier one of the same day keeps its place, and nothing moves across it.
+func (s *statement) sortActs() {
+	for from := 0; from < len(s.acts); from++ {
+		day, to := s.out.Lines[s.acts[from].at].Date, from
+		for ; to < len(s.acts); to++ {
+			if line := &s.out.Lines[s.acts[to].at]; line.Date != day || !line.movable() {
+				break
+			}
+		}
+		slices.SortFunc(s.acts[from:to], s.compareActs)
+		from = max(from, to-1)
+	}
+}
+
+func (s *statement) compareActs(a, b bankAct) int {
+	x, y := a.act.Post, b.act.Post
+	return cmp.Or(
+		cmp.Compare(s.out.Lines[b.at].Units, s.out.Lines[a.at].Units),
+		strings.Compare(x.Type, y.Type),
+		strings.Compare(x.Fund, y.Fund),
+		strings.Compare(x.Category, y.Category),
+		strings.Compare(x.Ref, y.Ref), // a keyed hash
+	)
+}
+
+// movable reports whether a line needs nothing from the same day but money that came in.
+func (l *ImportedLine) movable() bool {
+	switch l.Answer.What {
+	case AsGift, AsIncome, AsPayment, AsFee:
+		return true
+	case AsRefund:
+		return l.Units < 0
+	case AsOwed:
+		return l.Answer.Settles != ""
+	}
+	return false
+}
