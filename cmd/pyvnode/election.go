@@ -119,7 +119,7 @@ This takes a minute or two, and votes that reach the cosigners in time still cou
 election close".
 
 On a terminal the command asks first before the planned end, if at least half of the voters (or of their weight) have
-not voted, or if a minimum turnout is not reached.`)
+not voted, if a minimum turnout is not reached, or if the totals of a secret ballot could show how single people voted.`)
 	end := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if dry, _ := cmd.Flags().GetBool("dry-run"); !yes && !dry && !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stderr) {

@@ -21,8 +21,8 @@ func newElectionTrusteeCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trustee",
 		Short: "Be a trustee of a secret ballot",
-		Long: `The trustees of a secret ballot make its key together, and together open the count. Nobody can open a single vote, and
-nothing can be opened by fewer trustees than the ballot says.
+		Long: `The trustees of a secret ballot make its key together, and together open the count. Their nodes decrypt only the totals.
+Fewer trustees than the threshold can decrypt nothing, but that many could conspire to read every vote.
 
 The officer of each trustee accepts once, before cards are printed. The nodes do the rest by themselves, in any order.
 "pyvnode election status" shows whom they wait for.`,
@@ -56,24 +56,28 @@ help to open the count if its disk is lost.`,
 func newTrusteeCountCmd(a *app) *cobra.Command {
 	var w actionFlags
 	var at string
+	var registrarLost bool
 	cmd := &cobra.Command{
 		Use:   "count BALLOT",
 		Short: "Decide that the count of a ballot is opened",
 		Long: `Says that this trustee is ready to open the count. Once enough trustees are ready to open the same count, their nodes open it.
 
-A trustee's node decides that by itself when the close is confirmed and ten votes or more count. With fewer votes the totals can
-show how single people voted, and without a confirmed close another count may turn out to be the right one: then the officer of each
-trustee decides. A trustee never helps to open a second count of a ballot.
+A trustee's node decides that by itself when the close is confirmed. It waits for its officer if the totals could show how single
+people voted: fewer than ten votes count, fewer than ten of them have some weight, or voting ended more than a minute before the
+planned end while at least half of the voters had not voted. A trustee never helps to open a second count of a ballot.
 
-If the registrar will never close the ballot, officers agree on one entry, and each names it with --at.`,
+If the registrar will never close the ballot, officers agree on one entry, and each names it with --at. The announcement of the end,
+and the views of enough cosigners, must be in its past. If the end was never announced, add --registrar-lost. Once enough trustees
+have done so, nodes refuse further votes, and votes after that entry do not count.`,
 		Example: `  pyvnode election trustee count 4f1d22
   pyvnode election trustee count 4f1d22 --at 9c01…`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.act(cmd, &w, ballots.Act{Action: election.ActionCountSum, Ballot: args[0], At: at})
+			return a.act(cmd, &w, ballots.Act{Action: election.ActionCountSum, Ballot: args[0], At: at, RegistrarLost: registrarLost})
 		},
 	}
 	cmd.Flags().StringVar(&at, "at", "", "without a close: open the votes up to this entry, named by its place (ORIGIN/SEQ) or the beginning of its hash")
+	cmd.Flags().BoolVar(&registrarLost, "registrar-lost", false, "with --at: the registrar will never announce the end; this ends the voting")
 	w.addFlags(cmd.Flags())
 	return cmd
 }

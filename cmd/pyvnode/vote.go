@@ -66,8 +66,8 @@ one, --uncast takes the vote back, and --withdraw ends the registration for good
 not what I did. It changes no count.
 
 Sending the same vote again does not vote twice, but shows the state of the first vote. A vote is safe when it, its
-registration and the opening are confirmed. --wait safe waits for that; if the time is up first, the vote is still
-recorded, and the exit code is 8.
+registration and the opening are confirmed, and the count accepts it. --wait safe waits for that; if the time is up
+first, the vote is still recorded, and the exit code is 8.
 
 In a secret ballot the vote is encrypted here, and the program prints its tracker: with it you find your vote again, at
 every party. Nobody can see that you vote the same again, so that is a new vote; --status shows the state of the last
@@ -410,9 +410,13 @@ func (v *voting) showBallot(p *casting.Paper) error {
 	if d.Test {
 		rows = append(rows, [2]string{"test", "this ballot is a test"})
 	}
+	rows = append(rows, secrecyRow(d))
 	if d.Sealed != nil {
-		rows = append(rows, [2]string{"secret", fmt.Sprintf("your choices are encrypted here; any %d of these %d parties together can open the count: %s",
+		rows = append(rows, [2]string{"trustees", fmt.Sprintf("any %d of these %d parties together can open the count: %s",
 			d.Sealed.Threshold, len(d.Sealed.Trustees), p.Genesis.Parties.List(d.Sealed.Trustees))})
+	}
+	for _, risk := range p.Risks() {
+		rows = append(rows, [2]string{"warning", riskTexts[risk]})
 	}
 	if r := p.Registration; r != nil && d.Weights {
 		rows = append(rows, [2]string{"weight", strconv.FormatInt(r.Weight, 10)})
@@ -425,6 +429,19 @@ func (v *voting) showBallot(p *casting.Paper) error {
 		}
 	}
 	return terminal.Pairs(v.Stdout, rows...)
+}
+
+// secrecyRow says whether the vote is open or secret. Every step shows it.
+func secrecyRow(d *election.Definition) [2]string {
+	if d.Sealed != nil {
+		return [2]string{"secret", "your choices are encrypted here, and only the totals are published"}
+	}
+	return [2]string{"open", "everybody can see this vote, beside your voter ID"}
+}
+
+var riskTexts = map[casting.Risk]string{
+	casting.RiskWeights:   "votes count by weight: if few voters have the same weight as you, the totals can reveal your vote",
+	casting.RiskFewVoters: "fewer than ten people can vote, so the totals can reveal your vote",
 }
 
 // statementText says what a statement of the card says.
@@ -521,7 +538,7 @@ func (v *voting) chosen(ctx context.Context, d *election.Definition) (election.C
 // askQuestion asks until the answer fits the question.
 func (v *voting) askQuestion(ctx context.Context, d *election.Definition, i int) ([]string, error) {
 	q := &d.Questions[i]
-	if err := terminal.Pairs(v.Stdout, [2]string{fmt.Sprintf("%d of %d:", i+1, len(d.Questions)), q.Text}); err != nil {
+	if err := terminal.Pairs(v.Stdout, secrecyRow(d), [2]string{fmt.Sprintf("%d of %d:", i+1, len(d.Questions)), q.Text}); err != nil {
 		return nil, err
 	}
 	for n, o := range q.Options {

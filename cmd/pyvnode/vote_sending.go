@@ -21,6 +21,8 @@ import (
 // voteResult is what was signed and what became of it, as vote prints it.
 type voteResult struct {
 	Title     string             `json:"title"`
+	Secret    bool               `json:"secret"`          // otherwise everybody can see the vote
+	Risks     []casting.Risk     `json:"risks,omitempty"` // why the totals can reveal a secret vote
 	Statement election.Statement `json:"statement"`
 	Signed    string             `json:"signed,omitempty"` // the text that is signed; what is signed for a secret vote is none
 	Event     ledger.Hash        `json:"event"`
@@ -35,6 +37,7 @@ type voteResult struct {
 
 func newVoted(p *casting.Paper, s *saying, dryRun bool) *voteResult {
 	out := &voteResult{Title: p.Definition.Title, Statement: *s.Statement, Event: s.ID(), DryRun: dryRun}
+	out.Secret, out.Risks = p.Definition.Sealed != nil, p.Risks()
 	if s.Sealed == nil {
 		out.Signed = string(s.Bytes())
 	} else if !dryRun { // in which case another vote would be sent
@@ -45,7 +48,7 @@ func newVoted(p *casting.Paper, s *saying, dryRun bool) *voteResult {
 
 // print shows exactly what is signed, in words and as it is.
 func (o *voteResult) print(w io.Writer, p *casting.Paper, s *saying) error {
-	rows := [][2]string{{"action", string(s.Action)}}
+	rows := [][2]string{secrecyRow(p.Definition), {"action", string(s.Action)}}
 	choices := s.choices
 	if s.Sealed == nil {
 		choices = s.Choices
@@ -209,6 +212,8 @@ func (v *voting) sayWhenSafe(p *casting.Paper, r *casting.Receipt) {
 		v.Talk("Nobody cosigns in this network: only the word of the parties ensures that the vote is counted.")
 	case r.Level == casting.Safe:
 		v.Talk("It is safe, as the node says: no close that others accept can leave it out.")
+	case r.Level == casting.Confirmed:
+		v.Talk("It is confirmed, but not safe yet. To wait for that, run the command with --status --wait safe.")
 	default:
 		v.Talk("It is safe when it, its registration and the opening are confirmed by %d of %d cosigners. To wait for that, run the command with --status --wait safe.",
 			p.Genesis.Quorum, len(p.Genesis.Cosigners))

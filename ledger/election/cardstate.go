@@ -45,6 +45,33 @@ func (l *Live) Card(card CardKey) (CardState, error) {
 	return s, nil
 }
 
+// Verdict returns how the vote in an entry stands: that of a desk, or the statement of a card.
+// It reports false if the domain has no such vote. The error is that of [Live.Brief].
+func (l *Live) Verdict(id count.ID) (v count.Verdict, ok bool, err error) {
+	t, err := l.current()
+	if err != nil || !t.plain.Has(id) || !t.ev.known(id) {
+		return v, false, err
+	}
+	e := t.ev.event(id)
+	if !e.is(vote) || t.general(e) != undecided {
+		return v, false, nil
+	}
+	n := t.registrationOf(e)
+	if n < 0 {
+		return v, false, nil
+	}
+	if v.Event = e.hash; e.is(carrier) {
+		v.Event = e.statementID
+	}
+	events, _ := t.held(n)
+	i := slices.IndexFunc(events, func(h held) bool { return h.statementID == v.Event })
+	if i < 0 {
+		return v, false, nil
+	}
+	v.Class, v.Reason = fates[events[i].out].class, fates[events[i].out].reason
+	return v, true, nil
+}
+
 // over reports whether nothing counts that is said from now on: k cosigners have said what they had
 // seen, so less than k are left whose citations are in time. Where nobody cosigns the close decides.
 func (t *tally) over() bool {

@@ -77,10 +77,22 @@ type Definition struct {
 	Version int
 }
 
-// Replaces reports whether the ballot takes the place of another one, which its registrar defined before and never opened.
-// Who has a card of that one votes in this one, with the same key: it is registered here too.
+// Replaces reports whether the cards of an earlier ballot, which was never opened, are valid in
+// this one: it is an amendment by the same registrar, and keeps the votes as secret.
+// The earlier ballot must be the one from whose ID the card's key derives.
 func (d *Definition) Replaces(old *Definition) bool {
-	return d.Registrar == old.Registrar && slices.Contains(d.Amends, old.ID)
+	return d.Registrar == old.Registrar && slices.Contains(d.Amends, old.ID) && d.KeepsSecrecy(old)
+}
+
+// KeepsSecrecy reports whether votes in this ballot are at least as secret as in another one. If
+// that one is secret, so is this one, with no new trustee and no lower threshold.
+func (d *Definition) KeepsSecrecy(old *Definition) bool {
+	if old.Sealed == nil {
+		return true
+	}
+	isNew := func(trustee ledger.Origin) bool { return old.Trustee(trustee) == 0 }
+	return d.Sealed != nil && d.Sealed.Threshold >= old.Sealed.Threshold &&
+		!slices.ContainsFunc(d.Sealed.Trustees, isNew)
 }
 
 // Question is what voters are asked.

@@ -48,6 +48,12 @@ func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, prog
 	if err != nil {
 		return nil, err
 	}
+	if err := o.refuseWeakerSecrecy(ctx, def); err != nil {
+		return nil, err
+	}
+	if s.Sealed != nil && def.Sealed == nil {
+		p.warns("the ballot is no longer secret: everybody will see how each voter ID voted")
+	}
 	if err := o.refuseVoters(s, def, roll); err != nil {
 		return nil, err
 	}
@@ -133,6 +139,27 @@ func (o *office) inherited(ctx context.Context, s *ballotState, d *BallotDraft) 
 	return &out, nil
 }
 
+// refuseWeakerSecrecy refuses an amendment under which cards for a secret ballot would cast less
+// secret votes.
+func (o *office) refuseWeakerSecrecy(ctx context.Context, def *election.Definition) error {
+	weakened, err := o.b.Weakened(ctx, def)
+	if err != nil {
+		return err
+	}
+	for _, id := range weakened {
+		registrations, err := o.b.Registrations(ctx, id, "")
+		if err != nil {
+			return err
+		}
+		if len(registrations) > 0 { // in a secret ballot, every voter has a card
+			return problem.Refuse(problem.ClassFailure, "secrecy-weakened", "define a new ballot instead, with new cards",
+				"cards were registered for the secret ballot %s, so an amendment must keep it secret, with no new trustee and no lower threshold",
+				id.String()[:records.ShortBallot]).Try(problem.DefineBallot)
+		}
+	}
+	return nil
+}
+
 // refuseVoters refuses a ballot in which somebody on the roll could not vote.
 func (o *office) refuseVoters(s *ballotState, def *election.Definition, roll []*election.Registration) error {
 	cards, holds := map[election.CardKey]bool{}, map[string]int{}
@@ -172,7 +199,7 @@ func (o *office) doubtOlderNodes(p *planned, def *election.Definition, roll []*e
 }
 
 // rollOfFormer returns the registrations that hold in ballots of which another one takes the place: that of the newest ballot in which
-// a voter was registered. They are in the order in which the voters came, but those whose vote another one holds come last.
+// a voter was registered. They are in the order of [SortRegistrations].
 func (o *office) rollOfFormer(ctx context.Context, former []record.ContentID) (roll []*election.Registration, err error) {
 	at := map[string]int{} // by voter ID
 	for _, id := range former {
@@ -193,7 +220,7 @@ func (o *office) rollOfFormer(ctx context.Context, former []record.ContentID) (r
 		}
 	}
 	roll = slices.DeleteFunc(roll, func(r *election.Registration) bool { return r == nil })
-	slices.SortStableFunc(roll, func(a, b *election.Registration) int { return boolToInt(a.Proxy != "") - boolToInt(b.Proxy != "") })
+	slices.SortStableFunc(roll, func(a, b *election.Registration) int { return compareVoters(a.VoterID, a.Proxy, b.VoterID, b.Proxy) })
 	return roll, nil
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
-	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
@@ -67,11 +66,7 @@ func (o *office) awaitViews(ctx context.Context, ballot string, p problem.Progre
 
 // timeOf returns when an entry was written, as its node's clock said.
 func (o *office) timeOf(ctx context.Context, at election.Place) (time.Time, error) {
-	e, err := o.r.Store().Get(ctx, store.Ref{Origin: at.Origin, Seq: at.Seq})
-	if err != nil {
-		return time.Time{}, err
-	}
-	return ledger.EntryTime(&e.Header), nil
+	return o.b.TimeOf(ctx, at)
 }
 
 // awaitedWords says from whom something is awaited before the ballot is closed.

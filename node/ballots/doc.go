@@ -23,6 +23,9 @@
 //	rules.go               by which rules a new ballot is counted
 //	sealed.go              who keeps the votes of a secret ballot so, and how far they are
 //	trustees.go            what officers of trustees decide; package trustee does the rest
+//	exposure.go            warnings that the totals of a secret ballot can reveal votes
+//	outlook.go             whether the count can still refuse a vote
+//	order.go               the order in which registrations are published
 //	keyparts.go            saving, restoring and destroying a trustee's part of the key
 //	secrecy.go             what is said before its count is open; trackers, and the archive for programs of Belenios
 //	office.go, closing.go  what officers write, and how a ballot ends

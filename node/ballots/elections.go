@@ -133,6 +133,10 @@ type Act struct {
 	At       string       `json:"at,omitempty"`       // result and count-sum, of a ballot without a close
 	NoWait   bool         `json:"no_wait,omitempty"`  // close: do not wait for views
 
+	// RegistrarLost lets count-sum name an entry although the end was never announced. Once enough
+	// trustees do so, voting is over.
+	RegistrarLost bool `json:"registrar_lost,omitempty"`
+
 	// reschedule: a time as drafts have it, and its time zone unless it is that of the ballot; and whether this node ends the
 	// ballot by itself then. What is left out stays.
 	Closes    string `json:"closes,omitempty"`

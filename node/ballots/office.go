@@ -413,7 +413,9 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 	case election.ActionChallenge:
 		err = o.challenge(ctx, p, s, a)
 	case election.ActionClosing:
-		err = o.closing(p, s)
+		if err = o.closing(p, s); err == nil {
+			err = o.warnOfClosing(ctx, p, s)
+		}
 	case election.ActionClose:
 		err = o.close(ctx, p, s)
 	case election.ActionResult:
@@ -552,6 +554,9 @@ func (o *office) open(ctx context.Context, p *planned, s *ballotState) (err erro
 		return err
 	}
 	p.Warnings = append(p.Warnings, s.draft().reversalWarnings()...)
+	if err := o.refuseWeakerSecrecy(ctx, s.Definition); err != nil { // 0.1.0 wrote such amendments
+		return err
+	}
 	if err := o.refusePartOfRoll(ctx, s); err != nil {
 		return err
 	}
@@ -577,6 +582,9 @@ func (o *office) open(ctx context.Context, p *planned, s *ballotState) (err erro
 	p.changes("the roll is fixed: %s with the weight %d", problem.Plural(uint64(roll.Registered), "voter", "voters"), roll.Weight)
 	p.changes("votes count from then on; the registrar can take nothing away any more")
 	p.comesEarly("voting begins", s.Opens, s.Zone)
+	if err := o.warnOfOpening(ctx, p, s); err != nil {
+		return err
+	}
 	if !s.Late {
 		p.changes("nobody can be registered any more, but for lost cards")
 	}

@@ -134,7 +134,7 @@ func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 	o.addAwaited(b, s)
 	b.warn(r)
 	b.Warnings = append(b.Warnings, b.Definition.reversalWarnings()...)
-	return b, nil
+	return b, o.warnOfNamedSum(ctx, b, s)
 }
 
 // roles says what this node is in the ballot.

@@ -119,7 +119,7 @@ func (o *office) sealedStatus(ctx context.Context, s *ballotState, r *election.R
 		st.Election = key.Election.Hash()
 	}
 	if r != nil && r.Domain != (election.Place{}) {
-		c, err := trustee.CountOf(r, r.Close != nil && s.worth == Final)
+		c, err := trustee.CountOf(ctx, o.b, r, r.Close != nil && s.worth == Final)
 		if err != nil {
 			return nil, err
 		}

@@ -21,12 +21,7 @@ type MovedEnd struct {
 }
 
 // plan returns when the ballot is to end, as its registrar said last.
-func (s *ballotState) plan() election.Schedule {
-	if n := len(s.course.Moved); n > 0 {
-		return s.course.Moved[n-1].Schedule
-	}
-	return election.Schedule{Closes: s.Closes, Autoclose: s.Autoclose}
-}
+func (s *ballotState) plan() election.Schedule { return s.course.Plan }
 
 // draft returns the definition as a draft, with the planned end as it is now.
 func (s *ballotState) draft() *BallotDraft {

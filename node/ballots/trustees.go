@@ -110,10 +110,13 @@ func (o *office) decideCount(ctx context.Context, p *planned, s *ballotState, a 
 	if err != nil {
 		return err
 	}
+	if err := s.refuseWhileVoting(r, a.RegistrarLost); err != nil {
+		return err
+	}
 	if err := o.refuseEarlyResult(r); err != nil {
 		return err
 	}
-	c, err := trustee.CountOf(r, worth == Final)
+	c, err := trustee.CountOf(ctx, o.b, r, worth == Final)
 	if err != nil {
 		return err
 	}
@@ -138,12 +141,14 @@ func (o *office) decideCount(ctx context.Context, p *planned, s *ballotState, a 
 	if secret != nil {
 		p.written = func(ctx context.Context) error { return o.o.Secrets.Decide(ctx, s.ID, counted) }
 	}
-	p.payload = ceremony.NamedSum{Sum: c.Sum}.Payload(s.ID)
+	p.payload = livetally.SumPayload(s.ID, c.Sum, counted)
 	p.cites(s.own, decided)
 	p.changes("this node is ready to open the count of %s", problem.Plural(c.Votes, "vote", "votes"))
 	p.changes("once %d trustees are ready to open the same count, their nodes do so, for good; no second count of the ballot can ever be opened", s.Sealed.Threshold)
-	if c.Votes < trustee.LeastVotes {
-		p.warns("%s only: the totals can show how single people voted", problem.Plural(c.Votes, "vote", "votes"))
+	p.warnOfExposure(c.Exposure, c.Votes)
+	if r.Closing == nil {
+		p.warns("voting has not ended: once %d trustees name this count, the totals become public, nodes refuse all further votes, "+
+			"and votes after this entry do not count. Go on only if the registrar is lost for good", s.Sealed.Threshold)
 	}
 	switch {
 	case r.Close == nil:
@@ -152,6 +157,22 @@ func (o *office) decideCount(ctx context.Context, p *planned, s *ballotState, a 
 		p.warns("the close is not confirmed yet; if another one counts in the end, this is the wrong count, and nobody can open the right one")
 	}
 	p.next("see whom the count waits for", problem.ShowBallot)
+	return nil
+}
+
+// refuseWhileVoting refuses to decrypt a past in which voting had not ended. The only exception
+// is for a registrar that is lost before it has announced the end.
+func (s *ballotState) refuseWhileVoting(r *election.Result, registrarLost bool) error {
+	switch {
+	case r.Closing != nil || r.Opened == nil:
+		return nil
+	case s.word.Closing != nil || s.course.Closing != nil:
+		return problem.Refuse(problem.ClassFailure, "early-close", "name a later entry, the same as the other officers",
+			"the end of the ballot was announced, but not in the past of this entry")
+	case !registrarLost:
+		return problem.Refuse(problem.ClassFailure, "early-close", "wait for the close. If the registrar is lost for good, say so: that ends the voting",
+			"people can still vote: the end of the ballot was not announced").Try(problem.GiveOption, "registrar-lost")
+	}
 	return nil
 }
 
@@ -266,7 +287,7 @@ func ShareElsewhere(ctx context.Context, r *records.Reader, secrets *trustee.Sec
 	}
 	var c *trustee.Count
 	if result != nil {
-		if c, err = trustee.CountOf(result, s.worth == Final); err != nil {
+		if c, err = trustee.CountOf(ctx, o.b, result, s.worth == Final); err != nil {
 			return nil, err
 		}
 	}

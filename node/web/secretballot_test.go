@@ -173,6 +173,68 @@ console.log(JSON.stringify(out));
 	}
 }
 
+// TestAmendedSecrecy checks that the casting page's script follows only amendments that keep a
+// ballot secret, and that it agrees with [election.Definition.Replaces].
+func TestAmendedSecrecy(t *testing.T) {
+	t.Parallel()
+	genesis := ledgertest.Genesis(t, ledgertest.Doc("office", "oak", "maple", "pine"))
+	w := &secretWorld{t: t, genesis: genesis, network: ledgertest.NewNetwork(t, genesis)}
+	base, _, _ := w.define("Board")
+	define := func(amends *election.Definition, threshold int, parties ...string) (*election.Definition, []byte) {
+		d := *base
+		if d.Sealed = nil; threshold > 0 {
+			d.Sealed = &election.Sealed{Threshold: threshold}
+		}
+		for _, party := range parties {
+			d.Sealed.Trustees = append(d.Sealed.Trustees, ledgertest.Origin(party))
+		}
+		if amends != nil {
+			d.Amends = []record.ContentID{amends.ID}
+		}
+		payload, err := d.Payload()
+		if err != nil {
+			t.Fatal(err)
+		}
+		entry, id := w.put("office", election.KindBallot, payload)
+		d.ID = id
+		return &d, entry.Append(nil)
+	}
+	type task struct {
+		Named      record.ContentID `json:"named"`
+		Definition []byte           `json:"definition_entry"`
+		Former     []byte           `json:"former,omitempty"`
+		name, want string
+	}
+	var tasks []task
+	amend := func(name, want string, before, after int, parties ...string) {
+		old, former := define(nil, before, trustees[:min(before, 1)*len(trustees)]...)
+		d, entry := define(old, after, parties...)
+		if d.Replaces(old) != (want != "secrecy-weakened") {
+			t.Errorf("%s: Replaces is %v", name, d.Replaces(old))
+		}
+		tasks = append(tasks, task{old.ID, entry, former, name, want}, task{old.ID, entry, nil, name + ", amendment hidden", "election"})
+	}
+	amend("same trustees", "secret", 2, 2, trustees...)
+	amend("fewer trustees", "secret", 2, 2, "oak", "maple")
+	amend("higher threshold", "secret", 2, 3, trustees...)
+	amend("open becomes secret", "secret", 0, 2, trustees...)
+	amend("open stays open", "open", 0, 0)
+	amend("secret becomes open", "secrecy-weakened", 2, 0)
+	amend("new trustee", "secrecy-weakened", 2, 2, "office", "oak", "pine")
+	amend("lower threshold", "secrecy-weakened", 3, 2, trustees...)
+	var got []string
+	scripttest.Run(t, `
+import { readBallot } from './definition.js';
+const read = (said) => readBallot(said.named, said).then(({ sealed }) => (sealed ? 'secret' : 'open'), ({ fault }) => fault);
+console.log(JSON.stringify(await Promise.all(input.map(read))));
+`, tasks, &got)
+	for i, c := range tasks {
+		if got[i] != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got[i], c.want)
+		}
+	}
+}
+
 // TestOwnCard has a browser make cards: Go reads their codes, and finds the same key.
 func TestOwnCard(t *testing.T) {
 	t.Parallel()

@@ -21,11 +21,12 @@ type board struct {
 	defined []Ballot // all that are defined, strangers' too
 
 	ballots  map[record.ContentID]*ballot
-	amended  map[record.ContentID]*ballot // the newest that takes the place of another, by its ID
-	parts    map[record.ContentID]bool    // ballots in which this node has a part: registrar or desk
-	closings map[ledger.Hash]*closing     // the announced ends that are to be answered
-	unshut   map[*closing]bool            // those that this node has to shut for
-	unviewed map[*closing]bool            // those that this node has to view
+	amended  map[record.ContentID][]*ballot // the ballots that name an ID in amends, oldest first
+	carded   map[registrarOf]bool           // ballots for which a card was registered
+	parts    map[record.ContentID]bool      // ballots in which this node has a part: registrar or desk
+	closings map[ledger.Hash]*closing       // the announced ends that are to be answered
+	unshut   map[*closing]bool              // those that this node has to shut for
+	unviewed map[*closing]bool              // those that this node has to view
 	// carriers are the logs of strangers that carry statements of a ballot's cards, with the first
 	// entry of each that does.
 	carriers map[record.ContentID]map[ledger.Origin]count.ID
@@ -63,13 +64,13 @@ type closing struct {
 }
 
 func newBoard(rules *ledger.Rules, own ledger.Origin) *board {
-	b := &board{rules: rules, own: own, carriers: map[record.ContentID]map[ledger.Origin]count.ID{}}
+	b := &board{rules: rules, own: own, carded: map[registrarOf]bool{}, carriers: map[record.ContentID]map[ledger.Origin]count.ID{}}
 	b.clear()
 	return b
 }
 
 func (b *board) clear() {
-	b.ballots, b.amended = map[record.ContentID]*ballot{}, map[record.ContentID]*ballot{}
+	b.ballots, b.amended = map[record.ContentID]*ballot{}, map[record.ContentID][]*ballot{}
 	b.parts, b.closings = map[record.ContentID]bool{}, map[ledger.Hash]*closing{}
 	b.unshut, b.unviewed = map[*closing]bool{}, map[*closing]bool{}
 }
@@ -144,7 +145,7 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 		of := b.ballots[e.Content]
 		of.defined = append(of.defined, f.id)
 		for _, id := range of.Amends {
-			b.amended[id] = of
+			b.amended[id] = append(b.amended[id], of)
 		}
 		return true
 	case election.ActionShut, election.ActionView:
@@ -178,16 +179,37 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 	return false
 }
 
-// newest returns the ballot that takes the place of another one, directly or not; that one itself if none does. A ballot that was
-// opened keeps its place, whatever its registrar defines: people may have voted in it.
-func (b *board) newest(id record.ContentID) record.ContentID {
-	for { // which ends, because the record of each names those before it
-		of, by := b.ballots[id], b.amended[id]
-		if of == nil || by == nil || !by.Replaces(of.Definition) || of.opened() != nil {
-			return id
-		}
-		id = by.ID
+// registrarOf is a ballot and a log that claims to register voters for it.
+type registrarOf struct {
+	ballot record.ContentID
+	origin ledger.Origin
+}
+
+// registered notes a registration in a log.
+func (b *board) registered(r *election.Registration, in ledger.Origin) {
+	if r.Card != (election.CardKey{}) && b.rules.Names(in) {
+		b.carded[registrarOf{r.Ballot, in}] = true
 	}
+}
+
+// newest returns the ballot that takes the place of another one, or that one itself if none does.
+// A ballot that was opened keeps its place, because people may have voted in it. So does a secret
+// ballot with cards, if its amendment weakens the secrecy.
+func (b *board) newest(id record.ContentID) record.ContentID {
+	first := b.ballots[id]
+	if first == nil {
+		return id
+	}
+	newest, carded := first, b.carded[registrarOf{id, first.Registrar}]
+	for _, by := range b.amended[id] {
+		if newest.opened() != nil {
+			break
+		}
+		if by.Replaces(first.Definition) || !carded && by.Registrar == first.Registrar {
+			newest = by
+		}
+	}
+	return newest.ID
 }
 
 // mark takes in what the registrar said of the course of a ballot. A closing is to be answered if

@@ -3,10 +3,12 @@ package livetally
 import (
 	"context"
 	"slices"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
 )
 
 // Course is how far a ballot is, by what its desks said, and what desks and cosigners said of its
@@ -21,7 +23,8 @@ type Course struct {
 	// Closes are the first records of the registrar that say that they close the ballot after that.
 	// The count of the past of each says whether it does.
 	Closes    []election.Place
-	Moved     []MovedEnd // before the closing
+	Moved     []MovedEnd        // before the closing
+	Plan      election.Schedule // the planned end in force now, or at the closing
 	cosigners []ledger.Origin
 }
 
@@ -56,9 +59,11 @@ func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Cours
 			break // the first one after the opening is the one
 		}
 	}
+	c.Plan = election.Schedule{Closes: b.Closes, Autoclose: b.Autoclose}
 	for _, f := range b.moved {
 		if answered == nil || !e.graph.Precedes(answered.id, f.id) {
 			c.Moved = append(c.Moved, MovedEnd{*f.event.Schedule, f.at})
+			c.Plan = *f.event.Schedule
 		}
 	}
 	for _, desk := range b.Desks {
@@ -81,6 +86,15 @@ func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Cours
 		}
 	}
 	return c, nil
+}
+
+// TimeOf returns when an entry was written, by the clock of its node.
+func (e *Elections) TimeOf(ctx context.Context, at election.Place) (time.Time, error) {
+	stored, err := e.store.Get(ctx, store.Ref{Origin: at.Origin, Seq: at.Seq})
+	if err != nil {
+		return time.Time{}, err
+	}
+	return ledger.EntryTime(&stored.Header), nil
 }
 
 func (c *Course) desk(o ledger.Origin) DeskCourse {

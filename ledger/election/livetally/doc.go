@@ -23,6 +23,7 @@
 //	elections.go  following what a store holds
 //	results.go    asking about it
 //	course.go     how far a ballot is
+//	outlook.go    whether the count can still refuse a vote
 //	checked.go    which signatures of cards were checked, over restarts
 //	board.go      what there is to know of ballots without counting
 //	duty.go       what this node owes, and what is awaited from whom

@@ -414,6 +414,9 @@ func (e *Elections) join(a *arrived) {
 		if a.event.Kind == election.KindBallot {
 			e.board.add(e.graph, fact{id: id, at: a.place(), event: a.event, joined: e.noticed})
 		}
+		if r := a.event.Registration; r != nil {
+			e.board.registered(r, a.Header.Origin)
+		}
 	}
 	for _, c := range e.counts {
 		c.live.Add(id)

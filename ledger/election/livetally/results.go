@@ -210,6 +210,21 @@ func (e *Elections) Newest(ctx context.Context, ballot record.ContentID) (record
 	return e.board.newest(ballot), nil
 }
 
+// Weakened returns the secret ballots that a definition amends without keeping their secrecy.
+func (e *Elections) Weakened(ctx context.Context, def *election.Definition) (ids []record.ContentID, err error) {
+	if err := e.begun(ctx); err != nil {
+		return nil, err
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for _, id := range def.Amends {
+		if old := e.board.ballots[id]; old != nil && !def.KeepsSecrecy(old.Definition) {
+			ids = append(ids, id)
+		}
+	}
+	return ids, nil
+}
+
 // Key returns how far the key of a sealed ballot is, by all that is held.
 func (e *Elections) Key(ctx context.Context, ballot record.ContentID) (key *ceremony.KeyState, err error) {
 	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) (err error) {
@@ -371,6 +386,15 @@ func (e *Elections) Card(ctx context.Context, ballot record.ContentID, card elec
 	}
 	err = e.count(ctx, countKey{ballot: ballot}, nil, func(l *election.Live) (err error) {
 		s, err = l.Card(card)
+		return err
+	})
+	if err != nil || s.Spent || len(s.Carriers) == 0 {
+		return s, err
+	}
+	// Votes that nobody vouches for yet use up the limit as soon as somebody does.
+	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) error {
+		held, err := l.Card(card)
+		s.Spent = held.Spent
 		return err
 	})
 	return s, err

@@ -121,6 +121,7 @@ type Paper struct {
 	Genesis    *ledger.Genesis
 	Definition *election.Definition
 	Open       bool
+	Voters     int64         // on the roll at the opening; 0 before it
 	Defined    *ledger.Entry // which has the definition
 	Former     *ledger.Entry // which has that of the ballot that was asked for, if this one took its place; otherwise nil
 	Key        *Key          // what votes are encrypted to, in a secret ballot that is open; otherwise nil
@@ -156,7 +157,9 @@ func (c *Client) CardOf(ctx context.Context, network ledger.Hash, id record.Cont
 			continue
 		}
 		older := code.CardKey(network, other)
-		if q, err := c.Card(ctx, network, p.Definition.ID, election.CardKeyOf(older)); err != nil || q.Registration != nil {
+		// Start from the ballot that the key derives from: its secrecy is the one to keep.
+		q, err := c.Card(ctx, network, other, election.CardKeyOf(older))
+		if err != nil || q.Registration != nil && q.Definition.ID == p.Definition.ID {
 			return q, older, err
 		}
 	}
@@ -175,6 +178,9 @@ func (c *Client) paper(ctx context.Context, network ledger.Hash, id record.Conte
 			return nil, &LieError{err.Error()}
 		}
 		if first != nil {
+			if !p.Definition.KeepsSecrecy(first.Definition) {
+				return nil, &LieError{fmt.Sprintf("the card is for the secret ballot %v, and it offers ballot %v, whose votes are less secret", id, asked)}
+			}
 			if !p.Definition.Replaces(first.Definition) {
 				return nil, &LieError{fmt.Sprintf("it says that ballot %v took the place of %v, and its definition does not", asked, id)}
 			}
@@ -228,6 +234,9 @@ func readPaper(a *Answer, network ledger.Hash, id record.ContentID, card *electi
 		return nil, fmt.Errorf("the registrar %v is not named in the genesis document", registrar)
 	case b.registration != nil && (card == nil || b.registration.Card != *card):
 		return nil, fmt.Errorf("the registration names the card %v, which was not asked for", b.registration.Card)
+	}
+	if p.Open {
+		p.Voters = b.open.Registered
 	}
 	if p.Open && p.Definition.Sealed != nil {
 		if p.Key, err = readKey(a, b, checker); err != nil {

@@ -23,21 +23,28 @@ type counted struct {
 
 // Held implements [Counts].
 func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *election.CardKey) (*Held, error) {
-	if newest, err := c.elections.Newest(ctx, ballot); err != nil || newest != ballot {
-		return c.amended(ctx, ballot, newest, err)
-	}
-	var key election.CardKey
-	if card != nil {
-		key = *card
-	}
-	state, err := c.elections.Card(ctx, ballot, key)
+	def, err := c.elections.Definition(ctx, ballot)
 	if errors.As(err, new(*election.UnknownBallotError)) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	h := &Held{Ended: endedBy(&state), Spent: state.Spent}
+	if h, err := c.amended(ctx, def); h != nil || err != nil {
+		return h, err
+	}
+	var key election.CardKey
+	if card != nil {
+		key = *card
+	}
+	state, err := c.elections.Card(ctx, ballot, key)
+	if err != nil {
+		return nil, err
+	}
+	h := &Held{Spent: state.Spent}
+	if h.Ended, err = c.ended(ctx, def, key, &state); err != nil {
+		return nil, err
+	}
 	for _, one := range []struct {
 		to *(*ledger.Entry)
 		at *election.Place
@@ -73,9 +80,13 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 	return h, nil
 }
 
-// amended returns what is held of a ballot of which another one took the place.
-func (c *counted) amended(ctx context.Context, ballot, newest record.ContentID, err error) (*Held, error) {
-	if err != nil {
+// amended returns what is held of a ballot whose cards vote in an amendment; nil if they do not.
+func (c *counted) amended(ctx context.Context, def *election.Definition) (*Held, error) {
+	newest, err := c.elections.Newest(ctx, def.ID)
+	if err != nil || newest == def.ID {
+		return nil, err
+	}
+	if by, err := c.elections.Definition(ctx, newest); err != nil || !by.Replaces(def) {
 		return nil, err
 	}
 	all, err := c.elections.Ballots(ctx)
@@ -83,7 +94,7 @@ func (c *counted) amended(ctx context.Context, ballot, newest record.ContentID, 
 		return nil, err
 	}
 	for _, b := range all {
-		if b.ID == ballot && b.Standing == livetally.Official {
+		if b.ID == def.ID && b.Standing == livetally.Official {
 			e, err := c.entry(ctx, b.At)
 			return &Held{Definition: e, AmendedBy: &newest}, err
 		}
@@ -94,6 +105,11 @@ func (c *counted) amended(ctx context.Context, ballot, newest record.ContentID, 
 // ProofsHold implements [Counts]. The counts need not check them again.
 func (c *counted) ProofsHold(in *sealed.Election, s *election.Statement, card election.CardKey) bool {
 	return c.elections.ProofsHold(in, s, card)
+}
+
+// Outlook implements [Counts].
+func (c *counted) Outlook(ctx context.Context, ballot record.ContentID, at election.Place) (livetally.Outlook, error) {
+	return c.elections.Outlook(ctx, ballot, at)
 }
 
 func (c *counted) entry(ctx context.Context, at election.Place) (*ledger.Entry, error) {
@@ -119,15 +135,28 @@ func (c *counted) known(ctx context.Context, carrier election.Carrier) (k Known,
 	return k, nil
 }
 
-// endedBy says why no more votes of a card count.
-func endedBy(s *election.CardState) RefusalReason {
+// ended says why no more votes of a card count; empty if they may.
+func (c *counted) ended(ctx context.Context, def *election.Definition, card election.CardKey, s *election.CardState) (RefusalReason, error) {
 	switch {
 	case s.Closed:
-		return RefusedClosed
+		return RefusedClosed, nil
 	case s.Withdrawn:
-		return RefusedWithdrawn
+		return RefusedWithdrawn, nil
 	case s.Replaced:
-		return RefusedReplaced
+		return RefusedReplaced, nil
 	}
-	return ""
+	if sums, err := c.elections.NamedSums(ctx, def); err != nil || len(sums) > 0 {
+		return RefusedCounting, err
+	}
+	// Older clients follow any amendment, so the node checks for them.
+	weakened, err := c.elections.Weakened(ctx, def)
+	if err != nil {
+		return "", err
+	}
+	for _, id := range weakened {
+		if before, err := c.elections.Card(ctx, id, card); err != nil || before.Registration != nil {
+			return RefusedSecrecy, err
+		}
+	}
+	return "", nil
 }

@@ -17,8 +17,9 @@ import (
 // following makes a world whose server asks a count of the node's store.
 func following(t testing.TB, o worldOptions) (*world, *livetally.Elections) {
 	t.Helper()
-	doc := ledgertest.Doc("office", "node", "observer")
-	o.doc = &doc // nobody cosigns, so nothing waits for others
+	if o.doc == nil {
+		o.doc = new(ledgertest.Doc("office", "node", "observer")) // nobody cosigns, so nothing waits for others
+	}
 	w := newWorld(t, o)
 	e := livetally.New(w.store, livecount.New(w.store, ledgertest.Origin("node")), ledgertest.Origin("node"))
 	w.server.o.Counts = updating{e, Counted(e, w.store)}
@@ -36,6 +37,13 @@ func (u updating) Held(ctx context.Context, ballot record.ContentID, card *elect
 		return nil, err
 	}
 	return u.Counts.Held(ctx, ballot, card)
+}
+
+func (u updating) Outlook(ctx context.Context, ballot record.ContentID, at election.Place) (livetally.Outlook, error) {
+	if err := u.elections.Update(ctx); err != nil {
+		return livetally.Outlook{}, err
+	}
+	return u.Counts.Outlook(ctx, ballot, at)
 }
 
 // send votes and returns the error.

@@ -34,7 +34,9 @@ const (
 	RefusedTooMany       RefusalReason = "too-many"
 	RefusedBusy          RefusalReason = "busy"
 	RefusedCannot        RefusalReason = "cannot-store"
-	RefusedRules         RefusalReason = "old-program" // which cannot vote in such ballots
+	RefusedCounting      RefusalReason = "count-started"    // enough trustees have named the sum to decrypt
+	RefusedSecrecy       RefusalReason = "secrecy-weakened" // by an amendment of the card's ballot
+	RefusedRules         RefusalReason = "old-program"      // which cannot vote in such ballots
 )
 
 // Refusal is the reason why a node does not do what a voter asked for.
@@ -72,6 +74,8 @@ var refusals = map[RefusalReason]struct {
 	RefusedTooMany:       {problem.ClassDenied, "try again later, or at another node", ""},
 	RefusedBusy:          {problem.ClassUnreachable, "try again, or at another node", ""},
 	RefusedCannot:        {problem.ClassUnreachable, "try again later, or at another node", ""},
+	RefusedCounting:      {problem.ClassDenied, "nothing that is sent now counts; ask the election office why voting ended", ""},
+	RefusedSecrecy:       {problem.ClassDenied, "do not vote with this card; ask the election office for a new ballot and a new card", ""},
 	RefusedRules:         {problem.ClassUsage, "", ""},
 }
 

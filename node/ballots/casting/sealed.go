@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/sealed/ceremony"
+	"pyvnode/node/ballots/trustee"
 )
 
 // Key is what votes of a secret ballot are encrypted to, with what proves that it is the trustees' key: neither
@@ -89,6 +90,29 @@ func (p *Paper) seal(s *election.Statement, card ed25519.PrivateKey, choices ele
 		return nil, refuse(RefusedBadChoice, "%v", err)
 	}
 	return opening, nil
+}
+
+// Risk is a reason why the totals of a secret ballot can reveal a vote. Voters are warned of it.
+type Risk string
+
+// The risks.
+const (
+	RiskWeights   Risk = "weights"    // votes count by weight
+	RiskFewVoters Risk = "few-voters" // the roll has fewer than [trustee.LeastVotes] voters
+)
+
+// Risks returns what to warn the voter of. An open ballot has no secret to risk.
+func (p *Paper) Risks() (risks []Risk) {
+	if p.Definition.Sealed == nil {
+		return nil
+	}
+	if p.Definition.Weights {
+		risks = append(risks, RiskWeights)
+	}
+	if p.Open && p.Voters < trustee.LeastVotes {
+		risks = append(risks, RiskFewVoters)
+	}
+	return risks
 }
 
 // Tracker returns by what a voter finds a secret vote again; empty if a statement is none.

@@ -44,6 +44,8 @@ type Counts interface {
 	Held(ctx context.Context, ballot record.ContentID, card *election.CardKey) (*Held, error)
 	// ProofsHold checks the proofs of a sealed vote, which takes milliseconds.
 	ProofsHold(in *sealed.Election, s *election.Statement, card election.CardKey) bool
+	// Outlook says whether the count can still refuse the statement that an entry carries.
+	Outlook(ctx context.Context, ballot record.ContentID, at election.Place) (livetally.Outlook, error)
 }
 
 // Held is what a node holds of a ballot and of a card in it. All entries are of the registrar's log.
@@ -54,8 +56,7 @@ type Held struct {
 	Key          *Key          // of a secret ballot that is open; otherwise nil
 	// AmendedBy is the ballot that took the place of this one, of which only the definition is looked up then; nil if none did.
 	AmendedBy *record.ContentID
-	// Ended says why no more votes of the card can count: [RefusedClosed], [RefusedWithdrawn] or
-	// [RefusedReplaced]; empty if they may.
+	// Ended says why no more votes of the card can count; empty if they may.
 	Ended RefusalReason
 	// Spent is whether the card's vote was replaced as often as the ballot allows.
 	Spent bool
@@ -240,6 +241,7 @@ type stored struct {
 	Stored
 	at     records.Place
 	ballot *ballot
+	action election.Action
 }
 
 // storeStatement stores a statement, unless it is held already or cannot count.
@@ -249,7 +251,7 @@ func (s *Server) storeStatement(ctx context.Context, q *Request, h *Held) (*stor
 		return nil, refused
 	}
 	id := q.Statement.ID()
-	out := &stored{ballot: b}
+	out := &stored{ballot: b, action: q.Statement.Action}
 	if i := slices.IndexFunc(h.Statements, func(k Known) bool { return k.Place != nil && k.Statement.ID() == id }); i >= 0 {
 		out.at = *h.Statements[i].Place
 	} else if out.at, out.New, refused = s.storing.store(ctx, q.Statement, b, h); refused != nil {
@@ -289,7 +291,8 @@ func (s *Server) check(q *Request, h *Held) (*ballot, *Refusal) {
 	return b, nil
 }
 
-// addStandings adds how far a stored statement is vouched for.
+// addStandings adds how far a stored statement is vouched for. Cosigners confirm entries whether
+// or not they count, so the count is asked too before a statement is called safe.
 func (s *Server) addStandings(ctx context.Context, st *stored) *Refusal {
 	standings, err := s.o.Vouching.Standings(ctx, append(st.ballot.places(), st.at))
 	if err != nil {
@@ -299,7 +302,15 @@ func (s *Server) addStandings(ctx context.Context, st *stored) *Refusal {
 	for _, one := range standings {
 		st.Safe = st.Safe && one.State == records.Confirmed
 	}
-	return nil
+	if st.action == election.ActionChallenge || st.New && !st.Safe {
+		return nil
+	}
+	outlook, err := s.o.Counts.Outlook(ctx, st.ballot.definition.ID, election.Place(st.at))
+	if err != nil {
+		return st.cannotDescribe(err)
+	}
+	st.Safe = st.Safe && outlook.Accepted()
+	return st.ballot.refuseUncounted(outlook)
 }
 
 // wait waits until a statement is vouched for as far as is wanted, or for [waitTime].

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/node/ballots"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -18,6 +20,8 @@ var ended = map[RefusalReason]string{
 	RefusedClosed:    "the ballot is closed",
 	RefusedWithdrawn: "the registration was withdrawn",
 	RefusedReplaced:  "the voter has another card now, or votes at a desk",
+	RefusedCounting:  "voting has ended, because the trustees have started the count",
+	RefusedSecrecy:   "the card is for a secret ballot, and an amendment has made the votes less secret",
 }
 
 // refuseUseless refuses a new statement that would count for nothing: its record would only fill the
@@ -48,6 +52,27 @@ func (b *ballot) refuseUseless(st *election.Statement, h *Held) *Refusal {
 		}
 	}
 	return nil
+}
+
+// refuseUncounted says why a stored statement does not count. It returns nil if it does, or still can.
+func (b *ballot) refuseUncounted(o livetally.Outlook) *Refusal {
+	const prefix = "it is recorded, but does not count: "
+	switch {
+	case o.LeftOut:
+		return refuse(RefusedCounting, prefix+"the trustees have started the count without it")
+	case o.Refused == "":
+		return nil
+	case o.Refused == election.ReasonOverwriteLimit:
+		return refuse(RefusedLimit, prefix+"the card has voted before, and in this ballot %s", ballots.Replaceable(b.definition.Overwrite))
+	}
+	reason := map[count.Reason]RefusalReason{
+		election.ReasonEquivocation: RefusedNumber,
+		election.ReasonWithdrawn:    RefusedWithdrawn,
+		election.ReasonBadProof:     RefusedProof,
+		election.ReasonBadChoice:    RefusedBadChoice,
+		election.ReasonBeforeOpen:   RefusedBeforeOpen,
+	}[o.Refused]
+	return refuse(cmp.Or(reason, RefusedClosed), prefix+"%s", election.Explain(election.Refused, o.Refused))
 }
 
 // statementQueue puts statements into the node's log, one at a time.

@@ -86,7 +86,7 @@ type Known struct {
 type Stored struct {
 	Entry    []byte           `json:"entry"` // that carries it, in its encoding
 	Standing records.Standing `json:"standing"`
-	Safe     bool             `json:"safe"` // the entry, the registration and what opened the ballot are confirmed
+	Safe     bool             `json:"safe"` // see [Safe]
 	New      bool             `json:"new"`  // it was stored by this request
 }
 
@@ -102,7 +102,8 @@ func (s *Stored) Level() Level {
 type Level string
 
 // The levels, from the least on: those of an entry, and one more. A vote is safe when it, its
-// registration and what opened the ballot are confirmed: then no close can leave it out.
+// registration and what opened the ballot are confirmed, and the count accepts it: then no close can
+// leave it out.
 const (
 	Recorded  = Level(records.Recorded)
 	Backed    = Level(records.Backed)

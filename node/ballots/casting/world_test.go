@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/electiontest"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
@@ -280,6 +281,10 @@ type naiveCounts struct {
 func (c *naiveCounts) ProofsHold(in *sealed.Election, s *election.Statement, card election.CardKey) bool {
 	c.set(func() { c.proven++ })
 	return in.CheckVote(sealed.Point(card), s.Sealed) == nil
+}
+
+func (c *naiveCounts) Outlook(context.Context, record.ContentID, election.Place) (livetally.Outlook, error) {
+	return livetally.Outlook{}, nil
 }
 
 func (c *naiveCounts) set(change func()) {

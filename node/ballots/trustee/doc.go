@@ -17,7 +17,8 @@
 //
 // # Files
 //
-//	secrets.go  what a trustee keeps of each ballot
-//	next.go     what it says next
-//	run.go      saying it
+//	secrets.go   what a trustee keeps of each ballot
+//	next.go      what it says next
+//	exposure.go  when the totals could reveal votes, so that its officer decides
+//	run.go       saying it
 package trustee

@@ -1,20 +1,18 @@
 package trustee
 
 import (
+	"context"
 	"crypto/rand"
 	"errors"
 	"slices"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/sealed/ceremony"
 )
-
-// LeastVotes is how many votes a sum has that a node opens without asking its officer. Fewer say too much of
-// single people.
-const LeastVotes = 10
 
 // Seen is how far the trustees of a ballot are, as far as a node has seen.
 type Seen struct {
@@ -28,13 +26,14 @@ type Count struct {
 	Sum       ledger.Hash
 	Votes     int
 	Confirmed bool // the close whose sum it is
+	Exposure  Exposure
 	Opening   *ceremony.CountState
 
 	sum *sealed.Sum
 }
 
 // CountOf returns the count of a result; nil before a sealed ballot was opened, or if it is none.
-func CountOf(r *election.Result, confirmed bool) (*Count, error) {
+func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, confirmed bool) (*Count, error) {
 	if r.Sealed == nil || r.Sealed.Opening == nil {
 		return nil, nil
 	}
@@ -42,11 +41,26 @@ func CountOf(r *election.Result, confirmed bool) (*Count, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Count{sum.Hash(), sum.Votes, confirmed, r.Sealed.Opening, sum}, nil
+	course, err := e.Course(ctx, r.Definition.ID)
+	if err != nil {
+		return nil, err
+	}
+	t := Turnout{Weighted: r.Definition.Weights, Roll: len(r.Sealed.Voters), PlannedEnd: course.Plan.Closes}
+	for _, v := range r.Sealed.Voters {
+		if v.Vote != nil {
+			t.Weights = append(t.Weights, v.Weight)
+		}
+	}
+	if r.Closing != nil {
+		if t.Closing, err = e.TimeOf(ctx, *r.Closing); err != nil {
+			return nil, err
+		}
+	}
+	return &Count{sum.Hash(), sum.Votes, confirmed, t.Exposure(), r.Sealed.Opening, sum}, nil
 }
 
 // ByNodes reports whether trustees' nodes name the sum by themselves. Otherwise their officers decide.
-func (c *Count) ByNodes() bool { return c.Confirmed && c.Votes >= LeastVotes }
+func (c *Count) ByNodes() bool { return c.Confirmed && !c.Exposure.Any() }
 
 // Step is what a trustee says next. Of a sum it names which one.
 type Step struct {
@@ -55,7 +69,7 @@ type Step struct {
 }
 
 // Next returns what a trustee says next by itself. What its officer has to decide is not among it: whether it
-// is a trustee at all, and whether a sum of few votes is opened, or one without a confirmed close.
+// is a trustee at all, and whether a sum with an [Exposure] is opened, or one without a confirmed close.
 func Next(seen *Seen, secret *Secret) Step {
 	key, own := seen.Key, said{seen.Said.Records, secret.Trustee}
 	switch key.Stage {

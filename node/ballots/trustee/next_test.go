@@ -19,7 +19,7 @@ func TestNext(t *testing.T) {
 		return &ceremony.KeyState{Stage: stage, Waits: waits, OfferIDs: offers, DealIDs: deals}
 	}
 	count := func(sum ledger.Hash, votes int, confirmed bool, stage ceremony.CountStage, named ledger.Hash, waits ...int) Count {
-		return Count{Sum: sum, Votes: votes, Confirmed: confirmed, Opening: &ceremony.CountState{Stage: stage, Sum: named, Waits: waits}}
+		return Count{Sum: sum, Votes: votes, Confirmed: confirmed, Exposure: Exposure{FewVotes: votes < LeastVotes}, Opening: &ceremony.CountState{Stage: stage, Sum: named, Waits: waits}}
 	}
 	share := func(trustee int, sum ledger.Hash) ceremony.Record {
 		return ceremony.Record{Trustee: trustee, Says: ceremony.Share{Sum: sum, Share: sealed.Share{Trustee: 2}}}

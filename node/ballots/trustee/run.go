@@ -193,7 +193,7 @@ func Look(ctx context.Context, e *livetally.Elections, secret *Secret) (*Seen, e
 		if r.Close == nil && (secret.Counted == nil || at != *secret.Counted) {
 			continue
 		}
-		c, err := CountOf(r, r.Close != nil && e.Certainty(*r.Close) == livetally.Final)
+		c, err := CountOf(ctx, e, r, r.Close != nil && e.Certainty(*r.Close) == livetally.Final)
 		if err != nil {
 			return nil, err
 		}

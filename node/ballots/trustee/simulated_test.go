@@ -494,6 +494,7 @@ func TestOneSumOnly(t *testing.T) {
 		anna, bert, cora := w.parties[0], w.parties[1], w.parties[2]
 		anna.refused(ballots.Act{Action: election.ActionCountSum}, "not-closed")
 		first := w.newest(bert)
+		anna.refused(ballots.Act{Action: election.ActionCountSum, At: first}, "early-close")
 		keep := func(says ceremony.Statement) ceremony.Statement {
 			if _, ok := says.(ceremony.Share); ok {
 				return nil // it is lost on its way
@@ -502,16 +503,19 @@ func TestOneSumOnly(t *testing.T) {
 		}
 		anna.lies = keep
 		for _, p := range []*party{anna, bert} {
-			if done := p.act(ballots.Act{Action: election.ActionCountSum, At: first}); len(done.Warnings) < 2 {
+			if done := p.act(ballots.Act{Action: election.ActionCountSum, At: first, RegistrarLost: true}); len(done.Warnings) < 3 {
 				t.Errorf("two votes without a close: %q", done.Warnings)
 			}
 		}
 		w.pass(time.Minute)
+		if s := cora.status(); !warns(s.Warnings, "nodes refuse further votes") {
+			t.Errorf("nothing says that voting has ended: %q", s.Warnings)
+		}
 		w.cast(2)
 		second := w.newest(cora)
-		cora.act(ballots.Act{Action: election.ActionCountSum, At: second})
-		bert.refused(ballots.Act{Action: election.ActionCountSum, At: second}, "other-sum")
-		anna.refused(ballots.Act{Action: election.ActionCountSum, At: second}, "other-sum")
+		cora.act(ballots.Act{Action: election.ActionCountSum, At: second, RegistrarLost: true})
+		bert.refused(ballots.Act{Action: election.ActionCountSum, At: second, RegistrarLost: true}, "other-sum")
+		anna.refused(ballots.Act{Action: election.ActionCountSum, At: second, RegistrarLost: true}, "other-sum")
 		payload, err := ballots.ShareElsewhere(t.Context(), records.NewReader(anna.node.Store, &anna.own), trustee.In(anna.dir), w.ballot, nil)
 		w.must(err)
 		d, err := livecount.Draft(t.Context(), w.g, election.KindBallot, payload, nil)

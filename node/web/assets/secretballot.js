@@ -1,37 +1,17 @@
 // Checks what a node says of a secret ballot before anything is encrypted. Neither the node's word nor the
 // registrar's is enough: with a key of their own they could read the vote. Package casting does the same in Go.
+import { plain, readBallot } from './definition.js';
 import { readEntry } from './entry.js';
 import { must, originOf, unbase64 } from './form.js';
-import { Dict } from './pack.js';
-import { contentID } from './record.js';
 import { readElection } from './sealed.js';
 
 const ballotKind = 'ballot';
-
-// plain returns a value of a record without its types.
-function plain(value) {
-  if (value instanceof Dict) return Object.fromEntries(value.pairs.map(([key, of]) => [key, plain(of)]));
-  if (Array.isArray(value)) return value.map(plain);
-  return typeof value === 'bigint' ? Number(value) : value;
-}
-
-// readDefinition returns the ID of the ballot that an entry defines, and the entry.
-async function readDefinition(raw) {
-  const { header, dict } = await readEntry(unbase64(raw));
-  return { id: contentID(dict), origin: header.origin, said: plain(dict.get('PayLoad')) };
-}
 
 // readSecretBallot returns the title, the questions and the trustees of a ballot, as the record says that the
 // ID on the card names, or that took the place of that one: its registrar says so, who is the same. If the ballot is open, it has the election to which votes are encrypted too: every
 // trustee has signed that it is the one of this network, ballot and questions.
 export async function readSecretBallot(network, named, { definition_entry: defined, former, election: document, ready }) {
-  const { id: ballot, origin, said: { title, questions, sealed, amends = [], registrar } } = await readDefinition(defined);
-  if (former) {
-    const before = await readDefinition(former);
-    must(before.id === named && amends.includes(named) && before.said.registrar === registrar && origin === originOf(registrar));
-  } else {
-    must(ballot === named);
-  }
+  const { id: ballot, title, questions, sealed } = await readBallot(named, { definition_entry: defined, former });
   const definition = { title, questions, sealed };
   if (!document) return { definition };
   const election = readElection(document);

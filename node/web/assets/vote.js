@@ -37,7 +37,8 @@ const chosen = (all = []) => element('span', {}, all.flatMap(({ question, labels
 const answer = (mood, ...content) => element('div', { class: `answer ${mood}` }, ...content);
 
 // sentence sums it up in one sentence.
-function sentence({ events, safe }) {
+function sentence({ events, safe, left_out: leftOut }) {
+  if (leftOut) return answer('bad', element('b', {}, say('left-out')));
   const counts = events.find((event) => ['counted', 'uncast', 'withdrawn'].includes(event.class));
   if (!counts) return answer('warn', element('b', {}, say('none')));
   if (counts.class !== 'counted') return answer('none', element('b', {}, say(counts.class)));

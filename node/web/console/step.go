@@ -59,6 +59,7 @@ var stepTexts = map[election.Action]string{
 // readAct returns the action that a request names.
 func (c *console) readAct(x *web.Exchange) (ballots.Act, error) {
 	a := ballots.Act{Action: election.Action(x.PathValue("action")), Ballot: x.PathValue("ballot"), Voter: x.FormValue("voter"), At: strings.TrimSpace(x.FormValue("at"))}
+	a.RegistrarLost = x.FormValue("registrar-lost") != ""
 	if a.Action == election.ActionReschedule {
 		itself := x.FormValue("autoclose") != ""
 		a.Closes, a.Zone, a.Autoclose = x.FormValue("closes"), x.FormValue("zone"), &itself
@@ -90,6 +91,9 @@ func (c *console) confirmStep(x *web.Exchange) error {
 	}
 	if a.At != "" {
 		q.Fields = append(q.Fields, field{"at", a.At})
+	}
+	if a.RegistrarLost {
+		q.Fields = append(q.Fields, field{"registrar-lost", "yes"})
 	}
 	if a.Voter != "" {
 		q.Fields = append(q.Fields, field{"voter", plan.Reg})

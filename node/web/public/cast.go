@@ -109,23 +109,26 @@ type ballotPaper struct {
 	Amended    bool                 `json:"amended,omitempty"` // it is not the one that was asked for
 	Definition *ballots.BallotDraft `json:"definition"`
 	Open       bool                 `json:"open"`
-	// Of a secret ballot: the entry that defines it; and once it is open, the document that votes are encrypted
-	// to, and the entries in which its trustees confirm that, in the definition's order.
-	DefinitionEntry []byte   `json:"definition_entry,omitempty"`
-	Former          []byte   `json:"former,omitempty"` // likewise, of the ballot that was asked for, if this one took its place
-	Election        string   `json:"election,omitempty"`
-	Ready           [][]byte `json:"ready,omitempty"`
-	Trustees        []string `json:"trustees,omitempty"` // what they are called
+	// The entry that defines the ballot, and that of the ballot that was asked for, if this one took
+	// its place. From them the browser learns whether the vote is secret.
+	DefinitionEntry []byte         `json:"definition_entry,omitempty"`
+	Former          []byte         `json:"former,omitempty"`
+	Risks           []casting.Risk `json:"risks,omitempty"`
+	// Of a secret ballot that is open: the document that votes are encrypted to, and the entries in
+	// which its trustees confirm that, in the definition's order.
+	Election string   `json:"election,omitempty"`
+	Ready    [][]byte `json:"ready,omitempty"`
+	Trustees []string `json:"trustees,omitempty"` // what they are called
 }
 
 func paperOf(p *casting.Paper) ballotPaper {
 	out := ballotPaper{Ballot: p.Definition.ID, Amended: p.Former != nil, Definition: ballots.DraftOf(p.Definition), Open: p.Open}
 	escapeBallotTexts(out.Definition)
+	out.DefinitionEntry, out.Risks = p.Defined.Append(nil), p.Risks()
+	if p.Former != nil {
+		out.Former = p.Former.Append(nil)
+	}
 	if p.Definition.Sealed != nil {
-		out.DefinitionEntry = p.Defined.Append(nil)
-		if p.Former != nil {
-			out.Former = p.Former.Append(nil)
-		}
 		for _, t := range p.Definition.Sealed.Trustees {
 			out.Trustees = append(out.Trustees, visible.Text(p.Genesis.Parties.Of(t)))
 		}

@@ -59,7 +59,7 @@ func TestSecretPaper(t *testing.T) {
 		}
 	}
 	d.Sealed, p.Key = nil, nil
-	if open := paperOf(p); open.DefinitionEntry != nil || open.Ready != nil || open.Election != "" {
+	if open := paperOf(p); open.DefinitionEntry == nil || open.Ready != nil || open.Election != "" {
 		t.Errorf("an open ballot: %+v", open)
 	}
 }

@@ -6,6 +6,8 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
+	"pyvnode/node/ballots"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
 	"pyvnode/node/web/published"
@@ -33,7 +35,8 @@ func (s *server) showMyVote(x *web.Exchange) error {
 // standingStory is what happened to a voter, and how far others have confirmed it.
 type standingStory struct {
 	published.StoryOf
-	Safe bool `json:"safe,omitempty"` // the vote, the registration and the opening are confirmed
+	Safe    bool `json:"safe,omitempty"`     // the vote, the registration and the opening are confirmed, and the count accepts it
+	LeftOut bool `json:"left_out,omitempty"` // trustees decrypt a sum without the vote
 }
 
 // sendVoterBucket answers with a bucket of voters, one of whom is the wanted one: see [published.Published].
@@ -57,16 +60,24 @@ func (s *server) sendVoterBucket(x *web.Exchange) error {
 // storiesWithStandings adds how far others have confirmed the votes.
 func (s *server) storiesWithStandings(x *web.Exchange, p *published.Published, found []published.StoryOf) ([]standingStory, error) {
 	all := make([]standingStory, len(found))
+	outlookOf := s.outlooks(x, p.Status)
 	var places []records.Place
 	var set []func(*records.Standing)
 	for i := range found {
 		s := &all[i]
 		s.StoryOf = found[i]
 		counts := s.Counts()
-		if counts == nil || p.Status.Quorum == 0 || p.Status.Opened == nil {
+		if counts == nil || p.Status.Opened == nil {
 			continue
 		}
-		s.Safe = true
+		outlook, err := outlookOf(counts.At)
+		if err != nil {
+			return nil, err
+		}
+		if s.LeftOut = outlook.LeftOut; p.Status.Quorum == 0 {
+			continue
+		}
+		s.Safe = outlook.Accepted()
 		for n := range s.Events {
 			if e := &s.Events[n]; e == counts || e.Action == election.ActionRegister && e.Class == election.Administrative {
 				places = append(places, e.At)
@@ -84,4 +95,15 @@ func (s *server) storiesWithStandings(x *web.Exchange, p *published.Published, f
 		set[i](&standings[i])
 	}
 	return all, err
+}
+
+// outlooks returns a function that says whether the count can still refuse a vote that it accepts now.
+func (s *server) outlooks(x *web.Exchange, b *ballots.BallotStatus) func(records.Place) (livetally.Outlook, error) {
+	reader, ok := s.node.Elections().(ballots.OutlookReader)
+	return func(vote records.Place) (livetally.Outlook, error) {
+		if counted := b.Phase == election.PhaseClosed && !b.Sealed.Hides(); counted || !ok {
+			return livetally.Outlook{Pending: !counted}, nil
+		}
+		return reader.Outlook(x.Context(), b.ID, vote)
+	}
 }

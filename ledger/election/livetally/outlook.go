@@ -1,0 +1,221 @@
+package livetally
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/count"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/sealed/ceremony"
+	"pyvnode/ledger/store"
+)
+
+// Outlook says whether the count can still refuse a vote. A vote is safe only if it is confirmed
+// and its outlook is [Outlook.Accepted].
+type Outlook struct {
+	Refused count.Reason // why the count refuses the vote; empty if it does not
+	LeftOut bool         // trustees decrypt a sum without the vote
+	Pending bool         // it is too early to tell
+}
+
+// Accepted reports whether nothing that this node holds can keep the vote from counting.
+func (o Outlook) Accepted() bool { return o == Outlook{} }
+
+// Outlook judges the vote in an entry: that of a desk, or the statement of a card.
+func (e *Elections) Outlook(ctx context.Context, ballot record.ContentID, at election.Place) (Outlook, error) {
+	def, err := e.Definition(ctx, ballot)
+	if err != nil {
+		return Outlook{}, err
+	}
+	if err := e.follow(ctx); err != nil { // the caller may have seen the entry confirmed just now
+		return Outlook{}, err
+	}
+	// All that is held is taken at its word: an earlier vote that is backed later can displace this one.
+	var verdict count.Verdict
+	var known bool
+	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) (err error) {
+		if id, ok := e.graph.Find(at.Origin, at.Seq, at.Hash); ok {
+			verdict, known, err = l.Verdict(id)
+		}
+		return err
+	})
+	if err != nil || !known {
+		return Outlook{Pending: true}, err
+	}
+	course, err := e.Course(ctx, ballot)
+	if err != nil {
+		return Outlook{}, err
+	}
+	closes, err := e.validCloses(ctx, ballot, course)
+	if err != nil {
+		return Outlook{}, err
+	}
+	if len(closes) > 0 {
+		verdict = verdictIn(closes[0], verdict.Event)
+	}
+	if refuses(verdict) {
+		return Outlook{Refused: verdict.Reason}, nil
+	}
+	sums, err := e.NamedSums(ctx, def)
+	if err != nil {
+		return Outlook{}, err
+	}
+	for _, sum := range sums {
+		r, err := e.resultOfSum(ctx, def, sum, closes)
+		if err != nil || r == nil {
+			return Outlook{Pending: true}, err
+		}
+		if refuses(verdictIn(r, verdict.Event)) {
+			return Outlook{LeftOut: true}, nil
+		}
+	}
+	if course.Closing == nil || len(closes) > 0 || len(sums) > 0 {
+		return Outlook{}, nil
+	}
+	// Cosigners still confirm entries after their views, when it is too late. Only a vote that
+	// counted at the closing is certain to be in the close.
+	r, err := e.CountAt(ctx, ballot, *course.Closing, nil)
+	if err != nil {
+		return Outlook{}, err
+	}
+	return Outlook{Pending: refuses(verdictIn(r, verdict.Event))}, nil
+}
+
+// verdictIn returns the verdict of a vote in a result. A vote outside its past came too late.
+func verdictIn(r *election.Result, event ledger.Hash) count.Verdict {
+	if v, _, ok := r.Verdicts.Find(event); ok {
+		return v
+	}
+	return count.Verdict{Event: event, Class: election.Refused, Reason: election.ReasonNotInTime}
+}
+
+// refuses reports whether a verdict denies the voter's wish. Taking back no vote has the effect
+// that was asked for.
+func refuses(v count.Verdict) bool {
+	return v.Class == election.Refused && v.Reason != election.ReasonUnchanged
+}
+
+// validCloses returns the results of the ballot's valid closes.
+func (e *Elections) validCloses(ctx context.Context, ballot record.ContentID, course *Course) (all []*election.Result, err error) {
+	for _, at := range course.Closes {
+		r, err := e.CountAt(ctx, ballot, at, nil)
+		if err != nil {
+			return nil, err
+		}
+		if r.Close != nil {
+			all = append(all, r)
+		}
+	}
+	return all, nil
+}
+
+// NamedSum is an encrypted tally that a threshold of trustees have agreed to decrypt.
+type NamedSum struct {
+	Sum     ledger.Hash
+	records []store.Ref // the first of each trustee that names it
+}
+
+// NamedSums returns the sums that a threshold of trustees have named. Once there is one, its
+// totals can be public at any moment and no later vote can count. A trustee that changes its mind
+// does not undo that.
+func (e *Elections) NamedSums(ctx context.Context, def *election.Definition) ([]NamedSum, error) {
+	if def.Sealed == nil {
+		return nil, nil
+	}
+	said, err := e.Said(ctx, def.ID)
+	if err != nil {
+		return nil, err
+	}
+	var sums []NamedSum
+	for _, r := range said.Records {
+		named, ok := r.Says.(ceremony.NamedSum)
+		if !ok || r.Trustee == 0 {
+			continue
+		}
+		i := slices.IndexFunc(sums, func(s NamedSum) bool { return s.Sum == named.Sum })
+		if i < 0 {
+			i, sums = len(sums), append(sums, NamedSum{Sum: named.Sum})
+		}
+		trustee := def.Sealed.Trustees[r.Trustee-1]
+		if !slices.ContainsFunc(sums[i].records, func(ref store.Ref) bool { return ref.Origin == trustee }) {
+			sums[i].records = append(sums[i].records, store.Ref{Origin: trustee, Seq: r.Seq})
+		}
+	}
+	return slices.DeleteFunc(sums, func(s NamedSum) bool { return len(s.records) < def.Sealed.Threshold }), nil
+}
+
+// The fields of a count-sum record that name the entry whose past was summed, if it is no close.
+// They are a hint that no count reads.
+const (
+	fieldAtOrigin = "at_origin"
+	fieldAtSeq    = "at_seq"
+)
+
+// SumPayload returns the record in which a trustee names a sum. Without a close, at is the entry
+// whose past was summed: from it, every node can tell which votes are in the sum.
+func SumPayload(ballot record.ContentID, sum ledger.Hash, at *election.Place) *record.Dict {
+	payload := ceremony.NamedSum{Sum: sum}.Payload(ballot)
+	if at != nil {
+		payload.Set(record.Text(fieldAtOrigin), record.Text(at.Origin.String()))
+		payload.Set(record.Text(fieldAtSeq), record.NewInt(int64(at.Seq)))
+	}
+	return payload
+}
+
+// resultOfSum returns the result whose votes add up to a sum; nil if none is known.
+func (e *Elections) resultOfSum(ctx context.Context, def *election.Definition, sum NamedSum, closes []*election.Result) (*election.Result, error) {
+	matches := func(r *election.Result) bool {
+		if r == nil || r.Sealed == nil {
+			return false
+		}
+		own, err := r.Sealed.Sum()
+		return err == nil && own.Hash() == sum.Sum
+	}
+	if i := slices.IndexFunc(closes, matches); i >= 0 {
+		return closes[i], nil
+	}
+	for _, ref := range sum.records {
+		if r, err := e.countHinted(ctx, def.ID, ref); err != nil || matches(r) {
+			return r, err
+		}
+	}
+	if r, err := e.Result(ctx, def.ID, nil); err != nil || matches(r) { // 0.1.0 wrote no hint
+		return r, err
+	}
+	return nil, nil
+}
+
+// countHinted counts the past that a count-sum record names; nil if it names none that is held.
+func (e *Elections) countHinted(ctx context.Context, ballot record.ContentID, ref store.Ref) (*election.Result, error) {
+	named, err := e.store.Get(ctx, ref)
+	if err != nil {
+		return nil, ignoreMissing(err)
+	}
+	r, err := record.Parse(named.Record)
+	if err != nil {
+		return nil, err
+	}
+	f := count.Fields{Dict: r.Payload()}
+	at := store.Ref{Origin: f.Origin(fieldAtOrigin), Seq: uint64(f.Number(fieldAtSeq, 0, ledger.MaxSeq, nil))}
+	if f.Why != "" {
+		return nil, nil
+	}
+	summed, err := e.store.Get(ctx, at)
+	if err != nil {
+		return nil, ignoreMissing(err)
+	}
+	result, err := e.CountAt(ctx, ballot, election.Place{Origin: at.Origin, Seq: at.Seq, Hash: summed.Hash}, nil)
+	return result, ignoreMissing(err)
+}
+
+// ignoreMissing drops the errors that a wrong hint causes.
+func ignoreMissing(err error) error {
+	if errors.Is(err, store.ErrNotFound) || errors.As(err, new(*NotFoundError)) ||
+		errors.As(err, new(*election.UnknownBallotError)) {
+		return nil
+	}
+	return err
+}

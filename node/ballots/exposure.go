@@ -1,0 +1,88 @@
+package ballots
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"time"
+
+	"pyvnode/ledger/election"
+	"pyvnode/node/ballots/trustee"
+	"pyvnode/node/problem"
+)
+
+// warnOfOpening warns of rare weights on the roll of a secret ballot.
+func (o *office) warnOfOpening(ctx context.Context, p *planned, s *ballotState) error {
+	if s.Sealed == nil || !s.Weights {
+		return nil
+	}
+	weights, err := o.weights(ctx, s, isActive)
+	if rare := trustee.RareWeights(weights); len(rare) > 0 {
+		p.warns("fewer than %d voters have %s. Weights are public, so the totals can show how these people voted",
+			trustee.LeastVotes, weightList(rare))
+	}
+	return err
+}
+
+// warnOfClosing warns if ending a secret ballot now could reveal votes.
+func (o *office) warnOfClosing(ctx context.Context, p *planned, s *ballotState) error {
+	if s.Sealed == nil {
+		return nil
+	}
+	weights, err := o.weights(ctx, s, func(r *election.RegState) bool { return r.Decides && r.Stands == election.ActionCast })
+	if err != nil {
+		return err
+	}
+	exposure := trustee.Turnout{
+		Weighted: s.Weights, Weights: weights, Roll: int(rollOf(s.word).Registered.Number),
+		Closing: time.Now(), PlannedEnd: s.course.Plan.Closes,
+	}.Exposure()
+	if exposure.Any() {
+		p.warnOfExposure(exposure, len(weights))
+		p.warns("the count will not open by itself: it waits for the officers of %d trustees", s.Sealed.Threshold)
+	}
+	return nil
+}
+
+// warnOfExposure says how the totals of some votes could reveal single ones.
+func (p *planned) warnOfExposure(e trustee.Exposure, votes int) {
+	if e.FewVotes {
+		p.warns("%s only: the totals can show how single people voted", problem.Plural(votes, "vote", "votes"))
+	}
+	if len(e.RareWeights) > 0 {
+		p.warns("fewer than %d of the votes have %s. Weights are public, so the totals can show how these people voted",
+			trustee.LeastVotes, weightList(e.RareWeights))
+	}
+	if e.EarlyClose {
+		p.warns("voting ends before the planned time, and at least half of the voters have not voted: " +
+			"if somebody cast most of the votes with kept cards, the totals show them how the others voted")
+	}
+}
+
+// weights returns the weights of the registrations that match.
+func (o *office) weights(ctx context.Context, s *ballotState, match func(*election.RegState) bool) (weights []int64, err error) {
+	registrations, err := o.b.Registrations(ctx, s.ID, "")
+	for i := range registrations {
+		if r := &registrations[i]; match(r) {
+			weights = append(weights, r.Weight)
+		}
+	}
+	return weights, err
+}
+
+// weightList names some weights in a sentence.
+func weightList(weights []int64) string {
+	const most = 20
+	var texts []string
+	for _, w := range weights[:min(len(weights), most)] {
+		texts = append(texts, strconv.FormatInt(w, 10))
+	}
+	if len(weights) == 1 {
+		return "the weight " + texts[0]
+	}
+	list := "each of the weights " + strings.Join(texts, ", ")
+	if more := len(weights) - most; more > 0 {
+		list += " and " + strconv.Itoa(more) + " more"
+	}
+	return list
+}
