@@ -34,7 +34,7 @@ export function parseCode(text) {
   });
   if (code.length !== codeLength) throw new CardError('length');
   const canonical = code.join('');
-  if (checkOf(canonical.slice(0, -1)) !== code.at(-1)) throw new CardError('check');
+  if (checkOf(canonical.slice(0, -1)) !== code[code.length - 1]) throw new CardError('check');
   return canonical;
 }
 

@@ -76,7 +76,7 @@ async function enter(text) {
     }
   }
   find('[name=card]').value = '';
-  given = text.split('#').at(-1);
+  given = text.split('#').pop();
   show('choose');
 }
 

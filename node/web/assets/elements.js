@@ -14,9 +14,20 @@ export function element(name, attributes = {}, ...content) {
 // seen returns a text of others with all there is in it: what would not show, or would show elsewhere, is
 // there as JSON escapes it. So is a pile of marks.
 export function seen(text) {
-  const odd = /([^\p{L}\p{M}\p{N}\p{P}\p{S} ]|[\u2800\p{Default_Ignorable_Code_Point}]|(?<=\p{M}{6})\p{M}|(?<=^| )\p{M})/u;
+  const hidden = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]|[\u2800\p{Default_Ignorable_Code_Point}]/u;
   const escaped = (c) => JSON.stringify(c).slice(1, -1).replace(/[^ -~]/g, (half) => `\\u${half.charCodeAt(0).toString(16).padStart(4, '0')}`);
-  return element('bdi', {}, text.split(odd).map((part, i) => (i % 2 === 0 ? part : element('span', { class: 'odd' }, escaped(part)))));
+  const shown = element('bdi');
+  let [run, before, marks] = ['', ' ', 0];
+  for (const c of text) {
+    marks = /\p{M}/u.test(c) ? marks + 1 : 0;
+    if (hidden.test(c) || marks > 6 || (marks > 0 && before === ' ')) {
+      shown.append(run, element('span', { class: 'odd' }, escaped(c)));
+      run = '';
+    } else run += c;
+    before = c;
+  }
+  shown.append(run);
+  return shown;
 }
 
 // grouped shows a text that people compare by eye, in groups of four characters.
@@ -31,8 +42,13 @@ function language() {
   return `${navigator.languages.find((wish) => wish.split('-')[0] === lang) ?? lang}-u-nu-latn-ca-gregory`;
 }
 
+const dateFields = {
+  long: { year: 'numeric', month: 'long', day: 'numeric' },
+  full: { weekday: 'long', year: 'numeric', month: 'long', day: 'numeric' },
+};
+
 // day shows a date, which is the same everywhere.
-export const day = (date, dateStyle = 'full') => element('time', { datetime: date }, new Intl.DateTimeFormat(language(), { dateStyle, timeZone: 'UTC' }).format(new Date(date)));
+export const day = (date, style = 'full') => element('time', { datetime: date }, new Intl.DateTimeFormat(language(), { ...dateFields[style], timeZone: 'UTC' }).format(new Date(date)));
 
 // amount writes an amount of a book, such as 1234.50, with all its decimals.
 export function amount(text) {
@@ -42,7 +58,7 @@ export function amount(text) {
 
 // when shows a time where the reader is, with the zone.
 export function when(time) {
-  const format = new Intl.DateTimeFormat(language(), { dateStyle: 'full', timeStyle: 'short' });
+  const format = new Intl.DateTimeFormat(language(), { ...dateFields.full, hour: 'numeric', minute: '2-digit' });
   const zone = new Intl.DateTimeFormat('en', { timeZoneName: 'short' }).formatToParts(new Date(time)).find(({ type }) => type === 'timeZoneName').value;
   return element('time', { datetime: time }, `${format.format(new Date(time))} (${zone})`);
 }

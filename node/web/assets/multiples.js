@@ -25,7 +25,7 @@ export function tableOf({ X, Y, Z, T }) {
   const rows = [];
   for (let first = { x: X, y: Y, z: Z, t: T }, left = order; left > 0n; left >>= width) {
     const multiples = [neutral];
-    for (const step = prepared(first); multiples.length <= last + 1n; ) multiples.push(add(multiples.at(-1), step));
+    for (const step = prepared(first); multiples.length <= last + 1n; ) multiples.push(add(multiples[multiples.length - 1], step));
     first = multiples.pop();
     rows.push(multiples.map(prepared));
   }
@@ -49,9 +49,9 @@ export function sumOf(...products) {
 // last to the first. All of them take one inversion, which costs as much as a hundred products.
 export function written(points) {
   const before = [1n]; // products of the z of all points before one
-  for (const { z } of points) before.push((before.at(-1) * z) % p);
+  for (const { z } of points) before.push((before[before.length - 1] * z) % p);
   let inverse = 1n; // of the product of all, which is its power of p - 2
-  for (const bit of (p - 2n).toString(2)) inverse = (inverse * inverse * (bit === '1' ? before.at(-1) : 1n)) % p;
+  for (const bit of (p - 2n).toString(2)) inverse = (inverse * inverse * (bit === '1' ? before[before.length - 1] : 1n)) % p;
   const texts = [];
   for (let i = points.length - 1; i >= 0; i--) {
     const { x, y, z } = points[i];

@@ -1,6 +1,6 @@
 /* Ed25519, SHA-2 and HKDF of @noble/ed25519 3.2.0 and @noble/hashes 2.5.0, as they are published, in one
    file without comments. To make it again, install both from npm and run esbuild 0.28.2 with
-   --bundle --format=esm --target=es2022 --charset=utf8 --legal-comments=none on:
+   --bundle --format=esm --target=es2021 --charset=utf8 --legal-comments=none on:
 
      export { Point, getPublicKey, hashes, sign, verify } from "@noble/ed25519";
      export { hkdf } from "@noble/hashes/hkdf.js";
@@ -27,6 +27,10 @@
    LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
    OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN
    THE SOFTWARE. */
+
+var __defProp = Object.defineProperty;
+var __defNormalProp = (obj, key, value) => key in obj ? __defProp(obj, key, { enumerable: true, configurable: true, writable: true, value }) : obj[key] = value;
+var __publicField = (obj, key, value) => __defNormalProp(obj, typeof key !== "symbol" ? key + "" : key, value);
 
 // node_modules/@noble/ed25519/index.js
 var freeze = Object.freeze;
@@ -143,16 +147,14 @@ var apoint = (p) => {
   throw new TypeError("Point expected");
 };
 var B256 = 2n ** 256n;
-var Point = class _Point {
-  static BASE;
-  static ZERO;
-  X;
-  Y;
-  Z;
-  T;
+var _Point = class _Point {
   // Constructor only bounds-checks and freezes XYZT coordinates; it does not prove the point is
   // on-curve or that T matches X*Y/Z.
   constructor(X, Y, Z, T) {
+    __publicField(this, "X");
+    __publicField(this, "Y");
+    __publicField(this, "Z");
+    __publicField(this, "T");
     const max = B256;
     this.X = arange(X, 0n, max);
     this.Y = arange(Y, 0n, max);
@@ -337,6 +339,9 @@ var Point = class _Point {
     return this.multiply(N / 2n, false).double().add(this).is0();
   }
 };
+__publicField(_Point, "BASE");
+__publicField(_Point, "ZERO");
+var Point = _Point;
 var G = new Point(Gx, Gy, 1n, mod(Gx * Gy));
 var I = new Point(0n, 1n, 1n, 0n);
 Point.BASE = G;
@@ -641,14 +646,14 @@ var oidNist = (suffix) => ({
 
 // node_modules/@noble/hashes/hmac.js
 var _HMAC = class {
-  oHash;
-  iHash;
-  blockLen;
-  outputLen;
-  canXOF = false;
-  finished = false;
-  destroyed = false;
   constructor(hash, key) {
+    __publicField(this, "oHash");
+    __publicField(this, "iHash");
+    __publicField(this, "blockLen");
+    __publicField(this, "outputLen");
+    __publicField(this, "canXOF", false);
+    __publicField(this, "finished", false);
+    __publicField(this, "destroyed", false);
     ahash(hash);
     abytes2(key, void 0, "key");
     this.iHash = hash.create();
@@ -810,19 +815,19 @@ function setU64FromNum(view, byteOffset, n, isLE) {
 
 // node_modules/@noble/hashes/_md.js
 var HashMD = class {
-  blockLen;
-  outputLen;
-  canXOF = false;
-  padOffset;
-  isLE;
-  // For partial updates less than block size
-  buffer;
-  view;
-  finished = false;
-  length = 0;
-  pos = 0;
-  destroyed = false;
   constructor(blockLen, outputLen, padOffset, isLE) {
+    __publicField(this, "blockLen");
+    __publicField(this, "outputLen");
+    __publicField(this, "canXOF", false);
+    __publicField(this, "padOffset");
+    __publicField(this, "isLE");
+    // For partial updates less than block size
+    __publicField(this, "buffer");
+    __publicField(this, "view");
+    __publicField(this, "finished", false);
+    __publicField(this, "length", 0);
+    __publicField(this, "pos", 0);
+    __publicField(this, "destroyed", false);
     anumber(blockLen, "blockLen");
     anumber(outputLen, "outputLen");
     anumber(padOffset, "padOffset");
@@ -1083,10 +1088,10 @@ function sha256Wrap(stateful, IV) {
   return _wrapShortHash(stateful, 119, (input, len) => sha256HashOneShot(input, len, IV, outputLen));
 }
 var SHA2_32B = class extends HashMD {
-  // Chaining value in one Int32Array(8), updated in place by the shared sha256Compress().
-  S;
   constructor(outputLen, IV) {
     super(64, outputLen, 8, false);
+    // Chaining value in one Int32Array(8), updated in place by the shared sha256Compress().
+    __publicField(this, "S");
     const S = new Int32Array(8);
     S.set(IV);
     this.S = S;
@@ -1276,12 +1281,12 @@ function sha512Wrap(stateful, IV) {
   return _wrapShortHash(stateful, 239, (input, len) => sha512HashOneShot(input, len, IV, outputLen));
 }
 var SHA2_64B = class extends HashMD {
-  // Chaining value as sixteen high/low u32 halves: Ah, Al, Bh, Bl, ..., Hh, Hl. The shared
-  // compressor updates it in place, so `process()` copies no state in or out. Int32Array matches
-  // the compressor's other callers (one element type at every call site).
-  S;
   constructor(outputLen, IV) {
     super(128, outputLen, 16, false);
+    // Chaining value as sixteen high/low u32 halves: Ah, Al, Bh, Bl, ..., Hh, Hl. The shared
+    // compressor updates it in place, so `process()` copies no state in or out. Int32Array matches
+    // the compressor's other callers (one element type at every call site).
+    __publicField(this, "S");
     this.S = new Int32Array(IV);
   }
   get() {

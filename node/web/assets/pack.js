@@ -40,7 +40,7 @@ function item(value) {
 function sixDecimals(float) {
   const view = new DataView(new ArrayBuffer(8));
   view.setFloat64(0, float);
-  const bits = view.getBigUint64(0);
+  const bits = (BigInt(view.getUint32(0)) << 32n) | BigInt(view.getUint32(4));
   const [exponent, fraction] = [(bits >> 52n) & 0x7ffn, bits & 0xfffffffffffffn];
   const [mantissa, shift] = exponent === 0n ? [fraction, 1074n] : [fraction | (1n << 52n), 1075n - exponent];
   let millionths = mantissa * 1_000_000n;

@@ -22,7 +22,7 @@ async function scan(field, button) {
     if (code) {
       stream.getTracks().forEach((track) => track.stop());
       field.value = code.rawValue;
-      return field.form.requestSubmit();
+      return field.form.querySelector('button:not([type=button])').click();
     }
     await new Promise(requestAnimationFrame);
   }

@@ -123,7 +123,7 @@ export function encryptWith(election, seed, chosen, random) {
     scalars.push(r.map(String));
     const choices = ciphertexts(election, plain[i], r);
     const proofs = prove(election, statements(election, credential, question, choices, plain[i], r), draw);
-    return { choices, individual_proofs: proofs.slice(0, -2), overall_proof: proofs.at(-2), blank_proof: proofs.at(-1) };
+    return { choices, individual_proofs: proofs.slice(0, -2), overall_proof: proofs[proofs.length - 2], blank_proof: proofs[proofs.length - 1] };
   });
   const w = draw();
   const challenge = signatureChallenge(ballotHash(election, credential, answers), sumOf([generator, w]));

@@ -16,7 +16,8 @@ const bounds = {
 // the other document is none. The values are for people.
 export class Wrong extends Error {
   constructor(reason, cause) {
-    super(reason, { cause });
+    super(reason);
+    this.cause = cause;
     this.reason = reason;
     this.values = cause.values ?? {};
   }
