@@ -88,15 +88,15 @@ export const keyOf = (origin) => origin.slice(-64);
 // isSignedHeader reports whether the origin of a header signed it.
 export const isSignedHeader = (header, signature) => isSigned(header.origin, joined(utf8('pyvnode/entry/1\n'), header.raw), signature);
 
-// isSigned asks the browser, and the library if the browser does not know such keys.
+// isSigned checks a signature by ZIP 215, as nodes do. The browser's own check is faster, but it may
+// be missing, and it rejects some valid signatures, so the library has the last word on a rejection.
 export async function isSigned(origin, message, signature) {
   const raw = unhex(keyOf(origin));
-  let key;
   try {
-    key = await crypto.subtle.importKey('raw', raw, 'Ed25519', false, ['verify']);
+    const key = await crypto.subtle.importKey('raw', raw, 'Ed25519', false, ['verify']);
+    if (await crypto.subtle.verify('Ed25519', key, signature, message)) return true;
   } catch {
-    return verify(signature, message, raw, { zip215: false });
+    // An old browser, or plain HTTP.
   }
-  return crypto.subtle.verify('Ed25519', key, signature, message);
+  return verify(signature, message, raw, { zip215: true });
 }
-
