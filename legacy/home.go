@@ -59,7 +59,7 @@ func openHomes(dir string, limits Limits) (*homes, error) {
 	if err := durable.MkdirAll(dir); err != nil {
 		return nil, err
 	}
-	left, err := filepath.Glob(filepath.Join(dir, "*", partDir))
+	left, err := durable.Glob(dir, "*/"+partDir)
 	if err != nil {
 		return nil, err
 	}

@@ -74,7 +74,7 @@ func (o *BackupOptions) secretParts() []backup.Part {
 func (o *BackupOptions) earlierVaults() []string {
 	all := []string{}
 	for _, name := range []string{vault.Sealed, vault.Mark} {
-		found, _ := filepath.Glob(filepath.Join(o.Data, EarlierDir, "*", vault.Dir, name)) // the pattern is right
+		found, _ := durable.Glob(filepath.Join(o.Data, EarlierDir), "*/"+vault.Dir+"/"+name) // the pattern is valid
 		for _, file := range found {
 			inside, _ := filepath.Rel(filepath.Join(o.Data, EarlierDir), file)
 			all = append(all, inside)

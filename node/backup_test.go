@@ -104,3 +104,14 @@ func TestBackup(t *testing.T) {
 	must(t, n.Close())
 	openNode(t, to) // whoever wrote alone has said that nothing newer exists
 }
+
+func TestBackupFindsEarlierVaultsUnderAnyPath(t *testing.T) {
+	t.Parallel()
+	o := BackupOptions{Data: filepath.Join(t.TempDir(), "club [2026]")}
+	want := filepath.Join("old", vault.Dir, vault.Sealed)
+	must(t, os.MkdirAll(filepath.Dir(filepath.Join(o.Data, EarlierDir, want)), 0o700))
+	must(t, os.WriteFile(filepath.Join(o.Data, EarlierDir, want), nil, 0o600))
+	if got := o.earlierVaults(); len(got) != 1 || got[0] != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}

@@ -81,3 +81,13 @@ func RemoveUnfinished(dir string, files ...string) error {
 	}
 	return errors.Join(errs...)
 }
+
+// Glob returns the paths below dir that match a slash-separated pattern. Unlike with [filepath.Glob],
+// brackets and stars in dir itself are taken literally.
+func Glob(dir, pattern string) ([]string, error) {
+	found, err := fs.Glob(os.DirFS(filepath.Clean(dir)), pattern)
+	for i, name := range found {
+		found[i] = filepath.Join(dir, filepath.FromSlash(name))
+	}
+	return found, err
+}

@@ -24,9 +24,13 @@ func ReadFile(path string, limit int64) ([]byte, error) {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }()
+	tooLarge := func() error { return fmt.Errorf("larger than the limit of %d bytes", limit) }
+	if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && info.Size() > limit {
+		return nil, tooLarge()
+	}
 	raw, err := io.ReadAll(io.LimitReader(f, limit+1))
-	if err == nil && int64(len(raw)) > limit {
-		err = fmt.Errorf("larger than the limit of %d bytes", limit)
+	if err == nil && int64(len(raw)) > limit { // a pipe, or a file that is growing
+		err = tooLarge()
 	}
 	return raw, err
 }

@@ -52,3 +52,20 @@ func TestFile(t *testing.T) {
 		t.Errorf("mode %v, %v", info.Mode(), err)
 	}
 }
+
+func TestGlobTakesTheDirectoryLiterally(t *testing.T) {
+	t.Parallel()
+	root := t.TempDir()
+	dirs := []string{"club [2026]", "club 2", "club [", "club ?", "club *", `club \2`}
+	for _, dir := range dirs {
+		if err := os.MkdirAll(filepath.Join(root, dir, "a", "b.txt"), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, dir := range dirs {
+		found, err := Glob(filepath.Join(root, dir), "*/*.txt")
+		if want := filepath.Join(root, dir, "a", "b.txt"); err != nil || len(found) != 1 || found[0] != want {
+			t.Errorf("in %q: %q, %v", dir, found, err)
+		}
+	}
+}

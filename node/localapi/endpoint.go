@@ -39,7 +39,7 @@ type Endpoint struct {
 func Listen(dir string) (net.Listener, Endpoint, error) {
 	socket, file := filepath.Join(dir, Socket), filepath.Join(dir, File)
 	const temporary = ".api-*"
-	dead, err := filepath.Glob(filepath.Join(dir, temporary))
+	dead, err := durable.Glob(dir, temporary)
 	for _, path := range append(dead, socket, file) {
 		err = errors.Join(err, os.RemoveAll(path))
 	}

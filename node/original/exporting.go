@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/legacy"
 	"pyvnode/legacy/chainfile"
@@ -165,7 +166,7 @@ func (e *exporting) kind(ctx context.Context, kind string) (err error) {
 // setAside writes what import set aside.
 func (e *exporting) setAside(ctx context.Context) error {
 	dir := filepath.Join(e.Dir, SetAsideDir)
-	names, err := filepath.Glob(filepath.Join(dir, "*.pydb"))
+	names, err := durable.Glob(dir, "*.pydb")
 	if err != nil {
 		return err
 	}
