@@ -1,6 +1,7 @@
 package roll
 
 import (
+	"cmp"
 	"encoding/csv"
 	"errors"
 	"fmt"
@@ -70,6 +71,8 @@ type Options struct {
 	Proxies int
 	// RandomIDs leaves a column of voter IDs out, so that each voter gets a random one.
 	RandomIDs bool
+	// MaxRows lowers the limit [MaxRows] if it is not 0.
+	MaxRows int
 	// Now is the time after which nobody was born; zero means time.Now.
 	Now time.Time
 }
@@ -125,6 +128,9 @@ func Read(in io.Reader, o Options) (*Roll, error) {
 		return nil, err
 	}
 	if desktop.Is(raw) {
+		if len(raw) > desktop.MaxFile {
+			return nil, sheet.Unreadable(fmt.Sprintf("the file is larger than %d bytes", desktop.MaxFile), "take it apart")
+		}
 		if raw, err = ofOriginal(raw); err != nil {
 			return nil, err
 		}
@@ -181,7 +187,7 @@ func tableOf(raw []byte, o Options) (found *table, name string, err error) {
 		if err != nil {
 			return nil, "", err
 		}
-		t, err := newTable(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), o)
+		t, err := newTable(sheet.UnixLines(text), o)
 		return t, name, err
 	}
 	sheets, name, err := sheet.Sheets(raw)
@@ -280,17 +286,10 @@ type table struct {
 }
 
 // reader returns what reads rows.
-func (t *table) reader(comma rune) *csv.Reader {
-	r := csv.NewReader(strings.NewReader(t.text))
-	r.Comma, r.FieldsPerRecord, r.ReuseRecord = comma, -1, true
-	return r
-}
+func (t *table) reader(comma rune) *sheet.Reader { return sheet.NewReader(t.text, comma) }
 
-// line returns the line of the file in which a row begins that was just read.
-func (t *table) line(r *csv.Reader) int {
-	line, _ := r.FieldPos(0)
-	return line + t.skipped
-}
+// line returns the line of the file on which the row that was just read begins.
+func (t *table) line(r *sheet.Reader) int { return r.Line() + t.skipped }
 
 // findHeading looks for the headings, with each separator that there may be.
 func (t *table) findHeading() error {
@@ -375,8 +374,30 @@ func (t *table) indexDesks() error {
 	return nil
 }
 
+// countRows counts the rows after the headings, so that too many are refused before any is stored.
+func (t *table) countRows() (n int, err error) {
+	limit := cmp.Or(t.o.MaxRows, MaxRows)
+	for r := t.reader(t.comma); n <= limit; {
+		cells, err := r.Read()
+		switch {
+		case errors.Is(err, io.EOF):
+			return n, nil
+		case errors.As(err, new(*FileError)):
+			return 0, err
+		case err != nil || t.line(r) > t.heading.line && !blank(cells):
+			n++
+		}
+	}
+	return 0, sheet.Unreadable(fmt.Sprintf("the file has more than %d rows", limit), "take it apart")
+}
+
 // readRows reads all rows after the headings.
 func (t *table) readRows() error {
+	n, err := t.countRows()
+	if err != nil {
+		return err
+	}
+	t.rows = make([]Row, 0, n)
 	r := t.reader(t.comma)
 	for {
 		cells, err := r.Read()
@@ -400,9 +421,7 @@ func (t *table) readRows() error {
 			if t.leaveOut(line, cells) {
 				continue
 			}
-			if t.read++; t.read > MaxRows {
-				return sheet.Unreadable(fmt.Sprintf("the file has more than %d rows", MaxRows), "take it apart")
-			}
+			t.read++
 			t.readRow(line, cells)
 		}
 	}

@@ -198,10 +198,7 @@ func (c *cell) setText(text string) bool {
 		c.report(true, BadText, fmt.Sprintf("the cell is longer than %d bytes", MaxCell), "perhaps a quotation mark before it is not closed")
 		return false
 	}
-	c.text = vault.Clean(unseen.Replace(text))
-	if rest, ok := strings.CutPrefix(c.text, "'"); ok && sheet.Disarmed(rest) == c.text { // as spreadsheets mark a text, and pyvnode too
-		c.text = rest
-	}
+	c.text = vault.Clean(sheet.Unescape(strings.TrimSpace(unseen.Replace(text))))
 	switch {
 	case c.text == "" || c.text == "-" || c.text == "–" || c.text == "—":
 		return false

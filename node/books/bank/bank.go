@@ -42,7 +42,6 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/durable"
@@ -57,8 +56,10 @@ const (
 
 	maxCells      = 5_000_000
 	maxColumns    = 1000
-	maxText       = 1000 // bytes that are kept of what a line says
-	headingWithin = 40   // rows in which the headings are looked for: banks write much above them
+	maxFields     = 10 * MaxLines // of MT940
+	maxFindings   = 10 * MaxLines // more than a statement within the other limits can have
+	maxText       = 1000          // bytes that are kept of what a line says
+	headingWithin = 40            // rows in which the headings are looked for: banks write much above them
 )
 
 // Mapping says of the statements of an account what the files do not.
@@ -201,8 +202,11 @@ func Read(in io.Reader, asset book.Asset, m Mapping) (*Statement, error) {
 		return nil, err
 	}
 	r := &reading{Mapping: m, asset: asset}
-	if err := r.file(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)); err != nil {
+	if err := r.file(sheet.UnixLines(text)); err != nil {
 		return nil, err
+	}
+	if len(r.parts) > MaxLines || len(r.Findings) > MaxLines {
+		return nil, tooLong()
 	}
 	if err := r.choose(); err != nil {
 		return nil, err
@@ -242,7 +246,9 @@ func Read(in io.Reader, asset book.Asset, m Mapping) (*Statement, error) {
 }
 
 func (s *Statement) wrong(line int, format string, args ...any) {
-	s.Findings = append(s.Findings, Finding{line, fmt.Sprintf(format, args...)})
+	if len(s.Findings) < maxFindings {
+		s.Findings = append(s.Findings, Finding{line, fmt.Sprintf(format, args...)})
+	}
 }
 
 // take takes the lines that moved something. A fee is one of its own.

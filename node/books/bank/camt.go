@@ -64,33 +64,28 @@ type (
 	}
 )
 
-const maxDepth = 100 // of elements
-
 // camt reads CAMT.053 and CAMT.052. No entity is expanded but those of XML itself.
 func (r *reading) camt(text string) error {
-	d := xml.NewDecoder(strings.NewReader(text))
-	d.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil } // it is UTF-8 by now
+	if strings.Count(text, "TxDtls") > 2*MaxLines { // an entry is decoded whole, with all its payments
+		return tooLong()
+	}
+	in := sheet.NewXMLScanner(strings.NewReader(text))
+	d := xml.NewTokenDecoder(in)
 	r.Decimal = "."
 	var p *part
-	for depth := 0; ; {
+	for {
 		token, err := d.Token()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		line, _ := d.InputPos()
-		if err != nil || depth > maxDepth {
+		line := in.Line()
+		if err != nil {
 			return sheet.Unreadable(fmt.Sprintf("this is XML that breaks off or is damaged at line %d", line), "save it from your bank's website again")
 		}
-		switch token.(type) {
-		case xml.EndElement:
-			depth--
-			continue
-		case xml.StartElement:
-			depth++
-		default:
+		start, ok := token.(xml.StartElement)
+		if !ok {
 			continue
 		}
-		start, _ := token.(xml.StartElement)
 		into := any(nil)
 		switch name := start.Name.Local; {
 		case name == "BkToCstmrDbtCdtNtfctn":
@@ -113,7 +108,6 @@ func (r *reading) camt(text string) error {
 		if err = d.DecodeElement(into, &start); err != nil {
 			return sheet.Unreadable(fmt.Sprintf("this is XML that breaks off or is damaged at line %d", line), "save it from your bank's website again")
 		}
-		depth--
 		switch of := into.(type) {
 		case *camtAccount:
 			r.ofAccount(of.ID.IBAN + of.ID.Other)

@@ -30,14 +30,20 @@ type part struct {
 	closing *held
 }
 
+// begin starts a part. It stops adding parts once there are too many, which [Read] then refuses.
 func (r *reading) begin() *part {
-	r.parts = append(r.parts, part{from: len(r.rows), account: r.account})
+	if len(r.parts) <= MaxLines {
+		r.parts = append(r.parts, part{from: len(r.rows), account: r.account})
+	}
 	return &r.parts[len(r.parts)-1]
 }
 
 // add adds a line of a format that says what is what. Its columns are in the order of [fixed].
 func (r *reading) add(line int, s state, cells map[Column]string) error {
-	if len(r.rows) == MaxLines {
+	for _, cell := range cells {
+		r.size += len(cell) // one text can be repeated in many lines
+	}
+	if len(r.rows) == MaxLines || r.size > MaxBytes {
 		return tooLong()
 	}
 	written := make([]string, len(fixed))

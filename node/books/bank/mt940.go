@@ -35,6 +35,9 @@ func (r *reading) mt940(text string) error {
 	for one := range strings.SplitSeq(text, "\n") {
 		line++
 		if m := mt940Field().FindStringSubmatch(one); m != nil {
+			if len(fields) == maxFields {
+				return tooLong()
+			}
 			fields = append(fields, field{line, m[1], m[2]})
 		} else if n := len(fields); n > 0 && one != "-" && !strings.HasPrefix(one, "-}") && !strings.HasPrefix(one, "{") {
 			f := &fields[n-1]

@@ -80,7 +80,7 @@ func (r *reading) ofx(text string) error {
 				cells[Currency] = value
 			}
 		default:
-			if cells != nil {
+			if cells != nil && (len(cells[Text]) < 8*maxText || name != "MEMO" && name != "TRNTYPE") { // these two add to the text
 				ofxField(cells, name, value)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -21,6 +22,7 @@ type reading struct {
 	headings []string
 	columns  []Column
 	rows     []row
+	size     int // bytes of text in rows that were not read from a table
 	parts    []part
 	account  string // whose statement it is, from here on
 	way      way
@@ -71,8 +73,10 @@ func (r *reading) table(text string) error {
 			r.Unread = append(r.Unread, heading)
 		}
 	}
-	bad := func(line int) {
-		if line > from {
+	bad := func(line int, why error) {
+		if errors.As(why, new(*sheet.FileError)) {
+			err = why
+		} else if line > from {
 			r.wrong(line+skipped, "its quotation marks are not valid CSV")
 		}
 	}
@@ -90,7 +94,7 @@ func (r *reading) table(text string) error {
 		}
 		r.rows = append(r.rows, r.row(line+skipped, slices.Clone(cells)))
 	}
-	return nil
+	return err
 }
 
 // moreCells is how many cells of a line after those with headings are kept: texts have separators in them, or go on there.
@@ -117,25 +121,19 @@ func tooLong() error {
 	return sheet.Unreadable(fmt.Sprintf("the statement has more than %d lines", MaxLines), "split it into whole days")
 }
 
-// rows yields the rows of a table with the lines on which they begin, and calls bad for those that are
-// not CSV.
-func rows(text string, separator rune, bad func(line int)) func(yield func(int, []string) bool) {
+// rows yields the rows of a table with the lines on which they begin. It calls bad, if not nil, for
+// each row that is not valid CSV, and with a [*sheet.FileError] if it has to stop early.
+func rows(text string, separator rune, bad func(line int, err error)) func(yield func(int, []string) bool) {
 	return func(yield func(int, []string) bool) {
-		c := csv.NewReader(strings.NewReader(text))
-		c.Comma, c.FieldsPerRecord, c.ReuseRecord = separator, -1, true
-		for {
+		for c := sheet.NewReader(text, separator); ; {
 			cells, err := c.Read()
-			broken := new(csv.ParseError)
-			switch {
-			case errors.As(err, &broken):
-				if bad != nil {
-					bad(broken.StartLine)
-				}
-				continue
-			case err != nil: // the end
-				return
+			if err != nil && !errors.Is(err, io.EOF) && bad != nil {
+				bad(c.Line(), err)
 			}
-			if line, _ := c.FieldPos(0); !yield(line, cells[:min(len(cells), maxColumns)]) {
+			if errors.As(err, new(*csv.ParseError)) {
+				continue
+			}
+			if err != nil || !yield(c.Line(), cells[:min(len(cells), maxColumns)]) {
 				return
 			}
 		}

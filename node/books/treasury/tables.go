@@ -1,7 +1,6 @@
 package treasury
 
 import (
-	"encoding/csv"
 	"errors"
 	"io"
 	"slices"
@@ -13,8 +12,10 @@ import (
 )
 
 const (
-	maxTable     = 16 << 20 // bytes
-	maxTableRows = 100_000
+	maxTable        = 16 << 20 // bytes
+	maxTableRows    = 100_000
+	maxTableColumns = 1000
+	maxTableCells   = 2_000_000 // that are not empty
 )
 
 // readTable reads a table that was written here and changed in a spreadsheet, whatever that saved it as: each row by the
@@ -39,12 +40,12 @@ func readTable(in io.Reader, needed ...string) ([]map[string]string, error) {
 		if said != 0 && separator != said {
 			continue
 		}
-		c := csv.NewReader(strings.NewReader(text))
-		c.Comma, c.FieldsPerRecord = separator, -1
+		c := sheet.NewReader(text, separator)
 		headings, err := c.Read()
-		if err != nil {
+		if err != nil || len(headings) > maxTableColumns {
 			continue
 		}
+		headings = slices.Clone(headings)
 		for i := range headings {
 			headings[i] = strings.ToLower(vault.Clean(headings[i]))
 		}
@@ -60,33 +61,27 @@ func readTable(in io.Reader, needed ...string) ([]map[string]string, error) {
 	return nil, refuse("this table does not have the columns "+strings.Join(needed, " and "), "leave the first line and its headings as they were written")
 }
 
-func rowsBy(headings []string, c *csv.Reader) (rows []map[string]string, err error) {
-	for {
+func rowsBy(headings []string, c *sheet.Reader) (rows []map[string]string, err error) {
+	for kept := 0; ; {
 		cells, err := c.Read()
 		switch {
 		case errors.Is(err, io.EOF):
 			return rows, nil
+		case errors.As(err, new(*sheet.FileError)):
+			return nil, err
 		case err != nil:
 			return nil, errors.New("the quotation marks of the table are not valid CSV")
-		case len(rows) == maxTableRows:
+		case len(rows) == maxTableRows || kept > maxTableCells:
 			return nil, errors.New("the table has too many rows")
 		}
 		row := map[string]string{}
 		for i := range min(len(cells), len(headings)) {
-			if text := vault.Clean(armed(cells[i])); text != "" {
+			if text := vault.Clean(sheet.Unescape(cells[i])); text != "" {
 				row[headings[i]] = text
 			}
 		}
 		if len(row) > 0 {
-			rows = append(rows, row)
+			rows, kept = append(rows, row), kept+len(row)
 		}
 	}
-}
-
-// armed returns a cell as it was before [sheet.Disarmed].
-func armed(cell string) string {
-	if bare, ok := strings.CutPrefix(cell, "'"); ok && sheet.Disarmed(bare) == cell {
-		return bare
-	}
-	return cell
 }

@@ -1,77 +1,41 @@
 package sheet
 
 import (
-	"archive/zip"
-	"bytes"
 	"encoding/xml"
-	"errors"
-	"io"
 	"strconv"
 	"strings"
 )
 
-// readODS reads the sheets of an OpenDocument spreadsheet (ISO/IEC 26300-3, section 9): rows and cells that are alike
-// stand there once, with a number.
-func readODS(raw []byte) ([]Sheet, error) {
-	parts, err := zip.NewReader(bytes.NewReader(raw), int64(len(raw)))
-	if err != nil {
-		return nil, err
-	}
-	content, err := parts.Open("content.xml")
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = content.Close() }() // opened for reading only
-	limited := &io.LimitedReader{R: content, N: maxUnpacked}
-	o := odsReader{in: xml.NewDecoder(limited), left: maxUnpacked}
-	for {
-		token, err := o.in.Token()
-		if errors.Is(err, io.EOF) {
-			return o.sheets, nil
-		}
-		if limited.N == 0 {
-			return nil, largeWorkbook()
-		}
-		if err != nil {
-			return nil, err
-		}
-		if err := o.take(token); err != nil {
-			return nil, err
-		}
-	}
+const odsContent = "content.xml"
+
+// readODS reads an OpenDocument spreadsheet (ISO/IEC 26300-3, section 9). Equal rows and cells are
+// stored once, with a repeat count.
+func (w *workbook) readODS() error {
+	o := odsReader{book: w, hiddenStyles: map[string]bool{}}
+	return w.scan(odsContent, o.visit)
 }
 
-// odsReader is where in a document reading has come to.
+// odsReader is the state of the parser.
 type odsReader struct {
-	in     *xml.Decoder
-	left   int
-	sheets []Sheet
-	hidden map[string]bool // styles of tables that are not shown
-	style  string
+	book         *workbook
+	hiddenStyles map[string]bool // of tables
+	style        string          // that is being defined
 
-	text      *quoting // of the sheet
-	line      int      // rows that were written
-	empty     int      // rows after them
-	cells     []string
-	rows      int // how often the row stands there
+	sheet     *sheetWriter // nil outside a table
+	line      int          // rows before the current one
+	rows      int          // repeat count of the current row
 	rowHidden bool
-	cell      *strings.Builder // nil outside of cells
-	times     int              // how often the cell stands there
-	date      string
-	lines     int // of the cell
+
+	inCell     bool
+	column     int
+	columns    int // repeat count of the current cell
+	text       cellText
+	date       string
+	paragraphs int
 }
 
-func attr(e *xml.StartElement, name string) string {
-	for _, a := range e.Attr {
-		if a.Name.Local == name {
-			return a.Value
-		}
-	}
-	return ""
-}
-
-// times returns how often something stands there that has a number.
-func times(e *xml.StartElement, name string) int {
+// repeatCount returns a repeat count, capped so that sums cannot overflow.
+func repeatCount(e *xml.StartElement, name string) int {
 	n, err := strconv.Atoi(attr(e, name))
 	if err != nil || n < 1 {
 		return 1
@@ -79,111 +43,97 @@ func times(e *xml.StartElement, name string) int {
 	return min(n, maxLines+1)
 }
 
-func (o *odsReader) take(token xml.Token) error {
+func (o *odsReader) visit(in *XMLScanner, token xml.Token) error {
 	switch t := token.(type) {
 	case xml.StartElement:
-		return o.begin(&t)
+		return o.begin(in, &t)
 	case xml.EndElement:
 		return o.end(t.Name.Local)
 	case xml.CharData:
-		if o.cell != nil && o.lines > 0 {
-			o.cell.Write(t)
+		if o.inCell && o.paragraphs > 0 {
+			return o.text.add(t)
 		}
 	}
 	return nil
 }
 
-func (o *odsReader) begin(e *xml.StartElement) error {
+func (o *odsReader) begin(in *XMLScanner, e *xml.StartElement) (err error) {
 	switch e.Name.Local {
 	case "style":
 		o.style = attr(e, "name")
 	case "table-properties":
 		if attr(e, "display") == "false" {
-			if o.hidden == nil {
-				o.hidden = map[string]bool{}
+			if o.hiddenStyles[o.style] = true; len(o.hiddenStyles) > maxSheets {
+				return largeWorkbook()
 			}
-			o.hidden[o.style] = true
+			return o.book.reserve(len(o.style))
 		}
 	case "table":
-		if o.text != nil || o.hidden[attr(e, "style-name")] { // a table in a cell, or one that is not shown
-			return o.in.Skip()
+		if o.sheet != nil || o.hiddenStyles[attr(e, "style-name")] { // nested in a cell, or hidden
+			return in.skip()
 		}
-		o.sheets = append(o.sheets, Sheet{Name: attr(e, "name")})
-		o.text, o.line, o.empty = &quoting{left: &o.left}, 0, 0
+		o.line, o.rows = 0, 1
+		o.sheet, err = o.book.newSheet(attr(e, "name"))
 	case "table-row":
-		o.cells, o.rows = nil, times(e, "number-rows-repeated")
+		o.column, o.rows = 0, repeatCount(e, "number-rows-repeated")
 		shown := attr(e, "visibility")
 		o.rowHidden = shown == "collapse" || shown == "filter"
 	case "table-cell", "covered-table-cell":
-		o.cell, o.lines, o.times, o.date = &strings.Builder{}, 0, times(e, "number-columns-repeated"), ""
+		o.inCell, o.text, o.paragraphs, o.date = true, o.text[:0], 0, ""
+		o.columns = repeatCount(e, "number-columns-repeated")
 		if attr(e, "value-type") == "date" {
 			o.date, _, _ = strings.Cut(attr(e, "date-value"), "T")
 		}
 	case "annotation", "shapes", "tracked-changes":
-		return o.in.Skip()
+		return in.skip()
 	case "p":
-		if o.cell != nil {
-			if o.lines++; o.lines > 1 {
-				o.cell.WriteString("\n")
-			}
+		if o.paragraphs++; o.inCell && o.paragraphs > 1 {
+			return o.text.add([]byte("\n"))
 		}
-	case "s", "tab", "line-break":
-		if o.cell != nil {
-			o.cell.WriteString(map[string]string{"s": " ", "tab": " ", "line-break": "\n"}[e.Name.Local])
+	case "line-break":
+		if o.inCell {
+			return o.text.add([]byte("\n"))
+		}
+	case "s", "tab":
+		if o.inCell {
+			return o.text.add([]byte(" "))
 		}
 	}
-	return nil
+	return err
 }
 
 func (o *odsReader) end(name string) error {
-	if o.text == nil {
+	if o.sheet == nil {
 		return nil
 	}
 	switch name {
 	case "table-cell", "covered-table-cell":
-		if o.cell == nil {
-			return nil
-		}
-		text := o.cell.String()
-		if o.date != "" {
-			text = o.date
-		}
-		if text != "" && len(o.cells)+o.times > maxColumns {
-			return largeWorkbook()
-		}
-		for range min(o.times, maxColumns+1-min(len(o.cells), maxColumns)) { // many empty ones end a row
-			o.cells = append(o.cells, text)
-		}
-		o.cell = nil
+		return o.endCell()
 	case "table-row":
-		return o.endRow()
+		line := o.line + 1
+		o.line = min(o.line+o.rows, maxLines)
+		return o.sheet.endRow(line, o.rows, o.rowHidden)
 	case "table":
-		o.sheets[len(o.sheets)-1].Text = o.text.String()
-		o.text = nil
+		o.sheet.close()
+		o.sheet = nil
 	}
 	return nil
 }
 
-// endRow writes a row as often as it stands there. Empty ones count once something follows them.
-func (o *odsReader) endRow() error {
-	if strings.TrimSpace(strings.Join(o.cells, "")) == "" {
-		o.empty += o.rows
+func (o *odsReader) endCell() error {
+	if !o.inCell {
 		return nil
 	}
-	if o.line += o.empty; o.line > maxLines {
-		return largeWorkbook()
+	text, first := o.text.take(), o.column
+	if o.date != "" {
+		text = o.date
 	}
-	o.text.WriteString(strings.Repeat("\n", o.empty))
-	o.empty = 0
-	s := &o.sheets[len(o.sheets)-1]
-	for range o.rows {
-		if o.line++; o.line > maxLines {
-			return largeWorkbook()
-		}
-		if o.rowHidden {
-			s.Hidden = append(s.Hidden, o.line)
-		}
-		if err := o.text.row(o.cells); err != nil {
+	o.inCell, o.column = false, min(first+o.columns, maxColumns)
+	if text == "" {
+		return nil
+	}
+	for i := range o.columns {
+		if err := o.sheet.set(first+i, text); err != nil {
 			return err
 		}
 	}

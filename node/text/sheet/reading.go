@@ -109,8 +109,11 @@ func Text(raw []byte, given string) (text, name string, err error) {
 	if enc == nil {
 		return "", "", &FileError{"there is no such encoding", "there are: " + strings.Join(Encodings(), ", ")}
 	}
-	if name == "utf-8" && !utf8.Valid(record.TrimMark(raw)) {
-		return "", "", notUTF8(raw)
+	if name == "utf-8" {
+		if !utf8.Valid(raw) {
+			return "", "", notUTF8(raw)
+		}
+		return string(record.TrimMark(raw)), name, nil
 	}
 	out, err := enc.NewDecoder().Bytes(raw)
 	if err != nil {

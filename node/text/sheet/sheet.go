@@ -6,15 +6,15 @@
 // has the text of all. It writes CSV as RFC 4180 has it, in UTF-8 with a byte order mark, without which Excel takes
 // the file for something else and garbles every letter that is not ASCII.
 //
-// Whoever writes into a ledger decides what stands in a cell. A spreadsheet that opens the file would run
-// a cell that begins with one of = + - @, a tab or a return as a formula. Such cells begin with an
-// apostrophe here, which spreadsheets take for "this is text". A negative number is no formula, and stays one.
+// Cells hold text that others wrote, so [Escape] guards them against formula injection. Reading is
+// bounded by the limits in limits.go.
 package sheet
 
 import (
 	"encoding/csv"
 	"io"
 	"strings"
+	"unicode/utf8"
 )
 
 // Mark is the byte order mark with which tables begin.
@@ -40,7 +40,7 @@ func New(to io.Writer, headings ...string) (*Writer, error) {
 func (w *Writer) Row(cells ...string) error {
 	w.cells = w.cells[:0]
 	for _, cell := range cells {
-		w.cells = append(w.cells, Disarmed(cell))
+		w.cells = append(w.cells, Escape(cell))
 	}
 	return w.csv.Write(w.cells)
 }
@@ -51,16 +51,47 @@ func (w *Writer) Flush() error {
 	return w.csv.Error()
 }
 
-var negative = Pattern(`^-[0-9]+(\.[0-9]+)?$`)
+const (
+	// formulaSigns begin a formula. Spreadsheets for East Asia also take the full-width forms.
+	formulaSigns = "=+-@＝＋－＠"
+	spaces       = " \u00a0\u3000"
+)
 
-// Disarmed returns a cell that no spreadsheet runs as a formula. The wide forms of the signs are signs
-// where people type them.
-func Disarmed(cell string) string {
-	if negative().MatchString(cell) {
-		return cell
+var (
+	negative = Pattern(`^-[0-9]+(\.[0-9]+)?$`)
+
+	// A spreadsheet that splits at semicolons or tabs ignores our quotation marks, so it starts a new
+	// cell at each of these, and a new row at each line break.
+	innerBreak   = `([;\t\r\n])`
+	innerFormula = `(['"` + spaces + `]*[` + strings.ReplaceAll(formulaSigns, "-", `\-`) + `])`
+	unsafeInner  = Pattern(innerBreak + innerFormula)
+	escapedInner = Pattern(innerBreak + `'` + innerFormula)
+)
+
+// Escape puts an apostrophe, which marks text, wherever a spreadsheet could start a formula: at the
+// beginning of the cell, and after a semicolon, tab or line break in it. A negative number is left alone.
+func Escape(cell string) string {
+	if strings.ContainsAny(cell, ";\t\r\n") {
+		cell = unsafeInner().ReplaceAllString(cell, "$1'$2")
 	}
-	if first := strings.TrimLeft(cell, " \u00a0\u3000"); first != "" && strings.ContainsRune("=+-@\t\r\n＝＋－＠", []rune(first)[0]) {
+	if beginsFormula(cell) {
 		return "'" + cell
 	}
 	return cell
+}
+
+// Unescape reverses [Escape].
+func Unescape(cell string) string {
+	if !strings.Contains(cell, "'") {
+		return cell
+	}
+	if rest, ok := strings.CutPrefix(cell, "'"); ok && beginsFormula(rest) {
+		cell = rest
+	}
+	return escapedInner().ReplaceAllString(cell, "$1$2")
+}
+
+func beginsFormula(cell string) bool {
+	first, _ := utf8.DecodeRuneInString(strings.TrimLeft(cell, spaces))
+	return strings.ContainsRune(formulaSigns+"\t\r\n", first) && !negative().MatchString(cell)
 }

@@ -5,17 +5,21 @@ import (
 	"testing"
 )
 
-// TestDisarmed: what a spreadsheet would run begins with an apostrophe, and all else is as it was.
-func TestDisarmed(t *testing.T) {
+func TestEscape(t *testing.T) {
 	t.Parallel()
-	for _, armed := range []string{"=1+1", "+41", "-1+1", "-a", "-1\n", "@SUM(A1)", "\t=1", "\r=1", "\n=1", " =1", "＝1"} {
-		if got := Disarmed(armed); got != "'"+armed {
-			t.Errorf("%q becomes %q", armed, got)
-		}
+	cases := map[string]string{
+		"thanks;=6+6;": "thanks;'=6+6;", "a; @b;-1": "a;' @b;'-1", "a\t+1": "a\t'+1", "a\r\n=1": "a\r\n'=1", `a;"=1"`: `a;'"=1"`,
+		"a;＝1": "a;'＝1", "a;'=1": "a;''=1", "=a;;=b": "'=a;;'=b", "\t=1": "'\t'=1", "\n=1": "'\n'=1",
 	}
-	for _, plain := range []string{"", "Ana", "a=b", "1-2", "'=1", "-1", "-12.50"} {
-		if got := Disarmed(plain); got != plain {
-			t.Errorf("%q becomes %q", plain, got)
+	for _, formula := range []string{"=1+1", "+41", "-1+1", "-a", "-1\n", "@SUM(A1)", " =1", "＝1"} {
+		cases[formula] = "'" + formula
+	}
+	for _, plain := range []string{"", "Ana", "a=b", "1-2", "-1", "-12.50", "a; b", "a;'b", "'a"} {
+		cases[plain] = plain
+	}
+	for cell, want := range cases {
+		if got := Escape(cell); got != want || Unescape(got) != cell {
+			t.Errorf("%q becomes %q, and then %q; want %q", cell, got, Unescape(got), want)
 		}
 	}
 }

@@ -3,33 +3,25 @@ package sheet
 import (
 	"archive/zip"
 	"bytes"
+	"encoding/xml"
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
-
-	"github.com/xuri/excelize/v2"
 )
 
-// Bounds of a workbook, whose parts are packed: a small file can become a large one.
-const (
-	maxUnpacked = 256 << 20 // bytes of all parts, and of the text of all sheets
-	maxColumns  = 1000
-	maxLines    = 1 << 20 // of a sheet, as spreadsheets have it
-)
-
-// Sheet is a sheet of a workbook as a CSV file would have it: each row is one line, each cell stands in quotation marks,
-// and commas stand between them.
+// Sheet is a sheet of a workbook as CSV: each row is one line, and cells are quoted and separated
+// by commas.
 type Sheet struct {
 	Name   string
 	Text   string
 	Hidden []int // lines that the spreadsheet does not show, such as those that a filter leaves out
 }
 
-// IsWorkbook reports whether a file is a workbook of Excel (XLSX) or OpenDocument (ODS), by its parts.
-func IsWorkbook(raw []byte) bool { return kindOf(raw) != "" }
+// IsWorkbook reports whether a file is an Excel (XLSX) or OpenDocument (ODS) workbook.
+func IsWorkbook(raw []byte) bool { return openWorkbook(raw) != nil }
 
 // Kinds of workbooks.
 const (
@@ -37,54 +29,74 @@ const (
 	ods  = "ods"
 )
 
-func kindOf(raw []byte) string {
-	if !bytes.HasPrefix(raw, []byte("PK\x03\x04")) {
-		return ""
-	}
-	parts, err := zip.NewReader(bytes.NewReader(raw), int64(len(raw)))
-	if err != nil {
-		return ""
-	}
-	for _, part := range parts.File {
-		switch part.Name {
-		case "xl/workbook.xml":
-			return xlsx
-		case "content.xml":
-			return ods
-		}
-	}
-	return ""
+// workbook is a zip archive that is being read, with the share of each limit that it has used.
+type workbook struct {
+	kind   string
+	parts  map[string]*zip.File // by lower-case name
+	sheets []Sheet
+
+	unpacked    uint64
+	text, cells int
 }
 
-// Sheets returns those sheets of a workbook that are shown and have anything in them, and what kind of file it is. The
-// error is a [*FileError].
+// openWorkbook returns nil if the file is not a workbook.
+func openWorkbook(raw []byte) *workbook {
+	const fileHeader, directoryHeader = "PK\x03\x04", "PK\x01\x02"
+	if !bytes.HasPrefix(raw, []byte(fileHeader)) || bytes.Count(raw, []byte(directoryHeader)) > maxParts {
+		return nil
+	}
+	archive, err := zip.NewReader(bytes.NewReader(raw), int64(len(raw)))
+	if err != nil {
+		return nil
+	}
+	w := &workbook{parts: map[string]*zip.File{}}
+	for _, part := range archive.File {
+		w.parts[strings.ToLower(strings.ReplaceAll(part.Name, `\`, "/"))] = part
+	}
+	switch {
+	case w.parts[xlsxWorkbook] != nil:
+		w.kind = xlsx
+	case w.parts[odsContent] != nil:
+		w.kind = ods
+	default:
+		return nil
+	}
+	return w
+}
+
+// Sheets returns the visible, non-empty sheets of a workbook, and the kind of file. The error is a
+// [*FileError].
 func Sheets(raw []byte) (sheets []Sheet, kind string, err error) {
 	defer func() {
-		if recover() != nil { // what a broken file does to a library is no reason to stop a node
+		if recover() != nil { // a number format that crashes the library must not stop the node
 			sheets, err = nil, brokenWorkbook()
 		}
 	}()
-	kind = kindOf(raw)
-	if kind == ods {
-		sheets, err = readODS(raw)
-	} else {
-		sheets, err = readXLSX(raw)
+	w := openWorkbook(raw)
+	switch {
+	case w == nil:
+		return nil, "", brokenWorkbook()
+	case w.kind == ods:
+		err = w.readODS()
+	default:
+		err = w.readXLSX()
 	}
-	if err != nil && !errors.As(err, new(*FileError)) {
-		err = brokenWorkbook()
+	switch {
+	case errors.Is(err, ErrXMLLimit):
+		return nil, w.kind, largeWorkbook()
+	case errors.As(err, new(*FileError)):
+		return nil, w.kind, err
+	case err != nil:
+		return nil, w.kind, brokenWorkbook()
 	}
-	return slices.DeleteFunc(sheets, func(s Sheet) bool { return strings.Trim(s.Text, "\n") == "" }), kind, err
+	return slices.DeleteFunc(w.sheets, func(s Sheet) bool { return s.Text == "" }), w.kind, nil
 }
 
 func brokenWorkbook() *FileError {
 	return &FileError{"this workbook is incomplete, or has a password", "open it in a spreadsheet program, and save it again, without a password; or " + saveAsCSV}
 }
 
-func largeWorkbook() *FileError {
-	return &FileError{fmt.Sprintf("this workbook has more than %d MB, %d rows or %d columns when it is unpacked", maxUnpacked>>20, maxLines, maxColumns), "keep the table alone, or " + saveAsCSV}
-}
-
-// oneSheet returns the text of the only sheet with anything in it.
+// oneSheet returns the text of the only non-empty sheet.
 func oneSheet(raw []byte) (text, kind string, err error) {
 	sheets, kind, err := Sheets(raw)
 	switch {
@@ -98,133 +110,168 @@ func oneSheet(raw []byte) (text, kind string, err error) {
 	return sheets[0].Text, kind, nil
 }
 
-// quoting writes the text of sheets.
-type quoting struct {
-	strings.Builder
-	left  *int // bytes that may still be written, for all sheets
-	width int  // cells of the widest row so far; the others end in empty ones, as CSV has it
-}
-
-// row writes a row.
-func (q *quoting) row(cells []string) error {
-	for len(cells) > 0 && strings.TrimSpace(cells[len(cells)-1]) == "" {
-		cells = cells[:len(cells)-1]
+// scan calls visit with each XML token of a part. The error is [fs.ErrNotExist] if the part is missing.
+func (w *workbook) scan(name string, visit func(*XMLScanner, xml.Token) error) error {
+	part := w.parts[strings.ToLower(name)]
+	if part == nil {
+		return fs.ErrNotExist
 	}
-	if len(cells) > maxColumns {
+	// Package zip fails if a part is longer than it claims.
+	if part.UncompressedSize64 > maxUnpacked-w.unpacked {
 		return largeWorkbook()
 	}
-	if len(cells) > 0 {
-		q.width = max(q.width, len(cells))
-		cells = append(cells, make([]string, q.width-len(cells))...)
+	w.unpacked += part.UncompressedSize64
+	content, err := part.Open()
+	if err != nil {
+		return err
 	}
-	for i, cell := range cells {
-		if *q.left -= len(cell) + len(`"",`); *q.left < 0 {
+	defer func() { _ = content.Close() }() // opened for reading only
+	for in := NewXMLScanner(content); ; {
+		token, err := in.Token()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err == nil {
+			err = visit(in, token)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// reserve counts bytes that are about to be kept against maxText.
+func (w *workbook) reserve(size int) error {
+	if size > maxText-w.text {
+		return largeWorkbook()
+	}
+	w.text += size
+	return nil
+}
+
+// sheetWriter turns the cells of one sheet into CSV.
+type sheetWriter struct {
+	book  *workbook
+	sheet Sheet
+	text  strings.Builder
+	cells []string // of the current row, without trailing empty ones
+	line  int      // lines written
+	width int      // cells of the widest row so far; narrower rows are padded to it
+}
+
+// newSheet begins a sheet.
+func (w *workbook) newSheet(name string) (*sheetWriter, error) {
+	if len(w.sheets) == maxSheets {
+		return nil, largeWorkbook()
+	}
+	return &sheetWriter{book: w, sheet: Sheet{Name: name}}, w.reserve(len(name))
+}
+
+// set sets a cell of the current row. Columns count from 0.
+func (s *sheetWriter) set(column int, text string) error {
+	if text == "" {
+		return nil
+	}
+	if s.book.cells++; column >= maxColumns || s.book.cells > maxCells {
+		return largeWorkbook()
+	}
+	if missing := column + 1 - len(s.cells); missing > 0 {
+		s.cells = append(s.cells, make([]string, missing)...)
+	}
+	s.cells[column] = text
+	return nil
+}
+
+// endRow writes the current row a number of times, beginning on a line that counts from 1.
+func (s *sheetWriter) endRow(line, times int, hidden bool) error {
+	cells := s.cells
+	s.cells = s.cells[:0]
+	if len(cells) == 0 {
+		return nil
+	}
+	gap := max(0, line-s.line-1)
+	if s.line+gap+times > maxLines {
+		return largeWorkbook()
+	}
+	s.width = max(s.width, len(cells))
+	size := s.width // commas and the line end
+	if hidden {
+		size += 8 // its entry in Hidden
+	}
+	for _, cell := range cells {
+		if size += quotedSize(cell); size > maxText {
 			return largeWorkbook()
 		}
-		if i > 0 {
-			q.WriteByte(',')
-		}
-		if cell == "" {
-			continue
-		}
-		q.WriteByte('"')
-		_, _ = inCell.WriteString(q, cell)
-		q.WriteByte('"')
 	}
-	*q.left--
-	return q.WriteByte('\n')
+	if size > maxText/times {
+		return largeWorkbook()
+	}
+	if err := s.book.reserve(gap + size*times); err != nil {
+		return err
+	}
+	s.text.Grow(gap + size*times)
+	s.text.WriteString(strings.Repeat("\n", gap))
+	s.line += gap
+	for range times {
+		s.writeRow(cells)
+		if s.line++; hidden {
+			s.sheet.Hidden = append(s.sheet.Hidden, s.line)
+		}
+	}
+	return nil
 }
 
-// Lines of a cell are parted by LineInCell, so that each row stays one line.
-var inCell = strings.NewReplacer(`"`, `""`, "\r\n", LineInCell, "\n", LineInCell, "\r", LineInCell)
+func (s *sheetWriter) writeRow(cells []string) {
+	for i := range s.width {
+		if i > 0 {
+			s.text.WriteByte(',')
+		}
+		if i < len(cells) && cells[i] != "" {
+			s.text.WriteByte('"')
+			_, _ = inCell.WriteString(&s.text, cells[i])
+			s.text.WriteByte('"')
+		}
+	}
+	s.text.WriteByte('\n')
+}
 
-// LineInCell stands between two lines of a cell.
+// close adds the sheet to its workbook.
+func (s *sheetWriter) close() {
+	s.sheet.Text = s.text.String()
+	s.book.sheets = append(s.book.sheets, s.sheet)
+}
+
+// LineInCell replaces line breaks inside a cell, so that each row stays one line.
 const LineInCell = "\u2028"
 
-func readXLSX(raw []byte) (sheets []Sheet, err error) {
-	// Parts above the limit for XML would be unpacked into files, which people's data must not be.
-	f, err := excelize.OpenReader(bytes.NewReader(raw), excelize.Options{UnzipSizeLimit: maxUnpacked, UnzipXMLSizeLimit: maxUnpacked, ShortDatePattern: "yyyy-mm-dd"})
-	if err != nil {
-		if strings.Contains(err.Error(), "unzip size") {
-			return nil, largeWorkbook()
-		}
-		return nil, err
+var inCell = strings.NewReplacer(`"`, `""`, "\r\n", LineInCell, "\n", LineInCell, "\r", LineInCell)
+
+// quotedSize returns the greatest number of bytes that writeRow writes for a cell.
+func quotedSize(cell string) int {
+	if cell == "" {
+		return 0
 	}
-	defer func() { err = errors.Join(err, f.Close()) }()
-	props, err := f.GetWorkbookProps()
-	if err != nil {
-		return nil, err
-	}
-	from1904 := props.Date1904 != nil && *props.Date1904
-	left := maxUnpacked
-	for _, name := range f.GetSheetList() {
-		visible, err := f.GetSheetVisible(name)
-		if err != nil {
-			return nil, err
-		}
-		if !visible {
-			continue
-		}
-		s, err := readXLSXSheet(f, name, from1904, &left)
-		if err != nil && strings.HasSuffix(err.Error(), "is not a worksheet") { // a chart
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		sheets = append(sheets, *s)
-	}
-	return sheets, nil
+	breaks := strings.Count(cell, "\n") + strings.Count(cell, "\r")
+	return len(`""`) + len(cell) + strings.Count(cell, `"`) + breaks*(len(LineInCell)-1)
 }
 
-// readXLSXSheet reads a sheet twice at a time: as it is shown, and as it is stored, which tells the days of dates.
-func readXLSXSheet(f *excelize.File, name string, from1904 bool, left *int) (*Sheet, error) {
-	shown, err := f.Rows(name)
-	if err != nil {
-		return nil, err
+// cellText collects the text of one cell.
+type cellText []byte
+
+func (c *cellText) add(text []byte) error {
+	if len(*c)+len(text) > maxPiece {
+		return largeWorkbook()
 	}
-	stored, err := f.Rows(name)
-	if err != nil {
-		return nil, err
-	}
-	s, text := &Sheet{Name: name}, quoting{left: left}
-	for line := 1; shown.Next() && stored.Next(); line++ {
-		cells, err := shown.Columns()
-		if err != nil {
-			return nil, err
-		}
-		values, err := stored.Columns(excelize.Options{RawCellValue: true})
-		if err != nil {
-			return nil, err
-		}
-		for i := range cells {
-			if i < len(values) && cells[i] != values[i] {
-				cells[i] = dayOf(cells[i], values[i], from1904)
-			}
-		}
-		if line > maxLines {
-			return nil, largeWorkbook()
-		}
-		if len(cells) > 0 && shown.GetRowOpts().Hidden {
-			s.Hidden = append(s.Hidden, line)
-		}
-		if err := text.row(cells); err != nil {
-			return nil, err
-		}
-	}
-	s.Text = text.String()
-	return s, errors.Join(shown.Close(), stored.Close())
+	*c = append(*c, text...)
+	return nil
 }
 
-// dayOf returns a date as YYYY-MM-DD that is stored as a number of days, however it is shown; anything else as it is shown.
-func dayOf(shown, stored string, from1904 bool) string {
-	days, err := strconv.ParseFloat(stored, 64)
-	if _, bad := ReadDate(shown); err != nil || bad != "" && bad != ShortYear {
-		return shown
+// take returns the text and starts a new one. White space alone counts as an empty cell.
+func (c *cellText) take() string {
+	text := *c
+	*c = text[:0]
+	if len(bytes.TrimSpace(text)) == 0 {
+		return ""
 	}
-	t, err := excelize.ExcelDateToTime(days, from1904)
-	if err != nil {
-		return shown
-	}
-	return t.Format(time.DateOnly)
+	return string(text)
 }

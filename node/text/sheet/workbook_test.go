@@ -5,6 +5,8 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
+	"strings"
 	"testing"
 	"time"
 
@@ -88,24 +90,86 @@ func TestWorkbooks(t *testing.T) {
 	}
 }
 
-// TestLargeWorkbooks: a small file that becomes a large one is refused.
+// xlsxBook makes an XLSX file with one sheet, from the content of its parts.
+func xlsxBook(t testing.TB, rows, sharedStrings, styles string) []byte {
+	t.Helper()
+	var out bytes.Buffer
+	w := zip.NewWriter(&out)
+	for name, content := range map[string]string{
+		xlsxWorkbook:           `<workbook><sheets><sheet name="a" id="r"/></sheets></workbook>`,
+		xlsxRelationships:      `<Relationships><Relationship Id="r" Type="x/worksheet" Target="/xl/a.xml"/></Relationships>`,
+		"xl/a.xml":             "<worksheet><sheetData>" + rows + "</sheetData></worksheet>",
+		"xl/sharedStrings.xml": "<sst>" + sharedStrings + "</sst>",
+		"xl/styles.xml":        "<styleSheet>" + styles + "</styleSheet>",
+	} {
+		part, err := w.Create(name)
+		must(t, err)
+		_, err = io.WriteString(part, content)
+		must(t, err)
+	}
+	must(t, w.Close())
+	return out.Bytes()
+}
+
+func TestXLSXCellTypes(t *testing.T) {
+	t.Parallel()
+	raw := xlsxBook(t, `<row><c t="s"><v>1</v></c><c t="inlineStr"><is><t>in_x000A_line</t></is></c><c t="b"><v>1</v></c><c t="e"><v>#N/A</v></c>
+<c t="str"><f>A1</f><v>sum</v></c><c t="d"><v>1980-04-03T00:00:00</v></c><c><v>0.30000000000000004</v></c><c s="1"><v>29314</v></c><c r="J1" s="2"><v>1234.5</v></c></row>`,
+		`<si/><si><r><t>A</t></r><r><rPr><b/></rPr><t>na</t></r><rPh><t>ana</t></rPh></si>`,
+		`<cellStyleXfs><xf numFmtId="9"/></cellStyleXfs><cellXfs><xf/><xf numFmtId="14"/><xf numFmtId="4"/></cellXfs>`)
+	const want = `"Ana","in` + LineInCell + `line","TRUE","#N/A","sum","1980-04-03","0.3","1980-04-03",,"1,234.50"` + "\n"
+	if text, _, err := Text(raw, ""); text != want || err != nil {
+		t.Errorf("%q, %v; want %q", text, err, want)
+	}
+}
+
+// TestLargeWorkbooks checks that a small file which describes a huge table is refused.
 func TestLargeWorkbooks(t *testing.T) {
 	t.Parallel()
-	for what, body := range map[string]string{
-		"rows":    `<table:table><table:table-row table:number-rows-repeated="9999999"><table:table-cell><text:p>x</text:p></table:table-cell></table:table-row></table:table>`,
-		"columns": `<table:table><table:table-row><table:table-cell table:number-columns-repeated="1001"><text:p>x</text:p></table:table-cell></table:table-row></table:table>`,
+	repeat, long := strings.Repeat, strings.Repeat("a", maxPiece/2)
+	row := func(rows, columns int, text string) string {
+		return fmt.Sprintf(`<table-row number-rows-repeated="%d"><table-cell number-columns-repeated="%d"><p>%s</p></table-cell></table-row>`, rows, columns, text)
+	}
+	table := func(rows string) string { return "<table>" + rows + "</table>" }
+	var claims bytes.Buffer
+	w := zip.NewWriter(&claims)
+	_, err := w.CreateRaw(&zip.FileHeader{Name: odsContent, UncompressedSize64: 1 << 40})
+	must(t, err, w.Close())
+
+	for what, raw := range map[string][]byte{
+		"unpacked size":          claims.Bytes(),
+		"rows":                   odsBook(t, table(row(9999999, 1, "x"))),
+		"columns":                odsBook(t, table(row(1, 1001, "x"))),
+		"a repeated cell":        odsBook(t, table(row(1, 1000, long))),
+		"a repeated row":         odsBook(t, table(row(1000, 1, long))),
+		"empty rows":             odsBook(t, repeat(table(row(1000000, 1, "")+row(1, 1, "x")), 100)),
+		"sheets":                 odsBook(t, repeat(table(""), maxSheets+1)),
+		"one long text":          odsBook(t, table(row(1, 1, repeat(long, 3)))),
+		"a cell of many texts":   odsBook(t, table(row(1, 1, repeat("<span>"+long+"</span>", 3)))),
+		"nesting":                odsBook(t, "<shapes>"+repeat("<a>", 1000)),
+		"attributes":             odsBook(t, "<a"+repeat(` a=""`, 1<<20)+"/>"),
+		"XLSX columns":           xlsxBook(t, `<row><c r="XFD1"><v>1</v></c></row>`, "", ""),
+		"XLSX rows":              xlsxBook(t, `<row r="99999999999"><c><v>1</v></c></row>`, "", ""),
+		"a reused shared string": xlsxBook(t, "<row>"+repeat(`<c t="s"><v>0</v></c>`, 1000)+"</row>", "<si><t>"+long+"</t></si>", ""),
+		"styles":                 xlsxBook(t, "", "", "<cellXfs>"+repeat("<xf/>", maxStyles+1)+"</cellXfs>"),
+		"a long number format":   xlsxBook(t, "", "", `<numFmts><numFmt formatCode="`+long+`"/></numFmts>`),
 	} {
-		if _, _, err := Sheets(odsBook(t, body)); err == nil || err.Error() != largeWorkbook().Message {
+		if _, _, err := Sheets(raw); err == nil || err.Error() != largeWorkbook().Message {
 			t.Errorf("%s: %v", what, err)
 		}
 	}
-	few := 20
-	if q := (quoting{left: &few}); q.row([]string{"12345678"}) != nil || q.row([]string{"12345678"}) == nil {
-		t.Error("more text is written than there may be")
-	}
-	wide := book(t, func(f *excelize.File) { must(t, f.SetCellValue("Sheet1", "XFD1", "x")) })
-	if _, _, err := Sheets(wide); err == nil || err.Error() != largeWorkbook().Message {
-		t.Errorf("an XLSX with many columns: %v", err)
+}
+
+func TestReaderRejectsLongRows(t *testing.T) {
+	t.Parallel()
+	for what, row := range map[string]string{"one line": ",", "quoted line breaks": "\"\n\","} {
+		r := NewReader("a\n"+strings.Repeat(row, 2*maxRow/len(row)), ',')
+		if cells, err := r.Read(); err != nil || len(cells) != 1 {
+			t.Fatalf("%s: %q, %v", what, cells, err)
+		}
+		if _, err := r.Read(); !errors.As(err, new(*FileError)) {
+			t.Errorf("%s: %v", what, err)
+		}
 	}
 }
 
@@ -115,6 +179,9 @@ func FuzzSheets(f *testing.F) {
 	f.Add(`<table:table><text:p/><table:table-cell/></table:table>`)
 	f.Fuzz(func(t *testing.T, body string) {
 		if _, _, err := Sheets(odsBook(t, body)); err != nil && !errors.As(err, new(*FileError)) {
+			t.Fatal(err)
+		}
+		if _, _, err := Sheets(xlsxBook(t, body, body, body)); err != nil && !errors.As(err, new(*FileError)) {
 			t.Fatal(err)
 		}
 	})
