@@ -13,6 +13,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/node"
+	"pyvnode/node/backup"
 	"pyvnode/node/settings"
 )
 
@@ -61,8 +62,7 @@ func (a *app) passphraseIdentity(ctx context.Context, from *terminal.PasswordSou
 	if err != nil {
 		return nil, err
 	}
-	key, err := age.NewScryptIdentity(text)
-	return []age.Identity{key}, err
+	return backup.Passphrase(text)
 }
 
 // readIdentities reads private keys of age.

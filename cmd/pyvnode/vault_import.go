@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -37,27 +36,25 @@ Without a vault, one is created with the same passphrase. Set your own with "pyv
 				return &problem.Problem{Class: problem.ClassFailure, Reason: "no-predecessor", Message: "the network has no predecessor", Hint: "a vault is taken over from the network before"}
 			}
 			earlier := node.EarlierData(data, g.Predecessor.Network)
-			if len(args) > 0 {
-				raw, err := os.ReadFile(args[0])
+			added := 0
+			adopt := func() error {
+				if !vault.Exists(earlier) { // before asking for a passphrase
+					return &problem.Problem{Class: problem.ClassNotFound, Reason: "no-vault", Message: "this node has no vault of the earlier network", Hint: "give a copy of the one that somebody else kept"}
+				}
+				opened, err := key.read(cmd.Context(), a)
 				if err != nil {
 					return err
 				}
-				if err := vault.WriteCopy(earlier, g.Predecessor.Network, raw); err != nil && !errors.Is(err, vault.ErrExists) {
+				return a.noteInJournal(cmd.Context(), "vault import", "", "", func() (err error) {
+					added, err = registry.AdoptVault(cmd.Context(), data, earlier, opened)
 					return err
-				}
+				})
 			}
-			if !vault.Exists(earlier) { // before asking for a passphrase
-				return &problem.Problem{Class: problem.ClassNotFound, Reason: "no-vault", Message: "this node has no vault of the earlier network", Hint: "give a copy of the one that somebody else kept"}
+			if len(args) == 0 {
+				err = adopt()
+			} else {
+				err = terminal.WithFile(args[0], func(f *os.File) error { return vault.WithCopy(earlier, g.Predecessor.Network, f, adopt) })
 			}
-			opened, err := key.read(cmd.Context(), a)
-			if err != nil {
-				return err
-			}
-			added := 0
-			err = a.noteInJournal(cmd.Context(), "vault import", "", "", func() (err error) {
-				added, err = registry.AdoptVault(cmd.Context(), data, earlier, opened)
-				return err
-			})
 			if err != nil {
 				return err
 			}

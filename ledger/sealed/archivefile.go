@@ -183,6 +183,9 @@ func ReadArchive(from io.Reader) (*Archive, error) {
 		if err != nil {
 			return nil, fmt.Errorf("not an archive of Belenios: %w", err)
 		}
+		if header.Typeflag != tar.TypeReg || len(header.PAXRecords) > 0 { // a sparse file could be far larger than the archive
+			return nil, fmt.Errorf("%.80q is not a plain file", header.Name)
+		}
 		if header.Size > maxMember {
 			return nil, fmt.Errorf("%.80q has %d bytes; %d are allowed", header.Name, header.Size, maxMember)
 		}

@@ -81,6 +81,23 @@ func archiveFile(ctx context.Context, to *tar.Writer, name, file string) error {
 	return err
 }
 
+const (
+	// maxWorkFactor is the scrypt cost with which age encrypts, 256 MiB. By default it would let a file
+	// ask for 4 GiB.
+	maxWorkFactor = 18
+	maxAgeHeader  = 1 << 20 // bytes; a recipient takes 100 to 1,600
+)
+
+// Passphrase returns the identity that opens a backup made with a passphrase.
+func Passphrase(text string) ([]age.Identity, error) {
+	key, err := age.NewScryptIdentity(text)
+	if err != nil {
+		return nil, err
+	}
+	key.SetMaxWorkFactor(maxWorkFactor)
+	return []age.Identity{key}, nil
+}
+
 // passphraseStanza begins the second line of a file that age encrypted with a passphrase.
 const passphraseStanza = "-> scrypt "
 
@@ -96,7 +113,7 @@ func decrypt(ctx context.Context, file, dir string, names []string, unlock func(
 	if err != nil {
 		return err
 	}
-	header, err := age.ExtractHeader(f)
+	header, err := age.ExtractHeader(io.LimitReader(f, maxAgeHeader))
 	if err != nil {
 		return damaged(file, err.Error())
 	}

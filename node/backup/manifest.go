@@ -127,7 +127,8 @@ func Read(dir string) (*Manifest, error) {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	m := new(Manifest)
-	if err := json.Unmarshal(raw, m); err != nil {
+	// A real manifest has hashes and indentation. A dense list would grow twentyfold when decoded.
+	if bytes.Count(raw, []byte(",")) > len(raw)/8+1000 || json.Unmarshal(raw, m) != nil {
 		return nil, damaged(file, "it is not a list of a backup's files")
 	}
 	if m.Format != manifestFormat {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"pyvnode/node/problem"
 )
@@ -27,6 +28,25 @@ func Pack(ctx context.Context, dir string, to io.Writer) error {
 	return archive.Close()
 }
 
+// Limits of a backup that is one file.
+const (
+	maxPackedFiles    = 10_000
+	maxPackedManifest = 16 << 20 // bytes, enough for 50,000 logs
+)
+
+// isPacked reports whether [Pack] could have written a member of an archive.
+func isPacked(h *tar.Header) bool {
+	for key := range h.PAXRecords {
+		if strings.HasPrefix(key, "GNU.sparse.") { // a few bytes could fill the disk
+			return false
+		}
+	}
+	if h.Name == ManifestFile {
+		return h.Typeflag == tar.TypeReg && h.Size <= maxPackedManifest
+	}
+	return h.Typeflag == tar.TypeReg && fileName.MatchString(h.Name) && filepath.Base(h.Name) == h.Name
+}
+
 // Unpack makes a directory of a backup that is one file. What is in it is checked when it is restored.
 func Unpack(ctx context.Context, from io.Reader, dir string) error {
 	root, err := os.OpenRoot(dir)
@@ -35,12 +55,12 @@ func Unpack(ctx context.Context, from io.Reader, dir string) error {
 	}
 	defer func() { _ = root.Close() }()
 	archive, manifest := tar.NewReader(&reader{ctx, from}), false
-	for {
+	for files := 0; ; files++ {
 		h, err := archive.Next()
 		if errors.Is(err, io.EOF) && manifest {
 			return nil
 		}
-		if err != nil || h.Typeflag != tar.TypeReg || h.Name != ManifestFile && (!fileName.MatchString(h.Name) || filepath.Base(h.Name) != h.Name) {
+		if err != nil || files == maxPackedFiles || !isPacked(h) {
 			return errors.Join(ctx.Err(), &problem.Problem{Class: problem.ClassBad, Reason: "damaged-backup", Message: "the file is not a backup, or is incomplete",
 				Hint: "use the file that the Backup page saved"})
 		}

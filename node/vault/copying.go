@@ -1,9 +1,12 @@
 package vault
 
 import (
+	"bufio"
 	"context"
 	"errors"
+	"io"
 	"io/fs"
+	"os"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
@@ -27,26 +30,58 @@ func ReadCopy(ctx context.Context, data string) (raw []byte, err error) {
 	})
 }
 
-// WriteCopy puts what [ReadCopy] returned into a data directory that has no vault. The error is [ErrCopy] if it is
-// none, [ErrNetwork] if it is of another network, and [ErrExists] if there is one.
-func WriteCopy(data string, network ledger.Hash, raw []byte) error {
-	file, err := parseOpening(raw[:min(len(raw), maxHeader)])
+// WithCopy puts a copy from [ReadCopy] into a data directory and calls use. If that fails, the copy
+// is removed, so that it does not stand in the way of a better one. A vault that the directory has
+// already is used instead. The error is [ErrCopy] if from is no vault, and [ErrNetwork] if it is
+// another network's.
+func WithCopy(data string, network ledger.Hash, from io.Reader, use func() error) error {
+	buffered := bufio.NewReaderSize(from, maxHeader)
+	start, err := buffered.Peek(maxHeader)
+	if err != nil && err != io.EOF {
+		return err
+	}
+	file, err := parseOpening(start)
 	switch {
 	case err != nil:
 		return ErrCopy
 	case file.Network != network:
 		return ErrNetwork
 	case Exists(data):
-		return ErrExists
+		return use()
 	}
 	v, err := in(data, network)
 	if err != nil {
 		return err
 	}
+	if err = v.writeCopy(buffered); err == nil {
+		err = use()
+	}
+	if err != nil {
+		return errors.Join(err, os.RemoveAll(v.dir))
+	}
+	return nil
+}
+
+func (v *Vault) writeCopy(from io.Reader) error {
 	if err := durable.MkdirAll(v.dir); err != nil {
 		return err
 	}
-	return durable.WriteFile(v.path(Sealed), raw, 0o600)
+	f, err := durable.Create(v.path(Sealed))
+	if err != nil {
+		return err
+	}
+	f.Mode = 0o600
+	n, err := io.Copy(f, io.LimitReader(from, maxCopy+1))
+	if n > maxCopy {
+		err = ErrCopy
+	}
+	if err == nil {
+		err = durable.Give(f.Name(), v.dir)
+	}
+	if err != nil {
+		return errors.Join(err, f.Abort())
+	}
+	return f.Commit()
 }
 
 // Adopt puts all entries of another vault into this one, and returns how many were not here. They keep their IDs, so the ledger of the

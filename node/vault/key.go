@@ -145,7 +145,7 @@ const (
 	saltSize = 16
 
 	// Bounds on what a file may ask for.
-	maxMemory  = 1 << 20 // KiB
+	maxMemory  = 256 << 10 // KiB, four times what any release has asked for
 	maxTime    = 16
 	maxThreads = 16
 )

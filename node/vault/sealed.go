@@ -209,12 +209,27 @@ func (s *sealer) readFrame(in io.Reader, write uint64) ([]stored, int64, error) 
 	if int64(n) > int64(len(plain)-framed) {
 		return nil, 0, errBadFrame
 	}
-	var entries []stored
-	if json.Unmarshal(plain[framed:framed+int(n)], &entries) != nil || len(entries) > MaxBatch {
-		return nil, 0, errBadFrame
+	entries, err := decodeStored(plain[framed : framed+int(n)])
+	if err != nil {
+		return nil, 0, err
 	}
 	return entries, int64(framed) + int64(size), nil
 }
+
+// decodeStored decodes the entries of a frame. It counts them first, because a copy of a vault
+// comes from somebody else.
+func decodeStored(text []byte) (entries []stored, err error) {
+	var count []skipped
+	if json.Unmarshal(text, &count) != nil || len(count) > MaxBatch || json.Unmarshal(text, &entries) != nil {
+		return nil, errBadFrame
+	}
+	return entries, nil
+}
+
+// skipped is any JSON value, and takes no memory.
+type skipped struct{}
+
+func (*skipped) UnmarshalJSON([]byte) error { return nil }
 
 func cutOff(err error) error { return replaced(err, io.ErrUnexpectedEOF, errCutFrame) }
 

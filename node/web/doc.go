@@ -62,6 +62,7 @@
 //	server.go         options, sites, listening and shutting down
 //	mounting.go       a site below a path of another one
 //	gates.go          what every request passes
+//	body.go           request bodies and uploads
 //	exchange.go       routes; a request and its answer
 //	errors.go         errors as pages and as JSON
 //	login.go          the login pages, and one-time codes

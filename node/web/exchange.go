@@ -41,6 +41,8 @@ type Route struct {
 	Query string
 	// MaxBody is how many bytes a request's body may have; 0 means 64 KiB.
 	MaxBody int64
+	// Streamed routes take a file too large for memory. Their handler calls [Exchange.ReceiveFile].
+	Streamed bool
 	// Camera lets the page scan.
 	Camera bool
 	Handle func(*Exchange) error

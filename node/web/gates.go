@@ -1,17 +1,13 @@
 package web
 
 import (
-	"bytes"
-	"cmp"
 	"errors"
-	"io"
 	"log/slog"
 	"net/http"
 	"net/netip"
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"golang.org/x/text/language"
 
@@ -69,6 +65,11 @@ func (s *Server) serve(x *Exchange) error {
 	if err := x.authorize(); err != nil {
 		return err
 	}
+	done, err := x.awaitUpload()
+	if err != nil {
+		return err
+	}
+	defer done()
 	if err := x.readBody(); err != nil {
 		return err
 	}
@@ -90,33 +91,6 @@ func (x *Exchange) redirectToLanguage(spoken func(*Exchange) language.Tag) error
 		}
 	}
 	return x.Redirect(x.localizedPath(x.URL.Path))
-}
-
-// readBody reads the whole body before the handler runs, so that a slow client blocks nothing. It stays in memory,
-// because private data must not reach the disk.
-func (x *Exchange) readBody() error {
-	all, limit := x.Body, cmp.Or(x.route.MaxBody, maxBody)
-	if limit > 2*MaxUpload {
-		_ = http.NewResponseController(x.Answer).SetReadDeadline(time.Now().Add(countTimeout)) // otherwise it stays as it was
-	}
-	raw, err := io.ReadAll(http.MaxBytesReader(x.Answer, all, limit))
-	if errors.As(err, new(*http.MaxBytesError)) {
-		_, _ = io.CopyN(io.Discard, all, drained) // browsers read the answer only after they have sent everything
-		return err
-	}
-	x.Body = io.NopCloser(bytes.NewReader(raw))
-	if err == nil && x.Method != http.MethodGet && x.Method != http.MethodHead {
-		if err = x.ParseForm(); err == nil {
-			err = x.ParseMultipartForm(limit)
-		}
-		if errors.Is(err, http.ErrNotMultipart) {
-			err = nil
-		}
-	}
-	if err != nil { // not worth a line in the log: anybody can cause it
-		return &Refusal{Status: http.StatusBadRequest, Reason: "malformed", Text: "error.malformed"}
-	}
-	return nil
 }
 
 // findRoute finds the route of a request.

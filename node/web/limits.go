@@ -6,7 +6,7 @@ import "time"
 const (
 	maxHeader = 32 << 10 // bytes of a request's headers
 	maxBody   = 64 << 10 // bytes of a request's body, unless its route says otherwise
-	drained   = 4 << 20  // bytes that are read of one that is too long
+	drained   = 4 << 20  // bytes beyond its limit that are read of one that is too long
 
 	maxConnections = 512 // at once
 	maxQueries     = 128 // at once on one connection of HTTP/2
@@ -14,6 +14,7 @@ const (
 	headerTimeout = 10 * time.Second
 	readTimeout   = 30 * time.Second
 	writeTimeout  = time.Minute
+	uploadTimeout = 5 * time.Minute // for the body of an upload
 	idleTimeout   = 2 * time.Minute
 	countTimeout  = 5 * time.Minute  // for an answer about ballots and books, which may have to be counted first
 	readerTimeout = 10 * time.Second // for a client that stops reading a stream or a long file
@@ -50,7 +51,7 @@ const (
 	DefaultRows = 50
 	MaxRows     = 200
 
-	// MaxUpload is how many bytes a file may have that a form brings: a list of tens of thousands of voters. The
-	// command line takes more.
-	MaxUpload = 8 << 20
+	// MaxUpload is the size limit of a form with a file that is held in memory, such as a list of
+	// 100,000 voters with addresses. Commands take larger files.
+	MaxUpload = 24 << 20
 )

@@ -129,7 +129,8 @@ type Server struct {
 	languages  language.Matcher
 	shared     sharedAnswers
 	streams    *Slots
-	mounted    []mounted // sites below this one
+	uploading  chan struct{} // holds a value while an upload is handled
+	mounted    []mounted     // sites below this one
 
 	serving    chan struct{}   // closed when it begins to answer
 	stopping   context.Context // ends what goes on when the node stops
@@ -141,6 +142,7 @@ type Server struct {
 func newServer(o Options, site Site) (*Server, error) {
 	s := &Server{
 		o: o, site: site, serving: make(chan struct{}), mux: http.NewServeMux(), routes: map[string]*Route{}, languages: language.NewMatcher(site.Languages), origins: http.NewCrossOriginProtection(),
+		uploading:  make(chan struct{}, 1),
 		loginCodes: newLoginCodes(), shared: sharedAnswers{byPath: map[string]*sharedAnswer{}}, streams: NewSlots(maxStreams, sessionStreams),
 	}
 	if !site.Public {

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"io"
@@ -30,7 +29,7 @@ func (c *console) backupRoutes() []web.Route {
 		{Pattern: "POST /backup", Handle: c.makeBackup},
 		{Pattern: "GET /backup/file", Handle: c.sendBackup},
 		{Pattern: "POST /backup/daily", Handle: c.backUpDaily},
-		{Pattern: "POST /setup/restore", MaxBody: maxBackupUpload, Handle: c.restoreBackup},
+		{Pattern: "POST /setup/restore", MaxBody: maxBackupUpload, Streamed: true, Handle: c.restoreBackup},
 	}
 	for i := range routes {
 		routes[i].Needs = users.Admin
@@ -174,23 +173,30 @@ func (c *console) backUpDaily(x *web.Exchange) error {
 
 // restoreBackup puts a backup in the place of this node, which must be new.
 func (c *console) restoreBackup(x *web.Exchange) error {
-	from, secret := strings.TrimSpace(x.PostFormValue("dir")), x.PostFormValue("secret")
-	if file, _, err := x.FormFile("file"); err == nil {
-		defer func() { _ = file.Close() }()
-		raw, err := io.ReadAll(file) // the whole request has a limit
-		if err != nil {
+	if j := c.job(restoreJob); j != nil && !j.Over { // it may be reading an upload
+		return errJobRunning
+	}
+	upload, started := filepath.Join(c.Data, uploadDir), false
+	defer func() {
+		if !started {
+			_ = os.RemoveAll(upload) // the next upload tries again
+		}
+	}()
+	received, err := x.ReceiveFile("file", func(in io.Reader) error {
+		if err := errors.Join(os.RemoveAll(upload), os.Mkdir(upload, 0o700)); err != nil {
 			return err
 		}
-		if len(raw) > 0 {
-			from = filepath.Join(c.Data, uploadDir)
-			err = errors.Join(os.RemoveAll(from), os.Mkdir(from, 0o700))
-			if err == nil {
-				err = backup.Unpack(x.Context(), bytes.NewReader(raw), from)
-			}
-			if err != nil {
-				return c.showSetupProblem(x, err)
-			}
-		}
+		return backup.Unpack(x.Context(), in, upload)
+	})
+	if errors.As(err, new(*web.Refusal)) {
+		return err
+	}
+	if err != nil {
+		return c.showSetupProblem(x, err)
+	}
+	from, secret := strings.TrimSpace(x.PostFormValue("dir")), x.PostFormValue("secret")
+	if received {
+		from = upload
 	}
 	if from == "" {
 		return c.showSetupProblem(x, web.BadRequest("choose the file of the backup, or name its directory on this machine", "no backup is named"))
@@ -199,15 +205,15 @@ func (c *console) restoreBackup(x *web.Exchange) error {
 		if !passphrase {
 			return age.ParseIdentities(strings.NewReader(secret))
 		}
-		one, err := age.NewScryptIdentity(secret)
-		return []age.Identity{one}, err
+		return backup.Passphrase(secret)
 	}
 	alone := x.PostFormValue("alone") != ""
-	err := c.startJob(restoreJob, c.jobWithJournal(x, "restore", from, func(ctx context.Context, p problem.Progress) (any, error) {
-		return nil, errors.Join(c.Node.Restore(ctx, from, alone, unlock, p), os.RemoveAll(filepath.Join(c.Data, uploadDir)))
-	}))
+	err = c.startJob(restoreJob, removing(upload, c.jobWithJournal(x, "restore", from, func(ctx context.Context, p problem.Progress) (any, error) {
+		return nil, c.Node.Restore(ctx, from, alone, unlock, p)
+	})))
 	if err != nil {
 		return err
 	}
+	started = true
 	return x.Redirect("/setup")
 }

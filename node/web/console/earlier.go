@@ -1,8 +1,6 @@
 package console
 
 import (
-	"errors"
-	"io"
 	"slices"
 
 	"pyvnode/ledger"
@@ -148,24 +146,23 @@ func (c *console) adoptVault(x *web.Exchange) error {
 }
 
 func (c *console) adopt(x *web.Exchange, e *Earlier) (added int, err error) {
-	if file, _, err := x.FormFile("file"); err == nil {
-		defer func() { _ = file.Close() }()
-		raw, err := io.ReadAll(file) // the whole request has a limit
-		if err == nil && len(raw) > 0 {
-			err = vault.WriteCopy(e.Data, e.Genesis.Network(), raw)
+	adopt := func() error {
+		key, err := vault.Passphrase(x.PostFormValue("passphrase"))
+		if err != nil {
+			return vault.ErrWrongKey
 		}
-		if err != nil && !errors.Is(err, vault.ErrExists) {
-			return 0, err
-		}
+		return c.withJournal(x, "vault import", e.Genesis.Name, "", func() (err error) {
+			added, err = registry.AdoptVault(x.Context(), c.Data, e.Data, key)
+			return err
+		})
 	}
-	key, err := vault.Passphrase(x.PostFormValue("passphrase"))
-	if err != nil {
-		return 0, vault.ErrWrongKey
+	if file, header, missing := x.FormFile("file"); missing == nil && header.Size > 0 {
+		defer func() { _ = file.Close() }() // it is in memory
+		err = vault.WithCopy(e.Data, e.Genesis.Network(), file, adopt)
+	} else {
+		err = adopt()
 	}
-	return added, c.withJournal(x, "vault import", e.Genesis.Name, "", func() (err error) {
-		added, err = registry.AdoptVault(x.Context(), c.Data, e.Data, key)
-		return err
-	})
+	return added, err
 }
 
 func (c *console) sendEarlierVault(x *web.Exchange) error {

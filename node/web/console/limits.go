@@ -11,8 +11,12 @@ const (
 	// many as it has.
 	maxRecord = 6*record.MaxRecord + 4096
 
-	// maxBackupUpload is how many bytes a backup may have that a browser brings. Larger ones are read from a directory.
+	// maxBackupUpload is the size limit of an uploaded backup or copy, which is streamed to disk.
+	// Larger backups are read from a directory.
 	maxBackupUpload = 256 << 20
+
+	// maxListRows is how many voters an uploaded list may have. Commands take more.
+	maxListRows = 200_000
 
 	// What pages and programs follow live.
 	feedRows      = 40                     // rows of a topic that are sent at once

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/base64"
 	"errors"
+	"io"
 	"net/http"
 	"slices"
 
@@ -73,7 +74,7 @@ func (c *console) readEnterRoll(x *web.Exchange, b *ballotData) (registry.EnterR
 		Sheet: x.PostFormValue("sheet"), Encoding: x.PostFormValue("encoding"), Beside: x.PostFormValue("beside") != "", Random: x.PostFormValue("random") != "",
 	}
 	return registry.EnterRoll{
-		Ballot: b.ID.String(), Read: roll.Options{Otherwise: o.Otherwise, Dates: roll.DateOrder(o.Dates), Sheet: o.Sheet, Encoding: o.Encoding, RandomIDs: o.Random},
+		Ballot: b.ID.String(), Read: roll.Options{Otherwise: o.Otherwise, Dates: roll.DateOrder(o.Dates), Sheet: o.Sheet, Encoding: o.Encoding, RandomIDs: o.Random, MaxRows: maxListRows},
 		Cards: c.cardFiles(b.First()).Dir, BesideOthers: o.Beside, Agreed: x.PostFormValue("agreed"),
 	}, o
 }
@@ -112,7 +113,7 @@ func (c *console) checkList(x *web.Exchange) error {
 
 // readUpload returns an uploaded file.
 func (c *console) readUpload(x *web.Exchange, name string) ([]byte, error) {
-	f, _, err := x.FormFile(name)
+	f, header, err := x.FormFile(name)
 	if errors.Is(err, http.ErrMissingFile) || errors.Is(err, http.ErrNotMultipart) {
 		return nil, web.BadRequest("choose the file, and send the form again", "there is no file")
 	}
@@ -120,9 +121,9 @@ func (c *console) readUpload(x *web.Exchange, name string) ([]byte, error) {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }() // it is in memory
-	var raw bytes.Buffer
-	_, err = raw.ReadFrom(f)
-	return raw.Bytes(), err
+	raw := make([]byte, header.Size)
+	_, err = io.ReadFull(f, raw)
+	return raw, err
 }
 
 // enterList registers the voters of a checked list, as a job.

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"io"
@@ -27,7 +26,7 @@ func (c *console) recountRoutes() []web.Route {
 	routes := []web.Route{
 		{Pattern: "GET /audit/copy", Handle: c.showRecount},
 		{Pattern: "GET /api/parts/audit/copy", Quiet: true, Handle: c.followRecount},
-		{Pattern: "POST /audit/copy", MaxBody: maxBackupUpload, Handle: c.startRecount},
+		{Pattern: "POST /audit/copy", MaxBody: maxBackupUpload, Streamed: true, Handle: c.startRecount},
 		{Pattern: "GET /audit/records", Handle: c.sendRecords},
 	}
 	for i := range routes {
@@ -89,34 +88,63 @@ func (c *console) followRecount(x *web.Exchange) error {
 	return c.followParts(x, "recount", c.readRecount, "progress")
 }
 
-// startRecount takes the file, and begins to check it.
-func (c *console) startRecount(x *web.Exchange) error {
-	file, _, err := x.FormFile("file")
-	if err != nil {
-		return web.BadRequest("choose the file that you were given", "there is no file")
+// startRecount writes the uploaded file to disk, and starts the job that checks and removes it.
+func (c *console) startRecount(x *web.Exchange) (err error) {
+	if j := c.job(recountJob); j != nil && !j.Over { // it is reading the file
+		return errJobRunning
 	}
-	defer func() { _ = file.Close() }()
-	raw, err := io.ReadAll(file) // the whole request has a limit
+	path := filepath.Join(c.Data, recountFile)
+	defer func() {
+		if err != nil {
+			_ = os.Remove(path) // it may not exist
+		}
+	}()
+	received, err := x.ReceiveFile("file", func(in io.Reader) error {
+		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+		if err != nil {
+			return err
+		}
+		_, err = io.Copy(f, in)
+		return errors.Join(err, f.Close())
+	})
 	if err != nil {
 		return err
 	}
-	path, takes := filepath.Join(c.Data, recountFile), x.PostFormValue("take") != ""
-	err = c.startJob(recountJob, c.jobWithJournal(x, "copy checked", "", func(ctx context.Context, p problem.Progress) (any, error) {
-		if err := os.WriteFile(path, raw, 0o600); err != nil {
-			return nil, err
-		}
+	if !received {
+		return web.BadRequest("choose the file that you were given", "there is no file")
+	}
+	takes := x.PostFormValue("take") != ""
+	err = c.startJob(recountJob, removing(path, c.jobWithJournal(x, "copy checked", "", func(ctx context.Context, p problem.Progress) (any, error) {
 		found, err := c.recount(ctx, path, p)
 		if err == nil && takes && found.Report.Clean() && !found.OtherNetwork {
-			var sum intake.EntrySummary
-			sum, err = c.Node.Import(ctx, bytes.NewReader(raw))
-			found.Took, found.Taken = true, sum.New
+			found.Took = true
+			found.Taken, err = c.importCopy(ctx, path)
 		}
-		return found, errors.Join(err, os.Remove(path))
-	}))
+		return found, err
+	})))
 	if err != nil {
 		return err
 	}
 	return x.Redirect("/audit/copy")
+}
+
+// removing returns a job that removes an upload when it ends, whatever the outcome.
+func removing(path string, do func(context.Context, problem.Progress) (any, error)) func(context.Context, problem.Progress) (any, error) {
+	return func(ctx context.Context, p problem.Progress) (any, error) {
+		made, err := do(ctx, p)
+		return made, errors.Join(err, os.RemoveAll(path))
+	}
+}
+
+// importCopy imports an entry file, and returns how many entries were new.
+func (c *console) importCopy(ctx context.Context, path string) (int, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return 0, err
+	}
+	defer func() { _ = f.Close() }() // opened for reading only
+	sum, err := c.Node.Import(ctx, f)
+	return sum.New, err
 }
 
 // recount checks everything in an entry file, and counts its elections.
