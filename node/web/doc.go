@@ -63,6 +63,7 @@
 //	mounting.go       a site below a path of another one
 //	gates.go          what every request passes
 //	body.go           request bodies and uploads
+//	reauth.go         asks for a new code before users are changed
 //	exchange.go       routes; a request and its answer
 //	errors.go         errors as pages and as JSON
 //	login.go          the login pages, and one-time codes

@@ -43,6 +43,8 @@ type Route struct {
 	MaxBody int64
 	// Streamed routes take a file too large for memory. Their handler calls [Exchange.ReceiveFile].
 	Streamed bool
+	// Reauth forms need a recent code besides the session.
+	Reauth bool
 	// Camera lets the page scan.
 	Camera bool
 	Handle func(*Exchange) error

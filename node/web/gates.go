@@ -73,6 +73,11 @@ func (s *Server) serve(x *Exchange) error {
 	if err := x.readBody(); err != nil {
 		return err
 	}
+	if x.route.Reauth {
+		if ok, err := x.reauthenticate(); !ok || err != nil {
+			return err
+		}
+	}
 	if x.route.Camera {
 		x.Answer.Header().Set("Permissions-Policy", "camera=(self), microphone=(), geolocation=()")
 	}

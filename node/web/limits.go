@@ -22,6 +22,8 @@ const (
 	// Sessions end after this time without a request, and after that time in any case.
 	sessionIdle = 30 * time.Minute
 	sessionLife = 12 * time.Hour
+	// reauthLife is how long a reauthentication lasts.
+	reauthLife = 5 * time.Minute
 	// maxSessions is how many sessions a user has at most; one more ends the oldest.
 	maxSessions = 16
 

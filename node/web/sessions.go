@@ -32,6 +32,7 @@ const (
 	keyGeneration = "generation" // of the user when he logged in
 	keyBegun      = "begun"      // Unix time
 	keyFrom       = "from"       // address
+	keyReauth     = "reauth"     // Unix time of the last reauthentication
 )
 
 // cookieName returns the name of the session cookie. Browsers send cookies to all ports of a machine, so each node needs
@@ -131,6 +132,39 @@ func (s *sessions) keep(x *Exchange, u users.User) error {
 	m.Put(ctx, keyGeneration, u.Generation)
 	_, _, err = m.Commit(ctx)
 	return err
+}
+
+// reauthenticated reports whether the user of a session has reauthenticated within reauthLife.
+func (s *sessions) reauthenticated(x *Exchange) (bool, error) {
+	m, ctx, err := s.load(x)
+	if err != nil {
+		return false, err
+	}
+	age := time.Since(time.Unix(m.GetInt64(ctx, keyReauth), 0))
+	return 0 <= age && age < reauthLife, nil
+}
+
+// markReauthenticated records a reauthentication. The session gets a new token, so that a copy of
+// the old cookie gains nothing.
+func (s *sessions) markReauthenticated(x *Exchange) error {
+	m, ctx, err := s.load(x)
+	if err != nil {
+		return err
+	}
+	deadline := m.Deadline(ctx)
+	if err := m.RenewToken(ctx); err != nil {
+		return err
+	}
+	m.SetDeadline(ctx, deadline)
+	m.Put(ctx, keyReauth, time.Now().Unix())
+	token, expiry, err := m.Commit(ctx)
+	if err != nil {
+		return err
+	}
+	x.setCookie(ctx, m, token, expiry)
+	x.Header.Set("Cookie", m.Cookie.Name+"="+token) // the handler may load the session again
+	x.SessionID = sessionIDOf(token)
+	return nil
 }
 
 // end ends the session of a request.

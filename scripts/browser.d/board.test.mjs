@@ -1,7 +1,7 @@
 // What needs an approval: a treasurer proposes it at one node, and the board answers at another.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { login, looked, open, visitor } from "./browser.mjs";
+import { login, looked, open, reauthenticate, visitor } from "./browser.mjs";
 import { found, until, user } from "./nodes.mjs";
 
 let network, browser, treasurer, board, tina, ben;
@@ -51,6 +51,8 @@ test("the board sees what waits, and approves or rejects it with one button", as
   await choose(answering, "Books");
   await looked(answering, "role");
   await press(answering, "Give me the role treasurer");
+  await looked(answering, "reauth");
+  await reauthenticate(answering, ben.code);
   await until("both proposals are there", async () => {
     await answering.goto(board.ready.web);
     return (await answering.getByRole("link", { name: /^Approve [69]/ }).count()) === 2;

@@ -50,6 +50,14 @@ export async function login(page, node, who) {
   await page.getByRole("navigation").waitFor();
 }
 
+// reauthenticate gives a new code if the page asks for one.
+export async function reauthenticate(page, code) {
+  await page.waitForLoadState();
+  if (!(await page.getByRole("heading", { name: "Confirm that it is you" }).isVisible())) return;
+  await page.getByLabel("Code", { exact: true }).fill(await code());
+  await page.getByRole("button", { name: "Confirm" }).click();
+}
+
 // accessible fails if axe finds something in the page.
 export async function accessible(page) {
   // The page's own policy lets no script in but its own, so this one comes by the debugger.

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { looked, open, visitor } from "./browser.mjs";
+import { looked, open, reauthenticate, visitor } from "./browser.mjs";
 import { Node, authenticator, until } from "./nodes.mjs";
 
 const names = ["Electoral office", "Oak Party", "Elm Party", "Observers"];
@@ -112,6 +112,7 @@ test("the new network holds an election, and the others sign its result", async 
   const press = (name) => page.getByRole("button", { name, exact: true }).click();
   await page.getByRole("link", { name: "Voters", exact: true }).click();
   await press("Give me the role officer");
+  await reauthenticate(page, codes.get(office));
   await page.getByLabel("Choose a passphrase").fill("four words for voters");
   await page.getByLabel("Repeat it").fill("four words for voters");
   await press("Create the vault");
@@ -153,6 +154,7 @@ test("the new network holds an election, and the others sign its result", async 
   await act("open", "It is open.");
   await page.goto(`${ballot}/desk`);
   await press("Give me the role desk");
+  await reauthenticate(page, codes.get(office));
   for (const voter of ["Carla", "Cem"]) {
     await page.locator("#voter").fill(voter);
     await page.keyboard.press("Enter");
@@ -280,6 +282,7 @@ test("the treasurer leaves, and another party goes on with the book in a new net
     await theirs.goto(new URL("earlier", next.ready.web).href);
     const role = theirs.getByRole("button", { name: "Give me the role treasurer" });
     if (await role.isVisible()) await role.click();
+    await reauthenticate(theirs, codes.get(next));
     return theirs.getByRole("link", { name: "Campaign" }).isVisible();
   });
   await looked(theirs, "earlier");

@@ -36,6 +36,8 @@ func (c *console) administrationRoutes() []web.Route {
 	}
 	for i := range routes {
 		routes[i].Needs = users.Admin
+		// Each of these can give somebody an account with which to take the node's key.
+		routes[i].Reauth = strings.HasPrefix(routes[i].Pattern, "POST /administration/users")
 	}
 	return routes
 }

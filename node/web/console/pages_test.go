@@ -122,7 +122,7 @@ func TestAdministration(t *testing.T) {
 	s.Get(guest, "/administration").Want(t, http.StatusForbidden)
 	s.Post(guest, "/administration/users", "name", "eve", "password", webtest.Password).Want(t, http.StatusForbidden)
 
-	s.Post(c, "/administration/users", "name", "carol", "password", "short").Want(t, http.StatusBadRequest)
+	s.Post(c, "/administration/users", "name", "carol", "password", "short", "reauth", code()).Want(t, http.StatusBadRequest)
 	s.Post(c, "/administration/users", "name", "carol", "password", webtest.Password).Want(t, http.StatusSeeOther)
 	s.Post(c, "/administration/users/roles", "name", "carol", "role", "desk", "role", "officer").Want(t, http.StatusSeeOther)
 	s.Post(c, "/administration/users/enrol", "name", "carol").Want(t, http.StatusOK, `<svg class="qr"`, "It is not shown again.")
@@ -146,7 +146,8 @@ func TestAdministration(t *testing.T) {
 		s.Get(c, to).Want(t, http.StatusOK)
 	}
 	other := s.Browser()
-	s.Post(other, "/login", "name", "anna", "password", webtest.Password, "code", code()).Want(t, http.StatusSeeOther)
+	oneTime := regexp.MustCompile(`[A-Z2-7]{4}(-[A-Z2-7]{4}){2}`).FindString(s.Post(c, "/administration/users/code", "name", "anna").Text)
+	s.Post(other, "/login/code", "code", oneTime).Want(t, http.StatusSeeOther)
 	s.Post(c, "/administration/users/roles", "name", "anna", "role", "admin", "role", "officer").Want(t, http.StatusSeeOther)
 	s.Get(other, "/").Want(t, http.StatusSeeOther) // a role is gone, and this may be somebody else
 	s.Post(c, "/administration/users/password", "name", "anna", "password", webtest.Password+"!").Want(t, http.StatusSeeOther)
