@@ -117,13 +117,16 @@ test("a card votes in a telephone at one node, and another one shows it, in Arab
   page.on("request", (request) => asked.push(request.url().split("#")[0] + (request.postData() ?? "")));
   await page.goto(cards[0]);
   await page.getByRole("group", { name: "Who takes the chair?" }).waitFor();
+  await page.locator("[data-secrecy=open]:visible").waitFor();
   await looked(page, "cast");
   await page.getByLabel("Oak Party").check();
   await page.getByLabel("Mill Lane").check();
   await press(page, "Review your vote");
+  await page.locator("[data-secrecy=open]:visible").waitFor();
   await looked(page, "cast-review");
   await press(page, "Sign and send");
   await safe(page);
+  await page.locator("[data-secrecy=open]:visible").waitFor();
   await looked(page, "cast-receipt");
   await sees(page, "en", "Member-1", "Your vote counts: cast on");
   await looked(page, "my-vote");

@@ -51,6 +51,14 @@ async function chooses(page, chair, ...harbour) {
   return page.locator("[data-tracker]").innerText();
 }
 
+/**
+ * saysSecret checks that the step on the screen calls the vote secret, and warns of the short roll.
+ * @param {import("playwright-core").Page} page
+ */
+async function saysSecret(page) {
+  assert.deepEqual(await page.locator("[data-secrecy]:visible").evaluateAll((all) => all.map(({ dataset }) => dataset.secrecy)), ["secret", "few-voters"]);
+}
+
 // listens notes all that a page asks for, its workers too.
 function listens(page) {
   const asked = [];
@@ -65,14 +73,17 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   const notice = await page.getByText("Any 3 of these 4 parties together can open the count:").innerText();
   for (const { name } of network.nodes) assert.match(notice, new RegExp(`\\b${name}\\b`));
   assert.equal(page.workers().length, 1, "the page encrypts by itself, and freezes");
+  await saysSecret(page);
   await looked(page, "secret-choose");
   const first = await chooses(page, "Birch", "Jetty", "Clubhouse");
   assert.match(first, /^[A-Za-z0-9+/]{43}$/);
+  await saysSecret(page);
   await looked(page, "secret-review");
   assert.ok(asked.every(({ method }) => method === "GET"), "something was sent before the voter said so");
 
   await press(page, "Check this device");
   await page.getByRole("heading", { name: "This vote was opened, and will not be sent" }).waitFor();
+  await saysSecret(page);
   await looked(page, "secret-opened");
   const link = await page.locator("[data-checker]").getAttribute("href");
   const opened = await page.locator("[data-opened]").inputValue();
@@ -95,6 +106,7 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   await press(page, "Send my vote");
   await safe(page);
   assert.equal(await page.locator("[data-level] code").innerText(), second);
+  await saysSecret(page);
   await looked(page, "secret-receipt");
 
   const votes = asked.filter(({ method }) => method !== "GET").map(({ url, body }) => [url, JSON.parse(body)]);
@@ -183,6 +195,19 @@ test("the page encrypts only to the key that all trustees confirm", async () => 
   await page.goto(`${oak.ready.web_cast}/en#${cards[2]}`);
   await page.getByRole("alert").getByText("This page will not encrypt your vote").waitFor();
   assert.ok(!(await page.locator("[data-step=choose]").isVisible()));
+  await page.leave();
+});
+
+test("a node cannot pass a secret ballot off as an open one", async () => {
+  const page = await visitor(browser, telephone);
+  await page.route("**/api/v1/cards/**", async (route) => {
+    const response = await route.fetch();
+    const said = await response.json();
+    return route.fulfill({ response, json: { ...said, definition: { ...said.definition, sealed: undefined } } });
+  });
+  await page.goto(`${oak.ready.web_cast}/en#${cards[2]}`);
+  await chooses(page, "Birch", "Jetty");
+  await saysSecret(page);
   await page.leave();
 });
 

@@ -1,6 +1,7 @@
 // A vote by card: the code, the choice, what is signed, the confirmation. The code and the keys that come of it stay
 // in the browser, and so do the choices of a secret ballot.
 import { CardError, cardKey, eventID, nextNumber, parseCard, signed, signedText } from './card.js';
+import { readBallot } from './definition.js';
 import { bdi, code, element, grouped, row, seen, when } from './elements.js';
 import { answerTo, chosenIn, chosenText, questionOf } from './questions.js';
 import { clearItself, nextVoter } from './tablet.js';
@@ -68,7 +69,7 @@ async function enter(text) {
   for (const [i, id] of printedFor.entries()) {
     keys = cardKey(card.code, root.dataset.network, id);
     try {
-      await look();
+      await look(id, card.ballot ? undefined : printedFor[0]);
       find('[data-amended]').hidden = !paper.amended && i === 0;
       break;
     } catch (error) {
@@ -80,12 +81,18 @@ async function enter(text) {
   show('choose');
 }
 
-async function look() {
-  paper = await ask(`${root.dataset.cards}${ballot}/${keys.card}`);
+// look asks for the card under the ballot ID that its key derives from. If the voter picked a ballot, it has to lead there.
+async function look(printed, picked) {
+  paper = await ask(`${root.dataset.cards}${printed}/${keys.card}`);
+  const { id, sealed } = await readBallot(printed, paper);
+  if (picked && id !== picked) throw new Refused('not-registered');
   sealer?.end();
-  sealer = paper.definition.sealed && new Sealer();
-  if (sealer) await readSecret();
-  ballot = paper.ballot;
+  sealer = sealed && new Sealer();
+  find('[data-secret]').hidden = true;
+  if (sealer) await readSecret(printed);
+  ballot = id;
+  const shown = sealed ? ['secret', ...(paper.risks ?? [])] : ['open'];
+  for (const line of root.querySelectorAll('[data-secrecy]')) line.hidden = !shown.includes(line.dataset.secrecy);
   const { definition, known, ended, open } = paper;
   find('[data-title]').replaceChildren(bdi(definition.title));
   find('[data-test]').hidden = !definition.test;
@@ -102,9 +109,9 @@ async function look() {
 }
 
 // readSecret takes what the voter reads of a secret ballot from what was checked, not from the node's word.
-async function readSecret() {
+async function readSecret(printed) {
   const { definition_entry, former, election, ready, trustees } = paper;
-  const { title, questions, sealed } = await sealer.do('ballot', root.dataset.network, ballot, { definition_entry, former, election, ready });
+  const { title, questions, sealed } = await sealer.do('ballot', root.dataset.network, printed, { definition_entry, former, election, ready });
   const visible = (text) => seen(text).textContent;
   Object.assign(paper.definition, {
     title: visible(title),
@@ -191,6 +198,7 @@ function confirm(receipt) {
   const state = root.dataset.quorum === '0' ? 'alone' : level === 'safe' ? 'safe' : 'recorded';
   find('[data-level]').replaceChildren(element('b', {}, says({ ...statement, tracker })), ...say(state, counts));
   find('[data-level]').dataset.level = state;
+  find('[data-level]').classList.remove('bad');
   find('[data-level]').classList.toggle('warn', state === 'recorded'); // until then it can be lost
   find('[data-receipt]').replaceChildren(
     row(say('ballot'), bdi(paper.definition.title), ' ', code(ballot)),
@@ -205,13 +213,25 @@ function confirm(receipt) {
   return state;
 }
 
+// The reasons why a vote that was recorded turns out not to count.
+const uncounted = ['overwrite-limit', 'number-used', 'withdrawn', 'closed', 'count-started'];
+
+// refute replaces the confirmation with such a reason.
+function refute(reason) {
+  const level = find('[data-level]');
+  level.replaceChildren(element('b', {}, say('uncounted')), ...say(reason));
+  level.dataset.level = 'refused';
+  level.classList.replace('warn', 'bad');
+}
+
 // follow asks again and again until the vote is safe: the node answers when it is, or after a while.
 async function follow() {
   const followed = statement;
   for (let pause = 1000; statement === followed; pause = Math.min(2 * pause, 30_000)) {
     try {
       if (confirm(await send('safe')) !== 'recorded') return;
-    } catch {
+    } catch (error) {
+      if (error instanceof Refused && uncounted.includes(error.message) && statement === followed) return refute(error.message);
       // It stays recorded. The node is away, or asked for too much; it is asked again.
     }
     await new Promise((wake) => setTimeout(wake, pause));
