@@ -2,6 +2,7 @@ package web
 
 import (
 	"errors"
+	"fmt"
 	"math"
 	"net/http"
 	"strconv"
@@ -84,6 +85,10 @@ func (x *Exchange) sendError(err error) {
 	} else {
 		*p = *explain.Error(err)
 		status = statusOf(err, p)
+		if large, ok := errors.AsType[*http.MaxBytesError](err); ok && large.Limit >= MaxUpload {
+			p.Message = fmt.Sprintf("the file is too large: this form takes up to %d MiB", large.Limit>>20)
+			p.Hint = "use a smaller file; the command line takes larger ones"
+		}
 	}
 	switch status {
 	case http.StatusTooManyRequests, http.StatusServiceUnavailable:

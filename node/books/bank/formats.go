@@ -93,7 +93,7 @@ var declared = sheet.Pattern(`(?i)encoding=["']([\w.-]+)["']`)
 
 // named says of a file that is no text what to ask the bank for.
 func named(raw []byte, bad *sheet.FileError) error {
-	if bytes.HasPrefix(raw, []byte("PK\x03\x04")) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("xl/")) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("[Content_Types]")) &&
+	if bytes.HasPrefix(raw, []byte("PK\x03\x04")) && !sheet.IsWorkbook(raw) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("xl/")) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("[Content_Types]")) &&
 		!bytes.Contains(raw[:min(len(raw), 200)], []byte("mimetype")) {
 		return sheet.Unreadable("this is a zip archive", "unpack it, and give the statements in it one by one")
 	}

@@ -19,6 +19,9 @@ var (
 
 // mt940 reads MT940, and MT942, which has no balances.
 func (r *reading) mt940(text string) error {
+	if strings.Count(text, "\n:") > maxFields {
+		return tooLong()
+	}
 	r.Decimal = ","
 	type field struct {
 		line      int
@@ -35,9 +38,6 @@ func (r *reading) mt940(text string) error {
 	for one := range strings.SplitSeq(text, "\n") {
 		line++
 		if m := mt940Field().FindStringSubmatch(one); m != nil {
-			if len(fields) == maxFields {
-				return tooLong()
-			}
 			fields = append(fields, field{line, m[1], m[2]})
 		} else if n := len(fields); n > 0 && one != "-" && !strings.HasPrefix(one, "-}") && !strings.HasPrefix(one, "{") {
 			f := &fields[n-1]

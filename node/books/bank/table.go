@@ -125,8 +125,14 @@ func tooLong() error {
 // each row that is not valid CSV, and with a [*sheet.FileError] if it has to stop early.
 func rows(text string, separator rune, bad func(line int, err error)) func(yield func(int, []string) bool) {
 	return func(yield func(int, []string) bool) {
-		for c := sheet.NewReader(text, separator); ; {
+		c := sheet.NewReader(text, separator)
+		for broken := 0; ; {
 			cells, err := c.Read()
+			if errors.As(err, new(*csv.ParseError)) {
+				if broken++; broken > MaxLines {
+					err = tooLong()
+				}
+			}
 			if err != nil && !errors.Is(err, io.EOF) && bad != nil {
 				bad(c.Line(), err)
 			}
