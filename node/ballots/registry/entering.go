@@ -658,7 +658,7 @@ func (e *entering) enroll(ctx context.Context, voters []ballots.Registering) (la
 // writeSheets writes what is printed. Codes on them are in the file of cards, so these files can be
 // made again.
 func (e *entering) writeSheets(ctx context.Context) error {
-	old, err := filepath.Glob(filepath.Join(e.ask.Cards, "sheets-*.html"))
+	old, err := durable.Glob(e.ask.Cards, "sheets-*.html")
 	if err != nil || len(e.cards) == 0 {
 		return err
 	}
