@@ -48,7 +48,7 @@ func (n *Network) discover() error {
 	if n.o.MDNS {
 		service := mdns.NewMdnsService(n.host, name, found(n.nearby))
 		if err := service.Start(); err != nil {
-			n.log.Warn("the local network cannot be searched for nodes", "error", err)
+			n.log.Warn("cannot start mDNS discovery", "error", err)
 		} else {
 			n.running.Go(func() {
 				<-n.ctx.Done()
@@ -59,7 +59,7 @@ func (n *Network) discover() error {
 	if n.o.DHT {
 		n.running.Go(func() {
 			if err := n.search(name); err != nil && n.ctx.Err() == nil {
-				n.log.Warn("nodes cannot be searched through others", "error", err)
+				n.log.Warn("DHT discovery failed", "error", err)
 			}
 		})
 	}
@@ -111,7 +111,7 @@ func (n *Network) search(name string) error {
 	for {
 		_, err := routing.Advertise(n.ctx, name)
 		if err != nil {
-			n.log.Debug("not announced", "error", err)
+			n.log.Debug("DHT advertisement failed", "error", err)
 		}
 		others, missed := 0, 0
 		found, err := routing.FindPeers(n.ctx, name)
@@ -146,7 +146,7 @@ func (n *Network) dial(p peer.AddrInfo) bool {
 	defer cancel()
 	err := n.host.Connect(ctx, p)
 	if err != nil && n.ctx.Err() == nil {
-		n.log.Debug("a peer was not reached", "peer", p.ID, "error", err)
+		n.log.Debug("cannot reach peer", "peer", p.ID, "error", err)
 	}
 	return err == nil
 }
@@ -213,7 +213,7 @@ func (n *Network) keep(p peer.AddrInfo) {
 					level = slog.LevelWarn
 				}
 			}
-			n.log.Log(n.ctx, level, what+" was not reached, and is tried again and again", "peer", p.ID, "error", oneLine(err), "next", wait)
+			n.log.Log(n.ctx, level, what+" is unreachable; retrying", "peer", p.ID, "error", oneLine(err), "next", wait)
 		}
 		select {
 		case <-time.After(wait/2 + rand.N(wait)):
@@ -261,7 +261,7 @@ func (n *Network) remember() {
 		err = durable.WriteFile(n.o.PeersFile, append(raw, '\n'), 0o600)
 	}
 	if err != nil {
-		n.log.Warn("peers were not remembered", "file", n.o.PeersFile, "error", err)
+		n.log.Warn("cannot save the peers file", "file", n.o.PeersFile, "error", err)
 	}
 }
 
@@ -275,7 +275,7 @@ func (n *Network) recall() {
 	}
 	file, err := readRemembered(n.o.PeersFile)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		n.log.Warn("remembered peers cannot be read; going on without", "file", n.o.PeersFile, "error", err)
+		n.log.Warn("cannot read the peers file; ignoring it", "file", n.o.PeersFile, "error", err)
 	}
 	n.recalled = file.Peers
 	maps.Copy(n.parties.rules, file.Rules)

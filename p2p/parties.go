@@ -172,7 +172,7 @@ func (p *parties) announce() {
 		}
 	}
 	if err != nil {
-		p.n.log.Warn("other parties are not told where this node is reached", "error", err)
+		p.n.log.Warn("cannot announce this node's addresses to other parties", "error", err)
 	}
 }
 
@@ -181,7 +181,7 @@ func (p *parties) run() {
 	n := p.n
 	addresses, err := n.host.EventBus().Subscribe(new(event.EvtLocalAddressesUpdated))
 	if err != nil {
-		n.log.Warn("a change of this node's addresses will not be told", "error", err)
+		n.log.Warn("cannot watch for changes to this node's addresses", "error", err)
 	} else {
 		defer func() { _ = addresses.Close() }()
 	}
@@ -204,7 +204,7 @@ func (p *parties) run() {
 			if p.due(b) {
 				n.running.Go(func() {
 					if err := p.exchange(b); err != nil {
-						n.log.Debug("addresses of parties were not exchanged", "peer", b.id, "error", err)
+						n.log.Debug("cannot exchange party addresses", "peer", b.id, "error", err)
 						p.tellAgain(b.id)
 					}
 				})
@@ -324,7 +324,7 @@ func (p *parties) hear(s network.Stream, from peer.ID) error {
 	raw, err := io.ReadAll(io.LimitReader(s, maxPartiesMessage+1))
 	var m partiesMessage
 	if err == nil && len(raw) > maxPartiesMessage {
-		err = fmt.Errorf("%w: a message of more than %d bytes", errFrame, maxPartiesMessage)
+		err = fmt.Errorf("%w: message exceeds %d bytes", errFrame, maxPartiesMessage)
 	}
 	if err == nil {
 		err = json.Unmarshal(raw, &m)
@@ -368,7 +368,7 @@ func (n *Network) serveParties(s network.Stream) {
 	from := s.Conn().RemotePeer()
 	err := s.Scope().SetService("parties")
 	if err == nil && n.neighbour(from) == nil {
-		err = errors.New("only neighbours are told")
+		err = errors.New("the peer is not a neighbour")
 	}
 	if err == nil {
 		err = n.limits.questions(from).WaitN(n.ctx, partiesCost)
@@ -381,7 +381,7 @@ func (n *Network) serveParties(s network.Stream) {
 		err = n.parties.sendAddresses(s, from)
 	}
 	if err != nil {
-		n.log.Debug("addresses of parties were not exchanged", "peer", from, "error", err)
+		n.log.Debug("cannot exchange party addresses", "peer", from, "error", err)
 		_ = s.Reset()
 	}
 }
