@@ -99,7 +99,7 @@ func (n *Network) isNode(id peer.ID) bool {
 // findSlot reports whether the node can become a neighbour. If all slots are taken, it evicts the
 // oldest neighbour of the address that has the most. A neighbour is safe from eviction for
 // [minStay], unless its address exceeds its fair share. The caller holds mu.
-func (n *Network) place(id peer.ID) bool {
+func (n *Network) findSlot(id peer.ID) bool {
 	if n.known[id] {
 		return true
 	}
@@ -123,11 +123,11 @@ func (n *Network) place(id peer.ID) bool {
 	first := slices.MinFunc(all, func(a, b stranger) int {
 		return cmp.Or(cmp.Compare(from[b.from], from[a.from]), a.since.Compare(b.since))
 	})
-	if time.Since(first.since) < leastStay && from[first.from] <= from[n.addressOf(id)]+1 {
+	if time.Since(first.since) < minStay && from[first.from] <= from[n.addressOf(id)]+1 {
 		return false
 	}
 	n.forget(first.id)
-	n.end(first.id)
+	n.disconnect(first.id)
 	return true
 }
 
@@ -139,7 +139,7 @@ func (n *Network) addressOf(id peer.ID) Address {
 }
 
 // disconnect closes the connections to a peer for which there is no slot.
-func (n *Network) end(id peer.ID) {
+func (n *Network) disconnect(id peer.ID) {
 	for _, c := range n.host.Network().ConnsToPeer(id) {
 		n.running.Go(func() { _ = c.CloseWithError(network.ConnResourceLimitExceeded) })
 	}
@@ -147,7 +147,7 @@ func (n *Network) end(id peer.ID) {
 
 // evictVisitors closes visitor connections above the limit. It picks from the address with the most
 // connections, preferring idle connections and then older ones.
-func (n *Network) sendOff() {
+func (n *Network) evictVisitors() {
 	var all []network.Conn
 	from := map[Address]int{}
 	for _, c := range n.host.Network().Conns() {
@@ -159,7 +159,7 @@ func (n *Network) sendOff() {
 	for len(all) > n.o.Visits.All {
 		first := 0
 		for i, c := range all {
-			if n.sooner(c, all[first], from) {
+			if n.evictsBefore(c, all[first], from) {
 				first = i
 			}
 		}
@@ -171,7 +171,7 @@ func (n *Network) sendOff() {
 }
 
 // evictsBefore reports whether a should be evicted before b.
-func (n *Network) sooner(a, b network.Conn, from map[Address]int) bool {
+func (n *Network) evictsBefore(a, b network.Conn, from map[Address]int) bool {
 	asks := func(c network.Conn) int { return min(len(c.GetStreams()), 1) }
 	return cmp.Or(cmp.Compare(from[AddressOf(b)], from[AddressOf(a)]), cmp.Compare(asks(a), asks(b)), a.Stat().Opened.Compare(b.Stat().Opened)) < 0
 }

@@ -62,7 +62,7 @@ func (b *neighbour) fetchPast(s *session, c ledger.Citation) (all store.Result, 
 // Both memory and work are therefore bounded.
 func (b *neighbour) disputedPast(s *session, c ledger.Citation) ([]disputedEntry, error) {
 	var failed error
-	p := past{most: maxPast, known: map[ledger.Hash]bool{}, below: ledger.MaxHeight + 1, lacks: func(c ledger.Citation) bool {
+	p := ancestors{most: maxPast, known: map[ledger.Hash]bool{}, below: ledger.MaxHeight + 1, lacks: func(c ledger.Citation) bool {
 		disputed, err := b.disputes(s, c)
 		failed = cmp.Or(failed, err)
 		return disputed && !b.n.holds(c)
@@ -103,7 +103,7 @@ func (b *neighbour) disputedPast(s *session, c ledger.Citation) ([]disputedEntry
 
 // ancestors collects the disputed ancestors of an entry. When there are too many it keeps the
 // lowest, whose own ancestors are lower still.
-type past struct {
+type ancestors struct {
 	most  int
 	known map[ledger.Hash]bool // true once found, false while in todo
 	found []disputedEntry
@@ -113,7 +113,7 @@ type past struct {
 }
 
 // cite queues a cited entry for discovery.
-func (p *past) cite(c ledger.Citation) {
+func (p *ancestors) cite(c ledger.Citation) {
 	if _, known := p.known[c.Hash]; known || c.Height >= p.below || !p.lacks(c) {
 		return
 	}
@@ -125,10 +125,10 @@ func (p *past) cite(c ledger.Citation) {
 	}
 }
 
-func (p *past) next() ledger.Citation { return heap.Pop(&p.todo).(ledger.Citation) }
+func (p *ancestors) next() ledger.Citation { return heap.Pop(&p.todo).(ledger.Citation) }
 
 // find records a discovered entry. It returns false if the entry is known or above the cutoff.
-func (p *past) find(e *ledger.Entry) bool {
+func (p *ancestors) find(e *ledger.Entry) bool {
 	if p.known[e.Hash] || e.Header.Height >= p.below {
 		return false
 	}
@@ -141,7 +141,7 @@ func (p *past) find(e *ledger.Entry) bool {
 }
 
 // cut discards all entries at or above height.
-func (p *past) cut(height uint64) {
+func (p *ancestors) cut(height uint64) {
 	p.below = height
 	high := func(c ledger.Citation) bool {
 		if c.Height >= height {
@@ -155,7 +155,7 @@ func (p *past) cut(height uint64) {
 }
 
 // first returns the discovered entries in canonical order.
-func (p *past) first() []disputedEntry {
+func (p *ancestors) first() []disputedEntry {
 	slices.SortFunc(p.found, func(a, b disputedEntry) int {
 		return cmp.Or(cmp.Compare(a.Height, b.Height), a.Origin.Compare(b.Origin), cmp.Compare(a.Seq, b.Seq), a.Hash.Compare(b.Hash))
 	})
@@ -178,7 +178,7 @@ func (h *pastHeap) Pop() any {
 // branch requests an entry by hash, along with its disputed predecessors. It returns up to count
 // entries, newest first.
 func (s *session) branch(c ledger.Citation, count int) ([]*ledger.Entry, error) {
-	q := branchQuery{place{origin: c.Origin, seq: c.Seq, hash: c.Hash}, uint16(count)}
+	q := branchQuery{entryRef{origin: c.Origin, seq: c.Seq, hash: c.Hash}, uint16(count)}
 	kind, body, err := s.ask(frameBranch, q.append(nil))
 	var entries []*ledger.Entry
 	for {
@@ -188,7 +188,7 @@ func (s *session) branch(c ledger.Citation, count int) ([]*ledger.Entry, error) 
 		case kind == frameNone && len(entries) == 0:
 			return nil, fmt.Errorf("the peer does not have entry %d of %v with hash %s, which it cites", c.Seq, c.Origin, c.Hash.Short())
 		case kind == frameEnd && len(entries) > 0:
-			s.patience.brought(answerWorth, 0)
+			s.patience.record(answerWorth, 0)
 			return entries, nil
 		case kind != frameEntry || len(entries) == count:
 			return nil, unexpected(kind)

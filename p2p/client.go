@@ -201,7 +201,7 @@ func (c *Client) Evidence(ctx context.Context, o ledger.Origin) (raw []byte, err
 		return nil, err
 	}
 	defer func() { end(err) }()
-	p := place{origin: o}
+	p := entryRef{origin: o}
 	kind, body, err := s.ask(frameEvidence, p.append(nil))
 	if err != nil || kind != frameEvidence {
 		return nil, err

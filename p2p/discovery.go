@@ -28,16 +28,16 @@ import (
 func (n *Network) discover() error {
 	for i, p := range n.o.Peers {
 		if p.ID != n.host.ID() && i < configuredOutbound {
-			n.running.Go(func() { n.keep(p) })
+			n.running.Go(func() { n.keepConnected(p) })
 		}
 	}
 	for _, id := range n.parties.kept {
-		if !n.configure[id] {
-			n.running.Go(func() { n.keep(peer.AddrInfo{ID: id}) })
+		if !n.configured[id] {
+			n.running.Go(func() { n.keepConnected(peer.AddrInfo{ID: id}) })
 		}
 	}
-	for _, p := range n.recalled {
-		if !n.configure[p.ID] {
+	for _, p := range n.savedPeers {
+		if !n.configured[p.ID] {
 			n.running.Go(func() { _ = n.dial(p) })
 		}
 	}
@@ -46,7 +46,7 @@ func (n *Network) discover() error {
 	}
 	name := "pyvnode-" + n.genesis.Network().Short()
 	if n.o.MDNS {
-		service := mdns.NewMdnsService(n.host, name, found(n.nearby))
+		service := mdns.NewMdnsService(n.host, name, mdnsNotifee(n.nearby))
 		if err := service.Start(); err != nil {
 			n.log.Warn("cannot start mDNS discovery", "error", err)
 		} else {
@@ -71,21 +71,21 @@ func (n *Network) Meet(peers []peer.AddrInfo) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, p := range peers {
-		known := p.ID == n.host.ID() || n.configure[p.ID] || slices.ContainsFunc(n.met, func(m peer.AddrInfo) bool { return m.ID == p.ID })
+		known := p.ID == n.host.ID() || n.configured[p.ID] || slices.ContainsFunc(n.met, func(m peer.AddrInfo) bool { return m.ID == p.ID })
 		if known || len(n.o.Peers)+len(n.met) >= configuredOutbound || n.ctx.Err() != nil {
 			continue
 		}
 		n.met = append(n.met, p)
 		n.host.ConnManager().Protect(p.ID, "configured")
-		n.running.Go(func() { n.keep(p) })
+		n.running.Go(func() { n.keepConnected(p) })
 	}
 }
 
 // mdnsNotifee receives the peers that mDNS finds.
-type found func(peer.AddrInfo)
+type mdnsNotifee func(peer.AddrInfo)
 
 // HandlePeerFound implements [mdns.Notifee].
-func (f found) HandlePeerFound(p peer.AddrInfo) { f(p) }
+func (f mdnsNotifee) HandlePeerFound(p peer.AddrInfo) { f(p) }
 
 // nearby dials a peer found on the local network, unless the node is closing.
 func (n *Network) nearby(p peer.AddrInfo) {
@@ -153,7 +153,7 @@ func (n *Network) dial(p peer.AddrInfo) bool {
 
 // keepConnected dials a configured peer or a party, and redials with exponential backoff whenever
 // the connection is lost. It uses both the configured addresses and those the party announced.
-func (n *Network) keep(p peer.AddrInfo) {
+func (n *Network) keepConnected(p peer.AddrInfo) {
 	news := n.parties.news[p.ID] // nil unless the peer is a party
 	n.host.Peerstore().AddAddrs(p.ID, p.Addrs, peerstore.PermanentAddrTTL)
 	gone := make(chan struct{}, 1)
@@ -170,7 +170,7 @@ func (n *Network) keep(p peer.AddrInfo) {
 	wait := retryMin
 	for {
 		n.mu.Lock()
-		out := n.outFor(p.ID)
+		out := n.banRemaining(p.ID)
 		n.mu.Unlock()
 		select {
 		case <-time.After(out):
@@ -207,7 +207,7 @@ func (n *Network) keep(p peer.AddrInfo) {
 			}
 		} else {
 			what, level := "a party", slog.LevelDebug
-			if n.configure[p.ID] {
+			if n.configured[p.ID] {
 				what = "a configured peer"
 				if first {
 					level = slog.LevelWarn
@@ -226,20 +226,20 @@ func (n *Network) keep(p peer.AddrInfo) {
 }
 
 // peersFile is the format of the saved peers file.
-type rememberedFile struct {
+type peersFile struct {
 	Peers   []peer.AddrInfo `json:"peers"`
 	Parties [][]byte        `json:"parties,omitempty"` // signed address records
 	Rules   KnownRules      `json:"rules,omitempty"`
 }
 
 // savePeers writes the addresses of recently connected peers and of parties to the peers file.
-func (n *Network) remember() {
+func (n *Network) savePeers() {
 	if n.o.PeersFile == "" {
 		return
 	}
 	n.saving.Lock()
 	defer n.saving.Unlock()
-	file := rememberedFile{Parties: n.parties.all(), Rules: n.parties.knownRules()}
+	file := peersFile{Parties: n.parties.all(), Rules: n.parties.knownRules()}
 	for _, b := range n.allNeighbours() {
 		if digest, _ := b.lastHave(); digest == nil {
 			continue // not part of this network
@@ -250,7 +250,7 @@ func (n *Network) remember() {
 		}
 	}
 	if len(file.Peers) == 0 {
-		file.Peers = n.recalled // keep the previous run's peers rather than none
+		file.Peers = n.savedPeers // keep the previous run's peers rather than none
 	}
 	if len(file.Peers) == 0 && len(file.Parties) == 0 && len(file.Rules) == 0 {
 		return
@@ -269,28 +269,28 @@ func (n *Network) remember() {
 const maxPeersFile = 256 << 10
 
 // loadPeers reads the peers saved by earlier runs.
-func (n *Network) recall() {
+func (n *Network) loadPeers() {
 	if n.o.PeersFile == "" {
 		return
 	}
-	file, err := readRemembered(n.o.PeersFile)
+	file, err := readPeersFile(n.o.PeersFile)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		n.log.Warn("cannot read the peers file; ignoring it", "file", n.o.PeersFile, "error", err)
 	}
-	n.recalled = file.Peers
+	n.savedPeers = file.Peers
 	maps.Copy(n.parties.rules, file.Rules)
 	for _, raw := range file.Parties {
 		n.parties.take(raw)
 	}
 }
 
-func readRemembered(name string) (file rememberedFile, err error) {
+func readPeersFile(name string) (file peersFile, err error) {
 	raw, err := durable.ReadFile(name, maxPeersFile)
 	if err != nil {
 		return file, err
 	}
 	if err := json.Unmarshal(raw, &file); err != nil {
-		return rememberedFile{}, errors.New(record.ExplainJSON(raw, err))
+		return peersFile{}, errors.New(record.ExplainJSON(raw, err))
 	}
 	file.Peers = file.Peers[:min(len(file.Peers), rememberedPeers)]
 	return file, nil

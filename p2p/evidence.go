@@ -159,13 +159,13 @@ func (n *Network) accuse(from peer.ID) func(*proof.Evidence, error) {
 			return
 		}
 		if n.accusable(ev.Origin()) {
-			n.takeEvidence(ev, from)
+			n.storeEvidence(ev, from)
 		}
 	}
 }
 
 // storeEvidence stores verified evidence and publishes it if it is new.
-func (n *Network) takeEvidence(ev *proof.Evidence, from peer.ID) {
+func (n *Network) storeEvidence(ev *proof.Evidence, from peer.ID) {
 	held := n.store.EvidenceOf(ev.Origin())
 	again := held != nil
 	added, err := n.store.AddEvidence(n.ctx, ev)
@@ -178,7 +178,7 @@ func (n *Network) takeEvidence(ev *proof.Evidence, from peer.ID) {
 	if !added {
 		return
 	}
-	if more, ok := n.quietLies.mayLog(); ok || n.genesis.Names(ev.Origin()) {
+	if more, ok := n.faultLog.mayLog(); ok || n.genesis.Names(ev.Origin()) {
 		n.log.Warn("an origin broke the rules; its log is frozen", "origin", ev.Origin(), "seq", ev.Seq(), "evidence", ev.ID(), "what", ev.String(), "peer", from, "others", more)
 	}
 	if ev.Origin() == n.own {
@@ -250,7 +250,7 @@ func (b *neighbour) exchangeEvidence(s *session, theirs ledger.Frontier, claims 
 		}
 		if !has {
 			if *claims--; *claims == 0 {
-				n.standings.note(b.id, 0, 0)
+				n.scores.note(b.id, 0, 0)
 			}
 		}
 	}
@@ -267,10 +267,10 @@ func (n *Network) betterEvidence(o ledger.Origin, f *ledger.Freeze) bool {
 // It reports whether the peer has any.
 func (b *neighbour) askEvidence(s *session, o ledger.Origin) (has bool, err error) {
 	n := b.n
-	if !n.limits.takesEvidence(o, false) {
+	if !n.limits.allowEvidence(o, false) {
 		return true, nil
 	}
-	p := place{origin: o}
+	p := entryRef{origin: o}
 	kind, body, err := s.ask(frameEvidence, p.append(nil))
 	if err != nil || kind != frameEvidence {
 		return false, err
@@ -283,8 +283,8 @@ func (b *neighbour) askEvidence(s *session, o ledger.Origin) (has bool, err erro
 		n.drop(b.id, err)
 		return false, err
 	}
-	if n.limits.takesEvidence(o, true) {
-		n.takeEvidence(ev, b.id)
+	if n.limits.allowEvidence(o, true) {
+		n.storeEvidence(ev, b.id)
 	}
 	return true, nil
 }
@@ -313,12 +313,12 @@ func (n *Network) answerAccuse(f *framer, from peer.ID, body []byte) error {
 		return fmt.Errorf("%w: %w", errFrame, err)
 	}
 	o := ev.Origin()
-	if held := n.store.EvidenceOf(o); (held == nil || held.Compare(ev) > 0) && n.accusable(o) && n.limits.takesEvidence(o, false) {
+	if held := n.store.EvidenceOf(o); (held == nil || held.Compare(ev) > 0) && n.accusable(o) && n.limits.allowEvidence(o, false) {
 		if err := ev.Verify(n.genesis); err != nil {
 			return fmt.Errorf("%w: %w", errFrame, err)
 		}
-		if n.limits.takesEvidence(o, true) {
-			n.takeEvidence(ev, from)
+		if n.limits.allowEvidence(o, true) {
+			n.storeEvidence(ev, from)
 		}
 	}
 	return f.send(frameNone, nil)

@@ -20,8 +20,8 @@ const (
 	LinkStreams   = linkStreams
 	FewRows       = fewRows
 	RowBytes      = rowBytes
-	QuestionRate  = questionRate
-	QuestionBurst = questionBurst
+	QuestionRate  = requestRate
+	QuestionBurst = requestBurst
 	ConnHigh      = connHigh
 )
 

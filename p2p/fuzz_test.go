@@ -155,7 +155,7 @@ func FuzzOutline(f *testing.F) {
 
 func FuzzPlace(f *testing.F) {
 	f.Fuzz(func(t *testing.T, body []byte) {
-		if p, err := parsePlace(body); err == nil && !bytes.Equal(p.append(nil), body) {
+		if p, err := parseEntryRef(body); err == nil && !bytes.Equal(p.append(nil), body) {
 			t.Errorf("%x comes again as %x", body, p.append(nil))
 		}
 	})
@@ -202,7 +202,7 @@ func FuzzPeersFile(f *testing.F) {
 		if err := os.WriteFile(file, raw, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		remembered, err := readRemembered(file)
+		remembered, err := readPeersFile(file)
 		if len(remembered.Peers) > rememberedPeers || err == nil && len(raw) > maxPeersFile {
 			t.Errorf("%d peers of %d bytes (%v)", len(remembered.Peers), len(raw), err)
 		}

@@ -39,7 +39,7 @@ func newGossip(n *Network) (*gossip, error) {
 		accuse: make(chan *proof.Evidence, 64),
 	}
 	network := n.genesis.Network().String()
-	ps, err := pubsub.NewGossipSub(n.ctx, agreeing{n.host, n},
+	ps, err := pubsub.NewGossipSub(n.ctx, compatHost{n.host, n},
 		pubsub.WithSubscriptionFilter(pubsub.WrapLimitSubscriptionFilter( // bounds the topics a peer can subscribe to
 			pubsub.NewAllowlistSubscriptionFilter(entriesTopic+network, evidenceTopic+network), 16)),
 		pubsub.WithMessageSignaturePolicy(pubsub.StrictNoSign),
@@ -150,7 +150,7 @@ func (g *gossip) validateEntries(_ context.Context, from peer.ID, m *pubsub.Mess
 	if len(m.Data) > MaxMessage {
 		return pubsub.ValidationReject
 	}
-	if n.refuses(from) {
+	if n.incompatible(from) {
 		return pubsub.ValidationIgnore
 	}
 	if n.intake.admit(from, len(m.Data)) != nil {
@@ -253,7 +253,7 @@ func (g *gossip) publishRuns(ctx context.Context, from, to uint64) error {
 }
 
 func (g *gossip) validateEvidence(_ context.Context, from peer.ID, m *pubsub.Message) pubsub.ValidationResult {
-	if from != g.n.host.ID() && !g.n.limits.checks(from, 1+len(m.Data)/entryBytes) {
+	if from != g.n.host.ID() && !g.n.limits.allowPeer(from, 1+len(m.Data)/entryBytes) {
 		return pubsub.ValidationIgnore
 	}
 	ev, err := proof.ParseEvidence(m.Data)
@@ -266,11 +266,11 @@ func (g *gossip) validateEvidence(_ context.Context, from peer.ID, m *pubsub.Mes
 		return pubsub.ValidationAccept
 	case held != nil && held.Compare(ev) <= 0, !g.n.accusable(ev.Origin()):
 		return pubsub.ValidationIgnore
-	case !g.n.limits.takesEvidence(ev.Origin(), false):
+	case !g.n.limits.allowEvidence(ev.Origin(), false):
 		return pubsub.ValidationIgnore
 	case ev.Verify(g.n.genesis) != nil:
 		return pubsub.ValidationReject
-	case !g.n.limits.takesEvidence(ev.Origin(), true):
+	case !g.n.limits.allowEvidence(ev.Origin(), true):
 		return pubsub.ValidationIgnore
 	}
 	return pubsub.ValidationAccept
@@ -283,7 +283,7 @@ func (g *gossip) receiveEvidence(ctx context.Context) {
 			return
 		}
 		if ev, ok := m.ValidatorData.(*proof.Evidence); ok && m.ReceivedFrom != g.n.host.ID() {
-			g.n.takeEvidence(ev, m.ReceivedFrom)
+			g.n.storeEvidence(ev, m.ReceivedFrom)
 		}
 	}
 }

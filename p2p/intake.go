@@ -68,9 +68,9 @@ var (
 type arrival struct {
 	run    []*ledger.Entry
 	from   peer.ID
-	hops   uint32      // times the entries were forwarded before reaching this node
-	counts *cameCounts // counters of the transport that delivered it
-	answer func(error) // called once, with nil if all entries are durable; may be nil; must not block
+	hops   uint32         // times the entries were forwarded before reaching this node
+	counts *entryCounters // counters of the transport that delivered it
+	answer func(error)    // called once, with nil if all entries are durable; may be nil; must not block
 
 	prepared *store.Prepared
 	counted  int // entries already added to counts
@@ -111,7 +111,7 @@ func (a *arrival) count(r store.Result) {
 // admit applies the peer's rate limit to a message of the given size. It must be called before any
 // work is done on the message.
 func (in *intake) admit(from peer.ID, bytes int) error {
-	if !in.n.limits.checks(from, 1+bytes/entryBytes) {
+	if !in.n.limits.allowPeer(from, 1+bytes/entryBytes) {
 		return errOverLimit
 	}
 	return nil
@@ -145,7 +145,7 @@ func (in *intake) prepare(a *arrival) (outcome, error) {
 		return outcomeInvalid, err
 	case err != nil:
 		return outcomeRefused, err
-	case !n.limits.takes(a.origin(), weigh(a.run)):
+	case !n.limits.allowOrigin(a.origin(), weigh(a.run)):
 		return outcomeRefused, errOverLimit
 	}
 	a.prepared.SetHops(a.hops)

@@ -32,7 +32,7 @@ func newLimiter() *limiter {
 }
 
 // allowPeer reports whether the given number of entries from a peer may be validated now.
-func (l *limiter) checks(from peer.ID, entries int) bool {
+func (l *limiter) allowPeer(from peer.ID, entries int) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
@@ -41,7 +41,7 @@ func (l *limiter) checks(from peer.ID, entries int) bool {
 
 // allowOrigin reports whether the given number of entries signed by an origin may be stored now.
 // Because the signature is verified first, others cannot use up the origin's quota.
-func (l *limiter) takes(o ledger.Origin, entries int) bool {
+func (l *limiter) allowOrigin(o ledger.Origin, entries int) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return Bucket(l.origins, limitedNames, o, originRate, originBurst).AllowN(time.Now(), entries)
@@ -51,7 +51,7 @@ func (l *limiter) takes(o ledger.Origin, entries int) bool {
 // force the disputed set to be recomputed, and a Byzantine origin can produce one for each of its
 // entries. If verified is false, it checks for a token without consuming it, so that the caller can
 // skip verification.
-func (l *limiter) takesEvidence(o ledger.Origin, verified bool) bool {
+func (l *limiter) allowEvidence(o ledger.Origin, verified bool) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	of, now := Bucket(l.evidence, limitedNames, o, evidenceRate, evidenceBurst), time.Now()
@@ -63,10 +63,10 @@ func (l *limiter) takesEvidence(o ledger.Origin, verified bool) bool {
 
 // requests returns the token bucket for a peer's requests, shared by all its streams. Requests over
 // the limit are delayed.
-func (l *limiter) questions(from peer.ID) *rate.Limiter {
+func (l *limiter) requests(from peer.ID) *rate.Limiter {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return Bucket(l.asking, limitedNames, from, questionRate, questionBurst)
+	return Bucket(l.asking, limitedNames, from, requestRate, requestBurst)
 }
 
 // Bucket returns the token bucket for name, creating it if needed. When the map holds most buckets
@@ -94,7 +94,7 @@ func weigh(run []*ledger.Entry) (entries int) {
 
 // logThrottle limits the log lines that untrusted peers can trigger to an initial burst and then
 // one per minute. Each line reports how many were suppressed before it.
-type quiet struct {
+type logThrottle struct {
 	mu   sync.Mutex
 	left int // remaining burst
 	more int // suppressed lines
@@ -102,7 +102,7 @@ type quiet struct {
 }
 
 // mayLog reports whether a line may be logged, and how many were suppressed since the last one.
-func (q *quiet) mayLog() (more int, ok bool) {
+func (q *logThrottle) mayLog() (more int, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	now := time.Now()

@@ -53,7 +53,7 @@ const (
 	fewRows = 1024
 	// cachedRows is the maximum number of rows of a peer's frontier that a node caches. For a
 	// cached frontier the peer sends only changes.
-	rememberedRows = 8192
+	cachedRows = 8192
 	// An outline has one digest per chunk of chunkRows rows. Chunks grow as needed to stay within
 	// maxChunks, so a ledger may have any number of logs.
 	chunkRows, maxChunks = 128, 4096
@@ -115,7 +115,7 @@ const (
 	peerRate, peerBurst     = 10000, 20000
 	allRate, allBurst       = 20000, 40000
 	// Token bucket for one peer's sync requests, in units of the cheapest request.
-	questionRate, questionBurst = 200, 400
+	requestRate, requestBurst = 200, 400
 	// Token bucket for incoming evidence against one origin: a burst, then one per minute.
 	evidenceRate, evidenceBurst = 1.0 / 60, 16
 	// limitedNames is the maximum size of the maps of token buckets and of dropped peers.
@@ -158,7 +158,7 @@ var fewVisits = Visits{All: 64, Address: 32, Rate: 1, Burst: 32}
 
 const (
 	// minStay is how long a new neighbour is protected from eviction.
-	leastStay = time.Minute
+	minStay = time.Minute
 	// gatherDelay is how long this node's entries are batched after a gossip message is sent.
 	gatherDelay = 10 * time.Millisecond
 	// settleTime is how long a node waits for a peer to show a newer entry of its own log after
@@ -199,7 +199,7 @@ const (
 	// such pull, up to fruitlessMax.
 	fruitlessMin, fruitlessMax = 2 * time.Second, 10 * time.Minute
 	// maxPenalty caps the penalty of a peer that kept this node waiting.
-	mostOwed = 10 * time.Minute
+	maxPenalty = 10 * time.Minute
 	// pullPatience is how long a peer may stall during a pull. Every pullPace bytes it delivers
 	// earn it the same time again, a rate below that of any real link.
 	pullPatience  = 5 * time.Second
@@ -223,7 +223,7 @@ const (
 	dropTime = time.Minute
 	// closeDelay is the time allowed for a final error message to reach a peer before it is
 	// disconnected.
-	farewell = 200 * time.Millisecond
+	closeDelay = 200 * time.Millisecond
 	// retryMin and retryMax bound the backoff for redialling a configured peer.
 	retryMin, retryMax = 500 * time.Millisecond, time.Minute
 )

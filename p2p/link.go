@@ -80,7 +80,7 @@ func (l *link) run(ctx context.Context) {
 		pause := wait/2 + rand.N(wait)
 		l.mu.Lock()
 		level := slog.LevelDebug
-		if !tooSoon(err) {
+		if !isDialBackoff(err) {
 			if l.connected || l.failed == nil { // the link was up, or this is the first attempt
 				level = slog.LevelWarn
 			}
@@ -109,7 +109,7 @@ func (l *link) push(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := n.agree(ctx, l.to.ID); err != nil {
+	if err := n.checkCompatible(ctx, l.to.ID); err != nil {
 		return err
 	}
 	if err := l.ask(ctx); err != nil {
@@ -126,7 +126,7 @@ func (l *link) push(ctx context.Context) (err error) {
 	pushed := maps.Clone(l.theirs)
 	l.mu.Unlock()
 
-	p := &pushing{link: l, framer: newFramer(s), s: s, pushed: pushed,
+	p := &linkConn{link: l, framer: newFramer(s), s: s, pushed: pushed,
 		window: make(chan store.Ref, linkWindow), ended: make(chan error, 1)}
 	var reading sync.WaitGroup
 	defer reading.Wait()
@@ -136,7 +136,7 @@ func (l *link) push(ctx context.Context) (err error) {
 }
 
 // linkConn is the sending side of a connected link.
-type pushing struct {
+type linkConn struct {
 	*link
 	*framer
 	s      network.Stream
@@ -146,7 +146,7 @@ type pushing struct {
 }
 
 // follow pushes pending entries, and again after each change to the ledger.
-func (p *pushing) follow(ctx context.Context) error {
+func (p *linkConn) follow(ctx context.Context) error {
 	changed, unwatch := p.n.store.Watch()
 	defer unwatch()
 	for {
@@ -172,7 +172,7 @@ func (p *pushing) follow(ctx context.Context) error {
 }
 
 // pushEntry pushes an entry once the window has room. It skips entries at the hop limit.
-func (p *pushing) pushEntry(ctx context.Context, e *store.Stored) error {
+func (p *linkConn) pushEntry(ctx context.Context, e *store.Stored) error {
 	if e.Hops >= uint32(p.n.genesis.MaxHops) {
 		p.markHeld(e.Ref(), false)
 		return nil
@@ -213,7 +213,7 @@ func (l *link) ask(ctx context.Context) (err error) {
 
 // due yields the verified entries that have not been pushed yet, in canonical order, and marks them
 // as pushed.
-func (p *pushing) due(ctx context.Context) iter.Seq2[*store.Stored, error] {
+func (p *linkConn) due(ctx context.Context) iter.Seq2[*store.Stored, error] {
 	m := p.n.store.NewMerge()
 	for _, log := range p.n.store.Logs() {
 		if from, size := p.pushed[log.Origin], min(log.Verified, log.Undisputed); from < size {
@@ -225,7 +225,7 @@ func (p *pushing) due(ctx context.Context) iter.Seq2[*store.Stored, error] {
 }
 
 // readAnswers processes acknowledgements until an error occurs.
-func (p *pushing) readAnswers() error {
+func (p *linkConn) readAnswers() error {
 	for {
 		kind, body, err := p.read()
 		if err != nil {
@@ -267,8 +267,8 @@ type servedLink struct {
 	n      *Network
 	s      network.Stream
 	from   peer.ID
-	pushes chan push // pushes awaiting a reply, in order
-	room   *room     // limits the bytes in flight
+	pushes chan push      // pushes awaiting a reply, in order
+	room   *byteSemaphore // limits the bytes in flight
 }
 
 // push is a received entry that is awaiting its reply.
@@ -285,7 +285,7 @@ func (n *Network) serveLink(s network.Stream) {
 	}
 	defer leave()
 	l := &servedLink{framer: newFramer(s), n: n, s: s, from: s.Conn().RemotePeer(),
-		pushes: make(chan push, linkWindow), room: newRoom(linkBytes)}
+		pushes: make(chan push, linkWindow), room: newByteSemaphore(linkBytes)}
 	var answering sync.WaitGroup
 	defer answering.Wait()
 	defer close(l.pushes)
@@ -316,7 +316,7 @@ func (l *servedLink) take(kind frameKind, body []byte) error {
 	in, p := l.n.intake, push{bytes: len(raw), done: make(chan error, 1)}
 	l.room.take(p.bytes)
 	err = in.admit(l.from, len(raw))
-	if l.n.refuses(l.from) {
+	if l.n.incompatible(l.from) {
 		err = errors.New(upgradeYours)
 	}
 	if err != nil {
@@ -384,20 +384,20 @@ func (l *servedLink) answer() {
 }
 
 // byteSemaphore is a semaphore weighted in bytes.
-type room struct {
+type byteSemaphore struct {
 	mu   sync.Mutex
 	some sync.Cond
 	left int
 }
 
-func newRoom(bytes int) *room {
-	r := &room{left: bytes}
+func newByteSemaphore(bytes int) *byteSemaphore {
+	r := &byteSemaphore{left: bytes}
 	r.some.L = &r.mu
 	return r
 }
 
 // take blocks until the bytes are available. The caller must release them with give.
-func (r *room) take(bytes int) {
+func (r *byteSemaphore) take(bytes int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for r.left < bytes {
@@ -406,7 +406,7 @@ func (r *room) take(bytes int) {
 	r.left -= bytes
 }
 
-func (r *room) give(bytes int) {
+func (r *byteSemaphore) give(bytes int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.left += bytes

@@ -30,9 +30,9 @@ type neighbour struct {
 	entries uint64
 	heard   time.Time
 	failed  error
-	runs    runs
-	accord  accord // whether the peer's release is compatible
-	asked   bool   // the peer has no newer entry of this node's log; guarded by headCheck.mu
+	runs    runTracker
+	compat  compatibility // whether the peer's release is compatible
+	asked   bool          // the peer has no newer entry of this node's log; guarded by headCheck.mu
 
 	// The remaining fields are owned by run.
 	rows       ledger.Frontier // the peer's frontier at rowsDigest
@@ -67,7 +67,7 @@ func (b *neighbour) run() {
 		if b.ctx.Err() != nil {
 			return
 		}
-		pause := time.NewTimer(max(compareDelay, compareShare*b.work, b.n.standings.pause(b.id)))
+		pause := time.NewTimer(max(compareDelay, compareShare*b.work, b.n.scores.pause(b.id)))
 		select {
 		case <-pause.C:
 		case <-b.ctx.Done():
@@ -127,7 +127,7 @@ func (b *neighbour) lastHave() (*ledger.Hash, uint64) {
 
 func (b *neighbour) status(own ledger.Hash) PeerInfo {
 	host := b.n.host
-	s := PeerInfo{ID: b.id, Since: b.since, Protected: b.n.configure[b.id], Latency: host.Peerstore().LatencyEWMA(b.id)}
+	s := PeerInfo{ID: b.id, Since: b.since, Protected: b.n.configured[b.id], Latency: host.Peerstore().LatencyEWMA(b.id)}
 	if conns := host.Network().ConnsToPeer(b.id); len(conns) > 0 {
 		s.Addr, s.Direction = conns[0].RemoteMultiaddr().String(), "outbound"
 		if conns[0].Stat().Direction == network.DirInbound {
@@ -141,7 +141,7 @@ func (b *neighbour) status(own ledger.Hash) PeerInfo {
 	defer b.mu.Unlock()
 	s.Syncs, s.Digest, s.Entries, s.LastHeard = b.syncs, b.digest, b.entries, b.heard
 	s.Agrees = b.digest != nil && *b.digest == own
-	s.Upgrade = b.accord.upgrade()
+	s.Upgrade = b.compat.upgrade()
 	if b.failed != nil {
 		s.LastError = oneLine(b.failed)
 	}
@@ -179,13 +179,13 @@ func (b *neighbour) compare() (err error) {
 		return err
 	}
 	b.hear(&theirs.have)
-	n.signing.heard(b)
+	n.headCheck.heard(b)
 	b.rows, b.rowsDigest = theirs.rows, theirs.digest
 	if theirs.digest == own.digest {
 		b.rows = mine.Frontier
-		n.standings.agrees(b.id)
+		n.scores.agrees(b.id)
 	}
-	if len(b.rows) > min(rememberedRows, fewRows+2*len(mine.Frontier)) {
+	if len(b.rows) > min(cachedRows, fewRows+2*len(mine.Frontier)) {
 		b.rows = nil // too many unsigned rows to cache
 	}
 	if theirs.digest == own.digest {
@@ -214,7 +214,7 @@ func (b *neighbour) compare() (err error) {
 
 // findMissing determines which of the peer's entries this node lacks, fetching the peer's evidence
 // first. If the peer is too slow to list its rows, all remaining ranges are treated as missing.
-func (b *neighbour) findMissing(s *session, mine *view, theirs *answered) (*want, error) {
+func (b *neighbour) findMissing(s *session, mine *view, theirs *haveResponse) (*want, error) {
 	n, w := b.n, new(want)
 	claims := unansweredEvidence
 	b.work = 0

@@ -34,36 +34,36 @@ type Network struct {
 	stop    context.CancelFunc
 	running sync.WaitGroup
 
-	limits    *limiter
-	gossip    *gossip
-	intake    *intake
-	parked    *parked
-	history   *history
-	signing   *signing
-	run       runID
-	twin      twin
-	received  received
-	reach     reach
-	parties   *parties
-	saving    sync.Mutex      // held while the peers file is written
-	recalled  []peer.AddrInfo // peers saved by earlier runs; set before start
-	links     []*link
-	configure map[peer.ID]bool // configured peers; set before start
-	known     map[peer.ID]bool // configured peers and parties; set before start
-	arrived   chan struct{}    // signals a new connection, to trigger visitor eviction
+	limits     *limiter
+	gossip     *gossip
+	intake     *intake
+	parked     *parked
+	history    *history
+	headCheck  *headCheck
+	run        runID
+	twin       twinReport
+	received   received
+	reach      dialErrors
+	parties    *parties
+	saving     sync.Mutex      // held while the peers file is written
+	savedPeers []peer.AddrInfo // peers saved by earlier runs; set before start
+	links      []*link
+	configured map[peer.ID]bool // configured peers; set before start
+	known      map[peer.ID]bool // configured peers and parties; set before start
+	arrived    chan struct{}    // signals a new connection, to trigger visitor eviction
 
-	viewing   viewing
-	serving   serving
-	standings *standings
-	turns     *turns // one at a time, since each pull changes what the next must fetch
-	slowTurns *turns // for pulls that need disputed entries
-	progress  atomic.Pointer[Progress]
-	asking    atomic.Bool   // a sync for the dependencies of parked entries is scheduled
-	retry     chan struct{} // triggers a retry of parked entries
-	verify    chan struct{} // triggers deferred signature verification
+	viewCache   viewCache
+	servedPulls pullLimiter
+	scores      *pullScores
+	turns       *turns // one at a time, since each pull changes what the next must fetch
+	slowTurns   *turns // for pulls that need disputed entries
+	progress    atomic.Pointer[Progress]
+	asking      atomic.Bool   // a sync for the dependencies of parked entries is scheduled
+	retry       chan struct{} // triggers a retry of parked entries
+	verify      chan struct{} // triggers deferred signature verification
 
-	quiet     quiet // for dropped peers
-	quietLies quiet // for Byzantine origins
+	dropLog  logThrottle // for dropped peers
+	faultLog logThrottle // for Byzantine origins
 
 	mu         sync.Mutex
 	streams    int // inbound streams being served, excluding those of known peers
@@ -114,7 +114,7 @@ func New(ctx context.Context, o Options) (*Network, error) {
 		limits:     newLimiter(),
 		parked:     newParked(),
 		history:    newHistory(),
-		configure:  configured,
+		configured: configured,
 		known:      known,
 		arrived:    make(chan struct{}, 1),
 		neighbours: map[peer.ID]*neighbour{},
@@ -122,9 +122,9 @@ func New(ctx context.Context, o Options) (*Network, error) {
 		retry:      make(chan struct{}, 1),
 		verify:     make(chan struct{}, 1),
 	}
-	n.standings = newStandings(n.configure)
-	n.turns, n.slowTurns = newTurns(1, pullTurn, n.standings), newTurns(slowPlaces, slowTurn, n.standings)
-	n.serving = newServing()
+	n.scores = newPullScores(n.configured)
+	n.turns, n.slowTurns = newTurns(1, pullTurn, n.scores), newTurns(slowPlaces, slowTurn, n.scores)
+	n.servedPulls = newPullLimiter()
 	n.intake = newIntake(n)
 	n.ctx, n.stop = context.WithCancel(context.WithoutCancel(ctx))
 	if err := n.start(); err != nil {
@@ -134,9 +134,9 @@ func New(ctx context.Context, o Options) (*Network, error) {
 }
 
 func (n *Network) start() error {
-	n.signing = newSigning(n)
+	n.headCheck = newHeadCheck(n)
 	n.parties = newParties(n)
-	n.recall()
+	n.loadPeers()
 	var err error
 	if n.gossip, err = newGossip(n); err != nil {
 		return err
@@ -186,7 +186,7 @@ func (n *Network) Close() error {
 	n.host.RemoveStreamHandler(LinkProtocolID)
 	n.host.RemoveStreamHandler(GenesisProtocolID)
 	n.host.RemoveStreamHandler(PartiesProtocolID)
-	n.remember()
+	n.savePeers()
 	var errs []error
 	if n.gossip != nil {
 		errs = append(errs, n.gossip.close())
@@ -202,7 +202,7 @@ func (n *Network) Host() host.Host { return n.host }
 // Append appends a record to this node's own log. It returns a [*NotReadyError] if the own-head
 // check does not allow signing. Other errors come from [store.Store.Append].
 func (n *Network) Append(ctx context.Context, d *ledger.Draft) (store.Ack, error) {
-	if err := n.signing.check(); err != nil {
+	if err := n.headCheck.check(); err != nil {
 		return store.Ack{}, err
 	}
 	return n.store.Append(ctx, d)
@@ -210,7 +210,7 @@ func (n *Network) Append(ctx context.Context, d *ledger.Draft) (store.Ack, error
 
 // Submit is like Append, but takes several records and does not wait until they are durable.
 func (n *Network) Submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error) {
-	if err := n.signing.check(); err != nil {
+	if err := n.headCheck.check(); err != nil {
 		return store.Pending{}, err
 	}
 	return n.store.Submit(ctx, drafts...)
@@ -242,7 +242,7 @@ func (n *Network) followPeers(events event.Subscription) {
 				n.updateNeighbour(e.Peer)
 			}
 		case <-n.arrived:
-			n.sendOff()
+			n.evictVisitors()
 		case <-n.ctx.Done():
 			return
 		}
@@ -259,11 +259,11 @@ func (n *Network) updateNeighbour(id peer.ID) {
 	case !connected:
 		n.forget(id)
 	case n.neighbours[id] != nil || n.ctx.Err() != nil:
-	case n.outFor(id) > 0:
+	case n.banRemaining(id) > 0:
 		n.running.Go(func() { _ = n.host.Network().ClosePeer(id) })
 	case !n.known[id] && !n.isNode(id): // a visitor, or not identified yet
-	case !n.place(id):
-		n.end(id)
+	case !n.findSlot(id):
+		n.disconnect(id)
 	default:
 		b := newNeighbour(n, id)
 		n.neighbours[id] = b
@@ -325,7 +325,7 @@ func (n *Network) followStore() {
 			unpark()
 		case <-changed:
 			unpark()
-			_, _ = n.signing.state() // entries of this node's own log may have arrived
+			_, _ = n.headCheck.state() // entries of this node's own log may have arrived
 			if tell == nil {
 				tell = time.After(changeDelay)
 			}
@@ -380,13 +380,13 @@ func (n *Network) VerifySoon() {
 
 // drop disconnects and bans a peer that violated the protocol.
 func (n *Network) drop(id peer.ID, why error) {
-	n.shutOut(id, why)
+	n.ban(id, why)
 	_ = n.host.Network().ClosePeer(id)
 }
 
 // ban refuses the peer's streams for [Options.DropTime].
-func (n *Network) shutOut(id peer.ID, why error) {
-	if more, ok := n.quiet.mayLog(); ok {
+func (n *Network) ban(id peer.ID, why error) {
+	if more, ok := n.dropLog.mayLog(); ok {
 		n.log.Warn("dropping a peer", "peer", id, "error", why, "others_dropped", more)
 	}
 	n.mu.Lock()
@@ -398,7 +398,7 @@ func (n *Network) shutOut(id peer.ID, why error) {
 }
 
 // banRemaining returns how much longer a dropped peer is banned. The caller holds mu.
-func (n *Network) outFor(id peer.ID) time.Duration {
+func (n *Network) banRemaining(id peer.ID) time.Duration {
 	until, ok := n.dropped[id]
 	if !ok {
 		return 0
@@ -429,7 +429,7 @@ func (n *Network) Overview() Overview {
 	}
 	s.Unverified = n.store.Unverified()
 	s.Parked, s.ParkedBytes = n.parked.size()
-	s.Signing, s.SigningWhy = n.signing.state()
+	s.Signing, s.SigningWhy = n.headCheck.state()
 	s.Twin = n.twin.seenBy()
 	s.Received = n.received.load()
 	s.Absent = len(n.absent())

@@ -13,7 +13,7 @@ import (
 // When the buffer is full, arrivals are discarded and later fetched by sync.
 type parked struct {
 	mu      sync.Mutex
-	waiting map[ledger.Origin]*waited // keyed by the log of the missing entry
+	waiting map[ledger.Origin]*waitList // keyed by the log of the missing entry
 	origins map[ledger.Origin]*parkedLog
 	oldest  list.List // of *arrival, in parking order
 	bytes   int
@@ -28,7 +28,7 @@ type need struct {
 }
 
 // waitList holds the arrivals that are waiting for entries of one log.
-type waited struct {
+type waitList struct {
 	row   ledger.Row // the log's row at the last scan; zero before the first
 	needs map[need][]*arrival
 }
@@ -36,7 +36,7 @@ type waited struct {
 type parkedLog struct{ entries, bytes int }
 
 func newParked() *parked {
-	return &parked{waiting: map[ledger.Origin]*waited{}, origins: map[ledger.Origin]*parkedLog{}}
+	return &parked{waiting: map[ledger.Origin]*waitList{}, origins: map[ledger.Origin]*parkedLog{}}
 }
 
 // add parks an arrival until the missing entry is stored. It returns false if the buffer is full.
@@ -59,7 +59,7 @@ func (p *parked) add(a *arrival, missing ledger.Citation) bool {
 	}
 	w := p.waiting[missing.Origin]
 	if w == nil {
-		w = &waited{needs: map[need][]*arrival{}}
+		w = &waitList{needs: map[need][]*arrival{}}
 		p.waiting[missing.Origin] = w
 	}
 	w.row = ledger.Row{} // force a scan: the entry may have been stored in the meantime

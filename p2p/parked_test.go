@@ -93,7 +93,7 @@ func TestParkedExpire(t *testing.T) {
 func TestQuiet(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		var q quiet
+		var q logThrottle
 		lines, others := 0, 0
 		for range 100_000 {
 			if more, ok := q.mayLog(); ok {
@@ -117,7 +117,7 @@ func TestPastIsBounded(t *testing.T) {
 	t.Parallel()
 	const most = 64
 	looked := 0
-	p := past{most: most, known: map[ledger.Hash]bool{}, below: ledger.MaxHeight, lacks: func(ledger.Citation) bool { looked++; return true }}
+	p := ancestors{most: most, known: map[ledger.Hash]bool{}, below: ledger.MaxHeight, lacks: func(ledger.Citation) bool { looked++; return true }}
 	hash := func(i int) ledger.Hash { return ledger.Hash{1, byte(i), byte(i >> 8), byte(i >> 16)} }
 	height := func(i int) uint64 { return uint64(100_000 - i) } // the first is highest
 	o := ledgertest.Origin("mallory")
@@ -147,7 +147,7 @@ func TestPastIsBounded(t *testing.T) {
 		}
 	}
 	// A chain that ends is found to its end, and its oldest part is what is left.
-	p = past{most: most, known: map[ledger.Hash]bool{}, below: ledger.MaxHeight, lacks: func(ledger.Citation) bool { return true }}
+	p = ancestors{most: most, known: map[ledger.Hash]bool{}, below: ledger.MaxHeight, lacks: func(ledger.Citation) bool { return true }}
 	p.cite(ledger.Citation{Origin: o, Hash: hash(0), Height: height(0)})
 	for len(p.todo) > 0 {
 		c := p.next()

@@ -50,17 +50,17 @@ type parties struct {
 	wake chan struct{}
 
 	mu      sync.Mutex
-	records map[peer.ID]*partyRecord // includes this node's own
-	change  int                      // version, incremented on every change
-	told    map[peer.ID]*told        // one per neighbour
-	said    map[peer.ID]said         // each neighbour's last report
-	gone    map[peer.ID]time.Time    // when each party disconnected; zero while connected
+	records map[peer.ID]*partyRecord  // includes this node's own
+	change  int                       // version, incremented on every change
+	sent    map[peer.ID]*sendState    // one per neighbour
+	reports map[peer.ID]partiesReport // each neighbour's last report
+	gone    map[peer.ID]time.Time     // when each party disconnected; zero while connected
 	rules   KnownRules
 }
 
 // sendState records the last version sent to a neighbour, and the version and time of the last
 // attempt.
-type told struct {
+type sendState struct {
 	change, tried int
 	at            time.Time
 }
@@ -73,7 +73,7 @@ type partyRecord struct {
 }
 
 // partiesReport is a neighbour's most recent report.
-type said struct {
+type partiesReport struct {
 	at        time.Time     // by the neighbour's clock
 	ahead     time.Duration // offset from the local clock
 	connected map[peer.ID]bool
@@ -83,13 +83,13 @@ type said struct {
 // overtook reports whether s was sent later than other, which arrived on a different stream. No
 // message is in flight for longer than [ioTimeout], so a larger gap means that the sender's clock
 // was set back.
-func (s said) overtook(other said) bool {
+func (s partiesReport) overtook(other partiesReport) bool {
 	return s.at.After(other.at) && s.at.Sub(other.at) < ioTimeout
 }
 
 func newParties(n *Network) *parties {
 	p := &parties{n: n, news: map[peer.ID]chan struct{}{}, wake: make(chan struct{}, 1), records: map[peer.ID]*partyRecord{},
-		told: map[peer.ID]*told{}, said: map[peer.ID]said{}, gone: map[peer.ID]time.Time{}, rules: KnownRules{}}
+		sent: map[peer.ID]*sendState{}, reports: map[peer.ID]partiesReport{}, gone: map[peer.ID]time.Time{}, rules: KnownRules{}}
 	for _, o := range slices.Concat(n.genesis.Cosigners, n.genesis.Members) {
 		if id := o.PeerID(); o != n.own && p.news[id] == nil && len(p.kept) < keptParties {
 			p.kept = append(p.kept, id)
@@ -101,7 +101,7 @@ func newParties(n *Network) *parties {
 }
 
 // relayed reports whether the peer's addresses are relayed to other nodes.
-func (p *parties) travels(id peer.ID) bool { return p.news[id] != nil || id == p.n.host.ID() }
+func (p *parties) relayed(id peer.ID) bool { return p.news[id] != nil || id == p.n.host.ID() }
 
 // addrs returns a party's last announced addresses.
 func (p *parties) addrs(id peer.ID) []ma.Multiaddr {
@@ -124,7 +124,7 @@ func (p *parties) take(raw []byte) bool {
 		return false
 	}
 	r, ok := any.(*peer.PeerRecord)
-	if !ok || !r.PeerID.MatchesPublicKey(envelope.PublicKey) || !p.travels(r.PeerID) {
+	if !ok || !r.PeerID.MatchesPublicKey(envelope.PublicKey) || !p.relayed(r.PeerID) {
 		return false
 	}
 	p.mu.Lock()
@@ -197,7 +197,7 @@ func (p *parties) run() {
 		change := p.change
 		p.mu.Unlock()
 		if change != saved {
-			n.remember()
+			n.savePeers()
 			saved = change
 		}
 		for _, b := range n.allNeighbours() {
@@ -229,12 +229,12 @@ func (p *parties) run() {
 func (p *parties) due(b *neighbour) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	t := p.told[b.id]
+	t := p.sent[b.id]
 	if t == nil { // just disconnected
 		return false
 	}
 	if time.Since(t.at) >= partiesInterval {
-		*t = told{tried: -1} // periodically resend everything
+		*t = sendState{tried: -1} // periodically resend everything
 	}
 	if t.tried == p.change {
 		return false
@@ -248,8 +248,8 @@ func (p *parties) due(b *neighbour) bool {
 func (p *parties) tellAgain(id peer.ID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if t := p.told[id]; t != nil {
-		*t = told{}
+	if t := p.sent[id]; t != nil {
+		*t = sendState{}
 	}
 }
 
@@ -258,7 +258,7 @@ func (p *parties) message(to peer.ID) (m partiesMessage, change int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, r := range p.records {
-		if t := p.told[to]; t == nil || r.change > t.change {
+		if t := p.sent[to]; t == nil || r.change > t.change {
 			m.Records = append(m.Records, r.raw)
 		}
 	}
@@ -284,7 +284,7 @@ func (p *parties) exchange(b *neighbour) error {
 	defer cancel()
 	s, err := n.host.NewStream(network.WithNoDial(ctx, "connected"), b.id, PartiesProtocolID)
 	if err != nil {
-		if book, ok := peerstore.GetCertifiedAddrBook(n.host.Peerstore()); ok && p.travels(b.id) {
+		if book, ok := peerstore.GetCertifiedAddrBook(n.host.Peerstore()); ok && p.relayed(b.id) {
 			if envelope := book.GetPeerRecord(b.id); envelope != nil {
 				if raw, err := envelope.Marshal(); err == nil && p.take(raw) {
 					kick(p.wake)
@@ -312,7 +312,7 @@ func (p *parties) sendAddresses(s network.Stream, to peer.ID) error {
 	}
 	if err == nil {
 		p.mu.Lock()
-		if t := p.told[to]; t != nil {
+		if t := p.sent[to]; t != nil {
 			t.change = change
 		}
 		p.mu.Unlock()
@@ -333,7 +333,7 @@ func (p *parties) hear(s network.Stream, from peer.ID) error {
 		return err
 	}
 	at := time.UnixMilli(m.Time)
-	heard := said{at: at, ahead: time.Until(at), connected: map[peer.ID]bool{}, counts: map[protocol.ID][]peer.ID{}}
+	heard := partiesReport{at: at, ahead: time.Until(at), connected: map[peer.ID]bool{}, counts: map[protocol.ID][]peer.ID{}}
 	for _, id := range m.Connected {
 		if p.news[id] != nil {
 			heard.connected[id] = true
@@ -343,8 +343,8 @@ func (p *parties) hear(s network.Stream, from peer.ID) error {
 		heard.counts[name] = slices.DeleteFunc(*speak, func(id peer.ID) bool { return !heard.connected[id] })
 	}
 	p.mu.Lock()
-	if p.told[from] != nil && !p.said[from].overtook(heard) {
-		p.said[from] = heard
+	if p.sent[from] != nil && !p.reports[from].overtook(heard) {
+		p.reports[from] = heard
 	}
 	p.mu.Unlock()
 	p.learnRules(p.n.genesis.Named()...)
@@ -371,7 +371,7 @@ func (n *Network) serveParties(s network.Stream) {
 		err = errors.New("the peer is not a neighbour")
 	}
 	if err == nil {
-		err = n.limits.questions(from).WaitN(n.ctx, partiesCost)
+		err = n.limits.requests(from).WaitN(n.ctx, partiesCost)
 	}
 	if err == nil {
 		_ = s.SetDeadline(time.Now().Add(ioTimeout))
@@ -393,7 +393,7 @@ func (p *parties) away() (all []Away) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, b := range neighbours {
-		if _, says := p.said[b.id]; !says && p.news[b.id] != nil {
+		if _, says := p.reports[b.id]; !says && p.news[b.id] != nil {
 			return nil
 		}
 	}
@@ -402,7 +402,7 @@ func (p *parties) away() (all []Away) {
 		if since.IsZero() || time.Since(since) < awayTime {
 			continue
 		}
-		if !slices.ContainsFunc(neighbours, func(b *neighbour) bool { return p.said[b.id].connected[id] }) {
+		if !slices.ContainsFunc(neighbours, func(b *neighbour) bool { return p.reports[b.id].connected[id] }) {
 			all = append(all, Away{id, since})
 		}
 	}
@@ -425,7 +425,7 @@ func (p *parties) saysCounts(id peer.ID, name protocol.ID) (counts, known bool) 
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, b := range neighbours {
-		if said := p.said[b.id]; said.connected[id] && p.n.speaks(b.id, name) { // a neighbour without the protocol does not report on it
+		if said := p.reports[b.id]; said.connected[id] && p.n.speaks(b.id, name) { // a neighbour without the protocol does not report on it
 			counts, known = counts || slices.Contains(said.counts[name], id), true
 		}
 	}
@@ -436,7 +436,7 @@ func (p *parties) saysCounts(id peer.ID, name protocol.ID) (counts, known bool) 
 func (p *parties) ahead(id peer.ID) *time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if s, ok := p.said[id]; ok {
+	if s, ok := p.reports[id]; ok {
 		return &s.ahead
 	}
 	return nil
@@ -456,9 +456,9 @@ func (p *parties) all() (raw [][]byte) {
 func (p *parties) noteNeighbour(id peer.ID, there bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.told[id] = new(told); !there {
-		delete(p.told, id)
-		delete(p.said, id)
+	if p.sent[id] = new(sendState); !there {
+		delete(p.sent, id)
+		delete(p.reports, id)
 	}
 	if p.news[id] != nil {
 		p.change++

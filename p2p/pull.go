@@ -31,7 +31,7 @@ type want struct {
 func (w *want) empty() bool { return len(w.logs) == 0 && len(w.ranges) == 0 }
 
 // satisfied reports whether all wanted entries are known to be stored by now.
-func (w *want) over(n *Network) bool {
+func (w *want) satisfied(n *Network) bool {
 	for i := range w.missing {
 		own, _ := n.store.Row(w.missing[i].Origin)
 		if missing(&own, &w.missing[i]) > 0 {
@@ -216,17 +216,17 @@ func (b *neighbour) take(w *want) (other []ledger.Origin, err error) {
 }
 
 // pullStats records the yield of one turn.
-type gained struct {
-	*patience
+type pullStats struct {
+	*waitBudget
 	bytes        int // received
 	joined, held int // new and already stored entries
 }
 
-func (g *gained) count(r store.Result) { g.joined, g.held = g.joined+r.Joined, g.held+r.Held }
+func (g *pullStats) count(r store.Result) { g.joined, g.held = g.joined+r.Joined, g.held+r.Held }
 
 // note updates the peer's score after a turn. There is no penalty if another peer delivered the
 // wanted entries in the meantime.
-func (g *gained) note(n *Network, id peer.ID, w *want, failed error) {
+func (g *pullStats) note(n *Network, id peer.ID, w *want, failed error) {
 	if errors.Is(failed, store.ErrFailed) || errors.Is(failed, store.ErrClosed) || errors.As(failed, new(*store.SpaceError)) {
 		return // not the peer's fault
 	}
@@ -234,8 +234,8 @@ func (g *gained) note(n *Network, id peer.ID, w *want, failed error) {
 	if g.joined > 0 {
 		worth = max(1, g.bytes*g.joined/(g.joined+g.held))
 	}
-	if worth > 0 || failed != nil || g.all > time.Second || !w.over(n) {
-		n.standings.note(id, g.all, worth)
+	if worth > 0 || failed != nil || g.all > time.Second || !w.satisfied(n) {
+		n.scores.note(id, g.all, worth)
 	}
 }
 
@@ -243,7 +243,7 @@ func (g *gained) note(n *Network, id peer.ID, w *want, failed error) {
 // entry, it stops and sets slowly.
 func (b *neighbour) takeFast(ctx context.Context, w *want) (other []ledger.Origin, slowly bool, err error) {
 	n := b.n
-	if w.over(n) { // another peer delivered the entries in the meantime
+	if w.satisfied(n) { // another peer delivered the entries in the meantime
 		return nil, false, nil
 	}
 	request := n.request(w)
@@ -259,8 +259,8 @@ func (b *neighbour) takeFast(ctx context.Context, w *want) (other []ledger.Origi
 		}
 	}()
 	defer n.VerifySoon()
-	g := gained{patience: &patience{turns: n.turns}}
-	s.patience = g.patience
+	g := pullStats{waitBudget: &waitBudget{turns: n.turns}}
+	s.patience = g.waitBudget
 	p := n.store.NewPipeline(b.ctx, 1, func(r store.Result) { n.received.sync.add(r); g.count(r) })
 	other, err = b.pull(s, request, w.entries, func(batch []*ledger.Entry) error {
 		for _, e := range batch {
@@ -299,8 +299,8 @@ func (b *neighbour) takeSlowly(ctx context.Context, w *want) (err error) {
 	}
 	defer func() { aside.close(err) }()
 	defer n.VerifySoon()
-	g := gained{patience: &patience{turns: n.slowTurns}}
-	s.patience, aside.patience = g.patience, &patience{turns: n.slowTurns}
+	g := pullStats{waitBudget: &waitBudget{turns: n.slowTurns}}
+	s.patience, aside.patience = g.waitBudget, &waitBudget{turns: n.slowTurns}
 	defer context.AfterFunc(ctx, func() { _, _ = s.s.Reset(), aside.s.Reset() })()
 	var failed error
 	_, err = b.pull(s, request, w.entries, func(batch []*ledger.Entry) error {
@@ -352,7 +352,7 @@ func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take 
 	done := uint64(0)
 	n.progress.Store(&Progress{Peer: b.id, Total: entries})
 	defer n.progress.Store(nil)
-	p := pulled{request: request, next: map[ledger.Origin]uint64{}}
+	p := pullResponse{request: request, next: map[ledger.Origin]uint64{}}
 	_ = s.s.SetDeadline(time.Now().Add(rowsTime))
 	var kind frameKind
 	var body []byte
@@ -406,7 +406,7 @@ func (b *neighbour) pull(s *session, request *pullRequest, entries uint64, take 
 }
 
 // pullResponse accumulates the response to a pull.
-type pulled struct {
+type pullResponse struct {
 	request *pullRequest
 	next    map[ledger.Origin]uint64 // next expected seq of each log received so far
 	batch   []*ledger.Entry          // entries not yet passed on
@@ -415,7 +415,7 @@ type pulled struct {
 }
 
 // addEntry adds an entry to the batch. It must be the next entry of a requested log.
-func (p *pulled) addEntry(body []byte) error {
+func (p *pullResponse) addEntry(body []byte) error {
 	if len(p.batch) == store.RangeEntries || p.bytes >= store.RangeBytes {
 		return fmt.Errorf("%w: batch exceeds %d entries or %d bytes", errFrame, store.RangeEntries, store.RangeBytes)
 	}
@@ -438,7 +438,7 @@ func (p *pulled) addEntry(body []byte) error {
 }
 
 // addOther records a log on which the peer diverges.
-func (p *pulled) addOther(body []byte) error {
+func (p *pullResponse) addOther(body []byte) error {
 	var o ledger.Origin
 	if len(body) != len(o) {
 		return fmt.Errorf("%w: origin of %d bytes", errFrame, len(body))

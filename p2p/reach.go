@@ -13,21 +13,21 @@ import (
 )
 
 // dialErrors records why disconnected configured peers could not be dialled.
-type reach struct {
+type dialErrors struct {
 	mu     sync.Mutex
 	failed map[peer.ID]error // error of the last attempt
 }
 
 // note records the result of a dial and reports whether it is the first failure since the peer was
 // last connected.
-func (r *reach) note(id peer.ID, err error) (first bool) {
+func (r *dialErrors) note(id peer.ID, err error) (first bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err == nil {
 		delete(r.failed, id)
 		return false
 	}
-	if tooSoon(err) {
+	if isDialBackoff(err) {
 		return false
 	}
 	if r.failed == nil {
@@ -38,7 +38,7 @@ func (r *reach) note(id peer.ID, err error) (first bool) {
 	return first
 }
 
-func (r *reach) lastError(id peer.ID) string {
+func (r *dialErrors) lastError(id peer.ID) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err := r.failed[id]; err != nil {
@@ -67,7 +67,7 @@ func (n *Network) absent() (all []PeerInfo) {
 
 // isDialBackoff reports whether a dial failed only because of libp2p's backoff after an earlier
 // failure.
-func tooSoon(err error) bool {
+func isDialBackoff(err error) bool {
 	var dial *swarm.DialError
 	if !errors.As(err, &dial) || len(dial.DialErrors) == 0 {
 		return errors.Is(err, swarm.ErrDialBackoff)

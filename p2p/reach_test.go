@@ -37,7 +37,7 @@ func TestAgreesNow(t *testing.T) {
 
 func TestReach(t *testing.T) {
 	t.Parallel()
-	var r reach
+	var r dialErrors
 	const id = peer.ID("other")
 	down := errors.New("all dials failed\n  * [/ip4/127.0.0.1/tcp/1] refused\n  * [/ip4/127.0.0.1/tcp/2] refused\n")
 	if r.lastError(id) != "" || r.note(id, nil) {

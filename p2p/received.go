@@ -22,17 +22,17 @@ type Came struct {
 }
 
 // received is the atomic counterpart of [Received].
-type received struct{ gossip, links, sync cameCounts }
+type received struct{ gossip, links, sync entryCounters }
 
 // entryCounters is the atomic counterpart of [Came].
-type cameCounts struct{ new, held atomic.Uint64 }
+type entryCounters struct{ new, held atomic.Uint64 }
 
-func (c *cameCounts) add(r store.Result) {
+func (c *entryCounters) add(r store.Result) {
 	c.new.Add(uint64(r.Joined))
 	c.held.Add(uint64(r.Held))
 }
 
-func (c *cameCounts) load() Came { return Came{New: c.new.Load(), Held: c.held.Load()} }
+func (c *entryCounters) load() Came { return Came{New: c.new.Load(), Held: c.held.Load()} }
 
 func (r *received) load() Received {
 	return Received{Gossip: r.gossip.load(), Links: r.links.load(), Sync: r.sync.load()}

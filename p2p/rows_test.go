@@ -58,7 +58,7 @@ func asks(t *testing.T, theirs *view) (s *session, questions, rows *int) {
 	here, there := net.Pipe()
 	questions, rows = new(int), new(int)
 	n := &Network{history: newHistory()}
-	n.viewing.view, n.viewing.next = theirs, time.Now().Add(time.Hour)
+	n.viewCache.view, n.viewCache.next = theirs, time.Now().Add(time.Hour)
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -130,7 +130,7 @@ func TestOutline(t *testing.T) {
 		}
 		// A newcomer wants all of it, and says so in few words; a node that lacks little names
 		// that.
-		n := &Network{store: s, genesis: g, standings: newStandings(nil), limits: newLimiter()}
+		n := &Network{store: s, genesis: g, scores: newPullScores(nil), limits: newLimiter()}
 		for _, mine := range []*view{viewOf(nil, g.Network()), viewOf(some, g.Network())} {
 			asked, _, _ := asks(t, theirs)
 			own := mine.have()
@@ -185,7 +185,7 @@ func TestPullOfRanges(t *testing.T) {
 	if _, err := s.Ingest(t.Context(), network.Entries...); err != nil {
 		t.Fatal(err)
 	}
-	n := &Network{store: s, genesis: network.Genesis, serving: newServing(), ctx: t.Context()}
+	n := &Network{store: s, genesis: network.Genesis, servedPulls: newPullLimiter(), ctx: t.Context()}
 	at := func(i int) ledger.Origin { return ledgertest.Origin(names[i]) }
 	held := viewOf(ledger.Frontier{
 		{Citation: network.Entries[2].Citation()},     // the first of names[2]
@@ -203,7 +203,7 @@ func TestPullOfRanges(t *testing.T) {
 			map[int]int{0: 2, 2: 2, 3: 1, 6: 3}},
 	} {
 		p := &servedPull{n: n, view: viewOf(s.Frontier(), network.Genesis.Network()), merge: s.NewMerge(), place: make(chan struct{}, 1), ends: time.Now().Add(time.Hour)}
-		a := &answering{n: n, pull: p}
+		a := &serverStream{n: n, pull: p}
 		var sent bytes.Buffer
 		f := newFramer(&sent)
 		if _, err := c.ask.write(f); err != nil {

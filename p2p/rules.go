@@ -18,7 +18,7 @@ type KnownRules map[string][]protocol.ID
 // ReadKnownRules reads the rules that a node saved in its [Options.PeersFile]. A missing or
 // damaged file is a cache miss: no party is known.
 func ReadKnownRules(peersFile string) KnownRules {
-	file, _ := readRemembered(peersFile)
+	file, _ := readPeersFile(peersFile)
 	return file.Rules
 }
 
@@ -56,7 +56,7 @@ func (p *parties) learnRules(origins ...ledger.Origin) {
 
 // observeRules returns the rules that a peer advertises to this node or, failing that, to a neighbour.
 func (p *parties) observeRules(id peer.ID) (supported []protocol.ID, known bool) {
-	direct := p.n.neighbour(id) != nil && p.n.accordWith(id) != noNode // noNode: not identified yet
+	direct := p.n.neighbour(id) != nil && p.n.compatibilityOf(id) != noNode // noNode: not identified yet
 	for _, name := range rulesProtocols {
 		counts, reported := p.saysCounts(id, name)
 		if direct {

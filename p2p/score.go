@@ -24,7 +24,7 @@ func scoreParams(n *Network) (*pubsub.PeerScoreParams, *pubsub.PeerScoreThreshol
 	return &pubsub.PeerScoreParams{
 			SkipAtomicValidation: true,
 			AppSpecificScore: func(p peer.ID) float64 {
-				if n.configure[p] {
+				if n.configured[p] {
 					return 10
 				}
 				return 0

@@ -29,9 +29,9 @@ func (n *Network) serve(s network.Stream) {
 		_ = s.Reset()
 		return
 	}
-	a := &answering{n: n, s: s, framer: f, from: id}
+	a := &serverStream{n: n, s: s, framer: f, from: id}
 	defer a.endPull()
-	questions := n.limits.questions(id)
+	questions := n.limits.requests(id)
 	for {
 		_ = s.SetDeadline(time.Now().Add(ioTimeout))
 		kind, body, err := f.read()
@@ -59,9 +59,9 @@ func (n *Network) serve(s network.Stream) {
 			}
 			if errors.Is(err, errFrame) {
 				conns := n.host.Network().ConnsToPeer(id)
-				n.shutOut(id, err)
+				n.ban(id, err)
 				select {
-				case <-time.After(farewell):
+				case <-time.After(closeDelay):
 				case <-n.ctx.Done():
 				}
 				for _, c := range conns {
@@ -92,7 +92,7 @@ func (n *Network) enter(s network.Stream) (leave func(), ok bool) {
 		}
 	}
 	known := n.known[id]
-	if n.ctx.Err() != nil || open > most || n.outFor(id) > 0 || !known && n.streams >= allStreams {
+	if n.ctx.Err() != nil || open > most || n.banRemaining(id) > 0 || !known && n.streams >= allStreams {
 		_ = s.Reset()
 		return nil, false
 	}
@@ -129,7 +129,7 @@ func cost(kind frameKind, body []byte) int {
 }
 
 // serverStream is the server side of a sync stream.
-type answering struct {
+type serverStream struct {
 	*framer
 	n    *Network
 	s    network.Stream
@@ -137,7 +137,7 @@ type answering struct {
 	pull *servedPull // the pull request being received
 }
 
-func (a *answering) answer(kind frameKind, body []byte) error {
+func (a *serverStream) answer(kind frameKind, body []byte) error {
 	switch kind {
 	case frameFrom, frameRange, framePull:
 		return a.answerPull(kind, body)
@@ -156,7 +156,7 @@ func (a *answering) answer(kind frameKind, body []byte) error {
 		}
 		return n.answerRows(f, ranges)
 	case frameStatement:
-		p, err := parsePlace(body)
+		p, err := parseEntryRef(body)
 		if err != nil {
 			return err
 		}
@@ -168,7 +168,7 @@ func (a *answering) answer(kind frameKind, body []byte) error {
 		}
 		return n.answerBranch(f, q)
 	case frameEvidence:
-		p, err := parsePlace(body)
+		p, err := parseEntryRef(body)
 		if err != nil {
 			return err
 		}
@@ -179,14 +179,14 @@ func (a *answering) answer(kind frameKind, body []byte) error {
 	return unexpected(kind)
 }
 
-func (n *Network) answerHave(a *answering, body []byte) error {
+func (n *Network) answerHave(a *serverStream, body []byte) error {
 	f, from := a.framer, a.from
 	theirs, err := parseHave(body)
 	if err != nil {
 		return err
 	}
-	if a.s.Protocol() == OlderProtocolID && theirs.run == 0 && n.accordWith(from) != noNode {
-		if err := n.agree(n.ctx, from); err != nil {
+	if a.s.Protocol() == OlderProtocolID && theirs.run == 0 && n.compatibilityOf(from) != noNode {
+		if err := n.checkCompatible(n.ctx, from); err != nil {
 			return err
 		}
 	}
@@ -253,17 +253,17 @@ func (n *Network) answerRows(f *framer, ranges []originRange) error {
 }
 
 // pullLimiter limits the pulls served concurrently.
-type serving struct {
+type pullLimiter struct {
 	mu     sync.Mutex
 	logs   int           // total across all pulls
 	others chan struct{} // slots for peers that are not neighbours
 }
 
-func newServing() serving { return serving{others: make(chan struct{}, servedPulls)} }
+func newPullLimiter() pullLimiter { return pullLimiter{others: make(chan struct{}, servedPulls)} }
 
 // reserve reserves capacity for the given number of logs. A reservation of any size succeeds if
 // nothing else is reserved.
-func (s *serving) reserve(logs int) bool {
+func (s *pullLimiter) reserve(logs int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.logs > 0 && s.logs+logs > servedLogs {
@@ -273,7 +273,7 @@ func (s *serving) reserve(logs int) bool {
 	return true
 }
 
-func (s *serving) release(logs int) {
+func (s *pullLimiter) release(logs int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.logs -= logs
@@ -297,7 +297,7 @@ type servedPull struct {
 }
 
 // answerPull handles one frame of a pull request and responds after the last.
-func (a *answering) answerPull(kind frameKind, body []byte) (err error) {
+func (a *serverStream) answerPull(kind frameKind, body []byte) (err error) {
 	if a.pull == nil {
 		if a.pull, err = a.n.servePull(a.from); err != nil {
 			return err
@@ -328,17 +328,17 @@ func (a *answering) answerPull(kind frameKind, body []byte) (err error) {
 	return err
 }
 
-func (a *answering) endPull() {
+func (a *serverStream) endPull() {
 	if p := a.pull; p != nil {
 		a.pull = nil
-		a.n.serving.release(p.logs)
+		a.n.servedPulls.release(p.logs)
 		<-p.place
 	}
 }
 
 // servePull waits for a slot to serve a peer's pull.
 func (n *Network) servePull(from peer.ID) (*servedPull, error) {
-	place := n.serving.others
+	place := n.servedPulls.others
 	if b := n.neighbour(from); b != nil {
 		place = b.served
 	}
@@ -420,11 +420,11 @@ func (p *servedPull) addStart(s *logStart) error {
 // verified signatures are sent.
 func (p *servedPull) addLog(o ledger.Origin, size, before uint64) error {
 	if o == p.n.own {
-		p.n.signing.serves(p.from, size)
+		p.n.headCheck.serves(p.from, size)
 	}
 	log, _ := p.n.store.LogInfo(o)
 	if end := min(log.Undisputed, log.Verified, before); size < end {
-		if !p.n.serving.reserve(1) {
+		if !p.n.servedPulls.reserve(1) {
 			return errBusy
 		}
 		p.logs++
@@ -490,7 +490,7 @@ func (n *Network) sendPull(s network.Stream, f *framer, p *servedPull) error {
 	return nil
 }
 
-func (n *Network) answerStatement(f *framer, p place) error {
+func (n *Network) answerStatement(f *framer, p entryRef) error {
 	if p.seq == newest {
 		row, ok := n.store.Row(p.origin)
 		if !ok || row.Size() == 0 {

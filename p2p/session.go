@@ -18,21 +18,21 @@ import (
 type session struct {
 	*framer
 	s         network.Stream
-	readsRuns bool      // the peer understands run IDs
-	patience  *patience // nil unless the session holds a pull turn
-	until     time.Time // overall deadline; zero for none
+	readsRuns bool        // the peer understands run IDs
+	patience  *waitBudget // nil unless the session holds a pull turn
+	until     time.Time   // overall deadline; zero for none
 }
 
 // waitBudget limits how long a peer may stall during its turn. The budget is [pullPatience], or
 // [crowdPatience] while other peers are waiting, and is replenished by pullPatience for every
 // [pullPace] bytes received. Only time spent waiting for the peer counts, not local processing.
-type patience struct {
+type waitBudget struct {
 	turns       *turns
 	waited, all time.Duration
 }
 
 // deadline returns the time by which the peer must respond.
-func (p *patience) deadline(now time.Time) time.Time {
+func (p *waitBudget) deadline(now time.Time) time.Time {
 	if p == nil {
 		return now.Add(ioTimeout)
 	}
@@ -44,7 +44,7 @@ func (p *patience) deadline(now time.Time) time.Time {
 }
 
 // record accounts for received bytes and the time spent waiting for them.
-func (p *patience) brought(bytes int, waited time.Duration) {
+func (p *waitBudget) record(bytes int, waited time.Duration) {
 	if p != nil {
 		p.waited = max(0, p.waited+waited-pullPatience*time.Duration(bytes)/pullPace)
 		p.all += waited
@@ -52,8 +52,8 @@ func (p *patience) brought(bytes int, waited time.Duration) {
 }
 
 func (n *Network) open(ctx context.Context, id peer.ID) (*session, error) {
-	if n.accordWith(id) != noNode { // for noNode, NewStream reports the error
-		if err := n.agree(ctx, id); err != nil {
+	if n.compatibilityOf(id) != noNode { // for noNode, NewStream reports the error
+		if err := n.checkCompatible(ctx, id); err != nil {
 			return nil, err
 		}
 	}
@@ -92,7 +92,7 @@ func (s *session) answer() (frameKind, []byte, error) {
 	}
 	_ = s.s.SetDeadline(deadline)
 	kind, body, err := s.read()
-	s.patience.brought(len(body), time.Since(begin))
+	s.patience.record(len(body), time.Since(begin))
 	var late interface{ Timeout() bool }
 	if s.patience != nil && errors.As(err, &late) && late.Timeout() {
 		err = fmt.Errorf("the peer responds too slowly while others wait; will retry later: %w", err)
@@ -107,14 +107,14 @@ func unexpected(kind frameKind) error { return fmt.Errorf("%w: unexpected kind %
 
 // haveResponse describes a peer's frontier: just the digest if it matches, all rows if there are
 // few, or an outline.
-type answered struct {
+type haveResponse struct {
 	have
 	rows    ledger.Frontier
 	outline []chunk
 }
 
 // have exchanges digests and, if they differ, returns the peer's rows or outline.
-func (s *session) have(own *have, known ledger.Frontier) (a answered, err error) {
+func (s *session) have(own *have, known ledger.Frontier) (a haveResponse, err error) {
 	kind, body, err := s.ask(frameHave, own.append(nil))
 	if err != nil {
 		return a, err
@@ -138,7 +138,7 @@ func (s *session) have(own *have, known ledger.Frontier) (a answered, err error)
 		a.outline, err = s.readOutline(body)
 		return a, err
 	}
-	list, changes, _, err := s.readRows(kind, body, rememberedRows)
+	list, changes, _, err := s.readRows(kind, body, cachedRows)
 	if err != nil {
 		return a, err
 	}
@@ -316,7 +316,7 @@ func after(o ledger.Origin) ledger.Origin {
 
 // statement requests the signed header of an entry. It returns nil if the peer has no such entry.
 func (s *session) statement(o ledger.Origin, seq uint64) (*ledger.Entry, error) {
-	p := place{origin: o, seq: seq}
+	p := entryRef{origin: o, seq: seq}
 	kind, body, err := s.ask(frameStatement, p.append(nil))
 	switch {
 	case err != nil:

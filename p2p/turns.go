@@ -13,13 +13,13 @@ import (
 // turns schedules pulls so that only a few run at a time. The peer with the best score goes next. A
 // turn is preempted only if other peers are waiting.
 type turns struct {
-	length    time.Duration
-	standings *standings
+	length time.Duration
+	scores *pullScores
 
 	mu      sync.Mutex
 	free    int
 	holders map[*turn]bool
-	waiting []*waiting
+	waiting []*turnWaiter
 }
 
 type turn struct {
@@ -27,13 +27,13 @@ type turn struct {
 	over bool
 }
 
-type waiting struct {
+type turnWaiter struct {
 	id   peer.ID
 	turn chan struct{}
 }
 
-func newTurns(places int, length time.Duration, s *standings) *turns {
-	return &turns{length: length, standings: s, free: places, holders: map[*turn]bool{}}
+func newTurns(places int, length time.Duration, s *pullScores) *turns {
+	return &turns{length: length, scores: s, free: places, holders: map[*turn]bool{}}
 }
 
 // wait blocks until it is the peer's turn and returns a context that is cancelled when the turn
@@ -43,7 +43,7 @@ func (t *turns) wait(ctx context.Context, id peer.ID) (_ context.Context, leave 
 	if t.free > 0 {
 		t.free--
 	} else {
-		w := &waiting{id, make(chan struct{})}
+		w := &turnWaiter{id, make(chan struct{})}
 		t.waiting = append(t.waiting, w)
 		for h := range t.holders {
 			if h.over {
@@ -101,37 +101,37 @@ func (t *turns) next() {
 		t.free++
 		return
 	}
-	best := t.standings.best(len(t.waiting), func(i int) peer.ID { return t.waiting[i].id })
+	best := t.scores.best(len(t.waiting), func(i int) peer.ID { return t.waiting[i].id })
 	close(t.waiting[best].turn)
 	t.waiting = append(t.waiting[:best], t.waiting[best+1:]...)
 }
 
 // pullScores tracks how useful each peer's turns have been, including for disconnected peers.
-type standings struct {
+type pullScores struct {
 	trusted map[peer.ID]bool
 
 	mu  sync.Mutex
-	all map[peer.ID]*standing
+	all map[peer.ID]*pullScore
 }
 
 // pullScore summarises one peer's turns.
-type standing struct {
+type pullScore struct {
 	fruitless int           // consecutive turns that yielded nothing
-	owed      time.Duration // time spent waiting for the peer, less a credit for new entries
+	penalty   time.Duration // time spent waiting for the peer, less a credit for new entries
 }
 
-func newStandings(trusted map[peer.ID]bool) *standings {
-	return &standings{trusted: trusted, all: map[peer.ID]*standing{}}
+func newPullScores(trusted map[peer.ID]bool) *pullScores {
+	return &pullScores{trusted: trusted, all: map[peer.ID]*pullScore{}}
 }
 
 // of returns a peer's score. The caller holds mu.
-func (s *standings) of(id peer.ID) *standing {
+func (s *pullScores) of(id peer.ID) *pullScore {
 	p := s.all[id]
 	if p == nil {
 		if len(s.all) >= limitedNames {
 			clear(s.all) // an attacker with this many keys can simply use another
 		}
-		p = new(standing)
+		p = new(pullScore)
 		s.all[id] = p
 	}
 	return p
@@ -139,7 +139,7 @@ func (s *standings) of(id peer.ID) *standing {
 
 // best returns the index of the peer to schedule next. It prefers the fewest consecutive fruitless
 // turns, then the lowest penalty, then configured peers, and breaks ties randomly.
-func (s *standings) best(count int, id func(int) peer.ID) int {
+func (s *pullScores) best(count int, id func(int) peer.ID) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	best, order := 0, rand.Perm(count)
@@ -147,7 +147,7 @@ func (s *standings) best(count int, id func(int) peer.ID) int {
 		a, b := s.of(id(at)), s.of(id(best))
 		if i == 0 || cmp.Or(
 			cmp.Compare(a.fruitless, b.fruitless),
-			cmp.Compare(a.owed/time.Second, b.owed/time.Second),
+			cmp.Compare(a.penalty/time.Second, b.penalty/time.Second),
 			trust(s.trusted[id(best)])-trust(s.trusted[id(at)]),
 		) < 0 {
 			best = at
@@ -164,7 +164,7 @@ func trust(yes bool) int {
 }
 
 // note records a turn: the time spent waiting for the peer and the bytes of new entries.
-func (s *standings) note(id peer.ID, waited time.Duration, joined int) {
+func (s *pullScores) note(id peer.ID, waited time.Duration, joined int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p := s.of(id)
@@ -173,11 +173,11 @@ func (s *standings) note(id peer.ID, waited time.Duration, joined int) {
 	} else {
 		p.fruitless++
 	}
-	p.owed = min(max(0, p.owed+waited-pullPatience*time.Duration(joined)/pullPace), mostOwed)
+	p.penalty = min(max(0, p.penalty+waited-pullPatience*time.Duration(joined)/pullPace), maxPenalty)
 }
 
 // agrees records that the peer's frontier matches the local one.
-func (s *standings) agrees(id peer.ID) {
+func (s *pullScores) agrees(id peer.ID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if p := s.all[id]; p != nil {
@@ -186,7 +186,7 @@ func (s *standings) agrees(id peer.ID) {
 }
 
 // pause returns the peer's backoff after fruitless turns.
-func (s *standings) pause(id peer.ID) time.Duration {
+func (s *pullScores) pause(id peer.ID) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p := s.all[id]

@@ -24,7 +24,7 @@ func newRunID() runID { return 1 + rand.N[runID](maxRunID) }
 
 // runTracker holds the last two run IDs of a neighbour. The old ID does not recur after a restart,
 // so two alternating IDs indicate two nodes.
-type runs struct {
+type runTracker struct {
 	now, before runID
 	turns       int // number of alternations
 	at          time.Time
@@ -35,7 +35,7 @@ type runs struct {
 const twinTurns = 2
 
 // hear records a run ID.
-func (r *runs) hear(id runID, now time.Time) {
+func (r *runTracker) hear(id runID, now time.Time) {
 	switch {
 	case id == 0 || id == r.now:
 		return
@@ -49,12 +49,12 @@ func (r *runs) hear(id runID, now time.Time) {
 }
 
 // twin reports whether two nodes have recently used this peer ID.
-func (r *runs) twin(now time.Time) bool {
+func (r *runTracker) twin(now time.Time) bool {
 	return r.turns >= twinTurns && now.Sub(r.at) < twinTime
 }
 
 // twinReport is the latest report of another node with this node's key.
-type twin struct {
+type twinReport struct {
 	mu   sync.Mutex
 	from peer.ID
 	at   time.Time
@@ -72,7 +72,7 @@ func (n *Network) toldOfTwin(from peer.ID) {
 }
 
 // seenBy returns the peer that recently reported a twin, or "" if there is none.
-func (t *twin) seenBy() peer.ID {
+func (t *twinReport) seenBy() peer.ID {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.at.IsZero() || time.Since(t.at) >= twinTime {

@@ -37,14 +37,14 @@ func (r *originRange) holds(o ledger.Origin) bool {
 
 // viewCache caches the view. Recomputing it takes at most 1/[viewShare] of the time, so under heavy
 // load peers see a slightly stale view.
-type viewing struct {
+type viewCache struct {
 	mu   sync.Mutex
 	view *view
 	next time.Time
 }
 
 func (n *Network) view() *view {
-	v := &n.viewing
+	v := &n.viewCache
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	begin := time.Now()

@@ -371,7 +371,7 @@ func parsePull(body []byte) ([]logStart, error) {
 
 // entryRef identifies an entry by origin and seq, and also by hash where branches are possible. The
 // seq [newest] means the head of the log.
-type place struct {
+type entryRef struct {
 	origin ledger.Origin
 	seq    uint64
 	hash   ledger.Hash
@@ -379,17 +379,17 @@ type place struct {
 
 const newest = ^uint64(0)
 
-const placeLen = len(ledger.Origin{}) + 8 + ledger.HashSize
+const entryRefLen = len(ledger.Origin{}) + 8 + ledger.HashSize
 
-func (p *place) append(dst []byte) []byte {
+func (p *entryRef) append(dst []byte) []byte {
 	dst = append(dst, p.origin[:]...)
 	dst = binary.BigEndian.AppendUint64(dst, p.seq)
 	return append(dst, p.hash[:]...)
 }
 
-func parsePlace(body []byte) (place, error) {
-	var p place
-	if len(body) != placeLen {
+func parseEntryRef(body []byte) (entryRef, error) {
+	var p entryRef
+	if len(body) != entryRefLen {
 		return p, fmt.Errorf("%w: entry reference of %d bytes", errFrame, len(body))
 	}
 	copy(p.origin[:], body)
@@ -400,23 +400,23 @@ func parsePlace(body []byte) (place, error) {
 
 // branchQuery requests an entry and its predecessors, 1 to [store.RangeEntries] in total.
 type branchQuery struct {
-	place
+	entryRef
 	count uint16
 }
 
 func (q *branchQuery) append(dst []byte) []byte {
-	return binary.BigEndian.AppendUint16(q.place.append(dst), q.count)
+	return binary.BigEndian.AppendUint16(q.entryRef.append(dst), q.count)
 }
 
 func parseBranchQuery(body []byte) (q branchQuery, err error) {
-	if len(body) != placeLen+2 {
+	if len(body) != entryRefLen+2 {
 		return q, fmt.Errorf("%w: branch request of %d bytes", errFrame, len(body))
 	}
-	q.count = binary.BigEndian.Uint16(body[placeLen:])
+	q.count = binary.BigEndian.Uint16(body[entryRefLen:])
 	if q.count == 0 || q.count > store.RangeEntries {
 		return q, fmt.Errorf("%w: branch request for %d entries", errFrame, q.count)
 	}
-	q.place, err = parsePlace(body[:placeLen])
+	q.entryRef, err = parseEntryRef(body[:entryRefLen])
 	return q, err
 }
 

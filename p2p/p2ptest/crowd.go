@@ -33,12 +33,12 @@ type stranger struct {
 }
 
 // maxStrangerEntries is the maximum number of entries that one stranger writes.
-const mostOfOne = 4
+const maxStrangerEntries = 4
 
 // NewCrowd returns an empty crowd.
 func NewCrowd(tb testing.TB, g *ledger.Genesis, h host.Host, seed uint64) *Crowd {
 	c := &Crowd{Host: h, tb: tb, genesis: g, rand: rand.New(rand.NewPCG(seed, 3))}
-	for i := range mostOfOne + 1 {
+	for i := range maxStrangerEntries + 1 {
 		c.drafts = append(c.drafts, ledgertest.Draft(tb, g, "vote", 900_000_000+int(seed)*10+i))
 	}
 	return c
@@ -54,7 +54,7 @@ func (c *Crowd) Write(entries int) (list []*ledger.Entry) {
 		if len(c.logs) > 0 && c.rand.IntN(4) == 0 {
 			s = c.logs[c.rand.IntN(len(c.logs))]
 		}
-		if s.log.Size() == mostOfOne {
+		if s.log.Size() == maxStrangerEntries {
 			continue
 		}
 		if s.log.Size() == 0 {

@@ -176,7 +176,7 @@ func (l *Liar) Act(nodes []*Node) string {
 		}},
 	}
 	if slices.Contains(l.genesis.Cosigners, ledgertest.Origin(l.Name)) {
-		lies = append(lies, l.vouching(nodes, some)...)
+		lies = append(lies, l.cosignerLies(nodes, some)...)
 	}
 	lie := lies[l.rand.IntN(len(lies))]
 	lie.tell()

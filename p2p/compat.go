@@ -33,7 +33,7 @@ const (
 )
 
 // runIDTimeout is how long a peer may take to send its run ID.
-const tellWait = 3 * time.Second
+const runIDTimeout = 3 * time.Second
 
 // upgradeYours is sent to a node that is too old. That release displays it in its list of peers and
 // links.
@@ -46,22 +46,22 @@ var (
 )
 
 // compatibility holds the reason why a peer is incompatible with this node, or nil.
-type accord struct{ error }
+type compatibility struct{ error }
 
 var (
-	understood = accord{}
-	untold     = accord{errors.New("the peer has not identified its release yet")}
-	tooOld     = accord{errTooOld}
-	tooNew     = accord{errTooNew}
-	noNode     = accord{errNoNode}
+	compatible   = compatibility{}
+	unidentified = compatibility{errors.New("the peer has not identified its release yet")}
+	tooOld       = compatibility{errTooOld}
+	tooNew       = compatibility{errTooNew}
+	noNode       = compatibility{errNoNode}
 )
 
-func (a accord) upgrade() Upgrade {
-	return map[accord]Upgrade{tooOld: UpgradePeer, tooNew: UpgradeSelf}[a]
+func (a compatibility) upgrade() Upgrade {
+	return map[compatibility]Upgrade{tooOld: UpgradePeer, tooNew: UpgradeSelf}[a]
 }
 
 // compatibilityOf returns the peer's compatibility as far as it is known.
-func (n *Network) accordWith(id peer.ID) accord {
+func (n *Network) compatibilityOf(id peer.ID) compatibility {
 	listed, _ := n.host.Peerstore().GetProtocols(id)
 	newest := 0
 	for _, name := range listed {
@@ -69,7 +69,7 @@ func (n *Network) accordWith(id peer.ID) accord {
 	}
 	switch {
 	case readsRuns(listed):
-		return understood
+		return compatible
 	case newest == 0:
 		return noNode
 	case !slices.Contains(listed, OlderProtocolID):
@@ -77,17 +77,17 @@ func (n *Network) accordWith(id peer.ID) accord {
 	}
 	b := n.neighbour(id)
 	if b == nil {
-		return untold
+		return unidentified
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	switch {
 	case b.runs.now > 0:
-		return understood
-	case b.accord == tooOld:
+		return compatible
+	case b.compat == tooOld:
 		return tooOld
 	}
-	return untold
+	return unidentified
 }
 
 // readsRuns reports whether a peer understands this node's run ID encoding. Among peers on the
@@ -98,38 +98,38 @@ func readsRuns(listed []protocol.ID) bool {
 
 // checkCompatible returns nil if the peer is compatible, and otherwise the reason. If that is not
 // known yet, it waits briefly for the peer to identify itself.
-func (n *Network) agree(ctx context.Context, id peer.ID) error {
-	patience := time.NewTimer(tellWait)
+func (n *Network) checkCompatible(ctx context.Context, id peer.ID) error {
+	patience := time.NewTimer(runIDTimeout)
 	defer patience.Stop()
-	tick := time.NewTicker(tellWait / 60)
+	tick := time.NewTicker(runIDTimeout / 60)
 	defer tick.Stop()
-	a := n.accordWith(id)
-	for a == untold || a == noNode {
+	a := n.compatibilityOf(id)
+	for a == unidentified || a == noNode {
 		select {
 		case <-tick.C:
-			a = n.accordWith(id)
+			a = n.compatibilityOf(id)
 			continue
 		case <-patience.C:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		if a == untold {
+		if a == unidentified {
 			a = tooOld
 		}
 		break
 	}
-	n.neighbour(id).setAccord(a)
+	n.neighbour(id).setCompatibility(a)
 	return a.error
 }
 
 // setCompatibility records the neighbour's compatibility and logs a warning if it is incompatible.
-func (b *neighbour) setAccord(a accord) {
+func (b *neighbour) setCompatibility(a compatibility) {
 	if b == nil {
 		return
 	}
 	b.mu.Lock()
-	news := b.accord != a
-	b.accord = a
+	news := b.compat != a
+	b.compat = a
 	b.mu.Unlock()
 	if news && a.upgrade() != "" {
 		b.n.log.Warn("not exchanging data with a node of an incompatible release", "peer", b.id, "error", a.error)
@@ -139,7 +139,7 @@ func (b *neighbour) setAccord(a accord) {
 func (b *neighbour) whoUpgrades() Upgrade {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.accord.upgrade()
+	return b.compat.upgrade()
 }
 
 // olderRun converts a run ID encoded as bytes to a number.
@@ -149,20 +149,20 @@ func olderRun(data []byte) uint64 {
 }
 
 // incompatible reports whether the peer is known to be incompatible.
-func (n *Network) refuses(id peer.ID) bool {
+func (n *Network) incompatible(id peer.ID) bool {
 	b := n.neighbour(id)
 	return b != nil && b.whoUpgrades() != ""
 }
 
 // compatHost is a host that opens streams only to compatible peers. It is passed to GossipSub,
 // which sends only on streams that it opened.
-type agreeing struct {
+type compatHost struct {
 	host.Host
 	n *Network
 }
 
-func (h agreeing) NewStream(ctx context.Context, id peer.ID, names ...protocol.ID) (network.Stream, error) {
-	if err := h.n.agree(ctx, id); err != nil {
+func (h compatHost) NewStream(ctx context.Context, id peer.ID, names ...protocol.ID) (network.Stream, error) {
+	if err := h.n.checkCompatible(ctx, id); err != nil {
 		return nil, err
 	}
 	return h.Host.NewStream(ctx, id, names...)

@@ -23,7 +23,7 @@ import (
 // ([store.Store.NoteSigned]). The absence of a newer entry cannot be proved, so it is decided by
 // the votes of members, cosigners and configured peers. A peer that has none of a non-empty log
 // knows nothing about it, so its vote counts only as part of a majority.
-type signing struct {
+type headCheck struct {
 	n      *Network
 	wanted int
 	others map[peer.ID]bool // peers whose votes count; set before start
@@ -38,10 +38,10 @@ type signing struct {
 	returned uint64 // own entries received from peers when voting began
 }
 
-func newSigning(n *Network) *signing {
-	s := &signing{n: n, wanted: max(1, n.o.Confirmations), others: map[peer.ID]bool{}, asking: map[peer.ID]bool{},
+func newHeadCheck(n *Network) *headCheck {
+	s := &headCheck{n: n, wanted: max(1, n.o.Confirmations), others: map[peer.ID]bool{}, asking: map[peer.ID]bool{},
 		knows: map[peer.ID]bool{}, none: map[peer.ID]bool{}, returned: n.store.OwnLog().Returned}
-	for id := range n.configure {
+	for id := range n.configured {
 		s.others[id] = true
 	}
 	for _, list := range [][]ledger.Origin{n.genesis.Members, n.genesis.Cosigners} {
@@ -66,18 +66,18 @@ func newSigning(n *Network) *signing {
 }
 
 // nobodyToAsk reports whether no other node can be expected to hold this node's log.
-func (s *signing) nobodyToAsk() bool {
+func (s *headCheck) nobodyToAsk() bool {
 	return len(s.others) == 0 && !s.n.genesis.Open && !s.n.o.Restored
 }
 
 // wait starts a new round of voting. The caller holds mu.
-func (s *signing) wait() {
+func (s *headCheck) wait() {
 	clear(s.knows)
 	s.stage = SigningWaiting
 	s.why = fmt.Sprintf("waiting for %d of the members, cosigners or configured peers to report which entries of this node's log they hold; "+
 		"a peer that holds none of a non-empty log counts only as part of a majority. "+
 		"If you are sure that this directory is the only and newest copy, the setting alone lets the node sign without asking", s.wanted)
-	if len(s.n.configure) == 0 {
+	if len(s.n.configured) == 0 {
 		s.why += ". No peer is configured: list other nodes in bootstrap.json, unless they find this one"
 	}
 }
@@ -87,7 +87,7 @@ func frozenWhy(ev *proof.Evidence) string {
 		"and continue with a new identity", ev.Seq(), ev)
 }
 
-func (s *signing) state() (SigningState, string) {
+func (s *headCheck) state() (SigningState, string) {
 	if err := s.check(); err != nil {
 		return err.State, err.Why
 	}
@@ -96,7 +96,7 @@ func (s *signing) state() (SigningState, string) {
 
 // MaySign returns nil if the node may sign, and a [*NotReadyError] otherwise.
 func (n *Network) MaySign() error {
-	if err := n.signing.check(); err != nil {
+	if err := n.headCheck.check(); err != nil {
 		return err
 	}
 	return nil
@@ -104,7 +104,7 @@ func (n *Network) MaySign() error {
 
 // check returns the reason why this node may not sign, or nil. Any stored evidence against its log
 // stops signing.
-func (s *signing) check() *NotReadyError {
+func (s *headCheck) check() *NotReadyError {
 	ev := s.n.store.EvidenceOf(s.n.own)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -121,7 +121,7 @@ func (s *signing) check() *NotReadyError {
 // followOwnLog updates the state when entries of this node's log arrive from peers or are known to
 // exist. Such entries were signed by an earlier run, unless this run has also signed, in which case
 // another node has the same key. The caller holds mu.
-func (s *signing) followOwnLog() {
+func (s *headCheck) followOwnLog() {
 	own := s.n.store.OwnLog()
 	turnedUp := own.Returned > s.returned
 	s.returned = own.Returned
@@ -152,7 +152,7 @@ func (s *signing) followOwnLog() {
 }
 
 // enough reports whether the votes suffice. The caller holds mu.
-func (s *signing) enough() bool {
+func (s *headCheck) enough() bool {
 	none := len(s.none)
 	if row, _ := s.n.store.Row(s.n.own); row.Size() == 0 {
 		return len(s.knows)+none >= s.wanted || s.nobodyToAsk() // the local log is empty too
@@ -163,7 +163,7 @@ func (s *signing) enough() bool {
 
 // waitForNewerEntries gives all connected voting peers time to present a newer entry, then enables
 // signing.
-func (s *signing) waitForNewerEntries() {
+func (s *headCheck) waitForNewerEntries() {
 	begin := time.Now()
 	for pause := settleTime; ; pause = settleStep {
 		select {
@@ -197,14 +197,14 @@ func (s *signing) waitForNewerEntries() {
 	}
 }
 
-func (s *signing) answered(id peer.ID) bool {
+func (s *headCheck) answered(id peer.ID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.knows[id] || s.none[id]
 }
 
 // serves records that a peer requested this node's log from the beginning, and so had none of it.
-func (s *signing) serves(id peer.ID, size uint64) {
+func (s *headCheck) serves(id peer.ID, size uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if size == 0 && s.others[id] && !s.knows[id] {
@@ -214,7 +214,7 @@ func (s *signing) serves(id peer.ID, size uint64) {
 
 // heard is called after each comparison with a neighbour, before any entries are fetched. Until the
 // first signature every neighbour is asked, because an entry is proof whichever peer has it.
-func (s *signing) heard(b *neighbour) {
+func (s *headCheck) heard(b *neighbour) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.followOwnLog()
@@ -237,7 +237,7 @@ func (s *signing) heard(b *neighbour) {
 }
 
 // ask asks a neighbour for its newest entry of this node's log.
-func (s *signing) ask(b *neighbour) (err error) {
+func (s *headCheck) ask(b *neighbour) (err error) {
 	n := s.n
 	session, err := n.open(b.ctx, b.id)
 	if err != nil {

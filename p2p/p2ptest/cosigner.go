@@ -12,7 +12,7 @@ import (
 // This file holds the Byzantine behaviours of a cosigner, whose entries vouch for other entries.
 
 // cosignerLies returns the Byzantine behaviours available to a cosigner.
-func (l *Liar) vouching(nodes []*Node, some func() []*Node) []lie {
+func (l *Liar) cosignerLies(nodes []*Node, some func() []*Node) []lie {
 	return []lie{
 		{"flood of witness entries", func() {
 			n := some()[0]
