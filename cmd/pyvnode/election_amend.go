@@ -2,7 +2,9 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -10,6 +12,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/registry"
 )
 
 // amendFlags are an amendment: a whole ballot in a file, or single things.
@@ -20,6 +23,7 @@ type amendFlags struct {
 	questions, options  []string
 	autoclose, print    bool
 	pick                string
+	cards               string
 	answers             ballots.MotionAnswers
 }
 
@@ -34,6 +38,9 @@ registrar. For small changes there are flags. For others, print the ballot with 
 The record of a ballot never changes, so this defines another one, which takes its place, and registers the whole roll for it. Voters
 keep their IDs, and cards that are printed already stay valid. Lists and pages show one ballot, and say what was changed and when.
 After an interruption the node that runs goes on by itself, or call the command without any change.
+
+Letters that are not printed yet still have the old wording. --cards updates those in a directory, and keeps their codes. It also
+works without a change, and after "pyvnode election reschedule". The console updates its own letters when they are opened.
 
 In a secret ballot the trustees make a new key. Their nodes do that by themselves if their officers accepted before, and the trustees
 are the same. Each trustee then saves the new secret with "pyvnode election trustee save".`,
@@ -57,6 +64,7 @@ are the same. Each trustee then saves the new secret with "pyvnode election trus
 	flags.StringVar(&f.zone, "zone", "", "name of the time zone, such as Europe/Madrid")
 	flags.BoolVar(&f.autoclose, "autoclose", false, "this node ends the ballot by itself at the planned end")
 	flags.StringVar(&f.contact, "contact", "", "contact for voters with questions")
+	flags.StringVar(&f.cards, "cards", "", "directory with cards and letters to update")
 	flags.StringVar(&f.pick, "pick", "", "name or uuid of the ballot, if FILE is the original server's ballots.pydb and has several")
 	f.addFlags(flags)
 	return cmd
@@ -70,6 +78,12 @@ func (f *amendFlags) run(a *app, cmd *cobra.Command, args []string) error {
 		}
 	}
 	act := ballots.Act{Action: ballots.ActionAmend, Ballot: args[0]}
+	files := registry.CardFiles{Dir: f.cards}
+	if f.cards != "" {
+		if names, err := files.List(); err != nil || len(names) == 0 {
+			return cmp.Or[error](err, terminal.UsageError(fmt.Sprintf("--cards: %s has no cards or letters", f.cards), ""))
+		}
+	}
 	switch {
 	case len(changed) > 0 && (len(args) > 1 || f.print):
 		return terminal.UsageError("--"+changed[0]+" cannot be used with a file or with --draft: make the change in the file", terminal.HelpHint(cmd))
@@ -98,7 +112,37 @@ func (f *amendFlags) run(a *app, cmd *cobra.Command, args []string) error {
 			return err
 		}
 	}
-	return a.act(cmd, &f.actionFlags, act)
+	if act.Draft != nil || f.cards == "" {
+		if err := a.act(cmd, &f.actionFlags, act); err != nil {
+			return err
+		}
+	}
+	if f.cards == "" || f.dryRun {
+		return nil
+	}
+	return a.refreshCards(cmd.Context(), args[0], files)
+}
+
+// refreshCards updates the letters in a directory, and says which files it changed.
+func (a *app) refreshCards(ctx context.Context, ballot string, files registry.CardFiles) error {
+	return a.askElections(ctx, ledgerSource{}, func(e ballots.Elections) error {
+		s, err := e.Status(ctx, ballots.BallotQuestion{Ballot: ballot}, nil)
+		if err != nil {
+			return err
+		}
+		done, err := files.Refresh(s)
+		for _, name := range done.Updated {
+			a.Talk("Updated %s.", filepath.Join(files.Dir, name))
+		}
+		for _, name := range done.Outdated {
+			a.Talk("%s cannot be updated, because release 0.1.0 or another program wrote it. Its codes are valid. "+
+				"\"pyvnode election roll\" with the same list and directory makes its letters again.", filepath.Join(files.Dir, name))
+		}
+		if err == nil && len(done.Updated)+len(done.Outdated) == 0 {
+			a.Talk("No file in %s needed an update.", files.Dir)
+		}
+		return err
+	})
 }
 
 // apply changes a draft as the flags say.

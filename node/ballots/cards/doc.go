@@ -22,6 +22,7 @@
 //
 //	file.go      the file of cards
 //	sheets.go    sheets, from sheets.html; qr.go draws their codes
+//	refresh.go   updating sheets and the file of cards after an amendment
 //	asked.go     as much of the ballot as a sheet has room for
 //	reminder.go  the text that reminds voters
 //	slip.go      slips, from slip.html
@@ -43,18 +44,19 @@ import (
 
 // About is what all sheets of a ballot have in common.
 type About struct {
-	ID            record.ContentID // of the ballot
-	First         record.ContentID // that the ballot had before it was amended; the same if it never was
-	Title         string
-	Questions     []Question
-	Language      language.Tag // of voters who have none of their own; without one it is English, and pages ask the browser
-	Opens, Closes string       // RFC 3339; may be empty, as the rest may
-	Zone          string       // name of the time zone of both
-	Contact       string
-	Weights       bool // votes count by weight
-	Secret        bool // votes are encrypted
-	Test          bool // this is a rehearsal
-	Overwrite     int  // how often a vote may be replaced; -1 without limit
+	ID             record.ContentID // of the ballot
+	First          record.ContentID // that the ballot had before it was amended; the same if it never was
+	Title          string
+	Questions      []Question
+	Language       language.Tag // of voters who have none of their own
+	BallotLanguage language.Tag // applies without Language; without either it is English, and pages ask the browser
+	Opens, Closes  string       // RFC 3339; may be empty, as the rest may
+	Zone           string       // name of the time zone of both
+	Contact        string
+	Weights        bool // votes count by weight
+	Secret         bool // votes are encrypted
+	Test           bool // this is a rehearsal
+	Overwrite      int  // how often a vote may be replaced; -1 without limit
 
 	Network     ledger.Hash
 	NetworkName string
@@ -109,7 +111,7 @@ func (a *About) Text(v *Voter) string {
 
 // spokenBy returns the language of a voter; none if nothing says it.
 func (a *About) spokenBy(v *Voter) language.Tag {
-	return cmp.Or(v.Language, locale.Spoken(v.Person.Language), a.Language)
+	return cmp.Or(v.Language, locale.Spoken(v.Person.Language), a.Language, a.BallotLanguage)
 }
 
 // ballotOf returns the ballot for which the card of a voter was made. Its key depends on that.

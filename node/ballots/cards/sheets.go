@@ -105,11 +105,13 @@ func (s *printed) scanned() string {
 	return s.Text(s.Voter)
 }
 
+// mostRepresented is how many names of represented voters fit on a sheet.
+const mostRepresented = 12
+
 // Represented names those for whom the voter votes too, as far as there is room for them.
 func (s *printed) Represented() string {
-	const most = 12
-	if len(s.Holds) > most {
-		return strings.Join(s.Holds[:most], ", ") + ", …"
+	if len(s.Holds) > mostRepresented {
+		return strings.Join(s.Holds[:mostRepresented], ", ") + ", …"
 	}
 	return strings.Join(s.Holds, ", ")
 }

@@ -9,6 +9,7 @@
 //	recognising.go            finding a voter by what people know of him
 //	moving.go, proxy.go       another desk or card for voters; who holds the vote of another
 //	cardfiles.go              the files with cards
+//	refresh.go                updating those files after an amendment
 //	reminding.go              reminders to those who have not voted
 //	check.go                  people and votes that are there twice
 //	vault.go                  private data, and what is revealed of it

@@ -79,10 +79,9 @@ func (r *Registry) label(of ledger.Origin) string {
 
 // about says what all cards of a ballot say.
 func (r *Registry) about(b *ballots.BallotStatus) *cards.About {
-	d := b.Definition
 	a := &cards.About{
-		ID: b.ID, First: b.First(), Title: b.Title, Language: cmp.Or(r.Language, locale.Spoken(b.Language)), Secret: d.Sealed != nil, Opens: d.Opens, Closes: d.Closes, Zone: d.Zone, Contact: d.Contact, Weights: d.Weights, Test: b.Test, Overwrite: -1,
-		Network: r.Genesis.Network(), NetworkName: r.Genesis.Name, Quorum: r.Genesis.Quorum, Nodes: r.Nodes, Page: r.Page,
+		Language: r.Language,
+		Network:  r.Genesis.Network(), NetworkName: r.Genesis.Name, Quorum: r.Genesis.Quorum, Nodes: r.Nodes, Page: r.Page,
 		Vote: r.Commands.Line(problem.Vote), MakeCard: r.Commands.Line(problem.MakeCard),
 	}
 	if len(r.Nodes) > 0 && r.Commands != nil {
@@ -91,16 +90,7 @@ func (r *Registry) about(b *ballots.BallotStatus) *cards.About {
 	if r.Page != "" {
 		a.MakeCard = strings.TrimSuffix(r.Page, "/") + "/" + ballots.OwnCardPage
 	}
-	if d.Overwrite != nil {
-		a.Overwrite = *d.Overwrite
-	}
-	for _, q := range d.Questions {
-		asked := cards.Question{Text: q.Text}
-		for _, o := range q.Options {
-			asked.Options = append(asked.Options, o.Label)
-		}
-		a.Questions = append(a.Questions, asked)
-	}
+	describeBallot(a, b)
 	for _, c := range r.Genesis.Cosigners {
 		a.Parties = append(a.Parties, cards.Party{Name: cmp.Or(r.Names[c], r.Genesis.Parties[c]), Origin: c})
 	}

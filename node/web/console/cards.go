@@ -56,7 +56,11 @@ func (c *console) sendCards(x *web.Exchange) error {
 	name := x.PostFormValue("file")
 	var raw []byte
 	err = c.withJournal(x, "election cards", ballot.ID.String(), "", func() (err error) {
-		raw, err = c.cardFiles(ballot.First()).Read(name)
+		files := c.cardFiles(ballot.First())
+		if _, err := files.Refresh(ballot.BallotStatus, name); err != nil {
+			return err
+		}
+		raw, err = files.Read(name)
 		return err
 	})
 	if err != nil {
