@@ -73,6 +73,16 @@ type DraftQuestion struct {
 	Lot  []string    `json:"lot,omitempty"` // IDs of all options in an order that was drawn, for ties that the rule leaves open
 }
 
+// LotLabels returns the labels of the options in the order that was drawn for ties, if there is one.
+func (q DraftQuestion) LotLabels() (labels []string) {
+	for _, id := range q.Lot {
+		if i := slices.IndexFunc(q.Options, func(o DraftOption) bool { return o.ID == id }); i >= 0 {
+			labels = append(labels, q.Options[i].Label)
+		}
+	}
+	return labels
+}
+
 // DraftThreshold says which share an option has to exceed, or to reach, and of what.
 type DraftThreshold struct {
 	Of    election.ThresholdOf `json:"of,omitempty"` // of a turnout registered, and nothing else

@@ -105,9 +105,9 @@ func (b ballotData) Reschedules() bool {
 // LocalEnd returns the planned end as browsers want it in a form, in the ballot's time zone or in UTC.
 func (b ballotData) LocalEnd() string {
 	if end := b.PlannedEnd(); b.Definition.Zone == "" && !end.IsZero() {
-		return defineData{}.LocalTime(end.UTC().Format(time.RFC3339))
+		return localTime(end.UTC().Format(time.RFC3339))
 	}
-	return defineData{}.LocalTime(b.Definition.Closes)
+	return localTime(b.Definition.Closes)
 }
 
 // closingJobName names the job that closes a ballot.

@@ -233,10 +233,16 @@ var templateFunctions = template.FuncMap{
 	"sentence":     func(s *health.Status) string { _, text := s.Sentence(); return text },
 	"moodOf":       func(s *health.Status) health.Mood { mood, _ := s.Sentence(); return mood },
 	"questions":    published.Questions,
+	"question":     uncountedQuestion,
 	"replaceable":  replaceableText,
 	"standing":     standingText,
 	"paceChart":    paceChart,
 	"heldBy":       heldBy,
+}
+
+// uncountedQuestion wraps a question of a draft for the templates that results use too.
+func uncountedQuestion(q ballots.DraftQuestion, weights bool) published.Question {
+	return published.Question{DraftQuestion: q, Weights: weights}
 }
 
 // replaceableText says how often a vote may be replaced; nothing if there is no limit.

@@ -7,13 +7,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
-	"pyvnode/ledger/election/ranked"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
 	"pyvnode/node/health"
@@ -25,7 +23,9 @@ import (
 
 // defineData is what the page "define" shows: the form, and a preview of the ballot.
 type defineData struct {
-	Draft   *ballots.BallotDraft
+	Draft   *ballots.BallotDraft // as it was typed
+	Shown   *ballots.BallotDraft // that the form began with; empty for a new ballot
+	Edited  bool                 // the form was changed after its last preview
 	Problem *problem.Problem
 	Preview *ballots.Acted // nil until there is one
 	Text    string         // the draft that is previewed, as JSON
@@ -46,7 +46,7 @@ func (c *console) showDefine(x *web.Exchange) error {
 	if c.canSeal() {
 		draft.Sealed = new(ballots.DraftSealed)
 	}
-	return c.showDefineForm(x, defineData{Draft: draft})
+	return c.showDefineForm(x, defineData{Draft: draft, Shown: new(ballots.BallotDraft)})
 }
 
 // showAmend shows the form with a ballot as it is.
@@ -58,34 +58,12 @@ func (c *console) showAmend(x *web.Exchange) error {
 	if len(s.Definition.Questions) > maxQuestions {
 		return problem.Refuse(problem.ClassUsage, "too-large", "change it with the command amend", "the ballot has more questions than this form: %d", len(s.Definition.Questions))
 	}
-	if s.Definition.Zone == "" { // and its times have a difference to UTC
-		for _, at := range []*string{&s.Definition.Opens, &s.Definition.Closes} {
-			if t, err := time.Parse(time.RFC3339, *at); err == nil {
-				*at = t.UTC().Format(time.RFC3339)
-			}
-		}
-	}
-	showTexts(s.Definition)
-	return c.showDefineForm(x, defineData{Draft: s.Definition, Amends: &s.BallotName})
-}
-
-// showTexts makes everything visible that a form would hide in the texts of a ballot, which may come from a file.
-func showTexts(d *ballots.BallotDraft) {
-	texts := []*string{&d.Title, &d.Contact, &d.Zone, &d.Opens, &d.Closes}
-	for i := range d.Questions {
-		q := &d.Questions[i]
-		texts = append(texts, &q.Text)
-		for n := range q.Options {
-			texts = append(texts, &q.Options[n].Label)
-		}
-	}
-	for _, text := range texts {
-		*text = visible.Text(strings.ReplaceAll(*text, "\n", " "))
-	}
+	shown := shownDraft(s.Definition)
+	return c.showDefineForm(x, defineData{Draft: shown, Shown: shown, Amends: &s.BallotName})
 }
 
 func (c *console) showDefineForm(x *web.Exchange, data defineData) error {
-	data.Parties, data.CanSeal = c.status().Named, c.canSeal()
+	data.Parties, data.CanSeal = c.status().Named, c.canSeal() || data.Shown.Sealed != nil
 	return x.ShowPage("define", data)
 }
 
@@ -94,150 +72,130 @@ func (c *console) canSeal() bool {
 	return len(c.Node.Reader().Genesis().Cosigners) >= sealed.MinTrustees
 }
 
+// readDefineForm returns the form as it was filled in, and the act that it asks for. Ballot names
+// the ballot to amend, and is empty for a new one.
+func (c *console) readDefineForm(x *web.Exchange, ballot string) (data defineData, act ballots.Act, err error) {
+	act, stored := defineAct(ballot), new(ballots.BallotDraft)
+	if ballot != "" {
+		s, err := c.elections(x).Status(x.Context(), ballots.BallotQuestion{Ballot: ballot}, nil)
+		if err != nil {
+			return data, act, err
+		}
+		data.Amends, stored = &s.BallotName, s.Definition
+	}
+	data.Shown = shownDraft(stored)
+	if data.Draft, err = readDraft(x, data.Shown); err != nil {
+		data.Problem = explain.Error(err)
+	}
+	act.Draft = restoreUnedited(data.Draft, stored)
+	raw, err := json.Marshal(act.Draft)
+	data.Text = visible.Text(string(raw)) // its escapes are those of JSON
+	return data, act, err
+}
+
+func defineAct(amends string) ballots.Act {
+	if amends != "" {
+		return ballots.Act{Action: ballots.ActionAmend, Ballot: amends}
+	}
+	return ballots.Act{Action: election.ActionDefine}
+}
+
 // previewBallot shows a preview, or adds a question to the form.
 func (c *console) previewBallot(x *web.Exchange) error {
-	draft, err := c.readDraft(x)
-	data := defineData{Draft: draft}
-	act := ballots.Act{Action: election.ActionDefine, Draft: draft, DryRun: true}
-	if act.Ballot = x.PathValue("ballot"); act.Ballot != "" {
-		act.Action = ballots.ActionAmend
-		s, err := c.elections(x).Status(x.Context(), ballots.BallotQuestion{Ballot: act.Ballot}, nil)
-		if err != nil {
-			return err
-		}
-		data.Amends = &s.BallotName
-	}
-	if x.PostFormValue("do") == "question" {
-		if len(draft.Questions) < maxQuestions {
-			draft.Questions = append(draft.Questions, ballots.DraftQuestion{})
-		}
-		return c.showDefineForm(x, data)
-	}
-	if err == nil {
-		data.Preview, err = c.elections(x).Act(x.Context(), act, nil)
-	}
-	if err != nil {
-		data.Problem = explain.Error(err)
-		if data.Problem.Class == problem.ClassFailure && data.Amends == nil {
-			return err
-		}
-		return c.showDefineForm(x, data)
-	}
-	raw, err := json.Marshal(draft)
+	data, act, err := c.readDefineForm(x, x.PathValue("ballot"))
 	if err != nil {
 		return err
 	}
-	data.Text = string(raw)
+	if x.PostFormValue("do") != "question" {
+		return c.showPreview(x, data, act)
+	}
+	if len(data.Draft.Questions) < maxQuestions {
+		data.Draft.Questions = append(data.Draft.Questions, ballots.DraftQuestion{})
+	}
+	return c.showDefineForm(x, data)
+}
+
+// showPreview shows the form below its preview, or below the reason why there is none.
+func (c *console) showPreview(x *web.Exchange, data defineData, act ballots.Act) (err error) {
+	if act.DryRun = true; data.Problem == nil {
+		if data.Preview, err = c.elections(x).Act(x.Context(), act, nil); err != nil {
+			data.Problem = explain.Error(err)
+		}
+	}
 	if data.Header, err = newRecordHeader(); err != nil {
 		return err
 	}
 	return c.showDefineForm(x, data)
 }
 
-func (c *console) defineBallot(x *web.Exchange) error {
-	header, err := c.formHeader(x)
-	if err != nil {
+// defineBallot writes the draft that was previewed. The button sends the form's fields too: if they
+// were edited since, nothing is written, and the officer gets a new preview.
+func (c *console) defineBallot(x *web.Exchange) (err error) {
+	previewed, act := x.PostFormValue("draft"), defineAct(x.PostFormValue("amends"))
+	var form *defineData
+	if x.PostForm.Has("questions") {
+		data, current, err := c.readDefineForm(x, act.Ballot)
+		if err != nil {
+			return err
+		}
+		if data.Edited = data.Text != previewed; data.Edited || data.Problem != nil {
+			return c.showPreview(x, data, current)
+		}
+		form = &data
+	}
+	if act.Header, err = c.formHeader(x); err != nil {
 		return err
 	}
-	draft, err := ballots.ReadBallotDraft([]byte(x.PostFormValue("draft")))
-	if err != nil {
+	if act.Draft, err = ballots.ReadBallotDraft([]byte(previewed)); err != nil {
 		return err
 	}
-	act := ballots.Act{Action: election.ActionDefine, Draft: draft, Header: header}
-	if act.Ballot = x.PostFormValue("amends"); act.Ballot != "" {
-		act.Action = ballots.ActionAmend
+	if act.Action == ballots.ActionAmend {
 		x.AllowMoreTime() // its whole roll is registered anew
 	}
 	done, err := c.elections(x).Act(x.Context(), act, nil)
-	if err != nil {
+	switch {
+	case err != nil && form != nil && explain.Error(err).Class == problem.ClassUsage: // such as an end that has passed meanwhile
+		form.Problem = explain.Error(err)
+		return c.showDefineForm(x, *form)
+	case err != nil:
 		return err
-	}
-	if done.Put != nil && done.Put.ContentID != nil {
+	case done.Put != nil && done.Put.ContentID != nil:
 		return x.Redirect("/elections/" + done.Put.ContentID.String())
 	}
 	return x.Redirect("/elections")
 }
 
-// readDraft reads the form. It returns what was typed even if there is an error.
-func (c *console) readDraft(x *web.Exchange) (*ballots.BallotDraft, error) {
-	get := func(name string) string { return strings.TrimSpace(x.PostFormValue(name)) }
-	d := &ballots.BallotDraft{
-		Title: get("title"), Contact: get("contact"), Language: get("language"), Voters: get("voters"), Desks: x.PostForm["desk"], Opens: get("opens"), Closes: get("closes"),
-		Weights: get("weights") != "", Late: get("late") != "", Original: get("original") != "", Personal: get("personal") != "", Test: get("test") != "", Autoclose: get("autoclose") != "",
+// DefaultAnswers returns the labels that a motion's empty fields stand for.
+func (d defineData) DefaultAnswers() [3]string { return ballots.DefaultAnswers(d.Draft.Language) }
+
+// StoredLot returns the order that was drawn for a question of the ballot being amended.
+func (d defineData) StoredLot(q ballots.DraftQuestion) []string {
+	if was := questionByID(d.Shown, q.ID); was != nil {
+		return was.LotLabels()
 	}
-	if get("votes") == "secret" { // what belongs to open ballots is hidden then
-		d.Sealed, d.Desks, d.Voters, d.Original, d.Personal = &ballots.DraftSealed{Trustees: x.PostForm["trustee"]}, nil, "", false, false
-	}
-	if d.Opens != "" || d.Closes != "" {
-		d.Zone = cmp.Or(get("zone"), defaultZone)
-	}
-	var wrong error
-	number := func(name, what string) int {
-		text := get(name)
-		n, err := strconv.Atoi(text)
-		if text != "" && err != nil && wrong == nil {
-			wrong = web.BadRequest("", "%s: %q is not a whole number", what, web.Shorten(text))
-		}
-		return n
-	}
-	share := func(name, least string) *ballots.DraftThreshold {
-		text := get(name)
-		if text == "" {
-			return nil
-		}
-		var part [2]int64
-		if n, err := fmt.Sscanf(text+" ", "%d/%d ", &part[0], &part[1]); (n != 2 || err != nil) && wrong == nil {
-			wrong = web.BadRequest("", "%q is not a share: want one such as 1/2", web.Shorten(text))
-		}
-		if get(least) != "" {
-			return &ballots.DraftThreshold{Least: part}
-		}
-		return &ballots.DraftThreshold{More: part}
-	}
-	if d.Sealed != nil {
-		d.Sealed.Threshold = number("threshold", "how many trustees open the count")
-	}
-	d.Proxies = number("proxies", "how many votes a voter may hold for others")
-	if get("overwrite") != "" {
-		n := number("overwrite", "how often a vote may be replaced")
-		d.Overwrite = &n
-	}
-	for i := range min(max(number("questions", "questions"), 1), maxQuestions) {
-		name := func(field string) string { return fmt.Sprintf("q%d-%s", i, field) }
-		q := ballots.DraftQuestion{Text: get(name("text")), Min: number(name("min"), "least"), Max: number(name("max"), "most"), Seats: number(name("seats"), "seats")}
-		for line := range strings.Lines(x.PostFormValue(name("options"))) {
-			if label := strings.TrimSpace(line); label != "" {
-				q.Options = append(q.Options, ballots.DraftOption{Label: label})
-			}
-		}
-		if q.Motion = get(name("motion")) != ""; q.Motion {
-			q.Max, q.Seats = 1, 1
-		}
-		if q.Rule = ranked.Rule(get(name("rule"))); q.Rule != "" && q.Max == 1 { // what the form begins with
-			q.Max = 0
-		}
-		if q.Threshold = share(name("share"), name("least")); q.Threshold != nil {
-			usual := election.OfValid
-			if q.Motion {
-				usual = election.OfForAndAgainst
-			}
-			q.Threshold.Of = cmp.Or(election.ThresholdOf(get(name("of"))), usual)
-		}
-		q.Turnout = share(name("turnout"), name("turnout-least"))
-		if q.Text == "" && len(q.Options) == 0 && len(d.Questions) > 0 {
-			continue // an added question that was left empty
-		}
-		d.Questions = append(d.Questions, q)
-	}
-	return d, wrong
+	return nil
 }
 
-// LocalTime returns an announced time as browsers want it in a form.
-func (defineData) LocalTime(text string) string {
-	if at, err := time.Parse(time.RFC3339, text); err == nil {
-		return at.Format("2006-01-02T15:04")
+// Desks returns the nodes that can be desks: the parties, and any other node that is one already.
+func (d defineData) Desks() []health.Party { return withOthers(d.Parties, d.Shown.Desks) }
+
+// Trustees returns the nodes that can be trustees: the cosigners, and any other node that is one already.
+func (d defineData) Trustees() []health.Party {
+	cosigners := slices.DeleteFunc(slices.Clone(d.Parties), func(p health.Party) bool { return !p.Cosigner })
+	if d.Shown.Sealed == nil {
+		return cosigners
 	}
-	return text
+	return withOthers(cosigners, d.Shown.Sealed.Trustees)
+}
+
+func withOthers(parties []health.Party, ids []string) []health.Party {
+	for _, id := range ids {
+		o, err := ledger.ParseOrigin(id)
+		if err == nil && !slices.ContainsFunc(parties, func(p health.Party) bool { return p.Origin == o }) {
+			parties = append(slices.Clip(parties), health.Party{Origin: o})
+		}
+	}
+	return parties
 }
 
 // Lines returns the options of a question, one per line.

@@ -75,7 +75,7 @@
 //	audit.go           checks the whole ledger; recount.go checks and counts a copy
 //	administration.go  users, sessions, journal and settings; enrolment.go, userfiles.go
 //	elections.go       the list of ballots
-//	define.go          a new ballot
+//	define.go          a new or amended ballot; defineform.go reads its form
 //	ballot.go          how far a ballot is, and what to do next
 //	step.go            asks before something that cannot be undone
 //	keypart.go         what this party has of the key of a secret ballot

@@ -56,6 +56,9 @@ func newPaper(g *ledger.Genesis, s *ballots.BallotStatus, t *ballots.Tally) *pap
 	return p
 }
 
+// Definition returns the definition of the ballot.
+func (p *paperData) Definition() *ballots.BallotDraft { return p.Status.Definition }
+
 // errNoPaper says that there is no result to print yet.
 var errNoPaper = &web.Refusal{Status: http.StatusNotFound, Reason: "not-closed", Text: "error.unfinished"}
 

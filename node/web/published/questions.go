@@ -1,12 +1,12 @@
 package published
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
-	"pyvnode/node/problem"
 )
 
 // Question is a question of a ballot with what each option got, the most first.
@@ -18,15 +18,17 @@ type Question struct {
 	Closed  bool
 	Rounds  []Round // of a question whose options were ranked
 	Valid   int64   // valid votes, or their weight, by what counts
+	Figures ballots.Figures
 }
 
 // InLot returns the labels of the options in the order that was drawn for ties; none if none was.
-func (q *Question) InLot() (labels []string) {
-	for _, id := range q.Lot {
-		for _, o := range q.DraftQuestion.Options {
-			if o.ID == id {
-				labels = append(labels, o.Label)
-			}
+func (q *Question) InLot() []string { return q.LotLabels() }
+
+// Doubtful returns the labels of the candidates whose outcome could have been different.
+func (q Question) Doubtful() (labels []string) {
+	for _, o := range q.Options {
+		if o.Doubtful && !q.Motion {
+			labels = append(labels, o.Label)
 		}
 	}
 	return labels
@@ -36,10 +38,12 @@ func (q *Question) InLot() (labels []string) {
 type Option struct {
 	Label                string
 	Got                  election.Amount
-	Share                string // of the valid votes
+	Base                 int64 // total that Share refers to; 0 if the option has no share
+	Share                string
 	Width                string // of its bar, in percent
 	Outcome              string // in words; mostly nothing
 	Votes                int64  // or their weight, by what counts
+	Doubtful             bool   // late, replaced or contested voters could have changed its outcome
 	Elected, Tied, Fails bool   // Fails: it did not pass the threshold
 }
 
@@ -81,23 +85,16 @@ func Questions(t *ballots.Tally) (all []Question) {
 	for i := range t.Document.Questions {
 		r, q := &t.Document.Questions[i], t.Definition.Questions[i]
 		c := Question{DraftQuestion: q, Result: r, Weights: t.Definition.Weights, Closed: t.Document.Close != nil, Rounds: roundsOf(&q, r.Ranked)}
-		measure := func(a election.Amount) int64 {
-			if c.Weights {
-				return a.Weight
-			}
-			return a.Number
+		c.Valid, c.Figures = r.All.Valid.Measure(c.Weights), t.FiguresOf(i)
+		for n, o := range c.Figures.Options {
+			c.Options = append(c.Options, Option{
+				Label: q.Options[n].Label, Got: r.All.Options[n].Amount, Votes: o.Votes, Base: o.Base, Doubtful: o.Doubtful,
+				Share: cmp.Or(o.Share(), "—"), Width: cmp.Or(strings.TrimSuffix(o.Share(), " %"), "0"), Outcome: t.Outcome(r, o.ID),
+				Elected: slices.Contains(r.Elected, o.ID), Tied: slices.Contains(r.Tie(), o.ID),
+				Fails: r.Threshold != nil && !q.Motion && !slices.Contains(r.Passed, o.ID),
+			})
 		}
-		c.Valid = measure(r.All.Valid)
-		for n, o := range r.All.Options {
-			option := Option{Label: q.Options[n].Label, Got: o.Amount, Share: "—", Width: "0", Outcome: t.Outcome(r, o.ID), Votes: measure(o.Amount),
-				Elected: slices.Contains(r.Elected, o.ID), Tied: slices.Contains(r.Tie(), o.ID), Fails: r.Threshold != nil && !q.Motion && !slices.Contains(r.Passed, o.ID)}
-			if c.Valid > 0 {
-				option.Share = problem.Percent(measure(o.Amount), c.Valid)
-				option.Width = strings.TrimSuffix(option.Share, " %")
-			}
-			c.Options = append(c.Options, option)
-		}
-		slices.SortStableFunc(c.Options, func(a, b Option) int { return int(min(max(measure(b.Got)-measure(a.Got), -1), 1)) })
+		slices.SortStableFunc(c.Options, func(a, b Option) int { return cmp.Compare(b.Votes, a.Votes) })
 		all = append(all, c)
 	}
 	return all

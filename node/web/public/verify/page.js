@@ -87,8 +87,8 @@ function certified({ genesis, document, digest, signed }, ballot, compared) {
     ballot ? '' : element('p', {}, say('unnamed')),
     ...document.questions.map((question, i) => {
       const [text, labels] = questions?.[i] ?? [question.id, new Map()];
-      return element('table', {}, element('caption', {}, seen(text), ' ', outcomes(question)), element('tbody', {}, question.all.options.map((option) =>
-        row(seen(labels.get(option.id) ?? option.id), ...votesOf(option), ' ', question.motion || !question.elected.includes(option.id) ? '' : element('b', {}, say('elected')), question.tied.includes(option.id) ? element('b', {}, say('tied')) : ''))));
+      return element('table', {}, element('caption', {}, seen(text), ' ', outcomes(question)), element('tbody', {}, question.all.options.map((option, position) =>
+        row(seen(labels.get(option.id) ?? option.id), ...votesOf(option), ' ', question.motion ? roleOf(position) : question.elected.includes(option.id) ? element('b', {}, say('elected')) : '', question.tied.includes(option.id) ? element('b', {}, say('tied')) : ''))));
     }),
     facts('vouch', signed.map(({ origin, time }) => row(party(origin), ...say('signed'), ' ', moment(time)))),
     element('table', {}, element('tbody', {}, row(say('ballot'), code(document.ballot)), row(say('digest'), code(digest)), row(say('number'), code(genesis.network)))),
@@ -96,6 +96,16 @@ function certified({ genesis, document, digest, signed }, ballot, compared) {
 }
 
 const outcomes = ({ motion }) => (motion ? element('b', {}, motion === 'carried' ? say('carried') : say('rejected')) : '');
+
+/**
+ * roleOf says how an option of a motion was counted, which shows if its answers are reversed.
+ * @param {number} position
+ * @returns {Element | string}
+ */
+function roleOf(position) {
+  if (position > 1) return '';
+  return element('span', { class: 'soft' }, position === 0 ? say('counted-for') : say('counted-against'));
+}
 
 // votesOf says how many votes an option has, and their weight if that is another number, or all that is known.
 function votesOf({ number, weight }) {
