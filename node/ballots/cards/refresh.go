@@ -129,8 +129,8 @@ func Retitle(file []byte, title string, ballots []record.ContentID) ([]byte, err
 	changed := false
 	for _, row := range rows[1:] {
 		id, err := record.ParseContentID(row[ballotAt])
-		if err == nil && slices.Contains(ballots, id) && row[titleAt] != sheet.Disarmed(title) {
-			row[titleAt], changed = sheet.Disarmed(title), true
+		if err == nil && slices.Contains(ballots, id) && row[titleAt] != sheet.Escape(title) {
+			row[titleAt], changed = sheet.Escape(title), true
 		}
 	}
 	if !changed {
