@@ -138,7 +138,7 @@ func TestAuthority(t *testing.T) {
 			}
 		}
 	}
-	if text := log.String(); !strings.Contains(text, "a record was refused for want of a role") || !strings.Contains(text, "by=none") {
+	if text := log.String(); !strings.Contains(text, "record refused: the author lacks a required role") || !strings.Contains(text, "by=none") {
 		t.Errorf("the log does not say who was refused: %s", text)
 	}
 }

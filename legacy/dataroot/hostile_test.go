@@ -242,7 +242,7 @@ func TestDesktop(t *testing.T) {
 	for name, why := range map[string]string{
 		"audit.pydb": "audit log", "auth.pydb": "logins", "qr.png": "second-factor", "notes.txt": "not a file that", "log": "logs",
 		"chain/stray": "not a file that", "chain/vote/notes": "not a file that", "chain/vote/replic.pydb": "replication queue", "chain/unused": "without records",
-		"keys/readme": "not a file that", ".pyvserv/keys.secret": "keys", "payload/empty/inner": "empty directory", "ballots.pidx": "index",
+		"keys/readme": "not a file that", ".pyvserv/keys.secret": "key file", "payload/empty/inner": "empty directory", "ballots.pidx": "index",
 	} {
 		if !strings.Contains(unused[name], why) {
 			t.Errorf("%s is named with %q, want %q", name, unused[name], why)

@@ -58,7 +58,7 @@ func (e *LocksOutError) Error() string {
 	if more := len(e.Users) - few; more > 0 {
 		names = append(names, fmt.Sprintf("%d more", more))
 	}
-	return "with the users " + strings.Join(names, ", ") + ", of whom none is an administrator who may log in, nobody could administer the original server; nothing was written"
+	return "none of the users " + strings.Join(names, ", ") + " is an enabled administrator, so nobody could administer the original server; nothing was written"
 }
 
 // Exported counts what was written.
@@ -249,7 +249,7 @@ func (e *exporting) users(ctx context.Context) error {
 			Detail: "the original server cannot check this password's hash; set a new password there"})
 	}
 	for _, name := range ordinary {
-		e.found(dataroot.Finding{File: "user " + name, Reason: dataroot.Reason(records.LeftOut), Detail: "no administrator who may log in"})
+		e.found(dataroot.Finding{File: "user " + name, Reason: dataroot.Reason(records.LeftOut), Detail: "not an enabled administrator"})
 	}
 	e.sum.Users, e.sum.UsersLeftOut = len(list), len(others)+len(ordinary)
 	return errors.Join(e.told, e.to.Users(list))

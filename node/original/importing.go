@@ -184,7 +184,7 @@ func (i *importing) take(sum *Taken, file string, taken bool, err error) error {
 }
 
 // errRunning is the reason for skipping an item that a running server caches in memory.
-var errRunning = errors.New("the node is running and has its own in memory; stop it and import again")
+var errRunning = errors.New("the node is running and keeps its own copy in memory; stop it and import again")
 
 // site imports everything except records.
 func (i *importing) site(ctx context.Context) error {
@@ -366,7 +366,7 @@ func (i *importing) inputs(ctx context.Context, chain *dataroot.Chain, counts *c
 				in.Err = damagedError(chain, item)
 			}
 			if in.KeptAs == "" && in.Err == nil {
-				in.Err = &records.InputError{Reason: records.HeaderMismatch, Detail: "it was kept under no header"}
+				in.Err = &records.InputError{Reason: records.HeaderMismatch, Detail: "the record is stored without a header"}
 			}
 			if !yield(in, nil) {
 				return

@@ -88,7 +88,7 @@ func (l Ledger) explain(ctx context.Context, out *records.Outcome, by authority.
 		case len(held) > 0:
 			return legacy.ErrDuplicate
 		case denied != nil:
-			l.log.Warn("a record was refused for want of a role", "kind", out.Kind, "action", denied.Action, "header", out.Header, "by", by.Who,
+			l.log.Warn("record refused: the author lacks a required role", "kind", out.Kind, "action", denied.Action, "header", out.Header, "by", by.Who,
 				"has", by.Roles, "needs", denied.Roles, "node_only", denied.NodeOnly)
 		}
 		return &legacy.RefusedError{Reason: err.Error()}

@@ -48,7 +48,7 @@ func openRefusals(dir string, log *slog.Logger) (*refusals, error) {
 		return r, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("what was refused of original servers: %w", err)
+		return nil, fmt.Errorf("list of refused records from original servers: %w", err)
 	}
 	if err := json.Unmarshal(raw, &r.NotTaken); err != nil || len(r.Last) > health.MaxNotTaken {
 		log.Warn("the list of refused records of original servers cannot be read, so a new one is started", "file", r.file)
@@ -140,7 +140,7 @@ func (r *refusals) save() {
 		err = durable.WriteFile(r.file, raw, 0o600)
 	}
 	if err != nil {
-		r.log.Error("the list of refused records of original servers was not written", "error", err)
+		r.log.Error("cannot save the list of refused records from original servers", "error", err)
 	}
 }
 

@@ -140,7 +140,7 @@ func (s *Server) replicate() error {
 	}
 	if s.o.Login.PasswordFile == "" {
 		if hosts := s.server.Hosts(); len(hosts) > 0 {
-			s.o.Log.Warn("nothing is sent to the original servers that administrators named: no password is configured", "hosts", hosts, "setting", settings.LegacyPassword)
+			s.o.Log.Warn("not replicating to original servers: no password is configured", "hosts", hosts, "setting", settings.LegacyPassword)
 		}
 		return nil
 	}

@@ -41,8 +41,8 @@ func (r *Reader) FindEvidence(name string) (*proof.Evidence, error) {
 			return ev, nil
 		}
 	}
-	return nil, &problem.Problem{Class: problem.ClassNotFound, Reason: "not-found", Message: fmt.Sprintf("no evidence %q, nor any against such an origin", name),
-		Hint: "see what evidence there is", ToDo: problem.Do(problem.ShowEvidenceList)}
+	return nil, &problem.Problem{Class: problem.ClassNotFound, Reason: "not-found", Message: fmt.Sprintf("no evidence with the ID or against the origin %q", name),
+		Hint: "list the evidence", ToDo: problem.Do(problem.ShowEvidenceList)}
 }
 
 // VerifyEvidence reads binary or base64 evidence and verifies it using only the genesis document.
@@ -55,7 +55,7 @@ func VerifyEvidence(in io.Reader, file string, g *ledger.Genesis) (*proof.Eviden
 	ev, err := ReadEvidence(raw, g)
 	if err != nil {
 		return nil, &problem.Problem{Class: problem.ClassBad, Reason: string(audit.ReasonEvidence), Message: fmt.Sprintf("%s proves nothing: %v", file, err),
-			Hint: "believe nothing that rests on it"}
+			Hint: "do not trust any claim based on it"}
 	}
 	return ev, nil
 }

@@ -66,12 +66,12 @@ func (s *Summary) Add(o Summary) {
 
 // Err returns an error if any record was neither stored nor a duplicate.
 func (s Summary) Err() error {
-	const hint = "the output says for each line why; the others are stored"
+	const hint = "the output gives the reason for each line; the other records are stored"
 	total := problem.Plural(s.Total(), "record", "records")
 	switch {
 	case s.Refused > 0:
 		return &problem.Problem{Class: problem.ClassBad, Reason: "records-refused",
-			Message: fmt.Sprintf("not stored: %d of %s, of those %d for their content", s.Bad(), total, s.Refused), Hint: hint}
+			Message: fmt.Sprintf("not stored: %d of %s, %d of them because of their content", s.Bad(), total, s.Refused), Hint: hint}
 	case s.Bad() > 0:
 		return &problem.Problem{Class: problem.ClassFailure, Reason: "records-not-stored", Message: fmt.Sprintf("not stored: %d of %s", s.Bad(), total), Hint: hint}
 	}

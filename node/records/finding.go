@@ -54,7 +54,7 @@ func ParseReference(text string) (Reference, error) {
 			return r, nil
 		}
 	}
-	return r, fmt.Errorf("%q names no record: want its header (a UUID), its content ID (64 hex digits) or its place (ORIGIN/SEQ)", record.Shorten(text))
+	return r, fmt.Errorf("%q is not a record reference: want a header (a UUID), a content ID (64 hex digits) or a place (ORIGIN/SEQ)", record.Shorten(text))
 }
 
 // Found is an entry that matches a reference.

@@ -106,7 +106,7 @@ func (e *WrongGenesisError) Error() string {
 
 // Explain implements [problem.Explained].
 func (e *WrongGenesisError) Explain() *problem.Problem {
-	return problem.Because(problem.ClassBad, string(ledger.ReasonNetwork), "check the hash with whoever gave it to you; this is another network, and others may write in it")
+	return problem.Because(problem.ClassBad, string(ledger.ReasonNetwork), "check the hash with whoever gave it to you; this is a different network, which may have different members")
 }
 
 // FetchedGenesisError reports that a peer sent an invalid genesis document.
@@ -116,7 +116,7 @@ type FetchedGenesisError struct {
 }
 
 func (e *FetchedGenesisError) Error() string {
-	return fmt.Sprintf("%v sends no genesis document: %v", e.From.ID, e.Err)
+	return fmt.Sprintf("%v did not send a valid genesis document: %v", e.From.ID, e.Err)
 }
 
 // Unwrap returns the underlying error.

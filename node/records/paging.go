@@ -53,7 +53,7 @@ func (r *Reader) Page(ctx context.Context, p Paged) (entries []Listed, next stri
 	return r.pageOfAll(ctx, p)
 }
 
-var errAfter = &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "after is not a place in this list", Hint: "give what the page before had as next, or leave it out"}
+var errAfter = &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "after is not a valid position in this list", Hint: "use the value of next from the previous page, or leave it out"}
 
 // pageByTime pages by header timestamp. Copies of a record are adjacent, so the cursor is a header
 // and the number of its entries already shown.

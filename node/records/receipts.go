@@ -34,7 +34,7 @@ func (e *UnconfirmedError) Error() string {
 
 // Explain implements [problem.Explained].
 func (e *UnconfirmedError) Explain() *problem.Problem {
-	return problem.Because(problem.ClassPending, "not-confirmed", "wait until the others vouch for it; see how far it is").Try(problem.ShowRecord, fmt.Sprintf("%v/%d", e.Origin, e.Seq))
+	return problem.Because(problem.ClassPending, "not-confirmed", "wait until the cosigners vouch for it; check its progress").Try(problem.ShowRecord, fmt.Sprintf("%v/%d", e.Origin, e.Seq))
 }
 
 // Receipt is a verified receipt (an inclusion proof with a cosigned checkpoint) and the facts it

@@ -51,7 +51,7 @@ func (s *Searches) Begin(ctx context.Context, text, kind string) error {
 	const longest = 256 // bytes
 	text = strings.TrimSpace(text)
 	if text == "" || len(text) > longest {
-		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "there is nothing to search for, or more than 256 bytes", Hint: ""}
+		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "the search text is empty or longer than 256 bytes", Hint: ""}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

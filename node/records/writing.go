@@ -36,7 +36,7 @@ type Waiter func(ctx context.Context) []store.Appended
 func MayWrite(r *Reader) error {
 	own, ok := r.Own()
 	if !ok {
-		return problem.Refuse(problem.ClassDenied, "no-key", "run this on the node that is to write", "there is no node's key here, so nothing can be written in its name")
+		return problem.Refuse(problem.ClassDenied, "no-key", "run this on the node that is to write", "there is no node key here, so nothing can be signed")
 	}
 	if g := r.Genesis(); !g.MayWrite(own) {
 		return &problem.NotMemberError{Origin: own, Network: g.Name}

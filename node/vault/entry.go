@@ -136,14 +136,14 @@ func ParseRevelation(raw []byte) (*Revelation, error) {
 	dec := json.NewDecoder(bytes.NewReader(raw))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&parts); err != nil {
-		return nil, errors.New("it is not a revelation as pyvnode writes it")
+		return nil, errors.New("not a valid pyvnode revelation")
 	}
 	r := parts.Revelation
 	if _, err := dec.Token(); !errors.Is(err, io.EOF) || r.Format != revelationFormat {
-		return nil, errors.New("it is not a revelation as pyvnode writes it")
+		return nil, errors.New("not a valid pyvnode revelation")
 	}
 	if r.Version != revelationVersion {
-		return nil, fmt.Errorf("it has version %d, this pyvnode knows version %d", r.Version, revelationVersion)
+		return nil, fmt.Errorf("it has version %d, but this pyvnode supports only version %d", r.Version, revelationVersion)
 	}
 	var err error
 	if r.Person, err = ParsePerson(parts.Person); err != nil {

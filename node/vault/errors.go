@@ -17,12 +17,12 @@ var (
 	// ErrExists indicates that a vault already exists.
 	ErrExists = problem.New(problem.ClassFailure, "vault-exists", "there is a vault already", "a vault is never overwritten, but its key can be changed", problem.Do(problem.RotateVault))
 	// ErrWrongKey indicates a wrong passphrase or key file.
-	ErrWrongKey = problem.New(problem.ClassDenied, "wrong-key", "this key does not open the vault", "try again. If the key was changed, the old one opens older copies only; without its key nobody can open it")
+	ErrWrongKey = problem.New(problem.ClassDenied, "wrong-key", "this key does not open the vault", "try again. If the key was changed, the old one opens only older copies. The vault cannot be opened without its key")
 	// ErrKeyKind indicates a key file for a passphrase vault, or the reverse.
-	ErrKeyKind = problem.New(problem.ClassUsage, "key-kind", "wrong type of key", "a vault opens with what it was made with: a passphrase, or a key file")
+	ErrKeyKind = problem.New(problem.ClassUsage, "key-kind", "wrong type of key", "use the type of key that the vault was created with: a passphrase or a key file")
 	// ErrPassphrase indicates a passphrase that is too short or too long.
-	ErrPassphrase = problem.New(problem.ClassUsage, "bad-passphrase", fmt.Sprintf("a passphrase of a vault has %d to %d characters", MinPassphrase, MaxPassphrase),
-		"take several words that have nothing to do with each other")
+	ErrPassphrase = problem.New(problem.ClassUsage, "bad-passphrase", fmt.Sprintf("a vault passphrase must have %d to %d characters", MinPassphrase, MaxPassphrase),
+		"use several unrelated words")
 	// ErrKeyFile indicates a key file that is malformed or in a forbidden location.
 	ErrKeyFile = problem.New(problem.ClassUsage, "bad-key-file", "not a key file", "")
 	// ErrLocked indicates that the vault has been locked since it was last used.
@@ -30,16 +30,16 @@ var (
 	// ErrNoEntry indicates that no entry has the given ID or commitment.
 	ErrNoEntry = problem.New(problem.ClassNotFound, "no-such-entry", "no such entry in the vault", "search the vault for it", problem.Do(problem.SearchVault))
 	// ErrOther indicates that an ID belongs to a different entry.
-	ErrOther = problem.New(problem.ClassFailure, "entry-exists", "the vault has another entry of that ID", "entries never change; put another one")
+	ErrOther = problem.New(problem.ClassFailure, "entry-exists", "the vault has a different entry with that ID", "entries never change; add a new one")
 	// ErrTooMany indicates that the vault is full.
 	ErrTooMany = problem.New(problem.ClassFailure, "vault-full", fmt.Sprintf("a vault holds at most %d entries", MaxEntries),
 		"remove the people of a ballot that is over", problem.Do(problem.ForgetPeople))
 	// ErrNetwork indicates that a vault belongs to another network.
-	ErrNetwork = problem.New(problem.ClassBad, string(ledger.ReasonNetwork), "this vault is of another network", "networks never mix; use the data directory of the right one")
+	ErrNetwork = problem.New(problem.ClassBad, string(ledger.ReasonNetwork), "this vault belongs to another network", "use the data directory of the network that it belongs to")
 	// ErrCopy indicates that a file is not a copy of a vault.
-	ErrCopy = problem.New(problem.ClassBad, "no-vault-copy", "this file is not a copy of a vault", "take the file as the node that kept the vault offers it: the file vault/sealed in its data directory")
+	ErrCopy = problem.New(problem.ClassBad, "no-vault-copy", "this file is not a copy of a vault", "use the file vault/sealed from the data directory of the node that kept the vault")
 	// ErrMismatch indicates that revealed data does not match its commitment.
-	ErrMismatch = problem.New(problem.ClassBad, "commitment-mismatch", "this is not what was committed to", "it was changed, or is of somebody else; ask for it again")
+	ErrMismatch = problem.New(problem.ClassBad, "commitment-mismatch", "the revealed data does not match the commitment", "it was altered or belongs to someone else; ask for it again")
 )
 
 // RollbackError reports that a vault lacks acknowledged writes, because it is an older copy or
@@ -50,13 +50,13 @@ type RollbackError struct {
 }
 
 func (e *RollbackError) Error() string {
-	return fmt.Sprintf("%s is an older copy or cut off: it has %d writes, and %d were acknowledged", e.Path, e.Has, e.Wanted)
+	return fmt.Sprintf("%s is an older copy or truncated: it has %d writes, but %d were acknowledged", e.Path, e.Has, e.Wanted)
 }
 
 // Explain implements [problem.Explained].
 func (e *RollbackError) Explain() *problem.Problem {
-	return problem.Because(problem.ClassBad, "rollback", "put the newest copy of the vault back. If there is none, move its "+Mark+
-		" away: what was put since is lost, and what was forgotten since is there again")
+	return problem.Because(problem.ClassBad, "rollback", "restore the newest copy of the vault. If there is none, move its "+Mark+
+		" away: entries added since are lost, and entries forgotten since come back")
 }
 
 // damagedFileError is a [*durable.DamageError] with advice specific to the vault.
@@ -68,7 +68,7 @@ func (e *damagedFileError) Unwrap() error { return &e.DamageError }
 
 // Explain implements [problem.Explained].
 func (e *damagedFileError) Explain() *problem.Problem {
-	hint := "put the newest sound copy of the vault back"
+	hint := "restore the newest intact copy of the vault"
 	if filepath.Base(e.Path) == Mark {
 		hint = "move it away, if there is no newer copy of the vault; a new one is made at the next write"
 	}

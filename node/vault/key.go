@@ -110,7 +110,7 @@ func apart(path, data string) error {
 	}
 	rest, err := filepath.Rel(real(data), real(path))
 	if err == nil && filepath.IsLocal(rest) {
-		return fmt.Errorf("%s: %w: it must be kept apart from the data directory, or every copy of that opens itself", path, ErrKeyFile)
+		return fmt.Errorf("%s: %w: it must be kept apart from the data directory, or every copy of the directory could open the vault", path, ErrKeyFile)
 	}
 	return nil
 }
@@ -173,7 +173,7 @@ func (d *derivation) check() error {
 		d.Threads < 1 || d.Threads > maxThreads,
 		d.Memory < 8*uint32(d.Threads) || d.Memory > maxMemory,
 		d.Time < 1 || d.Time > maxTime:
-		return errors.New("what it says of its key is out of bounds")
+		return errors.New("its key derivation parameters are out of bounds")
 	}
 	return nil
 }

@@ -107,11 +107,11 @@ func CheckField(name, text string) error {
 	case len(text) > limit:
 		bad = fmt.Sprintf("it is longer than %d bytes", limit)
 	case !utf8.ValidString(text):
-		bad = "it is not text in UTF-8"
+		bad = "it is not valid UTF-8"
 	case strings.ContainsFunc(text, unprintable):
-		bad = "there are characters in it that do not print"
+		bad = "it contains unprintable characters"
 	case text != Clean(text):
-		bad = "it is not in normal form C, or has spaces that it should not"
+		bad = "it is not in Unicode normal form C, or has extra spaces"
 	case name == "dob" && text != "" && !isDate(text):
 		bad = "it is not a date; write YYYY-MM-DD"
 	}
@@ -160,7 +160,7 @@ func (p *Person) Canonical() []byte {
 func ParsePerson(raw []byte) (Person, error) {
 	var p Person
 	if !utf8.Valid(raw) {
-		return p, errors.New("it is not text in UTF-8")
+		return p, errors.New("it is not valid UTF-8")
 	}
 	given, err := objectOfTexts(raw)
 	if err != nil {
@@ -180,7 +180,7 @@ func ParsePerson(raw []byte) (Person, error) {
 // parseStringObject parses a flat JSON object of strings and rejects duplicate names.
 func objectOfTexts(raw []byte) (map[string]string, error) {
 	texts := map[string]string{}
-	broken := errors.New("it is not a JSON object whose values are all texts")
+	broken := errors.New("it is not a JSON object with only string values")
 	dec := json.NewDecoder(bytes.NewReader(raw))
 	text := func() (string, bool) {
 		token, err := dec.Token()
@@ -197,7 +197,7 @@ func objectOfTexts(raw []byte) (map[string]string, error) {
 			return nil, broken
 		}
 		if _, twice := texts[name]; twice {
-			return nil, errors.New("it has a field twice")
+			return nil, errors.New("it has a duplicate field")
 		}
 		texts[name] = value
 	}
@@ -205,7 +205,7 @@ func objectOfTexts(raw []byte) (map[string]string, error) {
 		return nil, broken
 	}
 	if _, err := dec.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("there is more after its end")
+		return nil, errors.New("unexpected data after the JSON object")
 	}
 	return texts, nil
 }

@@ -96,7 +96,7 @@ func (o *opening) open(wrapping []byte) ([]byte, error) {
 
 // parseOpening reads both lines from the first bytes of a file.
 func parseOpening(start []byte) (*opening, error) {
-	cut := errors.New("it does not begin as pyvnode writes it")
+	cut := errors.New("it does not begin with a valid vault header")
 	line, rest, ok := bytes.Cut(start, []byte("\n"))
 	second, _, ended := bytes.Cut(rest, []byte("\n"))
 	if !ok || !ended {
@@ -180,8 +180,8 @@ func encodeStored(entries []stored) ([]byte, error) {
 }
 
 var (
-	errCutFrame = errors.New("its end is cut off")
-	errBadFrame = errors.New("bytes of it have changed")
+	errCutFrame = errors.New("it is truncated")
+	errBadFrame = errors.New("it is corrupted")
 )
 
 // readFrame reads the frame with the write of that number and returns how many bytes it takes.
@@ -253,7 +253,7 @@ func parseMark(raw []byte) (m mark, err error) {
 	dec := json.NewDecoder(bytes.NewReader(raw))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&m); err != nil || m.Format != markFormat || m.Version != sealedVersion {
-		return m, errors.New("it is not as pyvnode writes it")
+		return m, errors.New("it is malformed")
 	}
 	return m, nil
 }

@@ -235,7 +235,7 @@ func (v *Vault) openFile() (*os.File, error) {
 	f, err := os.Open(v.path(Sealed))
 	if errors.Is(err, fs.ErrNotExist) {
 		if _, err := os.Lstat(v.path(Mark)); err == nil {
-			return nil, v.damaged(Sealed, fmt.Errorf("it is missing, and by %s it was there", Mark))
+			return nil, v.damaged(Sealed, fmt.Errorf("it is missing, although %s shows that it existed", Mark))
 		}
 		return nil, ErrNoVault
 	}
@@ -301,7 +301,7 @@ func (v *Vault) catchUp() error {
 		return err
 	}
 	if marked && acknowledged.Vault != file.Vault {
-		return v.damaged(Mark, errors.New("it is another vault's"))
+		return v.damaged(Mark, errors.New("it belongs to another vault"))
 	}
 	info, err := f.Stat()
 	if err != nil {

@@ -78,7 +78,7 @@ damage.`,
 			}
 			if report.Findings > 0 {
 				return &terminal.Failure{Code: terminal.ExitBad, Reason: "check-findings", Message: fmt.Sprintf("%s: %s", args[0], problem.Plural(report.Findings, "finding", "findings")),
-					Hint: "keep a copy as it is; pyvnode legacy import takes what is sound"}
+					Hint: "keep an unmodified copy; pyvnode legacy import imports the intact records"}
 			}
 			return nil
 		},

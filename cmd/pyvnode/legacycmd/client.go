@@ -61,11 +61,11 @@ line. They are sent only in sessions. A session's encryption is weak; use it on 
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case o.plain && o.user != "":
-				return terminal.UsageError("--plain does not go with --user: a password is not sent in clear text", "leave out --plain")
+				return terminal.UsageError("--plain cannot be used with --user: passwords are never sent in clear text", "leave out --plain")
 			case o.user == "" && (o.password != "" || o.code != ""):
 				return terminal.UsageError("--password-file and --code-file need --user", terminal.HelpHint(cmd))
 			case o.password == "-" && (o.code == "-" || len(args) == 1):
-				return terminal.UsageError("standard input holds one thing only", "put the password into a file")
+				return terminal.UsageError("standard input can be used for only one thing", "put the password into a file")
 			case o.timeout < time.Second:
 				return terminal.UsageError("--timeout is less than a second", "")
 			}
@@ -359,7 +359,7 @@ func (c *session) put(ctx context.Context, file, as string) error {
 			return err
 		}
 		if !info.Mode().IsRegular() {
-			return terminal.UsageError(file+" is no file", "only files can be uploaded")
+			return terminal.UsageError(file+" is not a regular file", "only files can be uploaded")
 		}
 		p := c.Progress("uploading "+terminal.Printable(as), "bytes", uint64(info.Size()))
 		defer p.Stop()
@@ -588,9 +588,9 @@ func explainServer(err error) error {
 	case errors.Is(err, client.ErrClearText):
 		return set(terminal.ExitUsage, "usage", "leave out --plain")
 	case errors.Is(err, client.ErrReply), errors.Is(err, wire.ErrMessage), errors.Is(err, wire.ErrKey):
-		return set(terminal.ExitBad, "not-a-server", "check the address: no server of the original protocol answers there, or what it said was changed on the way")
+		return set(terminal.ExitBad, "not-a-server", "check the address: either it is not a server of the original protocol, or its reply was corrupted in transit")
 	case errors.As(err, new(*net.OpError)), errors.Is(err, context.DeadlineExceeded), errors.Is(err, io.EOF), errors.Is(err, net.ErrClosed):
-		return set(terminal.ExitUnreachable, "unreachable", "check the address, and that the server runs and has not ended an idle connection")
+		return set(terminal.ExitUnreachable, "unreachable", "check the address, that the server is running, and that it has not closed an idle connection")
 	}
 	return err
 }

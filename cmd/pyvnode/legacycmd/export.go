@@ -44,7 +44,7 @@ exported unchanged.`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if admin == "" && password.File != "" {
-				return terminal.UsageError("--password-file goes with --admin", terminal.HelpHint(cmd))
+				return terminal.UsageError("--password-file needs --admin", terminal.HelpHint(cmd))
 			}
 			o := original.ExportOptions{Dir: a.Config().LegacyDir(), SetAside: setAside, AdministratorsOnly: administratorsOnly}
 			if cmd.Flags().Changed("admin") {

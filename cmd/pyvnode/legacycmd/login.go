@@ -76,10 +76,10 @@ func (a *App) secret(ctx context.Context, stdin *bufio.Reader, file, prompt, fla
 	case terminal.IsTerminal(a.Stdin):
 		return a.Ask(ctx, prompt)
 	default:
-		return "", terminal.UsageError("there is no terminal for questions: "+strings.TrimSuffix(prompt, ": "), fmt.Sprintf("give a file that holds it: %s FILE, or - for standard input", flag))
+		return "", terminal.UsageError("no terminal to prompt for: "+strings.TrimSuffix(prompt, ": "), fmt.Sprintf("give a file that holds it: %s FILE, or - for standard input", flag))
 	}
 	if err == nil && len(secret) > users.MaxPassword {
-		return "", terminal.UsageError(fmt.Sprintf("what %s names is longer than %d bytes", flag, users.MaxPassword), "put the secret into a file by itself")
+		return "", terminal.UsageError(fmt.Sprintf("the file given to %s is longer than %d bytes", flag, users.MaxPassword), "put the secret into a file by itself")
 	}
 	return secret, err
 }

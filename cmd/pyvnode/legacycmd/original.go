@@ -113,7 +113,7 @@ What they protect is weak, whatever their size: they exist because the original 
 				return err
 			})
 			if err == nil {
-				a.Talk("Show the files under %s to nobody.", filepath.Join(dir, "private"))
+				a.Talk("Keep the files under %s secret.", filepath.Join(dir, "private"))
 			}
 			return err
 		},
@@ -167,5 +167,5 @@ func Explain(err error, set terminal.Setter) *terminal.Failure {
 	case errors.Is(err, legacy.ErrKeyReadable):
 		return set(terminal.ExitDenied, "permissions-too-wide", "chmod 600 "+file.Path)
 	}
-	return set(terminal.ExitFailure, "bad-key", "put the file back from a backup, or remove it; clients do not depend on a particular key")
+	return set(terminal.ExitFailure, "bad-key", "restore the file from a backup, or remove it; clients do not depend on a particular key")
 }

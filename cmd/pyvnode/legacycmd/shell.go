@@ -37,7 +37,7 @@ func (c *session) shell(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		c.Talk("Connected. \"help\" lists the commands; quit or Ctrl-D ends.")
+		c.Talk("Connected. \"help\" lists the commands; quit or Ctrl-D exits.")
 		c.editor = c.newEditor(ctx, names)
 		next = c.editor.readLine
 	}
@@ -124,7 +124,7 @@ func splitWords(line string) ([]string, error) {
 		}
 	}
 	if quote != 0 {
-		return nil, terminal.UsageError("a quote is not closed", "")
+		return nil, terminal.UsageError("unterminated quote", "")
 	}
 	if in {
 		words = append(words, word.String())

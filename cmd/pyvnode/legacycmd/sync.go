@@ -82,7 +82,7 @@ func (o *syncOptions) plan() (plan replicate.SyncOptions, err error) {
 	piped := 0
 	for _, l := range []serverLogin{o.source, o.target} {
 		if l.user == "" {
-			return plan, terminal.UsageError("--"+l.flag("user")+" is missing: servers show and take records after login only", "see: pyvnode legacy sync --help")
+			return plan, terminal.UsageError("--"+l.flag("user")+" is missing: servers require a login to read or store records", "see: pyvnode legacy sync --help")
 		}
 		for _, file := range []string{l.password, l.code} {
 			if file == "-" {
@@ -108,7 +108,7 @@ func (o *syncOptions) plan() (plan replicate.SyncOptions, err error) {
 	}
 	switch {
 	case piped > 1:
-		return plan, terminal.UsageError("standard input holds one thing only", "put passwords and codes into files")
+		return plan, terminal.UsageError("standard input can be used for only one thing", "put passwords and codes into files")
 	case !slices.Contains([]replicate.SyncWay{replicate.SyncAuto, replicate.SyncByTime, replicate.SyncByPosition}, plan.By):
 		return plan, terminal.UsageError(fmt.Sprintf("--by is %q; auto, time and position are allowed", o.by), "")
 	case !plan.To.IsZero() && !plan.From.Before(plan.To):
@@ -194,7 +194,7 @@ func (a *App) syncKind(ctx context.Context, w io.Writer, source, target replicat
 	}
 	if bad := sum.Conflicts + sum.Refused + sum.Unreadable; err == nil && bad > 0 {
 		return &terminal.Failure{Code: terminal.ExitBad, Reason: "not-all-brought", Message: fmt.Sprintf("%s of kind %s could not be copied", problem.Plural(bad, "record", "records"), plan.Kind),
-			Hint: "the list above says why; the others are there"}
+			Hint: "the list above gives the reasons; the other records were copied"}
 	}
 	return err
 }
@@ -253,7 +253,7 @@ func explainSync(err error) error {
 	case errors.Is(err, replicate.ErrNotProven):
 		return set(terminal.ExitDenied, "code-needed", "give the code of the second factor: --target-code-file FILE; or log in as a node's account for replicators")
 	case errors.Is(err, replicate.ErrPrivate):
-		return set(terminal.ExitDenied, "private-kind", "one record of it was offered and refused, and no more; leave out this kind")
+		return set(terminal.ExitDenied, "private-kind", "one record was offered and refused, and no others were sent; leave out this kind")
 	case errors.Is(err, replicate.ErrTooMany):
 		return set(terminal.ExitFailure, "too-many-records", "copy them in parts: --from and --to")
 	}

@@ -66,7 +66,7 @@ func read(raw []byte, field, program string) ([]row, error) {
 		}
 		one := row{r.Packed, parsed.Payload()}
 		if _, is := one.payload.Get(record.Text(field)); !is {
-			return nil, fmt.Errorf("the record at byte %d is none of %s's", r.Offset, program)
+			return nil, fmt.Errorf("the record at byte %d was not written by %s", r.Offset, program)
 		}
 		if i, known := at[r.Key]; known {
 			rows[i] = one
@@ -76,7 +76,7 @@ func read(raw []byte, field, program string) ([]row, error) {
 		rows = append(rows, one)
 	}
 	if len(rows) == 0 {
-		return nil, errors.New("there is nothing in the file")
+		return nil, errors.New("the file has no records")
 	}
 	return rows, nil
 }

@@ -145,7 +145,7 @@ func AuditError(path string, r *audit.Report) error {
 	}
 	if !r.Clean() {
 		return &problem.Problem{Class: problem.ClassBad, Reason: "audit-findings", Message: fmt.Sprintf("%s: %s", path, problem.Plural(r.FindingsAll, "finding", "findings")),
-			Hint: "keep a copy as it is; import the entries from another node or an export into a new data directory"}
+			Hint: "keep an unmodified copy; import the entries from another node or an export into a new data directory"}
 	}
 	return nil
 }

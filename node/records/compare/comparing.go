@@ -94,7 +94,7 @@ func (e *SideError) Error() string { return e.Side + ": " + e.Detail }
 
 // Explain implements [problem.Explained].
 func (e *SideError) Explain() *problem.Problem {
-	return problem.Because(problem.ClassBad, "contradiction", "it says one thing and gives another; audit it")
+	return problem.Because(problem.ClassBad, "contradiction", "its entries do not match what it claims to hold; audit it")
 }
 
 // Compare finds where two ledgers of one network differ. It locates a fork by binary search, with a
@@ -248,7 +248,7 @@ func (c *comparing) common(o ledger.Origin, rows [2]*ledger.Row, sizes [2]uint64
 		}
 		if both[0].Hash == both[1].Hash {
 			if middle == high { // the reported heads differ, but the entries are equal
-				return 0, none, &SideError{"A or B", fmt.Sprintf("says that entry %d of %v has another hash than the one it gives", high, o)}
+				return 0, none, &SideError{"A or B", fmt.Sprintf("reports a hash for entry %d of %v that does not match the entry it sends", high, o)}
 			}
 			low = middle + 1
 			continue
@@ -272,7 +272,7 @@ func (c *comparing) entry(side int, o ledger.Origin, seq uint64) (*ledger.Entry,
 	for e, err := range c.entries(side, o, seq, seq+1) {
 		return e, err
 	}
-	return nil, &SideError{c.sides[side].name, fmt.Sprintf("says that it holds entry %d of %v and does not give it", seq, o)}
+	return nil, &SideError{c.sides[side].name, fmt.Sprintf("claims to hold entry %d of %v but does not send it", seq, o)}
 }
 
 // entries fetches entries from a side and checks that they are the ones requested.
@@ -285,7 +285,7 @@ func (c *comparing) entries(side int, o ledger.Origin, from, to uint64) iter.Seq
 			case err != nil:
 				err = fmt.Errorf("%s: entry %d of %v: %w", s.name, seq, o, err)
 			case e.Header.Origin != o || e.Header.Seq != seq || e.Header.Network != c.network || seq >= to:
-				err = &SideError{s.name, fmt.Sprintf("was asked for entry %d of %v and gives another one", seq, o)}
+				err = &SideError{s.name, fmt.Sprintf("was asked for entry %d of %v but sent a different one", seq, o)}
 			}
 			if !yield(e, err) || err != nil {
 				return
@@ -320,7 +320,7 @@ func (c *comparing) missing(side int, o ledger.Origin, from, to uint64) error {
 		listed++
 	}
 	if listed < min(to, from+room) {
-		return &SideError{other.name, fmt.Sprintf("says that it holds entry %d of %v and does not give it", listed, o)}
+		return &SideError{other.name, fmt.Sprintf("claims to hold entry %d of %v but does not send it", listed, o)}
 	}
 	return nil
 }

@@ -51,7 +51,7 @@ func (s Sides) Compare(ctx context.Context, a, b string, limit int) (c *Comparis
 	}
 	x, y := sides[0].genesis, sides[1].genesis
 	if x.Network() != y.Network() {
-		return nil, fmt.Errorf("%w: %s is of %q (%s), %s of %q (%s)", store.ErrOtherNetwork,
+		return nil, fmt.Errorf("%w: %s belongs to %q (%s), %s to %q (%s)", store.ErrOtherNetwork,
 			a, x.Name, x.Network().Beside(y.Network()), b, y.Name, y.Network().Beside(x.Network()))
 	}
 	return Compare(ctx, x.Network(), sides[0], sides[1], limit)
@@ -140,10 +140,10 @@ func (c *Comparison) Err(a, b string) error {
 	case Behind:
 		p.Message = fmt.Sprintf("not the same: A lacks %d and B lacks %s, in %s; nothing contradicts",
 			c.A.Lacks, problem.Plural(c.B.Lacks, "entry", "entries"), logs)
-		p.Hint, p.ToDo = "nodes that are connected catch up by themselves; otherwise export the entries here and import them there", problem.Do(problem.ExportEntries)
+		p.Hint, p.ToDo = "connected nodes catch up automatically; otherwise export the entries from one and import them into the other", problem.Do(problem.ExportEntries)
 	case Disputed:
 		p.Message = fmt.Sprintf("not the same: one holds evidence that the other lacks, about %s", logs)
-		p.Hint = "nodes that are connected exchange evidence by themselves"
+		p.Hint = "connected nodes exchange evidence automatically"
 	default:
 		p.Message = "not the same: an origin has signed two different entries for one place"
 		p.Hint = "keep both ledgers as they are: the two entries together prove it"

@@ -109,7 +109,7 @@ func (s *EntryFileSide) take(e *ledger.Entry, raw []byte, offset int64, waiting 
 	if ev := s.frozen[h.Origin]; ev != nil && h.Seq >= ev.Seq() {
 		e, err := ledger.DecodeEntry(bytes.Clone(raw)) // the caller reuses e and raw
 		if err == nil && !waiting.hold(e) {
-			err = errors.New("more disputed entries wait for an undisputed one that leads to them than there is room for")
+			err = errors.New("too many disputed entries are waiting to be cited by an undisputed one")
 		}
 		return err
 	}

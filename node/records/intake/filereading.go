@@ -46,7 +46,7 @@ func OpenEntries(ctx context.Context, path string, o store.DirOptions, own *ledg
 	err := ReadForm(path, func(in *bufio.Reader, format InputFormat) error {
 		if format != EntryFormat {
 			return records.OfSource(path, &records.InputError{Reason: records.NotEntries, Detail: "it is not an entry file",
-				Hint: "an entry file is made by an export", ToDo: problem.Do(problem.ExportEntries)})
+				Hint: "create an entry file by exporting a ledger", ToDo: problem.Do(problem.ExportEntries)})
 		}
 		g, err := records.ReadGenesis(path)
 		if err != nil {

@@ -159,7 +159,7 @@ func (i *Importer) importEntries(ctx context.Context, in io.Reader, add addBatch
 		return EntrySummary{}, err
 	}
 	if theirs, ours := f.Genesis(), i.s.Genesis(); theirs.Network() != ours.Network() {
-		return EntrySummary{}, fmt.Errorf("%w: the file is of %q (%s), this node is of %q (%s)", store.ErrOtherNetwork,
+		return EntrySummary{}, fmt.Errorf("%w: the file belongs to %q (%s), this node to %q (%s)", store.ErrOtherNetwork,
 			theirs.Name, theirs.Network().Beside(ours.Network()), ours.Name, ours.Network().Beside(theirs.Network()))
 	}
 	if progress == nil {

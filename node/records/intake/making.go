@@ -33,7 +33,7 @@ func (w *Writer) Put(ctx context.Context, wanted Wanted) (records.Outcome, error
 	in := records.Input{Kind: wanted.Kind, Text: wanted.Record}
 	if wanted.Payload != nil || wanted.Record == nil {
 		if wanted.Record != nil {
-			return records.Outcome{}, &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "there is both a record and a payload to make one of", Hint: "give one of them"}
+			return records.Outcome{}, &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "the request has both a record and a payload", Hint: "give one of them"}
 		}
 		if err := w.CheckWritable(wanted.Kind); err != nil {
 			return records.Outcome{}, err
@@ -65,7 +65,7 @@ func (w *Writer) makeWanted(ctx context.Context, wanted *Wanted) records.Input {
 	defer cancel()
 	in := records.Make(ctx, w.genesis, records.ToMake{Kind: wanted.Kind, Payload: payload, Header: wanted.Header})
 	if errors.Is(in.Err, context.DeadlineExceeded) {
-		in.Err = &problem.Problem{Class: problem.ClassFailure, Reason: "proof-too-long", Message: "the proof of work that this network asks for takes too long here",
+		in.Err = &problem.Problem{Class: problem.ClassFailure, Reason: "proof-too-long", Message: "the proof of work that this network requires takes too long on this node",
 			Hint: "make the record on your own computer, and send it as \"record\"", ToDo: problem.Do(problem.MakeRecord)}
 	}
 	return in

@@ -133,13 +133,13 @@ func (s *Service) answer(ctx context.Context, stream network.Stream) (*proof.Sig
 			return nil, err
 		}
 		if c.Origin.PeerID() != stream.Conn().RemotePeer() {
-			return nil, errors.New("only the party whose log it is can have a checkpoint signed")
+			return nil, errors.New("only a log's origin can ask for its checkpoint to be cosigned")
 		}
 		return s.cosign(ctx, c)
 	case q.Of != nil && q.Sign == nil:
 		return s.held(ctx, q.Of.Origin, q.Of.Seq)
 	}
-	return nil, errors.New("a request has either a checkpoint or an entry")
+	return nil, errors.New("a request must have exactly one of a checkpoint and an entry")
 }
 
 // cosign cosigns a checkpoint if the rules in the package documentation allow it.
@@ -155,7 +155,7 @@ func (s *Service) cosign(ctx context.Context, c *proof.Signed) (*proof.Signed, e
 	case err != nil:
 		return nil, err
 	case root != c.Root:
-		return nil, fmt.Errorf("by what this node holds, the first %d entries have the root %s, not %s", c.Size, root.Beside(c.Root), c.Root.Beside(root))
+		return nil, fmt.Errorf("in this node's copy, the first %d entries have root %s, not %s", c.Size, root.Beside(c.Root), c.Root.Beside(root))
 	}
 	var cosigned *proof.Signed
 	err = s.last.sign(c.Origin, c.Size, func() (err error) {
@@ -179,7 +179,7 @@ func (s *Service) see(ctx context.Context, o ledger.Origin, size uint64) error {
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return fmt.Errorf("of %v this node has seen %d entries that enough others vouch for, not %d", o, seen, size)
+			return fmt.Errorf("for %v, this node has seen %d entries that enough cosigners vouch for, not %d", o, seen, size)
 		}
 	}
 }
@@ -228,7 +228,7 @@ func (s *Service) held(ctx context.Context, o ledger.Origin, seq uint64) (*proof
 	case o == s.o.Own:
 		return s.gather(ctx, seq)
 	}
-	return nil, errors.New("no checkpoint of that log is here that has the entry")
+	return nil, errors.New("this node has no checkpoint that covers the entry")
 }
 
 // keep verifies a checkpoint and caches it.
@@ -240,7 +240,7 @@ func (s *Service) keep(ctx context.Context, c *proof.Signed, o ledger.Origin, se
 		return err
 	}
 	if root, err := s.o.Store.Root(ctx, o, c.Size); err == nil && root != c.Root {
-		return fmt.Errorf("its checkpoint has the root %s, and the log that is held here has %s", c.Root.Beside(root), root.Beside(c.Root))
+		return fmt.Errorf("its checkpoint has root %s, but the local copy of the log has %s", c.Root.Beside(root), root.Beside(c.Root))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -348,7 +348,7 @@ func (s *Service) ask(ctx context.Context, o ledger.Origin, q *request) (*proof.
 	defer cancel()
 	stream, err := s.o.Host.NewStream(ctx, peer.ID(o.PeerID()), ProtocolID)
 	if err != nil {
-		return nil, fmt.Errorf("it is not reached: %w", err)
+		return nil, fmt.Errorf("unreachable: %w", err)
 	}
 	stop := context.AfterFunc(ctx, func() { _ = stream.Reset() })
 	defer stop()
@@ -361,7 +361,7 @@ func (s *Service) ask(ctx context.Context, o ledger.Origin, q *request) (*proof.
 		return nil, errors.Join(err, reading)
 	}
 	if a.Refused != "" {
-		return nil, fmt.Errorf("it refuses: %.300s", a.Refused)
+		return nil, fmt.Errorf("refused: %.300s", a.Refused)
 	}
 	return proof.OpenCheckpoint(s.o.Genesis, a.Checkpoint)
 }

@@ -152,14 +152,14 @@ func TestRefusals(t *testing.T) {
 		q    request
 		why  string
 	}{
-		"another root":               {"alice", request{Sign: signed(2, w.entries[1].Header.Root).Note}, "have the root"},
+		"another root":               {"alice", request{Sign: signed(2, w.entries[1].Header.Root).Note}, "have root"},
 		"nothing":                    {"alice", request{Sign: signed(0, ledger.Hash{}).Note}, "has seen"},
 		"more than is backed":        {"alice", request{Sign: signed(last, w.entries[last].Header.Root).Note}, "has seen"},
-		"a log of others":            {"carol", request{Sign: signed(2, w.entries[2].Header.Root).Note}, "only the party whose log it is"},
-		"neither":                    {"alice", request{}, "either a checkpoint or an entry"},
-		"both":                       {"alice", request{Sign: signed(2, w.entries[2].Header.Root).Note, Of: &entry{alice, 1}}, "either a checkpoint or an entry"},
+		"a log of others":            {"carol", request{Sign: signed(2, w.entries[2].Header.Root).Note}, "only a log's origin"},
+		"neither":                    {"alice", request{}, "exactly one of a checkpoint and an entry"},
+		"both":                       {"alice", request{Sign: signed(2, w.entries[2].Header.Root).Note, Of: &entry{alice, 1}}, "exactly one of a checkpoint and an entry"},
 		"no checkpoint":              {"alice", request{Sign: []byte("x")}, "checkpoint"},
-		"a log that nobody asked of": {"alice", request{Of: &entry{ledgertest.Origin("carol"), 1}}, "no checkpoint of that log"},
+		"a log that nobody asked of": {"alice", request{Of: &entry{ledgertest.Origin("carol"), 1}}, "no checkpoint that covers"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -207,7 +207,7 @@ func TestNoOlderState(t *testing.T) {
 		}
 		return err
 	}
-	older := func(err error) bool { return err != nil && strings.Contains(err.Error(), "signs none of") }
+	older := func(err error) bool { return err != nil && strings.Contains(err.Error(), "will not sign an older one") }
 	if err := errors.Join(ask(2), ask(4), ask(4)); err != nil {
 		t.Error(err)
 	}

@@ -47,9 +47,9 @@ func (l *last) sign(o ledger.Origin, size uint64, sign func() error) error {
 	had, known := l.logs[o]
 	switch {
 	case size < had:
-		return fmt.Errorf("this node has signed a checkpoint of %d entries of that log, and signs none of %d any more", had, size)
+		return fmt.Errorf("this node has signed a checkpoint of %d entries of that log and will not sign an older one of %d", had, size)
 	case !known && !l.rules.Names(o) && l.others == maxLast:
-		return fmt.Errorf("this node has signed checkpoints of %d logs of origins that nobody named, and keeps account of no more", maxLast)
+		return fmt.Errorf("this node has signed checkpoints for %d logs of unnamed origins and cannot track more", maxLast)
 	case size > had:
 		l.logs[o] = size
 		if err := l.save(); err != nil {

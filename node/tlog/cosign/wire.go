@@ -45,10 +45,10 @@ func read(in io.Reader, into any) error {
 	case err != nil:
 		return err
 	case len(raw) > maxMessage:
-		return fmt.Errorf("a message of more than %d bytes", maxMessage)
+		return fmt.Errorf("message exceeds %d bytes", maxMessage)
 	}
 	if err := json.Unmarshal(raw, into); err != nil {
-		return fmt.Errorf("a message: %s", record.ExplainJSON(raw, err))
+		return fmt.Errorf("invalid message: %s", record.ExplainJSON(raw, err))
 	}
 	return nil
 }

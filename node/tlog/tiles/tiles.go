@@ -141,7 +141,7 @@ func (l *Logs) ReceiptOf(ctx context.Context, origin, seq string) ([]byte, error
 func (l *Logs) Checkpoint(ctx context.Context, o ledger.Origin) ([]byte, error) {
 	size := l.confirmed(o)
 	if size == 0 {
-		return nil, fmt.Errorf("a checkpoint of %v, of which nothing is confirmed yet: %w", o, store.ErrNotFound)
+		return nil, fmt.Errorf("no checkpoint of %v, which has no confirmed entries yet: %w", o, store.ErrNotFound)
 	}
 	c, err := l.cosigned(ctx, o, size-1)
 	if err != nil {
