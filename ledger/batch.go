@@ -7,16 +7,17 @@ import (
 	"filippo.io/edwards25519"
 )
 
-// signatureBatch is how many signatures are checked at once. More gain nothing.
+// signatureBatch is the number of signatures verified at once. Larger batches are no faster.
 const signatureBatch = 64
 
-// CheckSignatures checks the signatures of many entries in a quarter of the time it takes one by one. It
-// returns nil when all are good, and otherwise what [Entry.CheckSignature] returns for each.
+// CheckSignatures verifies the signatures of many entries in batches, about four times as fast as
+// one by one. It returns nil if all are valid, and otherwise the result of [Entry.CheckSignature]
+// for each entry.
 func CheckSignatures(entries []*Entry) []error {
 	var errs []error
 	for from := 0; from < len(entries); from += signatureBatch {
 		batch := entries[from:min(from+signatureBatch, len(entries))]
-		if len(batch) == 1 && batch[0].VerifySignature() || len(batch) > 1 && verifyBatch(batch) { // alone it is faster alone
+		if len(batch) == 1 && batch[0].VerifySignature() || len(batch) > 1 && verifyBatch(batch) { // batching does not pay for one entry
 			continue
 		}
 		if errs == nil {
@@ -44,7 +45,8 @@ func verifyBatch(entries []*Entry) bool {
 	ofBase := edwards25519.NewScalar()
 	scalars := append(make([]*edwards25519.Scalar, 0, len(entries)+2), ofBase)
 	points := append(make([]*edwards25519.Point, 0, len(entries)+2), edwards25519.NewGeneratorPoint())
-	// addTerm adds a point to the sum. It returns the point's factor, which is zero, or nil if the bytes are no point.
+	// addTerm adds a point to the sum and returns its scalar, initially zero. It returns nil if
+	// encoded is not a valid point.
 	addTerm := func(encoded []byte) *edwards25519.Scalar {
 		point, err := new(edwards25519.Point).SetBytes(encoded)
 		if err != nil {

@@ -6,8 +6,8 @@ import (
 	"iter"
 )
 
-// CompareCanonical orders entries as the chain lists them: by height, origin, seq and hash. Causes
-// come before effects, because an entry is higher than all it names.
+// CompareCanonical compares entries in canonical order: by height, origin, seq and hash. The order
+// is causal, because an entry is higher than its predecessor and every entry it cites.
 func CompareCanonical(a, b *Entry) int {
 	return cmp.Or(
 		cmp.Compare(a.Header.Height, b.Header.Height),
@@ -17,16 +17,17 @@ func CompareCanonical(a, b *Entry) int {
 	)
 }
 
-// compareCanonical is CompareCanonical for what entries are cited by.
+// compareCanonical is CompareCanonical for citations.
 func (c *Citation) compareCanonical(o *Citation) int {
 	return cmp.Or(cmp.Compare(c.Height, o.Height), c.Origin.Compare(o.Origin), cmp.Compare(c.Seq, o.Seq), c.Hash.Compare(o.Hash))
 }
 
-// Chain merges logs into the canonical order. Each log must yield its entries by seq, in which
-// heights rise; memory is one entry per log. An error of a log ends the sequence.
+// Chain merges logs into the canonical order. Each log must yield its entries in sequence order,
+// and so by increasing height. Chain buffers one entry per log. An error from any log ends the
+// sequence.
 func Chain(logs ...iter.Seq2[*Entry, error]) iter.Seq2[*Entry, error] {
 	if len(logs) == 1 {
-		return logs[0] // which is in order
+		return logs[0] // already in order
 	}
 	return func(yield func(*Entry, error) bool) {
 		h := make(chainHeap, 0, len(logs))
@@ -81,7 +82,7 @@ func (c *chainCursor) advance() bool {
 	return ok && c.err == nil
 }
 
-// chainHeap is a heap of logs by their next entry.
+// chainHeap is a min-heap of logs, ordered by their next entry.
 type chainHeap []*chainCursor
 
 func (h chainHeap) Len() int           { return len(h) }

@@ -2,18 +2,19 @@ package ledger
 
 import "slices"
 
-// Undisputed entries lead to the disputed ones that they cite, to what these cite, and to the
-// predecessors of all of them. Every ledger that holds the undisputed entries holds those too,
-// because without them they could not have joined. Package audit follows them in its own way, so
-// that one fault does not hide another.
+// A disputed entry is reachable if an undisputed entry cites it, or if a reachable entry cites it
+// or has it as its predecessor. Every ledger that holds the undisputed entries also holds the
+// reachable ones, because an entry is admitted only after its dependencies. Package audit has its
+// own implementation of this walk, so that a bug in one does not hide a bug in the other.
 
-// Named is an entry as another one names it: cited, or as the predecessor, with a height of zero.
+// Named is a reference from one entry to another: a citation, or the link to the predecessor, in
+// which case Height is zero.
 type Named struct {
 	Citation
 	Predecessor bool
 }
 
-// Names returns what an entry names: what it cites, and its predecessor.
+// Names returns the entry's direct dependencies: its citations and its predecessor.
 func (h *Header) Names() []Named {
 	named := make([]Named, 0, len(h.Seen)+1)
 	for _, c := range h.Seen {
@@ -25,9 +26,9 @@ func (h *Header) Names() []Named {
 	return named
 }
 
-// Follow walks from entries that are named to all that they lead to. Step gets each, also one that
-// it has had before. It returns the entry's header if the walk is to go on there, and otherwise
-// nil: the entry is not disputed, or was walked before. An error of step ends the walk.
+// Follow walks the dependency graph, starting at from. It calls step for every reference, including
+// references to entries it has already visited. Step returns the entry's header to continue from
+// there, or nil if the entry is undisputed or already visited. An error from step ends the walk.
 func Follow(from []Named, step func(Named) (*Header, error)) error {
 	for todo := slices.Clone(from); len(todo) > 0; {
 		last := len(todo) - 1

@@ -9,7 +9,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// Citation names the head of another log as its author held it.
+// Citation identifies an entry. A header uses citations to record the heads of other logs as its
+// author saw them.
 type Citation struct {
 	Origin Origin `json:"origin"`
 	Seq    uint64 `json:"seq"`
@@ -20,22 +21,22 @@ type Citation struct {
 // Header is the signed part of an entry.
 type Header struct {
 	Network    Hash      // SHA-256 of the genesis document
-	Origin     Origin    // who signs
+	Origin     Origin    // the signer
 	Seq        uint64    // position in the origin's log, from 0; below MaxSeq
 	Prev       Hash      // hash of entry Seq−1, zero at Seq 0
 	Root       Hash      // RFC 6962 root of entries 0…Seq−1
 	Height     uint64    // 1 + the greatest height among the predecessor and Seen
-	Time       uint64    // Unix milliseconds, for people only: no rule depends on it
+	Time       uint64    // Unix milliseconds; informational, no rule depends on it
 	Kind       string    // see CheckKind
 	RecordUUID uuid.UUID // the record's own header field
 	RecordHash Hash      // SHA-256 of the record bytes
-	RecordLen  uint32    // their number
+	RecordLen  uint32    // record length in bytes
 	Seen       []Citation
-	// OriginProof is present at Seq 0 in open networks that ask for it, and nowhere else.
+	// OriginProof is present only at Seq 0, and only in open networks that require it.
 	OriginProof *OriginProof
 }
 
-// Field numbers of the header in protobuf wire format. They are frozen.
+// Protobuf field numbers of the header. They must never change.
 const (
 	fieldNetwork     protowire.Number = 1
 	fieldOrigin      protowire.Number = 2
@@ -117,7 +118,7 @@ func appendOrigin(dst []byte, field protowire.Number, o Origin) []byte {
 	return o.appendWire(dst)
 }
 
-// appendUint leaves out zero, as protobuf's canonical form does.
+// appendUint omits a zero value, as protobuf's canonical form does.
 func appendUint(dst []byte, field protowire.Number, value uint64) []byte {
 	if value == 0 {
 		return dst
@@ -126,10 +127,10 @@ func appendUint(dst []byte, field protowire.Number, value uint64) []byte {
 	return protowire.AppendVarint(dst, value)
 }
 
-// usualSeen is how many citations most entries have at most that have any.
+// usualSeen is the initial capacity of Header.Seen. Few entries have more citations.
 const usualSeen = 4
 
-// decode reads a header, which must be in canonical encoding.
+// decode parses a header, which must be in canonical encoding.
 func (h *Header) decode(raw []byte) error {
 	*h = Header{Seen: h.Seen[:0], Kind: h.Kind}
 	r := reader{raw: raw}
@@ -140,7 +141,7 @@ func (h *Header) decode(raw []byte) error {
 	r.fixed(fieldRoot, h.Root[:])
 	h.Height = r.uint(fieldHeight)
 	h.Time = r.uint(fieldTime)
-	if kind := r.bytes(fieldKind); string(kind) != h.Kind { // spares an allocation if neighbours are of one kind
+	if kind := r.bytes(fieldKind); string(kind) != h.Kind { // saves an allocation when consecutive entries share a kind
 		h.Kind = string(kind)
 	}
 	r.fixed(fieldRecordUUID, h.RecordUUID[:])
@@ -174,7 +175,7 @@ func (h *Header) decode(raw []byte) error {
 	return nil
 }
 
-// citation reads a citation that stands in a field.
+// citation reads a citation embedded in the given field.
 func (r *reader) citation(field protowire.Number) Citation {
 	in := reader{raw: r.bytes(field)}
 	c := Citation{Origin: in.origin(citationOrigin), Seq: in.uint(citationSeq)}
@@ -202,7 +203,7 @@ func Sign(key ed25519.PrivateKey, header Header, record []byte) *Entry {
 	return e.signed(ed25519.Sign(key, message))
 }
 
-// unsigned returns an entry that lacks its signature, and what is to be signed.
+// unsigned returns an entry without its signature, and the message to sign.
 func unsigned(header Header, record []byte) (e *Entry, message []byte) {
 	message = make([]byte, len(signatureDomain), len(signatureDomain)+512)
 	copy(message, signatureDomain)
@@ -210,14 +211,15 @@ func unsigned(header Header, record []byte) (e *Entry, message []byte) {
 	return &Entry{Header: header, RawHeader: message[len(signatureDomain):], Record: record}, message
 }
 
-// signed puts in the signature.
+// signed sets the entry's signature and computes its hash.
 func (e *Entry) signed(signature []byte) *Entry {
 	copy(e.Signature[:], signature)
 	e.Hash, _ = leafHash(make([]byte, 0, 1+len(e.RawHeader)+len(e.Signature)), e.RawHeader, e.Signature[:])
 	return e
 }
 
-// Append appends the canonical encoding of the entry: what is published, stored and exported.
+// Append appends the entry's canonical encoding, the form in which it is published, stored and
+// exported.
 func (e *Entry) Append(dst []byte) []byte {
 	dst = appendBytes(dst, entryHeader, e.RawHeader)
 	dst = appendBytes(dst, entrySignature, e.Signature[:])
@@ -232,11 +234,11 @@ func (e *Entry) Len() int {
 // Decoder decodes entries and keeps scratch space between calls. It is not safe for concurrent use.
 type Decoder struct {
 	scratch []byte
-	kind    string // of the last entry: neighbours are often of one kind
+	kind    string // kind of the previous entry, which the next one often shares
 }
 
-// Decode reads one entry in canonical encoding into e, reusing e's memory for citations. It checks
-// form and bounds only; see [Checker.Check] for validity. e refers to raw afterwards.
+// Decode parses one entry in canonical encoding into e, reusing e's memory for citations. It checks
+// only syntax and limits; see [Checker.Check] for validity. Afterwards e aliases raw.
 func (d *Decoder) Decode(e *Entry, raw []byte) error {
 	if len(raw) > MaxEntry {
 		return fmt.Errorf("entry has %d bytes, more than the limit of %d", len(raw), MaxEntry)
@@ -260,7 +262,7 @@ func (d *Decoder) Decode(e *Entry, raw []byte) error {
 	return nil
 }
 
-// DecodeEntry reads one entry in canonical encoding. The entry refers to raw.
+// DecodeEntry parses one entry in canonical encoding. The entry aliases raw.
 func DecodeEntry(raw []byte) (*Entry, error) {
 	e, d := new(Entry), Decoder{}
 	if err := d.Decode(e, raw); err != nil {
@@ -269,8 +271,8 @@ func DecodeEntry(raw []byte) (*Entry, error) {
 	return e, nil
 }
 
-// AppendSeen appends what an entry in canonical encoding cites. It looks at nothing else, because
-// decoding the rest is what takes the time.
+// AppendSeen appends the citations of an encoded entry to seen. It skips the other fields, which
+// take most of the time to decode.
 func AppendSeen(seen []Citation, raw []byte) ([]Citation, error) {
 	entry := reader{raw: raw}
 	header := reader{raw: entry.bytes(entryHeader), err: entry.err}
@@ -283,12 +285,12 @@ func AppendSeen(seen []Citation, raw []byte) ([]Citation, error) {
 	return seen, nil
 }
 
-// Citation returns the citation by which other logs name this entry.
+// Citation returns the citation that other logs use to refer to e.
 func (e *Entry) Citation() Citation {
 	return Citation{Origin: e.Header.Origin, Seq: e.Header.Seq, Hash: e.Hash, Height: e.Header.Height}
 }
 
-// RecordHash is the hash of record bytes that a header carries.
+// RecordHash returns the hash of a record's bytes, as stored in Header.RecordHash.
 func RecordHash(record []byte) Hash { return sha256.Sum256(record) }
 
 func clip(s string, limit int) string {

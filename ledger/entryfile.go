@@ -12,8 +12,8 @@ import (
 	"io"
 )
 
-// An entry file carries a ledger between nodes and to auditors: its evidence and its entries. It
-// is:
+// An entry file holds a ledger's evidence and entries, for transfer between nodes and to auditors.
+// Its layout is:
 //
 //	"pyvnode-entries-2\n"
 //	uvarint length, genesis document
@@ -21,23 +21,23 @@ import (
 //	0 · number of items, 8 bytes big-endian · SHA-256 of all bytes before the hash
 //
 // An item is a piece of evidence in the encoding of package proof, or an entry in its canonical
-// encoding. All evidence stands before all entries, so that a reader of an entry knows whether it
-// is disputed. Evidence stands in the order of the accused, one piece for each. Entries stand in
-// canonical order, so that each follows its predecessor and citations. [EntryFileOrder] checks both
-// orders. The trailer tells a file that was cut short or damaged from a whole one. What the items
-// are worth, their signatures tell.
+// encoding. All evidence precedes all entries, so a reader knows whether an entry is disputed when
+// it reaches it. Evidence is sorted by accused origin, one piece per origin. Entries are in
+// canonical order, so each follows its predecessor and citations. [EntryFileOrder] checks both
+// orders. The trailer detects truncation and corruption; authenticity comes from the items'
+// signatures.
 //
-// Version 1, which is still read, has no evidence, and its entries have no kind before them.
+// Version 1 is still readable. It has no evidence and no kind byte before its entries.
 const (
 	entryFileMagic  = "pyvnode-entries-2\n"
-	entryFileMagic1 = "pyvnode-entries-1\n" // as long as the other
-	entryFileStart  = "pyvnode-entries-"    // of every version
+	entryFileMagic1 = "pyvnode-entries-1\n" // same length as entryFileMagic
+	entryFileStart  = "pyvnode-entries-"    // common to all versions
 )
 
-// ItemKind says what an item of an entry file is. The numbers are in the files.
+// ItemKind is the type of an item in an entry file. Its values are part of the file format.
 type ItemKind byte
 
-// The kinds of items, in the order in which they stand in a file.
+// Item kinds, in the order in which they appear in a file.
 const (
 	EvidenceItem ItemKind = 1
 	EntryItem    ItemKind = 2
@@ -75,8 +75,8 @@ func (f *EntryFileWriter) frame(data []byte) error {
 	return err
 }
 
-// WriteEvidence adds a piece of evidence in its encoding, before all entries. Writers add it by
-// origin, one for each.
+// WriteEvidence writes an encoded piece of evidence. Callers must write all evidence before any
+// entry, sorted by origin, one piece per origin.
 func (f *EntryFileWriter) WriteEvidence(raw []byte) error {
 	if len(raw) > MaxItem {
 		return fmt.Errorf("evidence of %d bytes is over the limit of %d", len(raw), MaxItem)
@@ -117,15 +117,15 @@ func (f *EntryFileWriter) Close() error {
 	return f.w.Flush()
 }
 
-// EntryFileOrder checks the order of the items of an entry file, which takes more than their bytes.
-// The zero value is for the first item. Every reader checks by it, so that all take the same files.
+// EntryFileOrder checks that the decoded items of an entry file are in order. The zero value
+// expects the first item. All readers use it, so that they accept the same files.
 type EntryFileOrder struct {
 	accused Origin
-	any     bool // there was evidence before
+	any     bool // at least one piece of evidence was seen
 	place   Citation
 }
 
-// Evidence takes the next piece of evidence by its origin.
+// Evidence checks the next piece of evidence, given the origin it accuses.
 func (o *EntryFileOrder) Evidence(accused Origin) error {
 	last, any := o.accused, o.any
 	o.accused, o.any = accused, true
@@ -135,7 +135,7 @@ func (o *EntryFileOrder) Evidence(accused Origin) error {
 	return nil
 }
 
-// Entry takes the next entry.
+// Entry checks the next entry.
 func (o *EntryFileOrder) Entry(e *Entry) error {
 	last := o.place
 	o.place = e.Citation()
@@ -146,12 +146,12 @@ func (o *EntryFileOrder) Entry(e *Entry) error {
 	return nil
 }
 
-// ErrEntryFile is wrapped by every error about the form of an entry file: not one, cut short, or
-// damaged.
+// ErrEntryFile is wrapped by every error about a malformed entry file: wrong file type, truncation
+// or corruption.
 var ErrEntryFile = errors.New("damaged entry file")
 
-// EntryFileReader reads an entry file. Memory is bounded by [MaxGenesis] and [MaxItem], whatever
-// the file says.
+// EntryFileReader reads an entry file. Its memory use is bounded by [MaxGenesis] and [MaxItem],
+// regardless of the file's contents.
 type EntryFileReader struct {
 	r        *bufio.Reader
 	sum      hash.Hash
@@ -188,19 +188,18 @@ func NewEntryFileReader(r io.Reader) (*EntryFileReader, error) {
 	return f, nil
 }
 
-// IsEntryFile reports whether the first bytes of a file are those of an entry file, of whatever
-// version.
+// IsEntryFile reports whether start is the beginning of an entry file of any version.
 func IsEntryFile(start []byte) bool { return bytes.HasPrefix(start, []byte(entryFileStart)) }
 
-// Genesis returns the genesis document that the file carries.
+// Genesis returns the file's genesis document.
 func (f *EntryFileReader) Genesis() *Genesis { return f.genesis }
 
 // Offset returns how many bytes have been read.
 func (f *EntryFileReader) Offset() int64 { return f.offset }
 
-// Next returns the next item, whose bytes are valid until the next call. After the last one and a
-// right trailer it returns [io.EOF]; all other errors wrap [ErrEntryFile] or come from the
-// underlying reader, and are final.
+// Next returns the next item. Its bytes are valid until the next call. After the last item and a
+// valid trailer, Next returns [io.EOF]. Any other error wraps [ErrEntryFile] or comes from the
+// underlying reader, and is returned by all later calls.
 func (f *EntryFileReader) Next() (ItemKind, []byte, error) {
 	if f.err != nil {
 		return 0, nil, f.err

@@ -10,25 +10,25 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// Frontier says exactly what a node holds, by origin: one row for every log of which every node
-// comes to hold the same ([Rules.Covers]).
+// Frontier describes exactly which entries a node holds. It has one row, sorted by origin, for
+// every log on which all nodes eventually converge (see [Rules.Covers]).
 type Frontier []Row
 
-// Row says how far a log goes. The citation is of its newest entry; of a frozen log, of the newest
-// before the freeze, and only its Origin is set when there is none.
+// Row describes the head of one log. The citation is that of the newest entry or, in a frozen log,
+// of the newest entry before the freeze. If there is no such entry, only its Origin is set.
 type Row struct {
 	Citation
-	Frozen *Freeze `json:"freeze,omitempty"` // nil while nothing is known against the origin
+	Frozen *Freeze `json:"freeze,omitempty"` // nil unless there is evidence against the origin
 }
 
-// ShownRow is a row as results show it. Its freeze also stands under the name that it had in the first
-// release, which programs read. Files have rows without that.
+// ShownRow is a Row as it appears in JSON output. For compatibility with the first release it
+// repeats the freeze under the key "frozen". Files store plain Rows.
 type ShownRow struct {
 	Row
 	Frozen *Freeze `json:"frozen,omitempty"`
 }
 
-// Shown returns the rows as results show them.
+// Shown converts the rows for JSON output.
 func (f Frontier) Shown() []ShownRow {
 	if f == nil {
 		return nil
@@ -40,16 +40,17 @@ func (f Frontier) Shown() []ShownRow {
 	return rows
 }
 
-// Freeze says from which entry on a log is disputed, and why.
+// Freeze records where the disputed part of a log begins, and the evidence for it.
 type Freeze struct {
 	Seq      uint64 `json:"seq"`      // the first disputed entry
 	Evidence Hash   `json:"evidence"` // ID of the evidence
-	Cited    Hash   `json:"cited"`    // CitedHash of the newest disputed entries that undisputed ones lead to
+	Cited    Hash   `json:"cited"`    // CitedHash of the newest disputed entries reachable from undisputed ones
 }
 
-// CitedHash returns one hash for disputed entries with these hashes, which it puts in order: the
-// SHA-256 of a domain prefix and the hashes, and zero for none. However many there are, a liar's
-// row is as short as others. Otherwise two liars together could make it longer than anybody reads.
+// CitedHash combines the hashes of disputed entries into one, sorting entries in place. The result
+// is the SHA-256 of a domain prefix and the hashes, or zero if there are none. Hashing keeps a
+// frozen log's row at a fixed size; otherwise two colluding Byzantine parties could grow it past
+// any reader's limit.
 func CitedHash(entries []Hash) Hash {
 	if len(entries) == 0 {
 		return Hash{}
@@ -63,7 +64,7 @@ func CitedHash(entries []Hash) Hash {
 	return Hash(h.Sum(nil))
 }
 
-// Size returns how many undisputed entries are held of the log.
+// Size returns the number of undisputed entries in the log.
 func (r *Row) Size() uint64 {
 	if r.Hash.IsZero() {
 		return 0
@@ -85,11 +86,10 @@ const (
 	citedDomain    = "pyvnode/cited/1\n"
 )
 
-// Digest is one hash for all a node holds: equal digests mean equal entries, equal evidence and
-// equal statuses. It is the SHA-256 of a domain prefix and the canonical encoding of the network
-// and all rows, ordered by origin. The rows must be in that order, as a store returns them. Fields
-// for checkpoints and policy records follow the rows when there are any, so a frontier without them
-// keeps its digest.
+// Digest returns a hash of the whole ledger: equal digests mean equal entries, evidence and
+// statuses. It is the SHA-256 of a domain prefix and the canonical encoding of the network and all
+// rows. The rows must be sorted by origin, as a store returns them. Any fields for checkpoints and
+// policy records come after the rows, so a frontier without them keeps its digest.
 func (f Frontier) Digest(network Hash) Hash {
 	buf := make([]byte, 0, len(frontierDomain)+40+len(f)*100)
 	buf = append(buf, frontierDomain...)
@@ -120,7 +120,7 @@ func (r *Row) Append(dst []byte) []byte {
 	return dst
 }
 
-// DecodeRow reads a row in canonical encoding and checks its bounds.
+// DecodeRow parses a row in canonical encoding and checks its bounds.
 func DecodeRow(raw []byte) (Row, error) {
 	in := reader{raw: raw}
 	r := Row{Citation: Citation{Origin: in.origin(citationOrigin), Seq: in.uint(citationSeq)}}
@@ -163,7 +163,7 @@ func (r *Row) check() error {
 	return nil
 }
 
-// Sort puts the rows in order.
+// Sort sorts the rows by origin.
 func (f Frontier) Sort() {
 	slices.SortFunc(f, func(a, b Row) int { return a.Origin.Compare(b.Origin) })
 }
@@ -186,7 +186,7 @@ func (f Frontier) Row(o Origin) (Row, bool) {
 	return f[i], true
 }
 
-// Check refuses rows out of order and impossible values.
+// Check returns an error if the rows are unsorted or contain impossible values.
 func (f Frontier) Check() error {
 	for i := range f {
 		if err := f[i].check(); err != nil {

@@ -22,12 +22,12 @@ import (
 // GenesisFormat is the version of the genesis document this package reads and writes.
 const GenesisFormat = 1
 
-// DefaultStrength is the proof of work of a record, in zero hex digits, unless the genesis document
-// says otherwise. It is what the original clients make.
+// DefaultStrength is the default proof of work for a record, in leading zero hex digits. It matches
+// the records that the original clients produce. A genesis document may override it.
 const DefaultStrength = 4
 
-// Genesis is the document that founds a network. Its exact bytes are the network's identity: the
-// network is their SHA-256, which any tool can compute, so the document is never edited, only kept.
+// Genesis is the document that founds a network. The network's identity is the SHA-256 of its exact
+// bytes, which any tool can compute, so the document must never be edited.
 type Genesis struct {
 	Rules
 
@@ -39,48 +39,48 @@ type Genesis struct {
 type GenesisDoc struct {
 	// Format is [GenesisFormat].
 	Format int `json:"pyvnode_genesis"`
-	// Name says to people which network this is: 1 to [MaxName] bytes.
+	// Name is the network's display name: 1 to [MaxName] bytes.
 	Name string `json:"name"`
-	// Nonce keeps networks of the same name and members apart: 16 random bytes.
+	// Nonce is 16 random bytes that distinguish networks with the same name and members.
 	Nonce HexBytes `json:"nonce"`
-	// Open lets every origin write that shows OriginBits of proof of work. Otherwise only Members
-	// may.
+	// Open lets any origin write if it presents OriginBits of proof of work. Otherwise only Members
+	// may write.
 	Open bool `json:"open,omitempty"`
-	// OriginBits is the proof of work over the origin, in zero bits, in the first entry of each log
-	// of an open network.
+	// OriginBits is the proof of work, in leading zero bits, that an open network requires in the
+	// first entry of each log.
 	OriginBits int `json:"origin_bits,omitempty"`
-	// Members may write. Empty in an open network.
+	// Members lists the origins that may write. It is empty in an open network.
 	Members []Origin `json:"members,omitempty"`
-	// Cosigners vouch for entries by citing them. Quorum of them back an entry, and confirm it when
-	// they have seen that: see package count. 2·Quorum must exceed their number, so that two
-	// quorums share a cosigner. In a closed network they are members.
+	// Cosigners vouch for entries by citing them. An entry is backed once Quorum of them have cited
+	// it, and confirmed once a quorum has seen that it is backed; see package count. Quorum must be
+	// a strict majority, so that any two quorums intersect. In a closed network every cosigner is a
+	// member.
 	Cosigners []Origin `json:"cosigners,omitempty"`
 	Quorum    int      `json:"quorum,omitempty"`
-	// Parties names those for whom members and cosigners speak.
+	// Parties names the party behind each member and cosigner.
 	Parties Parties `json:"parties,omitempty"`
-	// MaxHops bounds how often a record is sent on over replication links: 0 to [MaxHops].
+	// MaxHops limits how many times a record is forwarded over replication links: 0 to [MaxHops].
 	MaxHops int `json:"max_hops"`
-	// MaxRecord is the greatest length of a record in bytes; 0 means [MaxRecord].
+	// MaxRecord is the maximum length of a record in bytes; 0 means [MaxRecord].
 	MaxRecord int `json:"max_record,omitempty"`
-	// Strength is the proof of work of a record in zero hex digits, for kinds that KindStrength
-	// does not name.
+	// Strength is the proof of work required of a record, in leading zero hex digits. KindStrength
+	// overrides it per kind.
 	Strength     int            `json:"strength"`
 	KindStrength map[string]int `json:"kind_strength,omitempty"`
 	// PrivateKinds are never published: an entry of such a kind is invalid.
 	PrivateKinds []string `json:"private_kinds,omitempty"`
-	// Predecessor is the network that this one succeeds; nil if it succeeds none.
+	// Predecessor is the network that this one succeeds, or nil.
 	Predecessor *Predecessor `json:"predecessor,omitempty"`
 }
 
-// Predecessor says which network came before, and all it held when its successor was founded.
-// Nothing of it is carried over: whoever has that ledger can tell that it is the one that was
-// meant.
+// Predecessor identifies the previous network and its state when the successor was founded. No
+// entries are carried over, but anyone with a copy of that ledger can verify that it matches.
 type Predecessor struct {
 	Network Hash `json:"network"`
-	Digest  Hash `json:"digest"` // of the last frontier
+	Digest  Hash `json:"digest"` // digest of its final frontier
 }
 
-// HexBytes are bytes that read as hex digits in JSON.
+// HexBytes is a byte slice that is encoded as hex in JSON.
 type HexBytes []byte
 
 // MarshalText implements [encoding.TextMarshaler].
@@ -99,7 +99,7 @@ func (b *HexBytes) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// NewGenesis checks a document and fixes its bytes.
+// NewGenesis validates doc and serializes it, which fixes the network's identity.
 func NewGenesis(doc GenesisDoc) (*Genesis, error) {
 	raw, err := json.MarshalIndent(doc, "", "  ")
 	if err != nil {
@@ -108,16 +108,16 @@ func NewGenesis(doc GenesisDoc) (*Genesis, error) {
 	return ParseGenesis(append(raw, '\n'))
 }
 
-// ParseGenesis reads a genesis document and checks every field. Unknown fields are refused: a rule
-// that this version does not know must not be passed over in silence. So is everything that JSON
-// readers, or readers of keys, take in different ways. The network is the hash of the bytes, and
-// everybody must read the same rules in them.
+// ParseGenesis parses a genesis document and validates every field. It rejects unknown fields,
+// because a rule that this version does not know must not be silently ignored. It also rejects
+// anything that JSON or key parsers interpret differently: the network is identified by the bytes,
+// so every party must read the same rules from them.
 func ParseGenesis(raw []byte) (*Genesis, error) {
 	if len(raw) > MaxGenesis {
 		return nil, fmt.Errorf("genesis document has %d bytes, more than the limit of %d", len(raw), MaxGenesis)
 	}
 	switch what, _ := record.ForeignForm(raw); {
-	case len(record.TrimMark(raw)) < len(raw): // its bytes are the network's identity, so the mark is not passed over
+	case len(record.TrimMark(raw)) < len(raw): // stripping the byte order mark would change the network's identity
 		return nil, errors.New("genesis document: it begins with a byte order mark, which an editor must have added; every byte counts in it, so take the document as it was sent")
 	case what != "":
 		return nil, fmt.Errorf("genesis document: it is %s; every byte counts in it, so take the document as it was sent", what)
@@ -145,8 +145,8 @@ func ParseGenesis(raw []byte) (*Genesis, error) {
 	return &Genesis{Rules: newRules(doc), raw: bytes.Clone(raw), network: sha256.Sum256(raw)}, nil
 }
 
-// checkGenesisNames refuses what JSON readers take in different ways, and parties could so read
-// differently: a field named twice, or in other letters, and a peer ID or hash in another spelling.
+// checkGenesisNames rejects names that JSON parsers, and therefore parties, could interpret
+// differently: duplicate fields, fields in the wrong case, and non-canonical peer IDs or hashes.
 func checkGenesisNames(raw []byte) error {
 	known := distinctNames(reflect.TypeFor[GenesisDoc]())
 	return eachMember(raw, func(name string, value json.RawMessage) error {
@@ -184,8 +184,8 @@ func checkGenesisNames(raw []byte) error {
 	})
 }
 
-// distinctNames returns a visitor of an object's members that refuses a name that comes again, and
-// one that no field of a struct has; a nil struct takes every name.
+// distinctNames returns a visitor for an object's members that rejects duplicate names and names
+// that are not JSON fields of the struct type of. If of is nil, any name is allowed.
 func distinctNames(of reflect.Type) func(name string, value json.RawMessage) error {
 	known, seen := map[string]bool{}, map[string]bool{}
 	if of != nil {
@@ -206,8 +206,8 @@ func distinctNames(of reflect.Type) func(name string, value json.RawMessage) err
 	}
 }
 
-// checkSpelling refuses texts in another form than that in which they were compared and copied for
-// ever: base58 for peer IDs, small letters for hashes.
+// checkSpelling rejects texts that are not in canonical form, the form in which people compare and
+// copy them: base58 for peer IDs, lower case for hashes.
 func checkSpelling[T fmt.Stringer](parse func(string) (T, error), texts ...string) error {
 	for _, text := range texts {
 		value, err := parse(text)
@@ -221,9 +221,9 @@ func checkSpelling[T fmt.Stringer](parse func(string) (T, error), texts ...strin
 	return nil
 }
 
-// checkGenesisValues refuses values that JSON readers take in different ways: null, which some take
-// for an absent field; numbers with a point or an exponent, or -0; and halves of surrogate pairs,
-// for which some put U+FFFD. The text is JSON.
+// checkGenesisValues rejects values that JSON parsers interpret differently: null, which some treat
+// as an absent field; -0 and numbers with a fraction or exponent; and unpaired surrogates, which
+// some replace with U+FFFD. raw must be valid JSON.
 func checkGenesisValues(raw []byte) error {
 	dec := json.NewDecoder(bytes.NewReader(raw))
 	dec.UseNumber()
@@ -255,14 +255,14 @@ func checkGenesisValues(raw []byte) error {
 			}
 			at += escapeLen
 		}
-		at++ // what is escaped is no backslash of its own
+		at++ // skip the escaped character, which may be a backslash
 	}
 	return nil
 }
 
 const escapeLen = len(`\u0000`)
 
-// escaped reads a \u escape at the start of a text. It returns -1 if there is none.
+// escaped decodes the \u escape at the start of text. It returns -1 if there is none.
 func escaped(text []byte) rune {
 	if len(text) < escapeLen || text[0] != '\\' || text[1] != 'u' {
 		return -1
@@ -355,14 +355,14 @@ func distinct(field string, origins []Origin) error {
 	return nil
 }
 
-// Bytes returns the document as it was read. The caller must not change it.
+// Bytes returns the document's original bytes. The caller must not modify them.
 func (g *Genesis) Bytes() []byte { return g.raw }
 
 // Network returns the identity of the network: the SHA-256 of the document.
 func (g *Genesis) Network() Hash { return g.network }
 
-// CheckKind says whether a text can be a kind: 1 to [MaxKind] ASCII letters, digits, '_', '-' or
-// '.', the first a letter or digit. Such a name is safe in file names, keys and URLs.
+// CheckKind returns an error unless kind is 1 to [MaxKind] ASCII letters, digits, '_', '-' or '.',
+// starting with a letter or digit. Such a name is safe in file names, keys and URLs.
 func CheckKind(kind string) error {
 	if kind == "" || len(kind) > MaxKind {
 		return fmt.Errorf("kind %q has %d characters; 1 to %d are allowed", clip(kind, MaxKind), len(kind), MaxKind)

@@ -20,11 +20,11 @@ type Hash [HashSize]byte
 // String returns the hash as 64 hex digits.
 func (h Hash) String() string { return hex.EncodeToString(h[:]) }
 
-// Short returns the first 12 hex digits, for messages to people.
+// Short returns the first 12 hex digits, for display.
 func (h Hash) Short() string { return hex.EncodeToString(h[:6]) }
 
-// Beside is Short for a message in which another hash stands too. It has as many more digits as it
-// takes to tell the two apart, and all of them if they are equal.
+// Beside is like Short, for messages that show h next to o. It returns as many extra digits as are
+// needed to tell the two apart, or all digits if they are equal.
 func (h Hash) Beside(o Hash) string {
 	same := 0
 	for same < len(h) && h[same] == o[same] {
@@ -55,7 +55,7 @@ func (h *Hash) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// ParseHash reads 64 hex digits.
+// ParseHash parses 64 hex digits.
 func ParseHash(s string) (Hash, error) {
 	var h Hash
 	if len(s) != 2*HashSize {
@@ -67,16 +67,15 @@ func ParseHash(s string) (Hash, error) {
 	return h, nil
 }
 
-// Tree is the state of an RFC 6962 Merkle tree that only grows: the roots of its perfect subtrees,
-// largest first, which is all it takes to append leaves and to compute the root. The zero value is
-// the empty tree. It holds at most 48 hashes (see [MaxSeq]). A copy made with [Tree.Clone] is
-// independent.
+// Tree is the compact state of an append-only RFC 6962 Merkle tree: the roots of its perfect
+// subtrees, largest first. They suffice to append leaves and compute the root. The zero value is
+// the empty tree. It holds at most 48 hashes (see [MaxSeq]). Use [Tree.Clone] to copy it.
 type Tree struct {
 	size  uint64
 	peaks []Hash // one for each 1-bit of size, highest bit first
 }
 
-// EmptyRoot is the root of a tree without leaves: the SHA-256 of nothing (RFC 6962 §2.1).
+// EmptyRoot is the root of the empty tree: the SHA-256 of the empty string (RFC 6962 §2.1).
 var EmptyRoot = Hash(sha256.Sum256(nil))
 
 // NewTree restores a tree from its size and the roots of its perfect subtrees.

@@ -12,9 +12,9 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// JSONLine is one line of a readable export: a record with its kind, and where it stands in the
-// ledger. A reader needs Kind and Record only; what is absent from a line is nil or the zero value.
-// The line carries no signature, so it proves that the record is sound, not who published it.
+// JSONLine is one line of a JSON Lines export: a record, its kind and its position in the ledger.
+// Only Kind and Record are required; absent fields are nil or zero. The line has no signature, so
+// it shows that the record is well formed but not who published it.
 type JSONLine struct {
 	Kind      string
 	Origin    *Origin
@@ -23,18 +23,17 @@ type JSONLine struct {
 	Height    uint64
 	Time      time.Time // of the entry, in UTC and to milliseconds
 	ContentID *record.ContentID
-	Disputed  bool // at or after the first place in question of a frozen log
+	Disputed  bool // at or after the freeze in a frozen log
 	Record    *record.Record
 }
 
-// MaxJSONLine is the greatest length of a line of a readable export in bytes, the line break
-// included.
+// MaxJSONLine is the maximum length of an export line in bytes, including the newline.
 const MaxJSONLine = record.MaxJSON + 2<<10
 
-// jsonLineTime is RFC 3339 with milliseconds, which is what a header holds.
+// jsonLineTime is RFC 3339 with milliseconds, the precision of Header.Time.
 const jsonLineTime = "2006-01-02T15:04:05.000Z"
 
-// NewJSONLine returns the line of an entry.
+// NewJSONLine returns the export line for an entry.
 func NewJSONLine(e *Entry) (*JSONLine, error) {
 	r, err := record.Parse(e.Record)
 	if err != nil {
@@ -56,8 +55,8 @@ func NewJSONLine(e *Entry) (*JSONLine, error) {
 	}, nil
 }
 
-// EntryTime returns the time that an entry's author put into it, in UTC; the zero time if that is
-// beyond what RFC 3339 can write. No rule depends on it.
+// EntryTime returns the timestamp claimed by the entry's author, in UTC, or the zero time if RFC
+// 3339 cannot represent it. No rule depends on it.
 func EntryTime(h *Header) time.Time {
 	const year10000 = 253402300800000 // Unix milliseconds
 	if h.Time >= year10000 {
@@ -66,8 +65,8 @@ func EntryTime(h *Header) time.Time {
 	return time.UnixMilli(int64(h.Time)).UTC()
 }
 
-// AppendJSONLine appends a line with its line break. The order of keys is fixed: kind, origin, seq,
-// hash, height, time, content_id, disputed (left out when false), record.
+// AppendJSONLine appends l and a newline to dst. The key order is fixed: kind, origin, seq, hash,
+// height, time, content_id, disputed (omitted when false), record.
 func AppendJSONLine(dst []byte, l *JSONLine) ([]byte, error) {
 	if err := CheckKind(l.Kind); err != nil {
 		return dst, err
@@ -79,7 +78,7 @@ func AppendJSONLine(dst []byte, l *JSONLine) ([]byte, error) {
 	if err != nil {
 		return dst, err
 	}
-	out := append(dst, `{"kind":"`...) // what CheckKind allows needs no escapes, nor do hashes and peer IDs
+	out := append(dst, `{"kind":"`...) // valid kinds, hashes and peer IDs need no escaping
 	out = append(out, l.Kind...)
 	out = append(out, '"')
 	if l.Origin != nil {
@@ -107,9 +106,9 @@ func AppendJSONLine(dst []byte, l *JSONLine) ([]byte, error) {
 	return append(append(out, raw...), "}\n"...), nil
 }
 
-// ParseJSONLine reads a line strictly: unknown keys, the same key twice, values out of range and
-// anything after the object are refused, so that nothing a line says is passed over in silence. The
-// record's hashes are not checked.
+// ParseJSONLine parses a line strictly, so that nothing in it is silently ignored. It rejects
+// unknown and duplicate keys, out-of-range values and trailing data. It does not verify the
+// record's hashes.
 func ParseJSONLine(line []byte) (*JSONLine, error) {
 	if len(line) > MaxJSONLine {
 		return nil, fmt.Errorf("line has %d bytes, more than the limit of %d", len(line), MaxJSONLine)
@@ -188,7 +187,7 @@ func notNull(value json.RawMessage, into any) error {
 	return err
 }
 
-// eachMember calls visit for every key and value of the one JSON object in a text.
+// eachMember calls visit for every key and value in text, which must be a single JSON object.
 func eachMember(text []byte, visit func(key string, value json.RawMessage) error) error {
 	dec := json.NewDecoder(bytes.NewReader(text))
 	if tok, err := dec.Token(); err != nil || tok != json.Delim('{') {

@@ -1,18 +1,18 @@
 package ledger
 
-// Lineage is an entry of a log with the way back to those before it on its branch, as far as that
-// is known. It takes a logarithmic number of steps to any of them, and the room of one entry
-// (Myers, An applicative random-access stack, 1983): a liar can make branches of any length and
-// number. It does not change.
+// Lineage is an immutable node in a list that links an entry to its known ancestors on the same
+// branch of a log. A Byzantine party can create any number of branches of any length, so the list
+// uses jump pointers: any ancestor is reached in O(log n) steps with constant space per entry
+// (Myers, An applicative random-access stack, 1983).
 type Lineage struct {
 	Seq  uint64
 	Hash Hash
 
 	prev *Lineage // nil if the predecessor is not known
-	jump *Lineage // one further back; itself if prev is nil
+	jump *Lineage // an earlier ancestor, or the node itself if prev is nil
 }
 
-// NewLineage returns the lineage of an entry whose predecessor has another, or nil.
+// NewLineage returns the lineage of an entry. prev is its predecessor's lineage, or nil if unknown.
 func NewLineage(seq uint64, hash Hash, prev *Lineage) *Lineage {
 	l := &Lineage{Seq: seq, Hash: hash, prev: prev}
 	switch {
@@ -26,8 +26,8 @@ func NewLineage(seq uint64, hash Hash, prev *Lineage) *Lineage {
 	return l
 }
 
-// At returns the entry with a sequence number on the way back, which the lineage itself may be; nil
-// if that is not known.
+// At returns the ancestor with the given sequence number, which may be l itself, or nil if that
+// ancestor is unknown.
 func (l *Lineage) At(seq uint64) *Lineage {
 	for l != nil && l.Seq > seq {
 		if l.jump != l && l.jump.Seq >= seq {

@@ -10,8 +10,8 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Reason says in one word why an entry is provably invalid. Reasons of the record itself are
-// [record.Reason] values.
+// Reason is a short code for why an entry is provably invalid. If the fault is in the record, the
+// code is a [record.Reason] value.
 type Reason string
 
 // The reasons that concern the entry rather than its record.
@@ -34,8 +34,8 @@ const (
 	ReasonRecordLength Reason = "record-too-long"
 )
 
-// InvalidError says that an entry is invalid for everybody: its bytes, its causal past and the
-// genesis document prove it.
+// InvalidError reports an entry that every node must consider invalid, based only on its bytes, its
+// causal past and the genesis document.
 type InvalidError struct {
 	Origin Origin
 	Seq    uint64
@@ -58,9 +58,10 @@ type Checker struct {
 	record  record.Checker
 }
 
-// Check checks all that the bytes and the genesis document decide, the signature excepted: network,
-// right to write, kind, citations among themselves, and the record with its hash, proof of work and
-// link. It returns what the record says of itself. The error is an [*InvalidError].
+// Check checks every rule that depends only on the entry's bytes and the genesis document, except
+// the signature: the network, write permission, kind, consistency of the citations, and the
+// record's hash, proof of work and link. It returns the facts extracted from the record. The error
+// is an [*InvalidError].
 func (c *Checker) Check(e *Entry) (record.Facts, error) {
 	h := &e.Header
 	if err := c.checkHeader(h); err != nil {
@@ -131,8 +132,8 @@ func (c *Checker) checkHeader(h *Header) error {
 	return nil
 }
 
-// Log is what must be known of an origin's log to check and append its next entry. Methods do not
-// change it except [Log.Advance]. A copy made with [Log.Clone] is independent.
+// Log is the state needed to check and append the next entry of an origin's log. Only [Log.Advance]
+// modifies it. Use [Log.Clone] to copy it.
 type Log struct {
 	Origin Origin
 	Head   Hash   // hash of the newest entry, zero in an empty log
@@ -150,9 +151,9 @@ func (l *Log) Clone() *Log {
 	return &c
 }
 
-// Check checks an entry as the next of the log: its sequence number, predecessor, Merkle root and
-// height. Whether the citations are held, and as they say, is for the caller to look up; their
-// heights enter here as stated. The error is an [*InvalidError].
+// Check checks that h can be the log's next entry: its sequence number, predecessor, Merkle root
+// and height. It trusts the heights stated in the citations; the caller must verify that the cited
+// entries exist and match. The error is an [*InvalidError].
 func (l *Log) Check(h *Header) error {
 	switch {
 	case h.Origin != l.Origin:
@@ -180,29 +181,29 @@ func NextHeight(prev uint64, seen []Citation) uint64 {
 	return prev + 1
 }
 
-// Advance takes a checked entry as the new head.
+// Advance makes e, which must have been checked, the new head.
 func (l *Log) Advance(e *Entry) {
 	l.Head, l.Height = e.Hash, e.Header.Height
 	l.Tree.Append(e.Hash)
 }
 
-// Draft is a checked record on its way into a log.
+// Draft is a validated record that is ready to be signed into a log.
 type Draft struct {
 	Kind   string
 	Record []byte // in normal form
 	Hash   Hash   // of Record
 	Facts  record.Facts
-	// Payload is what the record says. Nobody may change it.
+	// Payload is the record's decoded content. It must not be modified.
 	Payload *record.Dict
-	Hops    uint32 // how often the record was sent on before; no part of the entry, but kept beside it
-	// MustCite names logs that the entry has to cite, each at this sequence number or a later one:
-	// at most [MaxSeen] of them, besides the log that the entry goes into.
+	Hops    uint32 // times the record has been forwarded; stored with the entry but not part of it
+	// MustCite maps each log that the entry must cite to the minimum sequence number to cite. It
+	// may list at most [MaxSeen] logs besides the entry's own.
 	MustCite map[Origin]uint64
 }
 
-// Draft puts a packed record in normal form and checks it for a kind as [Checker.Check] would check
-// it in an entry. The draft may keep packed. The error is a [*record.Error] or says what the
-// network does not allow.
+// Draft normalizes a packed record and validates it for the given kind, as [Checker.Check] would in
+// an entry. The draft may alias packed. The error is a [*record.Error] or describes the network
+// rule that was violated.
 func (c *Checker) Draft(kind string, packed []byte) (*Draft, error) {
 	if err := CheckKind(kind); err != nil {
 		return nil, err
@@ -220,8 +221,8 @@ func (c *Checker) Draft(kind string, packed []byte) (*Draft, error) {
 	return &Draft{Kind: kind, Record: normal, Hash: RecordHash(normal), Facts: facts, Payload: payload}, nil
 }
 
-// RecordLengthError says that a record is longer than a network allows, in bytes of its normal
-// form.
+// RecordLengthError reports a record that is longer than the network allows. Lengths are in bytes
+// of the normal form.
 type RecordLengthError struct {
 	Length, Limit int
 	Network       string
@@ -231,8 +232,8 @@ func (e *RecordLengthError) Error() string {
 	return fmt.Sprintf("the record has %d bytes, network %q allows %d", e.Length, e.Network, e.Limit)
 }
 
-// Sign makes the next entry of the log from a draft. It does not advance the log. The key is an
-// ed25519.PrivateKey, a [Signer] or another that makes such signatures. The time is for people.
+// Sign creates the log's next entry from a draft, without advancing the log. The key must produce
+// Ed25519 signatures, as ed25519.PrivateKey and [Signer] do. The time is informational.
 func (l *Log) Sign(g *Genesis, key crypto.Signer, d *Draft, seen []Citation, unixMilli int64, proof *OriginProof) (*Entry, error) {
 	if public, ok := key.Public().(ed25519.PublicKey); !ok || !bytes.Equal(l.Origin[:], public) {
 		return nil, fmt.Errorf("key does not belong to the log of %v", l.Origin)

@@ -12,13 +12,13 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 )
 
-// Origin names a node that accepts records. It is the node's raw Ed25519 public key; as text and on
-// the wire it is the libp2p peer ID of that key ("12D3KooW…").
+// Origin identifies a node that accepts records, and its log. It is the node's raw Ed25519 public
+// key. As text and on the wire it is the libp2p peer ID of that key ("12D3KooW…").
 type Origin [ed25519.PublicKeySize]byte
 
-// originPrefix is what stands before the key in the binary peer ID of an Ed25519 key: identity
-// multihash of 36 bytes, then the protobuf key message (type 1 = Ed25519, 32 bytes of data). See
-// the libp2p peer-ids specification.
+// originPrefix precedes the key in the binary peer ID of an Ed25519 key: an identity multihash of
+// 36 bytes, then the protobuf key message (type 1 = Ed25519, 32 bytes of data). See the libp2p
+// peer-ids specification.
 var originPrefix = [...]byte{0x00, 0x24, 0x08, 0x01, 0x12, 0x20}
 
 // originWire is the length of an origin on the wire, in bytes.
@@ -27,19 +27,19 @@ const originWire = len(originPrefix) + ed25519.PublicKeySize
 // OriginOf returns the origin of a private key.
 func OriginOf(key ed25519.PrivateKey) Origin { return Origin(key.Public().(ed25519.PublicKey)) }
 
-// IsKey reports whether an origin is a public key as key pairs have it: a point of the curve in its
-// canonical encoding, and not of small order. Under a key of small order anybody can make
-// signatures that are valid as ZIP 215 says.
+// IsKey reports whether o could be the public half of a real key pair: a canonically encoded curve
+// point that is not of small order. Under ZIP 215, anyone can forge signatures for a small-order
+// key.
 func (o Origin) IsKey() bool {
 	if !o.reduced() {
 		return false
 	}
-	// The points of which an encoding may have another sign than theirs are of small order too.
+	// The only points with a non-canonical sign bit have small order, so this rejects them too.
 	p, err := new(edwards25519.Point).SetBytes(o[:])
 	return err == nil && p.MultByCofactor(p).Equal(edwards25519.NewIdentityPoint()) == 0
 }
 
-// reduced reports whether the coordinate that a point's encoding holds is less than 2^255 − 19.
+// reduced reports whether the encoded y coordinate is less than 2^255 − 19.
 func (o *Origin) reduced() bool {
 	if o[0] < 0xed || o[31]&0x7f != 0x7f {
 		return true
@@ -52,8 +52,7 @@ func (o *Origin) reduced() bool {
 	return false
 }
 
-// ParseOrigin reads a peer ID in its text form. Peer IDs of other key types than Ed25519 are
-// refused.
+// ParseOrigin parses a peer ID in text form. It rejects key types other than Ed25519.
 func ParseOrigin(s string) (Origin, error) {
 	if len(s) > 128 {
 		return Origin{}, fmt.Errorf("origin %q is too long for a peer ID", clip(s, 40))
@@ -89,7 +88,7 @@ func (o Origin) PeerID() peer.ID { return peer.ID(o.appendWire(nil)) }
 // String returns the peer ID as text.
 func (o Origin) String() string { return o.PeerID().String() }
 
-// Short returns the last eight characters of the peer ID, for messages to people.
+// Short returns the last eight characters of the peer ID, for display.
 func (o Origin) Short() string {
 	s := o.String()
 	return s[len(s)-8:]
@@ -111,14 +110,14 @@ func (o *Origin) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// OriginProof is the proof of work that an open network asks of a new origin, in the first entry of
-// its log. It makes filling a network with throw-away origins cost something; it is not a right to
-// be counted.
+// OriginProof is the proof of work that an open network requires in the first entry of a new log.
+// It makes flooding the network with throwaway origins (a Sybil attack) costly. It does not entitle
+// the origin to be counted.
 type OriginProof [8]byte
 
 const originProofDomain = "pyvnode/origin-proof/1\n"
 
-// Bits returns how many leading zero bits the SHA-256 of domain ‖ network ‖ origin ‖ proof has.
+// Bits returns the number of leading zero bits in the SHA-256 of domain ‖ network ‖ origin ‖ proof.
 func (p OriginProof) Bits(network Hash, origin Origin) int {
 	buf := make([]byte, 0, len(originProofDomain)+len(network)+len(origin)+len(p))
 	buf = append(buf, originProofDomain...)
@@ -127,9 +126,9 @@ func (p OriginProof) Bits(network Hash, origin Origin) int {
 	return leadingZeros(sha256.Sum256(append(buf, p[:]...)))
 }
 
-// FindOriginProof searches the proofs from, from+1, … and returns the first with at least the given
-// number of zero bits, or ok false when none of the next tries has it. The expected number of tries
-// is 2^bits.
+// FindOriginProof tries the proofs from, from+1, … and returns the first with at least zeroBits
+// leading zero bits. If it finds none within the given number of tries, ok is false. The expected
+// number of tries is 2^zeroBits.
 func FindOriginProof(network Hash, origin Origin, zeroBits int, from uint64, tries int) (proof OriginProof, ok bool) {
 	buf := make([]byte, 0, 128)
 	buf = append(buf, originProofDomain...)

@@ -8,11 +8,11 @@ import (
 	"strings"
 )
 
-// Parties says which party each named origin speaks for: "Electoral office", "Observers". People
-// read these names where programs read peer IDs.
+// Parties maps origins to the display names of the parties that run them, such as "Electoral
+// office" or "Observers". Output for people shows these names instead of peer IDs.
 type Parties map[Origin]string
 
-// Of returns the name of an origin's party, or its peer ID if the party has none.
+// Of returns the name of o's party, or o's peer ID if it has no name.
 func (p Parties) Of(o Origin) string {
 	if name := p[o]; name != "" {
 		return name
@@ -20,7 +20,7 @@ func (p Parties) Of(o Origin) string {
 	return o.String()
 }
 
-// Parse reads what a person calls an origin: the name of its party, or its peer ID.
+// Parse resolves a party name or a peer ID to an origin.
 func (p Parties) Parse(text string) (Origin, error) {
 	for o, name := range p {
 		if name == text {
@@ -34,7 +34,7 @@ func (p Parties) Parse(text string) (Origin, error) {
 	return o, err
 }
 
-// List returns the parties of origins, in a sentence.
+// List returns the party names of the given origins, separated by commas.
 func (p Parties) List(all []Origin) string {
 	names := make([]string, len(all))
 	for i, o := range all {
@@ -43,8 +43,8 @@ func (p Parties) List(all []Origin) string {
 	return strings.Join(names, ", ")
 }
 
-// check refuses names of origins that are not named, names that two parties share, and names that
-// would not show as they are.
+// check rejects names for origins that are not in named, duplicate names, and names that would
+// display misleadingly.
 func (p Parties) check(named []Origin) error {
 	taken := map[string]Origin{}
 	for _, o := range slices.SortedFunc(maps.Keys(p), Origin.Compare) {
@@ -63,7 +63,7 @@ func (p Parties) check(named []Origin) error {
 	return nil
 }
 
-// CheckParty says why a text cannot be the name of a party in a genesis document; nil if it can.
+// CheckParty returns an error if name is not a valid party name in a genesis document.
 func CheckParty(name string) error {
 	if name == "" || len(name) > MaxName {
 		return fmt.Errorf("has %d bytes; 1 to %d are allowed", len(name), MaxName)
@@ -79,9 +79,9 @@ func CheckParty(name string) error {
 	return nil
 }
 
-// unseen reports whether a character is a control character, a line break, or one that marks the
-// direction of text. It does not ask package unicode: what is valid must not depend on the version
-// of Unicode.
+// unseen reports whether r is a control character, a line break, or a zero-width or bidirectional
+// formatting character. It avoids package unicode, because validity must not depend on the Unicode
+// version.
 func unseen(r rune) bool {
 	return r < 0x20 || r >= 0x7F && r < 0xA0 || // controls
 		r == 0x200B || r == 0x200E || r == 0x200F || r == 0x061C || r == 0xFEFF ||

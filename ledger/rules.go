@@ -5,14 +5,14 @@ import (
 	"slices"
 )
 
-// KindWitness is the kind of the entries that a cosigner's node writes to vouch for others. They
-// have no payload, so founders ask for no proof of work.
+// KindWitness is the kind of the entries that a cosigner writes only to vouch for other logs. They
+// have no payload, so new networks require no proof of work for them.
 const KindWitness = "witness"
 
-// Rules are what a genesis document lays down for its network: who may write and who is named, who
-// vouches for others, what records must be like, and how often they are sent on. They are all that
-// counting and most checks ask of the document; what needs its bytes, or the network's identity,
-// takes the [Genesis]. They do not change and may be shared.
+// Rules holds the network rules from a genesis document: the members and cosigners, the
+// requirements on records, and the forwarding limit. Counting and most checks need only Rules; code
+// that needs the document's bytes or the network's identity takes a [Genesis]. Rules is immutable
+// and may be shared.
 type Rules struct {
 	GenesisDoc
 
@@ -20,7 +20,7 @@ type Rules struct {
 	private map[string]bool
 }
 
-// newRules makes a checked document fast to ask.
+// newRules indexes a validated document for fast lookups.
 func newRules(doc GenesisDoc) Rules {
 	r := Rules{GenesisDoc: doc, named: map[Origin]bool{}, private: map[string]bool{}}
 	for _, o := range slices.Concat(doc.Members, doc.Cosigners) {
@@ -32,26 +32,26 @@ func newRules(doc GenesisDoc) Rules {
 	return r
 }
 
-// MayWrite reports whether an origin may write. In an open network every origin may, with proof of
-// work in its first entry. In another members may, and its cosigners are members.
+// MayWrite reports whether o may write. In an open network any origin may, given a proof of work in
+// its first entry. In a closed network only members may, and they include the cosigners.
 func (r *Rules) MayWrite(o Origin) bool { return r.Open || r.named[o] }
 
-// OnlyWriter reports whether an origin is the only one that may write: nobody else has a reason to
-// hold its log.
+// OnlyWriter reports whether o is the network's only writer, in which case no other node is
+// expected to replicate its log.
 func (r *Rules) OnlyWriter(o Origin) bool { return len(r.Members) == 1 && r.Members[0] == o }
 
-// Names reports whether an origin is named, as a member or a cosigner: those whose logs others can
-// be expected to look at.
+// Names reports whether the genesis document lists o as a member or cosigner. Other nodes can be
+// expected to follow the logs of such named origins.
 func (r *Rules) Names(o Origin) bool { return r.named[o] }
 
-// Named returns the origins that are named, in no particular order.
+// Named returns the members and cosigners, in no particular order.
 func (r *Rules) Named() []Origin { return slices.Collect(maps.Keys(r.named)) }
 
-// Covers reports whether a row belongs to a frontier: it has undisputed entries, or undisputed
-// entries lead to disputed ones of it, or its origin is named. Everybody comes to hold what such a
-// row says. Evidence alone, against an origin that nobody named, is another thing. Keys cost
-// nothing, so no node has to take it. A frontier that depended on it would keep out the nodes that
-// did not.
+// Covers reports whether a row belongs in a frontier. It does if the log has undisputed entries, if
+// its disputed entries are reachable from undisputed ones, or if its origin is a member or
+// cosigner. All nodes converge on such rows. They need not converge on bare evidence against any
+// other origin: keys are free, so no node is obliged to store it, and a frontier that included it
+// would never match the nodes that declined.
 func (r *Rules) Covers(row *Row) bool {
 	return row.Size() > 0 || row.Frozen != nil && (!row.Frozen.Cited.IsZero() || r.Names(row.Origin))
 }
@@ -59,7 +59,7 @@ func (r *Rules) Covers(row *Row) bool {
 // IsPrivate reports whether records of a kind must not be published.
 func (r *Rules) IsPrivate(kind string) bool { return r.private[kind] }
 
-// StrengthOf returns the least proof of work of a record of a kind, in zero hex digits.
+// StrengthOf returns the minimum proof of work for records of the given kind, in zero hex digits.
 func (r *Rules) StrengthOf(kind string) int {
 	if s, ok := r.KindStrength[kind]; ok {
 		return s
@@ -67,7 +67,7 @@ func (r *Rules) StrengthOf(kind string) int {
 	return r.Strength
 }
 
-// RecordLimit returns the greatest length of a record in bytes.
+// RecordLimit returns the maximum length of a record in bytes.
 func (r *Rules) RecordLimit() int {
 	if r.MaxRecord > 0 {
 		return r.MaxRecord
@@ -75,8 +75,9 @@ func (r *Rules) RecordLimit() int {
 	return MaxRecord
 }
 
-// Liars returns how many lying cosigners the network withstands, and how many may be away. Both are
-// 0 if nobody cosigns: then nothing is ever backed.
+// Liars returns the network's fault tolerance: how many Byzantine cosigners it tolerates, and how
+// many cosigners may be offline. Both are 0 without cosigners, in which case no entry is ever
+// backed.
 func (r *Rules) Liars() (withstood, away int) {
 	n := len(r.Cosigners)
 	if n == 0 {
@@ -85,9 +86,10 @@ func (r *Rules) Liars() (withstood, away int) {
 	return 2*r.Quorum - n - 1, n - r.Quorum
 }
 
-// DefaultQuorum returns how many of so many cosigners confirm an entry unless the founders say
-// otherwise. It is the least that withstands (cosigners−1)/3 liars, rounded down, so the most that
-// may be away. It is 0 for one cosigner: a party that vouches for itself proves nothing.
+// DefaultQuorum returns the default quorum for the given number of cosigners. It is the smallest
+// quorum that tolerates (cosigners−1)/3 Byzantine faults, rounded down, and so lets the most
+// cosigners be offline. It is 0 for a single cosigner, because a party vouching for itself proves
+// nothing.
 func DefaultQuorum(cosigners int) int {
 	if cosigners < 2 {
 		return 0

@@ -12,13 +12,13 @@ import (
 	"github.com/hdevalence/ed25519consensus"
 )
 
-// A signature is valid as ZIP 215 defines it. That settles the cases that RFC 8032 leaves to each
-// implementation, and in the same way for one signature and for many at once. Whether an entry is
-// valid must not depend on the node that checks it, nor on how it does. Signatures that
-// crypto/ed25519 makes are valid under both. (https://zips.z.cash/zip-0215)
+// Signatures are validated according to ZIP 215 (https://zips.z.cash/zip-0215). It settles the edge
+// cases that RFC 8032 leaves to implementations, and does so identically for single and batch
+// verification. This matters because an entry's validity must not depend on which node checks it,
+// or how. Signatures made by crypto/ed25519 are valid under both specifications.
 
-// signatureDomain stands before the header in what is signed, so that no signature made for another
-// purpose can pass for one over an entry.
+// signatureDomain is prepended to the header before signing, so that a signature made for another
+// purpose cannot pass as an entry's (domain separation).
 const signatureDomain = "pyvnode/entry/1\n"
 
 // VerifySignature reports whether the origin named in the header signed it.
@@ -36,18 +36,18 @@ func (e *Entry) CheckSignature() error {
 	return nil
 }
 
-// Signer makes the signatures of crypto/ed25519, bit for bit (RFC 8032 §5.1.6), in about five
-// sixths of the time: that package encodes R twice, and the inversion in it is a sixth of a
-// signature. Signing bounds how fast a log grows. It is a [crypto.Signer], and safe for concurrent
-// use.
+// Signer produces the same signatures as crypto/ed25519, bit for bit (RFC 8032 §5.1.6), in about
+// five sixths of the time. That package encodes R twice, and each encoding's field inversion costs
+// a sixth of a signature. Signing limits how fast a log can grow. Signer implements [crypto.Signer]
+// and is safe for concurrent use.
 type Signer struct {
 	public crypto.PublicKey // an ed25519.PublicKey
-	raw    []byte           // the same
-	prefix []byte           // of what the nonce is the hash of
+	raw    []byte           // the same key as bytes
+	prefix []byte           // hashed with the message to derive the nonce
 	secret *edwards25519.Scalar
 }
 
-// NewSigner makes a signer of a key, which is as long as ed25519.PrivateKeySize says.
+// NewSigner returns a Signer for key, which must be ed25519.PrivateKeySize bytes long.
 func NewSigner(key ed25519.PrivateKey) (*Signer, error) {
 	if len(key) != ed25519.PrivateKeySize {
 		return nil, errors.New("an Ed25519 key of wrong length")
@@ -63,8 +63,7 @@ func NewSigner(key ed25519.PrivateKey) (*Signer, error) {
 // Public returns the ed25519.PublicKey.
 func (s *Signer) Public() crypto.PublicKey { return s.public }
 
-// Sign signs a message. As of an ed25519.PrivateKey, its opts must have HashFunc 0, and there is no
-// randomness.
+// Sign signs message deterministically. As with ed25519.PrivateKey, opts.HashFunc() must be 0.
 func (s *Signer) Sign(_ io.Reader, message []byte, opts crypto.SignerOpts) ([]byte, error) {
 	if opts.HashFunc() != 0 {
 		return nil, errors.New("an Ed25519 signature is over the message, not over a hash of it")
@@ -89,7 +88,7 @@ func (s *Signer) Sign(_ io.Reader, message []byte, opts crypto.SignerOpts) ([]by
 	return append(signature, k.MultiplyAdd(k, s.secret, r).Bytes()...), nil
 }
 
-// message is a buffer for what is signed.
+// message is a reusable buffer for the signed bytes.
 type message []byte
 
 func (m *message) of(e *Entry) []byte {

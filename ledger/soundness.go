@@ -8,50 +8,51 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Soundness finds out which disputed entries of a log are sound. An entry is sound if it and all
-// its predecessors carry valid signatures and break no rule of bytes, genesis document or past.
-// Ledgers hold disputed entries without asking that much of them (docs/formats.md), so whoever
-// counts what they say has to.
+// Soundness determines which disputed entries of a log are sound. An entry is sound if it and all
+// its predecessors have valid signatures and pass every validity rule. Ledgers store disputed
+// entries with weaker checks (docs/formats.md), so code that counts their records must check
+// soundness first.
 //
-// It does not do any I/O and belongs to one goroutine. It keeps about half a kilobyte for each
-// entry that it was given.
+// A Soundness does no I/O and is not safe for concurrent use. It retains about half a kilobyte per
+// checked entry.
 type Soundness struct {
 	checker Checker
 	base    *Log
 	said    func(kind string, id record.ContentID) (bool, error)
 
 	known map[Hash]*judged
-	seqs  map[statement][]uint64 // of sound entries that say something, each once
+	seqs  map[statement][]uint64 // distinct sequence numbers of the sound entries with each record
 }
 
-// judged is an entry that was checked.
+// judged is the cached result of checking an entry.
 type judged struct {
-	err     error // nil if it is sound; the rest is of sound ones only
+	err     error // nil if the entry is sound; the other fields are set only then
 	log     Log   // up to this entry, on its branch
 	lineage *Lineage
 	says    statement
 }
 
-// statement is what makes two records the same.
+// statement identifies a record for duplicate detection.
 type statement struct {
 	kind    string
 	content record.ContentID
 }
 
-// NewSoundness starts after the undisputed part of a log, which is taken to be sound. Said reports
-// whether an entry of that part has a record of a kind and content.
+// NewSoundness returns a Soundness for the entries after the undisputed part of a log, which is
+// assumed to be sound. The said callback reports whether that part contains a record with the given
+// kind and content ID.
 func NewSoundness(g *Genesis, undisputed *Log, said func(kind string, id record.ContentID) (bool, error)) *Soundness {
 	return &Soundness{checker: Checker{Genesis: g}, base: undisputed.Clone(), said: said,
 		known: map[Hash]*judged{}, seqs: map[statement][]uint64{}}
 }
 
-// Known reports whether Check has come to know an entry.
+// Known reports whether Check has a result for the entry.
 func (s *Soundness) Known(hash Hash) bool { return s.known[hash] != nil }
 
-// Check returns nil if an entry is sound, and an [*InvalidError] if it is not. Another error is one
-// of said. An entry comes after its predecessor, unless that is undisputed. Whether what it cites
-// is held, and as it says, is for the caller to look up, as with [Log.Check]: a store takes no
-// entry otherwise. It need not be sound.
+// Check returns nil if e is sound and an [*InvalidError] if it is not. Other errors come from the
+// said callback. A disputed predecessor must be checked before e. As with [Log.Check], the caller
+// must verify that the cited entries exist and match, which a store does on admission. Cited
+// entries need not be sound.
 func (s *Soundness) Check(e *Entry) error {
 	if earlier := s.known[e.Hash]; earlier != nil {
 		return earlier.err
@@ -85,7 +86,7 @@ func (s *Soundness) Check(e *Entry) error {
 	return nil
 }
 
-// check checks an entry as the next of a log.
+// check checks e as the next entry of log.
 func (s *Soundness) check(e *Entry, log *Log, before *Lineage) (statement, error) {
 	facts, err := s.checker.Check(e)
 	if err != nil {

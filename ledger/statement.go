@@ -5,10 +5,10 @@ import (
 	"fmt"
 )
 
-// DecodeStatement reads an entry without its record: the canonical encoding of a header and what is
-// given as the signature over it. That is all that evidence and proofs need, because the header
-// binds the record by its hash. Form and bounds are checked, the signature is not. The entry has
-// its Hash and no Record, and refers to rawHeader.
+// DecodeStatement decodes an entry without its record, from a canonically encoded header and its
+// claimed signature. Evidence and proofs need no more, because the header commits to the record's
+// hash. It checks syntax and limits but not the signature. The returned entry has a Hash but no
+// Record, and aliases rawHeader.
 func DecodeStatement(rawHeader []byte, signature [ed25519.SignatureSize]byte) (*Entry, error) {
 	e := &Entry{RawHeader: rawHeader, Signature: signature}
 	if err := e.Header.decode(rawHeader); err != nil {
@@ -18,8 +18,8 @@ func DecodeStatement(rawHeader []byte, signature [ed25519.SignatureSize]byte) (*
 	return e, nil
 }
 
-// CheckHeader checks what the header and the genesis document decide, whatever the record may be.
-// If it fails, [Checker.Check] fails with every record. The error is an [*InvalidError].
+// CheckHeader checks the rules that depend only on the header and the genesis document. If it
+// fails, [Checker.Check] fails for any record. The error is an [*InvalidError].
 func (c *Checker) CheckHeader(h *Header) error {
 	if err := c.checkHeader(h); err != nil {
 		return err

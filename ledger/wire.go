@@ -7,18 +7,18 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// ErrNotCanonical is wrapped by errors about bytes that are not the one encoding of what they hold.
+// ErrNotCanonical is wrapped by errors about input that is not canonically encoded.
 var ErrNotCanonical = errors.New("not in canonical encoding")
 
-// reader reads a message in protobuf wire format that must be in canonical encoding: each field once, in
-// the order of their numbers, numbers as short as they can be and zero left out. So it is asked for the
-// fields in that order. After an error it reads nothing more; end returns it.
+// reader parses a protobuf message in canonical encoding: each field once, in ascending order, with
+// minimal varints and zero values omitted. Callers must read the fields in that order. The first
+// error is sticky and is returned by end.
 type reader struct {
 	raw []byte
 	err error
 }
 
-// has reports whether a field comes next. No message of ours has more than 15, so a tag is one byte.
+// has reports whether the given field comes next. No field number exceeds 15, so a tag is one byte.
 func (r *reader) has(field protowire.Number, typ protowire.Type) bool {
 	return len(r.raw) > 0 && r.raw[0] == byte(field)<<3|byte(typ)
 }
@@ -43,7 +43,7 @@ func (r *reader) varint(field protowire.Number) uint64 {
 	return v
 }
 
-// uint reads a number, which is zero if it is left out.
+// uint reads a varint field. An omitted field is zero.
 func (r *reader) uint(field protowire.Number) uint64 {
 	if !r.has(field, protowire.VarintType) {
 		return 0
@@ -56,7 +56,7 @@ func (r *reader) uint(field protowire.Number) uint64 {
 	return v
 }
 
-// bytes reads a byte string, which must be there.
+// bytes reads a required bytes field.
 func (r *reader) bytes(field protowire.Number) []byte {
 	if !r.has(field, protowire.BytesType) {
 		r.fail(field, fmt.Errorf("missing, or something else stands before it: %w", ErrNotCanonical))
@@ -73,7 +73,7 @@ func (r *reader) bytes(field protowire.Number) []byte {
 	return data
 }
 
-// fixed reads a byte string of one length.
+// fixed reads a bytes field of exactly len(dst) bytes into dst.
 func (r *reader) fixed(field protowire.Number, dst []byte) {
 	if data := r.bytes(field); len(data) == len(dst) {
 		copy(dst, data)
@@ -94,7 +94,7 @@ func (r *reader) origin(field protowire.Number) Origin {
 	return o
 }
 
-// passTo leaves out the fields before one.
+// passTo skips the fields that precede the given one.
 func (r *reader) passTo(field protowire.Number) {
 	for len(r.raw) > 0 {
 		next, _, n := protowire.ConsumeField(r.raw)
@@ -109,7 +109,7 @@ func (r *reader) passTo(field protowire.Number) {
 	}
 }
 
-// end returns what was wrong, also if something is left.
+// end returns the first error, or an error if unread bytes remain.
 func (r *reader) end() error {
 	if r.err == nil && len(r.raw) > 0 {
 		return fmt.Errorf("%d bytes with unknown fields, or fields out of order: %w", len(r.raw), ErrNotCanonical)
