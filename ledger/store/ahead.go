@@ -2,10 +2,10 @@ package store
 
 import "iter"
 
-// Batches reads a sequence in batches of some entries, and yields what prepare makes of each. While the
-// caller looks at one, the next is prepared and another one read: four are in memory at most besides.
-// If fewer than a batch are expected it does one thing after the other, which takes less. An error ends
-// the sequence, after the entries before it.
+// Batches splits entries into batches of the given size and yields prepare's result for each. The
+// stages are pipelined: while the caller handles one batch, the next is prepared and a third is
+// read, with at most four extra batches in memory. If expected is less than size, the stages run
+// sequentially, which is cheaper. An error ends the sequence, after the entries that precede it.
 func Batches[T any](entries iter.Seq2[HeldEntry, error], expected uint64, size int, prepare func([]HeldEntry) T) iter.Seq2[T, error] {
 	batches := chunks(entries, size)
 	if expected < uint64(size) {
@@ -14,7 +14,7 @@ func Batches[T any](entries iter.Seq2[HeldEntry, error], expected uint64, size i
 	return ahead(prepared(ahead(batches), prepare))
 }
 
-// prepared yields what prepare makes of each batch.
+// prepared yields prepare's result for each batch.
 func prepared[T any](batches iter.Seq2[[]HeldEntry, error], prepare func([]HeldEntry) T) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for batch, err := range batches {
@@ -29,7 +29,7 @@ func prepared[T any](batches iter.Seq2[[]HeldEntry, error], prepare func([]HeldE
 	}
 }
 
-// chunks yields a sequence in batches.
+// chunks splits a sequence into batches.
 func chunks(entries iter.Seq2[HeldEntry, error], size int) iter.Seq2[[]HeldEntry, error] {
 	return func(yield func([]HeldEntry, error) bool) {
 		batch := make([]HeldEntry, 0, min(size, 64))
@@ -53,8 +53,8 @@ func chunks(entries iter.Seq2[HeldEntry, error], size int) iter.Seq2[[]HeldEntry
 	}
 }
 
-// ahead yields a sequence that goes on in a goroutine of its own while the caller looks at an item: up
-// to two more are in memory. An error ends it.
+// ahead runs items in a separate goroutine, reading up to two items ahead of the caller. An error
+// ends the sequence.
 func ahead[T any](items iter.Seq2[T, error]) iter.Seq2[T, error] {
 	type item struct {
 		value T
@@ -64,7 +64,7 @@ func ahead[T any](items iter.Seq2[T, error]) iter.Seq2[T, error] {
 		read, stop, stopped := make(chan item, 1), make(chan struct{}), make(chan struct{})
 		defer func() {
 			close(stop)
-			<-stopped // the sequence may use what the caller closes next
+			<-stopped // the sequence may use resources that the caller is about to close
 		}()
 		go func() {
 			defer close(stopped)

@@ -12,13 +12,13 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// A disputed entry that came before the evidence stands in the log as it is held. This file keeps
-// the others: entries of other branches, by their hash and without rows in any index. See
-// evidence.go for the story.
+// A disputed entry that arrived before the evidence stays in its log, on what this store treats as
+// the main branch. This file stores the entries of side branches. They are keyed by hash and are
+// not indexed. See evidence.go for an overview.
 
-// IngestDisputed takes entries of the disputed parts of logs, which undisputed entries cite, in an
-// order in which each comes after those it names. Other entries in between are taken as by
-// [Store.Ingest], with the same errors.
+// IngestDisputed stores disputed entries that undisputed entries cite. Each entry must come after
+// its dependencies. Undisputed entries among them are handled as by [Store.Ingest], with the same
+// errors.
 func (s *Store) IngestDisputed(ctx context.Context, entries ...*ledger.Entry) (Result, error) {
 	p, err := s.prepareDisputed(entries)
 	if err != nil {
@@ -32,15 +32,15 @@ func (s *Store) IngestDisputed(ctx context.Context, entries ...*ledger.Entry) (R
 	return pending.Wait(ctx)
 }
 
-// prepareDisputed is [Store.Prepare] for entries that durable evidence disputes, and for others
-// between them.
+// prepareDisputed is like [Store.Prepare], for a mix of undisputed entries and entries that are
+// disputed by durable evidence.
 func (s *Store) prepareDisputed(entries []*ledger.Entry) (*Prepared, error) {
 	p := &Prepared{entries: make([]*checked, len(entries)), verified: true, disputed: true}
 	checker := ledger.Checker{Genesis: s.genesis}
 	for i, e := range entries {
 		facts, err := checker.Check(e)
-		// The citation that leads to a disputed entry is by its hash, signature included: a bad one
-		// is disputed like the rest.
+		// A disputed entry is cited by its hash, which covers the signature, so it must be stored
+		// even if the signature is bad.
 		if err == nil && !s.Disputed(Ref{e.Header.Origin, e.Header.Seq}) {
 			err = e.CheckSignature()
 		}
@@ -52,7 +52,7 @@ func (s *Store) prepareDisputed(entries []*ledger.Entry) (*Prepared, error) {
 	return p, nil
 }
 
-// ingestDisputed takes an entry at or after a freeze, if that was asked for.
+// ingestDisputed adds an entry at or after a freeze, if the request allows disputed entries.
 func (b *builder) ingestDisputed(r *request, e *checked, ev *proof.Evidence) error {
 	_, held, err := b.exact(e.Header.Origin, e.Header.Seq, e.Hash)
 	if err == nil && !held {
@@ -72,8 +72,8 @@ func (b *builder) ingestDisputed(r *request, e *checked, ev *proof.Evidence) err
 	return nil
 }
 
-// joinDisputed checks and adds an entry of the disputed part of a log. What it names must be held,
-// and its height must follow; no more is asked, since nothing it says counts.
+// joinDisputed checks and adds a disputed entry. Its dependencies must be present and its height
+// must be correct. Nothing else is required, because its record does not count.
 func (b *builder) joinDisputed(e *checked) (held bool, err error) {
 	h := &e.Header
 	if _, held, err := b.exact(h.Origin, h.Seq, e.Hash); held || err != nil {
@@ -108,8 +108,8 @@ func (b *builder) joinDisputed(e *checked) (held bool, err error) {
 	return false, nil
 }
 
-// missing returns what an entry cites that is not held. A citation with a wrong height is an
-// [*ledger.InvalidError].
+// missing returns the citations of e that are not in the store. A citation with the wrong height is
+// an [*ledger.InvalidError].
 func (b *builder) missing(e *checked) ([]ledger.Citation, error) {
 	var missing []ledger.Citation
 	for _, c := range e.Header.Seen {
@@ -127,8 +127,8 @@ func (b *builder) missing(e *checked) ([]ledger.Citation, error) {
 	return missing, nil
 }
 
-// exact looks an entry up by its hash, and returns its height. A place of a log that is not frozen
-// holds one entry.
+// exact looks up an entry by position and hash, and returns its height. Only disputed positions can
+// have more than one entry.
 func (b *builder) exact(o ledger.Origin, seq uint64, hash ledger.Hash) (height uint64, held bool, err error) {
 	if h, ok := b.head(o); ok && seq < h.Log.Size() {
 		here, err := b.citation(h, seq)
@@ -146,7 +146,7 @@ func (b *builder) exact(o ledger.Origin, seq uint64, hash ledger.Hash) (height u
 	return e.Header.Height, true, nil
 }
 
-// branchEntry returns an entry of another branch, nil if it is not held.
+// branchEntry returns a side-branch entry, or nil if it is not stored.
 func (b *builder) branchEntry(o ledger.Origin, seq uint64, hash ledger.Hash) (*ledger.Entry, error) {
 	key := raw.BranchKey(o, seq, hash)
 	value, ok := b.cur.branches[key]
@@ -170,15 +170,14 @@ func (b *builder) branchEntry(o ledger.Origin, seq uint64, hash ledger.Hash) (*l
 	return stored.Entry, nil
 }
 
-// Exact returns the entry with a hash at a place, in the log as it is held or on another branch, or
+// Exact returns the entry at ref with the given hash, from the main branch or a side branch, or
 // [ErrNotFound].
 func (s *Store) Exact(ctx context.Context, ref Ref, hash ledger.Hash) (*ledger.Entry, error) {
 	return s.exact(ctx, ref, hash, s.Disputed(ref))
 }
 
-// exact is Exact for a caller that knows whether the place is disputed. If it is not, there are no
-// other branches. Then nothing is read for an entry that is not there yet, because many ask for
-// those.
+// exact is Exact for callers that already know whether ref is disputed. An undisputed position has
+// no side branches, so the common lookup of an entry that has not arrived yet needs no read.
 func (s *Store) exact(ctx context.Context, ref Ref, hash ledger.Hash, disputed bool) (*ledger.Entry, error) {
 	e, err := s.Get(ctx, ref)
 	switch {

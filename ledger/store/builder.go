@@ -14,15 +14,15 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// checked is an entry that is valid by itself, with all that can be made ready before the builder
-// sees it.
+// checked is an entry that has passed the stateless checks, with its keys and value precomputed to
+// offload the builder.
 type checked struct {
 	*ledger.Entry
 	facts      record.Facts
 	contentKey string
 	headerKey  string
-	value      []byte // see [raw.Value]; without the position, and nil for an entry of this node
-	hops       uint32 // of an entry of this node
+	value      []byte // see [raw.Value]; position not yet set; nil for a local entry
+	hops       uint32 // set for local entries only
 }
 
 func newChecked(e *ledger.Entry, facts record.Facts) *checked {
@@ -42,8 +42,8 @@ type joined struct {
 	position uint64
 }
 
-// stored returns the value under the entry's key, in room if that suffices. It does not change the
-// entry, because builder and committer both call it.
+// stored returns the entry's datastore value, using room as the buffer if it is large enough. It
+// does not modify j, because both the builder and the committer call it.
 func (j *joined) stored(room []byte) []byte {
 	if j.value != nil {
 		return j.value
@@ -54,7 +54,7 @@ func (j *joined) stored(room []byte) []byte {
 	return value
 }
 
-// size is the length of what stored returns, if that is to be made.
+// size returns the buffer size that stored needs, which is 0 if the value is precomputed.
 func (j *joined) size() int {
 	if j.value != nil {
 		return 0
@@ -62,7 +62,7 @@ func (j *joined) size() int {
 	return raw.ValuePrefix + j.Len()
 }
 
-// row returns one of the entry's rows, as [raw.Rows] has them.
+// row returns one of the entry's index rows, numbered as in [raw.Rows].
 func (j *joined) row(index int) raw.KeyValue {
 	switch index {
 	case 0:
@@ -73,24 +73,24 @@ func (j *joined) row(index int) raw.KeyValue {
 	return raw.KeyValue{Key: raw.PositionKey(j.Header.Kind, j.position), Value: j.place.Append(make([]byte, 0, raw.PlaceText))}
 }
 
-// batch is what one commit makes durable.
+// batch is the set of writes in one commit.
 type batch struct {
 	entries  []joined
-	places   map[string][]raw.Place // by prefix of index rows, because they may be read back while the batch is under way
-	firsts   []raw.Place            // holds the first of each of places
+	places   map[string][]raw.Place // by index prefix, for lookups before the batch is durable
+	firsts   []raw.Place            // backing array for the first element of each list in places
 	logs     map[ledger.Origin]*raw.Head
 	kinds    map[string]uint64
-	requests []*request        // to be answered
-	others   []raw.KeyValue    // evidence, and entries of other branches
-	branches map[string][]byte // those entries, by key
+	requests []*request        // answered after the commit
+	others   []raw.KeyValue    // evidence and side-branch entries
+	branches map[string][]byte // the side-branch entries, by key
 	evidence []*proof.Evidence
-	cites    []ledger.Citation // by entries
-	floor    *ledger.Entry     // see floor.go; nil unless it is raised
+	cites    []ledger.Citation // citations made by the entries
+	floor    *ledger.Entry     // the new floor, or nil; see floor.go
 	count    int
 	bytes    int
 }
 
-// newBatch makes a batch that is going to hold about as many entries as another.
+// newBatch returns a batch with capacity for the given number of entries.
 func newBatch(entries int) *batch {
 	return &batch{
 		entries: make([]joined, 0, entries), places: make(map[string][]raw.Place, 2*entries), firsts: make([]raw.Place, 0, 2*entries),
@@ -98,7 +98,7 @@ func newBatch(entries int) *batch {
 	}
 }
 
-// note notes the place of an entry under a prefix of index rows.
+// note records an entry's place under an index prefix.
 func (b *batch) note(prefix string, p raw.Place) {
 	if before, ok := b.places[prefix]; ok {
 		b.places[prefix] = append(before, p)
@@ -109,30 +109,30 @@ func (b *batch) note(prefix string, p raw.Place) {
 	b.places[prefix] = b.firsts[n : n+1 : n+1]
 }
 
-// builder turns requests into batches. It owns the state of all logs as it will be once everything
-// built is durable. All fields belong to its goroutine.
+// builder turns requests into batches. It owns the state that all logs will have once every batch
+// built so far is durable. Only its goroutine accesses its fields.
 type builder struct {
 	s     *Store
 	logs  map[ledger.Origin]*raw.Head
-	under map[ledger.Origin]*raw.Head // in a rehearsal: the logs as they are
+	under map[ledger.Origin]*raw.Head // in a dry run: the real builder's logs
 	byNum []ledger.Origin
 	kinds map[string]uint64
 	cur   *batch
-	prev  *batch // handed to the committer last: perhaps not durable yet
+	prev  *batch // last batch handed to the committer; may not be durable yet
 
 	evidence map[ledger.Origin]*proof.Evidence
-	floor    *ledger.Entry // see floor.go; nil if it is held
+	floor    *ledger.Entry // see floor.go; nil once the entry is stored
 
 	citing    citing
-	branching *branching                    // shared with a rehearsal
-	ahead     []*checked                    // in a rehearsal: the entries that would have joined by now
-	recent    map[raw.Place]ledger.Citation // of entries lately cited, to spare reading them again; bounded
-	staged    map[raw.Place]ledger.Citation // in a rehearsal: of the entries that would have joined by now
+	branching *branching                    // shared with dry runs
+	ahead     []*checked                    // in a dry run: the entries accepted so far
+	recent    map[raw.Place]ledger.Citation // bounded cache of recently cited entries
+	staged    map[raw.Place]ledger.Citation // in a dry run: citations of the entries accepted so far
 
-	filter  *filter      // nil while it is being filled, or when that failed
-	filled  chan *filter // from the goroutine that fills it
+	filter  *filter      // nil while it is being built, or if that failed
+	filled  chan *filter // receives the filter when it is built
 	filling bool
-	unseen  []string // prefixes of index rows written since that began
+	unseen  []string // index prefixes written while the filter is being built
 }
 
 const maxRecent = 4096
@@ -179,13 +179,13 @@ func (b *builder) run() {
 		}
 		select {
 		case r, open := <-in:
-			if !open { // the store closes; what was queued before has been served
+			if !open { // the store is closing, and all queued requests have been served
 				if out != nil {
 					out <- b.cur
 				}
 				return
 			}
-			if idle { // until then whoever reads the ledger has the machine to itself
+			if idle { // deferred to the first write, so it does not compete with readers
 				b.fill(ctx)
 				idle = false
 			}
@@ -198,8 +198,8 @@ func (b *builder) run() {
 	}
 }
 
-// fill starts filling the filter. Prefixes that are written from now on are remembered in unseen
-// until it is there.
+// fill starts building the filter in the background. Prefixes written in the meantime are collected
+// in unseen.
 func (b *builder) fill(ctx context.Context) {
 	var entries uint64
 	for _, h := range b.logs {
@@ -224,9 +224,9 @@ func (b *builder) takeFilter(f *filter) {
 	b.filter, b.unseen, b.filling = f, nil, false
 }
 
-// serve works on a request. Every request is answered when the batch under way is durable. So is
-// one that is refused or adds nothing, because what it was refused for, or duplicates, may be in
-// that batch or the one before.
+// serve processes a request. The reply is always delayed until the current batch is durable, even
+// if the request is rejected or adds nothing, because the entry that it conflicts with or
+// duplicates may be in this batch or the previous one.
 func (b *builder) serve(r *request) {
 	switch {
 	case r.drafts != nil:
@@ -249,7 +249,7 @@ func (b *builder) serve(r *request) {
 	b.cur.requests = append(b.cur.requests, r)
 }
 
-// appendAll adds records of this node.
+// appendAll adds a request's records to this node's log.
 func (b *builder) appendAll(r *request) {
 	r.result.Appended = make([]Appended, len(r.drafts))
 	for i := range r.drafts {
@@ -263,7 +263,7 @@ func (b *builder) appendAll(r *request) {
 	}
 }
 
-// append adds a record of this node.
+// append signs a record and adds it to this node's log.
 func (b *builder) append(d *draft) (Ack, error) {
 	s := b.s
 	if ev := b.evidence[s.origin]; ev != nil {
@@ -300,7 +300,7 @@ func (b *builder) append(d *draft) (Ack, error) {
 	return Ack{Ref: Ref{s.origin, e.Header.Seq}, Hash: e.Hash, Height: e.Header.Height, Position: position}, nil
 }
 
-// ingest adds foreign entries.
+// ingest adds entries received from other nodes.
 func (b *builder) ingest(r *request) error {
 	join := b.join
 	if r.whole {
@@ -334,8 +334,8 @@ func (b *builder) ingest(r *request) error {
 	return nil
 }
 
-// rehearse finds out whether all entries would join, before any of them is taken, and which are
-// held already.
+// rehearse checks, without adding anything, that all entries would be accepted. It returns the ones
+// that are already stored.
 func (b *builder) rehearse(entries []*checked) (held map[*checked]bool, err error) {
 	held = map[*checked]bool{}
 	trial := &builder{s: b.s, logs: map[ledger.Origin]*raw.Head{}, under: b.logs, byNum: b.byNum, cur: b.cur, prev: b.prev,
@@ -384,8 +384,8 @@ func repeated(e *checked) error {
 		Detail: fmt.Sprintf("the log holds content %v of kind %s already", e.facts.ContentID, e.Header.Kind)}
 }
 
-// join checks an entry against the logs: whether it is held, follows its log's head, and cites what
-// is held, and one branch of each log.
+// join checks whether e can be added: it must follow its log's head, cite only stored entries, and
+// not cite two branches of one log. held reports that e is already stored.
 func (b *builder) join(e *checked) (held bool, err error) {
 	h, known := b.head(e.Header.Origin)
 	if !known {
@@ -400,7 +400,7 @@ func (b *builder) join(e *checked) (held bool, err error) {
 		if other.Hash == e.Hash {
 			return true, nil
 		}
-		if err := e.CheckSignature(); err != nil { // in a range it need not have been checked
+		if err := e.CheckSignature(); err != nil { // range ingestion may have skipped the signature
 			return false, err
 		}
 		first, err := b.entry(raw.Place{Log: h.Number, Seq: e.Header.Seq})
@@ -436,7 +436,6 @@ func (b *builder) join(e *checked) (held bool, err error) {
 	return false, b.checkBranches(e)
 }
 
-// head returns the head of a log.
 func (b *builder) head(o ledger.Origin) (*raw.Head, bool) {
 	h, ok := b.logs[o]
 	if !ok {
@@ -445,7 +444,7 @@ func (b *builder) head(o ledger.Origin) (*raw.Head, bool) {
 	return h, ok
 }
 
-// add writes an entry that joins into the batch under way.
+// add adds an accepted entry to the current batch.
 func (b *builder) add(e *checked, verified bool) (position uint64) {
 	h := b.logForWriting(e.Header.Origin)
 	p := raw.Place{Log: h.Number, Seq: e.Header.Seq}
@@ -480,7 +479,7 @@ func (b *builder) add(e *checked, verified bool) (position uint64) {
 	return position
 }
 
-// mark notes how far signatures were checked.
+// mark records how far each log's signatures have been verified.
 func (b *builder) mark(r *request) {
 	for o, to := range r.mark {
 		if h := b.logForWriting(o); h.Verified < to && to <= h.Log.Size() {
@@ -489,7 +488,7 @@ func (b *builder) mark(r *request) {
 	}
 }
 
-// logForWriting returns the head of a log that the batch under way may change.
+// logForWriting returns a copy of a log's head that the current batch may modify.
 func (b *builder) logForWriting(o ledger.Origin) *raw.Head {
 	if h, ok := b.cur.logs[o]; ok {
 		return h
@@ -505,8 +504,7 @@ func (b *builder) logForWriting(o ledger.Origin) *raw.Head {
 	return next
 }
 
-// places returns the places of the entries under a prefix of index rows, batches under way
-// included.
+// places returns the places of the entries under an index prefix, including uncommitted batches.
 func (b *builder) places(prefix string) ([]raw.Place, error) {
 	var places []raw.Place
 	if b.filter == nil || b.filter.mayHold(prefix) {
@@ -520,7 +518,7 @@ func (b *builder) places(prefix string) ([]raw.Place, error) {
 			continue
 		}
 		for _, p := range batch.places[prefix] {
-			if !slices.Contains(places, p) { // what the committer has just written is in both
+			if !slices.Contains(places, p) { // a batch that was just committed appears in both
 				places = append(places, p)
 			}
 		}
@@ -528,14 +526,14 @@ func (b *builder) places(prefix string) ([]raw.Place, error) {
 	return places, nil
 }
 
-// scanPlaces reads the places under a prefix of index rows.
+// scanPlaces reads the places under an index prefix.
 func scanPlaces(ctx context.Context, d Datastore, prefix string) ([]raw.Place, error) {
 	var places []raw.Place
 	for pair, err := range d.Scan(ctx, prefix, raw.After(prefix)) {
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", prefix, err)
 		}
-		p, err := raw.ParsePlace(pair.Key[max(len(prefix), len(pair.Key)-raw.PlaceText):]) // a kind may stand in between
+		p, err := raw.ParsePlace(pair.Key[max(len(prefix), len(pair.Key)-raw.PlaceText):]) // a kind may precede the place
 		if err != nil {
 			return nil, damage(string(pair.Key), "%v", err)
 		}
@@ -544,8 +542,8 @@ func scanPlaces(ctx context.Context, d Datastore, prefix string) ([]raw.Place, e
 	return places, nil
 }
 
-// counted returns the first place under an index key of a draft whose entry keeps the draft out of
-// this node's log. See [Store.Append] for which do.
+// counted returns the first entry under an index key that keeps draft d out of this node's log, as
+// a duplicate or conflict. See [Store.Append] for the rules.
 func (b *builder) counted(key string, d *draft) (Ref, bool, error) {
 	places, err := b.places(key)
 	if err != nil {
@@ -565,10 +563,10 @@ func (b *builder) counted(key string, d *draft) (Ref, bool, error) {
 	return Ref{}, false, nil
 }
 
-// partial reports whether records of a kind count only in the log of the party that took them.
+// partial reports whether records of a kind count only in the log of the party that accepted them.
 func partial(kind string) bool { return kind == "ballot" || kind == "vote" }
 
-// citation returns what an entry below a log's size is cited by.
+// citation returns the citation of entry seq, which must be in the log.
 func (b *builder) citation(h *raw.Head, seq uint64) (ledger.Citation, error) {
 	if seq+1 == h.Log.Size() {
 		return ledger.Citation{Origin: h.Log.Origin, Seq: seq, Hash: h.Log.Head, Height: h.Log.Height}, nil
@@ -588,7 +586,7 @@ func (b *builder) citation(h *raw.Head, seq uint64) (ledger.Citation, error) {
 	return e.Citation(), nil
 }
 
-// entry reads an entry that is durable or in a batch under way.
+// entry reads an entry from an uncommitted batch or the datastore.
 func (b *builder) entry(p raw.Place) (*ledger.Entry, error) {
 	key := raw.EntryKey(p)
 	value, err := b.entryValue(p)

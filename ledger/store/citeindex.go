@@ -9,43 +9,43 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// citeIndex says which parts of the logs cite which origins, so that few have to be read again when
-// one is accused. It is filled when it is first needed, by one reading of all entries, and goes on
-// from there.
+// citeIndex records which chunks of each log cite which origins, so that new evidence requires
+// rereading only a few entries. It is built on first use by scanning all entries, and extended
+// incrementally after that.
 //
-// It takes at most 24 bytes for each 16 entries and 384 more for each [citeChunk] of a log: 19 MB
-// for 10,000,000 entries. In a network of eight that write much it takes two.
+// It uses at most 24 bytes per 16 entries plus 384 bytes per [citeChunk] of a log: 19 MB for
+// 10,000,000 entries. A network of eight busy writers needs about 2 MB.
 type citeIndex struct {
 	ids  map[ledger.Origin]uint32
-	logs []citedBy // by number
+	logs []citedBy // by log number
 }
 
-// citedBy is what one log cites.
+// citedBy is the index of one log's citations.
 type citedBy struct {
-	size   uint64 // entries that were read
+	size   uint64 // entries indexed so far
 	chunks []citeChunkOf
 }
 
-// citeChunk is how many entries make a chunk.
+// citeChunk is the number of entries per chunk.
 const citeChunk = 1024
 
-// citeChunkOf is what a chunk of a log cites. One that cites too many origins says nothing, and is
-// always read.
+// citeChunkOf summarizes the citations in one chunk. A chunk that cites too many origins has many
+// set and no summary, and is always read.
 type citeChunkOf struct {
 	cites []cited
 	many  bool
 }
 
-// cited says which entries of an origin are cited, from the earliest to the latest.
+// cited is the inclusive range of an origin's entries that a chunk cites.
 type cited struct {
 	id       uint32
 	from, to uint64
 }
 
-// span is a part of a log, without its end.
+// span is a half-open range of sequence numbers.
 type span struct{ from, to uint64 }
 
-// spans are parts of logs.
+// spans holds one span per log.
 type spans map[ledger.Origin]span
 
 func (s spans) have(c ledger.Citation) bool {
@@ -53,7 +53,7 @@ func (s spans) have(c ledger.Citation) bool {
 	return ok && c.Seq >= in.from && c.Seq < in.to
 }
 
-// extend reads the entries that are new since the last time.
+// extend indexes the entries added since the last call.
 func (x *citeIndex) extend(ctx context.Context, s *Store, heads []*raw.Head) error {
 	if x.ids == nil {
 		x.ids = map[ledger.Origin]uint32{}
@@ -106,8 +106,8 @@ func (x *citeIndex) cite(chunk *citeChunkOf, c ledger.Citation, limit int) {
 	chunk.cites = append(chunk.cites, cited{id, c.Seq, c.Seq})
 }
 
-// scan yields the entries of a part of a log, as far as it was read, that are in chunks which may
-// cite what is wanted.
+// scan yields the indexed entries in a span of a log, skipping chunks that cannot cite any entry in
+// wanted.
 func (x *citeIndex) scan(ctx context.Context, s *Store, h *raw.Head, in span, wanted spans) iter.Seq2[seenEntry, error] {
 	return func(yield func(seenEntry, error) bool) {
 		byID := map[uint32]span{}
@@ -144,7 +144,7 @@ func (c *citeChunkOf) mayCite(wanted map[uint32]span) bool {
 	return false
 }
 
-// seenEntry is an entry as far as its citations are concerned. It is valid until the next one.
+// seenEntry is an entry with only its citations decoded. It is valid until the next iteration.
 type seenEntry struct {
 	seq  uint64
 	seen []ledger.Citation
@@ -159,7 +159,7 @@ func (e *seenEntry) hash() (ledger.Hash, error) {
 	return entry.Hash, nil
 }
 
-// scanSeen yields the entries of a part of a log.
+// scanSeen yields the entries in a span of a log.
 func scanSeen(ctx context.Context, s *Store, h *raw.Head, in span) iter.Seq2[seenEntry, error] {
 	return func(yield func(seenEntry, error) bool) {
 		e := seenEntry{seq: in.from}

@@ -11,25 +11,25 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// An entry of this node cites other logs: by that this node vouches for them. It cites what is
-// durable here, carries good signatures and is not disputed. That is why this node never cites two
-// branches of one log. Of an undisputed place one entry is held, and whatever else is held of its
-// log leads to it. All that this node's own log ever cited is held, or that log could not have
-// joined: so this goes for a directory that was lost and filled again, too. And if better evidence
-// disputes what was cited before, what is left to cite precedes it.
+// This node vouches for other logs by citing them. It cites only entries that are durable here,
+// have verified signatures and are undisputed. That guarantees that it never cites two branches of
+// one log: the store has one entry per undisputed position, and the log's other stored entries are
+// on the same branch. The guarantee survives losing and resyncing the data directory, because this
+// node's own entries are admitted only after everything they cite. If better evidence later
+// disputes a cited entry, every entry that is still citable precedes it.
 
-// citing is what the builder knows of what its own log cites.
+// citing tracks which entries this node's log has cited.
 type citing struct {
-	news map[ledger.Origin]uint64 // logs with more to cite: own size when they were last cited
-	last map[ledger.Origin]uint64 // own size when logs were last cited
-	to   map[ledger.Origin]uint64 // how many entries of a log what was cited leads to
+	news map[ledger.Origin]uint64 // logs with uncited entries; values as in last
+	last map[ledger.Origin]uint64 // size of this node's log when each log was last cited
+	to   map[ledger.Origin]uint64 // number of each log's entries covered by the citations so far
 }
 
 func newCiting() citing {
 	return citing{map[ledger.Origin]uint64{}, map[ledger.Origin]uint64{}, map[ledger.Origin]uint64{}}
 }
 
-// note notes that an entry of this node's log cites others.
+// note records the citations made by this node's entry with sequence number by.
 func (c *citing) note(seen []ledger.Citation, by uint64) {
 	for i := range seen {
 		o := seen[i].Origin
@@ -37,8 +37,8 @@ func (c *citing) note(seen []ledger.Citation, by uint64) {
 	}
 }
 
-// recallCited reads what this node has cited lately from its log, when the store opens. What is not
-// known to be cited is cited again.
+// recallCited restores the citation state from the tail of this node's log when the store opens.
+// Logs that the tail does not cite will be cited again.
 func (b *builder) recallCited() {
 	if own, ok := b.s.logs[b.s.origin]; ok {
 		size := own.Log.Size()
@@ -54,7 +54,7 @@ func (b *builder) recallCited() {
 	}
 }
 
-// noteNews puts a log among those to cite next, if there is more of it to cite, or will be.
+// noteNews marks a log for citation if it has uncited entries, even if they are not durable yet.
 func (b *builder) noteNews(o ledger.Origin) {
 	if h, ok := b.logs[o]; ok && o != b.s.origin && b.worthCiting(o, h.Log.Size()) > b.citing.to[o] {
 		b.citing.news[o] = b.citing.last[o]
@@ -63,7 +63,7 @@ func (b *builder) noteNews(o ledger.Origin) {
 	}
 }
 
-// noteCited notes what an entry of this node's log cites.
+// noteCited records the citations of a new entry in this node's log.
 func (b *builder) noteCited(seen []ledger.Citation, by uint64) {
 	b.citing.note(seen, by)
 	for i := range seen {
@@ -71,7 +71,7 @@ func (b *builder) noteCited(seen []ledger.Citation, by uint64) {
 	}
 }
 
-// undisputedOf returns how many of so many entries of a log are before its freeze.
+// undisputedOf returns how many of a log's first size entries precede its freeze.
 func (b *builder) undisputedOf(o ledger.Origin, size uint64) uint64 {
 	if ev := b.evidence[o]; ev != nil {
 		return min(size, ev.Seq())
@@ -79,8 +79,8 @@ func (b *builder) undisputedOf(o ledger.Origin, size uint64) uint64 {
 	return size
 }
 
-// worthCiting is undisputedOf for what this node cites by itself. Without cosigners nothing is
-// counted that way, so frozen logs are left alone.
+// worthCiting is like undisputedOf, for citations that no draft demands. Without cosigners
+// citations back nothing, so frozen logs are not cited at all.
 func (b *builder) worthCiting(o ledger.Origin, size uint64) uint64 {
 	if b.evidence[o] != nil && !b.s.vouching() {
 		return 0
@@ -88,19 +88,19 @@ func (b *builder) worthCiting(o ledger.Origin, size uint64) uint64 {
 	return b.undisputedOf(o, size)
 }
 
-// vouching reports whether entries of this network vouch for what they cite: it has cosigners.
+// vouching reports whether citations vouch for entries, that is, whether the network has cosigners.
 func (s *Store) vouching() bool { return len(s.genesis.Cosigners) > 0 }
 
-// citable is a part of a log, from its first entry on, of which the newest is to be cited.
+// citable is a prefix of a log whose last entry is to be cited.
 type citable struct {
 	head *raw.Head // durable
 	to   uint64
 }
 
-// citations chooses what the next entry of this node cites, at most [ledger.MaxSeen] logs: first
-// those that it must, then of those that have news the ones that the genesis document names, and
-// those cited longest ago. Of each it cites the newest entry that is durable here, verified and
-// undisputed. So a log of which much comes in is cited too, and what is undisputed of a frozen one.
+// citations chooses up to [ledger.MaxSeen] citations for this node's next entry. Required logs come
+// first, then logs with uncited entries: members and cosigners before others, least recently cited
+// first. It cites each log's newest durable, verified and undisputed entry, so a log is cited even
+// while it is still syncing, and so is the undisputed part of a frozen log.
 func (b *builder) citations(must map[ledger.Origin]uint64) ([]ledger.Citation, error) {
 	if len(must) == 0 && len(b.citing.news) == 0 {
 		return nil, nil
@@ -119,7 +119,7 @@ func (b *builder) citations(must map[ledger.Origin]uint64) ([]ledger.Citation, e
 	return seen, nil
 }
 
-// chooseNews adds logs that have news, and are not there already.
+// chooseNews appends the logs that have uncited entries and are not required already.
 func (b *builder) chooseNews(parts []citable, but map[ledger.Origin]uint64) []citable {
 	order := slices.SortedFunc(maps.Keys(b.citing.news), func(x, y ledger.Origin) int {
 		return cmp.Or(
@@ -140,7 +140,7 @@ func (b *builder) chooseNews(parts []citable, but map[ledger.Origin]uint64) []ci
 		}
 		to := min(h.Verified, b.worthCiting(o, h.Log.Size()))
 		if !b.s.vouching() && to < h.Log.Size() {
-			continue // only heads, and this one is not sure to stay
+			continue // without cosigners, cite only verified heads
 		}
 		if to > b.citing.to[o] {
 			parts = append(parts, citable{h, to})
@@ -149,13 +149,13 @@ func (b *builder) chooseNews(parts []citable, but map[ledger.Origin]uint64) []ci
 	return parts
 }
 
-// mustCite finds what a draft must cite, in the order of the origins.
+// mustCite resolves the citations that a draft requires, sorted by origin.
 func (b *builder) mustCite(must map[ledger.Origin]uint64) (parts []citable, err error) {
 	b.s.mu.RLock()
 	defer b.s.mu.RUnlock()
 	for _, o := range slices.SortedFunc(maps.Keys(must), ledger.Origin.Compare) {
 		if o == b.s.origin {
-			continue // every entry names its predecessor
+			continue // covered by the link to the predecessor
 		}
 		h, seq := b.s.logs[o], must[o]
 		undisputed := b.undisputedOf(o, h.Size())
@@ -177,10 +177,11 @@ func (b *builder) mustCite(must map[ledger.Origin]uint64) (parts []citable, err 
 	return parts, nil
 }
 
-// CannotCite says why an entry that a draft must cite cannot be cited.
+// CannotCite is the reason why a citation that a draft requires is impossible.
 type CannotCite string
 
-// The reasons. What is not held or not verified yet may be soon. What is disputed stays so.
+// Reasons for a [MustCiteError]. CiteNotHeld and CiteNotVerified are usually temporary;
+// CiteDisputed is permanent.
 const (
 	CiteNotHeld     CannotCite = "not-held"
 	CiteNotVerified CannotCite = "not-verified"
@@ -188,10 +189,10 @@ const (
 	CiteTooMany     CannotCite = "too-many"
 )
 
-// MustCiteError says that a draft was refused, because the entry cannot cite what it must:
-// see [ledger.Draft].MustCite.
+// MustCiteError reports that a draft was rejected because a required citation is impossible. See
+// [ledger.Draft].MustCite.
 type MustCiteError struct {
-	Ref            // from which on the log has to be cited
+	Ref            // the earliest entry that would satisfy the draft
 	Why CannotCite `json:"why"`
 }
 

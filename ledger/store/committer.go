@@ -15,8 +15,8 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// commitAll makes batches durable one after the other, shows them to readers and answers their
-// requests. It is the only place that writes.
+// commitAll is the committer goroutine. It commits batches in order, publishes them to readers and
+// answers their requests. While the store is running, nothing else writes to the datastore.
 func (s *Store) commitAll() {
 	defer close(s.ended)
 	for b := range s.batches {
@@ -52,7 +52,7 @@ func (s *Store) writeFailure() error {
 	return s.failed
 }
 
-// fail stops all writing. It returns the failure that did, which is the first one.
+// fail stops all writes. It returns the first failure, which may be an earlier one.
 func (s *Store) fail(err error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -66,8 +66,8 @@ func (s *Store) fail(err error) error {
 
 // commit writes one batch and syncs.
 func (s *Store) commit(b *batch) (err error) {
-	// Entries come first and what follows from them after, so that even if a batch could tear, what
-	// is left can be completed from its entries. Neighbours are written faster one after the other.
+	// Write entries before the data derived from them, so that even a torn batch could be repaired
+	// from its entries. Grouping adjacent keys also makes the write faster.
 	puts := make([]raw.KeyValue, 0, 4*len(b.entries)+len(b.others)+len(b.kinds)+len(b.logs)+len(b.evidence))
 	size := 0
 	for i := range b.entries {
@@ -108,7 +108,7 @@ func (s *Store) commit(b *batch) (err error) {
 
 // writeBatch writes keys in one atomic batch and waits until they are durable.
 func writeBatch(d Datastore, puts []raw.KeyValue) error {
-	ctx := context.Background() // half a batch must not depend on a caller's patience
+	ctx := context.Background() // a canceled caller must not abort a shared batch
 	batch, err := d.Batch(ctx)
 	if err != nil {
 		return fmt.Errorf("start batch: %w", err)
@@ -127,7 +127,7 @@ func writeBatch(d Datastore, puts []raw.KeyValue) error {
 	return nil
 }
 
-// show makes a durable batch visible.
+// show publishes a durable batch to readers.
 func (s *Store) show(b *batch) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -158,7 +158,8 @@ func (s *Store) heads() []*raw.Head {
 	return slices.Clone(s.byNum)
 }
 
-// Row returns the frontier's row of a log; ok is false if there is none: see [ledger.Rules.Covers].
+// Row returns a log's frontier row. ok is false if the frontier has none; see
+// [ledger.Rules.Covers].
 func (s *Store) Row(o ledger.Origin) (row ledger.Row, ok bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

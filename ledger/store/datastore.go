@@ -12,29 +12,28 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// Datastore is what a [Store] keeps its keys in.
+// Datastore is the key-value store that backs a [Store].
 //
-// Beyond go-datastore's contract: Commit of a batch is atomic, also in a crash; batches become
-// durable in the order of their commits, and all committed before Sync is called are durable when
-// it returns. After an error of Commit or Sync the outcome is unknown. All methods may be called
-// concurrently. The suite in storetest checks implementations.
+// It extends go-datastore's contract. Committing a batch is atomic, even across a crash. Batches
+// become durable in commit order, and all batches committed before a call to Sync are durable when
+// it returns. If Commit or Sync fails, the outcome is unknown. All methods are safe for concurrent
+// use. Package storetest checks implementations against this contract.
 type Datastore interface {
 	ds.Batching
-	// Scan yields the keys from lower (inclusive) to upper (exclusive) in ascending byte order, as
-	// they were at the start of the scan. Neither bound may be empty. Key and value are valid until
-	// the next step.
+	// Scan yields the pairs with lower ≤ key < upper in ascending byte order, from a snapshot taken
+	// at the start of the scan. Neither bound may be empty. Key and value are valid until the next
+	// iteration.
 	Scan(ctx context.Context, lower, upper string) iter.Seq2[Pair, error]
 }
 
-// Stopper is a [Datastore] that can find out by itself that it cannot go on. It serves what was
-// written before, as far as it can, and writes nothing any more.
+// Stopper is implemented by a [Datastore] that can fail in the background. After a failure it still
+// serves reads where possible, but accepts no more writes.
 type Stopper interface {
-	Stopped() <-chan struct{} // is closed then
-	Failure() error           // says why; nil before
+	Stopped() <-chan struct{} // closed on failure
+	Failure() error           // the cause, or nil before a failure
 }
 
-// Memory is a [Datastore] over go-datastore's map. Nothing in it is durable; it is for tests and
-// simulations.
+// Memory is an in-memory [Datastore] for tests and simulations, backed by go-datastore's map.
 type Memory struct {
 	mu   sync.RWMutex
 	m    *ds.MapDatastore
@@ -117,7 +116,7 @@ func (m *Memory) snapshot(ctx context.Context, lower, upper string) []Pair {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.keys == nil {
-		all, _ := m.m.Query(ctx, query.Query{KeysOnly: true}) // the map's Query has no way to fail
+		all, _ := m.m.Query(ctx, query.Query{KeysOnly: true}) // the map's Query cannot fail
 		for r := range all.Next() {
 			m.keys = append(m.keys, r.Key)
 		}
@@ -178,5 +177,5 @@ func (b *memoryBatch) Commit(ctx context.Context) error {
 // Pair is a key and its value.
 type Pair = raw.Pair
 
-// Reader is the part of a [Datastore] from which a ledger is read.
+// Reader is the read-only subset of a [Datastore].
 type Reader = raw.Reader

@@ -7,27 +7,27 @@ import (
 	"pyvnode/ledger"
 )
 
-// What counts entries need not begin anew with each entry that comes: it goes from one [Held] to
-// the next. Both were true of this ledger at some moment, and what either covers can still be read.
+// Incremental counters process only the difference between one [Held] and the next. Each Held was
+// this ledger's state at some point, and the entries it covers remain readable.
 
-// HeldEntry is an entry as a [Held] covers it.
+// HeldEntry is an entry with its status in a [Held].
 type HeldEntry struct {
 	*ledger.Entry
 	Disputed bool // see [Held.Disputed]
-	// Verified says that the signature is known to be good. Otherwise nobody has looked yet, and a
-	// disputed entry may never have been signed at all.
+	// Verified reports that the signature is known to be valid. Otherwise it has not been checked,
+	// and in a disputed entry it may be forged.
 	Verified bool
 }
 
-// Added yields the entries that newer covers and older does not, in canonical order: each comes
-// after all it names, unless older covers that. Without an older one it yields all. An error ends
-// the sequence.
+// Added yields the entries that newer covers and older does not, in canonical order, so each entry
+// follows its dependencies unless older covers them. If older is nil it yields all entries. An
+// error ends the sequence.
 //
-// As the older one a Held will do that has nothing but a frontier, such as that of a [Watermark]: then
-// all disputed entries of newer count as added.
+// older may be a Held with only a frontier, such as a [Watermark]'s. All of newer's disputed
+// entries then count as added.
 //
-// An entry that both cover and that has become disputed meanwhile is in neither Added nor
-// [Store.Gone]; newer.Disputed tells.
+// An entry that both cover but that has since become disputed appears in neither Added nor
+// [Store.Gone]; use newer.Disputed to detect it.
 func (s *Store) Added(ctx context.Context, older, newer *Held) iter.Seq2[HeldEntry, error] {
 	if older == nil {
 		older = &Held{}
@@ -35,16 +35,16 @@ func (s *Store) Added(ctx context.Context, older, newer *Held) iter.Seq2[HeldEnt
 	return s.difference(ctx, newer, older)
 }
 
-// Gone yields the entries that older covers and newer does not, in canonical order: a freeze has
-// made them disputed, or what led to them, and no undisputed entry leads to them now. It says of
-// each what older said. They are held all the same. An error ends the sequence.
+// Gone yields the entries that older covers and newer does not, in canonical order and with their
+// status in older. An entry drops out when a freeze leaves it disputed and unreachable from any
+// undisputed entry. It remains stored. An error ends the sequence.
 func (s *Store) Gone(ctx context.Context, older, newer *Held) iter.Seq2[HeldEntry, error] {
 	return s.difference(ctx, older, newer)
 }
 
-// Kept yields the disputed entries that stand in logs since they came before the evidence, in
-// canonical order. Those that undisputed entries lead to are covered; the others are this node's own
-// memory of what was undisputed once. An error ends the sequence.
+// Kept yields, in canonical order, the disputed entries that are on the main branch because they
+// arrived before the evidence. Those reachable from undisputed entries are covered by now; the rest
+// are only this node's record of what was once undisputed. An error ends the sequence.
 func (s *Store) Kept(ctx context.Context, now *Held) iter.Seq2[HeldEntry, error] {
 	return func(yield func(HeldEntry, error) bool) {
 		m := s.NewMerge()
@@ -63,7 +63,7 @@ func (s *Store) Kept(ctx context.Context, now *Held) iter.Seq2[HeldEntry, error]
 	}
 }
 
-// difference yields what a has and b has not.
+// difference yields the entries that a covers and b does not.
 func (s *Store) difference(ctx context.Context, a, b *Held) iter.Seq2[HeldEntry, error] {
 	logs := []iter.Seq2[*ledger.Entry, error]{s.undisputedBesides(ctx, a, b)}
 	for o, f := range a.frozen {
@@ -72,7 +72,7 @@ func (s *Store) difference(ctx context.Context, a, b *Held) iter.Seq2[HeldEntry,
 		}
 	}
 	return func(yield func(HeldEntry, error) bool) {
-		verified := map[ledger.Origin]uint64{} // those of a, looked up once for each log
+		verified := map[ledger.Origin]uint64{} // caches a.Verified
 		for e, err := range ledger.Chain(logs...) {
 			if err != nil {
 				yield(HeldEntry{}, err)
@@ -95,8 +95,8 @@ func (s *Store) difference(ctx context.Context, a, b *Held) iter.Seq2[HeldEntry,
 func (s *Store) undisputedBesides(ctx context.Context, a, b *Held) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		m := s.NewMerge()
-		cited := map[ledger.Hash]bool{} // entries that b covers as disputed ones
-		rest := b.Frontier              // both are in order of their origins
+		cited := map[ledger.Hash]bool{} // disputed entries that b covers
+		rest := b.Frontier              // both frontiers are sorted by origin
 		for i := range a.Frontier {
 			row := &a.Frontier[i]
 			for len(rest) > 0 && rest[0].Origin.Compare(row.Origin) < 0 {
@@ -126,8 +126,7 @@ func (s *Store) undisputedBesides(ctx context.Context, a, b *Held) iter.Seq2[*le
 	}
 }
 
-// disputedBesides yields the disputed entries of one log, as its freeze in a has them, that b does
-// not cover.
+// disputedBesides yields the reachable disputed entries of the frozen log f that b does not cover.
 func (s *Store) disputedBesides(ctx context.Context, f *frozen, b *Held) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		o := f.evidence.Origin()
@@ -140,7 +139,7 @@ func (s *Store) disputedBesides(ctx context.Context, f *frozen, b *Held) iter.Se
 				continue
 			}
 			ref := Ref{o, c.Seq}
-			if c.Seq < undisputed { // covered, if it is not of another branch
+			if c.Seq < undisputed { // covered, unless it is on a side branch
 				stored, err := s.Get(ctx, ref)
 				if err != nil {
 					yield(nil, err)

@@ -20,25 +20,25 @@ import (
 
 // Names inside a data directory.
 const (
-	// GenesisFile is the genesis document, as other parties of the network have it too.
+	// GenesisFile is the genesis document, identical for every party in the network.
 	GenesisFile = "genesis.json"
 	// LedgerDir holds the Pebble database.
 	LedgerDir = "ledger"
-	// WatermarkFile holds the frontier at the last orderly close, or, after a crash, a few seconds
-	// before it. The ledger only grows, so one that lacks any of it has lost entries, however sound
-	// it looks otherwise: damaged beyond notice, or put back from an older copy.
+	// WatermarkFile holds the frontier as of the last clean shutdown, or a few seconds before a
+	// crash. It detects rollbacks: the ledger only grows, so one that falls short of its watermark
+	// has lost entries, through silent corruption or a restore from an older copy.
 	WatermarkFile = "watermark.json"
 )
 
-// DefaultMarkInterval is for how long a change may stay out of the watermark unless configured.
+// DefaultMarkInterval is the default delay between a change and the next watermark update.
 const DefaultMarkInterval = 5 * time.Second
 
-// RollbackError says that the ledger lacks what it held when its watermark was written.
+// RollbackError reports that the ledger has lost data that it had when its watermark was written.
 type RollbackError struct {
 	Path     string
-	Held     ledger.Citation // what the watermark says was held
-	Evidence ledger.Hash     // if that is evidence, its ID: it freezes the log at Held.Seq
-	Detail   string          // what is there instead
+	Held     ledger.Citation // the entry recorded in the watermark
+	Evidence ledger.Hash     // if evidence was lost, its ID; it freezes the log at Held.Seq
+	Detail   string          // what was found instead
 }
 
 func (e *RollbackError) Error() string {
@@ -54,7 +54,7 @@ type DirOptions struct {
 	Options
 	CacheBytes   int64         // see PebbleOptions
 	Frugal       bool          // see PebbleOptions
-	MarkInterval time.Duration // for how long a change may stay out of the watermark; 0 means [DefaultMarkInterval]
+	MarkInterval time.Duration // delay before the watermark is updated; 0 means [DefaultMarkInterval]
 }
 
 // Dir is a store in a data directory, locked against other processes.
@@ -68,14 +68,14 @@ type Dir struct {
 	closed  error
 }
 
-// CreateDir makes a data directory with an empty ledger for a network. The genesis document is
-// written last, so a directory that has one is whole, and one without is made anew, unless it holds
-// entries.
+// CreateDir creates a data directory with an empty ledger for a network. It writes the genesis
+// document last, so a directory that has one is complete. A directory without one is recreated
+// unless it contains entries.
 func CreateDir(ctx context.Context, path string, g *ledger.Genesis) error {
 	if err := durable.MkdirAll(path); err != nil {
 		return err
 	}
-	unlock, err := durable.LockDir(path, false) // against a second CreateDir
+	unlock, err := durable.LockDir(path, false) // excludes a concurrent CreateDir
 	if err != nil {
 		return lockError(path, err)
 	}
@@ -113,7 +113,7 @@ func CreateDir(ctx context.Context, path string, g *ledger.Genesis) error {
 	return durable.WriteFile(file, g.Bytes(), 0o644)
 }
 
-// lockError says why a data directory cannot be locked.
+// lockError wraps an error from locking a data directory.
 func lockError(path string, err error) error {
 	if errors.Is(err, durable.ErrLocked) {
 		return fmt.Errorf("%s: the data directory is %w", path, err)
@@ -121,12 +121,12 @@ func lockError(path string, err error) error {
 	return fmt.Errorf("%s: %w", path, err)
 }
 
-// ErrLedgerExists says that a directory holds a ledger already.
+// ErrLedgerExists is returned when a directory already contains a ledger.
 var ErrLedgerExists = errors.New("there is a ledger already")
 
-// CheckVacant returns nil when [CreateDir] may make a ledger in a directory: it holds none, or what
-// an interrupted CreateDir left. Otherwise the error wraps [ErrLedgerExists] or says what cannot be
-// read.
+// CheckVacant returns nil if [CreateDir] may create a ledger in path: it contains no ledger, or
+// only the remains of an interrupted CreateDir. Otherwise the error wraps [ErrLedgerExists] or a
+// read error.
 func CheckVacant(ctx context.Context, path string) error {
 	genesis, dir := filepath.Join(path, GenesisFile), filepath.Join(path, LedgerDir)
 	if _, err := os.Lstat(genesis); !errors.Is(err, fs.ErrNotExist) {
@@ -154,10 +154,10 @@ func CheckVacant(ctx context.Context, path string) error {
 	return errors.Join(err, closeDB())
 }
 
-// OpenDatabase locks the ledger in a data directory and opens its database without reading the
-// ledger: for audits. For reading, the lock is shared with others who read, and nothing in the
-// directory changes. If the lock's file cannot even be opened, there is no lock. The returned
-// function closes and unlocks.
+// OpenDatabase locks the ledger in a data directory and opens its database without loading the
+// ledger, as audits require. In read-only mode it takes a shared lock, or none if the lock file
+// cannot be opened, and changes nothing in the directory. The returned function closes the database
+// and releases the lock.
 func OpenDatabase(path string, o PebbleOptions) (*Pebble, func() error, error) {
 	dir := filepath.Join(path, LedgerDir)
 	if _, err := os.Stat(dir); err != nil {
@@ -181,12 +181,12 @@ func OpenDatabase(path string, o PebbleOptions) (*Pebble, func() error, error) {
 	}, nil
 }
 
-// OpenDir opens the store in a data directory made by [CreateDir]. For writing everything must be
-// as it was left. For reading it opens what can be read, and [Recovery.Lacks] says what is not as
-// it was. What is damaged is a [*durable.DamageError], [*LogDamageError] or [*DamageError].
+// OpenDir opens the store in a data directory created by [CreateDir]. Opening for writing fails on
+// any damage. Opening read-only loads as much as possible and lists the damage in [Recovery.Lacks].
+// Damage is reported as a [*durable.DamageError], [*LogDamageError] or [*DamageError].
 func OpenDir(ctx context.Context, path string, o DirOptions) (*Dir, *Recovery, error) {
 	var lacks []string
-	pass := func(err error) error { // passes over what need not be whole for reading
+	pass := func(err error) error { // tolerates damage in read-only mode
 		if err == nil || !o.ReadOnly || !errors.As(err, new(*durable.DamageError)) {
 			return err
 		}
@@ -216,7 +216,7 @@ func OpenDir(ctx context.Context, path string, o DirOptions) (*Dir, *Recovery, e
 			g = cmp.Or(held, g)
 		}
 	} else if errors.Is(err, ErrNotFound) && g != nil {
-		err = nil // there is none yet
+		err = nil // the database is still empty
 	}
 	if err != nil {
 		return nil, nil, errors.Join(err, closeDB())
@@ -234,7 +234,7 @@ func OpenDir(ctx context.Context, path string, o DirOptions) (*Dir, *Recovery, e
 	}
 	if mark != nil {
 		err := mark.Check(ctx, path, s)
-		if errors.As(err, new(*RollbackError)) && !whole { // which is what it is about
+		if errors.As(err, new(*RollbackError)) && !whole { // already explained by the reported damage
 			err = nil
 		}
 		if err != nil {
@@ -256,19 +256,19 @@ func OpenDir(ctx context.Context, path string, o DirOptions) (*Dir, *Recovery, e
 	return d, r, nil
 }
 
-// sameGenesis compares the genesis document in its file, nil if that is damaged, with the one that
-// the ledger holds. A document that was edited is a [*durable.DamageError], as even one more line
-// end makes another network of it.
+// sameGenesis compares the genesis file, nil if it is damaged, with the copy in the database. An
+// edited file is a [*durable.DamageError], because even an added newline changes the network's
+// identity.
 func sameGenesis(path string, file, held *ledger.Genesis) error {
 	if file == nil || file.Network() == held.Network() || !bytes.Equal(file.Nonce, held.Nonce) {
-		return nil // opening the ledger finds the third
+		return nil // a different nonce means another network, which Open reports
 	}
 	return &durable.DamageError{Path: filepath.Join(path, GenesisFile),
 		Detail: fmt.Sprintf("it was changed, and its hash is %v now; that of the document with which the ledger was founded is %v", file.Network(), held.Network())}
 }
 
-// Close closes the store, writes the watermark and unlocks the directory. Called again it returns
-// the same.
+// Close closes the store, writes the watermark and unlocks the directory. Later calls return the
+// same result.
 func (d *Dir) Close() error {
 	d.closing.Do(func() {
 		failed := d.Store.Close()
@@ -279,7 +279,7 @@ func (d *Dir) Close() error {
 			err = d.writeWatermark(false)
 		}
 		closing := d.closeDB()
-		if failed != nil && errors.Is(failed, closing) { // the same again
+		if failed != nil && errors.Is(failed, closing) { // do not report the same failure twice
 			closing = nil
 		}
 		d.closed = errors.Join(err, closing)
@@ -287,9 +287,9 @@ func (d *Dir) Close() error {
 	return d.closed
 }
 
-// keepWatermark writes the watermark after changes, so that a ledger that is put back from an older
-// copy after a crash is noticed too. What it writes is durable in the ledger before. Of a large
-// frontier it takes no more than a twentieth of the time.
+// keepWatermark updates the watermark after changes, so that a rollback is detected even after a
+// crash. It records only durable state, and backs off so that writing a large frontier takes at
+// most 5% of the time.
 func (d *Dir) keepWatermark(interval time.Duration) {
 	changed, stop := d.Watch()
 	defer stop()
@@ -312,7 +312,8 @@ func (d *Dir) keepWatermark(interval time.Duration) {
 	}
 }
 
-// writeWatermark notes that the ledger must never again hold less than it does now.
+// writeWatermark saves the current frontier as the minimum that the ledger must contain from now
+// on.
 func (d *Dir) writeWatermark(open bool) error {
 	w := d.Watermark(d.Held())
 	w.Open = open
@@ -323,13 +324,12 @@ func (d *Dir) writeWatermark(open bool) error {
 	return durable.WriteFile(filepath.Join(d.path, WatermarkFile), raw, 0o644)
 }
 
-// Watermark returns the watermark of what the store held at one moment: a ledger that has come as far
-// has the same.
+// Watermark returns the watermark for held. Ledgers with the same frontier have the same watermark.
 func (s *Store) Watermark(held *Held) *Watermark {
 	return newWatermark(s.genesis.Network(), held.Frontier, maxMarked)
 }
 
-// newWatermark returns the watermark of a frontier, of its first rows if it has more than most.
+// newWatermark returns the watermark of a frontier, truncated to its first most rows.
 func newWatermark(network ledger.Hash, f ledger.Frontier, most int) *Watermark {
 	f = f[:min(len(f), most)]
 	return &Watermark{Network: network, Digest: f.Digest(network), Frontier: f}
@@ -338,7 +338,7 @@ func newWatermark(network ledger.Hash, f ledger.Frontier, most int) *Watermark {
 // Watermark is the content of [WatermarkFile].
 type Watermark struct {
 	Network  ledger.Hash     `json:"network"`
-	Digest   ledger.Hash     `json:"digest"` // of the frontier; tells a damaged file
+	Digest   ledger.Hash     `json:"digest"` // of the frontier; detects a damaged file
 	Frontier ledger.Frontier `json:"frontier"`
 	Open     bool            `json:"open,omitempty"` // the ledger was open when this was written
 }
@@ -348,8 +348,8 @@ func (w *Watermark) encode() ([]byte, error) {
 	return append(raw, '\n'), err
 }
 
-// ReadWatermark reads a data directory's watermark; nil when there is none. A damaged one is a
-// [*durable.DamageError].
+// ReadWatermark reads a data directory's watermark. It returns nil if there is none, and a
+// [*durable.DamageError] if it is damaged.
 func ReadWatermark(path string) (*Watermark, error) {
 	file := filepath.Join(path, WatermarkFile)
 	raw, err := durable.ReadFile(file, maxWatermark)
@@ -370,14 +370,14 @@ func ReadWatermark(path string) (*Watermark, error) {
 	if w.Frontier.Digest(w.Network) != w.Digest {
 		return nil, damaged("its digest does not match its rows")
 	}
-	if again, err := w.encode(); err != nil || !bytes.Equal(again, raw) { // JSON can say the same in many ways; we in one
+	if again, err := w.encode(); err != nil || !bytes.Equal(again, raw) { // accept only our own encoding
 		return nil, damaged("it is not as pyvnode writes it")
 	}
 	return &w, nil
 }
 
-// Check returns a [*RollbackError], with a path for people, when a ledger lacks what was held when
-// the watermark was made.
+// Check returns a [*RollbackError] if s lacks anything that the watermark records. path is used
+// only in error messages.
 func (w *Watermark) Check(ctx context.Context, path string, s *Store) error {
 	if w.Network != s.genesis.Network() {
 		return fmt.Errorf("%s: %w", filepath.Join(path, WatermarkFile), ErrOtherNetwork)
@@ -386,7 +386,7 @@ func (w *Watermark) Check(ctx context.Context, path string, s *Store) error {
 		return &RollbackError{Path: path, Held: held, Detail: detail}
 	}
 	for _, row := range w.Frontier {
-		if row.Size() > 0 { // otherwise frozen from its first entry on
+		if row.Size() > 0 { // size is 0 if the log is frozen at its first entry
 			e, err := s.Get(ctx, Ref{row.Origin, row.Seq})
 			switch {
 			case errors.Is(err, ErrNotFound):
@@ -408,7 +408,7 @@ func (w *Watermark) Check(ctx context.Context, path string, s *Store) error {
 	return nil
 }
 
-// ReadGenesisFile reads the genesis document of a data directory. One that is none is a
+// ReadGenesisFile reads the genesis document of a data directory. An invalid document is a
 // [*durable.DamageError].
 func ReadGenesisFile(path string) (*ledger.Genesis, error) {
 	file := filepath.Join(path, GenesisFile)
@@ -426,9 +426,9 @@ func ReadGenesisFile(path string) (*ledger.Genesis, error) {
 	return g, nil
 }
 
-// maxMarked is how many logs a watermark tells of: two million. Of a ledger with more it tells of
-// the first, since a longer file could be written and not be read again. maxWatermark bounds its
-// length: 512 bytes, more than a frozen log takes, for each.
+// maxMarked is the maximum number of logs in a watermark, about two million. Further logs are
+// omitted, because a longer file could not be read back. maxWatermark is the maximum file size. It
+// allows 512 bytes per log, more than a frozen log's row needs.
 const (
 	maxMarked    = maxWatermark / 512
 	maxWatermark = 1 << 30

@@ -1,48 +1,49 @@
-// Package store keeps a node's ledger on a go-datastore: Pebble on disk, a map in memory.
+// Package store persists a node's ledger in a go-datastore: Pebble on disk, or a map in memory.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A [Store] holds the logs of all origins, the evidence against some of them, and indexes that
-// follow from both. This node's records go in by [Store.Append], which signs them. Entries of other
-// nodes go in by [Store.Ingest] and its kin, which check them. How keys and values look is the
-// matter of package raw.
+// A [Store] holds the logs of all origins, the evidence against some of them, and indexes derived
+// from both. [Store.Append] signs local records into this node's log. [Store.Ingest] and its
+// variants validate and add entries from other nodes. Package raw defines the layout of keys and
+// values.
 //
-// # What is promised
+// # Durability
 //
-// A call that returns without error is durable: it survives kill -9 and power loss. All waiting
-// writers share one atomic batch and one fsync (group commit), so durability costs each of them
-// little under load. A write whose outcome is not known (a failed fsync) closes the store for
-// writing: what is on disk is found out by opening it again, never guessed. Submitting a record
-// again is always safe, because the same record is recognised.
+// A write that returns without error is durable: it survives kill -9 and power loss. All waiting
+// writers share one atomic batch and one fsync (group commit), so durability is cheap under load.
+// If a write's outcome is unknown, as after a failed fsync, the store rejects further writes;
+// reopening it determines what reached the disk. Resubmitting a record is always safe, because
+// duplicates are detected.
 //
-// # One writer
+// # Concurrency
 //
-// One goroutine, the builder, owns the state of all logs as they will be after the writes under
-// way: it signs, links and checks. A second one, the committer, makes batches durable and then
-// shows them to readers. While one batch is written the next is being built. A third one, the
-// freezer, works out beside them what new evidence changes.
+// The write path is a pipeline with a single writer. One goroutine, the builder, signs, links and
+// checks entries, and owns the state that all logs will have after the pending writes. A second,
+// the committer, makes batches durable and then publishes them to readers. The next batch is built
+// while the previous one is written. A third, the freezer, computes the effects of new evidence in
+// the background.
 //
 // # Files
 //
-//	store.go       the store, and writing records and entries to it
-//	builder.go     requests become batches; filter.go spares it most reads
-//	citing.go      what the entries of this node cite
-//	pipeline.go    ranges of foreign entries, several batches at once
-//	committer.go   batches become durable and visible
-//	open.go        opening, and completing what a crash cut short
-//	format.go      ledgers that another release wrote
-//	read.go        entries, by place, content, header and arrival; merge.go puts logs in order
-//	records.go     records, each counted once
-//	held.go        what the store holds at one moment; difference.go compares two moments
-//	ahead.go       reading, preparing and counting entries side by side
-//	soundness.go   which disputed entries are sound
-//	watch.go       waiting for changes
-//	floor.go       what this node's key has signed, and whether it may sign
-//	evidence.go    evidence, and the logs that it freezes; branches.go and freeze.go go on from there
-//	doublecite.go  logs that cite two branches of another
-//	freezer.go     moving a freeze, with the help of citeindex.go
-//	space.go       room on the disk
-//	dir.go         a store in a data directory, and its watermark
-//	datastore.go   what a store is kept in; snapshot.go is that at one moment
-//	pebble.go      the datastore on disk; guard.go and writelog.go find its failures and its damage
+//	store.go       the Store type and its write API
+//	builder.go     turns requests into batches; filter.go saves it most index reads
+//	citing.go      chooses the citations for this node's entries
+//	pipeline.go    pipelined ingestion of ranges of entries from other nodes
+//	committer.go   commits batches and publishes them to readers
+//	open.go        opening and crash recovery
+//	format.go      format versions and migration
+//	read.go        lookups by position, content, header and arrival; merge.go merges logs
+//	records.go     deduplicated views of records
+//	held.go        immutable views of the ledger; difference.go compares two of them
+//	ahead.go       read-ahead for incremental counters
+//	soundness.go   validation of disputed entries
+//	watch.go       change notifications
+//	floor.go       protection against forking this node's own log
+//	evidence.go    evidence and frozen logs; continued in branches.go and freeze.go
+//	doublecite.go  detects logs that cite two branches of another log
+//	freezer.go     applies new evidence in the background, using citeindex.go
+//	space.go       free disk space
+//	dir.go         data directories and their watermarks
+//	datastore.go   the Datastore interface; snapshot.go has point-in-time readers
+//	pebble.go      the Pebble datastore; guard.go and writelog.go detect I/O errors and corruption
 package store

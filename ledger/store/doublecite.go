@@ -10,20 +10,21 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// In a network with cosigners, an entry that cites another branch of a log than its own log cited
-// before does not join. It is sound, and evidence: see [proof.KindDoubleCitation]. All it rests on
-// stands in its past, so every node refuses it, and comes to freeze its log at the same place. As a
-// disputed entry it is taken like others.
+// In a network with cosigners, an entry is rejected if it cites a different branch of some log than
+// its own log cited earlier. The entry is otherwise valid, and is evidence against its author; see
+// [proof.KindDoubleCitation]. The check depends only on the entry's causal past, so every node
+// rejects it and eventually freezes its log at the same position. Once disputed, it is stored like
+// any other disputed entry.
 //
-// Two branches are held only of a frozen log, and only from the freeze on. So only citations of
-// disputed entries are looked at. The newest one that a log made before is enough: it leads to all
-// the others.
+// Only a frozen log has more than one stored branch, and only from the freeze on, so only citations
+// of disputed entries need checking. Comparing with the log's newest earlier citation is enough,
+// because all its other citations are ancestors of that one.
 
-// DoubleCitationError says that an entry cannot join, because its log cites two branches of another
-// log. [Store.ProveDoubleCitation] makes evidence of it.
+// DoubleCitationError reports that an entry was rejected because its log would then cite two
+// branches of another log. [Store.ProveDoubleCitation] turns it into evidence.
 type DoubleCitationError struct {
-	Earlier, Later *ledger.Entry   // of the log that cites; the later one was offered
-	First, Second  ledger.Citation // what they cite, on two branches of one log
+	Earlier, Later *ledger.Entry   // the citing entries; Later is the rejected one
+	First, Second  ledger.Citation // their citations, on two branches of one log
 }
 
 func (e *DoubleCitationError) Error() string {
@@ -32,8 +33,8 @@ func (e *DoubleCitationError) Error() string {
 		e.Second.Seq, e.Second.Hash.Beside(e.First.Hash), e.Later.Header.Seq)
 }
 
-// ProveDoubleCitation makes evidence of a double citation. There is none if the later of the cited
-// entries is unsound, so that its root does not tell which branch it is on.
+// ProveDoubleCitation builds evidence from a double citation. That is impossible if the later of
+// the two cited entries is unsound, because its Merkle root then does not identify its branch.
 func (s *Store) ProveDoubleCitation(ctx context.Context, e *DoubleCitationError) (*proof.Evidence, error) {
 	if e.First.Seq == e.Second.Seq {
 		return proof.DoubleCitation(s.genesis, e.Later, e.Earlier, nil, nil)
@@ -53,10 +54,10 @@ func (s *Store) ProveDoubleCitation(ctx context.Context, e *DoubleCitationError)
 	return proof.DoubleCitation(s.genesis, e.Later, e.Earlier, cited, leaves)
 }
 
-// leavesBefore returns the entry hashes of an entry's own branch.
+// leavesBefore returns the hashes of e's ancestors, following e's own branch.
 func (s *Store) leavesBefore(ctx context.Context, e *ledger.Entry) (proof.Leaves, error) {
 	o, end := e.Header.Origin, e.Header.Seq
-	var apart []ledger.Hash // from the newest on: those that are not in the log as it is held
+	var apart []ledger.Hash // ancestors that are not on the main branch, newest first
 	for e.Header.Seq > 0 {
 		before, err := s.exact(ctx, Ref{o, e.Header.Seq - 1}, e.Header.Prev, true)
 		if err != nil {
@@ -88,28 +89,28 @@ func (s *Store) leavesBefore(ctx context.Context, e *ledger.Entry) (proof.Leaves
 	}, nil
 }
 
-// branching is what the builder knows of the branches of frozen logs, and of who cites them. It is
-// read when it is first needed.
+// branching is the builder's cache of the branches of frozen logs and the citations of them. It is
+// filled on demand.
 type branching struct {
-	numbers map[ledger.Origin]int // of frozen logs, in the order in which the builder learned of them
+	numbers map[ledger.Origin]int // numbers the frozen logs in the order the builder learned of them
 	cited   map[ledger.Origin]*citedBranches
-	others  map[ledger.Hash]*ledger.Lineage // entries of other branches than those which their logs hold
+	others  map[ledger.Hash]*ledger.Lineage // side-branch entries
 }
 
 func newBranching() *branching {
 	return &branching{map[ledger.Origin]int{}, map[ledger.Origin]*citedBranches{}, map[ledger.Hash]*ledger.Lineage{}}
 }
 
-// frozen notes that there is evidence against an origin.
+// frozen records that there is evidence against an origin.
 func (x *branching) frozen(o ledger.Origin) {
 	if _, ok := x.numbers[o]; !ok {
 		x.numbers[o] = len(x.numbers)
 	}
 }
 
-// citedBranches is what one log cites of frozen ones.
+// citedBranches holds one log's newest citation of each frozen log.
 type citedBranches struct {
-	covers int // frozen logs with lower numbers
+	covers int // complete for frozen logs numbered below this
 	newest map[ledger.Origin]madeCitation
 }
 
@@ -119,8 +120,7 @@ type madeCitation struct {
 	by uint64
 }
 
-// note takes what an entry cites into account. Of several entries that cite the same the first
-// counts.
+// note records an entry's citations. If several entries cite the same position, the first wins.
 func (c *citedBranches) note(x *branching, by uint64, seen []ledger.Citation) {
 	for _, s := range seen {
 		if n, ok := x.numbers[s.Origin]; ok && n < c.covers {
@@ -131,15 +131,15 @@ func (c *citedBranches) note(x *branching, by uint64, seen []ledger.Citation) {
 	}
 }
 
-// noteCitations takes an entry that joined into account.
+// noteCitations updates the cache for an accepted entry.
 func (b *builder) noteCitations(e *ledger.Entry) {
 	if c := b.branching.cited[e.Header.Origin]; c != nil {
 		c.note(b.branching, e.Header.Seq, e.Header.Seen)
 	}
 }
 
-// checkBranches returns a [*DoubleCitationError] for an entry that is the next of its log and cites
-// another branch than that log did before.
+// checkBranches returns a [*DoubleCitationError] if e, the next entry of its log, cites a different
+// branch than that log did earlier.
 func (b *builder) checkBranches(e *checked) error {
 	if !b.s.vouching() {
 		return nil
@@ -162,7 +162,7 @@ func (b *builder) checkBranches(e *checked) error {
 		if one {
 			continue
 		}
-		if err := e.CheckSignature(); err != nil { // in a range it need not have been checked
+		if err := e.CheckSignature(); err != nil { // range ingestion may have skipped the signature
 			return err
 		}
 		earlier, err := b.ownEntry(e.Header.Origin, before.by)
@@ -174,7 +174,8 @@ func (b *builder) checkBranches(e *checked) error {
 	return nil
 }
 
-// ownEntry returns an entry that is in its log, or would be by now in a rehearsal.
+// ownEntry returns an entry on a log's main branch, including entries accepted in the current dry
+// run.
 func (b *builder) ownEntry(o ledger.Origin, seq uint64) (*ledger.Entry, error) {
 	for _, e := range b.ahead {
 		if e.Header.Origin == o && e.Header.Seq == seq {
@@ -185,7 +186,7 @@ func (b *builder) ownEntry(o ledger.Origin, seq uint64) (*ledger.Entry, error) {
 	return b.entry(raw.Place{Log: h.Number, Seq: seq})
 }
 
-// citedBefore returns the newest citation of a frozen log that another one has made.
+// citedBefore returns the newest citation that log by has made of the frozen log of.
 func (b *builder) citedBefore(by, of ledger.Origin) (newest madeCitation, ok bool, err error) {
 	c, err := b.citedBy(by, of)
 	if err != nil {
@@ -202,8 +203,8 @@ func (b *builder) citedBefore(by, of ledger.Origin) (newest madeCitation, ok boo
 	return newest, ok, nil
 }
 
-// citedBy returns what a log cites of frozen ones. It reads the log, if one that it did not look
-// for the last time is wanted.
+// citedBy returns a log's citations of frozen logs. It rescans the log if of was frozen after the
+// last scan.
 func (b *builder) citedBy(by, of ledger.Origin) (*citedBranches, error) {
 	x := b.branching
 	if c := x.cited[by]; c != nil && x.numbers[of] < c.covers {
@@ -235,7 +236,7 @@ func (b *builder) citedBy(by, of ledger.Origin) (*citedBranches, error) {
 	return c, nil
 }
 
-// oneBranch reports whether one of two entries of a log leads to the other. Both are held.
+// oneBranch reports whether two stored entries of a log are on the same branch.
 func (b *builder) oneBranch(x, y ledger.Citation) (bool, error) {
 	if x.Seq > y.Seq {
 		x, y = y, x
@@ -250,7 +251,7 @@ func (b *builder) oneBranch(x, y ledger.Citation) (bool, error) {
 	return b.inLog(x)
 }
 
-// inLog reports whether an entry is in its log as it is held.
+// inLog reports whether the cited entry is on its log's main branch.
 func (b *builder) inLog(c ledger.Citation) (bool, error) {
 	h, ok := b.head(c.Origin)
 	if !ok || c.Seq >= h.Log.Size() {
@@ -260,10 +261,10 @@ func (b *builder) inLog(c ledger.Citation) (bool, error) {
 	return held.Hash == c.Hash, err
 }
 
-// lineage returns an entry of another branch with those before it, down to its log as it is held;
-// nil if it is in that.
+// lineage returns a side-branch entry's ancestry, back to where it leaves the main branch. It
+// returns nil for an entry on the main branch.
 func (b *builder) lineage(c ledger.Citation) (*ledger.Lineage, error) {
-	var path []ledger.Citation // down to what is known, or in the log
+	var path []ledger.Citation // back to a cached entry or the main branch
 	var l *ledger.Lineage
 	for {
 		if l = b.branching.others[c.Hash]; l != nil {

@@ -11,18 +11,18 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// This file, branches.go and freeze.go tell one story. Evidence is kept here: one piece for each
-// accused origin, the least that was seen (see [proof.Evidence.Compare]). So all nodes that have
-// seen the same keep the same. Evidence freezes the origin's log at the first disputed entry. From
-// there on the ledger takes an entry only if undisputed ones cite it, because those could not join
-// otherwise. branches.go keeps such entries. freeze.go works out which disputed entries the
-// undisputed ones lead to. What was held before stays readable.
+// The store keeps one piece of evidence per accused origin: the least one seen, as ordered by
+// [proof.Evidence.Compare], so nodes that have seen the same evidence keep the same piece. Evidence
+// freezes the origin's log at the first disputed entry. From there on, the ledger accepts an entry
+// only if undisputed entries cite it, because they could not be admitted otherwise. branches.go
+// stores such entries, and freeze.go computes which disputed entries are reachable from undisputed
+// ones. Entries stored before the freeze remain readable.
 
-// LostEvidenceError says that evidence was held and is not there any more. Without it the log of
-// the accused would seem as good as others. The store does not open.
+// LostEvidenceError reports that stored evidence has disappeared. The store refuses to open,
+// because the accused origin's log would appear honest.
 type LostEvidenceError struct {
 	Origin ledger.Origin
-	Seq    uint64      // of the entry at which the log was frozen
+	Seq    uint64      // the position at which the log was frozen
 	ID     ledger.Hash // of the evidence
 }
 
@@ -30,7 +30,7 @@ func (e *LostEvidenceError) Error() string {
 	return fmt.Sprintf("the ledger has lost evidence %v, which freezes the log of %v at entry %d", e.ID, e.Origin, e.Seq)
 }
 
-// FrozenError says that an entry belongs to the disputed part of a log.
+// FrozenError reports that an entry belongs to the disputed part of a log.
 type FrozenError struct {
 	Entry    ledger.Citation
 	Evidence *proof.Evidence
@@ -41,9 +41,9 @@ func (e *FrozenError) Error() string {
 		e.Entry.Seq, e.Entry.Origin, e.Evidence.Seq(), e.Evidence.Reason())
 }
 
-// AddEvidence keeps a piece of evidence and freezes the log of the accused. It returns when that is
-// durable. It reports false if a piece that is as good was held already. Evidence that does not
-// verify is an error.
+// AddEvidence stores a piece of evidence, freezes the accused origin's log, and returns once that
+// is durable. added is false if equal or better evidence was already stored. Evidence that fails
+// verification is an error.
 func (s *Store) AddEvidence(ctx context.Context, ev *proof.Evidence) (added bool, err error) {
 	if held := s.EvidenceOf(ev.Origin()); held != nil && held.Compare(ev) <= 0 {
 		return false, nil
@@ -59,7 +59,7 @@ func (s *Store) AddEvidence(ctx context.Context, ev *proof.Evidence) (added bool
 	return r.Joined > 0, err
 }
 
-// accept takes a piece of evidence into the batch under way. It is called by the builder.
+// accept adds a piece of evidence to the current batch.
 func (b *builder) accept(r *request) {
 	o := r.evidence.Origin()
 	if held := b.evidence[o]; held != nil && held.Compare(r.evidence) <= 0 {
@@ -79,9 +79,9 @@ func (b *builder) frozenAt(o ledger.Origin, seq uint64) (*proof.Evidence, bool) 
 	return ev, ok && seq >= ev.Seq()
 }
 
-// Accusable reports whether evidence against an origin is taken from every peer. It is if the
-// genesis document names the origin, or if something of it is held. Keys cost nothing, so in an
-// open network anybody could make evidence against as many strangers as he likes.
+// Accusable reports whether evidence against o should be accepted from any peer: the genesis
+// document lists o, or the store has entries of o or evidence against it. Keys are free, so in an
+// open network anyone could otherwise flood nodes with evidence against throwaway origins.
 func (s *Store) Accusable(o ledger.Origin) bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -89,7 +89,7 @@ func (s *Store) Accusable(o ledger.Origin) bool {
 	return held || s.frozen[o] != nil || s.genesis.Names(o)
 }
 
-// EvidenceOf returns the evidence against an origin, nil if there is none.
+// EvidenceOf returns the evidence against an origin, or nil.
 func (s *Store) EvidenceOf(o ledger.Origin) *proof.Evidence {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -99,7 +99,7 @@ func (s *Store) EvidenceOf(o ledger.Origin) *proof.Evidence {
 	return nil
 }
 
-// Evidence returns all evidence, in the order of the accused.
+// Evidence returns all evidence, sorted by accused origin.
 func (s *Store) Evidence() []*proof.Evidence {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -110,13 +110,13 @@ func (s *Store) Evidence() []*proof.Evidence {
 	return all
 }
 
-// Disputed reports whether an entry is at or after the place at which its log is frozen.
+// Disputed reports whether ref is at or after its log's freeze.
 func (s *Store) Disputed(ref Ref) bool {
 	ev := s.EvidenceOf(ref.Origin)
 	return ev != nil && ref.Seq >= ev.Seq()
 }
 
-// loadEvidence reads the evidence and works out what is frozen. It comes after the logs.
+// loadEvidence reads the evidence and computes the freezes. The logs must be loaded first.
 func (s *Store) loadEvidence(ctx context.Context, r *Recovery) error {
 	all := map[ledger.Origin]*proof.Evidence{}
 	for raw, err := range raw.ScanEvidence(ctx, s.ds) {

@@ -8,28 +8,28 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// filter says of a prefix of index rows that there are none, or that there may be some. Before the
-// builder adds a record, it must know whether the indexes have it already. Most records are new, so
-// most answers are "none", and they cost no read. The filter is filled in the background after
-// opening. Until then the builder reads the indexes.
+// filter is a scalable Bloom filter over the prefixes in the content and header indexes. The
+// builder must check the indexes for every record it adds. Most records are new, so the filter
+// answers most checks without a read. It is built in the background; until it is ready, the builder
+// reads the indexes.
 //
-// It is a chain of Bloom filters over the prefixes in the content and header indexes. Each is as
-// large as all before it together, so the chain grows without reading the indexes again.
+// Each new layer is as large as all earlier layers together, so the filter grows without rescanning
+// the indexes.
 type filter struct {
 	layers   []*bloom.BloomFilter
 	capacity uint64 // of all layers, in prefixes
-	room     uint64 // prefixes that the last layer still takes
+	room     uint64 // remaining capacity of the last layer
 }
 
-// Of each layer: bits for each prefix, and how many of them are set. Few are set, because each
-// costs a cache miss. One prefix in 900 without rows is read all the same.
+// Bits per prefix and hash functions per layer. There are few hash functions because each costs a
+// cache miss. The false positive rate is about 1 in 900.
 const (
 	filterBits   = 20
 	filterHashes = 4
 )
 
-// firstLayer is the capacity, in prefixes, of the first layer for an empty index. It is a variable
-// for tests only.
+// firstLayer is the capacity, in prefixes, of the first layer for an empty index. Tests override
+// it.
 var firstLayer uint64 = 1 << 18
 
 func newFilter(capacity uint64) *filter {
@@ -62,7 +62,7 @@ func (f *filter) add(prefix string) {
 	f.room--
 }
 
-// buildFilter reads all keys of the indexes.
+// buildFilter builds a filter by scanning the content and header indexes.
 func buildFilter(ctx context.Context, d Datastore, entries uint64) (*filter, error) {
 	f := newFilter(2*entries + firstLayer) // two prefixes for each entry
 	for _, prefix := range []string{raw.PrefixContent, raw.PrefixHeader} {

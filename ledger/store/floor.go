@@ -10,13 +10,13 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// The floor is the newest entry that carries this node's signature, as far as anybody has shown. A
-// directory that was put back from an old backup, or copied, may lack it. Nothing is signed until
-// it is held, because an entry at a place that is signed already is a fork. The floor is kept on
-// disk, so that a restart does not forget it.
+// The floor is the newest entry known to carry this node's signature. A data directory that was
+// copied, or restored from an old backup, may lack it. The store signs nothing until it has that
+// entry, because signing a second entry at the same position would fork the log (equivocation). The
+// floor is persisted so that it survives a restart.
 
-// BehindError says that this node's key has signed an entry which this ledger lacks, so nothing can
-// be signed here.
+// BehindError reports that the store cannot sign, because it lacks an entry that this node's key
+// has already signed.
 type BehindError struct {
 	Missing ledger.Citation // an entry of this node's log
 }
@@ -26,23 +26,22 @@ func (e *BehindError) Error() string {
 		"Connect to a node that holds it, or, if it is lost everywhere, go on with a new identity", e.Missing.Seq)
 }
 
-// OwnLog says what is known of this node's log besides what stands in it.
+// OwnLog is the status of this node's own log.
 type OwnLog struct {
-	// Signed is how many entries this store has signed since it was opened.
+	// Signed is the number of entries signed since the store was opened.
 	Signed uint64
-	// Returned is how many entries of this node's log have joined since then that came from
-	// elsewhere.
+	// Returned is the number of this node's own entries received from elsewhere since then.
 	Returned uint64
-	// Missing is an entry that this node's key has signed and this ledger lacks; nil if none is
+	// Missing is an entry that this node's key has signed but this ledger lacks, or nil if none is
 	// known.
 	Missing *ledger.Citation
 }
 
-// ownLog counts what [OwnLog] says. The builder counts an entry when it is signed, before it is
-// durable.
+// ownLog holds the counters for [OwnLog]. The builder counts an entry when it is signed, before it
+// is durable.
 type ownLog struct{ signed, returned atomic.Uint64 }
 
-// OwnLog returns what is known of this node's log.
+// OwnLog returns the status of this node's own log.
 func (s *Store) OwnLog() OwnLog {
 	own := OwnLog{Signed: s.own.signed.Load(), Returned: s.own.returned.Load()}
 	s.mu.RLock()
@@ -54,10 +53,10 @@ func (s *Store) OwnLog() OwnLog {
 	return own
 }
 
-// NoteSigned takes a signed header, with or without its record, that others hold of this node's
-// log. If this ledger lacks the entry, nothing is signed from now on until it has joined; that is
-// durable when NoteSigned returns. It refuses what this node's key has not signed for this network.
-// Another entry at a place that is held is a [*ForkError].
+// NoteSigned tells the store about an entry of this node's log that a peer has; the record may be
+// omitted. If the ledger lacks the entry, the store signs nothing until it arrives. That
+// restriction is durable when NoteSigned returns. Entries not signed by this node's key for this
+// network are rejected. A different entry at an occupied position is a [*ForkError].
 func (s *Store) NoteSigned(ctx context.Context, e *ledger.Entry) error {
 	switch {
 	case e.Header.Origin != s.origin:
@@ -75,8 +74,7 @@ func (s *Store) NoteSigned(ctx context.Context, e *ledger.Entry) error {
 	return err
 }
 
-// raise makes an entry that this node's key has signed the floor, unless it is held or a newer one
-// is.
+// raise makes e the floor, unless e is already stored or the floor is at least as new.
 func (b *builder) raise(e *ledger.Entry) error {
 	if h := b.logs[b.s.origin]; h != nil && e.Header.Seq < h.Log.Size() {
 		own, err := b.citation(h, e.Header.Seq)
@@ -97,7 +95,7 @@ func (b *builder) raise(e *ledger.Entry) error {
 	return nil
 }
 
-// behind returns the error with which a draft is refused, or nil.
+// behind returns a [*BehindError] while the floor is missing from the log.
 func (b *builder) behind() error {
 	if b.floor == nil {
 		return nil
@@ -115,8 +113,8 @@ func (b *builder) behind() error {
 	return &BehindError{b.floor.Citation()}
 }
 
-// noteReturned looks at foreign entries that could not join for what they build on: an entry of
-// this node's log was signed by an earlier run, or by somebody else with its key.
+// noteReturned raises the floor if entries, which were rejected for missing dependencies, include
+// one from this node's log. An earlier run or another holder of the key must have signed it.
 func (b *builder) noteReturned(entries []*checked) error {
 	var newest *checked
 	for _, e := range entries {
@@ -130,8 +128,8 @@ func (b *builder) noteReturned(entries []*checked) error {
 	return b.raise(newest.Entry)
 }
 
-// showFloor makes the floor of a durable batch visible, and forgets one that is held now. The
-// caller holds mu.
+// showFloor publishes the floor of a durable batch, and clears the floor once the log has reached
+// it. The caller holds mu.
 func (s *Store) showFloor(e *ledger.Entry) {
 	if e != nil {
 		s.floor = e
@@ -140,11 +138,12 @@ func (s *Store) showFloor(e *ledger.Entry) {
 		return
 	}
 	if h := s.logs[s.origin]; h != nil && h.Log.Size() > s.floor.Header.Seq {
-		s.floor = nil // if the log holds another entry there, that is a fork, for which there is evidence
+		s.floor = nil // a different entry there is a fork, which evidence handles
 	}
 }
 
-// loadFloor reads the floor. One of another key is of an identity that this directory had before.
+// loadFloor reads the floor. It ignores one signed by another key, which belongs to a previous
+// identity of this directory.
 func (s *Store) loadFloor(ctx context.Context) error {
 	f, ok, err := raw.ReadFloor(ctx, s.ds)
 	if err != nil || !ok {

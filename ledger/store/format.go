@@ -22,15 +22,16 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// OlderError says that an earlier release wrote a ledger, in another format than [FormatVersion].
-// Package upgrade brings it up to date.
+// OlderError reports that a ledger is in an older format than [FormatVersion]. Package upgrade
+// migrates it.
 type OlderError struct{ Format int }
 
 func (e *OlderError) Error() string {
 	return fmt.Sprintf("an earlier release of pyvnode wrote the ledger, in format %d; this one keeps it in format %d", e.Format, FormatVersion)
 }
 
-// checkFormat returns nil for today's format, an [*OlderError] or a [*durable.NewerError].
+// checkFormat returns nil for the current format, an [*OlderError] for an older one and a
+// [*durable.NewerError] for a newer one.
 func checkFormat(format int) error {
 	switch {
 	case format == FormatVersion:
@@ -43,15 +44,15 @@ func checkFormat(format int) error {
 	return damage(raw.KeyMeta, "there is no format %d", format)
 }
 
-// leaveOlder returns an [*OlderError] for a ledger of an earlier release before anything is written to
-// it. Releases that write today's format have noted what they synced.
+// leaveOlder returns an [*OlderError] for a ledger in an older format, without writing to it. A
+// directory with an [AcknowledgedFile] is skipped, because only newer releases write that file.
 func leaveOlder(ctx context.Context, path string) error {
 	if _, err := os.Lstat(filepath.Join(path, LedgerDir, AcknowledgedFile)); !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	db, closeDB, err := OpenDatabase(path, PebbleOptions{ReadOnly: true, MustExist: true})
 	if err != nil {
-		return nil // whoever opens it next finds that too
+		return nil // the next open reports the error
 	}
 	_, err = ReadGenesis(ctx, db)
 	if !errors.As(err, new(*OlderError)) {
@@ -60,20 +61,20 @@ func leaveOlder(ctx context.Context, path string) error {
 	return errors.Join(err, closeDB())
 }
 
-// Format 1 differs from 2 in one index: the keys of records by content do not say the kind. And in
-// one rule: one content under two kinds was evidence of a repetition.
+// Format 1 differs from format 2 in one index and one rule: its content index keys lack the kind,
+// and it treated the same content under two kinds as evidence of a repeated record.
 
-// keyUpgrade says up to which entry the index is written anew. It stands directly before the index,
-// since tables are merged with those whose keys they overlap: a key at the end would have the whole
-// database written again.
+// keyUpgrade stores the progress of rebuilding the content index. It sorts directly before that
+// index because Pebble compacts tables with overlapping key ranges together, so a distant key would
+// cause the whole database to be rewritten.
 const keyUpgrade = "/c"
 
-// upgradeBatch is how many entries are looked at before a batch is written.
+// upgradeBatch is the number of entries indexed per batch.
 const upgradeBatch = 4096
 
-// UpgradeDatabase brings a database of format 1 to today's format. If it is interrupted, the next
-// call goes on where it was. Passed is called before evidence is removed that proves nothing by
-// today's rules, progress with the number of entries done, and of all.
+// UpgradeDatabase migrates a database from format 1 to the current format. An interrupted migration
+// resumes on the next call. It calls passed before removing evidence that is invalid under the
+// current rules, and progress with the number of entries done and the total.
 func UpgradeDatabase(ctx context.Context, p *Pebble, passed func([]*proof.Evidence) error, progress func(done, total uint64)) error {
 	text, err := p.Get(ctx, raw.Key(raw.KeyMeta))
 	if err != nil {
@@ -104,7 +105,7 @@ func UpgradeDatabase(ctx context.Context, p *Pebble, passed func([]*proof.Eviden
 		if err != nil {
 			return err
 		}
-		if ev.Err == nil && errors.Is(ev.Evidence.Verify(g), proof.ErrTwoKinds) { // an audit reports what else is wrong
+		if ev.Err == nil && errors.Is(ev.Evidence.Verify(g), proof.ErrTwoKinds) { // other errors are left to an audit
 			nothing = append(nothing, ev.Evidence)
 		}
 	}
@@ -115,7 +116,7 @@ func UpgradeDatabase(ctx context.Context, p *Pebble, passed func([]*proof.Eviden
 	if text, err = json.Marshal(m); err != nil {
 		return err
 	}
-	// Each of these by itself, for the reason of keyUpgrade.
+	// Write each key to its own table; see keyUpgrade.
 	for _, ev := range nothing {
 		for _, key := range []string{raw.FrozenKey(ev.Origin()), raw.EvidenceKey(ev.Origin())} {
 			if err := p.apart(func(b *pebble.Batch) error { return b.Delete([]byte(key), nil) }); err != nil {
@@ -135,7 +136,7 @@ func (p *Pebble) apart(write func(*pebble.Batch) error) error {
 	return errors.Join(flush(), p.change(write), flush())
 }
 
-// change writes a batch, and returns when it is durable.
+// change writes a batch and returns when it is durable.
 func (p *Pebble) change(write func(*pebble.Batch) error) error {
 	return p.guard.do(func() error {
 		b := p.DB.NewBatch()
@@ -146,7 +147,7 @@ func (p *Pebble) change(write func(*pebble.Batch) error) error {
 	})
 }
 
-// indexContents writes the index of contents anew.
+// indexContents rebuilds the content index.
 func (p *Pebble) indexContents(ctx context.Context, progress func(done, total uint64)) error {
 	next, err := p.upgradedTo(ctx)
 	if err != nil {
@@ -211,8 +212,7 @@ func (p *Pebble) indexContents(ctx context.Context, progress func(done, total ui
 	return nil
 }
 
-// upgradedTo returns from which entry on the index is still to be written. At first it removes the
-// old one.
+// upgradedTo returns the next entry to index. At the start of a migration it deletes the old index.
 func (p *Pebble) upgradedTo(ctx context.Context) (next raw.Place, err error) {
 	text, err := p.Get(ctx, raw.Key(keyUpgrade))
 	if err == nil {
@@ -226,8 +226,8 @@ func (p *Pebble) upgradedTo(ctx context.Context) (next raw.Place, err error) {
 	})
 }
 
-// UpgradeWatermark returns a watermark as format 1 has it in today's form. Freezes by evidence that
-// was passed over are none any more.
+// UpgradeWatermark converts a format 1 watermark to the current format. It drops the freezes caused
+// by passed, the evidence that the migration removed.
 func UpgradeWatermark(text []byte, passed []*proof.Evidence) ([]byte, error) {
 	var w Watermark
 	if err := json.Unmarshal(bytes.ReplaceAll(text, []byte(`"frozen":`), []byte(`"freeze":`)), &w); err != nil {
@@ -247,8 +247,7 @@ func UpgradeWatermark(text []byte, passed []*proof.Evidence) ([]byte, error) {
 	return w.encode()
 }
 
-// Rejoin puts entries into their logs that stand beside them, as disputed ones do, although no
-// evidence disputes them any more.
+// Rejoin moves side-branch entries into their logs if no evidence disputes them any more.
 func (s *Store) Rejoin(ctx context.Context) error {
 	type apart struct {
 		key    string
@@ -259,11 +258,11 @@ func (s *Store) Rejoin(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if b.Err == nil && s.EvidenceOf(b.Origin) == nil { // an audit reports the others
+		if b.Err == nil && s.EvidenceOf(b.Origin) == nil { // damaged entries are left to an audit
 			all = append(all, apart{b.Key, b.Entry.Header.Height})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b apart) int { return cmp.Compare(a.height, b.height) }) // each after what it names
+	slices.SortStableFunc(all, func(a, b apart) int { return cmp.Compare(a.height, b.height) }) // dependencies first
 	for _, one := range all {
 		value, err := s.ds.Get(ctx, raw.Key(one.key))
 		if err != nil {

@@ -12,26 +12,26 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// This file works out what evidence and entries together make of a frozen log: where its undisputed
-// part ends, and which disputed entries the undisputed ones lead to. There are three occasions.
-// When the store opens, everything is worked out (refreeze). When a batch adds entries, what they
-// cite is followed (freeze). When evidence moves a freeze, freezer.go works beside the committer,
-// and citeindex.go spares it most of the reading. See evidence.go for the story.
+// This file computes the state of a frozen log: where its undisputed part ends, and which disputed
+// entries are reachable from undisputed ones. That happens on three occasions. On opening, refreeze
+// computes everything. When a batch adds entries, freeze follows their citations. When evidence
+// moves a freeze, freezer.go recomputes the state concurrently with the committer, using
+// citeindex.go to avoid most reads. See evidence.go for an overview.
 
-// frozen is what follows from the evidence against an origin and from all entries that are durable.
-// It is never changed once readers can see it: a new one takes its place.
+// frozen is the state of a frozen log, derived from the evidence and all durable entries. Once
+// published to readers it is replaced rather than modified.
 type frozen struct {
 	evidence *proof.Evidence
-	before   ledger.Citation   // the newest undisputed entry, if the log goes on after it; otherwise that is the head
+	before   ledger.Citation   // the newest undisputed entry; zero if that is the log's head
 	cited    ledger.Hash       // see ledger.Freeze
-	disputed []ledger.Citation // all of them, in canonical order
+	disputed []ledger.Citation // the reachable disputed entries, in canonical order
 
-	reached map[ledger.Hash]*reached // the same by hash; belongs to the committer
+	reached map[ledger.Hash]*reached // the same by hash; owned by the committer
 }
 
 type reached struct {
 	ledger.Citation
-	followed bool // a later reached entry names it as predecessor
+	followed bool // it is the predecessor of another reachable entry
 }
 
 // undisputed returns how many entries of a log are before the freeze.
@@ -49,8 +49,8 @@ func (s *Store) undisputed(h *raw.Head) uint64 {
 	return s.frozen[h.Log.Origin].undisputed(h.Log.Size())
 }
 
-// freeze works out what a durable batch changes about frozen logs. Evidence that moves a freeze is
-// left to the freezer. It belongs to the committer, which holds the freezer's mu.
+// freeze updates the frozen logs for a durable batch. Evidence that moves a freeze is handed to the
+// freezer. Only the committer calls it, holding the freezer's mu.
 func (s *Store) freeze(ctx context.Context, b *batch) error {
 	now := map[ledger.Origin]*frozen{}
 	s.mu.RLock()
@@ -60,8 +60,8 @@ func (s *Store) freeze(ctx context.Context, b *batch) error {
 	for _, ev := range b.evidence {
 		o := ev.Origin()
 		if f := now[o]; f != nil && f.evidence.Seq() == ev.Seq() {
-			// The same entries are disputed as before. A liar can make as many such pieces as he
-			// likes, so they must cost little.
+			// The freeze has not moved. A Byzantine party can produce any number of such pieces, so
+			// this path must be cheap.
 			next := *f
 			next.evidence = ev
 			now[o], changed[o] = &next, true
@@ -91,10 +91,10 @@ func (s *Store) freeze(ctx context.Context, b *batch) error {
 	return nil
 }
 
-// refreeze works everything out from evidence and entries, when the store opens.
+// refreeze computes the state of all frozen logs from scratch when the store opens.
 func (s *Store) refreeze(ctx context.Context, all map[ledger.Origin]*proof.Evidence) (map[ledger.Origin]*frozen, error) {
 	now := map[ledger.Origin]*frozen{}
-	lowest := uint64(ledger.MaxHeight) // height above which all disputed entries, and so all that cite them, are
+	lowest := uint64(ledger.MaxHeight) // all disputed entries, and all entries citing them, are higher
 	sizes := map[ledger.Origin]*raw.Head{}
 	for _, h := range s.heads() {
 		sizes[h.Log.Origin] = h
@@ -139,7 +139,7 @@ func (s *Store) refreeze(ctx context.Context, all map[ledger.Origin]*proof.Evide
 	return now, nil
 }
 
-// citations yields what the entries of a log with from ≤ seq < to cite.
+// citations yields the citations made by a log's entries with from ≤ seq < to.
 func (s *Store) citations(ctx context.Context, h *raw.Head, from, to uint64) iter.Seq2[ledger.Citation, error] {
 	return func(yield func(ledger.Citation, error) bool) {
 		var seen []ledger.Citation
@@ -165,8 +165,8 @@ func (s *Store) citations(ctx context.Context, h *raw.Head, from, to uint64) ite
 	}
 }
 
-// above returns the first of a log's entries that is higher than a height. Heights rise within a
-// log.
+// above returns the sequence number of a log's first entry above the given height. Heights increase
+// within a log, so it uses binary search.
 func (s *Store) above(ctx context.Context, o ledger.Origin, size, height uint64) (uint64, error) {
 	low, high := uint64(0), size
 	for low < high {
@@ -184,8 +184,8 @@ func (s *Store) above(ctx context.Context, o ledger.Origin, size, height uint64)
 	return low, nil
 }
 
-// reach follows what an entry names into the disputed part of a log, and from there to all that
-// leads to. It notes in changed, if that is not nil, which logs have more reached entries.
+// reach marks a referenced entry as reachable if it is disputed, and then its disputed
+// dependencies, transitively. If changed is not nil, reach adds the affected logs to it.
 func (s *Store) reach(ctx context.Context, now map[ledger.Origin]*frozen, from ledger.Named, changed map[ledger.Origin]bool) error {
 	return ledger.Follow([]ledger.Named{from}, func(n ledger.Named) (*ledger.Header, error) {
 		f := now[n.Origin]
@@ -208,7 +208,7 @@ func (s *Store) reach(ctx context.Context, now map[ledger.Origin]*frozen, from l
 	})
 }
 
-// sorted returns the same with disputed and cited made anew.
+// sorted returns a copy of f with disputed and cited recomputed from reached.
 func (f *frozen) sorted() *frozen {
 	next := *f
 	next.disputed = make([]ledger.Citation, 0, len(f.reached))

@@ -12,33 +12,32 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// freezer works out what evidence changes about frozen logs. It runs beside the committer: it reads
-// what it needs of the ledger while batches go on being written. The committer waits for it only at
-// two moments: while it copies what is frozen now, and while it catches up with at most
-// freezeCatchUp entries and shows the result. Until then readers see the ledger as it is without
-// the evidence, and the callers that added it wait.
+// freezer applies new evidence to the frozen logs. It runs concurrently with the committer, reading
+// the ledger while batches continue to be written. It blocks the committer only twice: to copy the
+// current state, and to catch up on about freezeCatchUp entries and publish the result. Until then,
+// readers see the ledger without the evidence and the callers that added it wait.
 //
-// All evidence that has come meanwhile is worked on together, the next time.
+// Evidence that arrives in the meantime is processed together in the next round.
 type freezer struct {
 	s     *Store
 	wake  chan struct{}
 	cites citeIndex
 
-	// mu is held by the committer while it shows a batch and works out what that changes.
+	// mu is held by the committer while it publishes a batch and updates the frozen logs.
 	mu      sync.Mutex
-	pending map[ledger.Origin]*proof.Evidence // durable, and not shown
-	waiting []*request                        // of the callers that added it
+	pending map[ledger.Origin]*proof.Evidence // durable but not yet published
+	waiting []*request                        // the requests that added the pending evidence
 }
 
-// freezeCatchUp is how many entries the freezer may still have to read when it asks the committer
-// to wait. Until the committer does, one more batch may be written.
+// freezeCatchUp is the maximum number of entries left to read when the freezer blocks the
+// committer. One more batch may be written before it gets the lock.
 const freezeCatchUp = maxBatchEntries
 
 func newFreezer(s *Store) *freezer {
 	return &freezer{s: s, wake: make(chan struct{}, 1), pending: map[ledger.Origin]*proof.Evidence{}}
 }
 
-// add takes a piece of evidence that is durable and moves a freeze. The caller holds mu.
+// add queues durable evidence that moves a freeze. The caller holds mu.
 func (f *freezer) add(ev *proof.Evidence) {
 	f.pending[ev.Origin()] = ev
 	select {
@@ -47,8 +46,8 @@ func (f *freezer) add(ev *proof.Evidence) {
 	}
 }
 
-// keep holds back the requests whose evidence waits to be shown, and returns the others. The caller
-// holds mu.
+// keep holds back the requests whose evidence is not yet published, and returns the others. The
+// caller holds mu.
 func (f *freezer) keep(requests []*request) []*request {
 	if len(f.pending) == 0 {
 		return requests
@@ -62,8 +61,8 @@ func (f *freezer) keep(requests []*request) []*request {
 	})
 }
 
-// run works until the committer has ended. What it did not come to then is worked out when the
-// store is opened again.
+// run processes evidence until the committer exits. Evidence that is still pending then is applied
+// when the store is next opened.
 func (f *freezer) run() {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
@@ -83,7 +82,7 @@ func (f *freezer) run() {
 		if err == nil {
 			err = f.work(ctx)
 		}
-		if ctx.Err() != nil { // the evidence is durable, which is what was asked for
+		if ctx.Err() != nil { // the evidence is durable, so the requests have succeeded
 			f.mu.Lock()
 			f.answer(f.waiting, nil)
 			f.mu.Unlock()
@@ -108,7 +107,7 @@ func (f *freezer) answer(requests []*request, err error) {
 	}
 }
 
-// work takes the evidence that waits, works out what follows from it, and shows the result.
+// work applies the pending evidence and publishes the result.
 func (f *freezer) work(ctx context.Context) error {
 	s := f.s
 	f.mu.Lock()
@@ -151,8 +150,8 @@ func (f *freezer) work(ctx context.Context) error {
 	}
 }
 
-// show lets readers see what was worked out, together with what was written since. It reports false
-// when that is too much.
+// show catches up on the entries written since heads and publishes the result. It reports false,
+// and does nothing, if there are too many.
 func (f *freezer) show(ctx context.Context, now map[ledger.Origin]*frozen, evidence map[ledger.Origin]*proof.Evidence, heads []*raw.Head, changed map[ledger.Origin]bool) (bool, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -168,7 +167,7 @@ func (f *freezer) show(ctx context.Context, now map[ledger.Origin]*frozen, evide
 	}
 	f.s.mu.Lock()
 	for o, z := range f.s.frozen {
-		if evidence[o] == nil { // another piece for the same place may have come
+		if evidence[o] == nil { // another piece for the same position may have arrived
 			now[o].evidence = z.evidence
 		}
 	}
@@ -199,7 +198,7 @@ func (f *freezer) show(ctx context.Context, now map[ledger.Origin]*frozen, evide
 	return true, nil
 }
 
-// between returns how many entries there are in newer heads that are not in older ones.
+// between returns the number of entries added between two sets of heads.
 func between(older, newer []*raw.Head) (n uint64) {
 	for _, h := range newer {
 		n += h.Log.Size() - sizeOf(older, h.Number)
@@ -214,7 +213,7 @@ func sizeOf(heads []*raw.Head, number uint32) uint64 {
 	return heads[number].Log.Size()
 }
 
-// follow follows what the entries between older and newer heads cite.
+// follow follows the citations of the entries added between two sets of heads.
 func (f *freezer) follow(ctx context.Context, now map[ledger.Origin]*frozen, older, newer []*raw.Head, changed map[ledger.Origin]bool) error {
 	for _, h := range newer {
 		end := now[h.Log.Origin].undisputed(h.Log.Size())
@@ -230,10 +229,10 @@ func (f *freezer) follow(ctx context.Context, now map[ledger.Origin]*frozen, old
 	return nil
 }
 
-// move works out what better evidence changes, as of the given heads. A freeze only ever goes back,
-// from one entry to an earlier one. What lies between becomes disputed. It is reached if undisputed
-// entries, or disputed ones that are reached, lead to it. What was reached stays so, unless one of
-// the entries that became disputed led to it: then all is worked out anew.
+// move applies better evidence as of the given heads. A freeze only ever moves to an earlier entry,
+// so the entries in between become disputed. Each is reachable if an undisputed or reachable entry
+// depends on it. Entries that were reachable stay so, unless a newly disputed entry cites one of
+// them; in that case reachability is recomputed from scratch.
 func (f *freezer) move(ctx context.Context, now map[ledger.Origin]*frozen, evidence map[ledger.Origin]*proof.Evidence, heads []*raw.Head) (changed map[ledger.Origin]bool, err error) {
 	changed = map[ledger.Origin]bool{}
 	before := make(spans, len(now))
@@ -283,8 +282,8 @@ func (f *freezer) move(ctx context.Context, now map[ledger.Origin]*frozen, evide
 	return changed, f.citing(ctx, now, wanted, heads, changed)
 }
 
-// citing follows what entries of the logs as they are held cite of what is wanted: undisputed
-// entries, and disputed ones that are reached.
+// citing follows the citations of entries in wanted that are made by undisputed or reachable
+// entries on the main branches.
 func (f *freezer) citing(ctx context.Context, now map[ledger.Origin]*frozen, wanted spans, heads []*raw.Head, changed map[ledger.Origin]bool) error {
 	for _, h := range heads {
 		for e, err := range f.cites.scan(ctx, f.s, h, span{0, h.Log.Size()}, wanted) {
@@ -292,7 +291,7 @@ func (f *freezer) citing(ctx context.Context, now map[ledger.Origin]*frozen, wan
 				return err
 			}
 			z := now[h.Log.Origin]
-			if e.seq >= z.undisputed(math.MaxUint64) { // disputed: it counts if it is reached
+			if e.seq >= z.undisputed(math.MaxUint64) { // disputed, so it counts only if it is reachable
 				hash, err := e.hash()
 				if err != nil {
 					return err
@@ -313,7 +312,7 @@ func (f *freezer) citing(ctx context.Context, now map[ledger.Origin]*frozen, wan
 	return nil
 }
 
-// leads reports whether entries of a log in a span cite what was disputed before.
+// leads reports whether any entry in a span of a log cites an entry that was already disputed.
 func (f *freezer) leads(ctx context.Context, h *raw.Head, in span, before spans) (bool, error) {
 	for e, err := range f.cites.scan(ctx, f.s, h, in, before) {
 		if err != nil {
@@ -326,12 +325,11 @@ func (f *freezer) leads(ctx context.Context, h *raw.Head, in span, before spans)
 	return false, nil
 }
 
-// onward follows what leads from reached entries to those that became disputed, apart from
-// citations in the logs as they are held: their predecessors, and what entries of other branches
-// cite.
+// onward follows the references from reachable entries to newly disputed ones that citing does not
+// cover: predecessor links, and citations made on side branches.
 func (f *freezer) onward(ctx context.Context, now map[ledger.Origin]*frozen, wanted spans, changed map[ledger.Origin]bool) error {
 	for o, w := range wanted {
-		var first []ledger.Citation // those whose predecessors became disputed
+		var first []ledger.Citation // entries whose predecessors became disputed
 		for hash, r := range now[o].reached {
 			if r.Seq == w.to {
 				first = append(first, ledger.Citation{Origin: o, Seq: r.Seq, Hash: hash})

@@ -14,29 +14,28 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// guard stands between Pebble and its files, and makes errors of the disk ours.
+// guard wraps Pebble's file system and intercepts disk errors.
 //
-// Pebble answers a failed write in one of three ways: it tries again at once, for ever and in
-// silence (flushes, merges); it panics with its locks held (the write log); or it calls its
-// logger's Fatalf. None of them ever comes to that here. The first change of a file that fails is
-// noted, the store learns of it, and the goroutine that asked for the change is parked for ever. So
-// is each that asks for another one: Pebble never learns that it failed. It holds no lock of its
-// own during such a call, so what it has can still be read. Nothing of it is called any more that
-// would wait for those goroutines; they end with the process, and what is on disk is found out at
-// the next start.
+// Pebble handles a failed write in one of three ways: it silently retries forever (flushes and
+// compactions), panics while holding its locks (the write-ahead log), or calls its logger's Fatalf.
+// guard prevents all three. It records the first failed file operation, notifies the store, and
+// parks the calling goroutine forever, as it does any goroutine that attempts a later write. Pebble
+// never sees the error, and because it holds no lock during such calls, reads keep working. The
+// store makes no further calls that would wait for the parked goroutines. They end with the
+// process, and the next start recovers from the state on disk.
 type guard struct {
 	vfs.FS
 	readOnly bool
-	locked   bool          // the opener of the database has locked it
-	stopped  chan struct{} // closed with the first failure
+	locked   bool          // the caller already holds the database lock
+	stopped  chan struct{} // closed on the first failure
 
 	mu  sync.Mutex
 	err error // the first failure
 
-	note   *ackNote         // nil while it is not kept
-	cut    map[string]int64 // see guard.show; by name of the file
+	note   *ackNote         // nil unless open for writing
+	cut    map[string]int64 // visible length by file name; see guard.show
 	hidden []string
-	opened []string // write logs that were opened for reading, in order
+	opened []string // write-ahead logs opened for reading, in order
 }
 
 func newGuard(files vfs.FS, readOnly, locked bool) *guard {
@@ -46,7 +45,7 @@ func newGuard(files vfs.FS, readOnly, locked bool) *guard {
 // Unwrap implements [vfs.FS].
 func (g *guard) Unwrap() vfs.FS { return g.FS }
 
-// fail notes a failure. Only the first one counts: what fails after it may fail because of it.
+// fail records the first failure. Later ones are dropped, since they are probably its consequences.
 func (g *guard) fail(err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -56,15 +55,15 @@ func (g *guard) fail(err error) {
 	}
 }
 
-// failure returns the first failure, nil while there is none.
+// failure returns the first failure, or nil.
 func (g *guard) failure() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.err
 }
 
-// do calls Pebble, and returns with the failure of what is under it, if that comes first. Then the
-// call may stay under way for ever.
+// do runs a Pebble call. It returns early if the file system fails, in which case the call may
+// never finish.
 func (g *guard) do(call func() error) error {
 	if err := g.failure(); err != nil {
 		return err
@@ -89,7 +88,8 @@ func (g *guard) do(call func() error) error {
 // park never returns.
 func park() { select {} }
 
-// change calls what changes a file. After a failure nothing is changed any more.
+// change runs a file operation that writes. On or after a failure it parks the goroutine instead of
+// returning.
 func (g *guard) change(what, name string, call func() error) error {
 	if g.readOnly {
 		return fmt.Errorf("%s %s: %w", what, filepath.Base(name), ErrReadOnly)
@@ -98,7 +98,7 @@ func (g *guard) change(what, name string, call func() error) error {
 		park()
 	}
 	if err := call(); err != nil {
-		if !errors.As(err, new(*fs.PathError)) { // which says as much
+		if !errors.As(err, new(*fs.PathError)) { // a PathError already has this context
 			err = fmt.Errorf("%s %s: %w", what, filepath.Base(name), err)
 		}
 		g.fail(err)
@@ -107,7 +107,7 @@ func (g *guard) change(what, name string, call func() error) error {
 	return nil
 }
 
-// changeFile is change for what opens a file for writing.
+// changeFile is like change, for operations that open a file for writing.
 func (g *guard) changeFile(what, name string, open func() (vfs.File, error)) (vfs.File, error) {
 	var f vfs.File
 	err := g.change(what, name, func() (err error) {
@@ -122,7 +122,7 @@ func (g *guard) changeFile(what, name string, open func() (vfs.File, error)) (vf
 	return g.wrap(f, name), nil
 }
 
-// give gives a file to the owner of its directory, where files are those of the system.
+// give transfers ownership of a file to its directory's owner, if files is the real file system.
 func give(files vfs.FS, name string) error {
 	if files != vfs.Default {
 		return nil
@@ -135,7 +135,7 @@ func (g *guard) wrap(f vfs.File, name string) vfs.File {
 	return &guardedFile{File: f, g: g, name: name, isLog: isLog, log: number}
 }
 
-// Create implements [vfs.FS], as do the following.
+// Create implements [vfs.FS], as do the methods below.
 func (g *guard) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	return g.changeFile("make", name, func() (vfs.File, error) { return g.FS.Create(name, category) })
 }
@@ -163,7 +163,7 @@ func (g *guard) MkdirAll(dir string, perm fs.FileMode) error {
 func (g *guard) Remove(name string) (err error) {
 	_ = g.change("remove", name, func() error {
 		if err = g.FS.Remove(name); errors.Is(err, fs.ErrNotExist) {
-			return nil // which the caller expects to happen
+			return nil // Pebble expects this error
 		}
 		return err
 	})
@@ -185,8 +185,8 @@ func (g *guard) OpenDir(name string) (vfs.File, error) {
 	return g.wrap(f, name), nil
 }
 
-// Lock leaves the lock to the opener of the database, which has to give it up when Pebble no longer
-// can.
+// Lock does nothing if the caller holds the database lock. The caller must be able to release that
+// lock even when Pebble is stuck.
 func (g *guard) Lock(name string) (io.Closer, error) {
 	if g.locked {
 		return io.NopCloser(nil), nil
@@ -194,8 +194,8 @@ func (g *guard) Lock(name string) (io.Closer, error) {
 	return g.FS.Lock(name)
 }
 
-// GetDiskUsage lets a file system that cannot tell pass for one that does not: Pebble would
-// complain again and again.
+// GetDiskUsage reports every error as unsupported, because Pebble would log other errors
+// repeatedly.
 func (g *guard) GetDiskUsage(path string) (vfs.DiskUsage, error) {
 	usage, err := g.FS.GetDiskUsage(path)
 	if err != nil {
@@ -204,7 +204,7 @@ func (g *guard) GetDiskUsage(path string) (vfs.DiskUsage, error) {
 	return usage, err
 }
 
-// Open shows a write log only as far as it is intact, see guard.show.
+// Open exposes only the intact prefix of a write-ahead log; see guard.show.
 func (g *guard) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	f, err := g.FS.Open(name, opts...)
 	if err != nil {
@@ -228,14 +228,14 @@ func (g *guard) List(dir string) ([]string, error) {
 	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(g.hidden, name) }), err
 }
 
-// guardedFile is a file that is written.
+// guardedFile is a file whose writes go through the guard.
 type guardedFile struct {
 	vfs.File
 	g       *guard
 	name    string
 	isLog   bool
-	log     uint64 // its number
-	written int64  // bytes; Pebble writes and syncs a write log in one goroutine
+	log     uint64 // the log's number
+	written int64  // bytes; Pebble writes and syncs a log from one goroutine
 }
 
 func (f *guardedFile) Write(p []byte) (n int, err error) {
@@ -283,7 +283,7 @@ func (f *guardedFile) Close() error {
 	return f.g.change("close", f.name, f.File.Close)
 }
 
-// cutFile is a file of which only the beginning is shown.
+// cutFile exposes only a prefix of a file.
 type cutFile struct {
 	vfs.File
 	left int64
@@ -298,5 +298,5 @@ func (f *cutFile) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// ReadAt is what nobody asks of a write log.
+// ReadAt is unsupported; Pebble reads write-ahead logs sequentially.
 func (f *cutFile) ReadAt([]byte, int64) (int, error) { return 0, errors.ErrUnsupported }

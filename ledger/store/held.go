@@ -8,22 +8,23 @@ import (
 	"pyvnode/ledger/proof"
 )
 
-// Held is what a store holds at one moment. It is shared: nobody may change it.
+// Held is an immutable view of the store's contents at one point in time. It is shared and must not
+// be modified.
 //
-// The entries that it covers are those of the frontier's digest: all undisputed ones, and the
-// disputed ones that these lead to. Whatever an entry names is covered with it. [Store.Added] and
-// [Store.Gone] say what differs between two moments.
+// It covers the same entries as the frontier's digest: all undisputed entries and the disputed ones
+// reachable from them. That set includes the dependencies of every entry in it. [Store.Added] and
+// [Store.Gone] compute the difference between two views.
 type Held struct {
 	Frontier ledger.Frontier
 	Hidden   ledger.Frontier // rows of frozen logs that the frontier does not cover
 	Digest   ledger.Hash     // of the frontier
 	Entries  uint64          // undisputed
 
-	frozen     map[ledger.Origin]*frozen // as the store has it: replaced, never changed
-	unverified map[ledger.Origin]uint64  // size of the verified part, of logs of which more is undisputed
+	frozen     map[ledger.Origin]*frozen // shared with the store, which replaces it on change
+	unverified map[ledger.Origin]uint64  // verified size of each log that is not fully verified
 }
 
-// Since returns how many more undisputed entries there are than at an earlier moment, which may be nil.
+// Since returns the number of undisputed entries added since before, which may be nil.
 func (h *Held) Since(before *Held) uint64 {
 	if before == nil {
 		return h.Entries
@@ -31,14 +32,14 @@ func (h *Held) Since(before *Held) uint64 {
 	return h.Entries - min(h.Entries, before.Entries)
 }
 
-// Undisputed returns how many undisputed entries of a log are held.
+// Undisputed returns the number of undisputed entries in a log.
 func (h *Held) Undisputed(o ledger.Origin) uint64 {
 	row, _ := h.Frontier.Row(o)
 	return row.Size()
 }
 
-// Verified returns how many undisputed entries of a log are known to be signed well, from the first
-// on.
+// Verified returns the length of the undisputed prefix of a log whose signatures have been
+// verified.
 func (h *Held) Verified(o ledger.Origin) uint64 {
 	if n, ok := h.unverified[o]; ok {
 		return n
@@ -46,7 +47,7 @@ func (h *Held) Verified(o ledger.Origin) uint64 {
 	return h.Undisputed(o)
 }
 
-// Evidence returns the evidence against an origin, nil if there is none.
+// Evidence returns the evidence against an origin, or nil.
 func (h *Held) Evidence(o ledger.Origin) *proof.Evidence {
 	if f := h.frozen[o]; f != nil {
 		return f.evidence
@@ -54,13 +55,14 @@ func (h *Held) Evidence(o ledger.Origin) *proof.Evidence {
 	return nil
 }
 
-// Disputed reports whether an entry is at or after the place at which its log is frozen.
+// Disputed reports whether ref is at or after its log's freeze.
 func (h *Held) Disputed(ref Ref) bool {
 	f := h.frozen[ref.Origin]
 	return f != nil && ref.Seq >= f.evidence.Seq()
 }
 
-// Cited returns the disputed entries of a log that undisputed entries lead to, in canonical order.
+// Cited returns a log's disputed entries that are reachable from undisputed ones, in canonical
+// order.
 func (h *Held) Cited(o ledger.Origin) []ledger.Citation {
 	if f := h.frozen[o]; f != nil {
 		return f.disputed
@@ -68,17 +70,17 @@ func (h *Held) Cited(o ledger.Origin) []ledger.Citation {
 	return nil
 }
 
-// holding makes a Held once for each state of the store.
+// holding caches the Held for the store's current version.
 type holding struct {
 	mu      sync.Mutex
 	held    *Held
 	version uint64
-	order   []ledger.Origin // of all logs and frozen origins
-	logs    int             // how many logs are among them
-	frozen  int             // and how many frozen origins
+	order   []ledger.Origin // all logs and frozen origins, sorted
+	logs    int             // number of logs in order
+	frozen  int             // number of frozen origins in order
 }
 
-// Held returns what the store holds now. It is worked out once for each change of the ledger.
+// Held returns a view of the store's current contents. It is cached until the ledger changes.
 func (s *Store) Held() *Held {
 	c := &s.holding
 	c.mu.Lock()
@@ -125,8 +127,8 @@ func (s *Store) Held() *Held {
 	return c.held
 }
 
-// Frontier returns a row for every log that it covers, in order. It is the caller's own copy. A
-// caller that only reads it has it for less from [Store.Held].
+// Frontier returns a copy of the current frontier. Callers that only read it should use the cheaper
+// [Store.Held].
 func (s *Store) Frontier() ledger.Frontier {
 	f := slices.Clone(s.Held().Frontier)
 	for i := range f {

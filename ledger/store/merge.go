@@ -10,20 +10,19 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// Bounds of what a [Merge] reads ahead, besides the entry that it yields next and 64 bytes for each
-// log.
+// Limits on the read-ahead of a [Merge]. They exclude the next entry to yield and 64 bytes per log.
 const (
-	mergeEntries = 1024    // in all its logs
-	mergeBytes   = 1 << 20 // likewise
-	mergeRoom    = 1 << 15 // of the memory that entries of a log share
+	mergeEntries = 1024    // across all logs
+	mergeBytes   = 1 << 20 // across all logs
+	mergeRoom    = 1 << 15 // size of a buffer shared by consecutive entries
 )
 
-// Merge yields parts of several logs in canonical order. However many there are, it keeps no more
-// than a few of their entries in memory and no scan of the datastore open.
+// Merge yields ranges of several logs in canonical order. Regardless of the number of logs, its
+// read-ahead is bounded and it keeps no datastore scan open.
 type Merge struct {
 	s     *Store
 	parts mergeHeap
-	ahead int // bytes that are read ahead
+	ahead int // bytes of read-ahead
 
 	decoder ledger.Decoder
 }
@@ -35,11 +34,10 @@ type mergePart struct {
 	ahead    []*Stored
 }
 
-// NewMerge returns a merge of nothing.
+// NewMerge returns an empty Merge.
 func (s *Store) NewMerge() *Merge { return &Merge{s: s} }
 
-// Add adds the entries of a log with from ≤ seq < to, as far as they are held. No log may be added
-// twice.
+// Add adds a log's stored entries with from ≤ seq < to. Each log may be added only once.
 func (m *Merge) Add(o ledger.Origin, from, to uint64) {
 	m.s.mu.RLock()
 	h := m.s.logs[o]
@@ -52,7 +50,7 @@ func (m *Merge) Add(o ledger.Origin, from, to uint64) {
 // Logs returns how many logs have entries to yield.
 func (m *Merge) Logs() int { return len(m.parts) }
 
-// All yields everything that was added, once. An error ends the sequence.
+// All yields the added entries. It may be used only once. An error ends the sequence.
 func (m *Merge) All(ctx context.Context) iter.Seq2[*Stored, error] {
 	return func(yield func(*Stored, error) bool) {
 		for i := range m.parts {
@@ -98,7 +96,7 @@ func (m *Merge) All(ctx context.Context) iter.Seq2[*Stored, error] {
 	}
 }
 
-// fill reads on in a log.
+// fill refills a log's read-ahead.
 func (m *Merge) fill(ctx context.Context, p *mergePart) error {
 	to := min(p.to, p.next+uint64(max(1, mergeEntries/len(m.parts))))
 	size, share := 0, mergeBytes/len(m.parts)
@@ -110,7 +108,7 @@ func (m *Merge) fill(ctx context.Context, p *mergePart) error {
 		p.ahead, size = append(p.ahead[:0:0], e), e.Len()
 	} else {
 		p.ahead = make([]*Stored, 0, to-p.next)
-		var room []byte // which neighbours share
+		var room []byte // shared by consecutive entries
 		for pair, err := range m.s.scanLog(ctx, p.h, p.next, to) {
 			if err != nil {
 				return err
@@ -135,8 +133,8 @@ func (m *Merge) fill(ctx context.Context, p *mergePart) error {
 	return nil
 }
 
-// trim forgets what was read ahead of a log when all together is too much. It is read again when
-// its turn comes.
+// trim drops a log's read-ahead when the total exceeds the limit. The entries are reread when
+// needed.
 func (m *Merge) trim(p *mergePart) {
 	if m.ahead <= mergeBytes {
 		return
@@ -147,8 +145,8 @@ func (m *Merge) trim(p *mergePart) {
 	p.ahead = nil
 }
 
-// mergeHeap orders logs by their next entry. Within a log heights rise, so height and origin order
-// all.
+// mergeHeap orders logs by their next entry. Heights increase within a log, so height and origin
+// give a total order.
 type mergeHeap []mergePart
 
 func (h mergeHeap) Len() int { return len(h) }
@@ -167,11 +165,11 @@ func (h *mergeHeap) Pop() any {
 	return last
 }
 
-// firstHeights remembers the heights of the first entries of logs, which never change: of many
-// logs, most are wanted from there on.
+// firstHeights caches the height of each log's first entry, which never changes. In a merge of many
+// logs, most are read from the start.
 type firstHeights struct {
 	mu      sync.Mutex
-	heights map[uint32]uint64 // by number of the log
+	heights map[uint32]uint64 // by log number
 }
 
 // of returns the height of the first entry of a part, or zero when it is not known.

@@ -17,28 +17,28 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// tailEntries is how many of the newest entries of each log are checked against their links and
-// indexes at every opening. A crash can touch no others: older batches were durable before the last
-// ones began.
+// tailEntries is the number of entries at the end of each log whose links and index rows are
+// checked on opening. A crash cannot affect older batches, which were durable before the last ones
+// began.
 const tailEntries = 64
 
-// Recovery says what opening a store found and did.
+// Recovery reports what was found and repaired while opening a store.
 type Recovery struct {
 	Created  bool          `json:"created"`  // the datastore was empty
-	Unclean  bool          `json:"unclean"`  // the last run did not end with Close; only data directories can tell
-	Logs     int           `json:"logs"`     // how many logs are held
+	Unclean  bool          `json:"unclean"`  // the last run did not end with Close; set only by OpenDir
+	Logs     int           `json:"logs"`     // number of logs
 	Entries  uint64        `json:"entries"`  // in all logs
-	Checked  int           `json:"checked"`  // newest entries that were checked with their indexes
-	Mended   []string      `json:"mended"`   // what a write that was cut short had left, and was completed
-	Duration time.Duration `json:"duration"` // of it all
-	// Lacks says what is damaged and was passed over, as is done for reading; each a sentence.
+	Checked  int           `json:"checked"`  // tail entries checked, with their index rows
+	Mended   []string      `json:"mended"`   // repairs made after an interrupted write
+	Duration time.Duration `json:"duration"` // time taken to open
+	// Lacks describes the damage that a read-only open skipped, one sentence per item.
 	Lacks []string `json:"lacks,omitempty"`
-	// ReadOnly says that nobody could have written to the data directory.
+	// ReadOnly reports that the data directory is not writable.
 	ReadOnly bool `json:"read_only,omitempty"`
 }
 
-// DamageError says that what is stored cannot be what was written. The store does not open; a full
-// audit tells the extent, and other nodes have the entries.
+// DamageError reports corrupt data in the store, which then refuses to open. A full audit shows the
+// extent of the damage, and the entries can be recovered from other nodes.
 type DamageError struct {
 	Key    string
 	Detail string
@@ -58,10 +58,10 @@ type meta struct {
 	Network ledger.Hash `json:"network"`
 }
 
-// FormatVersion is that of the layout of keys and values.
+// FormatVersion is the version of the key and value layout.
 const FormatVersion = raw.FormatVersion
 
-// ErrOtherNetwork says that the datastore holds the ledger of another network.
+// ErrOtherNetwork is returned when the datastore holds the ledger of another network.
 var ErrOtherNetwork = errors.New("the ledger is of another network")
 
 // ReadGenesis returns the genesis document of the ledger in a datastore, or [ErrNotFound] when it
@@ -95,8 +95,8 @@ func ReadGenesis(ctx context.Context, d Datastore) (*ledger.Genesis, error) {
 	return g, nil
 }
 
-// Open opens the ledger in a datastore, or starts one when it is empty. It checks the newest
-// entries of every log and completes what a crash cut short; the [Recovery] says what it did. The
+// Open opens the ledger in a datastore, creating it if the datastore is empty. It checks the tail
+// of every log, repairs any write that a crash interrupted, and reports both in the [Recovery]. The
 // store must be closed before the datastore.
 func Open(ctx context.Context, d Datastore, g *ledger.Genesis, opts Options) (*Store, *Recovery, error) {
 	start := time.Now()
@@ -191,7 +191,7 @@ func (s *Store) load(ctx context.Context, r *Recovery) error {
 	return s.loadEvidence(ctx, r)
 }
 
-// create writes what every database holds into an empty one.
+// create initializes an empty datastore.
 func (s *Store) create(ctx context.Context, r *Recovery) error {
 	for pair, err := range s.ds.Scan(ctx, "/", "0") {
 		if err != nil {
@@ -210,7 +210,7 @@ func (s *Store) create(ctx context.Context, r *Recovery) error {
 	return writeBatch(s.ds, []raw.KeyValue{{Key: raw.KeyMeta, Value: text}, {Key: raw.KeyGenesis, Value: s.genesis.Bytes()}})
 }
 
-// loadHeads reads how far each log has come.
+// loadHeads reads the head of every log.
 func (s *Store) loadHeads(ctx context.Context) error {
 	byNum := map[uint32]*raw.Head{}
 	for pair, err := range s.ds.Scan(ctx, raw.PrefixLog, raw.After(raw.PrefixLog)) {
@@ -236,7 +236,7 @@ func (s *Store) loadHeads(ctx context.Context) error {
 	return nil
 }
 
-// adopt finds logs whose first entries were written and whose heads were not.
+// adopt recovers logs whose first entries were written but whose heads were not.
 func (s *Store) adopt(ctx context.Context, r *Recovery) error {
 	for {
 		p := raw.Place{Log: uint32(len(s.byNum))}
@@ -261,8 +261,8 @@ func (s *Store) adopt(ctx context.Context, r *Recovery) error {
 	}
 }
 
-// recover checks the newest entries of a log, completes indexes that a torn write left out, and
-// takes in entries that lie beyond the head: they were signed and written, only their head was not.
+// recover checks the tail of a log and restores index rows that a torn write omitted. It also
+// advances the head over any later entries, which were signed and written before the crash.
 func (s *Store) recover(ctx context.Context, h *raw.Head, r *Recovery) (*raw.Head, error) {
 	var mend []raw.KeyValue
 	next := raw.Head{Number: h.Number, Verified: h.Verified, Log: *h.Log.Clone()}
@@ -326,7 +326,7 @@ func (s *Store) recover(ctx context.Context, h *raw.Head, r *Recovery) (*raw.Hea
 	return &next, nil
 }
 
-// readWhole reads a stored entry and checks it by itself, its signature not.
+// readWhole decodes a stored entry and runs the stateless checks, except for the signature.
 func readWhole(checker *ledger.Checker, value []byte) (e *ledger.Entry, position uint64, facts record.Facts, err error) {
 	st, err := raw.ParseValue(bytes.Clone(value))
 	if err == nil {
@@ -338,7 +338,7 @@ func readWhole(checker *ledger.Checker, value []byte) (e *ledger.Entry, position
 	return e, st.Position, facts, err
 }
 
-// missingRows returns what the indexes lack of an entry, and the count of its kind.
+// missingRows returns the entry's missing index rows, plus its kind's counter if that is too low.
 func (s *Store) missingRows(ctx context.Context, at raw.Place, e *ledger.Entry, position uint64, facts record.Facts, r *Recovery) (missing []raw.KeyValue, _ error) {
 	for _, row := range raw.Rows(at, e.Header.Kind, position, facts) {
 		there, err := raw.HasRow(ctx, s.ds, row.Key, row.Value)

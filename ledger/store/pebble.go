@@ -25,17 +25,17 @@ import (
 
 // PebbleOptions configure [OpenPebble]. The zero value is for normal use.
 type PebbleOptions struct {
-	// ReadOnly opens without changing a byte on disk. A log of writes left by a crash is read into
-	// memory.
+	// ReadOnly opens the database without changing anything on disk. A write-ahead log left by a
+	// crash is replayed in memory.
 	ReadOnly bool
-	// MustExist refuses to make a database if there is none.
+	// MustExist makes OpenPebble fail instead of creating a database.
 	MustExist bool
-	// Frugal writes sooner what it has in memory, which takes a quarter of that.
+	// Frugal saves memory by using smaller memtables, which are flushed sooner.
 	Frugal bool
-	// CacheBytes is how much the block cache has at least; 0 means 32 MiB. It also uses what the tables
-	// in memory leave of their room.
+	// CacheBytes is the minimum size of the block cache; 0 means 32 MiB. The cache also uses any
+	// memtable budget that is free.
 	CacheBytes int64
-	// FS replaces the operating system's files in fault tests.
+	// FS replaces the real file system in fault-injection tests.
 	FS vfs.FS
 	// Logger receives Pebble's own messages at debug level; nil discards them.
 	Logger *slog.Logger
@@ -52,8 +52,8 @@ type Pebble struct {
 	damage []error
 }
 
-// Damage returns what a database that was opened for reading lacks, as [*LogDamageError] and
-// [*durable.DamageError]. One that is opened for writing lacks nothing that is known.
+// Damage returns the damage skipped by a read-only open, as [*LogDamageError] and
+// [*durable.DamageError] values. It is empty for a writable database.
 func (p *Pebble) Damage() []error { return p.damage }
 
 // Stopped implements [Stopper].
@@ -62,27 +62,27 @@ func (p *Pebble) Stopped() <-chan struct{} { return p.guard.stopped }
 // Failure implements [Stopper].
 func (p *Pebble) Failure() error { return p.guard.failure() }
 
-// ErrNoDatabase says that there is no database in a directory that should have one.
+// ErrNoDatabase is returned when a directory that should contain a database does not.
 var ErrNoDatabase = errors.New("the database is gone; what the ledger held is in its exports and with other parties")
 
-// DefaultCacheBytes is the size of Pebble's block cache unless configured.
+// DefaultCacheBytes is the default size of Pebble's block cache.
 const DefaultCacheBytes = 32 << 20
 
-// memTableBytes is how much is gathered in memory, and in the write log, before it becomes a table;
-// at most two are.
+// memTableBytes is the size at which a memtable, and its write-ahead log, is flushed to an sstable.
+// There are at most two memtables.
 const memTableBytes = 32 << 20
 
-// tableOfDisk is which part of a small disk that may be: the write logs and the tables that are under
-// way then fit into a quarter of the disk.
+// tableOfDisk limits a memtable to this fraction of a small disk, so that the write-ahead logs and
+// the sstables being written fit in a quarter of it.
 const tableOfDisk = 16
 
-// frugalTableBytes is what it is for who takes many entries at once and has little memory for that.
+// frugalTableBytes is the memtable size for bulk imports with little memory.
 const frugalTableBytes = 16 << 20
 
-// OpenPebble opens or creates a Pebble database in a directory. For writing it locks the directory
-// against other processes; for reading it changes nothing in it, and reads what it can: see
-// [Pebble.Damage]. The errors that are the caller's to handle are [ErrNoDatabase],
-// [*LogDamageError], [*durable.DamageError] and [*DamageError].
+// OpenPebble opens or creates a Pebble database in a directory. For writing, it locks the directory
+// against other processes. In read-only mode it changes nothing and skips damage where possible;
+// see [Pebble.Damage]. Callers should handle [ErrNoDatabase], [*LogDamageError],
+// [*durable.DamageError] and [*DamageError].
 func OpenPebble(path string, o PebbleOptions) (*Pebble, error) {
 	if o.CacheBytes == 0 {
 		o.CacheBytes = DefaultCacheBytes
@@ -99,7 +99,7 @@ func OpenPebble(path string, o PebbleOptions) (*Pebble, error) {
 		return nil, err
 	}
 	if !o.ReadOnly {
-		o.CacheBytes += 2 * o.tableBytes(path) // Pebble takes its tables in memory out of the cache, of which nothing was left
+		o.CacheBytes += 2 * o.tableBytes(path) // Pebble charges its memtables to the cache
 	}
 	cache := pebble.NewCache(o.CacheBytes)
 	db, err := g.open(path, o, cache)
@@ -133,7 +133,7 @@ func OpenPebble(path string, o PebbleOptions) (*Pebble, error) {
 	return &Pebble{Datastore: d, cache: cache, guard: g, path: path, damage: damage}, nil
 }
 
-// tableBytes is the size of a table in memory, of which there are at most two.
+// tableBytes returns the size of a memtable. There are at most two.
 func (o PebbleOptions) tableBytes(path string) int64 {
 	size := uint64(memTableBytes)
 	if disk, err := o.FS.GetDiskUsage(path); err == nil && disk.TotalBytes > 0 {
@@ -145,7 +145,7 @@ func (o PebbleOptions) tableBytes(path string) int64 {
 	return int64(size)
 }
 
-// open calls Pebble.
+// open opens Pebble on the guarded file system.
 func (g *guard) open(path string, o PebbleOptions, cache *pebble.Cache) (db *pebble.DB, err error) {
 	opts := pebbleOptions()
 	opts.FS = g
@@ -154,12 +154,12 @@ func (g *guard) open(path string, o PebbleOptions, cache *pebble.Cache) (db *peb
 	opts.ErrorIfNotExists = o.MustExist
 	opts.Cache = cache
 	opts.Logger = pebbleLogger{o.Logger, g}
-	// Pebble's own answer to a damaged file is to end the process. Here the reader gets the error,
-	// and says which entry it was after. A merge that cannot read its tables stops the writing: see
+	// By default Pebble exits the process when it finds a corrupt file. Here the error goes to the
+	// reader instead, which can name the affected entry. A failed compaction stops all writes; see
 	// guard.
 	opts.EventListener = &pebble.EventListener{
 		DataCorruption: func(info pebble.DataCorruptionInfo) {
-			o.Logger.Error("a database file is damaged", "file", info.Path, "error", readError(info.Path, info.Details).Error()) // the error itself is logged with its stack
+			o.Logger.Error("a database file is damaged", "file", info.Path, "error", readError(info.Path, info.Details).Error()) // as a string, because the error value would log its stack
 		},
 		CompactionEnd: func(info pebble.CompactionInfo) {
 			if info.Err != nil && !errors.Is(info.Err, pebble.ErrCancelledCompaction) {
@@ -167,8 +167,8 @@ func (g *guard) open(path string, o PebbleOptions, cache *pebble.Cache) (db *peb
 			}
 		},
 	}
-	// Pebble's default also looks ten times a second whether more merges than before may go on at
-	// once. Here it is always one.
+	// Pebble's default scheduler wakes ten times a second to see whether it may run more
+	// compactions concurrently. Here the limit is always one.
 	opts.Experimental.CompactionScheduler = merges{pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest(), g}
 	g.opened = nil
 	opened := make(chan *pebble.DB, 1)
@@ -183,8 +183,8 @@ func (g *guard) open(path string, o PebbleOptions, cache *pebble.Cache) (db *peb
 	return <-opened, nil
 }
 
-// merges lets Pebble merge tables as long as that does not fail: it would try the same again at
-// once, for ever.
+// merges is a compaction scheduler that stops after a failure. Pebble would otherwise retry the
+// failed compaction in a tight loop.
 type merges struct {
 	pebble.CompactionScheduler
 	g *guard
@@ -208,9 +208,9 @@ func (d mergedDB) GetAllowedWithoutPermission() int {
 	return d.DBForCompaction.GetAllowedWithoutPermission()
 }
 
-// checkLogs looks for damage that Pebble would take for the end of the newest write log, and lets
-// it see that log only as far as it is intact. Otherwise it would try every bit of a torn chunk,
-// which takes seconds.
+// checkLogs looks for corruption that Pebble would mistake for the end of the newest write-ahead
+// log, and exposes only that log's intact prefix. Otherwise Pebble would try flipping every bit of
+// a torn chunk, which takes seconds.
 func (g *guard) checkLogs(path string) (damage []error, err error) {
 	mark, err := readMark(g.FS, path)
 	if errors.As(err, new(*durable.DamageError)) && g.readOnly {
@@ -221,7 +221,7 @@ func (g *guard) checkLogs(path string) (damage []error, err error) {
 	}
 	newest, end, err := checkNewestLog(g.FS, path, mark)
 	if errors.Is(err, fs.ErrNotExist) {
-		return damage, nil // there is no database yet, and Pebble says so if one must be
+		return damage, nil // no database yet; Pebble reports that if one is required
 	}
 	if newest != "" {
 		g.show(newest, end)
@@ -232,7 +232,7 @@ func (g *guard) checkLogs(path string) (damage []error, err error) {
 	return damage, err
 }
 
-// show lets Pebble see a write log up to an offset in bytes.
+// show limits Pebble's view of a write-ahead log to its first size bytes.
 func (g *guard) show(log string, size int64) {
 	if g.cut == nil {
 		g.cut = map[string]int64{}
@@ -240,15 +240,15 @@ func (g *guard) show(log string, size int64) {
 	g.cut[log] = size
 }
 
-// unreadable returns what is wrong with the write log that could not be replayed, nil if the error
-// is about something else. The log is shown up to there from now on, and later ones not at all:
-// what is left is what the ledger once was.
+// unreadable describes the damage in the write-ahead log that Pebble failed to replay, or returns
+// nil if err has another cause. It then hides the rest of that log and all later logs, so that a
+// retry yields an earlier, consistent state of the ledger.
 func (g *guard) unreadable(path string, err error) *LogDamageError {
 	if !pebble.IsCorruptionError(err) || len(g.opened) == 0 {
 		return nil
 	}
 	log := g.opened[len(g.opened)-1]     // Pebble opens them in order
-	if _, before := g.cut[log]; before { // also the newest, of which all that is shown is intact
+	if _, before := g.cut[log]; before { // already cut to its intact prefix, as the newest log always is
 		return nil
 	}
 	file := g.PathJoin(path, log)
@@ -265,7 +265,7 @@ func (g *guard) unreadable(path string, err error) *LogDamageError {
 	return &LogDamageError{Path: file, Offset: end}
 }
 
-// openError tells damage from a disk that cannot be used and from a caller's mistake.
+// openError distinguishes corruption from I/O errors and from a missing database.
 func openError(path string, err error) error {
 	var errno syscall.Errno
 	switch {
@@ -279,22 +279,23 @@ func openError(path string, err error) error {
 	return &DamageError{Key: path, Detail: err.Error()}
 }
 
-// DiskStats says how a database does. Sizes are in bytes; counts are since it was opened.
+// DiskStats holds database statistics. Sizes are in bytes; counters start at zero when the database
+// is opened.
 type DiskStats struct {
 	Size              uint64 // of all files
-	WALSize           uint64 // of the write log, which is part of that
-	Compactions       uint64 // merges of tables that are done
-	CompactionDebt    uint64 // what merges still have to rewrite, estimated
-	ReadAmplification int    // in how many places the reading of a key may have to look
-	CacheSize         uint64 // of the blocks in memory
+	WALSize           uint64 // of the write-ahead log; included in Size
+	Compactions       uint64 // completed compactions
+	CompactionDebt    uint64 // estimated bytes awaiting compaction
+	ReadAmplification int    // worst-case number of tables consulted per read
+	CacheSize         uint64 // of the block cache
 	CacheHits         uint64
 	CacheMisses       uint64
 }
 
-// Stats returns how the database does.
+// Stats returns the database's statistics.
 func (p *Pebble) Stats() DiskStats {
 	m := p.DB.Metrics()
-	wal := max(m.WAL.PhysicalSize, m.WAL.Size) // Pebble does not count the file that it writes among the files
+	wal := max(m.WAL.PhysicalSize, m.WAL.Size) // PhysicalSize omits the log that is being written
 	return DiskStats{
 		Size:              m.DiskSpaceUsage() - m.WAL.PhysicalSize + wal,
 		WALSize:           wal,
@@ -307,8 +308,7 @@ func (p *Pebble) Stats() DiskStats {
 	}
 }
 
-// DiskStats returns how the database under the store does; ok is false if the datastore is in
-// memory.
+// DiskStats returns the statistics of the store's database. ok is false for an in-memory datastore.
 func (s *Store) DiskStats() (stats DiskStats, ok bool) {
 	d, ok := s.ds.(interface{ Stats() DiskStats })
 	if ok {
@@ -323,22 +323,22 @@ func pebbleOptions() *pebble.Options {
 		MemTableSize:       memTableBytes,
 		MaxOpenFiles:       512,
 		LBaseMaxBytes:      256 << 20,
-		// Four times the usual number of tables wait to be merged. They are half as large as would be best for
-		// ingest, which merges as seldom so, and a node has 64 MiB less in memory.
+		// Four times Pebble's default. The memtables are half the size that is best for ingestion,
+		// which saves 64 MiB of memory, and the higher threshold keeps compactions just as rare.
 		L0CompactionThreshold: 16,
 		L0StopWritesThreshold: 24,
 	}
 	for i := range opts.Levels {
-		opts.Levels[i].BlockSize = 16 << 10 // a dozen entries: scans cost half of what Pebble's 4 KiB make them cost
+		opts.Levels[i].BlockSize = 16 << 10 // about a dozen entries; halves scan cost compared with 4 KiB
 		opts.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 		opts.Levels[i].Compression = func() *sstable.CompressionProfile { return sstable.FastestCompression }
 	}
 	return opts
 }
 
-// CheckTables checks every block of every table of the database against its checksum, and yields
-// the names and errors of files that fail. Files that it does not count among its tables are no
-// part of it: see [Pebble.Leftovers].
+// CheckTables verifies the checksum of every block in every live sstable, and yields the name and
+// error of each file that fails. For files that are not part of the database, see
+// [Pebble.Leftovers].
 func (p *Pebble) CheckTables(ctx context.Context) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
 		live, err := p.tables()
@@ -359,8 +359,8 @@ func (p *Pebble) CheckTables(ctx context.Context) iter.Seq2[string, error] {
 	}
 }
 
-// Leftovers returns the names of files that writing began and did not finish, as on a full disk.
-// They are no part of the ledger, and go when the database is next opened for writing.
+// Leftovers returns the names of partially written files, such as those left by a full disk. They
+// are not part of the ledger and are removed when the database is next opened for writing.
 func (p *Pebble) Leftovers() ([]string, error) {
 	live, err := p.tables()
 	if err != nil {
@@ -373,7 +373,7 @@ func (p *Pebble) Leftovers() ([]string, error) {
 	}), err
 }
 
-// tables returns the names of the files that are tables of the database now.
+// tables returns the file names of the live sstables.
 func (p *Pebble) tables() (map[string]bool, error) {
 	levels, err := p.DB.SSTables()
 	if err != nil {
@@ -389,7 +389,7 @@ func (p *Pebble) tables() (map[string]bool, error) {
 }
 
 func checkTable(ctx context.Context, path string, opts sstable.ReaderOptions) (err error) {
-	defer func() { // a damaged footer or index can lead the reader astray
+	defer func() { // a corrupt footer or index can make the reader panic
 		if p := recover(); p != nil {
 			err = fmt.Errorf("the table cannot be followed: %v", p)
 		}
@@ -409,13 +409,13 @@ func checkTable(ctx context.Context, path string, opts sstable.ReaderOptions) (e
 	return errors.Join(r.ValidateBlockChecksums(), r.Close())
 }
 
-// Batch returns a batch whose memory is used again: most batches of a busy ledger are larger than
-// what Pebble keeps.
+// Batch returns a batch whose buffer is reused. It raises Pebble's retention limit, which most
+// batches of a busy ledger would exceed.
 func (p *Pebble) Batch(context.Context) (ds.Batch, error) {
 	return &pebbleBatch{p.DB.NewBatch(pebble.WithMaxRetainedSizeBytes(maxRetained)), p.guard}, nil
 }
 
-// maxRetained is the greatest size of a batch in bytes whose memory is kept for the next.
+// maxRetained is the size in bytes of the largest batch buffer that is kept for reuse.
 const maxRetained = 2 * maxBatchBytes
 
 type pebbleBatch struct {
@@ -431,16 +431,16 @@ func (b *pebbleBatch) Delete(_ context.Context, key ds.Key) error {
 	return b.b.Delete(key.Bytes(), nil)
 }
 
-// Commit makes the batch visible and durable, in one call of Pebble: each costs a goroutine of its
-// own, see guard.
+// Commit commits and syncs the batch in a single guarded call, because each such call starts a
+// goroutine.
 func (b *pebbleBatch) Commit(context.Context) error {
 	return b.g.do(func() error { return errors.Join(b.b.Commit(pebble.Sync), b.b.Close()) })
 }
 
-// Sync implements [Datastore]. What is written is durable already.
+// Sync implements [Datastore]. Writes are already durable, so it only reports an earlier failure.
 func (p *Pebble) Sync(context.Context, ds.Key) error { return p.guard.failure() }
 
-// Put implements [Datastore], as does Delete.
+// Put implements [Datastore].
 func (p *Pebble) Put(_ context.Context, key ds.Key, value []byte) error {
 	return p.guard.do(func() error { return p.DB.Set(key.Bytes(), value, pebble.Sync) })
 }
@@ -450,8 +450,8 @@ func (p *Pebble) Delete(_ context.Context, key ds.Key) error {
 	return p.guard.do(func() error { return p.DB.Delete(key.Bytes(), pebble.Sync) })
 }
 
-// Close flushes what is in memory and closes the database. After a failure it leaves it as it is,
-// and returns the failure.
+// Close flushes and closes the database. After a failure it leaves the database untouched and
+// returns the failure.
 func (p *Pebble) Close() error {
 	if err := p.guard.do(p.Datastore.Close); p.guard.failure() != nil {
 		return err // Pebble may still be using the cache
@@ -496,17 +496,17 @@ func scanPebble(ctx context.Context, r pebble.Reader, lower, upper string) iter.
 	}
 }
 
-// readError makes a [*DamageError] of one that says that a file of the database is damaged.
+// readError converts Pebble's corruption errors to [*DamageError].
 func readError(key string, err error) error {
 	if !pebble.IsCorruptionError(err) {
 		return err
 	}
-	detail, _, _ := strings.Cut(err.Error(), "\n") // what follows is for Pebble
+	detail, _, _ := strings.Cut(err.Error(), "\n") // the other lines are Pebble internals
 	return &DamageError{Key: key, Detail: detail}
 }
 
-// pebbleLogger passes Pebble's messages on. A fatal one means that the database cannot go on
-// without risking what it holds. It is a failure like others: see guard.
+// pebbleLogger forwards Pebble's messages. A fatal message means that the database cannot safely
+// continue, and is handled like any other failure; see guard.
 type pebbleLogger struct {
 	*slog.Logger
 	g *guard

@@ -7,20 +7,20 @@ import (
 	"pyvnode/ledger"
 )
 
-// Bounds of one batch of a range, which callers of [Pipeline.Add] keep to.
+// Limits on one batch, which callers of [Pipeline.Add] must respect.
 const (
 	RangeEntries = 256
 	RangeBytes   = 1 << 20
 )
 
 const (
-	pipelineAhead  = 3  // batches that are checked ahead of the one that is being stored
-	pipelineWindow = 16 // batches on their way to the disk
+	pipelineAhead  = 3  // batches checked ahead of the one being submitted
+	pipelineWindow = 16 // batches submitted but not yet durable
 )
 
-// Pipeline takes ranges of foreign entries with several batches under way at once: while one
-// becomes durable, the next are checked. Each batch is taken by hashing, all or none, as
-// [Store.IngestRange] takes it. A Pipeline belongs to one goroutine.
+// Pipeline ingests ranges of entries from other nodes with several batches in flight: while one
+// becomes durable, the next are checked. Each batch is verified through its hash chain and accepted
+// atomically, as by [Store.IngestRange]. A Pipeline is not safe for concurrent use.
 type Pipeline struct {
 	s       *Store
 	ctx     context.Context
@@ -37,27 +37,27 @@ type preparedBatch struct {
 	err      error
 }
 
-// NewPipeline starts a pipeline for entries that were sent on a number of times. Settled, if not
-// nil, is called from Add and Close with what became of each batch.
+// NewPipeline returns a pipeline for entries that have been forwarded hops times. If settled is not
+// nil, Add and Close call it with the result of each batch.
 func (s *Store) NewPipeline(ctx context.Context, hops uint32, settled func(Result)) *Pipeline {
 	return &Pipeline{s: s, ctx: ctx, hops: hops, settled: settled}
 }
 
-// Add sends a batch on its way, and waits while too many are. The entries are kept and must not be
-// changed. The error is that of this batch or an earlier one; batches after it are refused with the
-// same error.
+// Add queues a batch, blocking while too many are in flight (backpressure). The entries are
+// retained and must not be modified. The error may belong to this batch or an earlier one; all
+// later batches are rejected with the same error.
 func (p *Pipeline) Add(batch []*ledger.Entry) error {
 	return p.add(func() (*Prepared, error) { return p.s.Prepare(batch, LastSignature) })
 }
 
-// AddVerified is Add with every signature checked at once, as by [Store.Ingest], which leaves nothing
-// for [Store.VerifySignatures] to read again.
+// AddVerified is like Add but verifies every signature immediately, as [Store.Ingest] does, so
+// [Store.VerifySignatures] need not reread the entries.
 func (p *Pipeline) AddVerified(batch []*ledger.Entry) error {
 	return p.add(func() (*Prepared, error) { return p.s.Prepare(batch, EverySignature) })
 }
 
-// AddDisputed is Add for disputed entries, which are taken as by [Store.IngestDisputed]: those
-// before a bad one too.
+// AddDisputed is like Add, for disputed entries. As with [Store.IngestDisputed], the entries before
+// a rejected one are kept.
 func (p *Pipeline) AddDisputed(batch []*ledger.Entry) error {
 	return p.add(func() (*Prepared, error) { return p.s.prepareDisputed(batch) })
 }
@@ -77,7 +77,7 @@ func (p *Pipeline) add(prepare func() (*Prepared, error)) error {
 	return p.err
 }
 
-// Close waits until all batches are durable or refused, and returns what became of them and the
+// Close waits until all batches are durable or rejected, and returns the combined result and the
 // first error.
 func (p *Pipeline) Close() (Result, error) {
 	p.submit(0)
@@ -99,7 +99,7 @@ func (p *Pipeline) submit(keep int) {
 			pending, b.err = p.s.SubmitPrepared(p.ctx, b.prepared)
 		}
 		if b.err != nil {
-			p.waitUntilPending(0) // what went before may have an error of its own, which is then the first
+			p.waitUntilPending(0) // an earlier batch's error takes precedence
 			p.err = cmp.Or(p.err, b.err)
 			continue
 		}
@@ -108,8 +108,8 @@ func (p *Pipeline) submit(keep int) {
 	}
 }
 
-// waitUntilPending waits until at most keep batches are on their way. It does not give up when the context
-// ends: the outcome of what is on its way must be known.
+// waitUntilPending waits until at most keep batches are in flight. It ignores cancellation, because
+// the outcome of every submitted batch must be known.
 func (p *Pipeline) waitUntilPending(keep int) {
 	for len(p.window) > keep {
 		result, err := p.window[0].Wait(context.WithoutCancel(p.ctx))

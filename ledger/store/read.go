@@ -16,17 +16,17 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// Stored is an entry with what this node alone knows of it.
+// Stored is an entry with this node's local metadata.
 type Stored struct {
 	*ledger.Entry
-	Position uint64 // among the records of its kind, in the order of arrival here
-	Hops     uint32 // how often the record had been sent on when it came
+	Position uint64 // index among the records of its kind, in local arrival order
+	Hops     uint32 // times the record had been forwarded when it arrived
 }
 
-// Ref returns the entry's place.
+// Ref returns the entry's origin and sequence number.
 func (e *Stored) Ref() Ref { return Ref{e.Header.Origin, e.Header.Seq} }
 
-// Get returns an entry by its place, or [ErrNotFound].
+// Get returns the entry at ref, or [ErrNotFound].
 func (s *Store) Get(ctx context.Context, ref Ref) (*Stored, error) {
 	s.mu.RLock()
 	h, ok := s.logs[ref.Origin]
@@ -37,8 +37,8 @@ func (s *Store) Get(ctx context.Context, ref Ref) (*Stored, error) {
 	return s.read(ctx, raw.Place{Log: h.Number, Seq: ref.Seq})
 }
 
-// GetAll returns the entries at places, in their order. It is for many: from another process they
-// come together.
+// GetAll returns the entries at refs, in the same order. If the datastore is in another process, it
+// fetches them in one round trip.
 func (s *Store) GetAll(ctx context.Context, refs []Ref) ([]*Stored, error) {
 	keys := make([]ds.Key, len(refs))
 	for i, ref := range refs {
@@ -79,13 +79,13 @@ func decodeStored(key string, value []byte) (*Stored, error) {
 	return decodeNext(new(ledger.Decoder), key, value)
 }
 
-// decodeNext is decodeStored for one entry of many.
+// decodeNext is like decodeStored but reuses a decoder.
 func decodeNext[Key string | []byte](d *ledger.Decoder, key Key, value []byte) (*Stored, error) {
 	st, err := raw.ParseValue(value)
 	if err != nil {
 		return nil, damage(string(key), "%v", err)
 	}
-	both := new(struct { // in one piece of memory
+	both := new(struct { // one allocation
 		stored Stored
 		entry  ledger.Entry
 	})
@@ -96,21 +96,21 @@ func decodeNext[Key string | []byte](d *ledger.Decoder, key Key, value []byte) (
 	return &both.stored, nil
 }
 
-// ByContent returns the places of all entries of a record, which its kind and its content name, log
-// by log in the order in which the logs became known here. If the kind is empty, it returns those
-// of all records with the content, kind by kind. None is no error.
+// ByContent returns the refs of all entries with the given kind and content ID, in the order in
+// which their logs became known here. An empty kind matches every kind, and groups the result by
+// kind. Finding no entries is not an error.
 func (s *Store) ByContent(ctx context.Context, kind string, id record.ContentID) ([]Ref, error) {
 	return s.refs(ctx, raw.ContentKey(kind, id))
 }
 
-// ByHeader returns the places of all entries with a kind and record header, in the same order. More
-// than one content among them is a header conflict.
+// ByHeader returns the refs of all entries with the given kind and record header, in the same order
+// as ByContent. If their contents differ, that is a header conflict.
 func (s *Store) ByHeader(ctx context.Context, kind string, id uuid.UUID) ([]Ref, error) {
 	return s.refs(ctx, raw.HeaderKey(kind, id))
 }
 
-// At returns the place of the record that arrived here as the position-th of its kind, from 0.
-// Positions never change.
+// At returns the ref of the record with the given zero-based position in its kind's local arrival
+// order. Positions never change.
 func (s *Store) At(ctx context.Context, kind string, position uint64) (Ref, error) {
 	if position >= s.Count(kind) {
 		return Ref{}, fmt.Errorf("record %d of kind %q: %w", position, kind, ErrNotFound)
@@ -131,8 +131,7 @@ func (s *Store) At(ctx context.Context, kind string, position uint64) (Ref, erro
 	return ref, nil
 }
 
-// Arrivals returns the places of the records of a kind that arrived at positions from (inclusive)
-// to (exclusive), as far as there are any.
+// Arrivals returns the refs of a kind's records with from ≤ position < to, or as many as exist.
 func (s *Store) Arrivals(ctx context.Context, kind string, from, to uint64) ([]Ref, error) {
 	if to = min(to, s.Count(kind)); from >= to {
 		return nil, nil
@@ -176,7 +175,8 @@ func (s *Store) refs(ctx context.Context, prefix string) ([]Ref, error) {
 	return refs, nil
 }
 
-// ref names a place, unless it is not shown yet: a batch is on disk a moment before readers see it.
+// ref converts a place to a Ref. It reports false for an unpublished entry: a batch reaches the
+// disk shortly before readers may see it.
 func (s *Store) ref(p raw.Place) (Ref, bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -186,29 +186,28 @@ func (s *Store) ref(p raw.Place) (Ref, bool) {
 	return Ref{s.byNum[p.Log].Log.Origin, p.Seq}, true
 }
 
-// Count returns how many records of a kind are held.
+// Count returns the number of stored entries of a kind.
 func (s *Store) Count(kind string) uint64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.kinds[kind]
 }
 
-// Kinds returns the kinds of which records are held, in order.
+// Kinds returns the kinds of all stored records, sorted.
 func (s *Store) Kinds() []string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return slices.Sorted(maps.Keys(s.kinds))
 }
 
-// TimeSpan bounds records by the time in their version-1 UUID headers, in units of 100 ns since 15
-// October 1582. Zero bounds are open; records whose headers carry no time are within a span only
-// when From is 0.
+// TimeSpan selects records by the time in their version-1 UUID headers, in units of 100 ns since 15
+// October 1582. A zero bound is open. Records whose headers carry no time match only if From is 0.
 type TimeSpan struct {
 	From uint64 // inclusive
 	To   uint64 // exclusive; 0 means no end
 }
 
-// Timed is a record header with the places of its entries.
+// Timed is a record header with the refs of its entries.
 type Timed struct {
 	Header uuid.UUID
 	Refs   []Ref
@@ -251,7 +250,7 @@ func (s *Store) ByTime(ctx context.Context, kind string, span TimeSpan) iter.Seq
 	}
 }
 
-// parseHeaderRow reads what follows the kind in a key of the header index.
+// parseHeaderRow parses the part of a header index key that follows the kind.
 func parseHeaderRow(rest []byte) (id uuid.UUID, p raw.Place, err error) {
 	const uuidDigits = 32
 	if len(rest) != raw.TimeDigits+uuidDigits+1+raw.PlaceText {
@@ -264,8 +263,8 @@ func parseHeaderRow(rest []byte) (id uuid.UUID, p raw.Place, err error) {
 	return id, p, err
 }
 
-// Log yields the entries of an origin's log with from ≤ seq < to, in order. Without such a log it
-// yields nothing.
+// Log yields the entries of an origin's log with from ≤ seq < to, in order. It yields nothing for
+// an unknown origin.
 func (s *Store) Log(ctx context.Context, o ledger.Origin, from, to uint64) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		for e, err := range s.Stored(ctx, o, from, to) {
@@ -280,7 +279,7 @@ func (s *Store) Log(ctx context.Context, o ledger.Origin, from, to uint64) iter.
 	}
 }
 
-// Stored is Log with what this node alone knows of each entry.
+// Stored is like Log but includes each entry's local metadata.
 func (s *Store) Stored(ctx context.Context, o ledger.Origin, from, to uint64) iter.Seq2[*Stored, error] {
 	return func(yield func(*Stored, error) bool) {
 		s.mu.RLock()
@@ -305,8 +304,7 @@ func (s *Store) Stored(ctx context.Context, o ledger.Origin, from, to uint64) it
 	}
 }
 
-// scanLog yields the rows of all entries of a log with from ≤ seq < to; a row that is not there is
-// an error.
+// scanLog yields the rows of a log's entries with from ≤ seq < to. A missing row is an error.
 func (s *Store) scanLog(ctx context.Context, h *raw.Head, from, to uint64) iter.Seq2[Pair, error] {
 	return func(yield func(Pair, error) bool) {
 		seq := from
@@ -329,8 +327,8 @@ func (s *Store) scanLog(ctx context.Context, h *raw.Head, from, to uint64) iter.
 	}
 }
 
-// Chain yields the entries that the frontier covers, in canonical order: all undisputed ones, and
-// those disputed ones that they lead to.
+// Chain yields the entries that the frontier covers, in canonical order: all undisputed entries and
+// the disputed ones reachable from them.
 func (s *Store) Chain(ctx context.Context) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		for e, err := range s.Added(ctx, nil, s.Held()) {
@@ -341,14 +339,14 @@ func (s *Store) Chain(ctx context.Context) iter.Seq2[*ledger.Entry, error] {
 	}
 }
 
-// LogInfo describes a log that is held.
+// LogInfo describes a stored log.
 type LogInfo struct {
 	ledger.Citation        // of its head
-	Verified        uint64 // entries below this have their signatures checked
+	Verified        uint64 // entries below this have verified signatures
 	Undisputed      uint64 // entries below this are before the freeze, if there is one
 }
 
-// LogInfo returns what is known of one log; ok is false when nothing of it is held.
+// LogInfo describes one log. ok is false if the store has none of its entries.
 func (s *Store) LogInfo(o ledger.Origin) (info LogInfo, ok bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -359,8 +357,7 @@ func (s *Store) LogInfo(o ledger.Origin) (info LogInfo, ok bool) {
 	return s.logInfo(h), true
 }
 
-// Root returns the root of the Merkle tree over the first entries of a log, as it is held, or
-// [ErrNotFound].
+// Root returns the Merkle root of the first size entries on a log's main branch, or [ErrNotFound].
 func (s *Store) Root(ctx context.Context, o ledger.Origin, size uint64) (ledger.Hash, error) {
 	s.mu.RLock()
 	h := s.logs[o]
@@ -376,7 +373,7 @@ func (s *Store) Root(ctx context.Context, o ledger.Origin, size uint64) (ledger.
 	return next.Header.Root, nil // every header has the root of the entries before it
 }
 
-// logInfo returns what is known of the log with a head. The caller holds mu.
+// logInfo describes the log with head h. The caller holds mu.
 func (s *Store) logInfo(h *raw.Head) LogInfo {
 	return LogInfo{
 		Citation:   ledger.Citation{Origin: h.Log.Origin, Seq: h.Log.Size() - 1, Hash: h.Log.Head, Height: h.Log.Height},
@@ -385,7 +382,7 @@ func (s *Store) logInfo(h *raw.Head) LogInfo {
 	}
 }
 
-// Logs returns all logs, by origin.
+// Logs returns all logs, sorted by origin.
 func (s *Store) Logs() []LogInfo {
 	s.mu.RLock()
 	infos := make([]LogInfo, 0, len(s.byNum))
@@ -399,7 +396,7 @@ func (s *Store) Logs() []LogInfo {
 	return infos
 }
 
-// Unverified returns how many undisputed entries have signatures that are still to be checked.
+// Unverified returns the number of undisputed entries whose signatures have not been verified yet.
 func (s *Store) Unverified() (entries uint64) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -16,27 +16,27 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// A record is its kind and its content, and may stand in several entries, because two nodes took it
-// from the same client. The functions of this file count it once, in the place of the entry that
-// arrived here first. Two records with one header are two: otherwise the first to use a header
-// would hide what others publish under it.
+// A record is identified by its kind and content. It may appear in several entries if a client
+// submitted it to several nodes. The functions in this file count it once, at the entry that
+// arrived here first. Records that share only a header are distinct; otherwise the first party to
+// use a header could hide what others publish under it.
 //
-// What they need beyond the indexes on disk is kept in memory, for each kind that somebody asks
-// about: 8 bytes a record, made at the first question in about half a second for a million records.
+// Besides the on-disk indexes they use an in-memory index per queried kind. It takes 8 bytes per
+// record and is built on first use, in about half a second per million records.
 
-// recordIndex knows the records of one kind among the entries that arrived first.
+// recordIndex is the in-memory index of one kind's distinct records.
 type recordIndex struct {
-	busy    chan struct{} // holds a token while somebody reads or changes what follows
-	seen    uint64        // entries; those at positions from here on are not in yet
-	skipped []uint64      // in order: positions of entries whose record stood at an earlier one
+	busy    chan struct{} // a cancelable mutex for the fields below
+	seen    uint64        // number of entries indexed
+	skipped []uint64      // sorted positions of entries that repeat an earlier record
 	times   sortedTimes   // of the records' headers
 }
 
-// rescan says how many entries that are not in the index make it cheaper to begin anew than to look
-// each up.
+// rescan reports whether rebuilding the index is cheaper than looking up the given number of new
+// entries one by one.
 func (x *recordIndex) rescan(behind uint64) bool { return behind > 16+x.seen/100 }
 
-// records locks the index of a kind when it is up to date. Release unlocks it.
+// records locks a kind's index and brings it up to date. The caller must call release.
 func (s *Store) records(ctx context.Context, kind string) (x *recordIndex, release func(), err error) {
 	s.mu.Lock()
 	if s.indexes == nil {
@@ -44,7 +44,7 @@ func (s *Store) records(ctx context.Context, kind string) (x *recordIndex, relea
 	}
 	if x = s.indexes[kind]; x == nil {
 		if s.kinds[kind] == 0 {
-			s.mu.Unlock() // what does not exist takes no memory
+			s.mu.Unlock() // do not allocate indexes for unknown kinds
 			return &recordIndex{}, func() {}, nil
 		}
 		x = &recordIndex{busy: make(chan struct{}, 1)}
@@ -72,7 +72,7 @@ func (s *Store) records(ctx context.Context, kind string) (x *recordIndex, relea
 	return x, release, nil
 }
 
-// scan makes the index from the keys of the header index. If that fails, it stays as it was.
+// scan rebuilds the index from the keys of the header index. On error the index is unchanged.
 func (x *recordIndex) scan(ctx context.Context, s *Store, kind string) error {
 	snapshot, err := s.Snapshot()
 	if err != nil {
@@ -117,7 +117,7 @@ func (x *recordIndex) scan(ctx context.Context, s *Store, kind string) error {
 	return nil
 }
 
-// take adds the records that have one header.
+// take adds the records that share one header.
 func (x *recordIndex) take(ctx context.Context, snapshot Snapshot, id uuid.UUID, places []raw.Place) error {
 	if len(places) <= 1 {
 		for range places {
@@ -149,7 +149,7 @@ func (x *recordIndex) take(ctx context.Context, snapshot Snapshot, id uuid.UUID,
 	return nil
 }
 
-// next takes in the next entry.
+// next indexes the next entry.
 func (x *recordIndex) next(ctx context.Context, s *Store, kind string) error {
 	ref, err := s.At(ctx, kind, x.seen)
 	if err != nil {
@@ -175,7 +175,7 @@ func (x *recordIndex) next(ctx context.Context, s *Store, kind string) error {
 // arrivedBefore reports whether an earlier entry has the same record.
 func (s *Store) arrivedBefore(ctx context.Context, e *Stored) (bool, error) {
 	kind := e.Header.Kind
-	if named, err := s.ByHeader(ctx, kind, e.Header.RecordUUID); err != nil || len(named) == 1 { // as nearly always, and less work
+	if named, err := s.ByHeader(ctx, kind, e.Header.RecordUUID); err != nil || len(named) == 1 { // fast path for the common case
 		return false, err
 	}
 	id, err := contentOf(e)
@@ -203,8 +203,8 @@ func contentOf(e *Stored) (record.ContentID, error) {
 	return r.ContentID()
 }
 
-// sortOut tells the entries that brought records of one kind here first from those that brought
-// them again. Both are in the order of arrival.
+// sortOut splits entries of one kind into the first copy of each record and the later duplicates,
+// both in arrival order.
 func sortOut(entries []*Stored) (firsts, later []*Stored, err error) {
 	slices.SortFunc(entries, func(a, b *Stored) int { return cmp.Compare(a.Position, b.Position) })
 	known := map[record.ContentID]bool{}
@@ -223,8 +223,8 @@ func sortOut(entries []*Stored) (firsts, later []*Stored, err error) {
 	return firsts, later, nil
 }
 
-// firsts returns the records among the entries at places of one kind, each as the entry that
-// brought it here first of these, in the order of arrival.
+// firsts returns the first copy of each record among refs, in arrival order. The entries must all
+// have the same kind.
 func (s *Store) firsts(ctx context.Context, refs []Ref) ([]*Stored, error) {
 	entries, err := s.GetAll(ctx, refs)
 	if err != nil || len(entries) <= 1 {
@@ -234,9 +234,9 @@ func (s *Store) firsts(ctx context.Context, refs []Ref) ([]*Stored, error) {
 	return firsts, err
 }
 
-// Named returns the record with a header, as the entry that brought it here, or [ErrNotFound]. Of
-// several records with the header it is the one in this node's own log, so that its clients get
-// what they put. Without such a one it is the record that arrived here first.
+// Named returns the entry for the record with the given header, or [ErrNotFound]. If several
+// records share the header, it prefers the one in this node's log, so that clients read back what
+// they wrote, and otherwise the one that arrived first.
 func (s *Store) Named(ctx context.Context, kind string, id uuid.UUID) (*Stored, error) {
 	refs, err := s.ByHeader(ctx, kind, id)
 	if err == nil && len(refs) == 0 {
@@ -255,7 +255,7 @@ func (s *Store) Named(ctx context.Context, kind string, id uuid.UUID) (*Stored, 
 	return firsts[0], nil
 }
 
-// RecordCount returns how many records of a kind are held.
+// RecordCount returns the number of distinct records of a kind.
 func (s *Store) RecordCount(ctx context.Context, kind string) (uint64, error) {
 	x, release, err := s.records(ctx, kind)
 	if err != nil {
@@ -265,7 +265,7 @@ func (s *Store) RecordCount(ctx context.Context, kind string) (uint64, error) {
 	return x.seen - uint64(len(x.skipped)), nil
 }
 
-// RecordAt returns the place of the n-th record of a kind in the order of arrival, from 0, or
+// RecordAt returns the ref of a kind's n-th distinct record in arrival order, counting from 0, or
 // [ErrNotFound]. A record's number never changes.
 func (s *Store) RecordAt(ctx context.Context, kind string, n uint64) (Ref, error) {
 	x, release, err := s.records(ctx, kind)
@@ -276,7 +276,7 @@ func (s *Store) RecordAt(ctx context.Context, kind string, n uint64) (Ref, error
 	if n >= x.seen-uint64(len(x.skipped)) {
 		return Ref{}, fmt.Errorf("record %d of kind %q: %w", n, kind, ErrNotFound)
 	}
-	// skipped[i]-i records stand before the i-th skipped position.
+	// skipped[i]-i distinct records precede the i-th skipped position.
 	before := sort.Search(len(x.skipped), func(i int) bool { return x.skipped[i]-uint64(i) > n })
 	return s.At(ctx, kind, n+uint64(before))
 }
@@ -299,7 +299,7 @@ func (s *Store) RecordNumber(ctx context.Context, kind string, id uuid.UUID) (ui
 	if err != nil {
 		return 0, err
 	}
-	for _, e := range copies { // a record has the number of the entry that brought it here first
+	for _, e := range copies { // a record is numbered by its first copy
 		if e.Position < named.Position {
 			named = e
 		}
@@ -323,8 +323,9 @@ func (s *Store) RecordsIn(ctx context.Context, kind string, span TimeSpan) (uint
 	return x.times.in(span), nil
 }
 
-// Latest returns the headers of the records of a kind in a span of time, latest arrival first; one
-// that two records have twice. When there are more than limit it returns none of them, and true.
+// Latest returns the headers of a kind's records in a time span, latest arrival first. A header
+// that two records share appears twice. If there are more than limit, it returns no headers and
+// more is true.
 func (s *Store) Latest(ctx context.Context, kind string, span TimeSpan, limit int) (headers []uuid.UUID, more bool, err error) {
 	n, err := s.RecordsIn(ctx, kind, span)
 	if err != nil || n > uint64(limit) {
@@ -344,7 +345,7 @@ func (s *Store) Latest(ctx context.Context, kind string, span TimeSpan, limit in
 			return nil, false, err
 		}
 		if len(all)+len(firsts) > limit {
-			return nil, true, nil // some came meanwhile
+			return nil, true, nil // more arrived in the meantime
 		}
 		for _, e := range firsts {
 			all = append(all, arrived{timed.Header, e.Position})
@@ -357,13 +358,13 @@ func (s *Store) Latest(ctx context.Context, kind string, span TimeSpan, limit in
 	return headers, false, nil
 }
 
-// sortedTimes is a multiset of times of which those in a span are quickly counted. It is made of
-// blocks that are sorted, each after the one before.
+// sortedTimes is a multiset of times that supports fast range counts. It is stored as an ordered
+// list of sorted blocks.
 type sortedTimes struct{ blocks [][]uint64 }
 
 const timesBlock = 1024
 
-// add adds a time. Most come after all others.
+// add adds a time. It is fastest in the common case of a new maximum.
 func (t *sortedTimes) add(time uint64) {
 	last := len(t.blocks) - 1
 	if last < 0 || len(t.blocks[last]) == timesBlock && time >= t.blocks[last][timesBlock-1] {
@@ -387,7 +388,7 @@ func (t *sortedTimes) add(time uint64) {
 	t.blocks[b] = slices.Insert(block, i, time)
 }
 
-// before returns how many times are less than one.
+// before returns the number of elements less than time.
 func (t *sortedTimes) before(time uint64) (n uint64) {
 	for _, block := range t.blocks {
 		if block[len(block)-1] < time {

@@ -13,16 +13,15 @@ import (
 	"github.com/ipfs/go-datastore/query"
 )
 
-// ManyReader is a [Reader] from which many keys are read for less than one by one, such as one in
-// another process.
+// ManyReader is a [Reader] that supports batched reads, such as one backed by another process.
 type ManyReader interface {
 	Reader
-	// GetMany returns copies of the values under keys, in their order; nil for a key that is not
-	// there.
+	// GetMany returns copies of the values for keys, in the same order. A missing key has a nil
+	// value.
 	GetMany(ctx context.Context, keys []ds.Key) ([][]byte, error)
 }
 
-// getMany is GetMany of any reader.
+// getMany calls GetMany, or falls back to one Get per key.
 func getMany(ctx context.Context, r Reader, keys []ds.Key) ([][]byte, error) {
 	if many, ok := r.(ManyReader); ok {
 		return many.GetMany(ctx, keys)
@@ -43,16 +42,16 @@ func getMany(ctx context.Context, r Reader, keys []ds.Key) ([][]byte, error) {
 	return values, nil
 }
 
-// Snapshot is a [Reader] of what a datastore held at one moment, whatever is written meanwhile. It
-// must be closed, before the datastore and after the last scan. What it shows may be a moment from
-// being durable.
+// Snapshot is a point-in-time [Reader] of a datastore, unaffected by later writes. It must be
+// closed after its last scan and before the datastore. It may include writes that are not quite
+// durable yet.
 type Snapshot interface {
 	Reader
 	Close() error
 }
 
-// Snapshot returns what the store's datastore holds now. The error is [errors.ErrUnsupported] if
-// the datastore has no snapshots.
+// Snapshot returns a snapshot of the store's datastore, or [errors.ErrUnsupported] if the datastore
+// does not support them.
 func (s *Store) Snapshot() (Snapshot, error) {
 	d, ok := s.ds.(interface{ Snapshot() Snapshot })
 	if !ok {
@@ -61,8 +60,8 @@ func (s *Store) Snapshot() (Snapshot, error) {
 	return d.Snapshot(), nil
 }
 
-// ReadOnly makes a datastore of a reader that does not change, for [Open] with ReadOnly and for
-// audits. What writes returns [ErrReadOnly].
+// ReadOnly adapts an unchanging reader to a Datastore, for audits and for [Open] with ReadOnly set.
+// Writes return [ErrReadOnly].
 func ReadOnly(r Reader) Datastore { return readOnly{r} }
 
 type readOnly struct{ Reader }
@@ -79,7 +78,7 @@ func (r readOnly) GetSize(ctx context.Context, key ds.Key) (int, error) {
 	return ds.GetBackedSize(ctx, r, key)
 }
 
-// Query is what nothing here asks for: see Scan.
+// Query is unsupported; the store uses Scan.
 func (r readOnly) Query(context.Context, query.Query) (query.Results, error) {
 	return nil, errors.ErrUnsupported
 }
@@ -90,10 +89,10 @@ func (r readOnly) Batch(context.Context) (ds.Batch, error)   { return nil, ErrRe
 func (r readOnly) Sync(context.Context, ds.Key) error        { return nil }
 func (r readOnly) Close() error                              { return nil }
 
-// Snapshot is the reader as it is: a snapshot itself, or a datastore that nobody writes to.
+// Snapshot returns r itself, since its contents never change.
 func (r readOnly) Snapshot() Snapshot { return r }
 
-// Snapshot returns what the database holds now. While it is open, compactions keep what it shows.
+// Snapshot returns a snapshot of the database. Compactions retain its data until it is closed.
 func (p *Pebble) Snapshot() Snapshot { return pebbleSnapshot{p.DB.NewSnapshot()} }
 
 type pebbleSnapshot struct{ *pebble.Snapshot }
@@ -114,12 +113,12 @@ func (s pebbleSnapshot) Scan(ctx context.Context, lower, upper string) iter.Seq2
 	return scanPebble(ctx, s.Snapshot, lower, upper)
 }
 
-// Snapshot returns a copy of all that is there: the map is for tests.
+// Snapshot returns a full copy, which is good enough for tests.
 func (m *Memory) Snapshot() Snapshot {
 	frozen := NewMemory()
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	all, _ := m.m.Query(context.Background(), query.Query{}) // the map has no way to fail
+	all, _ := m.m.Query(context.Background(), query.Query{}) // the map's Query cannot fail
 	for r := range all.Next() {
 		_ = frozen.m.Put(context.Background(), ds.RawKey(r.Key), slices.Clone(r.Value))
 	}

@@ -9,9 +9,9 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Soundness finds out which disputed entries of a store are sound, see [ledger.Soundness]. It
-// belongs to one goroutine and keeps what it has found out. Of a log that is frozen anew, or
-// earlier, it reads the undisputed part once.
+// Soundness determines which disputed entries in a store are sound; see [ledger.Soundness]. It
+// caches its results and is not safe for concurrent use. It reads a log's undisputed part once each
+// time the log's freeze is set or moved.
 type Soundness struct {
 	s    *Store
 	logs map[ledger.Origin]*soundLog
@@ -22,13 +22,13 @@ type soundLog struct {
 	undisputed uint64
 }
 
-// NewSoundness returns one that has found out nothing yet.
+// NewSoundness returns a Soundness with an empty cache.
 func (s *Store) NewSoundness() *Soundness {
 	return &Soundness{s: s, logs: map[ledger.Origin]*soundLog{}}
 }
 
-// Check returns nil if a disputed entry that is held is sound, given that the undisputed part of
-// its log is, and a [*ledger.InvalidError] if it is not. Another error is one of reading the store.
+// Check returns nil if a stored, disputed entry is sound, assuming that the undisputed part of its
+// log is, and a [*ledger.InvalidError] if it is not. Other errors come from reading the store.
 func (x *Soundness) Check(ctx context.Context, e *ledger.Entry) error {
 	l, err := x.log(ctx, e.Header.Origin)
 	if err != nil {
@@ -37,7 +37,7 @@ func (x *Soundness) Check(ctx context.Context, e *ledger.Entry) error {
 	if e.Header.Seq < l.undisputed {
 		return fmt.Errorf("entry %d of %v is not disputed", e.Header.Seq, e.Header.Origin)
 	}
-	run := []*ledger.Entry{e} // back to the first that was checked, or is undisputed
+	run := []*ledger.Entry{e} // back to the first checked or undisputed ancestor
 	for at := e; at.Header.Seq > l.undisputed && !l.Known(at.Header.Prev); run = append(run, at) {
 		if at, err = x.s.exact(ctx, Ref{at.Header.Origin, at.Header.Seq - 1}, at.Header.Prev, true); err != nil {
 			return err
@@ -51,7 +51,7 @@ func (x *Soundness) Check(ctx context.Context, e *ledger.Entry) error {
 	return err
 }
 
-// log returns what is known of a log, as it is frozen now. What was found out goes with the place.
+// log returns the cached state for a log. The cache is discarded when the log's freeze moves.
 func (x *Soundness) log(ctx context.Context, o ledger.Origin) (*soundLog, error) {
 	x.s.mu.RLock()
 	h := x.s.logs[o]

@@ -7,25 +7,25 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// Space is the room on the disk of a ledger. Below Least the store takes neither records nor entries.
-// What is left then is for the database itself, which has to write what it took into tables: on a
-// disk that is full it stops until the next start.
+// Space describes the free space on a ledger's disk. Below Least the store rejects records and
+// entries. The reserve is for the database's flushes and compactions: if the disk fills up
+// completely, writes stop until the next start.
 type Space struct {
 	Free  uint64 `json:"free"`  // bytes
-	Least uint64 `json:"least"` // bytes that must be free; 0 if anything will do
+	Least uint64 `json:"least"` // minimum free bytes; 0 means no minimum
 }
 
-// Short reports whether there is too little room.
+// Short reports whether free space is below the minimum.
 func (s *Space) Short() bool { return s != nil && s.Free < s.Least }
 
-// SpaceError says that the disk is nearly full, so that nothing of the write was done.
+// SpaceError reports that a write was rejected entirely because the disk is nearly full.
 type SpaceError struct{ Space }
 
 func (e *SpaceError) Error() string {
 	return fmt.Sprintf("the disk is nearly full: %d MiB are free, and nothing more is stored until %d MiB are", e.Free>>20, e.Least>>20)
 }
 
-// diskFree returns what measures the disk of a data directory's ledger.
+// diskFree returns a function that measures the free space for a data directory's ledger.
 func diskFree(path string) func() (uint64, error) {
 	return func() (uint64, error) {
 		free, _, err := durable.Disk(filepath.Join(path, LedgerDir))
@@ -33,15 +33,15 @@ func diskFree(path string) func() (uint64, error) {
 	}
 }
 
-// Space measures the room on the disk; nil if that cannot be done. Once there was too little, a tenth
-// more must be free than before, so that the store does not stop and go on all the time.
+// Space measures the free disk space, or returns nil if it cannot. After a shortage the minimum is
+// 10% higher (hysteresis), so that the store does not flap between accepting and rejecting writes.
 func (s *Store) Space() *Space {
 	if s.opts.Free == nil {
 		return nil
 	}
 	free, err := s.opts.Free()
 	if err != nil {
-		return nil // the disk itself says when it is full
+		return nil // a full disk will still fail the write
 	}
 	least, more := s.opts.MinFree, s.opts.MinFree+s.opts.MinFree/10
 	was := s.short.Load()
@@ -67,8 +67,8 @@ func (s *Store) room() error {
 	return nil
 }
 
-// Taking returns nil while the store takes records and entries. Otherwise it says why it does not: an
-// [ErrFailed] lasts until the store is opened again, a [*SpaceError] until there is room.
+// Taking returns nil if the store accepts records and entries. Otherwise it returns [ErrFailed],
+// which lasts until the store is reopened, or a [*SpaceError], which lasts until space is freed.
 func (s *Store) Taking() error {
 	if err := s.writeFailure(); err != nil {
 		return err

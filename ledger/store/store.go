@@ -17,54 +17,54 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// Limits of a store's queues. They bound memory, not validity.
+// Queue limits. They bound memory use and do not affect validity.
 const (
-	// MaxQueue is how many writes may wait at once; one more blocks.
+	// MaxQueue is the maximum number of queued writes. Further writes block.
 	MaxQueue = 4096
-	// maxBatchEntries and maxBatchBytes bound one batch, and so what a crash can leave
-	// half-acknowledged.
+	// maxBatchEntries and maxBatchBytes limit a batch, and so the amount of data that a crash can
+	// leave written but unacknowledged.
 	maxBatchEntries = 4096
 	maxBatchBytes   = 4 << 20
 )
 
-// Errors by which callers decide what to do.
+// Sentinel errors.
 var (
-	// ErrNotFound says that nothing is held under that name.
+	// ErrNotFound is returned when the requested item is not stored.
 	ErrNotFound = errors.New("not found")
-	// ErrClosed says that the store was closed.
+	// ErrClosed is returned after the store is closed.
 	ErrClosed = errors.New("the ledger is closed")
-	// ErrReadOnly says that the store was opened for reading, or without a key to sign with.
+	// ErrReadOnly is returned if the store was opened read-only or without a signing key.
 	ErrReadOnly = errors.New("the ledger is open for reading only")
-	// ErrFailed says that a write had no certain outcome, or that the database cannot go on. The
-	// store serves what was durable before and refuses writes until it is opened again, which finds
-	// out what is on disk. Submitting a record again after that is safe.
+	// ErrFailed is returned after a write with an unknown outcome or a fatal database error. The
+	// store keeps serving the data that was already durable, but rejects writes until it is
+	// reopened and has recovered. It is then safe to resubmit a record.
 	ErrFailed = errors.New("the ledger stopped writing")
 )
 
-// DuplicateError says that the record, this kind with this content, is held already in a log that
-// counts for this node: see [Store.Append].
+// DuplicateError reports that a record with the same kind and content is already stored. See
+// [Store.Append] for which logs are considered.
 type DuplicateError struct {
-	Ref // the place of the first copy
+	Ref // the first copy
 }
 
 func (e *DuplicateError) Error() string { return fmt.Sprintf("duplicate: already held as %v", e.Ref) }
 
-// ConflictError says that another record with the same kind and header is held in a log that counts
-// for this node: see [Store.Append]. Records from the network are kept and flagged then; a record
-// submitted here is refused, so that its author finds out.
+// ConflictError reports that a different record with the same kind and header is already stored.
+// See [Store.Append] for which logs are considered. Conflicting records from the network are stored
+// and flagged, but a local one is rejected so that its author finds out.
 type ConflictError struct {
-	Ref // the place of the other record
+	Ref // the other record
 }
 
 func (e *ConflictError) Error() string {
 	return fmt.Sprintf("duplicate header: another record with this kind and header is held as %v", e.Ref)
 }
 
-// MissingError says what an entry names that is not held yet. The entry may be valid; it joins when
-// that is here.
+// MissingError lists an entry's dependencies that are not stored yet. The entry may be valid, and
+// can be added once they arrive.
 type MissingError struct {
 	Entry   ledger.Citation
-	Missing []ledger.Citation // hash and height of a missing predecessor are what the entry says, or zero
+	Missing []ledger.Citation // as the entry states them; a predecessor's height is zero
 }
 
 func (e *MissingError) Error() string {
@@ -72,7 +72,8 @@ func (e *MissingError) Error() string {
 	return fmt.Sprintf("entry %d of %v cannot join: it names entry %d of %v, which is not held", e.Entry.Seq, e.Entry.Origin, m.Seq, m.Origin)
 }
 
-// ForkError holds two different entries that one origin signed for one position.
+// ForkError reports equivocation: two different entries that one origin signed for the same
+// position.
 type ForkError struct{ Held, Other *ledger.Entry }
 
 func (e *ForkError) Error() string {
@@ -80,13 +81,13 @@ func (e *ForkError) Error() string {
 		e.Held.Header.Origin, e.Held.Header.Seq, e.Held.Hash.Beside(e.Other.Hash), e.Other.Hash.Beside(e.Held.Hash))
 }
 
-// Ref names an entry by its place in the network.
+// Ref identifies an entry by origin and sequence number.
 type Ref struct {
 	Origin ledger.Origin `json:"origin"`
 	Seq    uint64        `json:"seq"`
 }
 
-// String returns "origin/seq", which the command line reads too.
+// String returns "origin/seq", the form that the command line accepts.
 func (r Ref) String() string { return fmt.Sprintf("%v/%d", r.Origin, r.Seq) }
 
 // Options configure [Open].
@@ -94,25 +95,24 @@ type Options struct {
 	// Key signs the entries of this node's own log. Without it [Store.Append] returns
 	// [ErrReadOnly].
 	Key ed25519.PrivateKey
-	// ReadOnly never writes to the datastore, not even to mend what a crash left.
+	// ReadOnly prevents all writes to the datastore, including repairs after a crash.
 	ReadOnly bool
-	// Now is the time that entries carry, for people; nil means time.Now.
+	// Now returns the informational timestamp for new entries; nil means time.Now.
 	Now func() time.Time
-	// OriginProof goes into the first entry of this node's log if the network asks for one.
+	// OriginProof goes into the first entry of this node's log if the network requires one.
 	OriginProof *ledger.OriginProof
-	// Logger receives what happens in the background; nil discards it.
+	// Logger receives messages from background work; nil discards them.
 	Logger *slog.Logger
-	// Committed, if not nil, is called after each batch that was made durable. Writes wait
-	// meanwhile.
+	// Committed, if not nil, is called after each batch becomes durable. It blocks the write path.
 	Committed func(Commit)
-	// MinFree is how many bytes of the disk stay free: with less, [*SpaceError] refuses records and
-	// entries. Free measures the disk; [OpenDir] does it unless told otherwise.
+	// MinFree is the number of bytes to keep free on the disk. Below it, records and entries are
+	// rejected with a [*SpaceError]. Free measures the free space; [OpenDir] provides a default.
 	MinFree uint64
 	Free    func() (uint64, error)
 }
 
-// Commit says of a batch that was made durable how many entries were new in it, and how long it
-// took to write and sync.
+// Commit describes a durable batch: its number of new entries and the time taken to write and sync
+// it.
 type Commit struct {
 	Entries int
 	Took    time.Duration
@@ -124,27 +124,27 @@ type Store struct {
 	genesis *ledger.Genesis
 	opts    Options
 	origin  ledger.Origin  // of opts.Key; zero without a key
-	signer  *ledger.Signer // with that key
+	signer  *ledger.Signer // for opts.Key
 
 	reqs    chan *request // to the builder
 	batches chan *batch   // from the builder to the committer
-	closing chan struct{} // closed by Close, so that nobody blocks on reqs any more
+	closing chan struct{} // closed by Close, to unblock senders to reqs
 	senders sync.RWMutex  // held for reading while sending to reqs; Close locks it before closing reqs
 	running sync.WaitGroup
 	close   sync.Once
 	own     ownLog
-	freezer *freezer      // nil for readers
+	freezer *freezer      // nil if read-only
 	ended   chan struct{} // closed when the committer has ended
-	short   atomic.Bool   // there was too little room on the disk; see [Store.Space]
+	short   atomic.Bool   // disk space was short at the last check; see [Store.Space]
 
-	mu      sync.RWMutex // guards what follows: the state that is durable
+	mu      sync.RWMutex // guards the durable state below
 	logs    map[ledger.Origin]*raw.Head
-	byNum   []*raw.Head       // by number; entries are replaced, never changed
-	kinds   map[string]uint64 // records held by kind
+	byNum   []*raw.Head       // by log number; elements are replaced, never modified
+	kinds   map[string]uint64 // number of entries by kind
 	frozen  map[ledger.Origin]*frozen
 	failed  error         // the first failed write
-	floor   *ledger.Entry // see floor.go; nil if it is held
-	version uint64        // rises with each change of logs or frozen
+	floor   *ledger.Entry // see floor.go; nil once the entry is stored
+	version uint64        // incremented on each change to logs or frozen
 
 	holding      holding
 	firstHeights firstHeights
@@ -152,11 +152,11 @@ type Store struct {
 	indexes      map[string]*recordIndex // by kind; see records.go
 }
 
-// Genesis returns the document that founds the store's network.
+// Genesis returns the genesis document of the store's network.
 func (s *Store) Genesis() *ledger.Genesis { return s.genesis }
 
-// Close stops accepting writes, finishes those that wait, and returns when nothing of the store
-// runs any more. It does not close the datastore.
+// Close stops accepting writes, finishes the queued ones, and waits for the store's goroutines to
+// exit. It does not close the datastore.
 func (s *Store) Close() error {
 	s.close.Do(func() {
 		close(s.closing)
@@ -170,19 +170,18 @@ func (s *Store) Close() error {
 	return s.failed
 }
 
-// Failure returns why the store writes nothing any more, as an [ErrFailed]; nil while it does, or
-// when it never did.
+// Failure returns the [ErrFailed] that stopped the store's writes, or nil if there was none.
 func (s *Store) Failure() error { return s.writeFailure() }
 
-// Answers reads what every ledger has, by the way that all reads go: through the store's lock, then
-// from the datastore. A store that only stopped writing answers too.
+// Answers is a liveness check. It takes the store's lock and reads the genesis document from the
+// datastore, as any read would. It succeeds even if the store has stopped writing.
 func (s *Store) Answers(ctx context.Context) error {
-	_ = s.writeFailure() // for its lock
+	_ = s.writeFailure() // only to take the lock
 	_, err := ReadGenesis(ctx, s.ds)
 	return err
 }
 
-// watchDatastore learns of failures that no write is there to meet.
+// watchDatastore detects background failures of the datastore, which no write would report.
 func (s *Store) watchDatastore(d Stopper) {
 	select {
 	case <-d.Stopped():
@@ -191,19 +190,19 @@ func (s *Store) watchDatastore(d Stopper) {
 	}
 }
 
-// Ack says where a record of this node was stored.
+// Ack acknowledges a local record and says where it was stored.
 type Ack struct {
 	Ref
 	Hash     ledger.Hash
 	Height   uint64
-	Position uint64 // among the records of its kind, in the order of arrival here
+	Position uint64 // index among the records of its kind, in local arrival order
 }
 
-// Pending is a write on its way. Every Pending must be waited for.
+// Pending is a write in progress. The caller must call Wait on it.
 type Pending struct{ req *request }
 
-// Wait returns when the write is durable or refused. When the context ends first its error is
-// returned, and the write goes on.
+// Wait blocks until the write is durable or rejected. If ctx is done first, Wait returns its error
+// and the write continues.
 func (p Pending) Wait(ctx context.Context) (Result, error) {
 	select {
 	case <-p.req.done:
@@ -213,20 +212,20 @@ func (p Pending) Wait(ctx context.Context) (Result, error) {
 	}
 }
 
-// Result says what became of a write.
+// Result is the outcome of a write.
 type Result struct {
-	Appended []Appended // what became of each record of this node
-	Joined   int        // how many entries are new
-	Held     int        // how many were held already
+	Appended []Appended // one per local record
+	Joined   int        // number of new entries
+	Held     int        // number of entries that were already stored
 }
 
-// Appended says what became of a record of this node: its place, or why it was refused.
+// Appended is the outcome for one local record: an acknowledgment or an error.
 type Appended struct {
 	Ack Ack
 	Err error
 }
 
-// request is one write: records of this node or foreign entries.
+// request is one write, queued for the builder.
 type request struct {
 	drafts   []draft
 	entries  []*checked
@@ -234,7 +233,7 @@ type request struct {
 	verified bool // every signature was checked, not just the last of each log
 	disputed bool // entries at or after a freeze may be among them
 	evidence *proof.Evidence
-	signed   *ledger.Entry // that others hold of this node's log
+	signed   *ledger.Entry // a peer's copy of one of this node's entries
 	mark     map[ledger.Origin]uint64
 
 	result Result
@@ -242,7 +241,7 @@ type request struct {
 	done   chan struct{}
 }
 
-// draft is a draft with all that can be made ready before the builder sees it.
+// draft is a ledger.Draft with its index keys precomputed to offload the builder.
 type draft struct {
 	*ledger.Draft
 	contentKey string
@@ -253,7 +252,7 @@ func newDraft(d *ledger.Draft) draft {
 	return draft{d, raw.ContentKey(d.Kind, d.Facts.ContentID), raw.HeaderKey(d.Kind, d.Facts.Header)}
 }
 
-// fail answers a request for which the store could do nothing.
+// fail marks the whole request as failed.
 func (r *request) fail(err error) {
 	r.result, r.err = Result{Appended: make([]Appended, len(r.drafts))}, err
 	for i := range r.drafts {
@@ -261,16 +260,16 @@ func (r *request) fail(err error) {
 	}
 }
 
-// Append puts a checked record into this node's own log and returns when it is durable. The errors
-// that are the caller's to handle are [*DuplicateError], [*ConflictError], [ErrReadOnly],
-// [*SpaceError], [ErrFailed] and [ErrClosed].
+// Append signs a validated record into this node's log and returns when it is durable. Callers
+// should handle [*DuplicateError], [*ConflictError], [ErrReadOnly], [*SpaceError], [ErrFailed] and
+// [ErrClosed].
 //
-// A record is a duplicate of one with its kind and content, and in conflict with another that has
-// its kind and header. Of a ballot or a vote only this node's log says so, since it counts only in
-// the log of the party that took it. A node that publishes it first must not keep it out of there.
-// Of other kinds the undisputed entries of the origins that the genesis document names say so too.
-// The same goes for a ballot or vote that was sent on more than once ([ledger.Draft.Hops]): that is
-// the echo of what the network holds.
+// A record duplicates one with the same kind and content, and conflicts with a different one that
+// has the same kind and header. For ballots and votes only this node's log is considered: they
+// count only in the log of the party that accepted them, so another node must not be able to block
+// one by publishing it first. For other kinds, the undisputed entries of members and cosigners are
+// considered too. That also applies to a ballot or vote that was forwarded more than once
+// ([ledger.Draft.Hops]), which is an echo of a record already in the network.
 func (s *Store) Append(ctx context.Context, d *ledger.Draft) (Ack, error) {
 	p, err := s.Submit(ctx, d)
 	if err != nil {
@@ -283,9 +282,9 @@ func (s *Store) Append(ctx context.Context, d *ledger.Draft) (Ack, error) {
 	return result.Appended[0].Ack, nil
 }
 
-// Submit is Append without the wait, for writers of many records. One that is refused does not keep
-// out the others: [Result] says what became of each, and the error of [Pending.Wait] is the first
-// of theirs. It blocks while the queue is full.
+// Submit is the asynchronous, batched form of Append. A rejected record does not affect the others:
+// [Result] has the outcome of each, and [Pending.Wait] returns the first error. Submit blocks while
+// the queue is full.
 func (s *Store) Submit(ctx context.Context, drafts ...*ledger.Draft) (Pending, error) {
 	if s.opts.Key == nil {
 		return Pending{}, ErrReadOnly
@@ -297,8 +296,8 @@ func (s *Store) Submit(ctx context.Context, drafts ...*ledger.Draft) (Pending, e
 	return s.enqueue(ctx, r)
 }
 
-// enqueue is the way of all writes. Evidence and marks take next to no room, so they are taken on a
-// disk that is nearly full too.
+// enqueue queues a write for the builder. Evidence and verification marks are tiny, so they are
+// accepted even when the disk is nearly full.
 func (s *Store) enqueue(ctx context.Context, r *request) (Pending, error) {
 	s.senders.RLock()
 	defer s.senders.RUnlock()
@@ -335,30 +334,30 @@ func (s *Store) writable() error {
 	return s.failed
 }
 
-// Prepared are foreign entries that have passed every check that needs no ledger.
+// Prepared holds entries from other nodes that have passed the stateless checks.
 type Prepared struct {
 	entries  []*checked
 	verified bool // every signature was checked
 	disputed bool // entries at or after a freeze may be among them
 }
 
-// Signatures says which signatures [Store.Prepare] checks.
+// Signatures selects which signatures [Store.Prepare] verifies.
 type Signatures int
 
 const (
-	// EverySignature is for entries that came one by one.
+	// EverySignature verifies all of them. It is for entries that arrive individually.
 	EverySignature Signatures = iota
-	// LastSignature checks the newest entry of each log only: the hashes lead from it to all the
-	// others of a range. The rest are checked later, by [Store.VerifySignatures].
+	// LastSignature verifies only the newest entry of each log, whose hash chain authenticates the
+	// rest of the range. [Store.VerifySignatures] verifies the others later.
 	LastSignature
 )
 
-// Prepare checks foreign entries by themselves, on all cores. The first bad one is an error, an
-// [*ledger.InvalidError] if its bytes prove it invalid. The entries are kept and must not be
-// changed afterwards.
+// Prepare runs the stateless checks on entries from other nodes, in parallel. It returns the error
+// for the first bad entry, an [*ledger.InvalidError] if its bytes prove it invalid. The entries are
+// retained and must not be modified.
 func (s *Store) Prepare(entries []*ledger.Entry, sigs Signatures) (*Prepared, error) {
 	p := &Prepared{entries: make([]*checked, len(entries)), verified: sigs == EverySignature}
-	newest := make(map[ledger.Origin]uint64) // by seq, whatever order they come in
+	newest := make(map[ledger.Origin]uint64) // highest seq per log
 	for _, e := range entries {
 		newest[e.Header.Origin] = max(newest[e.Header.Origin], e.Header.Seq)
 	}
@@ -389,30 +388,29 @@ func (s *Store) Prepare(entries []*ledger.Entry, sigs Signatures) (*Prepared, er
 	return p, nil
 }
 
-// SetHops notes how often the entries were sent on before they came here.
+// SetHops records how many times the entries were forwarded before they arrived.
 func (p *Prepared) SetHops(hops uint32) {
 	for _, e := range p.entries {
 		raw.SetHops(e.value, min(hops, ledger.MaxHops))
 	}
 }
 
-// SubmitPrepared sends prepared entries on their way into the ledger. Entries must come after the
-// ones they name, in earlier calls or earlier in this one. With [LastSignature], all or none are
-// taken.
+// SubmitPrepared queues prepared entries for writing. Each entry must come after its dependencies,
+// in this call or an earlier one. With [LastSignature], either all entries are accepted or none.
 func (s *Store) SubmitPrepared(ctx context.Context, p *Prepared) (Pending, error) {
 	return s.enqueue(ctx, &request{entries: p.entries, verified: p.verified, whole: !p.verified, disputed: p.disputed})
 }
 
-// Ingest takes foreign entries and returns when they are durable. The errors that are the caller's
-// to handle are [*ledger.InvalidError], [*MissingError], [*ForkError], [*SpaceError], [ErrFailed] and
-// [ErrClosed]; entries before the one that the error is about are taken.
+// Ingest adds entries from other nodes and returns when they are durable. Callers should handle
+// [*ledger.InvalidError], [*MissingError], [*ForkError], [*SpaceError], [ErrFailed] and
+// [ErrClosed]. If an entry does not fit into the ledger, the entries before it are kept.
 func (s *Store) Ingest(ctx context.Context, entries ...*ledger.Entry) (Result, error) {
 	return s.ingest(ctx, entries, EverySignature)
 }
 
-// IngestRange takes a contiguous range of each of one or more logs by hashing: the signature of
-// each log's last entry vouches for all before it. All or none are taken. The other signatures are
-// left to [Store.VerifySignatures].
+// IngestRange adds a contiguous range from each of one or more logs. It verifies only the last
+// signature of each range, which authenticates the rest through the hash chain, and leaves the
+// others to [Store.VerifySignatures]. Either all entries are accepted or none.
 func (s *Store) IngestRange(ctx context.Context, entries []*ledger.Entry) (Result, error) {
 	return s.ingest(ctx, entries, LastSignature)
 }
@@ -429,9 +427,9 @@ func (s *Store) ingest(ctx context.Context, entries []*ledger.Entry, sigs Signat
 	return pending.Wait(ctx)
 }
 
-// VerifySignatures checks all signatures of undisputed entries that ranges left unchecked and
-// remembers how far it came in each log. Checking of a log stops at a bad one, which is invalid for
-// everybody; the first such [*ledger.InvalidError] is returned when the other logs are done.
+// VerifySignatures verifies the signatures of undisputed entries that range ingestion skipped, and
+// persists its progress in each log. It stops verifying a log at the first bad signature, finishes
+// the other logs, and then returns the first [*ledger.InvalidError].
 func (s *Store) VerifySignatures(ctx context.Context, progress func(done uint64)) error {
 	v := verifying{s: s, progress: progress, bad: map[ledger.Origin]bool{}}
 	for _, h := range s.heads() {
@@ -452,28 +450,28 @@ func (s *Store) VerifySignatures(ctx context.Context, progress func(done uint64)
 	return v.first
 }
 
-// verifyAtOnce is how many signatures are checked before it is remembered that they were: each time
-// is a sync of the disk, whether they are of one log or of many.
+// verifyAtOnce is the number of signatures, across all logs, verified between saves of the
+// progress. Each save costs an fsync.
 const verifyAtOnce = 1024
 
-// verifying is a check of signatures under way.
+// verifying is the state of one VerifySignatures call.
 type verifying struct {
 	s        *Store
 	progress func(done uint64)
-	parts    []logPart // to be checked next, of different logs
-	entries  uint64    // in them
+	parts    []logPart // ranges to verify next, one per log
+	entries  uint64    // total entries in parts
 	done     uint64
 	bad      map[ledger.Origin]bool
-	first    error // the first bad one
+	first    error // the first bad signature
 }
 
-// logPart is the entries of a log with from ≤ seq < to.
+// logPart is the range of a log with from ≤ seq < to.
 type logPart struct {
 	origin   ledger.Origin
 	from, to uint64
 }
 
-// checkParts checks the parts, and remembers how far each is good.
+// checkParts verifies the queued ranges and persists each log's verified prefix.
 func (v *verifying) checkParts(ctx context.Context) error {
 	if len(v.parts) == 0 {
 		return nil

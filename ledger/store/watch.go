@@ -1,7 +1,7 @@
 package store
 
-// Watch returns a channel that receives after the ledger has changed. Changes while nobody receives
-// are one. Stop ends it.
+// Watch returns a channel that receives a value after the ledger changes. Changes that occur
+// between receives are coalesced. Call stop to unsubscribe.
 func (s *Store) Watch() (changed <-chan struct{}, stop func()) {
 	c := make(chan struct{}, 1)
 	s.mu.Lock()
@@ -17,7 +17,7 @@ func (s *Store) Watch() (changed <-chan struct{}, stop func()) {
 	}
 }
 
-// notify tells the watchers. The caller holds mu.
+// notify wakes the watchers. The caller holds mu.
 func (s *Store) notify() {
 	for c := range s.watchers {
 		select {

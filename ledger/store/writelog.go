@@ -20,22 +20,22 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// When Pebble opens a database it replays the write logs that are not in tables yet, and takes the
-// first place of the newest one that makes no sense for its end: that is how a log ends that was
-// being written when the power failed. Damage looks the same, and everything after it would be gone
-// without a word. So what was acknowledged is noted beside the logs, and at opening the newest is
-// read once more before Pebble does.
+// On opening, Pebble replays the write-ahead logs (WALs) that have not been flushed. It treats the
+// first unreadable record in the newest WAL as the end of the log, as it would be after a power
+// failure. Corruption looks the same, so everything after it would be silently lost. To tell the
+// two apart, the store records how much of the WAL was acknowledged, and checks the newest WAL
+// against that before Pebble reads it.
 
-// AcknowledgedFile is the file of the database's directory that says how many bytes of the newest
-// write log were synced. It is one line, ackLength bytes long: the log's number in 12 digits, the
-// bytes in 20, and the CRC-32C of both as they stand there, in 8 hex digits. It is written in place
-// after every sync and not synced itself: a crash of the process does not touch it, and after a
-// power cut it may say less than was true.
+// AcknowledgedFile is the file in the database directory that records how many bytes of the newest
+// write-ahead log were synced. It is one line of ackLength bytes: the log's number in 12 digits,
+// the byte count in 20, and the CRC-32C of that text in 8 hex digits. It is overwritten in place
+// after every sync but not synced itself, so it survives a process crash and may understate the
+// count after a power failure.
 const AcknowledgedFile = "acknowledged"
 
 const ackLength = 12 + 1 + 20 + 1 + 8 + 1
 
-// logMark is how far a write log was synced.
+// logMark is the synced length of a write-ahead log.
 type logMark struct {
 	log  uint64
 	size int64
@@ -60,7 +60,7 @@ func parseMark(text []byte) (m logMark, err error) {
 	return logMark{}, errors.New("it is not as pyvnode writes it")
 }
 
-// readMark reads the note in a database's directory. Without one the mark is zero.
+// readMark reads the AcknowledgedFile in dir. If there is none, the mark is zero.
 func readMark(files vfs.FS, dir string) (logMark, error) {
 	name := files.PathJoin(dir, AcknowledgedFile)
 	f, err := files.Open(name)
@@ -81,10 +81,10 @@ func readMark(files vfs.FS, dir string) (logMark, error) {
 	return m, nil
 }
 
-// ackNote keeps the note.
+// ackNote is the open AcknowledgedFile.
 type ackNote struct{ f vfs.File }
 
-// openNote opens the note, and makes it if it is missing.
+// openNote opens the AcknowledgedFile, creating it if needed.
 func openNote(files vfs.FS, dir string) (*ackNote, error) {
 	name := files.PathJoin(dir, AcknowledgedFile)
 	if _, err := files.Stat(name); errors.Is(err, fs.ErrNotExist) {
@@ -99,7 +99,7 @@ func openNote(files vfs.FS, dir string) (*ackNote, error) {
 	return &ackNote{f}, nil
 }
 
-// writeNew makes a file that is there whole or not at all.
+// writeNew creates a file atomically.
 func writeNew(files vfs.FS, dir, name string, data []byte) error {
 	f, err := files.Create(name+durable.Unfinished+"0", vfs.WriteCategoryUnspecified)
 	if err != nil {
@@ -124,14 +124,13 @@ func (n *ackNote) set(m logMark) error {
 	return err
 }
 
-// LogDamageError says that a write log of the database cannot be read as far as it was
-// acknowledged. The store does not open for writing: it would put other entries in the places of
-// those that are lost.
+// LogDamageError reports that acknowledged data in a write-ahead log is unreadable. The store
+// refuses to open for writing, because it would sign new entries at the positions of the lost ones.
 type LogDamageError struct {
 	Path         string
-	Offset       int64 // how far it can be read, in bytes
-	Acknowledged int64 // how far it was acknowledged, at least, in bytes; 0 if nothing but the database says that it is damaged
-	Missing      bool  // the file is not there
+	Offset       int64 // number of readable bytes
+	Acknowledged int64 // lower bound on the acknowledged bytes; 0 if only Pebble saw the damage
+	Missing      bool  // the file does not exist
 }
 
 func (e *LogDamageError) Error() string {
@@ -145,7 +144,7 @@ func (e *LogDamageError) Error() string {
 	return fmt.Sprintf("the write log %s is damaged at byte %d, and was ended in order long after that, %s", e.Path, e.Offset, lost)
 }
 
-// logNumber returns the number in the name of a write log.
+// logNumber parses the number in a write-ahead log's file name.
 func logNumber(name string) (number uint64, ok bool) {
 	digits, ok := strings.CutSuffix(filepath.Base(name), ".log")
 	if !ok {
@@ -155,7 +154,7 @@ func logNumber(name string) (number uint64, ok bool) {
 	return number, err == nil
 }
 
-// writeLogs returns the names of the write logs in a directory, oldest first.
+// writeLogs returns the names of the write-ahead logs in a directory, oldest first.
 func writeLogs(files vfs.FS, dir string) ([]string, error) {
 	names, err := files.List(dir)
 	if err != nil {
@@ -173,9 +172,9 @@ func writeLogs(files vfs.FS, dir string) ([]string, error) {
 	return names, nil
 }
 
-// checkNewestLog reads the newest write log and compares it with what was acknowledged. It returns
-// the log's name, "" if there is no log, and how far it can be read. Pebble itself checks older
-// logs up to their ends, which it wrote in order.
+// checkNewestLog checks the newest write-ahead log against the acknowledged length. It returns the
+// log's name, or "" if there is none, and its readable length. Older logs were closed cleanly, so
+// Pebble checks those in full.
 func checkNewestLog(files vfs.FS, dir string, mark logMark) (newest string, end int64, err error) {
 	names, err := writeLogs(files, dir)
 	if err != nil {
@@ -214,24 +213,24 @@ func readLogFile(files vfs.FS, path string) (end, promised int64, err error) {
 	return end, promised, errors.Join(err, f.Close())
 }
 
-// Pebble's write log, as its package record describes it: blocks of 32 KiB, and in them chunks,
-// each with a CRC-32C (masked), its length, a type and the low half of the log's number. Chunks of
-// the newer types say up to which byte the log had been synced when they were made.
+// The format of Pebble's write-ahead log, from its package record: 32 KiB blocks of chunks, each
+// with a masked CRC-32C, a length, a type and the low 32 bits of the log's number. The newer chunk
+// types also record the offset up to which the log was synced when they were written.
 const (
 	logBlock = 32 << 10
 
 	chunkHeader     = 4 + 2 + 1 + 4
 	syncChunkHeader = chunkHeader + 8
 
-	chunkFull     = 5 // the first of the types with the log's number
-	chunkSyncFull = 9 // the first of those that say what was synced
+	chunkFull     = 5 // first type that includes the log's number
+	chunkSyncFull = 9 // first type that includes the synced offset
 	chunkTypes    = 13
 )
 
-// scanLog returns how far a write log can be read without a gap, and how far it was synced, as its
-// intact chunks say, those after a gap too. If the second is greater, what is between was durable
-// and is damaged. If it is not, the gap may be what a power cut left: what had not been synced
-// reaches the disk in any order.
+// scanLog returns the length of a write-ahead log's intact prefix, and the highest synced offset
+// recorded in any intact chunk, including chunks after a gap. If promised > end, durable data is
+// corrupt. Otherwise a gap may be due to a power failure, because unsynced writes can reach the
+// disk in any order.
 func scanLog(r io.Reader, number uint32) (end, promised int64, err error) {
 	block := make([]byte, logBlock)
 	gap := false
@@ -251,14 +250,14 @@ func scanLog(r io.Reader, number uint32) (end, promised int64, err error) {
 				i += length
 				promised = max(promised, synced)
 			case !gap && isTrailer(rest, number):
-				return at + int64(i) + chunkHeader, promised, nil // the log was ended in order
+				return at + int64(i) + chunkHeader, promised, nil // the log was closed cleanly
 			case at+int64(i)+syncChunkHeader > at+logBlock && allZero(rest):
 				i = n // no room for another chunk
 			default:
 				if !gap {
 					gap, end = true, at+int64(i)
 				}
-				i++ // a chunk may begin anywhere after it
+				i++ // the next chunk may start at any offset
 			}
 			if !gap {
 				end = at + int64(i)
@@ -267,8 +266,8 @@ func scanLog(r io.Reader, number uint32) (end, promised int64, err error) {
 	}
 }
 
-// parseChunk returns the length in bytes of the chunk at the beginning, 0 if there is none, and how
-// far that chunk says that the log was synced.
+// parseChunk returns the length of the chunk at the start of b, or 0 if there is no valid one, and
+// the synced offset that it records.
 func parseChunk(b []byte, number uint32) (length int, synced int64) {
 	if len(b) < chunkHeader || b[6] < chunkFull || b[6] >= chunkTypes || binary.LittleEndian.Uint32(b[7:]) != number {
 		return 0, 0
@@ -287,14 +286,14 @@ func parseChunk(b []byte, number uint32) (length int, synced int64) {
 	return length, synced
 }
 
-// isTrailer reports whether a log ends here in order: with an empty chunk of the next log, without
-// checksum.
+// isTrailer reports whether b starts with the marker of a cleanly closed log: an empty chunk with
+// the next log's number and no checksum.
 func isTrailer(b []byte, number uint32) bool {
 	return len(b) >= chunkHeader && allZero(b[:6]) && b[6] == chunkFull && binary.LittleEndian.Uint32(b[7:]) == number+1
 }
 
-// maskedCRC is the checksum of a chunk: CRC-32C, changed so that a CRC of bytes that hold CRCs is
-// no weaker.
+// maskedCRC returns a chunk's checksum: a CRC-32C, masked so that it stays effective on data that
+// itself contains CRCs.
 func maskedCRC(b []byte) uint32 {
 	c := crc32.Checksum(b, castagnoli)
 	return (c>>15 | c<<17) + 0xa282ead8

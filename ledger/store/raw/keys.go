@@ -14,11 +14,11 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// FormatVersion is the version of the layout of keys and values. A store of another version is
-// refused.
+// FormatVersion is the version of the key and value layout. A store with another version does not
+// open.
 const FormatVersion = 2
 
-// Keys of which there is one, and the prefixes of the others: see the package's description.
+// Singleton keys and key prefixes. See the package documentation.
 const (
 	KeyMeta    = "/meta"
 	KeyGenesis = "/genesis"
@@ -35,11 +35,11 @@ const (
 	PrefixPosition = "/p/"
 )
 
-// After is the least key beyond all keys with a prefix that ends in '/'.
+// After returns the least key greater than every key with the given prefix, which must end in '/'.
 func After(prefix string) string { return prefix[:len(prefix)-1] + "0" }
 
-// Place is where an entry stands: the number this store gave to its log, and the entry's sequence
-// number. As text it is "<log>/<seq>" in 8 and 12 hex digits.
+// Place locates an entry in this store by local log number and sequence number. As text it is
+// "<log>/<seq>" in 8 and 12 hex digits.
 type Place struct {
 	Log uint32
 	Seq uint64
@@ -53,7 +53,7 @@ func (p Place) Append(dst []byte) []byte {
 	return AppendHex(append(AppendHex(dst, uint64(p.Log), 8), '/'), p.Seq, 12)
 }
 
-// ParsePlace reads what [Place.Append] writes.
+// ParsePlace parses the output of [Place.Append].
 func ParsePlace(text []byte) (Place, error) {
 	if len(text) != PlaceText {
 		return Place{}, fmt.Errorf("%q names no place", text)
@@ -61,13 +61,13 @@ func ParsePlace(text []byte) (Place, error) {
 	log, err1 := strconv.ParseUint(string(text[:8]), 16, 32)
 	seq, err2 := strconv.ParseUint(string(text[9:]), 16, 64)
 	p := Place{Log: uint32(log), Seq: seq}
-	if err1 != nil || err2 != nil || !bytes.Equal(p.Append(nil), text) { // there is one way to write a place
+	if err1 != nil || err2 != nil || !bytes.Equal(p.Append(nil), text) { // accept only the canonical form
 		return Place{}, fmt.Errorf("%q names no place", text)
 	}
 	return p, nil
 }
 
-// AppendHex appends a number with a fixed count of hex digits, 16 at most.
+// AppendHex appends value as a fixed number of hex digits, at most 16.
 func AppendHex(dst []byte, value uint64, digits int) []byte {
 	var b [8]byte
 	binary.BigEndian.PutUint64(b[:], value)
@@ -76,7 +76,7 @@ func AppendHex(dst []byte, value uint64, digits int) []byte {
 	return append(dst, text[16-digits:]...)
 }
 
-// LogEntries is the prefix of the keys of all entries of a log.
+// LogEntries returns the key prefix of a log's entries.
 func LogEntries(log uint32) string {
 	return string(append(AppendHex([]byte(PrefixEntry), uint64(log), 8), '/'))
 }
@@ -86,9 +86,9 @@ func EntryKey(p Place) string {
 	return string(p.Append(append(make([]byte, 0, len(PrefixEntry)+PlaceText), PrefixEntry...)))
 }
 
-// ContentKey is the prefix of the rows of all entries with a record: kind and content are its
-// identity. Without a kind it is the prefix of the rows of all records with a content, each
-// followed by its kind.
+// ContentKey returns the index prefix for all entries with the given kind and content, which
+// together identify a record. With an empty kind it returns the prefix for that content under every
+// kind.
 func ContentKey(kind string, id record.ContentID) string {
 	return string(appendContentKey(make([]byte, 0, 128), kind, id))
 }
@@ -101,8 +101,8 @@ func appendContentKey(dst []byte, kind string, id record.ContentID) []byte {
 	return append(append(dst, kind...), '/')
 }
 
-// HeaderKey is the prefix of the rows of all entries with a kind and record header. It sorts the
-// records of a kind by the time in their UUIDs.
+// HeaderKey returns the index prefix for all entries with the given kind and record header. These
+// keys sort a kind's records by the time in their UUIDs.
 func HeaderKey(kind string, id uuid.UUID) string {
 	return string(appendHeaderKey(make([]byte, 0, 128), kind, id))
 }
@@ -112,7 +112,7 @@ func appendHeaderKey(dst []byte, kind string, id uuid.UUID) []byte {
 	return append(hex.AppendEncode(AppendHex(dst, UUIDTime(id), TimeDigits), id[:]), '/')
 }
 
-// TimeDigits are the hex digits of the 60-bit time of a version-1 UUID.
+// TimeDigits is the number of hex digits in the 60-bit time of a version-1 UUID.
 const TimeDigits = 15
 
 // UUIDTime returns the time of a version-1 UUID in units of 100 ns since 15 October 1582 (RFC 9562
@@ -124,7 +124,7 @@ func UUIDTime(id uuid.UUID) uint64 {
 	return uint64(id.Time())
 }
 
-// PositionKey returns the key of the record that arrived as the position-th of its kind.
+// PositionKey returns the index key for a position in a kind's arrival order.
 func PositionKey(kind string, position uint64) string {
 	return string(appendPositionKey(make([]byte, 0, 96), kind, position))
 }
@@ -133,7 +133,7 @@ func appendPositionKey(dst []byte, kind string, position uint64) []byte {
 	return AppendHex(append(append(append(dst, PrefixPosition...), kind...), '/'), position, 12)
 }
 
-// Rows returns all index rows of an entry. Stores write exactly these, and audits expect exactly
+// Rows returns an entry's index rows. Stores write exactly these rows, and audits expect exactly
 // these.
 func Rows(p Place, kind string, position uint64, facts record.Facts) [3]KeyValue {
 	return [3]KeyValue{
@@ -143,36 +143,36 @@ func Rows(p Place, kind string, position uint64, facts record.Facts) [3]KeyValue
 	}
 }
 
-// RowUnder returns the row of an entry under a prefix: the place is in the key, so that many
-// entries under one prefix cost no more than as many under different ones.
+// RowUnder returns an entry's index row under a prefix. The place is part of the key rather than a
+// list in the value, so many entries under one prefix cost no more than under different ones.
 func RowUnder(prefix string, p Place) KeyValue {
 	return KeyValue{Key: string(p.Append(append(make([]byte, 0, len(prefix)+PlaceText), prefix...))), Value: nil}
 }
 
-// Key returns the form in which a datastore takes a key.
+// Key converts a key to the datastore's key type.
 func Key(key string) ds.Key { return ds.RawKey(key) }
 
 // EvidenceKey returns the key of the piece of evidence against an origin.
 func EvidenceKey(o ledger.Origin) string { return PrefixEvidence + hex.EncodeToString(o[:]) }
 
-// BranchKey returns the key of an entry of another branch.
+// BranchKey returns the key of a side-branch entry.
 func BranchKey(o ledger.Origin, seq uint64, hash ledger.Hash) string {
 	key := append(hex.AppendEncode([]byte(PrefixBranch), o[:]), '/')
 	key = append(AppendHex(key, seq, 12), '/')
 	return string(hex.AppendEncode(key, hash[:]))
 }
 
-// KindKey returns the key that counts the records of a kind.
+// KindKey returns the key of a kind's entry counter.
 func KindKey(kind string) string { return PrefixKind + kind }
 
-// FrozenKey returns the key that says which piece of evidence against an origin there must be.
+// FrozenKey returns the key of the marker that records which evidence against an origin is stored.
 func FrozenKey(o ledger.Origin) string { return PrefixFrozen + hex.EncodeToString(o[:]) }
 
-// KeyValue is a key and what is to stand under it.
+// KeyValue is a key and the value to write to it.
 type KeyValue struct {
 	Key   string
 	Value []byte
 }
 
-// LogKey returns the key of a log.
+// LogKey returns the key of a log's head.
 func LogKey(o ledger.Origin) string { return PrefixLog + hex.EncodeToString(o[:]) }

@@ -13,12 +13,12 @@ type Pair struct {
 	Value []byte
 }
 
-// Reader is what a ledger is read from.
+// Reader provides read access to a ledger's datastore.
 type Reader interface {
 	// Get returns a copy of the value under a key, or [ds.ErrNotFound].
 	Get(ctx context.Context, key ds.Key) ([]byte, error)
-	// Scan yields the keys from lower (inclusive) to upper (exclusive) in ascending byte order, as
-	// they were at the start of the scan. Neither bound may be empty. Key and value are valid until
-	// the next step.
+	// Scan yields the pairs with lower ≤ key < upper in ascending byte order, from a snapshot taken
+	// at the start of the scan. Neither bound may be empty. Key and value are valid until the next
+	// iteration.
 	Scan(ctx context.Context, lower, upper string) iter.Seq2[Pair, error]
 }

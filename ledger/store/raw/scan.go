@@ -21,17 +21,17 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Entry is what stands under the key of an entry.
+// Entry is a parsed entry row.
 type Entry struct {
 	Log      uint32 // number of the log, from the key
 	Seq      uint64 // from the key
 	Position uint64
-	Bytes    []byte // of the entry; valid until the next step
-	Err      error  // why the key or value cannot be read
+	Bytes    []byte // the encoded entry; valid until the next iteration
+	Err      error  // set if the key or value is malformed
 }
 
-// ScanEntries yields everything under the keys of entries, log by log in order of seq, from a place
-// on. An error of the second kind is of the datastore itself and ends the scan.
+// ScanEntries yields the entry rows from the given place on, ordered by log and seq. A malformed
+// row is reported in Entry.Err. A yielded error comes from the datastore and ends the scan.
 func ScanEntries(ctx context.Context, d Reader, log uint32, seq uint64) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		for pair, err := range d.Scan(ctx, EntryKey(Place{Log: log, Seq: seq}), After(PrefixEntry)) {
@@ -46,7 +46,7 @@ func ScanEntries(ctx context.Context, d Reader, log uint32, seq uint64) iter.Seq
 	}
 }
 
-// GetEntry returns what stands under the key of one entry, or [ds.ErrNotFound].
+// GetEntry returns one entry row, or [ds.ErrNotFound].
 func GetEntry(ctx context.Context, d Reader, log uint32, seq uint64) (Entry, error) {
 	key := EntryKey(Place{Log: log, Seq: seq})
 	value, err := d.Get(ctx, Key(key))
@@ -68,7 +68,7 @@ func entryOf(key, value []byte) Entry {
 	return Entry{Log: p.Log, Seq: p.Seq, Position: st.Position, Bytes: st.Entry, Err: err}
 }
 
-// HeadRow is what stands under the key of a log.
+// HeadRow is a parsed log head row.
 type HeadRow struct {
 	Key      string
 	Number   uint32
@@ -77,7 +77,7 @@ type HeadRow struct {
 	Err      error
 }
 
-// ScanHeads yields everything under the keys of logs.
+// ScanHeads yields the head rows of all logs.
 func ScanHeads(ctx context.Context, d Reader) iter.Seq2[HeadRow, error] {
 	return func(yield func(HeadRow, error) bool) {
 		for pair, err := range d.Scan(ctx, PrefixLog, After(PrefixLog)) {
@@ -99,7 +99,8 @@ func ScanHeads(ctx context.Context, d Reader) iter.Seq2[HeadRow, error] {
 	}
 }
 
-// ScanKinds yields how many records of each kind the store counts, or the error of a damaged count.
+// ScanKinds yields each kind with a function that returns its stored count, or an error if the
+// count is damaged.
 func ScanKinds(ctx context.Context, d Reader) iter.Seq2[string, func() (uint64, error)] {
 	return func(yield func(string, func() (uint64, error)) bool) {
 		for pair, err := range d.Scan(ctx, PrefixKind, After(PrefixKind)) {
@@ -116,7 +117,7 @@ func ScanKinds(ctx context.Context, d Reader) iter.Seq2[string, func() (uint64, 
 	}
 }
 
-// Row is a row of an index: a key, the value under it, and the entry that it leads to.
+// Row is an index row: its key and value, and the entry that it points to.
 type Row struct {
 	Key   []byte
 	Value []byte
@@ -124,14 +125,14 @@ type Row struct {
 	Seq   uint64
 }
 
-// Append appends a form of the row in which different rows differ.
+// Append appends an unambiguous encoding of the row.
 func (r Row) Append(dst []byte) []byte {
 	return append(append(append(dst, r.Key...), 0), r.Value...)
 }
 
-// AppendRows appends the forms that [Row.Append] gives to the rows of an entry, one after the
-// other, and returns the offset at which each ends. It is [RowsOf] for audits, which need no more
-// and ask for millions.
+// AppendRows appends the [Row.Append] encodings of an entry's rows and returns the offset at which
+// each ends. It is an allocation-free alternative to [RowsOf] for audits, which process millions of
+// entries.
 func AppendRows(dst []byte, log uint32, seq uint64, kind string, position uint64, facts record.Facts) (rows []byte, ends [3]int) {
 	p := Place{Log: log, Seq: seq}
 	dst = append(p.Append(appendContentKey(dst, kind, facts.ContentID)), 0)
@@ -143,7 +144,7 @@ func AppendRows(dst []byte, log uint32, seq uint64, kind string, position uint64
 	return dst, ends
 }
 
-// RowsOf returns the index rows that an entry must have, and [ScanRows] all that there are.
+// RowsOf returns the index rows that an entry must have. [ScanRows] yields the rows that exist.
 func RowsOf(log uint32, seq uint64, kind string, position uint64, facts record.Facts) [3]Row {
 	var out [3]Row
 	for i, r := range Rows(Place{Log: log, Seq: seq}, kind, position, facts) {
@@ -152,19 +153,19 @@ func RowsOf(log uint32, seq uint64, kind string, position uint64, facts record.F
 	return out
 }
 
-// Index is a part of the index rows.
+// Index identifies one of the indexes by its key prefix.
 type Index string
 
-// The parts of the index rows, each under a prefix of its own.
+// The indexes.
 const (
 	ContentIndex  Index = PrefixContent
 	HeaderIndex   Index = PrefixHeader
 	PositionIndex Index = PrefixPosition
 )
 
-// ScanRows yields the rows of an index. A row that leads to no place comes with its error; an error
-// with a row that has no key is of the datastore and ends the scan. Keys and values are valid until
-// the next step.
+// ScanRows yields the rows of an index. A malformed row is yielded with an error. An error without
+// a key comes from the datastore and ends the scan. Keys and values are valid until the next
+// iteration.
 func ScanRows(ctx context.Context, d Reader, index Index) iter.Seq2[Row, error] {
 	return func(yield func(Row, error) bool) {
 		for pair, err := range d.Scan(ctx, string(index), After(string(index))) {
@@ -202,7 +203,7 @@ func ScanUnknown(ctx context.Context, d Reader) iter.Seq2[string, error] {
 		PrefixBranch, PrefixContent, PrefixEntry, PrefixFrozen, PrefixHeader, PrefixKind, PrefixLog, PrefixPosition, PrefixEvidence,
 	}
 	return func(yield func(string, error) bool) {
-		lower := "\x00" // not "", which Pebble takes for no bound and then trips over
+		lower := "\x00" // not "", which Pebble treats as no bound and then mishandles
 		for _, prefix := range append(known, "") {
 			upper := prefix
 			if prefix == "" {
@@ -227,24 +228,23 @@ func ScanUnknown(ctx context.Context, d Reader) iter.Seq2[string, error] {
 	}
 }
 
-// Frozen is what stands under the key that says which piece of evidence against an origin there
-// must be.
+// Frozen is a parsed marker row, which records the evidence that must be stored against an origin.
 type Frozen struct {
 	Key    string
-	Origin ledger.Origin // from the key; zero if it names none
-	Seq    uint64        // of the evidence, as is its ID
+	Origin ledger.Origin // from the key; zero if it is malformed
+	Seq    uint64        // Seq and ID identify the evidence
 	ID     ledger.Hash
 	Err    error
 }
 
-// Lacks reports whether the evidence that this row asks for was lost. It takes the piece that was
-// found, or nil if there was none. That piece will do if it is the very one, or a lesser one, which
-// nodes prefer (see [proof.Evidence.Compare]).
+// Lacks reports whether the evidence that this row records has been lost. ev is the evidence that
+// was found, or nil. It suffices if it is the same piece or a lesser one, which nodes prefer (see
+// [proof.Evidence.Compare]).
 func (r *Frozen) Lacks(ev *proof.Evidence) bool {
 	return ev == nil || cmp.Or(cmp.Compare(r.Seq, ev.Seq()), r.ID.Compare(ev.ID())) < 0
 }
 
-// ScanFrozen yields everything under the keys that say which pieces of evidence there must be.
+// ScanFrozen yields all evidence marker rows.
 func ScanFrozen(ctx context.Context, d Reader) iter.Seq2[Frozen, error] {
 	return func(yield func(Frozen, error) bool) {
 		for pair, err := range d.Scan(ctx, PrefixFrozen, After(PrefixFrozen)) {
@@ -269,7 +269,7 @@ func ScanFrozen(ctx context.Context, d Reader) iter.Seq2[Frozen, error] {
 	}
 }
 
-// parseOriginKey reads an origin in the one way in which keys name it.
+// parseOriginKey parses an origin in the canonical form used in keys.
 func parseOriginKey(text string) (o ledger.Origin, ok bool) {
 	found, err := hex.DecodeString(text)
 	if err != nil || len(found) != len(o) || hex.EncodeToString(found) != text {
@@ -278,15 +278,15 @@ func parseOriginKey(text string) (o ledger.Origin, ok bool) {
 	return ledger.Origin(found), true
 }
 
-// Evidence is what stands under the key of a piece of evidence.
+// Evidence is a parsed evidence row.
 type Evidence struct {
 	Key      string
-	Origin   ledger.Origin   // from the key; zero if it names none
-	Evidence *proof.Evidence // parsed, not verified; nil with an error
+	Origin   ledger.Origin   // from the key; zero if it is malformed
+	Evidence *proof.Evidence // parsed but not verified; nil if Err is set
 	Err      error
 }
 
-// ScanEvidence yields everything under the keys of evidence.
+// ScanEvidence yields all evidence rows.
 func ScanEvidence(ctx context.Context, d Reader) iter.Seq2[Evidence, error] {
 	return func(yield func(Evidence, error) bool) {
 		for pair, err := range d.Scan(ctx, PrefixEvidence, After(PrefixEvidence)) {
@@ -316,17 +316,17 @@ func evidenceOf(key string, value []byte) Evidence {
 	return found
 }
 
-// Branch is what stands under the key of an entry of another branch.
+// Branch is a parsed side-branch entry row.
 type Branch struct {
 	Key    string
-	Origin ledger.Origin // these three from the key; the hash is zero if it names no entry
+	Origin ledger.Origin // Origin, Seq and Hash come from the key; Hash is zero if it is malformed
 	Seq    uint64
 	Hash   ledger.Hash
-	Entry  *ledger.Entry // decoded, not checked; nil with an error
+	Entry  *ledger.Entry // decoded but not validated; nil if Err is set
 	Err    error
 }
 
-// ScanBranches yields everything under the keys of entries of other branches.
+// ScanBranches yields all side-branch entry rows.
 func ScanBranches(ctx context.Context, d Reader) iter.Seq2[Branch, error] {
 	return func(yield func(Branch, error) bool) {
 		for pair, err := range d.Scan(ctx, PrefixBranch, After(PrefixBranch)) {
@@ -348,7 +348,7 @@ func branchOf(key string, value []byte) Branch {
 		return found
 	}
 	st, err := ParseValue(value)
-	if err == nil && (st.Position != 0 || st.Hops != BranchHops) { // there is one way to write it
+	if err == nil && (st.Position != 0 || st.Hops != BranchHops) { // accept only the canonical form
 		err = fmt.Errorf("local position %d and hop count %d are damaged", st.Position, st.Hops)
 	}
 	var e *ledger.Entry
@@ -377,15 +377,15 @@ func parseBranchKey(key string) (o ledger.Origin, seq uint64, hash ledger.Hash, 
 	return ledger.Origin{}, 0, ledger.Hash{}, errors.New("the key names no entry")
 }
 
-// Floor is what stands under the key of the floor.
+// Floor is the parsed floor row.
 type Floor struct {
 	Key   string
-	Entry *ledger.Entry // without its record; nil with an error
+	Entry *ledger.Entry // without its record; nil if Err is set
 	Err   error
 }
 
-// ReadFloor returns the newest entry that the node's key is known to have signed; ok is false if
-// none is kept. Its form and its signature are checked.
+// ReadFloor returns the newest entry that the node's key is known to have signed, after checking
+// its encoding and signature. ok is false if none is stored.
 func ReadFloor(ctx context.Context, d Reader) (f Floor, ok bool, err error) {
 	value, err := d.Get(ctx, Key(KeyFloor))
 	if errors.Is(err, ds.ErrNotFound) {

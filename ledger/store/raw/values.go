@@ -14,23 +14,23 @@ import (
 	"pyvnode/ledger/proof"
 )
 
-// Value is the value under an entry's key: what this node alone knows of it, and the entry. That is
-// the position, 8 bytes, and the hops, 4 bytes, both big-endian, before the entry.
+// Value is the value under an entry's key: local metadata followed by the encoded entry. The
+// metadata is the position (8 bytes) and the hop count (4 bytes), both big-endian.
 type Value struct {
 	Position uint64
 	Hops     uint32
 	Entry    []byte
 }
 
-// ValuePrefix is how many bytes of a value stand before the entry.
+// ValuePrefix is the length of the metadata that precedes the entry in a value.
 const ValuePrefix = 8 + 4
 
-// EncodeValue returns the value of an entry whose position is still to be set.
+// EncodeValue returns the value for an entry, with its position not yet set.
 func EncodeValue(e *ledger.Entry) []byte {
 	return AppendValue(make([]byte, 0, ValuePrefix+e.Len()), e)
 }
 
-// AppendValue is EncodeValue into given room.
+// AppendValue is like EncodeValue but appends to dst.
 func AppendValue(dst []byte, e *ledger.Entry) []byte {
 	return e.Append(append(dst, make([]byte, ValuePrefix)...))
 }
@@ -41,8 +41,7 @@ func SetPosition(value []byte, position uint64) { binary.BigEndian.PutUint64(val
 // SetHops sets the hops in a value.
 func SetHops(value []byte, hops uint32) { binary.BigEndian.PutUint32(value[8:], hops) }
 
-// ParseValue reads a value and checks the bounds of what stands before the entry, which it leaves
-// as it is.
+// ParseValue parses a value and range-checks its metadata. It does not decode the entry.
 func ParseValue(value []byte) (Value, error) {
 	if len(value) < ValuePrefix {
 		return Value{}, fmt.Errorf("%d bytes are too short for an entry", len(value))
@@ -64,7 +63,7 @@ func ParseValue(value []byte) (Value, error) {
 // Head is the value under a log's key.
 type Head struct {
 	Number   uint32
-	Verified uint64 // signatures of entries below this are checked
+	Verified uint64 // entries below this have verified signatures
 	Log      ledger.Log
 }
 
@@ -77,7 +76,7 @@ const (
 	headVerified protowire.Number = 6
 )
 
-// Size returns how many entries the log has; 0 if there is no head.
+// Size returns the number of entries in the log, or 0 if h is nil.
 func (h *Head) Size() uint64 {
 	if h == nil {
 		return 0
@@ -85,7 +84,7 @@ func (h *Head) Size() uint64 {
 	return h.Log.Size()
 }
 
-// Append appends the value under the key of a log.
+// Append appends the encoded head.
 func (h *Head) Append(dst []byte) []byte {
 	dst = protowire.AppendVarint(protowire.AppendTag(dst, headNumber, protowire.VarintType), uint64(h.Number))
 	dst = protowire.AppendVarint(protowire.AppendTag(dst, headSize, protowire.VarintType), h.Log.Size())
@@ -99,7 +98,7 @@ func (h *Head) Append(dst []byte) []byte {
 	return protowire.AppendVarint(protowire.AppendTag(dst, headVerified, protowire.VarintType), h.Verified)
 }
 
-// ParseHead reads the key and the value of a log.
+// ParseHead parses the key and value of a log's head.
 func ParseHead(key, value []byte) (*Head, error) {
 	h := new(Head)
 	text := key[len(PrefixLog):]
@@ -161,20 +160,20 @@ func ParseHead(key, value []byte) (*Head, error) {
 	if h.Verified > size {
 		return nil, fmt.Errorf("%d of %d signatures checked", h.Verified, size)
 	}
-	if LogKey(h.Log.Origin) != string(key) || !bytes.Equal(h.Append(nil), value) { // there is one way to write a head
+	if LogKey(h.Log.Origin) != string(key) || !bytes.Equal(h.Append(nil), value) { // accept only the canonical form
 		return nil, errors.New("not as pyvnode writes it")
 	}
 	return h, nil
 }
 
-// FrozenRow says which piece of evidence there must be. It is written after the evidence in the
-// same batch. So a loss of evidence is noticed when the store opens, as is the loss of an entry,
-// which the head of its log counts.
+// FrozenRow returns the marker row for a piece of evidence. It is written after the evidence in the
+// same batch, so that opening the store detects lost evidence, just as a log's head reveals lost
+// entries.
 func FrozenRow(ev *proof.Evidence) KeyValue {
 	id := ev.ID()
 	return KeyValue{Key: FrozenKey(ev.Origin()), Value: append(binary.BigEndian.AppendUint64(nil, ev.Seq()), id[:]...)}
 }
 
-// BranchHops is the hop count of entries of other branches, which come from a neighbour that was
-// asked for them. It says nothing, and stands there so that there is one way to write them.
+// BranchHops is the hop count stored with side-branch entries, which are fetched directly from a
+// peer. It is a constant only so that their values have a single encoding.
 const BranchHops = 1

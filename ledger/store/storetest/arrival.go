@@ -10,8 +10,8 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Arrival brings the entries of liars and honest parties to a store in a random order, and the
-// evidence at random moments.
+// Arrival feeds the entries of honest and Byzantine parties to a store in random order, and the
+// resulting evidence at random moments.
 type Arrival struct {
 	Store *store.Store
 
@@ -22,13 +22,13 @@ type Arrival struct {
 	known    map[ledger.Hash]bool
 }
 
-// NewArrival begins with entries that come after those they name.
+// NewArrival returns an Arrival for entries, which must be in causal order.
 func NewArrival(s *store.Store, r *rand.Rand, entries []*ledger.Entry) *Arrival {
 	return &Arrival{Store: s, r: r, left: slices.Clone(entries), taken: map[ledger.Hash]bool{}, known: map[ledger.Hash]bool{}}
 }
 
-// Step lets an entry or evidence come, or signatures be checked. It reports false when there is
-// nothing left.
+// Step delivers an entry or a piece of evidence, or verifies signatures. It reports false when
+// nothing is left.
 func (a *Arrival) Step(t *testing.T) bool {
 	if n := a.r.IntN(20); len(a.evidence) > 0 && (n == 0 || len(a.left) == 0) {
 		a.accuse(t)
@@ -59,8 +59,8 @@ func (a *Arrival) accuse(t *testing.T) {
 	a.evidence = slices.Delete(a.evidence, i, i+1)
 }
 
-// take reports whether the store has an entry now. It may have to wait for what the entry names, or
-// for evidence.
+// take offers e to the store and reports whether it was accepted. It may have to wait for its
+// dependencies or for evidence.
 func (a *Arrival) take(t *testing.T, e *ledger.Entry) bool {
 	for _, named := range e.Header.Names() {
 		if !a.taken[named.Hash] {

@@ -8,8 +8,8 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Evidence makes evidence of what a store found out when it refused an entry; nil if that proves
-// nothing against anybody.
+// Evidence builds evidence from the error with which a store rejected an entry. It returns nil if
+// the error proves no misbehavior.
 func Evidence(tb testing.TB, s *store.Store, refused error) *proof.Evidence {
 	tb.Helper()
 	var fork *store.ForkError

@@ -1,6 +1,6 @@
-// Package storetest checks that a datastore keeps the contract of [store.Datastore], and that a
-// store on it keeps its promises. [Run] is the one suite for every back end. [Evidence] is for
-// tests that feed stores with what liars sign.
+// Package storetest is a conformance suite for implementations of [store.Datastore], and for a
+// store built on them. [Run] runs it against any backend. [Evidence] helps tests that feed stores
+// with entries from Byzantine parties.
 //
 // This package is internal to pyvnode, and can change with every release.
 package storetest
@@ -22,7 +22,7 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Run checks the datastores that open returns: each call an empty one, closed by the suite.
+// Run runs the suite. Each call to open must return an empty datastore, which the suite closes.
 func Run(t *testing.T, open func(t *testing.T) store.Datastore) {
 	tests := map[string]func(*testing.T, store.Datastore){
 		"GetPutDelete":   getPutDelete,
@@ -139,7 +139,7 @@ func scan(t *testing.T, d store.Datastore) {
 		}
 	}
 	for range d.Scan(ctx, "/", "0") {
-		break // must release what it holds, or Close fails
+		break // the scan must release its resources, or Close fails
 	}
 	cancelled, cancel := context.WithCancel(ctx)
 	cancel()
@@ -196,8 +196,7 @@ func concurrent(t *testing.T, d store.Datastore) {
 	}
 }
 
-// keepsLedger runs a small history of three parties through a store, closes and opens it again, and
-// audits it.
+// keepsLedger writes a short three-party history to a store, reopens it and audits it.
 func keepsLedger(t *testing.T, d store.Datastore) {
 	ctx := t.Context()
 	n := ledgertest.NewNetwork(t, ledgertest.Genesis(t, ledgertest.Doc("alice", "bob", "carol")))
