@@ -93,7 +93,7 @@ func (f *EntryFileWriter) Write(e *Entry) error {
 
 func (f *EntryFileWriter) item(kind ItemKind) error {
 	if kind < f.last {
-		return errors.New("evidence stands before all entries of an entry file")
+		return errors.New("evidence must precede all entries in an entry file")
 	}
 	f.last = kind
 	f.count++
@@ -130,7 +130,7 @@ func (o *EntryFileOrder) Evidence(accused Origin) error {
 	last, any := o.accused, o.any
 	o.accused, o.any = accused, true
 	if any && last.Compare(accused) >= 0 {
-		return fmt.Errorf("there is one piece of evidence against each origin, in their order; this one is against %v", accused)
+		return fmt.Errorf("evidence against %v is duplicated or not sorted by origin", accused)
 	}
 	return nil
 }
@@ -140,7 +140,7 @@ func (o *EntryFileOrder) Entry(e *Entry) error {
 	last := o.place
 	o.place = e.Citation()
 	if last.Height > 0 && last.compareCanonical(&o.place) >= 0 {
-		return fmt.Errorf("entries are in canonical order; entry %d of %v, %s, stands after entry %d of %v, %s",
+		return fmt.Errorf("entries are not in canonical order: entry %d of %v, %s, follows entry %d of %v, %s",
 			e.Header.Seq, e.Header.Origin, e.Hash.Beside(last.Hash), last.Seq, last.Origin, last.Hash.Beside(e.Hash))
 	}
 	return nil
@@ -228,11 +228,11 @@ func (f *EntryFileReader) item() (ItemKind, []byte, error) {
 	}
 	switch {
 	case kind != EvidenceItem && kind != EntryItem:
-		err = fmt.Errorf("%w: an item of unknown kind %d", ErrEntryFile, kind)
+		err = fmt.Errorf("%w: unknown item kind %d", ErrEntryFile, kind)
 	case kind < f.last:
-		err = fmt.Errorf("%w: evidence behind entries", ErrEntryFile)
+		err = fmt.Errorf("%w: evidence after entries", ErrEntryFile)
 	case kind == EntryItem && len(raw) > MaxEntry:
-		err = fmt.Errorf("%w: an entry of %d bytes, %d are allowed", ErrEntryFile, len(raw), MaxEntry)
+		err = fmt.Errorf("%w: entry of %d bytes is over the limit of %d", ErrEntryFile, len(raw), MaxEntry)
 	}
 	if err != nil {
 		return 0, nil, fmt.Errorf("%w, before byte %d", err, f.offset)
@@ -257,7 +257,7 @@ func (f *EntryFileReader) trailer() error {
 		return fmt.Errorf("%w: its SHA-256 is %x, the trailer says %x", ErrEntryFile, want, got)
 	}
 	if _, err := f.r.ReadByte(); err != nil && err != io.EOF {
-		return fmt.Errorf("behind the trailer: %w", err)
+		return fmt.Errorf("after the trailer: %w", err)
 	} else if err == nil {
 		return fmt.Errorf("%w: bytes after the trailer at %d", ErrEntryFile, f.offset)
 	}

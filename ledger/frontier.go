@@ -158,7 +158,7 @@ func (r *Row) check() error {
 	case f == nil:
 		return nil
 	case f.Seq > MaxSeq, r.Size() == 0 && (r.Citation != Citation{Origin: r.Origin}), r.Size() > 0 && bad(&r.Citation), r.Size() > f.Seq:
-		return fmt.Errorf("row of %v: frozen at %d behind seq %d, height %d", r.Origin, f.Seq, r.Seq, r.Height)
+		return fmt.Errorf("row of %v: frozen at %d with head at seq %d, height %d", r.Origin, f.Seq, r.Seq, r.Height)
 	}
 	return nil
 }
@@ -193,7 +193,7 @@ func (f Frontier) Check() error {
 			return err
 		}
 		if i > 0 && f[i-1].Origin.Compare(f[i].Origin) >= 0 {
-			return errors.New("rows are not in order of their origins")
+			return errors.New("rows are not sorted by origin")
 		}
 	}
 	return nil

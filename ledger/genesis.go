@@ -90,7 +90,7 @@ func (b HexBytes) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, b
 func (b *HexBytes) UnmarshalText(text []byte) error {
 	decoded, err := hex.DecodeString(string(text))
 	if err != nil {
-		return fmt.Errorf("%q is not hex digits", clip(string(text), 40))
+		return fmt.Errorf("%q is not hexadecimal", clip(string(text), 40))
 	}
 	if hex.EncodeToString(decoded) != string(text) {
 		return fmt.Errorf("%q: hex digits are 0-9 and a-f", clip(string(text), 40))
@@ -118,9 +118,9 @@ func ParseGenesis(raw []byte) (*Genesis, error) {
 	}
 	switch what, _ := record.ForeignForm(raw); {
 	case len(record.TrimMark(raw)) < len(raw): // stripping the byte order mark would change the network's identity
-		return nil, errors.New("genesis document: it begins with a byte order mark, which an editor must have added; every byte counts in it, so take the document as it was sent")
+		return nil, errors.New("genesis document: it begins with a byte order mark, probably added by an editor; use the original file, unchanged")
 	case what != "":
-		return nil, fmt.Errorf("genesis document: it is %s; every byte counts in it, so take the document as it was sent", what)
+		return nil, fmt.Errorf("genesis document: it is %s; use the original file, unchanged", what)
 	case !utf8.Valid(raw):
 		return nil, errors.New("genesis document is not UTF-8 text")
 	}
@@ -199,7 +199,7 @@ func distinctNames(of reflect.Type) func(name string, value json.RawMessage) err
 			return errors.New("unknown field")
 		}
 		if seen[name] {
-			return errors.New("the same field again")
+			return errors.New("duplicate field")
 		}
 		seen[name] = true
 		return nil
@@ -215,7 +215,7 @@ func checkSpelling[T fmt.Stringer](parse func(string) (T, error), texts ...strin
 			return err
 		}
 		if value.String() != text {
-			return fmt.Errorf("%q is another spelling of %v", clip(text, 80), value)
+			return fmt.Errorf("%q is a non-canonical spelling of %v", clip(text, 80), value)
 		}
 	}
 	return nil
@@ -237,7 +237,7 @@ func checkGenesisValues(raw []byte) error {
 		}
 		switch v := token.(type) {
 		case nil:
-			return errors.New("null is not a value here; leave the field out")
+			return errors.New("null is not allowed; omit the field")
 		case json.Number:
 			if v == "-0" || strings.ContainsAny(string(v), ".eE") {
 				return fmt.Errorf("number %s: want a whole number in decimal digits", clip(string(v), 40))
@@ -251,7 +251,7 @@ func checkGenesisValues(raw []byte) error {
 		high := escaped(raw[at:])
 		if utf16.IsSurrogate(high) {
 			if utf16.DecodeRune(high, escaped(raw[at+escapeLen:])) == unicode.ReplacementChar {
-				return fmt.Errorf("%s is half of a surrogate pair and no character", raw[at:at+escapeLen])
+				return fmt.Errorf("%s is an unpaired surrogate", raw[at:at+escapeLen])
 			}
 			at += escapeLen
 		}
@@ -283,7 +283,7 @@ func (d *GenesisDoc) check() error {
 	case len(d.Nonce) != 16:
 		return fmt.Errorf("nonce has %d bytes instead of 16", len(d.Nonce))
 	case d.Open && len(d.Members) > 0:
-		return errors.New("an open network lists no members")
+		return errors.New("an open network must not list members")
 	case !d.Open && len(d.Members) == 0:
 		return errors.New("no members, so nobody could ever write; list some or set open")
 	case !d.Open && d.OriginBits != 0:
@@ -297,7 +297,7 @@ func (d *GenesisDoc) check() error {
 	case d.Strength < 0 || d.Strength > MaxStrength:
 		return fmt.Errorf("strength is %d; 0 to %d are allowed", d.Strength, MaxStrength)
 	case d.Predecessor != nil && (d.Predecessor.Network.IsZero() || d.Predecessor.Digest.IsZero()):
-		return errors.New("predecessor: network and digest are both needed, and neither is zero")
+		return errors.New("predecessor: network and digest are required and must not be zero")
 	}
 	if err := distinct("members", d.Members); err != nil {
 		return err
@@ -313,7 +313,7 @@ func (d *GenesisDoc) check() error {
 	if !d.Open {
 		for _, o := range d.Cosigners {
 			if !slices.Contains(d.Members, o) {
-				return fmt.Errorf("cosigner %v is not a member, so it could never write and vouch for anything; list it as a member too", o)
+				return fmt.Errorf("cosigner %v is not a member, so it cannot write; list it as a member too", o)
 			}
 		}
 	}
@@ -349,7 +349,7 @@ func distinct(field string, origins []Origin) error {
 			return fmt.Errorf("%s lists %v twice", field, o)
 		}
 		if !o.IsKey() {
-			return fmt.Errorf("%s lists %v, which is not an Ed25519 key that only its owner can sign with", field, o)
+			return fmt.Errorf("%s lists %v, which is an invalid or weak Ed25519 key", field, o)
 		}
 	}
 	return nil
@@ -371,7 +371,7 @@ func CheckKind(kind string) error {
 		c := kind[i]
 		alnum := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
 		if !alnum && (i == 0 || c != '_' && c != '-' && c != '.') {
-			return fmt.Errorf("kind %q: character %q at %d; letters, digits, '_', '-' and '.' are allowed, first a letter or digit",
+			return fmt.Errorf("kind %q: character %q at %d; use letters, digits, '_', '-' and '.', starting with a letter or digit",
 				clip(kind, MaxKind), c, i)
 		}
 	}

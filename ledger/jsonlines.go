@@ -121,7 +121,7 @@ func ParseJSONLine(line []byte) (*JSONLine, error) {
 	seen := map[string]bool{}
 	err := eachMember(line, func(key string, value json.RawMessage) error {
 		if seen[key] {
-			return errors.New("the key is there twice")
+			return errors.New("duplicate key")
 		}
 		seen[key] = true
 		var err error
@@ -143,7 +143,7 @@ func ParseJSONLine(line []byte) (*JSONLine, error) {
 			err = notNull(value, l.Hash)
 		case "height":
 			if err = notNull(value, &l.Height); err == nil && (l.Height == 0 || l.Height > MaxHeight) {
-				err = fmt.Errorf("%d is not within 1 to %d", l.Height, uint64(MaxHeight))
+				err = fmt.Errorf("%d is not in the range 1 to %d", l.Height, uint64(MaxHeight))
 			}
 		case "time":
 			var text string
@@ -178,7 +178,7 @@ func ParseJSONLine(line []byte) (*JSONLine, error) {
 
 func notNull(value json.RawMessage, into any) error {
 	if string(value) == "null" {
-		return errors.New("null is not a value here")
+		return errors.New("null is not allowed")
 	}
 	err := json.Unmarshal(value, into)
 	if errors.As(err, new(*json.UnmarshalTypeError)) {

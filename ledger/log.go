@@ -123,7 +123,7 @@ func (c *Checker) checkHeader(h *Header) error {
 	}
 	switch wanted := g.Open && g.OriginBits > 0 && h.Seq == 0; {
 	case !wanted && h.OriginProof != nil:
-		return invalid(h, ReasonOriginProof, "present where none belongs")
+		return invalid(h, ReasonOriginProof, "present but not required")
 	case wanted && h.OriginProof == nil:
 		return invalid(h, ReasonOriginProof, "missing; this network asks for %d zero bits in a log's first entry", g.OriginBits)
 	case wanted && h.OriginProof.Bits(g.network, h.Origin) < g.OriginBits:
@@ -159,7 +159,7 @@ func (l *Log) Check(h *Header) error {
 	case h.Origin != l.Origin:
 		return invalid(h, ReasonPrev, "this is the log of %v", l.Origin)
 	case h.Seq != l.Size():
-		return invalid(h, ReasonSeq, "the log goes on at %d", l.Size())
+		return invalid(h, ReasonSeq, "the log's next sequence number is %d", l.Size())
 	case h.Prev != l.Head:
 		return invalid(h, ReasonPrev, "names %s as predecessor, the log's head is %s", h.Prev.Beside(l.Head), l.Head.Beside(h.Prev))
 	}

@@ -53,7 +53,7 @@ func (p Parties) check(named []Origin) error {
 		case !slices.Contains(named, o):
 			return fmt.Errorf("parties names %v, which is neither member nor cosigner", o)
 		case twice:
-			return fmt.Errorf("parties calls both %v and %v %q", other, o, name)
+			return fmt.Errorf("parties gives both %v and %v the name %q", other, o, name)
 		}
 		if err := CheckParty(name); err != nil {
 			return fmt.Errorf("parties: the name of %v %w", o, err)
@@ -73,7 +73,7 @@ func CheckParty(name string) error {
 	}
 	for _, r := range name {
 		if unseen(r) {
-			return fmt.Errorf("holds %U, which does not show or changes how the rest is shown", r)
+			return fmt.Errorf("contains %U, which is invisible or changes how other text is displayed", r)
 		}
 	}
 	return nil

@@ -50,7 +50,7 @@ type Signer struct {
 // NewSigner returns a Signer for key, which must be ed25519.PrivateKeySize bytes long.
 func NewSigner(key ed25519.PrivateKey) (*Signer, error) {
 	if len(key) != ed25519.PrivateKeySize {
-		return nil, errors.New("an Ed25519 key of wrong length")
+		return nil, errors.New("invalid Ed25519 private key length")
 	}
 	h := sha512.Sum512(key.Seed())
 	secret, err := edwards25519.NewScalar().SetBytesWithClamping(h[:32])
@@ -66,7 +66,7 @@ func (s *Signer) Public() crypto.PublicKey { return s.public }
 // Sign signs message deterministically. As with ed25519.PrivateKey, opts.HashFunc() must be 0.
 func (s *Signer) Sign(_ io.Reader, message []byte, opts crypto.SignerOpts) ([]byte, error) {
 	if opts.HashFunc() != 0 {
-		return nil, errors.New("an Ed25519 signature is over the message, not over a hash of it")
+		return nil, errors.New("cannot sign a prehashed message with Ed25519")
 	}
 	var digest [sha512.Size]byte
 	h := sha512.New()

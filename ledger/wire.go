@@ -59,13 +59,13 @@ func (r *reader) uint(field protowire.Number) uint64 {
 // bytes reads a required bytes field.
 func (r *reader) bytes(field protowire.Number) []byte {
 	if !r.has(field, protowire.BytesType) {
-		r.fail(field, fmt.Errorf("missing, or something else stands before it: %w", ErrNotCanonical))
+		r.fail(field, fmt.Errorf("missing or out of order: %w", ErrNotCanonical))
 		return nil
 	}
 	r.raw = r.raw[1:]
 	n := r.varint(field)
 	if n > uint64(len(r.raw)) {
-		r.fail(field, fmt.Errorf("it is said to have %d bytes, %d are left", n, len(r.raw)))
+		r.fail(field, fmt.Errorf("length is %d bytes, but only %d are left", n, len(r.raw)))
 		return nil
 	}
 	data := r.raw[:n:n]

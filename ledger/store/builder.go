@@ -209,7 +209,7 @@ func (b *builder) fill(ctx context.Context) {
 	b.s.running.Go(func() {
 		f, err := buildFilter(ctx, b.s.ds, entries)
 		if err != nil && ctx.Err() == nil {
-			b.s.opts.Logger.Error("the indexes cannot be read; writes go on and look every key up", "error", err)
+			b.s.opts.Logger.Error("cannot build the index filter; writes continue with a lookup for every key", "error", err)
 		}
 		b.filled <- f
 	})
@@ -381,7 +381,7 @@ func (b *builder) rehearse(entries []*checked) (held map[*checked]bool, err erro
 
 func repeated(e *checked) error {
 	return &ledger.InvalidError{Origin: e.Header.Origin, Seq: e.Header.Seq, Reason: ledger.ReasonRepeated,
-		Detail: fmt.Sprintf("the log holds content %v of kind %s already", e.facts.ContentID, e.Header.Kind)}
+		Detail: fmt.Sprintf("the log already has content %v of kind %s", e.facts.ContentID, e.Header.Kind)}
 }
 
 // join checks whether e can be added: it must follow its log's head, cite only stored entries, and
@@ -552,7 +552,7 @@ func (b *builder) counted(key string, d *draft) (Ref, bool, error) {
 	othersCount := !partial(d.Kind) || d.Hops > 1
 	for _, p := range places {
 		if int(p.Log) >= len(b.byNum) {
-			return Ref{}, false, fmt.Errorf("%s names log %d, which is not here", key, p.Log)
+			return Ref{}, false, fmt.Errorf("%s refers to unknown log %d", key, p.Log)
 		}
 		o := b.byNum[p.Log]
 		_, disputed := b.frozenAt(o, p.Seq)

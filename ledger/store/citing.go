@@ -198,12 +198,12 @@ type MustCiteError struct {
 
 func (e *MustCiteError) Error() string {
 	why := map[CannotCite]string{
-		CiteNotHeld:     "this node does not hold it yet; try again when it does",
-		CiteNotVerified: "its signature has not been checked yet; try again when it has",
+		CiteNotHeld:     "this node has not received it yet; try again later",
+		CiteNotVerified: "its signature has not been checked yet; try again later",
 		CiteDisputed:    "it is disputed, because its log is frozen",
 		CiteTooMany:     fmt.Sprintf("an entry cites at most %d logs", ledger.MaxSeen),
 	}[e.Why]
-	return fmt.Sprintf("the record must cite entry %v, which it cannot: %s", e.Ref, why)
+	return fmt.Sprintf("the record must cite entry %v, but %s", e.Ref, why)
 }
 
 func boolToInt(b bool) int {

@@ -58,7 +58,7 @@ func (s *Store) fail(err error) error {
 	defer s.mu.Unlock()
 	if s.failed == nil {
 		s.failed = fmt.Errorf("%w: %w", ErrFailed, err)
-		s.opts.Logger.Error("the ledger stopped writing; what it holds is served, and what was acknowledged is kept", "error", err)
+		s.opts.Logger.Error("the ledger stopped writing; reads continue and acknowledged records are safe", "error", err)
 		s.notify()
 	}
 	return s.failed

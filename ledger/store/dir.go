@@ -46,7 +46,7 @@ func (e *RollbackError) Error() string {
 	if !e.Evidence.IsZero() {
 		held = fmt.Sprintf("evidence %v, which freezes the log of %v at entry %d", e.Evidence, e.Held.Origin, e.Held.Seq)
 	}
-	return fmt.Sprintf("the ledger went back: it held %s, and now %s (see %s)", held, e.Detail, filepath.Join(e.Path, WatermarkFile))
+	return fmt.Sprintf("the ledger was rolled back: it held %s, and now %s (see %s)", held, e.Detail, filepath.Join(e.Path, WatermarkFile))
 }
 
 // DirOptions configure [OpenDir].
@@ -143,11 +143,11 @@ func CheckVacant(ctx context.Context, path string) error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("%s is there without %s and cannot be read; move it away if it holds nothing you need: %w", dir, GenesisFile, err)
+		return fmt.Errorf("%s exists without %s and cannot be read; move it away if it holds nothing you need: %w", dir, GenesisFile, err)
 	}
 	for _, err = range raw.ScanEntries(ctx, db, 0, 0) {
 		if err == nil {
-			err = fmt.Errorf("%s: %w, without %s; put the genesis document of its network back", dir, ErrLedgerExists, GenesisFile)
+			err = fmt.Errorf("%s: %w, but no %s; restore its network's genesis document", dir, ErrLedgerExists, GenesisFile)
 		}
 		break
 	}
@@ -243,7 +243,7 @@ func OpenDir(ctx context.Context, path string, o DirOptions) (*Dir, *Recovery, e
 	}
 	if !o.ReadOnly {
 		if err := durable.RemoveUnfinished(path, WatermarkFile); err != nil {
-			s.opts.Logger.Warn("what a process that was killed left cannot be removed", "error", err)
+			s.opts.Logger.Warn("cannot remove temporary files left by a killed process", "error", err)
 		}
 	}
 	r.Lacks = lacks
@@ -264,7 +264,7 @@ func sameGenesis(path string, file, held *ledger.Genesis) error {
 		return nil // a different nonce means another network, which Open reports
 	}
 	return &durable.DamageError{Path: filepath.Join(path, GenesisFile),
-		Detail: fmt.Sprintf("it was changed, and its hash is %v now; that of the document with which the ledger was founded is %v", file.Network(), held.Network())}
+		Detail: fmt.Sprintf("it was modified: its hash is %v, but the ledger was founded with %v", file.Network(), held.Network())}
 }
 
 // Close closes the store, writes the watermark and unlocks the directory. Later calls return the
@@ -306,7 +306,7 @@ func (d *Dir) keepWatermark(interval time.Duration) {
 		}
 		start := time.Now()
 		if err := d.writeWatermark(true); err != nil {
-			d.opts.Logger.Warn("the watermark was not written; should the ledger be put back from an older copy, this may go unnoticed", "error", err)
+			d.opts.Logger.Warn("cannot write the watermark; a restore from an older copy may go undetected", "error", err)
 		}
 		wait = max(interval, 20*time.Since(start))
 	}
@@ -371,7 +371,7 @@ func ReadWatermark(path string) (*Watermark, error) {
 		return nil, damaged("its digest does not match its rows")
 	}
 	if again, err := w.encode(); err != nil || !bytes.Equal(again, raw) { // accept only our own encoding
-		return nil, damaged("it is not as pyvnode writes it")
+		return nil, damaged("it is not in the format that pyvnode writes")
 	}
 	return &w, nil
 }
@@ -394,7 +394,7 @@ func (w *Watermark) Check(ctx context.Context, path string, s *Store) error {
 			case err != nil:
 				return err
 			case e.Hash != row.Hash:
-				return lost(row.Citation, "that entry is another one")
+				return lost(row.Citation, "it has a different entry there")
 			}
 		}
 		if row.Frozen == nil {

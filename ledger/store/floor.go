@@ -22,8 +22,8 @@ type BehindError struct {
 }
 
 func (e *BehindError) Error() string {
-	return fmt.Sprintf("this node's key has signed entry %d already, and this ledger does not hold it: it is not the newest copy. "+
-		"Connect to a node that holds it, or, if it is lost everywhere, go on with a new identity", e.Missing.Seq)
+	return fmt.Sprintf("this node's key has already signed entry %d, which this ledger lacks: it is not the newest copy. "+
+		"Connect to a node that has the entry or, if it is lost everywhere, continue with a new identity", e.Missing.Seq)
 }
 
 // OwnLog is the status of this node's own log.
@@ -60,7 +60,7 @@ func (s *Store) OwnLog() OwnLog {
 func (s *Store) NoteSigned(ctx context.Context, e *ledger.Entry) error {
 	switch {
 	case e.Header.Origin != s.origin:
-		return fmt.Errorf("entry %d is of %v, not of this node", e.Header.Seq, e.Header.Origin)
+		return fmt.Errorf("entry %d belongs to %v, not to this node", e.Header.Seq, e.Header.Origin)
 	case e.Header.Network != s.genesis.Network():
 		return fmt.Errorf("%w: entry %d of %v", ErrOtherNetwork, e.Header.Seq, e.Header.Origin)
 	case !e.VerifySignature():

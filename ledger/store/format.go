@@ -27,7 +27,7 @@ import (
 type OlderError struct{ Format int }
 
 func (e *OlderError) Error() string {
-	return fmt.Sprintf("an earlier release of pyvnode wrote the ledger, in format %d; this one keeps it in format %d", e.Format, FormatVersion)
+	return fmt.Sprintf("an earlier release of pyvnode wrote the ledger, in format %d; this release uses format %d", e.Format, FormatVersion)
 }
 
 // checkFormat returns nil for the current format, an [*OlderError] for an older one and a
@@ -41,7 +41,7 @@ func checkFormat(format int) error {
 	case format > 0:
 		return &OlderError{format}
 	}
-	return damage(raw.KeyMeta, "there is no format %d", format)
+	return damage(raw.KeyMeta, "invalid format %d", format)
 }
 
 // leaveOlder returns an [*OlderError] for a ledger in an older format, without writing to it. A

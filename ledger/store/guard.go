@@ -72,7 +72,7 @@ func (g *guard) do(call func() error) error {
 	go func() {
 		defer func() {
 			if p := recover(); p != nil {
-				g.fail(fmt.Errorf("the database cannot go on: %v", p))
+				g.fail(fmt.Errorf("fatal database error: %v", p))
 			}
 		}()
 		done <- call()

@@ -62,7 +62,7 @@ type meta struct {
 const FormatVersion = raw.FormatVersion
 
 // ErrOtherNetwork is returned when the datastore holds the ledger of another network.
-var ErrOtherNetwork = errors.New("the ledger is of another network")
+var ErrOtherNetwork = errors.New("the ledger belongs to another network")
 
 // ReadGenesis returns the genesis document of the ledger in a datastore, or [ErrNotFound] when it
 // is empty.
@@ -90,7 +90,7 @@ func ReadGenesis(ctx context.Context, d Datastore) (*ledger.Genesis, error) {
 		return nil, damage(raw.KeyGenesis, "%v", err)
 	}
 	if g.Network() != m.Network {
-		return nil, damage(raw.KeyGenesis, "hashes to %s, the ledger is of network %s", g.Network().Beside(m.Network), m.Network.Beside(g.Network()))
+		return nil, damage(raw.KeyGenesis, "hashes to %s, but the ledger belongs to network %s", g.Network().Beside(m.Network), m.Network.Beside(g.Network()))
 	}
 	return g, nil
 }
@@ -159,7 +159,7 @@ func (s *Store) load(ctx context.Context, r *Recovery) error {
 		return err
 	}
 	if held.Network() != s.genesis.Network() {
-		return fmt.Errorf("%w: it holds %q (%s), wanted is %q (%s)", ErrOtherNetwork,
+		return fmt.Errorf("%w: it holds %q (%s), expected %q (%s)", ErrOtherNetwork,
 			held.Name, held.Network().Beside(s.genesis.Network()), s.genesis.Name, s.genesis.Network().Beside(held.Network()))
 	}
 	for pair, err := range s.ds.Scan(ctx, raw.PrefixKind, raw.After(raw.PrefixKind)) {
@@ -222,7 +222,7 @@ func (s *Store) loadHeads(ctx context.Context) error {
 			return damage(string(pair.Key), "%v", err)
 		}
 		if byNum[h.Number] != nil {
-			return damage(string(pair.Key), "log number %d is taken", h.Number)
+			return damage(string(pair.Key), "duplicate log number %d", h.Number)
 		}
 		byNum[h.Number], s.logs[h.Log.Origin] = h, h
 	}
@@ -288,7 +288,7 @@ func (s *Store) recover(ctx context.Context, h *raw.Head, r *Recovery) (*raw.Hea
 		case e.Header.Seq != seq || e.Header.Origin != h.Log.Origin:
 			return nil, damage(key, "holds entry %d of %v", e.Header.Seq, e.Header.Origin)
 		case seq > from && e.Header.Prev != prev:
-			return nil, damage(key, "names predecessor %s, which is %s", e.Header.Prev.Beside(prev), prev.Beside(e.Header.Prev))
+			return nil, damage(key, "has predecessor hash %s, but the previous entry's hash is %s", e.Header.Prev.Beside(prev), prev.Beside(e.Header.Prev))
 		case beyond:
 			if err := next.Log.Check(&e.Header); err != nil {
 				return nil, damage(key, "%v", err)

@@ -63,7 +63,7 @@ func (p *Pebble) Stopped() <-chan struct{} { return p.guard.stopped }
 func (p *Pebble) Failure() error { return p.guard.failure() }
 
 // ErrNoDatabase is returned when a directory that should contain a database does not.
-var ErrNoDatabase = errors.New("the database is gone; what the ledger held is in its exports and with other parties")
+var ErrNoDatabase = errors.New("the database is gone; recover the ledger from an export or from other parties")
 
 // DefaultCacheBytes is the default size of Pebble's block cache.
 const DefaultCacheBytes = 32 << 20
@@ -163,7 +163,7 @@ func (g *guard) open(path string, o PebbleOptions, cache *pebble.Cache) (db *peb
 		},
 		CompactionEnd: func(info pebble.CompactionInfo) {
 			if info.Err != nil && !errors.Is(info.Err, pebble.ErrCancelledCompaction) {
-				g.fail(fmt.Errorf("merge tables: %w", info.Err))
+				g.fail(fmt.Errorf("compaction: %w", info.Err))
 			}
 		},
 	}
@@ -391,7 +391,7 @@ func (p *Pebble) tables() (map[string]bool, error) {
 func checkTable(ctx context.Context, path string, opts sstable.ReaderOptions) (err error) {
 	defer func() { // a corrupt footer or index can make the reader panic
 		if p := recover(); p != nil {
-			err = fmt.Errorf("the table cannot be followed: %v", p)
+			err = fmt.Errorf("cannot parse the table: %v", p)
 		}
 	}()
 	f, err := vfs.Default.Open(path)
@@ -515,6 +515,6 @@ type pebbleLogger struct {
 func (l pebbleLogger) Infof(format string, args ...any)  { l.Debug(fmt.Sprintf(format, args...)) }
 func (l pebbleLogger) Errorf(format string, args ...any) { l.Debug(fmt.Sprintf(format, args...)) }
 func (l pebbleLogger) Fatalf(format string, args ...any) {
-	l.g.fail(fmt.Errorf("the database cannot go on: "+format, args...))
+	l.g.fail(fmt.Errorf("fatal database error: "+format, args...))
 	park()
 }

@@ -126,7 +126,7 @@ func (s *Store) At(ctx context.Context, kind string, position uint64) (Ref, erro
 	}
 	ref, ok := s.ref(p)
 	if !ok {
-		return Ref{}, damage(key, "leads to entry %d of log %d, which is not here", p.Seq, p.Log)
+		return Ref{}, damage(key, "refers to entry %d of log %d, which does not exist", p.Seq, p.Log)
 	}
 	return ref, nil
 }
@@ -151,7 +151,7 @@ func (s *Store) Arrivals(ctx context.Context, kind string, from, to uint64) ([]R
 		}
 		ref, ok := s.ref(p)
 		if !ok {
-			return nil, damage(key, "leads to entry %d of log %d, which is not here", p.Seq, p.Log)
+			return nil, damage(key, "refers to entry %d of log %d, which does not exist", p.Seq, p.Log)
 		}
 		refs = append(refs, ref)
 	}

@@ -22,7 +22,7 @@ func (s *Space) Short() bool { return s != nil && s.Free < s.Least }
 type SpaceError struct{ Space }
 
 func (e *SpaceError) Error() string {
-	return fmt.Sprintf("the disk is nearly full: %d MiB are free, and nothing more is stored until %d MiB are", e.Free>>20, e.Least>>20)
+	return fmt.Sprintf("the disk is nearly full: %d MiB are free, and writes resume at %d MiB", e.Free>>20, e.Least>>20)
 }
 
 // diskFree returns a function that measures the free space for a data directory's ledger.
@@ -51,7 +51,7 @@ func (s *Store) Space() *Space {
 	}
 	if is != was && s.short.CompareAndSwap(was, is) {
 		if is {
-			s.opts.Logger.Warn("the disk is nearly full; nothing more is stored until there is room", "free", free, "least", least)
+			s.opts.Logger.Warn("the disk is nearly full; writes are paused until space is freed", "free", free, "least", least)
 		} else {
 			s.opts.Logger.Info("there is room on the disk again", "free", free)
 		}

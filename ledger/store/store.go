@@ -69,7 +69,7 @@ type MissingError struct {
 
 func (e *MissingError) Error() string {
 	m := e.Missing[0]
-	return fmt.Sprintf("entry %d of %v cannot join: it names entry %d of %v, which is not held", e.Entry.Seq, e.Entry.Origin, m.Seq, m.Origin)
+	return fmt.Sprintf("entry %d of %v depends on entry %d of %v, which is not held", e.Entry.Seq, e.Entry.Origin, m.Seq, m.Origin)
 }
 
 // ForkError reports equivocation: two different entries that one origin signed for the same

@@ -57,7 +57,7 @@ func parseMark(text []byte) (m logMark, err error) {
 			return m, nil
 		}
 	}
-	return logMark{}, errors.New("it is not as pyvnode writes it")
+	return logMark{}, errors.New("it is not in the format that pyvnode writes")
 }
 
 // readMark reads the AcknowledgedFile in dir. If there is none, the mark is zero.
@@ -141,7 +141,7 @@ func (e *LogDamageError) Error() string {
 	case e.Acknowledged > 0:
 		return fmt.Sprintf("the write log %s is damaged at byte %d: at least %d bytes of it were acknowledged, %s", e.Path, e.Offset, e.Acknowledged, lost)
 	}
-	return fmt.Sprintf("the write log %s is damaged at byte %d, and was ended in order long after that, %s", e.Path, e.Offset, lost)
+	return fmt.Sprintf("the write log %s is damaged at byte %d, although it was closed cleanly, %s", e.Path, e.Offset, lost)
 }
 
 // logNumber parses the number in a write-ahead log's file name.

@@ -56,13 +56,13 @@ func (p Place) Append(dst []byte) []byte {
 // ParsePlace parses the output of [Place.Append].
 func ParsePlace(text []byte) (Place, error) {
 	if len(text) != PlaceText {
-		return Place{}, fmt.Errorf("%q names no place", text)
+		return Place{}, fmt.Errorf("invalid entry location %q", text)
 	}
 	log, err1 := strconv.ParseUint(string(text[:8]), 16, 32)
 	seq, err2 := strconv.ParseUint(string(text[9:]), 16, 64)
 	p := Place{Log: uint32(log), Seq: seq}
 	if err1 != nil || err2 != nil || !bytes.Equal(p.Append(nil), text) { // accept only the canonical form
-		return Place{}, fmt.Errorf("%q names no place", text)
+		return Place{}, fmt.Errorf("invalid entry location %q", text)
 	}
 	return p, nil
 }

@@ -255,9 +255,9 @@ func ScanFrozen(ctx context.Context, d Reader) iter.Seq2[Frozen, error] {
 			found := Frozen{Key: string(pair.Key)}
 			var ok bool
 			if found.Origin, ok = parseOriginKey(found.Key[len(PrefixFrozen):]); !ok {
-				found.Err = errors.New("the key names no origin")
+				found.Err = errors.New("invalid origin in key")
 			} else if len(pair.Value) != 8+len(found.ID) {
-				found.Err = fmt.Errorf("%d bytes name no evidence", len(pair.Value))
+				found.Err = fmt.Errorf("invalid evidence marker of %d bytes", len(pair.Value))
 			} else {
 				found.Seq = binary.BigEndian.Uint64(pair.Value)
 				copy(found.ID[:], pair.Value[8:])
@@ -374,7 +374,7 @@ func parseBranchKey(key string) (o ledger.Origin, seq uint64, hash ledger.Hash, 
 			return o, number, hash, nil
 		}
 	}
-	return ledger.Origin{}, 0, ledger.Hash{}, errors.New("the key names no entry")
+	return ledger.Origin{}, 0, ledger.Hash{}, errors.New("invalid entry key")
 }
 
 // Floor is the parsed floor row.
@@ -396,14 +396,14 @@ func ReadFloor(ctx context.Context, d Reader) (f Floor, ok bool, err error) {
 	}
 	f.Key = KeyFloor
 	if len(value) < ed25519.SignatureSize {
-		f.Err = fmt.Errorf("%d bytes are no signed header", len(value))
+		f.Err = fmt.Errorf("%d bytes are too short for a signed header", len(value))
 		return f, true, nil
 	}
 	var signature [ed25519.SignatureSize]byte
 	copy(signature[:], value)
 	e, err := ledger.DecodeStatement(slices.Clone(value[len(signature):]), signature)
 	if err == nil && !e.VerifySignature() {
-		err = errors.New("the signature is not that of its origin")
+		err = errors.New("the signature does not match its origin")
 	}
 	if err != nil {
 		f.Err = err

@@ -161,7 +161,7 @@ func ParseHead(key, value []byte) (*Head, error) {
 		return nil, fmt.Errorf("%d of %d signatures checked", h.Verified, size)
 	}
 	if LogKey(h.Log.Origin) != string(key) || !bytes.Equal(h.Append(nil), value) { // accept only the canonical form
-		return nil, errors.New("not as pyvnode writes it")
+		return nil, errors.New("not in the format that pyvnode writes")
 	}
 	return h, nil
 }
