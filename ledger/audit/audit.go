@@ -1,29 +1,28 @@
-// Package audit re-derives a whole ledger from its bytes and compares. It trusts no verdict that
-// was stored and nothing that an index says.
+// Package audit verifies a whole ledger by recomputing everything from its raw bytes, like fsck. It
+// trusts no stored result and no index.
 //
-// [Directory] audits a data directory, [Datastore] what is in a datastore, [EntryFile] an entry
-// file and [JSONLines] a readable export. Each returns a [Report] with its findings. Headers,
-// hashes, signatures, predecessors, Merkle roots, sequence numbers, heights and citations are
-// checked anew, and so are the normal form, hash, proof of work and link of each record. Every
-// index row must follow from an entry, and every entry must have its rows. Evidence is verified.
-// From evidence and entries follows which logs are frozen, at which entry, and which disputed
-// entries belong to the ledger all the same.
+// [Directory] audits a data directory, [Datastore] a datastore, [EntryFile] an entry file and
+// [JSONLines] a JSON Lines export. Each returns a [Report] of findings. An audit rechecks every
+// header, hash, signature, predecessor, Merkle root, sequence number, height and citation, and each
+// record's normal form, hash, proof of work and link. Every index row must belong to an entry, and
+// every entry must have its rows. It verifies the evidence, and derives from it which logs are
+// frozen, at which entry, and which disputed entries still belong to the ledger.
 //
-// An audit only reads. It reports every damaged position with what is wrong there, and goes on
-// after it. If an entry cannot be read, its successor says which hash it must have had, so that one
-// damaged entry does not accuse those after it.
+// An audit is read-only. It reports each damaged position with its fault and continues. If an entry
+// is unreadable, the audit takes its hash from its successor, so that one damaged entry does not
+// cause findings for all later ones.
 //
 // # Files
 //
 //	audit.go       options, reports and findings
 //	directory.go   data directories and datastores: entries, heads, indexes, watermark
-//	damaged.go     blocks that are not read again and again
-//	chain.go       the logs, entry by entry
-//	doublecite.go  logs that cite two branches of another
-//	soundness.go   which disputed entries count
-//	counting.go    what the cosigners vouch for
-//	disputed.go    evidence, frozen logs and other branches, worked out independently of the store
-//	files.go       entry files and readable exports
+//	damaged.go     a cache of corrupt blocks, to avoid rereading them
+//	chain.go       parallel entry checks and hash chain verification
+//	doublecite.go  logs that cite two branches of another log
+//	soundness.go   validation of disputed entries
+//	counting.go    backed and confirmed entries
+//	disputed.go    evidence, frozen logs and side branches, computed independently of the store
+//	files.go       entry files and JSON Lines exports
 package audit
 
 import (
@@ -39,47 +38,48 @@ import (
 
 // Options configure an audit. The zero value checks everything on all cores.
 type Options struct {
-	// SkipSignatures leaves the signatures out, which are most of the work. Links and roots still
-	// show every change to an entry that a later entry commits to.
+	// SkipSignatures skips signature verification, which is most of the work. The hash chain and
+	// Merkle roots still reveal any change to an entry that a later entry commits to.
 	SkipSignatures bool
-	// Workers is how many goroutines check entries; 0 means one for each core.
+	// Workers is the number of goroutines that check entries; 0 means GOMAXPROCS.
 	Workers int
-	// Progress is called now and then, from one goroutine.
+	// Progress is called periodically, from a single goroutine.
 	Progress func(Progress)
 }
 
-// Progress says how far an audit is.
+// Progress reports how far an audit has come.
 type Progress struct {
 	Done  uint64 // entries
-	Total uint64 // 0 when not known beforehand
+	Total uint64 // 0 if unknown
 }
 
-// MaxFindings is how many findings a report lists. The others are counted.
+// MaxFindings is the maximum number of findings listed in a report. Further findings are only
+// counted.
 const MaxFindings = 1000
 
 // Report is the outcome of an audit.
 type Report struct {
 	Source      string          `json:"source"`         // data directory, entries or records
-	Network     ledger.Hash     `json:"network"`        // zero if the source does not say
+	Network     ledger.Hash     `json:"network"`        // zero if the source does not name one
 	Name        string          `json:"name,omitempty"` // of the network
 	Parties     ledger.Parties  `json:"parties,omitempty"`
-	Entries     uint64          `json:"entries"`             // that were read
-	Records     uint64          `json:"records"`             // that are sound
-	Signatures  uint64          `json:"signatures"`          // that were checked
-	IndexRows   uint64          `json:"index_rows"`          // that were compared
-	Evidence    []Evidence      `json:"evidence"`            // that holds, by origin
-	Disputed    uint64          `json:"disputed"`            // entries at or after the place at which their log is frozen
-	Frontier    ledger.Frontier `json:"frontier"`            // as entries and evidence make it
-	Counted     *Counted        `json:"counted,omitempty"`   // left out if nobody cosigns
+	Entries     uint64          `json:"entries"`             // entries read
+	Records     uint64          `json:"records"`             // valid records
+	Signatures  uint64          `json:"signatures"`          // signatures verified
+	IndexRows   uint64          `json:"index_rows"`          // index rows compared
+	Evidence    []Evidence      `json:"evidence"`            // valid evidence, by origin
+	Disputed    uint64          `json:"disputed"`            // entries at or after their log's freeze
+	Frontier    ledger.Frontier `json:"frontier"`            // derived from the entries and evidence
+	Counted     *Counted        `json:"counted,omitempty"`   // omitted without cosigners
 	Digest      *ledger.Hash    `json:"digest,omitempty"`    // of the frontier
-	Leftovers   []string        `json:"leftovers,omitempty"` // files that writing began and did not finish; no part of the ledger
-	Findings    []Finding       `json:"findings"`            // in order of place; at most [MaxFindings]
-	FindingsAll uint64          `json:"findings_all"`        // how many there are
+	Leftovers   []string        `json:"leftovers,omitempty"` // partially written files; not part of the ledger
+	Findings    []Finding       `json:"findings"`            // sorted by location; at most [MaxFindings]
+	FindingsAll uint64          `json:"findings_all"`        // total number of findings
 	Duration    time.Duration   `json:"-"`
 	Millis      int64           `json:"duration_ms"`
 }
 
-// MarshalJSON writes the frontier as results show it.
+// MarshalJSON encodes the report, with its frontier as [ledger.ShownRow] values.
 func (r Report) MarshalJSON() ([]byte, error) {
 	type plain Report // without this method
 	return json.Marshal(struct {
@@ -88,19 +88,19 @@ func (r Report) MarshalJSON() ([]byte, error) {
 	}{plain(r), r.Frontier.Shown()})
 }
 
-// Clean reports whether nothing was found.
+// Clean reports whether there are no findings.
 func (r *Report) Clean() bool { return r.FindingsAll == 0 }
 
-// Finding is one thing that is not as it must be.
+// Finding is one problem found by an audit.
 type Finding struct {
-	Origin *ledger.Origin `json:"origin,omitempty"` // with Seq: which entry
-	Seq    uint64         `json:"seq"`              // left out of the JSON if there is no origin
-	Where  string         `json:"where,omitempty"`  // key, file, byte or line, if it is not about an entry
+	Origin *ledger.Origin `json:"origin,omitempty"` // with Seq, identifies the entry
+	Seq    uint64         `json:"seq"`              // omitted from JSON if Origin is nil
+	Where  string         `json:"where,omitempty"`  // key, file, byte offset or line
 	Reason ledger.Reason  `json:"reason"`
 	Detail string         `json:"detail"`
 }
 
-// MarshalJSON writes Seq if and only if the finding is about an entry, of which 0 is one.
+// MarshalJSON includes Seq, even if it is 0, exactly when the finding is about an entry.
 func (f Finding) MarshalJSON() ([]byte, error) {
 	type plain Finding // without this method
 	form := struct {
@@ -124,20 +124,20 @@ func (f Finding) String() string {
 	return fmt.Sprintf("%s: %s: %s", f.Where, f.Reason, f.Detail)
 }
 
-// Reasons that an audit adds to those of entries and records.
+// Reasons specific to audits, in addition to those for entries and records.
 const (
-	ReasonUnreadable ledger.Reason = "unreadable"     // bytes that the storage itself reports as damaged
-	ReasonMissing    ledger.Reason = "missing"        // something that must be there
-	ReasonSurplus    ledger.Reason = "surplus"        // something that must not be there
-	ReasonIndex      ledger.Reason = "index-mismatch" // an index that does not follow from the entries
-	ReasonHead       ledger.Reason = "head-mismatch"  // a stored head that does not follow from the entries
-	ReasonHash       ledger.Reason = "hash-mismatch"  // an entry that is not what its successor names
+	ReasonUnreadable ledger.Reason = "unreadable"     // the storage layer reports corruption
+	ReasonMissing    ledger.Reason = "missing"        // required data is absent
+	ReasonSurplus    ledger.Reason = "surplus"        // unexpected data is present
+	ReasonIndex      ledger.Reason = "index-mismatch" // an index does not match the entries
+	ReasonHead       ledger.Reason = "head-mismatch"  // a stored head does not match the entries
+	ReasonHash       ledger.Reason = "hash-mismatch"  // an entry does not match the hash in its successor
 	ReasonFile       ledger.Reason = "damaged-file"
-	ReasonRollback   ledger.Reason = "rollback"     // less than the watermark says was held
-	ReasonEvidence   ledger.Reason = "bad-evidence" // what stands in the place of evidence and proves nothing
-	ReasonFork       ledger.Reason = "fork"         // two signed entries for one place, and no evidence of it
-	// ReasonDoubleCitation: an entry that cites another branch of a log than its own log did
-	// before, in a network with cosigners, and no evidence of it.
+	ReasonRollback   ledger.Reason = "rollback"     // the ledger falls short of its watermark
+	ReasonEvidence   ledger.Reason = "bad-evidence" // stored evidence does not verify
+	ReasonFork       ledger.Reason = "fork"         // two signed entries at one position, without evidence
+	// ReasonDoubleCitation: in a network with cosigners, an entry cites a different branch of a log
+	// than its own log did earlier, and there is no evidence for it.
 	ReasonDoubleCitation ledger.Reason = "double-citation"
 )
 
@@ -156,7 +156,7 @@ func (r *Report) where(where string, reason ledger.Reason, format string, args .
 	r.add(Finding{Where: where, Reason: reason, Detail: fmt.Sprintf(format, args...)})
 }
 
-// naturally compares texts, and numbers in them by their value: line 2 stands before line 10.
+// naturally compares strings in natural order, so that "line 2" sorts before "line 10".
 func naturally(a, b string) int {
 	digit := func(c byte) bool { return '0' <= c && c <= '9' }
 	for a != "" && b != "" {
@@ -184,7 +184,7 @@ func naturally(a, b string) int {
 	return cmp.Compare(len(a), len(b))
 }
 
-// finish puts the findings in order and fills in what follows from the rest.
+// finish sorts the findings and fills in the derived fields.
 func (r *Report) finish(start time.Time) {
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int {
 		switch {

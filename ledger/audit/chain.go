@@ -18,39 +18,40 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// unchecked is an entry as its source has it.
+// unchecked is an encoded entry as read from its source.
 type unchecked struct {
 	bytes    []byte
-	err      error // why it cannot be read
+	err      error // set if it is unreadable
 	where    string
-	placed   bool // log, seq and position come from a key in a directory, rather than from the entry
+	placed   bool // log, seq and position come from a datastore key
 	log      uint32
-	origin   ledger.Origin // of the log, when known from elsewhere
+	origin   ledger.Origin // of the log, if known independently of the entry
 	seq      uint64
 	position uint64
 }
 
-// item is an entry with all that can be said of it by itself.
+// item is an entry with the results of its stateless checks.
 type item struct {
 	unchecked
 	entry   *ledger.Entry // nil when it does not decode
 	facts   record.Facts
-	invalid []error // every way in which it is bad by itself
+	invalid []error // every failed stateless check
 	rows    uint64  // sum of the fingerprints of its index rows
 	hasRows bool
 }
 
-// chunk is a run of items on its way through the workers.
+// chunk is a batch of items for one worker.
 type chunk struct {
 	items []item
 	buf   []byte
 	done  chan struct{}
-	err   error // of the source, after the items
+	err   error // from the source, after the items
 }
 
 const chunkItems = 256
 
-// checkAll sends entries of a source through the workers and gives them to accept in their order.
+// checkAll runs the stateless checks on a source's entries in parallel, and passes the results to
+// accept in source order.
 func checkAll(ctx context.Context, source iter.Seq2[unchecked, error], o Options, g *ledger.Genesis, seed *maphash.Seed, accept func(*item)) error {
 	workers := o.Workers
 	if workers <= 0 {
@@ -62,7 +63,7 @@ func checkAll(ctx context.Context, source iter.Seq2[unchecked, error], o Options
 	free := make(chan *chunk, 4*workers+workers+2)
 	var running sync.WaitGroup
 	defer running.Wait()
-	defer cancel() // first, or the goroutines that are waited for would never end
+	defer cancel() // must run before Wait, or the goroutines would never exit
 	for range workers {
 		running.Go(func() {
 			w := worker{checker: ledger.Checker{Genesis: g}, seed: seed}
@@ -85,7 +86,7 @@ func checkAll(ctx context.Context, source iter.Seq2[unchecked, error], o Options
 		}
 		if c.err != nil {
 			cancel()
-			for c := range ordered { // let the reader and the workers come to their end
+			for c := range ordered { // drain, so that the reader and the workers can exit
 				<-c.done
 			}
 			return c.err
@@ -104,8 +105,8 @@ func checkAll(ctx context.Context, source iter.Seq2[unchecked, error], o Options
 	return ctx.Err()
 }
 
-// cut makes chunks of what a source yields, in new memory or in that of free ones, and gives each to
-// ordered and then to work, both of which it closes.
+// cut splits a source into chunks, reusing free ones where possible. It sends each chunk to ordered
+// and then to work, and closes both at the end.
 func cut(ctx context.Context, source iter.Seq2[unchecked, error], free <-chan *chunk, ordered, work chan<- *chunk) {
 	defer close(ordered)
 	defer close(work)
@@ -145,7 +146,7 @@ func cut(ctx context.Context, source iter.Seq2[unchecked, error], free <-chan *c
 	send(c)
 }
 
-// add copies an entry, whose bytes are only lent, into the chunk.
+// add copies an entry into the chunk, because the source reuses its bytes.
 func (c *chunk) add(r unchecked) {
 	if cap(c.buf)-len(c.buf) < len(r.bytes) {
 		c.buf = make([]byte, 0, max(512<<10, len(r.bytes))) // earlier items keep the old one alive
@@ -162,14 +163,14 @@ func (c *chunk) add(r unchecked) {
 	c.items = append(c.items, item{unchecked: r})
 }
 
-// worker checks items by themselves.
+// worker runs the stateless checks.
 type worker struct {
 	checker ledger.Checker
 	decoder ledger.Decoder
 	seed    *maphash.Seed
 	scratch []byte
 	entries []*ledger.Entry
-	owners  []*item // of entries
+	owners  []*item // the item for each element of entries
 }
 
 func (w *worker) check(it *item) {
@@ -198,7 +199,7 @@ func (w *worker) check(it *item) {
 	}
 }
 
-// checkSignatures checks those of all items that decode.
+// checkSignatures verifies the signatures of all decoded items.
 func (w *worker) checkSignatures(items []item) {
 	w.entries, w.owners = w.entries[:0], w.owners[:0]
 	for i := range items {
@@ -225,29 +226,29 @@ func (w *worker) fingerprint(it *item) uint64 {
 	return sum
 }
 
-// chain follows the logs entry by entry.
+// chain verifies the logs entry by entry.
 type chain struct {
 	genesis *ledger.Genesis
 	report  *Report
 	logs    map[ledger.Origin]*logState
 	order   []*logState
 	cited   []citing
-	checked bool // signatures were
-	// The source is an entry file. It has no index that tells repeated content, and none of its
-	// disputed entries stands in a log as somebody holds it: all are like those of other branches.
+	checked bool // signatures are being verified
+	// file is set if the source is an entry file. A file has no content index to reveal repeated
+	// records, and all its disputed entries are treated as side-branch entries.
 	file    bool
 	inOrder ledger.EntryFileOrder
-	// expected is how long each log should be, if something says so. What is missing below is
-	// reported as such.
+	// expected is each log's length according to its stored head. Absent entries below it are
+	// reported as missing.
 	expected map[ledger.Origin]uint64
 
 	frozen   map[ledger.Origin]*freeze
 	branches map[ledger.Hash]*branch
-	branched map[ledger.Origin]bool          // logs that have some
-	apart    []*branch                       // the same in the order in which they were read
+	branched map[ledger.Origin]bool          // logs that have side branches
+	apart    []*branch                       // the values of branches, in read order
 	led      map[ledger.Hash]ledger.Citation // disputed entries that undisputed ones cite
-	onward   map[store.Ref][]ledger.Citation // those that disputed entries of logs as they are held cite
-	vouched  map[ledger.Origin][]citing      // those that undisputed entries cite, by whose they are, if there are cosigners
+	onward   map[store.Ref][]ledger.Citation // disputed entries cited by each disputed main-branch entry
+	vouched  map[ledger.Origin][]citing      // citations of disputed entries by undisputed ones, by citing log; only with cosigners
 }
 
 func newChain(g *ledger.Genesis, report *Report, checked bool) *chain {
@@ -260,38 +261,39 @@ func newChain(g *ledger.Genesis, report *Report, checked bool) *chain {
 	}
 }
 
-// logState is what is known of a log while it is followed.
+// logState is the audit's running state for one log.
 type logState struct {
-	ledger.Log             // entries 0…last−1, and Head and Height of the newest
+	ledger.Log             // tree over all but the newest entry; Head and Height of the newest
 	next       uint64      // the sequence number that comes next
 	leaf       ledger.Hash // of entry next−1, when leafKnown; not in the tree yet
 	leafKnown  bool
 	heightOK   bool
-	treeLost   bool // some earlier leaf cannot be known, so roots cannot be checked
+	treeLost   bool // an earlier leaf is unknown, so roots cannot be checked
 	refs       refs
-	sound      bool                // the newest entry is, its signature included
-	records    map[identity]uint64 // where they stand first
+	sound      bool                // the newest entry is valid, including its signature
+	records    map[identity]uint64 // seq of each record's first occurrence
 	newest     ledger.Citation
 	any        bool
-	undisputed ledger.Citation // the newest that is
+	undisputed ledger.Citation // the newest undisputed entry
 	said       statements
 	soundness  *ledger.Soundness // of its disputed entries, see [chain.judge]
 }
 
-// identity is what makes two entries the same record.
+// identity identifies a record for duplicate detection.
 type identity struct {
 	kind    string
 	content record.ContentID
 }
 
-// ref is what a citation must agree with. A zero height stands for an entry that could not be read.
+// ref holds the values that a citation of an entry must match. A zero height marks an unreadable
+// entry.
 type ref struct {
 	hash   ledger.Hash
 	height uint64
 }
 
-// refs holds the refs of a log: runs of entries that were read one after the other. What is missing
-// costs nothing, however much a damaged sequence number leaves out.
+// refs stores a log's refs as runs of consecutive entries. Gaps take no memory, however large a
+// corrupt sequence number makes them.
 type refs []refRun
 
 type refRun struct {
@@ -307,7 +309,7 @@ func (r *refs) add(seq uint64, is ref) {
 	last.refs = append(last.refs, is)
 }
 
-// at returns the ref of an entry, nil when none was read.
+// at returns the ref of an entry, or nil if it was not read.
 func (r refs) at(seq uint64) *ref {
 	i, found := slices.BinarySearchFunc(r, seq, func(run refRun, seq uint64) int { return cmp.Compare(run.base, seq) })
 	if !found {
@@ -319,7 +321,7 @@ func (r refs) at(seq uint64) *ref {
 	return &r[i].refs[seq-r[i].base]
 }
 
-// citing is a citation that was read before what it names.
+// citing is a citation together with the entry that makes it.
 type citing struct {
 	by  store.Ref
 	seq ledger.Citation
@@ -338,7 +340,7 @@ func (c *chain) log(o ledger.Origin) *logState {
 	return l
 }
 
-// accept takes the next entry of the source.
+// accept processes the source's next entry.
 func (c *chain) accept(it *item) {
 	c.report.Entries++
 	if it.entry == nil {
@@ -367,7 +369,8 @@ func (c *chain) accept(it *item) {
 	}
 }
 
-// acceptUnreadable takes an entry that does not decode. In a directory its key says where it stood.
+// acceptUnreadable processes an entry that does not decode. In a data directory its key gives its
+// position.
 func (c *chain) acceptUnreadable(it *item) {
 	if !it.placed {
 		c.report.where(it.where, unreadable(it.err), "%v", it.err)
@@ -381,8 +384,8 @@ func (c *chain) acceptUnreadable(it *item) {
 	l.refs.add(it.seq, ref{})
 }
 
-// continued returns the log that an entry continues, perhaps after a gap. It is nil if the entry
-// continues none, which is reported, or belongs to a branch, which is followed by itself.
+// continued returns the log that an entry continues, possibly after a gap. It returns nil if the
+// entry continues no log, which it reports, or is a side-branch entry, which is handled separately.
 func (c *chain) continued(it *item) *logState {
 	r, e := c.report, it.entry
 	origin, seq := e.Header.Origin, e.Header.Seq
@@ -401,8 +404,7 @@ func (c *chain) continued(it *item) *logState {
 	}
 	l := c.logs[origin]
 	if !it.placed && (l == nil && seq > 0 || l != nil && seq != l.next) && isForged(it.invalid) {
-		// Nobody signed it, and it is not at the place that it names. So it says nothing about any
-		// log.
+		// The entry is unsigned and out of place, so it says nothing about any log.
 		r.where(it.where, ledger.ReasonSignature, "an entry that says it is %d of %v, which did not sign it", seq, origin)
 		return nil
 	}
@@ -421,9 +423,9 @@ func (c *chain) continued(it *item) *logState {
 	return nil
 }
 
-// checkAlone counts an entry, and reports what is wrong with it by itself. Nobody answers for the
-// signature of a disputed entry, so for one that is no finding. The result is whether the entry is
-// valid, its signature included.
+// checkAlone counts an entry and reports its stateless failures. A bad signature on a disputed
+// entry is not a finding, because the store accepts such entries. It returns whether the entry is
+// valid, including its signature.
 func (c *chain) checkAlone(l *logState, it *item, disputed bool) (valid bool) {
 	r, h := c.report, &it.entry.Header
 	valid = len(it.invalid) == 0
@@ -452,8 +454,8 @@ func (c *chain) checkAlone(l *logState, it *item, disputed bool) (valid bool) {
 	return valid
 }
 
-// checkHeight compares the height that an entry states with what its predecessor and citations make
-// it, if the predecessor could be read.
+// checkHeight checks an entry's height against its predecessor and citations, if the predecessor
+// was readable.
 func (c *chain) checkHeight(l *logState, h *ledger.Header) {
 	prev := l.Height
 	if h.Seq == 0 {
@@ -466,7 +468,8 @@ func (c *chain) checkHeight(l *logState, h *ledger.Header) {
 	}
 }
 
-// followCitations checks what an entry cites, now or as soon as that was read.
+// followCitations checks an entry's citations, deferring those of entries that have not been read
+// yet.
 func (c *chain) followCitations(h *ledger.Header) {
 	from := store.Ref{Origin: h.Origin, Seq: h.Seq}
 	c.cites(from, h.Seen)
@@ -480,7 +483,7 @@ func (c *chain) followCitations(h *ledger.Header) {
 	}
 }
 
-// checkRepeated reports a record that stands in its log already.
+// checkRepeated reports a record that already appears in its log.
 func (c *chain) checkRepeated(l *logState, it *item) {
 	if l.records == nil || len(it.invalid) > 0 {
 		return
@@ -489,7 +492,7 @@ func (c *chain) checkRepeated(l *logState, it *item) {
 	same := identity{h.Kind, it.facts.ContentID}
 	if first, ok := l.records[same]; !ok {
 		l.records[same] = h.Seq
-	} else if c.file { // in a directory the indexes tell
+	} else if c.file { // in a directory, the index check reports it
 		c.report.at(h.Origin, h.Seq, ledger.ReasonRepeated, "entry %d of this log has the same kind and content", first)
 	}
 }
@@ -501,8 +504,8 @@ func isSignature(err error) bool {
 	return errors.As(err, &bad) && bad.Reason == ledger.ReasonSignature
 }
 
-// unreadable tells bytes that the storage lost from bytes that are no entry, or not the one that
-// belongs there.
+// unreadable classifies a read error: storage corruption, a bad encoding, or an invalid or
+// misplaced entry.
 func unreadable(err error) ledger.Reason {
 	var invalid *ledger.InvalidError
 	if errors.As(err, &invalid) {
@@ -514,16 +517,16 @@ func unreadable(err error) ledger.Reason {
 	return ledger.ReasonEncoding
 }
 
-// errStorage marks what the storage itself reports as damaged.
+// errStorage marks corruption reported by the storage layer.
 var errStorage = errors.New("the storage reports damage")
 
-// storageError says what the storage reports, in one line: what follows is for itself.
+// storageError wraps the first line of a storage error. The other lines are internal details.
 func storageError(err error) error {
 	text, _, _ := strings.Cut(err.Error(), "\n")
 	return fmt.Errorf("%w: %s", errStorage, text)
 }
 
-// gap reports entries that are not there.
+// gap reports the entries missing before seq.
 func (c *chain) gap(l *logState, seq uint64) {
 	switch missing := seq - l.next; {
 	case seq <= l.next:
@@ -540,7 +543,7 @@ func (c *chain) gap(l *logState, seq uint64) {
 	l.leafKnown, l.heightOK, l.next = false, false, seq
 }
 
-// step puts the pending leaf into the tree, when it is known.
+// step appends the pending leaf to the tree, if it is known.
 func (c *chain) step(l *logState) {
 	if l.next == 0 || l.treeLost {
 		return
@@ -553,9 +556,8 @@ func (c *chain) step(l *logState) {
 	l.leafKnown = false
 }
 
-// link checks predecessor and root. If they disagree with what was read before, the root tells
-// which of the two entries changed: it commits to the hash that the predecessor had when this entry
-// was signed.
+// link checks an entry's predecessor hash and Merkle root. On a mismatch, the root shows which of
+// the two entries changed, because it commits to the predecessor's hash at the time of signing.
 func (c *chain) link(l *logState, seq uint64, h *ledger.Header) {
 	r := c.report
 	if seq == 0 {
@@ -587,7 +589,7 @@ func (c *chain) link(l *logState, seq uint64, h *ledger.Header) {
 		if t, ok := rootWith(h.Prev); ok {
 			r.at(l.Origin, seq-1, ReasonHash, "it has hash %s; the next entry and its root name %s", l.leaf.Beside(h.Prev), h.Prev.Beside(l.leaf))
 			l.Tree = t
-			l.heightOK = false // what the changed entry says of its height is worth nothing either
+			l.heightOK = false // the changed entry's height cannot be trusted either
 			*l.refs.at(seq - 1) = ref{hash: h.Prev}
 			return
 		}
@@ -597,7 +599,7 @@ func (c *chain) link(l *logState, seq uint64, h *ledger.Header) {
 			r.at(l.Origin, seq, ledger.ReasonRoot, "states %s, the entries before it have %s", h.Root.Beside(t.Root()), t.Root().Beside(h.Root))
 		}
 		l.Tree = t
-	case !l.treeLost: // the predecessor cannot be read or is missing; this entry says what it hashed to
+	case !l.treeLost: // the predecessor is unreadable or missing; use this entry's Prev
 		t, ok := rootWith(h.Prev)
 		if !ok {
 			r.at(l.Origin, seq, ledger.ReasonRoot, "states %s, which is not what its predecessors make it; roots behind it cannot be checked", h.Root.Short())
@@ -611,9 +613,9 @@ func (c *chain) link(l *logState, seq uint64, h *ledger.Header) {
 	}
 }
 
-// checkCitation checks what one entry says of another log. They may disagree about the newest entry
-// of that log, for which no successor vouches. If its signature is not known to be good either, the
-// citation is the witness, and the cited entry is what changed.
+// checkCitation checks a citation against the cited log. That log's newest entry has no successor
+// to confirm it. If its hash differs and its signature is not known to be valid either, the cited
+// entry is blamed instead of the citation.
 func (c *chain) checkCitation(by citing) {
 	r, want := c.report, by.seq
 	wrongHeight := func(has uint64) {
@@ -635,11 +637,11 @@ func (c *chain) checkCitation(by citing) {
 	}
 	held := other.refs.at(want.Seq)
 	if held == nil {
-		return // its absence is reported where it belongs
+		return // already reported as missing
 	}
 	switch newest := want.Seq+1 == other.next; {
 	case held.hash.IsZero():
-		// it could not be read, which is reported where it stands
+		// Already reported as unreadable.
 	case held.hash != want.Hash && newest && !other.sound:
 		r.at(want.Origin, want.Seq, ReasonHash, "it has hash %s; entry %d of %v cites it as %s",
 			held.hash.Beside(want.Hash), by.by.Seq, by.by.Origin, want.Hash.Beside(held.hash))
@@ -651,7 +653,7 @@ func (c *chain) checkCitation(by citing) {
 	}
 }
 
-// finish checks the citations that had to wait, and returns the frontier of what was read.
+// finish checks the deferred citations and returns the frontier of the entries read.
 func (c *chain) finish() ledger.Frontier {
 	for _, by := range c.cited {
 		c.checkCitation(by)
@@ -661,7 +663,7 @@ func (c *chain) finish() ledger.Frontier {
 	return c.rows()
 }
 
-// tree returns the Merkle tree over all entries of a log that was read, if it could be followed.
+// tree returns the Merkle tree over all entries read from the log, if all leaves are known.
 func (l *logState) tree() (ledger.Tree, bool) {
 	if l.treeLost || !l.leafKnown {
 		return ledger.Tree{}, false

@@ -9,42 +9,41 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// Counted says how far the cosigners vouch for what was read, counted from the entries.
+// Counted summarizes which entries are backed and confirmed, as recomputed by the audit.
 type Counted struct {
 	Cosigners int          `json:"cosigners"`
 	Quorum    int          `json:"quorum"`
-	Events    count.Reach  `json:"events"` // of undisputed entries; all but witness entries are events
-	Logs      []CountedLog `json:"logs"`   // that have undisputed entries, by origin
+	Events    count.Reach  `json:"events"` // undisputed entries other than witness entries
+	Logs      []CountedLog `json:"logs"`   // logs with undisputed entries, by origin
 	Alarms    []Alarm      `json:"alarms"`
 }
 
-// CountedLog says how far the cosigners vouch for one log: how many of its undisputed entries, from
-// the first on.
+// CountedLog holds the backed and confirmed prefixes of one log's undisputed part.
 type CountedLog struct {
 	Origin ledger.Origin `json:"origin"`
 	count.Reach
 }
 
-// Alarm says that two branches of one log are backed: more cosigners lied than the network
-// withstands.
+// Alarm reports a safety violation: two conflicting branches of one log are both backed, so more
+// cosigners are Byzantine than the network tolerates.
 type Alarm struct {
 	Origin    ledger.Origin   `json:"origin"`
 	Seqs      [2]uint64       `json:"seqs"`      // of the newest backed entries of the two branches
-	Cosigners []ledger.Origin `json:"cosigners"` // those that vouch for both
+	Cosigners []ledger.Origin `json:"cosigners"` // the cosigners that vouch for both
 }
 
-// statements are what the entries of one log name, from the first on, in little room: an audit
-// holds those of a whole ledger.
+// statements stores the citations and flags of one log's entries compactly, because an audit keeps
+// them in memory for the whole ledger.
 type statements struct {
 	names []naming
-	ends  []uint32 // in names, by sequence number
+	ends  []uint32 // by sequence number: end offset in names
 	flags []flags
 }
 
 type naming struct {
 	log   *logState
 	seq   uint64
-	other *ledger.Citation // if it need not be the entry of the log as it is held
+	other *ledger.Citation // set if the cited entry may be on a side branch
 }
 
 type flags uint8
@@ -54,10 +53,10 @@ const (
 	isEvent
 )
 
-// note keeps what an entry says for counting.
+// note saves an entry's citations and flags for counting.
 func (c *chain) note(l *logState, e *ledger.Entry, valid bool) {
 	if c.genesis.Quorum == 0 || e.Header.Seq != uint64(len(l.said.ends)) {
-		return // after an entry that could not be read
+		return // no cosigners, or an earlier entry was unreadable
 	}
 	for _, s := range e.Header.Seen {
 		n := naming{log: c.log(s.Origin), seq: s.Seq}
@@ -76,7 +75,7 @@ func (c *chain) note(l *logState, e *ledger.Entry, valid bool) {
 	l.said.ends, l.said.flags = append(l.said.ends, uint32(len(l.said.names))), append(l.said.flags, f)
 }
 
-// entry returns what counting needs to know of an entry of a log as it is held.
+// entry returns a main-branch entry in the form needed for counting.
 func (l *logState) entry(seq uint64) (count.Entry, bool) {
 	held := l.refs.at(seq)
 	if seq >= uint64(len(l.said.ends)) || held == nil {
@@ -101,10 +100,10 @@ func (l *logState) entry(seq uint64) (count.Entry, bool) {
 	return e, true
 }
 
-// lane yields the entries of one log, or of a branch, one after the other.
+// lane iterates over the entries of one log, or over all side-branch entries.
 type lane struct {
 	next count.Entry
-	log  *logState // nil for entries of other branches
+	log  *logState // nil for side-branch entries
 	left []*branch
 }
 
@@ -134,8 +133,8 @@ func (l *lanes) Pop() any {
 	return last
 }
 
-// count counts what cosigners vouch for in what the frontier covers. Entries that could not be
-// read, and those that lead to them, are left out: they are among the findings.
+// count computes the confirmations of the entries that the frontier covers. It skips unreadable
+// entries, which are already findings, and the entries that depend on them.
 func (c *chain) count() *Counted {
 	if c.genesis.Quorum == 0 {
 		return nil
@@ -179,7 +178,7 @@ func (c *chain) counted(g *count.Graph, counter *count.Counter) *Counted {
 		if z := c.frozen[l.Origin]; z != nil {
 			undisputed = min(undisputed, z.seq)
 		}
-		if undisputed == 0 { // nothing but disputed entries, which a directory may hold and a file leave out
+		if undisputed == 0 { // only disputed entries, which a directory may have but a file omits
 			continue
 		}
 		reach := counter.Reach(l.Origin, undisputed)

@@ -9,11 +9,11 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// sparing is a database that is not asked again for what stands in a damaged block. Each time it is, it looks for the bit that flipped,
-// which takes as long as reading a thousand good blocks.
+// sparing is a reader that avoids rereading corrupt blocks. On each such read Pebble searches for
+// the flipped bit, which takes as long as reading a thousand good blocks.
 type sparing struct {
 	raw.Reader
-	damaged map[string]*[2]string // the first and the last key that is known of a block, by the error that names it
+	damaged map[string]*[2]string // known key range of each corrupt block, by error text
 }
 
 // Get implements [raw.Reader].

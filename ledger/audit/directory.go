@@ -21,8 +21,8 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// Directory audits a data directory, which must not be open elsewhere. It changes nothing in it. An
-// error says that the audit could not be made; whatever is wrong with the ledger is a finding.
+// Directory audits a data directory, which must not be open elsewhere. It changes nothing. An error
+// means that the audit could not run; problems in the ledger are returned as findings.
 func Directory(ctx context.Context, path string, o Options) (*Report, error) {
 	start := time.Now()
 	report := &Report{Source: "data directory"}
@@ -78,8 +78,8 @@ func Directory(ctx context.Context, path string, o Options) (*Report, error) {
 	return report, nil
 }
 
-// Datastore audits the ledger in a datastore. The genesis document may be nil; the datastore holds
-// one.
+// Datastore audits the ledger in a datastore. g may be nil, because the datastore has its own copy
+// of the genesis document.
 func Datastore(ctx context.Context, d store.Datastore, g *ledger.Genesis, o Options) (*Report, error) {
 	start := time.Now()
 	report := &Report{Source: "datastore"}
@@ -90,7 +90,7 @@ func Datastore(ctx context.Context, d store.Datastore, g *ledger.Genesis, o Opti
 	return report, nil
 }
 
-// damaged reports what was passed over when the database was opened for reading.
+// damaged reports damage that was skipped when the database was opened read-only.
 func (r *Report) damaged(err error) {
 	var log *store.LogDamageError
 	var file *durable.DamageError
@@ -104,8 +104,7 @@ func (r *Report) damaged(err error) {
 	}
 }
 
-// tables checks every block of every table file against its checksum, also blocks that no key leads
-// to.
+// tables verifies the checksum of every block in every sstable, including blocks without live keys.
 func tables(ctx context.Context, db *store.Pebble) (damaged []Finding) {
 	for file, err := range db.CheckTables(ctx) {
 		damaged = append(damaged, Finding{Where: filepath.Join(store.LedgerDir, file), Reason: ReasonUnreadable, Detail: err.Error()})
@@ -171,8 +170,8 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 	return chain, ctx.Err()
 }
 
-// genesisOf returns the genesis document that a datastore holds, else the one of the file beside it,
-// which may be nil.
+// genesisOf returns the datastore's genesis document or, if that is unreadable, file, which may be
+// nil.
 func genesisOf(ctx context.Context, d store.Datastore, file *ledger.Genesis, report *Report) *ledger.Genesis {
 	g, err := store.ReadGenesis(ctx, d)
 	if err != nil {
@@ -185,7 +184,7 @@ func genesisOf(ctx context.Context, d store.Datastore, file *ledger.Genesis, rep
 	return g
 }
 
-// directory is an audit of a datastore under way.
+// directory is the state of a datastore audit.
 type directory struct {
 	d      store.Datastore
 	g      *ledger.Genesis
@@ -216,8 +215,8 @@ func readHeads(ctx context.Context, d store.Datastore, report *Report) (heads ma
 	return heads, total
 }
 
-// entries yields all entries of the datastore, and in the place of each that the storage cannot
-// read, its error.
+// entries yields all entries in the datastore. An unreadable entry is yielded with its storage
+// error.
 func (a *directory) entries(ctx context.Context) iter.Seq2[unchecked, error] {
 	return func(yield func(unchecked, error) bool) {
 		var log uint32
@@ -229,7 +228,7 @@ func (a *directory) entries(ctx context.Context) iter.Seq2[unchecked, error] {
 					failed = err
 					break
 				}
-				if e.Bytes == nil && e.Err != nil && e.Log == 0 && e.Seq == 0 { // a key that names no entry
+				if e.Bytes == nil && e.Err != nil && e.Log == 0 && e.Seq == 0 { // a malformed key
 					if !yield(unchecked{err: e.Err, where: "/e"}, nil) {
 						return
 					}
@@ -247,7 +246,7 @@ func (a *directory) entries(ctx context.Context) iter.Seq2[unchecked, error] {
 				yield(unchecked{}, err)
 				return
 			}
-			// Go on entry by entry until one can be read again, and scan on after it.
+			// Try the following entries one by one until one is readable, then resume scanning.
 			for found, absent := false, 0; !found; {
 				if head := a.heads[log]; seq >= head.Log.Size() || absent > maxAbsent {
 					next, ok := a.nextLog(log)
@@ -280,8 +279,8 @@ func (a *directory) entries(ctx context.Context) iter.Seq2[unchecked, error] {
 	}
 }
 
-// maxAbsent is how many entries in a row may be absent after a damaged block before the rest of a
-// log is given up. It is needed because a damaged head can name any size.
+// maxAbsent is the number of absent entries after a corrupt block at which the audit gives up on
+// the rest of a log. A corrupt head can claim any size.
 const maxAbsent = 1 << 16
 
 // nextLog returns the number of the next log that has a head.
@@ -298,13 +297,13 @@ func (a *directory) unchecked(e raw.Entry) unchecked {
 	r := unchecked{bytes: e.Bytes, err: e.Err, where: raw.EntryKey(raw.Place{Log: e.Log, Seq: e.Seq}), placed: true, log: e.Log, seq: e.Seq, position: e.Position}
 	if h, ok := a.heads[e.Log]; ok {
 		r.origin = h.Log.Origin
-	} else if entry, err := ledger.DecodeEntry(e.Bytes); err == nil { // its head is damaged; the entry knows
+	} else if entry, err := ledger.DecodeEntry(e.Bytes); err == nil { // the head is damaged, so use the entry's origin
 		r.origin = entry.Header.Origin
 	}
 	return r
 }
 
-// checkHeads compares the stored heads with what the entries make them.
+// checkHeads compares the stored heads with those computed from the entries.
 func (a *directory) checkHeads(c *chain) {
 	r := a.report
 	for _, h := range a.heads {
@@ -335,7 +334,7 @@ func (a *directory) checkHeads(c *chain) {
 	}
 }
 
-// checkCounts compares the stored counts of kinds with the positions of the entries.
+// checkCounts compares each kind's stored count with the positions of its entries.
 func (a *directory) checkCounts(ctx context.Context, positions map[string]uint64, whole bool) {
 	seen := map[string]bool{}
 	for kind, count := range raw.ScanKinds(ctx, a.d) {
@@ -343,7 +342,7 @@ func (a *directory) checkCounts(ctx context.Context, positions map[string]uint64
 		switch {
 		case err != nil:
 			a.report.where(raw.KindKey(kind), ReasonUnreadable, "%v", err)
-		case n != positions[kind] && (whole || n < positions[kind]): // entries that cannot be read may have been the last
+		case n != positions[kind] && (whole || n < positions[kind]): // the last entries may be among the unreadable ones
 			a.report.where(raw.KindKey(kind), ReasonIndex, "counts %d records, there are %d", n, positions[kind])
 		}
 		seen[kind] = true
@@ -355,15 +354,15 @@ func (a *directory) checkCounts(ctx context.Context, positions map[string]uint64
 	}
 }
 
-// indexes says in short what the indexes of a datastore are, or should be.
+// indexes is a fingerprint of a datastore's actual or expected index rows.
 type indexes struct {
-	sum, rows uint64      // of the fingerprints of the rows, and their number
-	repeated  []store.Ref // records that stand in one log twice
-	err       error       // why not all of it could be read
+	sum, rows uint64      // sum of the row fingerprints, and the number of rows
+	repeated  []store.Ref // records that appear twice in one log
+	err       error       // set if the scan was incomplete
 }
 
-// checkIndexes compares what the indexes are with what the entries make them. Whole is whether all
-// entries could be read.
+// checkIndexes compares the actual indexes with those derived from the entries. whole reports
+// whether all entries were readable.
 func (a *directory) checkIndexes(ctx context.Context, actual, wanted indexes, whole bool) error {
 	r := a.report
 	r.IndexRows = actual.rows
@@ -380,13 +379,13 @@ func (a *directory) checkIndexes(ctx context.Context, actual, wanted indexes, wh
 	if err := a.compareIndexes(ctx); err != nil {
 		return err
 	}
-	if r.FindingsAll == before && whole { // must not be; but a difference is never passed over
+	if r.FindingsAll == before && whole { // should not happen, but never hide a mismatch
 		r.where("indexes", ReasonIndex, "%d rows, which are not the %d that the entries make", actual.rows, wanted.rows)
 	}
 	return nil
 }
 
-// checkOtherKeys reads what no entry, head or index is.
+// checkOtherKeys checks the floor and reports unknown keys.
 func (a *directory) checkOtherKeys(ctx context.Context) {
 	if f, ok, err := raw.ReadFloor(ctx, a.d); err != nil {
 		a.report.where("keys", ReasonUnreadable, "%v", err)
@@ -402,9 +401,9 @@ func (a *directory) checkOtherKeys(ctx context.Context) {
 	}
 }
 
-// readIndexes sums up the fingerprints of all index rows and finds records that stand in one log
-// twice. Fingerprints are keyed by a secret of this run, so that nobody can prepare rows whose sum
-// comes out right.
+// readIndexes sums the fingerprints of all index rows and finds records that appear twice in one
+// log. The fingerprints use a random seed for each run, so an attacker cannot craft rows with the
+// right sum.
 func (a *directory) readIndexes(ctx context.Context) (x indexes) {
 	var scratch []byte
 	for _, index := range []raw.Index{raw.ContentIndex, raw.HeaderIndex, raw.PositionIndex} {
@@ -417,14 +416,14 @@ func (a *directory) readIndexes(ctx context.Context) (x indexes) {
 			}
 			x.rows++
 			if err != nil {
-				continue // its fingerprint is missing, so the sums differ and the rows are compared one by one
+				continue // the sums will differ, which triggers a row-by-row comparison
 			}
 			scratch = row.Append(scratch[:0])
 			x.sum += maphash.Bytes(a.seed, scratch)
 			if index != raw.ContentIndex {
 				continue
 			}
-			prefix := row.Key[:bytes.LastIndexByte(row.Key[:len(row.Key)-13], '/')] // all but the place
+			prefix := row.Key[:bytes.LastIndexByte(row.Key[:len(row.Key)-13], '/')] // the key without the place
 			if !bytes.Equal(lastKey, prefix) {
 				lastKey = append(lastKey[:0], prefix...)
 				clear(logs)
@@ -438,7 +437,7 @@ func (a *directory) readIndexes(ctx context.Context) (x indexes) {
 	return x
 }
 
-// compareIndexes finds which rows are wrong, one by one, after the sums differed.
+// compareIndexes compares the index rows one by one, after their sums differed.
 func (a *directory) compareIndexes(ctx context.Context) error {
 	r, d := a.report, &sparing{a.d, map[string]*[2]string{}}
 	checker := ledger.Checker{Genesis: a.g}
@@ -459,7 +458,7 @@ func (a *directory) compareIndexes(ctx context.Context) error {
 		}
 		entry, facts, err := describe(raw.Entry{Bytes: one.bytes, Err: one.err})
 		if err != nil {
-			continue // reported where entries are checked
+			continue // reported by the entry checks
 		}
 		for _, row := range raw.RowsOf(one.log, one.seq, entry.Header.Kind, one.position, facts) {
 			if ok, err := raw.HasRow(ctx, d, string(row.Key), row.Value); err != nil {
@@ -484,7 +483,7 @@ func (a *directory) compareIndexes(ctx context.Context) error {
 				continue
 			}
 			if err != nil {
-				continue // reported where entries are read
+				continue // reported by the entry scan
 			}
 			entry, facts, err := describe(e)
 			if err != nil {
@@ -503,7 +502,7 @@ func (a *directory) compareIndexes(ctx context.Context) error {
 	return nil
 }
 
-// watermark checks that the ledger still holds what it held when its watermark was written.
+// watermark checks that the ledger still has everything that its watermark records.
 func watermark(path string, c *chain, report *Report) {
 	mark, err := store.ReadWatermark(path)
 	if err != nil {
@@ -520,7 +519,7 @@ func watermark(path string, c *chain, report *Report) {
 	for _, row := range mark.Frontier {
 		l := c.logs[row.Origin]
 		switch {
-		case row.Size() == 0: // frozen from its first entry on
+		case row.Size() == 0: // frozen at its first entry
 		case l == nil || row.Seq >= l.next:
 			report.at(row.Origin, row.Seq, ReasonRollback, "it was held when "+store.WatermarkFile+" was written, and is not there")
 		default:

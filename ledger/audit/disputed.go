@@ -13,46 +13,46 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// Evidence freezes the log of the accused, and what stands at or after the freeze is disputed. For
-// disputed entries the rules are those by which a store takes them. In the log as it is held they
-// are as sound as all others, but for signatures: the accused may have signed a later entry over
-// one that nobody signed, which is then the evidence. On other branches, what an entry names must
-// be held, exactly and with the right height. What more it says counts for nothing. An entry file
-// holds disputed entries only as far as undisputed ones lead to them. All of them are checked like
-// those of other branches.
+// Evidence freezes the accused's log, and entries at or after the freeze are disputed. The audit
+// holds them to the store's admission rules. On the main branch they must be as valid as any other
+// entry, except for their signatures: the accused may have signed an entry on top of an unsigned
+// one, which is then the evidence. On a side branch, an entry's dependencies must be present with
+// the exact hash and height, and nothing else about it counts. An entry file contains only the
+// disputed entries that are reachable from undisputed ones, and all of them are checked as
+// side-branch entries.
 
-// Evidence is a piece of evidence that a ledger holds, verified by the audit.
+// Evidence describes a piece of evidence in the ledger that the audit has verified.
 type Evidence struct {
 	Origin ledger.Origin `json:"origin"` // the accused
 	Seq    uint64        `json:"seq"`    // the first disputed entry
 	Kind   string        `json:"kind"`
 	ID     ledger.Hash   `json:"id"`
-	What   string        `json:"what"` // what the accused did, in words without the subject
+	What   string        `json:"what"` // the misbehavior, as a phrase without a subject
 }
 
-// freeze is the place at which a log is frozen. If the evidence is damaged, the place is not known.
-// Then all of the log counts as disputed, so that the damage is reported once and not for every
-// entry.
+// freeze is the position at which a log is frozen. If the evidence is damaged, the position is
+// unknown and the whole log counts as disputed, so that the damage is reported once instead of for
+// every entry.
 type freeze struct {
 	seq      uint64
 	evidence *proof.Evidence // nil if it is damaged
 }
 
-// node is an entry as one of those that others name.
+// node is an entry in the dependency graph.
 type node struct {
-	ledger.Citation // the height is zero if it is not known
+	ledger.Citation // Height is zero if unknown
 	prev            ledger.Hash
-	seen            []ledger.Citation // of those in the log as it is held: only disputed entries
+	seen            []ledger.Citation // for main-branch entries, only the citations of disputed entries
 }
 
-// branch is an entry of another branch.
+// branch is a side-branch entry.
 type branch struct {
 	node
-	where  string // its key, or its place in a file
-	entry  bool   // it could be read
-	valid  bool   // it is sound; only found out if somebody cosigns
+	where  string // its key, or its offset in a file
+	entry  bool   // it was readable
+	valid  bool   // it is sound; computed only with cosigners
 	event  bool   // see [count.Entry]
-	signed bool   // only found out if no evidence covers it: a citation names it with its signature, good or bad
+	signed bool   // it has a valid signature; checked only if no evidence disputes it
 }
 
 func (c *chain) disputed(o ledger.Origin, seq uint64) bool {
@@ -60,7 +60,7 @@ func (c *chain) disputed(o ledger.Origin, seq uint64) bool {
 	return f != nil && seq >= f.seq
 }
 
-// cites notes citations of disputed entries, which the frontier depends on.
+// cites records citations of disputed entries, on which the frontier depends.
 func (c *chain) cites(by store.Ref, seen []ledger.Citation) {
 	if len(c.frozen) == 0 {
 		return
@@ -79,8 +79,8 @@ func (c *chain) cites(by store.Ref, seen []ledger.Citation) {
 	}
 }
 
-// exact returns the entry with a hash at a place, in the log as it is held or on another branch.
-// Lost says that there is one that cannot be read, and may be it.
+// exact returns the entry with the given position and hash, from the main branch or a side branch.
+// lost reports that the entry at that position is unreadable or missing, and so might be the one.
 func (c *chain) exact(want ledger.Citation) (n *node, lost bool) {
 	if b := c.branches[want.Hash]; b != nil && b.Origin == want.Origin && b.Seq == want.Seq {
 		return &b.node, false
@@ -108,9 +108,9 @@ func (c *chain) exact(want ledger.Citation) (n *node, lost bool) {
 	}
 }
 
-// reached returns the disputed entries that undisputed ones lead to, by hash; newest are those that
-// no other of them names as predecessor. It does not use [ledger.Follow], by which stores work the
-// same out: an audit that shared it would share its faults.
+// reached returns the disputed entries that are reachable from undisputed ones, by hash. An entry
+// is newest if it is not the predecessor of another reachable entry. It deliberately avoids
+// [ledger.Follow], which stores use, so that the audit does not share their bugs.
 func (c *chain) reached() map[ledger.Hash]*reached {
 	all := map[ledger.Hash]*reached{}
 	followed := map[ledger.Hash]bool{}
@@ -122,7 +122,7 @@ func (c *chain) reached() map[ledger.Hash]*reached {
 		}
 		n, _ := c.exact(at)
 		if n == nil {
-			continue // reported by the entry that names it
+			continue // reported at the entry that refers to it
 		}
 		all[at.Hash] = &reached{Citation: n.Citation}
 		todo = append(todo, n.seen...)
@@ -142,7 +142,7 @@ type reached struct {
 	newest bool
 }
 
-// rows returns the frontier of what was read.
+// rows returns the frontier of the entries read.
 func (c *chain) rows() ledger.Frontier {
 	var f ledger.Frontier
 	for _, l := range c.order {
@@ -172,7 +172,7 @@ func (c *chain) rows() ledger.Frontier {
 	return f
 }
 
-// freeze takes a piece of evidence that was parsed. If it proves nothing, that is a finding.
+// freeze verifies and applies a piece of evidence. Invalid evidence is a finding.
 func (c *chain) freeze(where string, ev *proof.Evidence, g *ledger.Genesis) {
 	o := ev.Origin()
 	frozen := c.frozen[o]
@@ -188,7 +188,7 @@ func (c *chain) freeze(where string, ev *proof.Evidence, g *ledger.Genesis) {
 	}
 }
 
-// evidence returns the evidence that counts, by origin.
+// evidence returns the effective evidence against each origin, sorted by origin.
 func (c *chain) evidence() []Evidence {
 	list := []Evidence{}
 	for _, o := range slices.SortedFunc(maps.Keys(c.frozen), ledger.Origin.Compare) {
@@ -199,7 +199,7 @@ func (c *chain) evidence() []Evidence {
 	return list
 }
 
-// readEvidence finds out which logs are frozen.
+// readEvidence reads the evidence and determines which logs are frozen.
 func (a *directory) readEvidence(ctx context.Context, c *chain) {
 	for raw, err := range raw.ScanEvidence(ctx, a.d) {
 		switch {
@@ -218,8 +218,8 @@ func (a *directory) readEvidence(ctx context.Context, c *chain) {
 	a.checkFrozen(ctx, c)
 }
 
-// checkFrozen compares the evidence with the rows that say which pieces there must be. If one is
-// lost, its place is still known.
+// checkFrozen compares the evidence with its marker rows. If a piece is lost, its marker still
+// gives the position of the freeze.
 func (a *directory) checkFrozen(ctx context.Context, c *chain) {
 	listed := map[ledger.Origin]bool{}
 	for raw, err := range raw.ScanFrozen(ctx, a.d) {
@@ -234,7 +234,7 @@ func (a *directory) checkFrozen(ctx context.Context, c *chain) {
 		case frozen == nil:
 			a.report.where(raw.Key, ReasonMissing, "evidence %v froze the log of %v at entry %d, and is not there", raw.ID, raw.Origin, raw.Seq)
 			c.frozen[raw.Origin] = &freeze{seq: raw.Seq}
-		case frozen.evidence == nil: // damaged, which is reported where it stands
+		case frozen.evidence == nil: // already reported as damaged
 		case raw.Lacks(frozen.evidence):
 			a.report.where(raw.Key, ReasonMissing, "evidence %v froze the log of %v at entry %d, and in its place stands %v",
 				raw.ID, raw.Origin, raw.Seq, frozen.evidence.ID())
@@ -249,17 +249,17 @@ func (a *directory) checkFrozen(ctx context.Context, c *chain) {
 	}
 }
 
-// addBranch notes an entry of another branch.
+// addBranch records a side-branch entry.
 func (c *chain) addBranch(b *branch) {
 	c.branches[b.Hash], c.branched[b.Origin] = b, true
 	c.apart = append(c.apart, b)
 }
 
-// acceptDisputed takes a disputed entry of an entry file.
+// acceptDisputed processes a disputed entry from an entry file.
 func (c *chain) acceptDisputed(it *item) {
 	r, h := c.report, &it.entry.Header
 	b := &branch{where: it.where, entry: true}
-	b.Citation, b.prev, b.seen = it.entry.Citation(), h.Prev, slices.Clone(h.Seen) // the entry is used again
+	b.Citation, b.prev, b.seen = it.entry.Citation(), h.Prev, slices.Clone(h.Seen) // clone, because it.entry is reused
 	if c.branches[b.Hash] != nil {
 		b.report(r, ReasonSurplus, "the same entry comes again")
 		return
@@ -275,8 +275,8 @@ func (c *chain) acceptDisputed(it *item) {
 	}
 }
 
-// checkDisputed checks what the disputed entries of an entry file name, and that undisputed ones
-// lead to them.
+// checkDisputed checks that each disputed entry in an entry file has its dependencies and is
+// reachable from an undisputed entry.
 func (c *chain) checkDisputed() {
 	led := c.reached()
 	for _, b := range c.apart {
@@ -288,7 +288,7 @@ func (c *chain) checkDisputed() {
 	}
 }
 
-// readBranches reads the entries of other branches and checks each by itself.
+// readBranches reads the side-branch entries and runs the stateless checks on each.
 func (a *directory) readBranches(ctx context.Context, c *chain) {
 	r, checker := a.report, ledger.Checker{Genesis: a.g}
 	for raw, err := range raw.ScanBranches(ctx, a.d) {
@@ -324,7 +324,8 @@ func (b *branch) report(r *Report, reason ledger.Reason, format string, args ...
 	r.add(Finding{Origin: &b.Origin, Seq: b.Seq, Where: b.where, Reason: reason, Detail: fmt.Sprintf(format, args...)})
 }
 
-// checkBranches checks what the entries of other branches name, when all that is held is known.
+// checkBranches checks the side-branch entries against the rest of the ledger, once all of it has
+// been read.
 func (a *directory) checkBranches(ctx context.Context, c *chain) {
 	signed := map[store.Ref]int{}
 	for _, b := range c.apart {
@@ -355,7 +356,7 @@ func (a *directory) checkBranches(ctx context.Context, c *chain) {
 	}
 }
 
-// signed reports whether the entry at a place of the log as it is held has a good signature.
+// signed reports whether the main-branch entry at a position has a valid signature.
 func (a *directory) signed(ctx context.Context, o ledger.Origin, seq uint64) bool {
 	for number, h := range a.heads {
 		if h.Log.Origin != o {
@@ -398,8 +399,8 @@ func (c *chain) checkBranch(b *branch) {
 	}
 }
 
-// frozenMark checks that a piece of evidence is still there. Another piece may have taken its
-// place, if it is less.
+// frozenMark checks that the evidence recorded in a watermark row is still present, or was replaced
+// by a lesser piece.
 func frozenMark(row *ledger.Row, c *chain, report *Report) {
 	before, now := row.Frozen, c.frozen[row.Origin]
 	if now == nil || now.evidence != nil && cmp.Or(cmp.Compare(now.seq, before.Seq), now.evidence.ID().Compare(before.Evidence)) > 0 {

@@ -2,12 +2,12 @@ package audit
 
 import "pyvnode/ledger"
 
-// If there are cosigners, no undisputed entry cites another branch of a log than its own log did
-// before: there is evidence then, and it is disputed. Like the rest of the audit, this does not use
-// what a store finds that out with. It follows each branch down to the freeze, once for each log
-// that cites it.
+// In a network with cosigners, no undisputed entry may cite a different branch of a log than its
+// own log did earlier: that would be evidence, and the entry would be disputed. Like the rest of
+// the audit, this check shares no code with the store. It walks each branch down to the freeze,
+// once for each log that cites it.
 
-// path is the way from a disputed entry down to the freeze of its log.
+// path is the ancestry of a disputed entry, down to its log's freeze.
 type path struct {
 	top    uint64
 	hashes map[uint64]ledger.Hash // by sequence number
@@ -29,8 +29,8 @@ func (c *chain) checkDoubleCitations() {
 	}
 }
 
-// follow reports whether an entry is on the path of its log, or goes on from it, and takes the path
-// there.
+// follow reports whether an entry lies on or extends the path of its log, and extends the path if
+// so.
 func (c *chain) follow(paths map[ledger.Origin]*path, to ledger.Citation) bool {
 	p := paths[to.Origin]
 	if p != nil && to.Seq <= p.top {
@@ -46,7 +46,7 @@ func (c *chain) follow(paths map[ledger.Origin]*path, to ledger.Citation) bool {
 		}
 		n, _ := c.exact(at)
 		if n == nil {
-			return true // what is missing is reported by the entry that names it
+			return true // reported at the entry that refers to it
 		}
 		next[at.Seq] = at.Hash
 		if at.Seq == 0 {

@@ -15,8 +15,8 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// EntryFile audits an entry file. Damage to the file ends the reading and is a finding; what stands
-// before it is audited all the same. An error is of the reader or the context.
+// EntryFile audits an entry file. Damage to the file is a finding and stops the reading, but the
+// part before it is still audited. Errors come only from the reader or the context.
 func EntryFile(ctx context.Context, r io.Reader, o Options) (*Report, error) {
 	start := time.Now()
 	report := &Report{Source: "entries"}
@@ -55,9 +55,8 @@ func EntryFile(ctx context.Context, r io.Reader, o Options) (*Report, error) {
 	return report, nil
 }
 
-// readEvidence reads the evidence that a file begins with and finds out which logs are frozen. It
-// returns the first entry after the evidence, or the error of the file, which is [io.EOF] if there
-// is no entry.
+// readEvidence reads the evidence at the start of a file and determines which logs are frozen. It
+// returns the first entry, or the file's error, which is [io.EOF] if there are no entries.
 func (c *chain) readEvidence(file *ledger.EntryFileReader, g *ledger.Genesis) (unchecked, error) {
 	for {
 		where := fmt.Sprintf("byte %d", file.Offset())
@@ -80,12 +79,12 @@ func (c *chain) readEvidence(file *ledger.EntryFileReader, g *ledger.Genesis) (u
 	}
 }
 
-// entriesOf yields an entry that was read, and those after it.
+// entriesOf yields first, followed by the file's remaining entries.
 func entriesOf(file *ledger.EntryFileReader, first unchecked) iter.Seq2[unchecked, error] {
 	return func(yield func(unchecked, error) bool) {
 		for ok := yield(first, nil); ok; {
 			at := file.Offset()
-			_, b, err := file.Next() // no evidence stands after an entry
+			_, b, err := file.Next() // only entries can follow an entry
 			if err == io.EOF {
 				return
 			}
@@ -98,10 +97,9 @@ func entriesOf(file *ledger.EntryFileReader, first unchecked) iter.Seq2[unchecke
 	}
 }
 
-// JSONLines audits the records of a readable export: normal form, hash, proof, link and content ID.
-// Such an export carries neither signatures nor a genesis document, so what it proves is that each
-// record is sound, not who published it nor that its proof of work is as strong as its network
-// asks.
+// JSONLines audits the records in a JSON Lines export: normal form, hash, proof, link and content
+// ID. Such an export has no signatures and no genesis document, so the audit shows that each record
+// is intact, but not who published it or that its proof of work meets the network's requirement.
 func JSONLines(ctx context.Context, r io.Reader, o Options) (*Report, error) {
 	start := time.Now()
 	report := &Report{Source: "records"}
@@ -130,7 +128,7 @@ func JSONLines(ctx context.Context, r io.Reader, o Options) (*Report, error) {
 		if err != nil && err != io.EOF {
 			return nil, fmt.Errorf("line %d: %w", line, err)
 		}
-		if len(bytes.TrimSpace(record.TrimMark(text))) > 0 { // imports pass over empty lines too
+		if len(bytes.TrimSpace(record.TrimMark(text))) > 0 { // imports skip blank lines too
 			if err == io.EOF {
 				report.where(where, ReasonFile, "cut short: the last line has no end")
 			}

@@ -8,19 +8,19 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// What a disputed entry cites counts if the entry is sound. In the log as it is held disputed
-// entries are checked like others. What more there is to check of those of other branches says
-// nothing about the ledger, which holds them as they are, so it is no finding.
+// A disputed entry's citations count only if the entry is sound. Disputed entries on the main
+// branch get the usual checks. The extra checks here are needed only for counting: the ledger
+// stores side-branch entries as they are, so a failure is not a finding.
 
-// judges reports whether it is found out which disputed entries of a log are sound: that it has
-// branches, and somebody counts.
+// judges reports whether the soundness of a log's disputed entries must be determined: the network
+// has cosigners and the log may have side branches.
 func (c *chain) judges(o ledger.Origin) bool {
 	z := c.frozen[o]
 	return c.genesis.Quorum > 0 && z != nil && z.evidence != nil && (c.file || c.branched[o])
 }
 
-// judge reports whether a disputed entry is sound. It comes after its predecessor, and after all
-// undisputed entries.
+// judge reports whether a disputed entry is sound. Its predecessor and all undisputed entries must
+// have been processed.
 func (c *chain) judge(e *ledger.Entry) bool {
 	l := c.log(e.Header.Origin)
 	if l.soundness == nil {
@@ -29,7 +29,7 @@ func (c *chain) judge(e *ledger.Entry) bool {
 		if l.next > 0 {
 			tree, ok := l.tree()
 			if !ok || l.next != freeze {
-				return false // entries are missing, which is reported where they belong
+				return false // the missing entries are reported elsewhere
 			}
 			*undisputed = ledger.Log{Origin: l.Origin, Head: l.leaf, Height: l.Height, Tree: tree}
 		}
@@ -41,14 +41,14 @@ func (c *chain) judge(e *ledger.Entry) bool {
 	return l.soundness.Check(e) == nil
 }
 
-// judgeBranches finds out which entries of other branches are sound, when the logs have been read.
+// judgeBranches determines which side-branch entries are sound, after the logs have been read.
 func (a *directory) judgeBranches(ctx context.Context, c *chain) {
 	if c.genesis.Quorum == 0 {
 		return
 	}
 	for raw, err := range raw.ScanBranches(ctx, a.d) {
 		if err != nil {
-			return // reported when they were read first
+			return // reported by readBranches
 		}
 		if b := c.branches[raw.Hash]; b != nil && raw.Err == nil && c.disputed(b.Origin, b.Seq) && c.judges(b.Origin) {
 			b.valid = c.judge(raw.Entry)

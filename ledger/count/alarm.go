@@ -8,16 +8,16 @@ import (
 	"pyvnode/ledger"
 )
 
-// Alarm says that two entries of one log are backed of which neither precedes the other: more
-// cosigners lied than the network withstands.
+// Alarm reports a safety violation: two conflicting branches of one log are both backed, so more
+// cosigners are Byzantine than the network tolerates.
 type Alarm struct {
 	Origin ledger.Origin
 	A, B   ID              // the newest backed entries of two branches
 	Both   []ledger.Origin // the cosigners that vouch for both, in the order of the genesis document
 }
 
-// Alarms returns an alarm for every two branches of a log that are both backed, in the order of the
-// logs, and of the places and hashes of the entries. So all who count the same give the same.
+// Alarms returns an alarm for every pair of backed branches of a log. They are sorted by origin,
+// then by the entries' positions and hashes, so the same domain always gives the same result.
 func (b *Backing) Alarms() []Alarm {
 	if b.alone {
 		return nil
@@ -39,8 +39,8 @@ func (b *Backing) Alarms() []Alarm {
 	return all
 }
 
-// newestBackedOf returns the backed entries of a log that precede no other one, by place and hash.
-// Which chains there are depends on the order in which entries were added; these do not.
+// newestBackedOf returns the tips of a log's backed branches, sorted by position and hash. Unlike
+// the chains, the result does not depend on the order in which entries were added.
 func (b *Backing) newestBackedOf(l *log) []ID {
 	var backed []ID
 	for _, n := range l.chains {
@@ -58,7 +58,7 @@ func (b *Backing) newestBackedOf(l *log) []ID {
 	return newest
 }
 
-// newestBacked returns the newest backed entry that stands in a chain itself.
+// newestBacked returns the newest backed entry within chain n, excluding its ancestors.
 func (b *Backing) newestBacked(n uint32) (ID, bool) {
 	ch := &b.g.chains[n]
 	to, from := min(b.whole.backedTo(n), ch.sound), uint64(0)

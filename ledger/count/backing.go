@@ -2,28 +2,28 @@ package count
 
 import "pyvnode/ledger"
 
-// Backing counts what is backed in a domain, which grows entry by entry. It belongs to one
-// goroutine.
+// Backing incrementally tracks which entries are backed in a growing domain. It is not safe for
+// concurrent use.
 type Backing struct {
 	g      *Graph
 	rules  *ledger.Rules
-	number map[ledger.Origin]int // of cosigners
-	byLog  []int                 // the same by log; -1 if the log is not of one
+	number map[ledger.Origin]int // index of each cosigner
+	byLog  []int                 // the same by log number; -1 for other origins
 	counts func(ID) bool         // whether the citations of a cosigner's entry count; nil means always
 
 	domain Set
 	whole  coverage // of the domain
 
-	alone bool         // nobody cosigns, and a sound entry of the domain passes for a backed one
-	grown func(uint32) // told of each chain of which more is backed; nil if nobody wants to know
+	alone bool         // no cosigners: every sound entry counts as backed
+	grown func(uint32) // called when a chain's backed prefix grows; may be nil
 }
 
-// NewBacking counts in an empty domain. Of each cosigner's entries only those that counts reports
-// count as vouching for what they cite, and for their own log; nil means all. Grown is told of each
-// chain of which an entry makes more backed.
+// NewBacking returns a Backing with an empty domain. A cosigner's entry vouches for its citations
+// and its own log only if counts reports true for it; a nil counts accepts all entries. grown is
+// called whenever a chain's backed prefix grows.
 //
-// In a network without cosigners there is nothing to wait for, so every sound entry of the domain
-// passes for a backed one: it is one party's word.
+// In a network without cosigners there is nothing to wait for, so every sound entry in the domain
+// counts as backed, on its author's word alone.
 func NewBacking(g *Graph, rules *ledger.Rules, counts func(ID) bool, grown func(chain uint32)) *Backing {
 	b := newBacking(g, rules, counts)
 	b.alone, b.grown = rules.Quorum == 0, grown
@@ -39,8 +39,8 @@ func newBacking(g *Graph, rules *ledger.Rules, counts func(ID) bool) Backing {
 	return b
 }
 
-// Add adds an entry to the domain, after all that it names. One that is there already changes
-// nothing.
+// Add adds an entry to the domain. Its dependencies must have been added first. Adding an entry
+// twice has no effect.
 func (b *Backing) Add(id ID) {
 	if !b.domain.Add(id) {
 		return
@@ -64,10 +64,10 @@ func (b *Backing) notifyGrown(chain uint32, more bool) {
 	}
 }
 
-// Move makes the count go on with another graph, of which the one up to now is a snapshot.
+// Move switches to graph g, of which the current graph must be a snapshot.
 func (b *Backing) Move(g *Graph) { b.g = g }
 
-// Domain returns the domain. It must not be changed, and grows with it.
+// Domain returns the domain. The set grows as entries are added, and the caller must not modify it.
 func (b *Backing) Domain() *Set { return &b.domain }
 
 // Has reports whether an entry is in the domain.
@@ -93,8 +93,8 @@ func (b *Backing) Backers(id ID) (n int) {
 	return n
 }
 
-// vouches returns the number of the cosigner whose sound entry this is; ok is false if it is none
-// or does not count.
+// vouches returns the index of the cosigner that wrote an entry. ok is false unless the entry is
+// sound, is by a cosigner, and counts.
 func (b *Backing) vouches(id ID) (cosigner int, ok bool) {
 	if len(b.number) == 0 || !b.g.entries[id].sound {
 		return 0, false
@@ -118,12 +118,12 @@ func (b *Backing) vouchAll(v *coverage, cosigner int, id ID, changed func(uint32
 	}
 }
 
-// Tips returns the backed entries of a log that precede no other backed one: one, unless branches
-// of it are backed that exclude each other. They are in the order of their places and hashes.
+// Tips returns the tips of a log's backed branches, sorted by position and hash. There is more than
+// one only if conflicting branches are backed.
 func (b *Backing) Tips(log uint32) []ID { return b.newestBackedOf(&b.g.logs[log]) }
 
-// Fork returns the entry after which the backed branches of a log part. All is true if none of them
-// has an entry before that, and forked is false if no two branches are backed.
+// Fork returns the last common ancestor of a log's backed branches. all is true if they have none,
+// and forked is false if at most one branch is backed.
 func (b *Backing) Fork(log uint32) (last ID, all, forked bool) {
 	l := &b.g.logs[log]
 	if len(l.chains) == 1 {
@@ -143,11 +143,11 @@ func (b *Backing) Fork(log uint32) (last ID, all, forked bool) {
 	return last, false, true
 }
 
-// common returns the newest entry that is, or precedes, each of two entries of one log.
+// common returns the last common ancestor of two entries of one log, which may be a or b itself.
 func (g *Graph) common(a, b ID) (id ID, ok bool) {
 	for g.entries[a].chain != g.entries[b].chain {
 		p, q := g.chains[g.entries[a].chain].parent, g.chains[g.entries[b].chain].parent
-		switch { // a chain that begins later has no part of the other entry's past
+		switch { // leave the chain that begins later: it cannot contain the ancestor
 		case q == none || p != none && g.entries[p].seq >= g.entries[q].seq:
 			a = p
 		default:

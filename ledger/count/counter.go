@@ -2,30 +2,30 @@ package count
 
 import "pyvnode/ledger"
 
-// Counter counts what is backed and confirmed in a domain, which grows entry by entry. It belongs
-// to one goroutine.
+// Counter incrementally tracks which entries are backed and confirmed in a growing domain. It is
+// not safe for concurrent use.
 type Counter struct {
 	Backing
-	pasts []past // of each cosigner
+	pasts []past // by cosigner
 
-	best      [][]uint64 // by cosigner and chain: what is backed in the past of one of its sound entries
-	confirmed []uint64   // by chain: the k-th greatest of them
+	best      [][]uint64 // by cosigner and chain: longest prefix backed in the past of one of its sound entries
+	confirmed []uint64   // by chain: the k-th greatest value in best
 
-	room []ID // for looking for pasts
+	room []ID // scratch stack for addPast
 
-	own     int // the cosigner whose duties are followed; -1 if there is none
-	touched Set // numbers of logs about which it may owe something new
+	own     int // the cosigner whose duties are tracked, or -1
+	touched Set // logs for which its duties may have changed
 }
 
-// past is what a cosigner had seen when it wrote an entry.
+// past is the causal past of a cosigner's entry.
 type past struct {
 	set   Set
 	cover coverage
-	side  map[uint32]ID // the newest sound entries of its other chains, of which the past is still to be looked at
+	side  map[uint32]ID // newest sound entry on each of its side chains, pending Settle
 }
 
-// NewCounter returns a counter of an empty domain. Of each cosigner's entries only those that
-// counts reports count as vouching for what they cite, and for their own log; nil means all.
+// NewCounter returns a Counter with an empty domain. A cosigner's entry vouches for its citations
+// and its own log only if counts reports true for it; a nil counts accepts all entries.
 func NewCounter(g *Graph, rules *ledger.Rules, counts func(ID) bool) *Counter {
 	n := len(rules.Cosigners)
 	c := &Counter{Backing: newBacking(g, rules, counts), pasts: make([]past, n), best: make([][]uint64, n), own: -1}
@@ -35,8 +35,8 @@ func NewCounter(g *Graph, rules *ledger.Rules, counts func(ID) bool) *Counter {
 	return c
 }
 
-// Add adds an entry to the domain, after all that it names. One that is there already changes
-// nothing.
+// Add adds an entry to the domain. Its dependencies must have been added first. Adding an entry
+// twice has no effect.
 func (c *Counter) Add(id ID) {
 	if !c.domain.Add(id) {
 		return
@@ -67,9 +67,8 @@ func (c *Counter) Add(id ID) {
 	})
 }
 
-// Remove takes an entry out of the domain, with which nothing else of the domain leads to it any
-// more. It reports false, and removes nothing, if the entry may have vouched for others: then the
-// domain must be counted anew.
+// Remove removes an entry that no remaining entry in the domain depends on. If the entry may have
+// vouched for others, Remove does nothing and reports false; the domain must then be recounted.
 func (c *Counter) Remove(id ID) bool {
 	if _, vouches := c.vouches(id); vouches && c.domain.Has(id) {
 		return false
@@ -86,9 +85,9 @@ func (c *Counter) AddAll(s *Set) {
 	}
 }
 
-// Ahead reports whether a counter of a larger domain confirms more than another one, or may when the
-// same entries are added to both: a cosigner has seen something backed there that the other one
-// neither knows of nor confirms.
+// Ahead reports whether c, which has the larger domain, confirms more than other, or could after
+// the same entries are added to both. That is the case if in c a cosigner has seen an entry backed,
+// while other has neither that observation nor a confirmation of the entry.
 func (c *Counter) Ahead(other *Counter) bool {
 	for i, best := range c.best {
 		for chain, to := range best {
@@ -100,7 +99,7 @@ func (c *Counter) Ahead(other *Counter) bool {
 	return false
 }
 
-// see adds an entry and its past to a past.
+// see adds an entry and its causal past to p.
 func (c *Counter) see(p *past, id ID, changed func(chain uint32, backed bool)) {
 	c.room = c.g.addPast(&p.set, id, c.room, func(id ID) {
 		if i, ok := c.vouches(id); ok {
@@ -109,7 +108,7 @@ func (c *Counter) see(p *past, id ID, changed func(chain uint32, backed bool)) {
 	})
 }
 
-// raise notes what is backed of a chain in the past of a cosigner's entry.
+// raise records the backed prefix of a chain in the past of a cosigner's entry.
 func (c *Counter) raise(cosigner int, chain uint32, to uint64) {
 	best := c.best[cosigner]
 	if int(chain) >= len(best) {
@@ -135,9 +134,9 @@ func (c *Counter) raise(cosigner int, chain uint32, to uint64) {
 	c.confirmed[chain] = kth(all, c.rules.Quorum)
 }
 
-// Settle looks at the pasts of entries on the branches that a cosigner made when it forked its log.
-// It must be called after entries were added, before it is asked what is confirmed. There are none
-// while cosigners are honest; each costs its whole past.
+// Settle processes the side branches of cosigners that forked their logs. It must be called after
+// adding entries and before querying confirmations. Honest cosigners have no side branches; each
+// one costs a walk of its whole past.
 func (c *Counter) Settle() {
 	for i := range c.pasts {
 		for n, id := range c.pasts[i].side {
@@ -151,7 +150,7 @@ func (c *Counter) Settle() {
 	}
 }
 
-// Standing says how far others vouch for an entry.
+// Standing is an entry's confirmation status.
 type Standing struct {
 	Sound     bool
 	Backers   int // how many cosigners vouch for it
@@ -159,7 +158,7 @@ type Standing struct {
 	Confirmed bool
 }
 
-// Standing returns how an entry of the domain stands.
+// Standing returns the confirmation status of an entry in the domain.
 func (c *Counter) Standing(id ID) Standing {
 	var s Standing
 	e := &c.g.entries[id]
@@ -178,15 +177,16 @@ func (c *Counter) confirmedTo(chain uint32) uint64 {
 	return c.confirmed[chain]
 }
 
-// Reach says how far a log is vouched for: how many of its entries from the first on.
+// Reach holds the lengths of a log and of its backed and confirmed prefixes.
 type Reach struct {
 	Entries   uint64 `json:"entries"`
 	Backed    uint64 `json:"backed"`
 	Confirmed uint64 `json:"confirmed"`
 }
 
-// Events returns how many events there are among the same entries. Witness entries, which are no
-// events, need not be confirmed: the newest never are, since nobody vouches for those alone.
+// Events converts r from counts of entries to counts of events, which exclude witness entries.
+// Those need no confirmation, and the newest never get one, because nobody writes an entry just to
+// vouch for them.
 func (c *Counter) Events(o ledger.Origin, r Reach) Reach {
 	n, ok := c.g.byName[o]
 	if !ok {
@@ -202,8 +202,8 @@ func (c *Counter) Events(o ledger.Origin, r Reach) Reach {
 	return Reach{events(r.Entries), events(r.Backed), events(r.Confirmed)}
 }
 
-// Reach returns how far the first entries of a log are vouched for. They must be of its main chain:
-// that of which entries were added first. The undisputed part of a log always is.
+// Reach returns the backed and confirmed prefixes of a log's first entries. These must be on its
+// main chain, the one that was added first, as the undisputed part of a log always is.
 func (c *Counter) Reach(o ledger.Origin, entries uint64) Reach {
 	n, ok := c.g.byName[o]
 	if !ok {

@@ -2,8 +2,8 @@ package count
 
 import "slices"
 
-// coverage says how far cosigners vouch for chains, in a domain. Sequence numbers are one more than
-// those of the newest entry, so 0 is nothing.
+// coverage records how far each cosigner vouches for each chain in a domain. Values are prefix
+// lengths: the newest entry's sequence number plus one, or 0 for none.
 type coverage struct {
 	n, k   int
 	to     []uint64 // by chain and cosigner
@@ -34,8 +34,8 @@ func (v *coverage) backedTo(chain uint32) uint64 {
 	return v.backed[chain]
 }
 
-// vouch notes that a cosigner vouches for an entry and its predecessors, and calls changed for each
-// chain about which that says something new, and whether more of it is backed now.
+// vouch records that a cosigner vouches for an entry and its predecessors. It calls changed for
+// each affected chain, reporting whether its backed prefix grew.
 func (v *coverage) vouch(g *Graph, cosigner int, id ID, changed func(chain uint32, backed bool)) {
 	for id != none {
 		e := &g.entries[id]
@@ -53,8 +53,8 @@ func (v *coverage) vouch(g *Graph, cosigner int, id ID, changed func(chain uint3
 	}
 }
 
-// raise notes what is backed of a chain now, and reports whether it is more than before. Mostly it
-// is not, so that is found out first.
+// raise updates a chain's backed prefix and reports whether it grew. Usually it has not, so a cheap
+// count comes first.
 func (v *coverage) raise(chain uint32, to []uint64) bool {
 	enough := 0
 	for _, n := range to {
@@ -79,7 +79,7 @@ func kth(numbers []uint64, k int) uint64 {
 		slices.Sort(sorted)
 		return sorted[len(sorted)-k]
 	}
-	var sorted [manyCosigners]uint64 // the greatest first; few are fastest inserted one by one
+	var sorted [manyCosigners]uint64 // descending; insertion sort is fastest for so few
 	for i, n := range numbers {
 		for i > 0 && sorted[i-1] < n {
 			sorted[i] = sorted[i-1]
@@ -90,6 +90,5 @@ func kth(numbers []uint64, k int) uint64 {
 	return sorted[k-1]
 }
 
-// manyCosigners is up to how many cosigners their numbers are put in order without a copy on the
-// heap.
+// manyCosigners is the largest number of cosigners that kth sorts without allocating.
 const manyCosigners = 16

@@ -1,60 +1,63 @@
-// Package count finds out which entries of a ledger the others vouch for. It is what elections and
-// books rest on: a record on one node's disk is that node's word, and an entry that is confirmed
-// stands whatever its node does later.
+// Package count determines which entries of a ledger are backed and confirmed by a quorum of
+// cosigners. Elections and books depend on it: a record on one node's disk is only that node's
+// word, while a confirmed entry is final, whatever its node does later.
 //
-// Nobody signs anything for that. Entries cite heads of other logs, signed, and a node cites only
-// what it holds and has verified. So all of this is derived from entries, by anybody who has them.
+// No extra signatures or messages are needed. Entries already contain signed citations of other
+// logs' heads, and a node cites only entries that it has stored and verified. Anyone who has the
+// entries can therefore derive their status.
 //
 // # Definitions
 //
-// The genesis document names n cosigners and a quorum k, more than half of them. A domain is a set
-// of entries that holds the past of each: the live domain is what the frontier digest covers, and
-// the past of one entry, with the entry, is another.
+// The genesis document lists n cosigners and a quorum k > n/2. A domain is a causally closed set of
+// entries: it contains the past of each member. The live domain is the set that the frontier digest
+// covers. One entry together with its past is also a domain.
 //
-//   - An entry is sound if it and all its predecessors carry valid signatures and break no rule. What is not sound is
-//     nobody's statement: it neither cites nor counts.
-//   - A sound entry x is backed in a domain if k different cosigners each have a sound entry there that cites x or an
-//     entry which has x among its predecessors. If x's origin is a cosigner, it counts for itself. It does not matter
-//     whether the citing entry is disputed: a citation is a signed statement, whatever its author does later.
-//   - A sound entry x is confirmed in a domain if k cosigners each have a sound entry there in whose past x is backed.
+//   - An entry is sound if it and all its predecessors have valid signatures and break no rule. An
+//     unsound entry is attributed to nobody: it neither cites nor counts.
+//   - A sound entry x is backed in a domain if k different cosigners each have a sound entry there
+//     that cites x or a later entry on x's branch. If x's origin is a cosigner, it counts as one of
+//     them. The citing entry may be disputed: a citation is a signed statement, whatever its author
+//     does later.
+//   - A sound entry x is confirmed in a domain if k cosigners each have a sound entry there in
+//     whose past x is backed.
 //
-// These are the two rounds of every agreement among parties that may lie: I have seen it, and I
-// have seen that enough others have.
+// These are the two rounds of Byzantine fault tolerant (BFT) protocols, like prepare and commit in
+// PBFT: "I have seen it", and "I have seen that a quorum has seen it".
 //
 // # Why it is safe
 //
-// At most f = 2k−n−1 cosigners lie. Two quorums share 2k−n cosigners, so at least one of them is
-// honest.
+// Assume that at most f = 2k−n−1 cosigners are Byzantine. Any two quorums share 2k−n cosigners, so
+// they share an honest one.
 //
-// Of a forked log at most one branch is backed: an honest cosigner never cites two branches of one
-// log, and two branches that are both backed have quorums which share an honest one. If two
-// incompatible entries are backed all the same, more than f cosigners lied. That is an alarm, and
-// it names the cosigners that cited both ([Counter.Alarms]).
+// At most one branch of a forked log is backed: an honest cosigner never cites two branches of one
+// log, and the quorums of two backed branches would share an honest cosigner. If two conflicting
+// entries are backed anyway, more than f cosigners are Byzantine. That raises an alarm, which names
+// the cosigners that cited both ([Counter.Alarms]).
 //
-// What was confirmed stays backed in every domain that holds an entry of one of its honest
-// confirmers, because that entry's past, in which it is backed, is held with it. And what is backed
-// in a domain is backed in every larger one, because backing asks only for entries that are there,
-// never for the absence of others.
+// A confirmed entry stays backed in every domain that contains the confirming entry of an honest
+// cosigner, because the domain also contains that entry's past, in which it is backed. Backing is
+// monotonic: it depends only on the presence of entries, never on their absence, so an entry that
+// is backed in one domain is backed in every larger one.
 //
-// n−k cosigners may be away: the k that are left can still back and confirm.
+// Up to n−k cosigners may be offline: the remaining k can still back and confirm entries.
 //
-// # How it is counted
+// # Implementation
 //
-// A [Graph] holds the entries and what they name, as numbers. The entries of a log form a tree, in
-// which a [Counter] looks at chains: runs of entries without a fork. For each chain and cosigner
-// the greatest sequence number that the cosigner has vouched for says everything: what is backed is
-// the k-th greatest. For confirmations a counter keeps the past of each cosigner's newest entry,
-// which only grows. So an entry costs a few steps for each cosigner.
+// A [Graph] holds the entries and their references as integers. The entries of a log form a tree,
+// which a [Counter] splits into chains: runs of entries without a fork. For each chain and cosigner
+// it is enough to store the greatest sequence number vouched for; the k-th greatest of those gives
+// the backed prefix. For confirmations, a counter maintains the past of each cosigner's newest
+// entry, which only grows. Each entry therefore costs a few steps per cosigner.
 //
 // # Files
 //
-//	graph.go     entries and what they name, as numbers
-//	set.go       sets of entries, such as the past of one
-//	coverage.go  how far cosigners vouch for what
-//	backing.go   what is backed in a domain
-//	counter.go   what is confirmed there too
-//	alarm.go     two branches of a log that are both backed
-//	duty.go      what a cosigner owes the others
-//	verdict.go   what counting rules say of each event, with a digest and proofs
-//	fields.go    reading the fields of payloads
+//	graph.go     the entry DAG, with integer IDs
+//	set.go       bit sets of entries, and causal pasts
+//	coverage.go  how far each cosigner vouches for each chain
+//	backing.go   backed entries in a domain
+//	counter.go   confirmed entries in a domain
+//	alarm.go     detection of conflicting backed branches
+//	duty.go      the citations that a cosigner still has to make
+//	verdict.go   per-event verdicts of counting rules, with a digest and proofs
+//	fields.go    decoding payload fields
 package count

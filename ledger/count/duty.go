@@ -2,12 +2,12 @@ package count
 
 import "pyvnode/ledger"
 
-// What a cosigner owes the others: to say that it has seen each event, and that it has seen that
-// enough others have. It does so in the entries that it writes anyway, and in witness entries when
-// there are none.
+// A cosigner has two duties: to attest that it has seen each event, and that it has seen a quorum
+// do so. It does both through the citations in its regular entries, or in witness entries if it has
+// nothing else to write.
 
-// Follow makes the counter keep track of what a cosigner owes. It is called before entries are
-// added. For an origin that does not cosign it does nothing.
+// Follow makes the counter track the duties of the cosigner own. It must be called before adding
+// entries. It does nothing if own is not a cosigner.
 func (c *Counter) Follow(own ledger.Origin) {
 	if i, ok := c.number[own]; ok {
 		c.own = i
@@ -26,8 +26,8 @@ func (c *Counter) touch(chain uint32) {
 	}
 }
 
-// Touched returns the origins about whose logs the followed cosigner may owe something that it did
-// not owe at the last call, or the other way round.
+// Touched returns the origins of the logs for which the followed cosigner's duties may have changed
+// since the last call.
 func (c *Counter) Touched() []ledger.Origin {
 	var all []ledger.Origin
 	for n := range c.touched.All() {
@@ -37,20 +37,20 @@ func (c *Counter) Touched() []ledger.Origin {
 	return all
 }
 
-// Duty is what a cosigner owes about one log.
+// Duty describes a cosigner's outstanding duties for one log.
 type Duty struct {
-	// Uncited says that an undisputed event of the log is not cited yet, nor a later entry of that
-	// log.
+	// Uncited reports that the log has an undisputed event that the cosigner has not cited,
+	// directly or through a later entry.
 	Uncited bool
-	// Unbacked says that an event is backed in the domain, but not in the past of the cosigner's
+	// Unbacked reports that an event is backed in the domain, but not in the past of the cosigner's
 	// newest entry.
 	Unbacked bool
-	// Lacking are the cosigners that vouch for that event, and of which that past does not show it.
+	// Lacking lists the cosigners whose vouching for that event is missing from that past.
 	Lacking []ledger.Origin
 }
 
-// Duty returns what the followed cosigner owes about a log, of which so many entries are
-// undisputed.
+// Duty returns the followed cosigner's outstanding duties for a log with the given number of
+// undisputed entries.
 func (c *Counter) Duty(o ledger.Origin, undisputed uint64) (d Duty) {
 	n, ok := c.g.byName[o]
 	if c.own < 0 || !ok {
@@ -78,8 +78,7 @@ func (c *Counter) Duty(o ledger.Origin, undisputed uint64) (d Duty) {
 	return d
 }
 
-// ownCited returns how many entries of a chain, from the log's first on, the followed cosigner
-// cites itself.
+// ownCited returns the length of the prefix of a chain that the followed cosigner has cited.
 func (c *Counter) ownCited(chain uint32) uint64 {
 	if to := c.whole.of(chain); to != nil {
 		return to[c.own]
@@ -87,8 +86,8 @@ func (c *Counter) ownCited(chain uint32) uint64 {
 	return 0
 }
 
-// Cited returns how many entries of a log's main chain, from the first on, the followed cosigner
-// cites.
+// Cited returns the length of the prefix of a log's main chain that the followed cosigner has
+// cited.
 func (c *Counter) Cited(o ledger.Origin) uint64 {
 	n, ok := c.g.byName[o]
 	if c.own < 0 || !ok {

@@ -7,30 +7,30 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// maxOrigin bounds a peer ID as text, in bytes.
+// maxOrigin is the maximum length of a peer ID as text, in bytes.
 const maxOrigin = 128
 
-// Fields reads the fields of a payload, or of a dict in it. The first that is not as it should be is
-// noted, and what is read after that is worth nothing.
+// Fields decodes the fields of a payload or of a dict nested in one. It records the first error in
+// Why, after which the decoded values must be discarded.
 type Fields struct {
 	Dict *record.Dict
-	Why  string // what is wrong, in words; "" if nothing is
+	Why  string // the first error, or ""
 }
 
-// Bad notes what is wrong, unless something is already.
+// Bad records an error unless there is one already.
 func (f *Fields) Bad(format string, args ...any) {
 	if f.Why == "" {
 		f.Why = fmt.Sprintf(format, args...)
 	}
 }
 
-// Has reports whether there is such a field, whatever is in it.
+// Has reports whether the field is present, regardless of its value.
 func (f *Fields) Has(key string) bool {
 	_, ok := f.Dict.Get(record.Text(key))
 	return ok
 }
 
-// Text reads a text of at most so many bytes; required says that it must be there, and not empty.
+// Text reads a text field of at most longest bytes. A required field must be present and not empty.
 func (f *Fields) Text(key string, longest int, required bool) string {
 	v, ok := f.Dict.Get(record.Text(key))
 	if !ok {
@@ -53,8 +53,8 @@ func (f *Fields) Text(key string, longest int, required bool) string {
 	return ""
 }
 
-// Number reads a whole number within bounds; instead is what a missing one stands for, nil if it has
-// to be there.
+// Number reads an integer field in the range least to most. instead is the default for a missing
+// field; if it is nil, the field is required.
 func (f *Fields) Number(key string, least, most int64, instead *int64) int64 {
 	v, ok := f.Dict.Get(record.Text(key))
 	if !ok {
@@ -73,12 +73,12 @@ func (f *Fields) Number(key string, least, most int64, instead *int64) int64 {
 	return n
 }
 
-// NumberOr reads a whole number within bounds, or returns instead if there is none.
+// NumberOr is like Number, for an optional field with the default instead.
 func (f *Fields) NumberOr(key string, least, most, instead int64) int64 {
 	return f.Number(key, least, most, &instead)
 }
 
-// Flag reads 1 or 0, for yes or no. A missing one is no.
+// Flag reads a boolean field encoded as 1 or 0. A missing field is false.
 func (f *Fields) Flag(key string) bool { return f.NumberOr(key, 0, 1, 0) == 1 }
 
 // ID reads a content ID.
@@ -102,7 +102,7 @@ func (f *Fields) Origin(key string) ledger.Origin {
 	return o
 }
 
-// List reads a list of at most so many items. A missing one is empty.
+// List reads a list field of up to most items. A missing field is an empty list.
 func (f *Fields) List(key string, most int) record.List {
 	v, ok := f.Dict.Get(record.Text(key))
 	if !ok {

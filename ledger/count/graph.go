@@ -8,40 +8,39 @@ import (
 	"pyvnode/ledger"
 )
 
-// Entry is what counting needs to know of an entry.
+// Entry holds the properties of a ledger entry that counting needs.
 type Entry struct {
 	ledger.Citation
 	Prev ledger.Hash       // zero at seq 0
-	Seen []ledger.Citation // what it cites
-	// Valid says that the entry carries a valid signature and breaks no rule of bytes, genesis
-	// document or past. It is sound if all its predecessors are valid too.
+	Seen []ledger.Citation // its citations
+	// Valid reports that the entry has a valid signature and passes every validity rule. It is
+	// sound if all its predecessors are valid too.
 	Valid bool
-	// Event says that others should vouch for the entry. It is false of a witness entry, which says
-	// nothing of its own: if each of those called for another, cosigners would never fall silent.
+	// Event reports that cosigners should vouch for the entry. It is false for a witness entry,
+	// which has no content: if each one required another, cosigners would never stop writing.
 	Event bool
 }
 
-// EntryOf returns what counting needs to know of a ledger's entry.
+// EntryOf converts a ledger entry to an Entry.
 func EntryOf(e *ledger.Entry, valid bool) Entry {
 	h := &e.Header
 	return Entry{Citation: e.Citation(), Prev: h.Prev, Seen: h.Seen, Valid: valid, Event: h.Kind != ledger.KindWitness}
 }
 
-// ID is the number of an entry in a [Graph]: how many were added before it. What an entry names has
-// lower numbers.
+// ID is an entry's index in a [Graph], in insertion order. An entry's dependencies have lower IDs.
 type ID uint32
 
-// MaxEntries is how many entries a graph holds at most.
+// MaxEntries is the maximum number of entries in a graph.
 const MaxEntries = 1<<32 - 1
 
-// none stands for no entry, as the predecessor of a log's first.
+// none means no entry, such as the predecessor of a log's first entry.
 const none = ^ID(0)
 
-// Graph holds entries and what they name. It takes about 60 bytes for each entry and 4 for each
-// citation. It may be read concurrently, but not while entries are added.
+// Graph is a compact in-memory DAG of entries. It uses about 60 bytes per entry and 4 per citation.
+// It may be read concurrently, but not while entries are being added.
 type Graph struct {
 	entries []node
-	seen    []ID // of all entries, one after the other
+	seen    []ID // the citations of all entries, concatenated
 	logs    []log
 	byName  map[ledger.Origin]uint32
 	chains  []chain
@@ -51,53 +50,52 @@ type node struct {
 	key   hashKey
 	prev  ID
 	chain uint32
-	seen  uint64 // where its citations begin in Graph.seen; they end where those of the next begin
+	seen  uint64 // offset of its citations in Graph.seen; they end at the next node's offset
 	seq   uint64
 	sound bool
 	event bool
 }
 
-// hashKey is the half of an entry's hash, which finds it among those of its place. Two entries with
-// equal halves are out of reach for whoever makes them: that takes 2^64 tries.
+// hashKey is the first half of an entry's hash, which distinguishes it from others at the same
+// position. Producing a collision would take 2^64 attempts.
 type hashKey [ledger.HashSize / 2]byte
 
 func keyOf(h ledger.Hash) hashKey { return hashKey(h[:len(hashKey{})]) }
 
 type log struct {
 	origin ledger.Origin
-	main   []ID           // by seq: the entries of its first chain, from seq 0 on
-	events []uint32       // by seq: how many events there are among those up to it
-	others map[hashKey]ID // those of other chains
+	main   []ID           // by seq: the entries of its first chain
+	events []uint32       // by seq: the running count of events in main
+	others map[hashKey]ID // the entries of its other chains
 	chains []uint32       // numbers of its chains
 }
 
-// chain is a run of entries of one log that follow each other; wherever a log forks another one
-// begins.
+// chain is a run of consecutive entries of one log. Each fork starts a new chain.
 type chain struct {
 	log    uint32
-	parent ID     // the entry before its first, in another chain; none if the chain begins the log
+	parent ID     // predecessor of its first entry; none if it starts the log
 	end    uint64 // the sequence number after its newest entry
-	sound  uint64 // the sequence number after its newest sound entry, or after that of its parent
+	sound  uint64 // the sequence number after its newest sound entry or ancestor
 	tail   ID
 }
 
-// NewGraph returns a graph without entries.
+// NewGraph returns an empty graph.
 func NewGraph() *Graph { return &Graph{byName: map[ledger.Origin]uint32{}} }
 
-// MissingError says that an entry cannot be added yet, because it names one that is not there.
+// MissingError reports that an entry cannot be added yet because a dependency is missing.
 type MissingError struct {
-	Entry, Missing ledger.Citation // the hash and the height of a missing predecessor are what the entry says, or zero
+	Entry, Missing ledger.Citation // Missing is as the entry states it; a predecessor's height is zero
 }
 
 func (e *MissingError) Error() string {
 	return fmt.Sprintf("entry %d of %v names entry %d of %v, which is not there", e.Entry.Seq, e.Entry.Origin, e.Missing.Seq, e.Missing.Origin)
 }
 
-// Grow makes room for that many entries, so that a great many need not be moved as more come.
+// Grow preallocates space for a total of entries entries.
 func (g *Graph) Grow(entries int) { g.entries = GrowTo(g.entries, entries) }
 
-// GrowTo makes room for that many items in a slice. If it has to, it makes room for a fourth more, because
-// slices that grow to a size at once go on growing after it.
+// GrowTo ensures that s has capacity for a total of items elements. If it must reallocate, it adds
+// 25% headroom, because such slices usually keep growing.
 func GrowTo[S ~[]E, E any](s S, items int) S {
 	if items <= cap(s) {
 		return s
@@ -105,10 +103,10 @@ func GrowTo[S ~[]E, E any](s S, items int) S {
 	return slices.Grow(s, items+items/4-len(s))
 }
 
-// Len returns how many entries there are.
+// Len returns the number of entries.
 func (g *Graph) Len() int { return len(g.entries) }
 
-// Find returns the number of an entry.
+// Find returns the ID of an entry.
 func (g *Graph) Find(o ledger.Origin, seq uint64, hash ledger.Hash) (ID, bool) {
 	n, ok := g.byName[o]
 	if !ok {
@@ -134,16 +132,16 @@ func (g *Graph) Seq(id ID) uint64 { return g.entries[id].seq }
 // Origin returns the origin of an entry.
 func (g *Graph) Origin(id ID) ledger.Origin { return g.logs[g.logOf(id)].origin }
 
-// Key returns the half of an entry's hash by which it is told from others of its log.
+// Key returns the first half of an entry's hash, which identifies it within its log.
 func (g *Graph) Key(id ID) [ledger.HashSize / 2]byte { return g.entries[id].key }
 
-// Prev returns the predecessor of an entry; ok is false for a log's first.
+// Prev returns an entry's predecessor. ok is false for a log's first entry.
 func (g *Graph) Prev(id ID) (prev ID, ok bool) {
 	prev = g.entries[id].prev
 	return prev, prev != none
 }
 
-// Seen returns what an entry cites. It must not be changed.
+// Seen returns the entries that an entry cites. The caller must not modify the slice.
 func (g *Graph) Seen(id ID) []ID {
 	end := uint64(len(g.seen))
 	if int(id)+1 < len(g.entries) {
@@ -155,17 +153,17 @@ func (g *Graph) Seen(id ID) []ID {
 // Sound reports whether an entry and all its predecessors are valid.
 func (g *Graph) Sound(id ID) bool { return g.entries[id].sound }
 
-// Chain returns the number of the chain in which an entry stands: a run of entries of one log that
-// follow each other. Where a log forks, another chain begins.
+// Chain returns the number of the chain that contains an entry. A chain is a run of consecutive
+// entries of one log; each fork starts a new one.
 func (g *Graph) Chain(id ID) uint32 { return g.entries[id].chain }
 
-// Parent returns the entry before the first one of a chain; ok is false if the chain begins its log.
+// Parent returns the predecessor of a chain's first entry. ok is false if the chain starts its log.
 func (g *Graph) Parent(chain uint32) (id ID, ok bool) {
 	id = g.chains[chain].parent
 	return id, id != none
 }
 
-// Log returns the number of the log in which an entry stands.
+// Log returns the number of the log that contains an entry.
 func (g *Graph) Log(id ID) uint32 { return g.logOf(id) }
 
 // LogOf returns the number of an origin's log; ok is false if it has no entry.
@@ -174,14 +172,14 @@ func (g *Graph) LogOf(o ledger.Origin) (log uint32, ok bool) {
 	return log, ok
 }
 
-// Chains returns the numbers of a log's chains. They must not be changed. Which entries make up
-// which chain depends on the order in which they were added.
+// Chains returns the numbers of a log's chains. The caller must not modify the slice. The division
+// into chains depends on the order in which entries were added.
 func (g *Graph) Chains(log uint32) []uint32 { return g.logs[log].chains }
 
 // Tail returns the newest entry of a chain.
 func (g *Graph) Tail(chain uint32) ID { return g.chains[chain].tail }
 
-// Precedes reports whether an entry is another one or among its predecessors.
+// Precedes reports whether a is b or one of its predecessors.
 func (g *Graph) Precedes(a, b ID) bool {
 	for g.entries[a].chain != g.entries[b].chain {
 		if b = g.chains[g.entries[b].chain].parent; b == none {
@@ -191,9 +189,8 @@ func (g *Graph) Precedes(a, b ID) bool {
 	return g.entries[a].seq <= g.entries[b].seq
 }
 
-// Snapshot makes another graph one of the same entries, which may be read while entries are added to
-// this one. They share what does not change, so it takes a few steps for each log, and none for an
-// entry.
+// Snapshot copies g into to, which may then be read while entries are added to g. The copy shares
+// the immutable data, so its cost is per log, not per entry.
 func (g *Graph) Snapshot(to *Graph) {
 	*to = Graph{entries: slices.Clip(g.entries), seen: slices.Clip(g.seen), logs: slices.Clone(g.logs), byName: maps.Clone(g.byName), chains: slices.Clone(g.chains)}
 	for i := range to.logs {
@@ -203,8 +200,8 @@ func (g *Graph) Snapshot(to *Graph) {
 
 func (g *Graph) logOf(id ID) uint32 { return g.chains[g.entries[id].chain].log }
 
-// Add adds an entry, after all that it names: otherwise the error is a [*MissingError] and nothing
-// is added. An entry that is there already keeps its number.
+// Add adds an entry and returns its ID. If a dependency is missing, it adds nothing and returns a
+// [*MissingError]. An entry that is already present keeps its ID.
 func (g *Graph) Add(e *Entry) (ID, error) {
 	if id, ok := g.Find(e.Origin, e.Seq, e.Hash); ok {
 		return id, nil
@@ -257,7 +254,8 @@ func (g *Graph) Add(e *Entry) (ID, error) {
 	return id, nil
 }
 
-// chainFor returns the chain that an entry goes on, or a new one.
+// chainFor returns the chain that an entry with the given predecessor extends, creating one if
+// needed.
 func (g *Graph) chainFor(o ledger.Origin, prev ID) uint32 {
 	n, known := g.byName[o]
 	if !known {

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Set is a set of entries of a graph. The zero value is empty.
+// Set is a bit set of a graph's entries. The zero value is empty.
 type Set struct {
 	words []uint64
 	count int
@@ -46,7 +46,7 @@ func (s *Set) Remove(id ID) {
 	}
 }
 
-// All yields the entries in the order of their numbers: each after those that it names.
+// All yields the entries in ID order, so each follows its dependencies.
 func (s *Set) All() iter.Seq[ID] {
 	return func(yield func(ID) bool) {
 		for w, word := range s.words {
@@ -59,15 +59,15 @@ func (s *Set) All() iter.Seq[ID] {
 	}
 }
 
-// Past returns an entry with all its past.
+// Past returns the set of an entry and its causal past.
 func (g *Graph) Past(id ID) *Set {
 	s := new(Set)
 	g.addPast(s, id, nil, func(ID) {})
 	return s
 }
 
-// InPast reports whether an entry is another one or in its past. It looks only at entries with
-// numbers between theirs: what an entry names has a lower one.
+// InPast reports whether id is of itself or in its causal past. Dependencies have lower IDs, so it
+// visits only entries with IDs between the two.
 func (g *Graph) InPast(id, of ID) bool {
 	looked, todo := new(Set), []ID{of}
 	for len(todo) > 0 {
@@ -84,8 +84,8 @@ func (g *Graph) InPast(id, of ID) bool {
 	return false
 }
 
-// addPast adds an entry and its past to a set that holds the past of each of its entries, and calls
-// added for each that is new. It returns the room that it used, for the next call.
+// addPast adds an entry and its causal past to s, which must be causally closed, and calls added
+// for each new entry. It uses room as a stack and returns it for reuse.
 func (g *Graph) addPast(s *Set, id ID, room []ID, added func(ID)) []ID {
 	todo := append(room[:0], id)
 	for len(todo) > 0 {

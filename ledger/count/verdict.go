@@ -20,16 +20,17 @@ import (
 	"pyvnode/ledger/proof"
 )
 
-// Class says what became of an event.
+// Class is the outcome category of an event.
 type Class string
 
-// Reason says why, in one or a few words with hyphens. The rules that give it explain it.
+// Reason is a short hyphenated code for a verdict's cause. Each set of counting rules documents its
+// own.
 type Reason string
 
-// Facts are the numbers that a reason rests on, such as how many vouched and how many must.
+// Facts holds the numbers behind a reason, such as the actual and required number of cosigners.
 type Facts map[string]int64
 
-// Verdict is what counting rules say of one event.
+// Verdict is the decision of the counting rules on one event.
 type Verdict struct {
 	Event  ledger.Hash `json:"event"`
 	Class  Class       `json:"class"`
@@ -62,21 +63,21 @@ func (v *Verdict) AppendJSON(dst []byte) []byte {
 	return append(appendName(dst, string(v.Reason)), '}')
 }
 
-// appendName appends a name of the rules' own, which is plain ASCII.
+// appendName appends a JSON string for a name defined by the rules, which needs no escaping.
 func appendName(dst []byte, name string) []byte {
 	return append(append(append(dst, '"'), name...), '"')
 }
 
-// Verdicts are the verdicts of all events that rules looked at, sorted by event, one for each.
+// Verdicts holds one verdict for each event that the rules examined, sorted by event.
 //
-// As bytes they are the lines of their JSON, each with a line feed. As a tree (RFC 6962 §2.1) their
-// leaves are the same lines without it.
+// It is serialized as JSON Lines. The leaves of its Merkle tree (RFC 6962 §2.1) are the same lines
+// without the newline.
 type Verdicts []Verdict
 
-// Sort puts verdicts in order.
+// Sort sorts the verdicts by event.
 func (vs Verdicts) Sort() {
-	// The first bytes of events tell most apart, and what is moved about is small. Each of two
-	// goroutines sorts those whose first bit is the same: events are hashes.
+	// Sort small (prefix, index) keys rather than whole verdicts. Events are hashes, so eight bytes
+	// nearly always decide, and the top bit splits the work evenly between two goroutines.
 	type place struct {
 		key uint64
 		at  uint32
@@ -121,7 +122,7 @@ func (vs Verdicts) Find(event ledger.Hash) (v Verdict, index int, ok bool) {
 	return vs[i], i, true
 }
 
-// Digest returns the SHA-256 of the verdicts as bytes, and the root of their tree.
+// Digest returns the SHA-256 of the serialized verdicts, and their Merkle root.
 func (vs Verdicts) Digest() (digest, root ledger.Hash) {
 	all := sha256.New()
 	var tree ledger.Tree
@@ -136,11 +137,11 @@ func (vs Verdicts) Digest() (digest, root ledger.Hash) {
 
 func leafHash(line []byte) ledger.Hash { return ledger.Hash(rfc6962.DefaultHasher.HashLeaf(line)) }
 
-// Proof shows that one verdict is among those under a root. It needs nothing but that root.
+// Proof is a Merkle inclusion proof for one verdict. Checking it requires only the root.
 type Proof struct {
-	Verdict json.RawMessage `json:"verdict"` // its line
+	Verdict json.RawMessage `json:"verdict"` // its JSON line
 	Index   uint64          `json:"index"`
-	Size    uint64          `json:"size"` // how many verdicts there are
+	Size    uint64          `json:"size"` // total number of verdicts
 	Path    []ledger.Hash   `json:"path"` // from the leaf up
 }
 
@@ -165,7 +166,7 @@ func (vs Verdicts) Prove(index int) (*Proof, error) {
 	return &Proof{Verdict: vs[index].AppendJSON(nil), Index: uint64(index), Size: uint64(len(vs)), Path: p.Path}, nil
 }
 
-// Check returns the verdict that is proved, if the proof leads to a root.
+// Check verifies the proof against root and returns the proven verdict.
 func (p *Proof) Check(root ledger.Hash) (*Verdict, error) {
 	var v Verdict
 	if err := json.Unmarshal(p.Verdict, &v); err != nil {
@@ -184,7 +185,7 @@ func (p *Proof) Check(root ledger.Hash) (*Verdict, error) {
 	return &v, nil
 }
 
-// Tally says how many verdicts of each class and reason there are.
+// Tally counts verdicts by class and reason.
 type Tally map[Class]map[Reason]int64
 
 // Tally counts the verdicts.

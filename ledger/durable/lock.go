@@ -15,20 +15,19 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// ErrLocked says that somebody else holds a lock.
+// ErrLocked is returned when a lock is already held.
 var ErrLocked = errors.New("in use by another process")
 
 const (
-	// lockPatience is how long Lock waits for others, who hold such a lock while they change one
-	// file.
+	// lockPatience is Lock's timeout. Other holders keep the lock only while they modify one file.
 	lockPatience = 10 * time.Second
 	lockPoll     = 2 * time.Millisecond
 )
 
-// Lock waits until no other process, and nobody else in this one, holds the lock of that name, and
-// holds it until the returned function is called. The file is made if it is missing, and stays.
-// Within one process a lock must always be called by the same path. After 10 seconds of waiting the
-// error wraps [ErrLocked]; it may be the context's before.
+// Lock acquires an exclusive lock on file, against other processes and other callers in this one,
+// and returns a function that releases it. The file is created if needed and is never removed.
+// Within a process, a lock must always be named by the same path. Lock waits until ctx is done or
+// for 10 seconds, after which the error wraps [ErrLocked].
 func Lock(ctx context.Context, file string) (unlock func() error, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, lockPatience, ErrLocked)
 	defer cancel()
@@ -39,7 +38,7 @@ func Lock(ctx context.Context, file string) (unlock func() error, err error) {
 		if err == nil {
 			return lock.Close, nil
 		}
-		if errors.As(err, new(*fs.PathError)) { // the file cannot be made: no lock is in the way
+		if errors.As(err, new(*fs.PathError)) { // cannot create the file, so retrying will not help
 			return nil, err
 		}
 		select {
@@ -50,7 +49,7 @@ func Lock(ctx context.Context, file string) (unlock func() error, err error) {
 	}
 }
 
-// lockOf locks a file, which it makes if it is missing.
+// lockOf locks a file, creating it if needed.
 func lockOf(file string) (io.Closer, error) {
 	lock, err := vfs.Default.Lock(file)
 	if err != nil {
@@ -62,11 +61,11 @@ func lockOf(file string) (io.Closer, error) {
 	return lock, nil
 }
 
-// LockFile is the file of a directory that whoever uses the directory has locked. It is empty.
+// LockFile is the empty file that [LockDir] locks.
 const LockFile = "LOCK"
 
-// locks are the directories that this process uses. The system's locks are no help inside one
-// process: it gives them up as soon as any handle on the file is closed.
+// locks tracks the directories that this process has locked. POSIX locks do not work within one
+// process: closing any descriptor for the file releases them.
 var locks = lockTable{used: map[string]*lockState{}}
 
 type lockTable struct {
@@ -79,13 +78,13 @@ type lockState struct {
 	file    io.Closer
 }
 
-// errInProcess says that this process itself uses the directory.
+// errInProcess is returned when this process already holds a conflicting lock.
 var errInProcess = errors.New("this process uses it already")
 
-// LockDir locks a directory, for one writer or for any number of readers, without waiting. Readers
-// change nothing, not even the file that they lock; if they cannot open it they go without, as on
-// media on which nobody can write. The error wraps [ErrLocked] when somebody else is in the way,
-// and says otherwise why there is no lock to be had.
+// LockDir locks a directory for one writer or any number of readers, without waiting. Readers
+// change nothing, not even the lock file; if they cannot open it, as on read-only media, they
+// proceed without a lock. The error wraps [ErrLocked] unless it is due to permissions or a
+// read-only file system.
 func LockDir(dir string, reading bool) (unlock func() error, err error) {
 	unlock, err = locks.lock(dir, reading)
 	if err != nil && !errors.Is(err, fs.ErrPermission) && !errors.Is(err, syscall.EROFS) {
@@ -134,12 +133,12 @@ func (l *lockTable) unlock(dir string, state *lockState) error {
 	return state.file.Close()
 }
 
-// noLock reports whether a lock's file is not there to be opened, or must not be.
+// noLock reports whether err means that the lock file is missing or inaccessible.
 func noLock(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS)
 }
 
-// openLock opens a lock's file for readers; nil if there is none to be had.
+// openLock opens a lock file for reading. It returns nil if the file is missing or inaccessible.
 func openLock(file string) (*os.File, error) {
 	f, err := os.Open(file)
 	if noLock(err) {

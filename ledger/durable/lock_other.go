@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// shareLock locks a file against writers. Here it also locks it against others who read.
+// shareLock locks a file against writers. On this platform the lock excludes other readers too.
 func shareLock(file string) (io.Closer, error) {
 	f, err := openLock(file)
 	if err != nil {
@@ -27,6 +27,6 @@ func shareLock(file string) (io.Closer, error) {
 	return lock, err
 }
 
-// CanWrite reports whether the system would let this process write to a directory. Here that is not
-// known before it is tried.
+// CanWrite reports whether this process may write to a directory. On this platform that cannot be
+// checked in advance, so it always reports true.
 func CanWrite(string) bool { return true }

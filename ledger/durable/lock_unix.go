@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-// shareLock locks a file against writers, and lets others read.
+// shareLock takes a shared lock on a file.
 func shareLock(file string) (io.Closer, error) {
 	f, err := openLock(file)
 	if err != nil {
@@ -24,7 +24,7 @@ func shareLock(file string) (io.Closer, error) {
 	return f, nil
 }
 
-// CanWrite reports whether the system would let this process write to a directory.
+// CanWrite reports whether this process may write to a directory.
 func CanWrite(dir string) bool {
 	const w = 2 // W_OK of access(2)
 	return syscall.Access(dir, w) == nil

@@ -9,9 +9,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Give gives a file that root owns to the owner of another one, if this process is root's: a directory
-// that somebody's node works with has no files that he cannot use. Of a file with several names it is
-// not said whose it is, so that is left as it is.
+// Give changes the owner of a root-owned file to the owner of like, if the process runs as root.
+// This keeps a data directory usable by its owner after a command was run with sudo. Files with
+// several hard links are left alone, because they may belong elsewhere.
 func Give(path, like string) error {
 	if os.Geteuid() != 0 {
 		return nil
@@ -24,7 +24,8 @@ func Give(path, like string) error {
 	if !ok || to.Uid == 0 {
 		return nil
 	}
-	// By this kind of handle no lock on the file is lost, and nobody puts another one in its place.
+	// Closing an O_PATH descriptor does not release locks on the file, and it prevents a race with
+	// a rename.
 	f, err := unix.Open(path, unix.O_PATH|unix.O_NOFOLLOW|unix.O_CLOEXEC, 0)
 	if err != nil {
 		return &fs.PathError{Op: "open", Path: path, Err: err}
@@ -43,7 +44,7 @@ func Give(path, like string) error {
 	return nil
 }
 
-// GiveAll is [Give] of all that is in a directory, to the owner of the directory.
+// GiveAll calls [Give] on everything under dir, transferring it to dir's owner.
 func GiveAll(dir string) error {
 	if os.Geteuid() != 0 {
 		return nil

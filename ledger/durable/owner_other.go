@@ -2,8 +2,8 @@
 
 package durable
 
-// Give gives a file that root owns to the owner of another one. Here it stays root's.
+// Give changes the owner of a root-owned file on Linux. On this platform it does nothing.
 func Give(path, like string) error { return nil }
 
-// GiveAll is [Give] of all that is in a directory, to the owner of the directory.
+// GiveAll calls [Give] on everything under dir on Linux. On this platform it does nothing.
 func GiveAll(dir string) error { return nil }

@@ -6,7 +6,7 @@ import (
 	"runtime"
 )
 
-// PermissionError says that others on this machine can read a file that is the node's alone.
+// PermissionError reports that other users of this machine can access a private file.
 type PermissionError struct {
 	Path string
 	Mode fs.FileMode
@@ -16,8 +16,8 @@ func (e *PermissionError) Error() string {
 	return fmt.Sprintf("%s can be read by other users of this machine (mode %#o), and what is in it is this node's alone", e.Path, e.Mode)
 }
 
-// CheckPrivate returns a [*PermissionError] when others may do anything with a file. Windows has no
-// such bits.
+// CheckPrivate returns a [*PermissionError] if a file's mode grants any access to its group or to
+// others. It always succeeds on Windows, which has no such bits.
 func CheckPrivate(file string, info fs.FileInfo) error {
 	if mode := info.Mode().Perm(); mode&0o077 != 0 && runtime.GOOS != "windows" {
 		return &PermissionError{Path: file, Mode: mode}

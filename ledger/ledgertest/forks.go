@@ -7,9 +7,9 @@ import (
 	"pyvnode/ledger"
 )
 
-// Forks makes count entries by alice and bob, who are honest, and mallory and trudy, who fork their
-// logs, in an order in which each comes after those it names. They cite each other, and of the
-// liars any branch; but if there are cosigners the honest cite one branch of each.
+// Forks generates count entries in causal order, by alice and bob, who are honest, and mallory and
+// trudy, who fork their logs. The parties cite each other, including any branch of a forked log. If
+// the network has cosigners, each honest party cites only one branch of each log.
 func Forks(tb testing.TB, g *ledger.Genesis, r *rand.Rand, count int) (entries []*ledger.Entry) {
 	tb.Helper()
 	return ForksOf(tb, g, r, count, func(_ string, before []*ledger.Entry) *ledger.Draft {
@@ -17,7 +17,8 @@ func Forks(tb testing.TB, g *ledger.Genesis, r *rand.Rand, count int) (entries [
 	})
 }
 
-// ForksOf is [Forks] with records of the caller's: what a party says after so many entries.
+// ForksOf is like [Forks], but calls says for each record, passing the party and the entries so
+// far.
 func ForksOf(tb testing.TB, g *ledger.Genesis, r *rand.Rand, count int, says func(party string, before []*ledger.Entry) *ledger.Draft) (entries []*ledger.Entry) {
 	tb.Helper()
 	type tip struct {
@@ -25,7 +26,7 @@ func ForksOf(tb testing.TB, g *ledger.Genesis, r *rand.Rand, count int, says fun
 		head *ledger.Entry
 	}
 	tips := map[string][]*tip{}
-	cited := map[[2]string]*tip{} // by the honest, if there are cosigners
+	cited := map[[2]string]*tip{} // the branch that each honest party follows, if there are cosigners
 	parties := []string{"alice", "bob", "mallory", "trudy"}
 	for _, p := range parties {
 		tips[p] = []*tip{{log: &ledger.Log{Origin: Origin(p)}}}
@@ -34,7 +35,7 @@ func ForksOf(tb testing.TB, g *ledger.Genesis, r *rand.Rand, count int, says fun
 		who := r.IntN(len(parties))
 		p := parties[who]
 		at := tips[p][r.IntN(len(tips[p]))]
-		if who >= 2 && len(tips[p]) < 4 && r.IntN(5) == 0 { // from here on two branches
+		if who >= 2 && len(tips[p]) < 4 && r.IntN(5) == 0 { // fork here
 			at = &tip{log: at.log.Clone(), head: at.head}
 			tips[p] = append(tips[p], at)
 		}

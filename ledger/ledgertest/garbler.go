@@ -6,17 +6,17 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Garbler leaves out fields of some payloads, puts in others, and gives them values of other fields and of
-// other types.
+// Garbler randomly mutates payloads. It deletes fields, adds fields, and replaces values with those
+// of other fields or of the wrong type.
 type Garbler struct {
 	*rand.Rand
-	Once int // in so many payloads
+	Once int // mutate one in this many payloads
 
-	values []record.Value // that were met
+	values []record.Value // seen in earlier payloads
 	names  []record.Value
 }
 
-// Garble changes a payload now and then.
+// Garble mutates p with probability 1/Once.
 func (g *Garbler) Garble(p *record.Dict) {
 	for name, value := range p.All() {
 		if len(g.values) < 500 {

@@ -1,11 +1,11 @@
-// Package ledgertest makes ledgers for tests. The same names and numbers always give the same
-// bytes, so tests are exact and a failure can be repeated.
+// Package ledgertest builds ledgers for tests. It is deterministic: the same names and numbers
+// always give the same bytes, so tests can be exact and failures reproduced.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Parties have names, and a party's key follows from its name ([Key]). A [Network] writes the logs
-// of several parties that cite each other. [Forks], in forks.go, makes entries of honest parties
-// and of liars that fork their logs.
+// Parties have names, from which their keys are derived ([Key]). A [Network] writes the logs of
+// several parties that cite each other. [Forks], in forks.go, generates entries by honest parties
+// and by Byzantine ones that fork their logs.
 package ledgertest
 
 import (
@@ -25,10 +25,10 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Start is the time at which the made-up history begins.
+// Start is the time at which generated histories begin.
 var Start = time.Date(2026, 11, 22, 1, 22, 44, 0, time.UTC)
 
-var keys sync.Map // by name: making one takes as long as a signature
+var keys sync.Map // cache by name; deriving a key costs as much as a signature
 
 // Key returns the signing key of a named party.
 func Key(name string) ed25519.PrivateKey {
@@ -59,15 +59,14 @@ func Doc(members ...string) ledger.GenesisDoc {
 	return doc
 }
 
-// Cosigned returns the document with all members as cosigners, of whom more than half make a
-// quorum.
+// Cosigned returns doc with all members as cosigners and a simple majority as the quorum.
 func Cosigned(doc ledger.GenesisDoc) ledger.GenesisDoc {
 	doc.Cosigners, doc.Quorum = doc.Members, len(doc.Members)/2+1
 	return doc
 }
 
-// Number returns the number in an environment variable, which says how much a test or a benchmark
-// does; otherwise if it is not set.
+// Number returns the integer in an environment variable that scales a test or benchmark, or
+// otherwise if it is not set.
 func Number(tb testing.TB, variable string, otherwise int) int {
 	tb.Helper()
 	text := os.Getenv(variable)
@@ -81,8 +80,9 @@ func Number(tb testing.TB, variable string, otherwise int) int {
 	return n
 }
 
-// Apart returns how far apart the bytes are that a test damages, one after the other, where one try
-// takes milliseconds: 1 in make soak. It is odd, so that all bits have their turn.
+// Apart returns the step between the bytes that a corruption test damages, for tests in which each
+// attempt takes milliseconds. It is 1 in make soak, and always odd so that every bit position is
+// covered.
 func Apart() int {
 	if Stride == 1 {
 		return 1
@@ -90,7 +90,7 @@ func Apart() int {
 	return 7 * Stride
 }
 
-// Genesis fixes a document.
+// Genesis calls ledger.NewGenesis and fails the test on error.
 func Genesis(tb testing.TB, doc ledger.GenesisDoc) *ledger.Genesis {
 	tb.Helper()
 	g, err := ledger.NewGenesis(doc)
@@ -100,7 +100,7 @@ func Genesis(tb testing.TB, doc ledger.GenesisDoc) *ledger.Genesis {
 	return g
 }
 
-// Record returns record number n in normal form, without proof of work worth the name.
+// Record returns record number n in normal form, with a minimal proof of work.
 func Record(tb testing.TB, n int) []byte {
 	tb.Helper()
 	return Minted(tb, n, 0)
@@ -129,8 +129,8 @@ func Minted(tb testing.TB, n, strength int) []byte {
 	return normal
 }
 
-// Records makes packed records of strength 1, a second apart; the seed tells them from those of
-// other calls.
+// Records returns packed records of strength 1, dated a second apart. Different seeds give
+// different records.
 func Records(tb testing.TB, seed uint64, count int) [][]byte {
 	tb.Helper()
 	random := rand.NewChaCha8([32]byte{byte(seed), byte(seed >> 8)})
@@ -153,7 +153,7 @@ func Records(tb testing.TB, seed uint64, count int) [][]byte {
 	return out
 }
 
-// Texts makes a payload of names and values.
+// Texts builds a payload from alternating keys and values.
 func Texts(pairs ...string) *record.Dict {
 	d := new(record.Dict)
 	for i := 0; i < len(pairs); i += 2 {
@@ -164,7 +164,7 @@ func Texts(pairs ...string) *record.Dict {
 
 var lastFresh atomic.Uint64
 
-// Fresh makes a packed record of strength 1 that nobody holds yet.
+// Fresh returns a packed record of strength 1 that is different on every call.
 func Fresh(tb testing.TB, payload *record.Dict) []byte {
 	tb.Helper()
 	n := lastFresh.Add(1)
@@ -194,7 +194,7 @@ func Draft(tb testing.TB, g *ledger.Genesis, kind string, n int) *ledger.Draft {
 	return d
 }
 
-// Sign lets a party sign record number n as the next entry of a log, which it leaves as it is.
+// Sign signs record number n as party's next entry in log, without advancing the log.
 func Sign(tb testing.TB, g *ledger.Genesis, party string, log *ledger.Log, n int, seen ...ledger.Citation) *ledger.Entry {
 	tb.Helper()
 	e, err := log.Sign(g, Key(party), Draft(tb, g, "vote", n), seen, 0, nil)
@@ -204,7 +204,7 @@ func Sign(tb testing.TB, g *ledger.Genesis, party string, log *ledger.Log, n int
 	return e
 }
 
-// Rand is a stream of bytes that depends on its seed only.
+// Rand is a deterministic stream of random bytes.
 type Rand struct{ *rand.ChaCha8 }
 
 // NewRand returns the stream of a seed.
@@ -216,7 +216,7 @@ func NewRand(seed uint64) Rand {
 type Network struct {
 	tb      testing.TB
 	Genesis *ledger.Genesis
-	Entries []*ledger.Entry // in the order they were made, which respects causality
+	Entries []*ledger.Entry // in creation order, which is causal
 
 	logs  map[ledger.Origin]*ledger.Log
 	heads map[ledger.Origin]ledger.Citation
@@ -228,14 +228,14 @@ func NewNetwork(tb testing.TB, g *ledger.Genesis) *Network {
 	return &Network{tb: tb, Genesis: g, logs: map[ledger.Origin]*ledger.Log{}, heads: map[ledger.Origin]ledger.Citation{}}
 }
 
-// Put lets a party add a record of kind vote, citing the heads of the named others.
+// Put adds a record of kind vote to party's log, citing the heads of the named parties.
 func (n *Network) Put(party string, cite ...string) *ledger.Entry {
 	n.tb.Helper()
 	n.next++
 	return n.PutDraft(party, Draft(n.tb, n.Genesis, "vote", n.next), cite...)
 }
 
-// PutDraft lets a party add a record, citing the heads of the named others.
+// PutDraft adds a record to party's log, citing the heads of the named parties.
 func (n *Network) PutDraft(party string, d *ledger.Draft, cite ...string) *ledger.Entry {
 	n.tb.Helper()
 	key, o := Key(party), Origin(party)
@@ -260,7 +260,7 @@ func (n *Network) PutDraft(party string, d *ledger.Draft, cite ...string) *ledge
 	return e
 }
 
-// Log returns a copy of what must be known to go on with a party's log.
+// Log returns a copy of the state of a party's log.
 func (n *Network) Log(party string) *ledger.Log {
 	if log := n.logs[Origin(party)]; log != nil {
 		return log.Clone()
@@ -284,8 +284,8 @@ func (n *Network) Random(seed uint64, count int, parties ...string) {
 	}
 }
 
-// Vouching returns a network of four cosigners, of whom three make a quorum, in which they have
-// written so many entries. Each cites 1.5 others on average.
+// Vouching returns a network of four cosigners with a quorum of three and the given number of
+// entries. Each entry cites 1.5 other logs on average.
 func Vouching(tb testing.TB, entries int) *Network {
 	tb.Helper()
 	cosigners := []string{"alice", "bob", "carol", "dave"}

@@ -10,8 +10,9 @@ import (
 	"pyvnode/ledger"
 )
 
-// Case is something for the verifier in docs/verifier to judge: an export, a certificate, or the archive of a
-// secret ballot, perhaps with its certificate. Reason is empty if it holds.
+// Case is a test case for the Python verifier in docs/verifier: an export, a certificate, or the
+// archive of a secret ballot with an optional certificate. Reason is the expected failure, or empty
+// if the input is valid.
 type Case struct {
 	Name        string `json:"name"`
 	Reason      string `json:"reason"`
@@ -20,8 +21,8 @@ type Case struct {
 	Archive     []byte `json:"archive,omitempty"`
 }
 
-// Verifier has the verifier in docs/verifier, which is in Python, judge cases. It wants it to come to
-// the same.
+// Verifier runs the Python verifier in docs/verifier on cases, and fails the test if it disagrees
+// with any.
 func Verifier(tb testing.TB, g *ledger.Genesis, cases []Case) {
 	tb.Helper()
 	raw, err := json.Marshal(map[string]any{"genesis": string(g.Bytes()), "cases": cases})
@@ -35,12 +36,12 @@ func Verifier(tb testing.TB, g *ledger.Genesis, cases []Case) {
 	VerifierFile(tb, file)
 }
 
-// VerifierFile is [Verifier] with a file of cases. It skips the test if there is no Python with the
-// package that the verifier needs, unless CI is set.
+// VerifierFile is like [Verifier], with the cases in a file. Unless CI is set, it skips the test if
+// Python or its cryptography package is missing.
 func VerifierFile(tb testing.TB, file string) {
 	tb.Helper()
 	verifier := filepath.Join(root(tb), "docs", "verifier")
-	if _, err := os.ReadDir(verifier); err != nil { // so that Go's cache of results forgets this one when a file there changes
+	if _, err := os.ReadDir(verifier); err != nil { // makes go test's cache depend on the verifier's files
 		tb.Fatal(err)
 	}
 	for _, python := range []string{"python3", "/usr/bin/python3"} {

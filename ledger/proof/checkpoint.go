@@ -16,24 +16,23 @@ import (
 	"pyvnode/ledger"
 )
 
-// MaxCheckpoint bounds a checkpoint with all its signatures, in bytes.
+// MaxCheckpoint is the maximum size in bytes of a checkpoint with all its signatures.
 const MaxCheckpoint = 64 << 10
 
-// Checkpoint says what a log was when it had a number of entries (C2SP tlog-checkpoint). Every
-// header says as much of the entries before it; a checkpoint says it to readers who do not know our
-// headers.
+// Checkpoint is a log's tree head at a given size (C2SP tlog-checkpoint). Every entry header
+// carries the same information; a checkpoint presents it in the standard transparency log format.
 type Checkpoint struct {
 	Origin ledger.Origin
-	Size   uint64      // entries
+	Size   uint64      // number of entries
 	Root   ledger.Hash // of the Merkle tree over them (RFC 6962)
 }
 
-// text returns what is signed.
+// text returns the checkpoint's signed text.
 func (c *Checkpoint) text(network ledger.Hash) string {
 	return fmt.Sprintf("%s\n%d\n%s\n", PartyName(network, c.Origin), c.Size, base64.StdEncoding.EncodeToString(c.Root[:]))
 }
 
-// parseCheckpoint reads what is signed. It has three lines, and there is one way to write them.
+// parseCheckpoint parses a checkpoint's signed text, which must be three lines in canonical form.
 func parseCheckpoint(network ledger.Hash, text string) (*Checkpoint, error) {
 	c := new(Checkpoint)
 	lines := strings.Split(text, "\n")
@@ -61,14 +60,14 @@ func parseCheckpoint(network ledger.Hash, text string) (*Checkpoint, error) {
 	return c, nil
 }
 
-// Signed is a checkpoint that the log's origin signed, with those cosigners that signed it too.
+// Signed is a checkpoint signed by the log's origin, with any cosignatures.
 type Signed struct {
 	Checkpoint
-	Cosigned map[ledger.Origin]time.Time // when, by their own clocks, in whole seconds
-	// Note is the text with all these signatures, and no others (C2SP signed-note).
+	Cosigned map[ledger.Origin]time.Time // signing times by the cosigners' clocks, in whole seconds
+	// Note is the signed note with exactly these signatures (C2SP signed-note).
 	Note []byte
 
-	note *note.Note // the same
+	note *note.Note // Note, parsed
 }
 
 // SignCheckpoint signs a checkpoint as the log's origin.
@@ -76,9 +75,9 @@ func SignCheckpoint(g *ledger.Genesis, key crypto.Signer, c Checkpoint) (*Signed
 	return c.signed(g, &note.Note{Text: c.text(g.Network())}, newParty(g, c.Origin, asOrigin).with(key, time.Time{}))
 }
 
-// OpenCheckpoint reads a signed checkpoint. Its origin must have signed it. Signatures of others who
-// do not cosign in this network are left out, whatever their names are; a wrong one of a cosigner's key
-// is an error.
+// OpenCheckpoint parses and verifies a signed checkpoint. Its origin must have signed it.
+// Signatures by keys other than the origin's and the network's cosigners' are dropped, whatever
+// name they carry. An invalid signature by a known key is an error.
 func OpenCheckpoint(g *ledger.Genesis, raw []byte) (*Signed, error) {
 	if len(raw) > MaxCheckpoint {
 		return nil, fmt.Errorf("checkpoint: it has more than %d bytes", MaxCheckpoint)
@@ -110,13 +109,14 @@ func OpenCheckpoint(g *ledger.Genesis, raw []byte) (*Signed, error) {
 	return c.signed(g, n)
 }
 
-// maxSignatures is how many signatures a note may have, as package note reads it.
+// maxSignatures is package note's limit on the signatures in a note.
 const maxSignatures = 100
 
 var signatureLine = regexp.MustCompile(`^— [^ ]+ ([A-Za-z0-9+/]+=*)$`)
 
-// checkSignatureLines checks the form of a checkpoint's signatures, also of those that do not count.
-// C2SP leaves some of it open, and all verifiers have to take the same. Package note checks the names.
+// checkSignatureLines checks the syntax of all signature lines, including those that will be
+// dropped. C2SP leaves some details open, and all verifiers must accept the same input. Package
+// note checks the names.
 func checkSignatureLines(text string) error {
 	lines := strings.SplitAfter(text, "\n")
 	if len(lines) < 2 || len(lines) > maxSignatures+1 || lines[len(lines)-1] != "" {
@@ -137,7 +137,7 @@ func checkSignatureLines(text string) error {
 
 var errNotByOrigin = errors.New("checkpoint: the party whose log it is of did not sign it")
 
-// signed adds signatures to a note of the checkpoint, of which all signatures are good.
+// signed adds signatures to n, a note of this checkpoint whose signatures are already verified.
 func (c *Checkpoint) signed(g *ledger.Genesis, n *note.Note, more ...note.Signer) (*Signed, error) {
 	raw, err := note.Sign(n, more...)
 	if err != nil {
@@ -158,13 +158,14 @@ func (c *Checkpoint) signed(g *ledger.Genesis, n *note.Note, more ...note.Signer
 	return s, nil
 }
 
-// find returns which signature of a note is a party's, -1 if none is.
+// find returns the index of p's signature in n, or -1.
 func find(n *note.Note, p *party) int {
 	return slices.IndexFunc(n.Sigs, func(s note.Signature) bool { return s.Name == p.Name() && s.Hash == p.KeyHash() })
 }
 
-// Cosign adds the signature of a cosigner. With it the cosigner says that it holds the log up to
-// there, that the log has this root, and that in the past of its own newest entry a quorum vouches for it.
+// Cosign adds a cosigner's signature. It attests that the cosigner has the log up to this size,
+// that the log has this root, and that a quorum vouches for it in the causal past of the cosigner's
+// newest entry.
 func (s *Signed) Cosign(g *ledger.Genesis, cosigner ledger.Origin, key crypto.Signer, now time.Time) (*Signed, error) {
 	if !slices.Contains(g.Cosigners, cosigner) {
 		return nil, fmt.Errorf("%v is no cosigner of this network", cosigner)
@@ -172,7 +173,7 @@ func (s *Signed) Cosign(g *ledger.Genesis, cosigner ledger.Origin, key crypto.Si
 	return s.signed(g, s.note, newParty(g, cosigner, asCosigner).with(key, now))
 }
 
-// Merge returns the checkpoint with the cosigners of another copy of it, too.
+// Merge combines the cosignatures of two copies of the same checkpoint.
 func (s *Signed) Merge(g *ledger.Genesis, other *Signed) (*Signed, error) {
 	if s.Checkpoint != other.Checkpoint {
 		return nil, errors.New("two different checkpoints cannot become one")
@@ -186,8 +187,8 @@ func (s *Signed) Merge(g *ledger.Genesis, other *Signed) (*Signed, error) {
 	return s.signed(g, n)
 }
 
-// Enough returns a [*CosignersError] unless a quorum of cosigners signed: then all entries of the
-// checkpoint are confirmed. If nobody cosigns in a network, a checkpoint is its origin's word.
+// Enough returns a [*CosignersError] unless a quorum of cosigners signed, which confirms all
+// entries under the checkpoint. In a network without cosigners, the origin's signature is enough.
 func (s *Signed) Enough(g *ledger.Genesis) error {
 	if n := len(s.Cosigned); n < g.Quorum {
 		return &CosignersError{Signed: n, Quorum: g.Quorum}
@@ -195,7 +196,7 @@ func (s *Signed) Enough(g *ledger.Genesis) error {
 	return nil
 }
 
-// CosignersError says that too few cosigners signed a checkpoint.
+// CosignersError reports that too few cosigners signed a checkpoint.
 type CosignersError struct{ Signed, Quorum int }
 
 func (e *CosignersError) Error() string {

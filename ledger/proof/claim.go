@@ -6,18 +6,17 @@ import (
 	"pyvnode/ledger"
 )
 
-// Claim is a signed header seen as a statement about the leaf hash at some index of its log.
-// Without an Inclusion it is what the header says outright, of its own index by its hash and of the
-// one before by Prev; with one it is what the header's root says of any index below its own. Of the
-// entry, the header and the signature count.
+// Claim is a signed header read as a statement about the leaf hash at some index of its log.
+// Without an Inclusion it is a direct claim: the entry's own hash for its own index, or Prev for
+// the index before. With an Inclusion it is a claim through the header's Merkle root about any
+// earlier index. Only the entry's header and signature matter.
 type Claim struct {
 	Entry     *ledger.Entry
-	Inclusion *Inclusion // nil if the header says it outright
+	Inclusion *Inclusion // nil for a direct claim
 }
 
-// NewClaim returns what an entry says about an index at or below its own. If the header says it
-// outright, that is all. Otherwise the claim is by its root, with a proof made from the leaves of
-// the entry's own branch.
+// NewClaim returns e's claim about an index at or below its own. It is a direct claim if possible.
+// Otherwise NewClaim builds an inclusion proof from leaves, which must be those of e's branch.
 func NewClaim(e *ledger.Entry, index uint64, leaves Leaves) (Claim, error) {
 	c := Claim{Entry: e}
 	if _, err := c.stated(index); err == nil {

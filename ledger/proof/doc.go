@@ -1,75 +1,77 @@
-// Package proof holds what convinces a reader who trusts nobody: bytes from which everybody with
-// the genesis document comes to the same verdict, without a network, a clock or a ledger.
+// Package proof implements self-contained proofs: evidence of misbehavior (fraud proofs) and
+// receipts for records. Anyone with the genesis document can verify them and reach the same
+// verdict, without a network, a clock or a ledger.
 //
-// # What an origin says
+// # Claims
 //
-// An origin says things only by signing headers, and each header says more than what the entry
-// itself is. It names the hash of the entry before, and it carries the RFC 6962 root of all entries
-// before. So one signed header makes a [Claim] about every index of its log up to its own: about
-// its own index by its hash, about the one before by Prev, and about any earlier one by Root
-// together with an [Inclusion] proof. An honest origin's claims about an index are all the same
-// leaf hash, namely that of the one entry it ever signed there.
+// An origin makes statements only by signing headers, and each header commits to more than its own
+// entry. It contains the previous entry's hash and the RFC 6962 root of all earlier entries. One
+// signed header therefore makes a [Claim] about every index of its log up to its own: about its own
+// index by its hash, about the previous one by Prev, and about any earlier one by Root and an
+// [Inclusion] proof. All claims that an honest origin makes about an index name the same leaf hash,
+// that of the only entry it signed there.
 //
 // # Evidence
 //
-// A piece of evidence ([Evidence]) consists of signed statements of one origin, the accused, that
-// cannot all be true. There are eight kinds:
+// A piece of [Evidence] consists of signed statements by one origin, the accused, that cannot all
+// be true. It proves a Byzantine fault. There are eight kinds:
 //
-//	conflict         two claims about one index name different leaves; a fork is the plainest case
-//	invalid-entry    an entry that the rules of the network forbid by its own bytes
+//	conflict         two claims about one index name different leaves (equivocation, such as a fork)
+//	invalid-entry    an entry whose own bytes violate the network's rules
 //	bad-signature    a claim about a leaf that the accused did not sign, or that belongs elsewhere
-//	bad-root         a header whose root is not that of the log up to the predecessor it names
+//	bad-root         a header whose root is not that of the log up to its stated predecessor
 //	bad-height       a header whose height does not follow from its predecessor and citations
 //	bad-citation     a citation that contradicts the entry it cites
 //	repeated         one record, the same kind and content ID, in two entries of one log
 //	double-citation  two entries that cite two branches of another log
 //
-// Headers and signatures are enough for most of them, so most pieces are a few kilobytes and travel
-// fast. Only invalid-entry and repeated may carry records.
+// Most kinds need only headers and signatures, so most evidence is a few kilobytes and spreads
+// quickly. Only invalid-entry and repeated may include records.
 //
-// Citing two branches breaks no rule of an entry: the cited ones may both be held. But who cites
-// vouches, and nobody honest vouches for both. That counts only where the genesis document names
-// cosigners, so elsewhere it is no evidence. The cited entry that tells the branches apart need not
-// carry a good signature: the citation has its hash, signature included, so what it claims is what
-// the accused vouched for.
+// Citing two branches does not make an entry invalid, since both cited entries may exist. But
+// citing is vouching, and an honest party never vouches for both branches. Vouching matters only in
+// networks with cosigners, so elsewhere a double citation is not evidence. The cited entry that
+// distinguishes the branches needs no valid signature: the citation's hash covers the whole entry,
+// so its claims are exactly what the accused vouched for.
 //
-// [Evidence.Seq] is the first sequence number in dispute: there the log of the accused is frozen.
-// Nodes that find different pieces keep the least ([Evidence.Compare]), and so come to agree.
+// [Evidence.Seq] is the first disputed sequence number, at which the accused's log is frozen. Nodes
+// that find different pieces keep the least ([Evidence.Compare]), and so converge.
 //
-// # Why the honest have nothing to fear
+// # Why an honest origin cannot be framed
 //
-// No bytes that anybody can put together convict an origin that signs one log by the rules. Every
-// kind rests on a header that the accused signed for this network, since the signature covers the
-// network. Whatever else stands in the evidence is bound to that header by SHA-256: a predecessor
-// by Prev, an earlier entry by Root, a cited entry by the hash in the citation, a record by
-// RecordHash. Leaves and inner nodes are hashed with different prefixes, and the place of a leaf
-// follows from index and tree size, both fixed before the proof is looked at; so a proof cannot
-// pass an inner node off as a leaf, nor move a leaf. What an honest header binds is what the honest
-// origin held when it signed, and of that each kind states something that is false. What is not
-// signed, the record bytes and the hop count, never counts for itself.
+// Nobody can construct evidence against an origin that signs a single log and follows the rules.
+// Every kind rests on a header that the accused signed for this network, since the signature covers
+// the network ID. Everything else in the evidence is bound to that header by SHA-256: a predecessor
+// by Prev, an earlier entry by Root, a cited entry by the citation's hash, a record by RecordHash.
+// Leaves and inner nodes are hashed with different prefixes, and a leaf's position follows from the
+// index and tree size, both fixed before the proof is examined, so a proof can neither present an
+// inner node as a leaf nor move a leaf. An honest header binds exactly the data that its origin had
+// when signing, and each kind of evidence asserts something that is false of such data. Unsigned
+// data, namely the record bytes and the hop count, never counts on its own.
 //
-// A signature cannot be turned into a second one for the same header without the key (ZIP 215
-// refuses s beyond the group's order and hashes R as it stands), so two entries that differ only in
-// the signature are a fork as well.
+// Signatures are not malleable: without the key, a signature cannot be turned into a second one for
+// the same header, because ZIP 215 rejects s beyond the group order and hashes R as encoded. Two
+// entries that differ only in their signatures are therefore a fork too.
 //
-// Evidence speaks only of origins that the genesis document lets write. A stranger's entries are in
-// no chain, so there is nothing to freeze. And keys cost nothing: anyone could make evidence
-// against strangers without end.
+// Evidence applies only to origins that may write in the network. Other origins have no entries in
+// the chain, so there is nothing to freeze, and since keys are free, anyone could produce unlimited
+// evidence against them.
 //
 // # Receipts
 //
-// Evidence is about lies; a [Receipt] is about a record, for people who run no node. It leads from the
-// record over the header that its origin signed to the root of a [Checkpoint], which the origin and a
-// quorum of cosigners signed. Its forms are those of C2SP, so that tools of others can read them.
+// A [Receipt] proves to people without a node that a record is in the ledger. It links the record,
+// through the header that its origin signed, to the root of a [Checkpoint] signed by the origin and
+// a quorum of cosigners. It uses the C2SP transparency log formats, so third-party tools can read
+// it.
 //
 // # Files
 //
-//	claim.go               what a signed header says about the leaf at an index
-//	inclusion.go           proofs that a tree has a leaf; nodes.go makes them without reading the log
-//	evidence.go            the kinds of evidence: making and verifying them
-//	evidence_encoding.go   their canonical encoding, which is on the wire and in files
-//	signing.go             who signs checkpoints, as origin and as cosigner
-//	checkpoint.go          checkpoints with their signatures
-//	receipt.go             receipts: made, written, read and verified
-//	policy.go              whose signatures count, for tools of others
+//	claim.go               a signed header's claim about the leaf at an index
+//	inclusion.go           Merkle inclusion proofs; nodes.go builds them from a cached tree
+//	evidence.go            constructing and verifying each kind of evidence
+//	evidence_encoding.go   its canonical encoding, on the wire and in files
+//	signing.go             checkpoint signers and verifiers, for origins and cosigners
+//	checkpoint.go          signed checkpoints
+//	receipt.go             encoding, parsing and verifying receipts
+//	policy.go              the trust policy for third-party tools
 package proof

@@ -10,31 +10,32 @@ import (
 	"pyvnode/ledger"
 )
 
-// Kind says in which way the statements of [Evidence] contradict each other or the rules. The
-// numbers are on the wire.
+// Kind is the way in which the statements in [Evidence] contradict each other or the rules. Its
+// values are part of the wire format.
 type Kind uint8
 
 // The kinds of evidence.
 const (
-	// KindConflict: two claims about one index name different leaves.
+	// KindConflict: two claims about one index name different leaves (equivocation).
 	KindConflict Kind = 1 + iota
-	// KindInvalidEntry: an entry whose bytes and the genesis document prove it invalid. If the
-	// header alone does, the record is left out.
+	// KindInvalidEntry: an entry that is invalid given only its bytes and the genesis document. The
+	// record is omitted if the header alone is invalid.
 	KindInvalidEntry
-	// KindBadSignature: a claim about a leaf that is an entry without the accused's valid
-	// signature, or of another origin, place or network than the index demands.
+	// KindBadSignature: a claim about a leaf whose entry lacks the accused's valid signature, or
+	// has the wrong origin, sequence number or network for that index.
 	KindBadSignature
-	// KindBadRoot: a header whose root is not that of its predecessor's tree with the predecessor
-	// added; at sequence number 0, one that names any predecessor or a root other than the empty
+	// KindBadRoot: a header whose root is not that of its predecessor's tree plus the predecessor.
+	// At sequence number 0, a header with any predecessor or with a root other than the empty
 	// tree's.
 	KindBadRoot
 	// KindBadHeight: a header whose height is not one more than the greatest of its predecessor and
 	// citations.
 	KindBadHeight
-	// KindBadCitation: a citation whose origin, sequence number or height is not that of the entry
-	// it names by hash, or that names an entry of another network.
+	// KindBadCitation: a citation whose origin, sequence number or height differs from the entry
+	// that its hash identifies, or that cites an entry of another network.
 	KindBadCitation
-	// KindRepeated: the record of an earlier entry again, the same kind and content ID.
+	// KindRepeated: an entry that repeats an earlier entry's record, with the same kind and content
+	// ID.
 	KindRepeated
 	// KindDoubleCitation: two entries that cite two branches of one log. It is evidence in networks
 	// with cosigners only.
@@ -51,24 +52,23 @@ func (k Kind) String() string {
 	return fmt.Sprintf("evidence of kind %d", uint8(k))
 }
 
-// Evidence is a piece of evidence: it proves that an origin, the accused, signed statements that
-// cannot all be true. One that comes from [ParseEvidence] proves nothing until [Evidence.Verify]
-// says so. One that comes from a constructor has been verified. It never changes and may be shared.
-// The zero value is of no use.
+// Evidence proves that an origin, the accused, signed statements that cannot all be true. Evidence
+// from [ParseEvidence] must be checked with [Evidence.Verify]; the constructors return verified
+// evidence. It is immutable and may be shared. The zero value is not usable.
 type Evidence struct {
 	kind Kind
 	seq  uint64
-	// claims holds the statements, one to three. The accused signed the first:
+	// claims holds one to three statements. The accused signed the first:
 	//
 	//	conflict         two claims, the lesser leaf hash first
-	//	invalid-entry    the entry, with its record unless the header alone is bad
+	//	invalid-entry    the entry, with its record unless the header alone is invalid
 	//	bad-signature    the claim about the leaf, then the leaf
 	//	bad-root         the header, then its predecessor
 	//	bad-height       the header, then its predecessor
 	//	bad-citation     the header, then the cited entry
-	//	repeated         the second entry with the claim about the first, then the first, both with records
-	//	double-citation  the later citing header, then the earlier one; then, unless they cite two entries of one
-	//	                 sequence number, the later of these with its claim about the other's index
+	//	repeated         the second entry with its claim about the first, then the first, both with records
+	//	double-citation  the later citing header, then the earlier one; then, if the cited sequence numbers
+	//	                 differ, the later cited entry with its claim about the other's index
 	claims []Claim
 	peaks  []ledger.Hash // bad-root: the subtree roots of the predecessor's tree, see [ledger.Tree.Peaks]
 	raw    []byte
@@ -80,9 +80,9 @@ const evidenceDomain = "pyvnode/evidence/1\n"
 // Origin returns the accused.
 func (e *Evidence) Origin() ledger.Origin { return e.accused().Header.Origin }
 
-// Seq returns the first sequence number in dispute: from there on the log of the accused is frozen.
-// It is at most [ledger.MaxSeq], beyond which no log has entries: a lie about a greater number
-// freezes nothing.
+// Seq returns the first disputed sequence number, from which the accused's log is frozen. It is
+// capped at [ledger.MaxSeq]; no log is that long, so evidence about a later position freezes
+// nothing.
 func (e *Evidence) Seq() uint64 { return min(e.seq, ledger.MaxSeq) }
 
 // Kind returns the kind of contradiction.
@@ -94,17 +94,17 @@ func (e *Evidence) Network() ledger.Hash { return e.accused().Header.Network }
 // Bytes returns the canonical encoding. The caller must not change it.
 func (e *Evidence) Bytes() []byte { return e.raw }
 
-// ID names the evidence: the SHA-256 of a domain prefix and the canonical encoding.
+// ID returns the evidence's identifier: the SHA-256 of a domain prefix and the canonical encoding.
 func (e *Evidence) ID() ledger.Hash { return e.id }
 
-// Compare orders evidence by sequence number, then ID. Nodes keep the least against each origin. So
-// all nodes that know the same evidence freeze its log at the same place and for the same reason.
+// Compare orders evidence by sequence number, then ID. Nodes keep the least piece against each
+// origin, so all nodes that have seen the same evidence freeze its log at the same position for the
+// same reason.
 func (e *Evidence) Compare(o *Evidence) int {
 	return cmp.Or(cmp.Compare(e.Seq(), o.Seq()), e.id.Compare(o.id))
 }
 
-// Reason says in one sentence without its subject, the accused, what the evidence shows once it is
-// verified.
+// Reason describes what verified evidence shows, as a phrase whose implied subject is the accused.
 func (e *Evidence) Reason() string {
 	x := e.accused()
 	var other *ledger.Entry
@@ -143,14 +143,14 @@ func (e *Evidence) Reason() string {
 	return e.kind.String()
 }
 
-// String is a sentence for people.
+// String describes the evidence in a sentence.
 func (e *Evidence) String() string { return fmt.Sprintf("%v %s", e.Origin(), e.Reason()) }
 
 func (e *Evidence) accused() *ledger.Entry { return e.claims[0].Entry }
 
-// Verify returns nil if and only if the evidence proves, by itself and the genesis document, that
-// the accused lied to this network. It takes at most two signatures, two records and [MaxPath]
-// hashes for each statement.
+// Verify returns nil if and only if the evidence and the genesis document alone prove that the
+// accused misbehaved in this network. It checks at most two signatures, two records, and [MaxPath]
+// hashes per statement.
 func (e *Evidence) Verify(g *ledger.Genesis) error {
 	if err := e.verify(g); err != nil {
 		return fmt.Errorf("evidence of %v against %v: %w", e.kind, e.Origin(), err)
@@ -186,7 +186,7 @@ func (e *Evidence) verify(g *ledger.Genesis) error {
 	return errors.New("unknown kind")
 }
 
-// signed says whether a statement is one of the accused, for this network.
+// signed returns an error unless the accused signed s for this network.
 func (e *Evidence) signed(g *ledger.Genesis, s *ledger.Entry) error {
 	switch h := &s.Header; {
 	case h.Network != g.Network():
@@ -206,7 +206,7 @@ func (e *Evidence) verifyConflict(g *ledger.Genesis) error {
 			return err
 		}
 	}
-	return nil // that the leaves differ is a matter of form
+	return nil // checkForm has ensured that the leaves differ
 }
 
 func (e *Evidence) verifyInvalidEntry(g *ledger.Genesis) error {
@@ -217,7 +217,7 @@ func (e *Evidence) verifyInvalidEntry(g *ledger.Genesis) error {
 		}
 		return nil
 	}
-	// The record is not signed. Only the one whose hash was signed speaks against the signer.
+	// The record itself is unsigned, so it is evidence only if it matches the signed hash.
 	if got := ledger.RecordHash(x.Record); got != x.Header.RecordHash {
 		return fmt.Errorf("the record has hash %s, the accused signed %s", got.Beside(x.Header.RecordHash), x.Header.RecordHash.Beside(got))
 	}
@@ -245,7 +245,8 @@ func (e *Evidence) verifyBadSignature() error {
 	return nil
 }
 
-// committed says whether the first claim is about an entry at an index before its own.
+// committed returns an error unless the first claim commits to the entry to at index, which must
+// precede the claim's own entry.
 func (e *Evidence) committed(to *ledger.Entry, index uint64) error {
 	if index >= e.accused().Header.Seq {
 		return fmt.Errorf("index %d is not in the past of entry %d", index, e.accused().Header.Seq)
@@ -257,7 +258,7 @@ func (e *Evidence) committed(to *ledger.Entry, index uint64) error {
 	return err
 }
 
-// predecessor returns the entry that the accused names as the one before, nil before the first.
+// predecessor returns the verified predecessor of the accused's entry, or nil at sequence number 0.
 func (e *Evidence) predecessor(g *ledger.Genesis) (*ledger.Entry, error) {
 	if e.seq == 0 {
 		return nil, nil
@@ -323,9 +324,9 @@ func (e *Evidence) verifyBadCitation() error {
 	return nil
 }
 
-// ErrTwoKinds is wrapped by the error of evidence that takes one content under two kinds for a
-// repetition, as release 8684926 did. It proves nothing, and honest nodes have stored and exported it,
-// so whoever reads what they wrote passes it over.
+// ErrTwoKinds is wrapped by the error for evidence that treats the same content under two kinds as
+// a repeated record, as release 8684926 did. Such evidence proves nothing, but honest nodes have
+// stored and exported it, so readers of their data skip it.
 var ErrTwoKinds = errors.New("one content under two kinds is no repetition")
 
 func (e *Evidence) verifyRepeated(g *ledger.Genesis) error {
@@ -340,7 +341,7 @@ func (e *Evidence) verifyRepeated(g *ledger.Genesis) error {
 		return fmt.Errorf("%w: entry %d is of kind %s, entry %d of kind %s", ErrTwoKinds, first.Header.Seq, a, second.Header.Seq, b)
 	}
 	checker := ledger.Checker{Genesis: g}
-	old, err := checker.Check(first) // which also binds the record to the header
+	old, err := checker.Check(first) // also binds the record to the header
 	if err != nil {
 		return err
 	}
@@ -364,11 +365,11 @@ func (e *Evidence) verifyDoubleCitation(g *ledger.Genesis) error {
 	}
 	checker := ledger.Checker{Genesis: g}
 	for _, c := range e.claims[:2] {
-		if err := checker.CheckHeader(&c.Entry.Header); err != nil { // so each cites a log once
+		if err := checker.CheckHeader(&c.Entry.Header); err != nil { // ensures that each cites a log at most once
 			return err
 		}
 	}
-	if earlier.Header.Seq >= e.seq { // two entries of one place are a fork
+	if earlier.Header.Seq >= e.seq { // two entries at one position would be a fork
 		return fmt.Errorf("entry %d does not come before entry %d", earlier.Header.Seq, e.seq)
 	}
 	if len(e.claims) > 2 && e.claims[2].Entry.Header.Network != g.Network() {
@@ -380,9 +381,9 @@ func (e *Evidence) verifyDoubleCitation(g *ledger.Genesis) error {
 	return nil
 }
 
-// apart returns what the two statements cite of two branches: first the later one's citation.
-// Nobody needs to have signed the cited entry of the third statement: the citation names it by its
-// hash, so it says nothing that the accused did not hold when it signed.
+// apart returns the two citations that are on different branches, the later statement's first. The
+// cited entry in the third statement needs no valid signature: the citation identifies it by hash,
+// so the accused had exactly that entry when it signed.
 func (e *Evidence) apart() (later, earlier ledger.Citation, ok bool) {
 	for _, later := range e.accused().Header.Seen {
 		for _, earlier := range e.claims[1].Entry.Header.Seen {
@@ -407,14 +408,14 @@ func (e *Evidence) apart() (later, earlier ledger.Citation, ok bool) {
 	return later, earlier, false
 }
 
-// Fork returns the evidence that an origin signed two different entries of one sequence number.
+// Fork returns evidence that an origin signed two different entries with the same sequence number.
 func Fork(g *ledger.Genesis, a, b *ledger.Entry) (*Evidence, error) {
 	return Conflict(g, a.Header.Seq, Claim{Entry: a}, Claim{Entry: b})
 }
 
-// Conflict returns the evidence that an origin claimed two different leaves at one index. The order
-// of the claims does not matter. They may be of one header, whose predecessor and root then
-// contradict each other.
+// Conflict returns evidence that an origin claimed two different leaves at one index. The order of
+// the claims does not matter. Both may come from one header whose predecessor and root contradict
+// each other.
 func Conflict(g *ledger.Genesis, index uint64, a, b Claim) (*Evidence, error) {
 	x, errA := a.stated(index)
 	y, errB := b.stated(index)
@@ -427,8 +428,8 @@ func Conflict(g *ledger.Genesis, index uint64, a, b Claim) (*Evidence, error) {
 	return prove(g, Evidence{kind: KindConflict, seq: index, claims: []Claim{a, b}})
 }
 
-// InvalidEntry returns the evidence that an origin signed an entry that bytes and genesis document
-// prove invalid. The record may be missing if the header alone is bad.
+// InvalidEntry returns evidence that an origin signed an entry that is invalid given its bytes and
+// the genesis document. The record may be missing if the header alone is invalid.
 func InvalidEntry(g *ledger.Genesis, bad *ledger.Entry) (*Evidence, error) {
 	whole := *bad
 	if checker := (ledger.Checker{Genesis: g}); checker.CheckHeader(&bad.Header) != nil {
@@ -437,10 +438,10 @@ func InvalidEntry(g *ledger.Genesis, bad *ledger.Entry) (*Evidence, error) {
 	return prove(g, Evidence{kind: KindInvalidEntry, seq: bad.Header.Seq, claims: []Claim{{Entry: &whole}}})
 }
 
-// BadSignature returns the evidence that head, which its origin signed, commits at an index before
-// its own to an entry that this origin did not sign, or that does not belong at that index. The
-// leaves are of head's branch. If head is the direct successor, none are needed, so all nodes that
-// use that one make the same evidence.
+// BadSignature returns evidence that head, a validly signed entry, commits at an earlier index to
+// an entry that its origin did not sign or that does not belong there. The leaves must be those of
+// head's branch. None are needed if head is the direct successor, so all nodes that use the
+// successor produce the same evidence.
 func BadSignature(g *ledger.Genesis, index uint64, bad, head *ledger.Entry, leaves Leaves) (*Evidence, error) {
 	claim, err := NewClaim(head, index, leaves)
 	if err != nil {
@@ -449,8 +450,8 @@ func BadSignature(g *ledger.Genesis, index uint64, bad, head *ledger.Entry, leav
 	return prove(g, Evidence{kind: KindBadSignature, seq: index, claims: []Claim{claim, {Entry: bad}}})
 }
 
-// BadRoot returns the evidence that an entry's root is not that of the log up to its predecessor.
-// Before the first entry prev is nil. The leaves are those before prev.
+// BadRoot returns evidence that an entry's root is not that of the log up to its predecessor. prev
+// is nil for a log's first entry. The leaves are those before prev.
 func BadRoot(g *ledger.Genesis, prev, bad *ledger.Entry, leaves Leaves) (*Evidence, error) {
 	e := Evidence{kind: KindBadRoot, seq: bad.Header.Seq, claims: withPredecessor(bad, prev)}
 	if prev != nil {
@@ -463,8 +464,8 @@ func BadRoot(g *ledger.Genesis, prev, bad *ledger.Entry, leaves Leaves) (*Eviden
 	return prove(g, e)
 }
 
-// BadHeight returns the evidence that an entry's height does not follow from its predecessor, nil
-// before the first entry, and its citations.
+// BadHeight returns evidence that an entry's height does not follow from its predecessor and
+// citations. prev is nil for a log's first entry.
 func BadHeight(g *ledger.Genesis, prev, bad *ledger.Entry) (*Evidence, error) {
 	return prove(g, Evidence{kind: KindBadHeight, seq: bad.Header.Seq, claims: withPredecessor(bad, prev)})
 }
@@ -482,8 +483,9 @@ func BadCitation(g *ledger.Genesis, bad, cited *ledger.Entry) (*Evidence, error)
 	return prove(g, Evidence{kind: KindBadCitation, seq: bad.Header.Seq, claims: []Claim{{Entry: bad}, {Entry: cited}}})
 }
 
-// Repeated returns the evidence that the second entry says again what the first, in its past, said.
-// Both need their records. The leaves are of second's branch; none are needed for neighbours.
+// Repeated returns evidence that second repeats the record of first, an earlier entry on its
+// branch. Both must include their records. The leaves must be those of second's branch; none are
+// needed for adjacent entries.
 func Repeated(g *ledger.Genesis, first, second *ledger.Entry, leaves Leaves) (*Evidence, error) {
 	claim, err := NewClaim(second, first.Header.Seq, leaves)
 	if err != nil {
@@ -492,10 +494,10 @@ func Repeated(g *ledger.Genesis, first, second *ledger.Entry, leaves Leaves) (*E
 	return prove(g, Evidence{kind: KindRepeated, seq: second.Header.Seq, claims: []Claim{claim, {Entry: first}}})
 }
 
-// DoubleCitation returns the evidence that an origin cited two branches of one log, in two entries,
-// in whichever order. If what they cite has two different sequence numbers, cited is the later of
-// the cited entries, and the leaves are of its branch; none are needed if it is the direct
-// successor of the other's place. Otherwise cited is nil.
+// DoubleCitation returns evidence that an origin cited two branches of one log, in entries a and b,
+// in either order. If the cited sequence numbers differ, cited must be the later cited entry and
+// the leaves those of its branch; none are needed if the numbers are consecutive. Otherwise cited
+// must be nil.
 func DoubleCitation(g *ledger.Genesis, a, b, cited *ledger.Entry, leaves Leaves) (*Evidence, error) {
 	if a.Header.Seq < b.Header.Seq {
 		a, b = b, a
@@ -518,8 +520,7 @@ func DoubleCitation(g *ledger.Genesis, a, b, cited *ledger.Entry, leaves Leaves)
 	return prove(g, e)
 }
 
-// prove makes evidence of a draft in the same way as evidence from others is read: through its
-// bytes.
+// prove encodes a draft, then parses and verifies it exactly like evidence received from a peer.
 func prove(g *ledger.Genesis, draft Evidence) (*Evidence, error) {
 	e, err := ParseEvidence(draft.encode())
 	if err != nil {

@@ -11,14 +11,14 @@ import (
 	"pyvnode/ledger"
 )
 
-// MaxEvidence is the greatest length in bytes of a piece of evidence, encoded: two entries of
-// [ledger.MaxEntry], and 8 KiB for two inclusion proofs of [MaxPath] hashes and what frames them.
-// Most pieces have one to five kilobytes.
+// MaxEvidence is the maximum size in bytes of encoded evidence: two entries of [ledger.MaxEntry],
+// plus 8 KiB for two inclusion proofs of [MaxPath] hashes and framing. Most evidence is one to five
+// kilobytes.
 const MaxEvidence = 2*ledger.MaxEntry + 8<<10
 
-const _ = uint(ledger.MaxItem - MaxEvidence) // or entry files could not carry it
+const _ = uint(ledger.MaxItem - MaxEvidence) // compile-time check that evidence fits in an entry file
 
-// Field numbers in protobuf wire format. They are frozen.
+// Protobuf field numbers. They must never change.
 const (
 	evidenceKind      protowire.Number = 1
 	evidenceSeq       protowire.Number = 2
@@ -34,8 +34,8 @@ const (
 	inclusionPath protowire.Number = 2
 )
 
-// encode returns the canonical encoding: ascending field numbers, shortest varints, and what is
-// zero or empty left out.
+// encode returns the canonical encoding: ascending field numbers, shortest varints, and zero or
+// empty fields omitted.
 func (e *Evidence) encode() []byte {
 	dst := appendUint(nil, evidenceKind, uint64(e.kind))
 	dst = appendUint(dst, evidenceSeq, e.seq)
@@ -46,7 +46,7 @@ func (e *Evidence) encode() []byte {
 	return appendHashes(dst, evidencePeaks, e.peaks)
 }
 
-// parts says whether statement i of a kind may have a record and an inclusion proof.
+// parts reports whether statement i of this kind may have a record and an inclusion proof.
 func (k Kind) parts(i int) (record, inclusion bool) {
 	return k == KindInvalidEntry || k == KindRepeated,
 		k == KindConflict || i == 0 && (k == KindBadSignature || k == KindRepeated) || i == 2
@@ -87,9 +87,9 @@ func appendHashes(dst []byte, field protowire.Number, hashes []ledger.Hash) []by
 	return appendBytes(dst, field, joined)
 }
 
-// ParseEvidence reads a piece of evidence in canonical encoding. It refuses bytes that do not
-// encode to the same again, and what cannot be evidence by its form. Whether it proves anything is
-// for [Evidence.Verify] to say. It keeps no reference to raw.
+// ParseEvidence parses canonically encoded evidence. It rejects input that does not re-encode to
+// the same bytes or is structurally invalid. It does not check that the evidence proves anything;
+// see [Evidence.Verify]. It does not retain raw.
 func ParseEvidence(raw []byte) (*Evidence, error) {
 	if len(raw) > MaxEvidence {
 		return nil, fmt.Errorf("evidence has %d bytes, more than the limit of %d", len(raw), MaxEvidence)
@@ -105,8 +105,8 @@ func ParseEvidence(raw []byte) (*Evidence, error) {
 	return e, nil
 }
 
-// decode reads what stands in its place and passes over nothing; the comparison at the end refuses
-// the rest.
+// decode reads the fields in their expected order. Anything else is caught by the final comparison
+// with the re-encoded evidence.
 func (e *Evidence) decode() error {
 	in := fields(e.raw)
 	kind := in.uint(evidenceKind)
@@ -169,8 +169,8 @@ func decodeInclusion(raw []byte) (*Inclusion, error) {
 	return p, err
 }
 
-// fields is what is left to read of a message in canonical encoding. A field that does not stand
-// next, or is damaged, counts as left out.
+// fields is the unread part of a canonically encoded message. A field that is malformed or does not
+// come next is treated as absent.
 type fields []byte
 
 func (f *fields) next(field protowire.Number, typ protowire.Type) (body []byte, ok bool) {
@@ -213,7 +213,8 @@ func (f *fields) hashes(field protowire.Number) ([]ledger.Hash, error) {
 	return hashes, nil
 }
 
-// checkForm refuses what no constructor makes, so that there are few ways to say the same.
+// checkForm rejects structures that no constructor produces, which limits the number of ways to
+// encode the same evidence.
 func (e *Evidence) checkForm() error {
 	want := 2
 	if linked := e.kind == KindBadRoot || e.kind == KindBadHeight; e.kind == KindInvalidEntry || linked && e.seq == 0 {
@@ -241,7 +242,7 @@ func (e *Evidence) checkForm() error {
 		if a.Compare(b) >= 0 {
 			return errors.New("the claims are the same or in the wrong order")
 		}
-	case KindBadSignature: // the index is that of the leaf, which may lie about it
+	case KindBadSignature: // seq is the leaf's index, which the leaf itself may misstate
 	default:
 		if at := e.accused().Header.Seq; at != e.seq {
 			return fmt.Errorf("it is about %d, the statement about %d", e.seq, at)

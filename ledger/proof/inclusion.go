@@ -13,12 +13,12 @@ import (
 	"pyvnode/ledger"
 )
 
-// MaxPath bounds the hashes of an inclusion proof, and the subtree roots in evidence: no tree whose
-// size is a 64-bit number takes more.
+// MaxPath is the maximum number of hashes in an inclusion proof, and of subtree roots in evidence.
+// It suffices for any tree with a 64-bit size.
 const MaxPath = 64
 
-// Leaves yields the leaf hashes, which are the entry hashes, of one branch of a log at from,
-// from+1, … to−1. It is read as a stream, so a log of any length costs memory for O(log n) hashes.
+// Leaves yields the leaf hashes, which are the entry hashes, at indexes from to to−1 on one branch
+// of a log. They are streamed, so a proof needs only O(log n) memory.
 type Leaves func(from, to uint64) iter.Seq2[ledger.Hash, error]
 
 // tree returns the Merkle tree of the leaves from…to−1 alone.
@@ -42,15 +42,15 @@ func (l Leaves) tree(from, to uint64) (ledger.Tree, error) {
 	return t, fmt.Errorf("leaves end at %d of %d", from+t.Size(), to)
 }
 
-// Inclusion is the proof that a tree has a leaf at an index (RFC 6962 §2.1.1). Index and size of
-// the tree are not part of it: they come from what was signed.
+// Inclusion is a Merkle inclusion proof: it shows that a tree has a leaf at an index (RFC 6962
+// §2.1.1). The index and tree size are not part of it; they come from the signed data.
 type Inclusion struct {
 	Leaf ledger.Hash
 	Path []ledger.Hash // siblings from the leaf up to the root, at most MaxPath
 }
 
-// NewInclusion proves the leaf at an index of the tree over the first size leaves. It reads each
-// leaf once, and nothing else. The index must be below the size.
+// NewInclusion builds the inclusion proof for the leaf at index in the tree of the first size
+// leaves. It reads each leaf once. index must be less than size.
 func NewInclusion(index, size uint64, leaves Leaves) (*Inclusion, error) {
 	if index >= size {
 		return nil, fmt.Errorf("no leaf %d in a tree of %d", index, size)
@@ -63,7 +63,7 @@ func NewInclusion(index, size uint64, leaves Leaves) (*Inclusion, error) {
 				return nil, err
 			}
 			p.Leaf = leaf.Root()
-			slices.Reverse(p.Path) // they were found from the root down
+			slices.Reverse(p.Path) // collected from the root down
 			return p, nil
 		}
 		// A tree splits at the greatest power of two below its size (RFC 6962 §2.1).

@@ -9,17 +9,17 @@ import (
 	"pyvnode/ledger"
 )
 
-// Nodes are the nodes of a log's Merkle tree, from which proofs and tiles are made without reading the
-// log again. They take 64 bytes of memory for each entry. They are of one log, which may grow: all
-// methods take its leaves. The zero value has read nothing yet. Methods can be called at once.
+// Nodes caches the Merkle tree of one growing log, so that proofs and tiles can be built without
+// rereading it. It uses 64 bytes per entry. Every method takes the log's leaves and reads the new
+// ones. The zero value is an empty cache. It is safe for concurrent use.
 type Nodes struct {
 	mu sync.RWMutex
 	// levels has the roots of all perfect subtrees over 1<<i leaves, in order.
 	levels [][]tlog.Hash
 }
 
-// grow reads the leaves that are new, up to a size that the log has. What was read before an error
-// stays, so whoever comes next goes on from there.
+// grow extends the cache to size leaves, which the log must have. Leaves read before an error are
+// kept, so the next call resumes there.
 func (n *Nodes) grow(size uint64, leaves Leaves) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -40,7 +40,7 @@ func (n *Nodes) grow(size uint64, leaves Leaves) error {
 	return nil
 }
 
-// add takes in the next leaf, and the roots of all subtrees that it completes.
+// add adds the next leaf and the roots of the subtrees that it completes.
 func (n *Nodes) add(root tlog.Hash) {
 	for i := 0; ; i++ {
 		if i == len(n.levels) {
@@ -74,7 +74,7 @@ func (n *Nodes) Inclusion(index, size uint64, leaves Leaves) ([]ledger.Hash, err
 	return path, nil
 }
 
-// Tile returns the hashes of a tile. The log must have all leaves below it.
+// Tile returns the hashes of a tile. The log must have all the leaves that the tile covers.
 func (n *Nodes) Tile(t tlog.Tile, leaves Leaves) ([]byte, error) {
 	if err := n.grow((uint64(t.N)<<t.H+uint64(t.W))<<(t.H*t.L), leaves); err != nil {
 		return nil, err
@@ -82,7 +82,7 @@ func (n *Nodes) Tile(t tlog.Tile, leaves Leaves) ([]byte, error) {
 	return tlog.ReadTileData(t, tlog.HashReaderFunc(n.read))
 }
 
-// read is a [tlog.HashReader] of what has grown.
+// read is a [tlog.HashReader] over the cached nodes.
 func (n *Nodes) read(indexes []int64) ([]tlog.Hash, error) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()

@@ -7,9 +7,9 @@ import (
 	"pyvnode/ledger"
 )
 
-// WritePolicy writes whom a reader of checkpoints trusts in a network, for tools of others (C2SP
-// tlog-policy): the logs, and how many of which cosigners have to sign. In an open network more
-// origins may have logs than the genesis document names; those that a reader asks about are named.
+// WritePolicy writes the network's trust policy for third-party verifiers (C2SP tlog-policy): the
+// logs, the cosigners and the quorum. The caller lists the logs, because an open network can have
+// logs that its genesis document does not mention.
 func WritePolicy(w io.Writer, g *ledger.Genesis, logs []ledger.Origin) error {
 	p := new(policyWriter)
 	p.line("# whose checkpoints count in the network %s", g.Network())

@@ -13,7 +13,7 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// MaxReceipt bounds a receipt in bytes.
+// MaxReceipt is the maximum size of a receipt in bytes.
 const MaxReceipt = 4*ledger.MaxEntry/3 + 4<<10 + MaxCheckpoint
 
 // The first lines of a receipt, and of the proof in it (C2SP tlog-proof).
@@ -22,16 +22,16 @@ const (
 	proofStart   = "c2sp.org/tlog-proof@v1"
 )
 
-// Receipt proves to everybody with the genesis document that a ledger holds a record, without a node
-// or a network: the record, the header that its origin signed, the way from there to the root of a
-// checkpoint, and the signatures of those who vouch for that.
+// Receipt proves that a ledger contains a record. Anyone with the genesis document can verify it
+// offline. It consists of the record, the header that its origin signed, an inclusion proof, and a
+// checkpoint signed by the origin and its cosigners.
 type Receipt struct {
 	Entry      *ledger.Entry
 	Path       []ledger.Hash // from the entry up to the root, at most [MaxPath]
 	Checkpoint []byte        // signed; see [OpenCheckpoint]
 }
 
-// Append appends a receipt in its one form, which is text:
+// Append appends the receipt's canonical text form:
 //
 //	pyvnode/receipt@v1
 //	record <base64 of the record, in normal form>
@@ -39,12 +39,12 @@ type Receipt struct {
 //	c2sp.org/tlog-proof@v1
 //	extra <base64 of header ‖ signature>
 //	index <sequence number>
-//	<base64 of a hash>, for each of the path
+//	<base64 of a hash>, one line per path element
 //
 //	<signed checkpoint>
 //
-// From its fourth line on it is a proof as C2SP tlog-proof has it. The leaf is the SHA-256 of a zero
-// byte and what is extra.
+// From the fourth line on it is a C2SP tlog-proof. The leaf hash is the SHA-256 of a zero byte and
+// the extra data.
 func (r *Receipt) Append(dst []byte) []byte {
 	encode := base64.StdEncoding.EncodeToString
 	dst = fmt.Appendf(dst, "%s\nrecord %s\n\n%s\nextra %s\nindex %d\n", receiptStart, encode(r.Entry.Record),
@@ -55,7 +55,7 @@ func (r *Receipt) Append(dst []byte) []byte {
 	return append(append(dst, '\n'), r.Checkpoint...)
 }
 
-// ParseReceipt reads a receipt. It checks the form and nothing else, and leaves the checkpoint to
+// ParseReceipt parses a receipt. It checks only the syntax, and leaves the checkpoint to
 // [Receipt.Verify]. The error is a [*ReceiptError].
 func ParseReceipt(raw []byte) (*Receipt, error) {
 	r, err := parseReceipt(raw)
@@ -106,7 +106,7 @@ func parseReceipt(raw []byte) (*Receipt, error) {
 	return r, nil
 }
 
-// receiptLines reads a receipt line by line, until something is wrong.
+// receiptLines reads a receipt line by line. The first error is sticky.
 type receiptLines struct {
 	rest string
 	n    int
@@ -119,7 +119,7 @@ func (l *receiptLines) fail(what string) {
 	}
 }
 
-// after returns a line without what it must begin with.
+// after reads a line that must begin with start, and returns the rest of it.
 func (l *receiptLines) after(start string) string {
 	line, rest, found := strings.Cut(l.rest, "\n")
 	l.n, l.rest = l.n+1, rest
@@ -139,7 +139,7 @@ func (l *receiptLines) exactly(want string) {
 	}
 }
 
-// bytes returns what a line says in base64, of which there is one form.
+// bytes reads a line that must begin with start, and decodes the rest as canonical base64.
 func (l *receiptLines) bytes(start string) []byte {
 	text := l.after(start)
 	raw, err := base64.StdEncoding.Strict().DecodeString(text)
@@ -149,29 +149,30 @@ func (l *receiptLines) bytes(start string) []byte {
 	return raw
 }
 
-// Proven is what a receipt proves.
+// Proven is the result of verifying a receipt.
 type Proven struct {
 	Entry      *ledger.Entry
-	Facts      record.Facts // what the record says of itself
+	Facts      record.Facts // extracted from the record
 	Checkpoint *Signed
 }
 
-// Reason says in one word why a receipt proves nothing. All verifiers give the same one, since they look in
-// the same order: docs/formats.md has both, and testdata/receipts.json has receipts to try.
+// Reason is a short code for why a receipt is invalid. All verifiers report the same reason,
+// because they run the checks in the same order. docs/formats.md specifies both, and
+// testdata/receipts.json has test vectors.
 type Reason string
 
-// The reasons, in the order in which they are looked for.
+// The reasons, in the order in which they are checked.
 const (
-	ReasonForm       Reason = "form"       // it is no receipt, or not all of one
-	ReasonNetwork    Reason = "network"    // it is of another network
-	ReasonEntry      Reason = "entry"      // the header breaks the rules of the network, or its origin did not sign it
-	ReasonRecord     Reason = "record"     // the record is not the one that the header names, or no valid one
-	ReasonCheckpoint Reason = "checkpoint" // it is none of the origin's log, or a signature of it is wrong
+	ReasonForm       Reason = "form"       // not a receipt, or truncated
+	ReasonNetwork    Reason = "network"    // it belongs to another network
+	ReasonEntry      Reason = "entry"      // the header is invalid or not signed by its origin
+	ReasonRecord     Reason = "record"     // the record is invalid or does not match the header
+	ReasonCheckpoint Reason = "checkpoint" // the checkpoint is invalid, badly signed or for another log
 	ReasonPath       Reason = "path"       // the checkpoint does not cover the entry
 	ReasonQuorum     Reason = "quorum"     // too few cosigners signed the checkpoint
 )
 
-// ReceiptError says why a receipt proves nothing.
+// ReceiptError reports why a receipt is invalid.
 type ReceiptError struct {
 	Reason Reason
 	Err    error
@@ -183,9 +184,9 @@ func (e *ReceiptError) Error() string {
 
 func (e *ReceiptError) Unwrap() error { return e.Err }
 
-// Verify checks a receipt with the genesis document and nothing else: the header with its signature,
-// the record with its hash and proof of work, the signatures of origin and cosigners, and the way to
-// the root that they signed. The error is a [*ReceiptError].
+// Verify verifies a receipt against the genesis document alone: the header and its signature, the
+// record's hash and proof of work, the checkpoint's signatures by the origin and cosigners, and the
+// inclusion proof. The error is a [*ReceiptError].
 func (r *Receipt) Verify(g *ledger.Genesis) (*Proven, error) {
 	h := &r.Entry.Header
 	if network := g.Network(); h.Network != network {

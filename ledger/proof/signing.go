@@ -15,13 +15,15 @@ import (
 	"pyvnode/ledger"
 )
 
-// PartyName names a party in signatures of checkpoints, and its log in their first line: "pyvnode/",
-// the first 16 hex digits of the network, "/", and the peer ID.
+// PartyName returns the name used for a party in checkpoint signatures, and for its log in a
+// checkpoint's first line: "pyvnode/", the first 16 hex digits of the network, "/", and the peer
+// ID.
 func PartyName(network ledger.Hash, o ledger.Origin) string {
 	return "pyvnode/" + network.String()[:16] + "/" + o.String()
 }
 
-// role is in what role a party signs a checkpoint: the type of its signature (C2SP signed-note).
+// role is the capacity in which a party signs a checkpoint. Its value is the signature type (C2SP
+// signed-note).
 type role byte
 
 const (
@@ -29,21 +31,21 @@ const (
 	asCosigner role = 4 // over a time and the text (C2SP tlog-cosignature)
 )
 
-// party signs checkpoints and checks signatures, in one role. It is a [note.Signer] and a
+// party signs and verifies checkpoints in one role. It implements [note.Signer] and
 // [note.Verifier].
 type party struct {
 	name   string
 	role   role
 	public ledger.Origin
-	key    crypto.Signer // nil if it only checks
-	now    time.Time     // at which a cosigner signs
+	key    crypto.Signer // nil if it only verifies
+	now    time.Time     // timestamp for a cosignature
 }
 
 func newParty(g *ledger.Genesis, o ledger.Origin, r role) *party {
 	return &party{name: PartyName(g.Network(), o), role: r, public: o}
 }
 
-// with returns the party with its key.
+// with sets the signing key and time, and returns p.
 func (p *party) with(key crypto.Signer, now time.Time) *party {
 	p.key, p.now = key, now
 	return p
@@ -52,7 +54,7 @@ func (p *party) with(key crypto.Signer, now time.Time) *party {
 // Name implements [note.Signer] and [note.Verifier].
 func (p *party) Name() string { return p.name }
 
-// encoded returns the public key with the type of its signatures.
+// encoded returns the signature type followed by the public key.
 func (p *party) encoded() []byte { return append([]byte{byte(p.role)}, p.public[:]...) }
 
 // KeyHash implements [note.Signer] and [note.Verifier].
@@ -61,13 +63,13 @@ func (p *party) KeyHash() uint32 {
 	return binary.BigEndian.Uint32(sum[:])
 }
 
-// String returns the key as policies have it: a vkey (C2SP signed-note).
+// String returns the verifier key (vkey, C2SP signed-note), as used in policies.
 func (p *party) String() string {
 	return fmt.Sprintf("%s+%08x+%s", p.name, p.KeyHash(), base64.StdEncoding.EncodeToString(p.encoded()))
 }
 
-// message returns what is signed in a role. No two roles, and no other thing that the same key
-// signs, can have the same message: docs/formats.md lists how each begins.
+// message returns the bytes to sign in role r. They cannot collide with the other role's or with
+// anything else that the same key signs; docs/formats.md lists the prefixes.
 func (r role) message(text []byte, seconds uint64) []byte {
 	if r == asOrigin {
 		return text
@@ -100,7 +102,7 @@ func (p *party) Verify(text, signature []byte) bool {
 	return seconds < 1<<63 && ed25519.Verify(p.public[:], p.role.message(text, seconds), signature)
 }
 
-// signedAt returns when a cosigner signed. The signature was checked.
+// signedAt returns the timestamp of a verified cosignature.
 func signedAt(s note.Signature) time.Time {
 	raw, _ := base64.StdEncoding.DecodeString(s.Base64)
 	const keyID = 4

@@ -13,66 +13,61 @@ import (
 	"github.com/google/uuid"
 )
 
-// Facts is what [Checker.Check] learns about a valid record.
+// Facts holds the properties that [Checker.Check] extracts from a valid record.
 type Facts struct {
-	Header    uuid.UUID // the record's name
+	Header    uuid.UUID // the record's UUID
 	ContentID ContentID // with the kind, the record's identity
 	Strength  int       // zero hex digits at the end of _Proof, 0 to 64
-	Linked    bool      // it has a _Link, which is right for its _PrevHash
+	Linked    bool      // it has a _Link that matches its _PrevHash
 	Time      time.Time // see [HeaderTime]
 }
 
-// A Checker checks stored and received records. It owns scratch space, so one
-// Checker serves one goroutine, for any number of records. The zero value is
-// ready for use.
+// A Checker validates stored and received records. It reuses scratch space across calls and is not
+// safe for concurrent use. The zero value is ready to use.
 //
-// It works on the packed bytes without building a tree. That is possible
-// because a canonical packing holds, as bytes, the packing of each of its
-// parts; what the hashes cover is put together from those.
+// It works on the packed bytes without building a tree. A canonical packing contains the packing of
+// each of its parts, so the hash inputs can be assembled from slices of the record.
 type Checker struct {
-	s       scanner // s.out becomes what the keys and values are as Python text
-	entries []entry // by top-level key
+	s       scanner // s.out collects the keys and values in Python's str() form
+	entries []entry // one per top-level key
 	at      [numRoles]int
-	reads   bool   // what the record says is wanted
-	only    bool   // and not whether it is valid
-	payload Value  // of a record that is read
-	room    Dict   // for it
-	said    []byte // the item of the payload that Content returned last; nil if it has to be packed
+	reads   bool   // decode the payload
+	only    bool   // only decode; skip validation
+	payload Value  // the decoded payload
+	room    Dict   // reusable storage for payload
+	said    []byte // packed form of the last payload from Content; nil if unavailable
 	buf     []byte // text to be hashed
 	conv    []byte // the same in code page 437
 	hexed   [2 * sha256.Size]byte
 }
 
-// An entry is one top-level key with its value, as parts of the packed text.
+// An entry is one top-level key and its value, as spans of the packed text.
 type entry struct {
 	role        role
 	letter      byte // the value's type
 	key         span // the key's text
 	tuple       span // the whole tuple item
 	item        span // the value's item
-	python      span // key and value as Python text, in scanner.out; empty if _Proof does not cover it
+	python      span // key and value in str() form, in scanner.out; empty if _Proof does not cover it
 	tuplePoints int  // code points of tuple
 	itemPoints  int  // code points of item
 }
 
-// Check checks a record in normal form: that it is well packed, canonical and
-// within the bounds; that header is a UUID and PayLoad a dict; that _Hash,
-// _Proof and, if there is one, _Link are right; and that the proof ends in
-// at least minStrength zeros. A record that needs normalising is refused; the
-// function [Check] is for those.
+// Check validates a record in normal form. The record must be canonically packed and within the
+// limits; header must be a UUID and PayLoad a dict; _Hash, _Proof and any _Link must be correct;
+// and the proof must end in at least minStrength zeros. A record that is not in normal form is
+// rejected; use the function [Check] for those.
 //
-// _Hash may be over UTF-8 or, where all of the text can be written so, code
-// page 437; see [Record.ComputeHash], [Record.ComputeProof] and
-// [Record.ComputeLink] for what each covers. A _PrevHash without a _Link is
-// allowed, and nothing vouches for it. _PowRand, where present, must be bytes:
-// text that looks like them has the same proof. Validity depends on the bytes
-// alone.
+// _Hash may be computed over UTF-8 or, if the whole text is representable, code page 437. See
+// [Record.ComputeHash], [Record.ComputeProof] and [Record.ComputeLink] for what each hash covers. A
+// _PrevHash without a _Link is allowed but unauthenticated. _PowRand, if present, must be bytes,
+// because text that looks like a bytes literal would have the same proof. Validity depends only on
+// the record's bytes.
 //
-// The error is an [*Error]. Its reason is that of the first failure in the
-// original's order (header, hash, strength, proof, link) and its detail tells
-// all of them. Check keeps no reference to normal, and does not allocate for a
-// valid record in ASCII whose dict keys are text, once its scratch space has
-// grown.
+// The error is an [*Error]. Its reason is that of the first failure in the original server's order
+// (header, hash, strength, proof, link), and its detail lists all failures. Check does not retain
+// normal. Once its scratch space has grown, it does not allocate for a valid ASCII record whose
+// dict keys are text.
 func (c *Checker) Check(normal []byte, minStrength int) (Facts, error) {
 	if err := checkSize(len(normal)); err != nil {
 		return Facts{}, err
@@ -88,16 +83,15 @@ func (c *Checker) Check(normal []byte, minStrength int) (Facts, error) {
 	return c.check(minStrength)
 }
 
-// Normalise puts a record in normal form and checks that, as [Checker.Check]. It
-// takes what [Parse] takes, with the keys in any order, and returns the normal
-// form also when only the check fails: packed itself, where that is in normal
-// form. The error is an [*Error].
+// Normalise converts a record to normal form and validates it as [Checker.Check] does. It accepts
+// the same input as [Parse], with the keys in any order. It returns the normal form even if
+// validation fails; that is packed itself if packed is already normal. The error is an [*Error].
 func (c *Checker) Normalise(packed []byte, minStrength int) (normal []byte, facts Facts, err error) {
 	return c.normalise(packed, minStrength)
 }
 
-// Read is [Checker.Normalise], and returns what the record says, its PayLoad, from the same pass over its bytes. The payload
-// is the caller's, and nobody may change it. It is nil if the record is not valid.
+// Read is like [Checker.Normalise] but also decodes the record's PayLoad in the same pass. The
+// caller may keep the payload but must not modify it. It is nil if the record is invalid.
 func (c *Checker) Read(packed []byte, minStrength int) (normal []byte, facts Facts, payload *Dict, err error) {
 	c.remember()
 	c.reads = true
@@ -109,7 +103,7 @@ func (c *Checker) Read(packed []byte, minStrength int) (normal []byte, facts Fac
 	return normal, facts, payload, nil
 }
 
-// remember lets the scanner keep what many payloads have in common.
+// remember enables the scanner's interning of keys and values that payloads have in common.
 func (c *Checker) remember() {
 	if c.s.names == nil {
 		c.s.names, c.s.items = map[string]*name{}, map[string]Value{}
@@ -134,11 +128,10 @@ func (c *Checker) normalise(packed []byte, minStrength int) (normal []byte, fact
 	return normal, facts, err
 }
 
-// Content returns what names the content of a record, and its PayLoad, nil if that is no dict. It
-// takes what [Parse] takes, and says the same as [Record.ContentID] and [Record.Payload] do after
-// that, for a fraction of the time if the record is in normal form: then nothing is built but the
-// payload. It does not check whether the record is valid. The payload is good until the next call, and
-// nobody may change it.
+// Content returns a record's content ID and its PayLoad, or a nil payload if that is not a dict. It
+// is equivalent to [Parse] followed by [Record.ContentID] and [Record.Payload], but much faster for
+// a record in normal form, where it builds only the payload. It does not validate the record. The
+// payload is valid until the next call and must not be modified.
 func (c *Checker) Content(packed []byte) (ContentID, *Dict, error) {
 	if err := checkSize(len(packed)); err != nil {
 		return ContentID{}, nil, err
@@ -163,8 +156,9 @@ func (c *Checker) Content(packed []byte) (ContentID, *Dict, error) {
 	return id, r.Payload(), err
 }
 
-// PayloadSum is the SHA-256 of what [AppendPack] makes of the payload that [Checker.Content] returned
-// last. As a rule that stands in the record, which must not have changed.
+// PayloadSum returns the SHA-256 of the [AppendPack] encoding of payload, which must come from the
+// last call to [Checker.Content]. It usually reuses the bytes of that record, which must not have
+// changed.
 func (c *Checker) PayloadSum(payload *Dict) ([sha256.Size]byte, error) {
 	if payload == nil || c.said == nil {
 		return PayloadSum(payload)
@@ -173,7 +167,8 @@ func (c *Checker) PayloadSum(payload *Dict) ([sha256.Size]byte, error) {
 	return sha256.Sum256(c.buf), nil
 }
 
-// PayloadSum returns the SHA-256 of what [AppendPack] makes of a payload, and its error.
+// PayloadSum returns the SHA-256 of a payload's [AppendPack] encoding, or the error from
+// AppendPack.
 func PayloadSum(payload *Dict) (sum [sha256.Size]byte, err error) {
 	packed, err := AppendPack(make([]byte, 0, usualRecord), payload)
 	if err != nil {
@@ -182,8 +177,8 @@ func PayloadSum(payload *Dict) (sum [sha256.Size]byte, err error) {
 	return sha256.Sum256(packed), nil
 }
 
-// rebuild is Normalise by way of a tree, for what is packed in another way than
-// ours, and for what is no record at all, of which it says why.
+// rebuild is Normalise's slow path. It parses non-canonical input into a tree and reports why
+// invalid input is rejected.
 func (c *Checker) rebuild(packed []byte, minStrength int) (normal []byte, facts Facts, err error) {
 	r, err := Parse(packed)
 	if err != nil {
@@ -196,7 +191,7 @@ func (c *Checker) rebuild(packed []byte, minStrength int) (normal []byte, facts 
 	return normal, facts, err
 }
 
-// check checks what was scanned, of which the entries are sorted.
+// check validates the scanned record. c.entries must be sorted.
 func (c *Checker) check(minStrength int) (Facts, error) {
 	for i := range c.at {
 		c.at[i] = -1
@@ -230,9 +225,9 @@ func (c *Checker) check(minStrength int) (Facts, error) {
 	return facts, nil
 }
 
-// scan reads packed text and fills entries in the order of the text. It fails on
-// everything that AppendPack would pack in another way, apart from the keys and
-// their order; notNormal knows how to call it.
+// scan parses packed text into c.entries, in input order. It rejects any input that AppendPack
+// would encode differently, but does not check the top-level keys' order or uniqueness. notNormal
+// classifies its errors.
 func (c *Checker) scan(packed []byte) error {
 	s := &c.s
 	s.reset(packed)
@@ -270,7 +265,7 @@ func (c *Checker) scan(packed []byte) error {
 	return nil
 }
 
-// inNormalForm says what is not in normal form in what was scanned.
+// inNormalForm returns an error if the scanned record is not in normal form.
 func (c *Checker) inNormalForm() error {
 	replicated := false
 	for i := range c.entries {
@@ -297,7 +292,7 @@ func (c *Checker) inNormalForm() error {
 	return nil
 }
 
-// sort sorts the entries by key. It reports false if a key is there twice.
+// sort sorts the entries by key. It reports false if there is a duplicate key.
 func (c *Checker) sort() bool {
 	byKey := func(a, b entry) int { return bytes.Compare(c.bytes(a.key), c.bytes(b.key)) }
 	if !slices.IsSortedFunc(c.entries, byKey) {
@@ -311,8 +306,8 @@ func (c *Checker) sort() bool {
 	return true
 }
 
-// notNormal says why scan refused a record with err. What Parse can make sense
-// of is only not in normal form; otherwise Parse has the reason.
+// notNormal classifies an error from scan. Input that Parse accepts is merely not in normal form;
+// otherwise Parse's error is the cause.
 func notNormal(packed []byte, err error) error {
 	if _, perr := Parse(packed); perr != nil {
 		return perr
@@ -328,7 +323,7 @@ func notNormal(packed []byte, err error) error {
 // byte from.
 func (c *Checker) scanEntry(from int, key, val byte) (entry, error) {
 	s := &c.s
-	wide := s.wide // nothing before the key is outside ASCII
+	wide := s.wide // everything before the key is ASCII
 	if key != 'c' && key != 's' {
 		return entry{}, fmt.Errorf("a top-level key is %s, want text", kind(key))
 	}
@@ -367,7 +362,7 @@ func (c *Checker) scanEntry(from int, key, val byte) (entry, error) {
 	return e, err
 }
 
-// entry returns the entry of a role, nil if there is none.
+// entry returns the entry with role r, or nil.
 func (c *Checker) entry(r role) *entry {
 	if i := c.at[r]; i >= 0 {
 		return &c.entries[i]
@@ -377,7 +372,7 @@ func (c *Checker) entry(r role) *entry {
 
 func (c *Checker) bytes(p span) []byte { return c.s.src[p.from:p.to] }
 
-// text returns the text of a role's value, and whether it is there and text.
+// text returns the value with role r, and whether it exists and is text.
 func (c *Checker) text(r role) ([]byte, bool) {
 	e := c.entry(r)
 	if e == nil {
@@ -426,16 +421,15 @@ func (c *Checker) checkPayload() *Error {
 	return nil
 }
 
-// matches reports whether stated is the hash of text. The digest that it
-// computed stays in c.hexed.
+// matches reports whether stated is the hash of text. It leaves the computed digest in c.hexed.
 func (c *Checker) matches(stated, text []byte) bool {
 	sum := sha256.Sum256(text)
 	hex.Encode(c.hexed[:], sum[:])
 	return bytes.Equal(stated, c.hexed[:])
 }
 
-// cp437 returns text in code page 437, and whether it differs from UTF-8 and
-// can be had.
+// cp437 converts text to code page 437. It reports false if that is impossible or would change
+// nothing.
 func (c *Checker) cp437(text []byte) ([]byte, bool) {
 	if c.s.ascii || isASCII(text) {
 		return text, false
@@ -538,7 +532,7 @@ func (c *Checker) contentID() ContentID {
 	return sha256.Sum256(c.buf)
 }
 
-// appendValues appends what _Hash covers: the packed list of the values.
+// appendValues appends the input of _Hash: the packed list of the values.
 func (c *Checker) appendValues(dst []byte) []byte {
 	count, points := 0, 0
 	for i := range c.entries {
@@ -564,8 +558,7 @@ func (c *Checker) appendValues(dst []byte) []byte {
 	return append(dst, "' "...)
 }
 
-// appendDict appends what _Link and the content ID cover: the packed dict
-// without the keys of some roles.
+// appendDict appends the input of _Link or the content ID: the packed dict without the given roles.
 func (c *Checker) appendDict(dst []byte, without roleSet) []byte {
 	return c.appendTuples(dst, without, "")
 }
@@ -578,8 +571,8 @@ func (c *Checker) appendNormal(dst []byte) []byte {
 	return c.appendTuples(dst, roles(roleReplicated), zeroReplicated)
 }
 
-// appendTuples appends the packed dict of the entries, without those of some
-// roles, and with a tuple in ASCII for Replicated unless that is empty.
+// appendTuples appends the entries as a packed dict, omitting the given roles. If replicated is not
+// empty, it is inserted as the ASCII tuple for the Replicated key.
 func (c *Checker) appendTuples(dst []byte, without roleSet, replicated string) []byte {
 	count, points := 0, len(replicated)
 	if replicated != "" {
@@ -608,8 +601,7 @@ func (c *Checker) appendTuples(dst []byte, without roleSet, replicated string) [
 // dictTail ends a packed dict.
 const dictTail = "' ' "
 
-// appendDictHead appends what comes before the tuple items of a packed dict, which have some code
-// points together.
+// appendDictHead appends the prefix of a packed dict whose count tuples total points code points.
 func appendDictHead(dst []byte, count, points int) []byte {
 	list := headLen(count) + points
 	dst = append(dst, "pg s1 'd' "...)
@@ -632,8 +624,7 @@ func Check(packed []byte, minStrength int) (normal []byte, facts Facts, err erro
 	return c.Normalise(packed, minStrength)
 }
 
-// ReasonOf returns the reason of the [*Error] in err, or "" if there is
-// none.
+// ReasonOf returns the reason of the [*Error] in err's chain, or "" if there is none.
 func ReasonOf(err error) Reason {
 	var e *Error
 	if errors.As(err, &e) {

@@ -2,10 +2,10 @@ package record
 
 import "unicode/utf8"
 
-// CodePage437 is the upper half of code page 437, the character set of the first IBM PC. The original
-// turns text into bytes of it wherever it hashes text other than when a client makes
-// _Hash (docs/original-protocol.md §6). Its lower half is ASCII, control
-// characters included, as in Python's codec "cp437".
+// CodePage437 is the upper half of code page 437, the character set of the first IBM PC. The
+// original implementation encodes text in it before hashing, except when a client computes _Hash
+// (docs/original-protocol.md §6). The lower half is ASCII, including the control characters, as in
+// Python's "cp437" codec.
 const CodePage437 = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒ" +
 	"áíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐" +
 	"└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀" +
@@ -26,8 +26,8 @@ func init() {
 	}
 }
 
-// decodeCP437 returns text, in code page 437, as UTF-8. Every byte is a
-// character there, so it cannot fail.
+// decodeCP437 converts text from code page 437 to UTF-8. Every byte is a valid character, so it
+// cannot fail.
 func decodeCP437(text []byte) []byte {
 	out := make([]byte, 0, 2*len(text))
 	for _, c := range text {
@@ -40,8 +40,8 @@ func decodeCP437(text []byte) []byte {
 	return out
 }
 
-// appendCP437 appends text, valid UTF-8, to dst in code page 437. It reports
-// false when a character of it is not in the code page.
+// appendCP437 appends UTF-8 text to dst in code page 437. It reports false if a character is not in
+// the code page.
 func appendCP437(dst, text []byte) ([]byte, bool) {
 	for i := 0; i < len(text); {
 		if c := text[i]; c < utf8.RuneSelf {
@@ -60,9 +60,9 @@ func appendCP437(dst, text []byte) ([]byte, bool) {
 	return dst, true
 }
 
-// proofBytes returns text as the bytes that _Proof and _Link are over: code
-// page 437 where every character is in it, otherwise all of it as UTF-8. The
-// original knows only the former, and fails on any other text.
+// proofBytes encodes text for hashing into _Proof and _Link: in code page 437 if every character is
+// in it, otherwise in UTF-8. The original implementation supports only the former and fails on
+// other text.
 func proofBytes(text []byte) []byte {
 	if isASCII(text) {
 		return text

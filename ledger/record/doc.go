@@ -1,74 +1,75 @@
-// Package record reads, checks and makes the records of the ledger.
+// Package record parses, validates and creates the ledger's records.
 //
 // # Where the format comes from
 //
-// A record is what a user submits: a vote, a donation, an account. Its format is that of the
-// original Python server, whose clients keep working: any of them can check any record, and what
-// they submit is stored as it is. So this package has three things of Python in it that a format
-// made today would not have. Text is packed by the original's own packer, numbers and nested values
-// are hashed as Python's str() writes them, and some hashes are over code page 437. What the
-// comments call the original protocol is what that server and its clients do; section numbers (§2
-// is the packer, §6 are records) are those of docs/original-protocol.md.
+// A record is the unit that a user submits: a vote, a donation, an account. Its format is that of
+// the original Python server, whose clients keep working: they can check any record, and their
+// records are stored as submitted. The format therefore has three Python legacies. Values are
+// serialized by the original's own packer, numbers and nested values are hashed as Python's str()
+// prints them, and some hashes are computed over code page 437. In these comments, "the original"
+// means that server and its clients. Section numbers refer to docs/original-protocol.md: §2 covers
+// the packer and §6 records.
 //
 // # Packing
 //
-// The packer writes a sequence of values as readable text ([AppendPack], [Unpack];
+// The packer serializes a sequence of values as readable text ([AppendPack], [Unpack];
 // docs/original-protocol.md §2). The dict {'k': 'v'} is
 //
 //	pg s1 'd' d55 'pg s1 'a' a38 'pg s1 't' t21 'pg s2 'cc' c1 k c1 v ' ' '
 //
-// Nothing is escaped: lengths delimit, and they count characters, not bytes. A [Value] has exactly
-// one packing, and Unpack takes no other, with one exception that it names. So equal bytes mean
-// equal values and the other way round, which is what makes it possible to identify a record by a
-// hash. A float travels with six decimals.
+// Nothing is escaped. Items are length-prefixed, and lengths count characters, not bytes. The
+// encoding is canonical: a [Value] has exactly one packing, and Unpack accepts no other, apart from
+// one documented exception. Values are therefore equal exactly when their bytes are, so a hash can
+// identify a record. Floats are packed with six decimals.
 //
 // # Records
 //
-// A record is a dict with the keys that [Record] lists. Three hashes are in it, each over other
-// parts:
+// A record is a dict with the keys listed under [Record]. It contains three hashes, each over
+// different parts:
 //
-//	_Hash   the values, packed           is the content what it was?
-//	_Proof  the content and _PowRand,    did making it cost something?
+//	_Hash   the values, packed           detects changes to the content
+//	_Proof  the content and _PowRand,    proof of work
 //	        as Python's str()
-//	_Link   the whole, packed, with      does it follow that other record?
+//	_Link   the whole, packed, with      chains it to that other record
 //	        another record's _Link
 //
-// None of them is a signature. They say that a record is in one piece, not who made it or whether
-// it is the only one: for that, a record is an entry in the signed log of a node. The proof of work
-// is friction against flooding: its last [DefaultStrength] hex digits or more must be zero, and a
-// [Minter] tries nonces until they are.
+// None of them is a signature. They show that a record is intact, but not who made it or that it is
+// unique; that comes from the signed log entry that contains it. The proof of work is a
+// hashcash-style deterrent against flooding: at least its last [DefaultStrength] hex digits must be
+// zero, and a [Minter] tries nonces until they are.
 //
-// A record that was sent on by original servers arrives with its keys in any order and a count in
-// Replicated. [Record.Normal] is the one form that is stored; a [Checker] takes only that, and so
-// two nodes hold the same bytes for the same record. The [ContentID] names what a record says,
-// without the parts that may change while it says the same: the count, the link and the proof.
+// A record forwarded by original servers arrives with its keys in any order and a hop count in
+// Replicated. Only the normal form ([Record.Normal]) is stored, and a [Checker] accepts only that
+// form, so all nodes hold the same bytes for the same record. The [ContentID] identifies a record's
+// content. It excludes the parts that can vary for the same content: the hop count, the link and
+// the proof.
 //
-// # What is promised
+// # Guarantees
 //
-// Whether a record is valid depends on its bytes and on the strength asked for, on nothing else:
-// not on the clock, the machine or the version of Go. The limits in this package, its table of
-// printable characters and its Python rules are therefore frozen. No input makes this package
-// panic, and none that is within the limits takes more than some milliseconds.
+// A record's validity depends only on its bytes and the required strength, not on the clock, the
+// machine or the Go version. This package's limits, its table of printable characters and its
+// Python formatting rules must therefore never change. No input makes the package panic, and input
+// within the limits takes at most a few milliseconds.
 //
-// If the original would refuse a record for its own bugs, this package does not: text in any script
-// is welcome. In four things it is stricter. It does not guess at damaged packing. It refuses a
-// dict that holds a key twice, and a header that is a UUID in another than the usual spelling.
-// _PowRand must be bytes. A _Link must be right.
+// The package accepts records that the original rejects only because of its own bugs, such as text
+// in other scripts. It is stricter in four ways. It does not guess at malformed packing. It rejects
+// duplicate dict keys and headers that are non-canonical UUIDs. _PowRand must be bytes. A _Link
+// must be correct.
 //
 // # JSON
 //
-// For people, and for programs without Python's types, values and records also have a JSON form
-// that loses nothing ([AppendJSON], [ParseJSON]).
+// Values and records also have a lossless JSON form, for people and for programs without Python's
+// types ([AppendJSON], [ParseJSON]).
 //
 // # Files
 //
-//	record.go                       records and their keys; new.go makes one
-//	check.go                        whether a record is valid
-//	hash.go, mint.go                the hashes, and the proof of work
-//	pack.go, unpack.go, value.go    the packer, and the values it packs; fields.go packs many of one form
-//	pystr.go, printable_table.go    numbers and texts as Python writes them
+//	record.go                       records and their keys; new.go creates them
+//	check.go                        validation
+//	hash.go, mint.go                the hashes and the proof of work
+//	pack.go, unpack.go, value.go    the packer and its values; fields.go is a fast dict encoder
+//	pystr.go, printable_table.go    Python's str() and repr()
 //	cp437.go                        code page 437
-//	json.go, jsonscan.go            the JSON form, and where a text stops being it
-//	source.go                       telling people what is wrong with a text that they wrote
-//	errors.go, limits.go            reasons of refusals, and bounds
+//	json.go, jsonscan.go            the JSON form, and locating JSON syntax errors
+//	source.go                       diagnostics for hand-written input
+//	errors.go, limits.go            error reasons and limits
 package record

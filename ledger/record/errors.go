@@ -6,20 +6,18 @@ import (
 	"unicode/utf8"
 )
 
-// A Reason says, for programs, why something was refused. Reasons are stable
-// and may be stored and sent; the text of an [Error] may not.
+// A Reason is a machine-readable code for why input was rejected. Reasons are stable and may be
+// stored and transmitted; the text of an [Error] is not.
 type Reason string
 
-// The reasons for a refusal.
+// Reasons for rejection.
 const (
-	// MalformedPacking: the bytes are not packed text as this package
-	// writes it.
+	// MalformedPacking: the bytes are not canonical packed text.
 	MalformedPacking Reason = "malformed-packing"
-	// NotRecord: well packed, but not one dict whose top-level keys are
-	// all text.
+	// NotRecord: valid packing, but not a single dict whose top-level keys are all text.
 	NotRecord Reason = "not-a-record"
-	// NotNormalForm: a record, but not in the one form that is stored;
-	// [Parse] and [Record.Normal] may be able to put it right.
+	// NotNormalForm: a record, but not in normal form. [Parse] and [Record.Normal] may be able to
+	// normalize it.
 	NotNormalForm Reason = "not-normal-form"
 	// TooLarge: longer than [MaxRecord] or [MaxJSON].
 	TooLarge Reason = "too-large"
@@ -39,7 +37,7 @@ const (
 	HashMismatch Reason = "hash-mismatch"
 	// MissingProof: there is no _Proof.
 	MissingProof Reason = "missing-proof"
-	// WeakProof: _Proof ends in fewer zero digits than asked for.
+	// WeakProof: _Proof ends in fewer zero digits than required.
 	WeakProof Reason = "weak-proof"
 	// ProofMismatch: _Proof is not the hash of content and _PowRand.
 	ProofMismatch Reason = "proof-mismatch"
@@ -48,15 +46,14 @@ const (
 	LinkMismatch Reason = "link-mismatch"
 )
 
-// An Error is a refusal. Every error about the content of a value, a record
-// or its packed or JSON form is an *Error; find it with [errors.As].
+// An Error reports rejected input. Every error about the content of a value or record, or about its
+// packed or JSON form, is an *Error; find it with [errors.As].
 type Error struct {
-	// Reason is why, for programs. Of several failures of one record it is
-	// the first in the original's order: header, hash, strength, proof,
-	// link.
+	// Reason is the machine-readable cause. If a record has several failures, it is the first in
+	// the original server's order: header, hash, strength, proof, link.
 	Reason Reason
-	// Detail is why, for people: what was found where, and what was
-	// expected. Further failures of the same record follow the first.
+	// Detail is the human-readable cause: what was found, where, and what was expected. It lists
+	// any further failures after the first.
 	Detail string
 }
 
@@ -68,7 +65,7 @@ func errorf(r Reason, format string, args ...any) *Error {
 	return &Error{r, fmt.Sprintf(format, args...)}
 }
 
-// joinFailures makes one Error of all failures of a record, first one first.
+// joinFailures combines a record's failures into one Error with the first one's reason.
 func joinFailures(fails []*Error) *Error {
 	if len(fails) == 1 {
 		return fails[0]
@@ -80,7 +77,7 @@ func joinFailures(fails []*Error) *Error {
 	return &Error{fails[0].Reason, fails[0].Detail + "; also " + strings.Join(also, "; also ")}
 }
 
-// shown quotes foreign text for an error message, cut to maxShown bytes.
+// shown quotes untrusted text for an error message, truncated to maxShown bytes.
 func shown[T ~string | ~[]byte](text T) string {
 	if len(text) <= maxShown {
 		return fmt.Sprintf("%q", text)
@@ -92,7 +89,7 @@ func shown[T ~string | ~[]byte](text T) string {
 	return fmt.Sprintf("%q… (%d bytes)", text[:cut], len(text))
 }
 
-// shownHash quotes a digest: the ends tell two of them apart, and the last
+// shownHash quotes both ends of a digest. They usually suffice to tell digests apart, and the last
 // digits show the strength.
 func shownHash[T ~string | ~[]byte](hex T) string {
 	if len(hex) != 64 {
@@ -101,8 +98,7 @@ func shownHash[T ~string | ~[]byte](hex T) string {
 	return fmt.Sprintf("%q…%q", hex[:12], hex[56:])
 }
 
-// shownHashes quotes two digests that differ, so that they look different:
-// whole, where shownHash shows the same of both.
+// shownHashes quotes two different digests, in full if their abbreviations would be the same.
 func shownHashes[T, U ~string | ~[]byte](a T, b U) (string, string) {
 	x, y := shownHash(a), shownHash(b)
 	if x == y {

@@ -6,21 +6,21 @@ import (
 	"unicode/utf8"
 )
 
-// Fields pack a dict field by field, for those who pack many dicts of one form: [Fields.AppendPack]
-// appends what [AppendPack] does for a [Dict] of the same keys and values in the same order, in a
-// fraction of the time. Keys must be ASCII and not be there twice. The zero value has no field.
+// Fields is a fast, incremental encoder for dicts. [Fields.AppendPack] produces the same bytes as
+// [AppendPack] does for a [Dict] with the same keys and values in the same order. Keys must be
+// ASCII and unique. The zero value is an empty dict.
 type Fields struct {
 	tuples []byte
 	points int // code points of tuples
 	count  int
 	err    error
-	item   []byte // room for an item
+	item   []byte // scratch buffer
 }
 
-// Reset takes all fields out. The room for them stays.
+// Reset removes all fields but keeps the allocated memory.
 func (f *Fields) Reset() { *f = Fields{tuples: f.tuples[:0], item: f.item} }
 
-// Hex adds bytes as text in lower-case hex digits: one byte at least.
+// Hex adds value, which must not be empty, as lower-case hex text.
 func (f *Fields) Hex(key string, value []byte) {
 	n := hex.EncodedLen(len(value))
 	f.begin(key, 's', n+frameOverhead(n))
@@ -28,13 +28,13 @@ func (f *Fields) Hex(key string, value []byte) {
 	f.end()
 }
 
-// usualFields is the room for fields, in bytes, before more is needed.
+// usualFields is the initial buffer size in bytes.
 const usualFields = 1 << 10
 
 // Text adds text.
 func (f *Fields) Text(key, value string) {
 	n := utf8.RuneCountInString(value)
-	if n == len(value) && n != 1 { // ASCII, as a rule
+	if n == len(value) && n != 1 { // fast path for ASCII
 		f.begin(key, 's', n+frameOverhead(n))
 		f.tuples = append(append(appendFrame(f.tuples, 's', n), value...), "' "...)
 		f.end()
@@ -52,9 +52,9 @@ func (f *Fields) Int(key string, n int64) {
 	f.end()
 }
 
-// Value adds any value. An error is told by AppendPack.
+// Value adds any value. Errors are reported by AppendPack.
 func (f *Fields) Value(key string, v Value) {
-	item, points, err := appendItem(f.item[:0], v, 1) // the dict is around it
+	item, points, err := appendItem(f.item[:0], v, 1) // depth 1: inside the dict
 	if err != nil {
 		f.err = err
 		return
@@ -65,7 +65,7 @@ func (f *Fields) Value(key string, v Value) {
 	f.end()
 }
 
-// begin appends what comes before a value whose item has some code points.
+// begin appends a tuple's prefix and key, for a value that is points code points long.
 func (f *Fields) begin(key string, letter byte, points int) {
 	if f.tuples == nil {
 		f.tuples = make([]byte, 0, usualFields)

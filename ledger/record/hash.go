@@ -5,13 +5,11 @@ import (
 	"encoding/hex"
 )
 
-// A ContentID names what a record says: the SHA-256 of its canonical
-// packing, one dict item with sorted top-level keys in UTF-8, without
-// Replicated, _PrevHash, _Link, _PowRand and _Proof. It stays the same when a
-// record is sent on, linked into another chain or minted again, and changes
-// with everything else. It is a record's identity together with the kind,
-// which stands beside a record and not in it: the same content under another
-// kind is another record.
+// A ContentID identifies a record's content. It is the SHA-256 of the record packed as one dict
+// with sorted top-level keys, in UTF-8, without Replicated, _PrevHash, _Link, _PowRand and _Proof.
+// It survives forwarding, relinking and reminting, and changes with anything else. A record's
+// identity is its content ID plus its kind, which is stored outside the record: the same content
+// under another kind is a different record.
 type ContentID [sha256.Size]byte
 
 // String returns the ID as 64 lower-case hex digits.
@@ -32,7 +30,7 @@ func ParseContentID(text string) (ContentID, error) {
 	return id, nil
 }
 
-// digitOf returns what a lower-case hex digit stands for, and 16 for every other byte.
+// digitOf maps each lower-case hex digit to its value, and every other byte to 16.
 var digitOf = func() (all [256]byte) {
 	for c := range all {
 		all[c] = 16
@@ -46,7 +44,7 @@ var digitOf = func() (all [256]byte) {
 // MarshalText returns the ID as [ContentID.String] does.
 func (id ContentID) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, id[:]), nil }
 
-// UnmarshalText reads what MarshalText returns.
+// UnmarshalText parses the output of MarshalText.
 func (id *ContentID) UnmarshalText(text []byte) error {
 	parsed, err := ParseContentID(string(text))
 	if err != nil {
@@ -85,10 +83,10 @@ func trailingZeros[T ~string | ~[]byte](hex T) int {
 	return n
 }
 
-// usualRecord is the room that most records take, in bytes.
+// usualRecord is a buffer size in bytes that fits most records.
 const usualRecord = 2 << 10
 
-// ContentID returns what names the content of the record. The error is as from [AppendPack].
+// ContentID returns the record's content ID. Errors are those of [AppendPack].
 func (r *Record) ContentID() (ContentID, error) {
 	packed, err := AppendPack(make([]byte, 0, usualRecord), r.sorted(notInID))
 	if err != nil {
@@ -97,14 +95,13 @@ func (r *Record) ContentID() (ContentID, error) {
 	return sha256.Sum256(packed), nil
 }
 
-// ComputeHash returns what _Hash should be: the SHA-256, in hex, of the packed
-// list of values in sorted key order, without _Hash, _PrevHash, _Link,
-// _PowRand, _Proof and Replicated (docs/original-protocol.md §6). Keys are not
-// in it: PayLoad and the like are told apart by place alone.
+// ComputeHash returns the correct value of _Hash: the hex SHA-256 of the packed list of values in
+// sorted key order, without _Hash, _PrevHash, _Link, _PowRand, _Proof and Replicated
+// (docs/original-protocol.md §6). The keys themselves are not hashed, so the values are
+// distinguished only by position.
 //
-// The text is UTF-8, as original clients make _Hash. Original servers check it
-// over code page 437 and so refuse text outside ASCII; a [Checker] takes
-// either. The error is as from [AppendPack].
+// The text is hashed as UTF-8, as original clients do. Original servers verify it over code page
+// 437 and so reject non-ASCII text; a [Checker] accepts either. Errors are those of [AppendPack].
 func (r *Record) ComputeHash() (string, error) {
 	text, err := r.hashText()
 	if err != nil {
@@ -121,12 +118,11 @@ func (r *Record) hashText() ([]byte, error) {
 	return AppendPack(nil, values)
 }
 
-// ComputeProof returns what _Proof should be for the _PowRand that is set: the
-// SHA-256, in hex, of key and [PythonStr] of the value, for one key after the
-// other in sorted order, without _Hash, _PrevHash, _Link, _Proof and
-// Replicated (docs/original-protocol.md §6). The text is code page 437 where
-// all of it can be, otherwise UTF-8. [Minter] finds a _PowRand that makes it
-// end in zeros. The error is as from [AppendPack].
+// ComputeProof returns the correct value of _Proof for the current _PowRand: the hex SHA-256 of
+// each key followed by the [PythonStr] of its value, in sorted key order, without _Hash, _PrevHash,
+// _Link, _Proof and Replicated (docs/original-protocol.md §6). The text is hashed in code page 437
+// if possible, otherwise in UTF-8. [Minter] finds a _PowRand that makes the result end in zeros.
+// Errors are those of [AppendPack].
 func (r *Record) ComputeProof() (string, error) {
 	text, err := r.proofText()
 	if err != nil {
@@ -138,7 +134,7 @@ func (r *Record) ComputeProof() (string, error) {
 func (r *Record) proofText() ([]byte, error) {
 	d := r.sorted(notInProof)
 	if _, err := AppendPack(nil, d); err != nil {
-		return nil, err // PythonStr takes more than can be packed
+		return nil, err // PythonStr accepts values that cannot be packed
 	}
 	var text []byte
 	for key, val := range d.All() {
@@ -148,12 +144,11 @@ func (r *Record) proofText() ([]byte, error) {
 	return text, nil
 }
 
-// ComputeLink returns what _Link should be, were _PrevHash set to prev, the
-// _Link of another record: the SHA-256, in hex, of the record packed as one
-// dict with sorted keys, without _Hash, _Link, _Proof and Replicated
-// (docs/original-protocol.md §6). The text is code page 437 where all of it can
-// be, otherwise UTF-8. The error is an [*Error] of reason [LinkMismatch] when
-// prev is not 64 lower-case hex digits, or as from [AppendPack].
+// ComputeLink returns the correct value of _Link if _PrevHash were prev, the _Link of another
+// record. It is the hex SHA-256 of the record packed as one dict with sorted keys, without _Hash,
+// _Link, _Proof and Replicated (docs/original-protocol.md §6). The text is hashed in code page 437
+// if possible, otherwise in UTF-8. If prev is not 64 lower-case hex digits, the error is an
+// [*Error] with reason [LinkMismatch]; other errors are those of [AppendPack].
 func (r *Record) ComputeLink(prev string) (string, error) {
 	if !isDigest(prev) {
 		return "", errorf(LinkMismatch, "_PrevHash %s cannot be linked to: want 64 lower-case hex digits", shown(prev))
@@ -168,8 +163,8 @@ func (r *Record) ComputeLink(prev string) (string, error) {
 	return hexSum(proofBytes(packed)), nil
 }
 
-// SetLink sets _PrevHash to prev and _Link to [Record.ComputeLink] of it. A
-// link covers _PowRand, so a record is linked after it is minted.
+// SetLink sets _PrevHash to prev and _Link to the result of [Record.ComputeLink]. A link covers
+// _PowRand, so mint a record before linking it.
 func (r *Record) SetLink(prev string) error {
 	link, err := r.ComputeLink(prev)
 	if err != nil {

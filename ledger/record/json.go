@@ -12,21 +12,21 @@ import (
 	"unicode/utf8"
 )
 
-// AppendJSON appends the JSON form of v to dst. The form keeps types and the
-// order of keys, so that [ParseJSONValue] gives back an equal value:
+// AppendJSON appends the JSON form of v to dst. The form preserves types and key order, so
+// [ParseJSONValue] returns an equal value:
 //
 //	Text    string
-//	Int     number without point and exponent, of any length
+//	Int     number without a point or exponent, of any length
 //	Float   number with a point or an exponent
 //	Bytes   {"bytes": "<base64>"}
 //	List    array
 //	Tuple   {"tuple": [elements]}
 //	*Dict   object, in order, if all keys are text;
-//	        {"dict": [[key, value], …]} otherwise, and where the object would
-//	        have the one key "bytes", "tuple" or "dict"
+//	        {"dict": [[key, value], …]} otherwise, or if the object's only
+//	        key would be "bytes", "tuple" or "dict"
 //
-// Floats are written with as many digits as they need, not rounded. The error
-// is as from [AppendPack]; on an error dst is returned as it came.
+// Floats are written in full, not rounded. Errors are those of [AppendPack]; on error dst is
+// returned unchanged.
 func AppendJSON(dst []byte, v Value) ([]byte, error) {
 	if err := packable(v); err != nil {
 		return dst, err
@@ -40,7 +40,7 @@ func packable(v Value) error {
 	return err
 }
 
-// appendJSON is for values that can be packed, whose depth is bounded.
+// appendJSON requires a packable value, which bounds its recursion.
 func appendJSON(dst []byte, v Value) []byte {
 	switch v := v.(type) {
 	case Int:
@@ -85,7 +85,7 @@ func appendJSONArray(dst []byte, vs []Value) []byte {
 	return append(dst, ']')
 }
 
-// appendJSONObject is for dicts whose keys are text.
+// appendJSONObject requires a dict whose keys are text.
 func appendJSONObject(dst []byte, d *Dict) []byte {
 	dst = append(dst, '{')
 	sep := ""
@@ -99,7 +99,7 @@ func appendJSONObject(dst []byte, d *Dict) []byte {
 	return append(dst, '}')
 }
 
-// The keys that mark an object of one key as something other than a dict.
+// Keys that mark a single-key object as a typed value rather than a plain dict.
 const (
 	jsonBytes = "bytes"
 	jsonTuple = "tuple"
@@ -110,7 +110,7 @@ func isJSONMark(key string) bool {
 	return key == jsonBytes || key == jsonTuple || key == jsonDict
 }
 
-// plainObject reports whether the JSON object of d reads back as d.
+// plainObject reports whether d round-trips as a plain JSON object.
 func plainObject(d *Dict) bool {
 	for key := range d.All() {
 		text, ok := key.(Text)
@@ -121,8 +121,7 @@ func plainObject(d *Dict) bool {
 	return true
 }
 
-// appendJSONText quotes text, escaping no more than JSON demands: what people
-// wrote stays readable in any script.
+// appendJSONText quotes text with the minimum of escapes, so that it stays readable in any script.
 func appendJSONText(dst []byte, text string) []byte {
 	dst = append(dst, '"')
 	for i := range len(text) {
@@ -157,8 +156,8 @@ func (r *Record) MarshalJSON() ([]byte, error) {
 	return appendJSONObject(nil, &r.dict), nil
 }
 
-// ParseJSON reads a record that [Record.MarshalJSON] wrote, or a person. It
-// checks no hash. The error is as from [ParseJSONValue] and [FromDict].
+// ParseJSON parses a record in JSON form, as written by [Record.MarshalJSON] or by hand. It does
+// not verify any hash. Errors are those of [ParseJSONValue] and [FromDict].
 func ParseJSON(data []byte) (*Record, error) {
 	p, err := newJSONParser(data)
 	if err != nil {
@@ -175,12 +174,11 @@ func ParseJSON(data []byte) (*Record, error) {
 	return FromDict(d)
 }
 
-// ParseJSONValue is the inverse of [AppendJSON]. It refuses what the form cannot mean or would not
-// keep: null, true and false, for which the original packer has no letter; the same key twice in
-// one object; strings that are not UTF-8 or escape half a UTF-16 pair; numbers that overflow, and
-// those that packing would round, so that what is read is what was written; anything after the
-// value. A byte order mark before it is passed over. The error is an [*Error] of reason [BadJSON],
-// [TooDeep] or [BadValue], or [TooLarge] over [MaxJSON].
+// ParseJSONValue is the inverse of [AppendJSON]. It rejects input that it cannot represent exactly:
+// null, true and false, which the packer does not support; duplicate keys; invalid UTF-8 and
+// unpaired surrogates; numbers that overflow or that packing would round; and trailing data. It
+// skips a leading byte order mark. The error is an [*Error] with reason [BadJSON], [TooDeep],
+// [BadValue], or [TooLarge] for input over [MaxJSON].
 func ParseJSONValue(data []byte) (Value, error) {
 	p, err := newJSONParser(data)
 	if err != nil {
@@ -195,8 +193,8 @@ type jsonParser struct {
 	depth int
 }
 
-// maxJSONDepth bounds nesting while reading. A dict or a tuple may take up to
-// three levels of JSON; packing checks MaxDepth itself in the end.
+// maxJSONDepth bounds nesting during parsing. A dict or tuple can take up to three levels of JSON;
+// MaxDepth itself is enforced afterwards, by packing.
 const maxJSONDepth = 3 * (MaxDepth + 1)
 
 func newJSONParser(data []byte) (*jsonParser, error) {
@@ -212,8 +210,8 @@ func newJSONParser(data []byte) (*jsonParser, error) {
 	return p, nil
 }
 
-// checkJSONText refuses what encoding/json would replace by U+FFFD: bytes that
-// are not UTF-8, and \u escapes of half a UTF-16 pair.
+// checkJSONText rejects input that encoding/json would replace with U+FFFD: invalid UTF-8 and \u
+// escapes of unpaired surrogates.
 func checkJSONText(data []byte) error {
 	if !utf8.Valid(data) {
 		if what, hint := ForeignForm(data); what != "" {
@@ -225,11 +223,11 @@ func checkJSONText(data []byte) error {
 		if data[i] != '\\' {
 			continue
 		}
-		// A backslash is legal in strings only, and json refuses it
-		// elsewhere; so strings need not be told from the rest.
+		// A backslash is legal only in strings and encoding/json rejects it elsewhere, so there is
+		// no need to track string boundaries.
 		unit, ok := utf16Escape(data[i:])
 		if !ok {
-			i++ // another escape, of two bytes
+			i++ // a two-byte escape
 			continue
 		}
 		switch {
@@ -274,13 +272,13 @@ func (p *jsonParser) token() (json.Token, error) {
 	return tok, nil
 }
 
-// syntax is the error of a text that is not JSON.
+// syntax returns the error for a JSON syntax error.
 func (p *jsonParser) syntax(err error) error {
 	return errorf(BadJSON, "not JSON: %s", ExplainJSON(p.text, err))
 }
 
-// document reads the one value and the end. Whole says that an object is a
-// dict at top level whatever its keys.
+// document parses a single value and checks that nothing follows it. If whole is set, a top-level
+// object is always a dict, regardless of its keys.
 func (p *jsonParser) document(whole bool) (Value, error) {
 	tok, err := p.token()
 	if err != nil {
@@ -353,22 +351,21 @@ func (p *jsonParser) number(text string) (Value, error) {
 	return Float(f), nil
 }
 
-// sameDecimal reports whether two JSON numbers are the same number, to the last
-// digit. Their exponents are those of floats.
+// sameDecimal reports whether two JSON numbers are exactly equal as decimals. Their exponents must
+// be in the range of a float.
 func sameDecimal(a, b string) bool {
 	digitsA, pointA := decimal(a)
 	digitsB, pointB := decimal(b)
 	return digitsA == digitsB && pointA == pointB
 }
 
-// decimal returns the digits of a JSON number from the first to the last that
-// is not zero, after its sign, and where its point stands, counted from the
-// first of them; nothing and 0 for zero.
+// decimal normalizes a JSON number to its sign and significant digits, and the position of the
+// decimal point relative to the first of them. It returns "", 0 for zero.
 func decimal(text string) (digits string, point int) {
 	mantissa, exponent := text, 0
 	if i := strings.IndexAny(text, "eE"); i >= 0 {
 		mantissa = text[:i]
-		exponent, _ = strconv.Atoi(text[i+1:]) // where it overflows, no float has the number
+		exponent, _ = strconv.Atoi(text[i+1:]) // an overflowing exponent matches no float anyway
 	}
 	mantissa, negative := strings.CutPrefix(mantissa, "-")
 	whole, fraction, _ := strings.Cut(mantissa, ".")
@@ -425,7 +422,7 @@ func (p *jsonParser) object() (*Dict, error) {
 			return nil, err
 		}
 		key, ok := tok.(string)
-		if !ok { // the closing brace: json refuses all else
+		if !ok { // must be the closing brace; json rejects anything else
 			p.depth--
 			return d, nil
 		}
@@ -443,8 +440,8 @@ func (p *jsonParser) object() (*Dict, error) {
 	}
 }
 
-// marked returns what an object stands for: itself, unless it has the one key
-// that marks bytes, a tuple, or a dict with other keys than text.
+// marked decodes an object whose only key marks it as bytes, a tuple or a dict with non-text keys.
+// It returns any other object unchanged.
 func (p *jsonParser) marked(d *Dict) (Value, error) {
 	if d.Len() != 1 {
 		return d, nil

@@ -2,20 +2,19 @@ package record
 
 import "strings"
 
-// jsonScan finds the character at which a text stops being JSON (RFC 8259), and says why.
-// encoding/json says it too, but in words, and with a place, that differ from one version of Go to
-// the next.
+// jsonScan locates and describes the first syntax error in a JSON text (RFC 8259). encoding/json
+// does that too, but its wording and offsets vary between Go versions.
 type jsonScan struct {
 	text  []byte
 	at    int
 	depth int
 }
 
-// maxScan bounds how deep a text is looked into. encoding/json reads no deeper either.
+// maxScan is the maximum nesting depth, the same as encoding/json's.
 const maxScan = 10_000
 
-// document returns what to say after the place of the first bad character, which is at. At the end
-// of the text the text ends too early, or is JSON.
+// document advances s.at to the first bad character and returns the rest of the error message. If
+// s.at reaches the end, the text is either truncated or valid.
 func (s *jsonScan) document() string {
 	if why := s.value(); why != "" {
 		return why
@@ -30,7 +29,7 @@ func (s *jsonScan) space() {
 	}
 }
 
-// next returns the next character after white space; zero at the end.
+// next skips white space and returns the next character, or zero at the end.
 func (s *jsonScan) next() byte {
 	s.space()
 	return s.here()
@@ -43,7 +42,7 @@ func (s *jsonScan) here() byte {
 	return s.text[s.at]
 }
 
-// value passes over a value. Every function here returns nothing if all is well.
+// value skips a value. Like the other scanning methods, it returns "" on success.
 func (s *jsonScan) value() string {
 	switch c := s.next(); {
 	case c == '{' || c == '[':
@@ -67,7 +66,7 @@ func (s *jsonScan) value() string {
 	return ": want a value: text in quotes, a number, [ or {"
 }
 
-// members passes over the rest of an object or an array.
+// members skips the rest of an object or array.
 func (s *jsonScan) members(object bool) string {
 	end, more := byte(']'), ": want a comma or ] after the value"
 	if object {
@@ -167,7 +166,7 @@ func (s *jsonScan) number() string {
 	return ""
 }
 
-// digits passes over digits and reports whether there was one.
+// digits skips digits and reports whether there were any.
 func (s *jsonScan) digits() bool {
 	from := s.at
 	for c := s.here(); c >= '0' && c <= '9'; c = s.here() {

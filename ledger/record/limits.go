@@ -1,7 +1,7 @@
 package record
 
-// Every bound on untrusted input is here. They are part of what makes a
-// record valid, so changing one changes which records a network accepts.
+// Limits on untrusted input. They are validity rules, so changing one changes which records a
+// network accepts.
 const (
 	// MaxRecord is the largest record in normal form, in bytes. It leaves
 	// room in a 64 KiB ledger entry for the entry's own header.
@@ -11,8 +11,7 @@ const (
 	// dict is the first level and its PayLoad the second.
 	MaxDepth = 32
 
-	// MaxIntDigits is the greatest number of decimal digits of an integer,
-	// the sign not counted.
+	// MaxIntDigits is the maximum number of decimal digits in an integer, excluding the sign.
 	MaxIntDigits = 1000
 
 	// MaxJSON is the largest JSON text that [ParseJSON] and
@@ -29,11 +28,11 @@ const (
 )
 
 const (
-	// DefaultStrength is the proof strength that original servers ask of
-	// every record (docs/original-protocol.md §6): trailing zero hex digits.
+	// DefaultStrength is the proof of work that original servers require of every record, in
+	// trailing zero hex digits (docs/original-protocol.md §6).
 	DefaultStrength = 4
 
-	// MaxStrength is all digits of a SHA-256 in hex.
+	// MaxStrength is the number of hex digits in a SHA-256 digest.
 	MaxStrength = 64
 
 	// NonceSize is the length of _PowRand as [Minter] writes it, in bytes.

@@ -16,20 +16,17 @@ import (
 	"time"
 )
 
-// A Minter finds proofs of work (docs/original-protocol.md §6): it varies
-// _PowRand until _Proof ends in enough zero hex digits. That takes 16 times as
-// long for each digit more, see [ExpectedAttempts]. It is friction against
-// flooding, no more. The zero value is ready for use.
+// A Minter finds proofs of work (docs/original-protocol.md §6): it varies _PowRand until _Proof
+// ends in enough zero hex digits. Each extra digit takes 16 times as long; see [ExpectedAttempts].
+// The proof only deters flooding. The zero value is ready to use.
 type Minter struct {
 	// Strength is the number of zero digits, 1 to [MaxStrength]; 0 means
 	// [DefaultStrength].
 	Strength int
-	// Workers is the number of goroutines; 0 means one for each processor
-	// that Go may use.
+	// Workers is the number of goroutines; 0 means GOMAXPROCS.
 	Workers int
-	// Rand is where the search starts; nil means crypto/rand.Reader. With
-	// one worker and the same eight bytes from Rand, a record always gets
-	// the same proof.
+	// Rand seeds the search; nil means crypto/rand.Reader. With one worker and the same eight bytes
+	// from Rand, a record always gets the same proof.
 	Rand io.Reader
 	// Progress, unless nil, is called with the number of hashes so far: at
 	// most ten times a second and once at the end, always from the
@@ -44,13 +41,12 @@ const progressInterval = 100 * time.Millisecond
 // average.
 func ExpectedAttempts(strength int) float64 { return math.Pow(16, float64(max(strength, 0))) }
 
-// Mint sets _PowRand and _Proof of r, and before that _Hash, so that the record
-// passes [Checker.Check] with the minter's strength. A _Link would no longer
-// be right: it is computed anew where r has one and a _PrevHash to link to.
+// Mint sets r's _Hash, _PowRand and _Proof so that it passes [Checker.Check] at the minter's
+// strength. If r has a _Link and a _PrevHash, it recomputes the _Link too.
 //
-// When ctx is done Mint returns its cause within milliseconds, and leaves r as
-// it was. Other errors are those of Rand, an [*Error] of reason [BadValue] for
-// a strength out of range, and as from [AppendPack] and [Record.Normal].
+// If ctx is done, Mint returns its cause within milliseconds and leaves r unchanged. Other errors
+// are those of Rand, [AppendPack] and [Record.Normal], or an [*Error] with reason [BadValue] if the
+// strength is out of range.
 func (m Minter) Mint(ctx context.Context, r *Record) error {
 	strength := m.Strength
 	if strength == 0 {
@@ -64,7 +60,7 @@ func (m Minter) Mint(ctx context.Context, r *Record) error {
 		random = rand.Reader
 	}
 
-	minted := &Record{*r.sorted(0)} // a copy, so that r stays as it is on an error
+	minted := &Record{*r.sorted(0)} // work on a copy, so that r is unchanged on error
 	digest, err := minted.ComputeHash()
 	if err != nil {
 		return err
@@ -103,22 +99,22 @@ func (m Minter) Mint(ctx context.Context, r *Record) error {
 	return nil
 }
 
-// The nonces are letters and digits: as bytes in Python's repr() each is one
-// character, so all texts that are tried have the same length.
+// Nonces consist of letters and digits. Python's repr() prints each as one character, so every
+// candidate text has the same length.
 const nonceDigits = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
 const (
 	base = uint64(len(nonceDigits))
 
-	// A worker claims all nonces that differ in the last three digits only,
-	// a few hundredths of a second of work, and looks whether to stop once
-	// for every value of the first of them.
+	// A worker claims a block of nonces that differ only in the last three digits, which is a few
+	// hundredths of a second of work. It checks for cancellation each time the first of those
+	// digits changes.
 	claimDigits  = 3
 	claimNonces  = base * base * base
 	periodNonces = base * base
 )
 
-// numClaims is how many claims there are: 62 to the ninth.
+// numClaims is the number of such blocks: 62^9.
 var numClaims = func() uint64 {
 	n := uint64(1)
 	for range NonceSize - claimDigits {
@@ -127,18 +123,17 @@ var numClaims = func() uint64 {
 	return n
 }()
 
-// A search is one run of a Minter. The text under the proof is
+// A search is one run of a Minter. The hashed text is
 //
 //	prefix  nonce  suffix
 //
-// SHA-256 works on blocks of 64 bytes, so all blocks before the one that holds
-// the nonce's last digit are hashed once per claim, or where the nonce's last
-// three digits straddle a block once per 62 or 3,844 nonces. What remains to
-// be hashed for one nonce is that block and the suffix.
+// SHA-256 works on 64-byte blocks, so the hash state before the block with the nonce's last digit
+// (the midstate) is computed once per claim, or once per 62 or 3,844 nonces if the last three
+// digits straddle a block boundary. Each attempt hashes only that block and the suffix.
 type search struct {
 	prefix, suffix []byte
 	strength       int
-	first          uint64 // where claims start
+	first          uint64 // the first claim
 
 	claimed atomic.Uint64 // claims handed out
 	hashes  atomic.Uint64
@@ -168,7 +163,7 @@ func newSearch(r *Record, strength int, random io.Reader) (*search, error) {
 		}
 		*part = AppendPythonStr(*part, val)
 	}
-	// Which character set it is depends on all of the text.
+	// The character set depends on the whole text.
 	p, pok := appendCP437(nil, prefix)
 	q, qok := appendCP437(nil, suffix)
 	if pok && qok {
@@ -215,7 +210,7 @@ func (s *search) run(ctx context.Context, workers int, progress func(uint64)) ([
 	return nonce, err
 }
 
-// work takes claims until someone has found a nonce.
+// work searches one claim after another until any worker finds a nonce.
 func (s *search) work() {
 	t := newTail(s.prefix, s.suffix)
 	for !s.stop.Load() {
@@ -238,21 +233,20 @@ func (s *search) work() {
 	}
 }
 
-// A tail hashes prefix, nonce and suffix for one nonce after the other. It
-// belongs to one worker.
+// A tail hashes prefix, nonce and suffix for successive nonces. Each worker has its own.
 type tail struct {
 	nonce [NonceSize]byte
 	hash  hashState
-	done  []byte // prefix in whole blocks, as a state of hash
-	rest  []byte // the prefix after those, then the nonce: to the next block
-	split int    // nonce bytes that are hashed ahead, with rest
-	mid   []byte // everything before last, as a state of hash
-	last  []byte // what is hashed for each nonce
-	slot  int    // where nonce[split:] stands in last
+	done  []byte // hash state after the prefix's whole blocks
+	rest  []byte // remaining prefix and nonce, up to the block boundary
+	split int    // number of nonce bytes in rest
+	mid   []byte // hash state before last
+	last  []byte // the bytes hashed for each nonce
+	slot  int    // offset of nonce[split:] in last
 	sum   []byte
 }
 
-// hashState is what crypto/sha256 documents its hash to implement.
+// hashState lists the interfaces that crypto/sha256 documents for its hash.
 type hashState interface {
 	hash.Hash
 	encoding.BinaryAppender
@@ -277,8 +271,8 @@ func newTail(prefix, suffix []byte) *tail {
 	return t
 }
 
-// save returns the state of the hash, in dst's memory. Neither this nor load
-// can fail: they are of the same hash.
+// save returns the hash state, reusing dst. Neither save nor load can fail, because they use the
+// same hash.
 func (t *tail) save(dst []byte) []byte {
 	dst, _ = t.hash.AppendBinary(dst[:0])
 	return dst
@@ -294,8 +288,7 @@ func (t *tail) setClaim(claim uint64) {
 	}
 }
 
-// ahead hashes what stands before last. It is called when nonce[:split] has
-// changed.
+// ahead recomputes t.mid. It must be called when nonce[:split] changes.
 func (t *tail) ahead() {
 	t.load(t.done)
 	if t.split > 0 {
@@ -305,9 +298,8 @@ func (t *tail) ahead() {
 	t.mid = t.save(t.mid)
 }
 
-// tryPeriod tries all values of the last two digits, with digit i before them.
-// It returns whether a proof was strong enough, that of the nonce it leaves
-// behind, and how many it tried.
+// tryPeriod sets the third-last digit to i and tries all values of the last two. It reports whether
+// it found a strong enough proof, leaving its nonce in t.nonce, and how many nonces it tried.
 func (t *tail) tryPeriod(i uint64, strength int) (hit bool, hashes uint64) {
 	const i2, i1, i0 = NonceSize - 3, NonceSize - 2, NonceSize - 1
 	t.nonce[i2] = nonceDigits[i]
@@ -348,9 +340,9 @@ func zeroDigits(sum []byte) int {
 	return n
 }
 
-// AttemptLength returns how many bytes of a record are hashed for each nonce that [Minter] tries,
-// on average: what stands before is hashed once. It is what minting is to be compared by with the
-// raw speed of SHA-256.
+// AttemptLength returns the average number of bytes that [Minter] hashes per attempt for r,
+// excluding the prefix that is hashed only once. Use it to compare minting with the raw speed of
+// SHA-256.
 func AttemptLength(r *Record) (int, error) {
 	r = &Record{*r.sorted(0)}
 	r.Set(KeyPowRand, make(Bytes, NonceSize))

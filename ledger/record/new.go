@@ -15,22 +15,19 @@ const (
 	isoLayout = "2006-01-02T15:04:05"
 )
 
-// New makes a record of payload, dated now, with the fields that original
-// clients write, in their order. It has a _Hash and no proof yet: see [Minter].
+// New creates a record for payload, dated now, with the same fields in the same order as original
+// clients write. It has a _Hash but no proof yet; see [Minter].
 //
-// The header is a version-1 UUID of now. Its node is random, with the
-// multicast bit set to say so (RFC 9562, §6.10), and so is its clock sequence:
-// a record never tells on which machine it was made. Both take eight bytes
-// from rand, which should be crypto/rand.Reader, so that no two records share
-// a header. The times are in UTC.
+// The header is a version-1 UUID for now. Its clock sequence and node are random, with the
+// multicast bit set accordingly (RFC 9562, §6.10), so a record does not reveal the machine that
+// created it. They take eight bytes from rand, which should be crypto/rand.Reader so that headers
+// are unique. Times are in UTC.
 //
-// The payload is copied. As with original clients it begins with the key
-// Default of value None, a text, unless it has a key Default already. Floats
-// are rounded as by [FromDict].
+// The payload is copied. As in original clients, it starts with the key Default and the text value
+// "None", unless it already has that key. Floats are rounded as by [FromDict].
 //
-// The error is an [*Error] of reason [BadValue] when now is not between 1970
-// and 5236, beyond which version-1 UUIDs do not go, an error of rand, or as
-// from [FromDict].
+// If now is outside the years 1970 to 5235, near the limit of version-1 UUIDs, the error is an
+// [*Error] with reason [BadValue]. Other errors are those of rand and [FromDict].
 func New(payload *Dict, now time.Time, rand io.Reader) (*Record, error) {
 	header, err := NewHeader(now, rand)
 	if err != nil {
@@ -39,10 +36,9 @@ func New(payload *Dict, now time.Time, rand io.Reader) (*Record, error) {
 	return Make(payload, header)
 }
 
-// Make makes the record that [New] makes with a header, dated with the time in it. So the same header
-// and payload always make the same record, and whoever does not know whether it arrived can send it
-// again. The error is an [*Error] of reason [BadHeader] when there is no time in the header, or as from
-// [New].
+// Make is like [New] but takes the header, and dates the record with the header's time. The same
+// header and payload always give the same record, so a sender can safely retry. If the header has
+// no time, the error is an [*Error] with reason [BadHeader]; other errors are those of [New].
 func Make(payload *Dict, header uuid.UUID) (*Record, error) {
 	now := HeaderTime(header)
 	if now.IsZero() || now.Unix() < 0 {
@@ -73,9 +69,9 @@ func Make(payload *Dict, header uuid.UUID) (*Record, error) {
 	return r, nil
 }
 
-// NewHeader makes a header for a record of now, as [New] does. It is a version-1
-// UUID (RFC 9562, §5.1): the count of 100 ns since 15 October 1582 in 60 bits,
-// with the lowest in front, 14 bits of clock sequence and 48 of node.
+// NewHeader returns a header for a record dated now, as [New] does. It is a version-1 UUID (RFC
+// 9562, §5.1): a 60-bit count of 100 ns intervals since 15 October 1582, low field first, then a
+// 14-bit clock sequence and a 48-bit node.
 func NewHeader(now time.Time, rand io.Reader) (uuid.UUID, error) {
 	if now.Unix() < 0 || now.Year() > 5235 {
 		return uuid.UUID{}, errorf(BadValue, "a record cannot be dated %s: want a time from 1970 to 5235", now.Format(time.RFC3339))
@@ -90,6 +86,6 @@ func NewHeader(now time.Time, rand io.Reader) (uuid.UUID, error) {
 	binary.BigEndian.PutUint16(id[4:], uint16(ticks>>32))
 	binary.BigEndian.PutUint16(id[6:], uint16(ticks>>48)&0x0fff|0x1000)
 	id[8] = id[8]&0x3f | 0x80
-	id[10] |= 1 // multicast: not the address of a machine
+	id[10] |= 1 // multicast bit: not a real MAC address
 	return id, nil
 }

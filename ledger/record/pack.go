@@ -8,9 +8,8 @@ import (
 	"unicode/utf8"
 )
 
-// AppendPack appends the packed text of items, side by side, to dst: "pg ",
-// then "s<n> '<type letters>' ", then one item per letter
-// (docs/original-protocol.md §2). All lengths count code points.
+// AppendPack appends the packed form of items to dst: "pg ", then "s<n> '<type letters>' ", then
+// one item per letter (docs/original-protocol.md §2). All lengths count code points.
 //
 //	i4 <decimal>                    Int
 //	f8 <six decimals>               Float
@@ -19,15 +18,13 @@ import (
 //	b<n> '<base64>'                 Bytes
 //	a<n> '<packed elements>'        List
 //	t<n> '<packed elements>'        Tuple
-//	d<n> '<packed list of pairs>'   *Dict: one List of Tuples of two
+//	d<n> '<packed list of pairs>'   *Dict: one List of two-element Tuples
 //
-// Every item ends in a space. The text is UTF-8, and equal items always pack
-// to equal bytes.
+// Every item ends in a space. The text is UTF-8, and equal items always pack to equal bytes.
 //
-// A Float is rounded to six decimals. The error is an [*Error] of reason
-// [BadValue] for a nil value, a float that is not finite, text that is not
-// UTF-8, or a dict key that Python cannot hash; and of reason [TooDeep] beyond
-// [MaxDepth]. On an error dst is returned as it came.
+// A Float is rounded to six decimals. The error is an [*Error] with reason [BadValue] for a nil
+// value, a non-finite float, invalid UTF-8 or a dict key that Python cannot hash, and [TooDeep] for
+// nesting beyond [MaxDepth]. On error dst is returned unchanged.
 func AppendPack(dst []byte, items ...Value) ([]byte, error) {
 	out, _, err := appendPack(dst, items, 0)
 	if err != nil {
@@ -60,7 +57,7 @@ func appendPack(dst []byte, items []Value, depth int) ([]byte, int, error) {
 	return dst, points, nil
 }
 
-// appendHead appends what comes before the n type letters of packed text.
+// appendHead appends the prefix that precedes n type letters.
 func appendHead(dst []byte, n int) []byte {
 	dst = append(dst, "pg s"...)
 	dst = strconv.AppendInt(dst, int64(n), 10)
@@ -151,7 +148,7 @@ func appendFloat(dst []byte, f float64) []byte {
 	return strconv.AppendFloat(dst, f, 'f', 6, 64)
 }
 
-// appendFrame appends what comes before a text of n code points.
+// appendFrame appends the opening of an item whose content has n code points.
 func appendFrame(dst []byte, letter byte, n int) []byte {
 	dst = append(dst, letter)
 	dst = strconv.AppendInt(dst, int64(n), 10)
@@ -167,8 +164,8 @@ func frameOverhead(n int) int {
 	return 1 + digits + len(" '") + len("' ")
 }
 
-// enclose puts a frame around what dst holds from start on, which has n code
-// points, and returns the code points with it.
+// enclose wraps dst[start:], which has n code points, in a frame, and returns the framed length in
+// code points.
 func enclose(dst []byte, start int, letter byte, n int) ([]byte, int) {
 	var buf [24]byte
 	dst = slices.Insert(dst, start, appendFrame(buf[:0], letter, n)...)

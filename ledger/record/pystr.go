@@ -7,11 +7,10 @@ import (
 	"unicode/utf8"
 )
 
-// PythonStr returns what Python's str() gives for v. The proof of work of a
-// record is over such text (docs/original-protocol.md §6). Text is bare; inside
-// a list, tuple or dict it is quoted, as by repr(). A value nested deeper than
-// [MaxDepth], which cannot be packed, ends in "...", and a nil value is
-// "None".
+// PythonStr returns the result of Python's str() for v. A record's proof of work is computed over
+// this form (docs/original-protocol.md §6). Text is unquoted at the top level, and quoted as by
+// repr() inside a list, tuple or dict. Nesting beyond [MaxDepth], which cannot be packed, is shown
+// as "...", and a nil value as "None".
 func PythonStr(v Value) string { return string(AppendPythonStr(nil, v)) }
 
 // AppendPythonStr appends [PythonStr] of v to dst.
@@ -24,8 +23,8 @@ func AppendPythonStr(dst []byte, v Value) []byte {
 
 type bracketPair struct{ open, close string }
 
-// brackets returns what Python puts around the n elements of a list or tuple:
-// a tuple of one keeps a comma.
+// brackets returns Python's delimiters for a list or tuple of n elements. A one-element tuple has a
+// trailing comma.
 func brackets(letter byte, n int) bracketPair {
 	switch {
 	case letter == 'a':
@@ -83,8 +82,8 @@ func appendSequenceRepr(dst []byte, letter byte, items []Value, depth int) []byt
 	return append(dst, b.close...)
 }
 
-// appendFloatRepr writes the shortest decimal that reads back as f, with an
-// exponent from 1e16 up and below 1e-4 (Python's float_repr_style "short").
+// appendFloatRepr appends the shortest decimal that round-trips to f, using an exponent from 1e16
+// up and below 1e-4 (Python's float_repr_style "short").
 func appendFloatRepr(dst []byte, f float64) []byte {
 	switch abs := math.Abs(f); {
 	case math.IsNaN(f):
@@ -104,8 +103,7 @@ func appendFloatRepr(dst []byte, f float64) []byte {
 	return dst
 }
 
-// plainChar marks the ASCII characters that a quoted text holds as they are,
-// whatever its quotes.
+// plainChar marks the ASCII characters that never need escaping in a quoted string.
 var plainChar = func() (t [256]bool) {
 	for c := ' '; c <= '~'; c++ {
 		t[c] = c != '\'' && c != '"' && c != '\\'
@@ -165,8 +163,7 @@ func appendBytesRepr(dst, b []byte) []byte {
 	return append(dst, quote)
 }
 
-// appendEscaped writes a byte, or a character of one byte, as both kinds of
-// literal do.
+// appendEscaped appends a byte or ASCII character, escaped as in both str and bytes literals.
 func appendEscaped(dst []byte, c, quote byte) []byte {
 	switch {
 	case plainChar[c]:
@@ -210,11 +207,12 @@ func reprQuote[T ~string | ~[]byte](text T) byte {
 
 //go:generate sh -c "python3 testdata/printable.py > printable_table.go"
 
-// PrintableEdges returns the code points at which it changes whether Python's repr() leaves a character as
-// it is, beginning with the first that it does. Verifiers in other languages need them.
+// PrintableEdges returns the boundaries of the code point ranges that Python's repr() leaves
+// unescaped, starting with the first printable code point. Verifiers in other languages need this
+// table.
 func PrintableEdges() []rune { return slices.Clone(printableEdges[:]) }
 
-// printable reports whether repr() of a str leaves r as it is.
+// printable reports whether Python's repr() leaves r unescaped.
 func printable(r rune) bool {
 	i, exact := slices.BinarySearch(printableEdges[:], r)
 	if exact {

@@ -8,8 +8,7 @@ import (
 	"github.com/google/uuid"
 )
 
-// The top-level keys that have a meaning (docs/original-protocol.md §6).
-// [Record] says what each holds.
+// The standard top-level keys (docs/original-protocol.md §6). [Record] describes their values.
 const (
 	KeyHeader     = "header"
 	KeyPayload    = "PayLoad"
@@ -24,7 +23,7 @@ const (
 	KeyLink       = "_Link"
 )
 
-// A role is what a top-level key means; it says which hashes cover it.
+// A role classifies a top-level key and determines which hashes cover it.
 type role uint8
 
 const (
@@ -62,7 +61,7 @@ func roleOf[T string | []byte](key T) role {
 	return roleOther
 }
 
-// A roleSet is a set of roles, by bit.
+// A roleSet is a bit set of roles.
 type roleSet uint16
 
 func roles(rs ...role) (set roleSet) {
@@ -74,8 +73,8 @@ func roles(rs ...role) (set roleSet) {
 
 func (s roleSet) has(r role) bool { return s>>r&1 != 0 }
 
-// What each of the hashes leaves out (docs/original-protocol.md §6; the content
-// ID is ours).
+// The roles that each hash excludes (docs/original-protocol.md §6; the content ID is not part of
+// the original protocol).
 var (
 	notInHash  = roles(roleHash, rolePrevHash, roleLink, rolePowRand, roleProof, roleReplicated)
 	notInProof = roles(roleHash, rolePrevHash, roleLink, roleProof, roleReplicated)
@@ -88,31 +87,29 @@ func isExtra(key string) bool {
 	return roleOf(key) == roleOther && key != KeyNow && key != KeyStamp && key != KeyISO
 }
 
-// A Record is a record as a dict that can be looked at and changed. It need
-// not be a valid one: [Checker.Check] decides that.
+// A Record is a decoded, mutable record. It is not necessarily valid; see [Checker.Check].
 //
-//	header      text of a UUID, the record's name
-//	PayLoad     dict, what the record is for
-//	now         text, the time of making as "Sun, 22 Nov 2026 01:22:44"
+//	header      text, a UUID that names the record
+//	PayLoad     dict, the application's content
+//	now         text, the creation time as "Sun, 22 Nov 2026 01:22:44"
 //	stamp       text, the same in Unix seconds as "1795310564.0"
 //	iso         text, the same as "2026-11-22T01:22:44"
-//	Replicated  int, how often original servers sent it on
+//	Replicated  int, how many times original servers forwarded it
 //	_Hash       see ComputeHash
-//	_PowRand    bytes, varied until _Proof is strong enough
+//	_PowRand    bytes, the nonce that makes _Proof strong enough
 //	_Proof      see ComputeProof
 //	_PrevHash   text, optional: the _Link of another record
 //	_Link       optional, see ComputeLink
 //
-// Other keys are allowed, as the original allows them; the hashes cover them.
-// A Record is not for use by several goroutines while one changes it.
+// Other keys are allowed, as in the original, and are covered by the hashes. A Record must not be
+// modified concurrently with any other use.
 //
 // The zero value is an empty record.
 type Record struct{ dict Dict }
 
-// Parse reads a packed record: one dict whose top-level keys are text, in any
-// order. It does not check hash and proof, nor that anything is there at all.
-// The error is an [*Error] of reason [TooLarge] over [MaxRecord], of
-// [NotRecord], or as from [Unpack].
+// Parse parses a packed record: one dict whose top-level keys are text, in any order. It does not
+// verify the hashes or require any key. The error is an [*Error] with reason [TooLarge] for input
+// over [MaxRecord] or [NotRecord], or comes from [Unpack].
 func Parse(packed []byte) (*Record, error) {
 	if err := checkSize(len(packed)); err != nil {
 		return nil, err
@@ -134,10 +131,10 @@ func Parse(packed []byte) (*Record, error) {
 	return &Record{*d}, nil
 }
 
-// FromDict makes a record of a copy of d, in which every float is rounded to
-// the six decimals with which it travels: a proof over more decimals would
-// fail for everyone else. The error is an [*Error] of reason [NotRecord] where
-// a top-level key is not text, or as from [AppendPack] or [Record.Normal].
+// FromDict returns a record made from a copy of d. Floats are rounded to the six decimals that
+// packing preserves, because a proof over more decimals would fail on every other node. If a
+// top-level key is not text, the error is an [*Error] with reason [NotRecord]; other errors are
+// those of [AppendPack] and [Record.Normal].
 func FromDict(d *Dict) (*Record, error) {
 	if _, err := AppendPack(nil, d); err != nil {
 		return nil, err
@@ -180,16 +177,15 @@ func (r *Record) Set(key string, v Value) { r.dict.Set(Text(key), v) }
 // Delete removes a top-level key.
 func (r *Record) Delete(key string) { r.dict.Delete(Text(key)) }
 
-// text returns the text under key, and whether it is there and text.
+// text returns the value under key, and whether it exists and is text.
 func (r *Record) text(key string) (string, bool) {
 	v, _ := r.Get(key)
 	t, ok := v.(Text)
 	return string(t), ok
 }
 
-// Header returns the record's UUID. The error is an [*Error] of reason
-// [BadHeader] if it is missing or not written in canonical form: 36
-// characters, hyphenated, in lower case.
+// Header returns the record's UUID. The error is an [*Error] with reason [BadHeader] if it is
+// missing or not in canonical form: 36 characters, hyphenated, in lower case.
 func (r *Record) Header() (uuid.UUID, error) {
 	v, ok := r.Get(KeyHeader)
 	if !ok {
@@ -206,15 +202,14 @@ func (r *Record) Header() (uuid.UUID, error) {
 	return id, nil
 }
 
-// Payload returns the PayLoad dict itself, nil if there is none.
+// Payload returns the PayLoad dict, not a copy, or nil if there is none.
 func (r *Record) Payload() *Dict {
 	v, _ := r.Get(KeyPayload)
 	d, _ := v.(*Dict)
 	return d
 }
 
-// parseUUID reads the canonical form only: what is compared as text must have
-// one spelling.
+// parseUUID accepts only the canonical form, because headers are compared as text.
 func parseUUID[T ~string | ~[]byte](text T) (id uuid.UUID, ok bool) {
 	if len(text) != 36 {
 		return id, false
@@ -241,9 +236,9 @@ func parseUUID[T ~string | ~[]byte](text T) (id uuid.UUID, ok bool) {
 	return id, true
 }
 
-// HeaderTime returns the time inside a version-1 UUID, in UTC and to 100 ns;
-// the zero time for UUIDs of other versions. Lists by time go by it
-// (docs/original-protocol.md §6). It is what the maker's clock said.
+// HeaderTime returns the time in a version-1 UUID, in UTC with 100 ns precision, or the zero time
+// for other versions. It comes from the creator's clock, and is the sort key for listings by time
+// (docs/original-protocol.md §6).
 func HeaderTime(id uuid.UUID) time.Time {
 	if id.Version() != 1 || id.Variant() != uuid.RFC4122 {
 		return time.Time{}
@@ -251,14 +246,13 @@ func HeaderTime(id uuid.UUID) time.Time {
 	return time.Unix(id.Time().UnixTime()).UTC()
 }
 
-// Normal returns the record in normal form, the only form that is stored and
-// hashed: packed as one dict item, top-level keys sorted bytewise, Replicated
-// the int 0 whatever it was before, and added if it was absent. Nested dicts
-// keep their order. So the same record that came by two routes has the same
-// bytes. The record itself stays as it is.
+// Normal returns the record's normal form, the only form that is stored and hashed. It is packed as
+// one dict with the top-level keys sorted bytewise and Replicated set to the int 0. Nested dicts
+// keep their order. A record therefore has the same bytes whichever route it took. Normal does not
+// modify r.
 //
-// The error is an [*Error] of reason [TooLarge] over [MaxRecord], of reason
-// [NotRecord] where a top-level key is not text, or as from [AppendPack].
+// The error is an [*Error] with reason [TooLarge] if the result exceeds [MaxRecord], or [NotRecord]
+// if a top-level key is not text; other errors are those of [AppendPack].
 func (r *Record) Normal() ([]byte, error) {
 	if err := checkKeys(&r.dict); err != nil {
 		return nil, err

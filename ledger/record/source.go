@@ -10,20 +10,18 @@ import (
 	"unicode/utf8"
 )
 
-// byteOrderMark is U+FEFF in UTF-8. Some editors write it at the start of a
-// text, where it says nothing.
+// byteOrderMark is U+FEFF in UTF-8. Some editors write it at the start of a file.
 const byteOrderMark = "\ufeff"
 
-// TrimMark returns a text without the byte order mark that some editors begin
-// it with.
+// TrimMark returns text without a leading byte order mark.
 func TrimMark(text []byte) []byte { return bytes.TrimPrefix(text, []byte(byteOrderMark)) }
 
-// SourceBytes is how much of the start of a source [ForeignForm] looks at.
+// SourceBytes is the number of leading bytes that [ForeignForm] inspects.
 const SourceBytes = 8
 
-// ForeignForm says what a source is that should have been text in UTF-8 or a
-// file of this program, judged by its first [SourceBytes], and how to make it
-// that. Both are empty for what may be right.
+// ForeignForm recognizes common wrong file types by their first [SourceBytes], where UTF-8 text or
+// a pyvnode file was expected. It returns a description of the type and a hint for converting it.
+// Both are empty if the type is not recognized.
 func ForeignForm(start []byte) (what, hint string) {
 	const unpack = "unpack it first, with "
 	for _, f := range []struct{ magic, what, hint string }{
@@ -45,7 +43,7 @@ func ForeignForm(start []byte) (what, hint string) {
 			return f.what, f.hint
 		}
 	}
-	if len(start) >= 4 { // UTF-16 without a mark: every other byte of what is ASCII is zero
+	if len(start) >= 4 { // UTF-16 without a byte order mark: ASCII text has every other byte zero
 		zero := func(i int) bool { return start[i] == 0 }
 		switch {
 		case zero(0) && !zero(1) && zero(2) && !zero(3), !zero(0) && zero(1) && !zero(2) && zero(3):
@@ -55,9 +53,9 @@ func ForeignForm(start []byte) (what, hint string) {
 	return "", ""
 }
 
-// ExplainJSON says to people what is wrong with a text that encoding/json did
-// not take with err: where, and what stands there. The text of err would speak
-// of Go's types, and of single bytes of a character.
+// ExplainJSON returns a user-friendly description of err, an encoding/json error for text, saying
+// where the problem is and what was found. err's own message would refer to Go types and to single
+// bytes of a character.
 func ExplainJSON(text []byte, err error) string {
 	if what, hint := ForeignForm(text); what != "" {
 		if hint != "" {
@@ -84,7 +82,7 @@ func ExplainJSON(text []byte, err error) string {
 	return strings.TrimPrefix(err.Error(), "json: ")
 }
 
-// explainSyntax names the character at which a text stops being JSON.
+// explainSyntax describes the first syntax error in text.
 func explainSyntax(text []byte) string {
 	scan := jsonScan{text: text}
 	why := scan.document()
@@ -95,7 +93,7 @@ func explainSyntax(text []byte) string {
 	return fmt.Sprintf("%q at byte %d%s", r, scan.at+1, why)
 }
 
-// jsonWant says which JSON a Go type is read from.
+// jsonWant describes the JSON value that decodes into t.
 func jsonWant(t reflect.Type) string {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
@@ -123,8 +121,7 @@ func jsonWant(t reflect.Type) string {
 	return "text in quotes"
 }
 
-// jsonFound says what stood in the place of another value, as
-// [json.UnmarshalTypeError] calls it.
+// jsonFound translates the Value of a [json.UnmarshalTypeError] into plain words.
 func jsonFound(value string) string {
 	switch {
 	case value == "string":
@@ -141,7 +138,7 @@ func jsonFound(value string) string {
 	return value // "number 1.5"
 }
 
-// Shorten cuts foreign text for a message, to 60 bytes and a mark that there was more.
+// Shorten truncates untrusted text to 60 bytes and an ellipsis, for use in a message.
 func Shorten(text string) string {
 	const limit = 60
 	if len(text) <= limit {

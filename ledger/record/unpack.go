@@ -9,19 +9,16 @@ import (
 	"unicode/utf8"
 )
 
-// Unpack reads packed text, the inverse of [AppendPack], in one pass over it.
+// Unpack parses packed text in a single pass. It is the inverse of [AppendPack].
 //
-// It takes exactly what AppendPack writes, and besides it the "l8 <decimal> "
-// items of old clients, which are read as [Int]. Everything else is refused,
-// also where the original guesses: type letters that do not match the items,
-// lengths that run past the end, text after the last item, numbers with
-// leading zeros, base64 with stray characters, two equal keys in one dict,
-// pre-packed "x" items. Bytes that are not UTF-8 are read as code page 437,
-// as the original does.
+// It accepts exactly what AppendPack writes, plus the "l8 <decimal> " items of old clients, which
+// it reads as [Int]. It rejects everything else, even where the original guesses: type letters that
+// do not match the items, lengths that run past the end, trailing text, numbers with leading zeros,
+// base64 with stray characters, duplicate dict keys and pre-packed "x" items. Like the original, it
+// reads input that is not UTF-8 as code page 437.
 //
-// The caller bounds the length of text; nesting is bounded by [MaxDepth]. The
-// error is an [*Error] of reason [MalformedPacking] or [TooDeep], and names
-// the offset.
+// The caller must bound the length of text; nesting is bounded by [MaxDepth]. The error is an
+// [*Error] with reason [MalformedPacking] or [TooDeep], and includes the offset.
 func Unpack(text []byte) ([]Value, error) {
 	if !utf8.Valid(text) {
 		text = decodeCP437(text)
@@ -39,28 +36,26 @@ func Unpack(text []byte) ([]Value, error) {
 	return vs, nil
 }
 
-// A scanner reads packed text from front to back. It never looks ahead by a
-// length: the end of a container is found by reading its items, and the
-// length stated in front must then agree. So every byte is read once, however
-// deep it is nested.
+// A scanner parses packed text from front to back. It finds the end of a container by reading its
+// items and then checks the stated length, so every byte is read once regardless of nesting.
 //
-// There are two ways to read an item: value builds a tree of it, and walk
-// only checks it and writes its Python str() to out, without allocating.
+// There are two ways to read an item: value builds a tree, while walk only validates the item and
+// appends its Python str() to out, without allocating.
 type scanner struct {
 	src      []byte // valid UTF-8
 	pos      int    // next byte
 	wide     int    // continuation bytes before pos: pos-wide is in code points
-	depth    int    // containers around pos
+	depth    int    // number of containers enclosing pos
 	ascii    bool   // src has no byte above 0x7f
 	oldLongs bool   // accept l items
 
-	names map[string]*name // keys of dicts that were met, so that what comes often is kept once; nil if nobody wants that
-	items map[string]Value // likewise short lists, tuples and dicts that stood in a payload, as they were packed
-	spare *Dict            // to be filled next; nil if a new one is wanted
+	names map[string]*name // interned dict keys; nil disables interning
+	items map[string]Value // interned short containers from payloads, by packed text
+	spare *Dict            // reused for the next dict, if not nil
 
-	out  []byte // str() of what was walked; reused
+	out  []byte // output of walk; reused
 	bin  []byte // decoded base64; reused
-	keys []span // keys of the dicts around pos, innermost last; reused
+	keys []span // keys of the enclosing dicts, innermost last; reused
 }
 
 // A span is a part of the packed text.
@@ -96,7 +91,7 @@ func (s *scanner) fail(format string, args ...any) error {
 	return e
 }
 
-// next quotes what comes next, for error messages.
+// next quotes the upcoming input for error messages.
 func (s *scanner) next() string {
 	if s.pos >= len(s.src) {
 		return "the end"
@@ -144,8 +139,8 @@ func (s *scanner) length() (int, error) {
 	return n, nil
 }
 
-// head reads what stands in front of the items and returns the type letters.
-// The letters are checked only as the items are read by them.
+// head reads the prefix of packed text and returns the type letters. They are validated later, as
+// the items are read.
 func (s *scanner) head() ([]byte, error) {
 	if !s.skip("pg s") {
 		return nil, s.want("pg s")
@@ -162,8 +157,8 @@ func (s *scanner) head() ([]byte, error) {
 	return letters, nil
 }
 
-// enter reads the front of a container and returns the code points that its
-// content is said to have. Every enter is followed by a leave.
+// enter reads the opening of a container and returns its stated length in code points. Each enter
+// must be matched by a leave.
 func (s *scanner) enter(letter byte) (int, error) {
 	if s.pos >= len(s.src) || s.src[s.pos] != letter {
 		return 0, s.fail("found %s, want an item of type %q", s.next(), letter)
@@ -172,8 +167,8 @@ func (s *scanner) enter(letter byte) (int, error) {
 	return s.length()
 }
 
-// leave reads the end of a container whose content began at start, in code
-// points, and was said to have n.
+// leave reads the end of a container whose content began at code point start and has the stated
+// length n.
 func (s *scanner) leave(start, n int) error {
 	if got := s.points() - start; got != n {
 		return s.fail("a container said to hold %d characters holds %d", n, got)
@@ -265,16 +260,15 @@ func (s *scanner) decimal(lit string) ([]byte, error) {
 	return text, nil
 }
 
-// word reads up to the next space, or the end. It gives up soon after the
-// longest number, so that its result may be in one piece with what follows,
-// and is then no number.
+// word reads up to the next space or the end of the input. It stops shortly after the length of the
+// longest number, in which case the result is not a valid number.
 func (s *scanner) word() []byte {
 	rest := s.src[s.pos:min(len(s.src), s.pos+MaxIntDigits+2)]
 	if end := bytes.IndexByte(rest, ' '); end >= 0 {
 		rest = rest[:end]
 	}
 	if !isASCII(rest) {
-		return nil // no number, and its bytes must not count as characters
+		return nil // not a number; its bytes must not be counted as code points
 	}
 	s.pos += len(rest)
 	return rest
@@ -307,8 +301,7 @@ func (s *scanner) text(n int) ([]byte, error) {
 	return s.src[start:pos], nil
 }
 
-// canonicalFloat reports whether text is what AppendPack writes for the float
-// that it reads as.
+// canonicalFloat reports whether text is a float exactly as AppendPack writes it.
 func canonicalFloat(text []byte) bool {
 	if len(text) > maxFloatText {
 		return false
@@ -323,8 +316,8 @@ func canonicalFloat(text []byte) bool {
 
 var strictBase64 = base64.StdEncoding.Strict()
 
-// appendBase64 decodes text, which must be the one canonical encoding of its
-// bytes: the package base64 skips line ends even where it is strict.
+// appendBase64 decodes canonical base64. It rejects newlines itself, because encoding/base64 skips
+// them even in strict mode.
 func appendBase64(dst, text []byte) ([]byte, error) {
 	if i := bytes.IndexAny(text, "\r\n"); i >= 0 {
 		return dst, base64.CorruptInputError(i)
@@ -385,7 +378,7 @@ func (s *scanner) container(letter byte) (Value, error) {
 	return s.content(letter, n)
 }
 
-// content reads a container that was entered, to its end.
+// content reads the rest of a container after enter.
 func (s *scanner) content(letter byte, n int) (Value, error) {
 	if s.depth++; s.depth > MaxDepth {
 		return nil, errTooDeep()
@@ -437,11 +430,11 @@ func (s *scanner) dict() (*Dict, error) {
 	return d, err
 }
 
-// A name is a key of dicts, with the text that last stood under it: many
-// records say the same there.
+// A name is an interned dict key with its most recent text value, which the next record often
+// repeats.
 type name struct{ key, last Value }
 
-// Bounds of the names that are kept.
+// Limits on interning.
 const (
 	mostNames   = 256
 	longestName = 32 // bytes
@@ -451,7 +444,7 @@ const (
 	longestItem = 128 // bytes: a vote's choice
 )
 
-// key reads the key of a dict. The name is nil if it is not kept.
+// key reads a dict key. The name is nil if interning does not apply.
 func (s *scanner) key(letter byte) (Value, *name, error) {
 	if s.names == nil || letter != 's' {
 		key, err := s.value(letter)
@@ -471,7 +464,7 @@ func (s *scanner) key(letter byte) (Value, *name, error) {
 	return n.key, n, nil
 }
 
-// valueLike reads the item under a name, which may be nil.
+// valueLike reads the value for key n, reusing an interned value if possible. n may be nil.
 func (s *scanner) valueLike(letter byte, n *name) (Value, error) {
 	if n == nil {
 		return s.value(letter)
@@ -497,7 +490,7 @@ func (s *scanner) valueLike(letter byte, n *name) (Value, error) {
 	return v, nil
 }
 
-// item reads a container that may be one of items.
+// item reads a container, using and updating s.items.
 func (s *scanner) item(letter byte) (Value, error) {
 	start := s.pos
 	n, err := s.enter(letter)
@@ -520,13 +513,12 @@ func (s *scanner) item(letter byte) (Value, error) {
 	return v, err
 }
 
-// inPayload is the depth at which the values of a payload stand.
+// inPayload is the nesting depth of a payload's values.
 const inPayload = 2
 
-// pairs reads the content of a dict item: packed text of one list of tuples
-// of two. It calls begin, unless that is nil, with how many there are said to
-// be, and then item to read each key and value, with the offset of the tuple's
-// item and the letters of both.
+// pairs reads the content of a dict item, which is a packed list of two-element tuples. It calls
+// begin, if not nil, with the stated number of pairs. It then calls item to read each key and
+// value, passing the tuple's offset and both type letters.
 func (s *scanner) pairs(begin func(count int), item func(from int, key, val byte) error) error {
 	if !s.skip("pg s1 'a' ") {
 		return s.want("pg s1 'a' ")
@@ -595,7 +587,7 @@ func kind(letter byte) string {
 	return "of unknown type"
 }
 
-// How walk writes what it reads.
+// strMode selects the output of walk.
 type strMode int
 
 const (
@@ -705,8 +697,8 @@ func (s *scanner) walkDict(mode strMode) error {
 	return s.leave(start, n)
 }
 
-// unique reports two equal keys of one dict. It may reorder keys. Plain says
-// that all of them are text, of which the packed text can be compared.
+// unique returns an error if a dict has duplicate keys. It may reorder keys. If plain is set, all
+// keys are text and can be compared in packed form.
 func (s *scanner) unique(keys []span, plain bool) error {
 	if !plain {
 		return s.uniqueValues(keys)
@@ -731,8 +723,8 @@ func (s *scanner) unique(keys []span, plain bool) error {
 	return nil
 }
 
-// uniqueValues is unique for keys that may be equal though they pack to other
-// bytes, such as 1 and 1.0, or that may not be hashable, such as ([],).
+// uniqueValues is like unique, for keys that may be equal despite different encodings, such as 1
+// and 1.0, or unhashable, such as ([],).
 func (s *scanner) uniqueValues(keys []span) error {
 	seen := make(map[string]bool, len(keys))
 	for _, k := range keys {

@@ -8,12 +8,11 @@ import (
 	"strings"
 )
 
-// A Value is what a record and a message of the original protocol are made
-// of: [Int], [Float], [Text], [Bytes], [List], [Tuple] or [*Dict], the Python
-// types that the original's packer knows. The set is closed. There is no
-// boolean and no null: the packer cannot hold them.
+// A Value is one of the Python types that the packer supports: [Int], [Float], [Text], [Bytes],
+// [List], [Tuple] or [*Dict]. Records and the original protocol's messages consist of Values. There
+// are no other implementations; in particular, the packer has no boolean and no null.
 type Value interface {
-	value() // closes the set
+	value() // seals the interface
 }
 
 // An Int is an integer of any size up to [MaxIntDigits] digits. The zero
@@ -106,11 +105,9 @@ func (n Int) Big() *big.Int {
 	return b
 }
 
-// A Dict is a Python dict: keys with values, in the order in which the keys
-// were first set. Keys that Python holds equal, such as 1 and 1.0, are one
-// key; floats are compared as they travel, with six decimals. The zero value
-// is an empty Dict. It is not for use by several goroutines while one changes
-// it.
+// A Dict is a Python dict: a map that preserves insertion order. Keys that are equal in Python,
+// such as 1 and 1.0, are the same key; floats are compared after rounding to six decimals. The zero
+// value is an empty Dict. A Dict must not be modified concurrently with any other use.
 type Dict struct {
 	pairs []pair
 	index map[string]int // keyID to position; nil while the dict is small
@@ -118,8 +115,8 @@ type Dict struct {
 
 type pair struct{ key, val Value }
 
-// smallDict is up to which size a search of the pairs beats a map, which costs more to make. Records
-// and their payloads are no larger, as a rule.
+// smallDict is the size up to which a linear search is cheaper than building a map. Most records
+// and payloads are this small.
 const smallDict = 32
 
 // Len returns the number of keys. A nil Dict has none.
@@ -152,8 +149,8 @@ func (d *Dict) Get(key Value) (Value, bool) {
 	return nil, false
 }
 
-// Set puts value under key: in the place the key already has, or at the end.
-// It returns d, so that calls can be chained.
+// Set sets the value for key. An existing key keeps its position; a new one is appended. Set
+// returns d so that calls can be chained.
 func (d *Dict) Set(key, value Value) *Dict {
 	if i := d.find(key); i >= 0 {
 		d.pairs[i].val = value
@@ -163,7 +160,7 @@ func (d *Dict) Set(key, value Value) *Dict {
 	return d
 }
 
-// add puts a value at the end, under a key that is not there yet.
+// add appends a pair whose key is not yet present.
 func (d *Dict) add(key, value Value) {
 	if d.pairs == nil {
 		d.pairs = make([]pair, 0, 8)
@@ -223,9 +220,8 @@ func (d *Dict) find(key Value) int {
 	return -1
 }
 
-// Equal reports whether two values are the same in type and content. Dicts
-// are equal only in the same order, because they pack to other bytes in
-// another. NaN equals NaN.
+// Equal reports whether two values have the same type and content. Dicts must also have the same
+// key order, because the order affects packing. NaN equals NaN.
 func Equal(a, b Value) bool { return equal(a, b, 0) }
 
 func equal(a, b Value, depth int) bool {
@@ -278,7 +274,7 @@ func equalAll(a, b []Value, depth int) bool {
 	return true
 }
 
-// hashable reports whether Python takes v as the key of a dict.
+// hashable reports whether Python accepts v as a dict key.
 func hashable(v Value) bool { return hashableAt(v, 0) }
 
 func hashableAt(v Value, depth int) bool {
@@ -299,8 +295,8 @@ func hashableAt(v Value, depth int) bool {
 	return false
 }
 
-// keyID returns a text that is the same for two keys exactly when Python
-// holds them equal after transport.
+// keyID returns a string that is the same for two keys exactly when Python considers them equal
+// after packing and unpacking.
 func keyID(v Value) string { return string(appendKeyID(nil, v, 0)) }
 
 func appendKeyID(dst []byte, v Value, depth int) []byte {
@@ -331,10 +327,10 @@ func appendKeyID(dst []byte, v Value, depth int) []byte {
 		}
 		return dst
 	}
-	return append(dst, '?') // not hashable: refused when packed
+	return append(dst, '?') // not hashable; packing rejects it
 }
 
-// roundFloat returns f as it is after transport, with six decimals.
+// roundFloat rounds f to six decimals, as packing does.
 func roundFloat(f float64) float64 {
 	r, err := strconv.ParseFloat(string(appendFloat(nil, f)), 64)
 	if err != nil {
@@ -343,8 +339,8 @@ func roundFloat(f float64) float64 {
 	return r
 }
 
-// travelled returns a deep copy of v with every float rounded to the six
-// decimals with which it travels. Depth is the caller's to bound.
+// travelled returns a deep copy of v with every float rounded as packing would round it. The caller
+// must bound the depth.
 func travelled(v Value) Value {
 	switch v := v.(type) {
 	case Float:

@@ -1,11 +1,12 @@
-// Package upgrade brings the ledger of an earlier release to the form in which today's keeps it.
+// Package upgrade migrates a ledger written by an earlier release to the current storage format.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// It works on a copy, in the directory "upgrade" beside the ledger. Tables never change, so the copy
-// shares them with the ledger and takes little room. When an audit finds nothing wrong with it, it
-// takes the ledger's place, and the old one is removed. Until then the old one is as it was, and the
-// release that wrote it can go on with it. An upgrade that was interrupted goes on at the next start.
+// The migration works on a copy, in the directory "upgrade" next to the ledger. Pebble's sstables
+// are immutable, so the copy hard-links them and needs little space. If the migrated copy passes an
+// audit, it replaces the ledger and the old one is removed. Until then the old ledger is untouched
+// and still usable by the release that wrote it. An interrupted migration resumes at the next
+// start.
 package upgrade
 
 import (
@@ -27,15 +28,15 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Dir is the directory inside a data directory in which an upgrade works.
+// Dir is the migration's work directory inside a data directory.
 const Dir = "upgrade"
 
-// What stands there beside the copy.
+// Files in the work directory, next to the copy.
 const (
-	sourceFile  = "source"  // which files the ledger had when it was copied
-	auditedFile = "audited" // is there once the copy may take the ledger's place
-	oldDir      = "old"     // the ledger of the earlier release, before it is removed
-	doneSuffix  = ".done"   // what is only to be removed
+	sourceFile  = "source"  // listing of the ledger's files when it was copied
+	auditedFile = "audited" // marks that the copy passed its audit
+	oldDir      = "old"     // the old ledger, until it is removed
+	doneSuffix  = ".done"   // marks a work directory that is being removed
 )
 
 // progressPause is how often progress is logged.
@@ -44,30 +45,30 @@ const progressPause = 5 * time.Second
 // Options configure an upgrade.
 type Options struct {
 	Logger *slog.Logger
-	// Free returns how many bytes are free on a disk; nil asks the system.
+	// Free returns the free bytes on dir's disk; nil asks the operating system.
 	Free func(dir string) (uint64, error)
 
-	step func(string) error // is called after each step; for tests, which interrupt there
+	step func(string) error // test hook, called after each step to simulate an interruption
 }
 
-// SpaceError says that the disk has no room for an upgrade, so that none was begun.
+// SpaceError reports that a migration was not started for lack of disk space.
 type SpaceError struct{ Free, Needed uint64 }
 
 func (e *SpaceError) Error() string {
 	return fmt.Sprintf("to bring the ledger to this release takes %d MiB of the disk, and %d MiB are free; nothing was changed", e.Needed>>20, e.Free>>20)
 }
 
-// AuditError says that an upgraded ledger is not sound. The old one is as it was.
+// AuditError reports that the migrated copy failed its audit. The old ledger is unchanged.
 type AuditError struct{ Report *audit.Report }
 
 func (e *AuditError) Error() string {
 	return fmt.Sprintf("the ledger of an earlier release was left as it was, since an audit of it finds %d faults; the first: %v", e.Report.FindingsAll, e.Report.Findings[0])
 }
 
-// Ledger opens the ledger of a data directory, by a function that gives up on one of an earlier release
-// with a [*store.OlderError]. Then it is upgraded, and opened again.
+// Ledger calls open to open the ledger in the data directory path. If open returns a
+// [*store.OlderError], Ledger migrates the ledger and calls open again.
 func Ledger(ctx context.Context, path string, o Options, open func() error) error {
-	if _, err := os.Lstat(filepath.Join(path, Dir)); err == nil { // one was interrupted, perhaps while there was no ledger
+	if _, err := os.Lstat(filepath.Join(path, Dir)); err == nil { // resume an interrupted migration; the ledger may be mid-swap
 		if err := bring(ctx, path, o); err != nil {
 			return err
 		}
@@ -89,7 +90,7 @@ func bring(ctx context.Context, path string, o Options) (err error) {
 	if o.Free == nil {
 		o.Free = func(dir string) (uint64, error) { free, _, err := durable.Disk(dir); return free, err }
 	}
-	unlock, err := durable.LockDir(path, false) // against a second upgrade
+	unlock, err := durable.LockDir(path, false) // excludes a concurrent migration
 	if err != nil {
 		return fmt.Errorf("%s: an earlier release wrote the ledger, and to bring it to this one the directory must be written to: %w", path, err)
 	}
@@ -104,7 +105,7 @@ func bring(ctx context.Context, path string, o Options) (err error) {
 	if err := os.RemoveAll(u.work + doneSuffix); err != nil {
 		return err
 	}
-	if exists(filepath.Join(u.work, oldDir)) { // the ledgers are changing places
+	if exists(filepath.Join(u.work, oldDir)) { // interrupted during the swap
 		return u.swap()
 	}
 	release, err := durable.LockDir(u.ledger, false)
@@ -112,7 +113,7 @@ func bring(ctx context.Context, path string, o Options) (err error) {
 		return fmt.Errorf("%s: the data directory is %w", path, err)
 	}
 	err = u.make(ctx)
-	if runtime.GOOS == "windows" { // which does not rename a directory with an open file
+	if runtime.GOOS == "windows" { // Windows cannot rename a directory that has an open file
 		err, release = errors.Join(err, release()), func() error { return nil }
 	}
 	if err == nil {
@@ -121,7 +122,7 @@ func bring(ctx context.Context, path string, o Options) (err error) {
 	return errors.Join(err, release())
 }
 
-// upgrade is one that is under way.
+// upgrade is the state of a migration.
 type upgrade struct {
 	Options
 	path, work, ledger string
@@ -133,7 +134,7 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// make makes the copy, upgrades and audits it.
+// make copies the ledger, migrates the copy and audits it.
 func (u *upgrade) make(ctx context.Context) error {
 	source, size, err := describe(u.ledger)
 	if err != nil {
@@ -173,7 +174,7 @@ func (u *upgrade) make(ctx context.Context) error {
 	return errors.Join(durable.WriteFile(filepath.Join(u.work, auditedFile), nil, 0o600), u.step("audited"))
 }
 
-// describe tells the files of a ledger, by which it is seen whether somebody has written to it since.
+// describe lists a ledger's files with their sizes and times, to detect later changes.
 func describe(dir string) (text string, size int64, err error) {
 	files, err := os.ReadDir(dir)
 	if err != nil {
@@ -193,7 +194,7 @@ func describe(dir string) (text string, size int64, err error) {
 	return b.String(), size, nil
 }
 
-// copy copies the ledger. Tables are linked, if the disk can do that.
+// copy copies the ledger, hard-linking the sstables if the file system allows it.
 func (u *upgrade) copy(ctx context.Context, source string, size int64) error {
 	if err := u.room(size); err != nil {
 		return err
@@ -228,12 +229,12 @@ func (u *upgrade) copy(ctx context.Context, source string, size int64) error {
 	if err := durable.SyncDir(dir); err != nil {
 		return err
 	}
-	return durable.WriteFile(filepath.Join(u.work, sourceFile), []byte(source), 0o600) // last: now the copy is whole
+	return durable.WriteFile(filepath.Join(u.work, sourceFile), []byte(source), 0o600) // written last, to mark the copy complete
 }
 
-// room checks that the disk has room for what an upgrade writes: one index, of a sixth of the ledger,
-// merged once; write logs, which have their full length from the beginning; and the tables, if they
-// cannot be linked.
+// room checks that the disk has space for the migration: one index, about a sixth of the ledger,
+// compacted once; the preallocated write-ahead logs; and the sstables, if they cannot be
+// hard-linked.
 func (u *upgrade) room(size int64) error {
 	const logs = 128 << 20
 	needed := uint64(size)/3 + logs
@@ -264,7 +265,7 @@ func copyFile(ctx context.Context, from, to string) error {
 	return errors.Join(err, out.Sync(), out.Close(), durable.Give(to, filepath.Dir(to)), ctx.Err())
 }
 
-// convert brings the copy to today's format.
+// convert migrates the copy to the current format.
 func (u *upgrade) convert(ctx context.Context) error {
 	db, closeDB, err := store.OpenDatabase(u.work, store.PebbleOptions{MustExist: true, Frugal: true, Logger: u.Logger})
 	if err != nil {
@@ -274,10 +275,10 @@ func (u *upgrade) convert(ctx context.Context) error {
 	return errors.Join(err, closeDB())
 }
 
-// watermark brings the watermark to today's form.
+// watermark migrates the watermark to the current format.
 func (u *upgrade) watermark(passed []*proof.Evidence) error {
 	if exists(filepath.Join(u.work, store.WatermarkFile)) {
-		return nil // an interrupted run wrote it, and may have removed such evidence
+		return nil // written by an interrupted run, which may have removed the evidence since
 	}
 	for _, ev := range passed {
 		u.Logger.Warn("evidence of an earlier release proves nothing by the rules of today; that log is frozen no longer", "origin", ev.Origin(), "evidence", ev.String())
@@ -296,8 +297,8 @@ func (u *upgrade) watermark(passed []*proof.Evidence) error {
 	return durable.WriteFile(filepath.Join(u.work, store.WatermarkFile), text, 0o644)
 }
 
-// rejoin opens the upgraded ledger as a node does, which compares it with its watermark, and puts
-// entries into their logs that stood beside them only because of evidence that proves nothing.
+// rejoin opens the migrated ledger as a node would, which checks it against its watermark. It then
+// restores to their logs the entries that were disputed only by the removed evidence.
 func (u *upgrade) rejoin(ctx context.Context) error {
 	d, _, err := store.OpenDir(ctx, u.work, store.DirOptions{Options: store.Options{Logger: u.Logger}, Frugal: true})
 	if err != nil {
@@ -306,7 +307,7 @@ func (u *upgrade) rejoin(ctx context.Context) error {
 	return errors.Join(d.Rejoin(ctx), d.Close())
 }
 
-// swap puts the copy in the ledger's place. Each step can be the last one of an interrupted run.
+// swap replaces the ledger with the copy. It can resume after an interruption at any step.
 func (u *upgrade) swap() error {
 	fresh, old := filepath.Join(u.work, store.LedgerDir), filepath.Join(u.work, oldDir)
 	if !exists(old) {
@@ -331,7 +332,7 @@ func (u *upgrade) swap() error {
 	return nil
 }
 
-// logProgress logs how far the upgrade is, but not at every step.
+// logProgress logs progress at most once per progressPause.
 func (u *upgrade) logProgress(what string, done, total uint64) {
 	if time.Since(u.told) >= progressPause && !u.told.IsZero() || u.told.IsZero() && time.Since(u.begin) >= progressPause {
 		u.told = time.Now()

@@ -1,30 +1,31 @@
-// Package livecount keeps up with a ledger that grows: it says which of its entries the others vouch for
-// now, and when this node should vouch for theirs. Package count has the definitions.
+// Package livecount tracks confirmations incrementally as a store grows. It reports which entries
+// are currently backed and confirmed, and decides when this node should write a witness entry.
+// Package count defines the terms.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A [Ledger] counts the live domain of a store, which is what the frontier's digest covers. So two
-// nodes whose digests are equal say the same of every entry.
+// A [Ledger] counts a store's live domain, the entries covered by the frontier digest. Two nodes
+// with equal digests therefore agree on the status of every entry.
 //
 // # Witness entries
 //
-// A cosigner vouches for entries by citing them, in the entries that it writes anyway. If it writes
-// none, it writes a witness entry: one of kind "witness" without content. It does so when, for a
-// while, something that is not itself a witness entry
+// A cosigner vouches for entries by citing them in its regular entries. If it has nothing to write,
+// it writes a witness entry: an empty entry of kind "witness". It does so when, for some time, an
+// entry other than a witness entry
 //
 //   - is undisputed and not cited by its own log, or
 //   - is backed in the live domain, but not in the past of its own newest entry.
 //
-// The first says "I have seen it", the second "I have seen that enough others have". After that
-// there is nothing left to say, so the cosigners fall silent: each event causes at most 1 +
-// ⌈(k−1)/16⌉ witness entries from each of them, and no witness entry causes another.
+// The first attests "I have seen it", the second "I have seen that a quorum has seen it". After
+// that the network is quiescent: each event causes at most 1 + ⌈(k−1)/16⌉ witness entries per
+// cosigner, and no witness entry causes another.
 //
 // # Files
 //
-//	ledger.go    counting what a store holds, and asking about it
-//	valid.go     which entries are signed well and break no rule
-//	lapsed.go    what was confirmed until a confirmer was frozen
-//	witness.go   what this node owes the others
-//	draft.go     records that a node writes by itself
-//	run.go       keeping up, and writing witness entries
+//	ledger.go    incremental counting and status queries
+//	valid.go     signature and validity checks before counting
+//	lapsed.go    entries that were confirmed until a confirmer was frozen
+//	witness.go   this node's duties as a cosigner, and their rate limits
+//	draft.go     records that the node writes itself
+//	run.go       the background loop
 package livecount

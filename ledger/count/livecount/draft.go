@@ -12,9 +12,9 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Draft makes a record that a node writes without being given one, such as that of a witness entry,
-// whose payload is empty, or one that carries what a voter signed. It must cite some logs, see [ledger.Draft].
-// Half of the processors is left to what comes from others.
+// Draft creates and mints a record that the node writes itself, such as a witness entry's empty
+// record or one that wraps a voter's signed vote. cite lists the required citations; see
+// [ledger.Draft]. Minting uses half of the processors, leaving the rest for incoming work.
 func Draft(ctx context.Context, g *ledger.Genesis, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) (*ledger.Draft, error) {
 	header, err := record.NewHeader(time.Now(), rand.Reader)
 	if err != nil {
@@ -23,7 +23,7 @@ func Draft(ctx context.Context, g *ledger.Genesis, kind string, payload *record.
 	return DraftAs(ctx, g, header, kind, payload, cite, max(1, runtime.GOMAXPROCS(0)/2))
 }
 
-// DraftAs is Draft of the record that a header makes of a payload, see [record.Make], on so many processors.
+// DraftAs is like Draft with an explicit header (see [record.Make]) and number of minting workers.
 func DraftAs(
 	ctx context.Context, g *ledger.Genesis, header uuid.UUID, kind string, payload *record.Dict, cite map[ledger.Origin]uint64, workers int,
 ) (*ledger.Draft, error) {

@@ -9,16 +9,15 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// When a cosigner is frozen, its entries from there on leave the live domain, unless something
-// undisputed leads to them. What they confirmed is only backed then, until others confirm it. It is
-// shown as lapsed meanwhile. That cannot be derived from what the digest covers: an entry that is
-// not covered may be known to one honest node and unknown to another. But the node that has shown
-// something as confirmed holds all that it has counted, also after a restart. So a second counter
-// counts that too, in a domain of its own, and what it confirms besides is this node's own
-// knowledge.
+// When a cosigner is frozen, its disputed entries leave the live domain unless they are reachable
+// from undisputed ones. Entries that they helped confirm drop back to backed until others confirm
+// them, and are shown as lapsed in the meantime. That status cannot be derived from the live
+// domain, because honest nodes may differ in which uncovered entries they have. But a node that
+// reported an entry as confirmed still stores everything it counted, even after a restart. A second
+// counter therefore counts that wider domain, and its extra confirmations are local knowledge.
 
-// widen returns a counter that counts, besides what the next moment covers, what this node still
-// holds of what freezes have taken out of it. It is nil if no cosigner is frozen.
+// widen returns a counter for c's domain plus the stored entries that freezes have removed from it.
+// It returns nil if no cosigner is frozen.
 func (l *Ledger) widen(ctx context.Context, c *count.Counter, next *store.Held) (*count.Counter, error) {
 	if !slices.ContainsFunc(l.rules.Cosigners, func(o ledger.Origin) bool { return next.Evidence(o) != nil }) {
 		return nil, nil
@@ -36,8 +35,8 @@ func (l *Ledger) widen(ctx context.Context, c *count.Counter, next *store.Held) 
 	return w, nil
 }
 
-// keep adds a disputed entry to a counter, after what it names. That may be of another branch, which
-// is not covered either.
+// keep adds a disputed entry to w after its dependencies, which may be uncovered entries on side
+// branches.
 func (l *Ledger) keep(ctx context.Context, w *count.Counter, e *ledger.Entry) error {
 	counted := func(c ledger.Citation) bool {
 		id, ok := l.graph.Find(c.Origin, c.Seq, c.Hash)
@@ -65,7 +64,7 @@ func (l *Ledger) keep(ctx context.Context, w *count.Counter, e *ledger.Entry) er
 	return nil
 }
 
-// number returns the number of a disputed entry in the graph. If it was never counted it is added.
+// number returns a disputed entry's ID, adding the entry to the graph if needed.
 func (l *Ledger) number(ctx context.Context, e *ledger.Entry) (count.ID, error) {
 	if id, ok := l.graph.Find(e.Header.Origin, e.Header.Seq, e.Hash); ok {
 		return id, nil
@@ -80,7 +79,7 @@ func (l *Ledger) number(ctx context.Context, e *ledger.Entry) (count.ID, error) 
 	return l.graph.Add(&counted)
 }
 
-// narrow returns a wider counter, or nil if all that it can confirm is confirmed.
+// narrow returns wider, or nil if it can confirm nothing that c does not.
 func narrow(wider, c *count.Counter) *count.Counter {
 	if wider == nil {
 		return nil

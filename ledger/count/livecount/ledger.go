@@ -11,34 +11,33 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Ledger says which entries of a store are backed and confirmed. Its methods may be called
-// concurrently.
+// Ledger tracks which entries of a store are backed and confirmed. It is safe for concurrent use.
 type Ledger struct {
 	store *store.Store
 	rules *ledger.Rules
 	own   ledger.Origin
 
-	updating  chan struct{}    // is full during an update
-	soundness *store.Soundness // belongs to it, as does reached
-	reached   *store.Held      // what was being counted when an update was stopped
+	updating  chan struct{}    // cancelable mutex held during an update
+	soundness *store.Soundness // guarded by updating, as is reached
+	reached   *store.Held      // target of an interrupted update
 	progress  func(counted, of uint64)
 
-	needed chan struct{} // closed once somebody needs the count although nobody cosigns
+	needed chan struct{} // closed by Need
 	need   sync.Once
 
 	mu      sync.RWMutex
-	held    *store.Held  // what is counted; nil before the first update
-	graph   *count.Graph // of all that was ever counted: numbers stay, however often it is counted anew
+	held    *store.Held  // the counted view; nil before the first update
+	graph   *count.Graph // every entry ever counted; IDs survive recounts
 	counter *count.Counter
-	wider   *count.Counter // see lapsed.go; mostly nil
+	wider   *count.Counter // see lapsed.go; usually nil
 	alarms  []count.Alarm
 	duties  duties
 	seen    seen
 	changed chan struct{} // closed by the next update
 }
 
-// New returns a view of a store that has counted nothing yet. Own is the origin whose duties are
-// followed, if it cosigns.
+// New returns a Ledger for s that has not counted anything yet. If own is a cosigner, the Ledger
+// tracks its duties.
 func New(s *store.Store, own ledger.Origin) *Ledger {
 	l := &Ledger{store: s, rules: &s.Genesis().Rules, own: own, soundness: s.NewSoundness(), changed: make(chan struct{}), duties: newDuties(),
 		updating: make(chan struct{}, 1), needed: make(chan struct{}), graph: count.NewGraph(), seen: seen{confirmed: map[ledger.Origin]confirmedTo{}}}
@@ -52,10 +51,10 @@ func (l *Ledger) newCounter() *count.Counter {
 	return c
 }
 
-// Need makes the ledger count although nobody cosigns, for those who ask what leads to what.
+// Need enables counting in a network without cosigners, for callers that query the causal graph.
 func (l *Ledger) Need() { l.need.Do(func() { close(l.needed) }) }
 
-// counts reports whether there is a reason to count: somebody cosigns, or somebody needs it.
+// counts reports whether counting is enabled: the network has cosigners, or Need was called.
 func (l *Ledger) counts() bool {
 	select {
 	case <-l.needed:
@@ -68,15 +67,15 @@ func (l *Ledger) counts() bool {
 // Rules returns the network's cosigners and quorum.
 func (l *Ledger) Rules() *ledger.Rules { return l.rules }
 
-// ShowProgress makes updates call a function after each few thousand entries, and at their end, when
-// all are counted. It must be set before the first update.
+// ShowProgress sets a function that updates call after each batch of entries and on completion. It
+// must be called before the first update.
 func (l *Ledger) ShowProgress(show func(counted, of uint64)) { l.progress = show }
 
-// atOnce is how many entries are read before they are counted. Questions are answered in between.
+// atOnce is the number of entries counted per batch. Queries are served between batches.
 const atOnce = 1024
 
-// Update counts what the store holds now. If nobody cosigns there is nothing to count, unless
-// somebody needs it. Anew reports whether everything had to be counted from the beginning.
+// Update brings the count up to date with the store. In a network without cosigners it does nothing
+// unless Need was called. anew reports whether a full recount was necessary.
 func (l *Ledger) Update(ctx context.Context, now time.Time) (anew bool, err error) {
 	if !l.counts() {
 		return false, nil
@@ -90,12 +89,14 @@ func (l *Ledger) Update(ctx context.Context, now time.Time) (anew bool, err erro
 	return l.update(ctx, now, nil)
 }
 
-// Ahead looks at some thousand entries of a moment in canonical order, before they are counted and while
-// others are. It returns what is to be done once they are counted; an error of that ends the update.
+// Ahead is a hook that receives each batch of entries in canonical order before it is counted,
+// concurrently with the counting of earlier batches. It returns a function to call once the batch
+// is counted; an error from that function ends the update.
 type Ahead func(next *store.Held, entries []store.HeldEntry) (counted func() error)
 
-// First is the first [Ledger.Update], for somebody who has to look at every entry too: so they are
-// read once. If something was counted before, First does nothing and returns nil.
+// First performs the first [Ledger.Update] and passes every entry to ahead, so that a caller that
+// also needs all entries does not read them twice. If the Ledger has already been updated, First
+// does nothing and returns nil.
 func (l *Ledger) First(ctx context.Context, now time.Time, ahead Ahead) (*store.Held, error) {
 	l.Need()
 	select {
@@ -113,7 +114,7 @@ func (l *Ledger) First(ctx context.Context, now time.Time, ahead Ahead) (*store.
 	return l.held, nil
 }
 
-// update counts what the store holds now. The caller has filled updating.
+// update counts the store's current contents. The caller holds l.updating.
 func (l *Ledger) update(ctx context.Context, now time.Time, ahead Ahead) (anew bool, err error) {
 	next := l.store.Held()
 	if next == l.held {
@@ -155,9 +156,9 @@ func (l *Ledger) update(ctx context.Context, now time.Time, ahead Ahead) (anew b
 	return anew, nil
 }
 
-// forget takes out what the next moment does not cover any more. If that cannot be done one by one,
-// because a cosigner was frozen or entries of one are among them, the rest is counted anew, by a
-// counter of its own: meanwhile the one before answers.
+// forget removes the entries that next no longer covers. If a cosigner was frozen or its entries
+// are among them, incremental removal is impossible, so forget recounts the rest in a new counter
+// while the old one keeps serving queries.
 func (l *Ledger) forget(ctx context.Context, next *store.Held) (c *count.Counter, anew bool, err error) {
 	if l.held == nil {
 		return l.newCounter(), true, nil
@@ -191,7 +192,7 @@ func (l *Ledger) forget(ctx context.Context, next *store.Held) (c *count.Counter
 	return c, true, nil
 }
 
-// froze reports whether a cosigner has been frozen since, or earlier than it was.
+// froze reports whether a cosigner's freeze is new in next, or has moved.
 func (l *Ledger) froze(next *store.Held) bool {
 	return slices.ContainsFunc(l.rules.Cosigners, func(o ledger.Origin) bool {
 		was, is := l.held.Evidence(o), next.Evidence(o)
@@ -199,7 +200,7 @@ func (l *Ledger) froze(next *store.Held) bool {
 	})
 }
 
-// remove takes entries out, and reports whether that could be done.
+// remove removes entries from the counter, and reports whether that was possible without a recount.
 func (l *Ledger) remove(gone map[count.ID]bool) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -211,7 +212,7 @@ func (l *Ledger) remove(gone map[count.ID]bool) bool {
 	return true
 }
 
-// add counts what the next moment covers besides the one before. Counters may be nil, as may ahead.
+// add counts the entries that next adds to l.held. ahead and any of the counters may be nil.
 func (l *Ledger) add(ctx context.Context, next *store.Held, ahead Ahead, counters ...*count.Counter) error {
 	done, all := uint64(0), next.Since(l.held)
 	type batch struct {
@@ -234,7 +235,7 @@ func (l *Ledger) add(ctx context.Context, next *store.Held, ahead Ahead, counter
 			return err
 		}
 		if done += uint64(len(b.entries)); l.progress != nil {
-			l.progress(min(done, all), all) // disputed entries are counted besides
+			l.progress(min(done, all), all) // all excludes disputed entries
 		}
 	}
 	if l.progress != nil {
@@ -243,7 +244,7 @@ func (l *Ledger) add(ctx context.Context, next *store.Held, ahead Ahead, counter
 	return nil
 }
 
-// count counts some entries.
+// count adds a batch of entries to the graph and the counters.
 func (l *Ledger) count(ctx context.Context, entries []store.HeldEntry, counters []*count.Counter) error {
 	valid, err := l.valid(ctx, entries)
 	if err != nil {
@@ -266,16 +267,16 @@ func (l *Ledger) count(ctx context.Context, entries []store.HeldEntry, counters 
 	return nil
 }
 
-// View calls f with what is counted: the entries with what they name, how they stand, and the
-// moment that is counted, which is nil before the first update. F must neither keep nor change
-// them, and be short: nothing is counted meanwhile. An entry keeps its number for good.
+// View calls f with the current graph, counter and counted view, which is nil before the first
+// update. f must not retain or modify them, and must be quick because it blocks counting. An
+// entry's ID never changes.
 func (l *Ledger) View(f func(g *count.Graph, c *count.Counter, held *store.Held)) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	f(l.graph, l.counter, l.held)
 }
 
-// Held returns the moment that is counted, nil before the first update.
+// Held returns the counted view, or nil before the first update.
 func (l *Ledger) Held() *store.Held {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -289,16 +290,16 @@ func (l *Ledger) Changed() <-chan struct{} {
 	return l.changed
 }
 
-// Standing says how far others vouch for an entry.
+// Standing is an entry's confirmation status in the live domain.
 type Standing struct {
 	count.Standing
-	Counted bool // false if the entry is not of the live domain, or not counted yet
-	// Lapsed says that the entry is not confirmed, but was until a confirmer was frozen. Other nodes
-	// with the same digest may not know that; see lapsed.go.
+	Counted bool // false if the entry is outside the live domain or not counted yet
+	// Lapsed reports that the entry was confirmed until one of its confirmers was frozen. Other
+	// nodes with the same digest may not know that; see lapsed.go.
 	Lapsed bool
 }
 
-// Standing returns how an entry stands.
+// Standing returns an entry's confirmation status.
 func (l *Ledger) Standing(o ledger.Origin, seq uint64, hash ledger.Hash) Standing {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -315,8 +316,8 @@ func (l *Ledger) standing(o ledger.Origin, seq uint64, hash ledger.Hash) Standin
 	return s
 }
 
-// Wait waits until an entry stands as wanted, and returns how it stands then. With an error it says
-// how it stood last.
+// Wait blocks until wanted accepts the entry's status, and returns that status. If ctx is done
+// first, it returns the latest status with the error.
 func (l *Ledger) Wait(ctx context.Context, o ledger.Origin, seq uint64, hash ledger.Hash, wanted func(Standing) bool) (Standing, error) {
 	for {
 		l.mu.RLock()
@@ -333,7 +334,7 @@ func (l *Ledger) Wait(ctx context.Context, o ledger.Origin, seq uint64, hash led
 	}
 }
 
-// Log returns how far the undisputed part of a log is vouched for.
+// Log returns the backed and confirmed prefixes of a log's undisputed part.
 func (l *Ledger) Log(o ledger.Origin) count.Reach {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -401,12 +402,12 @@ func (l *Ledger) Vouchers(o ledger.Origin, seq uint64) map[ledger.Origin]bool {
 	return all
 }
 
-// Alarm says that two entries of one log are backed of which neither precedes the other: more
-// cosigners lied than the network withstands.
+// Alarm reports a safety violation: two conflicting branches of one log are both backed, so more
+// cosigners are Byzantine than the network tolerates.
 type Alarm struct {
 	Origin ledger.Origin   `json:"origin"`
 	A, B   store.Ref       `json:"-"`
-	Both   []ledger.Origin `json:"cosigners"` // those that vouch for both
+	Both   []ledger.Origin `json:"cosigners"` // the cosigners that vouch for both
 }
 
 // Alarms returns all alarms.
@@ -421,20 +422,21 @@ func (l *Ledger) Alarms() []Alarm {
 	return all
 }
 
-// Silent is a cosigner that has not vouched for something for a while.
+// Silent describes a cosigner that is overdue in vouching for an event.
 type Silent struct {
 	Origin ledger.Origin `json:"origin"`
 	Since
 }
 
-// Since says from when on something is so. A node knows nothing of the time before it was started.
+// Since is the time at which a condition began. A node knows nothing about the time before it
+// started.
 type Since struct {
 	At      time.Time `json:"since"`              // when this node noticed
-	AtStart bool      `json:"at_start,omitempty"` // it was so when this node was started, perhaps for long
+	AtStart bool      `json:"at_start,omitempty"` // already true when this node started, possibly long before
 }
 
-// Silent returns the cosigners, this node excepted, that have had something of named origins to
-// vouch for during some time, and did not. The others' clocks do not matter.
+// Silent returns the other cosigners that have had unvouched events of members or cosigners for at
+// least the given duration. It uses only the local clock.
 func (l *Ledger) Silent(now time.Time, during time.Duration) (silent []Silent) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
@@ -446,24 +448,24 @@ func (l *Ledger) Silent(now time.Time, during time.Duration) (silent []Silent) {
 	return silent
 }
 
-// Confirmed returns when more of the log of a named origin was last found to be confirmed, since
-// this node was started; zero if nothing of it is. What was confirmed at the start counts as found
-// then.
+// Confirmed returns when the confirmed prefix of a member's or cosigner's log last grew, or the
+// zero time if nothing in it is confirmed. Entries that were confirmed before this node started are
+// dated at its start.
 func (l *Ledger) Confirmed(o ledger.Origin) time.Time {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	return l.seen.confirmed[o].at
 }
 
-// CutOff returns since when nobody else has vouched for something of this node; ok is false if
-// there is nothing.
+// CutOff returns since when this node has had events that no other cosigner vouches for. ok is
+// false if there are none.
 func (l *Ledger) CutOff() (since Since, ok bool) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	return l.seen.since(l.seen.cutOff), !l.seen.cutOff.IsZero()
 }
 
-// seen is what was noticed of the logs of named origins, and when.
+// seen holds timestamped observations of the logs of members and cosigners.
 type seen struct {
 	began     time.Time
 	looked    time.Time
@@ -479,11 +481,11 @@ type confirmedTo struct {
 	at      time.Time
 }
 
-// lookEvery is how often it is noticed who is silent. There may be many named origins.
+// lookEvery is the minimum interval between reviews, which are costly with many members.
 const lookEvery = time.Second
 
-// review notices who is silent and what was confirmed. It returns when to look again, zero if only a
-// change can make a difference.
+// review updates l.seen with silent cosigners and new confirmations. It returns when to review
+// again, or zero if that can wait for the next change.
 func (l *Ledger) review(now time.Time) time.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()

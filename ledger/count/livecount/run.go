@@ -9,34 +9,34 @@ import (
 	"pyvnode/ledger"
 )
 
-// DefaultWitnessAfter is how long something waits for an entry that this node writes anyway, before
-// a witness entry vouches for it.
+// DefaultWitnessAfter is how long the node waits for a regular entry to cite an event before it
+// writes a witness entry.
 const DefaultWitnessAfter = 5 * time.Second
 
 const (
-	// settling is how long changes are gathered before they are counted.
+	// settling is the debounce delay between a change and counting it.
 	settling = 20 * time.Millisecond
-	// patience is how long counting waits for signatures that are being checked. After that it
-	// checks them itself.
+	// patience is how long counting waits for background signature verification before it verifies
+	// the signatures itself.
 	patience = 10 * time.Second
-	// recountShare is how many times as long as counting anew took nothing is counted after it. A
-	// liar can bring it about.
+	// After a full recount, counting pauses for recountShare times as long as the recount took,
+	// because a Byzantine party can trigger recounts.
 	recountShare = 9
 )
 
-// Options are the options of [Ledger.Run].
+// Options configure [Ledger.Run].
 type Options struct {
-	// WitnessAfter is how long what this node owes may wait; 0 means [DefaultWitnessAfter]. It is a
-	// local matter.
+	// WitnessAfter is how long a duty may be outstanding before a witness entry is written; 0 means
+	// [DefaultWitnessAfter]. Nodes need not agree on it.
 	WitnessAfter time.Duration
-	// Vouch writes a witness entry that cites some logs, each at a sequence number or a later one.
-	// Nil means that none is written: counting is all.
+	// Vouch writes a witness entry that cites each given log at or after the given sequence number.
+	// If it is nil, Run only counts.
 	Vouch  func(ctx context.Context, cite map[ledger.Origin]uint64) error
 	Logger *slog.Logger
 }
 
-// Run keeps up with the store, and writes witness entries if this node cosigns, until ctx ends or
-// something cannot be read.
+// Run follows the store and, if this node is a cosigner, writes witness entries. It returns when
+// ctx is done or a read fails.
 func (l *Ledger) Run(ctx context.Context, o Options) error {
 	if !l.counts() {
 		select {
@@ -78,17 +78,18 @@ func (l *Ledger) Run(ctx context.Context, o Options) error {
 	}
 }
 
-// running is what [Ledger.Run] remembers from turn to turn.
+// running is the loop state of [Ledger.Run].
 type running struct {
 	*Ledger
 	Options
 	pace    pace
-	waiting time.Time     // since when counting waits for signatures
+	waiting time.Time     // when counting began to wait for signatures
 	pause   time.Duration // before the next turn
 	counted bool
 }
 
-// turn counts what is new and writes what is due. It returns when to look again if nothing changes.
+// turn counts new entries and writes any witness entries that are due. It returns when to run again
+// if nothing changes.
 func (r *running) turn(ctx context.Context) (again time.Time, err error) {
 	begin := time.Now()
 	r.pause = settling
@@ -123,7 +124,7 @@ func (r *running) turn(ctx context.Context) (again time.Time, err error) {
 			r.pace.strangers = noted(r.pace.strangers, strangerWitnesses, now)
 		}
 		if err := r.Vouch(ctx, due.cite); err != nil {
-			// It may not sign yet, or what was to be cited has been disputed meanwhile.
+			// The store may not be allowed to sign yet, or a required citation became disputed.
 			r.Logger.Debug("no witness entry could be written", "error", err)
 			again = now.Add(r.WitnessAfter)
 			break

@@ -8,8 +8,9 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// valid says of each entry whether it is signed well and breaks no rule. Of an undisputed one the
-// store has checked all but the signature, of a disputed one only that it can be held.
+// valid reports for each entry whether it has a valid signature and breaks no rule. The store has
+// already checked everything but the signature of an undisputed entry, and only the admission rules
+// for a disputed one.
 func (l *Ledger) valid(ctx context.Context, entries []store.HeldEntry) ([]bool, error) {
 	valid := make([]bool, len(entries))
 	var unsure []*ledger.Entry

@@ -9,17 +9,17 @@ import (
 	"pyvnode/ledger"
 )
 
-// duties are the logs about which this node owes something, since when.
+// duties maps the logs for which this node has outstanding duties to the time they arose.
 type duties struct {
 	named, strangers map[ledger.Origin]time.Time
-	before           map[ledger.Origin]time.Time // as they were when counting began anew
+	before           map[ledger.Origin]time.Time // the duties before the last recount
 }
 
 func newDuties() duties {
 	return duties{named: map[ledger.Origin]time.Time{}, strangers: map[ledger.Origin]time.Time{}}
 }
 
-// anew returns duties of which none is known yet. What is owed again is owed since the same time.
+// anew returns an empty set for a recount. Duties that reappear keep their original time.
 func (d *duties) anew() duties {
 	next := newDuties()
 	next.before = map[ledger.Origin]time.Time{}
@@ -44,14 +44,14 @@ func (d *duties) note(o ledger.Origin, owed, named bool, now time.Time) {
 	}
 }
 
-// owes reports whether this node owes something about a log. The caller holds mu.
+// owes reports whether this node has an outstanding duty for a log. The caller holds mu.
 func (l *Ledger) owes(o ledger.Origin) bool {
 	d := l.counter.Duty(o, l.held.Undisputed(o))
 	return d.Uncited || d.Unbacked
 }
 
-// owed returns the logs of a group about which something is owed for a while, longest first, and
-// when the next one will be.
+// owed returns the logs in group whose duties are overdue, oldest first, and when the next one
+// falls due.
 func (l *Ledger) owed(group map[ledger.Origin]time.Time, now time.Time, after time.Duration) (logs []ledger.Origin, next time.Time) {
 	for o, since := range group {
 		if at := since.Add(after); !at.After(now) {
@@ -64,9 +64,9 @@ func (l *Ledger) owed(group map[ledger.Origin]time.Time, now time.Time, after ti
 	return logs, next
 }
 
-// mustCite returns which logs a witness entry must cite, and from which sequence number on, to say
-// what is owed about some logs: at most [ledger.MaxSeen], for the first of them. It is empty if
-// nothing of them can be cited yet. The caller holds mu.
+// mustCite returns the citations that a witness entry needs to fulfill the duties for logs, as
+// minimum sequence numbers. It has at most [ledger.MaxSeen], favoring earlier logs, and is empty if
+// nothing can be cited yet. The caller holds mu.
 func (l *Ledger) mustCite(logs []ledger.Origin) map[ledger.Origin]uint64 {
 	cite := map[ledger.Origin]uint64{}
 	add := func(o ledger.Origin) bool {
@@ -97,8 +97,8 @@ func (l *Ledger) mustCite(logs []ledger.Origin) map[ledger.Origin]uint64 {
 		if some {
 			continue
 		}
-		// Those that vouch for it are frozen or have nothing new: it is in the past of some other
-		// log.
+		// The vouching cosigners are frozen or have nothing new to cite, so their entries must be
+		// in the past of some other log.
 		for i := range l.held.Frontier {
 			add(l.held.Frontier[i].Origin)
 		}
@@ -106,16 +106,16 @@ func (l *Ledger) mustCite(logs []ledger.Origin) map[ledger.Origin]uint64 {
 	return cite
 }
 
-// Limits of witness entries, each in the time after which one is due.
+// Rate limits for witness entries, per WitnessAfter interval.
 const (
-	namedWitnesses    = 4 // about logs of named origins
-	strangerWitnesses = 1 // about all other logs together
+	namedWitnesses    = 4 // for the logs of members and cosigners
+	strangerWitnesses = 1 // for all other logs together
 )
 
-// pace says when witness entries may be written.
+// pace holds the times of recent witness entries, for rate limiting.
 type pace struct{ named, strangers []time.Time }
 
-// room returns when there is room for another one, which is not after now if that is so now.
+// room returns the earliest time at which the rate limit allows another witness entry.
 func room(written []time.Time, most int, now time.Time, after time.Duration) time.Time {
 	if len(written) < most {
 		return now
@@ -134,8 +134,8 @@ type due struct {
 	named bool
 }
 
-// due returns what is to be written now, nil if nothing is, and when to ask again, zero if only a
-// change can make something due.
+// due returns the witness entry to write now, or nil, and when to check again, or zero if that can
+// wait for the next change.
 func (l *Ledger) due(p *pace, now time.Time, after time.Duration) (*due, time.Time) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
