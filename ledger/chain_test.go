@@ -215,11 +215,11 @@ func TestEntryFileForm(t *testing.T) {
 		what  string
 		items []fileItem
 	}{
-		{"evidence behind entries", []fileItem{entry, evidence}},
-		{"unknown kind 0", []fileItem{{0, "what"}}},
-		{"unknown kind 3", []fileItem{entry, {3, "what"}}},
+		{"evidence after entries", []fileItem{entry, evidence}},
+		{"unknown item kind 0", []fileItem{{0, "what"}}},
+		{"unknown item kind 3", []fileItem{entry, {3, "what"}}},
 		{"over the limit", []fileItem{{ledger.EvidenceItem, strings.Repeat("e", ledger.MaxItem+1)}}},
-		{"an entry of 65537 bytes", []fileItem{{ledger.EntryItem, strings.Repeat("e", ledger.MaxEntry+1)}}},
+		{"entry of 65537 bytes", []fileItem{{ledger.EntryItem, strings.Repeat("e", ledger.MaxEntry+1)}}},
 	} {
 		if _, err := readEntryFile(file(c.items...)); !errors.Is(err, ledger.ErrEntryFile) || !strings.Contains(err.Error(), c.what) {
 			t.Errorf("%s: %v", c.what, err)

@@ -71,7 +71,7 @@ func TestGenesisRefuses(t *testing.T) {
 		"name has":        func(d *ledger.GenesisDoc) { d.Name = strings.Repeat("x", 129) },
 		"nonce":           func(d *ledger.GenesisDoc) { d.Nonce = d.Nonce[:15] },
 		"no members":      func(d *ledger.GenesisDoc) { d.Members = nil },
-		"lists no":        func(d *ledger.GenesisDoc) { d.Open = true },
+		"must not list":   func(d *ledger.GenesisDoc) { d.Open = true },
 		"twice":           func(d *ledger.GenesisDoc) { d.Members = append(d.Members, alice) },
 		"open networks":   func(d *ledger.GenesisDoc) { d.OriginBits = 1 },
 		"origin_bits":     func(d *ledger.GenesisDoc) { d.Open, d.Members, d.OriginBits = true, nil, 49 },
@@ -87,8 +87,8 @@ func TestGenesisRefuses(t *testing.T) {
 		"neither member":    func(d *ledger.GenesisDoc) { d.Parties = ledger.Parties{bob: "Bob"} },
 		"has 0 bytes":       func(d *ledger.GenesisDoc) { d.Parties = ledger.Parties{alice: ""} },
 		"ends with a space": func(d *ledger.GenesisDoc) { d.Parties = ledger.Parties{alice: "Oak "} },
-		"holds U+202E":      func(d *ledger.GenesisDoc) { d.Parties = ledger.Parties{alice: "Oak\u202e"} },
-		"parties calls both": func(d *ledger.GenesisDoc) {
+		"contains U+202E":   func(d *ledger.GenesisDoc) { d.Parties = ledger.Parties{alice: "Oak\u202e"} },
+		"parties gives both": func(d *ledger.GenesisDoc) {
 			d.Members, d.Parties = []ledger.Origin{alice, bob}, ledger.Parties{alice: "Oak", bob: "Oak"}
 		},
 		"kind_strength": func(d *ledger.GenesisDoc) { d.KindStrength = map[string]int{"../x": 1} },

@@ -187,7 +187,7 @@ func (w *worker) check(it *item) {
 	}
 	if h := &it.entry.Header; it.placed && (h.Origin != it.origin || h.Seq != it.seq) {
 		it.err = &ledger.InvalidError{Origin: it.origin, Seq: it.seq, Reason: ledger.ReasonSeq,
-			Detail: fmt.Sprintf("in its place stands entry %d of %v", h.Seq, h.Origin)}
+			Detail: fmt.Sprintf("found entry %d of %v at this position", h.Seq, h.Origin)}
 		it.entry = nil
 		return
 	}
@@ -395,7 +395,7 @@ func (c *chain) continued(it *item) *logState {
 		}
 	}
 	if seq >= ledger.MaxSeq {
-		r.at(origin, seq, ledger.ReasonBounds, "no log is that long")
+		r.at(origin, seq, ledger.ReasonBounds, "sequence number is out of range")
 		return nil
 	}
 	if c.file && c.disputed(origin, seq) && c.frozen[origin].evidence != nil {
@@ -405,7 +405,7 @@ func (c *chain) continued(it *item) *logState {
 	l := c.logs[origin]
 	if !it.placed && (l == nil && seq > 0 || l != nil && seq != l.next) && isForged(it.invalid) {
 		// The entry is unsigned and out of place, so it says nothing about any log.
-		r.where(it.where, ledger.ReasonSignature, "an entry that says it is %d of %v, which did not sign it", seq, origin)
+		r.where(it.where, ledger.ReasonSignature, "claims to be entry %d of %v, which did not sign it", seq, origin)
 		return nil
 	}
 	l = c.log(origin)
@@ -416,7 +416,7 @@ func (c *chain) continued(it *item) *logState {
 	case held == nil:
 		r.at(origin, seq, ReasonSurplus, "comes after later entries (%s)", it.where)
 	case held.hash == e.Hash:
-		r.at(origin, seq, ReasonSurplus, "the same entry comes again (%s)", it.where)
+		r.at(origin, seq, ReasonSurplus, "duplicate entry (%s)", it.where)
 	default:
 		r.at(origin, seq, ReasonSurplus, "a second, different entry %s for this position (%s)", e.Hash.Short(), it.where)
 	}
@@ -565,7 +565,7 @@ func (c *chain) link(l *logState, seq uint64, h *ledger.Header) {
 			r.at(l.Origin, seq, ledger.ReasonPrev, "the first entry names a predecessor, %s", h.Prev.Short())
 		}
 		if h.Root != ledger.EmptyRoot {
-			r.at(l.Origin, seq, ledger.ReasonRoot, "states %s, the root of nothing is %s", h.Root.Beside(ledger.EmptyRoot), ledger.EmptyRoot.Beside(h.Root))
+			r.at(l.Origin, seq, ledger.ReasonRoot, "states %s, the root of an empty log is %s", h.Root.Beside(ledger.EmptyRoot), ledger.EmptyRoot.Beside(h.Root))
 		}
 		return
 	}
@@ -602,7 +602,7 @@ func (c *chain) link(l *logState, seq uint64, h *ledger.Header) {
 	case !l.treeLost: // the predecessor is unreadable or missing; use this entry's Prev
 		t, ok := rootWith(h.Prev)
 		if !ok {
-			r.at(l.Origin, seq, ledger.ReasonRoot, "states %s, which is not what its predecessors make it; roots behind it cannot be checked", h.Root.Short())
+			r.at(l.Origin, seq, ledger.ReasonRoot, "states %s, which does not match its predecessors; later roots cannot be checked", h.Root.Short())
 			l.treeLost = true
 			return
 		}

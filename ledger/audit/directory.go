@@ -179,7 +179,7 @@ func genesisOf(ctx context.Context, d store.Datastore, file *ledger.Genesis, rep
 		return file
 	}
 	if file != nil && file.Network() != g.Network() {
-		report.where(store.GenesisFile, ledger.ReasonNetwork, "the file is of network %s, the ledger of %s", file.Network().Beside(g.Network()), g.Network().Beside(file.Network()))
+		report.where(store.GenesisFile, ledger.ReasonNetwork, "the file belongs to network %s, the ledger to %s", file.Network().Beside(g.Network()), g.Network().Beside(file.Network()))
 	}
 	return g
 }
@@ -318,7 +318,7 @@ func (a *directory) checkHeads(c *chain) {
 		case l.next < h.Log.Size():
 			r.at(h.Log.Origin, l.next, ReasonMissing, "the log should have %d entries and ends here", h.Log.Size())
 		case l.next > h.Log.Size():
-			r.at(h.Log.Origin, h.Log.Size(), ReasonSurplus, "the log should end here and goes on to %d", l.next-1)
+			r.at(h.Log.Origin, h.Log.Size(), ReasonSurplus, "the log should end here but continues to %d", l.next-1)
 		case l.newest.Hash != h.Log.Head:
 			r.where(h.Key, ReasonHead, "says the newest entry has hash %s, it has %s", h.Log.Head.Beside(l.newest.Hash), l.newest.Hash.Beside(h.Log.Head))
 		case l.newest.Height != h.Log.Height:
@@ -329,7 +329,7 @@ func (a *directory) checkHeads(c *chain) {
 	}
 	for _, l := range c.order {
 		if _, ok := c.expected[l.Origin]; !ok {
-			r.where(raw.LogKey(l.Origin), ReasonMissing, "there are entries of this log and no head")
+			r.where(raw.LogKey(l.Origin), ReasonMissing, "this log has entries but no head")
 		}
 	}
 }
@@ -380,7 +380,7 @@ func (a *directory) checkIndexes(ctx context.Context, actual, wanted indexes, wh
 		return err
 	}
 	if r.FindingsAll == before && whole { // should not happen, but never hide a mismatch
-		r.where("indexes", ReasonIndex, "%d rows, which are not the %d that the entries make", actual.rows, wanted.rows)
+		r.where("indexes", ReasonIndex, "%d rows that do not match the %d expected from the entries", actual.rows, wanted.rows)
 	}
 	return nil
 }
@@ -464,7 +464,7 @@ func (a *directory) compareIndexes(ctx context.Context) error {
 			if ok, err := raw.HasRow(ctx, d, string(row.Key), row.Value); err != nil {
 				r.add(Finding{Origin: &one.origin, Seq: one.seq, Where: string(row.Key), Reason: ReasonUnreadable, Detail: err.Error()})
 			} else if !ok {
-				r.add(Finding{Origin: &one.origin, Seq: one.seq, Where: string(row.Key), Reason: ReasonIndex, Detail: "the index does not lead to this entry"})
+				r.add(Finding{Origin: &one.origin, Seq: one.seq, Where: string(row.Key), Reason: ReasonIndex, Detail: "the index has no row for this entry"})
 			}
 		}
 	}
@@ -479,7 +479,7 @@ func (a *directory) compareIndexes(ctx context.Context) error {
 			}
 			e, err := raw.GetEntry(ctx, d, row.Log, row.Seq)
 			if errors.Is(err, ds.ErrNotFound) {
-				r.where(string(row.Key), ReasonSurplus, "leads to entry %d of log %d, which is not there", row.Seq, row.Log)
+				r.where(string(row.Key), ReasonSurplus, "refers to entry %d of log %d, which does not exist", row.Seq, row.Log)
 				continue
 			}
 			if err != nil {
@@ -495,7 +495,7 @@ func (a *directory) compareIndexes(ctx context.Context) error {
 			}
 			if !wanted {
 				origin := entry.Header.Origin
-				r.add(Finding{Origin: &origin, Seq: e.Seq, Where: string(row.Key), Reason: ReasonSurplus, Detail: "the index leads to this entry, which does not belong there"})
+				r.add(Finding{Origin: &origin, Seq: e.Seq, Where: string(row.Key), Reason: ReasonSurplus, Detail: "the index has a row for this entry that does not match it"})
 			}
 		}
 	}
@@ -513,7 +513,7 @@ func watermark(path string, c *chain, report *Report) {
 		return
 	}
 	if mark.Network != report.Network {
-		report.where(store.WatermarkFile, ledger.ReasonNetwork, "is of network %s", mark.Network.Short())
+		report.where(store.WatermarkFile, ledger.ReasonNetwork, "belongs to network %s", mark.Network.Short())
 		return
 	}
 	for _, row := range mark.Frontier {

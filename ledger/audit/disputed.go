@@ -236,15 +236,15 @@ func (a *directory) checkFrozen(ctx context.Context, c *chain) {
 			c.frozen[raw.Origin] = &freeze{seq: raw.Seq}
 		case frozen.evidence == nil: // already reported as damaged
 		case raw.Lacks(frozen.evidence):
-			a.report.where(raw.Key, ReasonMissing, "evidence %v froze the log of %v at entry %d, and in its place stands %v",
+			a.report.where(raw.Key, ReasonMissing, "evidence %v froze the log of %v at entry %d, and has been replaced by %v",
 				raw.ID, raw.Origin, raw.Seq, frozen.evidence.ID())
 		case raw.ID != frozen.evidence.ID() || raw.Seq != frozen.seq:
-			a.report.where(raw.Key, ReasonIndex, "names evidence %v, held is %v", raw.ID, frozen.evidence.ID())
+			a.report.where(raw.Key, ReasonIndex, "refers to evidence %v, but %v is stored", raw.ID, frozen.evidence.ID())
 		}
 	}
 	for o, place := range c.frozen {
 		if place.evidence != nil && !listed[o] {
-			a.report.where(raw.FrozenKey(o), ReasonMissing, "there is evidence against this origin, and nothing that says so")
+			a.report.where(raw.FrozenKey(o), ReasonMissing, "there is evidence against this origin, but its marker is missing")
 		}
 	}
 }
@@ -261,7 +261,7 @@ func (c *chain) acceptDisputed(it *item) {
 	b := &branch{where: it.where, entry: true}
 	b.Citation, b.prev, b.seen = it.entry.Citation(), h.Prev, slices.Clone(h.Seen) // clone, because it.entry is reused
 	if c.branches[b.Hash] != nil {
-		b.report(r, ReasonSurplus, "the same entry comes again")
+		b.report(r, ReasonSurplus, "duplicate entry")
 		return
 	}
 	c.addBranch(b)

@@ -130,7 +130,7 @@ func JSONLines(ctx context.Context, r io.Reader, o Options) (*Report, error) {
 		}
 		if len(bytes.TrimSpace(record.TrimMark(text))) > 0 { // imports skip blank lines too
 			if err == io.EOF {
-				report.where(where, ReasonFile, "cut short: the last line has no end")
+				report.where(where, ReasonFile, "cut short: the last line has no newline")
 			}
 			report.Entries++
 			auditLine(report, &checker, where, text)

@@ -88,7 +88,7 @@ type MissingError struct {
 }
 
 func (e *MissingError) Error() string {
-	return fmt.Sprintf("entry %d of %v names entry %d of %v, which is not there", e.Entry.Seq, e.Entry.Origin, e.Missing.Seq, e.Missing.Origin)
+	return fmt.Sprintf("entry %d of %v depends on entry %d of %v, which is missing", e.Entry.Seq, e.Entry.Origin, e.Missing.Seq, e.Missing.Origin)
 }
 
 // Grow preallocates space for a total of entries entries.

@@ -79,7 +79,7 @@ type lockState struct {
 }
 
 // errInProcess is returned when this process already holds a conflicting lock.
-var errInProcess = errors.New("this process uses it already")
+var errInProcess = errors.New("already in use by this process")
 
 // LockDir locks a directory for one writer or any number of readers, without waiting. Readers
 // change nothing, not even the lock file; if they cannot open it, as on read-only media, they

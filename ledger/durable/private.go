@@ -13,7 +13,7 @@ type PermissionError struct {
 }
 
 func (e *PermissionError) Error() string {
-	return fmt.Sprintf("%s can be read by other users of this machine (mode %#o), and what is in it is this node's alone", e.Path, e.Mode)
+	return fmt.Sprintf("%s can be read by other users of this machine (mode %#o), but it must be private to this node", e.Path, e.Mode)
 }
 
 // CheckPrivate returns a [*PermissionError] if a file's mode grants any access to its group or to

@@ -50,11 +50,11 @@ func VerifierFile(tb testing.TB, file string) {
 		}
 		out, err := exec.CommandContext(tb.Context(), python, "-B", filepath.Join(verifier, "test_verify.py"), file).CombinedOutput()
 		if err != nil {
-			tb.Errorf("the verifier in Python comes to something else: %v\n%s", err, out)
+			tb.Errorf("the Python verifier disagrees: %v\n%s", err, out)
 		}
 		return
 	}
-	const why = "this test needs Python with the package cryptography; install it, such as with: apt-get install python3-cryptography"
+	const why = "this test needs Python with the cryptography package; install it, for example with apt-get install python3-cryptography"
 	if os.Getenv("CI") != "" {
 		tb.Fatal(why)
 	}

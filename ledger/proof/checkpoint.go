@@ -37,25 +37,25 @@ func parseCheckpoint(network ledger.Hash, text string) (*Checkpoint, error) {
 	c := new(Checkpoint)
 	lines := strings.Split(text, "\n")
 	if len(lines) != 4 {
-		return nil, errors.New("checkpoint: it should have three lines")
+		return nil, errors.New("checkpoint: want three lines")
 	}
 	if err := c.Origin.UnmarshalText([]byte(lines[0][strings.LastIndexByte(lines[0], '/')+1:])); err != nil {
 		return nil, fmt.Errorf("checkpoint: %w", err)
 	}
 	if name := PartyName(network, c.Origin); lines[0] != name {
-		return nil, fmt.Errorf("checkpoint: it is of %q, and in this network that log is %q", lines[0], name)
+		return nil, fmt.Errorf("checkpoint: log name is %q, want %q in this network", lines[0], name)
 	}
 	size, err := strconv.ParseUint(lines[1], 10, 64)
 	if err != nil || size > ledger.MaxSeq {
-		return nil, fmt.Errorf("checkpoint: %q is no number of entries", lines[1])
+		return nil, fmt.Errorf("checkpoint: invalid tree size %q", lines[1])
 	}
 	root, err := base64.StdEncoding.DecodeString(lines[2])
 	if err != nil || len(root) != len(c.Root) {
-		return nil, fmt.Errorf("checkpoint: %q is no root", lines[2])
+		return nil, fmt.Errorf("checkpoint: invalid root hash %q", lines[2])
 	}
 	c.Size, c.Root = size, ledger.Hash(root)
 	if c.text(network) != text {
-		return nil, errors.New("checkpoint: it is not in its one form")
+		return nil, errors.New("checkpoint: not in canonical form")
 	}
 	return c, nil
 }
@@ -120,22 +120,22 @@ var signatureLine = regexp.MustCompile(`^— [^ ]+ ([A-Za-z0-9+/]+=*)$`)
 func checkSignatureLines(text string) error {
 	lines := strings.SplitAfter(text, "\n")
 	if len(lines) < 2 || len(lines) > maxSignatures+1 || lines[len(lines)-1] != "" {
-		return fmt.Errorf("checkpoint: after an empty line it should have 1 to %d lines, each with a signature", maxSignatures)
+		return fmt.Errorf("checkpoint: want an empty line followed by 1 to %d signature lines", maxSignatures)
 	}
 	for _, line := range lines[:len(lines)-1] {
 		parts := signatureLine.FindStringSubmatch(strings.TrimSuffix(line, "\n"))
 		if parts == nil {
-			return fmt.Errorf("checkpoint: %q is no signature", line)
+			return fmt.Errorf("checkpoint: invalid signature line %q", line)
 		}
 		const keyID = 4
 		if raw, err := base64.StdEncoding.Strict().DecodeString(parts[1]); err != nil || len(raw) <= keyID {
-			return fmt.Errorf("checkpoint: %q is no signature in its one form", line)
+			return fmt.Errorf("checkpoint: signature line %q is not in canonical form", line)
 		}
 	}
 	return nil
 }
 
-var errNotByOrigin = errors.New("checkpoint: the party whose log it is of did not sign it")
+var errNotByOrigin = errors.New("checkpoint: not signed by the log's origin")
 
 // signed adds signatures to n, a note of this checkpoint whose signatures are already verified.
 func (c *Checkpoint) signed(g *ledger.Genesis, n *note.Note, more ...note.Signer) (*Signed, error) {
@@ -168,7 +168,7 @@ func find(n *note.Note, p *party) int {
 // newest entry.
 func (s *Signed) Cosign(g *ledger.Genesis, cosigner ledger.Origin, key crypto.Signer, now time.Time) (*Signed, error) {
 	if !slices.Contains(g.Cosigners, cosigner) {
-		return nil, fmt.Errorf("%v is no cosigner of this network", cosigner)
+		return nil, fmt.Errorf("%v is not a cosigner of this network", cosigner)
 	}
 	return s.signed(g, s.note, newParty(g, cosigner, asCosigner).with(key, now))
 }
@@ -176,7 +176,7 @@ func (s *Signed) Cosign(g *ledger.Genesis, cosigner ledger.Origin, key crypto.Si
 // Merge combines the cosignatures of two copies of the same checkpoint.
 func (s *Signed) Merge(g *ledger.Genesis, other *Signed) (*Signed, error) {
 	if s.Checkpoint != other.Checkpoint {
-		return nil, errors.New("two different checkpoints cannot become one")
+		return nil, errors.New("cannot merge different checkpoints")
 	}
 	n := &note.Note{Text: s.note.Text, Sigs: slices.Clone(s.note.Sigs)}
 	for o := range other.Cosigned {

@@ -24,7 +24,7 @@ func NewClaim(e *ledger.Entry, index uint64, leaves Leaves) (Claim, error) {
 	}
 	var err error
 	if c.Inclusion, err = NewInclusion(index, e.Header.Seq, leaves); err != nil {
-		return Claim{}, fmt.Errorf("what entry %d says of index %d: %w", e.Header.Seq, index, err)
+		return Claim{}, fmt.Errorf("claim of entry %d about index %d: %w", e.Header.Seq, index, err)
 	}
 	_, err = c.Leaf(index)
 	return c, err
@@ -51,5 +51,5 @@ func (c Claim) stated(index uint64) (ledger.Hash, error) {
 	case h.Seq > 0 && h.Seq-1 == index:
 		return h.Prev, nil
 	}
-	return ledger.Hash{}, fmt.Errorf("entry %d says nothing outright of index %d", h.Seq, index)
+	return ledger.Hash{}, fmt.Errorf("entry %d makes no direct claim about index %d", h.Seq, index)
 }

@@ -190,9 +190,9 @@ func (e *Evidence) verify(g *ledger.Genesis) error {
 func (e *Evidence) signed(g *ledger.Genesis, s *ledger.Entry) error {
 	switch h := &s.Header; {
 	case h.Network != g.Network():
-		return fmt.Errorf("entry %d is of network %s, this is %s", h.Seq, h.Network.Beside(g.Network()), g.Network().Beside(h.Network))
+		return fmt.Errorf("entry %d belongs to network %s, not %s", h.Seq, h.Network.Beside(g.Network()), g.Network().Beside(h.Network))
 	case h.Origin != e.Origin():
-		return fmt.Errorf("entry %d is of %v", h.Seq, h.Origin)
+		return fmt.Errorf("entry %d belongs to %v", h.Seq, h.Origin)
 	}
 	return s.CheckSignature()
 }
@@ -213,7 +213,7 @@ func (e *Evidence) verifyInvalidEntry(g *ledger.Genesis) error {
 	x, checker := e.accused(), ledger.Checker{Genesis: g}
 	if checker.CheckHeader(&x.Header) != nil {
 		if x.Record != nil {
-			return errors.New("the header alone is bad, so the record does not belong")
+			return errors.New("the header alone is invalid, so the record must be omitted")
 		}
 		return nil
 	}
@@ -268,7 +268,7 @@ func (e *Evidence) predecessor(g *ledger.Genesis) (*ledger.Entry, error) {
 		return nil, err
 	}
 	if prev.Header.Seq != e.seq-1 {
-		return nil, fmt.Errorf("entry %d stands before entry %d", prev.Header.Seq, e.seq)
+		return nil, fmt.Errorf("entry %d is given as the predecessor of entry %d", prev.Header.Seq, e.seq)
 	}
 	return prev, e.signed(g, prev)
 }
@@ -327,7 +327,7 @@ func (e *Evidence) verifyBadCitation() error {
 // ErrTwoKinds is wrapped by the error for evidence that treats the same content under two kinds as
 // a repeated record, as release 8684926 did. Such evidence proves nothing, but honest nodes have
 // stored and exported it, so readers of their data skip it.
-var ErrTwoKinds = errors.New("one content under two kinds is no repetition")
+var ErrTwoKinds = errors.New("the same content under two kinds is not a repetition")
 
 func (e *Evidence) verifyRepeated(g *ledger.Genesis) error {
 	second, first := e.accused(), e.claims[1].Entry
@@ -350,14 +350,14 @@ func (e *Evidence) verifyRepeated(g *ledger.Genesis) error {
 		return err
 	}
 	if old.ContentID != again.ContentID {
-		return fmt.Errorf("entries %d and %d say different things", first.Header.Seq, second.Header.Seq)
+		return fmt.Errorf("entries %d and %d have different content", first.Header.Seq, second.Header.Seq)
 	}
 	return nil
 }
 
 func (e *Evidence) verifyDoubleCitation(g *ledger.Genesis) error {
 	if len(g.Cosigners) == 0 {
-		return errors.New("nobody cosigns in this network, so nothing is counted by citations")
+		return errors.New("this network has no cosigners, so a double citation is not evidence")
 	}
 	earlier := e.claims[1].Entry
 	if err := e.signed(g, earlier); err != nil {
@@ -373,7 +373,7 @@ func (e *Evidence) verifyDoubleCitation(g *ledger.Genesis) error {
 		return fmt.Errorf("entry %d does not come before entry %d", earlier.Header.Seq, e.seq)
 	}
 	if len(e.claims) > 2 && e.claims[2].Entry.Header.Network != g.Network() {
-		return errors.New("the cited entry is of another network")
+		return errors.New("the cited entry belongs to another network")
 	}
 	if _, _, ok := e.apart(); !ok {
 		return fmt.Errorf("entries %d and %d do not cite two branches", earlier.Header.Seq, e.seq)

@@ -204,7 +204,7 @@ func (f *fields) bytes(field protowire.Number) ([]byte, bool) {
 func (f *fields) hashes(field protowire.Number) ([]ledger.Hash, error) {
 	joined, _ := f.bytes(field)
 	if len(joined)%ledger.HashSize != 0 || len(joined) > MaxPath*ledger.HashSize {
-		return nil, fmt.Errorf("%d bytes are not up to %d hashes", len(joined), MaxPath)
+		return nil, fmt.Errorf("%d bytes are not a list of up to %d hashes", len(joined), MaxPath)
 	}
 	var hashes []ledger.Hash
 	for h := range slices.Chunk(joined, ledger.HashSize) {
@@ -224,10 +224,10 @@ func (e *Evidence) checkForm() error {
 		want = 3
 	}
 	if len(e.claims) != want {
-		return fmt.Errorf("%d statements, %v at %d has %d", len(e.claims), e.kind, e.seq, want)
+		return fmt.Errorf("got %d statements, but %v at %d needs %d", len(e.claims), e.kind, e.seq, want)
 	}
 	if e.peaks != nil && (e.kind != KindBadRoot || e.seq == 0) {
-		return errors.New("subtree roots where none belong")
+		return errors.New("unexpected subtree roots")
 	}
 	switch e.kind {
 	case KindConflict:
@@ -245,7 +245,7 @@ func (e *Evidence) checkForm() error {
 	case KindBadSignature: // seq is the leaf's index, which the leaf itself may misstate
 	default:
 		if at := e.accused().Header.Seq; at != e.seq {
-			return fmt.Errorf("it is about %d, the statement about %d", e.seq, at)
+			return fmt.Errorf("the evidence is about entry %d, but its statement is entry %d", e.seq, at)
 		}
 	}
 	return nil

@@ -80,7 +80,7 @@ func parseReceipt(raw []byte) (*Receipt, error) {
 	for lines.err == nil && !strings.HasPrefix(lines.rest, "\n") {
 		hash := lines.bytes("")
 		if lines.err == nil && (len(hash) != len(ledger.Hash{}) || len(r.Path) == MaxPath) {
-			lines.fail("it is no hash of a path to a root")
+			lines.fail("invalid hash in the inclusion proof")
 		}
 		if lines.err == nil {
 			r.Path = append(r.Path, ledger.Hash(hash))
@@ -144,7 +144,7 @@ func (l *receiptLines) bytes(start string) []byte {
 	text := l.after(start)
 	raw, err := base64.StdEncoding.Strict().DecodeString(text)
 	if err != nil || base64.StdEncoding.EncodeToString(raw) != text {
-		l.fail("it is no base64")
+		l.fail("invalid base64")
 	}
 	return raw
 }
@@ -190,7 +190,7 @@ func (e *ReceiptError) Unwrap() error { return e.Err }
 func (r *Receipt) Verify(g *ledger.Genesis) (*Proven, error) {
 	h := &r.Entry.Header
 	if network := g.Network(); h.Network != network {
-		return nil, &ReceiptError{ReasonNetwork, fmt.Errorf("it is of network %s, and this is %s", h.Network.Beside(network), network.Beside(h.Network))}
+		return nil, &ReceiptError{ReasonNetwork, fmt.Errorf("it belongs to network %s, not %s", h.Network.Beside(network), network.Beside(h.Network))}
 	}
 	checker := ledger.Checker{Genesis: g}
 	err := checker.CheckHeader(h)
@@ -206,7 +206,7 @@ func (r *Receipt) Verify(g *ledger.Genesis) (*Proven, error) {
 	}
 	s, err := OpenCheckpoint(g, r.Checkpoint)
 	if err == nil && s.Origin != h.Origin {
-		err = fmt.Errorf("checkpoint: it is of the log of %v, and the entry of that of %v", s.Origin, h.Origin)
+		err = fmt.Errorf("checkpoint: it is for the log of %v, but the entry belongs to %v", s.Origin, h.Origin)
 	}
 	if err != nil {
 		return nil, &ReceiptError{ReasonCheckpoint, err}

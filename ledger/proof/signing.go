@@ -80,7 +80,7 @@ func (r role) message(text []byte, seconds uint64) []byte {
 // Sign implements [note.Signer].
 func (p *party) Sign(text []byte) ([]byte, error) {
 	if public, ok := p.key.Public().(ed25519.PublicKey); !ok || ledger.Origin(public) != p.public {
-		return nil, errors.New("a checkpoint is signed with the party's own key")
+		return nil, errors.New("the checkpoint signing key does not belong to the party")
 	}
 	seconds := uint64(max(0, p.now.Unix()))
 	signature, err := p.key.Sign(nil, p.role.message(text, seconds), crypto.Hash(0))

@@ -273,7 +273,7 @@ func (c *Checker) inNormalForm() error {
 		if i > 0 {
 			prev, this := c.bytes(c.entries[i-1].key), c.bytes(e.key)
 			if bytes.Compare(prev, this) >= 0 {
-				return fmt.Errorf("top-level key %s stands after %s, want them sorted", shown(this), shown(prev))
+				return fmt.Errorf("top-level key %s comes after %s, want sorted keys", shown(this), shown(prev))
 			}
 			if e.tuple.from < c.entries[i-1].tuple.from {
 				return errors.New("the top-level keys were not sorted")
@@ -287,7 +287,7 @@ func (c *Checker) inNormalForm() error {
 		}
 	}
 	if !replicated {
-		return errors.New("there is no Replicated, want the int 0")
+		return errors.New("Replicated is missing, want the int 0")
 	}
 	return nil
 }

@@ -345,7 +345,7 @@ func (p *jsonParser) number(text string) (Value, error) {
 	}
 	kept := appendFloatRepr(nil, roundFloat(f))
 	if !sameDecimal(text, string(kept)) {
-		return nil, p.fail("%s would be kept as %s: a number with a point has at most six decimals, and about 15 digits in all; "+
+		return nil, p.fail("%s would be stored as %s: a decimal number has at most six decimals and about 15 digits in total; "+
 			"write it as text, in quotes, or as a whole number of a smaller unit", shown(text), kept)
 	}
 	return Float(f), nil
@@ -427,7 +427,7 @@ func (p *jsonParser) object() (*Dict, error) {
 			return d, nil
 		}
 		if d.find(Text(key)) >= 0 {
-			return nil, p.fail("key %s is twice in one object", shown(key))
+			return nil, p.fail("key %s appears twice in one object", shown(key))
 		}
 		if tok, err = p.token(); err != nil {
 			return nil, err
@@ -453,29 +453,29 @@ func (p *jsonParser) marked(d *Dict) (Value, error) {
 		text, ok := d.pairs[0].val.(Text)
 		b, err := appendBase64(Bytes{}, []byte(text))
 		if !ok || err != nil {
-			return nil, p.fail(`{"bytes": …} holds no canonical base64 string`)
+			return nil, p.fail(`{"bytes": …} must contain a canonical base64 string`)
 		}
 		return Bytes(b), nil
 	case jsonTuple:
 		if !isList {
-			return nil, p.fail(`{"tuple": …} holds no array`)
+			return nil, p.fail(`{"tuple": …} must contain an array`)
 		}
 		return Tuple(list), nil
 	case jsonDict:
 		if !isList {
-			return nil, p.fail(`{"dict": …} holds no array`)
+			return nil, p.fail(`{"dict": …} must contain an array`)
 		}
 		out := new(Dict)
 		for _, e := range list {
 			kv, ok := e.(List)
 			if !ok || len(kv) != 2 {
-				return nil, p.fail(`{"dict": …} holds something other than arrays of key and value`)
+				return nil, p.fail(`{"dict": …} must contain only [key, value] arrays`)
 			}
 			if !hashable(kv[0]) {
-				return nil, p.fail("dict key %s cannot be packed: want a number, text, bytes, or a tuple of such", shown(PythonStr(kv[0])))
+				return nil, p.fail("dict key %s cannot be packed: want a number, text, bytes, or a tuple of those", shown(PythonStr(kv[0])))
 			}
 			if out.find(kv[0]) >= 0 {
-				return nil, p.fail("key %s is twice in one dict", shown(PythonStr(kv[0])))
+				return nil, p.fail("key %s appears twice in one dict", shown(PythonStr(kv[0])))
 			}
 			out.Set(kv[0], kv[1])
 		}

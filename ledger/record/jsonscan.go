@@ -20,7 +20,7 @@ func (s *jsonScan) document() string {
 		return why
 	}
 	s.space()
-	return ": want nothing more after the value"
+	return ": unexpected data after the value"
 }
 
 func (s *jsonScan) space() {
@@ -147,11 +147,11 @@ func (s *jsonScan) number() string {
 	case c == '0':
 		s.at++
 	case !s.digits():
-		return " cannot stand in numeric literal"
+		return " is not allowed in a number"
 	}
 	if s.here() == '.' {
 		if s.at++; !s.digits() {
-			return " cannot stand after decimal point in numeric literal"
+			return " is not allowed after the decimal point"
 		}
 	}
 	if c := s.here(); c == 'e' || c == 'E' {
@@ -160,7 +160,7 @@ func (s *jsonScan) number() string {
 			s.at++
 		}
 		if !s.digits() {
-			return " cannot stand in exponent of numeric literal"
+			return " is not allowed in an exponent"
 		}
 	}
 	return ""
@@ -178,7 +178,7 @@ func (s *jsonScan) digits() bool {
 func (s *jsonScan) literal(text string) string {
 	for i := range len(text) {
 		if s.here() != text[i] {
-			return " cannot stand in " + text
+			return " is not allowed in " + text
 		}
 		s.at++
 	}

@@ -33,7 +33,7 @@ func TestScanAgrees(t *testing.T) {
 		}
 		s := jsonScan{text: text}
 		why := s.document()
-		is := why == ": want nothing more after the value" && s.at == len(text)
+		is := why == ": unexpected data after the value" && s.at == len(text)
 		if is != json.Valid(text) || s.at > len(text) {
 			t.Fatalf("%q: at %d%s; encoding/json says valid: %v", text, s.at, why, !is)
 		}

@@ -42,7 +42,7 @@ func New(payload *Dict, now time.Time, rand io.Reader) (*Record, error) {
 func Make(payload *Dict, header uuid.UUID) (*Record, error) {
 	now := HeaderTime(header)
 	if now.IsZero() || now.Unix() < 0 {
-		return nil, errorf(BadHeader, "%v tells no time since 1970: want a UUID of version 1", header)
+		return nil, errorf(BadHeader, "%v has no timestamp from 1970 or later: want a UUID of version 1", header)
 	}
 	content := new(Dict)
 	if _, ok := payload.Get(Text("Default")); !ok {

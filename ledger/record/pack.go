@@ -202,7 +202,7 @@ func appendDict(dst []byte, d *Dict, depth int) ([]byte, int, error) {
 	points := len(dst) - inner
 	for key, val := range d.All() {
 		if !hashable(key) {
-			return dst, 0, errorf(BadValue, "dict key %s cannot be packed: want a number, text, bytes, or a tuple of such", shown(PythonStr(key)))
+			return dst, 0, errorf(BadValue, "dict key %s cannot be packed: want a number, text, bytes, or a tuple of those", shown(PythonStr(key)))
 		}
 		start := len(dst)
 		var n int

@@ -171,7 +171,7 @@ func (s *scanner) enter(letter byte) (int, error) {
 // length n.
 func (s *scanner) leave(start, n int) error {
 	if got := s.points() - start; got != n {
-		return s.fail("a container said to hold %d characters holds %d", n, got)
+		return s.fail("a container with a stated length of %d characters has %d", n, got)
 	}
 	if !s.skip("' ") {
 		return s.want("' ")
@@ -415,10 +415,10 @@ func (s *scanner) dict() (*Dict, error) {
 			return err
 		}
 		if !hashable(k) {
-			return s.fail("the key of a dict is %s, want a number, text, bytes, or a tuple of such", kind(key))
+			return s.fail("a dict key is %s, want a number, text, bytes, or a tuple of those", kind(key))
 		}
 		if d.find(k) >= 0 {
-			return s.fail("key %s is twice in one dict", shown(PythonStr(k)))
+			return s.fail("key %s appears twice in one dict", shown(PythonStr(k)))
 		}
 		v, err := s.valueLike(val, last)
 		if err != nil {
@@ -675,7 +675,7 @@ func (s *scanner) walkDict(mode strMode) error {
 		sep = ", "
 		from := s.pos
 		if key == 'a' || key == 'd' {
-			return s.fail("the key of a dict is %s, want a number, text, bytes, or a tuple of such", kind(key))
+			return s.fail("a dict key is %s, want a number, text, bytes, or a tuple of those", kind(key))
 		}
 		if err := s.walk(key, mode); err != nil {
 			return err
@@ -708,7 +708,7 @@ func (s *scanner) unique(keys []span, plain bool) error {
 		slices.SortFunc(keys, func(a, b span) int { return bytes.Compare(item(a), item(b)) })
 		for i := 1; i < len(keys); i++ {
 			if bytes.Equal(item(keys[i-1]), item(keys[i])) {
-				return s.fail("key %s is twice in one dict", shown(item(keys[i])))
+				return s.fail("key %s appears twice in one dict", shown(item(keys[i])))
 			}
 		}
 		return nil
@@ -716,7 +716,7 @@ func (s *scanner) unique(keys []span, plain bool) error {
 	for i := range keys {
 		for j := range i {
 			if bytes.Equal(item(keys[i]), item(keys[j])) {
-				return s.fail("key %s is twice in one dict", shown(item(keys[i])))
+				return s.fail("key %s appears twice in one dict", shown(item(keys[i])))
 			}
 		}
 	}
@@ -738,7 +738,7 @@ func (s *scanner) uniqueValues(keys []span) error {
 		}
 		id := keyID(v)
 		if seen[id] {
-			return s.fail("key %s is twice in one dict", shown(PythonStr(v)))
+			return s.fail("key %s appears twice in one dict", shown(PythonStr(v)))
 		}
 		seen[id] = true
 	}

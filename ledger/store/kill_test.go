@@ -226,7 +226,7 @@ func TestWatermarkFails(t *testing.T) {
 		Options: store.Options{Key: ledgertest.Key("alice"), Logger: slog.New(slog.NewTextHandler(&log, nil))}})
 	must(t, err)
 	must(t, os.MkdirAll(filepath.Join(dir, store.WatermarkFile, "in the way"), 0o700))
-	for n := 0; !strings.Contains(log.String(), "the watermark was not written"); n++ {
+	for n := 0; !strings.Contains(log.String(), "cannot write the watermark"); n++ {
 		if _, err := d.Append(t.Context(), ledgertest.Draft(t, d.Genesis(), "vote", n)); err != nil {
 			t.Fatal(err)
 		}

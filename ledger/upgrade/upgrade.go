@@ -55,14 +55,14 @@ type Options struct {
 type SpaceError struct{ Free, Needed uint64 }
 
 func (e *SpaceError) Error() string {
-	return fmt.Sprintf("to bring the ledger to this release takes %d MiB of the disk, and %d MiB are free; nothing was changed", e.Needed>>20, e.Free>>20)
+	return fmt.Sprintf("upgrading the ledger to this release takes %d MiB of disk space, and %d MiB are free; nothing was changed", e.Needed>>20, e.Free>>20)
 }
 
 // AuditError reports that the migrated copy failed its audit. The old ledger is unchanged.
 type AuditError struct{ Report *audit.Report }
 
 func (e *AuditError) Error() string {
-	return fmt.Sprintf("the ledger of an earlier release was left as it was, since an audit of it finds %d faults; the first: %v", e.Report.FindingsAll, e.Report.Findings[0])
+	return fmt.Sprintf("the ledger of an earlier release was left as it was, because an audit found %d faults; the first: %v", e.Report.FindingsAll, e.Report.Findings[0])
 }
 
 // Ledger calls open to open the ledger in the data directory path. If open returns a
@@ -92,7 +92,7 @@ func bring(ctx context.Context, path string, o Options) (err error) {
 	}
 	unlock, err := durable.LockDir(path, false) // excludes a concurrent migration
 	if err != nil {
-		return fmt.Errorf("%s: an earlier release wrote the ledger, and to bring it to this one the directory must be written to: %w", path, err)
+		return fmt.Errorf("%s: an earlier release wrote the ledger, and upgrading it needs write access to the directory: %w", path, err)
 	}
 	defer func() {
 		_ = os.Remove(filepath.Join(path, durable.LockFile))
@@ -199,7 +199,7 @@ func (u *upgrade) copy(ctx context.Context, source string, size int64) error {
 	if err := u.room(size); err != nil {
 		return err
 	}
-	u.Logger.Info("an earlier release wrote the ledger; bringing it to this one, while the old one stays until an audit was clean", "path", u.path)
+	u.Logger.Info("an earlier release wrote the ledger; upgrading a copy and keeping the original until the copy passes an audit", "path", u.path)
 	dir := filepath.Join(u.work, store.LedgerDir)
 	if err := os.RemoveAll(u.work); err != nil {
 		return err
@@ -271,7 +271,7 @@ func (u *upgrade) convert(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = store.UpgradeDatabase(ctx, db, u.watermark, func(done, total uint64) { u.logProgress("writing the ledger's index anew", done, total) })
+	err = store.UpgradeDatabase(ctx, db, u.watermark, func(done, total uint64) { u.logProgress("rebuilding the ledger's index", done, total) })
 	return errors.Join(err, closeDB())
 }
 
@@ -281,7 +281,7 @@ func (u *upgrade) watermark(passed []*proof.Evidence) error {
 		return nil // written by an interrupted run, which may have removed the evidence since
 	}
 	for _, ev := range passed {
-		u.Logger.Warn("evidence of an earlier release proves nothing by the rules of today; that log is frozen no longer", "origin", ev.Origin(), "evidence", ev.String())
+		u.Logger.Warn("evidence from an earlier release proves nothing under the current rules; its log is no longer frozen", "origin", ev.Origin(), "evidence", ev.String())
 	}
 	file := filepath.Join(u.path, store.WatermarkFile)
 	text, err := durable.ReadFile(file, 1<<30)
@@ -328,7 +328,7 @@ func (u *upgrade) swap() error {
 	if err := errors.Join(os.Rename(u.work, u.work+doneSuffix), durable.SyncDir(u.path), os.RemoveAll(u.work+doneSuffix)); err != nil {
 		return err
 	}
-	u.Logger.Info("the ledger is of this release now", "took", time.Since(u.begin).Round(time.Millisecond))
+	u.Logger.Info("the ledger has been upgraded", "took", time.Since(u.begin).Round(time.Millisecond))
 	return nil
 }
 

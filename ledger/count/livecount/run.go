@@ -59,7 +59,7 @@ func (l *Ledger) Run(ctx context.Context, o Options) error {
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("count who vouches for what: %w", err)
+			return fmt.Errorf("count confirmations: %w", err)
 		}
 		var ring <-chan time.Time
 		if !again.IsZero() {
