@@ -276,7 +276,7 @@ func DecodeEntry(raw []byte) (*Entry, error) {
 func AppendSeen(seen []Citation, raw []byte) ([]Citation, error) {
 	entry := reader{raw: raw}
 	header := reader{raw: entry.bytes(entryHeader), err: entry.err}
-	for header.passTo(fieldSeen); header.has(fieldSeen, protowire.BytesType); {
+	for header.skipTo(fieldSeen); header.has(fieldSeen, protowire.BytesType); {
 		seen = append(seen, header.citation(fieldSeen))
 	}
 	if header.err != nil {

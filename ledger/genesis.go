@@ -248,9 +248,9 @@ func checkGenesisValues(raw []byte) error {
 		if raw[at] != '\\' {
 			continue
 		}
-		high := escaped(raw[at:])
+		high := parseEscape(raw[at:])
 		if utf16.IsSurrogate(high) {
-			if utf16.DecodeRune(high, escaped(raw[at+escapeLen:])) == unicode.ReplacementChar {
+			if utf16.DecodeRune(high, parseEscape(raw[at+escapeLen:])) == unicode.ReplacementChar {
 				return fmt.Errorf("%s is an unpaired surrogate", raw[at:at+escapeLen])
 			}
 			at += escapeLen
@@ -262,8 +262,8 @@ func checkGenesisValues(raw []byte) error {
 
 const escapeLen = len(`\u0000`)
 
-// escaped decodes the \u escape at the start of text. It returns -1 if there is none.
-func escaped(text []byte) rune {
+// parseEscape decodes the \u escape at the start of text. It returns -1 if there is none.
+func parseEscape(text []byte) rune {
 	if len(text) < escapeLen || text[0] != '\\' || text[1] != 'u' {
 		return -1
 	}
@@ -299,10 +299,10 @@ func (d *GenesisDoc) check() error {
 	case d.Predecessor != nil && (d.Predecessor.Network.IsZero() || d.Predecessor.Digest.IsZero()):
 		return errors.New("predecessor: network and digest are required and must not be zero")
 	}
-	if err := distinct("members", d.Members); err != nil {
+	if err := checkDistinct("members", d.Members); err != nil {
 		return err
 	}
-	if err := distinct("cosigners", d.Cosigners); err != nil {
+	if err := checkDistinct("cosigners", d.Cosigners); err != nil {
 		return err
 	}
 	if n := len(d.Cosigners); n == 0 && d.Quorum != 0 {
@@ -339,7 +339,7 @@ func (d *GenesisDoc) check() error {
 	return nil
 }
 
-func distinct(field string, origins []Origin) error {
+func checkDistinct(field string, origins []Origin) error {
 	if len(origins) > MaxMembers {
 		return fmt.Errorf("%s lists %d origins, more than the limit of %d", field, len(origins), MaxMembers)
 	}

@@ -72,17 +72,17 @@ func CheckParty(name string) error {
 		return errors.New("begins or ends with a space")
 	}
 	for _, r := range name {
-		if unseen(r) {
+		if isInvisible(r) {
 			return fmt.Errorf("contains %U, which is invisible or changes how other text is displayed", r)
 		}
 	}
 	return nil
 }
 
-// unseen reports whether r is a control character, a line break, or a zero-width or bidirectional
+// isInvisible reports whether r is a control character, a line break, or a zero-width or bidirectional
 // formatting character. It avoids package unicode, because validity must not depend on the Unicode
 // version.
-func unseen(r rune) bool {
+func isInvisible(r rune) bool {
 	return r < 0x20 || r >= 0x7F && r < 0xA0 || // controls
 		r == 0x200B || r == 0x200E || r == 0x200F || r == 0x061C || r == 0xFEFF ||
 		r >= 0x2028 && r <= 0x202E || r >= 0x2060 && r <= 0x206F

@@ -16,24 +16,24 @@ import (
 // A Soundness does no I/O and is not safe for concurrent use. It retains about half a kilobyte per
 // checked entry.
 type Soundness struct {
-	checker Checker
-	base    *Log
-	said    func(kind string, id record.ContentID) (bool, error)
+	checker   Checker
+	base      *Log
+	hasRecord func(kind string, id record.ContentID) (bool, error)
 
-	known map[Hash]*judged
-	seqs  map[statement][]uint64 // distinct sequence numbers of the sound entries with each record
+	known map[Hash]*soundnessResult
+	seqs  map[recordKey][]uint64 // distinct sequence numbers of the sound entries with each record
 }
 
-// judged is the cached result of checking an entry.
-type judged struct {
+// soundnessResult is the cached result of checking an entry.
+type soundnessResult struct {
 	err     error // nil if the entry is sound; the other fields are set only then
 	log     Log   // up to this entry, on its branch
 	lineage *Lineage
-	says    statement
+	key     recordKey
 }
 
-// statement identifies a record for duplicate detection.
-type statement struct {
+// recordKey identifies a record for duplicate detection.
+type recordKey struct {
 	kind    string
 	content record.ContentID
 }
@@ -42,8 +42,8 @@ type statement struct {
 // assumed to be sound. The said callback reports whether that part contains a record with the given
 // kind and content ID.
 func NewSoundness(g *Genesis, undisputed *Log, said func(kind string, id record.ContentID) (bool, error)) *Soundness {
-	return &Soundness{checker: Checker{Genesis: g}, base: undisputed.Clone(), said: said,
-		known: map[Hash]*judged{}, seqs: map[statement][]uint64{}}
+	return &Soundness{checker: Checker{Genesis: g}, base: undisputed.Clone(), hasRecord: said,
+		known: map[Hash]*soundnessResult{}, seqs: map[recordKey][]uint64{}}
 }
 
 // Known reports whether Check has a result for the entry.
@@ -64,7 +64,7 @@ func (s *Soundness) Check(e *Entry) error {
 		case prev == nil:
 			return fmt.Errorf("entry %d of %v comes before its predecessor", e.Header.Seq, e.Header.Origin)
 		case prev.err != nil:
-			s.known[e.Hash] = &judged{err: invalid(&e.Header, ReasonPrev, "it follows entry %s, which is not sound", e.Header.Prev.Short())}
+			s.known[e.Hash] = &soundnessResult{err: invalid(&e.Header, ReasonPrev, "it follows entry %s, which is not sound", e.Header.Prev.Short())}
 			return s.known[e.Hash].err
 		}
 		log, before = &prev.log, prev.lineage
@@ -73,11 +73,11 @@ func (s *Soundness) Check(e *Entry) error {
 	if err != nil {
 		var bad *InvalidError
 		if errors.As(err, &bad) {
-			s.known[e.Hash] = &judged{err: err}
+			s.known[e.Hash] = &soundnessResult{err: err}
 		}
 		return err
 	}
-	sound := &judged{log: *log.Clone(), lineage: NewLineage(e.Header.Seq, e.Hash, before), says: says}
+	sound := &soundnessResult{log: *log.Clone(), lineage: NewLineage(e.Header.Seq, e.Hash, before), key: says}
 	sound.log.Advance(e)
 	s.known[e.Hash] = sound
 	if !slices.Contains(s.seqs[says], e.Header.Seq) {
@@ -87,24 +87,24 @@ func (s *Soundness) Check(e *Entry) error {
 }
 
 // check checks e as the next entry of log.
-func (s *Soundness) check(e *Entry, log *Log, before *Lineage) (statement, error) {
+func (s *Soundness) check(e *Entry, log *Log, before *Lineage) (recordKey, error) {
 	facts, err := s.checker.Check(e)
 	if err != nil {
-		return statement{}, err
+		return recordKey{}, err
 	}
 	if err := e.CheckSignature(); err != nil {
-		return statement{}, err
+		return recordKey{}, err
 	}
 	if err := log.Check(&e.Header); err != nil {
-		return statement{}, err
+		return recordKey{}, err
 	}
-	says := statement{e.Header.Kind, facts.ContentID}
+	says := recordKey{e.Header.Kind, facts.ContentID}
 	for _, seq := range s.seqs[says] {
-		if at := before.At(seq); at != nil && s.known[at.Hash].says == says {
+		if at := before.At(seq); at != nil && s.known[at.Hash].key == says {
 			return says, invalid(&e.Header, ReasonRepeated, "entry %d has the same kind and content", seq)
 		}
 	}
-	again, err := s.said(says.kind, says.content)
+	again, err := s.hasRecord(says.kind, says.content)
 	if err == nil && again {
 		err = invalid(&e.Header, ReasonRepeated, "an undisputed entry of its log has the same kind and content")
 	}

@@ -94,8 +94,8 @@ func (r *reader) origin(field protowire.Number) Origin {
 	return o
 }
 
-// passTo skips the fields that precede the given one.
-func (r *reader) passTo(field protowire.Number) {
+// skipTo skips the fields that precede the given one.
+func (r *reader) skipTo(field protowire.Number) {
 	for len(r.raw) > 0 {
 		next, _, n := protowire.ConsumeField(r.raw)
 		switch {

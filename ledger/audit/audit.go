@@ -16,11 +16,11 @@
 //
 //	audit.go       options, reports and findings
 //	directory.go   data directories and datastores: entries, heads, indexes, watermark
-//	damaged.go     a cache of corrupt blocks, to avoid rereading them
+//	badblocks.go   a cache of corrupt blocks, to avoid rereading them
 //	chain.go       parallel entry checks and hash chain verification
 //	doublecite.go  logs that cite two branches of another log
 //	soundness.go   validation of disputed entries
-//	counting.go    backed and confirmed entries
+//	confirmed.go   backed and confirmed entries
 //	disputed.go    evidence, frozen logs and side branches, computed independently of the store
 //	files.go       entry files and JSON Lines exports
 package audit
@@ -156,8 +156,8 @@ func (r *Report) where(where string, reason ledger.Reason, format string, args .
 	r.add(Finding{Where: where, Reason: reason, Detail: fmt.Sprintf(format, args...)})
 }
 
-// naturally compares strings in natural order, so that "line 2" sorts before "line 10".
-func naturally(a, b string) int {
+// compareNatural compares strings in natural order, so that "line 2" sorts before "line 10".
+func compareNatural(a, b string) int {
 	digit := func(c byte) bool { return '0' <= c && c <= '9' }
 	for a != "" && b != "" {
 		if !digit(a[0]) || !digit(b[0]) {
@@ -189,7 +189,7 @@ func (r *Report) finish(start time.Time) {
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int {
 		switch {
 		case a.Origin == nil && b.Origin == nil:
-			return naturally(a.Where, b.Where)
+			return compareNatural(a.Where, b.Where)
 		case a.Origin == nil:
 			return -1
 		case b.Origin == nil:

@@ -18,8 +18,8 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// unchecked is an encoded entry as read from its source.
-type unchecked struct {
+// rawEntry is an encoded entry as read from its source.
+type rawEntry struct {
 	bytes    []byte
 	err      error // set if it is unreadable
 	where    string
@@ -32,7 +32,7 @@ type unchecked struct {
 
 // item is an entry with the results of its stateless checks.
 type item struct {
-	unchecked
+	rawEntry
 	entry   *ledger.Entry // nil when it does not decode
 	facts   record.Facts
 	invalid []error // every failed stateless check
@@ -52,7 +52,7 @@ const chunkItems = 256
 
 // checkAll runs the stateless checks on a source's entries in parallel, and passes the results to
 // accept in source order.
-func checkAll(ctx context.Context, source iter.Seq2[unchecked, error], o Options, g *ledger.Genesis, seed *maphash.Seed, accept func(*item)) error {
+func checkAll(ctx context.Context, source iter.Seq2[rawEntry, error], o Options, g *ledger.Genesis, seed *maphash.Seed, accept func(*item)) error {
 	workers := o.Workers
 	if workers <= 0 {
 		workers = runtime.GOMAXPROCS(0)
@@ -78,7 +78,7 @@ func checkAll(ctx context.Context, source iter.Seq2[unchecked, error], o Options
 			}
 		})
 	}
-	running.Go(func() { cut(ctx, source, free, ordered, work) })
+	running.Go(func() { splitChunks(ctx, source, free, ordered, work) })
 	for c := range ordered {
 		<-c.done
 		for i := range c.items {
@@ -105,9 +105,9 @@ func checkAll(ctx context.Context, source iter.Seq2[unchecked, error], o Options
 	return ctx.Err()
 }
 
-// cut splits a source into chunks, reusing free ones where possible. It sends each chunk to ordered
+// splitChunks splits a source into chunks, reusing free ones where possible. It sends each chunk to ordered
 // and then to work, and closes both at the end.
-func cut(ctx context.Context, source iter.Seq2[unchecked, error], free <-chan *chunk, ordered, work chan<- *chunk) {
+func splitChunks(ctx context.Context, source iter.Seq2[rawEntry, error], free <-chan *chunk, ordered, work chan<- *chunk) {
 	defer close(ordered)
 	defer close(work)
 	send := func(c *chunk) bool {
@@ -147,7 +147,7 @@ func cut(ctx context.Context, source iter.Seq2[unchecked, error], free <-chan *c
 }
 
 // add copies an entry into the chunk, because the source reuses its bytes.
-func (c *chunk) add(r unchecked) {
+func (c *chunk) add(r rawEntry) {
 	if cap(c.buf)-len(c.buf) < len(r.bytes) {
 		c.buf = make([]byte, 0, max(512<<10, len(r.bytes))) // earlier items keep the old one alive
 	}
@@ -157,10 +157,10 @@ func (c *chunk) add(r unchecked) {
 	if len(c.items) < cap(c.items) {
 		c.items = c.items[:len(c.items)+1]
 		it := &c.items[len(c.items)-1]
-		*it = item{unchecked: r, entry: it.entry, invalid: it.invalid[:0]}
+		*it = item{rawEntry: r, entry: it.entry, invalid: it.invalid[:0]}
 		return
 	}
-	c.items = append(c.items, item{unchecked: r})
+	c.items = append(c.items, item{rawEntry: r})
 }
 
 // worker runs the stateless checks.
@@ -232,7 +232,7 @@ type chain struct {
 	report  *Report
 	logs    map[ledger.Origin]*logState
 	order   []*logState
-	cited   []citing
+	cited   []madeCitation
 	checked bool // signatures are being verified
 	// file is set if the source is an entry file. A file has no content index to reveal repeated
 	// records, and all its disputed entries are treated as side-branch entries.
@@ -242,13 +242,13 @@ type chain struct {
 	// reported as missing.
 	expected map[ledger.Origin]uint64
 
-	frozen   map[ledger.Origin]*freeze
-	branches map[ledger.Hash]*branch
-	branched map[ledger.Origin]bool          // logs that have side branches
-	apart    []*branch                       // the values of branches, in read order
-	led      map[ledger.Hash]ledger.Citation // disputed entries that undisputed ones cite
-	onward   map[store.Ref][]ledger.Citation // disputed entries cited by each disputed main-branch entry
-	vouched  map[ledger.Origin][]citing      // citations of disputed entries by undisputed ones, by citing log; only with cosigners
+	frozen     map[ledger.Origin]*freeze
+	branches   map[ledger.Hash]*branch
+	branched   map[ledger.Origin]bool           // logs that have side branches
+	branchList []*branch                        // the values of branches, in read order
+	led        map[ledger.Hash]ledger.Citation  // disputed entries that undisputed ones cite
+	onward     map[store.Ref][]ledger.Citation  // disputed entries cited by each disputed main-branch entry
+	vouched    map[ledger.Origin][]madeCitation // citations of disputed entries by undisputed ones, by citing log; only with cosigners
 }
 
 func newChain(g *ledger.Genesis, report *Report, checked bool) *chain {
@@ -257,7 +257,7 @@ func newChain(g *ledger.Genesis, report *Report, checked bool) *chain {
 		report:  report, checked: checked,
 		logs: map[ledger.Origin]*logState{}, expected: map[ledger.Origin]uint64{}, frozen: map[ledger.Origin]*freeze{},
 		branches: map[ledger.Hash]*branch{}, branched: map[ledger.Origin]bool{}, led: map[ledger.Hash]ledger.Citation{}, onward: map[store.Ref][]ledger.Citation{},
-		vouched: map[ledger.Origin][]citing{},
+		vouched: map[ledger.Origin][]madeCitation{},
 	}
 }
 
@@ -275,8 +275,8 @@ type logState struct {
 	newest     ledger.Citation
 	any        bool
 	undisputed ledger.Citation // the newest undisputed entry
-	said       statements
-	soundness  *ledger.Soundness // of its disputed entries, see [chain.judge]
+	said       logCitations
+	soundness  *ledger.Soundness // of its disputed entries, see [chain.isSound]
 }
 
 // identity identifies a record for duplicate detection.
@@ -321,8 +321,8 @@ func (r refs) at(seq uint64) *ref {
 	return &r[i].refs[seq-r[i].base]
 }
 
-// citing is a citation together with the entry that makes it.
-type citing struct {
+// madeCitation is a citation together with the entry that makes it.
+type madeCitation struct {
 	by  store.Ref
 	seq ledger.Citation
 }
@@ -331,7 +331,7 @@ func (c *chain) log(o ledger.Origin) *logState {
 	l := c.logs[o]
 	if l == nil {
 		l = &logState{Log: ledger.Log{Origin: o}}
-		if c.file || c.judges(o) {
+		if c.file || c.needsSoundness(o) {
 			l.records = map[identity]uint64{}
 		}
 		c.logs[o] = l
@@ -354,7 +354,7 @@ func (c *chain) accept(it *item) {
 	e, h := it.entry, &it.entry.Header
 	c.gap(l, h.Seq)
 	disputed := c.disputed(h.Origin, h.Seq)
-	valid := c.checkAlone(l, it, disputed)
+	valid := c.checkStateless(l, it, disputed)
 	c.link(l, h.Seq, h)
 	c.checkHeight(l, h)
 	c.followCitations(h)
@@ -423,17 +423,17 @@ func (c *chain) continued(it *item) *logState {
 	return nil
 }
 
-// checkAlone counts an entry and reports its stateless failures. A bad signature on a disputed
+// checkStateless counts an entry and reports its stateless failures. A bad signature on a disputed
 // entry is not a finding, because the store accepts such entries. It returns whether the entry is
 // valid, including its signature.
-func (c *chain) checkAlone(l *logState, it *item, disputed bool) (valid bool) {
+func (c *chain) checkStateless(l *logState, it *item, disputed bool) (valid bool) {
 	r, h := c.report, &it.entry.Header
 	valid = len(it.invalid) == 0
 	l.sound = c.checked && valid
 	if disputed {
 		r.Disputed++
-		if c.judges(h.Origin) {
-			valid = c.judge(it.entry)
+		if c.needsSoundness(h.Origin) {
+			valid = c.isSound(it.entry)
 		}
 		it.invalid = slices.DeleteFunc(it.invalid, isSignature)
 	}
@@ -474,7 +474,7 @@ func (c *chain) followCitations(h *ledger.Header) {
 	from := store.Ref{Origin: h.Origin, Seq: h.Seq}
 	c.cites(from, h.Seen)
 	for _, cited := range h.Seen {
-		by := citing{from, cited}
+		by := madeCitation{from, cited}
 		if other := c.logs[cited.Origin]; other != nil && cited.Seq+1 < other.next {
 			c.checkCitation(by)
 		} else {
@@ -616,7 +616,7 @@ func (c *chain) link(l *logState, seq uint64, h *ledger.Header) {
 // checkCitation checks a citation against the cited log. That log's newest entry has no successor
 // to confirm it. If its hash differs and its signature is not known to be valid either, the cited
 // entry is blamed instead of the citation.
-func (c *chain) checkCitation(by citing) {
+func (c *chain) checkCitation(by madeCitation) {
 	r, want := c.report, by.seq
 	wrongHeight := func(has uint64) {
 		r.at(by.by.Origin, by.by.Seq, ledger.ReasonCitation, "cites entry %d of %v with height %d, which has %d",

@@ -61,7 +61,7 @@ func Directory(ctx context.Context, path string, o Options) (*Report, error) {
 	var damaged []Finding
 	var reading sync.WaitGroup
 	tablesCtx, stop := context.WithCancel(ctx)
-	reading.Go(func() { damaged = tables(tablesCtx, db) })
+	reading.Go(func() { damaged = checkTables(tablesCtx, db) })
 	chain, err := datastore(ctx, db, g, o, report)
 	if err != nil {
 		stop()
@@ -74,7 +74,7 @@ func Directory(ctx context.Context, path string, o Options) (*Report, error) {
 	for _, f := range damaged {
 		report.add(f)
 	}
-	watermark(path, chain, report)
+	checkWatermark(path, chain, report)
 	return report, nil
 }
 
@@ -104,8 +104,8 @@ func (r *Report) damaged(err error) {
 	}
 }
 
-// tables verifies the checksum of every block in every sstable, including blocks without live keys.
-func tables(ctx context.Context, db *store.Pebble) (damaged []Finding) {
+// checkTables verifies the checksum of every block in every sstable, including blocks without live keys.
+func checkTables(ctx context.Context, db *store.Pebble) (damaged []Finding) {
 	for file, err := range db.CheckTables(ctx) {
 		damaged = append(damaged, Finding{Where: filepath.Join(store.LedgerDir, file), Reason: ReasonUnreadable, Detail: err.Error()})
 	}
@@ -119,7 +119,7 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 	}
 	report.Network, report.Name, report.Parties = g.Network(), g.Name, g.Parties
 	heads, total := readHeads(ctx, d, report)
-	a := &directory{d: d, heads: heads, report: report, seed: maphash.MakeSeed(), o: o, g: g}
+	a := &datastoreAudit{d: d, heads: heads, report: report, seed: maphash.MakeSeed(), o: o, g: g}
 
 	// The indexes are read while the entries are checked.
 	var actual, wanted indexes
@@ -155,7 +155,7 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 	}
 	report.Frontier = chain.finish()
 	a.checkBranches(ctx, chain)
-	a.judgeBranches(ctx, chain)
+	a.checkBranchSoundness(ctx, chain)
 	report.Counted = chain.count()
 	a.checkHeads(chain)
 	a.checkCounts(ctx, positions, whole)
@@ -184,8 +184,8 @@ func genesisOf(ctx context.Context, d store.Datastore, file *ledger.Genesis, rep
 	return g
 }
 
-// directory is the state of a datastore audit.
-type directory struct {
+// datastoreAudit is the state of a datastore audit.
+type datastoreAudit struct {
 	d      store.Datastore
 	g      *ledger.Genesis
 	heads  map[uint32]raw.HeadRow
@@ -217,8 +217,8 @@ func readHeads(ctx context.Context, d store.Datastore, report *Report) (heads ma
 
 // entries yields all entries in the datastore. An unreadable entry is yielded with its storage
 // error.
-func (a *directory) entries(ctx context.Context) iter.Seq2[unchecked, error] {
-	return func(yield func(unchecked, error) bool) {
+func (a *datastoreAudit) entries(ctx context.Context) iter.Seq2[rawEntry, error] {
+	return func(yield func(rawEntry, error) bool) {
 		var log uint32
 		var seq uint64
 		for {
@@ -229,7 +229,7 @@ func (a *directory) entries(ctx context.Context) iter.Seq2[unchecked, error] {
 					break
 				}
 				if e.Bytes == nil && e.Err != nil && e.Log == 0 && e.Seq == 0 { // a malformed key
-					if !yield(unchecked{err: e.Err, where: "/e"}, nil) {
+					if !yield(rawEntry{err: e.Err, where: "/e"}, nil) {
 						return
 					}
 					continue
@@ -243,7 +243,7 @@ func (a *directory) entries(ctx context.Context) iter.Seq2[unchecked, error] {
 				return
 			}
 			if err := ctx.Err(); err != nil {
-				yield(unchecked{}, err)
+				yield(rawEntry{}, err)
 				return
 			}
 			// Try the following entries one by one until one is readable, then resume scanning.
@@ -251,7 +251,7 @@ func (a *directory) entries(ctx context.Context) iter.Seq2[unchecked, error] {
 				if head := a.heads[log]; seq >= head.Log.Size() || absent > maxAbsent {
 					next, ok := a.nextLog(log)
 					if !ok {
-						yield(unchecked{err: storageError(failed), where: "/e"}, nil)
+						yield(rawEntry{err: storageError(failed), where: "/e"}, nil)
 						return
 					}
 					log, seq, absent = next, 0, 0
@@ -259,7 +259,7 @@ func (a *directory) entries(ctx context.Context) iter.Seq2[unchecked, error] {
 				}
 				e, err := raw.GetEntry(ctx, a.d, log, seq)
 				if ctx.Err() != nil {
-					yield(unchecked{}, ctx.Err())
+					yield(rawEntry{}, ctx.Err())
 					return
 				}
 				if errors.Is(err, ds.ErrNotFound) {
@@ -284,7 +284,7 @@ func (a *directory) entries(ctx context.Context) iter.Seq2[unchecked, error] {
 const maxAbsent = 1 << 16
 
 // nextLog returns the number of the next log that has a head.
-func (a *directory) nextLog(log uint32) (next uint32, ok bool) {
+func (a *datastoreAudit) nextLog(log uint32) (next uint32, ok bool) {
 	for number := range a.heads {
 		if number > log && (!ok || number < next) {
 			next, ok = number, true
@@ -293,8 +293,8 @@ func (a *directory) nextLog(log uint32) (next uint32, ok bool) {
 	return next, ok
 }
 
-func (a *directory) unchecked(e raw.Entry) unchecked {
-	r := unchecked{bytes: e.Bytes, err: e.Err, where: raw.EntryKey(raw.Place{Log: e.Log, Seq: e.Seq}), placed: true, log: e.Log, seq: e.Seq, position: e.Position}
+func (a *datastoreAudit) unchecked(e raw.Entry) rawEntry {
+	r := rawEntry{bytes: e.Bytes, err: e.Err, where: raw.EntryKey(raw.Place{Log: e.Log, Seq: e.Seq}), placed: true, log: e.Log, seq: e.Seq, position: e.Position}
 	if h, ok := a.heads[e.Log]; ok {
 		r.origin = h.Log.Origin
 	} else if entry, err := ledger.DecodeEntry(e.Bytes); err == nil { // the head is damaged, so use the entry's origin
@@ -304,7 +304,7 @@ func (a *directory) unchecked(e raw.Entry) unchecked {
 }
 
 // checkHeads compares the stored heads with those computed from the entries.
-func (a *directory) checkHeads(c *chain) {
+func (a *datastoreAudit) checkHeads(c *chain) {
 	r := a.report
 	for _, h := range a.heads {
 		l := c.logs[h.Log.Origin]
@@ -335,7 +335,7 @@ func (a *directory) checkHeads(c *chain) {
 }
 
 // checkCounts compares each kind's stored count with the positions of its entries.
-func (a *directory) checkCounts(ctx context.Context, positions map[string]uint64, whole bool) {
+func (a *datastoreAudit) checkCounts(ctx context.Context, positions map[string]uint64, whole bool) {
 	seen := map[string]bool{}
 	for kind, count := range raw.ScanKinds(ctx, a.d) {
 		n, err := count()
@@ -363,7 +363,7 @@ type indexes struct {
 
 // checkIndexes compares the actual indexes with those derived from the entries. whole reports
 // whether all entries were readable.
-func (a *directory) checkIndexes(ctx context.Context, actual, wanted indexes, whole bool) error {
+func (a *datastoreAudit) checkIndexes(ctx context.Context, actual, wanted indexes, whole bool) error {
 	r := a.report
 	r.IndexRows = actual.rows
 	for _, ref := range actual.repeated {
@@ -386,7 +386,7 @@ func (a *directory) checkIndexes(ctx context.Context, actual, wanted indexes, wh
 }
 
 // checkOtherKeys checks the floor and reports unknown keys.
-func (a *directory) checkOtherKeys(ctx context.Context) {
+func (a *datastoreAudit) checkOtherKeys(ctx context.Context) {
 	if f, ok, err := raw.ReadFloor(ctx, a.d); err != nil {
 		a.report.where("keys", ReasonUnreadable, "%v", err)
 	} else if ok && f.Err != nil {
@@ -404,7 +404,7 @@ func (a *directory) checkOtherKeys(ctx context.Context) {
 // readIndexes sums the fingerprints of all index rows and finds records that appear twice in one
 // log. The fingerprints use a random seed for each run, so an attacker cannot craft rows with the
 // right sum.
-func (a *directory) readIndexes(ctx context.Context) (x indexes) {
+func (a *datastoreAudit) readIndexes(ctx context.Context) (x indexes) {
 	var scratch []byte
 	for _, index := range []raw.Index{raw.ContentIndex, raw.HeaderIndex, raw.PositionIndex} {
 		var lastKey []byte
@@ -438,8 +438,8 @@ func (a *directory) readIndexes(ctx context.Context) (x indexes) {
 }
 
 // compareIndexes compares the index rows one by one, after their sums differed.
-func (a *directory) compareIndexes(ctx context.Context) error {
-	r, d := a.report, &sparing{a.d, map[string]*[2]string{}}
+func (a *datastoreAudit) compareIndexes(ctx context.Context) error {
+	r, d := a.report, &badBlockCache{a.d, map[string]*[2]string{}}
 	checker := ledger.Checker{Genesis: a.g}
 	describe := func(e raw.Entry) (*ledger.Entry, record.Facts, error) {
 		if e.Err != nil {
@@ -502,8 +502,8 @@ func (a *directory) compareIndexes(ctx context.Context) error {
 	return nil
 }
 
-// watermark checks that the ledger still has everything that its watermark records.
-func watermark(path string, c *chain, report *Report) {
+// checkWatermark checks that the ledger still has everything that its watermark records.
+func checkWatermark(path string, c *chain, report *Report) {
 	mark, err := store.ReadWatermark(path)
 	if err != nil {
 		report.where(store.WatermarkFile, ReasonFile, "%v", err)
@@ -529,7 +529,7 @@ func watermark(path string, c *chain, report *Report) {
 			}
 		}
 		if row.Frozen != nil {
-			frozenMark(&row, c, report)
+			checkFreezeMark(&row, c, report)
 		}
 	}
 }

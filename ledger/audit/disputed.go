@@ -73,7 +73,7 @@ func (c *chain) cites(by store.Ref, seen []ledger.Citation) {
 		default:
 			c.led[s.Hash] = s
 			if c.genesis.Quorum > 0 {
-				c.vouched[by.Origin] = append(c.vouched[by.Origin], citing{by, s})
+				c.vouched[by.Origin] = append(c.vouched[by.Origin], madeCitation{by, s})
 			}
 		}
 	}
@@ -111,8 +111,8 @@ func (c *chain) exact(want ledger.Citation) (n *node, lost bool) {
 // reached returns the disputed entries that are reachable from undisputed ones, by hash. An entry
 // is newest if it is not the predecessor of another reachable entry. It deliberately avoids
 // [ledger.Follow], which stores use, so that the audit does not share their bugs.
-func (c *chain) reached() map[ledger.Hash]*reached {
-	all := map[ledger.Hash]*reached{}
+func (c *chain) reached() map[ledger.Hash]*reachableEntry {
+	all := map[ledger.Hash]*reachableEntry{}
 	followed := map[ledger.Hash]bool{}
 	for todo := slices.Collect(maps.Values(c.led)); len(todo) > 0; {
 		at := todo[len(todo)-1]
@@ -124,7 +124,7 @@ func (c *chain) reached() map[ledger.Hash]*reached {
 		if n == nil {
 			continue // reported at the entry that refers to it
 		}
-		all[at.Hash] = &reached{Citation: n.Citation}
+		all[at.Hash] = &reachableEntry{Citation: n.Citation}
 		todo = append(todo, n.seen...)
 		if at.Seq > 0 {
 			followed[n.prev] = true
@@ -137,7 +137,7 @@ func (c *chain) reached() map[ledger.Hash]*reached {
 	return all
 }
 
-type reached struct {
+type reachableEntry struct {
 	ledger.Citation
 	newest bool
 }
@@ -200,7 +200,7 @@ func (c *chain) evidence() []Evidence {
 }
 
 // readEvidence reads the evidence and determines which logs are frozen.
-func (a *directory) readEvidence(ctx context.Context, c *chain) {
+func (a *datastoreAudit) readEvidence(ctx context.Context, c *chain) {
 	for raw, err := range raw.ScanEvidence(ctx, a.d) {
 		switch {
 		case err != nil:
@@ -220,7 +220,7 @@ func (a *directory) readEvidence(ctx context.Context, c *chain) {
 
 // checkFrozen compares the evidence with its marker rows. If a piece is lost, its marker still
 // gives the position of the freeze.
-func (a *directory) checkFrozen(ctx context.Context, c *chain) {
+func (a *datastoreAudit) checkFrozen(ctx context.Context, c *chain) {
 	listed := map[ledger.Origin]bool{}
 	for raw, err := range raw.ScanFrozen(ctx, a.d) {
 		if err != nil {
@@ -252,7 +252,7 @@ func (a *directory) checkFrozen(ctx context.Context, c *chain) {
 // addBranch records a side-branch entry.
 func (c *chain) addBranch(b *branch) {
 	c.branches[b.Hash], c.branched[b.Origin] = b, true
-	c.apart = append(c.apart, b)
+	c.branchList = append(c.branchList, b)
 }
 
 // acceptDisputed processes a disputed entry from an entry file.
@@ -265,7 +265,7 @@ func (c *chain) acceptDisputed(it *item) {
 		return
 	}
 	c.addBranch(b)
-	b.valid, b.event = c.judges(b.Origin) && c.judge(it.entry), h.Kind != ledger.KindWitness
+	b.valid, b.event = c.needsSoundness(b.Origin) && c.isSound(it.entry), h.Kind != ledger.KindWitness
 	bad := slices.DeleteFunc(it.invalid, isSignature)
 	for _, err := range bad {
 		b.report(r, unreadable(err), "%v", err)
@@ -279,7 +279,7 @@ func (c *chain) acceptDisputed(it *item) {
 // reachable from an undisputed entry.
 func (c *chain) checkDisputed() {
 	led := c.reached()
-	for _, b := range c.apart {
+	for _, b := range c.branchList {
 		c.report.Disputed++
 		c.checkBranch(b)
 		if led[b.Hash] == nil {
@@ -289,7 +289,7 @@ func (c *chain) checkDisputed() {
 }
 
 // readBranches reads the side-branch entries and runs the stateless checks on each.
-func (a *directory) readBranches(ctx context.Context, c *chain) {
+func (a *datastoreAudit) readBranches(ctx context.Context, c *chain) {
 	r, checker := a.report, ledger.Checker{Genesis: a.g}
 	for raw, err := range raw.ScanBranches(ctx, a.d) {
 		if err != nil {
@@ -326,14 +326,14 @@ func (b *branch) report(r *Report, reason ledger.Reason, format string, args ...
 
 // checkBranches checks the side-branch entries against the rest of the ledger, once all of it has
 // been read.
-func (a *directory) checkBranches(ctx context.Context, c *chain) {
+func (a *datastoreAudit) checkBranches(ctx context.Context, c *chain) {
 	signed := map[store.Ref]int{}
-	for _, b := range c.apart {
+	for _, b := range c.branchList {
 		if b.signed {
 			signed[store.Ref{Origin: b.Origin, Seq: b.Seq}]++
 		}
 	}
-	for _, b := range c.apart {
+	for _, b := range c.branchList {
 		if c.disputed(b.Origin, b.Seq) {
 			a.report.Disputed++
 		}
@@ -357,7 +357,7 @@ func (a *directory) checkBranches(ctx context.Context, c *chain) {
 }
 
 // signed reports whether the main-branch entry at a position has a valid signature.
-func (a *directory) signed(ctx context.Context, o ledger.Origin, seq uint64) bool {
+func (a *datastoreAudit) signed(ctx context.Context, o ledger.Origin, seq uint64) bool {
 	for number, h := range a.heads {
 		if h.Log.Origin != o {
 			continue
@@ -399,9 +399,9 @@ func (c *chain) checkBranch(b *branch) {
 	}
 }
 
-// frozenMark checks that the evidence recorded in a watermark row is still present, or was replaced
+// checkFreezeMark checks that the evidence recorded in a watermark row is still present, or was replaced
 // by a lesser piece.
-func frozenMark(row *ledger.Row, c *chain, report *Report) {
+func checkFreezeMark(row *ledger.Row, c *chain, report *Report) {
 	before, now := row.Frozen, c.frozen[row.Origin]
 	if now == nil || now.evidence != nil && cmp.Or(cmp.Compare(now.seq, before.Seq), now.evidence.ID().Compare(before.Evidence)) > 0 {
 		report.at(row.Origin, before.Seq, ReasonRollback, "evidence %s froze the log here when "+store.WatermarkFile+" was written, and is not there", before.Evidence.Short())

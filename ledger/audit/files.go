@@ -57,12 +57,12 @@ func EntryFile(ctx context.Context, r io.Reader, o Options) (*Report, error) {
 
 // readEvidence reads the evidence at the start of a file and determines which logs are frozen. It
 // returns the first entry, or the file's error, which is [io.EOF] if there are no entries.
-func (c *chain) readEvidence(file *ledger.EntryFileReader, g *ledger.Genesis) (unchecked, error) {
+func (c *chain) readEvidence(file *ledger.EntryFileReader, g *ledger.Genesis) (rawEntry, error) {
 	for {
 		where := fmt.Sprintf("byte %d", file.Offset())
 		kind, item, err := file.Next()
 		if err != nil || kind == ledger.EntryItem {
-			return unchecked{bytes: item, where: where}, err
+			return rawEntry{bytes: item, where: where}, err
 		}
 		ev, err := proof.ParseEvidence(item)
 		if err != nil {
@@ -80,8 +80,8 @@ func (c *chain) readEvidence(file *ledger.EntryFileReader, g *ledger.Genesis) (u
 }
 
 // entriesOf yields first, followed by the file's remaining entries.
-func entriesOf(file *ledger.EntryFileReader, first unchecked) iter.Seq2[unchecked, error] {
-	return func(yield func(unchecked, error) bool) {
+func entriesOf(file *ledger.EntryFileReader, first rawEntry) iter.Seq2[rawEntry, error] {
+	return func(yield func(rawEntry, error) bool) {
 		for ok := yield(first, nil); ok; {
 			at := file.Offset()
 			_, b, err := file.Next() // only entries can follow an entry
@@ -89,10 +89,10 @@ func entriesOf(file *ledger.EntryFileReader, first unchecked) iter.Seq2[unchecke
 				return
 			}
 			if err != nil {
-				yield(unchecked{}, err)
+				yield(rawEntry{}, err)
 				return
 			}
-			ok = yield(unchecked{bytes: b, where: fmt.Sprintf("byte %d", at)}, nil)
+			ok = yield(rawEntry{bytes: b, where: fmt.Sprintf("byte %d", at)}, nil)
 		}
 	}
 }

@@ -13,7 +13,7 @@ func TestNaturally(t *testing.T) {
 	sorted := []string{"", "byte 2", "byte 10", "line 1", "line 2", "line 2 a", "line 10", "line 18446744073709551616", "line 18446744073709551617", "x"}
 	for i, a := range sorted {
 		for j, b := range sorted {
-			if got := naturally(a, b); got != cmp.Compare(i, j) {
+			if got := compareNatural(a, b); got != cmp.Compare(i, j) {
 				t.Errorf("%q and %q: %d, want %d", a, b, got, cmp.Compare(i, j))
 			}
 		}

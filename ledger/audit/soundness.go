@@ -12,16 +12,16 @@ import (
 // branch get the usual checks. The extra checks here are needed only for counting: the ledger
 // stores side-branch entries as they are, so a failure is not a finding.
 
-// judges reports whether the soundness of a log's disputed entries must be determined: the network
+// needsSoundness reports whether the soundness of a log's disputed entries must be determined: the network
 // has cosigners and the log may have side branches.
-func (c *chain) judges(o ledger.Origin) bool {
+func (c *chain) needsSoundness(o ledger.Origin) bool {
 	z := c.frozen[o]
 	return c.genesis.Quorum > 0 && z != nil && z.evidence != nil && (c.file || c.branched[o])
 }
 
-// judge reports whether a disputed entry is sound. Its predecessor and all undisputed entries must
+// isSound reports whether a disputed entry is sound. Its predecessor and all undisputed entries must
 // have been processed.
-func (c *chain) judge(e *ledger.Entry) bool {
+func (c *chain) isSound(e *ledger.Entry) bool {
 	l := c.log(e.Header.Origin)
 	if l.soundness == nil {
 		freeze := c.frozen[l.Origin].seq
@@ -41,8 +41,8 @@ func (c *chain) judge(e *ledger.Entry) bool {
 	return l.soundness.Check(e) == nil
 }
 
-// judgeBranches determines which side-branch entries are sound, after the logs have been read.
-func (a *directory) judgeBranches(ctx context.Context, c *chain) {
+// checkBranchSoundness determines which side-branch entries are sound, after the logs have been read.
+func (a *datastoreAudit) checkBranchSoundness(ctx context.Context, c *chain) {
 	if c.genesis.Quorum == 0 {
 		return
 	}
@@ -50,8 +50,8 @@ func (a *directory) judgeBranches(ctx context.Context, c *chain) {
 		if err != nil {
 			return // reported by readBranches
 		}
-		if b := c.branches[raw.Hash]; b != nil && raw.Err == nil && c.disputed(b.Origin, b.Seq) && c.judges(b.Origin) {
-			b.valid = c.judge(raw.Entry)
+		if b := c.branches[raw.Hash]; b != nil && raw.Err == nil && c.disputed(b.Origin, b.Seq) && c.needsSoundness(b.Origin) {
+			b.valid = c.isSound(raw.Entry)
 		}
 	}
 }

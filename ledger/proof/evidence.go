@@ -136,7 +136,7 @@ func (e *Evidence) Reason() string {
 	case KindRepeated:
 		return fmt.Sprintf("published one record twice, in entries %d and %d", other.Header.Seq, e.seq)
 	case KindDoubleCitation:
-		a, b, _ := e.apart()
+		a, b, _ := e.conflictingCitations()
 		return fmt.Sprintf("cited two branches of the log of %v: entry %d, %s, in entry %d, and entry %d, %s, in entry %d",
 			a.Origin, b.Seq, b.Hash.Beside(a.Hash), other.Header.Seq, a.Seq, a.Hash.Beside(b.Hash), e.seq)
 	}
@@ -375,16 +375,16 @@ func (e *Evidence) verifyDoubleCitation(g *ledger.Genesis) error {
 	if len(e.claims) > 2 && e.claims[2].Entry.Header.Network != g.Network() {
 		return errors.New("the cited entry belongs to another network")
 	}
-	if _, _, ok := e.apart(); !ok {
+	if _, _, ok := e.conflictingCitations(); !ok {
 		return fmt.Errorf("entries %d and %d do not cite two branches", earlier.Header.Seq, e.seq)
 	}
 	return nil
 }
 
-// apart returns the two citations that are on different branches, the later statement's first. The
+// conflictingCitations returns the two citations that are on different branches, the later statement's first. The
 // cited entry in the third statement needs no valid signature: the citation identifies it by hash,
 // so the accused had exactly that entry when it signed.
-func (e *Evidence) apart() (later, earlier ledger.Citation, ok bool) {
+func (e *Evidence) conflictingCitations() (later, earlier ledger.Citation, ok bool) {
 	for _, later := range e.accused().Header.Seen {
 		for _, earlier := range e.claims[1].Entry.Header.Seen {
 			if later.Origin != earlier.Origin {

@@ -28,17 +28,17 @@ type Facts struct {
 // It works on the packed bytes without building a tree. A canonical packing contains the packing of
 // each of its parts, so the hash inputs can be assembled from slices of the record.
 type Checker struct {
-	s       scanner // s.out collects the keys and values in Python's str() form
-	entries []entry // one per top-level key
-	at      [numRoles]int
-	reads   bool   // decode the payload
-	only    bool   // only decode; skip validation
-	payload Value  // the decoded payload
-	room    Dict   // reusable storage for payload
-	said    []byte // packed form of the last payload from Content; nil if unavailable
-	buf     []byte // text to be hashed
-	conv    []byte // the same in code page 437
-	hexed   [2 * sha256.Size]byte
+	s              scanner // s.out collects the keys and values in Python's str() form
+	entries        []entry // one per top-level key
+	at             [numRoles]int
+	wantPayload    bool   // decode the payload
+	skipValidation bool   // only decode; skip validation
+	payload        Value  // the decoded payload
+	payloadBuf     Dict   // reusable storage for payload
+	packedPayload  []byte // packed form of the last payload from Content; nil if unavailable
+	buf            []byte // text to be hashed
+	conv           []byte // the same in code page 437
+	hexed          [2 * sha256.Size]byte
 }
 
 // An entry is one top-level key and its value, as spans of the packed text.
@@ -93,9 +93,9 @@ func (c *Checker) Normalise(packed []byte, minStrength int) (normal []byte, fact
 // Read is like [Checker.Normalise] but also decodes the record's PayLoad in the same pass. The
 // caller may keep the payload but must not modify it. It is nil if the record is invalid.
 func (c *Checker) Read(packed []byte, minStrength int) (normal []byte, facts Facts, payload *Dict, err error) {
-	c.remember()
-	c.reads = true
-	defer func() { c.payload, c.reads = nil, false }()
+	c.enableInterning()
+	c.wantPayload = true
+	defer func() { c.payload, c.wantPayload = nil, false }()
 	if normal, facts, err = c.normalise(packed, minStrength); err != nil {
 		return normal, facts, nil, err
 	}
@@ -103,10 +103,10 @@ func (c *Checker) Read(packed []byte, minStrength int) (normal []byte, facts Fac
 	return normal, facts, payload, nil
 }
 
-// remember enables the scanner's interning of keys and values that payloads have in common.
-func (c *Checker) remember() {
+// enableInterning enables the scanner's interning of keys and values that payloads have in common.
+func (c *Checker) enableInterning() {
 	if c.s.names == nil {
-		c.s.names, c.s.items = map[string]*name{}, map[string]Value{}
+		c.s.names, c.s.items = map[string]*internedKey{}, map[string]Value{}
 	}
 }
 
@@ -136,14 +136,14 @@ func (c *Checker) Content(packed []byte) (ContentID, *Dict, error) {
 	if err := checkSize(len(packed)); err != nil {
 		return ContentID{}, nil, err
 	}
-	c.remember()
-	c.reads, c.only, c.said = true, true, nil
-	defer func() { c.s.src, c.payload, c.reads, c.only = nil, nil, false, false }()
+	c.enableInterning()
+	c.wantPayload, c.skipValidation, c.packedPayload = true, true, nil
+	defer func() { c.s.src, c.payload, c.wantPayload, c.skipValidation = nil, nil, false, false }()
 	if c.scan(packed) == nil && c.inNormalForm() == nil {
 		payload, _ := c.payload.(*Dict)
 		for i := range c.entries {
 			if e := &c.entries[i]; e.role == rolePayload {
-				c.said = c.bytes(e.item)
+				c.packedPayload = c.bytes(e.item)
 			}
 		}
 		return c.contentID(), payload, nil
@@ -160,10 +160,10 @@ func (c *Checker) Content(packed []byte) (ContentID, *Dict, error) {
 // last call to [Checker.Content]. It usually reuses the bytes of that record, which must not have
 // changed.
 func (c *Checker) PayloadSum(payload *Dict) ([sha256.Size]byte, error) {
-	if payload == nil || c.said == nil {
+	if payload == nil || c.packedPayload == nil {
 		return PayloadSum(payload)
 	}
-	c.buf = append(append(c.buf[:0], "pg s1 'd' "...), c.said...)
+	c.buf = append(append(c.buf[:0], "pg s1 'd' "...), c.packedPayload...)
 	return sha256.Sum256(c.buf), nil
 }
 
@@ -240,7 +240,7 @@ func (c *Checker) scan(packed []byte) error {
 		return err
 	}
 	if string(letters) != "d" {
-		return fmt.Errorf("packed text holds items of types %s, want one dict", shown(letters))
+		return fmt.Errorf("packed text holds items of types %s, want one dict", quoteShort(letters))
 	}
 	n, err := s.enter('d')
 	if err != nil {
@@ -273,7 +273,7 @@ func (c *Checker) inNormalForm() error {
 		if i > 0 {
 			prev, this := c.bytes(c.entries[i-1].key), c.bytes(e.key)
 			if bytes.Compare(prev, this) >= 0 {
-				return fmt.Errorf("top-level key %s comes after %s, want sorted keys", shown(this), shown(prev))
+				return fmt.Errorf("top-level key %s comes after %s, want sorted keys", quoteShort(this), quoteShort(prev))
 			}
 			if e.tuple.from < c.entries[i-1].tuple.from {
 				return errors.New("the top-level keys were not sorted")
@@ -281,7 +281,7 @@ func (c *Checker) inNormalForm() error {
 		}
 		if e.role == roleReplicated {
 			if string(c.bytes(e.item)) != "i4 0 " {
-				return fmt.Errorf("key Replicated is packed as %s, want the int 0", shown(c.bytes(e.item)))
+				return fmt.Errorf("key Replicated is packed as %s, want the int 0", quoteShort(c.bytes(e.item)))
 			}
 			replicated = true
 		}
@@ -338,15 +338,15 @@ func (c *Checker) scanEntry(from int, key, val byte) (entry, error) {
 	}
 	mode := quiet
 	e.python.from = len(s.out)
-	if !notInProof.has(e.role) && !c.only {
+	if !notInProof.has(e.role) && !c.skipValidation {
 		mode = bare
 		s.out = append(s.out, text...)
 	}
 	before := s.points()
 	e.item.from = s.pos
-	if c.reads && e.role == rolePayload {
-		if c.only {
-			s.spare = &c.room
+	if c.wantPayload && e.role == rolePayload {
+		if c.skipValidation {
+			s.spare = &c.payloadBuf
 		}
 		if c.payload, err = s.value(val); mode == bare {
 			s.out = AppendPythonStr(s.out, c.payload)
@@ -405,7 +405,7 @@ func (c *Checker) checkHeader(facts *Facts) *Error {
 		return errorf(BadHeader, "header is %s, want text", kind(c.entry(roleHeader).letter))
 	}
 	if facts.Header, ok = parseUUID(text); !ok {
-		return errorf(BadHeader, "header is %s, want a UUID in lower case with hyphens", shown(text))
+		return errorf(BadHeader, "header is %s, want a UUID in lower case with hyphens", quoteShort(text))
 	}
 	facts.Time = HeaderTime(facts.Header)
 	return nil
@@ -451,17 +451,17 @@ func (c *Checker) checkHash() *Error {
 	if c.matches(stated, c.buf) {
 		return nil
 	}
-	says, gives := shownHashes(stated, c.hexed[:])
+	says, gives := quoteHashes(stated, c.hexed[:])
 	detail := fmt.Sprintf("_Hash says %s, the content gives %s", says, gives)
 	if text, ok := c.cp437(c.buf); ok {
 		if c.matches(stated, text) {
 			return nil
 		}
-		detail += fmt.Sprintf(" in UTF-8 and %s in code page 437", shownHash(c.hexed[:]))
+		detail += fmt.Sprintf(" in UTF-8 and %s in code page 437", quoteHash(c.hexed[:]))
 	}
 	for _, e := range c.entries {
 		if key := string(c.bytes(e.key)); isExtra(key) {
-			detail += fmt.Sprintf("; key %s is not one that clients write, and may have been added later", shown(key))
+			detail += fmt.Sprintf("; key %s is not one that clients write, and may have been added later", quoteShort(key))
 		}
 	}
 	return &Error{HashMismatch, detail}
@@ -471,7 +471,7 @@ func (c *Checker) checkStrength(facts *Facts, minStrength int) *Error {
 	stated, _ := c.text(roleProof)
 	facts.Strength = trailingZeros(stated)
 	if facts.Strength < minStrength {
-		return errorf(WeakProof, "_Proof %s ends in zeros: %d, want at least %d", shownHash(stated), facts.Strength, minStrength)
+		return errorf(WeakProof, "_Proof %s ends in zeros: %d, want at least %d", quoteHash(stated), facts.Strength, minStrength)
 	}
 	return nil
 }
@@ -494,7 +494,7 @@ func (c *Checker) checkProof() *Error {
 		text = conv
 	}
 	if !c.matches(stated, text) {
-		says, gives := shownHashes(stated, c.hexed[:])
+		says, gives := quoteHashes(stated, c.hexed[:])
 		return errorf(ProofMismatch, "_Proof says %s, content and _PowRand give %s", says, gives)
 	}
 	return nil
@@ -512,7 +512,7 @@ func (c *Checker) checkLink(facts *Facts) *Error {
 		return errorf(LinkMismatch, "there is a _Link but no _PrevHash")
 	}
 	if prev, ok := c.text(rolePrevHash); !ok || !isDigest(prev) {
-		return errorf(LinkMismatch, "_PrevHash is packed as %s, want 64 lower-case hex digits", shown(c.bytes(c.entry(rolePrevHash).item)))
+		return errorf(LinkMismatch, "_PrevHash is packed as %s, want 64 lower-case hex digits", quoteShort(c.bytes(c.entry(rolePrevHash).item)))
 	}
 	c.buf = c.appendDict(c.buf[:0], notInLink)
 	text := c.buf
@@ -520,7 +520,7 @@ func (c *Checker) checkLink(facts *Facts) *Error {
 		text = conv
 	}
 	if !c.matches(stated, text) {
-		says, gives := shownHashes(stated, c.hexed[:])
+		says, gives := quoteHashes(stated, c.hexed[:])
 		return errorf(LinkMismatch, "_Link says %s, content and _PrevHash give %s", says, gives)
 	}
 	facts.Linked = true

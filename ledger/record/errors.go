@@ -77,30 +77,30 @@ func joinFailures(fails []*Error) *Error {
 	return &Error{fails[0].Reason, fails[0].Detail + "; also " + strings.Join(also, "; also ")}
 }
 
-// shown quotes untrusted text for an error message, truncated to maxShown bytes.
-func shown[T ~string | ~[]byte](text T) string {
-	if len(text) <= maxShown {
+// quoteShort quotes untrusted text for an error message, truncated to maxQuoted bytes.
+func quoteShort[T ~string | ~[]byte](text T) string {
+	if len(text) <= maxQuoted {
 		return fmt.Sprintf("%q", text)
 	}
-	cut := maxShown
-	for cut > maxShown-utf8.UTFMax && !utf8.RuneStart(text[cut]) {
+	cut := maxQuoted
+	for cut > maxQuoted-utf8.UTFMax && !utf8.RuneStart(text[cut]) {
 		cut--
 	}
 	return fmt.Sprintf("%q… (%d bytes)", text[:cut], len(text))
 }
 
-// shownHash quotes both ends of a digest. They usually suffice to tell digests apart, and the last
+// quoteHash quotes both ends of a digest. They usually suffice to tell digests apart, and the last
 // digits show the strength.
-func shownHash[T ~string | ~[]byte](hex T) string {
+func quoteHash[T ~string | ~[]byte](hex T) string {
 	if len(hex) != 64 {
-		return shown(hex)
+		return quoteShort(hex)
 	}
 	return fmt.Sprintf("%q…%q", hex[:12], hex[56:])
 }
 
-// shownHashes quotes two different digests, in full if their abbreviations would be the same.
-func shownHashes[T, U ~string | ~[]byte](a T, b U) (string, string) {
-	x, y := shownHash(a), shownHash(b)
+// quoteHashes quotes two different digests, in full if their abbreviations would be the same.
+func quoteHashes[T, U ~string | ~[]byte](a T, b U) (string, string) {
+	x, y := quoteHash(a), quoteHash(b)
 	if x == y {
 		x, y = fmt.Sprintf("%q", a), fmt.Sprintf("%q", b)
 	}

@@ -25,7 +25,7 @@ func ParseContentID(text string) (ContentID, error) {
 		id[i], ok = high<<4|low, high|low < 16
 	}
 	if !ok {
-		return ContentID{}, errorf(BadValue, "%s is not a content ID: want %d lower-case hex digits", shown(text), hex.EncodedLen(len(id)))
+		return ContentID{}, errorf(BadValue, "%s is not a content ID: want %d lower-case hex digits", quoteShort(text), hex.EncodedLen(len(id)))
 	}
 	return id, nil
 }
@@ -151,7 +151,7 @@ func (r *Record) proofText() ([]byte, error) {
 // [*Error] with reason [LinkMismatch]; other errors are those of [AppendPack].
 func (r *Record) ComputeLink(prev string) (string, error) {
 	if !isDigest(prev) {
-		return "", errorf(LinkMismatch, "_PrevHash %s cannot be linked to: want 64 lower-case hex digits", shown(prev))
+		return "", errorf(LinkMismatch, "_PrevHash %s cannot be linked to: want 64 lower-case hex digits", quoteShort(prev))
 	}
 	d := r.sorted(notInLink)
 	d.Set(Text(KeyPrevHash), Text(prev))

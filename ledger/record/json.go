@@ -323,7 +323,7 @@ func (p *jsonParser) value(tok json.Token) (Value, error) {
 		if err != nil {
 			return nil, err
 		}
-		return p.marked(d)
+		return p.decodeTagged(d)
 	}
 	return nil, p.fail("found %v, want a value", tok)
 }
@@ -335,18 +335,18 @@ func (p *jsonParser) number(text string) (Value, error) {
 		}
 		n, err := ParseInt(text)
 		if err != nil {
-			return nil, p.fail("%s has more than %d digits", shown(text), MaxIntDigits)
+			return nil, p.fail("%s has more than %d digits", quoteShort(text), MaxIntDigits)
 		}
 		return n, nil
 	}
 	f, err := strconv.ParseFloat(text, 64)
 	if err != nil || math.IsInf(f, 0) {
-		return nil, p.fail("%s is too large for a number with a point or an exponent: write it as text, in quotes", shown(text))
+		return nil, p.fail("%s is too large for a number with a point or an exponent: write it as text, in quotes", quoteShort(text))
 	}
 	kept := appendFloatRepr(nil, roundFloat(f))
 	if !sameDecimal(text, string(kept)) {
 		return nil, p.fail("%s would be stored as %s: a decimal number has at most six decimals and about 15 digits in total; "+
-			"write it as text, in quotes, or as a whole number of a smaller unit", shown(text), kept)
+			"write it as text, in quotes, or as a whole number of a smaller unit", quoteShort(text), kept)
 	}
 	return Float(f), nil
 }
@@ -427,7 +427,7 @@ func (p *jsonParser) object() (*Dict, error) {
 			return d, nil
 		}
 		if d.find(Text(key)) >= 0 {
-			return nil, p.fail("key %s appears twice in one object", shown(key))
+			return nil, p.fail("key %s appears twice in one object", quoteShort(key))
 		}
 		if tok, err = p.token(); err != nil {
 			return nil, err
@@ -440,9 +440,9 @@ func (p *jsonParser) object() (*Dict, error) {
 	}
 }
 
-// marked decodes an object whose only key marks it as bytes, a tuple or a dict with non-text keys.
+// decodeTagged decodes an object whose only key marks it as bytes, a tuple or a dict with non-text keys.
 // It returns any other object unchanged.
-func (p *jsonParser) marked(d *Dict) (Value, error) {
+func (p *jsonParser) decodeTagged(d *Dict) (Value, error) {
 	if d.Len() != 1 {
 		return d, nil
 	}
@@ -472,10 +472,10 @@ func (p *jsonParser) marked(d *Dict) (Value, error) {
 				return nil, p.fail(`{"dict": …} must contain only [key, value] arrays`)
 			}
 			if !hashable(kv[0]) {
-				return nil, p.fail("dict key %s cannot be packed: want a number, text, bytes, or a tuple of those", shown(PythonStr(kv[0])))
+				return nil, p.fail("dict key %s cannot be packed: want a number, text, bytes, or a tuple of those", quoteShort(PythonStr(kv[0])))
 			}
 			if out.find(kv[0]) >= 0 {
-				return nil, p.fail("key %s appears twice in one dict", shown(PythonStr(kv[0])))
+				return nil, p.fail("key %s appears twice in one dict", quoteShort(PythonStr(kv[0])))
 			}
 			out.Set(kv[0], kv[1])
 		}

@@ -23,8 +23,8 @@ const (
 	// double has 309 digits before the point, and six follow it.
 	maxFloatText = len("-") + 309 + len(".") + 6
 
-	// maxShown is how much of a value an error message quotes, in bytes.
-	maxShown = 40
+	// maxQuoted is how much of a value an error message quotes, in bytes.
+	maxQuoted = 40
 )
 
 const (

@@ -212,7 +212,7 @@ func (s *search) run(ctx context.Context, workers int, progress func(uint64)) ([
 
 // work searches one claim after another until any worker finds a nonce.
 func (s *search) work() {
-	t := newTail(s.prefix, s.suffix)
+	t := newNonceHasher(s.prefix, s.suffix)
 	for !s.stop.Load() {
 		t.setClaim((s.first + s.claimed.Add(1) - 1) % numClaims)
 		for i := range base {
@@ -233,8 +233,8 @@ func (s *search) work() {
 	}
 }
 
-// A tail hashes prefix, nonce and suffix for successive nonces. Each worker has its own.
-type tail struct {
+// A nonceHasher hashes prefix, nonce and suffix for successive nonces. Each worker has its own.
+type nonceHasher struct {
 	nonce [NonceSize]byte
 	hash  hashState
 	done  []byte // hash state after the prefix's whole blocks
@@ -253,8 +253,8 @@ type hashState interface {
 	encoding.BinaryUnmarshaler
 }
 
-func newTail(prefix, suffix []byte) *tail {
-	t := &tail{hash: sha256.New().(hashState)}
+func newNonceHasher(prefix, suffix []byte) *nonceHasher {
+	t := &nonceHasher{hash: sha256.New().(hashState)}
 	whole := len(prefix) / sha256.BlockSize * sha256.BlockSize
 	t.hash.Write(prefix[:whole])
 	t.done = t.save(nil)
@@ -273,15 +273,15 @@ func newTail(prefix, suffix []byte) *tail {
 
 // save returns the hash state, reusing dst. Neither save nor load can fail, because they use the
 // same hash.
-func (t *tail) save(dst []byte) []byte {
+func (t *nonceHasher) save(dst []byte) []byte {
 	dst, _ = t.hash.AppendBinary(dst[:0])
 	return dst
 }
 
-func (t *tail) load(state []byte) { _ = t.hash.UnmarshalBinary(state) }
+func (t *nonceHasher) load(state []byte) { _ = t.hash.UnmarshalBinary(state) }
 
 // setClaim sets all digits of the nonce but the last three.
-func (t *tail) setClaim(claim uint64) {
+func (t *nonceHasher) setClaim(claim uint64) {
 	for i := NonceSize - claimDigits - 1; i >= 0; i-- {
 		t.nonce[i] = nonceDigits[claim%base]
 		claim /= base
@@ -289,7 +289,7 @@ func (t *tail) setClaim(claim uint64) {
 }
 
 // ahead recomputes t.mid. It must be called when nonce[:split] changes.
-func (t *tail) ahead() {
+func (t *nonceHasher) ahead() {
 	t.load(t.done)
 	if t.split > 0 {
 		copy(t.rest[len(t.rest)-t.split:], t.nonce[:t.split])
@@ -300,7 +300,7 @@ func (t *tail) ahead() {
 
 // tryPeriod sets the third-last digit to i and tries all values of the last two. It reports whether
 // it found a strong enough proof, leaving its nonce in t.nonce, and how many nonces it tried.
-func (t *tail) tryPeriod(i uint64, strength int) (hit bool, hashes uint64) {
+func (t *nonceHasher) tryPeriod(i uint64, strength int) (hit bool, hashes uint64) {
 	const i2, i1, i0 = NonceSize - 3, NonceSize - 2, NonceSize - 1
 	t.nonce[i2] = nonceDigits[i]
 	t.ahead()
@@ -350,7 +350,7 @@ func AttemptLength(r *Record) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	return len(newTail(s.prefix, s.suffix).last), nil
+	return len(newNonceHasher(s.prefix, s.suffix).last), nil
 }
 
 // zeroReader reads zeros.

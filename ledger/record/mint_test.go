@@ -43,7 +43,7 @@ func TestTail(t *testing.T) {
 	suffix := []byte("'header and more")
 	for n := range 2 * sha256.BlockSize {
 		prefix := bytes.Repeat([]byte("p"), n)
-		tl := newTail(prefix, suffix)
+		tl := newNonceHasher(prefix, suffix)
 		tl.setClaim(numClaims - 2)
 		want := 0 // hits, by hashing all
 		text := append(append(append([]byte{}, prefix...), "zzzzzzzzy5__"...), suffix...)
@@ -179,14 +179,14 @@ func TestExpectedAttempts(t *testing.T) {
 
 // benchTail returns the tail of a usual record, and how much of it is hashed
 // for each nonce.
-func benchTail(b *testing.B) (*tail, int) {
+func benchTail(b *testing.B) (*nonceHasher, int) {
 	r := newTestRecord(b, new(Dict).Set(Text("name"), Text("Voter One")))
 	r.Set(KeyPowRand, make(Bytes, NonceSize))
 	s, err := newSearch(r, MaxStrength, strings.NewReader("12345678"))
 	if err != nil {
 		b.Fatal(err)
 	}
-	t := newTail(s.prefix, s.suffix)
+	t := newNonceHasher(s.prefix, s.suffix)
 	return t, len(t.last)
 }
 

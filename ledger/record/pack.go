@@ -114,7 +114,7 @@ func appendItem(dst []byte, v Value, depth int) ([]byte, int, error) {
 		dst = append(dst, ' ')
 	case Text:
 		if !utf8.ValidString(string(v)) {
-			return dst, 0, errorf(BadValue, "text %s cannot be packed: it is not valid UTF-8", shown(v))
+			return dst, 0, errorf(BadValue, "text %s cannot be packed: it is not valid UTF-8", quoteShort(v))
 		}
 		n := utf8.RuneCountInString(string(v))
 		if n == 1 {
@@ -202,7 +202,7 @@ func appendDict(dst []byte, d *Dict, depth int) ([]byte, int, error) {
 	points := len(dst) - inner
 	for key, val := range d.All() {
 		if !hashable(key) {
-			return dst, 0, errorf(BadValue, "dict key %s cannot be packed: want a number, text, bytes, or a tuple of those", shown(PythonStr(key)))
+			return dst, 0, errorf(BadValue, "dict key %s cannot be packed: want a number, text, bytes, or a tuple of those", quoteShort(PythonStr(key)))
 		}
 		start := len(dst)
 		var n int

@@ -142,7 +142,7 @@ func FromDict(d *Dict) (*Record, error) {
 	if err := checkKeys(d); err != nil {
 		return nil, err
 	}
-	r := &Record{*travelled(d).(*Dict)}
+	r := &Record{*roundedCopy(d).(*Dict)}
 	if _, err := r.Normal(); err != nil {
 		return nil, err
 	}
@@ -159,7 +159,7 @@ func checkSize(n int) error {
 func checkKeys(d *Dict) error {
 	for key := range d.All() {
 		if _, ok := key.(Text); !ok {
-			return errorf(NotRecord, "top-level key %s is %s, want text", shown(PythonStr(key)), kind(letterOf(key)))
+			return errorf(NotRecord, "top-level key %s is %s, want text", quoteShort(PythonStr(key)), kind(letterOf(key)))
 		}
 	}
 	return nil
@@ -197,7 +197,7 @@ func (r *Record) Header() (uuid.UUID, error) {
 	}
 	id, ok := parseUUID(text)
 	if !ok {
-		return uuid.UUID{}, errorf(BadHeader, "header is %s, want a UUID in lower case with hyphens", shown(text))
+		return uuid.UUID{}, errorf(BadHeader, "header is %s, want a UUID in lower case with hyphens", quoteShort(text))
 	}
 	return id, nil
 }

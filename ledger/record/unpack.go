@@ -49,9 +49,9 @@ type scanner struct {
 	ascii    bool   // src has no byte above 0x7f
 	oldLongs bool   // accept l items
 
-	names map[string]*name // interned dict keys; nil disables interning
-	items map[string]Value // interned short containers from payloads, by packed text
-	spare *Dict            // reused for the next dict, if not nil
+	names map[string]*internedKey // interned dict keys; nil disables interning
+	items map[string]Value        // interned short containers from payloads, by packed text
+	spare *Dict                   // reused for the next dict, if not nil
 
 	out  []byte // output of walk; reused
 	bin  []byte // decoded base64; reused
@@ -96,7 +96,7 @@ func (s *scanner) next() string {
 	if s.pos >= len(s.src) {
 		return "the end"
 	}
-	return shown(s.src[s.pos:min(len(s.src), s.pos+12)])
+	return quoteShort(s.src[s.pos:min(len(s.src), s.pos+12)])
 }
 
 // skip reads lit if it comes next. It is small enough to be inlined, so that
@@ -194,7 +194,7 @@ func (s *scanner) scalar(letter byte) ([]byte, error) {
 		}
 		text := s.word()
 		if !canonicalFloat(text) {
-			return nil, s.fail("%s is not a float with six decimals as Python writes it", shown(text))
+			return nil, s.fail("%s is not a float with six decimals as Python writes it", quoteShort(text))
 		}
 		if !s.skip(" ") {
 			return nil, s.want(" ")
@@ -235,7 +235,7 @@ func (s *scanner) scalar(letter byte) ([]byte, error) {
 		}
 		text := s.src[s.pos : s.pos+n]
 		if s.bin, err = appendBase64(s.bin[:0], text); err != nil {
-			return nil, s.fail("%s is not canonical base64", shown(text))
+			return nil, s.fail("%s is not canonical base64", quoteShort(text))
 		}
 		s.pos += n
 		if !s.skip("' ") {
@@ -252,7 +252,7 @@ func (s *scanner) decimal(lit string) ([]byte, error) {
 	}
 	text := s.word()
 	if !canonicalInt(text) {
-		return nil, s.fail("%s is not an integer as Python writes it, of at most %d digits", shown(text), MaxIntDigits)
+		return nil, s.fail("%s is not an integer as Python writes it, of at most %d digits", quoteShort(text), MaxIntDigits)
 	}
 	if !s.skip(" ") {
 		return nil, s.want(" ")
@@ -361,7 +361,7 @@ func (s *scanner) value(letter byte) (Value, error) {
 	case 'f':
 		f, err := strconv.ParseFloat(string(text), 64)
 		if err != nil {
-			return nil, s.fail("float %s is out of range", shown(text))
+			return nil, s.fail("float %s is out of range", quoteShort(text))
 		}
 		return Float(f), nil
 	case 'b':
@@ -418,7 +418,7 @@ func (s *scanner) dict() (*Dict, error) {
 			return s.fail("a dict key is %s, want a number, text, bytes, or a tuple of those", kind(key))
 		}
 		if d.find(k) >= 0 {
-			return s.fail("key %s appears twice in one dict", shown(PythonStr(k)))
+			return s.fail("key %s appears twice in one dict", quoteShort(PythonStr(k)))
 		}
 		v, err := s.valueLike(val, last)
 		if err != nil {
@@ -430,22 +430,22 @@ func (s *scanner) dict() (*Dict, error) {
 	return d, err
 }
 
-// A name is an interned dict key with its most recent text value, which the next record often
+// A internedKey is an interned dict key with its most recent text value, which the next record often
 // repeats.
-type name struct{ key, last Value }
+type internedKey struct{ key, last Value }
 
 // Limits on interning.
 const (
-	mostNames   = 256
-	longestName = 32 // bytes
-	longestLast = 64 // bytes: a content ID
+	maxInternedKeys    = 256
+	maxInternedKeyLen  = 32 // bytes
+	maxInternedTextLen = 64 // bytes: a content ID
 
-	mostItems   = 256
-	longestItem = 128 // bytes: a vote's choice
+	maxInternedItems   = 256
+	maxInternedItemLen = 128 // bytes: a vote's choice
 )
 
 // key reads a dict key. The name is nil if interning does not apply.
-func (s *scanner) key(letter byte) (Value, *name, error) {
+func (s *scanner) key(letter byte) (Value, *internedKey, error) {
 	if s.names == nil || letter != 's' {
 		key, err := s.value(letter)
 		return key, nil, err
@@ -457,15 +457,15 @@ func (s *scanner) key(letter byte) (Value, *name, error) {
 	if n, ok := s.names[string(text)]; ok {
 		return n.key, n, nil
 	}
-	n := &name{key: Text(text)}
-	if len(s.names) < mostNames && len(text) <= longestName {
+	n := &internedKey{key: Text(text)}
+	if len(s.names) < maxInternedKeys && len(text) <= maxInternedKeyLen {
 		s.names[string(text)] = n
 	}
 	return n.key, n, nil
 }
 
 // valueLike reads the value for key n, reusing an interned value if possible. n may be nil.
-func (s *scanner) valueLike(letter byte, n *name) (Value, error) {
+func (s *scanner) valueLike(letter byte, n *internedKey) (Value, error) {
 	if n == nil {
 		return s.value(letter)
 	}
@@ -484,7 +484,7 @@ func (s *scanner) valueLike(letter byte, n *name) (Value, error) {
 		return n.last, nil
 	}
 	v := Value(Text(text))
-	if len(text) <= longestLast {
+	if len(text) <= maxInternedTextLen {
 		n.last = v
 	}
 	return v, nil
@@ -498,7 +498,7 @@ func (s *scanner) item(letter byte) (Value, error) {
 		return nil, err
 	}
 	end := s.pos + n + len("' ")
-	if !s.ascii || s.depth != inPayload || end > len(s.src) || end-start > longestItem {
+	if !s.ascii || s.depth != inPayload || end > len(s.src) || end-start > maxInternedItemLen {
 		return s.content(letter, n)
 	}
 	text := s.src[start:end]
@@ -507,7 +507,7 @@ func (s *scanner) item(letter byte) (Value, error) {
 		return v, nil
 	}
 	v, err := s.content(letter, n)
-	if err == nil && len(s.items) < mostItems {
+	if err == nil && len(s.items) < maxInternedItems {
 		s.items[string(text)] = v
 	}
 	return v, err
@@ -638,7 +638,7 @@ func (s *scanner) walk(letter byte, mode strMode) error {
 	case letter == 'f':
 		f, err := strconv.ParseFloat(string(text), 64)
 		if err != nil {
-			return s.fail("float %s is out of range", shown(text))
+			return s.fail("float %s is out of range", quoteShort(text))
 		}
 		s.out = appendFloatRepr(s.out, f)
 	case letter == 'b':
@@ -708,7 +708,7 @@ func (s *scanner) unique(keys []span, plain bool) error {
 		slices.SortFunc(keys, func(a, b span) int { return bytes.Compare(item(a), item(b)) })
 		for i := 1; i < len(keys); i++ {
 			if bytes.Equal(item(keys[i-1]), item(keys[i])) {
-				return s.fail("key %s appears twice in one dict", shown(item(keys[i])))
+				return s.fail("key %s appears twice in one dict", quoteShort(item(keys[i])))
 			}
 		}
 		return nil
@@ -716,7 +716,7 @@ func (s *scanner) unique(keys []span, plain bool) error {
 	for i := range keys {
 		for j := range i {
 			if bytes.Equal(item(keys[i]), item(keys[j])) {
-				return s.fail("key %s appears twice in one dict", shown(item(keys[i])))
+				return s.fail("key %s appears twice in one dict", quoteShort(item(keys[i])))
 			}
 		}
 	}
@@ -734,11 +734,11 @@ func (s *scanner) uniqueValues(keys []span) error {
 			return err
 		}
 		if !hashable(v) {
-			return s.fail("dict key %s cannot be hashed by Python", shown(PythonStr(v)))
+			return s.fail("dict key %s cannot be hashed by Python", quoteShort(PythonStr(v)))
 		}
 		id := keyID(v)
 		if seen[id] {
-			return s.fail("key %s appears twice in one dict", shown(PythonStr(v)))
+			return s.fail("key %s appears twice in one dict", quoteShort(PythonStr(v)))
 		}
 		seen[id] = true
 	}

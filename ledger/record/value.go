@@ -57,7 +57,7 @@ func NewInt(n int64) Int {
 // digit, with no leading zeros and at most [MaxIntDigits] digits.
 func ParseInt(text string) (Int, error) {
 	if !canonicalInt(text) {
-		return Int{}, errorf(BadValue, "%s is not an integer: want decimal digits, at most %d, without leading zeros", shown(text), MaxIntDigits)
+		return Int{}, errorf(BadValue, "%s is not an integer: want decimal digits, at most %d, without leading zeros", quoteShort(text), MaxIntDigits)
 	}
 	if text == "0" {
 		return Int{}, nil
@@ -339,32 +339,32 @@ func roundFloat(f float64) float64 {
 	return r
 }
 
-// travelled returns a deep copy of v with every float rounded as packing would round it. The caller
+// roundedCopy returns a deep copy of v with every float rounded as packing would round it. The caller
 // must bound the depth.
-func travelled(v Value) Value {
+func roundedCopy(v Value) Value {
 	switch v := v.(type) {
 	case Float:
 		return Float(roundFloat(float64(v)))
 	case Bytes:
 		return Bytes(append([]byte{}, v...))
 	case List:
-		return List(travelledAll(v))
+		return List(roundedCopyAll(v))
 	case Tuple:
-		return Tuple(travelledAll(v))
+		return Tuple(roundedCopyAll(v))
 	case *Dict:
 		d := new(Dict)
 		for k, e := range v.All() {
-			d.Set(travelled(k), travelled(e))
+			d.Set(roundedCopy(k), roundedCopy(e))
 		}
 		return d
 	}
 	return v
 }
 
-func travelledAll(vs []Value) []Value {
+func roundedCopyAll(vs []Value) []Value {
 	out := make([]Value, len(vs))
 	for i, v := range vs {
-		out[i] = travelled(v)
+		out[i] = roundedCopy(v)
 	}
 	return out
 }

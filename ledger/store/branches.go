@@ -35,7 +35,7 @@ func (s *Store) IngestDisputed(ctx context.Context, entries ...*ledger.Entry) (R
 // prepareDisputed is like [Store.Prepare], for a mix of undisputed entries and entries that are
 // disputed by durable evidence.
 func (s *Store) prepareDisputed(entries []*ledger.Entry) (*Prepared, error) {
-	p := &Prepared{entries: make([]*checked, len(entries)), verified: true, disputed: true}
+	p := &Prepared{entries: make([]*checkedEntry, len(entries)), verified: true, disputed: true}
 	checker := ledger.Checker{Genesis: s.genesis}
 	for i, e := range entries {
 		facts, err := checker.Check(e)
@@ -53,7 +53,7 @@ func (s *Store) prepareDisputed(entries []*ledger.Entry) (*Prepared, error) {
 }
 
 // ingestDisputed adds an entry at or after a freeze, if the request allows disputed entries.
-func (b *builder) ingestDisputed(r *request, e *checked, ev *proof.Evidence) error {
+func (b *builder) ingestDisputed(r *request, e *checkedEntry, ev *proof.Evidence) error {
 	_, held, err := b.exact(e.Header.Origin, e.Header.Seq, e.Hash)
 	if err == nil && !held {
 		if !r.disputed {
@@ -74,7 +74,7 @@ func (b *builder) ingestDisputed(r *request, e *checked, ev *proof.Evidence) err
 
 // joinDisputed checks and adds a disputed entry. Its dependencies must be present and its height
 // must be correct. Nothing else is required, because its record does not count.
-func (b *builder) joinDisputed(e *checked) (held bool, err error) {
+func (b *builder) joinDisputed(e *checkedEntry) (held bool, err error) {
 	h := &e.Header
 	if _, held, err := b.exact(h.Origin, h.Seq, e.Hash); held || err != nil {
 		return held, err
@@ -110,7 +110,7 @@ func (b *builder) joinDisputed(e *checked) (held bool, err error) {
 
 // missing returns the citations of e that are not in the store. A citation with the wrong height is
 // an [*ledger.InvalidError].
-func (b *builder) missing(e *checked) ([]ledger.Citation, error) {
+func (b *builder) missing(e *checkedEntry) ([]ledger.Citation, error) {
 	var missing []ledger.Citation
 	for _, c := range e.Header.Seen {
 		height, held, err := b.exact(c.Origin, c.Seq, c.Hash)

@@ -14,9 +14,9 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// checked is an entry that has passed the stateless checks, with its keys and value precomputed to
+// checkedEntry is an entry that has passed the stateless checks, with its keys and value precomputed to
 // offload the builder.
-type checked struct {
+type checkedEntry struct {
 	*ledger.Entry
 	facts      record.Facts
 	contentKey string
@@ -25,8 +25,8 @@ type checked struct {
 	hops       uint32 // set for local entries only
 }
 
-func newChecked(e *ledger.Entry, facts record.Facts) *checked {
-	return &checked{
+func newChecked(e *ledger.Entry, facts record.Facts) *checkedEntry {
+	return &checkedEntry{
 		Entry:      e,
 		facts:      facts,
 		contentKey: raw.ContentKey(e.Header.Kind, facts.ContentID),
@@ -35,16 +35,16 @@ func newChecked(e *ledger.Entry, facts record.Facts) *checked {
 	}
 }
 
-// joined is an entry in a batch.
-type joined struct {
-	*checked
+// batchEntry is an entry in a batch.
+type batchEntry struct {
+	*checkedEntry
 	place    raw.Place
 	position uint64
 }
 
 // stored returns the entry's datastore value, using room as the buffer if it is large enough. It
 // does not modify j, because both the builder and the committer call it.
-func (j *joined) stored(room []byte) []byte {
+func (j *batchEntry) stored(room []byte) []byte {
 	if j.value != nil {
 		return j.value
 	}
@@ -55,7 +55,7 @@ func (j *joined) stored(room []byte) []byte {
 }
 
 // size returns the buffer size that stored needs, which is 0 if the value is precomputed.
-func (j *joined) size() int {
+func (j *batchEntry) size() int {
 	if j.value != nil {
 		return 0
 	}
@@ -63,7 +63,7 @@ func (j *joined) size() int {
 }
 
 // row returns one of the entry's index rows, numbered as in [raw.Rows].
-func (j *joined) row(index int) raw.KeyValue {
+func (j *batchEntry) row(index int) raw.KeyValue {
 	switch index {
 	case 0:
 		return raw.RowUnder(j.contentKey, j.place)
@@ -75,7 +75,7 @@ func (j *joined) row(index int) raw.KeyValue {
 
 // batch is the set of writes in one commit.
 type batch struct {
-	entries  []joined
+	entries  []batchEntry
 	places   map[string][]raw.Place // by index prefix, for lookups before the batch is durable
 	firsts   []raw.Place            // backing array for the first element of each list in places
 	logs     map[ledger.Origin]*raw.Head
@@ -93,7 +93,7 @@ type batch struct {
 // newBatch returns a batch with capacity for the given number of entries.
 func newBatch(entries int) *batch {
 	return &batch{
-		entries: make([]joined, 0, entries), places: make(map[string][]raw.Place, 2*entries), firsts: make([]raw.Place, 0, 2*entries),
+		entries: make([]batchEntry, 0, entries), places: make(map[string][]raw.Place, 2*entries), firsts: make([]raw.Place, 0, 2*entries),
 		logs: map[ledger.Origin]*raw.Head{}, kinds: map[string]uint64{}, branches: map[string][]byte{},
 	}
 }
@@ -123,9 +123,9 @@ type builder struct {
 	evidence map[ledger.Origin]*proof.Evidence
 	floor    *ledger.Entry // see floor.go; nil once the entry is stored
 
-	citing    citing
-	branching *branching                    // shared with dry runs
-	ahead     []*checked                    // in a dry run: the entries accepted so far
+	citing    citationState
+	branching *branchCache                  // shared with dry runs
+	ahead     []*checkedEntry               // in a dry run: the entries accepted so far
 	recent    map[raw.Place]ledger.Citation // bounded cache of recently cited entries
 	staged    map[raw.Place]ledger.Citation // in a dry run: citations of the entries accepted so far
 
@@ -236,7 +236,7 @@ func (b *builder) serve(r *request) {
 	case r.evidence != nil:
 		b.accept(r)
 	case r.signed != nil:
-		r.err = b.raise(r.signed)
+		r.err = b.raiseFloor(r.signed)
 	default:
 		r.err = b.ingest(r)
 		var missing *MissingError
@@ -269,15 +269,15 @@ func (b *builder) append(d *draft) (Ack, error) {
 	if ev := b.evidence[s.origin]; ev != nil {
 		return Ack{}, &FrozenError{Entry: ledger.Citation{Origin: s.origin, Seq: b.logs[s.origin].Size()}, Evidence: ev}
 	}
-	if err := b.behind(); err != nil {
+	if err := b.checkFloor(); err != nil {
 		return Ack{}, err
 	}
-	if ref, ok, err := b.counted(d.contentKey, d); err != nil {
+	if ref, ok, err := b.findDuplicate(d.contentKey, d); err != nil {
 		return Ack{}, err
 	} else if ok {
 		return Ack{}, &DuplicateError{ref}
 	}
-	if ref, ok, err := b.counted(d.headerKey, d); err != nil {
+	if ref, ok, err := b.findDuplicate(d.headerKey, d); err != nil {
 		return Ack{}, err
 	} else if ok {
 		return Ack{}, &ConflictError{ref}
@@ -296,7 +296,7 @@ func (b *builder) append(d *draft) (Ack, error) {
 	}
 	b.noteCited(seen, e.Header.Seq)
 	s.own.signed.Add(1)
-	position := b.add(&checked{Entry: e, facts: d.Facts, contentKey: d.contentKey, headerKey: d.headerKey, hops: min(d.Hops, ledger.MaxHops)}, true)
+	position := b.add(&checkedEntry{Entry: e, facts: d.Facts, contentKey: d.contentKey, headerKey: d.headerKey, hops: min(d.Hops, ledger.MaxHops)}, true)
 	return Ack{Ref: Ref{s.origin, e.Header.Seq}, Hash: e.Hash, Height: e.Header.Height, Position: position}, nil
 }
 
@@ -304,11 +304,11 @@ func (b *builder) append(d *draft) (Ack, error) {
 func (b *builder) ingest(r *request) error {
 	join := b.join
 	if r.whole {
-		held, err := b.rehearse(r.entries)
+		held, err := b.dryRun(r.entries)
 		if err != nil {
 			return err
 		}
-		join = func(e *checked) (bool, error) { return held[e], nil }
+		join = func(e *checkedEntry) (bool, error) { return held[e], nil }
 	}
 	for _, e := range r.entries {
 		if ev, disputed := b.frozenAt(e.Header.Origin, e.Header.Seq); disputed {
@@ -334,10 +334,10 @@ func (b *builder) ingest(r *request) error {
 	return nil
 }
 
-// rehearse checks, without adding anything, that all entries would be accepted. It returns the ones
+// dryRun checks, without adding anything, that all entries would be accepted. It returns the ones
 // that are already stored.
-func (b *builder) rehearse(entries []*checked) (held map[*checked]bool, err error) {
-	held = map[*checked]bool{}
+func (b *builder) dryRun(entries []*checkedEntry) (held map[*checkedEntry]bool, err error) {
+	held = map[*checkedEntry]bool{}
 	trial := &builder{s: b.s, logs: map[ledger.Origin]*raw.Head{}, under: b.logs, byNum: b.byNum, cur: b.cur, prev: b.prev,
 		recent: b.recent, staged: map[raw.Place]ledger.Citation{}, filter: b.filter, evidence: b.evidence, branching: b.branching}
 	records := map[ledger.Origin]map[string]bool{} // by content key
@@ -379,14 +379,14 @@ func (b *builder) rehearse(entries []*checked) (held map[*checked]bool, err erro
 	return held, nil
 }
 
-func repeated(e *checked) error {
+func repeated(e *checkedEntry) error {
 	return &ledger.InvalidError{Origin: e.Header.Origin, Seq: e.Header.Seq, Reason: ledger.ReasonRepeated,
 		Detail: fmt.Sprintf("the log already has content %v of kind %s", e.facts.ContentID, e.Header.Kind)}
 }
 
 // join checks whether e can be added: it must follow its log's head, cite only stored entries, and
 // not cite two branches of one log. held reports that e is already stored.
-func (b *builder) join(e *checked) (held bool, err error) {
+func (b *builder) join(e *checkedEntry) (held bool, err error) {
 	h, known := b.head(e.Header.Origin)
 	if !known {
 		h = &raw.Head{Log: ledger.Log{Origin: e.Header.Origin}}
@@ -445,7 +445,7 @@ func (b *builder) head(o ledger.Origin) (*raw.Head, bool) {
 }
 
 // add adds an accepted entry to the current batch.
-func (b *builder) add(e *checked, verified bool) (position uint64) {
+func (b *builder) add(e *checkedEntry, verified bool) (position uint64) {
 	h := b.logForWriting(e.Header.Origin)
 	p := raw.Place{Log: h.Number, Seq: e.Header.Seq}
 	kind := e.Header.Kind
@@ -461,7 +461,7 @@ func (b *builder) add(e *checked, verified bool) (position uint64) {
 	if e.value != nil {
 		raw.SetPosition(e.value, position)
 	}
-	b.cur.entries = append(b.cur.entries, joined{e, p, position})
+	b.cur.entries = append(b.cur.entries, batchEntry{e, p, position})
 	b.cur.count++
 	b.cur.bytes += raw.ValuePrefix + e.Len()
 
@@ -474,7 +474,7 @@ func (b *builder) add(e *checked, verified bool) (position uint64) {
 	b.cur.cites = append(b.cur.cites, e.Header.Seen...)
 	b.noteCitations(e.Entry)
 	if e.Header.Origin != b.s.origin {
-		b.noteNews(e.Header.Origin)
+		b.markUncited(e.Header.Origin)
 	}
 	return position
 }
@@ -542,14 +542,14 @@ func scanPlaces(ctx context.Context, d Datastore, prefix string) ([]raw.Place, e
 	return places, nil
 }
 
-// counted returns the first entry under an index key that keeps draft d out of this node's log, as
+// findDuplicate returns the first entry under an index key that keeps draft d out of this node's log, as
 // a duplicate or conflict. See [Store.Append] for the rules.
-func (b *builder) counted(key string, d *draft) (Ref, bool, error) {
+func (b *builder) findDuplicate(key string, d *draft) (Ref, bool, error) {
 	places, err := b.places(key)
 	if err != nil {
 		return Ref{}, false, err
 	}
-	othersCount := !partial(d.Kind) || d.Hops > 1
+	othersCount := !isPartyLocal(d.Kind) || d.Hops > 1
 	for _, p := range places {
 		if int(p.Log) >= len(b.byNum) {
 			return Ref{}, false, fmt.Errorf("%s refers to unknown log %d", key, p.Log)
@@ -563,8 +563,8 @@ func (b *builder) counted(key string, d *draft) (Ref, bool, error) {
 	return Ref{}, false, nil
 }
 
-// partial reports whether records of a kind count only in the log of the party that accepted them.
-func partial(kind string) bool { return kind == "ballot" || kind == "vote" }
+// isPartyLocal reports whether records of a kind count only in the log of the party that accepted them.
+func isPartyLocal(kind string) bool { return kind == "ballot" || kind == "vote" }
 
 // citation returns the citation of entry seq, which must be in the log.
 func (b *builder) citation(h *raw.Head, seq uint64) (ledger.Citation, error) {

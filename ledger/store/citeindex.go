@@ -17,27 +17,27 @@ import (
 // 10,000,000 entries. A network of eight busy writers needs about 2 MB.
 type citeIndex struct {
 	ids  map[ledger.Origin]uint32
-	logs []citedBy // by log number
+	logs []logCitations // by log number
 }
 
-// citedBy is the index of one log's citations.
-type citedBy struct {
+// logCitations is the index of one log's citations.
+type logCitations struct {
 	size   uint64 // entries indexed so far
-	chunks []citeChunkOf
+	chunks []chunkCitations
 }
 
 // citeChunk is the number of entries per chunk.
 const citeChunk = 1024
 
-// citeChunkOf summarizes the citations in one chunk. A chunk that cites too many origins has many
+// chunkCitations summarizes the citations in one chunk. A chunk that cites too many origins has many
 // set and no summary, and is always read.
-type citeChunkOf struct {
-	cites []cited
+type chunkCitations struct {
+	cites []citedRange
 	many  bool
 }
 
-// cited is the inclusive range of an origin's entries that a chunk cites.
-type cited struct {
+// citedRange is the inclusive range of an origin's entries that a chunk cites.
+type citedRange struct {
 	id       uint32
 	from, to uint64
 }
@@ -60,7 +60,7 @@ func (x *citeIndex) extend(ctx context.Context, s *Store, heads []*raw.Head) err
 	}
 	for _, h := range heads {
 		if int(h.Number) >= len(x.logs) {
-			x.logs = append(x.logs, citedBy{})
+			x.logs = append(x.logs, logCitations{})
 		}
 		log := &x.logs[h.Number]
 		for e, err := range scanSeen(ctx, s, h, span{log.size, h.Log.Size()}) {
@@ -73,10 +73,10 @@ func (x *citeIndex) extend(ctx context.Context, s *Store, heads []*raw.Head) err
 	return nil
 }
 
-func (x *citeIndex) add(log *citedBy, e seenEntry) {
+func (x *citeIndex) add(log *logCitations, e seenEntry) {
 	n := int(e.seq / citeChunk)
 	if n == len(log.chunks) {
-		log.chunks = append(log.chunks, citeChunkOf{})
+		log.chunks = append(log.chunks, chunkCitations{})
 	}
 	chunk := &log.chunks[n]
 	log.size = e.seq + 1
@@ -87,7 +87,7 @@ func (x *citeIndex) add(log *citedBy, e seenEntry) {
 	}
 }
 
-func (x *citeIndex) cite(chunk *citeChunkOf, c ledger.Citation, limit int) {
+func (x *citeIndex) cite(chunk *chunkCitations, c ledger.Citation, limit int) {
 	id, ok := x.ids[c.Origin]
 	if !ok {
 		id = uint32(len(x.ids))
@@ -100,10 +100,10 @@ func (x *citeIndex) cite(chunk *citeChunkOf, c ledger.Citation, limit int) {
 		}
 	}
 	if len(chunk.cites) == limit {
-		*chunk = citeChunkOf{many: true}
+		*chunk = chunkCitations{many: true}
 		return
 	}
-	chunk.cites = append(chunk.cites, cited{id, c.Seq, c.Seq})
+	chunk.cites = append(chunk.cites, citedRange{id, c.Seq, c.Seq})
 }
 
 // scan yields the indexed entries in a span of a log, skipping chunks that cannot cite any entry in
@@ -132,7 +132,7 @@ func (x *citeIndex) scan(ctx context.Context, s *Store, h *raw.Head, in span, wa
 	}
 }
 
-func (c *citeChunkOf) mayCite(wanted map[uint32]span) bool {
+func (c *chunkCitations) mayCite(wanted map[uint32]span) bool {
 	if c.many {
 		return true
 	}

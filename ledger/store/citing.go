@@ -18,19 +18,19 @@ import (
 // node's own entries are admitted only after everything they cite. If better evidence later
 // disputes a cited entry, every entry that is still citable precedes it.
 
-// citing tracks which entries this node's log has cited.
-type citing struct {
+// citationState tracks which entries this node's log has cited.
+type citationState struct {
 	news map[ledger.Origin]uint64 // logs with uncited entries; values as in last
 	last map[ledger.Origin]uint64 // size of this node's log when each log was last cited
 	to   map[ledger.Origin]uint64 // number of each log's entries covered by the citations so far
 }
 
-func newCiting() citing {
-	return citing{map[ledger.Origin]uint64{}, map[ledger.Origin]uint64{}, map[ledger.Origin]uint64{}}
+func newCiting() citationState {
+	return citationState{map[ledger.Origin]uint64{}, map[ledger.Origin]uint64{}, map[ledger.Origin]uint64{}}
 }
 
 // note records the citations made by this node's entry with sequence number by.
-func (c *citing) note(seen []ledger.Citation, by uint64) {
+func (c *citationState) note(seen []ledger.Citation, by uint64) {
 	for i := range seen {
 		o := seen[i].Origin
 		c.last[o], c.to[o] = by+1, max(c.to[o], seen[i].Seq+1)
@@ -50,12 +50,12 @@ func (b *builder) recallCited() {
 		}
 	}
 	for _, o := range b.byNum {
-		b.noteNews(o)
+		b.markUncited(o)
 	}
 }
 
-// noteNews marks a log for citation if it has uncited entries, even if they are not durable yet.
-func (b *builder) noteNews(o ledger.Origin) {
+// markUncited marks a log for citation if it has uncited entries, even if they are not durable yet.
+func (b *builder) markUncited(o ledger.Origin) {
 	if h, ok := b.logs[o]; ok && o != b.s.origin && b.worthCiting(o, h.Log.Size()) > b.citing.to[o] {
 		b.citing.news[o] = b.citing.last[o]
 	} else {
@@ -67,7 +67,7 @@ func (b *builder) noteNews(o ledger.Origin) {
 func (b *builder) noteCited(seen []ledger.Citation, by uint64) {
 	b.citing.note(seen, by)
 	for i := range seen {
-		b.noteNews(seen[i].Origin)
+		b.markUncited(seen[i].Origin)
 	}
 }
 
@@ -82,17 +82,17 @@ func (b *builder) undisputedOf(o ledger.Origin, size uint64) uint64 {
 // worthCiting is like undisputedOf, for citations that no draft demands. Without cosigners
 // citations back nothing, so frozen logs are not cited at all.
 func (b *builder) worthCiting(o ledger.Origin, size uint64) uint64 {
-	if b.evidence[o] != nil && !b.s.vouching() {
+	if b.evidence[o] != nil && !b.s.hasCosigners() {
 		return 0
 	}
 	return b.undisputedOf(o, size)
 }
 
-// vouching reports whether citations vouch for entries, that is, whether the network has cosigners.
-func (s *Store) vouching() bool { return len(s.genesis.Cosigners) > 0 }
+// hasCosigners reports whether citations vouch for entries, that is, whether the network has cosigners.
+func (s *Store) hasCosigners() bool { return len(s.genesis.Cosigners) > 0 }
 
-// citable is a prefix of a log whose last entry is to be cited.
-type citable struct {
+// logPrefix is a prefix of a log whose last entry is to be cited.
+type logPrefix struct {
 	head *raw.Head // durable
 	to   uint64
 }
@@ -109,7 +109,7 @@ func (b *builder) citations(must map[ledger.Origin]uint64) ([]ledger.Citation, e
 	if err != nil {
 		return nil, err
 	}
-	parts = b.chooseNews(parts, must)
+	parts = b.chooseUncited(parts, must)
 	seen := make([]ledger.Citation, len(parts))
 	for i, p := range parts {
 		if seen[i], err = b.citation(p.head, p.to-1); err != nil {
@@ -119,8 +119,8 @@ func (b *builder) citations(must map[ledger.Origin]uint64) ([]ledger.Citation, e
 	return seen, nil
 }
 
-// chooseNews appends the logs that have uncited entries and are not required already.
-func (b *builder) chooseNews(parts []citable, but map[ledger.Origin]uint64) []citable {
+// chooseUncited appends the logs that have uncited entries and are not required already.
+func (b *builder) chooseUncited(parts []logPrefix, but map[ledger.Origin]uint64) []logPrefix {
 	order := slices.SortedFunc(maps.Keys(b.citing.news), func(x, y ledger.Origin) int {
 		return cmp.Or(
 			boolToInt(b.s.genesis.Names(y))-boolToInt(b.s.genesis.Names(x)),
@@ -139,18 +139,18 @@ func (b *builder) chooseNews(parts []citable, but map[ledger.Origin]uint64) []ci
 			continue
 		}
 		to := min(h.Verified, b.worthCiting(o, h.Log.Size()))
-		if !b.s.vouching() && to < h.Log.Size() {
+		if !b.s.hasCosigners() && to < h.Log.Size() {
 			continue // without cosigners, cite only verified heads
 		}
 		if to > b.citing.to[o] {
-			parts = append(parts, citable{h, to})
+			parts = append(parts, logPrefix{h, to})
 		}
 	}
 	return parts
 }
 
 // mustCite resolves the citations that a draft requires, sorted by origin.
-func (b *builder) mustCite(must map[ledger.Origin]uint64) (parts []citable, err error) {
+func (b *builder) mustCite(must map[ledger.Origin]uint64) (parts []logPrefix, err error) {
 	b.s.mu.RLock()
 	defer b.s.mu.RUnlock()
 	for _, o := range slices.SortedFunc(maps.Keys(must), ledger.Origin.Compare) {
@@ -159,7 +159,7 @@ func (b *builder) mustCite(must map[ledger.Origin]uint64) (parts []citable, err 
 		}
 		h, seq := b.s.logs[o], must[o]
 		undisputed := b.undisputedOf(o, h.Size())
-		refuse := func(why CannotCite) ([]citable, error) {
+		refuse := func(why CannotCite) ([]logPrefix, error) {
 			return nil, &MustCiteError{Ref: Ref{o, seq}, Why: why}
 		}
 		switch _, disputed := b.frozenAt(o, seq); {
@@ -172,7 +172,7 @@ func (b *builder) mustCite(must map[ledger.Origin]uint64) (parts []citable, err 
 		case len(parts) == ledger.MaxSeen:
 			return refuse(CiteTooMany)
 		}
-		parts = append(parts, citable{h, min(h.Verified, undisputed)})
+		parts = append(parts, logPrefix{h, min(h.Verified, undisputed)})
 	}
 	return parts, nil
 }

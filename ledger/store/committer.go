@@ -27,10 +27,10 @@ func (s *Store) commitAll() {
 		answered := b.requests
 		if err == nil {
 			s.freezer.mu.Lock()
-			s.show(b)
+			s.publish(b)
 			err = s.freeze(context.Background(), b)
 			if err == nil {
-				answered = s.freezer.keep(answered)
+				answered = s.freezer.holdBack(answered)
 			}
 			s.freezer.mu.Unlock()
 		}
@@ -127,8 +127,8 @@ func writeBatch(d Datastore, puts []raw.KeyValue) error {
 	return nil
 }
 
-// show publishes a durable batch to readers.
-func (s *Store) show(b *batch) {
+// publish publishes a durable batch to readers.
+func (s *Store) publish(b *batch) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	fresh := make([]*raw.Head, 0, 1)
@@ -142,7 +142,7 @@ func (s *Store) show(b *batch) {
 	}
 	slices.SortFunc(fresh, byNumber)
 	s.byNum = append(s.byNum, fresh...)
-	s.showFloor(b.floor)
+	s.publishFloor(b.floor)
 	for kind, n := range b.kinds {
 		s.kinds[kind] = n
 	}

@@ -127,7 +127,7 @@ func (s *Store) undisputedBesides(ctx context.Context, a, b *Held) iter.Seq2[*le
 }
 
 // disputedBesides yields the reachable disputed entries of the frozen log f that b does not cover.
-func (s *Store) disputedBesides(ctx context.Context, f *frozen, b *Held) iter.Seq2[*ledger.Entry, error] {
+func (s *Store) disputedBesides(ctx context.Context, f *frozenLog, b *Held) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		o := f.evidence.Origin()
 		cited, undisputed := map[ledger.Hash]bool{}, b.Undisputed(o)

@@ -198,7 +198,7 @@ func OpenDir(ctx context.Context, path string, o DirOptions) (*Dir, *Recovery, e
 		return nil, nil, err
 	}
 	if !o.ReadOnly {
-		if err := leaveOlder(ctx, path); err != nil {
+		if err := rejectOlderFormat(ctx, path); err != nil {
 			return nil, nil, err
 		}
 	}

@@ -35,7 +35,7 @@
 //	read.go        lookups by position, content, header and arrival; merge.go merges logs
 //	records.go     deduplicated views of records
 //	held.go        immutable views of the ledger; difference.go compares two of them
-//	ahead.go       read-ahead for incremental counters
+//	readahead.go   read-ahead for incremental counters
 //	soundness.go   validation of disputed entries
 //	watch.go       change notifications
 //	floor.go       protection against forking this node's own log

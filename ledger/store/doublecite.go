@@ -89,27 +89,27 @@ func (s *Store) leavesBefore(ctx context.Context, e *ledger.Entry) (proof.Leaves
 	}, nil
 }
 
-// branching is the builder's cache of the branches of frozen logs and the citations of them. It is
+// branchCache is the builder's cache of the branches of frozen logs and the citations of them. It is
 // filled on demand.
-type branching struct {
+type branchCache struct {
 	numbers map[ledger.Origin]int // numbers the frozen logs in the order the builder learned of them
-	cited   map[ledger.Origin]*citedBranches
+	cited   map[ledger.Origin]*frozenCitations
 	others  map[ledger.Hash]*ledger.Lineage // side-branch entries
 }
 
-func newBranching() *branching {
-	return &branching{map[ledger.Origin]int{}, map[ledger.Origin]*citedBranches{}, map[ledger.Hash]*ledger.Lineage{}}
+func newBranching() *branchCache {
+	return &branchCache{map[ledger.Origin]int{}, map[ledger.Origin]*frozenCitations{}, map[ledger.Hash]*ledger.Lineage{}}
 }
 
 // frozen records that there is evidence against an origin.
-func (x *branching) frozen(o ledger.Origin) {
+func (x *branchCache) frozen(o ledger.Origin) {
 	if _, ok := x.numbers[o]; !ok {
 		x.numbers[o] = len(x.numbers)
 	}
 }
 
-// citedBranches holds one log's newest citation of each frozen log.
-type citedBranches struct {
+// frozenCitations holds one log's newest citation of each frozen log.
+type frozenCitations struct {
 	covers int // complete for frozen logs numbered below this
 	newest map[ledger.Origin]madeCitation
 }
@@ -121,7 +121,7 @@ type madeCitation struct {
 }
 
 // note records an entry's citations. If several entries cite the same position, the first wins.
-func (c *citedBranches) note(x *branching, by uint64, seen []ledger.Citation) {
+func (c *frozenCitations) note(x *branchCache, by uint64, seen []ledger.Citation) {
 	for _, s := range seen {
 		if n, ok := x.numbers[s.Origin]; ok && n < c.covers {
 			if newest, ok := c.newest[s.Origin]; !ok || s.Seq > newest.Seq {
@@ -140,8 +140,8 @@ func (b *builder) noteCitations(e *ledger.Entry) {
 
 // checkBranches returns a [*DoubleCitationError] if e, the next entry of its log, cites a different
 // branch than that log did earlier.
-func (b *builder) checkBranches(e *checked) error {
-	if !b.s.vouching() {
+func (b *builder) checkBranches(e *checkedEntry) error {
+	if !b.s.hasCosigners() {
 		return nil
 	}
 	for _, c := range e.Header.Seen {
@@ -203,14 +203,14 @@ func (b *builder) citedBefore(by, of ledger.Origin) (newest madeCitation, ok boo
 	return newest, ok, nil
 }
 
-// citedBy returns a log's citations of frozen logs. It rescans the log if of was frozen after the
+// logCitations returns a log's citations of frozen logs. It rescans the log if of was frozen after the
 // last scan.
-func (b *builder) citedBy(by, of ledger.Origin) (*citedBranches, error) {
+func (b *builder) citedBy(by, of ledger.Origin) (*frozenCitations, error) {
 	x := b.branching
 	if c := x.cited[by]; c != nil && x.numbers[of] < c.covers {
 		return c, nil
 	}
-	c := &citedBranches{covers: len(x.numbers), newest: map[ledger.Origin]madeCitation{}}
+	c := &frozenCitations{covers: len(x.numbers), newest: map[ledger.Origin]madeCitation{}}
 	b.s.mu.RLock()
 	h := b.s.logs[by]
 	b.s.mu.RUnlock()

@@ -69,7 +69,7 @@ func (b *builder) accept(r *request) {
 	b.branching.frozen(o)
 	b.cur.others = append(b.cur.others, raw.KeyValue{Key: raw.EvidenceKey(o), Value: r.evidence.Bytes()})
 	b.cur.evidence = append(b.cur.evidence, r.evidence)
-	b.noteNews(o)
+	b.markUncited(o)
 	r.result.Joined = 1
 }
 

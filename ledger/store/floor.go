@@ -74,8 +74,8 @@ func (s *Store) NoteSigned(ctx context.Context, e *ledger.Entry) error {
 	return err
 }
 
-// raise makes e the floor, unless e is already stored or the floor is at least as new.
-func (b *builder) raise(e *ledger.Entry) error {
+// raiseFloor makes e the floor, unless e is already stored or the floor is at least as new.
+func (b *builder) raiseFloor(e *ledger.Entry) error {
 	if h := b.logs[b.s.origin]; h != nil && e.Header.Seq < h.Log.Size() {
 		own, err := b.citation(h, e.Header.Seq)
 		if err != nil || own.Hash == e.Hash {
@@ -95,8 +95,8 @@ func (b *builder) raise(e *ledger.Entry) error {
 	return nil
 }
 
-// behind returns a [*BehindError] while the floor is missing from the log.
-func (b *builder) behind() error {
+// checkFloor returns a [*BehindError] while the floor is missing from the log.
+func (b *builder) checkFloor() error {
 	if b.floor == nil {
 		return nil
 	}
@@ -115,8 +115,8 @@ func (b *builder) behind() error {
 
 // noteReturned raises the floor if entries, which were rejected for missing dependencies, include
 // one from this node's log. An earlier run or another holder of the key must have signed it.
-func (b *builder) noteReturned(entries []*checked) error {
-	var newest *checked
+func (b *builder) noteReturned(entries []*checkedEntry) error {
+	var newest *checkedEntry
 	for _, e := range entries {
 		if e.Header.Origin == b.s.origin && (newest == nil || e.Header.Seq > newest.Header.Seq) {
 			newest = e
@@ -125,12 +125,12 @@ func (b *builder) noteReturned(entries []*checked) error {
 	if newest == nil || !newest.VerifySignature() {
 		return nil
 	}
-	return b.raise(newest.Entry)
+	return b.raiseFloor(newest.Entry)
 }
 
-// showFloor publishes the floor of a durable batch, and clears the floor once the log has reached
+// publishFloor publishes the floor of a durable batch, and clears the floor once the log has reached
 // it. The caller holds mu.
-func (s *Store) showFloor(e *ledger.Entry) {
+func (s *Store) publishFloor(e *ledger.Entry) {
 	if e != nil {
 		s.floor = e
 	}
@@ -155,6 +155,6 @@ func (s *Store) loadFloor(ctx context.Context) error {
 	if f.Entry.Header.Origin != s.origin || f.Entry.Header.Network != s.genesis.Network() {
 		return nil
 	}
-	s.showFloor(f.Entry)
+	s.publishFloor(f.Entry)
 	return nil
 }

@@ -44,9 +44,9 @@ func checkFormat(format int) error {
 	return damage(raw.KeyMeta, "invalid format %d", format)
 }
 
-// leaveOlder returns an [*OlderError] for a ledger in an older format, without writing to it. A
+// rejectOlderFormat returns an [*OlderError] for a ledger in an older format, without writing to it. A
 // directory with an [AcknowledgedFile] is skipped, because only newer releases write that file.
-func leaveOlder(ctx context.Context, path string) error {
+func rejectOlderFormat(ctx context.Context, path string) error {
 	if _, err := os.Lstat(filepath.Join(path, LedgerDir, AcknowledgedFile)); !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -85,7 +85,7 @@ func UpgradeDatabase(ctx context.Context, p *Pebble, passed func([]*proof.Eviden
 		return damage(raw.KeyMeta, "%v", err)
 	}
 	if m.Format == FormatVersion {
-		return p.apart(func(b *pebble.Batch) error { return b.Delete([]byte(keyUpgrade), nil) })
+		return p.writeOwnTable(func(b *pebble.Batch) error { return b.Delete([]byte(keyUpgrade), nil) })
 	}
 	if err := checkFormat(m.Format); !errors.As(err, new(*OlderError)) {
 		return err
@@ -119,19 +119,19 @@ func UpgradeDatabase(ctx context.Context, p *Pebble, passed func([]*proof.Eviden
 	// Write each key to its own table; see keyUpgrade.
 	for _, ev := range nothing {
 		for _, key := range []string{raw.FrozenKey(ev.Origin()), raw.EvidenceKey(ev.Origin())} {
-			if err := p.apart(func(b *pebble.Batch) error { return b.Delete([]byte(key), nil) }); err != nil {
+			if err := p.writeOwnTable(func(b *pebble.Batch) error { return b.Delete([]byte(key), nil) }); err != nil {
 				return err
 			}
 		}
 	}
-	if err := p.apart(func(b *pebble.Batch) error { return b.Set([]byte(raw.KeyMeta), text, nil) }); err != nil {
+	if err := p.writeOwnTable(func(b *pebble.Batch) error { return b.Set([]byte(raw.KeyMeta), text, nil) }); err != nil {
 		return err
 	}
-	return p.apart(func(b *pebble.Batch) error { return b.Delete([]byte(keyUpgrade), nil) })
+	return p.writeOwnTable(func(b *pebble.Batch) error { return b.Delete([]byte(keyUpgrade), nil) })
 }
 
-// apart writes a batch into a table of its own.
-func (p *Pebble) apart(write func(*pebble.Batch) error) error {
+// writeOwnTable writes a batch into a table of its own.
+func (p *Pebble) writeOwnTable(write func(*pebble.Batch) error) error {
 	flush := func() error { return p.guard.do(p.DB.Flush) }
 	return errors.Join(flush(), p.change(write), flush())
 }

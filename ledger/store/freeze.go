@@ -18,24 +18,24 @@ import (
 // moves a freeze, freezer.go recomputes the state concurrently with the committer, using
 // citeindex.go to avoid most reads. See evidence.go for an overview.
 
-// frozen is the state of a frozen log, derived from the evidence and all durable entries. Once
+// frozenLog is the state of a frozen log, derived from the evidence and all durable entries. Once
 // published to readers it is replaced rather than modified.
-type frozen struct {
+type frozenLog struct {
 	evidence *proof.Evidence
 	before   ledger.Citation   // the newest undisputed entry; zero if that is the log's head
 	cited    ledger.Hash       // see ledger.Freeze
 	disputed []ledger.Citation // the reachable disputed entries, in canonical order
 
-	reached map[ledger.Hash]*reached // the same by hash; owned by the committer
+	reached map[ledger.Hash]*reachableEntry // the same by hash; owned by the committer
 }
 
-type reached struct {
+type reachableEntry struct {
 	ledger.Citation
 	followed bool // it is the predecessor of another reachable entry
 }
 
 // undisputed returns how many entries of a log are before the freeze.
-func (f *frozen) undisputed(size uint64) uint64 {
+func (f *frozenLog) undisputed(size uint64) uint64 {
 	if f == nil {
 		return size
 	}
@@ -52,7 +52,7 @@ func (s *Store) undisputed(h *raw.Head) uint64 {
 // freeze updates the frozen logs for a durable batch. Evidence that moves a freeze is handed to the
 // freezer. Only the committer calls it, holding the freezer's mu.
 func (s *Store) freeze(ctx context.Context, b *batch) error {
-	now := map[ledger.Origin]*frozen{}
+	now := map[ledger.Origin]*frozenLog{}
 	s.mu.RLock()
 	maps.Copy(now, s.frozen)
 	s.mu.RUnlock()
@@ -92,15 +92,15 @@ func (s *Store) freeze(ctx context.Context, b *batch) error {
 }
 
 // refreeze computes the state of all frozen logs from scratch when the store opens.
-func (s *Store) refreeze(ctx context.Context, all map[ledger.Origin]*proof.Evidence) (map[ledger.Origin]*frozen, error) {
-	now := map[ledger.Origin]*frozen{}
+func (s *Store) refreeze(ctx context.Context, all map[ledger.Origin]*proof.Evidence) (map[ledger.Origin]*frozenLog, error) {
+	now := map[ledger.Origin]*frozenLog{}
 	lowest := uint64(ledger.MaxHeight) // all disputed entries, and all entries citing them, are higher
 	sizes := map[ledger.Origin]*raw.Head{}
 	for _, h := range s.heads() {
 		sizes[h.Log.Origin] = h
 	}
 	for o, ev := range all {
-		f := &frozen{evidence: ev, reached: map[ledger.Hash]*reached{}}
+		f := &frozenLog{evidence: ev, reached: map[ledger.Hash]*reachableEntry{}}
 		now[o] = f
 		h := sizes[o]
 		if h == nil || ev.Seq() == 0 {
@@ -120,7 +120,7 @@ func (s *Store) refreeze(ctx context.Context, all map[ledger.Origin]*proof.Evide
 	}
 	for o, h := range sizes {
 		end := now[o].undisputed(h.Log.Size())
-		from, err := s.above(ctx, o, end, lowest)
+		from, err := s.firstAboveHeight(ctx, o, end, lowest)
 		if err != nil {
 			return nil, err
 		}
@@ -165,9 +165,9 @@ func (s *Store) citations(ctx context.Context, h *raw.Head, from, to uint64) ite
 	}
 }
 
-// above returns the sequence number of a log's first entry above the given height. Heights increase
+// firstAboveHeight returns the sequence number of a log's first entry above the given height. Heights increase
 // within a log, so it uses binary search.
-func (s *Store) above(ctx context.Context, o ledger.Origin, size, height uint64) (uint64, error) {
+func (s *Store) firstAboveHeight(ctx context.Context, o ledger.Origin, size, height uint64) (uint64, error) {
 	low, high := uint64(0), size
 	for low < high {
 		mid := low + (high-low)/2
@@ -186,7 +186,7 @@ func (s *Store) above(ctx context.Context, o ledger.Origin, size, height uint64)
 
 // reach marks a referenced entry as reachable if it is disputed, and then its disputed
 // dependencies, transitively. If changed is not nil, reach adds the affected logs to it.
-func (s *Store) reach(ctx context.Context, now map[ledger.Origin]*frozen, from ledger.Named, changed map[ledger.Origin]bool) error {
+func (s *Store) reach(ctx context.Context, now map[ledger.Origin]*frozenLog, from ledger.Named, changed map[ledger.Origin]bool) error {
 	return ledger.Follow([]ledger.Named{from}, func(n ledger.Named) (*ledger.Header, error) {
 		f := now[n.Origin]
 		if f == nil || n.Seq < f.evidence.Seq() {
@@ -200,7 +200,7 @@ func (s *Store) reach(ctx context.Context, now map[ledger.Origin]*frozen, from l
 		if err != nil {
 			return nil, err
 		}
-		f.reached[n.Hash] = &reached{e.Citation(), n.Predecessor}
+		f.reached[n.Hash] = &reachableEntry{e.Citation(), n.Predecessor}
 		if changed != nil {
 			changed[n.Origin] = true
 		}
@@ -209,7 +209,7 @@ func (s *Store) reach(ctx context.Context, now map[ledger.Origin]*frozen, from l
 }
 
 // sorted returns a copy of f with disputed and cited recomputed from reached.
-func (f *frozen) sorted() *frozen {
+func (f *frozenLog) sorted() *frozenLog {
 	next := *f
 	next.disputed = make([]ledger.Citation, 0, len(f.reached))
 	var cited []ledger.Hash

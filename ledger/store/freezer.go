@@ -46,9 +46,9 @@ func (f *freezer) add(ev *proof.Evidence) {
 	}
 }
 
-// keep holds back the requests whose evidence is not yet published, and returns the others. The
+// holdBack holds back the requests whose evidence is not yet published, and returns the others. The
 // caller holds mu.
-func (f *freezer) keep(requests []*request) []*request {
+func (f *freezer) holdBack(requests []*request) []*request {
 	if len(f.pending) == 0 {
 		return requests
 	}
@@ -113,10 +113,10 @@ func (f *freezer) work(ctx context.Context) error {
 	f.mu.Lock()
 	evidence := maps.Clone(f.pending)
 	s.mu.RLock()
-	now := make(map[ledger.Origin]*frozen, len(s.frozen)+len(evidence))
+	now := make(map[ledger.Origin]*frozenLog, len(s.frozen)+len(evidence))
 	for o, z := range s.frozen {
 		next := *z
-		next.reached = make(map[ledger.Hash]*reached, len(z.reached))
+		next.reached = make(map[ledger.Hash]*reachableEntry, len(z.reached))
 		for hash, r := range z.reached {
 			copied := *r
 			next.reached[hash] = &copied
@@ -138,25 +138,25 @@ func (f *freezer) work(ctx context.Context) error {
 		return err
 	}
 	for {
-		for newer := s.heads(); between(heads, newer) > freezeCatchUp; newer = s.heads() {
+		for newer := s.heads(); entriesBetween(heads, newer) > freezeCatchUp; newer = s.heads() {
 			if err := f.follow(ctx, now, heads, newer, changed); err != nil {
 				return err
 			}
 			heads = newer
 		}
-		if done, err := f.show(ctx, now, evidence, heads, changed); done || err != nil {
+		if done, err := f.publish(ctx, now, evidence, heads, changed); done || err != nil {
 			return err
 		}
 	}
 }
 
-// show catches up on the entries written since heads and publishes the result. It reports false,
+// publish catches up on the entries written since heads and publishes the result. It reports false,
 // and does nothing, if there are too many.
-func (f *freezer) show(ctx context.Context, now map[ledger.Origin]*frozen, evidence map[ledger.Origin]*proof.Evidence, heads []*raw.Head, changed map[ledger.Origin]bool) (bool, error) {
+func (f *freezer) publish(ctx context.Context, now map[ledger.Origin]*frozenLog, evidence map[ledger.Origin]*proof.Evidence, heads []*raw.Head, changed map[ledger.Origin]bool) (bool, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	newer := f.s.heads()
-	if between(heads, newer) > 2*freezeCatchUp {
+	if entriesBetween(heads, newer) > 2*freezeCatchUp {
 		return false, nil
 	}
 	if err := f.follow(ctx, now, heads, newer, changed); err != nil {
@@ -198,8 +198,8 @@ func (f *freezer) show(ctx context.Context, now map[ledger.Origin]*frozen, evide
 	return true, nil
 }
 
-// between returns the number of entries added between two sets of heads.
-func between(older, newer []*raw.Head) (n uint64) {
+// entriesBetween returns the number of entries added between two sets of heads.
+func entriesBetween(older, newer []*raw.Head) (n uint64) {
 	for _, h := range newer {
 		n += h.Log.Size() - sizeOf(older, h.Number)
 	}
@@ -214,7 +214,7 @@ func sizeOf(heads []*raw.Head, number uint32) uint64 {
 }
 
 // follow follows the citations of the entries added between two sets of heads.
-func (f *freezer) follow(ctx context.Context, now map[ledger.Origin]*frozen, older, newer []*raw.Head, changed map[ledger.Origin]bool) error {
+func (f *freezer) follow(ctx context.Context, now map[ledger.Origin]*frozenLog, older, newer []*raw.Head, changed map[ledger.Origin]bool) error {
 	for _, h := range newer {
 		end := now[h.Log.Origin].undisputed(h.Log.Size())
 		for c, err := range f.s.citations(ctx, h, min(sizeOf(older, h.Number), end), end) {
@@ -233,7 +233,7 @@ func (f *freezer) follow(ctx context.Context, now map[ledger.Origin]*frozen, old
 // so the entries in between become disputed. Each is reachable if an undisputed or reachable entry
 // depends on it. Entries that were reachable stay so, unless a newly disputed entry cites one of
 // them; in that case reachability is recomputed from scratch.
-func (f *freezer) move(ctx context.Context, now map[ledger.Origin]*frozen, evidence map[ledger.Origin]*proof.Evidence, heads []*raw.Head) (changed map[ledger.Origin]bool, err error) {
+func (f *freezer) move(ctx context.Context, now map[ledger.Origin]*frozenLog, evidence map[ledger.Origin]*proof.Evidence, heads []*raw.Head) (changed map[ledger.Origin]bool, err error) {
 	changed = map[ledger.Origin]bool{}
 	before := make(spans, len(now))
 	for o, z := range now {
@@ -247,7 +247,7 @@ func (f *freezer) move(ctx context.Context, now map[ledger.Origin]*frozen, evide
 	anew := false
 	for o, ev := range evidence {
 		changed[o] = true
-		next := &frozen{evidence: ev, reached: map[ledger.Hash]*reached{}}
+		next := &frozenLog{evidence: ev, reached: map[ledger.Hash]*reachableEntry{}}
 		end := uint64(math.MaxUint64)
 		if z := now[o]; z != nil {
 			next.reached, end = z.reached, z.evidence.Seq()
@@ -265,26 +265,26 @@ func (f *freezer) move(ctx context.Context, now map[ledger.Origin]*frozen, evide
 			next.before = e.Citation()
 		}
 		if !anew {
-			if anew, err = f.leads(ctx, h, span{ev.Seq(), min(end, h.Log.Size())}, before); err != nil {
+			if anew, err = f.citesDisputed(ctx, h, span{ev.Seq(), min(end, h.Log.Size())}, before); err != nil {
 				return nil, err
 			}
 		}
 	}
 	if anew {
 		for o, z := range now {
-			z.reached = map[ledger.Hash]*reached{}
+			z.reached = map[ledger.Hash]*reachableEntry{}
 			changed[o] = true
 			wanted[o] = span{z.evidence.Seq(), math.MaxUint64}
 		}
-	} else if err := f.onward(ctx, now, wanted, changed); err != nil {
+	} else if err := f.followIndirect(ctx, now, wanted, changed); err != nil {
 		return nil, err
 	}
-	return changed, f.citing(ctx, now, wanted, heads, changed)
+	return changed, f.followCitations(ctx, now, wanted, heads, changed)
 }
 
-// citing follows the citations of entries in wanted that are made by undisputed or reachable
+// followCitations follows the citations of entries in wanted that are made by undisputed or reachable
 // entries on the main branches.
-func (f *freezer) citing(ctx context.Context, now map[ledger.Origin]*frozen, wanted spans, heads []*raw.Head, changed map[ledger.Origin]bool) error {
+func (f *freezer) followCitations(ctx context.Context, now map[ledger.Origin]*frozenLog, wanted spans, heads []*raw.Head, changed map[ledger.Origin]bool) error {
 	for _, h := range heads {
 		for e, err := range f.cites.scan(ctx, f.s, h, span{0, h.Log.Size()}, wanted) {
 			if err != nil {
@@ -312,8 +312,8 @@ func (f *freezer) citing(ctx context.Context, now map[ledger.Origin]*frozen, wan
 	return nil
 }
 
-// leads reports whether any entry in a span of a log cites an entry that was already disputed.
-func (f *freezer) leads(ctx context.Context, h *raw.Head, in span, before spans) (bool, error) {
+// citesDisputed reports whether any entry in a span of a log cites an entry that was already disputed.
+func (f *freezer) citesDisputed(ctx context.Context, h *raw.Head, in span, before spans) (bool, error) {
 	for e, err := range f.cites.scan(ctx, f.s, h, in, before) {
 		if err != nil {
 			return false, err
@@ -325,9 +325,9 @@ func (f *freezer) leads(ctx context.Context, h *raw.Head, in span, before spans)
 	return false, nil
 }
 
-// onward follows the references from reachable entries to newly disputed ones that citing does not
+// followIndirect follows the references from reachable entries to newly disputed ones that citing does not
 // cover: predecessor links, and citations made on side branches.
-func (f *freezer) onward(ctx context.Context, now map[ledger.Origin]*frozen, wanted spans, changed map[ledger.Origin]bool) error {
+func (f *freezer) followIndirect(ctx context.Context, now map[ledger.Origin]*frozenLog, wanted spans, changed map[ledger.Origin]bool) error {
 	for o, w := range wanted {
 		var first []ledger.Citation // entries whose predecessors became disputed
 		for hash, r := range now[o].reached {

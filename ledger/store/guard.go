@@ -32,8 +32,8 @@ type guard struct {
 	mu  sync.Mutex
 	err error // the first failure
 
-	note   *ackNote         // nil unless open for writing
-	cut    map[string]int64 // visible length by file name; see guard.show
+	note   *ackFile         // nil unless open for writing
+	cut    map[string]int64 // visible length by file name; see guard.limitLog
 	hidden []string
 	opened []string // write-ahead logs opened for reading, in order
 }
@@ -112,7 +112,7 @@ func (g *guard) changeFile(what, name string, open func() (vfs.File, error)) (vf
 	var f vfs.File
 	err := g.change(what, name, func() (err error) {
 		if f, err = open(); err == nil {
-			err = give(g.FS, name)
+			err = chownToDir(g.FS, name)
 		}
 		return err
 	})
@@ -122,8 +122,8 @@ func (g *guard) changeFile(what, name string, open func() (vfs.File, error)) (vf
 	return g.wrap(f, name), nil
 }
 
-// give transfers ownership of a file to its directory's owner, if files is the real file system.
-func give(files vfs.FS, name string) error {
+// chownToDir transfers ownership of a file to its directory's owner, if files is the real file system.
+func chownToDir(files vfs.FS, name string) error {
 	if files != vfs.Default {
 		return nil
 	}
@@ -204,7 +204,7 @@ func (g *guard) GetDiskUsage(path string) (vfs.DiskUsage, error) {
 	return usage, err
 }
 
-// Open exposes only the intact prefix of a write-ahead log; see guard.show.
+// Open exposes only the intact prefix of a write-ahead log; see guard.limitLog.
 func (g *guard) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	f, err := g.FS.Open(name, opts...)
 	if err != nil {
@@ -218,7 +218,7 @@ func (g *guard) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	defer g.mu.Unlock()
 	g.opened = append(g.opened, base)
 	if size, ok := g.cut[base]; ok {
-		return &cutFile{File: f, left: size}, nil
+		return &prefixFile{File: f, left: size}, nil
 	}
 	return f, nil
 }
@@ -283,13 +283,13 @@ func (f *guardedFile) Close() error {
 	return f.g.change("close", f.name, f.File.Close)
 }
 
-// cutFile exposes only a prefix of a file.
-type cutFile struct {
+// prefixFile exposes only a prefix of a file.
+type prefixFile struct {
 	vfs.File
 	left int64
 }
 
-func (f *cutFile) Read(p []byte) (int, error) {
+func (f *prefixFile) Read(p []byte) (int, error) {
 	if f.left == 0 {
 		return 0, io.EOF
 	}
@@ -299,4 +299,4 @@ func (f *cutFile) Read(p []byte) (int, error) {
 }
 
 // ReadAt is unsupported; Pebble reads write-ahead logs sequentially.
-func (f *cutFile) ReadAt([]byte, int64) (int, error) { return 0, errors.ErrUnsupported }
+func (f *prefixFile) ReadAt([]byte, int64) (int, error) { return 0, errors.ErrUnsupported }

@@ -20,8 +20,8 @@ type Held struct {
 	Digest   ledger.Hash     // of the frontier
 	Entries  uint64          // undisputed
 
-	frozen     map[ledger.Origin]*frozen // shared with the store, which replaces it on change
-	unverified map[ledger.Origin]uint64  // verified size of each log that is not fully verified
+	frozen     map[ledger.Origin]*frozenLog // shared with the store, which replaces it on change
+	unverified map[ledger.Origin]uint64     // verified size of each log that is not fully verified
 }
 
 // Since returns the number of undisputed entries added since before, which may be nil.
@@ -70,8 +70,8 @@ func (h *Held) Cited(o ledger.Origin) []ledger.Citation {
 	return nil
 }
 
-// holding caches the Held for the store's current version.
-type holding struct {
+// heldCache caches the Held for the store's current version.
+type heldCache struct {
 	mu      sync.Mutex
 	held    *Held
 	version uint64
@@ -82,7 +82,7 @@ type holding struct {
 
 // Held returns a view of the store's current contents. It is cached until the ledger changes.
 func (s *Store) Held() *Held {
-	c := &s.holding
+	c := &s.heldCache
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s.mu.RLock()

@@ -175,7 +175,7 @@ func (s *Store) load(ctx context.Context, r *Recovery) error {
 	if err := s.loadHeads(ctx); err != nil {
 		return err
 	}
-	if err := s.adopt(ctx, r); err != nil {
+	if err := s.recoverUnlisted(ctx, r); err != nil {
 		return err
 	}
 	for n, h := range s.byNum {
@@ -236,8 +236,8 @@ func (s *Store) loadHeads(ctx context.Context) error {
 	return nil
 }
 
-// adopt recovers logs whose first entries were written but whose heads were not.
-func (s *Store) adopt(ctx context.Context, r *Recovery) error {
+// recoverUnlisted recovers logs whose first entries were written but whose heads were not.
+func (s *Store) recoverUnlisted(ctx context.Context, r *Recovery) error {
 	for {
 		p := raw.Place{Log: uint32(len(s.byNum))}
 		key := raw.EntryKey(p)
@@ -279,7 +279,7 @@ func (s *Store) recover(ctx context.Context, h *raw.Head, r *Recovery) (*raw.Hea
 		if key != raw.EntryKey(raw.Place{Log: h.Number, Seq: seq}) {
 			return nil, damage(raw.EntryKey(raw.Place{Log: h.Number, Seq: seq}), "entry %d of %v is missing", seq, h.Log.Origin)
 		}
-		e, position, facts, err := readWhole(&checker, pair.Value)
+		e, position, facts, err := decodeAndCheck(&checker, pair.Value)
 		if err != nil {
 			return nil, damage(key, "%v", err)
 		}
@@ -326,8 +326,8 @@ func (s *Store) recover(ctx context.Context, h *raw.Head, r *Recovery) (*raw.Hea
 	return &next, nil
 }
 
-// readWhole decodes a stored entry and runs the stateless checks, except for the signature.
-func readWhole(checker *ledger.Checker, value []byte) (e *ledger.Entry, position uint64, facts record.Facts, err error) {
+// decodeAndCheck decodes a stored entry and runs the stateless checks, except for the signature.
+func decodeAndCheck(checker *ledger.Checker, value []byte) (e *ledger.Entry, position uint64, facts record.Facts, err error) {
 	st, err := raw.ParseValue(bytes.Clone(value))
 	if err == nil {
 		e, err = ledger.DecodeEntry(st.Entry)

@@ -72,9 +72,9 @@ const DefaultCacheBytes = 32 << 20
 // There are at most two memtables.
 const memTableBytes = 32 << 20
 
-// tableOfDisk limits a memtable to this fraction of a small disk, so that the write-ahead logs and
+// memTableDiskFraction limits a memtable to this fraction of a small disk, so that the write-ahead logs and
 // the sstables being written fit in a quarter of it.
-const tableOfDisk = 16
+const memTableDiskFraction = 16
 
 // frugalTableBytes is the memtable size for bulk imports with little memory.
 const frugalTableBytes = 16 << 20
@@ -104,7 +104,7 @@ func OpenPebble(path string, o PebbleOptions) (*Pebble, error) {
 	cache := pebble.NewCache(o.CacheBytes)
 	db, err := g.open(path, o, cache)
 	for err != nil {
-		lost := g.unreadable(path, err)
+		lost := g.diagnoseLog(path, err)
 		if lost == nil {
 			break
 		}
@@ -115,7 +115,7 @@ func OpenPebble(path string, o PebbleOptions) (*Pebble, error) {
 		db, err = g.open(path, o, cache)
 	}
 	if err == nil && !o.ReadOnly {
-		g.note, err = openNote(g.FS, path)
+		g.note, err = openAckFile(g.FS, path)
 		if err != nil {
 			err = errors.Join(err, db.Close())
 		}
@@ -137,7 +137,7 @@ func OpenPebble(path string, o PebbleOptions) (*Pebble, error) {
 func (o PebbleOptions) tableBytes(path string) int64 {
 	size := uint64(memTableBytes)
 	if disk, err := o.FS.GetDiskUsage(path); err == nil && disk.TotalBytes > 0 {
-		size = max(1<<20, min(size, disk.TotalBytes/tableOfDisk))
+		size = max(1<<20, min(size, disk.TotalBytes/memTableDiskFraction))
 	}
 	if o.Frugal {
 		size = min(size, frugalTableBytes)
@@ -169,7 +169,7 @@ func (g *guard) open(path string, o PebbleOptions, cache *pebble.Cache) (db *peb
 	}
 	// Pebble's default scheduler wakes ten times a second to see whether it may run more
 	// compactions concurrently. Here the limit is always one.
-	opts.Experimental.CompactionScheduler = merges{pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest(), g}
+	opts.Experimental.CompactionScheduler = compactionScheduler{pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest(), g}
 	g.opened = nil
 	opened := make(chan *pebble.DB, 1)
 	err = g.do(func() error {
@@ -183,25 +183,25 @@ func (g *guard) open(path string, o PebbleOptions, cache *pebble.Cache) (db *peb
 	return <-opened, nil
 }
 
-// merges is a compaction scheduler that stops after a failure. Pebble would otherwise retry the
+// compactionScheduler is a compaction scheduler that stops after a failure. Pebble would otherwise retry the
 // failed compaction in a tight loop.
-type merges struct {
+type compactionScheduler struct {
 	pebble.CompactionScheduler
 	g *guard
 }
 
 // Register implements [pebble.CompactionScheduler].
-func (m merges) Register(goroutines int, db pebble.DBForCompaction) {
-	m.CompactionScheduler.Register(goroutines, mergedDB{db, m.g})
+func (m compactionScheduler) Register(goroutines int, db pebble.DBForCompaction) {
+	m.CompactionScheduler.Register(goroutines, compactionDB{db, m.g})
 }
 
-type mergedDB struct {
+type compactionDB struct {
 	pebble.DBForCompaction
 	g *guard
 }
 
 // GetAllowedWithoutPermission implements [pebble.DBForCompaction].
-func (d mergedDB) GetAllowedWithoutPermission() int {
+func (d compactionDB) GetAllowedWithoutPermission() int {
 	if d.g.failure() != nil {
 		return 0
 	}
@@ -224,7 +224,7 @@ func (g *guard) checkLogs(path string) (damage []error, err error) {
 		return damage, nil // no database yet; Pebble reports that if one is required
 	}
 	if newest != "" {
-		g.show(newest, end)
+		g.limitLog(newest, end)
 	}
 	if errors.As(err, new(*LogDamageError)) && g.readOnly {
 		damage, err = append(damage, err), nil
@@ -232,18 +232,18 @@ func (g *guard) checkLogs(path string) (damage []error, err error) {
 	return damage, err
 }
 
-// show limits Pebble's view of a write-ahead log to its first size bytes.
-func (g *guard) show(log string, size int64) {
+// limitLog limits Pebble's view of a write-ahead log to its first size bytes.
+func (g *guard) limitLog(log string, size int64) {
 	if g.cut == nil {
 		g.cut = map[string]int64{}
 	}
 	g.cut[log] = size
 }
 
-// unreadable describes the damage in the write-ahead log that Pebble failed to replay, or returns
+// diagnoseLog describes the damage in the write-ahead log that Pebble failed to replay, or returns
 // nil if err has another cause. It then hides the rest of that log and all later logs, so that a
 // retry yields an earlier, consistent state of the ledger.
-func (g *guard) unreadable(path string, err error) *LogDamageError {
+func (g *guard) diagnoseLog(path string, err error) *LogDamageError {
 	if !pebble.IsCorruptionError(err) || len(g.opened) == 0 {
 		return nil
 	}
@@ -260,7 +260,7 @@ func (g *guard) unreadable(path string, err error) *LogDamageError {
 	if err != nil {
 		return nil
 	}
-	g.show(log, end)
+	g.limitLog(log, end)
 	g.hidden = all[slices.Index(all, log)+1:]
 	return &LogDamageError{Path: file, Offset: end}
 }

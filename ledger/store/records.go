@@ -136,7 +136,7 @@ func (x *recordIndex) take(ctx context.Context, snapshot Snapshot, id uuid.UUID,
 			return err
 		}
 	}
-	firsts, later, err := sortOut(entries)
+	firsts, later, err := splitDuplicates(entries)
 	if err != nil {
 		return err
 	}
@@ -203,9 +203,9 @@ func contentOf(e *Stored) (record.ContentID, error) {
 	return r.ContentID()
 }
 
-// sortOut splits entries of one kind into the first copy of each record and the later duplicates,
+// splitDuplicates splits entries of one kind into the first copy of each record and the later duplicates,
 // both in arrival order.
-func sortOut(entries []*Stored) (firsts, later []*Stored, err error) {
+func splitDuplicates(entries []*Stored) (firsts, later []*Stored, err error) {
 	slices.SortFunc(entries, func(a, b *Stored) int { return cmp.Compare(a.Position, b.Position) })
 	known := map[record.ContentID]bool{}
 	for _, e := range entries {
@@ -230,7 +230,7 @@ func (s *Store) firsts(ctx context.Context, refs []Ref) ([]*Stored, error) {
 	if err != nil || len(entries) <= 1 {
 		return entries, err
 	}
-	firsts, _, err := sortOut(entries)
+	firsts, _, err := splitDuplicates(entries)
 	return firsts, err
 }
 

@@ -59,8 +59,8 @@ func (s *Store) Space() *Space {
 	return &Space{Free: free, Least: least}
 }
 
-// room returns a [*SpaceError] while the disk is nearly full.
-func (s *Store) room() error {
+// checkSpace returns a [*SpaceError] while the disk is nearly full.
+func (s *Store) checkSpace() error {
 	if space := s.Space(); space.Short() {
 		return &SpaceError{*space}
 	}
@@ -73,5 +73,5 @@ func (s *Store) Taking() error {
 	if err := s.writeFailure(); err != nil {
 		return err
 	}
-	return s.room()
+	return s.checkSpace()
 }

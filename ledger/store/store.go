@@ -141,12 +141,12 @@ type Store struct {
 	logs    map[ledger.Origin]*raw.Head
 	byNum   []*raw.Head       // by log number; elements are replaced, never modified
 	kinds   map[string]uint64 // number of entries by kind
-	frozen  map[ledger.Origin]*frozen
+	frozen  map[ledger.Origin]*frozenLog
 	failed  error         // the first failed write
 	floor   *ledger.Entry // see floor.go; nil once the entry is stored
 	version uint64        // incremented on each change to logs or frozen
 
-	holding      holding
+	heldCache    heldCache
 	firstHeights firstHeights
 	watchers     map[chan struct{}]bool
 	indexes      map[string]*recordIndex // by kind; see records.go
@@ -228,7 +228,7 @@ type Appended struct {
 // request is one write, queued for the builder.
 type request struct {
 	drafts   []draft
-	entries  []*checked
+	entries  []*checkedEntry
 	whole    bool // all entries or none
 	verified bool // every signature was checked, not just the last of each log
 	disputed bool // entries at or after a freeze may be among them
@@ -305,7 +305,7 @@ func (s *Store) enqueue(ctx context.Context, r *request) (Pending, error) {
 		return Pending{}, err
 	}
 	if len(r.drafts)+len(r.entries) > 0 {
-		if err := s.room(); err != nil {
+		if err := s.checkSpace(); err != nil {
 			return Pending{}, err
 		}
 	}
@@ -336,7 +336,7 @@ func (s *Store) writable() error {
 
 // Prepared holds entries from other nodes that have passed the stateless checks.
 type Prepared struct {
-	entries  []*checked
+	entries  []*checkedEntry
 	verified bool // every signature was checked
 	disputed bool // entries at or after a freeze may be among them
 }
@@ -356,7 +356,7 @@ const (
 // for the first bad entry, an [*ledger.InvalidError] if its bytes prove it invalid. The entries are
 // retained and must not be modified.
 func (s *Store) Prepare(entries []*ledger.Entry, sigs Signatures) (*Prepared, error) {
-	p := &Prepared{entries: make([]*checked, len(entries)), verified: sigs == EverySignature}
+	p := &Prepared{entries: make([]*checkedEntry, len(entries)), verified: sigs == EverySignature}
 	newest := make(map[ledger.Origin]uint64) // highest seq per log
 	for _, e := range entries {
 		newest[e.Header.Origin] = max(newest[e.Header.Origin], e.Header.Seq)
@@ -431,13 +431,13 @@ func (s *Store) ingest(ctx context.Context, entries []*ledger.Entry, sigs Signat
 // persists its progress in each log. It stops verifying a log at the first bad signature, finishes
 // the other logs, and then returns the first [*ledger.InvalidError].
 func (s *Store) VerifySignatures(ctx context.Context, progress func(done uint64)) error {
-	v := verifying{s: s, progress: progress, bad: map[ledger.Origin]bool{}}
+	v := signatureCheck{s: s, progress: progress, bad: map[ledger.Origin]bool{}}
 	for _, h := range s.heads() {
 		for from, end := h.Verified, s.undisputed(h); from < end && !v.bad[h.Log.Origin]; {
-			to := min(from+verifyAtOnce-v.entries, end)
+			to := min(from+verifyBatchSize-v.entries, end)
 			v.parts, v.entries = append(v.parts, logPart{h.Log.Origin, from, to}), v.entries+to-from
 			from = to
-			if v.entries == verifyAtOnce {
+			if v.entries == verifyBatchSize {
 				if err := v.checkParts(ctx); err != nil {
 					return err
 				}
@@ -450,12 +450,12 @@ func (s *Store) VerifySignatures(ctx context.Context, progress func(done uint64)
 	return v.first
 }
 
-// verifyAtOnce is the number of signatures, across all logs, verified between saves of the
+// verifyBatchSize is the number of signatures, across all logs, verified between saves of the
 // progress. Each save costs an fsync.
-const verifyAtOnce = 1024
+const verifyBatchSize = 1024
 
-// verifying is the state of one VerifySignatures call.
-type verifying struct {
+// signatureCheck is the state of one VerifySignatures call.
+type signatureCheck struct {
 	s        *Store
 	progress func(done uint64)
 	parts    []logPart // ranges to verify next, one per log
@@ -472,7 +472,7 @@ type logPart struct {
 }
 
 // checkParts verifies the queued ranges and persists each log's verified prefix.
-func (v *verifying) checkParts(ctx context.Context) error {
+func (v *signatureCheck) checkParts(ctx context.Context) error {
 	if len(v.parts) == 0 {
 		return nil
 	}

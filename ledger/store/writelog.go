@@ -81,11 +81,11 @@ func readMark(files vfs.FS, dir string) (logMark, error) {
 	return m, nil
 }
 
-// ackNote is the open AcknowledgedFile.
-type ackNote struct{ f vfs.File }
+// ackFile is the open AcknowledgedFile.
+type ackFile struct{ f vfs.File }
 
-// openNote opens the AcknowledgedFile, creating it if needed.
-func openNote(files vfs.FS, dir string) (*ackNote, error) {
+// openAckFile opens the AcknowledgedFile, creating it if needed.
+func openAckFile(files vfs.FS, dir string) (*ackFile, error) {
 	name := files.PathJoin(dir, AcknowledgedFile)
 	if _, err := files.Stat(name); errors.Is(err, fs.ErrNotExist) {
 		if err := writeNew(files, dir, name, logMark{}.encode()); err != nil {
@@ -96,7 +96,7 @@ func openNote(files vfs.FS, dir string) (*ackNote, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &ackNote{f}, nil
+	return &ackFile{f}, nil
 }
 
 // writeNew creates a file atomically.
@@ -106,7 +106,7 @@ func writeNew(files vfs.FS, dir, name string, data []byte) error {
 		return err
 	}
 	_, err = f.Write(data)
-	if err := errors.Join(err, f.Sync(), f.Close(), give(files, name+durable.Unfinished+"0")); err != nil {
+	if err := errors.Join(err, f.Sync(), f.Close(), chownToDir(files, name+durable.Unfinished+"0")); err != nil {
 		return err
 	}
 	if err := files.Rename(name+durable.Unfinished+"0", name); err != nil {
@@ -119,7 +119,7 @@ func writeNew(files vfs.FS, dir, name string, data []byte) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-func (n *ackNote) set(m logMark) error {
+func (n *ackFile) set(m logMark) error {
 	_, err := n.f.WriteAt(m.encode(), 0)
 	return err
 }

@@ -69,7 +69,7 @@ func (e *AuditError) Error() string {
 // [*store.OlderError], Ledger migrates the ledger and calls open again.
 func Ledger(ctx context.Context, path string, o Options, open func() error) error {
 	if _, err := os.Lstat(filepath.Join(path, Dir)); err == nil { // resume an interrupted migration; the ledger may be mid-swap
-		if err := bring(ctx, path, o); err != nil {
+		if err := migrate(ctx, path, o); err != nil {
 			return err
 		}
 	}
@@ -77,13 +77,13 @@ func Ledger(ctx context.Context, path string, o Options, open func() error) erro
 	if !errors.As(err, new(*store.OlderError)) {
 		return err
 	}
-	if err := bring(ctx, path, o); err != nil {
+	if err := migrate(ctx, path, o); err != nil {
 		return err
 	}
 	return open()
 }
 
-func bring(ctx context.Context, path string, o Options) (err error) {
+func migrate(ctx context.Context, path string, o Options) (err error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -126,7 +126,7 @@ func bring(ctx context.Context, path string, o Options) (err error) {
 type upgrade struct {
 	Options
 	path, work, ledger string
-	begin, told        time.Time
+	begin, lastLogged  time.Time
 }
 
 func exists(path string) bool {
@@ -196,7 +196,7 @@ func describe(dir string) (text string, size int64, err error) {
 
 // copy copies the ledger, hard-linking the sstables if the file system allows it.
 func (u *upgrade) copy(ctx context.Context, source string, size int64) error {
-	if err := u.room(size); err != nil {
+	if err := u.checkSpace(size); err != nil {
 		return err
 	}
 	u.Logger.Info("an earlier release wrote the ledger; upgrading a copy and keeping the original until the copy passes an audit", "path", u.path)
@@ -232,10 +232,10 @@ func (u *upgrade) copy(ctx context.Context, source string, size int64) error {
 	return durable.WriteFile(filepath.Join(u.work, sourceFile), []byte(source), 0o600) // written last, to mark the copy complete
 }
 
-// room checks that the disk has space for the migration: one index, about a sixth of the ledger,
+// checkSpace checks that the disk has space for the migration: one index, about a sixth of the ledger,
 // compacted once; the preallocated write-ahead logs; and the sstables, if they cannot be
 // hard-linked.
-func (u *upgrade) room(size int64) error {
+func (u *upgrade) checkSpace(size int64) error {
 	const logs = 128 << 20
 	needed := uint64(size)/3 + logs
 	probe := filepath.Join(u.path, Dir+doneSuffix)
@@ -334,8 +334,8 @@ func (u *upgrade) swap() error {
 
 // logProgress logs progress at most once per progressPause.
 func (u *upgrade) logProgress(what string, done, total uint64) {
-	if time.Since(u.told) >= progressPause && !u.told.IsZero() || u.told.IsZero() && time.Since(u.begin) >= progressPause {
-		u.told = time.Now()
+	if time.Since(u.lastLogged) >= progressPause && !u.lastLogged.IsZero() || u.lastLogged.IsZero() && time.Since(u.begin) >= progressPause {
+		u.lastLogged = time.Now()
 		u.Logger.Info(what, "entries", done, "of", total)
 	}
 }

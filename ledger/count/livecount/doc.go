@@ -23,7 +23,7 @@
 // # Files
 //
 //	ledger.go    incremental counting and status queries
-//	valid.go     signature and validity checks before counting
+//	validity.go  signature and validity checks before counting
 //	lapsed.go    entries that were confirmed until a confirmer was frozen
 //	witness.go   this node's duties as a cosigner, and their rate limits
 //	draft.go     records that the node writes itself

@@ -32,7 +32,7 @@ type Ledger struct {
 	wider   *count.Counter // see lapsed.go; usually nil
 	alarms  []count.Alarm
 	duties  duties
-	seen    seen
+	seen    observations
 	changed chan struct{} // closed by the next update
 }
 
@@ -40,7 +40,7 @@ type Ledger struct {
 // tracks its duties.
 func New(s *store.Store, own ledger.Origin) *Ledger {
 	l := &Ledger{store: s, rules: &s.Genesis().Rules, own: own, soundness: s.NewSoundness(), changed: make(chan struct{}), duties: newDuties(),
-		updating: make(chan struct{}, 1), needed: make(chan struct{}), graph: count.NewGraph(), seen: seen{confirmed: map[ledger.Origin]confirmedTo{}}}
+		updating: make(chan struct{}, 1), needed: make(chan struct{}), graph: count.NewGraph(), seen: observations{confirmed: map[ledger.Origin]confirmedTo{}}}
 	l.counter = l.newCounter()
 	return l
 }
@@ -71,8 +71,8 @@ func (l *Ledger) Rules() *ledger.Rules { return l.rules }
 // must be called before the first update.
 func (l *Ledger) ShowProgress(show func(counted, of uint64)) { l.progress = show }
 
-// atOnce is the number of entries counted per batch. Queries are served between batches.
-const atOnce = 1024
+// batchSize is the number of entries counted per batch. Queries are served between batches.
+const batchSize = 1024
 
 // Update brings the count up to date with the store. In a network without cosigners it does nothing
 // unless Need was called. anew reports whether a full recount was necessary.
@@ -219,7 +219,7 @@ func (l *Ledger) add(ctx context.Context, next *store.Held, ahead Ahead, counter
 		entries []store.HeldEntry
 		counted func() error
 	}
-	for b, err := range store.Batches(l.store.Added(ctx, l.held, next), all, atOnce, func(entries []store.HeldEntry) batch {
+	for b, err := range store.Batches(l.store.Added(ctx, l.held, next), all, batchSize, func(entries []store.HeldEntry) batch {
 		if ahead == nil {
 			return batch{entries, func() error { return nil }}
 		}
@@ -465,8 +465,8 @@ func (l *Ledger) CutOff() (since Since, ok bool) {
 	return l.seen.since(l.seen.cutOff), !l.seen.cutOff.IsZero()
 }
 
-// seen holds timestamped observations of the logs of members and cosigners.
-type seen struct {
+// observations holds timestamped observations of the logs of members and cosigners.
+type observations struct {
 	began     time.Time
 	looked    time.Time
 	silent    map[ledger.Origin]time.Time
@@ -474,22 +474,22 @@ type seen struct {
 	cutOff    time.Time
 }
 
-func (s *seen) since(at time.Time) Since { return Since{at.UTC(), !at.After(s.began)} }
+func (s *observations) since(at time.Time) Since { return Since{at.UTC(), !at.After(s.began)} }
 
 type confirmedTo struct {
 	entries uint64
 	at      time.Time
 }
 
-// lookEvery is the minimum interval between reviews, which are costly with many members.
-const lookEvery = time.Second
+// reviewInterval is the minimum interval between reviews, which are costly with many members.
+const reviewInterval = time.Second
 
 // review updates l.seen with silent cosigners and new confirmations. It returns when to review
 // again, or zero if that can wait for the next change.
 func (l *Ledger) review(now time.Time) time.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if next := l.seen.looked.Add(lookEvery); now.Before(next) {
+	if next := l.seen.looked.Add(reviewInterval); now.Before(next) {
 		return next
 	}
 	l.seen.looked, l.seen.began = now, earlier(l.seen.began, now)

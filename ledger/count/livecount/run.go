@@ -14,11 +14,11 @@ import (
 const DefaultWitnessAfter = 5 * time.Second
 
 const (
-	// settling is the debounce delay between a change and counting it.
-	settling = 20 * time.Millisecond
-	// patience is how long counting waits for background signature verification before it verifies
+	// debounceDelay is the debounce delay between a change and counting it.
+	debounceDelay = 20 * time.Millisecond
+	// verifyTimeout is how long counting waits for background signature verification before it verifies
 	// the signatures itself.
-	patience = 10 * time.Second
+	verifyTimeout = 10 * time.Second
 	// After a full recount, counting pauses for recountShare times as long as the recount took,
 	// because a Byzantine party can trigger recounts.
 	recountShare = 9
@@ -47,7 +47,7 @@ func (l *Ledger) Run(ctx context.Context, o Options) error {
 	}
 	changed, stop := l.store.Watch()
 	defer stop()
-	r := running{Ledger: l, Options: o}
+	r := runLoop{Ledger: l, Options: o}
 	if r.WitnessAfter == 0 {
 		r.WitnessAfter = DefaultWitnessAfter
 	}
@@ -78,11 +78,11 @@ func (l *Ledger) Run(ctx context.Context, o Options) error {
 	}
 }
 
-// running is the loop state of [Ledger.Run].
-type running struct {
+// runLoop is the loop state of [Ledger.Run].
+type runLoop struct {
 	*Ledger
 	Options
-	pace    pace
+	pace    rateLimiter
 	waiting time.Time     // when counting began to wait for signatures
 	pause   time.Duration // before the next turn
 	counted bool
@@ -90,14 +90,14 @@ type running struct {
 
 // turn counts new entries and writes any witness entries that are due. It returns when to run again
 // if nothing changes.
-func (r *running) turn(ctx context.Context) (again time.Time, err error) {
+func (r *runLoop) turn(ctx context.Context) (again time.Time, err error) {
 	begin := time.Now()
-	r.pause = settling
+	r.pause = debounceDelay
 	if r.store.Unverified() > 0 {
 		if r.waiting.IsZero() {
 			r.waiting = begin
 		}
-		if until := r.waiting.Add(patience); begin.Before(until) {
+		if until := r.waiting.Add(verifyTimeout); begin.Before(until) {
 			return until, nil
 		}
 	}
@@ -107,7 +107,7 @@ func (r *running) turn(ctx context.Context) (again time.Time, err error) {
 		return again, err
 	}
 	if anew && r.counted {
-		r.pause = max(settling, recountShare*time.Since(begin))
+		r.pause = max(debounceDelay, recountShare*time.Since(begin))
 	}
 	r.counted = true
 	look := r.review(time.Now())
@@ -119,9 +119,9 @@ func (r *running) turn(ctx context.Context) (again time.Time, err error) {
 			break
 		}
 		if due.named {
-			r.pace.named = noted(r.pace.named, namedWitnesses, now)
+			r.pace.named = recordWrite(r.pace.named, namedWitnesses, now)
 		} else {
-			r.pace.strangers = noted(r.pace.strangers, strangerWitnesses, now)
+			r.pace.strangers = recordWrite(r.pace.strangers, strangerWitnesses, now)
 		}
 		if err := r.Vouch(ctx, due.cite); err != nil {
 			// The store may not be allowed to sign yet, or a required citation became disputed.

@@ -112,31 +112,31 @@ const (
 	strangerWitnesses = 1 // for all other logs together
 )
 
-// pace holds the times of recent witness entries, for rate limiting.
-type pace struct{ named, strangers []time.Time }
+// rateLimiter holds the times of recent witness entries, for rate limiting.
+type rateLimiter struct{ named, strangers []time.Time }
 
-// room returns the earliest time at which the rate limit allows another witness entry.
-func room(written []time.Time, most int, now time.Time, after time.Duration) time.Time {
+// nextAllowed returns the earliest time at which the rate limit allows another witness entry.
+func nextAllowed(written []time.Time, most int, now time.Time, after time.Duration) time.Time {
 	if len(written) < most {
 		return now
 	}
 	return written[len(written)-most].Add(after)
 }
 
-func noted(written []time.Time, most int, now time.Time) []time.Time {
+func recordWrite(written []time.Time, most int, now time.Time) []time.Time {
 	written = append(written, now)
 	return written[max(0, len(written)-most):]
 }
 
-// due is a witness entry to be written now.
-type due struct {
+// dueWitness is a witness entry to be written now.
+type dueWitness struct {
 	cite  map[ledger.Origin]uint64
 	named bool
 }
 
 // due returns the witness entry to write now, or nil, and when to check again, or zero if that can
 // wait for the next change.
-func (l *Ledger) due(p *pace, now time.Time, after time.Duration) (*due, time.Time) {
+func (l *Ledger) due(p *rateLimiter, now time.Time, after time.Duration) (*dueWitness, time.Time) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	var again time.Time
@@ -154,14 +154,14 @@ func (l *Ledger) due(p *pace, now time.Time, after time.Duration) (*due, time.Ti
 		if len(group.logs) == 0 {
 			continue
 		}
-		if at := room(group.written, group.most, now, after); at.After(now) {
+		if at := nextAllowed(group.written, group.most, now, after); at.After(now) {
 			soonest(at)
 			continue
 		}
 		logs, next := l.owed(group.logs, now, after)
 		soonest(next)
 		if cite := l.mustCite(logs); len(cite) > 0 {
-			return &due{cite, group.named}, now
+			return &dueWitness{cite, group.named}, now
 		}
 		if len(logs) > 0 {
 			soonest(now.Add(after))

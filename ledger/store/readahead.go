@@ -9,13 +9,13 @@ import "iter"
 func Batches[T any](entries iter.Seq2[HeldEntry, error], expected uint64, size int, prepare func([]HeldEntry) T) iter.Seq2[T, error] {
 	batches := chunks(entries, size)
 	if expected < uint64(size) {
-		return prepared(batches, prepare)
+		return mapBatches(batches, prepare)
 	}
-	return ahead(prepared(ahead(batches), prepare))
+	return readAhead(mapBatches(readAhead(batches), prepare))
 }
 
-// prepared yields prepare's result for each batch.
-func prepared[T any](batches iter.Seq2[[]HeldEntry, error], prepare func([]HeldEntry) T) iter.Seq2[T, error] {
+// mapBatches yields prepare's result for each batch.
+func mapBatches[T any](batches iter.Seq2[[]HeldEntry, error], prepare func([]HeldEntry) T) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for batch, err := range batches {
 			var prepared T
@@ -53,9 +53,9 @@ func chunks(entries iter.Seq2[HeldEntry, error], size int) iter.Seq2[[]HeldEntry
 	}
 }
 
-// ahead runs items in a separate goroutine, reading up to two items ahead of the caller. An error
+// readAhead runs items in a separate goroutine, reading up to two items ahead of the caller. An error
 // ends the sequence.
-func ahead[T any](items iter.Seq2[T, error]) iter.Seq2[T, error] {
+func readAhead[T any](items iter.Seq2[T, error]) iter.Seq2[T, error] {
 	type item struct {
 		value T
 		err   error

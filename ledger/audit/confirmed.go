@@ -32,15 +32,15 @@ type Alarm struct {
 	Cosigners []ledger.Origin `json:"cosigners"` // the cosigners that vouch for both
 }
 
-// statements stores the citations and flags of one log's entries compactly, because an audit keeps
+// logCitations stores the citations and flags of one log's entries compactly, because an audit keeps
 // them in memory for the whole ledger.
-type statements struct {
-	names []naming
+type logCitations struct {
+	names []citationRef
 	ends  []uint32 // by sequence number: end offset in names
 	flags []flags
 }
 
-type naming struct {
+type citationRef struct {
 	log   *logState
 	seq   uint64
 	other *ledger.Citation // set if the cited entry may be on a side branch
@@ -59,7 +59,7 @@ func (c *chain) note(l *logState, e *ledger.Entry, valid bool) {
 		return // no cosigners, or an earlier entry was unreadable
 	}
 	for _, s := range e.Header.Seen {
-		n := naming{log: c.log(s.Origin), seq: s.Seq}
+		n := citationRef{log: c.log(s.Origin), seq: s.Seq}
 		if c.disputed(s.Origin, s.Seq) {
 			n.other = &s
 		}
@@ -100,14 +100,14 @@ func (l *logState) entry(seq uint64) (count.Entry, bool) {
 	return e, true
 }
 
-// lane iterates over the entries of one log, or over all side-branch entries.
-type lane struct {
+// cursor iterates over the entries of one log, or over all side-branch entries.
+type cursor struct {
 	next count.Entry
 	log  *logState // nil for side-branch entries
 	left []*branch
 }
 
-func (l *lane) advance(seq uint64) (ok bool) {
+func (l *cursor) advance(seq uint64) (ok bool) {
 	if l.log != nil {
 		l.next, ok = l.log.entry(seq)
 		return ok
@@ -121,13 +121,13 @@ func (l *lane) advance(seq uint64) (ok bool) {
 	return true
 }
 
-type lanes []*lane
+type cursorHeap []*cursor
 
-func (l lanes) Len() int           { return len(l) }
-func (l lanes) Less(i, j int) bool { return l[i].next.Height < l[j].next.Height }
-func (l lanes) Swap(i, j int)      { l[i], l[j] = l[j], l[i] }
-func (l *lanes) Push(x any)        { *l = append(*l, x.(*lane)) }
-func (l *lanes) Pop() any {
+func (l cursorHeap) Len() int           { return len(l) }
+func (l cursorHeap) Less(i, j int) bool { return l[i].next.Height < l[j].next.Height }
+func (l cursorHeap) Swap(i, j int)      { l[i], l[j] = l[j], l[i] }
+func (l *cursorHeap) Push(x any)        { *l = append(*l, x.(*cursor)) }
+func (l *cursorHeap) Pop() any {
 	last := (*l)[len(*l)-1]
 	*l = (*l)[:len(*l)-1]
 	return last
@@ -142,13 +142,13 @@ func (c *chain) count() *Counted {
 	g := count.NewGraph()
 	counter := count.NewCounter(g, &c.genesis.Rules, nil)
 	led := c.reached()
-	var all lanes
-	apart := &lane{left: slices.SortedFunc(slices.Values(c.apart), func(a, b *branch) int { return cmp.Compare(a.Height, b.Height) })}
+	var all cursorHeap
+	apart := &cursor{left: slices.SortedFunc(slices.Values(c.branchList), func(a, b *branch) int { return cmp.Compare(a.Height, b.Height) })}
 	if apart.advance(0) {
 		all = append(all, apart)
 	}
 	for _, l := range c.order {
-		if lane := (&lane{log: l}); lane.advance(0) {
+		if lane := (&cursor{log: l}); lane.advance(0) {
 			all = append(all, lane)
 		}
 	}

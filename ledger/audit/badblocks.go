@@ -9,15 +9,15 @@ import (
 	"pyvnode/ledger/store/raw"
 )
 
-// sparing is a reader that avoids rereading corrupt blocks. On each such read Pebble searches for
+// badBlockCache is a reader that avoids rereading corrupt blocks. On each such read Pebble searches for
 // the flipped bit, which takes as long as reading a thousand good blocks.
-type sparing struct {
+type badBlockCache struct {
 	raw.Reader
 	damaged map[string]*[2]string // known key range of each corrupt block, by error text
 }
 
 // Get implements [raw.Reader].
-func (s *sparing) Get(ctx context.Context, key ds.Key) ([]byte, error) {
+func (s *badBlockCache) Get(ctx context.Context, key ds.Key) ([]byte, error) {
 	name := key.String()
 	for why, keys := range s.damaged {
 		if keys[0] <= name && name <= keys[1] {
