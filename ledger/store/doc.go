@@ -27,14 +27,14 @@
 //
 //	store.go       the Store type and its write API
 //	builder.go     turns requests into batches; filter.go saves it most index reads
-//	citing.go      chooses the citations for this node's entries
+//	citations.go   chooses the citations for this node's entries
 //	pipeline.go    pipelined ingestion of ranges of entries from other nodes
 //	committer.go   commits batches and publishes them to readers
 //	open.go        opening and crash recovery
 //	format.go      format versions and migration
 //	read.go        lookups by position, content, header and arrival; merge.go merges logs
 //	records.go     deduplicated views of records
-//	held.go        immutable views of the ledger; difference.go compares two of them
+//	view.go        immutable views of the ledger; difference.go compares two of them
 //	readahead.go   read-ahead for incremental counters
 //	soundness.go   validation of disputed entries
 //	watch.go       change notifications

@@ -325,8 +325,8 @@ func (f *freezer) citesDisputed(ctx context.Context, h *raw.Head, in span, befor
 	return false, nil
 }
 
-// followIndirect follows the references from reachable entries to newly disputed ones that citing does not
-// cover: predecessor links, and citations made on side branches.
+// followIndirect follows the references from reachable entries to newly disputed ones
+// that followCitations does not cover: predecessor links, and citations made on side branches.
 func (f *freezer) followIndirect(ctx context.Context, now map[ledger.Origin]*frozenLog, wanted spans, changed map[ledger.Origin]bool) error {
 	for o, w := range wanted {
 		var first []ledger.Citation // entries whose predecessors became disputed
