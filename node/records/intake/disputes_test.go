@@ -269,9 +269,9 @@ func TestEntryFileOrder(t *testing.T) {
 		"in order":                  {fileAsIs(t, d.g, [][]byte{x, y}, a, b), ""},
 		"entries turned round":      {fileAsIs(t, d.g, nil, b, a), "canonical order"},
 		"an entry twice":            {fileAsIs(t, d.g, nil, a, b, b), "canonical order"},
-		"evidence turned round":     {fileAsIs(t, d.g, [][]byte{y, x}, a, b), "in their order"},
-		"two pieces against one":    {fileAsIs(t, d.g, [][]byte{d.earliest.Bytes(), d.mallorys.Bytes()}, a, b), "in their order"},
-		"evidence twice":            {fileAsIs(t, d.g, [][]byte{x, x}, a, b), "in their order"},
+		"evidence turned round":     {fileAsIs(t, d.g, [][]byte{y, x}, a, b), "not sorted by origin"},
+		"two pieces against one":    {fileAsIs(t, d.g, [][]byte{d.earliest.Bytes(), d.mallorys.Bytes()}, a, b), "not sorted by origin"},
+		"evidence twice":            {fileAsIs(t, d.g, [][]byte{x, x}, a, b), "not sorted by origin"},
 		"a version that is to come": {bytes.Replace(fileAsIs(t, d.g, nil, a), []byte("entries-2"), []byte("entries-3"), 1), "pyvnode-entries-3"},
 	} {
 		t.Run(name, func(t *testing.T) {
