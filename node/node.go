@@ -29,6 +29,7 @@ import (
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
 	"pyvnode/node/settings"
+	"pyvnode/p2p"
 )
 
 // Options say how to open a node.
@@ -70,6 +71,7 @@ type Node struct {
 	own      *ledger.Origin
 	desk     *intake.Desk // that it is; nil without a key
 	secrets  *trustee.Secrets
+	rules    records.Counts // of other parties, as a running node last saw them; nil if unknown
 	close    func() error
 }
 
@@ -158,7 +160,15 @@ func open(ctx context.Context, o Options, key ed25519.PrivateKey, opts store.Opt
 	}
 	n := assemble(d.Store, key, recovery, d.Close)
 	n.secrets = trustee.In(o.Data)
+	n.rules = KnownBallotRules(o.Data)
 	return n, nil
+}
+
+// KnownBallotRules reports which parties supported the newest ballot rules when the node in a data
+// directory last saw them.
+func KnownBallotRules(data string) records.Counts {
+	known := p2p.ReadKnownRules(filepath.Join(data, RememberedFile))
+	return func(party ledger.Origin) (bool, bool) { return known.Counts(party, p2p.BallotsProtocolID) }
 }
 
 // store returns how to open the ledger.
@@ -194,7 +204,7 @@ func originOf(key ed25519.PrivateKey) *ledger.Origin {
 // Elections answers about the ballots of the ledger, and writes in them with a writer; nil if
 // there is nothing to write.
 func (n *Node) Elections(w records.Writer) ballots.Elections {
-	return ballots.NewElections(n.Reader, ballots.ElectionOptions{Writer: w, Secrets: n.secrets})
+	return ballots.NewElections(n.Reader, ballots.ElectionOptions{Writer: w, Secrets: n.secrets, Rules: n.rules})
 }
 
 // OpenEntries opens what an entry file holds, for reading; see [intake.OpenEntries].

@@ -23,6 +23,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
+	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
@@ -73,35 +74,36 @@ func join(ctx context.Context, o p2p.Options) (network, error) {
 // Running is a node at work: its ledger is open and locked, it is part of its network, and serves
 // the local API.
 type Running struct {
-	o         RunOptions
-	node      *Node
-	net       network
-	api       *localapi.Server
-	where     localapi.Endpoint
-	metrics   *metricsServer
-	originals *original.Server
-	pages     pages
-	tail      *console.LogTail // of the log; nil without a console
-	casting   *casting.Server
-	cosigning *cosign.Service
-	tiles     *tiles.Logs
-	users     *users.Accounts
-	journal   *journal.Journal
-	live      *livecount.Ledger
-	elections *livetally.Elections
-	books     *livebook.Books
-	acting    sync.Mutex // while somebody acts in an election
-	founding  *founding.Service
-	earlier   []*earlierNetwork // that this one succeeds, the newest first
-	handing   *earlier.Service  // gives them to others; nil if there are none
-	listened  []string          // where the host was told to listen
-	wanted    []string          // where the options said so, before the node started again
-	again     chan struct{}     // has room for one: the node is to start again
-	audits    *health.Audits
-	backups   *backups
-	chores    *chores
-	started   time.Time
-	log       *slog.Logger
+	o          RunOptions
+	node       *Node
+	net        network
+	api        *localapi.Server
+	where      localapi.Endpoint
+	metrics    *metricsServer
+	originals  *original.Server
+	pages      pages
+	tail       *console.LogTail // of the log; nil without a console
+	casting    *casting.Server
+	cosigning  *cosign.Service
+	tiles      *tiles.Logs
+	users      *users.Accounts
+	journal    *journal.Journal
+	live       *livecount.Ledger
+	elections  *livetally.Elections
+	books      *livebook.Books
+	acting     sync.Mutex                          // while somebody acts in an election
+	lostShares atomic.Pointer[[]ballots.ShareLoss] // as of the scheduler's last check
+	founding   *founding.Service
+	earlier    []*earlierNetwork // that this one succeeds, the newest first
+	handing    *earlier.Service  // gives them to others; nil if there are none
+	listened   []string          // where the host was told to listen
+	wanted     []string          // where the options said so, before the node started again
+	again      chan struct{}     // has room for one: the node is to start again
+	audits     *health.Audits
+	backups    *backups
+	chores     *chores
+	started    time.Time
+	log        *slog.Logger
 
 	serving sync.WaitGroup
 	failed  chan error // what ended a listener before its time

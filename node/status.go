@@ -93,5 +93,9 @@ func (r *Running) Status() health.Status {
 	}
 	s.Backups = r.backups.state()
 	s.Warnings = r.node.Warnings(context.Background(), &s, r.audits, time.Now())
+	if losses := r.lostShares.Load(); losses != nil {
+		s.Warnings = append(s.Warnings, shareWarnings(*losses, g.Parties)...)
+		health.SortWarnings(s.Warnings)
+	}
 	return s
 }

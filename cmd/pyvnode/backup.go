@@ -14,6 +14,8 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
 	"pyvnode/node/backup"
+	"pyvnode/node/ballots/trustee"
+	"pyvnode/node/problem"
 	"pyvnode/node/settings"
 )
 
@@ -123,6 +125,10 @@ func (a *app) backUp(ctx context.Context, n *node.Node, o node.BackupOptions) er
 	}
 	if err != nil {
 		return err
+	}
+	if shares, _ := trustee.In(o.Data).Ballots(); len(shares) > 0 {
+		a.Talk("The backup leaves out this node's %s of secret ballots. Save each with \"pyvnode election trustee save\".",
+			problem.Plural(len(shares), "key share", "key shares"))
 	}
 	return a.printBackup(o.Dir, m)
 }

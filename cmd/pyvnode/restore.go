@@ -14,6 +14,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node"
 	"pyvnode/node/backup"
+	"pyvnode/node/health"
 	"pyvnode/node/settings"
 )
 
@@ -92,6 +93,7 @@ func (a *app) restore(ctx context.Context, from string, o node.RestoreOptions) e
 	if err := a.noteInJournalAfter(ctx, "restore", from, m.Time.Format(time.RFC3339)); err != nil {
 		return err
 	}
+	a.warnOfLostShares(ctx)
 	data, whose := a.cfg.Data(), "without its key"
 	secrets := o.Unlock != nil && !m.Secrets().IsZero()
 	if secrets && m.Origin != nil {
@@ -126,4 +128,18 @@ func (a *app) restore(ctx context.Context, from string, o node.RestoreOptions) e
 		a.Talk("Next: pyvnode run%s. It signs nothing before others have said how far its log goes. Never run the old node again.", a.dataFlag())
 	}
 	return nil
+}
+
+// warnOfLostShares names the secret ballots whose key shares a restored node lacks.
+func (a *app) warnOfLostShares(ctx context.Context) {
+	err := a.readingNode(ctx, func(n *node.Node) error {
+		warnings, err := n.ShareWarnings(ctx)
+		for _, w := range (health.Status{Warnings: warnings}).With(commandOf).Warnings {
+			a.Talk("Warning: %s.\n  %s", w.Message, w.Hint)
+		}
+		return err
+	})
+	if err != nil {
+		a.Log.Warn("the node is restored, but its key shares could not be checked", "error", err)
+	}
 }

@@ -7,10 +7,12 @@ import (
 	"sync"
 	"time"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed/ceremony"
+	"pyvnode/node/access/authority"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 )
@@ -21,6 +23,10 @@ type AttendOptions struct {
 	// MaySign says why this node may not sign, and nil if it may. Before it knows its own log to the end, it does not
 	// know what it has said.
 	MaySign func() error
+	// Write writes a record as the node itself.
+	Write func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error
+	// LostShares receives the current list of lost key shares after every check; it may be nil.
+	LostShares func([]ShareLoss)
 	// Again is how long it takes until it looks again; 0 means [DefaultAgain].
 	Again  time.Duration
 	Logger *slog.Logger
@@ -43,6 +49,7 @@ func Attend(ctx context.Context, o AttendOptions) {
 	}
 	of, _ := o.Elections.(*office) // which NewElections makes
 	a := &attending{AttendOptions: o, office: of, whole: map[record.ContentID]bool{}, told: map[record.ContentID]string{}, closing: map[record.ContentID]bool{}}
+	a.shares = shareWatcher{office: of, report: a.reportShare}
 	defer a.running.Wait()
 	for {
 		changed := a.b.Changed()
@@ -69,7 +76,8 @@ func Attend(ctx context.Context, o AttendOptions) {
 type attending struct {
 	AttendOptions
 	*office
-	whole map[record.ContentID]bool // ballots that were amended, of which nothing is left to do before the opening
+	whole  map[record.ContentID]bool // ballots that were amended, of which nothing is left to do before the opening
+	shares shareWatcher
 
 	running sync.WaitGroup // closes, which wait for others
 	mu      sync.Mutex
@@ -80,8 +88,15 @@ type attending struct {
 // turn does what is due, and returns when something will be at the latest.
 func (a *attending) turn(ctx context.Context) (next time.Time) {
 	next = time.Now().Add(a.Again)
-	own, _ := a.r.Own()
-	if a.r.Store().Count(election.KindBallot) == 0 || a.r.Store().Held().Undisputed(own) == 0 { // nobody here decided anything
+	if a.r.Store().Count(election.KindBallot) == 0 {
+		return next
+	}
+	if a.LostShares != nil {
+		if losses, err := a.shares.check(ctx); err == nil { // otherwise the next turn tries again
+			a.LostShares(losses)
+		}
+	}
+	if own, _ := a.r.Own(); a.r.Store().Held().Undisputed(own) == 0 { // nobody here decided anything
 		return next
 	}
 	all, err := a.b.Ballots(ctx)
@@ -163,8 +178,12 @@ func (a *attending) dueAmended(ctx context.Context, def *election.Definition) (e
 		}
 	}
 	if number := def.Trustee(own); number > 0 && sameTrustees(before.Sealed, def.Sealed) {
-		secret, err := a.secret(former)
-		if err != nil || secret == nil {
+		// The officer's consent is the offer on the ledger. A key share file alone is not.
+		was, err := a.b.Key(ctx, former)
+		if err != nil || was.Stage == ceremony.AwaitsOffers && slices.Contains(was.Waits, number) {
+			return "", err
+		}
+		if secret, err := a.secret(former); err != nil || secret == nil {
 			return "", err
 		}
 		key, err := a.b.Key(ctx, def.ID)
@@ -174,6 +193,15 @@ func (a *attending) dueAmended(ctx context.Context, def *election.Definition) (e
 	}
 	a.whole[def.ID] = def.Registrar == own && len(def.Desks) == 0 && def.Sealed == nil // others may still accept the former one
 	return "", nil
+}
+
+// reportShare writes a report on this node's key share.
+func (a *attending) reportShare(ctx context.Context, ballot record.ContentID, payload *record.Dict) {
+	err := a.MaySign()
+	if err == nil {
+		err = a.Write(ctx, authority.KindKeyShare, payload, nil)
+	}
+	a.logOutcome(ctx, ballot, authority.KindKeyShare, err)
 }
 
 // act does something in a ballot. A close waits for others, and nothing else waits for it.

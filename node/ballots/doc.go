@@ -27,6 +27,7 @@
 //	outlook.go             whether the count can still refuse a vote
 //	order.go               the order in which registrations are published
 //	keyparts.go            saving, restoring and destroying a trustee's part of the key
+//	lostshares.go          reporting and warning of lost key shares
 //	secrecy.go             what is said before its count is open; trackers, and the archive for programs of Belenios
 //	office.go, closing.go  what officers write, and how a ballot ends
 //	voting.go              votes, withdrawals and objections at a desk

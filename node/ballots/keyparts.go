@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"io/fs"
-	"slices"
 
+	"pyvnode/ledger/record"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/problem"
 )
@@ -86,7 +86,13 @@ func (k *KeyPart) Forget(ctx context.Context, anyway bool) error {
 		return problem.Refuse(problem.ClassFailure, "count-not-final", "wait until the count is open and the close is confirmed; or destroy it all the same",
 			"the secret is still needed: without it this trustee can never help to open the count").Try(problem.GiveOption, "unopened")
 	}
-	for _, id := range append(slices.Clone(k.of.Amends), k.of.ID) {
+	// The definition's own list of amended ballots is only its registrar's claim, and could name a
+	// running ballot of another party.
+	ballots := []record.ContentID{k.of.ID}
+	for _, a := range k.of.Amended {
+		ballots = append(ballots, a.Ballot)
+	}
+	for _, id := range ballots {
 		if err := k.kept.Forget(ctx, id); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

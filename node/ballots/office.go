@@ -49,7 +49,9 @@ type ElectionOptions struct {
 }
 
 // NewElections answers from a ledger that is open.
-func NewElections(r *records.Reader, o ElectionOptions) Elections {
+func NewElections(r *records.Reader, o ElectionOptions) Elections { return newOffice(r, o) }
+
+func newOffice(r *records.Reader, o ElectionOptions) *office {
 	if o.ViewAfter == 0 {
 		o.ViewAfter = livetally.DefaultViewAfter
 	}
@@ -230,8 +232,10 @@ func (o *office) findClose(ctx context.Context, ballot record.ContentID, s *ball
 // planned is a record that is about to be written.
 type planned struct {
 	*Acted
-	payload *record.Dict
-	written func(context.Context) error // what follows once it is; nil for nothing
+	payload  *record.Dict
+	blocked  error                       // prevents writing but not a dry run; usually nil
+	admitted func(context.Context) error // runs once the record is authorised, before it is stored; may be nil
+	written  func(context.Context) error // what follows once it is; nil for nothing
 }
 
 // cites says that the record has to have an entry in its past. What is in its own log is.
@@ -322,6 +326,9 @@ func (o *office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, er
 		plan.Code, plan.CardText, plan.Slip = "", "", "" // they are made when it is written
 		return plan.Acted, nil
 	}
+	if plan.blocked != nil {
+		return nil, plan.blocked
+	}
 	if o.w == nil {
 		return nil, errors.ErrUnsupported
 	}
@@ -358,7 +365,9 @@ func (o *office) write(ctx context.Context, plan *planned, header *uuid.UUID) er
 	for _, at := range plan.MustCite {
 		cite[at.Origin] = at.Seq
 	}
-	out, err := o.w.WriteOne(ctx, records.Make(ctx, o.w.Genesis(), records.ToMake{Kind: plan.Kind, Payload: plan.payload, Header: header, MustCite: cite}))
+	in := records.Make(ctx, o.w.Genesis(), records.ToMake{Kind: plan.Kind, Payload: plan.payload, Header: header, MustCite: cite})
+	in.Admitted = plan.admitted
+	out, err := o.w.WriteOne(ctx, in)
 	if err != nil {
 		return err
 	}
@@ -421,7 +430,7 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 	case election.ActionResult:
 		err = o.stateResult(ctx, p, s, a.At)
 	case election.ActionKeyOffer:
-		err = o.accept(ctx, p, s, a.DryRun)
+		err = o.accept(ctx, p, s)
 	case election.ActionCountSum:
 		err = o.decideCount(ctx, p, s, a, progress)
 	default:
@@ -558,6 +567,9 @@ func (o *office) open(ctx context.Context, p *planned, s *ballotState) (err erro
 		return err
 	}
 	if err := o.refusePartOfRoll(ctx, s); err != nil {
+		return err
+	}
+	if err := o.checkReleases(p, s.Definition); err != nil {
 		return err
 	}
 	if s.Sealed != nil { // the key comes before the roll, and its voters' cards

@@ -1,47 +1,103 @@
 package ballots
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/node/problem"
 )
 
-// chooseRules gives a new ballot the newest rules if all nodes that have to count it know them; else the oldest that
-// know all it has, and says so. A node that does not know them would serve no such ballot, and answer no closing of it.
-func (o *office) chooseRules(p *planned, d *election.Definition) error {
+// ruleSupport sorts the parties of a ballot by what is known of their release. A node that does not
+// support a ballot's rules cannot see the ballot, so it neither serves it nor answers its closing.
+type ruleSupport struct {
+	older   []ledger.Origin // known not to support the newest rules
+	unknown []ledger.Origin // never seen by this node
+	// quorumKnown reports whether the cosigners known to support the newest rules can close the ballot.
+	quorumKnown bool
+	// quorumPossible is the same if the unknown cosigners turn out to support them too.
+	quorumPossible bool
+}
+
+func (o *office) ruleSupport(d *election.Definition) ruleSupport {
 	genesis := o.r.Genesis()
 	parties := slices.Concat(genesis.Cosigners, d.Desks)
 	if d.Sealed != nil {
 		parties = append(parties, d.Sealed.Trustees...)
 	}
-	older, unknown := o.o.Rules.Behind(d.Registrar, parties...)
-	if len(older)+len(unknown) == 0 {
-		d.Version = election.StatutesRulesVersion
-		return nil
-	}
-	var why, todo []string
-	if len(older) > 0 {
-		why = append(why, fmt.Sprintf("the release of pyvnode at %s does not know them", genesis.Parties.List(older)))
-		todo = append(todo, fmt.Sprintf("have pyvnode upgraded at %s", genesis.Parties.List(older)))
-	}
-	if len(unknown) > 0 {
-		why = append(why, fmt.Sprintf("this node is not connected to %s", genesis.Parties.List(unknown)))
-		todo = append(todo, "define it on a node that runs, while it is connected to all of them")
-	}
+	var s ruleSupport
+	s.older, s.unknown = o.o.Rules.Behind(d.Registrar, parties...)
+	older, unknown := o.o.Rules.Behind(d.Registrar, genesis.Cosigners...)
+	spare := len(genesis.Cosigners) - genesis.Quorum
+	s.quorumKnown, s.quorumPossible = len(older)+len(unknown) <= spare, len(older) <= spare
+	return s
+}
+
+// needsNewestRules names the feature of a ballot that the older rules lack, if there is one.
+func needsNewestRules(d *election.Definition) string {
 	if d.Proxies > 0 {
-		return problem.Refuse(problem.ClassFailure, "older-nodes", strings.Join(todo, "; "), "the ballot has proxies, which takes the newest rules of ballots, and %s", strings.Join(why, ", and "))
+		return "the ballot has proxies"
 	}
 	for i := range d.Questions {
 		if needs := d.Questions[i].NeedsStatutes(); needs != "" {
-			return problem.Refuse(problem.ClassFailure, "older-nodes", strings.Join(todo, "; "),
-				"question %s %s, which takes the newest rules of ballots, and %s", d.Questions[i].ID, needs, strings.Join(why, ", and "))
+			return fmt.Sprintf("question %s %s", d.Questions[i].ID, needs)
 		}
 	}
-	p.changes("the ballot is counted by older rules: for the newest, %s. So the result may say that it depends on late, replaced or contested voters where they could not have turned it",
-		strings.Join(why, ", and "))
+	return ""
+}
+
+// chooseRules gives a new ballot the newest rules if all its parties support them. Otherwise it falls
+// back to the oldest rules that cover the ballot, or refuses a ballot that might never close.
+func (o *office) chooseRules(p *planned, d *election.Definition) error {
+	s, parties, needs := o.ruleSupport(d), o.r.Genesis().Parties, needsNewestRules(d)
+	switch {
+	case len(s.older) > 0 && (needs != "" || d.Sealed != nil):
+		// Releases that know secret ballots but not the newest rules cannot be told from older ones.
+		return problem.Refuse(problem.ClassFailure, "older-nodes", "have pyvnode upgraded at "+parties.List(s.older),
+			"%s, which the release of pyvnode at %s does not support", cmp.Or(needs, "the ballot is secret"), parties.List(s.older))
+	case len(s.older) > 0:
+		p.changes("the ballot is counted by older rules, because %s must upgrade pyvnode first. %s", parties.List(s.older), olderRulesCaveat)
+		return nil
+	case len(s.unknown) == 0:
+	case needs == "":
+		p.changes("the ballot is counted by older rules, because this node has never seen %s. %s", parties.List(s.unknown), olderRulesCaveat)
+		return nil
+	case s.quorumKnown:
+		p.warns("this node has never seen %s: with a release before 0.1.0 they cannot take part in this ballot", parties.List(s.unknown))
+	default: // a draft can still be checked
+		p.warns("%s, so it can be defined only after this node has been connected to %s", needs, parties.List(s.unknown))
+		p.blocked = problem.Refuse(problem.ClassFailure, "older-nodes", "run this node until it has been connected to them once",
+			"%s, which needs a recent release of pyvnode, and this node has never seen %s", needs, parties.List(s.unknown))
+	}
+	d.Version = election.StatutesRulesVersion
+	return nil
+}
+
+const olderRulesCaveat = "Its result may be flagged as depending on late, replaced or contested voters who could not have changed it"
+
+// outdatedParties returns a warning about the parties whose release may not support a defined ballot,
+// and reports whether enough cosigners remain to close it.
+func (o *office) outdatedParties(d *election.Definition) (warning string, closable bool) {
+	s := o.ruleSupport(d)
+	if d.Rules() == election.RulesVersion || len(s.older) == 0 {
+		return "", true
+	}
+	return fmt.Sprintf("the release of pyvnode at %s may be too old to see this ballot: have it upgraded", o.r.Genesis().Parties.List(s.older)),
+		s.quorumPossible
+}
+
+// checkReleases refuses to open a ballot that too few cosigners could close.
+func (o *office) checkReleases(p *planned, d *election.Definition) error {
+	warning, closable := o.outdatedParties(d)
+	if !closable {
+		return problem.Refuse(problem.ClassFailure, "older-nodes", "open it after the upgrade", "too few cosigners could close the ballot: %s", warning)
+	}
+	if warning != "" {
+		p.warns("%s", warning)
+	}
 	return nil
 }
 

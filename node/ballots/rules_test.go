@@ -32,30 +32,47 @@ func TestRulesOfNewBallots(t *testing.T) {
 	secret := nodetest.Roof()
 	secret.Desks, secret.Sealed = nil, new(ballots.DraftSealed)
 	for _, c := range []struct {
-		bob, carol          [2]bool
-		open, secret        string
-		told, refused, todo string
+		name       string
+		bob, carol [2]bool
+		draft      *ballots.BallotDraft
+		want       string // the rules; empty if the ballot is refused
+		message    string // part of the refusal, or of the changes and warnings
 	}{
-		{newest, newest, `"rules":3`, `"rules":3`, "", "", ""},
-		{newest, older, `"rules":1`, `"rules":2`, "at " + short("carol") + " does not know them", "q1 is a motion", "upgraded at " + short("carol")},
-		{unknown, newest, `"rules":1`, `"rules":2`, "not connected to " + short("bob"), "not connected to " + short("bob"), "while it is connected"},
+		{"all current", newest, newest, motion, `"rules":3`, ""},
+		{"plain ballot, old cosigner", newest, older, nodetest.Roof(), `"rules":1`, short("carol") + " must upgrade"},
+		{"motion, old cosigner", newest, older, motion, "", "q1 is a motion"},
+		{"secret ballot, old cosigner", newest, older, secret, "", "the ballot is secret"},
+		{"secret ballot, one never seen", unknown, newest, secret, `"rules":2`, "never seen " + short("bob")},
+		{"motion, one never seen", unknown, newest, motion, `"rules":3`, "never seen " + short("bob")},
+		{"motion, no quorum seen", unknown, unknown, motion, "", "never seen"},
 	} {
-		says["bob"], says["carol"] = c.bob, c.carol
-		for draft, want := range map[*ballots.BallotDraft]string{nodetest.Roof(): c.open, secret: c.secret} {
-			done, err := e.Act(t.Context(), ballots.Act{Action: election.ActionDefine, Draft: draft, DryRun: true}, nil)
-			if err != nil {
-				t.Fatal(err)
+		t.Run(c.name, func(t *testing.T) {
+			says["bob"], says["carol"] = c.bob, c.carol
+			act := ballots.Act{Action: election.ActionDefine, Draft: c.draft}
+			if c.want == "" {
+				refused(t, e, act, "older-nodes", c.message)
+				return
 			}
-			if told := strings.Join(done.Changes, "; "); !strings.Contains(string(done.Payload), want) || !strings.Contains(told, c.told) || (c.told == "") != (told == "") {
-				t.Errorf("%+v: told %q, and defined %s", c, told, done.Payload)
+			done := nodetest.Act(t, e, act)
+			said := strings.Join(append(done.Changes, done.Warnings...), "; ")
+			if !strings.Contains(string(done.Payload), c.want) || !strings.Contains(said, c.message) {
+				t.Errorf("defined %s, and said %q", done.Payload, said)
 			}
-		}
-		if c.refused != "" {
-			refused(t, e, ballots.Act{Action: election.ActionDefine, Draft: motion, DryRun: true}, "older-nodes", c.refused)
-			continue
-		}
-		nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: motion, DryRun: true})
+		})
 	}
+
+	// A dry run needs no network.
+	says["bob"], says["carol"] = unknown, unknown
+	nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: motion, DryRun: true})
+
+	// Cosigners that turn out to be too old are named, and the ballot does not open without a quorum.
+	secret.Title = "Doomed"
+	nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: secret})
+	says["bob"], says["carol"] = older, older
+	if warnings := statusOf(t, e, "Doomed").Warnings; !strings.Contains(strings.Join(warnings, ";"), "have it upgraded") {
+		t.Errorf("the status warns of %q", warnings)
+	}
+	refused(t, e, ballots.Act{Action: election.ActionOpen, Ballot: "Doomed"}, "older-nodes", "too few cosigners")
 }
 
 func short(name string) string { return ledgertest.Origin(name).String() }

@@ -99,7 +99,7 @@ type TrusteeStatus struct {
 	Own     bool          `json:"own,omitempty"`
 	Awaited bool          `json:"awaited,omitempty"` // the key, or the count, waits for it
 	Guilty  bool          `json:"guilty,omitempty"`  // of the failure
-	Lost    bool          `json:"lost,omitempty"`    // this node's own, which has no secret any more
+	Lost    bool          `json:"lost,omitempty"`    // it no longer holds its key share
 	Problem string        `json:"problem,omitempty"` // what it said that does not count, in words
 }
 
@@ -131,8 +131,12 @@ func (o *office) sealedStatus(ctx context.Context, s *ballotState, r *election.R
 			}
 		}
 	}
+	lost, err := o.reportedLost(ctx, s.Definition)
+	if err != nil {
+		return nil, err
+	}
 	for i, t := range s.Sealed.Trustees {
-		one := TrusteeStatus{Origin: t, Own: t == s.own, Awaited: slices.Contains(waits, i+1), Guilty: slices.Contains(guilty, i+1)}
+		one := TrusteeStatus{Origin: t, Own: t == s.own, Lost: lost[t], Awaited: slices.Contains(waits, i+1), Guilty: slices.Contains(guilty, i+1)}
 		for _, p := range problems {
 			if p.Trustee == i+1 {
 				one.Problem = p.Why.Error()
@@ -155,14 +159,13 @@ func (o *office) addOwn(s *ballotState, t *TrusteeStatus, number int, key *cerem
 		return nil
 	}
 	secret, err := o.secret(s.ID)
+	t.Lost = secret == nil // the file is more recent than this node's own report
 	switch {
 	case errors.As(err, new(*durable.DamageError)):
 		t.Problem = err.Error()
 	case err != nil:
 		return err
-	case secret == nil:
-		t.Lost = true
-	case len(key.Offers) > 0:
+	case secret != nil && len(key.Offers) > 0:
 		if err := secret.Fits(s.Ceremony(secret.Network), &key.Offers[number-1]); err != nil {
 			t.Problem = err.Error()
 		}
@@ -272,12 +275,12 @@ func (b *BallotStatus) warnOfTrustees(add func(format string, args ...any)) {
 		if t.Guilty {
 			guilty = append(guilty, t.Origin)
 		}
-		if b.Sealed.StateOf(t) == TrusteeLost {
-			add("this node does not have its secret as a trustee any more, and cannot do its part before the copy that was saved is restored")
-		}
 		if t.Problem != "" {
 			add("trustee %s: %s", b.Parties.Of(t.Origin), t.Problem)
 		}
+	}
+	if loss := b.Sealed.loss(b.BallotName); loss != nil {
+		add("%s", loss.Message(b.Parties))
 	}
 	switch {
 	case b.Sealed.Key == ceremony.Failed:
@@ -296,6 +299,11 @@ func (o *office) openSealed(ctx context.Context, p *planned, s *ballotState, rol
 	key, err := o.b.Key(ctx, s.ID)
 	if err != nil {
 		return nil, err
+	}
+	if loss, err := o.shareLoss(ctx, s.ID); err != nil {
+		return nil, err
+	} else if loss != nil {
+		p.warns("%s", loss.Message(s.parties))
 	}
 	var last []election.Place
 	for i, ready := range key.ReadyIDs {

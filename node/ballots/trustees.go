@@ -45,8 +45,9 @@ func (s *ballotState) noSecret() error {
 		"this node accepted the role of trustee in the ballot, and does not have its secret any more").Try(problem.RestoreTrustee, nameOf(s.Definition).Short())
 }
 
-// accept plans that this node becomes a trustee. Its secret is kept before anything is written.
-func (o *office) accept(ctx context.Context, p *planned, s *ballotState, dryRun bool) error {
+// accept plans that this node becomes a trustee. Its secret is saved after the request is
+// authorised, and before the offer is written.
+func (o *office) accept(ctx context.Context, p *planned, s *ballotState) error {
 	number, err := s.asTrustee()
 	if err != nil {
 		return err
@@ -70,13 +71,11 @@ func (o *office) accept(ctx context.Context, p *planned, s *ballotState, dryRun 
 	}
 	if secret == nil {
 		secret = trustee.New(o.r.Genesis().Network(), s.ID, number)
-		if !dryRun {
+		p.admitted = func(ctx context.Context) error {
 			if o.o.Secrets == nil {
 				return errors.ErrUnsupported
 			}
-			if err := o.o.Secrets.Keep(ctx, secret); err != nil {
-				return err
-			}
+			return o.o.Secrets.Keep(ctx, secret)
 		}
 	}
 	offer, err := secret.Offer(s.Ceremony(secret.Network))
@@ -260,8 +259,7 @@ func (o *office) doubtKey(ctx context.Context, p *planned, s *ballotState) error
 // ShareElsewhere makes this trustee's share of a count as the payload of a record of kind "ballot" that any party can write: it
 // says itself whose it is. So a trustee whose own log is frozen can still help.
 func ShareElsewhere(ctx context.Context, r *records.Reader, secrets *trustee.Secrets, ballot string, p problem.Progress) (*record.Dict, error) {
-	e := NewElections(r, ElectionOptions{Secrets: secrets})
-	o, _ := e.(*office) // which it makes
+	o := newOffice(r, ElectionOptions{Secrets: secrets})
 	if err := o.countHeld(ctx, p); err != nil {
 		return nil, err
 	}

@@ -63,8 +63,13 @@ func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *S
 	w.ofClocks(measured(s.Named, clocks(ctx, held, own, now)))
 	w.ofAudit(audits)
 	w.ofBackups(s.Backups)
-	slices.SortStableFunc(w.all, func(a, b Warning) int { return cmp.Compare(rank(a), rank(b)) })
+	SortWarnings(w.all)
 	return w.all
+}
+
+// SortWarnings moves the grave warnings to the front.
+func SortWarnings(all []Warning) {
+	slices.SortStableFunc(all, func(a, b Warning) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
 func rank(w Warning) int {

@@ -3,6 +3,7 @@ package records
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -35,6 +36,11 @@ type Input struct {
 	// MustCite says what its entry has to cite, and Hops how often it was sent on; see [ledger.Draft].
 	MustCite map[ledger.Origin]uint64
 	Hops     uint32
+
+	// Admitted, if not nil, is called once the record has passed every check, including its author's
+	// role, and before it is stored. Side effects that must precede the record belong here, so that a
+	// refused request has none. An error refuses the record.
+	Admitted func(context.Context) error `json:"-"`
 
 	Made *ledger.Draft // the record, made by this node just now; it takes the place of Text
 

@@ -17,7 +17,7 @@
 //	vote     withdraw or unregister of a ballot, no card's signature officer or desk; only desk for a served ballot
 //	vote     of a served ballot, no card's signature, no challenge   desk
 //	book     all, and kinds book-rejection and book-note              treasurer
-//	witness  all                                                     the node itself
+//	witness  all, and kind key-share                                 the node itself
 //	all else                                                         everybody who may log in
 //
 // A record names a ballot when it has a field "ballot", whatever is in it. The programs of the
@@ -77,6 +77,10 @@ const (
 	kindNote      = "book-note"
 )
 
+// KindKeyShare is the kind of the records in which a trustee's node reports that it has lost or
+// recovered its key share.
+const KindKeyShare = "key-share"
+
 // Needs says what a record asks, by its kind and what it claims.
 func Needs(kind string, c *Claims, served Served) Need {
 	switch kind {
@@ -86,7 +90,7 @@ func Needs(kind string, c *Claims, served Served) Need {
 		return voteNeeds(c, served)
 	case kindBook, kindRejection, kindNote:
 		return Need{Action: c.Action, Roles: users.Treasurer}
-	case ledger.KindWitness:
+	case ledger.KindWitness, KindKeyShare:
 		return Need{NodeOnly: true}
 	}
 	return Need{}

@@ -34,6 +34,11 @@ func (w *Writer) admit(ctx context.Context, checker *ledger.Checker, one *writin
 	if one.need, out.Err = w.check(ctx, in, d, &claims); out.Err != nil {
 		return
 	}
+	if in.Admitted != nil {
+		if out.Err = in.Admitted(ctx); out.Err != nil {
+			return
+		}
+	}
 	if d.Hops, d.MustCite = in.Hops, in.MustCite; d.MustCite == nil {
 		d.MustCite = w.desk.cites(ctx, d.Kind, &claims)
 	}
