@@ -6,10 +6,9 @@ package qr
 import (
 	"errors"
 	"fmt"
-	"image/color"
 	"strings"
 
-	"github.com/boombuler/barcode/qr"
+	"rsc.io/qr"
 )
 
 // Quiet is how many light modules belong around a code (ISO/IEC 18004).
@@ -19,19 +18,36 @@ const Quiet = 4
 // light margin is left to whoever draws it. The error, of a text that is too long, does not quote
 // it: it can be a secret.
 func Modules(text string) ([][]bool, error) {
-	code, err := qr.Encode(text, qr.M, qr.Auto)
+	code, err := encode(text)
 	if err != nil {
-		return nil, errors.New("the QR code cannot be made")
+		return nil, err
 	}
-	size := code.Bounds().Size()
-	rows := make([][]bool, size.Y)
+	rows := make([][]bool, code.Size)
 	for y := range rows {
-		rows[y] = make([]bool, size.X)
+		rows[y] = make([]bool, code.Size)
 		for x := range rows[y] {
-			rows[y][x] = color.GrayModel.Convert(code.At(x, y)).(color.Gray).Y < 128
+			rows[y][x] = code.Black(x, y)
 		}
 	}
 	return rows, nil
+}
+
+// PNG returns the QR code of text with its margin, at scale pixels for each module.
+func PNG(text string, scale int) ([]byte, error) {
+	code, err := encode(text)
+	if err != nil {
+		return nil, err
+	}
+	code.Scale = scale
+	return code.PNG(), nil
+}
+
+func encode(text string) (*qr.Code, error) {
+	code, err := qr.Encode(text, qr.M)
+	if err != nil {
+		return nil, errors.New("the text is too long for a QR code") // the library's error could quote a secret
+	}
+	return code, nil
 }
 
 // SVG returns the code that holds a text as an element of HTML, of the class "qr": dark on light
