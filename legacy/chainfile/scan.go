@@ -266,11 +266,13 @@ func (c *scan) frame(at int64) (f Frame, err error) {
 		}
 		if bounded {
 			f.End, err = c.next(at+1, l.end)
-			return f, c.giveUp(&f, err)
+			err := c.giveUp(&f, err)
+			return f, err
 		}
 	}
 	f.End, err = c.next(at+1, c.size)
-	return f, c.giveUp(&f, err)
+	err = c.giveUp(&f, err)
+	return f, err
 }
 
 // giveUp extends a damaged frame to the end of the file if the budget is exhausted.

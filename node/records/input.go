@@ -166,7 +166,8 @@ func readLine(in *bufio.Reader) (line []byte, tooLong bool, err error) {
 // nothing in it was looked at.
 func (in Input) Read() (kind string, packed []byte, err error) {
 	if in.Err == nil && in.isPacked() {
-		return in.Kind, in.Text, in.checkKind()
+		err := in.checkKind()
+		return in.Kind, in.Text, err
 	}
 	kind, r, err := in.Record()
 	if err != nil {

@@ -21,13 +21,14 @@ func ReadCopy(ctx context.Context, data string) (raw []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return raw, Undisturbed(ctx, data, func() error {
+	err = Undisturbed(ctx, data, func() error {
 		raw, err = durable.ReadFile(v.path(Sealed), maxCopy)
 		if errors.Is(err, fs.ErrNotExist) {
 			err = ErrNoVault
 		}
 		return err
 	})
+	return raw, err
 }
 
 // WithCopy puts a copy from [ReadCopy] into a data directory and calls use. If that fails, the copy
