@@ -43,7 +43,9 @@ func newElectionCmd(a *app) *cobra.Command {
 // already.
 func (a *app) askElections(ctx context.Context, s ledgerSource, do func(ballots.Elections) error) error {
 	return a.openSource(ctx, s, func(c *localapi.Client) error { return do(c.Elections()) },
-		func(r *records.Reader) error { return do(ballots.NewElections(r, ballots.ElectionOptions{})) })
+		func(r *records.Reader) error {
+			return do(ballots.NewElections(r, ballots.ElectionOptions{Rules: node.KnownBallotRules(a.cfg.Data())}))
+		})
 }
 
 // act does what a command says and prints what was done.

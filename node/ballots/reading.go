@@ -133,6 +133,9 @@ func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 	}
 	o.addAwaited(b, s)
 	b.warn(r)
+	if warning, _ := o.outdatedParties(s.Definition); warning != "" && s.closed == nil {
+		b.Warnings = append(b.Warnings, warning)
+	}
 	b.Warnings = append(b.Warnings, b.Definition.reversalWarnings()...)
 	return b, o.warnOfNamedSum(ctx, b, s)
 }
