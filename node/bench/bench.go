@@ -1,10 +1,10 @@
-// Package bench measures what a ledger makes of a machine, beside the limits of the machine itself.
+// Package bench benchmarks the ledger against the raw limits of the machine it runs on.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Run] measures in this process, in a directory of its own, on records that it makes up. What a
-// node that just started costs is measured by [Probe], in a fresh process, since memory and
-// processor time are a whole process's.
+// [Run] benchmarks in this process, using generated records in a temporary directory. [Probe]
+// measures a freshly started node. It needs its own process, because memory and CPU time are
+// measured per process.
 package bench
 
 import (
@@ -39,14 +39,14 @@ type Result struct {
 	Name    string  `json:"name"`
 	Value   float64 `json:"value"`
 	Unit    string  `json:"unit"`
-	Limit   string  `json:"limit,omitempty"`   // what of the machine it is compared with
-	Ratio   float64 `json:"ratio,omitempty"`   // to that limit
-	Target  float64 `json:"target,omitempty"`  // what the project asks: of the ratio, or of the value where there is no limit
+	Limit   string  `json:"limit,omitempty"`   // the machine limit it is compared with
+	Ratio   float64 `json:"ratio,omitempty"`   // Value relative to that limit
+	Target  float64 `json:"target,omitempty"`  // the project's goal for Ratio, or for Value if there is no limit
 	AtMost  bool    `json:"at_most,omitempty"` // the target is an upper bound
 	Comment string  `json:"comment,omitempty"`
 }
 
-// Met reports whether the target is met; a line without a target always is.
+// Met reports whether the target is met. It is true if there is no target.
 func (r Result) Met() bool {
 	v := r.Value
 	if r.Limit != "" {
@@ -63,24 +63,23 @@ func (r Result) Met() bool {
 
 // Options configure [Run].
 type Options struct {
-	Dir     string // where to work; what is made there is removed
-	Entries int    // of the large ledger
-	// Probe measures, in a process of its own, how a data directory opens and serves: see [Probe].
+	Dir     string // parent of the temporary working directory
+	Entries int    // size of the large ledger
+	// Probe runs [Probe] on a data directory in a separate process.
 	Probe func(ctx context.Context, dir string) (ProbeResult, error)
-	// Result is called with each line, and Stage with what is being done.
+	// Result receives each result line, and Stage the name of each step.
 	Result func(Result)
 	Stage  func(string)
 }
 
-// bench is a benchmark under way. The limits of the machine are measured again beside each figure
-// that is compared with them, because machines are shared and their speed changes from minute to
-// minute.
+// bench is a running benchmark. A machine limit is measured again next to each figure that is
+// compared with it, because the speed of shared machines varies from minute to minute.
 type bench struct {
 	Options
 	ctx context.Context
 }
 
-// Run measures this machine's own limits and, beside each, what the ledger makes of it.
+// Run measures the machine's raw limits and the ledger's performance relative to them.
 func Run(ctx context.Context, o Options) error {
 	if o.Entries < 1 {
 		return fmt.Errorf("a ledger of %d entries cannot be measured; at least one is needed", o.Entries)
@@ -102,7 +101,7 @@ func Run(ctx context.Context, o Options) error {
 
 const stepTime = 2 * time.Second
 
-// rate runs work on a number of goroutines for a while and returns how often it ran in a second.
+// rate runs work on several goroutines for stepTime and returns the calls per second.
 func (b *bench) rate(workers int, work func() func()) float64 {
 	var n atomic.Int64
 	var wg sync.WaitGroup
@@ -124,8 +123,8 @@ func (b *bench) rate(workers int, work func() func()) float64 {
 
 var cores = runtime.GOMAXPROCS(0)
 
-// verifyLimit checks different signatures in turn, as a ledger has them: the same one over and over
-// would be a tenth faster, because the processor learns its path.
+// verifyLimit measures verification of varying signatures, as in a ledger. Repeating a single one
+// would be a tenth faster because of branch prediction.
 func (b *bench) verifyLimit() float64 {
 	const many = 512
 	type signed struct{ message, sig []byte }
@@ -135,7 +134,7 @@ func (b *bench) verifyLimit() float64 {
 	}
 	all := make([]signed, many)
 	for i := range all {
-		message := make([]byte, 320) // as long as a header
+		message := make([]byte, 320) // the size of a header
 		copy(message, fmt.Append(nil, i))
 		all[i] = signed{message, ed25519.Sign(keys[i%len(keys)], message)}
 	}
@@ -162,7 +161,7 @@ func (b *bench) hashLimit(length int) float64 {
 	})
 }
 
-// fsyncLimit appends as much as one entry takes and syncs, over and over.
+// fsyncLimit measures the rate of entry-sized appends, each followed by an fsync.
 func (b *bench) fsyncLimit() (float64, error) {
 	f, err := os.Create(filepath.Join(b.Dir, "fsync"))
 	if err != nil {
@@ -202,7 +201,7 @@ func someRecord(n int) (*record.Record, error) {
 	return record.New(payload, time.Unix(1795310564, int64(n)*1000), random)
 }
 
-// mint searches for a proof that is not to be found and counts the attempts.
+// mint measures the proof-of-work attempt rate by searching for an infeasible proof.
 func (b *bench) mint() error {
 	b.Stage("minting")
 	r, err := someRecord(0)
@@ -228,7 +227,7 @@ func (b *bench) mint() error {
 	return b.ctx.Err()
 }
 
-// made are the logs of a number of origins, written and signed.
+// generatedLedger is a set of generated, signed logs.
 type made struct {
 	genesis *ledger.Genesis
 	file    string // an entry file
@@ -252,7 +251,7 @@ func someGenesis(logs int) (*ledger.Genesis, error) {
 	return ledger.NewGenesis(doc)
 }
 
-// drafts mints records with the least proof of work, on all cores.
+// drafts mints records with minimal proof of work, on all cores.
 func (b *bench) drafts(g *ledger.Genesis, from, to int) ([]*ledger.Draft, error) {
 	out := make([]*ledger.Draft, to-from)
 	errs := make([]error, cores)
@@ -312,7 +311,7 @@ func (b *bench) makeFile(entries int) (*made, error) {
 		for i, d := range drafts {
 			who := (from + i) / run % logs
 			var seen []ledger.Citation
-			if (from+i)%run == 0 { // the others' news, at the start of a run
+			if (from+i)%run == 0 { // cite the other logs at the start of each run
 				for o := range heads {
 					if o != who && heads[o].Height > 0 {
 						seen = append(seen, heads[o])
@@ -333,7 +332,7 @@ func (b *bench) makeFile(entries int) (*made, error) {
 	return m, errors.Join(w.Close(), f.Close())
 }
 
-// puts lets 64 writers store records, each waiting until its own is durable.
+// puts measures 64 concurrent writers, each waiting until its record is durable.
 func (b *bench) puts() error {
 	const writers = 64
 	b.Stage("preparing records")
@@ -459,7 +458,7 @@ func (b *bench) large() error {
 	return nil
 }
 
-// openNew makes an empty ledger and opens it.
+// openNew creates and opens an empty ledger.
 func openNew(ctx context.Context, dir string, g *ledger.Genesis) (*store.Dir, error) {
 	if err := store.CreateDir(ctx, dir, g); err != nil {
 		return nil, err
@@ -468,7 +467,7 @@ func openNew(ctx context.Context, dir string, g *ledger.Genesis) (*store.Dir, er
 	return d, err
 }
 
-// ingest takes an entry file as a node that catches up does.
+// ingest stores an entry file the way a node does when catching up.
 func (b *bench) ingest(s *store.Store, m *made) (int, error) {
 	f, err := os.Open(m.file)
 	if err != nil {
@@ -494,11 +493,10 @@ func (b *bench) ingest(s *store.Store, m *made) (int, error) {
 	return result.Joined, errors.Join(failed, err, b.ctx.Err())
 }
 
-// nextBatch reads as many entries as a node takes at once. The error, io.EOF at the end, may come
-// with the last of them.
+// nextBatch reads one ingest batch. The error, io.EOF at the end, may accompany the last entries.
 func nextBatch(in *ledger.EntryFileReader) (batch []*ledger.Entry, err error) {
 	for size := 0; len(batch) < store.RangeEntries && size < store.RangeBytes; {
-		_, raw, err := in.Next() // the file was written here, and holds entries only
+		_, raw, err := in.Next() // the generated file has only entries
 		if err != nil {
 			return batch, err
 		}
@@ -511,33 +509,33 @@ func nextBatch(in *ledger.EntryFileReader) (batch []*ledger.Entry, err error) {
 	return batch, nil
 }
 
-// Lookup is how long one way of looking a record up takes.
+// Lookup is the latency of one kind of record lookup.
 type Lookup struct {
 	Name      string
 	Mean, P99 time.Duration
 }
 
-// ProbeResult is what [Probe] measures.
+// ProbeResult holds the measurements of [Probe].
 type ProbeResult struct {
 	Open     time.Duration
 	Lookups  []Lookup
-	Resident float64 // MiB; 0 if the system does not tell
-	// Of a node that runs on the directory.
-	Listening    time.Duration // from its start
-	Counted      time.Duration // from its start until it says who vouches for all it holds
-	Idle         float64       // percent of a core; 0 if the system does not tell
-	IdleResident float64       // MiB; 0 if the system does not tell
+	Resident float64 // MiB; 0 if unavailable
+	// The remaining fields describe a node running on the directory.
+	Listening    time.Duration // time from start to listening
+	Counted      time.Duration // time from start until all confirmation states are computed
+	Idle         float64       // percent of a core; 0 if unavailable
+	IdleResident float64       // MiB; 0 if unavailable
 }
 
 const (
 	probeLookups = 5000
-	probeSettle  = 10 * time.Second // a node that starts reads the indexes in the background
+	probeSettle  = 10 * time.Second // lets the node finish loading its indexes in the background
 	probeIdle    = 20 * time.Second
 )
 
-// Probe opens a data directory for writing, as a node does, and looks random records up; then a
-// node runs on it and idles. It is to be called in a fresh process, or what it says about memory
-// and the processor is about that process.
+// Probe opens a data directory for writing, as a node does, looks up random records, and then runs
+// an idle node on it. Call it in a fresh process, since its memory and CPU figures cover the whole
+// process.
 func Probe(ctx context.Context, dir string) (ProbeResult, error) {
 	var p ProbeResult
 	if err := p.lookUp(ctx, dir); err != nil {
@@ -546,7 +544,7 @@ func Probe(ctx context.Context, dir string) (ProbeResult, error) {
 	return p, p.run(ctx, dir)
 }
 
-// run lets a node idle.
+// run starts a node and measures it while idle.
 func (p *ProbeResult) run(ctx context.Context, dir string) (err error) {
 	if _, _, err := node.CreateIdentity(dir, bytes.NewReader(someKey(0).Seed())); err != nil {
 		return err
@@ -564,7 +562,7 @@ func (p *ProbeResult) run(ctx context.Context, dir string) (err error) {
 		}
 	}
 	p.Counted = time.Since(start)
-	runtime.GC() // what the lookups left is not the node's
+	runtime.GC() // exclude garbage from the lookups
 	var before time.Duration
 	for _, d := range []time.Duration{probeSettle, probeIdle} {
 		before, start = ProcessorTime(), time.Now()
@@ -660,18 +658,17 @@ func (p *ProbeResult) lookUp(ctx context.Context, dir string) error {
 		return errors.Join(err, d.Close())
 	}
 	p.Resident = residentMiB()
-	// What ingest took by hashing, a node would check before it idles.
+	// A node would verify the deferred signatures before becoming idle.
 	return errors.Join(d.VerifySignatures(ctx, nil), d.Close())
 }
 
-// ProcessorTime returns how long this process has used a core, of all cores together; 0 if the
-// system has no /proc.
+// ProcessorTime returns this process's total CPU time, or 0 if the system has no /proc.
 func ProcessorTime() time.Duration {
 	raw, err := os.ReadFile("/proc/self/stat")
 	if err != nil {
 		return 0
 	}
-	_, fields, _ := strings.Cut(string(raw), ") ") // after the name, which may hold anything
+	_, fields, _ := strings.Cut(string(raw), ") ") // skip the process name, which may contain anything
 	var user, system int64                         // in hundredths of a second
 	at := strings.Fields(fields)
 	if len(at) < 13 {
@@ -683,7 +680,7 @@ func ProcessorTime() time.Duration {
 	return time.Duration(user+system) * 10 * time.Millisecond
 }
 
-// residentMiB reads the resident memory of this process where the system has /proc.
+// residentMiB returns this process's resident memory, or 0 if the system has no /proc.
 func residentMiB() float64 {
 	f, err := os.Open("/proc/self/status")
 	if err != nil {

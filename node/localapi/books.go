@@ -7,7 +7,7 @@ import (
 	"pyvnode/node/problem"
 )
 
-// What can be asked of books, and done in them.
+// The RPCs for books.
 var (
 	listBooks        = oneAnswer("/v1/books/list", books.Books.List)
 	bookBalance      = oneAnswer("/v1/books/balance", books.Books.Balance)
@@ -26,14 +26,14 @@ var (
 	}
 )
 
-// maxBatch bounds what is written into a book in one request, in bytes: the records of a bank's statement have about
-// 600 each, and there are at most [books.MaxBatch].
+// maxBatch is the maximum size in bytes of one write to a book. A bank statement has up to
+// [books.MaxBatch] records of about 600 bytes each.
 const maxBatch = 128 << 20
 
-// remoteBooks asks the running node.
+// remoteBooks implements [books.Books] by calling the running node.
 type remoteBooks struct{ c *Client }
 
-// Books returns what the running node says and does about books.
+// Books returns the running node's books service.
 func (c *Client) Books() books.Books { return remoteBooks{c} }
 
 func (b remoteBooks) List(ctx context.Context, q books.ListBooks, p problem.Progress) ([]books.ListedBook, error) {

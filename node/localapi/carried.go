@@ -17,15 +17,15 @@ import (
 	"pyvnode/p2p"
 )
 
-// carriedError is an error on its way over the local API. An error by which callers decide arrives
-// as what it was, with its fields; of any other only the message does.
+// wireError is the encoding of an error in the local API. The errors listed in errorCodecs keep
+// their type and fields. Others keep only their message.
 type carriedError struct {
-	Type    string          `json:"type,omitempty"` // of carried; empty for all others
+	Type    string          `json:"type,omitempty"` // name in errorCodecs; empty for other errors
 	Message string          `json:"message"`
 	Detail  json.RawMessage `json:"detail,omitempty"`
 }
 
-// carried are the errors by which callers decide. The first that fits is taken.
+// errorCodecs lists the errors that callers inspect. The first match is used.
 var carried = []carrier{
 	typed[*store.DuplicateError]("duplicate"),
 	typed[*store.ConflictError]("conflict"),
@@ -64,7 +64,7 @@ var carried = []carrier{
 
 type carrier struct {
 	name   string
-	find   func(error) error // what is sent, or nil
+	find   func(error) error // returns the error to encode, or nil if there is no match
 	revive func(detail json.RawMessage) (error, error)
 }
 
@@ -115,14 +115,14 @@ func carry(err error) *carriedError {
 	return e
 }
 
-// error returns the error as it was, as far as it was carried.
+// error reconstructs the original error as far as possible.
 func (e *carriedError) error() error {
 	if e == nil {
 		return nil
 	}
 	remote := &remoteError{message: e.Message}
 	for _, c := range carried {
-		if c.name == e.Type && bytes.HasPrefix(e.Detail, []byte("{")) { // null would revive to nothing
+		if c.name == e.Type && bytes.HasPrefix(e.Detail, []byte("{")) { // null would decode to a nil pointer
 			if cause, err := c.revive(e.Detail); err == nil {
 				remote.cause = cause
 			}
@@ -131,10 +131,10 @@ func (e *carriedError) error() error {
 	return remote
 }
 
-// remoteError is an error that came over the local API.
+// remoteError is an error received over the local API.
 type remoteError struct {
 	message string
-	cause   error // as it was; may be nil
+	cause   error // the reconstructed error; may be nil
 }
 
 func (e *remoteError) Error() string { return e.message }

@@ -22,7 +22,8 @@ import (
 	"pyvnode/p2p"
 )
 
-// NotRunningError says that no node runs on a data directory, or that it does not answer.
+// NotRunningError reports that no node is running on a data directory, or that it cannot be
+// reached.
 type NotRunningError struct {
 	Data string
 	Err  error
@@ -30,7 +31,7 @@ type NotRunningError struct {
 
 func (e *NotRunningError) Error() string { return "no node runs on " + e.Data }
 
-// Unwrap returns why not.
+// Unwrap returns the underlying error.
 func (e *NotRunningError) Unwrap() error { return e.Err }
 
 // Explain implements [problem.Explained].
@@ -42,7 +43,7 @@ func (e *NotRunningError) Explain() *problem.Problem {
 	return p
 }
 
-// NotAnsweringError says that a node runs on a data directory and does not answer.
+// NotAnsweringError reports that the node running on a data directory does not respond.
 type NotAnsweringError struct {
 	Data  string
 	After time.Duration
@@ -58,17 +59,17 @@ func (e *NotAnsweringError) Explain() *problem.Problem {
 		Hint: "see whether its disk or the machine is overloaded (top, dmesg), and what it logged last; if it stays so, end it and start it again, which loses nothing that was stored"}
 }
 
-// answerPatience is how long a node may take to say that it is there, and how it is.
+// probeTimeout is the time limit for the liveness probe and for status requests.
 const answerPatience = 5 * time.Second
 
-// Client talks to the node that runs on a data directory. Its methods may be called concurrently.
+// Client talks to the node running on a data directory. It is safe for concurrent use.
 type Client struct {
 	data  string
 	where Endpoint
 	http  *http.Client
 }
 
-// NoAccessError says that this user may not talk to a node that may run on a data directory.
+// NoAccessError reports that this user lacks permission to access a data directory or its node.
 type NoAccessError struct {
 	Data string
 	Err  error
@@ -78,7 +79,7 @@ func (e *NoAccessError) Error() string {
 	return fmt.Sprintf("this user may not use %s, nor a node that runs on it: %v", e.Data, e.Err)
 }
 
-// Unwrap returns what was denied.
+// Unwrap returns the underlying error.
 func (e *NoAccessError) Unwrap() error { return e.Err }
 
 // Explain implements [problem.Explained].
@@ -93,7 +94,7 @@ func notReached(data string, err error) error {
 	return &NotRunningError{data, err}
 }
 
-// Dial finds the node that runs on a data directory. The error is a [*NotRunningError], a
+// Dial connects to the node running on a data directory. The error is a [*NotRunningError], a
 // [*NotAnsweringError] or a [*NoAccessError].
 func Dial(ctx context.Context, data string) (*Client, error) {
 	where, err := find(data)
@@ -117,7 +118,7 @@ func Dial(ctx context.Context, data string) (*Client, error) {
 	return c, nil
 }
 
-// answers returns a [*NotAnsweringError] if the node is there and hangs. Whatever it says is an answer.
+// probe returns a [*NotAnsweringError] if the node hangs. Any response counts as alive.
 func (c *Client) answers(ctx context.Context) error {
 	ctx, cancel := c.within(ctx, answerPatience)
 	defer cancel()
@@ -128,19 +129,19 @@ func (c *Client) answers(ctx context.Context) error {
 	if late := (*NotAnsweringError)(nil); errors.As(err, &late) {
 		return late
 	}
-	return nil // what is wrong, the next request will say
+	return nil // the next request reports any other error
 }
 
-// within returns a context that ends with a [*NotAnsweringError].
+// withTimeout returns a context that times out with a [*NotAnsweringError] as its cause.
 func (c *Client) within(ctx context.Context, patience time.Duration) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, patience, &NotAnsweringError{c.data, patience})
 }
 
-// Close ends connections that are not used.
+// Close closes idle connections.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// send makes a request and returns its answer, which must be closed. Answers that are errors are
-// returned as such.
+// send sends a request and returns the response, whose body the caller must close. Error responses
+// are returned as errors.
 func (c *Client) send(ctx context.Context, method, path string, body io.Reader) (*http.Response, error) {
 	r, err := http.NewRequestWithContext(ctx, method, "http://node"+path, body)
 	if err != nil {
@@ -151,7 +152,7 @@ func (c *Client) send(ctx context.Context, method, path string, body io.Reader) 
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
-		var inside *url.Error // the address in it is made up
+		var inside *url.Error // its URL is only a placeholder
 		if errors.As(err, &inside) {
 			err = inside.Err
 		}
@@ -168,7 +169,7 @@ func (c *Client) send(ctx context.Context, method, path string, body io.Reader) 
 	return nil, e.error()
 }
 
-// call makes a request with an answer in one piece.
+// call performs a non-streaming JSON request.
 func (c *Client) call(ctx context.Context, method, path string, in, out any) error {
 	ctx, cancel := c.within(ctx, timeout)
 	defer cancel()
@@ -191,9 +192,9 @@ func (c *Client) call(ctx context.Context, method, path string, in, out any) err
 	return nil
 }
 
-// Status returns a snapshot of the node.
+// Status returns the node's status.
 func (c *Client) Status(ctx context.Context) (*health.Status, error) {
-	ctx, cancel := c.within(ctx, answerPatience) // who asks for it often does so because something hangs
+	ctx, cancel := c.within(ctx, answerPatience) // short, since status is often requested because something hangs
 	defer cancel()
 	s := new(health.Status)
 	return s, c.call(ctx, http.MethodGet, "/v1/status", nil, s)
@@ -205,7 +206,7 @@ func (c *Client) Peers(ctx context.Context) (peers []health.Peer, err error) {
 	return peers, err
 }
 
-// Replication returns how the original servers that the node replicates to get records, by host.
+// Replication returns the status of replication to original servers, sorted by host.
 func (c *Client) Replication(ctx context.Context) (hosts []replicate.HostInfo, err error) {
 	err = c.call(ctx, http.MethodGet, "/v1/replication", nil, &hosts)
 	return hosts, err
@@ -217,25 +218,25 @@ func (c *Client) Links(ctx context.Context) (links []p2p.LinkInfo, err error) {
 	return links, err
 }
 
-// Levels returns the least level of what each part of the node logs.
+// Levels returns the log level of each part of the node.
 func (c *Client) Levels(ctx context.Context) (levels map[string]string, err error) {
 	err = c.call(ctx, http.MethodGet, "/v1/levels", nil, &levels)
 	return levels, err
 }
 
-// SetLevels sets levels as [settings.Levels.Set] does, and returns all.
+// SetLevels sets log levels like [settings.Levels.Set] and returns all levels.
 func (c *Client) SetLevels(ctx context.Context, texts ...string) (levels map[string]string, err error) {
 	err = c.call(ctx, http.MethodPut, "/v1/levels", texts, &levels)
 	return levels, err
 }
 
-// Welcome returns the link by which the node's first administrator comes in; empty if there is one.
+// Welcome returns the setup link for the node's first administrator, or "" if there already is one.
 func (c *Client) Welcome(ctx context.Context) (link string, err error) {
 	err = c.call(ctx, http.MethodGet, "/v1/web/welcome", nil, &link)
 	return link, err
 }
 
-// WebLogin makes a one-time code with which a user gets into the console of the running node.
+// WebLogin creates a one-time code with which a user can log in to the node's console.
 func (c *Client) WebLogin(ctx context.Context, user string) (*health.WebLogin, error) {
 	login := new(health.WebLogin)
 	if err := c.call(ctx, http.MethodPost, "/v1/web/login", user, login); err != nil {
@@ -244,13 +245,14 @@ func (c *Client) WebLogin(ctx context.Context, user string) (*health.WebLogin, e
 	return login, nil
 }
 
-// errNotUnderstood says that a node answered something else than what this program knows.
+// errNotUnderstood indicates a response that this program cannot parse.
 var errNotUnderstood = fmt.Errorf("%w: its answer is not understood; it may be another version of pyvnode", problem.ErrConnectionLost)
 
-// maxLine bounds a line of a stream in bytes: an error may hold two entries as JSON.
+// maxLine is the maximum length of a stream line in bytes. An error may contain two entries as
+// JSON.
 const maxLine = 1 << 20
 
-// readLines reads the lines of a stream until the visitor says that one was the last.
+// readLines decodes JSON lines until visit reports the last one.
 func readLines[T any](body io.Reader, visit func(*T) (last bool)) error {
 	lines := bufio.NewScanner(body)
 	lines.Buffer(make([]byte, 0, 16<<10), maxLine)
@@ -269,7 +271,7 @@ func readLines[T any](body io.Reader, visit func(*T) (last bool)) error {
 	return problem.ErrConnectionLost
 }
 
-// ImportEntries is [Node.ImportEntries] through the running node.
+// ImportEntries calls [intake.Importer.ImportEntries] on the running node.
 func (c *Client) ImportEntries(ctx context.Context, in io.Reader, progress func(intake.ImportProgress)) (intake.EntrySummary, error) {
 	var sum intake.EntrySummary
 	ctx, cancel := context.WithCancel(ctx)

@@ -8,7 +8,7 @@ import (
 	"pyvnode/node/problem"
 )
 
-// What can be asked of elections, and done in them.
+// The RPCs for elections.
 var (
 	listBallots       = oneAnswer("/v1/elections/list", ballots.Elections.List)
 	ballotStatus      = oneAnswer("/v1/elections/status", ballots.Elections.Status)
@@ -32,10 +32,10 @@ var (
 	}
 )
 
-// remoteElections asks the running node.
+// remoteElections implements [ballots.Elections] by calling the running node.
 type remoteElections struct{ c *Client }
 
-// Elections returns what the running node says and does about ballots.
+// Elections returns the running node's elections service.
 func (c *Client) Elections() ballots.Elections { return remoteElections{c} }
 
 func (e remoteElections) List(ctx context.Context, q ballots.ListBallots, p problem.Progress) ([]ballots.ListedBallot, error) {

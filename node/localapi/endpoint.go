@@ -16,15 +16,15 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Names of where the local API is to be found, inside a data directory: a Unix socket, or, on
-// Windows and if the path is too long for a socket, a file that names a port of the loopback
-// interface and a token. Others on the machine can use neither; see [provingListener].
+// The local API's endpoint in a data directory. It is a Unix socket or, on Windows and if the path
+// is too long for a socket, a file that names a loopback port and a token. Other users of the
+// machine can use neither; see [authListener].
 const (
 	Socket = "api.sock"
 	File   = "api.json"
 )
 
-// maxSocketPath is how long the path of a Unix socket may be everywhere.
+// maxSocketPath is the longest Unix socket path that all platforms support.
 const maxSocketPath = 103
 
 // Endpoint is where the local API listens.
@@ -34,8 +34,8 @@ type Endpoint struct {
 	Token   string `json:"token,omitempty"`
 }
 
-// Listen listens for the local API in a data directory that the caller has locked: what is there
-// from an earlier run is dead, and is replaced. The listener's Close leaves nothing behind.
+// Listen creates the local API's listener in a data directory, which the caller must have locked.
+// Stale endpoints from an earlier run are replaced. Closing the listener removes its file.
 func Listen(dir string) (net.Listener, Endpoint, error) {
 	socket, file := filepath.Join(dir, Socket), filepath.Join(dir, File)
 	const temporary = ".api-*"
@@ -47,7 +47,7 @@ func Listen(dir string) (net.Listener, Endpoint, error) {
 	if err != nil {
 		return nil, Endpoint{}, err
 	}
-	tmp, err := os.MkdirTemp(dir, temporary) // of mode 0700: nobody sees the socket before it has its mode
+	tmp, err := os.MkdirTemp(dir, temporary) // mode 0700, so the socket is hidden until its own mode is set
 	if err != nil {
 		return nil, Endpoint{}, err
 	}
@@ -90,7 +90,7 @@ func removeIfThere(path string) error {
 	return nil
 }
 
-// leavingNothing is a listener that takes its file away when it closes.
+// cleanupListener is a listener that removes its file on Close.
 type leavingNothing struct {
 	net.Listener
 	file string
@@ -98,8 +98,8 @@ type leavingNothing struct {
 
 func (l *leavingNothing) Close() error { return errors.Join(removeIfThere(l.file), l.Listener.Close()) }
 
-// find returns where the API of the node that runs on a data directory is; wrapping
-// [fs.ErrNotExist] when none does.
+// find returns the endpoint of the node running on a data directory. The error wraps
+// [fs.ErrNotExist] if there is none.
 func find(dir string) (Endpoint, error) {
 	const maxFile = 4 << 10
 	file, socket := filepath.Join(dir, File), filepath.Join(dir, Socket)
@@ -121,8 +121,8 @@ func find(dir string) (Endpoint, error) {
 	return e, nil
 }
 
-// dial connects. Where others could listen too, the other side has proved to be the node when it
-// returns.
+// dial connects to the endpoint. On a TCP port, where any program could be listening, it
+// authenticates the node first.
 func (e Endpoint) dial(ctx context.Context) (net.Conn, error) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, e.Network, e.Address)

@@ -14,26 +14,24 @@ import (
 	"time"
 )
 
-// On a port of the loopback interface anybody on the machine may listen once a node has ended, and
-// whatever names the port still, as a file that a node left behind when it was killed. So at the
-// beginning of each connection both sides prove that they know the token of that file, without
-// saying it, and the node goes first. Until it has, the client sends nothing but a random
-// challenge:
+// Once a node has exited, any local program can listen on its loopback port, and a killed node
+// leaves behind a file that still names that port. Each connection therefore starts with a mutual
+// challenge-response in which both sides prove that they know the file's token without revealing
+// it. The node proves first; until then the client sends only a random challenge:
 //
 //	client → node    challenge, 32 bytes
-//	node → client    challenge of its own, 32 bytes, and HMAC-SHA-256(token, "pyvnode node" ‖ both challenges)
+//	node → client    its own challenge, 32 bytes, and HMAC-SHA-256(token, "pyvnode node" ‖ both challenges)
 //	client → node    HMAC-SHA-256(token, "pyvnode client" ‖ both challenges)
 //
-// A token is of one run of a node, so nobody can have another node answer for him.
+// Each run of a node has its own token, so the challenge cannot be relayed to another node.
 
 const (
 	challengeSize = 32
-	// proveTimeout is how long either side waits for the other's part.
+	// authTimeout is how long either side waits for the other during authentication.
 	proveTimeout = 5 * time.Second
 )
 
-// ErrNotTheNode says that what listens where a node said that it would does not know the node's
-// token.
+// ErrNotTheNode indicates that the program listening on the node's port does not know its token.
 var ErrNotTheNode = errors.New("another program listens where the node did")
 
 func tokenProof(token, side string, client, node []byte) []byte {
@@ -50,8 +48,7 @@ func challenge() []byte {
 	return b
 }
 
-// proveAsClient finds out that the other side is the node, and shows it that this one may talk to
-// it.
+// authenticate performs the client side of the mutual authentication.
 func proveAsClient(ctx context.Context, conn net.Conn, token string) error {
 	deadline := time.Now().Add(proveTimeout)
 	if d, has := ctx.Deadline(); has && d.Before(deadline) {
@@ -83,8 +80,8 @@ func proveAsClient(ctx context.Context, conn net.Conn, token string) error {
 	return conn.SetDeadline(time.Time{})
 }
 
-// provingListener accepts connections on which both sides prove that they know a token before
-// anything else is read.
+// authListener accepts connections that must pass mutual authentication before any other data is
+// read.
 type provingListener struct {
 	net.Listener
 	token string
@@ -98,8 +95,8 @@ func (l provingListener) Accept() (net.Conn, error) {
 	return &provingConn{Conn: conn, token: l.token}, nil
 }
 
-// provingConn does the node's part with the first read, so that a client that says nothing holds up
-// nobody else. The deadline is that of the read.
+// authConn performs the node's side of the authentication in the first Read, under that read's
+// deadline, so that a silent client does not block Accept.
 type provingConn struct {
 	net.Conn
 	token string
@@ -130,7 +127,7 @@ func (c *provingConn) prove() error {
 		return err
 	}
 	if !hmac.Equal(proof[:], tokenProof(c.token, "client", theirs, ours)) {
-		return &net.OpError{Op: "read", Net: "tcp", Err: errors.New("a program that does not know the token")} // to which HTTP answers nothing
+		return &net.OpError{Op: "read", Net: "tcp", Err: errors.New("a program that does not know the token")} // net/http sends no response to this error
 	}
 	return nil
 }

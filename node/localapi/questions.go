@@ -12,21 +12,21 @@ import (
 	"pyvnode/node/problem"
 )
 
-// maxQuestion bounds most questions in bytes: a draft of a ballot is the longest.
+// maxRequest is the default size limit of a request in bytes. A ballot draft is the largest.
 const maxQuestion = 2 << 20
 
-// progressEvery is how often a client hears at most how far something is.
+// progressEvery is the minimum interval between progress reports.
 const progressEvery = 100 * time.Millisecond
 
-// question is something that can be asked of T, which is the elections or the books of a node. Server and client
-// share it, so that neither has a route or a type that the other has not.
+// rpc describes a method of the service T, a node's elections or books. Server and client share the
+// description, so their routes and types cannot diverge.
 type question[T, In, Out any] struct {
 	route  string
-	most   int64 // bytes of In
+	most   int64 // maximum encoded size of In, in bytes
 	answer func(T, context.Context, In, problem.Progress, func(Out) error) error
 }
 
-// oneAnswer is a question that has one answer.
+// unaryRPC returns an RPC with a single result.
 func oneAnswer[T, In, Out any](route string, answer func(T, context.Context, In, problem.Progress) (Out, error)) question[T, In, Out] {
 	return manyAnswers(route, func(of T, ctx context.Context, in In, p problem.Progress, each func(Out) error) error {
 		out, err := answer(of, ctx, in, p)
@@ -37,31 +37,31 @@ func oneAnswer[T, In, Out any](route string, answer func(T, context.Context, In,
 	})
 }
 
-// manyAnswers is a question that is answered with a list.
+// streamRPC returns an RPC with a stream of results.
 func manyAnswers[T, In, Out any](route string, answer func(T, context.Context, In, problem.Progress, func(Out) error) error) question[T, In, Out] {
 	return question[T, In, Out]{route, maxQuestion, answer}
 }
 
-// upTo returns the question with another bound.
+// upTo returns the RPC with a different request size limit.
 func (q question[T, In, Out]) upTo(most int64) question[T, In, Out] {
 	q.most = most
 	return q
 }
 
-// answerLine is a line of the answer to a question.
+// responseLine is one line of an RPC's response.
 type answerLine[Out any] struct {
 	Work  *problem.Work `json:"work,omitempty"`
-	Item  *Out          `json:"item,omitempty"`  // the answer, or one of a list of them
-	Error *carriedError `json:"error,omitempty"` // at the end
+	Item  *Out          `json:"item,omitempty"`  // the result, or one result of a stream
+	Error *carriedError `json:"error,omitempty"` // set only in the last line
 	End   bool          `json:"end,omitempty"`
 }
 
-// servable is a question, whatever is asked and answered.
+// servable is an RPC with any request and result types.
 type servable[T any] interface {
 	serve(s *Server, of T) (pattern string, handler func(http.ResponseWriter, *http.Request) error)
 }
 
-// serveQuestions serves all questions about the elections or the books of a node; of is nil if it has none.
+// serveRPCs registers all RPCs of a service. of is nil if the node does not offer the service.
 func serveQuestions[T any](s *Server, handle func(string, func(http.ResponseWriter, *http.Request) error), of T, questions []servable[T]) {
 	for _, q := range questions {
 		handle(q.serve(s, of))
@@ -86,7 +86,7 @@ func (q question[T, In, Out]) serve(s *Server, of T) (string, func(http.Response
 		progress := func(work problem.Work) {
 			if now := time.Now(); len(work.Awaited) > 0 || now.Sub(last) >= progressEvery {
 				last = now
-				_ = out.send(answerLine[Out]{Work: &work}) // who does not listen is noticed at the end
+				_ = out.send(answerLine[Out]{Work: &work}) // a disconnected client is detected at the end
 			}
 		}
 		err = q.answer(of, out.ctx, in, progress, func(item Out) error { return out.enc.Encode(answerLine[Out]{Item: &item}) })
@@ -94,7 +94,7 @@ func (q question[T, In, Out]) serve(s *Server, of T) (string, func(http.Response
 	}
 }
 
-// ask asks the running node a question that has one answer.
+// ask calls a unary RPC on the running node.
 func (q question[T, In, Out]) ask(ctx context.Context, c *Client, in In, p problem.Progress) (out Out, err error) {
 	err = q.askEach(ctx, c, in, p, func(item Out) error {
 		out = item
@@ -103,7 +103,7 @@ func (q question[T, In, Out]) ask(ctx context.Context, c *Client, in In, p probl
 	return out, err
 }
 
-// askEach asks the running node a question that is answered with a list.
+// askEach calls a streaming RPC on the running node.
 func (q question[T, In, Out]) askEach(ctx context.Context, c *Client, in In, p problem.Progress, each func(Out) error) error {
 	raw, err := json.Marshal(in)
 	if err != nil {

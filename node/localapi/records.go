@@ -22,7 +22,7 @@ import (
 	"pyvnode/node/records/intake"
 )
 
-// outcomeLine is a [records.Outcome] on its way, or the end of them.
+// outcomeLine is the encoding of a [records.Outcome], or the end of the stream.
 type outcomeLine struct {
 	Line      int              `json:"line,omitempty"`
 	Kind      string           `json:"kind,omitempty"`
@@ -35,7 +35,8 @@ type outcomeLine struct {
 	End       bool             `json:"end,omitempty"`
 }
 
-// putRecords answers to each record that comes, as soon as it is durable or refused.
+// putRecords stores a stream of records and sends each outcome as soon as the record is durable or
+// refused.
 func (s *Server) putRecords(w http.ResponseWriter, r *http.Request) error {
 	out, end, err := s.stream(w, r)
 	if err != nil {
@@ -51,13 +52,14 @@ func (s *Server) putRecords(w http.ResponseWriter, r *http.Request) error {
 	return errors.Join(err, out.send(outcomeLine{End: true, Error: carry(err)}))
 }
 
-// Writer is a [intake.Writer] that stores through the running node. It must be closed.
+// Writer is an [intake.Writer] that stores records through the running node. It must be closed.
 type Writer struct {
 	*intake.Writer
 	sink *recordStream
 }
 
-// Writer begins to store records. What the node refuses is found when a record is waited for.
+// Writer opens a record stream. Refusals by the node are reported when the caller waits for a
+// record.
 func (c *Client) Writer(ctx context.Context) (*Writer, error) {
 	g, err := records.OwnGenesis(c.data)
 	if err != nil {
@@ -70,23 +72,23 @@ func (c *Client) Writer(ctx context.Context) (*Writer, error) {
 	return &Writer{Writer: intake.NewWriter(g, sink.submit, authority.Operator()), sink: sink}, nil
 }
 
-// Close ends storing when the node has answered to every record that was sent.
+// Close ends the stream and waits for the outcomes of all records sent.
 func (w *Writer) Close() error { return w.sink.close() }
 
 // recordStream sends records over one request and receives their outcomes.
 type recordStream struct {
-	body   *io.PipeWriter // of the request
+	body   *io.PipeWriter // the request body
 	cancel context.CancelFunc
-	done   chan struct{} // closed when the last outcome has come
+	done   chan struct{} // closed after the last outcome
 
-	sending sync.Mutex // held while a record is sent, so that records and waiting are in the same order
+	sending sync.Mutex // held while sending, to keep waiting in the order of the records
 
 	mu      sync.Mutex
-	waiting []*remoteResult // for their outcomes, in order
-	err     error           // why nothing can be sent any more
+	waiting []*remoteResult // records awaiting their outcomes, in order
+	err     error           // set once the stream can no longer send
 }
 
-// remoteResult is what became of a record, once done is closed.
+// remoteResult is a record's result. It is valid once done is closed.
 type remoteResult struct {
 	done chan struct{}
 	store.Appended
@@ -101,8 +103,8 @@ func (r *remoteResult) wait(ctx context.Context) store.Appended {
 	}
 }
 
-// openRecords begins a stream. The context is for its beginning only: outcomes of what was sent are
-// waited for.
+// openRecords opens a stream. ctx applies only to opening it, so that the outcomes of sent records
+// are always awaited.
 func (c *Client) openRecords(ctx context.Context) (*recordStream, error) {
 	reader, writer := io.Pipe()
 	streaming, cancel := context.WithCancel(context.WithoutCancel(ctx))
@@ -139,7 +141,7 @@ func (s *recordStream) submit(_ context.Context, drafts ...*ledger.Draft) (recor
 	if err != nil {
 		return nil, err
 	}
-	_, _ = s.body.Write(sent) // when it fails, receive ends too, and says why
+	_, _ = s.body.Write(sent) // if this fails, receive fails too and reports the cause
 	return func(ctx context.Context) []store.Appended {
 		appended := make([]store.Appended, len(results))
 		for i, r := range results {
@@ -149,12 +151,12 @@ func (s *recordStream) submit(_ context.Context, drafts ...*ledger.Draft) (recor
 	}, nil
 }
 
-// appendDraft appends a record as a client sends it: kind and packed record as texts, see appendText.
+// appendDraft encodes a record for sending: its kind and packed form, each length-prefixed.
 func appendDraft(dst []byte, d *ledger.Draft) []byte {
 	return appendText(appendText(dst, []byte(d.Kind)), d.Record)
 }
 
-// draftsIn yields the records that a client sends, numbered from 1.
+// draftsIn decodes the records in a request body, numbered from 1.
 func draftsIn(body io.Reader) iter.Seq2[records.Input, error] {
 	return func(yield func(records.Input, error) bool) {
 		in := bufio.NewReaderSize(body, 64<<10)
@@ -178,7 +180,7 @@ func draftsIn(body io.Reader) iter.Seq2[records.Input, error] {
 	}
 }
 
-// readText reads what appendText appended, of so many bytes at most.
+// readText reads a length-prefixed value of up to most bytes.
 func readText(in *bufio.Reader, most uint64) ([]byte, error) {
 	n, err := binary.ReadUvarint(in)
 	if err != nil || n > most {
@@ -191,7 +193,7 @@ func readText(in *bufio.Reader, most uint64) ([]byte, error) {
 	return text, nil
 }
 
-// receive hands out outcomes until the stream ends.
+// receive dispatches outcomes until the stream ends.
 func (s *recordStream) receive(body io.ReadCloser) {
 	defer close(s.done)
 	defer s.cancel()
@@ -224,16 +226,16 @@ func (s *recordStream) receive(body io.ReadCloser) {
 		r.Err = failed
 		close(r.done)
 	}
-	_ = s.body.CloseWithError(problem.ErrConnectionLost) // who is still writing has no reader any more
+	_ = s.body.CloseWithError(problem.ErrConnectionLost) // unblock any pending write
 	_ = body.Close()
 }
 
-// deliver hands an outcome to the first record that waits.
+// deliver passes an outcome to the oldest waiting record.
 func (s *recordStream) deliver(a store.Appended) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.waiting) == 0 {
-		return // more outcomes than records: the count says it at the end
+		return // ignore a surplus outcome
 	}
 	r := s.waiting[0]
 	s.waiting = s.waiting[1:]
@@ -249,7 +251,7 @@ func (s *recordStream) close() error {
 		s.err = store.ErrClosed
 	}
 	s.mu.Unlock()
-	_ = s.body.Close() // a pipe's Close returns nil
+	_ = s.body.Close() // closing a pipe never fails
 	<-s.done
 	return nil
 }

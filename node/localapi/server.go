@@ -33,26 +33,26 @@ import (
 	"pyvnode/p2p"
 )
 
-// Bounds of the API. Those of texts and files are the ones of [Lines] and package ledger.
+// Limits of the API. Records and files are limited by [records.Lines] and package ledger.
 const (
 	maxHeader  = 32 << 10
-	maxBody    = 64 << 10 // of requests that are not streams
-	maxStreams = 64       // at once, snapshots that are held included
-	maxKeys    = 256      // in one request
-	maxPage    = 1 << 20  // bytes of pairs in one answer
+	maxBody    = 64 << 10 // non-streaming requests
+	maxStreams = 64       // concurrent streams, including open snapshots
+	maxKeys    = 256      // per request
+	maxPage    = 1 << 20  // bytes of pairs per response
 
-	timeout       = 30 * time.Second // of a request that is no stream
-	streamTimeout = time.Minute      // of a stream whose client does not read
-	grace         = 10 * time.Second // for requests under way when the node stops
+	timeout       = 30 * time.Second // for non-streaming requests
+	streamTimeout = time.Minute      // for a stream whose client stops reading
+	grace         = 10 * time.Second // for requests in flight at shutdown
 )
 
-// moreHeader says that pairs follow after the last one of an answer.
+// moreHeader is set on a response if more pairs follow.
 const moreHeader = "Pyvnode-More"
 
-// importLine is how far an import is, or its end.
+// importLine reports the progress or the end of an import.
 type importLine struct {
 	Progress intake.ImportProgress `json:"progress"`
-	Summary  intake.EntrySummary   `json:"summary"` // at the end
+	Summary  intake.EntrySummary   `json:"summary"` // set only in the last line
 	Error    *carriedError         `json:"error,omitempty"`
 	End      bool                  `json:"end,omitempty"`
 }
@@ -61,27 +61,27 @@ type snapshotLine struct {
 	ID string `json:"id"`
 }
 
-// Options are what a server serves.
+// Options provide the services that a server exposes.
 type Options struct {
-	Writer      *intake.Writer // of the operator, who alone can reach the server
+	Writer      *intake.Writer // writes as the operator, the only user who can reach the server
 	Importer    *intake.Importer
 	Vouching    records.Vouching
-	Elections   ballots.Elections // nil if there are none
-	Books       books.Books       // likewise
+	Elections   ballots.Elections // nil if not offered
+	Books       books.Books       // nil if not offered
 	Snapshot    func() (store.Snapshot, error)
 	Status      func() health.Status
 	Peers       func() []health.Peer
 	Links       func() []p2p.LinkInfo
 	Replication func(context.Context) ([]replicate.HostInfo, error)
 	Levels      *settings.Levels
-	// WebLogin makes a one-time code for the console; nil if there is none.
+	// WebLogin creates a one-time login code for the console. It is nil if there is no console.
 	WebLogin func(ctx context.Context, user string) (*health.WebLogin, error)
-	// Welcome returns a link by which the node's first administrator comes in; empty if there is one.
+	// Welcome returns the setup link for the first administrator, or "" if there already is one.
 	Welcome  func() string
 	Receipts records.Receipts
-	// Note notes in the journal what the operator did; nil does not.
+	// Note, if not nil, records an operator's action in the journal.
 	Note func(ctx context.Context, what, detail string) error
-	// Count is called when a request was answered; nil does not count.
+	// Count, if not nil, is called after each request, for metrics.
 	Count func(route string, status int)
 	Log   *slog.Logger
 }
@@ -91,10 +91,10 @@ type Server struct {
 	o       Options
 	log     *slog.Logger
 	server  *http.Server
-	streams chan struct{} // a place for each that is served
-	active  atomic.Int64  // requests under way
+	streams chan struct{} // semaphore for streams
+	active  atomic.Int64  // requests in flight
 
-	stopping context.Context // ends streams when the node stops
+	stopping context.Context // cancelled at shutdown, to end streams
 	stop     context.CancelFunc
 
 	mu        sync.Mutex
@@ -121,7 +121,7 @@ func NewServer(o Options) *Server {
 	return s
 }
 
-// Serve answers requests until shutdown, and then returns nil.
+// Serve serves requests until Shutdown is called, and then returns nil.
 func (s *Server) Serve(l net.Listener) error {
 	if err := s.server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("local API: %w", err)
@@ -129,8 +129,8 @@ func (s *Server) Serve(l net.Listener) error {
 	return nil
 }
 
-// Shutdown stops accepting requests and finishes those under way: streams of records get the
-// outcomes of what they have sent, imports end after the batches under way, snapshots are
+// Shutdown stops accepting requests and drains those in flight. Record streams receive the outcomes
+// of the records already sent, imports stop after their current batches, and snapshots are
 // released.
 func (s *Server) Shutdown() error {
 	s.stop()
@@ -138,11 +138,11 @@ func (s *Server) Shutdown() error {
 	defer cancel()
 	err := s.server.Shutdown(ctx)
 	if err != nil && s.active.Load() == 0 {
-		err = s.server.Close() // connections on which nothing is asked
+		err = s.server.Close() // only idle connections remain
 	} else if err != nil {
 		err = errors.Join(fmt.Errorf("local API: requests under way were cut off: %w", err), s.server.Close())
 	}
-	for range cap(s.streams) { // taking every place, one waits until nobody uses the ledger any more
+	for range cap(s.streams) { // acquiring every slot waits until no stream uses the ledger
 		s.streams <- struct{}{}
 	}
 	return err
@@ -196,7 +196,7 @@ func (s *Server) routes() http.Handler {
 	return mux
 }
 
-// answer remembers the status of an answer, and whether it is on its way.
+// statusWriter records a response's status and whether it has started.
 type answer struct {
 	http.ResponseWriter
 	status int
@@ -218,11 +218,11 @@ func (w *answer) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 func (w *answer) fail(status int, err error) {
 	if w.begun {
-		return // the client sees a stream without its end
+		return // the client sees a truncated stream
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(carry(err)) // who does not read it has gone
+	_ = json.NewEncoder(w).Encode(carry(err)) // fails only if the client has disconnected
 }
 
 func statusOf(err error) int {
@@ -237,7 +237,7 @@ func statusOf(err error) int {
 	return http.StatusInternalServerError
 }
 
-// requestError says that a request is not one of this API.
+// requestError marks a malformed request.
 type requestError struct{ error }
 
 func reply(w http.ResponseWriter, value any) error {
@@ -258,7 +258,7 @@ func (s *Server) setLevels(w http.ResponseWriter, r *http.Request) error {
 	return reply(w, s.o.Levels.Levels())
 }
 
-// note notes what the operator did. It is done, whether or not it can be noted.
+// note journals an operator's action. The action has already happened, so a failure is only logged.
 func (s *Server) note(ctx context.Context, what, detail string) {
 	if s.o.Note == nil {
 		return
@@ -284,16 +284,15 @@ func (s *Server) webLogin(w http.ResponseWriter, r *http.Request) error {
 	return reply(w, login)
 }
 
-// stream is a request that goes on for as long as its client wants: both directions at once, line
-// by line.
+// stream is a long-lived, full-duplex request with a response in JSON lines.
 type stream struct {
-	ctx  context.Context // ends with the client, and when the node stops
+	ctx  context.Context // cancelled when the client disconnects or the node stops
 	rc   *http.ResponseController
 	enc  *json.Encoder
 	body io.Reader
 }
 
-// stream begins a stream; end must be called.
+// stream starts a streaming response. The caller must call end.
 func (s *Server) stream(w http.ResponseWriter, r *http.Request) (out *stream, end func(), err error) {
 	select {
 	case s.streams <- struct{}{}:
@@ -304,15 +303,15 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request) (out *stream, en
 	unlink := context.AfterFunc(s.stopping, func() { cancel(problem.ErrStopping) })
 	out = &stream{ctx: ctx, rc: http.NewResponseController(w), enc: json.NewEncoder(w), body: r.Body}
 	end = func() {
-		// What the client still sends is read for a moment, so that it gets to read the end rather
-		// than a broken connection.
+		// Drain the request briefly, so that the client reads the last line instead of a connection
+		// reset.
 		_ = out.rc.SetReadDeadline(time.Now().Add(time.Second))
 		_, _ = io.Copy(io.Discard, r.Body)
 		unlink()
 		cancel(nil)
 		<-s.streams
 	}
-	_ = out.rc.EnableFullDuplex() // HTTP/2 has no need of it
+	_ = out.rc.EnableFullDuplex() // not needed for HTTP/2
 	err = errors.Join(out.rc.SetReadDeadline(time.Time{}), out.rc.SetWriteDeadline(time.Now().Add(streamTimeout)))
 	if err == nil {
 		w.Header().Set("Content-Type", "application/x-ndjson")
@@ -326,7 +325,7 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request) (out *stream, en
 	return out, end, nil
 }
 
-// send sends a line.
+// send writes and flushes one JSON line.
 func (s *stream) send(line any) error {
 	if err := s.rc.SetWriteDeadline(time.Now().Add(streamTimeout)); err != nil {
 		return err
@@ -348,16 +347,16 @@ func (s *Server) importEntries(w http.ResponseWriter, r *http.Request) error {
 	sum, err := s.o.Importer.ImportEntries(out.ctx, out.body, func(p intake.ImportProgress) {
 		if now := time.Now(); now.Sub(last) >= often {
 			last = now
-			_ = out.send(importLine{Progress: p}) // who does not listen is noticed at the end
+			_ = out.send(importLine{Progress: p}) // a disconnected client is detected at the end
 		}
 	})
 	return errors.Join(err, out.send(importLine{End: true, Summary: sum, Error: carry(err)}))
 }
 
-// heldSnapshot is a snapshot that a client holds.
+// heldSnapshot is a snapshot kept open for a client.
 type heldSnapshot struct {
 	store.Snapshot
-	reading sync.RWMutex // locked for reading by those who read, for writing by who closes
+	reading sync.RWMutex // read-locked while in use, write-locked to close
 	closed  bool
 }
 
@@ -391,7 +390,7 @@ func (s *Server) holdSnapshot(w http.ResponseWriter, r *http.Request) (err error
 	return nil
 }
 
-// withSnapshot calls do with the snapshot that a request names, which stays open meanwhile.
+// withSnapshot calls do with the snapshot named in the request, keeping it open for the duration.
 func (s *Server) withSnapshot(r *http.Request, do func(store.Reader) error) error {
 	s.mu.Lock()
 	held := s.snapshots[r.PathValue("id")]
@@ -496,7 +495,7 @@ func (s *Server) pairs(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// datastoreKey refuses what is no key of a datastore, at which go-datastore panics.
+// datastoreKey validates a key, since go-datastore panics on invalid ones.
 func datastoreKey(text string) (ds.Key, error) {
 	if text == "" || text[0] != '/' || len(text) > 1 && text[len(text)-1] == '/' {
 		return ds.Key{}, &requestError{fmt.Errorf("%q is not a key", record.Shorten(text))}
@@ -504,7 +503,7 @@ func datastoreKey(text string) (ds.Key, error) {
 	return ds.RawKey(text), nil
 }
 
-// queryKey returns a key of a datastore, or a bound of keys, that stands in hex in a query.
+// queryKey decodes a hex-encoded key or range bound from a query parameter.
 func queryKey(r *http.Request, name string) (string, error) {
 	key, err := hex.DecodeString(r.URL.Query().Get(name))
 	if err == nil && len(key) == 0 {
@@ -516,12 +515,12 @@ func queryKey(r *http.Request, name string) (string, error) {
 	return string(key), nil
 }
 
-// appendText appends a text after its length as uvarint.
+// appendText appends text, prefixed with its length as a uvarint.
 func appendText(dst, text []byte) []byte {
 	return append(binary.AppendUvarint(dst, uint64(len(text))), text...)
 }
 
-// errCutShort says that something appended to an answer, or a request, is not whole.
+// errTruncated indicates a truncated value in a request or response.
 var errCutShort = errors.New("local API: cut short")
 
 // cutText reads what appendText wrote.
@@ -533,7 +532,7 @@ func cutText(from []byte) (text, rest []byte, err error) {
 	return from[size : size+int(n) : size+int(n)], from[size+int(n):], nil
 }
 
-// appendPair appends a pair: the key as text, and the value likewise.
+// appendPair appends a length-prefixed key and value.
 func appendPair(dst []byte, p store.Pair) []byte {
 	return appendText(appendText(dst, p.Key), p.Value)
 }
@@ -546,7 +545,7 @@ func cutPair(page []byte) (p store.Pair, rest []byte, err error) {
 	return p, rest, err
 }
 
-// appendValue appends a value: 1 and the value as text, or 0 if there is none.
+// appendValue appends 1 and the length-prefixed value, or 0 if it was not found.
 func appendValue(dst, value []byte, found bool) []byte {
 	if !found {
 		return append(dst, 0)
@@ -554,7 +553,7 @@ func appendValue(dst, value []byte, found bool) []byte {
 	return appendText(append(dst, 1), value)
 }
 
-// cutValue reads what appendValue wrote; the value is nil if there is none.
+// cutValue reads what appendValue wrote. value is nil if it was not found.
 func cutValue(page []byte) (value, rest []byte, err error) {
 	switch {
 	case len(page) > 0 && page[0] == 0:

@@ -16,8 +16,8 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Snapshot returns what the node holds now, for reading with [store.Open] and for audits. It must
-// be closed.
+// Snapshot returns a snapshot of the node's store, for use with [store.Open] and for audits. It
+// must be closed.
 func (c *Client) Snapshot(ctx context.Context) (store.Snapshot, error) {
 	holding, release := context.WithCancel(context.WithoutCancel(ctx))
 	answer, err := c.send(holding, http.MethodPost, "/v1/snapshots", nil)
@@ -38,7 +38,7 @@ func (c *Client) Snapshot(ctx context.Context) (store.Snapshot, error) {
 	return s, nil
 }
 
-// remoteSnapshot is a snapshot in another process. It lives as long as the request that made it.
+// remoteSnapshot is a snapshot in another process. It lives as long as the request that created it.
 type remoteSnapshot struct {
 	c       *Client
 	path    string
@@ -56,8 +56,8 @@ func (s *remoteSnapshot) Get(ctx context.Context, key ds.Key) ([]byte, error) {
 	return value, err
 }
 
-// GetMany implements [store.ManyReader]. An answer may be short of some values, which are asked for
-// again.
+// GetMany implements [store.ManyReader]. A response may cover only some keys, in which case the
+// rest are requested again.
 func (s *remoteSnapshot) GetMany(ctx context.Context, keys []ds.Key) ([][]byte, error) {
 	var values [][]byte
 	for len(values) < len(keys) {
@@ -85,12 +85,11 @@ func (s *remoteSnapshot) GetMany(ctx context.Context, keys []ds.Key) ([][]byte, 
 	return values, nil
 }
 
-// Pages are small at first, because most scans are short and there may be as many as there are
-// logs.
+// firstPage is small because most scans are short and there may be one per log.
 const firstPage = 16 << 10
 
-// Scan implements [store.Reader]. It asks for pairs in pages, which come from one snapshot and so
-// fit together.
+// Scan implements [store.Reader]. It fetches pairs in pages, which are consistent because they come
+// from one snapshot.
 func (s *remoteSnapshot) Scan(ctx context.Context, lower, upper string) iter.Seq2[store.Pair, error] {
 	return func(yield func(store.Pair, error) bool) {
 		from := lower
@@ -107,7 +106,7 @@ func (s *remoteSnapshot) Scan(ctx context.Context, lower, upper string) iter.Seq
 					yield(store.Pair{}, err)
 					return
 				}
-				from = string(pair.Key) + "\x00" // the least key after it
+				from = string(pair.Key) + "\x00" // the smallest key after it
 				if !yield(pair, nil) {
 					return
 				}
@@ -119,7 +118,7 @@ func (s *remoteSnapshot) Scan(ctx context.Context, lower, upper string) iter.Seq
 	}
 }
 
-// fetch reads an answer whole. A page is larger than asked for by at most one pair.
+// fetch reads a complete response. A page exceeds the requested size by at most one pair.
 func (s *remoteSnapshot) fetch(ctx context.Context, method, what string, query url.Values, body io.Reader) ([]byte, *http.Response, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, nil, err

@@ -13,13 +13,13 @@ import (
 	"pyvnode/node/records"
 )
 
-// standingQuestion asks how entries stand, or waits until one stands as wanted.
+// standingRequest asks for the confirmation status of entries, or waits for one to reach a state.
 type standingQuestion struct {
 	Places []records.Place `json:"places"`
-	Want   records.State   `json:"want,omitempty"` // with one place: wait for it
+	Want   records.State   `json:"want,omitempty"` // state to wait for; needs exactly one place
 }
 
-// maxStandingQuestion is how long such a question is at most, in bytes.
+// maxStandingRequest is the maximum size of a standingRequest in bytes.
 const maxStandingQuestion = records.MaxPlaces * 256
 
 func (s *Server) standings(w http.ResponseWriter, r *http.Request) error {
@@ -37,7 +37,7 @@ func (s *Server) standings(w http.ResponseWriter, r *http.Request) error {
 	return reply(w, standings)
 }
 
-// await sends how an entry stands when it is in a state, or that the node stops.
+// await responds once an entry reaches the wanted state or the node stops.
 func (s *Server) await(w http.ResponseWriter, r *http.Request) error {
 	var q standingQuestion
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxStandingQuestion)).Decode(&q); err != nil {
@@ -70,7 +70,7 @@ func (c *Client) Wait(ctx context.Context, at records.Place, want records.State)
 	if s, err = c.await(ctx, q); err == nil || ctx.Err() == nil {
 		return s, err
 	}
-	// Time is up; how it stands now is asked anew.
+	// The context is done, so fetch the current status instead.
 	all, asked := c.Standings(context.WithoutCancel(ctx), q.Places)
 	if asked != nil || len(all) != 1 {
 		return s, ctx.Err()
@@ -106,7 +106,7 @@ func (s *Server) receipt(w http.ResponseWriter, r *http.Request) error {
 	return reply(w, receipt)
 }
 
-// Receipt has the running node make a receipt. It is an [records.Receipts].
+// Receipt asks the running node for a receipt. It is a [records.Receipts].
 func (c *Client) Receipt(ctx context.Context, at store.Ref) (receipt []byte, err error) {
 	err = c.call(ctx, http.MethodPost, "/v1/receipts", at, &receipt)
 	return receipt, err

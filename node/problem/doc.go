@@ -1,25 +1,27 @@
-// Package problem has the words in which everybody hears what went wrong, and what to do about it: on the
-// command line, on a page and over the API.
+// Package problem defines the user-facing form of errors, shared by the command line, the web pages
+// and the API.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A [Problem] has a class, a reason for programs, a message and a hint. Exit codes and HTTP statuses follow
-// from the class. An error becomes one by implementing [Explained]; package explain does it for any error.
+// A [Problem] has a class, a machine-readable reason, a message and a hint. The class determines
+// the exit code and HTTP status. An error provides its own Problem by implementing [Explained], and
+// package explain converts any error.
 //
-// A hint names no command and no page. It has a [Task], and those above know how that is done: cmd/pyvnode/tasks.go has
-// the command, and node/web/console/tasks.go the page.
+// A hint never names a command or page. It carries a [Task], which each front end resolves:
+// cmd/pyvnode/tasks.go to a command and node/web/console/tasks.go to a page.
 //
-// Long operations report their [Progress] here too, and [Moment] is how times are read and written.
+// The package also defines [Progress] for long operations and [Moment] for parsing and formatting
+// times.
 //
 // # Files
 //
 //	problem.go   problems and their classes
-//	todo.go      tasks: what can be done about a problem
-//	options.go   what people say beside what they ask for
-//	errors.go    errors of a node that several packages return
-//	refused.go   what is refused before it is written
+//	todo.go      tasks that a hint can suggest
+//	options.go   referring to flags and form fields in messages
+//	errors.go    node errors shared by several packages
+//	refused.go   requests rejected before anything is written
 //	progress.go  progress of long operations
-//	moment.go    times as people give them and programs get them
-//	words.go     one entry, two entries
-//	percent.go   shares, rounded in one way
+//	moment.go    parsing and formatting times
+//	words.go     plurals
+//	percent.go   consistent rounding of percentages
 package problem

@@ -6,7 +6,7 @@ import (
 	"pyvnode/ledger"
 )
 
-// NotMemberError says that the genesis document does not let this node write.
+// NotMemberError reports that the genesis document does not allow this node to write.
 type NotMemberError struct {
 	Origin  ledger.Origin
 	Network string
@@ -21,9 +21,9 @@ func (e *NotMemberError) Explain() *Problem {
 	return Because(ClassDenied, "not-a-member", "only members that the genesis document lists may write; reading and checking are open to all")
 }
 
-// NeedsNodeError says that records are not signed without a node that runs: others can hold entries
-// of its own log that this directory lacks, when it was copied or put back from a backup, and a
-// node that runs asks them first.
+// NeedsNodeError reports that signing requires a running node. If the directory was copied or
+// restored from a backup, peers may hold newer entries of its own log, and only a running node can
+// check for them.
 type NeedsNodeError struct {
 	Network, Data string
 	Restored      bool // the directory was restored from a backup
@@ -42,7 +42,7 @@ func (e *NeedsNodeError) Explain() *Problem {
 	return Because(ClassDenied, "needs-node", "start the node").Try(RunNode, e.Data)
 }
 
-// PrivateKindError says that records of a kind are never published in a network.
+// PrivateKindError reports that a kind is private in a network, so its records are never published.
 type PrivateKindError struct{ Kind, Network string }
 
 func (e *PrivateKindError) Error() string {
@@ -54,14 +54,14 @@ func (e *PrivateKindError) Explain() *Problem {
 	return Because(ClassDenied, "private-kind", "a private kind holds what must not be public, such as voters' names; choose another kind")
 }
 
-// knownError is an error that callers compare with, and that explains itself.
+// sentinelError is a sentinel error that implements [Explained].
 type knownError struct {
 	class                 Class
 	reason, message, hint string
 	todo                  *ToDo
 }
 
-// New returns an error that callers compare with. It says itself what to do, and by which task if there is one.
+// New returns a sentinel error with a class, reason, hint and optional task.
 func New(class Class, reason, message, hint string, todo ...*ToDo) error {
 	e := &knownError{class: class, reason: reason, message: message, hint: hint}
 	if len(todo) > 0 {
@@ -77,17 +77,17 @@ func (e *knownError) Explain() *Problem {
 	return &Problem{Class: e.class, Reason: e.reason, Hint: e.hint, ToDo: e.todo}
 }
 
-// Errors of a node that runs.
+// Errors from a running node.
 var (
-	// ErrBusy says that it has as many requests as it takes.
+	// ErrBusy indicates that the node is at its request limit.
 	ErrBusy = New(ClassFailure, "busy", "the running node is busy", "try again in a moment")
-	// ErrStopping says that it is about to stop, so it takes no more.
+	// ErrStopping indicates that the node is shutting down and accepts no more requests.
 	ErrStopping = New(ClassFailure, "stopping", "the running node is stopping",
 		"what was reported as stored is stored; start the node again and repeat the command")
-	// ErrNoConsole says that it serves no console.
+	// ErrNoConsole indicates that the node serves no console.
 	ErrNoConsole = New(ClassFailure, "no-console", "the running node serves no console", "start it with a console")
-	// ErrConnectionLost says that it stopped answering in the middle. Records without an answer may
-	// be stored or not; storing them again finds out.
+	// ErrConnectionLost indicates that the node stopped responding during a request. Unacknowledged
+	// records may or may not be stored, and are safe to submit again.
 	ErrConnectionLost = New(ClassFailure, "connection-lost", "the running node does not answer any more",
 		"see what became of the node, then run the command again: records that are stored already are recognised")
 )

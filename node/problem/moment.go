@@ -17,7 +17,7 @@ func (m Moment) MarshalJSON() ([]byte, error) {
 	return m.UTC().AppendFormat(nil, `"2006-01-02T15:04:05.000Z"`), nil
 }
 
-// Cell returns a time as spreadsheets know it; "" if there is none.
+// Cell formats the time for a spreadsheet cell. It returns "" for the zero time.
 func (m Moment) Cell() string {
 	if m.IsZero() {
 		return ""
@@ -25,8 +25,8 @@ func (m Moment) Cell() string {
 	return m.UTC().Format(time.DateTime)
 }
 
-// ParseMoment reads an RFC 3339 time, or a date, which is its beginning in UTC; endOfDay makes it
-// the end.
+// ParseMoment parses an RFC 3339 time or a date. A date means the start of that day in UTC, or its
+// end if endOfDay is set.
 func ParseMoment(text string, endOfDay bool) (time.Time, error) {
 	if t, err := time.Parse(time.RFC3339, text); err == nil {
 		return t, nil
@@ -41,8 +41,8 @@ func ParseMoment(text string, endOfDay bool) (time.Time, error) {
 	return t, nil
 }
 
-// TimeInZone returns a time of RFC 3339 as people read it, with the name of its zone; what is no time stays as it
-// is.
+// TimeInZone formats an RFC 3339 time for display, with the name of its zone. Other text is
+// returned unchanged.
 func TimeInZone(t, zone string) string {
 	at, err := time.Parse(time.RFC3339, t)
 	if err != nil {

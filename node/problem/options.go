@@ -2,14 +2,15 @@ package problem
 
 import "strings"
 
-// Option is what people say beside what they ask for, where nothing else tells it, such as what the columns of a file are. A
-// command has a flag for it, and a page a field.
+// Option names an extra input that the user must supply when it cannot be inferred, such as the
+// meaning of a file's columns. It is a flag on the command line and a field on a page.
 type Option string
 
-// Options says to people how they give values to an option, in the middle of a sentence. Whoever calls for them knows.
+// Options formats an option with its values for use inside a sentence. Each front end supplies its
+// own.
 type Options func(o Option, values ...string) string
 
-// Say does the same, also where nobody knows: then the option stands there itself.
+// Say formats an option with its values. If say is nil, it uses the bare option name.
 func (say Options) Say(o Option, values ...string) string {
 	if say == nil {
 		return string(o) + " " + strings.Join(values, ", ")

@@ -4,8 +4,8 @@ import (
 	"fmt"
 )
 
-// Tenths returns a part of a whole in tenths of a percent, rounded; a half goes up. What is not all is never 1000,
-// and what is not nothing never 0. The whole is not 0.
+// Tenths returns part/whole in tenths of a percent, rounding halves up. It returns 1000 only if
+// part is the whole, and 0 only if part is zero. whole must not be zero.
 func Tenths(part, whole int64) int64 {
 	tenths := (2000*part + whole) / (2 * whole)
 	switch {
@@ -17,7 +17,7 @@ func Tenths(part, whole int64) int64 {
 	return tenths
 }
 
-// Percent writes a part of a whole as people read it, such as 66.7 %.
+// Percent formats part/whole as a percentage, such as 66.7 %.
 func Percent(part, whole int64) string {
 	tenths := Tenths(part, whole)
 	return fmt.Sprintf("%d.%d %%", tenths/10, tenths%10)

@@ -5,53 +5,53 @@ import (
 	"strings"
 )
 
-// Class is the sort of a problem. Exit codes and the status of answers follow from it. A reason
-// alone does not tell: an entry of somebody who is no member is bad, and to be none is to be
-// denied.
+// Class is the category of a problem, which determines the exit code and HTTP status. The reason
+// alone is not enough: an entry signed by a non-member is bad data, whereas a write by a non-member
+// is denied.
 type Class int
 
 // The classes.
 const (
-	ClassFailure     Class = iota // it did not work
-	ClassUsage                    // what was asked for makes no sense
-	ClassNotFound                 // what was asked for is not there
-	ClassBad                      // something is not what it claims to be
+	ClassFailure     Class = iota // the operation failed
+	ClassUsage                    // the request is invalid
+	ClassNotFound                 // the requested item does not exist
+	ClassBad                      // data is corrupt or fails verification
 	ClassDisagree                 // nodes disagree
-	ClassUnreachable              // a node does not answer
-	ClassDenied                   // it is not allowed
-	ClassPending                  // it is done, and others have not vouched for it in time
+	ClassUnreachable              // a node does not respond
+	ClassDenied                   // permission is denied
+	ClassPending                  // stored, but not confirmed in time
 )
 
-// Problem is an error as programs and people get to see it.
+// Problem is an error in the form presented to users and API clients.
 type Problem struct {
 	Class   Class  `json:"-"`
-	Reason  string `json:"reason"`         // for programs
-	Message string `json:"message"`        // what happened, to what
-	Hint    string `json:"hint,omitempty"` // what to do
-	ToDo    *ToDo  `json:"-"`              // the same for programs and pages; see [Problem.With]
+	Reason  string `json:"reason"`         // machine-readable code
+	Message string `json:"message"`        // human-readable description
+	Hint    string `json:"hint,omitempty"` // suggested remedy
+	ToDo    *ToDo  `json:"-"`              // the hint as a task; see [Problem.With]
 }
 
 func (p *Problem) Error() string { return p.Message }
 
-// Explained is an error that says itself what sort of problem it is, and what to do about it.
+// Explained is an error that provides its own class, reason and hint.
 type Explained interface {
 	error
-	// Explain returns a problem without its message.
+	// Explain returns the problem, without its message.
 	Explain() *Problem
 }
 
-// Empty says that there was nothing in what was to be checked or taken: all is well is said of
-// something only. What is no ledger, such as a file, should have been one.
+// Empty returns the problem for an input with nothing to check or import, which must not be
+// reported as success. Callers use ClassBad for a file, which should have had content.
 func Empty(class Class, where, what string) *Problem {
 	return &Problem{Class: class, Reason: "empty", Message: fmt.Sprintf("%s: %s", where, what), Hint: "check that it is the right one, and complete"}
 }
 
-// Because returns a problem without its message.
+// Because returns a problem without a message.
 func Because(class Class, reason, hint string) *Problem {
 	return &Problem{Class: class, Reason: reason, Hint: hint}
 }
 
-// MessageOf returns the message of an error as one line, also of one that errors.Join made.
+// MessageOf returns an error's message on one line, flattening the result of errors.Join.
 func MessageOf(err error) string {
 	joined, ok := err.(interface{ Unwrap() []error })
 	if !ok || !strings.Contains(err.Error(), "\n") {

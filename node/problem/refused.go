@@ -4,13 +4,13 @@ import (
 	"fmt"
 )
 
-// Refuse returns why something is not done.
+// Refuse returns a [*RefusedError] with a formatted detail.
 func Refuse(class Class, reason, hint, format string, args ...any) *RefusedError {
 	return &RefusedError{Class: class, Reason: reason, Detail: fmt.Sprintf(format, args...), Hint: hint}
 }
 
-// RefusedError says why something is not done that the count would refuse, or that nobody would
-// find in time.
+// RefusedError rejects a request before anything is written, because the count would reject it
+// later or the mistake would go unnoticed until too late.
 type RefusedError struct {
 	Class  Class  `json:"class"`
 	Reason string `json:"reason"`

@@ -2,15 +2,16 @@ package problem
 
 import "strings"
 
-// Task is something that people can do about a problem, or next. Only those above know how: the command
-// line has a command for each task, and the console a page for some.
+// Task is an action that a user can take to fix a problem or as a next step. The front ends resolve
+// it: the command line has a command for every task, and the console has a page for some.
 type Task string
 
-// GiveOption is to ask for the same again with an option: its name, and its value if it has one. A command has a flag of that
-// name, and a page says it in the words of the hint.
+// GiveOption means repeating the request with an option. Its arguments are the option's name and,
+// if any, its value. The command line shows the flag of that name, and a page shows only the hint.
 const GiveOption Task = "give-option"
 
-// The tasks of whoever runs a node.
+// Tasks for node operators. Comments describe a task's arguments, unless they clarify the task
+// itself.
 const (
 	Audit            Task = "audit"
 	BackUp           Task = "back-up"
@@ -23,52 +24,52 @@ const (
 	JoinNetwork      Task = "join-network"
 	PrintService     Task = "print-service"
 	RunNode          Task = "run-node"      // the data directory
-	SaveGenesis      Task = "save-genesis"  // the genesis document, from the ledger
-	ShowEvidence     Task = "show-evidence" // its ID
+	SaveGenesis      Task = "save-genesis"  // extracts the genesis document from the ledger
+	ShowEvidence     Task = "show-evidence" // the ID
 	ShowEvidenceList Task = "show-evidence-list"
-	ShowHeld         Task = "show-held" // how much of each log is held
+	ShowHeld         Task = "show-held" // shows how much of each log is stored
 	ShowIdentity     Task = "show-identity"
 	ShowNetwork      Task = "show-network"
 	ShowPeers        Task = "show-peers"
 	ShowStatus       Task = "show-status"
-	ShowStatusThere  Task = "show-status-there" // of another node, by its operator
+	ShowStatusThere  Task = "show-status-there" // on another node, by its operator
 )
 
-// The tasks about records.
+// Tasks for records.
 const (
 	MakeRecord     Task = "make-record"
 	MakeRecordHard Task = "make-record-hard" // with more proof of work
 	StoreRecord    Task = "store-record"
-	ShowRecord     Task = "show-record" // its place
+	ShowRecord     Task = "show-record" // the entry's position
 )
 
-// The tasks about users.
+// Tasks for users.
 const (
-	AllowUser   Task = "allow-user" // the name, as with all of them
+	AllowUser   Task = "allow-user" // the user name, as for all these tasks
 	CreateToken Task = "create-token"
 	DisableUser Task = "disable-user"
 	EnrolUser   Task = "enrol-user"
 	ListTokens  Task = "list-tokens"
 	ListUsers   Task = "list-users"
 	LetIn       Task = "let-in"
-	RevokeToken Task = "revoke-token" // its ID
+	RevokeToken Task = "revoke-token" // the ID
 	SetPassword Task = "set-password"
 	SetRoles    Task = "set-roles"
 )
 
-// The tasks about the vault.
+// Tasks for the vault.
 const (
 	CreateVault  Task = "create-vault"
-	ForgetPeople Task = "forget-people" // the ballot that is over
-	ForgetPerson Task = "forget-person" // the ID of the entry
-	RevealPerson Task = "reveal-person" // the ID of the entry
+	ForgetPeople Task = "forget-people" // the finished ballot
+	ForgetPerson Task = "forget-person" // the entry ID
+	RevealPerson Task = "reveal-person" // the entry ID
 	RotateVault  Task = "rotate-vault"
 	SearchVault  Task = "search-vault"
 )
 
-// The tasks about ballots. The first argument is the ballot.
+// Tasks for ballots. The first argument is the ballot.
 const (
-	AcceptTrustee    Task = "accept-trustee" // of a secret ballot, as with all trustees
+	AcceptTrustee    Task = "accept-trustee" // like all trustee tasks, for secret ballots only
 	AmendBallot      Task = "amend-ballot"
 	AnnounceClosing  Task = "announce-closing"
 	CastVote         Task = "cast-vote"
@@ -96,11 +97,11 @@ const (
 	ShowEvents       Task = "show-events"
 	StateResult      Task = "state-result"
 	StateResultAt    Task = "state-result-at" // the entry that was counted
-	VoteInPerson     Task = "vote-in-person"  // the voter, whose vote somebody else holds
+	VoteInPerson     Task = "vote-in-person"  // the voter, whose vote a proxy holds
 	WithdrawVoter    Task = "withdraw-voter"  // the voter
 )
 
-// The tasks of voters, with a card or the slip of a desk.
+// Tasks for voters with a card or a desk slip.
 const (
 	ChallengeSlip Task = "challenge-slip" // the ballot
 	ChallengeVote Task = "challenge-vote"
@@ -109,15 +110,15 @@ const (
 	Vote          Task = "vote"
 )
 
-// The tasks about books. The first argument is the book.
+// Tasks for books. The first argument is the book.
 const (
-	AddAccount       Task = "add-account" // its class, and its asset
+	AddAccount       Task = "add-account" // the account's class and asset
 	AddFund          Task = "add-fund"
 	AddPledge        Task = "add-pledge"
-	AdoptGift        Task = "adopt-gift"       // its place
+	AdoptGift        Task = "adopt-gift"       // the entry's position
 	ApproveProposal  Task = "approve-proposal" // the proposal
 	BookTransaction  Task = "book-transaction"
-	BringForward     Task = "bring-forward" // a book of the earlier network
+	BringForward     Task = "bring-forward" // a book of the predecessor network
 	CompareOpening   Task = "compare-opening"
 	CreateBook       Task = "create-book"
 	ListBooks        Task = "list-books"
@@ -125,7 +126,7 @@ const (
 	PlanBook         Task = "plan-book"
 	ListTemplates    Task = "list-templates"
 	ListProposals    Task = "list-proposals"
-	Propose          Task = "propose" // the type of the transaction
+	Propose          Task = "propose" // the transaction type
 	ShowBalance      Task = "show-balance"
 	ShowInbox        Task = "show-inbox"
 	ShowOwed         Task = "show-owed"
@@ -133,20 +134,20 @@ const (
 	UpgradeBook      Task = "upgrade-book"
 )
 
-// ToDo is a task, and what it is done to, such as a ballot. What is empty or missing is for people to
-// fill in.
+// ToDo is a task with its arguments, such as a ballot. Empty or missing arguments are left for the
+// user to fill in.
 type ToDo struct {
 	Task Task     `json:"task"`
 	On   []string `json:"on,omitempty"`
 }
 
-// Do returns a task to be done.
+// Do returns a ToDo for a task and its arguments.
 func Do(t Task, on ...string) *ToDo { return &ToDo{t, on} }
 
-// Commands returns the command line that does a task. A nil one knows none.
+// Commands maps a task to its command line. A nil Commands knows no commands.
 type Commands func(*ToDo) string
 
-// Line returns the command line that does a task; empty if none is known.
+// Line returns the command line for a task, or "" if c is nil.
 func (c Commands) Line(t Task, on ...string) string {
 	if c == nil {
 		return ""
@@ -154,7 +155,7 @@ func (c Commands) Line(t Task, on ...string) string {
 	return c(Do(t, on...))
 }
 
-// Hint returns a hint as it is shown where commands can be run: it ends in the one to run.
+// Hint appends the command for a task to a hint.
 func (c Commands) Hint(hint string, do *ToDo) string {
 	if c == nil || do == nil {
 		return hint
@@ -162,13 +163,13 @@ func (c Commands) Hint(hint string, do *ToDo) string {
 	return strings.TrimSuffix(hint, ".") + ": " + c(do)
 }
 
-// Try adds a task to a hint.
+// Try attaches a task to the hint.
 func (p *Problem) Try(t Task, on ...string) *Problem {
 	p.ToDo = Do(t, on...)
 	return p
 }
 
-// With returns the problem with the command in its hint.
+// With returns a copy of the problem with the task's command appended to its hint.
 func (p Problem) With(c Commands) *Problem {
 	if c != nil {
 		p.Hint, p.ToDo = c.Hint(p.Hint, p.ToDo), nil
@@ -176,7 +177,7 @@ func (p Problem) With(c Commands) *Problem {
 	return &p
 }
 
-// Try adds a task to a hint.
+// Try attaches a task to the hint.
 func (e *RefusedError) Try(t Task, on ...string) *RefusedError {
 	e.ToDo = Do(t, on...)
 	return e

@@ -4,7 +4,7 @@ import (
 	"fmt"
 )
 
-// Plural returns a number with the right form of a noun.
+// Plural returns n followed by the singular or plural noun.
 func Plural[N int | uint64](n N, one, many string) string {
 	if n == 1 {
 		return "1 " + one
@@ -12,7 +12,7 @@ func Plural[N int | uint64](n N, one, many string) string {
 	return fmt.Sprintf("%d %s", n, many)
 }
 
-// PluralWord returns the word for so many.
+// PluralWord returns the singular or plural noun for n.
 func PluralWord[N int | uint64](n N, one, many string) string {
 	if n == 1 {
 		return one

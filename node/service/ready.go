@@ -9,10 +9,10 @@ import (
 	"github.com/coreos/go-systemd/v22/daemon"
 )
 
-// Ready tells the service manager that the node serves. If it has a watchdog, that is fed each time
-// that answers returns without an error: a node that hangs, or whose store does, is started again.
-// The caller calls stopping when the node begins to stop; answers is not called any more after it.
-// Without a service manager nothing happens.
+// Ready notifies the service manager that the node is serving. If the manager has a watchdog, Ready
+// pings it whenever the health check answers succeeds, so that a hung node or store is restarted.
+// The caller must call stopping when shutdown begins; answers is not called after that. Without a
+// service manager, Ready does nothing.
 func Ready(log *slog.Logger, answers func(context.Context) error) (stopping func()) {
 	tell := teller(log)
 	tell(daemon.SdNotifyReady)
@@ -44,7 +44,8 @@ func Ready(log *slog.Logger, answers func(context.Context) error) (stopping func
 	}
 }
 
-// Reloading tells the service manager that the node reads its settings anew, until done is called.
+// Reloading notifies the service manager that the node is reloading its settings, until done is
+// called.
 func Reloading(log *slog.Logger) (done func()) {
 	tell := teller(log)
 	tell(daemon.SdNotifyReloading)

@@ -1,5 +1,5 @@
-// Package service lets systemd run a node: the unit file ([Unit], [Install]), and what a node tells
-// the service manager while it runs ([Ready]).
+// Package service integrates a node with systemd: the unit file ([Unit], [Install]) and sd_notify
+// messages ([Ready]).
 //
 // This package is internal to pyvnode, and can change with every release.
 package service
@@ -22,15 +22,15 @@ import (
 )
 
 const (
-	// Dir is where systemd finds the units of a machine's administrator.
+	// Dir is systemd's directory for locally installed units.
 	Dir = "/etc/systemd/system"
-	// PackageDir is where it finds those of packages, if Dir has none of the same name.
+	// PackageDir is systemd's directory for packaged units, which those in Dir override.
 	PackageDir = "/usr/lib/systemd/system"
 	// File is the name of the unit file.
 	File = "pyvnode.service"
 )
 
-// What else belongs to an installation, as commands of a shell.
+// The shell commands that complete an installation.
 const (
 	makeUser = `systemd-sysusers --inline 'u pyvnode - "pyvnode" /var/lib/pyvnode'`
 	makeData = "install -d -m 700 -o pyvnode -g pyvnode /var/lib/pyvnode"
@@ -42,15 +42,14 @@ const (
 //go:embed pyvnode.service
 var unit string
 
-// Unit returns the unit file. After the exit codes in needPerson systemd does not start the node
-// again.
+// Unit returns the unit file. systemd does not restart the node after the exit codes in needPerson.
 func Unit(needPerson []int) []byte {
 	return []byte(strings.Replace(unit, "CODES", strings.Trim(fmt.Sprint(needPerson), "[]"), 1))
 }
 
-// Install writes the unit file into a directory. In [Dir] it also makes the user and the data
-// directory, and has systemd start the node with the machine. It returns the commands that are left to do: all of them for
-// another directory, and those for systemd if it does not run.
+// Install writes the unit file to a directory. For [Dir] it also creates the user and the data
+// directory and enables the service. It returns the commands that remain to be run: all of them for
+// another directory, and the systemctl commands if systemd is not running.
 func Install(ctx context.Context, dir string, unit []byte) (left []string, err error) {
 	if dir != Dir {
 		return []string{makeUser, makeData, reload, enable}, durable.WriteFile(filepath.Join(dir, File), unit, 0o644)
@@ -73,8 +72,8 @@ func Install(ctx context.Context, dir string, unit []byte) (left []string, err e
 	return nil, sh(ctx, reload+" && "+enable)
 }
 
-// Uninstall removes the unit file from a directory; in [Dir] it stops the node first. The user and
-// the data directory stay.
+// Uninstall removes the unit file from a directory. For [Dir] it stops the node first. The user and
+// the data directory are kept.
 func Uninstall(ctx context.Context, dir string) error {
 	file := filepath.Join(dir, File)
 	if dir != Dir {
@@ -98,16 +97,15 @@ func Uninstall(ctx context.Context, dir string) error {
 	return sh(ctx, reload)
 }
 
-// Status says how a node is installed.
+// Status describes the installed service.
 type Status struct {
 	File    string `json:"file"`
-	Current bool   `json:"current"` // the file is the one that this program writes
-	Enabled string `json:"enabled"` // what systemd says: whether the node starts with the machine
-	Active  string `json:"active"`  // what systemd says: whether it runs
+	Current bool   `json:"current"` // the file matches the one that this program writes
+	Enabled string `json:"enabled"` // systemd's UnitFileState: whether the node starts at boot
+	Active  string `json:"active"`  // systemd's ActiveState: whether it is running
 }
 
-// StatusOf compares the unit file that systemd finds with the one that this program writes, and asks
-// systemd.
+// StatusOf compares the installed unit file with unit and queries systemd for the service's state.
 func StatusOf(ctx context.Context, unit []byte) (*Status, error) {
 	s := &Status{File: filepath.Join(Dir, File), Enabled: "unknown", Active: "unknown"}
 	held, err := durable.ReadFile(s.File, 1<<20)
@@ -135,7 +133,7 @@ func StatusOf(ctx context.Context, unit []byte) (*Status, error) {
 	return s, nil
 }
 
-// mayChange refuses who cannot install services, or has no systemd to install them for.
+// mayChange returns an error unless systemd is installed and the caller is root.
 func mayChange() error {
 	if _, err := exec.LookPath("systemd-sysusers"); err != nil {
 		return &problem.Problem{Reason: "no-systemd", Message: "services are installed for systemd, which is not on this machine",
@@ -148,8 +146,8 @@ func mayChange() error {
 	return nil
 }
 
-// findable refuses a program that is not where systemd looks for it. The unit names no directory, so
-// that it is the same on every machine.
+// checkOnPath returns an error if this program is outside systemd's search path. The unit names no
+// directory, so that it is the same on every machine.
 func findable() error {
 	program, err := os.Executable()
 	if err != nil {

@@ -12,15 +12,15 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// ChosenFile is the file of a data directory with the settings that were chosen in the console. It has the form of a
-// configuration file. Every other source comes before it.
+// ChosenFile is the file in a data directory that stores the settings chosen in the console. It has
+// the format of a configuration file, and all other sources override it.
 const ChosenFile = "chosen.json"
 
 // choosable are the settings that can be chosen in the console.
 var choosable = []string{Listen, Announce, WebPublicListen, WebCastListen, WebCastURL, BackupDir, BackupRecipients}
 
-// Choose keeps settings that were chosen in the console, beside those that were chosen before. They hold from the next
-// start on. An empty text takes a choice back.
+// Choose saves settings chosen in the console, merging them with earlier choices. They take effect
+// at the next start. An empty value removes a choice.
 func Choose(dir string, chosen map[string]string) error {
 	file := filepath.Join(dir, ChosenFile)
 	c, err := readChosen(file)
@@ -67,11 +67,11 @@ func readChosen(file string) (*Config, error) {
 	return c, err
 }
 
-// addChosen gives settings that nobody has given in another way a value that was chosen in the console.
+// addChosen applies the console's choices to settings that no other source has set.
 func (c *Config) addChosen() error {
 	chosen, err := readChosen(filepath.Join(c.Data(), ChosenFile))
 	if errors.As(err, new(*fs.PathError)) {
-		return nil // another user's node, or there is no such directory, which is no matter of settings
+		return nil // another user's node or a missing directory, which is reported elsewhere
 	}
 	if err != nil {
 		return err
@@ -85,7 +85,8 @@ func (c *Config) addChosen() error {
 	return nil
 }
 
-// Insisted reports whether an operator gave a setting its value himself, so that no other one will do.
+// Explicit reports whether the operator set a value outside the console, in which case no fallback
+// may replace it.
 func (c *Config) Insisted(name string) bool {
 	source := c.value(name).Source
 	return source != FromDefault && source != FromConsole

@@ -10,7 +10,7 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// PartKey is the attribute of a log record that names the part of the node it comes from.
+// PartKey is the log attribute that names the part of the node from which a record comes.
 const PartKey = "part"
 
 // The parts of a node that log.
@@ -24,19 +24,18 @@ const (
 	PartLegacy = "legacy" // the original protocol
 )
 
-// LogParts returns the parts of a node that log. What belongs to none of them counts as the part
-// "node".
+// LogParts returns the parts of a node that log. Records without a part count as "node".
 func LogParts() []string {
 	return []string{PartP2P, PartStore, PartNode, PartAPI, PartCast, PartWeb, PartLegacy}
 }
 
-// logLevels are the names of levels, from the most talkative on.
+// logLevels are the level names, most verbose first.
 var logLevels = []string{"debug", "info", "warn", "error"}
 
-// Levels are the least levels of what the parts of a node log. They can be changed while it runs.
+// Levels holds the minimum log level of each part of a node. The levels can be changed at run time.
 type Levels struct{ parts map[string]*slog.LevelVar }
 
-// NewLevels returns levels that are the same for all parts.
+// NewLevels returns Levels with every part set to level.
 func NewLevels(level slog.Level) *Levels {
 	l := &Levels{parts: map[string]*slog.LevelVar{}}
 	for _, part := range LogParts() {
@@ -46,12 +45,12 @@ func NewLevels(level slog.Level) *Levels {
 	return l
 }
 
-// LevelError says that a text is no PART=LEVEL.
+// LevelError reports an invalid PART=LEVEL specification.
 type LevelError struct{ Detail string }
 
 func (e *LevelError) Error() string { return e.Detail }
 
-// parseLevel reads PART=LEVEL, or LEVEL, which is that of all parts.
+// parseLevel parses PART=LEVEL, or a bare LEVEL for all parts.
 func parseLevel(text string) (parts []string, level slog.Level, err error) {
 	part, name, ok := strings.Cut(text, "=")
 	parts = []string{part}
@@ -68,7 +67,7 @@ func parseLevel(text string) (parts []string, level slog.Level, err error) {
 	return parts, level, err
 }
 
-// checkLevel refuses what is not PART=LEVEL.
+// checkLevel validates a PART=LEVEL specification.
 func checkLevel(text string) error {
 	if !strings.Contains(text, "=") {
 		return &LevelError{"no = in it"}
@@ -77,8 +76,8 @@ func checkLevel(text string) error {
 	return err
 }
 
-// Set sets levels, each given as PART=LEVEL or, for all parts, as LEVEL. On a [*LevelError] nothing
-// is set.
+// Set sets levels, each given as PART=LEVEL or as LEVEL for all parts. If any is invalid, it
+// returns a [*LevelError] and changes nothing.
 func (l *Levels) Set(texts ...string) error {
 	for _, text := range texts {
 		if _, _, err := parseLevel(text); err != nil {
@@ -103,8 +102,8 @@ func (l *Levels) Levels() map[string]string {
 	return levels
 }
 
-// Handler returns a handler that passes on to another one what the levels let through. The part of
-// a logger is its attribute [PartKey], given with [slog.Logger.With].
+// Handler returns a handler that filters records by level and passes the rest to to. A logger's
+// part is its [PartKey] attribute, set with [slog.Logger.With].
 func (l *Levels) Handler(to slog.Handler) slog.Handler {
 	return &levelHandler{Handler: to, levels: l, level: l.parts[PartNode]}
 }
@@ -112,8 +111,8 @@ func (l *Levels) Handler(to slog.Handler) slog.Handler {
 type levelHandler struct {
 	slog.Handler
 	levels  *Levels
-	level   *slog.LevelVar // of the logger's part
-	grouped bool           // in a group, "part" is something else
+	level   *slog.LevelVar // level of the logger's part
+	grouped bool           // inside a group, "part" is an ordinary attribute
 }
 
 func (h *levelHandler) Enabled(ctx context.Context, level slog.Level) bool {

@@ -17,11 +17,11 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// BootstrapFile is the name of the list of peers in a data directory: {"peers":
+// BootstrapFile is the name of the peer list in a data directory. Its format is {"peers":
 // ["/ip4/192.0.2.1/tcp/4711/p2p/12D3KooW…"]}.
 const BootstrapFile = "bootstrap.json"
 
-// Bounds of a list of peers.
+// Limits of a peer list.
 const (
 	MaxPeersFile = 1 << 20 // bytes
 	MaxPeers     = 1000    // addresses
@@ -31,7 +31,7 @@ type peersDoc struct {
 	Peers []string `json:"peers"`
 }
 
-// ReadPeers reads a list of peers. The error is a [*Error], or an error of the file system.
+// ReadPeers reads a peer list. The error is an [*Error] or a file system error.
 func ReadPeers(file string) ([]peer.AddrInfo, error) {
 	raw, err := durable.ReadFile(file, MaxPeersFile)
 	if err != nil {
@@ -58,8 +58,7 @@ func ReadPeers(file string) ([]peer.AddrInfo, error) {
 	return peers, nil
 }
 
-// ParsePeers reads multiaddrs that end in /p2p/PEERID, at most [MaxPeers]. Those of one peer become
-// one.
+// ParsePeers parses up to [MaxPeers] multiaddrs that end in /p2p/PEERID, grouping them by peer.
 func ParsePeers(texts []string) ([]peer.AddrInfo, error) {
 	if len(texts) > MaxPeers {
 		return nil, fmt.Errorf("%d addresses are more than the limit of %d", len(texts), MaxPeers)
@@ -69,13 +68,13 @@ func ParsePeers(texts []string) ([]peer.AddrInfo, error) {
 		if err := checkPeer(text); err != nil {
 			return nil, fmt.Errorf("%q is not a multiaddr that ends in /p2p/PEERID: %w", record.Shorten(text), err)
 		}
-		addrs[i], _ = multiaddr.NewMultiaddr(text) // checked
+		addrs[i], _ = multiaddr.NewMultiaddr(text) // validated above
 	}
 	return peer.AddrInfosFromP2pAddrs(addrs...)
 }
 
-// AddPeers adds addresses to the list of peers of a data directory, which it makes if there is
-// none. The error is a [*Error], or an error of the file system.
+// AddPeers adds addresses to a data directory's peer list, creating it if necessary. The error is
+// an [*Error] or a file system error.
 func AddPeers(dir string, addrs ...string) error {
 	file := filepath.Join(dir, BootstrapFile)
 	var doc peersDoc

@@ -1,13 +1,12 @@
-// Package settings holds what a node can be told: the table of settings ([Table]) and the sources
-// that give them values ([Load]), lists of peers ([ReadPeers]), and the levels of what the parts of
-// a node log ([Levels]).
+// Package settings holds a node's configuration: the table of settings ([Table]) and their sources
+// ([Load]), peer lists ([ReadPeers]) and log levels ([Levels]).
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// The table is the only place where settings are listed. Keys of the configuration file,
-// environment variables, flags and the manual all follow from it. Defaults come first, then the
-// configuration file, then the environment, then flags. A source that holds something unknown is
-// refused, never passed over.
+// The table is the single definition of all settings. Configuration keys, environment variables,
+// flags and the manual are derived from it. Flags override the environment, which overrides the
+// configuration file, which overrides the defaults. Unknown settings are errors and are never
+// ignored.
 package settings
 
 import (
@@ -42,29 +41,29 @@ type Kind int
 
 // The kinds of settings.
 const (
-	KindPath    Kind = iota // a path; "~/" at its start is the home directory
+	KindPath    Kind = iota // a path; a leading "~/" means the home directory
 	KindChoice              // one of Setting.Choices
 	KindInteger             // a whole number from Setting.Min to Setting.Max
 	KindBool                // true or false
-	KindText                // a text that Setting.parse takes
-	KindList                // texts that Setting.parse takes, separated by commas; in the file, a list
+	KindText                // a string that Setting.parse accepts
+	KindList                // comma-separated strings that Setting.parse accepts; a JSON array in the file
 )
 
 // Setting describes one setting.
 type Setting struct {
-	Name    string // in the configuration file
+	Name    string // key in the configuration file
 	Kind    Kind
 	Default string // empty if the setting may be left unset
-	Unset   string // to people: what it means to leave it unset
+	Unset   string // describes the effect of leaving it unset
 	Choices []string
 	Min     int
 	Max     int
-	Run     bool   // concerns a node that runs: a flag of "run" only
+	Run     bool   // applies only to a running node, so only "run" has the flag
 	Help    string // one line
-	Want    string // to people: what a text is, of KindText and KindList
+	Want    string // describes a valid value, for KindText and KindList
 
-	parse func(text string) error    // refuses a text, of KindText and each of KindList
-	whole func(texts []string) error // refuses a list whose texts do not go together; may be nil
+	parse func(text string) error    // validates a KindText value or a KindList element
+	whole func(texts []string) error // validates a list as a whole; may be nil
 }
 
 // Names of settings.
@@ -127,7 +126,7 @@ const (
 	LegacyProduction  = "production"
 )
 
-// Off is the value of settings that say where to listen, with which nothing is served there.
+// Off is the value of a listen setting that disables the listener.
 const Off = "off"
 
 // The values of the setting "format".
@@ -136,16 +135,16 @@ const (
 	FormatJSON = "json"
 )
 
-// LegacyDirName is the name of the directory, in a data directory, of what original clients have on
-// the server, unless the setting "legacy_dir" names another.
+// LegacyDirName is the name of the adapter directory for original clients inside a data directory,
+// unless the setting "legacy_dir" overrides it.
 const LegacyDirName = "legacy"
 
 const (
-	// EnvPrefix begins the names of all environment variables that a node reads.
+	// EnvPrefix is the prefix of all environment variables that a node reads.
 	EnvPrefix = "PYVNODE_"
 	// EnvConfig names the environment variable that holds the path of the configuration file.
 	EnvConfig = EnvPrefix + "CONFIG"
-	// MaxFile is the greatest length of a configuration file in bytes.
+	// MaxFile is the maximum size of a configuration file in bytes.
 	MaxFile = 1 << 20
 )
 
@@ -291,8 +290,8 @@ func checkRecipients(texts []string) error {
 	return CheckRecipients(all)
 }
 
-// CheckRecipients refuses recipients for whom nothing can be encrypted together, such as those with and
-// without post-quantum keys.
+// CheckRecipients rejects age recipients that cannot be combined, such as a mix of post-quantum and
+// classical keys.
 func CheckRecipients(all []age.Recipient) error {
 	_, err := age.Encrypt(io.Discard, all...)
 	return err
@@ -309,7 +308,7 @@ func checkHostPort(text string) error {
 	return nil
 }
 
-// checkListenOrOff is the check of what listens unless it is [Off].
+// checkListenOrOff validates a listen address or [Off].
 func checkListenOrOff(text string) error {
 	if text == Off {
 		return nil
@@ -323,7 +322,7 @@ func (s Setting) Env() string { return EnvPrefix + strings.ToUpper(s.Name) }
 // Flag returns the name of the setting's flag on the command line, without the dashes.
 func (s Setting) Flag() string { return strings.ReplaceAll(s.Name, "_", "-") }
 
-// Allowed says to people which values the setting can have.
+// Allowed describes the setting's valid values.
 func (s Setting) Allowed() string {
 	switch s.Kind {
 	case KindChoice:
@@ -340,7 +339,7 @@ func (s Setting) Allowed() string {
 	return "a path"
 }
 
-// DefaultText says to people what holds where the setting is not given.
+// DefaultText describes the setting's default.
 func (s Setting) DefaultText() string {
 	if s.Default == "" {
 		return s.Unset
@@ -348,7 +347,7 @@ func (s Setting) DefaultText() string {
 	return "`" + s.Default + "`"
 }
 
-// check refuses a value that the setting cannot have.
+// check validates a value for the setting.
 func (s Setting) check(value string) error {
 	if value == "" && s.Default == "" {
 		return nil
@@ -384,10 +383,10 @@ func (s Setting) check(value string) error {
 	return nil
 }
 
-// listSeparator stands between the texts of a [KindList].
+// listSeparator separates the elements of a [KindList].
 const listSeparator = ","
 
-// List returns the texts of a [KindList].
+// List returns the elements of a [KindList].
 func (v Value) List() []string {
 	if v.Text == "" {
 		return []string{}
@@ -395,14 +394,14 @@ func (v Value) List() []string {
 	return strings.Split(v.Text, listSeparator)
 }
 
-// Source says where a value came from.
+// Source identifies where a value came from.
 type Source string
 
-// The sources of values, the later ones overriding the earlier ones.
+// The sources of values, in increasing order of precedence.
 const (
 	FromDefault     Source = "default"
-	FromConsole     Source = "console" // chosen there; see [ChosenFile]
-	FromNode        Source = "node"    // variables and flags with which the node was started; see [StartedFile]
+	FromConsole     Source = "console" // see [ChosenFile]
+	FromNode        Source = "node"    // variables and flags that the node was started with; see [StartedFile]
 	FromFile        Source = "file"
 	FromEnvironment Source = "environment"
 	FromFlag        Source = "flag"
@@ -420,15 +419,15 @@ type Value struct {
 type Config struct {
 	File   string // the configuration file that was read; empty when there is none
 	values []Value
-	noData error // why there is no data directory
+	noData error // set if there is no data directory
 }
 
-// Error says that a source of settings holds something that is not allowed.
+// Error reports an invalid value or key in a source of settings.
 type Error struct {
 	Where  string // file, environment variable or flag
-	Key    string // within a file, empty otherwise
+	Key    string // the key in a file; otherwise empty
 	Detail string
-	Hint   string // what to do; may be empty
+	Hint   string // advice; may be empty
 }
 
 func (e *Error) Error() string {
@@ -438,18 +437,19 @@ func (e *Error) Error() string {
 	return e.Where + ": " + e.Detail
 }
 
-// Sources are where [Load] looks. They are arguments so that nothing depends on the process.
+// Sources are the inputs of [Load]. They are passed explicitly so that Load does not depend on
+// process state.
 type Sources struct {
-	File      string            // configuration file that was asked for; must exist unless empty
+	File      string            // explicitly requested configuration file, which must exist; may be empty
 	Environ   []string          // as from os.Environ
 	Flags     map[string]string // values of flags that were given, by setting name
 	ConfigDir string            // as from os.UserConfigDir; empty means no default file
-	OfNode    bool              // what is left open is as the node of the data directory was started
+	OfNode    bool              // fall back to the settings that the data directory's node was started with
 	Home      string            // as from os.UserHomeDir
 }
 
-// Load reads all sources: default, then file, then environment, then flags. Nothing unknown is
-// passed over in silence. The error is a [*Error], or an error of the file system.
+// Load merges the defaults, the file, the environment and the flags, in that order. Unknown
+// settings are errors. The error is an [*Error] or a file system error.
 func Load(src Sources) (*Config, error) {
 	c := defaults()
 	env, err := environment(src.Environ)
@@ -473,7 +473,7 @@ func Load(src Sources) (*Config, error) {
 		}
 		if v.Kind == KindPath && v.Text != "" {
 			err := v.expand(src.Home)
-			if err != nil && v.Name == Data && v.Source == FromDefault { // many commands need none
+			if err != nil && v.Name == Data && v.Source == FromDefault { // many commands need no data directory
 				c.noData, v.Text, err = err, "", nil
 			}
 			if err != nil {
@@ -508,8 +508,8 @@ func (v *Value) set(text string, source Source, where string) error {
 	return nil
 }
 
-// expand makes a path absolute where that is not the shell's work: "~/" is the home directory, and
-// a path in a configuration file starts from that file.
+// expand resolves the paths that the shell does not: "~/" is the home directory, and a relative
+// path in a configuration file is relative to that file.
 func (v *Value) expand(home string) error {
 	if rest, ok := strings.CutPrefix(v.Text, "~/"); ok {
 		if home == "" {
@@ -524,7 +524,7 @@ func (v *Value) expand(home string) error {
 	return nil
 }
 
-// environment returns the variables that are for a node, and refuses those that are not known.
+// environment returns the node's environment variables and rejects unknown ones.
 func environment(environ []string) (map[string]string, error) {
 	known := []string{EnvConfig}
 	for _, s := range Table() {
@@ -539,15 +539,14 @@ func environment(environ []string) (map[string]string, error) {
 		if !slices.Contains(known, name) {
 			return nil, &Error{Where: "environment variable " + name, Detail: "not a setting of pyvnode", Hint: suggest(name, EnvPrefix, known)}
 		}
-		if value != "" { // set to nothing is as good as not set
+		if value != "" { // an empty variable counts as unset
 			env[name] = value
 		}
 	}
 	return env, nil
 }
 
-// findFile reads the configuration file: the one that was asked for, or the default one where there
-// is one.
+// findFile reads the requested configuration file, or the default one if it exists.
 func (c *Config) findFile(src Sources, fromEnv string) error {
 	file, hint := src.File, "give the right path"
 	if file == "" && fromEnv != "" {
@@ -573,8 +572,8 @@ func (c *Config) findFile(src Sources, fromEnv string) error {
 	return c.parse(file, raw)
 }
 
-// elsewhere reports whether a file is in a directory that this user cannot look into: another user's, as
-// when root gives a command in somebody's name.
+// inaccessible reports whether a file is in a directory that this user cannot search. That happens
+// when root runs a command as another user.
 func elsewhere(file string) bool {
 	_, err := os.Lstat(file)
 	return errors.Is(err, fs.ErrPermission)
@@ -639,7 +638,7 @@ func (c *Config) parse(file string, raw []byte) error {
 	return nil
 }
 
-// scalar returns a JSON value of the type that a kind of setting takes, as text.
+// scalar checks that a JSON value has the type for a kind of setting, and converts it to text.
 func scalar(kind Kind, value json.RawMessage) (string, error) {
 	switch kind {
 	case KindInteger:
@@ -676,25 +675,25 @@ func (c *Config) value(name string) Value {
 	return c.values[slices.IndexFunc(c.values, func(v Value) bool { return v.Name == name })]
 }
 
-// Text returns the value of the setting of a name in the table, as text; empty if it is unset.
+// Text returns the value of a setting as text, or "" if it is unset. name must be in the table.
 func (c *Config) Text(name string) string { return c.value(name).Text }
 
-// Bool returns the value of a setting that is true or false.
+// Bool returns the value of a boolean setting.
 func (c *Config) Bool(name string) bool { return c.Text(name) == "true" }
 
-// Int returns the value of a setting that is a whole number.
+// Int returns the value of an integer setting.
 func (c *Config) Int(name string) int {
-	n, _ := strconv.Atoi(c.Text(name)) // checked when it was set
+	n, _ := strconv.Atoi(c.Text(name)) // validated when it was set
 	return n
 }
 
-// List returns the texts of a setting that is a list.
+// List returns the elements of a list setting.
 func (c *Config) List(name string) []string { return c.value(name).List() }
 
-// Given reports whether somebody gave a setting its value, and it is not the default one.
+// Given reports whether a setting's value comes from a source other than the default.
 func (c *Config) Given(name string) bool { return c.value(name).Source != FromDefault }
 
-// ChangedSince returns the names of the settings that have another value than in an older configuration.
+// ChangedSince returns the names of the settings whose values differ from those in old.
 func (c *Config) ChangedSince(old *Config) (names []string) {
 	for _, v := range c.values {
 		if v.Text != old.Text(v.Name) {
@@ -704,14 +703,14 @@ func (c *Config) ChangedSince(old *Config) (names []string) {
 	return names
 }
 
-// DataError says why there is no data directory: none is named, and the user has no home directory,
-// where the default one would be. Nil if there is one.
+// DataError returns an error if there is no data directory, because none was given and the user has
+// no home directory for the default.
 func (c *Config) DataError() error { return c.noData }
 
-// Data returns the data directory; empty if [Config.DataError] says why.
+// Data returns the data directory. It is empty if [Config.DataError] returns an error.
 func (c *Config) Data() string { return c.Text(Data) }
 
-// LegacyDir returns the directory of what original clients have on the server.
+// LegacyDir returns the adapter directory for original clients.
 func (c *Config) LegacyDir() string {
 	if dir := c.Text(LegacyDir); dir != "" {
 		return dir
@@ -728,7 +727,7 @@ func (c *Config) Workers() int { return c.Int(Workers) }
 // CacheBytes returns the size of the database's cache.
 func (c *Config) CacheBytes() int64 { return int64(c.Int(CacheMiB)) << 20 }
 
-// MinFreeBytes returns how much stays free of a disk that has so many bytes in all.
+// MinFreeBytes returns the space to keep free on a disk of the given size.
 func (c *Config) MinFreeBytes(disk uint64) uint64 {
 	least := uint64(c.Int(MinFree)) << 20
 	if c.Given(MinFree) {
@@ -737,27 +736,27 @@ func (c *Config) MinFreeBytes(disk uint64) uint64 {
 	return min(least, disk/4)
 }
 
-// Recipients returns who can read the secrets in a backup.
+// Recipients returns the age recipients that can decrypt the secrets in a backup.
 func (c *Config) Recipients() (all []age.Recipient) {
 	for _, text := range c.List(BackupRecipients) {
-		one, _ := age.ParseRecipients(strings.NewReader(text)) // checked when it was set
+		one, _ := age.ParseRecipients(strings.NewReader(text)) // validated when it was set
 		all = append(all, one...)
 	}
 	return all
 }
 
-// LogLevel returns the least level of what is logged.
+// LogLevel returns the minimum log level.
 func (c *Config) LogLevel() slog.Level {
 	var level slog.Level
-	_ = level.UnmarshalText([]byte(c.Text(LogLevel))) // checked when it was set
+	_ = level.UnmarshalText([]byte(c.Text(LogLevel))) // validated when it was set
 	return level
 }
 
-// LogLevels returns the least levels of parts that have their own, as [Levels.Set] takes them.
+// LogLevels returns the per-part log levels in the form that [Levels.Set] accepts.
 func (c *Config) LogLevels() []string { return c.List(LogLevels) }
 
-// suggest names the known name that is nearest to an unknown one, or all of them when none is near.
-// A prefix that all names share says nothing about nearness.
+// suggest returns a hint with the known name closest to name, or all known names if none is close.
+// The shared prefix is ignored when comparing.
 func suggest(name, prefix string, known []string) string {
 	name = strings.TrimPrefix(name, prefix)
 	best, at := len(name)/2+1, -1
@@ -772,8 +771,7 @@ func suggest(name, prefix string, known []string) string {
 	return fmt.Sprintf("did you mean %s?", known[at])
 }
 
-// Distance is the Levenshtein distance of two short texts; of longer ones, only their first 64
-// bytes count.
+// Distance returns the Levenshtein distance between the first 64 bytes of a and b.
 func Distance(a, b string) int {
 	a, b = a[:min(len(a), 64)], b[:min(len(b), 64)]
 	row := make([]int, len(b)+1)

@@ -10,22 +10,23 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// StartedFile is the file of a data directory that says where the settings of its node come from. The
-// commands of an operator need the same ones, and have another environment than a service.
+// StartedFile is the file in a data directory that records the settings its node was started with.
+// The operator's commands need the same settings but run in a different environment from the
+// service.
 const StartedFile = "started.json"
 
 // started is the content of [StartedFile].
 type started struct {
-	Data     string            `json:"data"` // a copy of the directory is another node
+	Data     string            `json:"data"` // detects a copied directory, which is a different node
 	Config   string            `json:"config,omitempty"`
 	Settings map[string]string `json:"settings,omitempty"` // from variables and flags, by name
 }
 
-// ofCommand are the settings that each command has for itself. Alone is one: what is right for a start
-// of the node may fork its log another time.
+// perCommand lists the settings that commands do not inherit from the node. Alone is among them
+// because it may be safe for one start and fork the log at another.
 var ofCommand = []string{Data, Format, Alone}
 
-// KeepStarted notes in the data directory that its node was started with these settings.
+// KeepStarted records in the data directory that its node was started with these settings.
 func (c *Config) KeepStarted() error {
 	data, err := filepath.Abs(c.Data())
 	if err != nil {
@@ -55,8 +56,8 @@ func (c *Config) KeepStarted() error {
 	return durable.WriteFile(filepath.Join(data, StartedFile), append(raw, '\n'), 0o600)
 }
 
-// addStarted gives settings that nobody has given a value that of the node. A file that is not there,
-// or is not for this user, is passed over.
+// addStarted fills unset settings with the values that the node was started with. A missing or
+// unreadable file is ignored.
 func (c *Config) addStarted(home string) error {
 	data, err := filepath.Abs(c.Data())
 	if err != nil {

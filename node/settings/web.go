@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// ParseURL reads the address of a site: a scheme and a host, and nothing after them.
+// ParseURL parses a site's address, which must consist of only a scheme and a host.
 func ParseURL(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
 	switch {
@@ -28,7 +28,7 @@ func checkURL(text string) error {
 	return err
 }
 
-// checkHost takes a host as it stands in a URL, without its port.
+// checkHost validates a URL host without a port.
 func checkHost(text string) error {
 	if strings.ContainsAny(text, "/:@ ?#\\*") {
 		if _, err := netip.ParseAddr(strings.Trim(text, "[]")); err != nil {
@@ -38,7 +38,7 @@ func checkHost(text string) error {
 	return nil
 }
 
-// checkBase takes a path that begins with a slash and does not end with one.
+// checkBase validates a path that starts with a slash and does not end with one.
 func checkBase(text string) error {
 	u, err := url.Parse(text)
 	if err != nil || !strings.HasPrefix(text, "/") || text == "/" || path.Clean(text) != text || u.EscapedPath() != text || u.Path != text {
@@ -47,7 +47,7 @@ func checkBase(text string) error {
 	return nil
 }
 
-// ParsePrefix reads an address or an address prefix.
+// ParsePrefix parses an IP address or a CIDR prefix.
 func ParsePrefix(text string) (netip.Prefix, error) {
 	if addr, err := netip.ParseAddr(text); err == nil {
 		return addr.Unmap().WithZone("").Prefix(addr.Unmap().BitLen())

@@ -1,14 +1,14 @@
 //go:build linux
 
-// Hub joins network interfaces (TAP devices, which it makes) as if they hung on one bad cable:
-// whatever one sends reaches all others, later, unless it is lost. It does what tc's netem does,
-// also on kernels without netem. For scripts/namespaces.sh.
+// Hub creates TAP devices and connects them like an Ethernet hub on a bad link: every frame reaches
+// all other devices after a delay, unless it is dropped. It replaces tc's netem on kernels that
+// lack it, for scripts/namespaces.sh.
 //
 //	hub [-delay 40ms] [-loss 0.01] INTERFACE…
 //
-// It says "ready" when the interfaces are there; they may then be moved to other network
-// namespaces. On its standard input it takes "cut INTERFACE" and "mend INTERFACE", a line each; at
-// the end of it, it ends.
+// It prints "ready" once the interfaces exist, after which they may be moved to other network
+// namespaces. It reads the commands "cut INTERFACE" and "mend INTERFACE" from standard input, one
+// per line, and exits at EOF.
 package main
 
 import (
@@ -39,7 +39,7 @@ type frame struct {
 
 const (
 	maxFrame = 1 << 16
-	// queued is how many frames are on their way to an interface; more are lost.
+	// queued is the queue length per interface. Further frames are dropped.
 	queued = 8192
 )
 
@@ -73,7 +73,7 @@ func main() {
 	}
 }
 
-// openTAP makes an Ethernet interface whose other end is the file.
+// openTAP creates a TAP device and returns its file.
 func openTAP(name string) (*os.File, error) {
 	fd, err := unix.Open("/dev/net/tun", unix.O_RDWR|unix.O_CLOEXEC|unix.O_NONBLOCK, 0)
 	if err != nil {
@@ -90,7 +90,7 @@ func openTAP(name string) (*os.File, error) {
 	return os.NewFile(uintptr(fd), name), nil
 }
 
-// accept takes what an interface sends.
+// accept forwards the frames that an interface sends to all other ports.
 func (p *port) accept(all map[string]*port, delay time.Duration, loss float64) {
 	buf := make([]byte, maxFrame)
 	for {
@@ -114,10 +114,10 @@ func (p *port) accept(all map[string]*port, delay time.Duration, loss float64) {
 	}
 }
 
-// deliver gives an interface what is due.
+// deliver writes queued frames to the interface when they are due.
 func (p *port) deliver() {
 	for f := range p.out {
 		time.Sleep(time.Until(f.due))
-		_, _ = p.tap.Write(f.data) // an interface that is down takes nothing
+		_, _ = p.tap.Write(f.data) // fails while the interface is down
 	}
 }

@@ -1,7 +1,8 @@
-// Package explain turns any error into a [problem.Problem]: what happened, and what to do about it.
+// Package explain converts any error to a [problem.Problem], with a class, a reason and a hint.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// An error of a package in node explains itself by implementing [problem.Explained]. The ledger, the network and the
-// accounts know nothing of such problems, so explain.go knows their errors.
+// Errors from packages under node do this themselves by implementing [problem.Explained]. The
+// ledger, network and user packages do not depend on package problem, so explain.go maps their
+// errors.
 package explain

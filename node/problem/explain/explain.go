@@ -23,7 +23,7 @@ import (
 	"pyvnode/p2p"
 )
 
-// Error says of any error what sort of problem it is, and what to do about it.
+// Error converts any error to a problem.
 func Error(err error) *problem.Problem {
 	var p *problem.Problem
 	if errors.As(err, &p) {
@@ -42,7 +42,7 @@ func Error(err error) *problem.Problem {
 	return &problem.Problem{Reason: "failure", Message: problem.MessageOf(err)}
 }
 
-// Why returns reason and detail of an error about one record, without repeating either.
+// Why formats an error about one record as "reason: detail", without repeating the reason.
 func Why(err error) string {
 	p := Error(err)
 	var bad *record.Error
@@ -60,7 +60,7 @@ func explainItself(err error) *problem.Problem {
 	return nil
 }
 
-// explainReceipts knows what can be wrong with receipts.
+// explainReceipts maps errors about receipts.
 func explainReceipts(err error) *problem.Problem {
 	var bad *proof.ReceiptError
 	switch {
@@ -76,7 +76,7 @@ func explainReceipts(err error) *problem.Problem {
 	return nil
 }
 
-// explainInput knows what can be wrong with records and entries.
+// explainInput maps errors about records and entries.
 func explainInput(err error) *problem.Problem {
 	var (
 		denied  *authority.DeniedError
@@ -110,7 +110,7 @@ func explainRecord(reason record.Reason) *problem.Problem {
 	return p
 }
 
-// explainNode knows what can be wrong with configuration, key and data directory.
+// explainNode maps errors about the configuration, key and data directory.
 func explainNode(err error) *problem.Problem {
 	var (
 		config     *settings.Error
@@ -125,7 +125,7 @@ func explainNode(err error) *problem.Problem {
 	return nil
 }
 
-// explainAccounts knows what can be wrong with users.
+// explainAccounts maps errors about users.
 func explainAccounts(err error) *problem.Problem {
 	var file *users.FileError
 	switch {
@@ -171,7 +171,7 @@ func explainAccounts(err error) *problem.Problem {
 	return nil
 }
 
-// explainRunning knows what can be wrong with a node that runs, with its network and with peers.
+// explainRunning maps errors about a running node, its network and its peers.
 func explainRunning(err error) *problem.Problem {
 	var (
 		notReady    *p2p.NotReadyError
@@ -189,7 +189,7 @@ func explainRunning(err error) *problem.Problem {
 	return nil
 }
 
-// explainSigning says what to do about a node that does not write.
+// explainSigning maps the reasons why a node may not sign.
 func explainSigning(e *p2p.NotReadyError) *problem.Problem {
 	switch e.State {
 	case p2p.SigningNever:
@@ -200,7 +200,7 @@ func explainSigning(e *p2p.NotReadyError) *problem.Problem {
 	return problem.Because(problem.ClassFailure, "not-ready", "the node writes as soon as its peers have said how far its log goes; see who is connected").Try(problem.ShowPeers)
 }
 
-// explainElections knows what can be wrong with what is asked about ballots.
+// explainElections maps errors from ballot queries.
 func explainElections(err error) *problem.Problem {
 	if errors.As(err, new(*livetally.NotFoundError)) {
 		return problem.Because(problem.ClassNotFound, "not-found", "see how much of that log this node holds").Try(problem.ShowHeld)
@@ -211,7 +211,7 @@ func explainElections(err error) *problem.Problem {
 	return nil
 }
 
-// explainStore knows what can happen to a ledger on disk.
+// explainStore maps errors from the on-disk ledger.
 func explainStore(err error) *problem.Problem {
 	var (
 		duplicate *store.DuplicateError
@@ -285,7 +285,7 @@ func explainStore(err error) *problem.Problem {
 	return nil
 }
 
-// explainDamage says what to do about a damaged file of the data directory.
+// explainDamage returns the advice for a damaged file in the data directory.
 func explainDamage(name string) *problem.Problem {
 	p := problem.Because(problem.ClassBad, "damaged-file", "put an undamaged copy of it back")
 	switch name {
@@ -295,13 +295,13 @@ func explainDamage(name string) *problem.Problem {
 	case store.WatermarkFile, store.AcknowledgedFile:
 		p.Hint = "if there is no newer copy of this directory, and an audit finds nothing else, move the file away; a new one is made"
 		return p.Try(problem.Audit)
-	case "api.json": // of package localapi
+	case "api.json": // written by package localapi
 		p.Hint = "if no node runs on this directory, remove it"
 	}
 	return p
 }
 
-// explainSystem knows what the operating system says, and what whoever waits does.
+// explainSystem maps operating system errors and cancellation.
 func explainSystem(err error) *problem.Problem {
 	switch {
 	case errors.Is(err, context.Canceled):
