@@ -82,7 +82,7 @@ type bench struct {
 // Run measures the machine's raw limits and the ledger's performance relative to them.
 func Run(ctx context.Context, o Options) error {
 	if o.Entries < 1 {
-		return fmt.Errorf("a ledger of %d entries cannot be measured; at least one is needed", o.Entries)
+		return fmt.Errorf("cannot benchmark a ledger of %d entries; at least one is needed", o.Entries)
 	}
 	b := &bench{Options: o, ctx: ctx}
 	dir, err := os.MkdirTemp(o.Dir, "pyvnode-bench-*")

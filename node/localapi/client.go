@@ -56,7 +56,7 @@ func (e *NotAnsweringError) Error() string {
 // Explain implements [problem.Explained].
 func (e *NotAnsweringError) Explain() *problem.Problem {
 	return &problem.Problem{Class: problem.ClassUnreachable, Reason: "not-answering",
-		Hint: "see whether its disk or the machine is overloaded (top, dmesg), and what it logged last; if it stays so, end it and start it again, which loses nothing that was stored"}
+		Hint: "check whether its disk or the machine is overloaded (top, dmesg), and read the end of its log; if it stays unresponsive, restart it, which loses no stored data"}
 }
 
 // probeTimeout is the time limit for the liveness probe and for status requests.
@@ -76,7 +76,7 @@ type NoAccessError struct {
 }
 
 func (e *NoAccessError) Error() string {
-	return fmt.Sprintf("this user may not use %s, nor a node that runs on it: %v", e.Data, e.Err)
+	return fmt.Sprintf("this user may not use %s or a node running on it: %v", e.Data, e.Err)
 }
 
 // Unwrap returns the underlying error.
@@ -164,7 +164,7 @@ func (c *Client) send(ctx context.Context, method, path string, body io.Reader) 
 	defer func() { _ = answer.Body.Close() }()
 	e := new(carriedError)
 	if err := json.NewDecoder(io.LimitReader(answer.Body, maxBody)).Decode(e); err != nil || e.Message == "" {
-		return nil, fmt.Errorf("the running node answers %q to %s", answer.Status, path)
+		return nil, fmt.Errorf("the running node responded with %q to %s", answer.Status, path)
 	}
 	return nil, e.error()
 }
@@ -246,7 +246,7 @@ func (c *Client) WebLogin(ctx context.Context, user string) (*health.WebLogin, e
 }
 
 // errNotUnderstood indicates a response that this program cannot parse.
-var errNotUnderstood = fmt.Errorf("%w: its answer is not understood; it may be another version of pyvnode", problem.ErrConnectionLost)
+var errNotUnderstood = fmt.Errorf("%w: cannot parse its response; it may be a different version of pyvnode", problem.ErrConnectionLost)
 
 // maxLine is the maximum length of a stream line in bytes. An error may contain two entries as
 // JSON.

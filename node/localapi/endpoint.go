@@ -116,7 +116,7 @@ func find(dir string) (Endpoint, error) {
 		return Endpoint{}, &durable.DamageError{Path: file, Detail: record.ExplainJSON(raw, err)}
 	}
 	if at, err := netip.ParseAddrPort(e.Address); err != nil || !at.Addr().IsLoopback() || e.Network != "tcp" || e.Token == "" {
-		return Endpoint{}, &durable.DamageError{Path: file, Detail: "it names no port of this machine with a token"}
+		return Endpoint{}, &durable.DamageError{Path: file, Detail: "it does not contain a loopback address and a token"}
 	}
 	return e, nil
 }

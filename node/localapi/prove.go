@@ -32,7 +32,7 @@ const (
 )
 
 // ErrNotTheNode indicates that the program listening on the node's port does not know its token.
-var ErrNotTheNode = errors.New("another program listens where the node did")
+var ErrNotTheNode = errors.New("another program is listening on the node's port")
 
 func tokenProof(token, side string, client, node []byte) []byte {
 	mac := hmac.New(sha256.New, []byte(token))
@@ -127,7 +127,7 @@ func (c *provingConn) prove() error {
 		return err
 	}
 	if !hmac.Equal(proof[:], tokenProof(c.token, "client", theirs, ours)) {
-		return &net.OpError{Op: "read", Net: "tcp", Err: errors.New("a program that does not know the token")} // net/http sends no response to this error
+		return &net.OpError{Op: "read", Net: "tcp", Err: errors.New("the client does not know the token")} // net/http sends no response to this error
 	}
 	return nil
 }

@@ -140,7 +140,7 @@ func (s *Server) Shutdown() error {
 	if err != nil && s.active.Load() == 0 {
 		err = s.server.Close() // only idle connections remain
 	} else if err != nil {
-		err = errors.Join(fmt.Errorf("local API: requests under way were cut off: %w", err), s.server.Close())
+		err = errors.Join(fmt.Errorf("local API: requests in flight were aborted: %w", err), s.server.Close())
 	}
 	for range cap(s.streams) { // acquiring every slot waits until no stream uses the ledger
 		s.streams <- struct{}{}
@@ -264,7 +264,7 @@ func (s *Server) note(ctx context.Context, what, detail string) {
 		return
 	}
 	if err := s.o.Note(ctx, what, detail); err != nil {
-		s.log.Warn("not noted in the journal", "error", err)
+		s.log.Warn("cannot write to the journal", "error", err)
 	}
 }
 
@@ -521,7 +521,7 @@ func appendText(dst, text []byte) []byte {
 }
 
 // errTruncated indicates a truncated value in a request or response.
-var errCutShort = errors.New("local API: cut short")
+var errCutShort = errors.New("local API: truncated message")
 
 // cutText reads what appendText wrote.
 func cutText(from []byte) (text, rest []byte, err error) {

@@ -132,7 +132,7 @@ func (s *remoteSnapshot) fetch(ctx context.Context, method, what string, query u
 	defer func() { _ = answer.Body.Close() }()
 	raw, err := io.ReadAll(io.LimitReader(answer.Body, 4*maxPage))
 	if err == nil && len(raw) == 4*maxPage {
-		err = errors.New("local API: an answer is too long")
+		err = errors.New("local API: response too long")
 	}
 	return raw, answer, err
 }

@@ -44,7 +44,7 @@ func (s *Server) await(w http.ResponseWriter, r *http.Request) error {
 		return &requestError{err}
 	}
 	if len(q.Places) != 1 {
-		return &requestError{errors.New("one place is wanted")}
+		return &requestError{errors.New("exactly one place is required")}
 	}
 	stream, end, err := s.stream(w, r)
 	if err != nil {

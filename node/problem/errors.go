@@ -34,7 +34,7 @@ func (e *NeedsNodeError) Error() string {
 	if e.Restored {
 		why = "this directory was restored from a backup, and others may hold what was signed after it"
 	}
-	return fmt.Sprintf("%s, so before anything is signed they must say how far this node's own log goes, and no node runs on %s to ask them", why, e.Data)
+	return fmt.Sprintf("%s, so this node must ask them how far its own log goes before it signs, and no node runs on %s to ask them", why, e.Data)
 }
 
 // Explain implements [Explained].
@@ -83,11 +83,11 @@ var (
 	ErrBusy = New(ClassFailure, "busy", "the running node is busy", "try again in a moment")
 	// ErrStopping indicates that the node is shutting down and accepts no more requests.
 	ErrStopping = New(ClassFailure, "stopping", "the running node is stopping",
-		"what was reported as stored is stored; start the node again and repeat the command")
+		"everything reported as stored is safe; start the node again and repeat the command")
 	// ErrNoConsole indicates that the node serves no console.
 	ErrNoConsole = New(ClassFailure, "no-console", "the running node serves no console", "start it with a console")
 	// ErrConnectionLost indicates that the node stopped responding during a request. Unacknowledged
 	// records may or may not be stored, and are safe to submit again.
-	ErrConnectionLost = New(ClassFailure, "connection-lost", "the running node does not answer any more",
-		"see what became of the node, then run the command again: records that are stored already are recognised")
+	ErrConnectionLost = New(ClassFailure, "connection-lost", "the running node stopped responding",
+		"check what happened to the node, then run the command again: records that are already stored are recognised")
 )

@@ -28,7 +28,7 @@ func Ready(log *slog.Logger, answers func(context.Context) error) (stopping func
 				if err := answers(ctx); err == nil {
 					tell(daemon.SdNotifyWatchdog)
 				} else if ctx.Err() == nil {
-					log.Error("the store does not answer, so the watchdog gets nothing", "error", err)
+					log.Error("the store does not respond; not pinging the watchdog", "error", err)
 				}
 				select {
 				case <-tick.C:
@@ -55,7 +55,7 @@ func Reloading(log *slog.Logger) (done func()) {
 func teller(log *slog.Logger) func(state string) {
 	return func(state string) {
 		if _, err := daemon.SdNotify(false, state); err != nil {
-			log.Warn("the service manager was not told", "state", state, "error", err)
+			log.Warn("cannot notify the service manager", "state", state, "error", err)
 		}
 	}
 }

@@ -140,7 +140,7 @@ func mayChange() error {
 			Hint: "have this system's own service manager run the node", ToDo: problem.Do(problem.RunNode)}
 	}
 	if os.Geteuid() != 0 {
-		return &problem.Problem{Class: problem.ClassDenied, Reason: "permission", Message: "only root installs and removes services",
+		return &problem.Problem{Class: problem.ClassDenied, Reason: "permission", Message: "only root can install and remove services",
 			Hint: "run the same command as root; anybody can see the file", ToDo: problem.Do(problem.PrintService)}
 	}
 	return nil

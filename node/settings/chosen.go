@@ -29,7 +29,7 @@ func Choose(dir string, chosen map[string]string) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(chosen)) {
 		if !slices.Contains(choosable, name) {
-			return fmt.Errorf("%s is not chosen in the console", name)
+			return fmt.Errorf("%s cannot be set in the console", name)
 		}
 		v := &c.values[slices.IndexFunc(c.values, func(v Value) bool { return v.Name == name })]
 		if chosen[name] == "" {

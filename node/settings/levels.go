@@ -70,7 +70,7 @@ func parseLevel(text string) (parts []string, level slog.Level, err error) {
 // checkLevel validates a PART=LEVEL specification.
 func checkLevel(text string) error {
 	if !strings.Contains(text, "=") {
-		return &LevelError{"no = in it"}
+		return &LevelError{"missing ="}
 	}
 	_, _, err := parseLevel(text)
 	return err

@@ -39,7 +39,7 @@ func ReadPeers(file string) ([]peer.AddrInfo, error) {
 	}
 	fail := func(format string, args ...any) ([]peer.AddrInfo, error) {
 		return nil, &Error{Where: "peer list " + file, Detail: fmt.Sprintf(format, args...),
-			Hint: `it is to look like {"peers": ["/ip4/192.0.2.1/tcp/4711/p2p/12D3KooW…"]}`}
+			Hint: `it should look like {"peers": ["/ip4/192.0.2.1/tcp/4711/p2p/12D3KooW…"]}`}
 	}
 	raw = record.TrimMark(raw)
 	dec := json.NewDecoder(bytes.NewReader(raw))

@@ -256,11 +256,11 @@ func checkAnnounce(text string) error {
 	for _, part := range addr {
 		switch code := part.Protocol().Code; {
 		case code == multiaddr.P_P2P:
-			return errors.New("leave out /p2p and what follows: the node adds its own")
+			return errors.New("leave out /p2p and what follows: the node adds its own ID")
 		case (code == multiaddr.P_TCP || code == multiaddr.P_UDP) && part.Value() == "0":
-			return errors.New("nobody can dial port 0")
+			return errors.New("port 0 cannot be dialled")
 		case (code == multiaddr.P_IP4 || code == multiaddr.P_IP6) && net.ParseIP(part.Value()).IsUnspecified():
-			return fmt.Errorf("nobody can dial %s", part.Value())
+			return fmt.Errorf("%s cannot be dialled", part.Value())
 		}
 	}
 	if _, err := addr.ValueForProtocol(multiaddr.P_TCP); err == nil {
@@ -654,12 +654,12 @@ func scalar(kind Kind, value json.RawMessage) (string, error) {
 	case KindList:
 		var texts []string
 		if value[0] != '[' || json.Unmarshal(value, &texts) != nil || slices.ContainsFunc(texts, unfitForList) {
-			return "", fmt.Errorf("%s is not allowed: want a list of texts, such as [\"a\", \"b\"]", record.Shorten(string(value)))
+			return "", fmt.Errorf("%s is not allowed: want a list of strings, such as [\"a\", \"b\"]", record.Shorten(string(value)))
 		}
 		return strings.Join(texts, listSeparator), nil
 	}
 	if value[0] != '"' {
-		return "", fmt.Errorf("%s is not allowed: want a text in quotes", record.Shorten(string(value)))
+		return "", fmt.Errorf("%s is not allowed: want a quoted string", record.Shorten(string(value)))
 	}
 	var text string
 	err := json.Unmarshal(value, &text)
@@ -766,7 +766,7 @@ func suggest(name, prefix string, known []string) string {
 		}
 	}
 	if at < 0 {
-		return "known are " + strings.Join(known, ", ")
+		return "known settings: " + strings.Join(known, ", ")
 	}
 	return fmt.Sprintf("did you mean %s?", known[at])
 }

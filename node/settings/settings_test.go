@@ -131,7 +131,7 @@ func TestConfigRefused(t *testing.T) {
 	dir := t.TempDir()
 	for name, c := range map[string]struct{ text, key, hint string }{
 		"unknown":      {`{"worker": 1}`, "worker", "did you mean workers?"},
-		"far":          {`{"completely_else": 1}`, "completely_else", "known are data, format"},
+		"far":          {`{"completely_else": 1}`, "completely_else", "known settings: data, format"},
 		"other case":   {`{"Workers": 1}`, "Workers", "did you mean workers?"},
 		"twice":        {`{"workers": 1, "workers": 1}`, "workers", ""},
 		"null":         {`{"workers": null}`, "workers", ""},
@@ -217,8 +217,8 @@ func TestConfigEnvironmentUnknown(t *testing.T) {
 	for name, hint := range map[string]string{
 		"PYVNODE_WORKER": "did you mean PYVNODE_WORKERS?",
 		"PYVNODE_CONFG":  "did you mean PYVNODE_CONFIG?",
-		"PYVNODE_":       "known are PYVNODE_CONFIG, PYVNODE_DATA",
-		"PYVNODE_ZZZZZZ": "known are PYVNODE_CONFIG, PYVNODE_DATA",
+		"PYVNODE_":       "known settings: PYVNODE_CONFIG, PYVNODE_DATA",
+		"PYVNODE_ZZZZZZ": "known settings: PYVNODE_CONFIG, PYVNODE_DATA",
 	} {
 		_, err := Load(Sources{Environ: []string{name + "=1"}, Home: "/"})
 		var bad *Error

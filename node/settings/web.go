@@ -17,7 +17,7 @@ func ParseURL(text string) (*url.URL, error) {
 	case u.Scheme != "https" && u.Scheme != "http":
 		return nil, errors.New("it does not begin with https:// or http://")
 	case u.Host == "" || u.User != nil || strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "":
-		return nil, errors.New("it has more or less than a scheme and a host; a path below a proxy goes into " + WebBase)
+		return nil, errors.New("it must have only a scheme and a host; a path below a proxy goes into " + WebBase)
 	}
 	u.Path = ""
 	return u, nil

@@ -46,8 +46,8 @@ const (
 func main() {
 	log.SetFlags(0)
 	log.SetPrefix("hub: ")
-	delay := flag.Duration("delay", 0, "how long each frame takes")
-	loss := flag.Float64("loss", 0, "which part of the frames is lost, 0 to 1")
+	delay := flag.Duration("delay", 0, "delay of each frame")
+	loss := flag.Float64("loss", 0, "fraction of frames to drop, 0 to 1")
 	flag.Parse()
 	ports := map[string]*port{}
 	for _, name := range flag.Args() {
@@ -67,7 +67,7 @@ func main() {
 		verb, name, _ := strings.Cut(lines.Text(), " ")
 		p, ok := ports[name]
 		if !ok || verb != "cut" && verb != "mend" {
-			log.Fatalf("cannot %q", lines.Text())
+			log.Fatalf("invalid command %q", lines.Text())
 		}
 		p.cut.Store(verb == "cut")
 	}

@@ -65,13 +65,13 @@ func explainReceipts(err error) *problem.Problem {
 	var bad *proof.ReceiptError
 	switch {
 	case errors.As(err, &bad):
-		hint := "ask for another one at any node of the network"
+		hint := "ask any node of the network for a new one"
 		if bad.Reason == proof.ReasonNetwork {
-			hint = "take the genesis document of the receipt's own network, if that is one that you trust"
+			hint = "use the genesis document of the receipt's own network, if you trust that network"
 		}
 		return problem.Because(problem.ClassBad, "receipt-"+string(bad.Reason), hint)
 	case errors.As(err, new(*proof.CosignersError)):
-		return problem.Because(problem.ClassPending, "not-cosigned", "try again when enough of them are back; see who is away").Try(problem.ShowStatus)
+		return problem.Because(problem.ClassPending, "not-cosigned", "try again when enough of them are online; check which are offline").Try(problem.ShowStatus)
 	}
 	return nil
 }
@@ -85,7 +85,7 @@ func explainInput(err error) *problem.Problem {
 	)
 	switch {
 	case errors.As(err, &denied) && denied.NodeOnly:
-		return problem.Because(problem.ClassDenied, "node-only", "the node writes such records when its rules say so")
+		return problem.Because(problem.ClassDenied, "node-only", "only the node itself writes such records, when its rules require it")
 	case errors.As(err, &denied):
 		return problem.Because(problem.ClassDenied, "role-needed", "the operator can store it, or give the user the role").Try(problem.SetRoles)
 	case errors.As(err, &bad):
@@ -102,7 +102,7 @@ func explainRecord(reason record.Reason) *problem.Problem {
 	p := problem.Because(problem.ClassBad, string(reason), "")
 	switch reason {
 	case record.WeakProof:
-		p.Hint = "make the record again, with as much proof of work as this network asks for"
+		p.Hint = "make the record again with the proof of work that this network requires"
 		return p.Try(problem.MakeRecordHard)
 	case record.HashMismatch, record.ProofMismatch, record.LinkMismatch, record.MissingHash, record.MissingProof:
 		p.Hint = "the record was changed after it was made, or is incomplete; ask its author for it again"
@@ -130,9 +130,9 @@ func explainAccounts(err error) *problem.Problem {
 	var file *users.FileError
 	switch {
 	case errors.As(err, &file):
-		return problem.Because(problem.ClassBad, "bad-accounts", "put a sound copy of it back, or move it away and add the users again")
+		return problem.Because(problem.ClassBad, "bad-accounts", "restore an intact copy, or move the file away and add the users again")
 	case errors.Is(err, users.ErrNoUser):
-		return problem.Because(problem.ClassNotFound, "no-such-user", "see which users there are").Try(problem.ListUsers)
+		return problem.Because(problem.ClassNotFound, "no-such-user", "list the users").Try(problem.ListUsers)
 	case errors.Is(err, users.ErrUserExists):
 		return problem.Because(problem.ClassFailure, "user-exists", "give the user a new password instead").Try(problem.SetPassword)
 	case errors.Is(err, users.ErrAdministered):
@@ -146,7 +146,7 @@ func explainAccounts(err error) *problem.Problem {
 	case errors.Is(err, users.ErrRoles):
 		return problem.Because(problem.ClassUsage, "user-roles", "")
 	case errors.Is(err, users.ErrInitialUser):
-		return problem.Because(problem.ClassDenied, "initial-user", "keep the user from logging in instead").Try(problem.DisableUser)
+		return problem.Because(problem.ClassDenied, "initial-user", "disable the user instead").Try(problem.DisableUser)
 	case errors.Is(err, users.ErrDisabled):
 		return problem.Because(problem.ClassDenied, "user-disabled", "let the user log in again").Try(problem.AllowUser)
 	case errors.Is(err, users.ErrNotEnrolled):
@@ -156,13 +156,13 @@ func explainAccounts(err error) *problem.Problem {
 	case errors.Is(err, users.ErrShortPassword):
 		return problem.Because(problem.ClassUsage, "bad-password", "")
 	case errors.Is(err, users.ErrBadCode):
-		return problem.Because(problem.ClassDenied, "bad-code", "try the next one; the clocks of this machine and of the telephone must be right")
+		return problem.Because(problem.ClassDenied, "bad-code", "try the next code; the clocks of this machine and of the phone must be right")
 	case errors.As(err, new(*users.LimitedError)):
-		return problem.Because(problem.ClassDenied, "too-many-attempts", "wait; nobody gets in by trying more often")
+		return problem.Because(problem.ClassDenied, "too-many-attempts", "wait before trying again")
 	case errors.Is(err, users.ErrBusy):
 		return problem.Because(problem.ClassFailure, "busy", "try again in a moment")
 	case errors.Is(err, users.ErrNoToken):
-		return problem.Because(problem.ClassNotFound, "no-such-token", "see which tokens there are").Try(problem.ListTokens)
+		return problem.Because(problem.ClassNotFound, "no-such-token", "list the tokens").Try(problem.ListTokens)
 	case errors.Is(err, users.ErrTooManyTokens):
 		return problem.Because(problem.ClassFailure, "too-many-tokens", "revoke those that are no longer needed").Try(problem.RevokeToken)
 	case errors.Is(err, users.ErrTooMany):
@@ -197,7 +197,7 @@ func explainSigning(e *p2p.NotReadyError) *problem.Problem {
 	case p2p.SigningStopped:
 		return problem.Because(problem.ClassDisagree, "own-log-forked", "before anything else, find out who else has this node's key").Try(problem.ShowStatus)
 	}
-	return problem.Because(problem.ClassFailure, "not-ready", "the node writes as soon as its peers have said how far its log goes; see who is connected").Try(problem.ShowPeers)
+	return problem.Because(problem.ClassFailure, "not-ready", "the node can write once its peers have reported how far its log goes; see who is connected").Try(problem.ShowPeers)
 }
 
 // explainElections maps errors from ballot queries.
@@ -206,7 +206,7 @@ func explainElections(err error) *problem.Problem {
 		return problem.Because(problem.ClassNotFound, "not-found", "see how much of that log this node holds").Try(problem.ShowHeld)
 	}
 	if errors.As(err, new(*election.UnknownBallotError)) {
-		return problem.Because(problem.ClassNotFound, "no-such-ballot", "if you count the past of an entry, name a later one; see which ballots there are").Try(problem.ListBallots)
+		return problem.Because(problem.ClassNotFound, "no-such-ballot", "if you are counting up to an entry, name a later one; or list the ballots").Try(problem.ListBallots)
 	}
 	return nil
 }
@@ -231,12 +231,12 @@ func explainStore(err error) *problem.Problem {
 	case errors.As(err, new(*durable.NewerError)):
 		return problem.Because(problem.ClassBad, "newer-release", "use the newest pyvnode that this directory was ever used with; or restore a backup from before the upgrade: docs/operations.md says how")
 	case errors.As(err, new(*upgrade.SpaceError)):
-		return problem.Because(problem.ClassBad, "no-room-to-upgrade", "make room on the disk, then start again; the release that wrote it still works with it")
+		return problem.Because(problem.ClassBad, "no-room-to-upgrade", "free up disk space, then start again; the release that wrote the ledger can still use it")
 	case errors.As(err, new(*upgrade.AuditError)):
-		return problem.Because(problem.ClassBad, "damaged-ledger", "the release that wrote it still opens it; make a new data directory with this node's identity.pem, join the network there, and let other nodes bring the ledger")
+		return problem.Because(problem.ClassBad, "damaged-ledger", "the release that wrote it can still open it; make a new data directory with this node's identity.pem, join the network there, and sync the ledger from other nodes")
 	case errors.As(err, &log):
-		return problem.Because(problem.ClassBad, "damaged-ledger", "keep a copy as it is; what is intact can be read, checked and exported. Then make a new data directory with this node's "+
-			"identity.pem, join the network there, import the export, and let other nodes bring the rest")
+		return problem.Because(problem.ClassBad, "damaged-ledger", "keep an unmodified copy; the intact part can be read, checked and exported. Then make a new data directory with this node's "+
+			"identity.pem, join the network there, import the export, and sync the rest from other nodes")
 	case errors.As(err, &file):
 		return explainDamage(filepath.Base(file.Path))
 	case errors.As(err, &duplicate):
@@ -254,43 +254,43 @@ func explainStore(err error) *problem.Problem {
 	case errors.As(err, &missing):
 		return problem.Because(problem.ClassBad, "missing-entry", "import a file that holds the missing entry first, or let a running node fetch it from others")
 	case errors.As(err, &rollback):
-		return problem.Because(problem.ClassBad, "rollback", "do not write with this directory; put the newest copy back, or import the missing entries from another node into a new one")
+		return problem.Because(problem.ClassBad, "rollback", "do not write with this directory; restore the newest copy, or import the missing entries from another node into a new directory")
 	case errors.As(err, &lost):
-		return problem.Because(problem.ClassBad, "lost-evidence", "put the newest copy of the data directory back; or make a new one with this node's "+
-			"identity.pem, join the network there, and import an export or let other nodes bring the ledger: they have the evidence")
+		return problem.Because(problem.ClassBad, "lost-evidence", "restore the newest copy of the data directory; or make a new one with this node's "+
+			"identity.pem, join the network there, and import an export or sync from other nodes, which have the evidence")
 	case errors.As(err, &damage):
 		return problem.Because(problem.ClassBad, "damaged-ledger", "other nodes and exports have the entries; see how much is damaged").Try(problem.Audit)
 	case errors.Is(err, store.ErrLedgerExists):
 		return problem.Because(problem.ClassFailure, "ledger-exists", "a ledger is never overwritten. To connect to more nodes, list them in its "+settings.BootstrapFile+"; for a new ledger, take another directory").Try(problem.GiveOption, "data")
 	case errors.Is(err, store.ErrNoDatabase):
-		return problem.Because(problem.ClassBad, "lost-ledger", "put the newest copy of the data directory back, or start again in another one and import an export")
+		return problem.Because(problem.ClassBad, "lost-ledger", "restore the newest copy of the data directory, or start again in a new one and import an export")
 	case errors.Is(err, durable.ErrLocked):
-		return problem.Because(problem.ClassDenied, "locked", "end the other pyvnode that uses this directory, or wait for it")
+		return problem.Because(problem.ClassDenied, "locked", "stop the other pyvnode that uses this directory, or wait for it")
 	case errors.Is(err, store.ErrOtherNetwork):
-		return problem.Because(problem.ClassBad, string(ledger.ReasonNetwork), "networks never mix; use the data directory of the right one")
+		return problem.Because(problem.ClassBad, string(ledger.ReasonNetwork), "use the data directory of the network that it belongs to")
 	case errors.Is(err, store.ErrNotFound):
 		return problem.Because(problem.ClassNotFound, "not-found", "")
 	case errors.Is(err, store.ErrReadOnly):
 		return problem.Because(problem.ClassDenied, "read-only", "")
 	case errors.Is(err, store.ErrFailed):
-		return problem.Because(problem.ClassFailure, "write-failed", "make room if the disk is full, or repair it if it is damaged, and restart the node if one runs. "+
-			"Then run the command again: what was reported as stored is stored, and recognised")
+		return problem.Because(problem.ClassFailure, "write-failed", "free up space if the disk is full, or repair it if it is damaged, and restart the node if one runs. "+
+			"Then run the command again: everything reported as stored is safe and will be recognised")
 	case errors.As(err, new(*store.SpaceError)):
-		return problem.Because(problem.ClassFailure, "disk-full", "make room, then run the same again; the setting "+settings.MinFree+" says how much of the disk stays free")
+		return problem.Because(problem.ClassFailure, "disk-full", "free up space, then run the command again; the setting "+settings.MinFree+" says how much of the disk stays free")
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return problem.Because(problem.ClassFailure, "disk-full", "make room, then run the same again; what was reported as stored is stored")
+		return problem.Because(problem.ClassFailure, "disk-full", "free up space, then run the command again; everything reported as stored is safe")
 	case errors.Is(err, syscall.EROFS):
-		return problem.Because(problem.ClassDenied, "read-only", "what only reads the ledger still works, such as an audit or an export")
+		return problem.Because(problem.ClassDenied, "read-only", "commands that only read the ledger still work, such as an audit or an export")
 	}
 	return nil
 }
 
 // explainDamage returns the advice for a damaged file in the data directory.
 func explainDamage(name string) *problem.Problem {
-	p := problem.Because(problem.ClassBad, "damaged-file", "put an undamaged copy of it back")
+	p := problem.Because(problem.ClassBad, "damaged-file", "restore an intact copy")
 	switch name {
 	case store.GenesisFile:
-		p.Hint = "put it back exactly as it was, from another member or a backup; the ledger has a copy of it, too"
+		p.Hint = "restore it exactly as it was, from another member or a backup; the ledger has a copy of it, too"
 		return p.Try(problem.SaveGenesis)
 	case store.WatermarkFile, store.AcknowledgedFile:
 		p.Hint = "if there is no newer copy of this directory, and an audit finds nothing else, move the file away; a new one is made"
@@ -305,7 +305,7 @@ func explainDamage(name string) *problem.Problem {
 func explainSystem(err error) *problem.Problem {
 	switch {
 	case errors.Is(err, context.Canceled):
-		p := problem.Because(problem.ClassFailure, "interrupted", "what was reported as stored is stored; run the same command again to go on")
+		p := problem.Because(problem.ClassFailure, "interrupted", "everything reported as stored is safe; run the same command again to continue")
 		p.Message = "interrupted"
 		return p
 	case errors.Is(err, fs.ErrPermission):
