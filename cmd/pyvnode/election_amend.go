@@ -43,7 +43,8 @@ Letters that are not printed yet still have the old wording. --cards updates tho
 works without a change, and after "pyvnode election reschedule". The console updates its own letters when they are opened.
 
 In a secret ballot the trustees make a new key. Their nodes do that by themselves if their officers accepted before, and the trustees
-are the same. Each trustee then saves the new secret with "pyvnode election trustee save".`,
+are the same. Each trustee then saves the new secret with "pyvnode election trustee save". Once a card is registered, a
+secret ballot must stay secret, with no new trustee and no lower threshold. For such a change, define a new ballot.`,
 		Example: `  pyvnode election amend 4f1d22 --option "ana=Ana Núñez"
   pyvnode election amend 4f1d22 --closes "2026-12-02 20:00"
   pyvnode election amend 4f1d22 --draft > board.json
