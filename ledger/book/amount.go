@@ -9,10 +9,10 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Name returns the asset without its decimal places: USD.
+// Name returns the asset without its decimal places, such as USD.
 func (a Asset) Name() string { return string(a[:len(a)-len("/2")]) }
 
-// Text writes an amount with all decimal places and nothing between groups: 1250.00.
+// Text formats an amount with all decimal places and no thousands separators, such as 1250.00.
 func (a Asset) Text(units int64) string {
 	text, sign := strconv.FormatInt(units, 10), ""
 	if units < 0 {
@@ -28,13 +28,13 @@ func (a Asset) Text(units int64) string {
 	return sign + text[:len(text)-places] + "." + text[len(text)-places:]
 }
 
-// ErrUnclear says that an amount can be read in two ways.
+// ErrUnclear is wrapped by the error for an ambiguous amount.
 var ErrUnclear = errors.New("this can mean two things")
 
-// Units reads an amount as people write it: 1250, 1,250.00, 1.250,00 or 1 250.00, with the asset's
-// name or without. What can be read in two ways is refused: 1,250 is a thousand to some and little
-// more than one to others, unless the asset has no decimal places. But what [Asset.Text] writes is read as that, also 1.250 of an asset with three
-// places. It never goes through a floating-point number.
+// Units parses an amount as people write it, such as 1250, 1,250.00, 1.250,00 or 1 250.00, with or
+// without the asset's name. It rejects ambiguous input: in 1,250 the comma could be a thousands
+// separator or a decimal mark, unless the asset has no decimal places. The output of [Asset.Text]
+// always parses, including 1.250 for an asset with three places. No floating point is involved.
 func (a Asset) Units(text string) (int64, error) {
 	number, err := a.number(text)
 	if err != nil {
@@ -59,11 +59,11 @@ func (a Asset) Units(text string) (int64, error) {
 	return units, nil
 }
 
-// number takes the asset's name off an amount.
+// number strips the asset's name from an amount.
 func (a Asset) number(text string) (string, error) {
 	number := strings.TrimSpace(strings.Map(func(r rune) rune {
 		switch r {
-		case '\u00a0', '\u2009', '\u202f': // spaces that do not break lines
+		case '\u00a0', '\u2009', '\u202f': // non-breaking and thin spaces
 			return ' '
 		case '’':
 			return '\''
@@ -88,17 +88,18 @@ func (a Asset) number(text string) (string, error) {
 
 func isDigit(c byte) bool { return c >= '0' && c <= '9' }
 
-// splitNumber takes a number of an asset with so many places apart: digits before and after the decimal mark.
+// splitNumber splits a number into the digits before and after the decimal mark, for an asset with
+// the given decimal places.
 func splitNumber(number string, places int) (whole, decimals string, err error) {
 	mark := strings.LastIndexAny(number, ",.")
-	plain := strings.ContainsAny(number, " '") || mark >= 0 && number[mark] == '.' && places == 3 // it is the decimal mark
+	plain := strings.ContainsAny(number, " '") || mark >= 0 && number[mark] == '.' && places == 3 // mark is unambiguously the decimal mark
 	if mark >= 0 {
 		kind := number[mark : mark+1]
 		before, after := number[:mark], number[mark+1:]
 		switch {
-		case strings.Contains(before, kind): // it parts groups: 1,250,000
+		case strings.Contains(before, kind): // a thousands separator, as in 1,250,000
 			mark = -1
-		case len(after) == 3 && places == 0 && before != "0": // what is counted whole has no decimals
+		case len(after) == 3 && places == 0 && before != "0": // the asset has no decimals
 			mark = -1
 		case len(after) == 3 && !plain && !strings.ContainsAny(before, ",.") && len(before) <= 3 && before != "0":
 			return "", "", fmt.Errorf("%w: %s%s, or %s and a part; write it without the %q, or with a point and all decimal places", ErrUnclear, before, after, before, kind)
@@ -115,7 +116,7 @@ func splitNumber(number string, places int) (whole, decimals string, err error) 
 	return whole, decimals, nil
 }
 
-// joinGroups takes out what parts groups of three digits.
+// joinGroups removes thousands separators.
 func joinGroups(number string) (string, error) {
 	at := strings.IndexAny(number, " ',.")
 	if at < 0 {

@@ -6,18 +6,17 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Asserted is what an account held by somebody else's word, beside what the book says.
+// Asserted is a balance assertion, such as a bank statement's balance, reconciled with the book.
 type Asserted struct {
 	*Assertion
 	Place Place
-	Off   int64 // asserted less booked; 0 if they agree
-	// Explained is the number of a later correction that makes up for the difference; −1 if there is
-	// none.
+	Off   int64 // asserted minus booked; 0 if they agree
+	// Explained is the number of a later correction that accounts for the difference, or −1.
 	Explained int
 }
 
-// Assertions holds all assertions against the book: over the moves of the account, of all funds,
-// dated up to the day, that stand before the assertion in the log.
+// Assertions reconciles every balance assertion with the book. Each is compared with the account's
+// moves, across all funds, that are dated up to its day and precede it in the log.
 func (v *Book) Assertions() []Asserted {
 	accounts := map[record.ContentID]*dated{}
 	for _, a := range v.asserted {
@@ -55,7 +54,7 @@ func (v *Book) Assertions() []Asserted {
 	return all
 }
 
-// Moves calls each for what every transaction changes in a balance, net, in the order of the log.
+// Moves calls each with every transaction's net change to every balance it affects, in log order.
 func (v *Book) Moves(each func(transaction int, at Cell, units int64)) {
 	for i := range v.journal {
 		w := v.effect(v.journal[i].Transaction)
@@ -65,8 +64,8 @@ func (v *Book) Moves(each func(transaction int, at Cell, units int64)) {
 	}
 }
 
-// explain finds corrections that make up for differences. What they reverse is among the moves that
-// the assertion is about.
+// explain finds later corrections that account for the differences. The reversed transaction must
+// be one that the assertion covers.
 func (v *Book) explain(all []Asserted) {
 	type key struct {
 		account record.ContentID
@@ -94,8 +93,7 @@ func (v *Book) explain(all []Asserted) {
 	}
 }
 
-// dated sums amounts by day, as a binary indexed tree: the sum up to a day takes a step for each bit
-// of the number of days.
+// dated is a Fenwick tree of amounts by day. A sum up to a day takes O(log n) steps.
 type dated struct {
 	days []Date
 	sums []int64

@@ -8,23 +8,24 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Books follow all books of a graph. They give each event its verdict when it is added, which is for
-// good: it depends on nothing but the past of its entry. They belong to one goroutine.
+// Books evaluates all books in a graph. Each event gets its verdict when it is added. The verdict
+// is final, because it depends only on the entry's causal past. Books is not safe for concurrent
+// use.
 type Books struct {
 	g     *count.Graph
 	rules *ledger.Rules
 
 	events   []event
-	at       []uint32 // by count.ID: one more than the index in events; 0 if the entry is no event
+	at       []uint32 // by count.ID: index in events plus one; 0 if the entry is not an event
 	books    map[record.ContentID]*book
-	agreed   map[record.ContentID][]uint32 // proposals and approvals that were not refused, by content
-	approved map[record.ContentID][]uint32 // approvals among them, by what they approve
-	rejected map[record.ContentID][]uint32 // rejections, by what they reject
-	notes    map[record.ContentID][]uint32 // notes, by their book
-	undone   map[uint32][]uint32           // the corrections that count, by what they reverse
-	coming   []uint32                      // payments into other books, and gifts that can be adopted
-	heirs    map[uint32]inherited          // by creation: what it continues
-	pasts    map[uint32]*Domain            // of the newest event of a chain that had to be asked for it
+	agreed   map[record.ContentID][]uint32 // accepted proposals and approvals, by content ID
+	approved map[record.ContentID][]uint32 // those approvals, by proposal
+	rejected map[record.ContentID][]uint32 // rejections, by proposal
+	notes    map[record.ContentID][]uint32 // notes, by book
+	undone   map[uint32][]uint32           // accepted corrections, by reversed transaction
+	coming   []uint32                      // payments to other books, and legacy gifts that can be adopted
+	heirs    map[uint32]inherited          // by create event: the book that it continues
+	pasts    map[uint32]*Domain            // by chain: cached causal past of its last queried event
 }
 
 type event struct {
@@ -36,7 +37,7 @@ type event struct {
 	body    any
 }
 
-// beside reports whether an event is in no book, and has no verdict.
+// beside reports whether an event is auxiliary: it affects no book and has no verdict.
 func (e *event) beside() bool {
 	switch e.body.(type) {
 	case *Unbooked, *Rejection:
@@ -45,36 +46,36 @@ func (e *event) beside() bool {
 	return isNote(e.body)
 }
 
-// book is what is known of a book, on all branches of its writer's log.
+// book holds a book's events and states on all branches of its writer's log.
 type book struct {
 	id       record.ContentID
 	def      *Definition // nil until it is created
-	creates  []uint32    // its creations that count, each on a branch of its own
-	events   []uint32    // all that name it
+	creates  []uint32    // accepted create events, at most one per branch
+	events   []uint32    // all events that refer to it
 	branches map[uint32]*state
-	cut      *state   // at an entry after which more stands that does not count, mostly as the log is frozen
+	cut      *state   // cached state at an earlier entry, usually because the log is frozen
 	cutAt    count.ID // that entry
 }
 
-// inherited says where the state of a book comes from that continues another one.
+// inherited identifies the book, and the entry in it, that a successor book starts from.
 type inherited struct {
 	from *book
 	at   count.ID
 }
 
-// mostPasts bounds how many pasts are kept. Each takes a bit for each entry of the graph. One that is
-// forgotten is put together again when it is needed.
+// mostPasts limits the cache of causal pasts. Each takes one bit per entry in the graph. An evicted
+// past is recomputed when needed.
 const mostPasts = 128
 
-// New returns the books of a graph of which nothing is known yet.
+// New returns an empty Books for a graph.
 func New(g *count.Graph, rules *ledger.Rules) *Books {
 	return &Books{g: g, rules: rules, books: map[record.ContentID]*book{}, agreed: map[record.ContentID][]uint32{}, approved: map[record.ContentID][]uint32{}, rejected: map[record.ContentID][]uint32{}, notes: map[record.ContentID][]uint32{}, undone: map[uint32][]uint32{}, heirs: map[uint32]inherited{}, pasts: map[uint32]*Domain{}}
 }
 
-// Grow makes room for that many events, so that a great many need not be moved as more come.
+// Grow preallocates space for the given total number of events.
 func (b *Books) Grow(events int) { b.events = count.GrowTo(b.events, events) }
 
-// Add adds the event of an entry, after those of all that the entry names.
+// Add adds an entry's event. The events of the entry's dependencies must have been added first.
 func (b *Books) Add(id count.ID, hash ledger.Hash, e Event) {
 	if int(id) < len(b.at) && b.at[id] != 0 || (e.Kind == KindRejection || e.Kind == KindNote) && e.Body == nil {
 		return
@@ -121,14 +122,15 @@ func (b *Books) named(id record.ContentID) *book {
 	return of
 }
 
-// Past returns the past of an entry, with it, as a domain.
+// Past returns the domain of an entry and its causal past.
 func (b *Books) Past(id count.ID) *Domain {
 	d := NewDomain(b.g, b.rules)
 	d.addPast(id)
 	return d
 }
 
-// past returns the same of the newest entry of a chain that was looked at. It is kept, and grows.
+// past is like Past, for the newest evaluated entry of a chain. The result is cached per chain and
+// extended by later calls.
 func (b *Books) past(id count.ID) *Domain {
 	chain := b.g.Chain(id)
 	d := b.pasts[chain]
@@ -146,7 +148,7 @@ func (b *Books) past(id count.ID) *Domain {
 	return d
 }
 
-// judge gives a new event its verdict and lets it take effect.
+// judge decides a new event's verdict and applies the event if it is accepted.
 func (b *Books) judge(i uint32) fate {
 	e := &b.events[i]
 	switch {
@@ -191,7 +193,7 @@ func (b *Books) judge(i uint32) fate {
 	return out
 }
 
-// agree notes a proposal or an approval unless it is refused.
+// agree indexes a proposal or approval unless it was refused.
 func (b *Books) agree(i uint32, out fate) fate {
 	if !out.refused() {
 		content := b.events[i].content
@@ -203,7 +205,7 @@ func (b *Books) agree(i uint32, out fate) fate {
 	return out
 }
 
-// written reports whether an event stands in the log of its book's writer.
+// written reports whether an event is in the log of its book's writer.
 func (b *Books) written(e *event) bool {
 	if d, ok := e.body.(*Definition); ok {
 		return d.Writer == b.g.Origin(e.id)
@@ -211,7 +213,7 @@ func (b *Books) written(e *event) bool {
 	return len(e.book.creates) > 0 && b.g.Log(b.events[e.book.creates[0]].id) == b.g.Log(e.id)
 }
 
-// creation returns the definition of an event's book if that is in its past.
+// creation returns the definition of an event's book, or nil if that is not in the event's past.
 func (b *Books) creation(e *event) *Definition {
 	for _, i := range e.book.creates {
 		if b.past(e.id).Has(b.events[i].id) {
@@ -221,8 +223,8 @@ func (b *Books) creation(e *event) *Definition {
 	return nil
 }
 
-// agreement returns a proposal or an approval in the past of an entry, by its content; nil if there
-// is none.
+// agreement returns the proposal or approval in d that has the given content ID and satisfies fits,
+// or nil.
 func (b *Books) agreement(d *Domain, content record.ContentID, fits func(*event) bool) *event {
 	for _, i := range b.agreed[content] {
 		if e := &b.events[i]; d.Has(e.id) && fits(e) {
@@ -232,14 +234,14 @@ func (b *Books) agreement(d *Domain, content record.ContentID, fits func(*event)
 	return nil
 }
 
-// repeated reports whether the same content stands earlier in a log as a proposal or an approval.
+// repeated reports whether the same proposal or approval appears earlier in the same log.
 func (b *Books) repeated(e *event) bool {
 	return slices.ContainsFunc(b.agreed[e.content], func(i uint32) bool {
 		return b.g.Log(b.events[i].id) == b.g.Log(e.id) && b.g.Precedes(b.events[i].id, e.id)
 	})
 }
 
-// create judges the creation of a book.
+// create evaluates the creation of a book.
 func (b *Books) create(i uint32, d *Definition) fate {
 	e := &b.events[i]
 	if d.Writer != b.g.Origin(e.id) {
@@ -262,7 +264,7 @@ func (b *Books) create(i uint32, d *Definition) fate {
 	return counted
 }
 
-// begin returns the state of a book that was just created.
+// begin returns a book's initial state.
 func (b *Books) begin(i uint32) *state {
 	d := b.events[i].body.(*Definition)
 	s := newState(d)
@@ -273,7 +275,7 @@ func (b *Books) begin(i uint32) *state {
 	return s
 }
 
-// predecessor returns what a new book goes on with.
+// predecessor returns the book that a new book renews or continues.
 func (b *Books) predecessor(e *event, d *Definition) (inherited, fate) {
 	if d.Renews != nil {
 		return b.renewed(e, d)
@@ -281,7 +283,8 @@ func (b *Books) predecessor(e *event, d *Definition) (inherited, fate) {
 	return b.continued(e, d)
 }
 
-// continued returns what a book continues, if the trustees of that agree.
+// continued returns the book that a new book takes over, if a majority of the old book's trustees
+// approved.
 func (b *Books) continued(e *event, d *Definition) (inherited, fate) {
 	past := b.past(e.id)
 	proposal := b.agreement(past, *d.Continues, func(p *event) bool {
@@ -310,7 +313,7 @@ func (b *Books) continued(e *event, d *Definition) (inherited, fate) {
 	return inherited{old, last}, counted
 }
 
-// proposeToContinue judges somebody's proposal to continue a book, which anybody may make.
+// proposeToContinue evaluates a proposal to take over a book. Any party may make one.
 func (b *Books) proposeToContinue(i uint32, from *Continues) fate {
 	e := &b.events[i]
 	if b.creation(e) == nil {
@@ -326,7 +329,7 @@ func (b *Books) proposeToContinue(i uint32, from *Continues) fate {
 	return proposes
 }
 
-// approve judges an approval.
+// approve evaluates an approval.
 func (b *Books) approve(i uint32, a *Approval) fate {
 	e := &b.events[i]
 	def := b.creation(e)
@@ -354,13 +357,13 @@ func (b *Books) approve(i uint32, a *Approval) fate {
 	return approves
 }
 
-// begun reports whether a book was created up to an entry of its writer's log.
+// begun reports whether a book was created at or before an entry of its writer's log.
 func (b *Books) begun(of *book, id count.ID) bool {
 	return slices.ContainsFunc(of.creates, func(i uint32) bool { return b.g.Precedes(b.events[i].id, id) })
 }
 
-// stateAt returns the state of a book on the branch of its writer's newest entry; nil if it was not
-// created there.
+// stateAt returns the latest state of a book on the branch of the given entry, or nil if the book
+// was not created on that branch.
 func (b *Books) stateAt(of *book, id count.ID) *state {
 	chain := b.g.Chain(id)
 	s := of.branches[chain]
@@ -371,8 +374,8 @@ func (b *Books) stateAt(of *book, id count.ID) *state {
 	return s
 }
 
-// stateOnly returns the state of a book at an entry of its writer's log, whatever came later. The newest
-// one that was asked for is kept, because it never changes.
+// stateOnly returns the state of a book as of an entry of its writer's log, ignoring later entries.
+// The last result is cached.
 func (b *Books) stateOnly(of *book, id count.ID) *state {
 	if of.cut == nil || of.cutAt != id {
 		of.cut, of.cutAt = b.replay(of, id), id
@@ -380,8 +383,8 @@ func (b *Books) stateOnly(of *book, id count.ID) *state {
 	return of.cut
 }
 
-// replay puts together the state of a book at an entry of its writer's log, from its beginning; nil
-// if it was not created there.
+// replay rebuilds the state of a book as of an entry of its writer's log. It returns nil if the
+// book was not created by then.
 func (b *Books) replay(of *book, id count.ID) *state {
 	var s *state
 	for _, i := range of.events {
@@ -413,8 +416,8 @@ func (b *Books) Verdicts(d *Domain) count.Verdicts {
 	return all
 }
 
-// fateIn returns the verdict of an event in a domain. It differs from that of its past only where the
-// writer's log forked.
+// fateIn returns an event's verdict in a domain. It differs from the original verdict only if the
+// writer forked its log.
 func (b *Books) fateIn(d *Domain, e *event) fate {
 	if (e.fate > notAuthorised || !e.fate.refused()) && b.written(e) && !d.Counts(e.id) {
 		return forked

@@ -7,23 +7,22 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Continuation is somebody's wish to continue the book.
+// Continuation is a party's proposal to take over the book as its writer.
 type Continuation struct {
 	ID    record.ContentID
 	Place Place
-	After Place // the last entry of the book that is to count
-	// Approvals are those of the trustees, the first of each. The book can be continued with those of
-	// more than half of them.
+	After Place // the last entry of the old book to carry over
+	// Approvals holds each trustee's first approval. The takeover needs a majority of the trustees.
 	Approvals []Agreed
 }
 
-// Agreed is an approval.
+// Agreed identifies an approval.
 type Agreed struct {
 	ID    record.ContentID
 	Place Place
 }
 
-// Continuations returns who wants to continue the book, in the order in which that was seen.
+// Continuations returns the proposals to take over the book, in the order they were added.
 func (v *Book) Continuations() (all []Continuation) {
 	b := v.books
 	for _, i := range b.books[v.ID].events {

@@ -14,10 +14,9 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Bounds of what records say: bytes of texts, and how many of a thing there are. What is beyond
-// them is malformed.
+// Limits on text lengths, in bytes, and on list sizes. A record that exceeds one is malformed.
 const (
-	MaxName     = 128 // refs, and texts that name one thing
+	MaxName     = 128 // references and other short identifiers
 	MaxLabel    = 500
 	MaxText     = 4000 // the purpose of a fund
 	MaxAsset    = 16
@@ -25,19 +24,19 @@ const (
 	MaxTrustees = 64
 	MaxCommits  = 32
 	MaxList     = 64      // categories, purposes, budgets, exceptions
-	MaxShare    = 1 << 30 // both numbers of a cap
-	// MaxUnits is the greatest amount of a move, in the smallest units of its asset.
+	MaxShare    = 1 << 30 // numerator and denominator of a cap
+	// MaxUnits is the maximum amount of a move, in its asset's smallest unit.
 	MaxUnits = 1_000_000_000_000_000
 )
 
-// Versions of the rules that a book names. What a record says beyond the rules of its book is passed over, or
-// malformed, as it was when there were no others.
+// Rule versions that a book can declare. A feature newer than the book's rules is ignored or
+// malformed, exactly as it was before the feature existed.
 const (
 	RulesVersion     = 1
-	OwedRulesVersion = 2 // with accounts for what is owed; a book can go on with another one of older rules
+	OwedRulesVersion = 2 // adds liabilities and receivables, and renewing a book with older rules
 )
 
-// The names of fields in payloads.
+// Payload field names.
 const (
 	fieldAbove          = "above"
 	fieldAccount        = "account"
@@ -105,8 +104,8 @@ type fields struct{ count.Fields }
 
 func newFields(d *record.Dict) *fields { return &fields{count.Fields{Dict: d}} }
 
-// Decode says what a record of kind book says, or a gift of kind charity. It never fails: malformed
-// is an answer. It looks at nothing but the record, so it may be called by many goroutines at once.
+// Decode decodes a record of a book, or a gift of kind charity. It never fails; invalid input sets
+// Event.Malformed. It depends only on the record and is safe for concurrent use.
 func Decode(kind string, r *record.Record) Event {
 	id, err := r.ContentID()
 	if err != nil {
@@ -115,8 +114,8 @@ func Decode(kind string, r *record.Record) Event {
 	return decode(kind, id, r.Payload(), r.Header, record.PayloadSum)
 }
 
-// DecodePacked is [Decode] of a packed record, for many of them: it takes less than half of the time.
-// The error is that of [record.Parse].
+// DecodePacked is like [Decode] but takes a packed record, and is more than twice as fast as
+// parsing it first. Errors are those of [record.Parse].
 func DecodePacked(c *record.Checker, kind string, packed []byte) (Event, error) {
 	id, payload, err := c.Content(packed)
 	if err != nil {
@@ -131,7 +130,8 @@ func DecodePacked(c *record.Checker, kind string, packed []byte) (Event, error) 
 	}, c.PayloadSum), nil
 }
 
-// decode is told how to find the record's header and how to hash its payload, which few need.
+// decode implements Decode. header and sum are callbacks because only some actions need the
+// record's header or the payload's hash.
 func decode(kind string, content record.ContentID, payload *record.Dict, header func() (uuid.UUID, error), sum func(*record.Dict) ([sha256.Size]byte, error)) Event {
 	e := Event{Kind: kind, Content: content}
 	f := newFields(payload)
@@ -212,7 +212,7 @@ func (f *fields) body(a Action) any {
 	return nil
 }
 
-// sub reads a dict in a field; a missing one is nil, which is an empty dict.
+// sub returns the fields of a nested dict. A missing dict is treated as empty.
 func (f *fields) sub(key string) *fields {
 	v, ok := f.Dict.Get(record.Text(key))
 	d, isDict := v.(*record.Dict)
@@ -222,10 +222,10 @@ func (f *fields) sub(key string) *fields {
 	return newFields(d)
 }
 
-// take notes what was wrong in a part.
+// take propagates an error from a nested part.
 func (f *fields) take(part *fields) { f.Why = cmp.Or(f.Why, part.Why) }
 
-// each reads the items of a list as fields of their own.
+// each calls read for every item of a list, presenting the item as a field named key.
 func (f *fields) each(key string, most int, read func(*fields)) {
 	for _, v := range f.List(key, most) {
 		one := newFields(new(record.Dict).Set(record.Text(key), v))
@@ -264,7 +264,7 @@ func (f *fields) optional(key string) *record.ContentID {
 	return &id
 }
 
-// amounts reads a dict of amounts by asset, in the order of the assets.
+// amounts reads a dict of amounts by asset, and returns them sorted by asset.
 func (f *fields) amounts(key string) (all []Amount) {
 	sub := f.sub(key)
 	if sub.Dict.Len() > MaxList {
@@ -358,7 +358,8 @@ func (f *fields) account() *Account {
 	return a
 }
 
-// income reads what sort of income an account has. Older releases pass that over, so what nobody knows is other income.
+// income reads an account's type of income. Older releases ignore the field, so an invalid value
+// means OtherIncome rather than a malformed record.
 func (f *fields) income() Earning {
 	said := newFields(f.Dict)
 	text := Earning(said.Text(fieldIncome, MaxName, false))
@@ -409,7 +410,7 @@ func (f *fields) moves() (all []Move) {
 	return all
 }
 
-// shape checks the moves of a type as far as they speak for themselves.
+// shape checks the rules for a transaction type that do not depend on the book's state.
 func (f *fields) shape(t Type, moves []Move, target *record.ContentID) {
 	switch {
 	case !slices.Contains(Types, t):
@@ -442,7 +443,7 @@ func (f *fields) transaction() *Transaction {
 		t.Source = &Place{sub.Origin(fieldOrigin), uint64(sub.Number(fieldSeq, 0, ledger.MaxSeq, nil)), sub.Hash(fieldHash)}
 		f.take(sub)
 	}
-	if f.Has(fieldSettles) { // nodes of the first releases do not read it, so a transaction is as good without it
+	if f.Has(fieldSettles) { // early releases ignore this field, so a bad value must not invalidate the transaction
 		said := newFields(f.Dict)
 		if id := said.ID(fieldSettles); said.Why == "" {
 			t.Settles = &id
@@ -451,7 +452,7 @@ func (f *fields) transaction() *Transaction {
 	return t
 }
 
-// typeOf returns a type without room of its own, since there are many transactions.
+// typeOf interns a transaction type, to save memory in large books.
 func typeOf(text string) Type {
 	if i := slices.Index(Types, Type(text)); i >= 0 {
 		return Types[i]
@@ -468,14 +469,14 @@ func (f *fields) proposal() *Proposal {
 	}
 	p := &Proposal{Type: typeOf(f.Text(fieldType, MaxName, true)), Moves: f.moves(), Target: f.optional(fieldTarget)}
 	f.shape(p.Type, p.Moves, p.Target)
-	// Nodes of the first releases do not read what follows, so a proposal is as good without it.
+	// Early releases ignore the following fields, so bad values must not invalidate the proposal.
 	if said := newFields(f.Dict); said.describe(p) != "" {
 		p.Category, p.Purpose, p.Recipient, p.Commits = "", "", "", nil
 	}
 	return p
 }
 
-// describe reads what a proposal is for, and says what is wrong with that.
+// describe reads a proposal's descriptive fields and returns any error.
 func (f *fields) describe(p *Proposal) (why string) {
 	p.Category, p.Purpose = f.Text(fieldCategory, MaxLabel, false), f.Text(fieldPurpose, MaxLabel, false)
 	p.Recipient, p.Commits = f.Text(fieldRecipient, MaxLabel, false), f.commits()
@@ -488,7 +489,7 @@ func (f *fields) rejection() *Rejection {
 
 var decimal = regexp.MustCompile(`^[0-9]{1,15}(\.[0-9]{1,9})?$`)
 
-// unbooked reads what is there of a gift, of any form.
+// unbooked extracts the amount and currency of a legacy gift, tolerating any payload.
 func (f *fields) unbooked() *Unbooked {
 	u := &Unbooked{}
 	switch v, _ := f.Dict.Get(record.Text(fieldAmount)); v := v.(type) {

@@ -1,37 +1,43 @@
-// Package book keeps books: for charities, trusts, and whatever else is handed out and used up.
-// Everybody who holds the same entries comes to the same balances, and to exactly one verdict for
-// every event. docs/books.md has the rules.
+// Package book implements double-entry fund accounting on the ledger, for charities, trusts and
+// anything else that is handed out and used up. Every node with the same entries computes the same
+// balances, and exactly one verdict for every event. docs/books.md specifies the rules.
+//
+// A [Transaction] consists of moves. Each [Move] is a balanced pair of postings, a credit to one
+// account and a debit to another, within one fund. Transactions are never edited; a correction is a
+// reversing entry.
 //
 // # Why there are no races
 //
-// A book has one writer, and only its log changes the book, in its order. What others may say
-// (approvals, payments into the book) counts when the writer names it and has it in its past. So the
-// verdict of an event depends on the past of its entry and on nothing else: it is given once, when
-// the event is added, and never again. Whoever has no right gets a verdict and reaches no book.
+// A book has a single writer. Only that party's log changes the book, in log order. Input from
+// other parties, such as approvals and payments into the book, counts only when the writer refers
+// to it and has it in its causal past. An event's verdict therefore depends only on its entry's
+// past, and is decided once, when the event is added. An unauthorized event gets a verdict and
+// affects no book.
 //
-// Only how far a log counts that forked depends on what else is held. A [Domain] knows that.
+// Only one thing depends on other entries: how much of a forked log counts. A [Domain] decides
+// that.
 //
-// # How it is counted
+// # Implementation
 //
-// [Decode] says what a record says, whatever else there is. [Books] take the events of a graph one by
-// one, each after those of all that its entry names. They keep the state of each book at the newest entry
-// of each branch of its writer's log. A state at another entry is put together from the beginning.
-// [Book] is how a book stands in a domain. It also traces which gift paid for what.
+// [Decode] turns a record into an [Event], independently of any state. [Books] processes a graph's
+// events one by one in causal order. It keeps each book's state at the tip of each branch of its
+// writer's log, and replays the book from the start for any other entry. [Book] is a read-only view
+// of a book in a domain. It can also trace which gift paid for which expense.
 //
 // # Files
 //
-//	event.go, decode.go, payload.go  what records say, read and written
+//	event.go, decode.go, payload.go  event types, and their decoding and encoding
 //	words.go                         the catalogue of verdicts
-//	domain.go                        how much of a log counts
-//	rules.go                         versions of the rules
-//	notes.go                         templates, plans and rates, which change no balance
-//	forward.go                       a book that goes on with one of an earlier network
-//	books.go                         events, books, branches; who may do what
-//	judge.go                         the reasons to refuse, in their order
-//	continuation.go                  another writer goes on with a book
-//	amount.go                        amounts as people write them
-//	state.go, effect.go              what a book has, and what a transaction does to it
-//	trace.go, assertion.go           where money went; what banks say
-//	view.go                          asking about a book
-//	rehearsal.go                     trying several events in a row
+//	domain.go                        how much of a forked log counts
+//	rules.go                         rule versions
+//	notes.go                         templates, plans, rates and bookings, which change no balance
+//	forward.go                       balances brought forward from an earlier network
+//	books.go                         event processing, branches and authorization
+//	judge.go                         validation, in the order of the refusal reasons
+//	continuation.go                  takeover of a book by another writer
+//	amount.go                        parsing and formatting amounts
+//	state.go, effect.go              a book's state, and a transaction's effect on it
+//	trace.go, assertion.go           FIFO tracing of gifts; bank reconciliation
+//	view.go                          queries
+//	rehearsal.go                     dry runs of a sequence of events
 package book

@@ -7,24 +7,24 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// Domain is a set of entries that holds the past of each. It says how much of a log counts there. It
-// belongs to one goroutine.
+// Domain is a causally closed set of entries. It decides how much of each log counts, and is not
+// safe for concurrent use.
 //
-// A log that is not frozen counts as it stands: what others vouch for is another question. Of one
-// that forked, or was frozen for another lie, counts what is backed; if two branches are, what they
-// share. Where nobody cosigns, what stands before the fork.
+// A log that is neither forked nor frozen counts in full, whether or not others vouch for it. In a
+// log that forked or was frozen for another fault, only backed entries count; if two branches are
+// backed, only their common prefix. Without cosigners, the entries before the fork count.
 type Domain struct {
 	*count.Backing
 	g      *count.Graph
 	alone  bool
-	newest []count.ID        // by log: one more than its newest sound entry
+	newest []count.ID        // by log: the ID of its newest sound entry plus one
 	forked []bool            // by log
-	frozen map[uint32]uint64 // by log: the first sequence number in question
-	forks  map[uint32]fork   // what was found out since the last change
-	looked count.Set         // what addPast has found
+	frozen map[uint32]uint64 // by log: the first disputed sequence number
+	forks  map[uint32]fork   // by log: cached results of Fork, cleared by Add
+	looked count.Set         // entries visited by addPast
 }
 
-// fork says after which entry the backed branches of a log part.
+// fork is the result of count.Backing.Fork.
 type fork struct {
 	last    count.ID
 	all, is bool
@@ -35,7 +35,7 @@ func NewDomain(g *count.Graph, rules *ledger.Rules) *Domain {
 	return &Domain{Backing: count.NewBacking(g, rules, nil, nil), g: g, alone: rules.Quorum == 0, frozen: map[uint32]uint64{}, forks: map[uint32]fork{}}
 }
 
-// Add adds an entry, after all that it names.
+// Add adds an entry. Its dependencies must have been added first.
 func (d *Domain) Add(id count.ID) {
 	if d.Has(id) {
 		return
@@ -57,14 +57,14 @@ func (d *Domain) Add(id count.ID) {
 	d.newest[log] = id + 1
 }
 
-// Freeze says that there is evidence against a log, from a sequence number on.
+// Freeze records that evidence disputes a log from the given sequence number on.
 func (d *Domain) Freeze(o ledger.Origin, from uint64) {
 	if log, ok := d.g.LogOf(o); ok {
 		d.frozen[log] = from
 	}
 }
 
-// addPast adds an entry with its past.
+// addPast adds an entry and its causal past.
 func (d *Domain) addPast(id count.ID) {
 	var found []count.ID
 	for todo := []count.ID{id}; len(todo) > 0; {
@@ -75,13 +75,13 @@ func (d *Domain) addPast(id count.ID) {
 			id, ok = d.g.Prev(id)
 		}
 	}
-	slices.Sort(found) // what an entry names has a lower number
+	slices.Sort(found) // ID order is causal
 	for _, id := range found {
 		d.Add(id)
 	}
 }
 
-// Counts reports whether an entry counts in the domain as its log's word.
+// Counts reports whether an entry is in the part of its log that counts in this domain.
 func (d *Domain) Counts(id count.ID) bool {
 	if !d.Has(id) || !d.g.Sound(id) {
 		return false

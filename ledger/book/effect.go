@@ -5,16 +5,16 @@ import (
 	"slices"
 )
 
-// effect is what a transaction moves.
+// effect is a transaction's net effect on the balances.
 type effect struct {
-	of      *Transaction // whose moves they are: of a correction, what it reverses
+	of      *Transaction // the source of the moves; for a correction, the reversed transaction
 	sign    int64        // −1 for a correction
 	changes []change
-	out     []Amount // what leaves the holding accounts, net; what comes is less than 0
-	sums    []Amount // of all moves
+	out     []Amount // net outflow from the holding accounts; an inflow is negative
+	sums    []Amount // totals of all moves, by asset
 }
 
-// change is what an effect changes in a cell, net.
+// change is the net change to one cell.
 type change struct {
 	Cell
 	account *Account
@@ -31,7 +31,7 @@ func add(list *[]Amount, a Asset, units int64) {
 	*list = append(*list, Amount{a, units})
 }
 
-// unitsOf returns how much of an asset is in a list.
+// unitsOf returns the amount of an asset in a list.
 func unitsOf(list []Amount, a Asset) int64 {
 	for i := range list {
 		if list[i].Asset == a {
@@ -41,8 +41,8 @@ func unitsOf(list []Amount, a Asset) int64 {
 	return 0
 }
 
-// effect works out what a transaction moves whose accounts and target are known. It is good until the
-// next call.
+// effect computes the effect of a transaction whose accounts and target exist. The result is valid
+// until the next call.
 func (s *state) effect(t *Transaction) *effect {
 	w := &s.work
 	w.of, w.sign, w.changes, w.out, w.sums = t, 1, w.changes[:0], w.out[:0], w.sums[:0]
@@ -74,8 +74,8 @@ func (w *effect) change(account *Account, at Cell, units int64) {
 	w.changes = append(w.changes, change{at, account, units})
 }
 
-// settles returns how much of a promise is settled: what is open, or the net amount in the account or
-// fund that it is about if that is less.
+// settles returns how much of a promise the transaction settles: its net flow in the promise's
+// account or fund, capped at the open amount.
 func (w *effect) settles(p *promise) int64 {
 	net := int64(0)
 	for i := range w.changes {
@@ -90,8 +90,8 @@ func (w *effect) settles(p *promise) int64 {
 	return max(0, min(p.open, net))
 }
 
-// covers reports whether no account that refuses goes below its limit. What is set aside is not
-// available, but for what settles that very commitment.
+// covers reports whether every account with a hard limit stays within it. Committed amounts are
+// unavailable, except to the transaction that settles that commitment.
 func (s *state) covers(w *effect, t *Transaction) bool {
 	for i := range w.changes {
 		c := &w.changes[i]
@@ -112,13 +112,13 @@ func (s *state) covers(w *effect, t *Transaction) bool {
 	return true
 }
 
-// use is what a transaction changes in what the terms of a fund are held against.
+// use is a transaction's change to the totals that a fund's terms restrict.
 type use struct {
 	usageKey
 	more usage
 }
 
-// uses works out what changes for the funds that have terms.
+// uses computes those changes for the funds that have terms.
 func (s *state) uses(w *effect) []use {
 	var all []use
 	for i := range w.of.Moves {
@@ -160,7 +160,7 @@ func (u *usage) add(more usage) {
 	u.base += more.base
 }
 
-// breaks returns how a transaction breaks the terms of its funds.
+// breaks returns a transaction's breaches of its funds' terms.
 func (s *state) breaks(t *Transaction, uses []use) (all []breach) {
 	for _, u := range uses {
 		now, terms := s.usage[u.usageKey], &s.funds[u.fund].Terms
@@ -180,7 +180,7 @@ func (s *state) breaks(t *Transaction, uses []use) (all []breach) {
 	return all
 }
 
-// overdraws returns which accounts a transaction overdraws that do not refuse that.
+// overdraws returns a transaction's overdrafts of accounts with soft limits.
 func (s *state) overdraws(w *effect) (all []breach) {
 	for i := range w.changes {
 		c := &w.changes[i]
@@ -195,12 +195,12 @@ func (t *Terms) none() bool {
 	return len(t.Categories)+len(t.Purposes)+len(t.Budget) == 0 && t.Administration == ""
 }
 
-// administers reports whether a category is that of administration.
+// administers reports whether category is the administration category.
 func (t *Terms) administers(category string) bool {
 	return t.Administration != "" && category == t.Administration
 }
 
-// exceeded reports whether administration took more than its share of what came in.
+// exceeded reports whether administration costs exceed their capped share of the fund's income.
 func (t *Terms) exceeded(u usage) bool {
 	if t.Administration == "" || u.administration <= 0 {
 		return false

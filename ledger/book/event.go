@@ -10,21 +10,21 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Kind is the kind of the records that books are made of.
+// Kind is the record kind of book events.
 const Kind = "book"
 
-// KindCharity is the kind of gifts that programs of the original record. They are in no book until
-// a writer adopts them.
+// KindCharity is the record kind of gifts recorded by original clients. They belong to no book
+// until a writer adopts them.
 const KindCharity = "charity"
 
-// KindRejection is the kind of the records by which an approver says no. They are beside the books, since
-// no verdict or balance depends on them.
+// KindRejection is the record kind with which an approver rejects a proposal. It is a separate kind
+// because no verdict or balance depends on it.
 const KindRejection = "book-rejection"
 
-// Action is what a record of a book does.
+// Action is the operation that a book record performs.
 type Action string
 
-// What a record does. The type of an event's body follows from it.
+// The actions, each with the type of its Event.Body.
 const (
 	ActionCreate  Action = "create"       // *Definition
 	ActionAccount Action = "account"      // *Account
@@ -42,15 +42,15 @@ const (
 	ActionClose   Action = "close-period" // *Close
 )
 
-// Event is what a record says, decoded once.
+// Event is a decoded book record.
 type Event struct {
 	Kind      string
 	Action    Action
 	Content   record.ContentID
-	Malformed string           // why it is malformed, whatever the ledger holds; "" if it is not
-	Book      record.ContentID // that it names; zero if it names none
-	// Body is what belongs to the action, nil if the record is malformed. That of a gift of an
-	// original program is an *Unbooked.
+	Malformed string           // why the record is malformed, independent of the ledger; "" if it is not
+	Book      record.ContentID // the book it refers to, or zero
+	// Body holds the action's arguments, or nil if the record is malformed. For a gift of kind
+	// charity it is an *Unbooked.
 	Body any
 }
 
@@ -58,27 +58,28 @@ type Event struct {
 type Definition struct {
 	Writer   ledger.Origin
 	Title    string
-	Trustees []ledger.Origin // more than half of them may let somebody else continue the book
+	Trustees []ledger.Origin // a majority of them can let another writer take over the book
 	Approver ledger.Origin   // zero if there is none
-	Above    []Amount        // more than this leaves the holding accounts only with an approval
-	// Continues is the content ID of the writer's proposal to continue another book, and Approvals
-	// are those of the trustees; nil and empty for a book that begins empty.
+	Above    []Amount        // approval thresholds: larger outflows from the holding accounts need an approval
+	// Continues is the content ID of the writer's proposal to take over another book, and Approvals
+	// are the trustees' approvals of it. Both are empty for a book that starts from scratch.
 	Continues *record.ContentID
 	Approvals []record.ContentID
-	// Rules is the version of the rules by which the book is counted; 0 stands for [RulesVersion].
+	// Rules is the book's rule version; 0 means [RulesVersion].
 	Rules int
-	// Renews is the book that the same writer goes on with by newer rules; nil if it is none.
+	// Renews is an earlier book of the same writer that this one continues under newer rules, or
+	// nil.
 	Renews *record.ContentID
 }
 
-// Asset is what is counted, with the decimal places of its smallest unit, such as USD/2 or
-// rice-kg/0.
+// Asset is a currency or commodity with its number of decimal places, such as USD/2 or rice-kg/0.
 type Asset string
 
 // Places returns the number of decimal places, 0 to 9.
 func (a Asset) Places() int { return int(a[len(a)-1] - '0') }
 
-// ParseAsset reads a name of 1 to [MaxAsset] letters, digits and hyphens, a slash and a digit.
+// ParseAsset parses an asset: a name of 1 to [MaxAsset] letters, digits and hyphens, then a slash
+// and a digit.
 func ParseAsset(text string) (Asset, error) {
 	name, places, ok := strings.Cut(text, "/")
 	plain := func(r rune) bool {
@@ -91,17 +92,18 @@ func ParseAsset(text string) (Asset, error) {
 	return Asset(text), nil
 }
 
-// Amount is a number of the smallest units of an asset.
+// Amount is a quantity of an asset, in its smallest unit.
 type Amount struct {
 	Asset Asset `json:"asset"`
 	Units int64 `json:"units"`
 }
 
-// Class says what sort of account one is.
+// Class is an account's type. A holding account is an asset account, such as cash or a bank
+// account, and a spending account is an expense account.
 type Class string
 
-// The classes of accounts. The balance of holding, spending and receivable is mostly positive, that of
-// the others negative.
+// Account classes. Holding, spending and receivable accounts normally have a positive (debit)
+// balance, the others a negative (credit) balance.
 const (
 	Holding  Class = "holding"
 	Income   Class = "income"
@@ -109,45 +111,46 @@ const (
 	Payable  Class = "payable"
 	Equity   Class = "equity"
 
-	// What is owed, in books of [OwedRulesVersion].
-	Liability  Class = "liability"  // to others: loans, deposits, grants in advance, tax withheld, unpaid bills
-	Receivable Class = "receivable" // by others: invoices, loans given
+	// Debts, only in books of [OwedRulesVersion].
+	Liability  Class = "liability"  // owed to others: loans, deposits, grants in advance, tax withheld, unpaid bills
+	Receivable Class = "receivable" // owed by others: invoices, loans given
 )
 
-// Owed reports whether accounts of the class say what is owed, to others or by them.
+// Owed reports whether the class tracks debts, owed to or by others.
 func (c Class) Owed() bool { return c == Payable || c.newer() }
 
-// newer reports whether only books of [OwedRulesVersion] have accounts of the class.
+// newer reports whether the class requires [OwedRulesVersion].
 func (c Class) newer() bool { return c == Liability || c == Receivable }
 
-// Account is a place where an asset is, comes from, or goes to.
+// Account is an account in the book's chart of accounts. It holds a single asset.
 type Account struct {
 	Label  string
 	Class  Class
 	Asset  Asset
-	Limit  Limit                      // of a holding account, for each fund
-	Except map[record.ContentID]Limit // of single funds
-	// Income is what sort of income an income account has; "" if it is gifts. Reports go by it, and no verdict does.
+	Limit  Limit                      // for a holding account; applies to each fund separately
+	Except map[record.ContentID]Limit // per-fund overrides of Limit
+	// Income is an income account's type of income, or "" for gifts. It affects reports but not
+	// verdicts.
 	Income Earning
 }
 
-// Earning is what sort of income something is that is no gift.
+// Earning is a type of income other than gifts.
 type Earning string
 
-// The sorts of income.
+// Types of income.
 const (
 	Sales       Earning = "sales"
-	Fees        Earning = "fees"     // of members, of those who take part, for a hall
+	Fees        Earning = "fees"     // membership, participation and hall fees
 	Interest    Earning = "interest" // and dividends
-	Refunds     Earning = "refunds"  // of suppliers, insurers, the tax office
+	Refunds     Earning = "refunds"  // from suppliers, insurers or the tax office
 	OtherIncome Earning = "other"
 )
 
-// Earnings are all of them.
+// Earnings lists all types of income.
 var Earnings = []Earning{Sales, Fees, Interest, Refunds, OtherIncome}
 
-// Limit is the least balance that a holding account may have for a fund. What goes below it is
-// refused, or else it counts and is marked.
+// Limit is a holding account's minimum balance per fund. A transaction that goes below it is
+// refused if Refuse is set; otherwise it counts and is marked as a breach.
 type Limit struct {
 	Least  int64
 	Refuse bool
@@ -160,7 +163,7 @@ func (a *Account) limit(fund record.ContentID) Limit {
 	return a.Limit
 }
 
-// Fund is what money is for.
+// Fund is a pool of money designated for a purpose, as in fund accounting.
 type Fund struct {
 	Label      string
 	Purpose    string
@@ -168,30 +171,30 @@ type Fund struct {
 	Terms      Terms
 }
 
-// Terms are what spending from a fund is held against. Nothing is refused by them: breaches are
-// marked.
+// Terms are the restrictions on spending from a fund. A transaction that breaks them still counts,
+// but is marked as a breach.
 type Terms struct {
 	Categories     []string // any if empty
 	Purposes       []string // any if empty
-	Administration string   // the category that Cap is about; "" if there is none
-	Cap            [2]int64 // the greatest share of what came in, such as 125 of 1000
-	Budget         []Amount // the most that is to be spent
+	Administration string   // the category that Cap limits, or ""
+	Cap            [2]int64 // maximum share of the fund's income, such as 125 of 1000
+	Budget         []Amount // maximum spending
 }
 
 // Rename gives an account or a fund another label.
 type Rename struct {
 	Of     record.ContentID
 	Label  string
-	Income Earning // of an income account, as in an [Account]; "" leaves it
+	Income Earning // for an income account, as in [Account]; "" leaves it unchanged
 }
 
-// Retire ends the use of an account or a fund without balance.
+// Retire closes an account or fund that has a zero balance.
 type Retire struct{ Of record.ContentID }
 
-// Type says what sort of transaction one is.
+// Type is the type of a transaction.
 type Type string
 
-// The types of transactions.
+// Transaction types.
 const (
 	Donation   Type = "donation"
 	InKind     Type = "in-kind"
@@ -205,118 +208,120 @@ const (
 	Correction Type = "correction"
 )
 
-// Types are all types of transactions.
+// Types lists all transaction types.
 var Types = []Type{Donation, InKind, Payment, Fee, Transfer, Opening, Refund, Exchange, FundChange, Correction}
 
-// Transaction moves amounts, all of them or none.
+// Transaction is a double-entry transaction. Its moves take effect atomically.
 type Transaction struct {
-	Ref   string // the writer's own, unique in the book
+	Ref   string // the writer's reference, unique within the book
 	Date  Date
 	Type  Type
-	Moves []Move // none of a correction
+	Moves []Move // the postings, in pairs; empty for a correction
 
 	Target   *record.ContentID // the transaction that is refunded or corrected
 	Promise  *record.ContentID // the pledge or commitment that is settled
 	Proposal *record.ContentID // with the approver's Approval, for large amounts
 	Approval *record.ContentID
-	Pays     *record.ContentID // the book that it pays into
-	Source   *Place            // the payment of another book that it accepts, or the gift that it adopts
+	Pays     *record.ContentID // the book that receives this payment
+	Source   *Place            // the other book's payment that it accepts, or the gift that it adopts
 
 	Category  string
 	Purpose   string
-	Donor     string // a random ID, behind which the writer's vault has a person; or a name
+	Donor     string // a name, or a pseudonym that the writer's vault maps to a person
 	Recipient string // likewise
 	Rate      string // of an exchange
-	// Commits are salted commitments to what the vault holds of it: people and papers.
+	// Commits are salted commitments to the related personal data and documents in the vault.
 	Commits []ledger.Hash
-	// Settles is the transaction by which it became owed what is paid here. Reports go by it, and no verdict does.
+	// Settles is the transaction that created the debt paid here. It affects reports but not
+	// verdicts.
 	Settles *record.ContentID
 
-	packed ledger.Hash      // what the PayLoad packs to
-	source record.ContentID // of Source, once that is found
+	packed ledger.Hash      // hash of the packed PayLoad
+	source record.ContentID // content ID of Source, once resolved
 }
 
-// Move takes an amount from one account to another, within a fund.
+// Move is a balanced pair of postings within one fund: it credits From and debits To.
 type Move struct {
 	From, To, Fund record.ContentID
 	Units          int64
 }
 
-// Place is where an entry stands.
+// Place identifies an entry.
 type Place struct {
 	Origin ledger.Origin `json:"origin"`
 	Seq    uint64        `json:"seq"`
 	Hash   ledger.Hash   `json:"hash"`
 }
 
-// Promise is a donor's pledge, or own money that is set aside.
+// Promise is a donor's pledge, or a commitment (encumbrance) that sets aside the book's own money.
 type Promise struct {
 	Account *record.ContentID // of a commitment; nil for a pledge
 	Fund    record.ContentID
-	Asset   Asset // of a pledge; that of the account else
+	Asset   Asset // for a pledge; a commitment uses its account's asset
 	Units   int64
-	Due     Date          // 0 if none is named
+	Due     Date          // 0 if there is no due date
 	Donor   string        // of a pledge, as in a [Transaction]
 	Commits []ledger.Hash // likewise
 }
 
-// Release ends what is still open of a promise.
+// Release cancels the open remainder of a promise.
 type Release struct{ Promise record.ContentID }
 
-// Proposal is a transaction that needs an approval, or somebody's wish to continue a book.
+// Proposal is a transaction that awaits approval, or a request to take over a book.
 type Proposal struct {
 	Type   Type
 	Moves  []Move
 	Target *record.ContentID
 
-	// What it is for, as in a [Transaction]. The approver reads it, and no verdict depends on it.
+	// Descriptive fields for the approver, as in a [Transaction]. No verdict depends on them.
 	Category  string
 	Purpose   string
 	Recipient string
 	Commits   []ledger.Hash
 
-	// Continues is the last entry of the old book that is to count in the new one; nil for a
+	// Continues is the last entry of the old book to carry over into the new one, or nil for a
 	// transaction.
 	Continues *Continues
 }
 
-// Continues names the entry of a book's writer at which another one goes on.
+// Continues identifies the entry in a writer's log at which another writer takes over the book.
 type Continues struct {
 	Seq  uint64
 	Hash ledger.Hash
 }
 
-// Approval agrees to a proposal.
+// Approval approves a proposal.
 type Approval struct{ Proposal record.ContentID }
 
-// Rejection says no to a proposal. An approval that follows counts all the same.
+// Rejection rejects a proposal. A later approval still counts.
 type Rejection struct {
 	Proposal record.ContentID
 	Reason   string
 }
 
-// Assertion says what an account held at the end of a day by somebody else's word, such as a bank's.
+// Assertion is a balance assertion: an account's balance at the end of a day according to an
+// outside source, such as a bank statement.
 type Assertion struct {
 	Account record.ContentID
 	Date    Date
-	Units   int64 // in the sign of the book
+	Units   int64 // with the book's sign convention
 }
 
-// Close ends a period: later transactions are dated after it.
+// Close closes an accounting period. Later transactions must be dated after it.
 type Close struct{ Date Date }
 
-// Unbooked is a gift that a program of the original recorded.
+// Unbooked is a gift recorded by an original client.
 type Unbooked struct {
 	Amount   string // a whole number or an exact decimal; "" if it is neither
 	Currency string
 }
 
-// Date is a day, as the number YYYYMMDD. 0 is none.
+// Date is a calendar day, as the number YYYYMMDD. Zero means no date.
 type Date int32
 
 const dateLayout = "2006-01-02"
 
-// ParseDate reads YYYY-MM-DD.
+// ParseDate parses a date in the form YYYY-MM-DD.
 func ParseDate(text string) (Date, error) {
 	t, err := time.Parse(dateLayout, text)
 	if err != nil || t.Year() < 1 {
@@ -338,7 +343,7 @@ func (d Date) String() string {
 // MarshalText returns the date as [Date.String] does.
 func (d Date) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText reads what MarshalText returns.
+// UnmarshalText parses the output of MarshalText.
 func (d *Date) UnmarshalText(text []byte) (err error) {
 	*d = 0
 	if len(text) > 0 {

@@ -7,25 +7,29 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// BroughtForward says that a book goes on with one of an earlier network. What that one had stands in this one as transactions of
-// type [Opening]. No node needs the earlier ledger to count the book, and whoever has it can compare the two.
+// BroughtForward declares that a book continues one from an earlier network, whose balances appear
+// here as transactions of type [Opening]. Nodes do not need the earlier ledger to evaluate the
+// book, but anyone who has it can compare the two.
 type BroughtForward struct {
 	Network ledger.Hash
 	Book    record.ContentID
-	UpTo    Place // the newest entry that changed it
+	UpTo    Place // the last entry that changed the earlier book
 }
 
-// OpeningCompared says that a party has compared the opening of a book with its own copy of the earlier ledger, and found it right.
-type OpeningCompared struct{ Of record.ContentID } // the note of a [BroughtForward]
+// OpeningCompared attests that a party checked a book's opening balances against its own copy of
+// the earlier ledger and found them correct.
+type OpeningCompared struct{ Of record.ContentID } // the content ID of the [BroughtForward] note
 
-// Forward is the book of an earlier network with which a book goes on, and who has compared the two.
+// Forward describes a book's predecessor in an earlier network, and the parties that verified the
+// opening balances.
 type Forward struct {
 	ID record.ContentID // of the note
 	*BroughtForward
 	ComparedBy []ledger.Origin
 }
 
-// Forward returns the book of an earlier network with which this one goes on; nil if there is none. The first word of the writer counts.
+// Forward returns the book's predecessor in an earlier network, or nil. Only the writer's first
+// such note counts.
 func (v *Book) Forward() *Forward {
 	for id, note := range v.Notes() {
 		if of, ok := note.(*BroughtForward); ok {
@@ -35,7 +39,7 @@ func (v *Book) Forward() *Forward {
 	return nil
 }
 
-// comparedBy returns who has compared the opening, in the order in which they said so.
+// comparedBy returns the parties that verified the opening balances, in the order of their notes.
 func (v *Book) comparedBy(forward record.ContentID) (all []ledger.Origin) {
 	b := v.books
 	for _, i := range b.notes[v.ID] {

@@ -7,16 +7,15 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// judging is what the verdict of a writer's event needs besides the state of the book.
+// judging is the context, besides the book's state, for evaluating one of the writer's events.
 type judging struct {
 	*Books
 	book    record.ContentID
 	content record.ContentID
-	past    func() *Domain // of the event's entry
+	past    func() *Domain // returns the causal past of the event's entry
 }
 
-// judge gives the verdict of an event in the log of its book's writer, without letting it take
-// effect.
+// judge returns the verdict for an event in the writer's log, without applying it.
 func (s *state) judge(j *judging, body any) fate {
 	if t, ok := body.(*Transaction); ok {
 		return s.judgePost(j, t)
@@ -28,7 +27,7 @@ func (s *state) judge(j *judging, body any) fate {
 	return out
 }
 
-// account returns an account that can be used; nil if there is none.
+// account returns an account, or nil if it is unknown or retired.
 func (s *state) account(id record.ContentID) *Account {
 	if s.retired[id] {
 		return nil
@@ -38,7 +37,7 @@ func (s *state) account(id record.ContentID) *Account {
 
 func (s *state) hasFund(id record.ContentID) bool { return s.funds[id] != nil && !s.retired[id] }
 
-// judgeOther judges what is no transaction.
+// judgeOther evaluates events other than transactions.
 func (s *state) judgeOther(body any) fate {
 	switch body := body.(type) {
 	case *Account:
@@ -73,7 +72,8 @@ func (s *state) judgeOther(body any) fate {
 	return counted
 }
 
-// judgeRetire refuses to retire what still has a balance. That of a fund is what is held for it.
+// judgeRetire refuses to retire an account or fund with a non-zero balance. A fund's balance is the
+// total in its holding accounts.
 func (s *state) judgeRetire(id record.ContentID) fate {
 	account, fund := s.account(id), s.hasFund(id)
 	if account == nil && !fund {
@@ -121,15 +121,15 @@ func (s *state) judgePromise(p *Promise) fate {
 	return counted
 }
 
-// allowed reports whether a move of a type may go from one class of accounts to another. What a
-// refund may do depends on its target, and is looked at there.
+// allowed reports whether move i of a transaction type may go from one account class to another. A
+// refund is further restricted by its target; see state.returns.
 func allowed(t Type, i int, from, to Class) bool {
-	// What is owed can stand wherever money can.
+	// Liabilities and receivables are allowed wherever a holding account is.
 	gives, gets := from == Holding || from.newer(), to == Holding || to.newer()
 	owed := gives && gets && (from.newer() || to.newer())
 	switch t {
 	case Donation, InKind:
-		return from == Income && gets || gives && to == Spending || owed // spending is a fee
+		return from == Income && gets || gives && to == Spending || owed // spending here is a fee
 	case Payment:
 		return (gives || from == Payable) && to == Spending || gives && to == Payable || owed
 	case Fee:
@@ -146,8 +146,7 @@ func allowed(t Type, i int, from, to Class) bool {
 	return t == Correction
 }
 
-// places judges whether there are the accounts, the funds and the target that a transaction names,
-// and whether they are such as its type needs.
+// places checks that a transaction's accounts, funds and target exist and suit its type.
 func (s *state) places(t Type, moves []Move, target *record.ContentID) fate {
 	var of *posting
 	if target != nil {
@@ -182,8 +181,8 @@ func (s *state) places(t Type, moves []Move, target *record.ContentID) fate {
 	return counted
 }
 
-// returns reports whether a move of a refund goes where its target came from: of a gift, into an
-// income account of it; of a payment, out of spending.
+// returns reports whether a refund's move reverses the flow of its target: into one of a gift's
+// income accounts, or out of a payment's spending.
 func (s *state) returns(of *posting, m *Move) bool {
 	switch of.Type {
 	case Donation, InKind:
@@ -191,10 +190,10 @@ func (s *state) returns(of *posting, m *Move) bool {
 	case Payment:
 		return s.accounts[m.From].Class == Spending
 	}
-	return true // it cannot be refunded, whatever the move
+	return true // not refundable at all, which judgeTarget reports
 }
 
-// judgePost judges a transaction, in the order of reasons.
+// judgePost evaluates a transaction, checking the refusal reasons in their fixed order.
 func (s *state) judgePost(j *judging, t *Transaction) fate {
 	if out := s.places(t.Type, t.Moves, t.Target); out.refused() {
 		return out
@@ -236,7 +235,7 @@ func (s *state) judgePost(j *judging, t *Transaction) fate {
 	return counted
 }
 
-// judgeTarget judges what a correction reverses, or a refund gives back.
+// judgeTarget checks that a correction's target can be reversed, or a refund's target refunded.
 func (s *state) judgeTarget(t *Transaction, w *effect) fate {
 	if t.Target == nil {
 		return counted
@@ -269,12 +268,13 @@ func (s *state) judgeTarget(t *Transaction, w *effect) fate {
 	return counted
 }
 
-// needsApproval reports whether more leaves the holding accounts than the writer may pay alone.
+// needsApproval reports whether the outflow from the holding accounts exceeds an approval
+// threshold.
 func (s *state) needsApproval(w *effect) bool {
 	return slices.ContainsFunc(s.def.Above, func(most Amount) bool { return unitsOf(w.out, most.Asset) > most.Units })
 }
 
-// approved reports whether a transaction is what was proposed and approved, for the first time.
+// approved reports whether a transaction matches an approved proposal that has not been used yet.
 func (s *state) approved(j *judging, t *Transaction) bool {
 	if t.Proposal == nil || t.Approval == nil || s.used[*t.Proposal] {
 		return false
@@ -289,8 +289,8 @@ func (s *state) approved(j *judging, t *Transaction) bool {
 	}) != nil
 }
 
-// source judges what a transaction accepts or adopts: a payment of another book that counts, is not
-// reversed, and pays this amount into this book; or a gift that a program of the original recorded.
+// source checks a transaction's Source. It must be a gift recorded by an original client, or
+// another book's payment that counts, has not been reversed, and pays this amount into this book.
 func (j *judging) source(s *state, t *Transaction) fate {
 	if t.Source == nil {
 		return counted
@@ -327,7 +327,8 @@ func (j *judging) source(s *state, t *Transaction) fate {
 	return counted
 }
 
-// isUndone reports whether a transaction is reversed in a domain, as far as those can know who count by some rules.
+// isUndone reports whether a transaction is reversed in a domain, considering only books up to the
+// given rule version.
 func (b *Books) isUndone(d *Domain, i uint32, rules int) bool {
 	return slices.ContainsFunc(b.undone[i], func(correction uint32) bool {
 		e := &b.events[correction]
@@ -335,12 +336,12 @@ func (b *Books) isUndone(d *Domain, i uint32, rules int) bool {
 	})
 }
 
-// paid returns what left the holding accounts of a book by a payment.
+// paid returns a payment's outflow from its book's holding accounts.
 func (b *Books) paid(e *event) []Amount {
 	return b.stateAt(e.book, e.id).effect(e.body.(*Transaction)).out
 }
 
-// accepts reports whether what a transaction takes in as income is what was paid.
+// accepts reports whether a transaction's income equals the amounts paid.
 func (s *state) accepts(t *Transaction, paid []Amount) bool {
 	var taken []Amount
 	for i := range t.Moves {

@@ -12,18 +12,19 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// KindNote is the kind of the records by which a book's writer says something beside the book, or another party says that it has
-// compared its opening: no verdict or balance depends on them, and older releases pass them over.
+// KindNote is the record kind for auxiliary notes on a book, by its writer or by a party that
+// verified its opening balances. No verdict or balance depends on notes, and older releases ignore
+// them.
 const KindNote = "book-note"
 
-// What a note says. The type of its body follows from it.
+// The actions of notes, each with the type of its Event.Body.
 const (
 	ActionTemplate Action = "template" // *Template
 	ActionPlan     Action = "plan"     // *Plan
 	ActionRate     Action = "rate"     // *Rate
 	ActionBooking  Action = "booking"  // *Booking
 	ActionForward  Action = "forward"  // *BroughtForward
-	ActionCompare  Action = "compare"  // *OpeningCompared, which others than the writer say
+	ActionCompare  Action = "compare"  // *OpeningCompared, by a party other than the writer
 )
 
 // isNote reports whether a body is that of a note.
@@ -35,35 +36,37 @@ func isNote(body any) bool {
 	return false
 }
 
-// Template is a transaction that is written again and again, such as wages. The newest with a label counts.
+// Template describes a recurring transaction, such as wages. The newest template with a given label
+// applies.
 type Template struct {
 	Label     string
 	Type      Type
-	Moves     []Move // none if it is no longer used
+	Moves     []Move // empty if the template is withdrawn
 	Category  string
 	Purpose   string
-	Recipient string // a name that is public
+	Recipient string // a public name
 }
 
-// Plan is what is to be spent, or to come in, in a period. The newest for the same thing and period counts.
+// Plan is a budget line: the planned spending or income for a period. The newest plan for the same
+// item and period applies.
 type Plan struct {
 	Fund         record.ContentID
-	Account      *record.ContentID // of income; nil for spending
-	Category     string            // of spending; "" for all that has none of its own
+	Account      *record.ContentID // the income account; nil for spending
+	Category     string            // the spending category; "" covers all categories without their own plan
 	Asset        Asset
-	Units        int64 // 0 if nothing is planned any more
-	Since, Until Date  // both included
+	Units        int64 // 0 withdraws the plan
+	Since, Until Date  // inclusive
 }
 
-// Rate is how much of one asset another one was worth on a day.
+// Rate is the exchange rate between two assets on a day.
 type Rate struct {
 	Date     Date
 	Of, In   Asset
-	Quantity string // of In for one of Of, as a decimal such as 0.9215
-	Source   string // whose rate it is, such as a central bank's
+	Quantity string // amount of In per one Of, as a decimal such as 0.9215
+	Source   string // who published the rate, such as a central bank
 }
 
-// Value returns the rate as a number; nil if it is none.
+// Value returns the rate as a number, or nil if it is not a positive decimal.
 func (r *Rate) Value() *big.Rat {
 	value, ok := new(big.Rat).SetString(r.Quantity)
 	if !ok || !decimal.MatchString(r.Quantity) || value.Sign() == 0 {
@@ -72,10 +75,11 @@ func (r *Rate) Value() *big.Rat {
 	return value
 }
 
-// Moment is a minute by the clock where something is, as YYYY-MM-DD HH:MM. Moments compare as texts do.
+// Moment is a local wall-clock time in the form YYYY-MM-DD HH:MM. Moments compare correctly as
+// strings.
 type Moment string
 
-// ParseMoment reads one.
+// ParseMoment parses a Moment.
 func ParseMoment(text string) (Moment, error) {
 	const layout = "2006-01-02 15:04"
 	t, err := time.Parse(layout, strings.TrimSpace(text))
@@ -85,12 +89,12 @@ func ParseMoment(text string) (Moment, error) {
 	return Moment(t.Format(layout)), nil
 }
 
-// Booking reserves a resource for somebody, or cancels that.
+// Booking reserves a resource for a holder, or cancels a reservation.
 type Booking struct {
-	Cancels      *record.ContentID // another booking; all else is empty then
+	Cancels      *record.ContentID // the booking to cancel; the other fields are then empty
 	Holder       record.ContentID  // an account
 	Since, Until Moment
-	What         string // which one, if there are several
+	What         string // which resource, if there are several
 	Purpose      string
 }
 
@@ -148,7 +152,8 @@ func (f *fields) note(a Action) any {
 	return nil
 }
 
-// noteFields returns the action that the body of a note belongs to, and its fields; "" of what is none.
+// noteFields returns the action and fields for a note's body. The action is "" if body is not a
+// note.
 func noteFields(body any) (a Action, p payload) {
 	p = newPayload()
 	switch b := body.(type) {
@@ -172,8 +177,8 @@ func noteFields(body any) (a Action, p payload) {
 	return "", p
 }
 
-// Notes yields the content IDs and the bodies of what the writer said beside the book, in the order of the log; first those of books that it
-// continues.
+// Notes yields the content ID and body of each of the writer's notes in log order, starting with
+// those of the book's predecessors.
 func (v *Book) Notes() iter.Seq2[record.ContentID, any] {
 	b := v.books
 	return func(yield func(record.ContentID, any) bool) {

@@ -7,7 +7,7 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// payload is a dict that is put together. What is empty is left out.
+// payload builds a dict, omitting empty values.
 type payload struct{ dict *record.Dict }
 
 func newPayload() payload { return payload{new(record.Dict)} }
@@ -69,7 +69,7 @@ func texts[T any](all []T, text func(T) string) (list record.List) {
 	return list
 }
 
-// fieldsOf returns the action that a body belongs to, and its fields.
+// fieldsOf returns the action and fields for an event body.
 func fieldsOf(body any) (a Action, p payload) {
 	p = newPayload()
 	switch b := body.(type) {
@@ -158,7 +158,7 @@ func (t *Transaction) payload() payload {
 	return p
 }
 
-// KindOf returns the kind of the record that a body belongs into.
+// KindOf returns the record kind for an event body.
 func KindOf(body any) string {
 	if _, ok := body.(*Rejection); ok {
 		return KindRejection
@@ -169,8 +169,8 @@ func KindOf(body any) string {
 	return Kind
 }
 
-// Payload returns the payload of a record with a body, in a book; a [Definition] needs none. The
-// error says in words why it would be malformed.
+// Payload encodes an event body as a record payload for the given book, which is ignored for a
+// [Definition]. It returns an error if the record would be malformed.
 func Payload(book record.ContentID, of any) (*record.Dict, error) {
 	action, p := noteFields(of)
 	if action == "" {

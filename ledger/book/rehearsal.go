@@ -1,8 +1,8 @@
 package book
 
-// Rehearse calls f with a copy of the book in which events take effect that nobody has written yet. Play is
-// [Book.Try] in the copy, and lets what is not refused take effect there: so what is to be written in a row can be
-// tried in a row. Neither the copy nor play is good for anything after f.
+// Rehearse is a dry run of a sequence of unwritten events. It calls f with a copy of the book and a
+// function play, which is like [Book.Try] on the copy but also applies the event unless it is
+// refused. Neither the copy nor play may be used after f returns.
 func (v *Book) Rehearse(f func(copied *Book, play func(Event) Outcome)) {
 	b, newest := v.books, v.books.events[v.last]
 	written := len(b.events)
@@ -16,7 +16,7 @@ func (v *Book) Rehearse(f func(copied *Book, play func(Event) Outcome)) {
 		if o.Class == Refused {
 			return o
 		}
-		played := newest // it has no place of its own
+		played := newest // borrow the newest event's position
 		played.content, played.body = e.Content, e.Body
 		b.events = append(b.events, played)
 		copied.apply(uint32(len(b.events)-1), &played)

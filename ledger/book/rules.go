@@ -2,17 +2,17 @@ package book
 
 import "slices"
 
-// newestRules is the version of the newest rules that this package knows.
+// newestRules is the newest rule version that this package supports.
 const newestRules = OwedRulesVersion
 
-// RulesOf returns the version of the rules by which the book is counted.
+// RulesOf returns the book's rule version.
 func (d *Definition) RulesOf() int { return max(RulesVersion, d.Rules) }
 
-// rules returns the version of the rules by which a book is counted. All its creations say the same.
+// rules returns the book's rule version, which is the same in all its create events.
 func (of *book) rules() int { return of.def.RulesOf() }
 
-// beyondRules reports whether a record says what the rules of its book do not know. Programs that know these rules
-// alone take it for malformed, whatever else is there.
+// beyondRules reports whether a record uses a feature newer than its book's rules. Releases that
+// know only those rules consider it malformed, so this one must too.
 func (b *Books) beyondRules(e *event) bool {
 	a, ok := e.body.(*Account)
 	if !ok || !a.Class.newer() {
@@ -22,8 +22,9 @@ func (b *Books) beyondRules(e *event) bool {
 	return def == nil || def.RulesOf() < OwedRulesVersion
 }
 
-// renewed returns the book of the same writer that a new one goes on with, up to here. Nobody else has to agree, since
-// all stays as it is but the rules, which are newer. So there are no more such books in a row than there are rules.
+// renewed returns the same writer's earlier book that a new one continues from this entry. No
+// approval is needed, because only the rule version may change. It must increase, which bounds the
+// length of a chain of renewals.
 func (b *Books) renewed(e *event, d *Definition) (inherited, fate) {
 	old := b.books[*d.Renews]
 	if old == nil || !b.begun(old, e.id) || old.rules() >= d.RulesOf() {

@@ -4,51 +4,51 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// state is what the writer of a book has said up to an entry. It grows with each event that counts,
-// and is always put together from the beginning, so it never has to be copied.
+// state is a book's state as of an entry in its writer's log. It is updated in place by each
+// accepted event. Other states are rebuilt by replay, so it is never copied.
 type state struct {
 	def  *Definition
-	last uint32 // the newest event that took effect
+	last uint32 // the last applied event
 
 	accounts map[record.ContentID]*Account
 	funds    map[record.ContentID]*Fund
-	made     []record.ContentID          // both, in the order of the log
-	labels   map[record.ContentID]string // of what was renamed
-	earns    map[record.ContentID]earned // income accounts of which that was said later
+	made     []record.ContentID          // accounts and funds, in log order
+	labels   map[record.ContentID]string // new labels of renamed accounts and funds
+	earns    map[record.ContentID]earned // income accounts whose type of income was set later
 	retired  map[record.ContentID]bool
 	cells    map[Cell]cell
 
-	journal []posting                   // transactions, in the order of the log
-	posted  map[record.ContentID]uint32 // their places in it by content
-	refs    map[string]uint32           // and by reference
-	done    map[record.ContentID]bool   // everything else that was not refused
-	booked  map[record.ContentID]bool   // payments that were accepted, and gifts that were adopted
+	journal []posting                   // transactions, in log order
+	posted  map[record.ContentID]uint32 // journal index by content ID
+	refs    map[string]uint32           // journal index by reference
+	done    map[record.ContentID]bool   // accepted events other than transactions
+	booked  map[record.ContentID]bool   // accepted payments and adopted gifts
 
 	promises map[record.ContentID]*promise
 	proposed map[record.ContentID]*Proposal
-	used     map[record.ContentID]bool // proposals
+	used     map[record.ContentID]bool // proposals that a transaction has used
 
-	sums     map[Asset]int64 // of all amounts that count
+	sums     map[Asset]int64 // running totals of all amounts, to detect overflow
 	usage    map[usageKey]usage
 	closed   Date
 	asserted []asserted
 	breaches []breach
 
-	work effect // of the transaction that is being looked at
+	work effect // scratch space for state.effect
 }
 
-// Cell is a part of an account: what it holds for one fund.
+// Cell identifies the part of an account's balance that belongs to one fund.
 type Cell struct{ Account, Fund record.ContentID }
 
 type cell struct{ balance, committed int64 }
 
-// posting is a transaction that counts, and what became of it.
+// posting is an accepted transaction with its current status.
 type posting struct {
 	*Transaction
 	event    uint32
 	reversed bool
-	settled  int64    // of its promise
-	refunded []Amount // and not corrected
+	settled  int64    // amount of its promise that it settled
+	refunded []Amount // net of corrected refunds
 }
 
 type promise struct {
@@ -62,7 +62,7 @@ type usageKey struct {
 	asset Asset
 }
 
-// usage is what the terms of a fund are held against.
+// usage holds the totals that a fund's terms restrict.
 type usage struct {
 	spent          int64
 	administration int64
@@ -72,20 +72,20 @@ type usage struct {
 type asserted struct {
 	*Assertion
 	event  uint32
-	before int // how many transactions stand before it
+	before int // number of transactions that precede it
 }
 
-// earned is what sort of income an account has from a transaction on.
+// earned is an account's type of income from a given transaction on.
 type earned struct {
 	Earning
 	since int
 }
 
-// breach is what a transaction overdrew or broke.
+// breach is an overdraft or a violation of a fund's terms.
 type breach struct {
-	transaction int // its place in the journal
+	transaction int // journal index
 	kind        BreachKind
-	cell        Cell // without account if it is about terms
+	cell        Cell // Account is zero for a violation of terms
 	asset       Asset
 }
 
@@ -96,8 +96,7 @@ func newState(d *Definition) *state {
 		proposed: map[record.ContentID]*Proposal{}, used: map[record.ContentID]bool{}, sums: map[Asset]int64{}, usage: map[usageKey]usage{}}
 }
 
-// continuedBy makes the state that of a book which continues it. What was proposed ends with the old
-// writer.
+// continuedBy turns s into the initial state of a successor book. The old book's proposals lapse.
 func (s *state) continuedBy(d *Definition) *state {
 	s.def = d
 	clear(s.proposed)
@@ -105,7 +104,7 @@ func (s *state) continuedBy(d *Definition) *state {
 	return s
 }
 
-// posting returns a transaction that counts, by its content; nil if there is none.
+// posting returns the accepted transaction with the given content ID, or nil.
 func (s *state) posting(id record.ContentID) *posting {
 	i, ok := s.posted[id]
 	if !ok {
@@ -114,7 +113,7 @@ func (s *state) posting(id record.ContentID) *posting {
 	return &s.journal[i]
 }
 
-// apply lets an event take effect that is not refused. It reports whether that breaches something.
+// apply applies an accepted event and reports whether it causes a breach.
 func (s *state) apply(i uint32, e *event) (breached bool) {
 	s.last = i
 	switch body := e.body.(type) {
@@ -151,7 +150,7 @@ func (s *state) apply(i uint32, e *event) (breached bool) {
 	return false
 }
 
-// commit sets more aside for a commitment. A pledge has nothing set aside.
+// commit adds units to the amount set aside for a commitment. It does nothing for a pledge.
 func (s *state) commit(p *Promise, units int64) {
 	if p.Account == nil {
 		return
@@ -162,7 +161,7 @@ func (s *state) commit(p *Promise, units int64) {
 	s.cells[at] = c
 }
 
-// post books a transaction.
+// post posts a transaction to the book.
 func (s *state) post(i uint32, e *event, t *Transaction) (breached bool) {
 	w := s.effect(t)
 	uses := s.uses(w)
@@ -205,13 +204,14 @@ func (s *state) post(i uint32, e *event, t *Transaction) (breached bool) {
 	return len(broken) > 0
 }
 
-// reducePromise takes so much off what is open of a promise; less than 0 opens it again.
+// reducePromise reduces the open amount of a promise. Negative units reopen it.
 func (s *state) reducePromise(p *promise, units int64) {
 	p.open -= units
 	s.commit(p.Promise, -units)
 }
 
-// undo notes a refund or a correction with its target, and what that used is free again.
+// undo records a refund or correction on its target. A correction also frees the source, promise or
+// refund that the target had used.
 func (s *state) undo(t *Transaction, w *effect) {
 	target := s.posting(*t.Target)
 	if t.Type == Refund {

@@ -7,18 +7,18 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Trace says which gifts paid for what: first in, first out for each fund and asset. That is a
-// convention, since money has no colour. It leaves out what was corrected, so a later correction can
-// shift other slices: a trace is that of the book at one entry.
+// Trace attributes spending to the gifts that funded it, first in, first out (FIFO) per fund and
+// asset. That is only a convention, since money is fungible. Reversed transactions are excluded, so
+// a later correction can shift other slices: a trace describes the book as of one entry.
 //
 // Transactions are numbered as in [Book.Transaction].
 type Trace struct {
-	Credits []Credit // in the order of the log
-	Slices  []Slice  // as they came about
-	Rests   []Rest   // what is left of credits
+	Credits []Credit // in log order
+	Slices  []Slice  // in order of creation
+	Rests   []Rest   // unspent remainders of credits
 }
 
-// Credit is an amount that came into the holding accounts of a fund.
+// Credit is an inflow to a fund's holding accounts.
 type Credit struct {
 	Transaction int
 	Fund        record.ContentID
@@ -26,41 +26,41 @@ type Credit struct {
 	Units       int64
 }
 
-// Slice is a part of what left the holding accounts of a fund.
+// Slice is a part of an outflow from a fund's holding accounts, attributed to one credit.
 type Slice struct {
-	Transaction int // that took it
+	Transaction int // the outflow's transaction
 	Fund        record.ContentID
 	Asset       Asset
 	Units       int64
-	// Credit is the index of what it came from; −1 if nothing has covered it yet.
+	// Credit is the index of the credit that funded it, or −1 if it is not covered yet.
 	Credit int
-	// Moved says that it was not used: it is the same credit's in another fund now.
+	// Moved reports that the amount was not spent but moved to another fund, where it belongs to
+	// the same credit.
 	Moved bool
 }
 
-// Rest is what is left of a credit in a fund.
+// Rest is the unspent remainder of a credit in a fund.
 type Rest struct {
 	Credit int
 	Fund   record.ContentID
 	Units  int64
 }
 
-// pool is what the holding accounts have of an asset for a fund. There are never both credits and
-// debts in it.
+// pool is a fund's holdings of one asset. It never has both unspent credits and uncovered slices.
 type pool struct {
 	usageKey
-	moved map[int]*int64 // what is left of credits of other funds
-	order oldest         // credits of which something is left, and some of which nothing is
-	owed  []Slice        // uncovered, the oldest first
+	moved map[int]*int64 // remainders of credits moved in from other funds
+	order oldest         // credits with a remainder; may include exhausted ones
+	owed  []Slice        // uncovered slices, oldest first
 }
 
-// lot is what is left of a credit in the fund where it came in.
+// lot is the remainder of a credit in its original fund.
 type lot struct {
 	*pool
 	units int64
 }
 
-// oldest is a heap of credits.
+// oldest is a min-heap of credit indexes.
 type oldest []int
 
 func (h oldest) Len() int           { return len(h) }
@@ -73,15 +73,15 @@ func (h *oldest) Pop() any {
 	return last
 }
 
-// tracing puts together a trace.
+// tracing builds a Trace.
 type tracing struct {
 	*Trace
 	pools map[usageKey]*pool
-	list  []*pool // in the order in which they were first used
+	list  []*pool // in order of first use
 	lots  []lot   // by credit
 }
 
-// left returns where it stands what is left of a credit in a pool.
+// left returns a pointer to a credit's remainder in a pool.
 func (t *tracing) left(p *pool, credit int) *int64 {
 	if t.lots[credit].pool == p {
 		return &t.lots[credit].units
@@ -94,9 +94,9 @@ func (t *tracing) left(p *pool, credit int) *int64 {
 	return units
 }
 
-// trace follows all transactions of a book.
+// trace builds the Trace of all the book's transactions.
 func (s *state) trace() *Trace {
-	room := len(s.journal) // mostly enough
+	room := len(s.journal) // a capacity estimate
 	t := &tracing{Trace: &Trace{Credits: make([]Credit, 0, room), Slices: make([]Slice, 0, room)}, pools: map[usageKey]*pool{}, lots: make([]lot, 0, room)}
 	for i := range s.journal {
 		p := &s.journal[i]
@@ -107,7 +107,7 @@ func (s *state) trace() *Trace {
 		if p.Type == Refund {
 			gift = int(s.posted[*p.Target])
 		}
-		var moved []Slice // out of the old fund, where the fund is changed
+		var moved []Slice // for a fund change, the slices taken from the old fund
 		for j := range p.Moves {
 			m := &p.Moves[j]
 			from, to := s.accounts[m.From], s.accounts[m.To]
@@ -145,7 +145,7 @@ func (t *tracing) pool(fund record.ContentID, asset Asset) *pool {
 	return p
 }
 
-// credit starts a lot, of which the oldest debts of the fund are covered first.
+// credit starts a new lot, which first covers the fund's oldest uncovered slices.
 func (t *tracing) credit(p *pool, transaction int, units int64) {
 	credit := len(t.Credits)
 	t.Credits = append(t.Credits, Credit{transaction, p.fund, p.asset, units})
@@ -175,8 +175,8 @@ func (t *tracing) put(p *pool, credit int, units int64) {
 	*left += units
 }
 
-// take takes an amount out of a pool: first what is left of a gift that is refunded, then the oldest
-// credits. It returns the slices.
+// take withdraws an amount from a pool and returns the slices. A refund draws on the refunded gift
+// first; otherwise the oldest credits go first.
 func (t *tracing) take(p *pool, transaction int, units int64, gift int, moves bool) (slices []Slice) {
 	cut := func(credit int) {
 		left := t.left(p, credit)
@@ -207,8 +207,8 @@ func (t *tracing) take(p *pool, transaction int, units int64, gift int, moves bo
 	return slices
 }
 
-// carry brings what left one fund into another. Each credit keeps its place; what none had covered
-// starts one that names the change.
+// carry moves slices from one fund into another. Each credit keeps its FIFO position; an uncovered
+// slice becomes a new credit of the fund change itself.
 func (t *tracing) carry(p *pool, transaction int, moved []Slice) {
 	for _, s := range moved {
 		if s.Credit < 0 {

@@ -10,12 +10,13 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// UnknownBookError says that there is no such book.
+// UnknownBookError reports that a book does not exist.
 type UnknownBookError struct{ Book record.ContentID }
 
 func (e *UnknownBookError) Error() string { return fmt.Sprintf("there is no book %s", e.Book) }
 
-// Book is a book as it stands in a domain. It is good until something is added to its [Books].
+// Book is a read-only view of a book in a domain. It is valid until the next event is added to its
+// [Books].
 type Book struct {
 	ID     record.ContentID
 	books  *Books
@@ -23,7 +24,7 @@ type Book struct {
 	*state
 }
 
-// All returns the books that were created in a domain, the oldest first.
+// All returns the IDs of the books created in a domain, oldest first.
 func (b *Books) All(d *Domain) []record.ContentID {
 	var creates []uint32
 	for _, of := range b.books {
@@ -39,8 +40,8 @@ func (b *Books) All(d *Domain) []record.ContentID {
 	return all
 }
 
-// Book returns a book as it stands in a domain: at the newest entry of its writer that counts there.
-// The error is an [*UnknownBookError].
+// Book returns a book as of its writer's newest entry that counts in d. The error is an
+// [*UnknownBookError].
 func (b *Books) Book(d *Domain, id record.ContentID) (*Book, error) {
 	of := b.books[id]
 	if of == nil {
@@ -52,7 +53,7 @@ func (b *Books) Book(d *Domain, id record.ContentID) (*Book, error) {
 			continue
 		}
 		s := of.branches[b.g.Chain(e.id)]
-		if s == nil || !d.Counts(b.events[s.last].id) { // it goes further than what counts here
+		if s == nil || !d.Counts(b.events[s.last].id) { // the branch's state includes entries that do not count here
 			s = b.stateOnly(of, e.id)
 		}
 		return &Book{ID: id, books: b, domain: d, state: s}, nil
@@ -60,10 +61,10 @@ func (b *Books) Book(d *Domain, id record.ContentID) (*Book, error) {
 	return nil, &UnknownBookError{id}
 }
 
-// Definition returns what the book was created with.
+// Definition returns the book's definition.
 func (v *Book) Definition() *Definition { return v.def }
 
-// Newest returns the newest entry that changed the book. Reports name it.
+// Newest returns the newest entry that changed the book. Reports cite it as their cut-off.
 func (v *Book) Newest() Place { return v.books.place(v.last) }
 
 func (b *Books) place(i uint32) Place {
@@ -71,23 +72,23 @@ func (b *Books) place(i uint32) Place {
 	return Place{b.g.Origin(e.id), b.g.Seq(e.id), e.hash}
 }
 
-// Balance is what an account holds for a fund. Σ to − Σ from: holding and spending are positive,
-// income, payable and equity negative.
+// Balance is an account's balance for one fund: debits minus credits, or Σ to − Σ from. Holding and
+// spending accounts are positive; income, payable and equity accounts are negative.
 type Balance struct {
 	Units     int64 `json:"units"`
-	Committed int64 `json:"committed"` // what of it is set aside
+	Committed int64 `json:"committed"` // the part that is set aside
 }
 
-// Available returns what is not set aside.
+// Available returns the balance less the amount set aside.
 func (b Balance) Available() int64 { return b.Units - b.Committed }
 
-// Balance returns what an account holds for a fund; nothing if there is no such account or fund.
+// Balance returns an account's balance for a fund, or zero if either does not exist.
 func (v *Book) Balance(account, fund record.ContentID) Balance {
 	c := v.cells[Cell{account, fund}]
 	return Balance{c.balance, c.committed}
 }
 
-// Balances yields what each account holds for each fund, in the order of their IDs.
+// Balances yields every account's balance for every fund, sorted by their IDs.
 func (v *Book) Balances() iter.Seq2[Cell, Balance] {
 	return func(yield func(Cell, Balance) bool) {
 		for _, at := range sorted(v.cells, func(a, b Cell) int {
@@ -123,10 +124,10 @@ func (v *Book) Funds() iter.Seq2[record.ContentID, *Fund] { return inOrder(v.fun
 // Fund returns a fund; nil if there is none.
 func (v *Book) Fund(id record.ContentID) *Fund { return v.funds[id] }
 
-// Spent returns what was spent of an asset from a fund that has terms.
+// Spent returns the amount of an asset spent from a fund. It is tracked only for funds with terms.
 func (v *Book) Spent(fund record.ContentID, a Asset) int64 { return v.usage[usageKey{fund, a}].spent }
 
-// Made returns the accounts and funds in the order in which they were made.
+// Made returns the accounts and funds in creation order.
 func (v *Book) Made() []record.ContentID { return v.made }
 
 func inOrder[V any](m map[record.ContentID]V) iter.Seq2[record.ContentID, V] {
@@ -139,7 +140,7 @@ func inOrder[V any](m map[record.ContentID]V) iter.Seq2[record.ContentID, V] {
 	}
 }
 
-// Label returns how an account or a fund is called now.
+// Label returns the current label of an account or fund.
 func (v *Book) Label(id record.ContentID) string {
 	if label, ok := v.labels[id]; ok {
 		return label
@@ -153,11 +154,12 @@ func (v *Book) Label(id record.ContentID) string {
 	return ""
 }
 
-// Earns returns what sort of income an account has; "" if it is gifts, or no income account.
+// Earns returns an account's current type of income. It is "" for gifts and for accounts that are
+// not income accounts.
 func (v *Book) Earns(id record.ContentID) Earning { return v.EarnedBy(len(v.journal), id) }
 
-// EarnedBy returns the same of a transaction, by its number: what was a gift when it was booked stays one, whatever its account is
-// said to have later.
+// EarnedBy is like Earns, as of the transaction with the given number. A transaction booked as a
+// gift stays a gift, even if its account is reclassified later.
 func (v *Book) EarnedBy(transaction int, id record.ContentID) Earning {
 	a := v.accounts[id]
 	if a == nil || a.Class != Income {
@@ -169,13 +171,13 @@ func (v *Book) EarnedBy(transaction int, id record.ContentID) Earning {
 	return a.Income
 }
 
-// Retired reports whether an account or a fund is no longer used.
+// Retired reports whether an account or fund has been retired.
 func (v *Book) Retired(id record.ContentID) bool { return v.retired[id] }
 
 // Closed returns the last day of the closed period; 0 if there is none.
 func (v *Book) Closed() Date { return v.closed }
 
-// Posted is a transaction that counts.
+// Posted is an accepted transaction.
 type Posted struct {
 	*Transaction
 	ID       record.ContentID
@@ -184,10 +186,10 @@ type Posted struct {
 	Refunded []Amount
 }
 
-// Transactions returns how many transactions count.
+// Transactions returns the number of accepted transactions.
 func (v *Book) Transactions() int { return len(v.journal) }
 
-// Transaction returns one of them by its number, from 0, in the order of the log.
+// Transaction returns the i-th accepted transaction in log order, counting from 0.
 func (v *Book) Transaction(i int) Posted {
 	p := &v.journal[i]
 	return Posted{p.Transaction, v.books.events[p.event].content, v.books.place(p.event), p.reversed, p.refunded}
@@ -205,7 +207,7 @@ func (v *Book) FindID(id record.ContentID) (int, bool) {
 	return int(i), ok
 }
 
-// Trace follows all amounts through the book.
+// Trace attributes the book's outflows to its inflows.
 func (v *Book) Trace() *Trace { return v.trace() }
 
 // Promised is a pledge or a commitment.
@@ -232,15 +234,15 @@ type Proposed struct {
 	*Proposal
 	ID    record.ContentID
 	Place Place
-	Used  bool // a transaction was made of it
-	// Approval is the content ID of the approval, and Approved its place; nil if there is none.
+	Used  bool // a transaction has used it
+	// Approval is the approval's content ID, or nil if there is none. Approved is its entry.
 	Approval *record.ContentID
 	Approved Place
-	// Rejection is what the approver said instead; nil if it did not.
+	// Rejection is the approver's rejection if there is no approval, or nil.
 	Rejection *Rejection
 }
 
-// Proposals returns what the writer proposed, in the order of its log.
+// Proposals returns the writer's proposals in log order.
 func (v *Book) Proposals() (all []Proposed) {
 	b := v.books
 	for id, p := range v.proposed {
@@ -265,7 +267,7 @@ func (v *Book) Proposals() (all []Proposed) {
 	return all
 }
 
-// rejection returns the newest word by which the approver rejected a proposal; nil if there is none.
+// rejection returns the approver's newest rejection of a proposal, or nil.
 func (v *Book) rejection(id record.ContentID) *Rejection {
 	b := v.books
 	for _, i := range slices.Backward(b.rejected[id]) {
@@ -276,23 +278,23 @@ func (v *Book) rejection(id record.ContentID) *Rejection {
 	return nil
 }
 
-// BreachKind says what a transaction breached.
+// BreachKind is the type of a breach.
 type BreachKind string
 
-// What can be breached. It counts all the same, and reports mark it.
+// Kinds of breach. The transaction still counts, and reports mark it.
 const (
-	Overdrawn     BreachKind = "overdrawn" // an account, for a fund
+	Overdrawn     BreachKind = "overdrawn" // an account is below its limit for a fund
 	WrongCategory BreachKind = "category"
 	WrongPurpose  BreachKind = "purpose"
 	OverBudget    BreachKind = "budget"
-	OverCap       BreachKind = "cap" // administration took more than its share
+	OverCap       BreachKind = "cap" // administration costs exceed their share
 )
 
-// Breach is what a transaction breached.
+// Breach is an overdraft or a violation of a fund's terms.
 type Breach struct {
 	Transaction int // its number
 	Kind        BreachKind
-	Account     *record.ContentID // nil if it is about the terms of the fund
+	Account     *record.ContentID // nil for a violation of terms
 	Fund        record.ContentID
 	Asset       Asset
 }
@@ -316,16 +318,16 @@ func (b breach) report() Breach {
 	return out
 }
 
-// Accepted is a payment of another book that this one took in.
+// Accepted is a payment from another book that this book has accepted.
 type Accepted struct {
 	Transaction int
 	Source      Place
-	// Doubtful says that the source does not count any more where it stands, or was corrected. That
-	// changes nothing here, and reports show it.
+	// Doubtful reports that the source payment no longer counts in its own book, or was corrected.
+	// That does not affect this book, but reports show it.
 	Doubtful bool
 }
 
-// Accepted returns the payments of other books that were accepted.
+// Accepted returns the accepted payments from other books.
 func (v *Book) Accepted() (all []Accepted) {
 	for i := range v.journal {
 		p := &v.journal[i]
@@ -341,18 +343,18 @@ func (v *Book) Accepted() (all []Accepted) {
 	return all
 }
 
-// Incoming is what waits for the writer: a payment of another book into this one, or a gift that a
-// program of the original recorded, which is in no balance.
+// Incoming is an item in the writer's inbox that is not in any balance yet: a payment from another
+// book, or a gift recorded by an original client.
 type Incoming struct {
 	Place    Place
-	Book     record.ContentID // that paid; zero for a gift
+	Book     record.ContentID // the paying book; zero for a gift
 	Payment  *Transaction     // nil for a gift
 	Paid     []Amount
 	Unbooked *Unbooked // nil for a payment
 	Backed   bool      // it can be accepted
 }
 
-// Inbox returns what is neither accepted nor adopted.
+// Inbox returns the incoming payments and gifts that have not been accepted or adopted.
 func (v *Book) Inbox() (all []Incoming) {
 	b := v.books
 	for _, i := range b.coming {
@@ -375,8 +377,8 @@ func (v *Book) Inbox() (all []Incoming) {
 	return all
 }
 
-// Successors returns the books that continue this one. More than one is an alarm: its trustees agreed
-// to two.
+// Successors returns the books that continue this one. More than one is cause for alarm: the
+// trustees approved two takeovers.
 func (v *Book) Successors() (all []record.ContentID) {
 	for i, from := range v.books.heirs {
 		if e := &v.books.events[i]; from.from.id == v.ID && !v.books.fateIn(v.domain, e).refused() {
@@ -387,7 +389,7 @@ func (v *Book) Successors() (all []record.ContentID) {
 	return slices.Compact(all)
 }
 
-// Predecessors returns the book that this one continues, the one that that continues, and so on.
+// Predecessors returns the chain of books that this one continues, most recent first.
 func (v *Book) Predecessors() (all []record.ContentID) {
 	for b := v.books.books[v.ID]; ; {
 		from, ok := v.books.heirs[b.creates[0]]
@@ -399,15 +401,15 @@ func (v *Book) Predecessors() (all []record.ContentID) {
 	}
 }
 
-// NearLimit is how much a recipient got in payments that just needed no approval.
+// NearLimit totals the payments to one recipient that were just below the approval threshold.
 type NearLimit struct {
 	Recipient string
 	Payments  int
 	Amount    Amount
 }
 
-// NearLimit returns, for each recipient, the payments of more than nine tenths of what needs an
-// approval, and not above it.
+// NearLimit totals, per recipient, the payments above 90% of an approval threshold but not above
+// the threshold. They may indicate split payments that evade approval.
 func (v *Book) NearLimit() (all []NearLimit) {
 	type key struct {
 		recipient string
@@ -438,22 +440,22 @@ func (v *Book) NearLimit() (all []NearLimit) {
 	return all
 }
 
-// Outcome is what would become of an event.
+// Outcome is the predicted result of an event.
 type Outcome struct {
 	Words             // the verdict
-	Changes  []Moved  // of a transaction
-	Breaches []Breach // likewise; the number of the transaction is 0
+	Changes  []Moved  // for a transaction
+	Breaches []Breach // for a transaction; Breach.Transaction is 0
 }
 
-// Moved is what a transaction would make of a balance.
+// Moved is the predicted change to one balance.
 type Moved struct {
 	Cell
 	Before, After Balance
 	Least         int64 // the limit of a holding account
 }
 
-// Try says what would become of an event if the book's writer wrote it next, having seen all that the
-// domain holds. It changes nothing.
+// Try predicts the outcome of an event if the book's writer wrote it next, having seen every entry
+// in the domain. It changes nothing.
 func (v *Book) Try(e Event) Outcome {
 	if e.Body == nil {
 		return Outcome{Words: Catalogue[malformed]}

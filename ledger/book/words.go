@@ -2,14 +2,14 @@ package book
 
 import "pyvnode/ledger/count"
 
-// Classes of verdicts. Each event has exactly one.
+// Verdict classes. Each event has exactly one.
 const (
 	Counted       count.Class = "counted"       // it changed the book
-	Informational count.Class = "informational" // it is right, and moves nothing
+	Informational count.Class = "informational" // it is valid but changes no balance
 	Refused       count.Class = "refused"       // it changed nothing
 )
 
-// Reasons of verdicts.
+// Verdict reasons.
 const (
 	ReasonCounted count.Reason = "counted"
 	ReasonBreach  count.Reason = "breach"
@@ -43,7 +43,7 @@ const (
 	ReasonInsufficient    count.Reason = "insufficient"
 )
 
-// fate is a verdict as a small number: its place in the [Catalogue].
+// fate is a compact verdict: its index in the [Catalogue].
 type fate uint8
 
 const (
@@ -53,7 +53,7 @@ const (
 	proposes
 	approves
 	asserts
-	unsound // what follows is refused; the first reason that applies is given
+	unsound // refusals start here, in order of precedence
 	malformed
 	unknownBook
 	notAuthorised
@@ -79,15 +79,15 @@ const (
 
 func (f fate) refused() bool { return f >= unsound }
 
-// Words explain a verdict to people: what happened, and what it means for the book.
+// Words is a verdict with its explanation for users: what happened, and what it means for the book.
 type Words struct {
 	Class  count.Class
 	Reason count.Reason
 	Text   string
 }
 
-// Catalogue has every verdict that the rules can give. Of the reasons to refuse the first that
-// applies is given.
+// Catalogue lists every possible verdict. If several refusal reasons apply, the first one listed is
+// used.
 var Catalogue = [...]Words{
 	counted:         {Counted, ReasonCounted, "This counts."},
 	breaches:        {Counted, ReasonBreach, "This counts, because it happened. However, it overdraws an account or breaks the terms of a fund, and every report says so."},
@@ -119,7 +119,7 @@ var Catalogue = [...]Words{
 	insufficient:    {Refused, ReasonInsufficient, "The account does not have enough available for this fund."},
 }
 
-// Explain returns what a verdict means, in words.
+// Explain returns the explanation of a verdict.
 func Explain(class count.Class, reason count.Reason) string {
 	for i := range Catalogue {
 		if w := &Catalogue[i]; w.Class == class && w.Reason == reason {

@@ -12,8 +12,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// MkdirAll makes a directory for its owner alone, of mode 0700, with those above it that are
-// missing. Its name is durable afterwards, whoever made it.
+// MkdirAll creates a directory and any missing parents with mode 0700. It syncs the parent, so the
+// directory is durable even if it already existed.
 func MkdirAll(dir string) error {
 	dir = filepath.Clean(dir)
 	parent := filepath.Dir(dir)
@@ -27,18 +27,19 @@ func MkdirAll(dir string) error {
 		if err != nil {
 			return err
 		}
-	} else if err := os.MkdirAll(dir, 0o700); err != nil { // which is content with one that is there
+	} else if err := os.MkdirAll(dir, 0o700); err != nil { // succeeds if the directory exists
 		return err
 	}
 	return SyncDir(parent)
 }
 
-// SyncDir makes the names in a directory durable. Windows cannot, and does not need to.
+// SyncDir fsyncs a directory, making its entries durable. On Windows that is neither possible nor
+// needed.
 func SyncDir(path string) error {
 	return syncDir(path, os.Open)
 }
 
-// SyncDirIn is [SyncDir] of a directory inside a root.
+// SyncDirIn is like [SyncDir], for a directory inside root.
 func SyncDirIn(root *os.Root, name string) error {
 	return syncDir(name, root.Open)
 }
@@ -54,18 +55,18 @@ func syncDir(name string, open func(string) (*os.File, error)) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// Disk returns how many bytes are free on the disk that a directory is on, and how many it has in all.
+// Disk returns the free and total bytes of the file system that contains dir.
 func Disk(dir string) (free, all uint64, err error) {
 	usage, err := vfs.Default.GetDiskUsage(dir)
 	return usage.AvailBytes, usage.TotalBytes, err
 }
 
-// Unfinished stands between the name of a file and a number while [WriteFile] writes it.
+// Unfinished is the infix of [WriteFile]'s temporary files, between the final name and a random
+// number.
 const Unfinished = ".unfinished-"
 
-// RemoveUnfinished removes what is left of files, named without their directory, whose writing by
-// [WriteFile] was cut short. The caller holds the lock under which these files are written, so that
-// nobody is writing them.
+// RemoveUnfinished removes the temporary files that interrupted [WriteFile] calls left in dir for
+// the given base names. The caller must hold the lock that guards writes to those files.
 func RemoveUnfinished(dir string, files ...string) error {
 	there, err := os.ReadDir(dir)
 	if err != nil {

@@ -1,29 +1,29 @@
-// Package durable keeps small files through crashes and power loss, and keeps them from other users
-// of the machine.
+// Package durable provides crash-safe file writes, file locks, and permission checks for private
+// files.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A write that returned is on the disk, under its name, with the directory that holds the name. At
-// every moment a file is whole or as it was before. [WriteFile] takes all bytes at once, and a
-// [File] is written as a stream. Both write beside the name and rename. [RemoveUnfinished] removes
-// what a killed process leaves of [WriteFile].
+// Writes are atomic and durable: they go to a temporary file that is synced and renamed, and the
+// directory is synced too. After a crash or power loss, a file has either its old or its new
+// content. [WriteFile] writes a byte slice and [File] a stream. [RemoveUnfinished] cleans up after
+// a process that was killed during [WriteFile].
 //
-// A read says how many bytes it is ready to take: [ReadFile] refuses a larger file. A file whose
-// content is not what was written is a [*DamageError].
+// Reads are bounded: [ReadFile] rejects a file over the given limit. A corrupt file is reported as
+// a [*DamageError].
 //
-// Two processes that change one file take turns by [Lock]. A directory that holds a database has
-// one writer or any number of readers, by [LockDir]. Neither kind of lock outlives its process.
+// [Lock] serializes processes that modify the same file. [LockDir] is a reader/writer lock for a
+// database directory. Both are released when the process exits.
 //
-// Files with secrets have mode 0600. [CheckPrivate] refuses one that others can read.
+// Files with secrets have mode 0600. [CheckPrivate] rejects a file that other users can access.
 //
-// What root makes in a directory of somebody else's node belongs to him ([Give]), except files that are
-// written by [Create].
+// When root creates a file in another user's data directory, the file is chowned to that user
+// ([Give]), unless it is written with [Create].
 //
 // # Files
 //
-//	file.go      bounded reads and atomic writes of files
-//	dir.go       directories: making, syncing and tidying them
-//	lock.go      locks on files and directories; lock_unix.go and lock_other.go know whether a directory can be written
-//	owner_linux.go, owner_other.go  whose files are
-//	private.go   files that no other user may read
+//	file.go      bounded reads and atomic writes
+//	dir.go       creating, syncing and cleaning up directories
+//	lock.go      file and directory locks; lock_unix.go and lock_other.go have the platform parts
+//	owner_linux.go, owner_other.go  file ownership
+//	private.go   permission checks for private files
 package durable

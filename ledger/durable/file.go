@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 )
 
-// DamageError says that a small file is not what was written.
+// DamageError reports a corrupt file.
 type DamageError struct {
 	Path   string
 	Detail string
@@ -17,7 +17,7 @@ type DamageError struct {
 
 func (e *DamageError) Error() string { return fmt.Sprintf("%s is damaged: %s", e.Path, e.Detail) }
 
-// ReadFile reads a whole file that must not be larger than a limit in bytes.
+// ReadFile reads a whole file. It fails if the file is larger than limit bytes.
 func ReadFile(path string, limit int64) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -35,7 +35,7 @@ func ReadFile(path string, limit int64) ([]byte, error) {
 	return raw, err
 }
 
-// WriteFile writes a file that is afterwards either as before or whole, also after power loss.
+// WriteFile replaces a file atomically and durably.
 func WriteFile(path string, data []byte, mode fs.FileMode) error {
 	f, err := create(path, Unfinished+"*")
 	if err != nil {
@@ -52,22 +52,22 @@ func WriteFile(path string, data []byte, mode fs.FileMode) error {
 	return f.Commit()
 }
 
-// File is a file that appears under its name whole or not at all. Commit or Abort must follow. It
-// is for writing streams; [WriteFile] is for all bytes at hand.
+// File is a file that is written as a stream and appears atomically on Commit. The caller must call
+// Commit or Abort. To write a byte slice, use [WriteFile].
 type File struct {
 	*os.File
-	Mode  fs.FileMode // that the file has once it is whole: 0644 unless set before Commit; 0 leaves it as it is, its owner's alone
+	Mode  fs.FileMode // applied by Commit; defaults to 0644; 0 keeps the temporary file's 0600
 	path  string
-	fresh bool // nothing may be replaced
+	fresh bool // must not replace an existing file
 	done  bool
 }
 
-// Create starts a file beside the path that it will have, in place of one that is there. Until then
-// only its owner can read it.
+// Create starts a temporary file next to path, readable only by its owner. Commit renames it to
+// path, replacing any existing file.
 func Create(path string) (*File, error) { return create(path, ".*.part") }
 
-// CreateNew is [Create] of a file that may not be there, now or when it is whole: the error wraps
-// [fs.ErrExist].
+// CreateNew is like [Create], but it and Commit fail with an error wrapping [fs.ErrExist] if path
+// exists.
 func CreateNew(path string) (*File, error) {
 	if err := vacant(path); err != nil {
 		return nil, err
@@ -79,12 +79,12 @@ func CreateNew(path string) (*File, error) {
 	return f, err
 }
 
-// create starts a file whose name goes on with a pattern until it is whole.
+// create starts a temporary file named path followed by pattern.
 func create(path, pattern string) (*File, error) {
 	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+pattern)
 	if err != nil {
 		if failed := (*fs.PathError)(nil); errors.As(err, &failed) {
-			failed.Op, failed.Path = "create", path // the name that the caller knows
+			failed.Op, failed.Path = "create", path // report the final name, not the temporary one
 		}
 		return nil, err
 	}
@@ -102,10 +102,11 @@ func vacant(path string) error {
 	return err
 }
 
-// Commit makes the file durable under its name. After an error nothing of it is left.
+// Commit syncs the file and renames it to its final name. If that fails, it removes the temporary
+// file.
 func (f *File) Commit() error {
 	var err error
-	if f.Mode != 0 { // what is for its owner alone need not be on a disk that knows modes
+	if f.Mode != 0 { // skipping chmod lets private files go on file systems without modes
 		err = f.Chmod(f.Mode)
 	}
 	err = errors.Join(err, f.Sync(), f.File.Close())
@@ -128,12 +129,12 @@ func (f *File) Abort() error {
 		return nil
 	}
 	f.done = true
-	_ = f.File.Close() // may have been closed; what counts is that the name goes
+	_ = f.File.Close() // may already be closed; only the removal matters
 	return os.Remove(f.Name())
 }
 
-// NewerError says that a newer release wrote a file or a directory, in a version of its format that
-// this one does not know.
+// NewerError reports that a file or directory has a format version that only a newer release
+// supports.
 type NewerError struct{ Version, Known int }
 
 func (e *NewerError) Error() string {

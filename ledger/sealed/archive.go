@@ -7,33 +7,34 @@ import (
 	"slices"
 )
 
-// Archive is all that is public of a sealed ballot whose count was opened, for who wants to check it
-// without us: programs of Belenios read it as UUID.bel (§4.4).
+// Archive holds all public data of a sealed ballot whose tally was decrypted, for independent
+// verification. Belenios tools read it as UUID.bel (§4.4).
 type Archive struct {
 	Election *Election
 	Key      *Key
-	Weights  bool // votes count by weight; otherwise each voter's is 1
+	Weights  bool // votes are weighted; otherwise every weight is 1
 	Voters   []Voter
-	Sum      []byte  // its document
-	Shares   []Share // valid ones of as many trustees as it takes
+	Sum      []byte  // the encrypted tally's document
+	Shares   []Share // valid partial decryptions by a threshold of trustees
 	Totals   Totals
 }
 
-// Voter is a voter of an archive: the card that counts or, if none voted, the newest.
+// Voter is a voter in an archive. Card is the credential whose vote counts or, if there is none,
+// the newest.
 type Voter struct {
 	Card   Point
 	Weight int64
-	Vote   []byte // sealed; nil if the voter did not vote
+	Vote   []byte // the sealed vote; nil if the voter did not vote
 }
 
-// compareCards orders cards as § writes them.
+// compareCards orders credentials by their Belenios text form.
 func compareCards(a, b Point) int {
 	slices.Reverse(a[:])
 	slices.Reverse(b[:])
 	return bytes.Compare(a[:], b[:])
 }
 
-// InTurn does n things one after the other, and stops at the first error.
+// InTurn calls do for each i from 0 to n−1 in order, stopping at the first error.
 func InTurn(n int, do func(i int) error) error {
 	for i := range n {
 		if err := do(i); err != nil {
@@ -43,11 +44,12 @@ func InTurn(n int, do func(i int) error) error {
 	return nil
 }
 
-// votesTogether is how many votes of an archive are checked in one go.
+// votesTogether is the number of votes verified per task.
 const votesTogether = 16
 
-// Verify checks all that an archive says, from the key to the totals. Nearly all of the time goes into
-// the votes; inTurn is [InTurn] or does the same on several goroutines, in any order.
+// Verify verifies the whole archive, from the key to the totals. Verifying the votes takes nearly
+// all the time, so the caller supplies inTurn to run those tasks: either [InTurn] or a parallel
+// equivalent, which may use any order.
 func (a *Archive) Verify(inTurn func(n int, do func(i int) error) error) error {
 	e := a.Election
 	if a.Key.Public() != e.Key {

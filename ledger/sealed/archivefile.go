@@ -15,18 +15,18 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// An archive is a tar file of the oldest form. Each file in it is data or an event, and is named for its
-// hash. Events form a chain, and name data that stands before them (§4.4). We write everything in one
-// form and one order, so a count has one archive.
+// An archive is a V7 tar file. Each member is data or an event, named by its hash. Events form a
+// hash chain and refer to data that precedes them (§4.4). The encoding and order are canonical, so
+// a count has exactly one archive.
 
 const (
 	archiveName   = "BELENIOS"
-	archiveHeader = `{"version":1,"timestamp":"0"}` // no clock decides, so there is no time
+	archiveHeader = `{"version":1,"timestamp":"0"}` // a fixed timestamp keeps the archive reproducible
 	dataSuffix    = ".data.json"
 	eventSuffix   = ".event.json"
 )
 
-// Types of events, in their order.
+// Event types, in order.
 const (
 	eventSetup  = "Setup"
 	eventBallot = "Ballot"
@@ -36,7 +36,7 @@ const (
 	eventTotals = "Result"
 )
 
-// archiveEvent is event of §4.4.
+// archiveEvent is the event structure of §4.4.
 type archiveEvent struct {
 	Parent  *ledger.Hash `json:"parent,omitempty"`
 	Height  int          `json:"height"`
@@ -44,7 +44,7 @@ type archiveEvent struct {
 	Payload *ledger.Hash `json:"payload,omitempty"`
 }
 
-// What an event names, if that names other data.
+// Structured event payloads.
 type (
 	setupData struct { // §4.10
 		Election    ledger.Hash `json:"election"`
@@ -65,7 +65,7 @@ type (
 	}
 )
 
-// archiveWriter writes files. After the first error nothing is written.
+// archiveWriter writes an archive's members. The first error is sticky.
 type archiveWriter struct {
 	to     io.Writer
 	err    error
@@ -80,7 +80,7 @@ func (w *archiveWriter) data(raw []byte) ledger.Hash {
 	return hash
 }
 
-// event writes an event and, before it, what it names.
+// event writes a payload, if any, followed by its event.
 func (w *archiveWriter) event(kind string, payload []byte) {
 	e := archiveEvent{Parent: w.parent, Height: w.height, Type: kind}
 	if payload != nil {
@@ -95,7 +95,7 @@ func (w *archiveWriter) event(kind string, payload []byte) {
 
 const tarBlock = 512
 
-// file writes a file as tar did in 1979: package archive/tar can read that form, but not write it.
+// file writes a member in V7 tar format, which archive/tar can read but not write.
 func (w *archiveWriter) file(name string, content []byte) {
 	if w.err != nil {
 		return
@@ -103,7 +103,7 @@ func (w *archiveWriter) file(name string, content []byte) {
 	header := make([]byte, tarBlock)
 	copy(header, name)
 	copy(header[100:], "0000644\x000000000\x000000000\x00")                         // mode, user, group
-	copy(header[124:], fmt.Sprintf("%011o\x00%011o\x00        0", len(content), 0)) // size, time, room for the sum, a file
+	copy(header[124:], fmt.Sprintf("%011o\x00%011o\x00        0", len(content), 0)) // size, time, blank checksum, regular file
 	sum := 0
 	for _, b := range header {
 		sum += int(b)
@@ -117,10 +117,10 @@ func (w *archiveWriter) file(name string, content []byte) {
 	}
 }
 
-// ArchiveName returns what the file of a ballot's archive is called, so that programs of Belenios find it.
+// ArchiveName returns the file name that Belenios tools expect for a ballot's archive.
 func ArchiveName(ballot record.ContentID) string { return base58(ballot[:]) + ".bel" }
 
-// Write writes the archive, as a file of the name [ArchiveName].
+// Write writes the archive. The file should be named by [ArchiveName].
 func (a *Archive) Write(to io.Writer) error {
 	w := &archiveWriter{to: to}
 	w.file(archiveName, []byte(archiveHeader))
@@ -169,8 +169,8 @@ func (a *Archive) credentials(voters []Voter) []string {
 	return list
 }
 
-// ReadArchive reads what [Archive.Write] writes, and nothing else. It checks the key, but neither votes
-// nor shares: see [Archive.Verify].
+// ReadArchive parses an archive, accepting only the exact output of [Archive.Write]. It verifies
+// the key but not the votes or shares; see [Archive.Verify].
 func ReadArchive(from io.Reader) (*Archive, error) {
 	read := sha256.New()
 	r := archiveReader{voters: make(map[Point]int)}
@@ -210,8 +210,8 @@ func ReadArchive(from io.Reader) (*Archive, error) {
 	return &r.Archive, nil
 }
 
-// archiveReader takes from each file what is new in it. Whether all fits is seen when the archive is
-// written again.
+// archiveReader extracts the primary data from each member. Consistency is checked afterwards, by
+// re-encoding the archive.
 type archiveReader struct {
 	Archive
 	data   [][]byte // since the last event
@@ -221,7 +221,7 @@ type archiveReader struct {
 func (r *archiveReader) file(name string, content []byte) error {
 	switch {
 	case strings.HasSuffix(name, dataSuffix):
-		const most = 4 // before one event
+		const most = 4 // data members per event
 		if len(r.data) == most {
 			return errors.New("more data than an event can name")
 		}

@@ -9,7 +9,7 @@ import (
 	"fmt"
 )
 
-// BeleniosBallot returns a sealed vote of a card as the ballot of §4.17, which programs of Belenios read.
+// BeleniosBallot converts a card's sealed vote to a Belenios ballot (§4.17).
 func (e *Election) BeleniosBallot(card Point, sealed []byte) ([]byte, error) {
 	v, err := e.parse(sealed)
 	if err != nil {
@@ -18,7 +18,8 @@ func (e *Election) BeleniosBallot(card Point, sealed []byte) ([]byte, error) {
 	return e.ballot(card, v), nil
 }
 
-// Tracker returns what voters compare: the hash of the Belenios ballot, 43 characters of base64.
+// Tracker returns the ballot tracker that voters look up: the hash of the Belenios ballot, as 43
+// characters of base64.
 func (e *Election) Tracker(card Point, sealed []byte) (string, error) {
 	ballot, err := e.BeleniosBallot(card, sealed)
 	if err != nil {
@@ -34,7 +35,7 @@ func (e *Election) ballot(card Point, v *vote) []byte {
 	return append(v.signature.appendJSON(b), "}}"...)
 }
 
-// unsignedBallot returns the ballot without its signature and the last brace.
+// unsignedBallot returns the ballot's JSON without the signature and the closing brace.
 func (e *Election) unsignedBallot(card Point, v *vote) []byte {
 	b := make([]byte, 0, 3*e.VoteSize()+512)
 	b = append(append(b, `{"election_uuid":"`...), e.uuid...)
@@ -58,12 +59,12 @@ func (e *Election) unsignedBallot(card Point, v *vote) []byte {
 	return append(b, ']')
 }
 
-// ballotHash returns what the signature of an unsigned ballot signs (§4.16).
+// ballotHash returns the hash that a ballot's signature covers (§4.16).
 func ballotHash(unsigned []byte) string {
 	return base64Hash(append(unsigned[:len(unsigned):len(unsigned)], '}'))
 }
 
-// base64Hash returns a hash as § writes it for people.
+// base64Hash returns the SHA-256 of raw in Belenios's unpadded base64.
 func base64Hash(raw []byte) string {
 	h := sha256.Sum256(raw)
 	return base64.RawStdEncoding.EncodeToString(h[:])
@@ -96,7 +97,7 @@ func appendProofs(b []byte, proofs []Proof) []byte {
 	return append(b, ']')
 }
 
-// ParseBallot reads what [Election.BeleniosBallot] returns. It does not check the vote.
+// ParseBallot parses the output of [Election.BeleniosBallot]. It does not verify the vote.
 func (e *Election) ParseBallot(ballot []byte) (card Point, sealed []byte, err error) {
 	r := &jsonReader{rest: ballot}
 	r.literal(`{"election_uuid":"` + e.uuid + `","election_hash":"` + e.fingerprint() + `","credential":"`)
@@ -137,7 +138,7 @@ func (e *Election) ParseBallot(ballot []byte) (card Point, sealed []byte, err er
 	return card, v.bytes(), nil
 }
 
-// jsonReader reads JSON of one known form. After the first error nothing is read.
+// jsonReader parses JSON with a fixed, known layout. The first error is sticky.
 type jsonReader struct {
 	rest []byte
 	err  error
@@ -190,13 +191,13 @@ func (r *jsonReader) point() (p Point) {
 		if err := p.UnmarshalText(text); err != nil {
 			r.fail(err)
 		} else if !bytes.Equal(p.appendText(nil), text) {
-			r.fail(errForm) // capital letters
+			r.fail(errForm) // upper-case hex
 		}
 	}
 	return p
 }
 
-// scalar reads digits, of which the first is no 0 unless it is the only one.
+// scalar reads a decimal scalar without leading zeros.
 func (r *jsonReader) scalar() (s Scalar) {
 	if text := r.text(maxDigits); r.err == nil {
 		if err := s.UnmarshalText(text); err != nil {

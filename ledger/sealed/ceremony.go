@@ -11,18 +11,19 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Ceremony is the making of a ballot's key by its trustees, so that any Threshold of them can open
-// the count and fewer can open nothing (T. P. Pedersen, "A threshold cryptosystem without a trusted
-// party", 1991). Trustees are numbered from 1, in the order of the ballot's definition. Whatever a
-// trustee says, everybody can check, except the secrets that others sent to it.
+// Ceremony is the distributed key generation (DKG) for a ballot's ElGamal key (T. P. Pedersen, "A
+// threshold cryptosystem without a trusted party", 1991). Any Threshold trustees can decrypt the
+// tally, and fewer can decrypt nothing. Trustees are numbered from 1, in the order of the ballot's
+// definition. Every message is publicly verifiable, except for the encrypted secret shares, which
+// only their recipient can check.
 type Ceremony struct {
 	Network   ledger.Hash
 	Ballot    record.ContentID
 	Trustees  int
-	Threshold int // more than half of them: otherwise two groups could open two sums
+	Threshold int // a strict majority, so two disjoint groups cannot decrypt different sums
 }
 
-// Validate says why there can be no such ceremony.
+// Validate returns an error if the number of trustees or the threshold is invalid.
 func (c *Ceremony) Validate() error {
 	if c.Trustees < MinTrustees || c.Trustees > MaxTrustees {
 		return fmt.Errorf("%d trustees; a sealed ballot has %d to %d", c.Trustees, MinTrustees, MaxTrustees)
@@ -33,41 +34,43 @@ func (c *Ceremony) Validate() error {
 	return nil
 }
 
-// Offer is what a trustee says first: key-offer.
+// Offer is a trustee's message in round 1 (key-offer).
 type Offer struct {
-	Certificate SignedMessage // keys for this ceremony (§4.6.2)
-	Commit      ledger.Hash   // to the message of the deal's coefficients, so that nobody can choose them after seeing the others'
+	Certificate SignedMessage // its public keys for this ceremony (§4.6.2)
+	Commit      ledger.Hash   // commits to the deal's coefficients, so they cannot be chosen after seeing the others'
 }
 
-// Deal is what a trustee says once all offers are there: key-deal.
+// Deal is a trustee's message in round 2 (key-deal), sent once all offers are in. It is a
+// verifiable secret sharing (Feldman VSS) of the trustee's contribution to the key.
 type Deal struct {
-	Coefficients SignedMessage // those of its polynomial, times g: coefexps of §4.6.4
-	Signature    Proof         // of all certificates and the coefficients
-	Secrets      [][]byte      // for each trustee the value of the polynomial at its number, encrypted to it
+	Coefficients SignedMessage // commitments to its polynomial, each coefficient times G: coefexps of §4.6.4
+	Signature    Proof         // over all certificates and the coefficients
+	Secrets      [][]byte      // for each trustee, the polynomial's value at its number, encrypted to it
 }
 
-// VerificationKey is the part of the ballot's key that a trustee has, as a point (§4.5): key-ready.
+// VerificationKey is the public half of a trustee's key share (§4.5), sent in round 3 (key-ready).
 type VerificationKey struct {
 	Knowledge Proof `json:"pok"`
 	Key       Point `json:"public_key"`
 	Signature Proof `json:"signature"`
 }
 
-// Complaint says that a dealer sent a trustee a wrong secret: key-complaint. It shows the key that the
-// secrets were encrypted to, so the ceremony is over, and everybody can judge. See [Ceremony.Judge].
+// Complaint accuses a dealer of sending a trustee an invalid secret share (key-complaint). It
+// reveals the trustee's decryption key, which aborts the ceremony and lets anyone determine who is
+// at fault; see [Ceremony.Judge].
 type Complaint struct {
 	Dealer int
 	Key    [32]byte
 }
 
-// Domains of what a ceremony hashes and encrypts.
+// Domain separation prefixes.
 const (
 	commitDomain  = "pyvnode/key-commit/1\n"
 	dealDomain    = "pyvnode/key-deal/1\n"
 	trusteeDomain = "pyvnode/trustee-key/1\n"
 )
 
-// in returns a domain with the ballot and numbers of trustees.
+// in returns a domain prefix bound to the network, the ballot and the given trustee numbers.
 func (c *Ceremony) in(domain string, trustees ...int) []byte {
 	b := append([]byte(domain), c.Network[:]...)
 	b = append(b, c.Ballot[:]...)
@@ -95,7 +98,7 @@ type certificateContext struct {
 	Index     int    `json:"index"`
 }
 
-// certified are the keys that a trustee's certificate names.
+// certified holds the public keys from a trustee's certificate.
 type certified struct{ verification, encryption *point }
 
 func (c *Ceremony) context(number int) certificateContext {
@@ -127,7 +130,7 @@ func (c *Ceremony) certified(number int, m *SignedMessage) (*certified, error) {
 	return keys, nil
 }
 
-// CheckOffer says what is wrong with the offer of a trustee.
+// CheckOffer verifies a trustee's offer.
 func (c *Ceremony) CheckOffer(number int, o *Offer) error {
 	_, err := c.certified(number, &o.Certificate)
 	return err
@@ -138,10 +141,10 @@ type coefficientPoints struct {
 	Points []Point `json:"coefexps"`
 }
 
-// polynomial is one whose coefficients are points, the constant first.
+// polynomial is a commitment to a polynomial: its coefficients times G, constant term first.
 type polynomial []*point
 
-// coefficients reads those of a dealer.
+// coefficients parses and verifies a dealer's coefficient commitments.
 func (c *Ceremony) coefficients(dealer *certified, m *SignedMessage) (polynomial, []Point, error) {
 	var raw coefficientPoints
 	if len(m.Message) > maxMessage {
@@ -166,7 +169,7 @@ func (c *Ceremony) coefficients(dealer *certified, m *SignedMessage) (polynomial
 	return p, raw.Points, nil
 }
 
-// at returns the value at a small number.
+// at evaluates the polynomial at a small integer.
 func (p polynomial) at(n int) *point {
 	sum := edwards25519.NewIdentityPoint()
 	for i := len(p) - 1; i >= 0; i-- {
@@ -176,7 +179,7 @@ func (p polynomial) at(n int) *point {
 	return sum
 }
 
-// plus returns the sum of two polynomials of one length.
+// plus returns the sum of two polynomials of the same degree.
 func (p polynomial) plus(q polynomial) polynomial {
 	sum := make(polynomial, len(p))
 	for i := range p {
@@ -185,7 +188,7 @@ func (p polynomial) plus(q polynomial) polynomial {
 	return sum
 }
 
-// dealMessage is what the signature of a deal signs (§4.6.4).
+// dealMessage returns the message that a deal's signature covers (§4.6.4).
 func dealMessage(certificates []SignedMessage, coefficients []Point) string {
 	return "certs_sig|" + string(mustJSON(struct {
 		Certificates []SignedMessage `json:"certs"`
@@ -201,7 +204,7 @@ func certificatesOf(offers []Offer) []SignedMessage {
 	return all
 }
 
-// dealt reads what a dealer's deal says to everybody.
+// dealt verifies the public part of a deal and returns the dealer's polynomial commitment.
 func (c *Ceremony) dealt(number int, certificates []SignedMessage, coefficients *SignedMessage, signature Proof) (polynomial, error) {
 	if len(certificates) != c.Trustees || number < 1 || number > c.Trustees {
 		return nil, fmt.Errorf("%d certificates for trustee %d of %d", len(certificates), number, c.Trustees)
@@ -221,8 +224,8 @@ func (c *Ceremony) dealt(number int, certificates []SignedMessage, coefficients 
 	return p, nil
 }
 
-// CheckDeal says what is wrong with the deal of a trustee, as far as everybody can tell. The offers are
-// those of all trustees, and were checked.
+// CheckDeal verifies the public part of a trustee's deal. offers must be the verified offers of all
+// trustees.
 func (c *Ceremony) CheckDeal(number int, offers []Offer, d *Deal) error {
 	if _, err := c.dealt(number, certificatesOf(offers), &d.Coefficients, d.Signature); err != nil {
 		return err
@@ -241,8 +244,8 @@ func (c *Ceremony) CheckDeal(number int, offers []Offer, d *Deal) error {
 	return nil
 }
 
-// Judge says who broke a ceremony in which a trustee complained: that trustee or the dealer. Offers
-// and deals are those of all trustees, and were checked.
+// Judge decides a complaint by trustee by, and returns the guilty party: either that trustee or the
+// dealer. offers and deals must be the verified messages of all trustees.
 func (c *Ceremony) Judge(by int, complaint Complaint, offers []Offer, deals []Deal) (guilty int, err error) {
 	if by < 1 || by > c.Trustees || len(offers) != c.Trustees || len(deals) != c.Trustees {
 		return 0, fmt.Errorf("a complaint of trustee %d of %d about %d deals", by, c.Trustees, len(deals))

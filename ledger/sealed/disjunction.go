@@ -2,30 +2,31 @@ package sealed
 
 import "errors"
 
-// A disjunction proves that one of several claims is true without telling which (§4.12, §4.13). Each
-// claim is that a ciphertext encrypts a certain number, so that what remains without the number is
-// (rG, rY) for an r that the prover knows. Where a claim is false, challenge and response are chosen
-// first, and the commitments computed from them. The challenges of all have to add up to a hash of
-// the commitments, so one is left that cannot be chosen.
+// A disjunctive Chaum-Pedersen proof shows in zero knowledge that one of several claims is true,
+// without revealing which (§4.12, §4.13). Each claim is that a ciphertext encrypts a certain
+// number: with that number removed, the ciphertext is (rG, rY) for an r that the prover knows. The
+// prover simulates each false claim, choosing its challenge and response first and deriving the
+// commitments from them. All challenges must sum to a hash of the commitments (Fiat-Shamir), so one
+// of them cannot be chosen.
 
-// claim is what the one who encrypted knows of a claim's ciphertext.
+// claim is the prover's witness for one claim.
 type claim struct {
 	random *scalar
-	excess int64 // the number that is encrypted, less the one that is claimed; 0 if the claim is true
+	excess int64 // the encrypted number minus the claimed one; 0 if the claim is true
 }
 
-// proveOne proves that one claim is true.
+// proveOne produces a disjunctive proof. Exactly one of the claims must be true.
 func (e *Election) proveOne(prefix string, claims []claim, random scalars) ([]Proof, error) {
 	proofs := make([]Proof, len(claims))
 	commitments := make([]Point, 0, 2*len(claims))
-	rest, truth := new(scalar), -1 // rest is less what the false claims take of the hash
+	rest, truth := new(scalar), -1 // rest is minus the sum of the simulated challenges
 	w, err := random.next()
 	if err != nil {
 		return nil, err
 	}
 	for i, c := range claims {
-		// The commitments are exponent times G and Y, and excess times G beside Y. A claim that is
-		// true has no excess, and takes the same multiplications all the same: time tells nothing.
+		// The commitments are exponent·G and exponent·Y + excess·G. The true claim has no excess
+		// but performs the same multiplications, to avoid a timing side channel.
 		exponent, excess := w, new(scalar)
 		if c.excess == 0 {
 			if truth >= 0 {
@@ -59,7 +60,7 @@ func (e *Election) proveOne(prefix string, claims []claim, random scalars) ([]Pr
 	return proofs, nil
 }
 
-// number returns a small number as a scalar.
+// number converts a small integer to a scalar.
 func number(n int64) *scalar {
 	if n < 0 {
 		return new(scalar).Negate(number(-n))

@@ -1,73 +1,78 @@
-// Package sealed is the cryptography of sealed ballots: elections whose votes stay secret while
-// everybody can check the count.
+// Package sealed implements the cryptography of sealed ballots: end-to-end verifiable elections in
+// which votes stay secret while anyone can check the count.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// # What a sealed ballot is
+// # Overview
 //
-// In an open ballot everybody can read what each voter number voted. In a sealed one the choices are
-// encrypted on the voter's device. Votes can be added up without opening them, and only that sum is
-// ever opened. It takes several parties together. The rules of package election decide which votes
-// count; none of them has to know what a vote says.
+// In an open ballot, anyone can read how each voter number voted. In a sealed ballot, the voter's
+// device encrypts the choices with exponential ElGamal and attaches zero-knowledge proofs that they
+// are well formed. The encryption is additively homomorphic, so votes are summed without being
+// decrypted, and only the sum ever is. Decryption requires a threshold of trustees, who create the
+// key by distributed key generation (DKG). The rules in package election decide which votes count,
+// and never need a vote's content.
 //
-// The methods are those of Belenios 3 with the group Ed25519, so that its program checks our counts
-// too. § is a section of its specification 3.0. No code of it is here. We write the group as
-// addition: r times g is rG.
+// The protocol is that of Belenios 3 over the Ed25519 group, so Belenios's tools can verify our
+// counts. § refers to sections of its specification, version 3.0. None of its code is used. The
+// group is written additively: g^r is rG.
 //
-// # Words
+// # Terms
 //
-//   - A trustee is a party that holds a part of the ballot's key.
-//   - The threshold is how many trustees it takes to open the count: more than half of them.
-//   - A sealed vote is encrypted choices with proofs that they keep the rules.
-//   - A tracker is the hash of a sealed vote, by which voters find theirs again.
-//   - A share is what a trustee adds to the opening of the sum.
-//   - The election is the ballot with its key, as a document that votes are encrypted to.
+//   - A trustee is a party that holds a share of the ballot's private key.
+//   - The threshold is the number of trustees needed to decrypt the tally. It is a strict majority.
+//   - A card is a voter's credential, an Ed25519 key.
+//   - A sealed vote is the encrypted choices with their proofs of well-formedness.
+//   - A tracker is the hash of a sealed vote, which lets the voter find it later.
+//   - A sum is the homomorphic tally. Opening it means decrypting it.
+//   - A share is a trustee's partial decryption of the sum.
+//   - The election is the Belenios document that binds the ballot's questions to its public key.
 //
 // # The life of a sealed vote
 //
-//  1. Each trustee draws a [TrusteeSeed], from which all its secrets follow, and takes part in a
-//     [Ceremony] by its [Trustee]: [Trustee.Offer], [Trustee.Deal], [Trustee.Ready]. Everybody checks what
-//     they say ([Ceremony.CheckOffer], [Ceremony.CheckDeal], [Key.CheckPart]), and who broke it if a trustee
-//     complains ([Ceremony.Judge]). What comes out is a [Key].
-//  2. With it the ballot is an [Election]. Its hash is what trustees confirm and devices ask for.
-//  3. The voter's device calls [Election.Encrypt], and shows the [Election.Tracker]. The voter casts the
-//     vote, signed by the card ([Statement]), or has it opened to check the device
-//     ([Election.CheckOpening]). In a browser node/web/assets/sealed.js does the same.
-//  4. Every node checks the vote: [Election.CheckVote].
-//  5. Once it is settled which votes count, they make a [Sum]. Trustees name it by [Sum.Hash] and give
-//     their shares: [Trustee.Share], [Sum.CheckShare]. Any threshold of them give the [Totals].
-//  6. All of that is an [Archive], which [ReadArchive] and [Archive.Verify] check, and programs of
-//     Belenios as well: scripts/belenios has them do it.
+//  1. Each trustee draws a [TrusteeSeed], from which all its secrets are derived, and runs the DKG
+//     ([Ceremony]) through [Trustee.Offer], [Trustee.Deal] and [Trustee.Ready]. Every node verifies
+//     the messages ([Ceremony.CheckOffer], [Ceremony.CheckDeal], [Key.CheckPart]) and assigns blame
+//     if a trustee complains ([Ceremony.Judge]). The result is a [Key].
+//  2. The ballot and the key form an [Election]. Trustees confirm its hash, and devices check it.
+//  3. The voter's device calls [Election.Encrypt] and shows the [Election.Tracker]. The voter either
+//     casts the vote, signed with the card ([Statement]), or audits the device with a Benaloh
+//     challenge ([Election.CheckOpening]). In a browser, node/web/assets/sealed.js does the same.
+//  4. Every node verifies the vote with [Election.CheckVote].
+//  5. Once the set of counted votes is final, they are added into a [Sum]. Trustees agree on it by
+//     [Sum.Hash] and publish partial decryptions ([Trustee.Share], [Sum.CheckShare]). Any threshold
+//     of these yields the [Totals].
+//  6. All public data forms an [Archive], which [ReadArchive] and [Archive.Verify] check. So can
+//     Belenios's own tools; see scripts/belenios.
 //
 // # Secrets and speed
 //
-// Nothing here does I/O, reads a clock or keeps a goroutine. Randomness comes as an argument, except
-// that of package hpke; a poor source gives no secret away as long as seeds are good. What handles
-// secrets takes the same time for all of them. What checks votes does not, and must not be given any
-// (multiples.go). A vote of ten options takes some milliseconds to check: do it once, on several
-// cores, and remember the answer.
+// This package does no I/O, reads no clock and leaves no goroutines running. Randomness is passed
+// in, except that used by package hpke. It is hedged with secret seeds, so a weak source leaks no
+// secret as long as the seeds are good. Code that handles secrets runs in constant time. Code that
+// verifies votes does not, and must never be given a secret (multiples.go). Verifying a vote with
+// ten options takes a few milliseconds, so callers should verify in parallel and cache the result.
 //
 // # Files
 //
-//	limits.go        every bound
-//	group.go         points and scalars, and which are refused
-//	multiples.go     many products of a point at once, for checking votes
-//	random.go        random scalars that a poor generator does not spoil
-//	json.go          messages have one form
-//	knowledge.go     proofs that somebody knows a number, and signatures
-//	disjunction.go   proofs that one of several claims is true
-//	ceremony.go      what trustees say to make a key, and who broke a ceremony
-//	trustee.go       what a trustee does
-//	key.go           the key that comes out, and its document
+//	limits.go        all limits
+//	group.go         points and scalars, and their validation
+//	multiples.go     fast variable-time scalar multiplication, for verifying votes
+//	random.go        hedged randomness
+//	json.go          canonical JSON for messages
+//	knowledge.go     Schnorr and Chaum-Pedersen proofs, and signatures
+//	disjunction.go   disjunctive zero-knowledge proofs
+//	ceremony.go      DKG messages, their verification, and complaints
+//	trustee.go       a trustee's side of the DKG
+//	key.go           the resulting public key, and its document
 //	election.go      the election document
-//	vote.go          the bytes of a sealed vote, and what a card signs
-//	encrypt.go       making one
-//	verify.go        checking one
-//	opening.go       showing what is in one, to check a device
-//	ballot.go        the same vote as a Belenios ballot, and its tracker
-//	sum.go           adding votes up
-//	share.go         what a trustee gives to open the sum
-//	totals.go        opening it
-//	archive.go       all that is public, checked
-//	archivefile.go   its file
+//	vote.go          the encoding of a sealed vote, and the statement that a card signs
+//	encrypt.go       encrypting a vote
+//	verify.go        verifying a vote
+//	opening.go       the cast-or-audit (Benaloh) challenge
+//	ballot.go        conversion to a Belenios ballot, and the tracker
+//	sum.go           the homomorphic tally
+//	share.go         partial decryptions
+//	totals.go        combining them into totals
+//	archive.go       verification of all public data
+//	archivefile.go   the archive's file format
 package sealed

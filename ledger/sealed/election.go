@@ -15,37 +15,38 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Question is what voters are asked. A vote chooses Min to Max options, or none: that is a blank
-// one, whatever Min is.
+// Question is a question on a ballot. A vote chooses Min to Max options, or none. A blank vote is
+// allowed regardless of Min.
 type Question struct {
 	Text     string
 	Options  []string
 	Min, Max int
 }
 
-// least is how many options a vote chooses that is not blank.
+// least returns the minimum number of options in a vote that is not blank.
 func (q *Question) least() int { return max(q.Min, 1) }
 
-// choices returns how many numbers an answer encrypts: whether it is blank, and whether it chooses each
+// choices returns the number of ciphertexts in an answer: one for the blank flag and one per
 // option.
 func (q *Question) choices() int { return 1 + len(q.Options) }
 
-// Election is a ballot with its key: what votes are encrypted to. It is safe for concurrent use.
+// Election is a ballot with the public key that votes are encrypted to. It is safe for concurrent
+// use.
 type Election struct {
 	Network   ledger.Hash
 	Ballot    record.ContentID
 	Title     string
 	Questions []Question
-	Key       Point // of the trustees together
+	Key       Point // the trustees' joint public key
 
 	uuid     string
 	document []byte
 	hash     ledger.Hash
 	key      *point
-	keyBase  func() *fixedBase // table of the key
+	keyBase  func() *fixedBase // precomputed table for key
 }
 
-// electionDocument is what § calls election (§4.10).
+// electionDocument is the election structure of §4.10.
 type electionDocument struct {
 	Version     int                `json:"version"`
 	Description string             `json:"description"`
@@ -66,7 +67,7 @@ type questionDocument struct { // question_h of §4.9
 
 const groupName = "Ed25519"
 
-// NewElection makes the election of a ballot and the key that its trustees made.
+// NewElection returns the Election for a ballot and its trustees' public key.
 func NewElection(network ledger.Hash, ballot record.ContentID, title string, questions []Question, key Point) (*Election, error) {
 	e := &Election{Network: network, Ballot: ballot, Title: title, Questions: questions, Key: key, uuid: base58(ballot[:])}
 	if err := e.validate(); err != nil {
@@ -87,12 +88,12 @@ func NewElection(network ledger.Hash, ballot record.ContentID, title string, que
 	return e, nil
 }
 
-// CheckQuestions says why no sealed ballot can ask such questions.
+// CheckQuestions returns an error if the questions are not valid for a sealed ballot.
 func CheckQuestions(title string, questions []Question) error {
 	return (&Election{Title: title, Questions: questions}).validate()
 }
 
-// validate says why nobody could vote.
+// validate checks the title and questions against the limits.
 func (e *Election) validate() error {
 	if len(e.Questions) == 0 {
 		return errors.New("a ballot without questions")
@@ -119,7 +120,7 @@ func (e *Election) validate() error {
 	return nil
 }
 
-// choices returns how many numbers a vote encrypts.
+// choices returns the number of ciphertexts in a vote.
 func (e *Election) choices() int {
 	n := 0
 	for i := range e.Questions {
@@ -165,19 +166,18 @@ func ParseElection(document []byte) (*Election, error) {
 // Document returns the election document.
 func (e *Election) Document() []byte { return slices.Clone(e.document) }
 
-// Hash returns the hash of the election document, which every key-ready names.
+// Hash returns the hash of the election document, which every key-ready record confirms.
 func (e *Election) Hash() ledger.Hash { return e.hash }
 
-// UUID returns what Belenios calls the ballot: its ID in Base58.
+// UUID returns the ballot's Belenios UUID, which is its ID in Base58.
 func (e *Election) UUID() string { return e.uuid }
 
-// fingerprint returns what § calls φ.
+// fingerprint returns the election fingerprint, φ in the specification.
 func (e *Election) fingerprint() string { return base64.RawStdEncoding.EncodeToString(e.hash[:]) }
 
 const base58Alphabet = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
 
-// base58 returns a number without leading zeros, the most significant byte first, after a 1 for each
-// zero byte at the beginning.
+// base58 encodes raw as a big-endian Base58 number, with a 1 for each leading zero byte.
 func base58(raw []byte) string {
 	var text []byte
 	n, digit := new(big.Int).SetBytes(raw), new(big.Int)

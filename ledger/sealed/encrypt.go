@@ -11,12 +11,12 @@ import (
 	"filippo.io/edwards25519"
 )
 
-// Encrypt makes the sealed vote of a card: chosen says for each question which options are chosen,
-// and none is a blank vote. n is the number of the statement that will carry it. Of random 32 bytes
-// are read.
+// Encrypt encrypts a vote for a card. chosen[i][j] selects option j of question i; choosing none is
+// a blank vote. n is the number of the statement that will carry the vote. Encrypt reads 32 bytes
+// from random.
 //
-// To send a vote again send the same bytes. Two encryptions with one n are two votes, which annul
-// each other, and a vote that was opened must not be followed by one with its n.
+// To retry a submission, send the same bytes. Two encryptions with the same n are two votes that
+// annul each other, and the n of an audited (opened) vote must not be reused.
 func (e *Election) Encrypt(card ed25519.PrivateKey, n uint64, chosen [][]bool, random io.Reader) ([]byte, *Opening, error) {
 	if len(card) != ed25519.PrivateKeySize {
 		return nil, nil, errors.New("a card key of wrong length")
@@ -54,20 +54,20 @@ func (e *Election) encryptVote(card ed25519.PrivateKey, chosen [][]bool, random 
 	return v.bytes(), opening, err
 }
 
-// ballotSignaturePrefix stands before the commitment in the signature of a ballot (§4.16).
+// ballotSignaturePrefix returns the challenge prefix for a ballot's signature (§4.16).
 func ballotSignaturePrefix(hash string) string { return "sig|" + hash + "|" }
 
-// cardSecret returns the number whose product with g is the card's public key (RFC 8032 §5.1.5).
+// cardSecret returns the secret scalar of a card's Ed25519 key (RFC 8032 §5.1.5).
 func cardSecret(card ed25519.PrivateKey) *scalar {
 	h := sha512.Sum512(card.Seed())
 	s, err := new(scalar).SetBytesWithClamping(h[:32])
 	if err != nil {
-		panic(err) // only for another length
+		panic(err) // unreachable: the length is fixed
 	}
 	return s
 }
 
-// plain returns the numbers that an answer encrypts.
+// plain returns an answer's plaintexts: the blank flag, then 0 or 1 for each option.
 func (q *Question) plain(chosen []bool) ([]int, error) {
 	if len(chosen) != len(q.Options) {
 		return nil, fmt.Errorf("choices for %d options of %d", len(chosen), len(q.Options))
@@ -89,8 +89,8 @@ func (q *Question) plain(chosen []bool) ([]int, error) {
 	return plain, nil
 }
 
-// encryptAnswer encrypts what plain says, with proofs (§4.11.1). The statement names election and
-// credential, so that nobody can copy the answer.
+// encryptAnswer encrypts an answer and proves it well formed (§4.11.1). The statement binds the
+// proofs to the election and the credential, so that nobody can replay the answer.
 func (e *Election) encryptAnswer(q *Question, plain []int, statement string, random scalars) (answer, []Scalar, error) {
 	a := answer{choices: make([]ciphertext, len(plain)), individual: make([][2]Proof, len(plain))}
 	r, encoded := make([]*scalar, len(plain)), make([]Scalar, len(plain))
@@ -131,18 +131,18 @@ func (e *Election) encryptAnswer(q *Question, plain []int, statement string, ran
 	return a, encoded, nil
 }
 
-// What stands before the commitments in the hash of an overall and a blank proof (§4.13).
+// Challenge prefixes for the overall and blank proofs (§4.13).
 const (
 	overallPrefix = "bproof1|"
 	blankPrefix   = "bproof0|"
 )
 
-// choicePrefix is the same for an individual proof (§4.12).
+// choicePrefix returns the challenge prefix for an individual proof (§4.12).
 func choicePrefix(statement string, c ciphertext) string {
 	return "prove|" + statement + "|" + c.alpha.text() + "," + c.beta.text() + "|"
 }
 
-// wholeStatement names all choices of an answer beside election and credential.
+// wholeStatement extends statement with all ciphertexts of an answer.
 func wholeStatement(statement string, choices []ciphertext) string {
 	b := append([]byte(statement), '|')
 	for i, c := range choices {
@@ -152,7 +152,7 @@ func wholeStatement(statement string, choices []ciphertext) string {
 	return string(append(b, '|'))
 }
 
-// encrypt returns the ciphertext of 0 or 1.
+// encrypt returns the exponential ElGamal encryption of m, which must be 0 or 1.
 func (e *Election) encrypt(m int, random *scalar) ciphertext {
 	beta := new(point).ScalarMult(random, e.key)
 	beta.Add(beta, new(point).Select(generator(), edwards25519.NewIdentityPoint(), m))

@@ -12,18 +12,18 @@ import (
 	"filippo.io/edwards25519/field"
 )
 
-// The group is that of Ed25519: the points of prime order q with the generator g (§5.2.1, RFC 8032).
-// We write it as addition: xG is what § calls g^x.
+// The group is the prime-order subgroup of Ed25519, with order q and generator G (§5.2.1, RFC
+// 8032). It is written additively: xG is g^x in the specification.
 
-// Point is a point as RFC 8032 §5.1.2 encodes it, and as records and statements hold it. Any 32 bytes
-// can stand here; what uses them refuses what is no member of the group. As text it is what § writes:
-// the same bytes from the last to the first, in hex.
+// Point is a point encoded as in RFC 8032 §5.1.2, the form used in records and statements. It can
+// hold any 32 bytes; group membership is checked on use. Its text form is that of Belenios: the
+// bytes in reverse order, in hex.
 type Point [32]byte
 
-// Scalar is a number modulo q, least significant byte first. As text it has decimal digits.
+// Scalar is a little-endian integer modulo q. Its text form is decimal.
 type Scalar [32]byte
 
-// Point and scalar to calculate with.
+// Decoded points and scalars, for arithmetic.
 type (
 	point  = edwards25519.Point
 	scalar = edwards25519.Scalar
@@ -34,17 +34,17 @@ var groupOrder, _ = new(big.Int).SetString("723700557733226221397318656304299424
 
 var errNotMember = errors.New("a point is not of the prime-order group, or not written in its one form")
 
-// CheckPoint reports whether a point is one that the group has, not the neutral one, and in its one
-// encoding. A card whose key fails here cannot vote in a sealed ballot.
+// CheckPoint returns an error unless p is the canonical encoding of a group element other than the
+// identity. A card whose key fails this check cannot vote in a sealed ballot.
 func CheckPoint(p Point) error {
 	_, err := p.member()
 	return err
 }
 
-// member reads a point that has to be of prime order.
+// member decodes a point, which must have prime order.
 func (p Point) member() (*point, error) { return p.memberWith(new(multiples)) }
 
-// memberWith is member for who needs the point's multiples too, which it sets.
+// memberWith is like member, and also stores the point's multiples in m.
 func (p Point) memberWith(m *multiples) (*point, error) {
 	v, err := p.onCurve()
 	if err != nil {
@@ -56,11 +56,11 @@ func (p Point) memberWith(m *multiples) (*point, error) {
 	return v, nil
 }
 
-// neutral is the encoding of the neutral element.
+// neutral is the encoding of the identity element.
 var neutral = Point{1}
 
-// onCurve reads a point in its canonical encoding, of whatever order. Two points with x = 0 have
-// other encodings beside; neither is of prime order.
+// onCurve decodes a canonically encoded point of any order. The two points with x = 0 also have
+// non-canonical encodings that it accepts; neither has prime order.
 func (p Point) onCurve() (*point, error) {
 	y := p
 	y[31] &= 0x7f
@@ -77,7 +77,7 @@ func (p Point) onCurve() (*point, error) {
 
 func encodePoint(p *point) Point { return Point(p.Bytes()) }
 
-// text returns what § writes, without quotes.
+// text returns the point's Belenios text form, without quotes.
 func (p Point) text() string { return string(p.appendText(nil)) }
 
 func (p Point) appendText(dst []byte) []byte {
@@ -85,7 +85,7 @@ func (p Point) appendText(dst []byte) []byte {
 	return hex.AppendEncode(dst, p[:])
 }
 
-// String returns the point as § writes it.
+// String returns the point's Belenios text form.
 func (p Point) String() string { return p.text() }
 
 // MarshalText implements [encoding.TextMarshaler].
@@ -103,7 +103,7 @@ func (p *Point) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// value reads a scalar, which has to be less than q.
+// value decodes a scalar, which must be less than q.
 func (s Scalar) value() (*scalar, error) { return new(scalar).SetCanonicalBytes(s[:]) }
 
 func encodeScalar(s *scalar) Scalar { return Scalar(s.Bytes()) }
@@ -113,7 +113,7 @@ func (s Scalar) appendText(dst []byte) []byte {
 	return new(big.Int).SetBytes(s[:]).Append(dst, 10)
 }
 
-// maxDigits is how many digits a scalar has at most.
+// maxDigits is the maximum number of decimal digits in a scalar.
 const maxDigits = 76
 
 // MarshalText implements [encoding.TextMarshaler].
@@ -133,33 +133,33 @@ func (s *Scalar) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// reduce returns a number of at most 64 bytes, the least significant first, modulo q.
+// reduce reduces a little-endian integer of at most 64 bytes modulo q.
 func reduce(n []byte) *scalar {
 	var wide [64]byte
 	copy(wide[:], n)
 	s, err := new(scalar).SetUniformBytes(wide[:])
 	if err != nil {
-		panic(err) // only for another length
+		panic(err) // unreachable: the length is fixed
 	}
 	return s
 }
 
-// hashScalar returns the SHA-256 of a text as § makes a challenge of it: a number with the most
-// significant byte first, modulo q.
+// hashScalar derives a challenge as Belenios does: the SHA-256 of text, as a big-endian integer
+// modulo q.
 func hashScalar(text []byte) *scalar {
 	h := sha256.Sum256(text)
 	slices.Reverse(h[:])
 	return reduce(h[:])
 }
 
-// times returns n * p for a small number.
+// times returns n·p for a small, public n.
 func times(n int64, p *point) *point {
 	if n == 1 {
 		return new(point).Set(p)
 	}
 	sum := edwards25519.NewIdentityPoint()
 	for bit := int64(1) << 62; bit > 0; bit >>= 1 {
-		if n >= bit { // until the first bit that is set, sum is neutral
+		if n >= bit { // skip doublings before the top bit
 			sum.Double(sum)
 		}
 		if n&bit != 0 {

@@ -10,10 +10,11 @@ import (
 	"unicode/utf8"
 )
 
-// Messages of § are compact JSON with the fields in the order of its tables, which is that of the
-// fields here, and are hashed and signed as such. So each has one form only.
+// Belenios messages are compact JSON with fields in the order of the specification's tables, which
+// the structs here follow. They are hashed and signed in that form, so the encoding must be
+// canonical.
 
-// encodeJSON returns the one form of a value.
+// encodeJSON returns the canonical JSON encoding of v.
 func encodeJSON(v any) ([]byte, error) {
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
@@ -24,7 +25,7 @@ func encodeJSON(v any) ([]byte, error) {
 	return unescape(bytes.TrimSuffix(b.Bytes(), []byte("\n"))), nil
 }
 
-// mustJSON is encodeJSON of what always has a form.
+// mustJSON is like encodeJSON, for values that cannot fail to encode.
 func mustJSON(v any) []byte {
 	raw, err := encodeJSON(v)
 	if err != nil {
@@ -33,7 +34,7 @@ func mustJSON(v any) []byte {
 	return raw
 }
 
-// decodeJSON reads a value from its one form.
+// decodeJSON decodes raw into v and rejects non-canonical encodings.
 func decodeJSON(raw []byte, v any) error {
 	if err := json.Unmarshal(raw, v); err != nil {
 		return err
@@ -48,8 +49,8 @@ func decodeJSON(raw []byte, v any) error {
 	return nil
 }
 
-// unescape returns a JSON text whose strings have escapes only where RFC 8785 §3.2.2.2 asks for them. Which others
-// encoding/json writes depends on its version.
+// unescape removes all string escapes that RFC 8785 §3.2.2.2 does not require. The set that
+// encoding/json uses varies between Go versions.
 func unescape(raw []byte) []byte {
 	out := make([]byte, 0, len(raw))
 	for i := 0; i < len(raw); i++ {
@@ -64,7 +65,7 @@ func unescape(raw []byte) []byte {
 		}
 		r, err := strconv.ParseUint(string(raw[i+1:i+5]), 16, 16)
 		if err != nil {
-			panic(err) // encoding/json wrote it
+			panic(err) // unreachable: encoding/json wrote it
 		}
 		i += 4
 		if short := strings.IndexRune("\b\t\n\f\r", rune(r)); short >= 0 {
@@ -78,8 +79,7 @@ func unescape(raw []byte) []byte {
 	return out
 }
 
-// Message is what trustees write to each other, and what belongs to their keys. Records hold it as
-// text.
+// Message is a constraint for the DKG messages that records carry as text.
 type Message interface {
 	SignedMessage | Proof | VerificationKey
 }
@@ -87,7 +87,7 @@ type Message interface {
 // MessageText returns the text of a message.
 func MessageText[M Message](m M) string { return string(mustJSON(m)) }
 
-// ParseMessage reads the text of a message.
+// ParseMessage parses the text of a message.
 func ParseMessage[M Message](text string) (M, error) {
 	var m M
 	if len(text) > maxMessage {

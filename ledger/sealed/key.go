@@ -6,12 +6,13 @@ import (
 	"slices"
 )
 
-// Key is a ballot's key with all that proves how it was made. Each trustee has a part of it.
+// Key is a ballot's public key with the DKG transcript that proves how it was generated. Each
+// trustee holds a share of the private key.
 type Key struct {
 	document keyDocument
 	public   *point
-	parts    []*point // each trustee's secret times g
-	signers  []*point // by which they sign
+	parts    []*point // each trustee's key share times G
+	signers  []*point // each trustee's public signing key
 }
 
 // keyDocument is threshold_parameters of §4.6.7.
@@ -23,8 +24,8 @@ type keyDocument struct {
 	VerificationKeys []VerificationKey `json:"verification_keys"`
 }
 
-// NewKey makes the key of the offers and deals of all trustees. They say what it is; whether all
-// trustees have their parts is known when each has sent its verification key, see [Key.Complete].
+// NewKey derives the key from all trustees' offers and deals. Whether every trustee received a
+// valid key share is known only once each has sent its verification key; see [Key.Complete].
 func (c *Ceremony) NewKey(offers []Offer, deals []Deal) (*Key, error) {
 	k := &Key{document: keyDocument{Threshold: c.Threshold, Certificates: certificatesOf(offers)}}
 	for i := range deals {
@@ -34,7 +35,7 @@ func (c *Ceremony) NewKey(offers []Offer, deals []Deal) (*Key, error) {
 	return k, k.compute()
 }
 
-// compute checks what the dealers said to everybody, and adds up the coefficients.
+// compute verifies the public part of each deal and sums the polynomial commitments.
 func (k *Key) compute() error {
 	d := &k.document
 	c := &Ceremony{Trustees: len(d.Certificates), Threshold: d.Threshold}
@@ -74,13 +75,14 @@ func (k *Key) Public() Point { return encodePoint(k.public) }
 // Trustees returns how many trustees there are.
 func (k *Key) Trustees() int { return len(k.parts) }
 
-// Threshold returns how many of them can open the count.
+// Threshold returns the number of trustees needed to decrypt the tally.
 func (k *Key) Threshold() int { return k.document.Threshold }
 
-// knowledgePrefix stands before the commitment in the proof that a trustee has its part (§4.5).
+// knowledgePrefix returns the challenge prefix for a trustee's proof that it knows its key share
+// (§4.5).
 func knowledgePrefix(key Point) string { return "pok|" + groupName + "|" + key.text() + "|" }
 
-// CheckPart says what is wrong with the verification key of a trustee.
+// CheckPart verifies a trustee's verification key.
 func (k *Key) CheckPart(number int, v *VerificationKey) error {
 	if number < 1 || number > len(k.parts) {
 		return fmt.Errorf("trustee %d of %d", number, len(k.parts))
@@ -99,7 +101,7 @@ func (k *Key) CheckPart(number int, v *VerificationKey) error {
 	return nil
 }
 
-// Complete adds the verification keys of all trustees, without which an archive cannot have the key.
+// Complete verifies and adds all trustees' verification keys, which an archive requires.
 func (k *Key) Complete(keys []VerificationKey) error {
 	if len(keys) != len(k.parts) {
 		return fmt.Errorf("%d verification keys of %d trustees", len(keys), len(k.parts))
@@ -113,12 +115,12 @@ func (k *Key) Complete(keys []VerificationKey) error {
 	return nil
 }
 
-// Document returns the key as Belenios publishes it: trustees of §4.7, with one item.
+// Document returns the key in Belenios's format: the trustees structure of §4.7, with one item.
 func (k *Key) Document() []byte {
 	return slices.Concat([]byte(`[["Pedersen",`), mustJSON(k.document), []byte(`]]`))
 }
 
-// ParseKey reads what [Key.Document] returns, and checks all of it.
+// ParseKey parses and fully verifies the output of [Key.Document].
 func ParseKey(document []byte) (*Key, error) {
 	const before, after = `[["Pedersen",`, `]]`
 	k := new(Key)

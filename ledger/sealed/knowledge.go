@@ -6,21 +6,22 @@ import (
 	"filippo.io/edwards25519"
 )
 
-// Proof says that somebody knows a number without telling it (C. P. Schnorr). § uses it for
-// signatures, keys, shares and, several together, for what a vote encrypts.
+// Proof is a non-interactive zero-knowledge proof of knowledge of a discrete logarithm (C. P.
+// Schnorr). Belenios uses it for signatures, keys and partial decryptions, and combines several to
+// prove that a vote is well formed.
 type Proof struct {
 	Challenge Scalar `json:"challenge"`
 	Response  Scalar `json:"response"`
 }
 
-// size of a proof in a sealed vote or a share.
+// proofSize is the encoded size of a proof in a sealed vote or a share.
 const proofSize = 64
 
 func (p Proof) appendBytes(dst []byte) []byte {
 	return append(append(dst, p.Challenge[:]...), p.Response[:]...)
 }
 
-// values reads both numbers.
+// values decodes the challenge and response.
 func (p Proof) values() (challenge, response *scalar, err error) {
 	challenge, err = p.Challenge.value()
 	if err == nil {
@@ -29,7 +30,8 @@ func (p Proof) values() (challenge, response *scalar, err error) {
 	return challenge, response, err
 }
 
-// challengeOf hashes a prefix, which says what is proven, and the commitments to the random numbers.
+// challengeOf computes the Fiat-Shamir challenge: the hash of a prefix, which identifies the
+// statement, and the commitments.
 func challengeOf(prefix string, commitments []Point) *scalar {
 	hashed := make([]byte, 0, len(prefix)+len(commitments)*65)
 	hashed = append(hashed, prefix...)
@@ -42,7 +44,8 @@ func challengeOf(prefix string, commitments []Point) *scalar {
 	return hashScalar(hashed)
 }
 
-// proveKnowledge proves that secret is what some bases were multiplied with.
+// proveKnowledge proves knowledge of secret, the discrete logarithm of secret·b for every base b.
+// With two bases it is a Chaum-Pedersen proof.
 func proveKnowledge(prefix string, secret *scalar, random scalars, bases ...*point) (Proof, error) {
 	w, err := random.next()
 	if err != nil {
@@ -57,12 +60,13 @@ func proveKnowledge(prefix string, secret *scalar, random scalars, bases ...*poi
 	return Proof{encodeScalar(challenge), encodeScalar(response)}, nil
 }
 
-// product is a base, and what is said to be the product of it and a secret number.
+// product is a base and its claimed multiple by a secret scalar.
 type product struct{ base, is *point }
 
 var errProof = errors.New("a proof does not hold")
 
-// checkKnowledge checks a proof that all products are by one number that the prover knows.
+// checkKnowledge verifies that all products have the same discrete logarithm, and that the prover
+// knows it.
 func (p Proof) checkKnowledge(prefix string, products ...product) error {
 	challenge, response, err := p.values()
 	if err != nil {
@@ -78,7 +82,7 @@ func (p Proof) checkKnowledge(prefix string, products ...product) error {
 	return nil
 }
 
-// generator returns g.
+// generator returns G.
 func generator() *point { return edwards25519.NewGeneratorPoint() }
 
 // SignedMessage is a message with its author's signature (§4.6.1).

@@ -9,16 +9,16 @@ import (
 	"filippo.io/edwards25519/field"
 )
 
-// To check a vote, points that were unknown before are each multiplied by several numbers. Package
-// edwards25519 has no call for that, and repeats the same doublings for every number. Here they are
-// done once, with that package's field arithmetic and the formulas of Hisil, Wong, Carter and Dawson
-// (https://eprint.iacr.org/2008/522, §3.1 and §3.3), which hold for every point of the curve. How
-// long it takes depends on the numbers: nothing here may be given a secret.
+// Verifying a vote multiplies each of its points by several scalars. Package edwards25519 has no
+// API for that and would repeat the same doublings for every scalar. This file does them once,
+// using that package's field arithmetic and the complete formulas of Hisil, Wong, Carter and Dawson
+// (https://eprint.iacr.org/2008/522, §3.1 and §3.3). The code is variable-time and must never be
+// given a secret.
 
 // extended is a point in extended coordinates.
 type extended struct{ x, y, z, t field.Element }
 
-// addend is a point in the form in which it is added to others: y+x, y-x, 2z, 2dt.
+// addend is a point in the cached form used for additions: y+x, y-x, 2z, 2dt.
 type addend struct{ sum, difference, z2, t2d field.Element }
 
 // affine is an addend with z = 1: y+x, y-x, 2dt.
@@ -110,14 +110,14 @@ func (p *extended) combine(sum, difference, t2d, z *field.Element, minus bool) {
 	p.z.Multiply(&f, &g)
 }
 
-// double doubles p. Unless the next call doubles again, withT has to be set.
+// double doubles p. withT must be set unless the next operation is another doubling.
 func (p *extended) double(withT bool) {
 	var a, b, c, e, f, g, h field.Element
 	a.Square(&p.x)
 	b.Square(&p.y)
 	c.Square(&p.z)
 	c.Add(&c, &c)
-	h.Add(&a, &b) // all signs are turned, which changes nothing
+	h.Add(&a, &b) // all signs are flipped, which gives the same point
 	e.Square(e.Add(&p.x, &p.y))
 	e.Subtract(&h, &e)
 	g.Subtract(&a, &b)
@@ -130,7 +130,7 @@ func (p *extended) double(withT bool) {
 	}
 }
 
-// digits are those of a number to the base 16, from -8 to 8, the least significant first.
+// digits is a scalar in signed radix 16, with digits from -8 to 8, least significant first.
 type digits [64]int8
 
 func digitsOf(n *Scalar) *digits {
@@ -147,7 +147,7 @@ func digitsOf(n *Scalar) *digits {
 	return &d
 }
 
-// orderDigits are those of q, by which a point of the group gives the neutral one.
+// orderDigits is q in signed radix 16, for subgroup checks.
 var orderDigits = func() *digits {
 	var q Scalar
 	groupOrder.FillBytes(q[:])
@@ -155,7 +155,7 @@ var orderDigits = func() *digits {
 	return digitsOf(&q)
 }()
 
-// multiples are the products of a point and 16^i, of which those with numbers are sums (A. C. Yao,
+// multiples holds 16^i times a point. Any scalar multiple is a weighted sum of these (A. C. Yao,
 // "On the evaluation of powers", 1976).
 type multiples [64]addend
 
@@ -174,8 +174,8 @@ func (m *multiples) of(p *point) *multiples {
 	return m
 }
 
-// times sets p to the product of the point with a number: those 16^i with one digit are added up
-// first, and each sum is taken as often as its digit says.
+// times sets p to n times the point. It sums the multiples into one bucket per digit value, then
+// weights each bucket by its digit.
 func (m *multiples) times(n *digits, p *extended) {
 	var sums [9]extended
 	var has [9]bool
@@ -207,15 +207,15 @@ func (m *multiples) times(n *digits, p *extended) {
 	}
 }
 
-// inGroup reports whether q times the point is neutral.
+// inGroup reports whether the point is in the prime-order subgroup.
 func (m *multiples) inGroup() bool {
 	var p extended
 	m.times(orderDigits, &p)
 	return p.isNeutral()
 }
 
-// fixedBase has the products of a point that many numbers are multiplied with: those of 256^i and 1
-// to 128. It takes half a megabyte.
+// fixedBase is a precomputed table for fixed-base multiplication: k·256^i times a point, for k from
+// 1 to 128. It takes half a megabyte.
 type fixedBase [32][128]affine
 
 func newFixedBase(p *point) *fixedBase {
@@ -246,7 +246,7 @@ func newFixedBase(p *point) *fixedBase {
 	return t
 }
 
-// addTo adds the product of the point with a number to p or, if minus, subtracts it.
+// addTo adds n times the point to p or, if minus, subtracts it.
 func (t *fixedBase) addTo(p *extended, n *Scalar, minus bool) {
 	carry := 0
 	for i, b := range n {
@@ -268,8 +268,9 @@ func (t *fixedBase) addTo(p *extended, n *Scalar, minus bool) {
 // generatorBase is the table of the generator.
 var generatorBase = sync.OnceValue(func() *fixedBase { return newFixedBase(edwards25519.NewGeneratorPoint()) })
 
-// invertAll returns 1/z of all points, for little more than one inversion (P. L. Montgomery,
-// "Speeding the Pollard and elliptic curve methods of factorization", 1987, §10.3.1).
+// invertAll returns 1/z for all points by batch inversion, at the cost of little more than one
+// inversion (P. L. Montgomery, "Speeding the Pollard and elliptic curve methods of factorization",
+// 1987, §10.3.1).
 func invertAll(points []extended) []field.Element {
 	inverses := make([]field.Element, len(points))
 	product := *new(field.Element).One()

@@ -5,15 +5,17 @@ import (
 	"fmt"
 )
 
-// Opening is what only the voter's device knows of a sealed vote. It shows it if the voter has the vote
-// opened to check the device; such a vote must not be cast. Otherwise nobody may see it.
+// Opening holds the plaintexts and encryption randomness of a sealed vote, known only to the
+// voter's device. The device reveals it only in a cast-or-audit (Benaloh) challenge, after which
+// the vote must not be cast.
 type Opening struct {
-	Plain  [][]int    `json:"plain"`  // for each question: 1 for a blank vote, then 1 for each option that is chosen; the rest is 0
-	Random [][]Scalar `json:"random"` // with which each of them was encrypted
+	Plain  [][]int    `json:"plain"`  // per question: the blank flag, then 1 for each chosen option and 0 for the others
+	Random [][]Scalar `json:"random"` // the randomness of each ciphertext
 }
 
-// CheckOpening checks a device: whether a sealed vote is valid and holds what its opening says. Whether
-// it is the vote that the voter was shown, its [Election.Tracker] tells.
+// CheckOpening audits a device: it verifies that a sealed vote is valid and encrypts the choices in
+// its opening. To confirm that it is the vote that the voter was shown, compare its
+// [Election.Tracker].
 func (e *Election) CheckOpening(card Point, sealed []byte, o *Opening) error {
 	if err := e.CheckVote(card, sealed); err != nil {
 		return err

@@ -7,7 +7,7 @@ import (
 	"io"
 )
 
-// scalars makes random scalars of a stream, 64 bytes each.
+// scalars derives uniform random scalars from a stream, using 64 bytes for each.
 type scalars struct{ from io.Reader }
 
 func (s scalars) next() (*scalar, error) {
@@ -18,18 +18,18 @@ func (s scalars) next() (*scalar, error) {
 	return reduce(wide[:]), nil
 }
 
-// hedged is an endless stream of random bytes that nobody can tell in advance as long as either the
-// randomness or the secret is unknown. Who signs two messages with one random scalar gives the key
-// away, and a poor generator would do that. Block i is
+// hedged is an endless stream of hedged randomness: it is unpredictable as long as either the
+// random input or the secret is. Reusing a nonce in two signatures reveals the key, and a weak
+// generator could cause that. Block i is
 //
-//	SHA-512(randomness (32 bytes) ‖ secret ‖ what for ‖ i (8 bytes, the most significant first))
+//	SHA-512(randomness (32 bytes) ‖ secret ‖ purpose ‖ i (8 bytes, big-endian))
 type hedged struct {
 	input []byte
 	count uint64
 	rest  []byte
 }
 
-// newHedged reads 32 bytes of randomness.
+// newHedged seeds a stream with 32 bytes from random.
 func newHedged(random io.Reader, secret []byte, purpose []byte) (*hedged, error) {
 	input := make([]byte, 32, 32+len(secret)+len(purpose)+8)
 	if _, err := io.ReadFull(random, input); err != nil {

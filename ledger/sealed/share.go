@@ -8,17 +8,17 @@ import (
 	"filippo.io/edwards25519"
 )
 
-// Share is what one trustee adds to the opening of a sum (§4.20): for each ciphertext alpha times the
-// trustee's secret, then for each the proof of that. Points and scalars have 32 bytes each. It says
-// itself whose it is, so it counts wherever it stands.
+// Share is one trustee's partial decryption of a sum (§4.20): each ciphertext's alpha times the
+// trustee's key share, followed by a Chaum-Pedersen proof for each. Points and scalars take 32
+// bytes. The proofs authenticate the trustee, so a share is valid in any log.
 type Share struct {
 	Trustee int
 	Share   []byte
 }
 
-// Share makes the trustee's share of a sum. Offers and deals are those of all trustees. A trustee gives
-// a share of one sum only, ever: two sums that differ by one vote would show that vote. Nothing here
-// remembers that.
+// Share returns the trustee's partial decryption of a sum. offers and deals must be those of all
+// trustees. The caller must ensure that a trustee only ever decrypts one sum per ballot, because
+// two sums that differ by one vote would reveal that vote.
 func (t *Trustee) Share(offers []Offer, deals []Deal, sum *Sum, random io.Reader) (*Share, error) {
 	hash := sum.Hash()
 	r, err := t.random(random, "share "+hash.String())
@@ -51,15 +51,15 @@ func (t *Trustee) share(secret *scalar, sum *Sum, random scalars) (*Share, error
 	return &Share{t.number, append(factors, proofs...)}, nil
 }
 
-// sharePrefix stands before the commitments in the proofs of a share.
+// sharePrefix returns the challenge prefix for the proofs in a share.
 func (e *Election) sharePrefix(key Point) string {
 	return "decrypt|" + e.fingerprint() + "|" + key.text() + "|"
 }
 
-// factors are the points of a share that was checked, for each ciphertext of a sum.
+// factors holds the decryption factors of a verified share, one per ciphertext of the sum.
 type factors []*point
 
-// split takes the bytes of a share apart.
+// split decodes a share into its factors and proofs.
 func (s *Share) split(size int) ([]Point, []Proof, error) {
 	if want := size * (32 + proofSize); len(s.Share) != want {
 		return nil, nil, fmt.Errorf("a share of this sum has %d bytes, not %d", want, len(s.Share))
@@ -76,7 +76,7 @@ func (s *Share) split(size int) ([]Point, []Proof, error) {
 	return points, proofs, nil
 }
 
-// CheckShare says what is wrong with a trustee's share of the sum.
+// CheckShare verifies a trustee's partial decryption of the sum.
 func (s *Sum) CheckShare(key *Key, share *Share) error {
 	_, err := s.checkShare(key, share)
 	return err
@@ -109,8 +109,8 @@ func (s *Sum) checkShare(key *Key, share *Share) (factors, error) {
 	return all, nil
 }
 
-// factorOf reads a product of alpha. If there are no votes, or all voters chose their random numbers
-// together, alpha is neutral and so is every product.
+// factorOf decodes a decryption factor. If there are no votes, or all voters colluded in choosing
+// their randomness, alpha is the identity and so is the factor.
 func factorOf(alpha *point, p Point) (*point, error) {
 	if p == neutral && alpha.Equal(edwards25519.NewIdentityPoint()) == 1 {
 		return alpha, nil
@@ -142,7 +142,7 @@ func (e *Election) shareDocument(s *Share) ([]byte, error) {
 	return append(b, "]}"...), nil
 }
 
-// parseShare reads what shareDocument returns.
+// parseShare parses the output of shareDocument.
 func (e *Election) parseShare(document []byte) ([]byte, error) {
 	r := &jsonReader{rest: document}
 	var points, proofs []byte

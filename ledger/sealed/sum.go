@@ -10,11 +10,11 @@ import (
 	"pyvnode/ledger"
 )
 
-// Sum is the encrypted sum of votes: who can open it learns how often each option was chosen, and
-// nothing of a single vote. It is the encrypted_tally of §4.18.
+// Sum is the homomorphic tally of votes, the encrypted_tally of §4.18. Decrypting it reveals how
+// often each option was chosen, but no individual vote.
 type Sum struct {
 	Votes  int
-	Weight int64 // of all votes
+	Weight int64 // total weight of the votes
 
 	election *Election
 	choices  [][]encryptedSum
@@ -22,7 +22,7 @@ type Sum struct {
 
 type encryptedSum struct{ alpha, beta *point }
 
-// NewSum returns the sum of no votes.
+// NewSum returns an empty sum.
 func (e *Election) NewSum() *Sum {
 	s := &Sum{election: e, choices: make([][]encryptedSum, len(e.Questions))}
 	for i := range e.Questions {
@@ -34,7 +34,7 @@ func (e *Election) NewSum() *Sum {
 	return s
 }
 
-// Add adds a vote that [Election.CheckVote] found valid, as often as its weight says.
+// Add adds a vote with the given weight. The vote must have passed [Election.CheckVote].
 func (s *Sum) Add(sealed []byte, weight int64) error {
 	v, err := s.election.parse(sealed)
 	if err != nil {
@@ -43,7 +43,7 @@ func (s *Sum) Add(sealed []byte, weight int64) error {
 	if weight < 1 || weight > MaxWeight-s.Weight {
 		return fmt.Errorf("a weight of %d beside %d of other votes; all together have 1 to %d", weight, s.Weight, int64(MaxWeight))
 	}
-	var points []*point // all are read before one is added
+	var points []*point // decode all first, so that an error leaves s unchanged
 	for i := range v.answers {
 		for _, c := range v.answers[i].choices {
 			for _, encoded := range []Point{c.alpha, c.beta} {
@@ -68,7 +68,7 @@ func (s *Sum) Add(sealed []byte, weight int64) error {
 	return nil
 }
 
-// Merge adds another sum of the same election, so that parts of one can be made at the same time.
+// Merge adds another sum of the same election, so that partial sums can be computed in parallel.
 func (s *Sum) Merge(o *Sum) error {
 	if o.election != s.election {
 		return errors.New("a sum of another election")
@@ -101,5 +101,5 @@ func (s *Sum) Document() []byte {
 	return append(b, ']')
 }
 
-// Hash returns the SHA-256 of the document, by which trustees name the sum that they open.
+// Hash returns the SHA-256 of the document, which trustees use to agree on the sum to decrypt.
 func (s *Sum) Hash() ledger.Hash { return sha256.Sum256(s.Document()) }

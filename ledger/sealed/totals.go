@@ -9,11 +9,11 @@ import (
 	"filippo.io/edwards25519"
 )
 
-// Totals says how often each choice of each question was taken: first blank votes, then the options.
+// Totals holds the decrypted counts for each question: blank votes first, then each option.
 type Totals [][]int64
 
-// Totals opens the sum with the shares of any [Key.Threshold] trustees; of more, those of the first in
-// the list are taken. It checks them. Every choice of trustees gives the same totals.
+// Totals verifies the shares of the first [Key.Threshold] distinct trustees in the list and uses
+// them to decrypt the sum. Any such set of trustees gives the same totals.
 func (s *Sum) Totals(key *Key, shares []Share) (Totals, error) {
 	checked := make(map[int]factors)
 	for i := range shares {
@@ -32,7 +32,7 @@ func (s *Sum) Totals(key *Key, shares []Share) (Totals, error) {
 	return s.totals(checked)
 }
 
-// totals combines the factors of as many trustees as the threshold says (§4.21).
+// totals combines a threshold of decryption factors by Lagrange interpolation (§4.21).
 func (s *Sum) totals(checked map[int]factors) (Totals, error) {
 	var weights []*scalar
 	var of []factors
@@ -59,8 +59,8 @@ func (s *Sum) totals(checked map[int]factors) (Totals, error) {
 	return totals, nil
 }
 
-// lagrange returns the coefficient of a trustee when the polynomial's value at 0 is computed from its
-// values at the numbers of those in the set.
+// lagrange returns trustee of's Lagrange coefficient for interpolating at 0 from the trustees in
+// set.
 func lagrange(of int, set map[int]factors) *scalar {
 	above, below := number(1), number(1)
 	for k := range set {
@@ -72,16 +72,16 @@ func lagrange(of int, set map[int]factors) *scalar {
 	return above.Multiply(above, below.Invert(below))
 }
 
-// logarithms finds out which number from 0 to a limit g was multiplied with: in a table of the first
-// products, from which g is subtracted in steps as large as the table (D. Shanks, 1971). A point and
-// its negative have the same y, so the table serves for numbers on both sides.
+// logarithms computes discrete logarithms from 0 to a limit by baby-step giant-step (D. Shanks,
+// 1971). A point and its negative have the same y, so the table of baby steps covers both
+// directions and the giant steps are twice as long.
 type logarithms struct {
 	limit int64
-	table map[uint64]int64 // by the first bytes of y
+	table map[uint64]int64 // keyed by the first 8 bytes of y
 	size  int64
 }
 
-// maxLogarithms bounds the table: it takes some 10 MB.
+// maxLogarithms limits the table to about 10 MB.
 const maxLogarithms = 1 << 18
 
 // batch is how many points are encoded together.
@@ -101,7 +101,7 @@ func newLogarithms(limit int64, searches int) *logarithms {
 	return l
 }
 
-// walk returns the first bytes of y of p, p + step, p + 2 step, …, and leaves p at the next.
+// walk returns the first 8 bytes of y for p, p + step, p + 2·step, …, and advances p past them.
 func walk(p *extended, step *point, count int) []uint64 {
 	var by extended
 	var a addend

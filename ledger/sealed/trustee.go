@@ -13,24 +13,25 @@ import (
 	"filippo.io/edwards25519"
 )
 
-// TrusteeSeed is all that a trustee has to keep of a ballot: 32 random bytes. With it and the ledger a
-// node that was lost is replaced. With the seeds of Threshold trustees every vote can be read.
+// TrusteeSeed is the only secret that a trustee must keep for a ballot: 32 random bytes. Together
+// with the ledger it suffices to replace a lost node. Anyone with the seeds of Threshold trustees
+// can decrypt every vote.
 type TrusteeSeed [32]byte
 
-// String hides the seed: it is a secret that must not get into a log.
+// String redacts the seed, to keep it out of logs.
 func (TrusteeSeed) String() string { return "(a trustee's seed)" }
 
-// Trustee does what a trustee does in a ceremony and for the count.
+// Trustee performs one trustee's part in key generation and decryption.
 type Trustee struct {
 	ceremony     Ceremony
 	number       int
 	seed         TrusteeSeed
 	signing      *scalar
-	secretKey    [32]byte // that others encrypt to
+	secretKey    [32]byte // HPKE key for receiving secret shares
 	coefficients []*scalar
 }
 
-// String returns which trustee it is, and none of its secrets.
+// String returns the trustee's number and none of its secrets.
 func (t *Trustee) String() string { return "trustee " + strconv.Itoa(t.number) }
 
 // NewTrustee derives all secrets of a trustee from its seed.
@@ -45,7 +46,7 @@ func NewTrustee(c Ceremony, number int, seed TrusteeSeed) (*Trustee, error) {
 	derive := func(what string, size int) []byte {
 		key, err := hkdf.Key(sha256.New, seed[:], nil, string(c.in(trusteeDomain))+what, size)
 		if err != nil {
-			panic(err) // only for lengths that SHA-256 does not give
+			panic(err) // unreachable: the lengths are valid for HKDF-SHA256
 		}
 		return key
 	}
@@ -57,13 +58,13 @@ func NewTrustee(c Ceremony, number int, seed TrusteeSeed) (*Trustee, error) {
 	return t, nil
 }
 
-// random makes the random scalars for something that the trustee does once.
+// random returns hedged random scalars for one operation.
 func (t *Trustee) random(from io.Reader, purpose string) (scalars, error) {
 	stream, err := newHedged(from, t.seed[:], t.ceremony.in(purpose+"\n", t.number))
 	return scalars{stream}, err
 }
 
-// Offer makes the trustee's offer. Of random 32 bytes are read, here and below.
+// Offer creates the trustee's offer. Like the other methods, it reads 32 bytes from random.
 func (t *Trustee) Offer(random io.Reader) (*Offer, error) {
 	r, err := t.random(random, "offer")
 	if err != nil {
@@ -94,8 +95,8 @@ func (t *Trustee) coefficientsMessage() (string, []Point) {
 	return string(mustJSON(coefficientPoints{points})), points
 }
 
-// Deal makes the trustee's deal. The offers are those of all trustees, and were checked. The secrets in
-// it are encrypted with randomness of package crypto/rand.
+// Deal creates the trustee's deal. offers must be the verified offers of all trustees. The secret
+// shares are encrypted with randomness from crypto/rand.
 func (t *Trustee) Deal(offers []Offer, random io.Reader) (*Deal, error) {
 	r, err := t.random(random, "deal")
 	if err != nil {
@@ -133,7 +134,7 @@ func (t *Trustee) deal(offers []Offer, random scalars) (*Deal, error) {
 	return d, nil
 }
 
-// valueAt returns the value of the trustee's polynomial.
+// valueAt evaluates the trustee's secret polynomial at n.
 func (t *Trustee) valueAt(n int) *scalar {
 	x, sum := number(int64(n)), new(scalar)
 	for i := len(t.coefficients) - 1; i >= 0; i-- {
@@ -142,10 +143,10 @@ func (t *Trustee) valueAt(n int) *scalar {
 	return sum
 }
 
-// sealedSecretSize is the size of a secret between trustees: an X25519 key, a scalar and a tag.
+// sealedSecretSize is the size of an encrypted secret share: an X25519 key, a scalar and a tag.
 const sealedSecretSize = 32 + 32 + 16
 
-// How secrets are encrypted (RFC 9180).
+// The HPKE suite for secret shares (RFC 9180).
 var secretKEM, secretKDF, secretAEAD = hpke.DHKEM(ecdh.X25519()), hpke.HKDFSHA256(), hpke.ChaCha20Poly1305()
 
 func newSecretKey(key [32]byte) (hpke.PrivateKey, error) { return secretKEM.NewPrivateKey(key[:]) }
@@ -158,7 +159,7 @@ func (c *Ceremony) sealSecret(to *certified, dealer, recipient int, secret *scal
 	return hpke.Seal(key, secretKDF, secretAEAD, c.in(dealDomain, dealer, recipient), secret.Bytes())
 }
 
-// openSecret decrypts what a dealer sent to a trustee, and compares it with the dealer's coefficients.
+// openSecret decrypts a dealer's secret share and verifies it against the dealer's commitments.
 func (c *Ceremony) openSecret(key hpke.PrivateKey, dealer, recipient int, secret []byte, p polynomial) (*scalar, error) {
 	raw, err := hpke.Open(key, secretKDF, secretAEAD, c.in(dealDomain, dealer, recipient), secret)
 	if err != nil {
@@ -174,8 +175,8 @@ func (c *Ceremony) openSecret(key hpke.PrivateKey, dealer, recipient int, secret
 	return s, nil
 }
 
-// secret returns the trustee's part of the ballot's key, from what all dealt to it. If one of them sent
-// something wrong, there is a complaint instead.
+// secret returns the trustee's key share, the sum of the secret shares dealt to it. If one of them
+// is invalid, it returns a complaint instead.
 func (t *Trustee) secret(offers []Offer, deals []Deal) (*scalar, *Complaint, error) {
 	if len(deals) != t.ceremony.Trustees {
 		return nil, nil, fmt.Errorf("%d deals of %d trustees", len(deals), t.ceremony.Trustees)
@@ -199,9 +200,9 @@ func (t *Trustee) secret(offers []Offer, deals []Deal) (*scalar, *Complaint, err
 	return sum, nil, nil
 }
 
-// Ready makes the trustee's verification key or, if a dealer sent it a wrong secret, a complaint: one
-// of both is nil. Offers and deals are those of all trustees, and were checked. A complaint ends the
-// ceremony, since it shows a key; never make one for a ballot whose key is in use.
+// Ready returns either the trustee's verification key or, if a dealer sent it an invalid secret
+// share, a complaint. offers and deals must be the verified messages of all trustees. A complaint
+// reveals a key and aborts the ceremony, so never publish one for a ballot whose key is in use.
 func (t *Trustee) Ready(offers []Offer, deals []Deal, random io.Reader) (*VerificationKey, *Complaint, error) {
 	r, err := t.random(random, "ready")
 	if err != nil {

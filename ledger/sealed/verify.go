@@ -8,15 +8,15 @@ import (
 	"filippo.io/edwards25519"
 )
 
-// Errors of a sealed vote. What is wrong with it is in the error that wraps them.
+// Errors for an invalid sealed vote. They are wrapped with the details.
 var (
-	ErrMalformed = errors.New("malformed") // the bytes are no sealed vote of the election
-	ErrProof     = errors.New("bad proof") // a point, a scalar or a proof is wrong
+	ErrMalformed = errors.New("malformed") // the bytes are not a sealed vote for this election
+	ErrProof     = errors.New("bad proof") // a point, scalar or proof is invalid
 )
 
-// CheckVote says whether a sealed vote of a card keeps the rules of the ballot: nil, or an error that
-// is [ErrMalformed] or [ErrProof]. It takes nearly all of the time that a vote costs a node.
-// Goroutines can check different votes at the same time.
+// CheckVote verifies the zero-knowledge proofs and signature of a card's sealed vote. It returns
+// nil or an error wrapping [ErrMalformed] or [ErrProof]. It accounts for nearly all the time that a
+// node spends on a vote, and is safe for concurrent use.
 func (e *Election) CheckVote(card Point, sealed []byte) error {
 	v, err := e.parse(sealed)
 	if err != nil {
@@ -28,22 +28,22 @@ func (e *Election) CheckVote(card Point, sealed []byte) error {
 	return nil
 }
 
-// checking collects the commitments of all proofs of a vote, to encode them all at once, which takes
-// a fraction of the time, and to compare their hashes then.
+// checking verifies one vote. It recomputes the commitments of all proofs, encodes them in one
+// batch, which is much faster, and then compares the challenges.
 type checking struct {
 	*Election
 	commitments []extended
 	equations   []equation
 
-	// Room for the multiples of the points that an answer needs at the same time.
+	// Scratch space for the multiples of the points that one answer needs at a time.
 	blank, choice, chosen multiplesPair
 }
 
-// equation is what has to come out for a proof: the hash of a prefix and its commitments.
+// equation is a pending check that a proof's prefix and commitments hash to its challenge.
 type equation struct {
-	proof       string // what it is called in errors
+	proof       string // the proof's name in errors
 	prefix      string
-	commitments int // how many, after those of the equation before
+	commitments int // number of commitments, following those of the previous equation
 	hash        *scalar
 }
 
@@ -72,7 +72,7 @@ func (c *checking) answer(question int, a *answer, statement string) error {
 	for i := range a.choices {
 		of := &c.choice
 		if i == 0 {
-			of = &c.blank // which is needed again below
+			of = &c.blank // needed again below
 		}
 		alpha, err := a.choices[i].alpha.memberWith(&of.alpha)
 		if err != nil {
@@ -104,13 +104,13 @@ func (c *checking) answer(question int, a *answer, statement string) error {
 	return c.disjunction(name("blank proof"), blankPrefix+whole, a.blank[:], suspect{&c.blank, 0}, suspect{&c.chosen, 0})
 }
 
-// suspect is a claim in doubt: that a ciphertext encrypts a number.
+// suspect is a claim to verify: that a ciphertext encrypts a number.
 type suspect struct {
 	of     *multiplesPair
 	number int
 }
 
-// disjunction adds the equation that one of several claims has to fulfil.
+// disjunction adds the equation for a disjunctive proof.
 func (c *checking) disjunction(name, prefix string, proofs []Proof, claims ...suspect) error {
 	hash := new(scalar)
 	for i, p := range proofs {
@@ -156,7 +156,7 @@ func (c *checking) signature(card Point, hash string, p Proof) error {
 	return nil
 }
 
-// compare says which equation does not hold.
+// compare returns an error for the first equation that does not hold.
 func (c *checking) compare() error {
 	commitments := encodeAll(c.commitments)
 	for _, e := range c.equations {

@@ -7,20 +7,20 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// A sealed vote is the Belenios ballot (§4.17) without what is known anyway: all points and scalars
-// after the credential, in their order, 32 bytes each. For each question that is
+// A sealed vote is a compact encoding of the Belenios ballot (§4.17): all its points and scalars
+// after the credential, in order, 32 bytes each. For each question it has
 //
-//	choices            alpha and beta of "blank", then of each option
+//	choices            alpha and beta for "blank", then for each option
 //	individual proofs  that each of them is 0 or 1
-//	overall proof      that the vote is blank, or chooses as many options as are allowed
-//	blank proof        that it is not blank, or chooses none
+//	overall proof      that the vote is blank or chooses an allowed number of options
+//	blank proof        that it is not blank or chooses no option
 //
-// and at the end the proof of the ballot's signature.
+// and it ends with the ballot's signature.
 
-// ciphertext is an encrypted number m: alpha = rG and beta = rY + mG, with the key Y.
+// ciphertext is an exponential ElGamal encryption of m under the key Y: alpha = rG, beta = rY + mG.
 type ciphertext struct{ alpha, beta Point }
 
-// answer is what a vote says to a question.
+// answer is a vote's encrypted answer to one question.
 type answer struct {
 	choices    []ciphertext
 	individual [][2]Proof
@@ -28,13 +28,13 @@ type answer struct {
 	blank      [2]Proof
 }
 
-// vote is a sealed vote taken apart.
+// vote is a decoded sealed vote.
 type vote struct {
 	answers   []answer
 	signature Proof
 }
 
-// VoteSize returns how many bytes each sealed vote of the election has.
+// VoteSize returns the size in bytes of every sealed vote in this election.
 func (e *Election) VoteSize() int {
 	size := proofSize
 	for i := range e.Questions {
@@ -45,7 +45,7 @@ func (e *Election) VoteSize() int {
 	return size
 }
 
-// emptyVote returns room for a vote.
+// emptyVote allocates a vote with this election's shape.
 func (e *Election) emptyVote() *vote {
 	v := &vote{answers: make([]answer, len(e.Questions))}
 	for i := range e.Questions {
@@ -57,7 +57,7 @@ func (e *Election) emptyVote() *vote {
 	return v
 }
 
-// parse takes a sealed vote apart.
+// parse decodes a sealed vote.
 func (e *Election) parse(sealed []byte) (*vote, error) {
 	if size := e.VoteSize(); len(sealed) != size {
 		return nil, fmt.Errorf("a sealed vote of this ballot has %d bytes, not %d", size, len(sealed))
@@ -69,7 +69,7 @@ func (e *Election) parse(sealed []byte) (*vote, error) {
 	return v, nil
 }
 
-// bytes puts a sealed vote together.
+// bytes encodes the vote.
 func (v *vote) bytes() []byte {
 	var b []byte
 	for _, part := range v.parts() {
@@ -78,7 +78,7 @@ func (v *vote) bytes() []byte {
 	return b
 }
 
-// parts returns all points and scalars of a vote in their order.
+// parts returns pointers to all the vote's points and scalars, in encoding order.
 func (v *vote) parts() []*[32]byte {
 	var all []*[32]byte
 	proofs := func(of []Proof) {
@@ -100,10 +100,11 @@ func (v *vote) parts() []*[32]byte {
 	return append(all, (*[32]byte)(&v.signature.Challenge), (*[32]byte)(&v.signature.Response))
 }
 
-// statementDomain stands before what a card signs to cast a sealed vote.
+// statementDomain is the domain separation prefix for casting a sealed vote.
 const statementDomain = "pyvnode/vote/2\n"
 
-// Statement returns what a card signs to cast a sealed vote. Its SHA-256 is the event's ID.
+// Statement returns the message that a card signs to cast a sealed vote. Its SHA-256 is the event's
+// ID.
 func Statement(network ledger.Hash, ballot, registration record.ContentID, n uint64, sealed []byte) ([]byte, error) {
 	var f record.Fields
 	f.Text("action", "cast")

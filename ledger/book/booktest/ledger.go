@@ -1,4 +1,4 @@
-// Package booktest makes ledgers with a book in them, as large as a benchmark wants.
+// Package booktest generates ledgers that contain a book of any size, for benchmarks.
 //
 // This package is internal to pyvnode, and can change with every release.
 package booktest
@@ -15,7 +15,8 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Ledger writes a ledger with one book, which has a fund and an account of each class.
+// Ledger writes a ledger with one book, which has one fund and an income, a holding and a spending
+// account.
 type Ledger struct {
 	Book, Fund                record.ContentID
 	Income, Holding, Spending record.ContentID
@@ -23,7 +24,7 @@ type Ledger struct {
 	tb              testing.TB
 	g               *ledger.Genesis
 	s               *store.Store
-	writer, witness string // by name
+	writer, witness string // party names
 	log, others     ledger.Log
 	head            ledger.Citation
 	batch           []*ledger.Entry
@@ -43,7 +44,7 @@ func New(tb testing.TB, g *ledger.Genesis, s *store.Store, writer, witness strin
 	return l
 }
 
-// Post writes some transactions of one move each that the store then has: two gifts, a payment, and so on.
+// Post adds n single-move transactions to the store, repeating two gifts and a payment.
 func (l *Ledger) Post(n int) {
 	for range n {
 		l.made++

@@ -1,10 +1,11 @@
-// Package livebook keeps books up to date with a ledger that grows. Package book has the rules.
+// Package livebook evaluates books incrementally as a store grows. Package book implements the
+// rules.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Books] follow the live domain of a store, which is what the frontier's digest covers, so two nodes
-// whose digests are equal say the same of every book. They read nothing before they are asked for the
-// first time: a node without books pays nothing for them.
+// [Books] follows a store's live domain, the entries covered by the frontier digest, so two nodes
+// with equal digests agree on every book. It reads nothing until the first update, so it costs
+// nothing on a node without books.
 package livebook
 
 import (
@@ -22,45 +23,47 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Books follow the books of a store. Their methods may be called concurrently.
+// Books keeps the books in a store up to date. It is safe for concurrent use.
 type Books struct {
 	store   *store.Store
 	counted *livecount.Ledger
-	turn    chan struct{} // is full while somebody follows
-	reached *store.Held   // belongs to whoever does: what was being followed when it was stopped
-	read    atomic.Uint64 // entries, while it begins to follow
+	turn    chan struct{} // cancelable mutex held during an update
+	reached *store.Held   // target of an interrupted update; guarded by turn
+	read    atomic.Uint64 // entries read in the current update
 
-	// Acting is for whoever writes into a book: what was checked stays so until it is written.
+	// Acting serializes writers, so that a book cannot change between checking an event and writing
+	// it.
 	Acting sync.Mutex
 
 	mu     sync.Mutex
-	held   *store.Held // what is followed; nil before the first time
+	held   *store.Held // the evaluated view; nil before the first update
 	graph  *count.Graph
 	books  *book.Books
 	domain *book.Domain
 }
 
-// New returns the books of a store, which is counted by a ledger.
+// New returns the Books for a store. counted must track the same store.
 func New(s *store.Store, counted *livecount.Ledger) *Books {
 	g, rules := count.NewGraph(), &s.Genesis().Rules
 	return &Books{store: s, counted: counted, turn: make(chan struct{}, 1), graph: g, books: book.New(g, rules), domain: book.NewDomain(g, rules)}
 }
 
-// Progress says how many entries were read, of how many, since it began to follow the store.
+// Progress returns the number of entries read in the current update, and the total in the store.
 func (b *Books) Progress() (done, total uint64) {
 	total = b.store.Held().Entries
 	return min(b.read.Load(), total), total
 }
 
-// View calls f with all books and with what the store held at the last update. F must keep neither:
-// they change with the next one.
+// View calls f with the books and the domain as of the last update. f must not retain them, because
+// the next update modifies them.
 func (b *Books) View(f func(*book.Books, *book.Domain)) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	f(b.books, b.domain)
 }
 
-// Update follows what the store holds now. What was read stays so if it is stopped.
+// Update brings the books up to date with the store. If it is interrupted, the entries already
+// processed are kept.
 func (b *Books) Update(ctx context.Context) error {
 	select {
 	case b.turn <- struct{}{}:
@@ -68,7 +71,7 @@ func (b *Books) Update(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if b.held == nil { // which nobody else changes
+	if b.held == nil { // only Update writes it
 		if err := b.first(ctx); err != nil {
 			return err
 		}
@@ -94,8 +97,8 @@ func (b *Books) Update(ctx context.Context) error {
 	return nil
 }
 
-// first follows what is counted for the first time now, if nothing was counted before: then each entry
-// is read once.
+// first shares the first pass over the entries with b.counted, if that has not counted yet, so that
+// each entry is read only once.
 func (b *Books) first(ctx context.Context) error {
 	began := false
 	next, err := b.counted.First(ctx, time.Now(), func(next *store.Held, entries []store.HeldEntry) func() error {
@@ -121,7 +124,7 @@ func (b *Books) first(ctx context.Context) error {
 	return err
 }
 
-// begin begins to follow a moment.
+// begin starts an update to next.
 func (b *Books) begin(ctx context.Context, next *store.Held) error {
 	if err := b.forget(ctx, next); err != nil {
 		return err
@@ -132,7 +135,7 @@ func (b *Books) begin(ctx context.Context, next *store.Held) error {
 	return nil
 }
 
-// end says that a moment is followed.
+// end completes the update to next.
 func (b *Books) end(next *store.Held) {
 	b.reached = nil
 	b.mu.Lock()
@@ -141,15 +144,15 @@ func (b *Books) end(next *store.Held) {
 	b.freeze()
 }
 
-// takeSnapshot fixes which entries the next answer is about: those that are counted now. The caller holds mu.
+// takeSnapshot copies the counter's current graph into b.graph. The caller holds mu.
 func (b *Books) takeSnapshot() {
 	b.counted.View(func(g *count.Graph, _ *count.Counter, _ *store.Held) { g.Snapshot(b.graph) })
 }
 
-// atOnce is how many entries are taken in, in one go. Questions are answered in between.
+// atOnce is the number of entries processed per batch. Queries are served between batches.
 const atOnce = 4096
 
-// forget takes what the next moment does not cover any more out of the domain.
+// forget removes the entries that next no longer covers from the domain.
 func (b *Books) forget(ctx context.Context, next *store.Held) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -196,7 +199,8 @@ func (b *Books) freeze() {
 	}
 }
 
-// decode decodes entries, each after what it names, by all processors, and returns what takes them in.
+// decode decodes a batch of entries in parallel, and returns a function that applies them. The
+// entries must be in causal order.
 func (b *Books) decode(entries []store.HeldEntry) (take func()) {
 	events := make([]*book.Event, len(entries))
 	var decoding sync.WaitGroup
@@ -213,7 +217,7 @@ func (b *Books) decode(entries []store.HeldEntry) (take func()) {
 	return func() { b.take(entries, events) }
 }
 
-// take takes in entries that are counted, with what each is to books.
+// take adds counted entries and their events to the books and the domain.
 func (b *Books) take(entries []store.HeldEntry, events []*book.Event) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -230,7 +234,7 @@ func (b *Books) take(entries []store.HeldEntry, events []*book.Event) {
 	b.read.Add(uint64(len(entries)))
 }
 
-// eventOf says what an entry is to books; nil if it is nothing.
+// eventOf decodes an entry's book event, or returns nil if it has none.
 func eventOf(c *record.Checker, e *ledger.Entry) *book.Event {
 	switch e.Header.Kind {
 	case book.Kind, book.KindCharity, book.KindRejection, book.KindNote:
@@ -238,7 +242,7 @@ func eventOf(c *record.Checker, e *ledger.Entry) *book.Event {
 		return nil
 	}
 	event, err := book.DecodePacked(c, e.Header.Kind, e.Record)
-	if err != nil { // of a disputed entry nothing may have been checked
+	if err != nil { // a disputed entry's record may be invalid
 		return nil
 	}
 	return &event

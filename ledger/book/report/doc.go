@@ -1,5 +1,6 @@
-// Package report tells what happened in a book: what came in and went out in a period, and the whole of
-// it as a journal for hledger or beancount, with which anybody can check the balances by another program.
+// Package report produces financial reports from a book: receipts and payments for a period, open
+// debts, and a complete journal for hledger or beancount, so that anyone can check the balances
+// with an independent program.
 //
 // This package is internal to pyvnode, and can change with every release.
 package report

@@ -10,19 +10,19 @@ import (
 	"pyvnode/ledger/book"
 )
 
-// journal writes a book for another accounting program. Labels, references and all else that people chose stand in
-// comments of their own lines or in quotes, where the program reads nothing out of them.
+// journal exports a book for a plain-text accounting program. To prevent injection, user-supplied
+// text such as labels and references appears only in quotes or in comments on their own lines.
 type journal struct {
 	*bufio.Writer
 	*Names
 	bean bool
 }
 
-// WriteHledger writes a book as a journal of hledger, whose balances are those of the book. What an account has for a fund is
-// that of the account of [Names] there.
+// WriteHledger writes a book as an hledger journal with the same balances. Each account and fund
+// pair becomes one hledger account, named by [Names].
 func WriteHledger(to io.Writer, v *book.Book) error { return writeJournal(to, v, false) }
 
-// WriteBeancount does the same for beancount.
+// WriteBeancount is like WriteHledger, for beancount.
 func WriteBeancount(to io.Writer, v *book.Book) error { return writeJournal(to, v, true) }
 
 func writeJournal(to io.Writer, v *book.Book, bean bool) error {
@@ -40,9 +40,9 @@ func writeJournal(to io.Writer, v *book.Book, bean bool) error {
 	return w.Flush()
 }
 
-func (w *journal) printf(format string, args ...any) { _, _ = fmt.Fprintf(w, format, args...) } // Flush says what failed
+func (w *journal) printf(format string, args ...any) { _, _ = fmt.Fprintf(w, format, args...) } // Flush reports errors
 
-// oneLine takes out of a text what would end a line.
+// oneLine replaces line breaks and control characters with spaces.
 func oneLine(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || unicode.In(r, unicode.Zl, unicode.Zp) {
@@ -52,17 +52,17 @@ func oneLine(text string) string {
 	}, text)
 }
 
-// quoted returns a text as beancount has it.
+// quoted returns text as a beancount string.
 func quoted(text string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(oneLine(text)) + `"`
 }
 
-// comment writes a comment that nothing is read out of.
+// comment writes a single-line comment.
 func (w *journal) comment(format string, args ...any) {
 	w.printf("; %s\n", oneLine(fmt.Sprintf(format, args...)))
 }
 
-// day returns a date as both programs read it: beancount knows those of four centuries.
+// day clamps a date to the four centuries that beancount supports, when writing for beancount.
 func (w *journal) day(d book.Date) book.Date {
 	if w.bean {
 		return min(max(d, 17000101), 20991231)
@@ -102,7 +102,7 @@ func thousand(a book.Asset) int64 {
 	return units
 }
 
-// amount writes an amount. For hledger it has a decimal point, also where nothing comes after it.
+// amount formats an amount. For hledger it always includes a decimal point, even without decimals.
 func (w *journal) amount(a book.Asset, units int64) string {
 	switch {
 	case w.bean:
@@ -116,14 +116,14 @@ func (w *journal) amount(a book.Asset, units int64) string {
 func (w *journal) transaction(i int) {
 	t := w.v.Transaction(i)
 	kind := string(t.Type)
-	for _, m := range t.Moves { // income that is no gift has a name of its own
+	for _, m := range t.Moves { // label earned income separately from gifts
 		if earned := w.v.EarnedBy(i, m.From); earned != "" && t.Type == book.Donation {
 			kind = "income: " + string(earned)
 		}
 	}
 	moves, sign, what := t.Moves, int64(1), strings.TrimSpace(kind+" "+t.Purpose)
 	if t.Type == book.Correction {
-		i, _ := w.v.FindID(*t.Target) // it counts, or the correction would not
+		i, _ := w.v.FindID(*t.Target) // an accepted correction's target exists
 		of := w.v.Transaction(i)
 		moves, sign, what = of.Moves, -1, "reverses "+of.Ref
 	}
@@ -141,7 +141,7 @@ func (w *journal) transaction(i int) {
 	}
 }
 
-// rates writes the rates of the book between assets that it has.
+// rates writes the book's exchange rates between assets that it uses.
 func (w *journal) rates() {
 	for _, note := range w.v.Notes() {
 		r, ok := note.(*book.Rate)
@@ -156,7 +156,8 @@ func (w *journal) rates() {
 	}
 }
 
-// assertions are comments: other programs check them by date, and those of a book stand in the order of its log.
+// assertions writes the balance assertions as comments, because the other programs would check them
+// by date while a book checks them in log order.
 func (w *journal) assertions() {
 	all := w.v.Assertions()
 	if len(all) > 0 {

@@ -12,21 +12,22 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// roots are what accounting programs call the classes of accounts. They know what an account is by that.
+// roots maps account classes to the top-level account names from which accounting programs infer an
+// account's type.
 var roots = map[book.Class]string{book.Holding: "Assets", book.Receivable: "Assets", book.Liability: "Liabilities", book.Payable: "Liabilities",
 	book.Income: "Income", book.Spending: "Expenses", book.Equity: "Equity"}
 
-// Names are what accounting programs call the accounts, funds and assets of a book: hledger and beancount take all of
-// them. No two are the same, and a name stays when others are added.
+// Names assigns names to a book's accounts, funds and assets that are valid in both hledger and
+// beancount. The names are unique, and stay the same as the book grows.
 type Names struct {
 	v        *book.Book
 	accounts map[record.ContentID]string
 	funds    map[record.ContentID]string
 	assets   map[book.Asset]string
-	taken    map[string]bool // names of assets
+	taken    map[string]bool // asset names in use
 }
 
-// NamesOf names what is in a book.
+// NamesOf returns the Names for a book.
 func NamesOf(v *book.Book) *Names {
 	n := &Names{v, map[record.ContentID]string{}, map[record.ContentID]string{}, map[book.Asset]string{}, map[string]bool{}}
 	taken := map[string]bool{}
@@ -41,7 +42,7 @@ func NamesOf(v *book.Book) *Names {
 		taken[name] = true
 		return name
 	}
-	for _, renamed := range []bool{false, true} { // who had a name first keeps it
+	for _, renamed := range []bool{false, true} { // original labels take precedence over renames
 		for _, id := range v.Made() {
 			digits, label := id.String(), v.Label(id)
 			switch a := v.Account(id); {
@@ -56,13 +57,13 @@ func NamesOf(v *book.Book) *Names {
 	return n
 }
 
-// Account returns the name of what an account has for a fund, such as Assets:Bank:General.
+// Account returns the name of an account and fund pair, such as Assets:Bank:General.
 func (n *Names) Account(at book.Cell) string { return n.accounts[at.Account] + ":" + n.funds[at.Fund] }
 
 // Asset returns the name of an asset, such as USD.
 func (n *Names) Asset(a book.Asset) string { return n.assets[a] }
 
-// asset names an asset by its name in capitals; of two that differ in nothing else the second has its decimal places.
+// asset assigns an asset its upper-cased name, adding the decimal places if that name is taken.
 func (n *Names) asset(a book.Asset) {
 	if n.assets[a] != "" {
 		return
@@ -74,14 +75,14 @@ func (n *Names) asset(a book.Asset) {
 	if n.taken[name] {
 		name += "-" + string(a[len(a)-1])
 	}
-	if n.taken[name] { // it differs by small letters only
+	if n.taken[name] { // it differs only in case
 		name = fmt.Sprintf("X%X", sha256.Sum256([]byte(a)))[:16]
 	}
 	n.assets[a], n.taken[name] = name, true
 }
 
-// part makes a part of an account's name of a label: letters, digits and hyphens, of which the first is a capital or a
-// digit. Scripts without capitals get one before them.
+// part converts a label to an account name component: letters, digits and hyphens, starting with a
+// capital or digit. Labels in scripts without capitals get the prefix "X-".
 func part(label string) string {
 	const most = 60 // letters
 	var out []rune

@@ -9,43 +9,44 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Open is what is still owed of a transaction at the end of a day.
+// Open is an open item: the part of a transaction's debt that is outstanding at the end of a day.
 type Open struct {
 	Account, Fund record.ContentID
-	Transaction   int        // by which it became owed: its number
-	Units         int64      // less than 0 if more was paid than was owed
+	Transaction   int        // number of the transaction that created the debt
+	Units         int64      // negative if overpaid
 	Class         book.Class // of the account
 }
 
-// place is a move of a transaction.
+// place identifies a move within a transaction.
 type place struct{ transaction, move int }
 
-// owing is a move into or out of an account that says what is owed: more than 0 if more is owed by it.
+// owing is a posting to a debt account. Positive units increase the debt.
 type owing struct {
 	place
 	date  book.Date
 	at    book.Cell
-	other record.ContentID // the account at the other end
+	other record.ContentID // the contra account
 	units int64
 }
 
-// settled is a part of what was owed that a move pays.
+// settled is the part of a debt that one move pays off.
 type settled struct {
-	other record.ContentID // the account at the other end when it became owed, such as what was bought
-	by    int              // the number of the transaction by which it did
+	other record.ContentID // the debt's contra account, such as the expense
+	by    int              // number of the transaction that created the debt
 	units int64
 }
 
-// account is what is owed by an account for a fund. All that is open of it has the same sign.
+// account holds the open items of one account and fund. All of them have the same sign.
 type account struct {
 	items []owing          // the oldest first
-	first int              // of them that may be open
-	of    map[int][]int    // items by the transaction by which they became owed
-	who   map[string][]int // and by the public name of the other party
+	first int              // index of the first item that may be open
+	of    map[int][]int    // item indexes by originating transaction
+	who   map[string][]int // item indexes by the counterparty's public name
 }
 
-// offset sets a move against what is open: first what it names, then what is owed to or by the same party, if that is public, then the
-// oldest. What is left of it is open itself.
+// offset matches a move against the open items: first the transaction that it says it settles, then
+// items with the same public counterparty, then the oldest. Any remainder becomes an open item
+// itself.
 func (a *account) offset(v *book.Book, by *owing, each func(of *owing, units int64)) {
 	t := v.Transaction(by.transaction)
 	pay := func(i int) {
@@ -70,7 +71,7 @@ func (a *account) offset(v *book.Book, by *owing, each func(of *owing, units int
 	}
 	for all := a.who[t.Recipient]; t.Recipient != "" && len(all) > 0 && by.units != 0; all = a.who[t.Recipient] {
 		if pay(all[0]); a.items[all[0]].units != 0 {
-			break // it is no debt, but what somebody has paid too much
+			break // an overpayment, not a debt
 		}
 		a.who[t.Recipient] = all[1:]
 	}
@@ -88,14 +89,15 @@ func (a *account) offset(v *book.Book, by *owing, each func(of *owing, units int
 	}
 }
 
-// debts follows what is owed up to the end of a day. What was corrected by then is left out, with its correction.
+// debts computes the open items and settlements up to the end of a day. Transactions corrected by
+// then are excluded, along with their corrections.
 func debts(v *book.Book, on book.Date) (open map[book.Cell]*account, paid map[place][]settled) {
 	var all []owing
 	undone := map[int]bool{}
 	for i := range v.Transactions() {
 		t := v.Transaction(i)
 		if t.Type == book.Correction && t.Date <= on {
-			of, _ := v.FindID(*t.Target) // it counts, or the correction would not
+			of, _ := v.FindID(*t.Target) // an accepted correction's target exists
 			undone[of] = true
 		}
 		for j, m := range t.Moves {
@@ -128,8 +130,9 @@ func debts(v *book.Book, on book.Date) (open map[book.Cell]*account, paid map[pl
 	return open, paid
 }
 
-// Owing returns what is owed at the end of a day, by account and fund, the oldest first. A payment settles what it
-// names; else what is owed to or by the same party, if that is public; else the oldest.
+// Owing returns the open items at the end of a day, by account and fund, oldest first. A payment
+// settles the transaction it refers to, then debts with the same public counterparty, then the
+// oldest debts.
 func Owing(v *book.Book, on book.Date) (all []Open) {
 	open, _ := debts(v, on)
 	for at, a := range open {

@@ -10,41 +10,40 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Way says how an amount came into the holding accounts of a fund, or left them.
+// Way classifies a flow into or out of a fund's holding accounts. Each is a section of a statement.
 type Way string
 
-// The ways, in the order of a statement. What was there in the beginning, with all that came and went,
-// is what was there in the end.
+// The sections, in statement order. The opening balance plus all flows equals the closing balance.
 const (
 	Opened   Way = "opening"
-	Received Way = "received" // gifts, less what was given back
-	Earned   Way = "earned"   // sales, fees, interest and other income that is no gift
-	Brought  Way = "brought"  // what was there before the book, or left it
+	Received Way = "received" // gifts, less refunds
+	Earned   Way = "earned"   // sales, fees, interest and other income besides gifts
+	Brought  Way = "brought"  // opening entries against equity
 	Moved    Way = "moved"    // from or to another fund or asset
-	Debts    Way = "debts"    // borrowed or lent, and paid back
-	Paid     Way = "paid"     // spent, or paid of what was owed, less what came back
+	Debts    Way = "debts"    // borrowing, lending and repayments
+	Paid     Way = "paid"     // spending and payments of bills, less refunds
 	Closed   Way = "closing"
 
-	// What stands below that where something is owed.
-	Owes Way = "we owe"      // others, less than 0
-	Owed Way = "owed to us"  // by others
-	Net  Way = "after debts" // what would be there if all of it was paid
+	// Sections that follow the closing balance if there are debts.
+	Owes Way = "we owe"      // owed to others; negative
+	Owed Way = "owed to us"  // owed by others
+	Net  Way = "after debts" // the balance if all debts were settled
 )
 
 var ways = []Way{Opened, Received, Earned, Brought, Moved, Debts, Paid, Closed, Owes, Owed, Net}
 
-// Sum is how much went one way in a period.
+// Sum is one line of a statement for a period.
 type Sum struct {
 	Fund  record.ContentID
 	Asset book.Asset
 	Way   Way
-	Of    record.ContentID // the other account; zero for what was there, or was moved
-	Units int64            // less than 0 for what left
+	Of    record.ContentID // the contra account; zero for balances and for Moved
+	Units int64            // negative for outflows
 }
 
-// Receipts returns what came into the holding accounts of each fund from one day to another, both
-// included, and what left them. Money counts when it moves: what is paid of a bill is for what was bought, and what comes in
-// for an invoice is from where that was earned. What is owed in the end stands below.
+// Receipts returns each fund's receipts and payments from since to until, inclusive, on a cash
+// basis. Paying a bill is attributed to the original expense, and collecting an invoice to the
+// original income. The debts at the end of the period follow the closing balance.
 func Receipts(v *book.Book, since, until book.Date) []Sum {
 	s := flows(v, since, until, func(c book.Class) bool { return c == book.Holding })
 	s.payDebts(v, since, until)
@@ -65,7 +64,8 @@ func Receipts(v *book.Book, since, until book.Date) []Sum {
 	return s.sorted()
 }
 
-// payDebts takes what pays a bill or an invoice from the debts to what it was for.
+// payDebts reclassifies settlements of bills and invoices from Debts to the original expense or
+// income.
 func (s sums) payDebts(v *book.Book, since, until book.Date) {
 	_, paid := debts(v, until)
 	for at, parts := range paid {
@@ -91,13 +91,14 @@ func (s sums) payDebts(v *book.Book, since, until book.Date) {
 	}
 }
 
-// Activity returns what each fund earned and spent from one day to another, both included. It counts when it is owed,
-// whenever it is paid: a fund has what its holding accounts have, and what it is owed, less what it owes.
+// Activity returns each fund's income and expenses from since to until, inclusive, on an accrual
+// basis. A fund's balance is its holdings plus its receivables minus its liabilities.
 func Activity(v *book.Book, since, until book.Date) []Sum {
 	return flows(v, since, until, func(c book.Class) bool { return c == book.Holding || c.Owed() }).sorted()
 }
 
-// owed returns the balances of accounts that say what is owed at the end of a day: less than 0 if others get it.
+// owed returns the balances of the debt accounts at the end of a day. Amounts owed to others are
+// negative.
 func owed(v *book.Book, until book.Date) map[Sum]int64 {
 	all := map[Sum]int64{}
 	add := func(fund, account record.ContentID, units int64) {
@@ -113,7 +114,7 @@ func owed(v *book.Book, until book.Date) map[Sum]int64 {
 	return all
 }
 
-// flows sums up what came into accounts of some classes, and what left them.
+// flows sums the flows into and out of the account classes that within selects.
 func flows(v *book.Book, since, until book.Date, within func(book.Class) bool) sums {
 	s := sums{}
 	each(v, until, func(t *booked, m *book.Move, units int64) {
@@ -158,7 +159,7 @@ func wayOf(t book.Type, other book.Class) Way {
 	return Paid
 }
 
-// Spent is how much of a fund was spent on a category in a period.
+// Spent is a fund's spending in one category over a period.
 type Spent struct {
 	Fund     record.ContentID
 	Asset    book.Asset
@@ -166,8 +167,8 @@ type Spent struct {
 	Units    int64
 }
 
-// Spending returns what was spent from one day to another, both included, by fund and category. An
-// invoice is spending on its day, and its payment none.
+// Spending returns the spending from since to until, inclusive, by fund and category. A bill counts
+// on its own date, not when it is paid.
 func Spending(v *book.Book, since, until book.Date) (all []Spent) {
 	spent := map[Spent]int64{}
 	each(v, until, func(t *booked, m *book.Move, units int64) {
@@ -181,7 +182,7 @@ func Spending(v *book.Book, since, until book.Date) (all []Spent) {
 			return
 		}
 		category := t.of.Category
-		if t.of.Type == book.Refund { // it comes back from where it went
+		if t.of.Type == book.Refund { // a refund reduces the original's category
 			of, _ := v.FindID(*t.of.Target)
 			category = v.Transaction(of).Category
 		}
@@ -198,14 +199,16 @@ func Spending(v *book.Book, since, until book.Date) (all []Spent) {
 	return all
 }
 
-// booked is a transaction whose moves are looked at: of a correction what it reverses, on its own day.
+// booked is the transaction that a move belongs to. For a correction it is the reversed
+// transaction, with the correction's date.
 type booked struct {
 	of     book.Posted
 	number int
 	date   book.Date
 }
 
-// each calls do with every move up to a day. Those that a correction reverses have less than 0 units.
+// each calls do for every move dated up to until. A correction yields the reversed moves with
+// negative units.
 func each(v *book.Book, until book.Date, do func(t *booked, m *book.Move, units int64)) {
 	for i := range v.Transactions() {
 		t, sign := booked{of: v.Transaction(i), number: i}, int64(1)
@@ -213,7 +216,7 @@ func each(v *book.Book, until book.Date, do func(t *booked, m *book.Move, units 
 			continue
 		}
 		if t.of.Type == book.Correction {
-			of, _ := v.FindID(*t.of.Target) // it counts, or the correction would not
+			of, _ := v.FindID(*t.of.Target) // an accepted correction's target exists
 			t.of, t.number, sign = v.Transaction(of), of, -1
 		}
 		for j := range t.of.Moves {
@@ -222,7 +225,7 @@ func each(v *book.Book, until book.Date, do func(t *booked, m *book.Move, units 
 	}
 }
 
-// sums add up amounts by all else that is in a [Sum].
+// sums accumulates amounts, keyed by a [Sum] with zero Units.
 type sums map[Sum]int64
 
 func (s sums) add(at Sum, way Way, units int64) {

@@ -1,27 +1,29 @@
-// Package ceremony says how far the trustees of a sealed ballot are: with making its key, and with
-// opening its count. Everybody who holds the same records comes to the same answer, in whatever order
-// they came: what the state is, whom it waits for, and whose fault it is if there will be no key.
+// Package ceremony derives, from the trustees' records, the state of a sealed ballot's distributed
+// key generation (DKG) and threshold decryption. Every node with the same records gets the same
+// answer regardless of their arrival order: the current stage, which trustees it is waiting for,
+// and who is at fault if it failed.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// # Making the key
+// # Key generation
 //
-// Trustees speak in three rounds, each in its own log: offers, deals, and ready or a complaint. Each
-// record names those of the round before, so all mean the same ones. Of a trustee the first record of a
-// round counts that is valid; others are listed, and change nothing. A ceremony fails for good if a
-// trustee complains, or if the log of one that still has to speak is frozen: then the ballot is
-// defined anew. A ballot that was opened names its last records, and through them all others: those
-// count whatever becomes of the logs later.
+// Each trustee writes three rounds of records to its own log: an offer, a deal, and either ready or
+// a complaint. Each record lists the previous round's records, so all trustees agree on them. A
+// trustee's first valid record in a round counts; invalid ones are reported and have no effect. The
+// ceremony fails permanently if a trustee complains, or if the log of a trustee that has yet to
+// respond is frozen. The ballot must then be defined again. The record that opens the ballot lists
+// the last round's records, and through them all earlier ones, which then count whatever happens to
+// the logs later.
 //
-// # Opening the count
+// # Decryption
 //
-// Trustees first name the sum that they would open, and can change their mind. Once the threshold of
-// them name one, they give their shares of it, which stand in any log. Who gave a share stands by its
-// sum for good.
+// Trustees first propose the sum that they would decrypt, and may change their proposal. Once a
+// threshold of them agree, they publish their partial decryptions (shares), in any log. A trustee
+// that has published a share is permanently bound to that sum.
 //
 // # Files
 //
-//	records.go   what trustees' records say
-//	key.go       the making of the key
-//	opening.go   the opening of the count
+//	records.go   the trustees' records and their encoding
+//	key.go       the key generation state
+//	opening.go   the decryption state
 package ceremony

@@ -10,60 +10,60 @@ import (
 	"pyvnode/ledger/sealed"
 )
 
-// Ballot is what the making of a key depends on, from the ballot's definition.
+// Ballot holds the parts of a ballot's definition that key generation depends on.
 type Ballot struct {
 	sealed.Ceremony
 	Title     string
 	Questions []sealed.Question
 }
 
-// Stage is how far a key is.
+// Stage is a stage of key generation.
 type Stage string
 
-// Stages of a key.
+// The stages of key generation.
 const (
 	AwaitsOffers Stage = "offers"
 	AwaitsDeals  Stage = "deals"
 	AwaitsReady  Stage = "ready"
 	Made         Stage = "made"
-	Failed       Stage = "failed" // there will be none: the ballot has to be defined anew
+	Failed       Stage = "failed" // permanently; the ballot must be defined again
 )
 
-// KeyState is how far the key of a ballot is.
+// KeyState is the state of a ballot's key generation.
 type KeyState struct {
 	Stage    Stage
-	Waits    []int     // for these trustees to speak
-	Guilty   []int     // of the failure
-	Problems []Problem // what does not count
+	Waits    []int     // trustees that have yet to respond
+	Guilty   []int     // trustees at fault for the failure
+	Problems []Problem // invalid records
 
-	// What counts, in the order of trustees: as far as it is complete.
+	// The accepted records of each completed round, in trustee order.
 	OfferIDs, DealIDs, ReadyIDs []record.ContentID
 	Offers                      []sealed.Offer
 	Deals                       []sealed.Deal
-	Key                         *sealed.Key      // once all have dealt
-	Election                    *sealed.Election // likewise; confirmed once it is made
+	Key                         *sealed.Key      // set once all trustees have dealt
+	Election                    *sealed.Election // set with Key; confirmed once Stage is Made
 }
 
-// Names reports whether a record is part of the key.
+// Names reports whether a record is one of the accepted key generation records.
 func (s *KeyState) Names(id record.ContentID) bool {
 	return slices.Contains(s.OfferIDs, id) || slices.Contains(s.DealIDs, id) || slices.Contains(s.ReadyIDs, id)
 }
 
-// Held is what a node holds of a ballot.
+// Held is a node's current set of trustee records for a ballot.
 type Held struct {
 	Records []Record
-	Frozen  []int              // trustees whose logs are, and who can say nothing more
-	Opened  []record.ContentID // the last records of the key, as the ballot's opening names them; nil before
+	Frozen  []int              // trustees whose logs are frozen, and so cannot respond
+	Opened  []record.ContentID // the last round's records as listed by the ballot's opening; nil before it
 }
 
-// Same reports whether a node held the same at another time.
+// Same reports whether h and o are equivalent.
 func (h *Held) Same(o *Held) bool {
 	return slices.Equal(h.Frozen, o.Frozen) && slices.Equal(h.Opened, o.Opened) && slices.EqualFunc(h.Records, o.Records, func(x, y Record) bool {
 		return x.ID == y.ID && x.Trustee == y.Trustee && x.Seq == y.Seq && x.Disputed == y.Disputed
 	})
 }
 
-// KeyState returns how far the key of the ballot is.
+// KeyState computes the state of the ballot's key generation.
 func (b *Ballot) KeyState(held *Held) (*KeyState, error) {
 	if err := b.Validate(); err != nil {
 		return nil, err
@@ -74,23 +74,23 @@ func (b *Ballot) KeyState(held *Held) (*KeyState, error) {
 	return r.KeyState, err
 }
 
-// inOrder returns records in an order that does not depend on how they came.
+// inOrder sorts records deterministically, independent of arrival order.
 func inOrder(records []Record) []Record {
 	return slices.SortedFunc(slices.Values(records), func(x, y Record) int {
 		return cmp.Or(cmp.Compare(x.Trustee, y.Trustee), cmp.Compare(x.Seq, y.Seq), slices.Compare(x.ID[:], y.ID[:]))
 	})
 }
 
-// rounds goes through the rounds of a ceremony.
+// rounds evaluates a ceremony round by round.
 type rounds struct {
 	*Ballot
 	*KeyState
 	records []Record
 	frozen  []int
-	pinned  map[record.ContentID]bool // nil before the opening: then nothing that is disputed counts
+	pinned  map[record.ContentID]bool // nil before the opening, when all undisputed records count
 }
 
-// pin fixes which records count: those that the opening names, those that they name, and so on.
+// pin restricts the ceremony to the records that the opening refers to, directly or indirectly.
 func (r *rounds) pin(opened []record.ContentID) {
 	if opened == nil {
 		return
@@ -113,7 +113,7 @@ func (r *rounds) pin(opened []record.ContentID) {
 	}
 }
 
-// counts reports whether a record can count at all.
+// counts reports whether a record is eligible to count.
 func (r *rounds) counts(at *Record) bool {
 	if r.pinned != nil {
 		return r.pinned[at.ID]
@@ -121,8 +121,8 @@ func (r *rounds) counts(at *Record) bool {
 	return !at.Disputed
 }
 
-// round returns the first valid statement of each trustee. If one is missing, it notes whom the ceremony
-// waits for, or that it failed.
+// round returns each trustee's first valid statement in a round. If any is missing, it returns nil
+// and records whom the ceremony is waiting for, or that it failed.
 func round[S Statement](r *rounds, stage Stage, check func(trustee int, says S) error) (said []S, ids []record.ContentID) {
 	r.Stage = stage
 	for trustee := 1; trustee <= r.Trustees; trustee++ {
@@ -140,7 +140,7 @@ func round[S Statement](r *rounds, stage Stage, check func(trustee int, says S) 
 		})
 		switch {
 		case at >= 0:
-		case r.pinned == nil && slices.Contains(r.frozen, trustee): // after the opening a record is only on its way
+		case r.pinned == nil && slices.Contains(r.frozen, trustee): // after the opening, a missing record is merely delayed
 			r.Guilty = append(r.Guilty, trustee)
 		default:
 			r.Waits = append(r.Waits, trustee)
@@ -212,7 +212,8 @@ func (r *rounds) ready(trustee int, says Ready) error {
 	return r.Key.CheckPart(trustee, &says.Key)
 }
 
-// complaints looks for trustees that complained instead of being ready, and says who is to blame.
+// complaints judges any complaints made instead of a ready record, and reports whether the ceremony
+// failed.
 func (r *rounds) complaints() bool {
 	spoke := make(map[int]bool)
 	for i := range r.records {
@@ -244,7 +245,7 @@ var (
 	errUnknown = errors.New("it names a record that is not here: perhaps a log forked")
 )
 
-// names says what is wrong if a record names others than those of the round before.
+// names returns an error unless a record lists exactly the previous round's accepted records.
 func (r *rounds) names(named, counted []record.ContentID) error {
 	if slices.Equal(named, counted) {
 		return nil

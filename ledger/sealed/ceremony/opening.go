@@ -9,39 +9,39 @@ import (
 	"pyvnode/ledger/sealed"
 )
 
-// CountStage is how far the opening of a count is.
+// CountStage is a stage of decrypting the tally.
 type CountStage string
 
-// Stages of a count.
+// The stages of decryption.
 const (
-	AwaitsSum    CountStage = "sum"    // too few trustees name one sum
-	AwaitsShares CountStage = "shares" // they do, and some have not given their share
+	AwaitsSum    CountStage = "sum"    // too few trustees agree on a sum
+	AwaitsShares CountStage = "shares" // they agree, but some shares are missing
 	Opened       CountStage = "opened"
-	Stuck        CountStage = "stuck" // shares were given for several sums, and none can be opened: the vote has to be held again
+	Stuck        CountStage = "stuck" // shares are split between sums and none can be decrypted; the vote must be repeated
 )
 
-// CountState is how far the opening of a count is.
+// CountState is the state of decrypting a ballot's tally.
 type CountState struct {
 	Stage    CountStage
-	Sum      ledger.Hash // that is or will be opened; zero before enough trustees name one
-	Waits    []int       // for these trustees to name a sum or, once that is settled, to give their shares
-	Guilty   []int       // trustees that gave shares of several sums
-	Problems []Problem   // what does not count
+	Sum      ledger.Hash // the agreed sum; zero until enough trustees agree
+	Waits    []int       // trustees that have yet to propose a sum or, once it is agreed, to publish a share
+	Guilty   []int       // trustees that published shares of several sums
+	Problems []Problem   // invalid records
 	Shares   []sealed.Share
-	Totals   sealed.Totals // once it is opened
+	Totals   sealed.Totals // set once decrypted
 }
 
-// counting is what trustees said about sums.
+// counting collects the trustees' proposals and shares.
 type counting struct {
 	*CountState
 	trustees, threshold int
-	named               map[int]ledger.Hash // the last that each named
+	named               map[int]ledger.Hash // each trustee's latest proposal
 	given               map[ledger.Hash][]sealed.Share
 	frozen              []int
 }
 
-// CountState returns how far the opening of the count is. The sums are those of the ballot's closes that
-// this node knows, in the order of the registrar's log: of two that were opened the first counts.
+// CountState computes the state of decryption. sums are the tallies for the ballot's known close
+// records, in the order of the registrar's log. If several were decrypted, the first counts.
 func (s *KeyState) CountState(held *Held, sums []*sealed.Sum) (*CountState, error) {
 	if s.Stage != Made {
 		return nil, errors.New("the ballot has no key")
@@ -63,7 +63,7 @@ func (s *KeyState) CountState(held *Held, sums []*sealed.Sum) (*CountState, erro
 			}
 		case Share:
 			if known[says.Sum] == nil || slices.ContainsFunc(c.given[says.Sum], func(o sealed.Share) bool { return o.Trustee == says.Trustee }) {
-				continue // of a close that has not come, or given before
+				continue // its close has not arrived, or it is a duplicate
 			}
 			if err := known[says.Sum].CheckShare(s.Key, &says.Share); err != nil {
 				c.Problems = append(c.Problems, Problem{records[i].Trustee, records[i].ID, err})
@@ -86,7 +86,7 @@ func (s *KeyState) CountState(held *Held, sums []*sealed.Sum) (*CountState, erro
 	return c.CountState, nil
 }
 
-// bind makes each trustee stand by the sum that it gave a share of.
+// bind binds each trustee to the first sum for which it published a share.
 func (c *counting) bind(order []ledger.Hash) {
 	bound := make(map[int]bool)
 	for _, hash := range order {
@@ -103,7 +103,7 @@ func (c *counting) bind(order []ledger.Hash) {
 	slices.Sort(c.Guilty)
 }
 
-// gave reports whether a trustee gave a share of any sum.
+// gave reports whether a trustee has published a share of any sum.
 func (c *counting) gave(trustee int) bool {
 	for _, shares := range c.given {
 		if slices.ContainsFunc(shares, func(s sealed.Share) bool { return s.Trustee == trustee }) {
@@ -113,10 +113,10 @@ func (c *counting) gave(trustee int) bool {
 	return false
 }
 
-// wait finds out whom the count waits for.
+// wait determines the stage and the trustees that decryption is waiting for.
 func (c *counting) wait() {
 	naming, settled := make(map[ledger.Hash]int), make(map[ledger.Hash]int)
-	var free, silent []int // trustees that can still name any sum, and those that have named none
+	var free, silent []int // trustees that can still propose any sum, and those that have proposed none
 	for trustee := 1; trustee <= c.trustees; trustee++ {
 		sum, ok := c.named[trustee]
 		if ok {
@@ -133,7 +133,7 @@ func (c *counting) wait() {
 		}
 	}
 	for sum, n := range naming {
-		if n < c.threshold { // which is more than half: there is one such sum at most
+		if n < c.threshold { // the threshold is a majority, so at most one sum reaches it
 			continue
 		}
 		c.Stage, c.Sum = AwaitsShares, sum
@@ -144,7 +144,7 @@ func (c *counting) wait() {
 		}
 		return
 	}
-	delete(settled, ledger.Hash{}) // who can name none
+	delete(settled, ledger.Hash{}) // frozen trustees without a proposal
 	most := 0
 	for _, n := range settled {
 		most = max(most, n)
@@ -155,6 +155,6 @@ func (c *counting) wait() {
 	case len(silent) > 0:
 		c.Stage, c.Waits = AwaitsSum, silent
 	default:
-		c.Stage, c.Waits = AwaitsSum, free // to agree
+		c.Stage, c.Waits = AwaitsSum, free // they disagree
 	}
 }

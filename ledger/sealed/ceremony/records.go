@@ -10,53 +10,55 @@ import (
 	"pyvnode/ledger/sealed"
 )
 
-// Record is a record of kind "ballot" that says something for a trustee.
+// Record is a record of kind "ballot" that carries a trustee's statement.
 type Record struct {
 	ID       record.ContentID
-	Trustee  int    // whose log it stands in, from 1; 0 for a log of nobody's
-	Seq      uint64 // its place in that log
-	Disputed bool   // the log forked there or before
+	Trustee  int    // the trustee whose log contains it, from 1; 0 for any other log
+	Seq      uint64 // its sequence number in that log
+	Disputed bool   // the log is frozen at or before it
 	Says     Statement
 }
 
-// Statement is what a record says: [Offer], [Deal], [Ready], [Complaint], [NamedSum] or [Share].
+// Statement is the content of a record: [Offer], [Deal], [Ready], [Complaint], [NamedSum] or
+// [Share].
 type Statement interface {
-	// Payload returns the payload of a record that says so for a ballot.
+	// Payload encodes the statement as a record payload for a ballot.
 	Payload(ballot record.ContentID) *record.Dict
 }
 
-// Offer is the first word of a trustee.
+// Offer is a trustee's first-round statement.
 type Offer struct{ sealed.Offer }
 
-// Deal answers the offers of all trustees.
+// Deal is a trustee's second-round statement, in response to all offers.
 type Deal struct {
 	Offers []record.ContentID
 	sealed.Deal
 }
 
-// Ready says that a trustee has its part of the key, and to which election votes may be encrypted.
+// Ready confirms that a trustee has its key share, and names the election that votes may be
+// encrypted to.
 type Ready struct {
 	Deals    []record.ContentID
 	Key      sealed.VerificationKey
 	Election ledger.Hash
 }
 
-// Complaint says that a dealer sent something wrong. There will be no key.
+// Complaint accuses a dealer of sending an invalid secret share. It aborts the ceremony.
 type Complaint struct {
 	Deals []record.ContentID
 	sealed.Complaint
 }
 
-// NamedSum says which sum a trustee would open.
+// NamedSum proposes the sum that a trustee would decrypt.
 type NamedSum struct{ Sum ledger.Hash }
 
-// Share helps to open a sum. It can stand in any log.
+// Share is a partial decryption of a sum. It is valid in any log.
 type Share struct {
 	Sum ledger.Hash
 	sealed.Share
 }
 
-// What the records do.
+// Record actions.
 const (
 	actionOffer     = "key-offer"
 	actionDeal      = "key-deal"
@@ -66,13 +68,13 @@ const (
 	actionShare     = "count-share"
 )
 
-// Bounds of what records hold, in bytes.
+// Limits on record fields, in bytes.
 const (
 	maxText  = 16 << 10 // of a message
 	maxShare = 1 << 20
 )
 
-// payload is a dict that is put together.
+// payload builds a dict.
 type payload struct{ *record.Dict }
 
 func act(action string, ballot record.ContentID) payload {
@@ -162,8 +164,8 @@ func message[M sealed.Message](f *fields, key string) M {
 	return m
 }
 
-// Decode reads what the payload of a record of kind "ballot" says for a trustee. A statement of nil
-// without an error says something else.
+// Decode decodes a trustee's statement from the payload of a record of kind "ballot". It returns a
+// nil statement and no error if the record has some other action.
 func Decode(d *record.Dict) (ballot record.ContentID, says Statement, err error) {
 	f := &fields{count.Fields{Dict: d}}
 	switch action := f.Text("Action", maxText, false); action {
@@ -201,7 +203,7 @@ func Decode(d *record.Dict) (ballot record.ContentID, says Statement, err error)
 	return ballot, says, nil
 }
 
-// Problem is something that a trustee said and that does not count.
+// Problem is a trustee's record that was rejected.
 type Problem struct {
 	Trustee int
 	Record  record.ContentID
@@ -210,5 +212,5 @@ type Problem struct {
 
 func (p Problem) Error() string { return fmt.Sprintf("trustee %d: %v", p.Trustee, p.Why) }
 
-// Unwrap returns why it does not count.
+// Unwrap returns the cause of the rejection.
 func (p Problem) Unwrap() error { return p.Why }
