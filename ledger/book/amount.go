@@ -51,10 +51,10 @@ func (a Asset) Units(text string) (int64, error) {
 	digits := whole + decimals + strings.Repeat("0", places-len(decimals))
 	units, err := strconv.ParseInt(digits, 10, 64)
 	if err != nil || units > MaxUnits {
-		return 0, fmt.Errorf("%q is too much: at most %s can be booked at once", record.Shorten(text), a.Text(MaxUnits))
+		return 0, fmt.Errorf("%q is too large: at most %s can be booked at once", record.Shorten(text), a.Text(MaxUnits))
 	}
 	if units == 0 {
-		return 0, fmt.Errorf("%q is nothing; want an amount", record.Shorten(text))
+		return 0, fmt.Errorf("%q is zero; want a positive amount", record.Shorten(text))
 	}
 	return units, nil
 }
@@ -102,7 +102,7 @@ func splitNumber(number string, places int) (whole, decimals string, err error) 
 		case len(after) == 3 && places == 0 && before != "0": // the asset has no decimals
 			mark = -1
 		case len(after) == 3 && !plain && !strings.ContainsAny(before, ",.") && len(before) <= 3 && before != "0":
-			return "", "", fmt.Errorf("%w: %s%s, or %s and a part; write it without the %q, or with a point and all decimal places", ErrUnclear, before, after, before, kind)
+			return "", "", fmt.Errorf("%w: %s%s, or %s and a fraction; write it without the %q, or with a point and all decimal places", ErrUnclear, before, after, before, kind)
 		default:
 			number, decimals = before, after
 		}
@@ -111,7 +111,7 @@ func splitNumber(number string, places int) (whole, decimals string, err error) 
 		return "", "", err
 	}
 	if strings.Trim(decimals, "0123456789") != "" {
-		return "", "", fmt.Errorf("after the decimal mark come digits only")
+		return "", "", fmt.Errorf("only digits may follow the decimal mark")
 	}
 	return whole, decimals, nil
 }
@@ -125,7 +125,7 @@ func joinGroups(number string) (string, error) {
 	groups := strings.Split(number, number[at:at+1])
 	for i, g := range groups {
 		if strings.Trim(g, "0123456789") != "" || i > 0 && len(g) != 3 || i == 0 && (g == "" || len(g) > 3) {
-			return "", fmt.Errorf("groups have three digits, and one mark between them, such as 1,250.00")
+			return "", fmt.Errorf("thousands separators must all be the same and separate groups of three digits, as in 1,250.00")
 		}
 	}
 	return strings.Join(groups, ""), nil

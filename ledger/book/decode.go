@@ -161,7 +161,7 @@ func decode(kind string, content record.ContentID, payload *record.Dict, header 
 	switch body := e.Body.(type) {
 	case *Close:
 		if header, err := header(); err != nil || DateOf(record.HeaderTime(header)) < body.Date {
-			f.Bad("the period ends on %v, and the record is not from that day or later", body.Date)
+			f.Bad("the period ends on %v, but the record is not dated on or after that day", body.Date)
 		}
 	case *Transaction:
 		packed, err := sum(f.Dict)
@@ -208,7 +208,7 @@ func (f *fields) body(a Action) any {
 	case ActionClose:
 		return &Close{f.date(fieldDate, true)}
 	}
-	f.Bad("nobody knows the action %q", record.Shorten(string(a)))
+	f.Bad("unknown action %q", record.Shorten(string(a)))
 	return nil
 }
 
@@ -314,11 +314,11 @@ func (f *fields) definition() *Definition {
 	case d.Approver == d.Writer:
 		f.Bad("the approver is the writer")
 	case (d.Approver == ledger.Origin{}) != (len(d.Above) == 0):
-		f.Bad("an approver needs amounts above which to approve, and they need an approver")
+		f.Bad("an approver and approval thresholds must be given together")
 	case d.Continues == nil != (len(d.Approvals) == 0):
-		f.Bad("to continue a book takes a proposal and approvals")
+		f.Bad("continuing a book requires both a proposal and approvals")
 	case d.Continues != nil && d.Renews != nil:
-		f.Bad("a book goes on with one other")
+		f.Bad("a book can continue or renew another book, but not both")
 	}
 	return d
 }
@@ -346,7 +346,7 @@ func (f *fields) account() *Account {
 		text, _ := k.(record.Text)
 		fund, err := record.ParseContentID(string(text))
 		if err != nil {
-			f.Bad("an exception is not for the content ID of a fund")
+			f.Bad("an exception's key is not the content ID of a fund")
 			return a
 		}
 		if a.Except == nil {
@@ -385,7 +385,7 @@ func (f *fields) terms() Terms {
 		Administration: sub.Text(fieldAdministration, MaxLabel, false)}
 	share := sub.List(fieldCap, 2)
 	if len(share) != 0 && len(share) != 2 || (len(share) == 0) != (t.Administration == "") {
-		sub.Bad("a cap is two numbers, and the category of administration")
+		sub.Bad("a cap requires two numbers and an administration category")
 	}
 	for i, v := range share {
 		one := newFields(new(record.Dict).Set(record.Text(fieldCap), v))
@@ -414,17 +414,17 @@ func (f *fields) moves() (all []Move) {
 func (f *fields) shape(t Type, moves []Move, target *record.ContentID) {
 	switch {
 	case !slices.Contains(Types, t):
-		f.Bad("nobody knows the type %q", record.Shorten(string(t)))
+		f.Bad("unknown transaction type %q", record.Shorten(string(t)))
 	case (t == Correction) != (len(moves) == 0):
-		f.Bad("a correction has no moves, and everything else has")
+		f.Bad("a correction must have no moves, and any other transaction at least one")
 	case (t == Correction || t == Refund) != (target != nil):
-		f.Bad("a refund and a correction name their target, and nothing else does")
+		f.Bad("a refund or correction must have a target, and no other transaction may")
 	case (t == Exchange || t == FundChange) && len(moves) != 2:
 		f.Bad("an entry of type %s takes two moves", t)
 	case t == Exchange && (moves[0].Fund != moves[1].Fund || moves[0].To == moves[1].From):
-		f.Bad("an exchange is within one fund, over two accounts")
+		f.Bad("an exchange must stay within one fund and use two accounts")
 	case t == FundChange && (moves[0].Fund == moves[1].Fund || moves[0].To != moves[1].From || moves[0].Units != moves[1].Units):
-		f.Bad("a change of funds moves one amount from one fund to another, over one account")
+		f.Bad("a change of funds must move one amount from one fund to another through one account")
 	}
 }
 
@@ -436,7 +436,7 @@ func (f *fields) transaction() *Transaction {
 		Rate: f.Text(fieldRate, MaxName, false), Commits: f.commits()}
 	f.shape(t.Type, t.Moves, t.Target)
 	if t.Type == Exchange && t.Rate == "" {
-		f.Bad("an exchange names its rate")
+		f.Bad("an exchange requires a rate")
 	}
 	if f.Has(fieldSource) {
 		sub := f.sub(fieldSource)

@@ -127,7 +127,7 @@ func (f *fields) note(a Action) any {
 		t := &Template{Label: f.Text(fieldLabel, MaxName, true), Type: typeOf(f.Text(fieldType, MaxName, false)), Moves: f.moves(),
 			Category: f.Text(fieldCategory, MaxLabel, false), Purpose: f.Text(fieldPurpose, MaxLabel, false), Recipient: f.Text(fieldRecipient, MaxLabel, false)}
 		if len(t.Moves) > 0 && !slices.Contains([]Type{Donation, Payment, Fee, Transfer}, t.Type) {
-			f.Bad("a template is of type %s, %s, %s or %s", Donation, Payment, Fee, Transfer)
+			f.Bad("a template must be of type %s, %s, %s or %s", Donation, Payment, Fee, Transfer)
 		}
 		return t
 	case ActionPlan:
@@ -144,11 +144,11 @@ func (f *fields) note(a Action) any {
 			f.Bad("%v", err)
 		}
 		if r.Value() == nil || r.Of == r.In {
-			f.Bad("a rate is a decimal number, more than 0, between two assets")
+			f.Bad("a rate must be a positive decimal number between two different assets")
 		}
 		return r
 	}
-	f.Bad("nobody knows the note %q", record.Shorten(string(a)))
+	f.Bad("unknown note %q", record.Shorten(string(a)))
 	return nil
 }
 

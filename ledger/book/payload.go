@@ -118,7 +118,7 @@ func fieldsOf(body any) (a Action, p payload) {
 	case *Close:
 		return ActionClose, p.text(fieldDate, b.Date.String())
 	}
-	panic(fmt.Sprintf("a %T is no body of a record", body))
+	panic(fmt.Sprintf("%T is not an event body", body))
 }
 
 func (l Limit) payload() payload {

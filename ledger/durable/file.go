@@ -138,5 +138,5 @@ func (f *File) Abort() error {
 type NewerError struct{ Version, Known int }
 
 func (e *NewerError) Error() string {
-	return fmt.Sprintf("a newer release of pyvnode wrote it: it has version %d, and this one knows up to version %d", e.Version, e.Known)
+	return fmt.Sprintf("a newer release of pyvnode wrote it: it has version %d, and this release supports up to version %d", e.Version, e.Known)
 }

@@ -53,10 +53,10 @@ const votesTogether = 16
 func (a *Archive) Verify(inTurn func(n int, do func(i int) error) error) error {
 	e := a.Election
 	if a.Key.Public() != e.Key {
-		return errors.New("the election has another key than the trustees made")
+		return errors.New("the election's key is not the one that the trustees made")
 	}
 	if len(a.Shares) != a.Key.Threshold() {
-		return fmt.Errorf("%d shares; an archive has those of %d trustees, which open the sum", len(a.Shares), a.Key.Threshold())
+		return fmt.Errorf("the archive has %d shares, want %d", len(a.Shares), a.Key.Threshold())
 	}
 	var votes []*Voter
 	for i := range a.Voters {
@@ -94,7 +94,7 @@ func (a *Archive) Verify(inTurn func(n int, do func(i int) error) error) error {
 		return err
 	}
 	if !slices.EqualFunc(totals, a.Totals, slices.Equal) {
-		return errors.New("the totals are not what the shares open")
+		return errors.New("the totals do not match the decrypted sum")
 	}
 	return nil
 }

@@ -181,7 +181,7 @@ func ReadArchive(from io.Reader) (*Archive, error) {
 			break
 		}
 		if err != nil {
-			return nil, fmt.Errorf("not an archive of Belenios: %w", err)
+			return nil, fmt.Errorf("not a Belenios archive: %w", err)
 		}
 		if header.Typeflag != tar.TypeReg || len(header.PAXRecords) > 0 { // a sparse file could be far larger than the archive
 			return nil, fmt.Errorf("%.80q is not a plain file", header.Name)
@@ -205,7 +205,7 @@ func ReadArchive(from io.Reader) (*Archive, error) {
 		return nil, err
 	}
 	if ledger.Hash(read.Sum(nil)) != ledger.Hash(written.Sum(nil)) {
-		return nil, errors.New("the archive was not written by this program, or was changed: hashes, order or form are others")
+		return nil, errors.New("the archive was not written by this program, or was changed: its hashes, order or encoding differ")
 	}
 	return &r.Archive, nil
 }
@@ -223,7 +223,7 @@ func (r *archiveReader) file(name string, content []byte) error {
 	case strings.HasSuffix(name, dataSuffix):
 		const most = 4 // data members per event
 		if len(r.data) == most {
-			return errors.New("more data than an event can name")
+			return errors.New("too many data members before an event")
 		}
 		r.data = append(r.data, content)
 		return nil
@@ -237,11 +237,11 @@ func (r *archiveReader) file(name string, content []byte) error {
 	data := r.data
 	r.data = nil
 	if (r.Election == nil) != (e.Type == eventSetup) {
-		return errors.New("an archive begins with one setup")
+		return errors.New("an archive must have exactly one setup event, at the start")
 	}
 	count := map[string]int{eventSetup: 4, eventBallot: 1, eventEnd: 0, eventSum: 2, eventShare: 2, eventTotals: 1}
 	if n, ok := count[e.Type]; !ok || n != len(data) {
-		return fmt.Errorf("an event %.40q with %d data", e.Type, len(data))
+		return fmt.Errorf("unexpected event %.40q with %d data members", e.Type, len(data))
 	}
 	switch e.Type {
 	case eventSetup:
@@ -281,7 +281,7 @@ func (r *archiveReader) setup(election, trustees, credentials []byte) (err error
 		if weighted {
 			r.Weights = true
 			if v.Weight, err = strconv.ParseInt(weight, 10, 64); err != nil || v.Weight < 1 || v.Weight > MaxWeight {
-				return fmt.Errorf("a weight of %.40q", weight)
+				return fmt.Errorf("invalid weight %.40q", weight)
 			}
 		}
 		if _, ok := r.voters[v.Card]; ok {
@@ -300,7 +300,7 @@ func (r *archiveReader) ballot(raw []byte) error {
 	}
 	i, ok := r.voters[card]
 	if !ok || r.Voters[i].Vote != nil {
-		return fmt.Errorf("a vote of %s, who is no voter or has voted", card)
+		return fmt.Errorf("a vote by %s, who is not a voter or has already voted", card)
 	}
 	r.Voters[i].Vote = sealed
 	return nil

@@ -133,7 +133,7 @@ func (e *Election) ParseBallot(ballot []byte) (card Point, sealed []byte, err er
 	v.signature = r.proof()
 	r.literal(`}}`)
 	if err := r.end(); err != nil {
-		return Point{}, nil, fmt.Errorf("a ballot of another election or in another form: %w", err)
+		return Point{}, nil, fmt.Errorf("the ballot is malformed or belongs to another election: %w", err)
 	}
 	return card, v.bytes(), nil
 }

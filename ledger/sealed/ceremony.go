@@ -114,7 +114,7 @@ func (c *Ceremony) certified(number int, m *SignedMessage) (*certified, error) {
 		return nil, fmt.Errorf("the certificate: %w", err)
 	}
 	if want := c.context(number); cert.Context != want {
-		return nil, fmt.Errorf("the certificate is for another place: %+v, not %+v", cert.Context, want)
+		return nil, fmt.Errorf("the certificate has the wrong context: %+v, want %+v", cert.Context, want)
 	}
 	keys := new(certified)
 	var err error
@@ -231,7 +231,7 @@ func (c *Ceremony) CheckDeal(number int, offers []Offer, d *Deal) error {
 		return err
 	}
 	if c.commit(number, d.Coefficients.Message) != offers[number-1].Commit {
-		return errors.New("the coefficients are not those that the offer was bound to")
+		return errors.New("the coefficients do not match the offer's commitment")
 	}
 	if len(d.Secrets) != c.Trustees {
 		return fmt.Errorf("%d secrets for %d trustees", len(d.Secrets), c.Trustees)
@@ -248,7 +248,7 @@ func (c *Ceremony) CheckDeal(number int, offers []Offer, d *Deal) error {
 // dealer. offers and deals must be the verified messages of all trustees.
 func (c *Ceremony) Judge(by int, complaint Complaint, offers []Offer, deals []Deal) (guilty int, err error) {
 	if by < 1 || by > c.Trustees || len(offers) != c.Trustees || len(deals) != c.Trustees {
-		return 0, fmt.Errorf("a complaint of trustee %d of %d about %d deals", by, c.Trustees, len(deals))
+		return 0, fmt.Errorf("invalid complaint: trustee %d of %d, with %d deals", by, c.Trustees, len(deals))
 	}
 	if complaint.Dealer < 1 || complaint.Dealer > c.Trustees {
 		return by, nil

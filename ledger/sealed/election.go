@@ -115,7 +115,7 @@ func (e *Election) validate() error {
 		}
 	}
 	if size := e.VoteSize(); size > MaxVote {
-		return fmt.Errorf("a sealed vote would have %d bytes, and may have %d: ask less in one ballot", size, MaxVote)
+		return fmt.Errorf("a sealed vote would have %d bytes, over the limit of %d: ask less in one ballot", size, MaxVote)
 	}
 	return nil
 }
@@ -158,7 +158,7 @@ func ParseElection(document []byte) (*Election, error) {
 		return nil, err
 	}
 	if !slices.Equal(e.document, document) {
-		return nil, errors.New("the election document is not one of a sealed ballot")
+		return nil, errors.New("the election document does not describe a sealed ballot")
 	}
 	return e, nil
 }
@@ -198,7 +198,7 @@ func parseBase58(text string) (record.ContentID, error) {
 	for _, c := range []byte(text[:min(len(text), 2*len(id))]) {
 		digit := strings.IndexByte(base58Alphabet, c)
 		if digit < 0 {
-			return id, fmt.Errorf("%q is no character of Base58", c)
+			return id, fmt.Errorf("%q is not a Base58 character", c)
 		}
 		n.Add(n.Mul(n, big.NewInt(58)), big.NewInt(int64(digit)))
 	}

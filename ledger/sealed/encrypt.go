@@ -19,7 +19,7 @@ import (
 // annul each other, and the n of an audited (opened) vote must not be reused.
 func (e *Election) Encrypt(card ed25519.PrivateKey, n uint64, chosen [][]bool, random io.Reader) ([]byte, *Opening, error) {
 	if len(card) != ed25519.PrivateKeySize {
-		return nil, nil, errors.New("a card key of wrong length")
+		return nil, nil, errors.New("invalid card key length")
 	}
 	stream, err := newHedged(random, card.Seed(), binary.BigEndian.AppendUint64(nil, n))
 	if err != nil {
@@ -70,7 +70,7 @@ func cardSecret(card ed25519.PrivateKey) *scalar {
 // plain returns an answer's plaintexts: the blank flag, then 0 or 1 for each option.
 func (q *Question) plain(chosen []bool) ([]int, error) {
 	if len(chosen) != len(q.Options) {
-		return nil, fmt.Errorf("choices for %d options of %d", len(chosen), len(q.Options))
+		return nil, fmt.Errorf("got choices for %d options, want %d", len(chosen), len(q.Options))
 	}
 	plain, count := make([]int, 1, 1+len(chosen)), 0
 	for _, c := range chosen {

@@ -32,7 +32,7 @@ type (
 // groupOrder is q.
 var groupOrder, _ = new(big.Int).SetString("7237005577332262213973186563042994240857116359379907606001950938285454250989", 10)
 
-var errNotMember = errors.New("a point is not of the prime-order group, or not written in its one form")
+var errNotMember = errors.New("a point is not of the prime-order group, or is not canonically encoded")
 
 // CheckPoint returns an error unless p is the canonical encoding of a group element other than the
 // identity. A card whose key fails this check cannot vote in a sealed ballot.
@@ -122,11 +122,11 @@ func (s Scalar) MarshalText() ([]byte, error) { return s.appendText(nil), nil }
 // UnmarshalText implements [encoding.TextUnmarshaler].
 func (s *Scalar) UnmarshalText(text []byte) error {
 	if len(text) > maxDigits {
-		return fmt.Errorf("a number of %d digits, which is more than any modulo q has", len(text))
+		return fmt.Errorf("a scalar of %d digits is too long", len(text))
 	}
 	n, ok := new(big.Int).SetString(string(text), 10)
 	if !ok || n.Sign() < 0 || n.Cmp(groupOrder) >= 0 || text[0] == '+' || text[0] == '-' || text[0] == '0' && len(text) > 1 {
-		return errors.New("a number is not one modulo q, in its shortest form")
+		return errors.New("a scalar is out of range or not in canonical form")
 	}
 	n.FillBytes(s[:])
 	slices.Reverse(s[:])

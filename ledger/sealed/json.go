@@ -44,7 +44,7 @@ func decodeJSON(raw []byte, v any) error {
 		return err
 	}
 	if !bytes.Equal(again, raw) {
-		return errors.New("JSON that is not compact, or has other fields, or has them in another order")
+		return errors.New("non-canonical JSON: it is not compact, or its fields or their order differ")
 	}
 	return nil
 }

@@ -92,7 +92,7 @@ func (k *Key) CheckPart(number int, v *VerificationKey) error {
 		return errors.New("the verification key does not follow from the deals")
 	}
 	if err := v.Knowledge.checkKnowledge(knowledgePrefix(v.Key), product{generator(), part}); err != nil {
-		return fmt.Errorf("the proof that the trustee has its part: %w", err)
+		return fmt.Errorf("the trustee's proof of its key share: %w", err)
 	}
 	signed := SignedMessage{v.Key.text(), v.Signature}
 	if err := signed.check(k.signers[number-1]); err != nil {
@@ -104,7 +104,7 @@ func (k *Key) CheckPart(number int, v *VerificationKey) error {
 // Complete verifies and adds all trustees' verification keys, which an archive requires.
 func (k *Key) Complete(keys []VerificationKey) error {
 	if len(keys) != len(k.parts) {
-		return fmt.Errorf("%d verification keys of %d trustees", len(keys), len(k.parts))
+		return fmt.Errorf("%d verification keys for %d trustees", len(keys), len(k.parts))
 	}
 	for i := range keys {
 		if err := k.CheckPart(i+1, &keys[i]); err != nil {
@@ -125,7 +125,7 @@ func ParseKey(document []byte) (*Key, error) {
 	const before, after = `[["Pedersen",`, `]]`
 	k := new(Key)
 	if n := len(document); n < len(before)+len(after) || n > maxDocument || string(document[:len(before)]) != before || string(document[n-len(after):]) != after {
-		return nil, errors.New("the trustees are not those of a threshold and nothing else")
+		return nil, errors.New("the trustees document must contain exactly one threshold (Pedersen) group")
 	}
 	if err := decodeJSON(document[len(before):len(document)-len(after)], &k.document); err != nil {
 		return nil, fmt.Errorf("the trustees: %w", err)

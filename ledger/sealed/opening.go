@@ -25,11 +25,11 @@ func (e *Election) CheckOpening(card Point, sealed []byte, o *Opening) error {
 		return err
 	}
 	if len(o.Plain) != len(v.answers) || len(o.Random) != len(v.answers) {
-		return fmt.Errorf("the opening is of a vote with %d answers and not %d", len(o.Plain), len(v.answers))
+		return fmt.Errorf("the opening has %d answers, want %d", len(o.Plain), len(v.answers))
 	}
 	for i, a := range v.answers {
 		if len(o.Plain[i]) != len(a.choices) || len(o.Random[i]) != len(a.choices) {
-			return fmt.Errorf("question %d: the opening is of %d choices and not %d", i+1, len(o.Plain[i]), len(a.choices))
+			return fmt.Errorf("question %d: the opening has %d choices, want %d", i+1, len(o.Plain[i]), len(a.choices))
 		}
 		for n, c := range a.choices {
 			r, err := o.Random[i][n].value()
@@ -44,4 +44,4 @@ func (e *Election) CheckOpening(card Point, sealed []byte, o *Opening) error {
 	return nil
 }
 
-var errOtherChoice = errors.New("the device encrypted another choice than it shows")
+var errOtherChoice = errors.New("the device encrypted a different choice than it shows")

@@ -41,7 +41,7 @@ func (s *Sum) Add(sealed []byte, weight int64) error {
 		return fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
 	if weight < 1 || weight > MaxWeight-s.Weight {
-		return fmt.Errorf("a weight of %d beside %d of other votes; all together have 1 to %d", weight, s.Weight, int64(MaxWeight))
+		return fmt.Errorf("cannot add a weight of %d to %d; the total must be 1 to %d", weight, s.Weight, int64(MaxWeight))
 	}
 	var points []*point // decode all first, so that an error leaves s unchanged
 	for i := range v.answers {
@@ -71,10 +71,10 @@ func (s *Sum) Add(sealed []byte, weight int64) error {
 // Merge adds another sum of the same election, so that partial sums can be computed in parallel.
 func (s *Sum) Merge(o *Sum) error {
 	if o.election != s.election {
-		return errors.New("a sum of another election")
+		return errors.New("the sum belongs to another election")
 	}
 	if o.Weight > MaxWeight-s.Weight {
-		return fmt.Errorf("votes with a weight of more than %d", int64(MaxWeight))
+		return fmt.Errorf("the total weight of the votes exceeds %d", int64(MaxWeight))
 	}
 	for i := range s.choices {
 		for n := range s.choices[i] {

@@ -51,7 +51,7 @@ func (s *Sum) totals(checked map[int]factors) (Totals, error) {
 			product := new(point).VarTimeMultiScalarMult(weights, points)
 			total, ok := search.of(product.Subtract(c.beta, product))
 			if !ok {
-				return nil, errors.New("the sum holds more than its votes can say")
+				return nil, errors.New("a decrypted total exceeds the weight of all votes")
 			}
 			totals[i] = append(totals[i], total)
 		}

@@ -107,7 +107,7 @@ func (t *Trustee) Deal(offers []Offer, random io.Reader) (*Deal, error) {
 
 func (t *Trustee) deal(offers []Offer, random scalars) (*Deal, error) {
 	if len(offers) != t.ceremony.Trustees {
-		return nil, fmt.Errorf("%d offers of %d trustees", len(offers), t.ceremony.Trustees)
+		return nil, fmt.Errorf("%d offers for %d trustees", len(offers), t.ceremony.Trustees)
 	}
 	d := new(Deal)
 	message, points := t.coefficientsMessage()
@@ -179,7 +179,7 @@ func (c *Ceremony) openSecret(key hpke.PrivateKey, dealer, recipient int, secret
 // is invalid, it returns a complaint instead.
 func (t *Trustee) secret(offers []Offer, deals []Deal) (*scalar, *Complaint, error) {
 	if len(deals) != t.ceremony.Trustees {
-		return nil, nil, fmt.Errorf("%d deals of %d trustees", len(deals), t.ceremony.Trustees)
+		return nil, nil, fmt.Errorf("%d deals for %d trustees", len(deals), t.ceremony.Trustees)
 	}
 	key, err := newSecretKey(t.secretKey)
 	if err != nil {

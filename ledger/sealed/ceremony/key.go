@@ -241,8 +241,8 @@ func (r *rounds) complaints() bool {
 }
 
 var (
-	errOthers  = errors.New("it names other records than those that count")
-	errUnknown = errors.New("it names a record that is not here: perhaps a log forked")
+	errOthers  = errors.New("it refers to other records than those that count")
+	errUnknown = errors.New("it refers to a record that is not here; perhaps a log forked")
 )
 
 // names returns an error unless a record lists exactly the previous round's accepted records.

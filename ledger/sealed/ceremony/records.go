@@ -140,7 +140,7 @@ func (f *fields) ids(key string) []record.ContentID {
 		text, _ := v.(record.Text)
 		id, err := record.ParseContentID(string(text))
 		if err != nil {
-			f.Bad("%s has what is no content ID", key)
+			f.Bad("%s contains an invalid content ID", key)
 		}
 		all = append(all, id)
 	}
@@ -151,7 +151,7 @@ func (f *fields) bytes(key string, longest int) []byte {
 	v, _ := f.Dict.Get(record.Text(key))
 	b, ok := v.(record.Bytes)
 	if !ok || len(b) > longest {
-		f.Bad("%s is not at most %d bytes", key, longest)
+		f.Bad("%s must be a byte string of at most %d bytes", key, longest)
 	}
 	return b
 }
@@ -176,7 +176,7 @@ func Decode(d *record.Dict) (ballot record.ContentID, says Statement, err error)
 		for _, v := range f.List("secrets", sealed.MaxTrustees) {
 			secret, ok := v.(record.Bytes)
 			if !ok {
-				f.Bad("secrets has what is no bytes")
+				f.Bad("secrets must contain only byte strings")
 			}
 			deal.Secrets = append(deal.Secrets, secret)
 		}
@@ -186,7 +186,7 @@ func Decode(d *record.Dict) (ballot record.ContentID, says Statement, err error)
 	case actionComplaint:
 		c := Complaint{Deals: f.ids("deals"), Complaint: sealed.Complaint{Dealer: int(f.Number("dealer", 1, sealed.MaxTrustees, nil))}}
 		if copy(c.Key[:], f.bytes("key", len(c.Key))) != len(c.Key) {
-			f.Bad("key has not %d bytes", len(c.Key))
+			f.Bad("key must have %d bytes", len(c.Key))
 		}
 		says = c
 	case actionSum:
