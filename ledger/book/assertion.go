@@ -18,9 +18,9 @@ type Asserted struct {
 // Assertions reconciles every balance assertion with the book. Each is compared with the account's
 // moves, across all funds, that are dated up to its day and precede it in the log.
 func (v *Book) Assertions() []Asserted {
-	accounts := map[record.ContentID]*dated{}
+	accounts := map[record.ContentID]*fenwickTree{}
 	for _, a := range v.asserted {
-		accounts[a.Account] = &dated{}
+		accounts[a.Account] = &fenwickTree{}
 	}
 	all := make([]Asserted, 0, len(v.asserted))
 	if len(v.asserted) == 0 {
@@ -93,20 +93,20 @@ func (v *Book) explain(all []Asserted) {
 	}
 }
 
-// dated is a Fenwick tree of amounts by day. A sum up to a day takes O(log n) steps.
-type dated struct {
+// fenwickTree is a Fenwick tree of amounts by day. A sum up to a day takes O(log n) steps.
+type fenwickTree struct {
 	days []Date
 	sums []int64
 }
 
-func (d *dated) add(date Date, units int64) {
+func (d *fenwickTree) add(date Date, units int64) {
 	i, _ := slices.BinarySearch(d.days, date)
 	for i++; i < len(d.sums); i += i & -i {
 		d.sums[i] += units
 	}
 }
 
-func (d *dated) upTo(date Date) (sum int64) {
+func (d *fenwickTree) upTo(date Date) (sum int64) {
 	i, found := slices.BinarySearch(d.days, date)
 	if found {
 		i++

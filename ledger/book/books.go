@@ -23,22 +23,22 @@ type Books struct {
 	rejected map[record.ContentID][]uint32 // rejections, by proposal
 	notes    map[record.ContentID][]uint32 // notes, by book
 	undone   map[uint32][]uint32           // accepted corrections, by reversed transaction
-	coming   []uint32                      // payments to other books, and legacy gifts that can be adopted
-	heirs    map[uint32]inherited          // by create event: the book that it continues
+	incoming []uint32                      // payments to other books, and legacy gifts that can be adopted
+	heirs    map[uint32]predecessorRef     // by create event: the book that it continues
 	pasts    map[uint32]*Domain            // by chain: cached causal past of its last queried event
 }
 
 type event struct {
 	id      count.ID
-	fate    fate
+	verdict verdictCode
 	hash    ledger.Hash
 	content record.ContentID
 	book    *book // nil if it names none
 	body    any
 }
 
-// beside reports whether an event is auxiliary: it affects no book and has no verdict.
-func (e *event) beside() bool {
+// isAuxiliary reports whether an event is auxiliary: it affects no book and has no verdict.
+func (e *event) isAuxiliary() bool {
 	switch e.body.(type) {
 	case *Unbooked, *Rejection:
 		return true
@@ -57,19 +57,19 @@ type book struct {
 	cutAt    count.ID // that entry
 }
 
-// inherited identifies the book, and the entry in it, that a successor book starts from.
-type inherited struct {
+// predecessorRef identifies the book, and the entry in it, that a successor book starts from.
+type predecessorRef struct {
 	from *book
 	at   count.ID
 }
 
-// mostPasts limits the cache of causal pasts. Each takes one bit per entry in the graph. An evicted
+// maxCachedPasts limits the cache of causal pasts. Each takes one bit per entry in the graph. An evicted
 // past is recomputed when needed.
-const mostPasts = 128
+const maxCachedPasts = 128
 
 // New returns an empty Books for a graph.
 func New(g *count.Graph, rules *ledger.Rules) *Books {
-	return &Books{g: g, rules: rules, books: map[record.ContentID]*book{}, agreed: map[record.ContentID][]uint32{}, approved: map[record.ContentID][]uint32{}, rejected: map[record.ContentID][]uint32{}, notes: map[record.ContentID][]uint32{}, undone: map[uint32][]uint32{}, heirs: map[uint32]inherited{}, pasts: map[uint32]*Domain{}}
+	return &Books{g: g, rules: rules, books: map[record.ContentID]*book{}, agreed: map[record.ContentID][]uint32{}, approved: map[record.ContentID][]uint32{}, rejected: map[record.ContentID][]uint32{}, notes: map[record.ContentID][]uint32{}, undone: map[uint32][]uint32{}, heirs: map[uint32]predecessorRef{}, pasts: map[uint32]*Domain{}}
 }
 
 // Grow preallocates space for the given total number of events.
@@ -87,7 +87,7 @@ func (b *Books) Add(id count.ID, hash ledger.Hash, e Event) {
 	b.at[id] = i + 1
 	b.events = append(b.events, event{id: id, hash: hash, content: e.Content, body: e.Body})
 	if t, ok := e.Body.(*Transaction); ok && t.Pays != nil || e.Kind == KindCharity {
-		b.coming = append(b.coming, i)
+		b.incoming = append(b.incoming, i)
 	}
 	switch e.Kind {
 	case KindCharity:
@@ -107,7 +107,7 @@ func (b *Books) Add(id count.ID, hash ledger.Hash, e Event) {
 	if name != (record.ContentID{}) {
 		b.events[i].book = b.named(name)
 	}
-	b.events[i].fate = b.judge(i)
+	b.events[i].verdict = b.judge(i)
 	if of := b.events[i].book; of != nil {
 		of.events = append(of.events, i)
 	}
@@ -136,7 +136,7 @@ func (b *Books) past(id count.ID) *Domain {
 	d := b.pasts[chain]
 	if d == nil {
 		for old := range b.pasts {
-			if len(b.pasts) < mostPasts {
+			if len(b.pasts) < maxCachedPasts {
 				break
 			}
 			delete(b.pasts, old)
@@ -149,7 +149,7 @@ func (b *Books) past(id count.ID) *Domain {
 }
 
 // judge decides a new event's verdict and applies the event if it is accepted.
-func (b *Books) judge(i uint32) fate {
+func (b *Books) judge(i uint32) verdictCode {
 	e := &b.events[i]
 	switch {
 	case !b.g.Sound(e.id):
@@ -167,7 +167,7 @@ func (b *Books) judge(i uint32) fate {
 			return b.agree(i, b.proposeToContinue(i, body.Continues))
 		}
 	}
-	if !b.written(e) {
+	if !b.inWritersLog(e) {
 		if b.creation(e) == nil {
 			return unknownBook
 		}
@@ -177,7 +177,7 @@ func (b *Books) judge(i uint32) fate {
 	if s == nil {
 		return unknownBook
 	}
-	out := s.judge(&judging{Books: b, book: e.book.id, content: e.content, past: func() *Domain { return b.past(e.id) }}, e.body)
+	out := s.judge(&evalContext{Books: b, book: e.book.id, content: e.content, past: func() *Domain { return b.past(e.id) }}, e.body)
 	if !out.refused() {
 		if s.apply(i, e) {
 			out = breaches
@@ -194,7 +194,7 @@ func (b *Books) judge(i uint32) fate {
 }
 
 // agree indexes a proposal or approval unless it was refused.
-func (b *Books) agree(i uint32, out fate) fate {
+func (b *Books) agree(i uint32, out verdictCode) verdictCode {
 	if !out.refused() {
 		content := b.events[i].content
 		b.agreed[content] = append(b.agreed[content], i)
@@ -205,8 +205,8 @@ func (b *Books) agree(i uint32, out fate) fate {
 	return out
 }
 
-// written reports whether an event is in the log of its book's writer.
-func (b *Books) written(e *event) bool {
+// inWritersLog reports whether an event is in the log of its book's writer.
+func (b *Books) inWritersLog(e *event) bool {
 	if d, ok := e.body.(*Definition); ok {
 		return d.Writer == b.g.Origin(e.id)
 	}
@@ -242,7 +242,7 @@ func (b *Books) repeated(e *event) bool {
 }
 
 // create evaluates the creation of a book.
-func (b *Books) create(i uint32, d *Definition) fate {
+func (b *Books) create(i uint32, d *Definition) verdictCode {
 	e := &b.events[i]
 	if d.Writer != b.g.Origin(e.id) {
 		return notAuthorised
@@ -276,7 +276,7 @@ func (b *Books) begin(i uint32) *state {
 }
 
 // predecessor returns the book that a new book renews or continues.
-func (b *Books) predecessor(e *event, d *Definition) (inherited, fate) {
+func (b *Books) predecessor(e *event, d *Definition) (predecessorRef, verdictCode) {
 	if d.Renews != nil {
 		return b.renewed(e, d)
 	}
@@ -285,14 +285,14 @@ func (b *Books) predecessor(e *event, d *Definition) (inherited, fate) {
 
 // continued returns the book that a new book takes over, if a majority of the old book's trustees
 // approved.
-func (b *Books) continued(e *event, d *Definition) (inherited, fate) {
+func (b *Books) continued(e *event, d *Definition) (predecessorRef, verdictCode) {
 	past := b.past(e.id)
 	proposal := b.agreement(past, *d.Continues, func(p *event) bool {
 		body, ok := p.body.(*Proposal)
 		return ok && body.Continues != nil && b.g.Precedes(p.id, e.id)
 	})
 	if proposal == nil || proposal.book.rules() > d.RulesOf() {
-		return inherited{}, unknownTarget
+		return predecessorRef{}, unknownTarget
 	}
 	old, from := proposal.book, proposal.body.(*Proposal).Continues
 	writer := b.g.Origin(b.events[old.creates[0]].id)
@@ -307,21 +307,21 @@ func (b *Books) continued(e *event, d *Definition) (inherited, fate) {
 		}
 	}
 	if 2*len(agree) <= len(trustees) {
-		return inherited{}, notApproved
+		return predecessorRef{}, notApproved
 	}
 	last, _ := b.g.Find(writer, from.Seq, from.Hash)
-	return inherited{old, last}, counted
+	return predecessorRef{old, last}, counted
 }
 
 // proposeToContinue evaluates a proposal to take over a book. Any party may make one.
-func (b *Books) proposeToContinue(i uint32, from *Continues) fate {
+func (b *Books) proposeToContinue(i uint32, from *Continues) verdictCode {
 	e := &b.events[i]
 	if b.creation(e) == nil {
 		return unknownBook
 	}
 	last, ok := b.g.Find(b.g.Origin(b.events[e.book.creates[0]].id), from.Seq, from.Hash)
 	switch {
-	case !ok || !b.past(e.id).Has(last) || !b.g.Sound(last) || !b.begun(e.book, last):
+	case !ok || !b.past(e.id).Has(last) || !b.g.Sound(last) || !b.createdBy(e.book, last):
 		return unknownTarget
 	case b.repeated(e):
 		return duplicate
@@ -330,7 +330,7 @@ func (b *Books) proposeToContinue(i uint32, from *Continues) fate {
 }
 
 // approve evaluates an approval.
-func (b *Books) approve(i uint32, a *Approval) fate {
+func (b *Books) approve(i uint32, a *Approval) verdictCode {
 	e := &b.events[i]
 	def := b.creation(e)
 	if def == nil {
@@ -357,8 +357,8 @@ func (b *Books) approve(i uint32, a *Approval) fate {
 	return approves
 }
 
-// begun reports whether a book was created at or before an entry of its writer's log.
-func (b *Books) begun(of *book, id count.ID) bool {
+// createdBy reports whether a book was created at or before an entry of its writer's log.
+func (b *Books) createdBy(of *book, id count.ID) bool {
 	return slices.ContainsFunc(of.creates, func(i uint32) bool { return b.g.Precedes(b.events[i].id, id) })
 }
 
@@ -367,16 +367,16 @@ func (b *Books) begun(of *book, id count.ID) bool {
 func (b *Books) stateAt(of *book, id count.ID) *state {
 	chain := b.g.Chain(id)
 	s := of.branches[chain]
-	if s == nil && b.begun(of, id) {
+	if s == nil && b.createdBy(of, id) {
 		s = b.replay(of, id)
 		of.branches[chain] = s
 	}
 	return s
 }
 
-// stateOnly returns the state of a book as of an entry of its writer's log, ignoring later entries.
+// stateAsOf returns the state of a book as of an entry of its writer's log, ignoring later entries.
 // The last result is cached.
-func (b *Books) stateOnly(of *book, id count.ID) *state {
+func (b *Books) stateAsOf(of *book, id count.ID) *state {
 	if of.cut == nil || of.cutAt != id {
 		of.cut, of.cutAt = b.replay(of, id), id
 	}
@@ -389,7 +389,7 @@ func (b *Books) replay(of *book, id count.ID) *state {
 	var s *state
 	for _, i := range of.events {
 		e := &b.events[i]
-		if e.fate.refused() || !b.written(e) || !b.g.Precedes(e.id, id) {
+		if e.verdict.refused() || !b.inWritersLog(e) || !b.g.Precedes(e.id, id) {
 			continue
 		}
 		if _, ok := e.body.(*Definition); ok {
@@ -406,21 +406,21 @@ func (b *Books) Verdicts(d *Domain) count.Verdicts {
 	var all count.Verdicts
 	for i := range b.events {
 		e := &b.events[i]
-		if e.beside() || !d.Has(e.id) {
+		if e.isAuxiliary() || !d.Has(e.id) {
 			continue
 		}
-		w := &Catalogue[b.fateIn(d, e)]
+		w := &Catalogue[b.verdictIn(d, e)]
 		all = append(all, count.Verdict{Event: e.hash, Class: w.Class, Reason: w.Reason})
 	}
 	all.Sort()
 	return all
 }
 
-// fateIn returns an event's verdict in a domain. It differs from the original verdict only if the
+// verdictIn returns an event's verdict in a domain. It differs from the original verdict only if the
 // writer forked its log.
-func (b *Books) fateIn(d *Domain, e *event) fate {
-	if (e.fate > notAuthorised || !e.fate.refused()) && b.written(e) && !d.Counts(e.id) {
+func (b *Books) verdictIn(d *Domain, e *event) verdictCode {
+	if (e.verdict > notAuthorised || !e.verdict.refused()) && b.inWritersLog(e) && !d.Counts(e.id) {
 		return forked
 	}
-	return e.fate
+	return e.verdict
 }

@@ -28,7 +28,7 @@ func (v *Book) Continuations() (all []Continuation) {
 	for _, i := range b.books[v.ID].events {
 		e := &b.events[i]
 		p, ok := e.body.(*Proposal)
-		if !ok || p.Continues == nil || e.fate.refused() || !v.domain.Has(e.id) {
+		if !ok || p.Continues == nil || e.verdict.refused() || !v.domain.Has(e.id) {
 			continue
 		}
 		c := Continuation{ID: e.content, Place: b.place(i), After: Place{v.def.Writer, p.Continues.Seq, p.Continues.Hash}}

@@ -27,7 +27,7 @@
 // # Files
 //
 //	event.go, decode.go, payload.go  event types, and their decoding and encoding
-//	words.go                         the catalogue of verdicts
+//	verdicts.go                      the catalogue of verdicts
 //	domain.go                        how much of a forked log counts
 //	rules.go                         rule versions
 //	notes.go                         templates, plans, rates and bookings, which change no balance

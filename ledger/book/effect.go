@@ -112,15 +112,15 @@ func (s *state) covers(w *effect, t *Transaction) bool {
 	return true
 }
 
-// use is a transaction's change to the totals that a fund's terms restrict.
-type use struct {
+// usageDelta is a transaction's change to the totals that a fund's terms restrict.
+type usageDelta struct {
 	usageKey
 	more usage
 }
 
 // uses computes those changes for the funds that have terms.
-func (s *state) uses(w *effect) []use {
-	var all []use
+func (s *state) uses(w *effect) []usageDelta {
+	var all []usageDelta
 	for i := range w.of.Moves {
 		m := &w.of.Moves[i]
 		from, to := s.accounts[m.From], s.accounts[m.To]
@@ -128,7 +128,7 @@ func (s *state) uses(w *effect) []use {
 		if terms.none() {
 			continue
 		}
-		u := use{usageKey: usageKey{m.Fund, from.Asset}}
+		u := usageDelta{usageKey: usageKey{m.Fund, from.Asset}}
 		units := w.sign * m.Units
 		switch {
 		case to.Class == Spending:
@@ -138,14 +138,14 @@ func (s *state) uses(w *effect) []use {
 			}
 		case from.Class == Spending:
 			u.more.spent = -units
-		case to.Class == Holding && (from.Class == Income || w.of.Type == Opening), to.Class.newer() && from.Class == Income:
+		case to.Class == Holding && (from.Class == Income || w.of.Type == Opening), to.Class.needsOwedRules() && from.Class == Income:
 			u.more.base = units
-		case from.Class == Holding && (to.Class == Income || w.of.Type == Opening), from.Class.newer() && to.Class == Income:
+		case from.Class == Holding && (to.Class == Income || w.of.Type == Opening), from.Class.needsOwedRules() && to.Class == Income:
 			u.more.base = -units
 		default:
 			continue
 		}
-		if j := slices.IndexFunc(all, func(other use) bool { return other.usageKey == u.usageKey }); j >= 0 {
+		if j := slices.IndexFunc(all, func(other usageDelta) bool { return other.usageKey == u.usageKey }); j >= 0 {
 			all[j].more.add(u.more)
 		} else {
 			all = append(all, u)
@@ -161,7 +161,7 @@ func (u *usage) add(more usage) {
 }
 
 // breaks returns a transaction's breaches of its funds' terms.
-func (s *state) breaks(t *Transaction, uses []use) (all []breach) {
+func (s *state) breaks(t *Transaction, uses []usageDelta) (all []breach) {
 	for _, u := range uses {
 		now, terms := s.usage[u.usageKey], &s.funds[u.fund].Terms
 		now.add(u.more)

@@ -117,10 +117,10 @@ const (
 )
 
 // Owed reports whether the class tracks debts, owed to or by others.
-func (c Class) Owed() bool { return c == Payable || c.newer() }
+func (c Class) Owed() bool { return c == Payable || c.needsOwedRules() }
 
-// newer reports whether the class requires [OwedRulesVersion].
-func (c Class) newer() bool { return c == Liability || c == Receivable }
+// needsOwedRules reports whether the class requires [OwedRulesVersion].
+func (c Class) needsOwedRules() bool { return c == Liability || c == Receivable }
 
 // Account is an account in the book's chart of accounts. It holds a single asset.
 type Account struct {

@@ -7,8 +7,8 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// judging is the context, besides the book's state, for evaluating one of the writer's events.
-type judging struct {
+// evalContext is the context, besides the book's state, for evaluating one of the writer's events.
+type evalContext struct {
 	*Books
 	book    record.ContentID
 	content record.ContentID
@@ -16,7 +16,7 @@ type judging struct {
 }
 
 // judge returns the verdict for an event in the writer's log, without applying it.
-func (s *state) judge(j *judging, body any) fate {
+func (s *state) judge(j *evalContext, body any) verdictCode {
 	if t, ok := body.(*Transaction); ok {
 		return s.judgePost(j, t)
 	}
@@ -38,7 +38,7 @@ func (s *state) account(id record.ContentID) *Account {
 func (s *state) hasFund(id record.ContentID) bool { return s.funds[id] != nil && !s.retired[id] }
 
 // judgeOther evaluates events other than transactions.
-func (s *state) judgeOther(body any) fate {
+func (s *state) judgeOther(body any) verdictCode {
 	switch body := body.(type) {
 	case *Account:
 		for fund := range body.Except {
@@ -59,7 +59,7 @@ func (s *state) judgeOther(body any) fate {
 			return unknownPromise
 		}
 	case *Proposal:
-		if out := s.places(body.Type, body.Moves, body.Target); out.refused() {
+		if out := s.checkReferences(body.Type, body.Moves, body.Target); out.refused() {
 			return out
 		}
 		return proposes
@@ -74,7 +74,7 @@ func (s *state) judgeOther(body any) fate {
 
 // judgeRetire refuses to retire an account or fund with a non-zero balance. A fund's balance is the
 // total in its holding accounts.
-func (s *state) judgeRetire(id record.ContentID) fate {
+func (s *state) judgeRetire(id record.ContentID) verdictCode {
 	account, fund := s.account(id), s.hasFund(id)
 	if account == nil && !fund {
 		return unknownAccount
@@ -84,7 +84,7 @@ func (s *state) judgeRetire(id record.ContentID) fate {
 		switch {
 		case at.Account == id && c.balance != 0:
 			return unknownAccount
-		case at.Fund == id && s.accounts[at.Account].Class.newer() && c.balance != 0:
+		case at.Fund == id && s.accounts[at.Account].Class.needsOwedRules() && c.balance != 0:
 			return unknownFund
 		case at.Fund == id && s.accounts[at.Account].Class == Holding:
 			held[s.accounts[at.Account].Asset] += c.balance
@@ -98,7 +98,7 @@ func (s *state) judgeRetire(id record.ContentID) fate {
 	return counted
 }
 
-func (s *state) judgePromise(p *Promise) fate {
+func (s *state) judgePromise(p *Promise) verdictCode {
 	if p.Account == nil {
 		if !s.hasFund(p.Fund) {
 			return unknownFund
@@ -125,8 +125,8 @@ func (s *state) judgePromise(p *Promise) fate {
 // refund is further restricted by its target; see state.returns.
 func allowed(t Type, i int, from, to Class) bool {
 	// Liabilities and receivables are allowed wherever a holding account is.
-	gives, gets := from == Holding || from.newer(), to == Holding || to.newer()
-	owed := gives && gets && (from.newer() || to.newer())
+	gives, gets := from == Holding || from.needsOwedRules(), to == Holding || to.needsOwedRules()
+	owed := gives && gets && (from.needsOwedRules() || to.needsOwedRules())
 	switch t {
 	case Donation, InKind:
 		return from == Income && gets || gives && to == Spending || owed // spending here is a fee
@@ -146,9 +146,9 @@ func allowed(t Type, i int, from, to Class) bool {
 	return t == Correction
 }
 
-// places checks that a transaction's accounts, funds and target exist and suit its type.
-func (s *state) places(t Type, moves []Move, target *record.ContentID) fate {
-	var of *posting
+// checkReferences checks that a transaction's accounts, funds and target exist and suit its type.
+func (s *state) checkReferences(t Type, moves []Move, target *record.ContentID) verdictCode {
+	var of *journalEntry
 	if target != nil {
 		if of = s.posting(*target); of != nil && t == Correction {
 			moves = of.Moves
@@ -183,7 +183,7 @@ func (s *state) places(t Type, moves []Move, target *record.ContentID) fate {
 
 // returns reports whether a refund's move reverses the flow of its target: into one of a gift's
 // income accounts, or out of a payment's spending.
-func (s *state) returns(of *posting, m *Move) bool {
+func (s *state) returns(of *journalEntry, m *Move) bool {
 	switch of.Type {
 	case Donation, InKind:
 		return slices.ContainsFunc(of.Moves, func(gift Move) bool { return gift.From == m.To && s.accounts[gift.From].Class == Income })
@@ -194,8 +194,8 @@ func (s *state) returns(of *posting, m *Move) bool {
 }
 
 // judgePost evaluates a transaction, checking the refusal reasons in their fixed order.
-func (s *state) judgePost(j *judging, t *Transaction) fate {
-	if out := s.places(t.Type, t.Moves, t.Target); out.refused() {
+func (s *state) judgePost(j *evalContext, t *Transaction) verdictCode {
+	if out := s.checkReferences(t.Type, t.Moves, t.Target); out.refused() {
 		return out
 	}
 	source := j.source(s, t)
@@ -236,7 +236,7 @@ func (s *state) judgePost(j *judging, t *Transaction) fate {
 }
 
 // judgeTarget checks that a correction's target can be reversed, or a refund's target refunded.
-func (s *state) judgeTarget(t *Transaction, w *effect) fate {
+func (s *state) judgeTarget(t *Transaction, w *effect) verdictCode {
 	if t.Target == nil {
 		return counted
 	}
@@ -275,7 +275,7 @@ func (s *state) needsApproval(w *effect) bool {
 }
 
 // approved reports whether a transaction matches an approved proposal that has not been used yet.
-func (s *state) approved(j *judging, t *Transaction) bool {
+func (s *state) approved(j *evalContext, t *Transaction) bool {
 	if t.Proposal == nil || t.Approval == nil || s.used[*t.Proposal] {
 		return false
 	}
@@ -291,7 +291,7 @@ func (s *state) approved(j *judging, t *Transaction) bool {
 
 // source checks a transaction's Source. It must be a gift recorded by an original client, or
 // another book's payment that counts, has not been reversed, and pays this amount into this book.
-func (j *judging) source(s *state, t *Transaction) fate {
+func (j *evalContext) source(s *state, t *Transaction) verdictCode {
 	if t.Source == nil {
 		return counted
 	}
@@ -311,7 +311,7 @@ func (j *judging) source(s *state, t *Transaction) fate {
 			return unknownTarget
 		}
 	case *Transaction:
-		if body.Pays == nil || *body.Pays != j.book || e.fate.refused() || e.book.rules() > s.def.RulesOf() || !past.Counts(id) ||
+		if body.Pays == nil || *body.Pays != j.book || e.verdict.refused() || e.book.rules() > s.def.RulesOf() || !past.Counts(id) ||
 			j.isUndone(past, j.at[id]-1, s.def.RulesOf()) || !s.accepts(t, j.paid(e)) {
 			return unknownTarget
 		}

@@ -15,7 +15,7 @@ func (of *book) rules() int { return of.def.RulesOf() }
 // know only those rules consider it malformed, so this one must too.
 func (b *Books) beyondRules(e *event) bool {
 	a, ok := e.body.(*Account)
-	if !ok || !a.Class.newer() {
+	if !ok || !a.Class.needsOwedRules() {
 		return false
 	}
 	def := b.creation(e)
@@ -25,13 +25,13 @@ func (b *Books) beyondRules(e *event) bool {
 // renewed returns the same writer's earlier book that a new one continues from this entry. No
 // approval is needed, because only the rule version may change. It must increase, which bounds the
 // length of a chain of renewals.
-func (b *Books) renewed(e *event, d *Definition) (inherited, fate) {
+func (b *Books) renewed(e *event, d *Definition) (predecessorRef, verdictCode) {
 	old := b.books[*d.Renews]
-	if old == nil || !b.begun(old, e.id) || old.rules() >= d.RulesOf() {
-		return inherited{}, unknownTarget
+	if old == nil || !b.createdBy(old, e.id) || old.rules() >= d.RulesOf() {
+		return predecessorRef{}, unknownTarget
 	}
 	if was := old.def; was.Approver != d.Approver || !slices.Equal(was.Above, d.Above) || !slices.Equal(was.Trustees, d.Trustees) {
-		return inherited{}, notApproved
+		return predecessorRef{}, notApproved
 	}
-	return inherited{old, e.id}, counted
+	return predecessorRef{old, e.id}, counted
 }

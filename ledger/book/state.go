@@ -12,13 +12,13 @@ type state struct {
 
 	accounts map[record.ContentID]*Account
 	funds    map[record.ContentID]*Fund
-	made     []record.ContentID          // accounts and funds, in log order
-	labels   map[record.ContentID]string // new labels of renamed accounts and funds
-	earns    map[record.ContentID]earned // income accounts whose type of income was set later
+	made     []record.ContentID                // accounts and funds, in log order
+	labels   map[record.ContentID]string       // new labels of renamed accounts and funds
+	earns    map[record.ContentID]incomeChange // income accounts whose type of income was set later
 	retired  map[record.ContentID]bool
 	cells    map[Cell]cell
 
-	journal []posting                   // transactions, in log order
+	journal []journalEntry              // transactions, in log order
 	posted  map[record.ContentID]uint32 // journal index by content ID
 	refs    map[string]uint32           // journal index by reference
 	done    map[record.ContentID]bool   // accepted events other than transactions
@@ -31,7 +31,7 @@ type state struct {
 	sums     map[Asset]int64 // running totals of all amounts, to detect overflow
 	usage    map[usageKey]usage
 	closed   Date
-	asserted []asserted
+	asserted []loggedAssertion
 	breaches []breach
 
 	work effect // scratch space for state.effect
@@ -42,8 +42,8 @@ type Cell struct{ Account, Fund record.ContentID }
 
 type cell struct{ balance, committed int64 }
 
-// posting is an accepted transaction with its current status.
-type posting struct {
+// journalEntry is an accepted transaction with its current status.
+type journalEntry struct {
 	*Transaction
 	event    uint32
 	reversed bool
@@ -69,14 +69,14 @@ type usage struct {
 	base           int64 // gifts and opening balances, less refunds
 }
 
-type asserted struct {
+type loggedAssertion struct {
 	*Assertion
 	event  uint32
 	before int // number of transactions that precede it
 }
 
-// earned is an account's type of income from a given transaction on.
-type earned struct {
+// incomeChange is an account's type of income from a given transaction on.
+type incomeChange struct {
 	Earning
 	since int
 }
@@ -90,7 +90,7 @@ type breach struct {
 }
 
 func newState(d *Definition) *state {
-	return &state{def: d, accounts: map[record.ContentID]*Account{}, funds: map[record.ContentID]*Fund{}, labels: map[record.ContentID]string{}, earns: map[record.ContentID]earned{},
+	return &state{def: d, accounts: map[record.ContentID]*Account{}, funds: map[record.ContentID]*Fund{}, labels: map[record.ContentID]string{}, earns: map[record.ContentID]incomeChange{},
 		retired: map[record.ContentID]bool{}, cells: map[Cell]cell{}, posted: map[record.ContentID]uint32{}, refs: map[string]uint32{},
 		done: map[record.ContentID]bool{}, booked: map[record.ContentID]bool{}, promises: map[record.ContentID]*promise{},
 		proposed: map[record.ContentID]*Proposal{}, used: map[record.ContentID]bool{}, sums: map[Asset]int64{}, usage: map[usageKey]usage{}}
@@ -105,7 +105,7 @@ func (s *state) continuedBy(d *Definition) *state {
 }
 
 // posting returns the accepted transaction with the given content ID, or nil.
-func (s *state) posting(id record.ContentID) *posting {
+func (s *state) posting(id record.ContentID) *journalEntry {
 	i, ok := s.posted[id]
 	if !ok {
 		return nil
@@ -125,7 +125,7 @@ func (s *state) apply(i uint32, e *event) (breached bool) {
 		s.funds[e.content], s.made = body, append(s.made, e.content)
 	case *Rename:
 		if s.labels[body.Of] = body.Label; body.Income != "" {
-			s.earns[body.Of] = earned{body.Income, len(s.journal)}
+			s.earns[body.Of] = incomeChange{body.Income, len(s.journal)}
 		}
 	case *Retire:
 		s.retired[body.Of] = true
@@ -142,7 +142,7 @@ func (s *state) apply(i uint32, e *event) (breached bool) {
 	case *Proposal:
 		s.proposed[e.content] = body
 	case *Assertion:
-		s.asserted = append(s.asserted, asserted{body, i, len(s.journal)})
+		s.asserted = append(s.asserted, loggedAssertion{body, i, len(s.journal)})
 	case *Close:
 		s.closed = max(s.closed, body.Date)
 	}
@@ -175,7 +175,7 @@ func (s *state) post(i uint32, e *event, t *Transaction) (breached bool) {
 		now.add(u.more)
 		s.usage[u.usageKey] = now
 	}
-	p := posting{Transaction: t, event: i}
+	p := journalEntry{Transaction: t, event: i}
 	if t.Promise != nil {
 		promise := s.promises[*t.Promise]
 		p.settled = w.settles(promise)

@@ -50,7 +50,7 @@ type Rest struct {
 type pool struct {
 	usageKey
 	moved map[int]*int64 // remainders of credits moved in from other funds
-	order oldest         // credits with a remainder; may include exhausted ones
+	order creditHeap     // credits with a remainder; may include exhausted ones
 	owed  []Slice        // uncovered slices, oldest first
 }
 
@@ -60,21 +60,21 @@ type lot struct {
 	units int64
 }
 
-// oldest is a min-heap of credit indexes.
-type oldest []int
+// creditHeap is a min-heap of credit indexes.
+type creditHeap []int
 
-func (h oldest) Len() int           { return len(h) }
-func (h oldest) Less(i, j int) bool { return h[i] < h[j] }
-func (h oldest) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
-func (h *oldest) Push(credit any)   { *h = append(*h, credit.(int)) }
-func (h *oldest) Pop() any {
+func (h creditHeap) Len() int           { return len(h) }
+func (h creditHeap) Less(i, j int) bool { return h[i] < h[j] }
+func (h creditHeap) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
+func (h *creditHeap) Push(credit any)   { *h = append(*h, credit.(int)) }
+func (h *creditHeap) Pop() any {
 	last := (*h)[len(*h)-1]
 	*h = (*h)[:len(*h)-1]
 	return last
 }
 
-// tracing builds a Trace.
-type tracing struct {
+// tracer builds a Trace.
+type tracer struct {
 	*Trace
 	pools map[usageKey]*pool
 	list  []*pool // in order of first use
@@ -82,7 +82,7 @@ type tracing struct {
 }
 
 // left returns a pointer to a credit's remainder in a pool.
-func (t *tracing) left(p *pool, credit int) *int64 {
+func (t *tracer) left(p *pool, credit int) *int64 {
 	if t.lots[credit].pool == p {
 		return &t.lots[credit].units
 	}
@@ -97,7 +97,7 @@ func (t *tracing) left(p *pool, credit int) *int64 {
 // trace builds the Trace of all the book's transactions.
 func (s *state) trace() *Trace {
 	room := len(s.journal) // a capacity estimate
-	t := &tracing{Trace: &Trace{Credits: make([]Credit, 0, room), Slices: make([]Slice, 0, room)}, pools: map[usageKey]*pool{}, lots: make([]lot, 0, room)}
+	t := &tracer{Trace: &Trace{Credits: make([]Credit, 0, room), Slices: make([]Slice, 0, room)}, pools: map[usageKey]*pool{}, lots: make([]lot, 0, room)}
 	for i := range s.journal {
 		p := &s.journal[i]
 		if p.reversed || p.Type == Correction {
@@ -135,7 +135,7 @@ func (s *state) trace() *Trace {
 	return t.Trace
 }
 
-func (t *tracing) pool(fund record.ContentID, asset Asset) *pool {
+func (t *tracer) pool(fund record.ContentID, asset Asset) *pool {
 	key := usageKey{fund, asset}
 	p := t.pools[key]
 	if p == nil {
@@ -146,7 +146,7 @@ func (t *tracing) pool(fund record.ContentID, asset Asset) *pool {
 }
 
 // credit starts a new lot, which first covers the fund's oldest uncovered slices.
-func (t *tracing) credit(p *pool, transaction int, units int64) {
+func (t *tracer) credit(p *pool, transaction int, units int64) {
 	credit := len(t.Credits)
 	t.Credits = append(t.Credits, Credit{transaction, p.fund, p.asset, units})
 	t.lots = append(t.lots, lot{pool: p})
@@ -154,7 +154,7 @@ func (t *tracing) credit(p *pool, transaction int, units int64) {
 }
 
 // put adds a part of a credit to a pool.
-func (t *tracing) put(p *pool, credit int, units int64) {
+func (t *tracer) put(p *pool, credit int, units int64) {
 	for units > 0 && len(p.owed) > 0 {
 		debt := &p.owed[0]
 		covered := *debt
@@ -177,7 +177,7 @@ func (t *tracing) put(p *pool, credit int, units int64) {
 
 // take withdraws an amount from a pool and returns the slices. A refund draws on the refunded gift
 // first; otherwise the oldest credits go first.
-func (t *tracing) take(p *pool, transaction int, units int64, gift int, moves bool) (slices []Slice) {
+func (t *tracer) take(p *pool, transaction int, units int64, gift int, moves bool) (slices []Slice) {
 	cut := func(credit int) {
 		left := t.left(p, credit)
 		part := min(units, *left)
@@ -209,7 +209,7 @@ func (t *tracing) take(p *pool, transaction int, units int64, gift int, moves bo
 
 // carry moves slices from one fund into another. Each credit keeps its FIFO position; an uncovered
 // slice becomes a new credit of the fund change itself.
-func (t *tracing) carry(p *pool, transaction int, moved []Slice) {
+func (t *tracer) carry(p *pool, transaction int, moved []Slice) {
 	for _, s := range moved {
 		if s.Credit < 0 {
 			t.credit(p, transaction, s.Units)

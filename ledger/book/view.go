@@ -49,12 +49,12 @@ func (b *Books) Book(d *Domain, id record.ContentID) (*Book, error) {
 	}
 	for _, i := range slices.Backward(of.events) {
 		e := &b.events[i]
-		if !b.written(e) || !d.Counts(e.id) || !b.begun(of, e.id) {
+		if !b.inWritersLog(e) || !d.Counts(e.id) || !b.createdBy(of, e.id) {
 			continue
 		}
 		s := of.branches[b.g.Chain(e.id)]
 		if s == nil || !d.Counts(b.events[s.last].id) { // the branch's state includes entries that do not count here
-			s = b.stateOnly(of, e.id)
+			s = b.stateAsOf(of, e.id)
 		}
 		return &Book{ID: id, books: b, domain: d, state: s}, nil
 	}
@@ -248,7 +248,7 @@ func (v *Book) Proposals() (all []Proposed) {
 	for id, p := range v.proposed {
 		one := Proposed{Proposal: p, ID: id, Used: v.used[id]}
 		for _, i := range b.agreed[id] {
-			if e := &b.events[i]; b.written(e) && e.book.id == v.ID {
+			if e := &b.events[i]; b.inWritersLog(e) && e.book.id == v.ID {
 				one.Place = b.place(i)
 			}
 		}
@@ -357,7 +357,7 @@ type Incoming struct {
 // Inbox returns the incoming payments and gifts that have not been accepted or adopted.
 func (v *Book) Inbox() (all []Incoming) {
 	b := v.books
-	for _, i := range b.coming {
+	for _, i := range b.incoming {
 		e := &b.events[i]
 		if !v.domain.Counts(e.id) || v.booked[e.content] {
 			continue
@@ -367,7 +367,7 @@ func (v *Book) Inbox() (all []Incoming) {
 		case *Unbooked:
 			in.Unbooked = body
 		case *Transaction:
-			if *body.Pays != v.ID || e.fate.refused() || e.book.rules() > v.def.RulesOf() || b.isUndone(v.domain, i, v.def.RulesOf()) {
+			if *body.Pays != v.ID || e.verdict.refused() || e.book.rules() > v.def.RulesOf() || b.isUndone(v.domain, i, v.def.RulesOf()) {
 				continue
 			}
 			in.Book, in.Payment, in.Paid = e.book.id, body, slices.Clone(b.paid(e))
@@ -381,7 +381,7 @@ func (v *Book) Inbox() (all []Incoming) {
 // trustees approved two takeovers.
 func (v *Book) Successors() (all []record.ContentID) {
 	for i, from := range v.books.heirs {
-		if e := &v.books.events[i]; from.from.id == v.ID && !v.books.fateIn(v.domain, e).refused() {
+		if e := &v.books.events[i]; from.from.id == v.ID && !v.books.verdictIn(v.domain, e).refused() {
 			all = append(all, e.content)
 		}
 	}
@@ -460,7 +460,7 @@ func (v *Book) Try(e Event) Outcome {
 	if e.Body == nil {
 		return Outcome{Words: Catalogue[malformed]}
 	}
-	out := v.judge(&judging{Books: v.books, book: v.ID, content: e.Content, past: func() *Domain { return v.domain }}, e.Body)
+	out := v.judge(&evalContext{Books: v.books, book: v.ID, content: e.Content, past: func() *Domain { return v.domain }}, e.Body)
 	t, ok := e.Body.(*Transaction)
 	if !ok || out > insufficient || out.refused() && out != insufficient && out != notApproved {
 		return Outcome{Words: Catalogue[out]}

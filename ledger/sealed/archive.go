@@ -44,8 +44,8 @@ func InTurn(n int, do func(i int) error) error {
 	return nil
 }
 
-// votesTogether is the number of votes verified per task.
-const votesTogether = 16
+// votesPerTask is the number of votes verified per task.
+const votesPerTask = 16
 
 // Verify verifies the whole archive, from the key to the totals. Verifying the votes takes nearly
 // all the time, so the caller supplies inTurn to run those tasks: either [InTurn] or a parallel
@@ -64,10 +64,10 @@ func (a *Archive) Verify(inTurn func(n int, do func(i int) error) error) error {
 			votes = append(votes, &a.Voters[i])
 		}
 	}
-	sums := make([]*Sum, (len(votes)+votesTogether-1)/votesTogether)
+	sums := make([]*Sum, (len(votes)+votesPerTask-1)/votesPerTask)
 	err := inTurn(len(sums), func(i int) error {
 		sums[i] = e.NewSum()
-		for _, v := range votes[i*votesTogether : min((i+1)*votesTogether, len(votes))] {
+		for _, v := range votes[i*votesPerTask : min((i+1)*votesPerTask, len(votes))] {
 			if err := e.CheckVote(v.Card, v.Vote); err != nil {
 				return fmt.Errorf("the vote of %s: %w", v.Card, err)
 			}

@@ -70,8 +70,8 @@ const (
 	trusteeDomain = "pyvnode/trustee-key/1\n"
 )
 
-// in returns a domain prefix bound to the network, the ballot and the given trustee numbers.
-func (c *Ceremony) in(domain string, trustees ...int) []byte {
+// domain returns a domain prefix bound to the network, the ballot and the given trustee numbers.
+func (c *Ceremony) domain(domain string, trustees ...int) []byte {
 	b := append([]byte(domain), c.Network[:]...)
 	b = append(b, c.Ballot[:]...)
 	for _, number := range trustees {
@@ -81,7 +81,7 @@ func (c *Ceremony) in(domain string, trustees ...int) []byte {
 }
 
 func (c *Ceremony) commit(number int, coefficients string) ledger.Hash {
-	return sha256.Sum256(append(c.in(commitDomain, number), coefficients...))
+	return sha256.Sum256(append(c.domain(commitDomain, number), coefficients...))
 }
 
 // certificate is cert_keys of §4.6.2.
@@ -98,14 +98,14 @@ type certificateContext struct {
 	Index     int    `json:"index"`
 }
 
-// certified holds the public keys from a trustee's certificate.
-type certified struct{ verification, encryption *point }
+// certifiedKeys holds the public keys from a trustee's certificate.
+type certifiedKeys struct{ verification, encryption *point }
 
 func (c *Ceremony) context(number int) certificateContext {
 	return certificateContext{groupName, c.Trustees, c.Threshold, number}
 }
 
-func (c *Ceremony) certified(number int, m *SignedMessage) (*certified, error) {
+func (c *Ceremony) verifyCertificate(number int, m *SignedMessage) (*certifiedKeys, error) {
 	var cert certificate
 	if len(m.Message) > maxMessage {
 		return nil, errors.New("the certificate is too long")
@@ -116,7 +116,7 @@ func (c *Ceremony) certified(number int, m *SignedMessage) (*certified, error) {
 	if want := c.context(number); cert.Context != want {
 		return nil, fmt.Errorf("the certificate has the wrong context: %+v, want %+v", cert.Context, want)
 	}
-	keys := new(certified)
+	keys := new(certifiedKeys)
 	var err error
 	if keys.verification, err = cert.Verification.member(); err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func (c *Ceremony) certified(number int, m *SignedMessage) (*certified, error) {
 
 // CheckOffer verifies a trustee's offer.
 func (c *Ceremony) CheckOffer(number int, o *Offer) error {
-	_, err := c.certified(number, &o.Certificate)
+	_, err := c.verifyCertificate(number, &o.Certificate)
 	return err
 }
 
@@ -145,7 +145,7 @@ type coefficientPoints struct {
 type polynomial []*point
 
 // coefficients parses and verifies a dealer's coefficient commitments.
-func (c *Ceremony) coefficients(dealer *certified, m *SignedMessage) (polynomial, []Point, error) {
+func (c *Ceremony) coefficients(dealer *certifiedKeys, m *SignedMessage) (polynomial, []Point, error) {
 	var raw coefficientPoints
 	if len(m.Message) > maxMessage {
 		return nil, nil, errors.New("the coefficients are too long")
@@ -204,12 +204,12 @@ func certificatesOf(offers []Offer) []SignedMessage {
 	return all
 }
 
-// dealt verifies the public part of a deal and returns the dealer's polynomial commitment.
-func (c *Ceremony) dealt(number int, certificates []SignedMessage, coefficients *SignedMessage, signature Proof) (polynomial, error) {
+// verifyDeal verifies the public part of a deal and returns the dealer's polynomial commitment.
+func (c *Ceremony) verifyDeal(number int, certificates []SignedMessage, coefficients *SignedMessage, signature Proof) (polynomial, error) {
 	if len(certificates) != c.Trustees || number < 1 || number > c.Trustees {
 		return nil, fmt.Errorf("%d certificates for trustee %d of %d", len(certificates), number, c.Trustees)
 	}
-	dealer, err := c.certified(number, &certificates[number-1])
+	dealer, err := c.verifyCertificate(number, &certificates[number-1])
 	if err != nil {
 		return nil, err
 	}
@@ -227,7 +227,7 @@ func (c *Ceremony) dealt(number int, certificates []SignedMessage, coefficients 
 // CheckDeal verifies the public part of a trustee's deal. offers must be the verified offers of all
 // trustees.
 func (c *Ceremony) CheckDeal(number int, offers []Offer, d *Deal) error {
-	if _, err := c.dealt(number, certificatesOf(offers), &d.Coefficients, d.Signature); err != nil {
+	if _, err := c.verifyDeal(number, certificatesOf(offers), &d.Coefficients, d.Signature); err != nil {
 		return err
 	}
 	if c.commit(number, d.Coefficients.Message) != offers[number-1].Commit {
@@ -253,7 +253,7 @@ func (c *Ceremony) Judge(by int, complaint Complaint, offers []Offer, deals []De
 	if complaint.Dealer < 1 || complaint.Dealer > c.Trustees {
 		return by, nil
 	}
-	keys, err := c.certified(by, &offers[by-1].Certificate)
+	keys, err := c.verifyCertificate(by, &offers[by-1].Certificate)
 	if err != nil {
 		return 0, err
 	}
@@ -262,7 +262,7 @@ func (c *Ceremony) Judge(by int, complaint Complaint, offers []Offer, deals []De
 		return by, nil
 	}
 	dealer := &deals[complaint.Dealer-1]
-	p, err := c.dealt(complaint.Dealer, certificatesOf(offers), &dealer.Coefficients, dealer.Signature)
+	p, err := c.verifyDeal(complaint.Dealer, certificatesOf(offers), &dealer.Coefficients, dealer.Signature)
 	if err != nil {
 		return 0, err
 	}

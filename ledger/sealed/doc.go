@@ -59,7 +59,7 @@
 //	multiples.go     fast variable-time scalar multiplication, for verifying votes
 //	random.go        hedged randomness
 //	json.go          canonical JSON for messages
-//	knowledge.go     Schnorr and Chaum-Pedersen proofs, and signatures
+//	schnorr.go       Schnorr and Chaum-Pedersen proofs, and signatures
 //	disjunction.go   disjunctive zero-knowledge proofs
 //	ceremony.go      DKG messages, their verification, and complaints
 //	trustee.go       a trustee's side of the DKG

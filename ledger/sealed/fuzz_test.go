@@ -29,7 +29,7 @@ func FuzzKey(f *testing.F) {
 // FuzzMessages reads what trustees say: a text as each kind of message, and as one that is signed.
 func FuzzMessages(f *testing.F) {
 	w := newWorld(f, 1, 2, 2, question(1, 0, 1))
-	key, err := w.ceremony.certified(1, &w.offers[0].Certificate)
+	key, err := w.ceremony.verifyCertificate(1, &w.offers[0].Certificate)
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -49,7 +49,7 @@ func FuzzMessages(f *testing.F) {
 			t.Errorf("written as %s", MessageText(m))
 		}
 		signed := SignedMessage{text, w.offers[0].Certificate.Signature}
-		if _, err := w.ceremony.certified(1, &signed); (err == nil) != (text == w.offers[0].Certificate.Message) {
+		if _, err := w.ceremony.verifyCertificate(1, &signed); (err == nil) != (text == w.offers[0].Certificate.Message) {
 			t.Errorf("the certificate: %v", err)
 		}
 		signed.Signature = w.deals[0].Coefficients.Signature

@@ -47,7 +47,7 @@ func (k *Key) compute() error {
 	}
 	var sum polynomial
 	for i := range d.Coefficients {
-		p, err := c.dealt(i+1, d.Certificates, &d.Coefficients[i], d.Signatures[i])
+		p, err := c.verifyDeal(i+1, d.Certificates, &d.Coefficients[i], d.Signatures[i])
 		if err != nil {
 			return fmt.Errorf("trustee %d: %w", i+1, err)
 		}
@@ -59,7 +59,7 @@ func (k *Key) compute() error {
 	}
 	k.public = sum[0]
 	for i := range d.Certificates {
-		keys, err := c.certified(i+1, &d.Certificates[i])
+		keys, err := c.verifyCertificate(i+1, &d.Certificates[i])
 		if err != nil {
 			return fmt.Errorf("trustee %d: %w", i+1, err)
 		}

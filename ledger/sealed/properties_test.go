@@ -154,7 +154,7 @@ func TestWrongSecrets(t *testing.T) {
 	c := &w.ceremony
 	victim, other := w.trustees[2], w.trustees[3]
 	honest := w.deals[1].Secrets[2]
-	key, err := c.certified(3, &w.offers[2].Certificate)
+	key, err := c.verifyCertificate(3, &w.offers[2].Certificate)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -264,7 +264,7 @@ func TestCeremonyParts(t *testing.T) {
 func TestLogarithms(t *testing.T) {
 	t.Parallel()
 	for _, limit := range []int64{0, 1, 2, 3, 1000, MaxWeight} {
-		l := newLogarithms(limit, 1)
+		l := newDlogTable(limit, 1)
 		for _, n := range []int64{0, 1, limit / 3, limit - 1, limit} {
 			if n < 0 || n > limit {
 				continue

@@ -39,7 +39,7 @@ func (s *Sum) totals(checked map[int]factors) (Totals, error) {
 	for number, f := range checked {
 		weights, of = append(weights, lagrange(number, checked)), append(of, f)
 	}
-	search := newLogarithms(s.Weight, s.election.choices())
+	search := newDlogTable(s.Weight, s.election.choices())
 	totals, at := make(Totals, len(s.choices)), 0
 	for i, choices := range s.choices {
 		for _, c := range choices {
@@ -72,24 +72,24 @@ func lagrange(of int, set map[int]factors) *scalar {
 	return above.Multiply(above, below.Invert(below))
 }
 
-// logarithms computes discrete logarithms from 0 to a limit by baby-step giant-step (D. Shanks,
+// dlogTable computes discrete logarithms from 0 to a limit by baby-step giant-step (D. Shanks,
 // 1971). A point and its negative have the same y, so the table of baby steps covers both
 // directions and the giant steps are twice as long.
-type logarithms struct {
+type dlogTable struct {
 	limit int64
 	table map[uint64]int64 // keyed by the first 8 bytes of y
 	size  int64
 }
 
-// maxLogarithms limits the table to about 10 MB.
-const maxLogarithms = 1 << 18
+// maxDlogTable limits the table to about 10 MB.
+const maxDlogTable = 1 << 18
 
 // batch is how many points are encoded together.
 const batch = 256
 
-func newLogarithms(limit int64, searches int) *logarithms {
+func newDlogTable(limit int64, searches int) *dlogTable {
 	size := int64(math.Sqrt(float64(limit) * float64(searches) / 2))
-	l := &logarithms{limit: limit, size: min(max(size, 1), limit, maxLogarithms)}
+	l := &dlogTable{limit: limit, size: min(max(size, 1), limit, maxDlogTable)}
 	l.table = make(map[uint64]int64, l.size+1)
 	var p extended
 	p.setNeutral()
@@ -119,7 +119,7 @@ func walk(p *extended, step *point, count int) []uint64 {
 	return found
 }
 
-func (l *logarithms) of(p *point) (int64, bool) {
+func (l *dlogTable) of(p *point) (int64, bool) {
 	stride := 2*l.size + 1
 	back := new(point).Negate(times(stride, edwards25519.NewGeneratorPoint()))
 	var at extended

@@ -44,7 +44,7 @@ func NewTrustee(c Ceremony, number int, seed TrusteeSeed) (*Trustee, error) {
 	}
 	t := &Trustee{ceremony: c, number: number, seed: seed}
 	derive := func(what string, size int) []byte {
-		key, err := hkdf.Key(sha256.New, seed[:], nil, string(c.in(trusteeDomain))+what, size)
+		key, err := hkdf.Key(sha256.New, seed[:], nil, string(c.domain(trusteeDomain))+what, size)
 		if err != nil {
 			panic(err) // unreachable: the lengths are valid for HKDF-SHA256
 		}
@@ -60,7 +60,7 @@ func NewTrustee(c Ceremony, number int, seed TrusteeSeed) (*Trustee, error) {
 
 // random returns hedged random scalars for one operation.
 func (t *Trustee) random(from io.Reader, purpose string) (scalars, error) {
-	stream, err := newHedged(from, t.seed[:], t.ceremony.in(purpose+"\n", t.number))
+	stream, err := newHedged(from, t.seed[:], t.ceremony.domain(purpose+"\n", t.number))
 	return scalars{stream}, err
 }
 
@@ -121,7 +121,7 @@ func (t *Trustee) deal(offers []Offer, random scalars) (*Deal, error) {
 	}
 	d.Signature = signed.Signature
 	for i := range offers {
-		to, err := t.ceremony.certified(i+1, &offers[i].Certificate)
+		to, err := t.ceremony.verifyCertificate(i+1, &offers[i].Certificate)
 		if err != nil {
 			return nil, fmt.Errorf("trustee %d: %w", i+1, err)
 		}
@@ -151,17 +151,17 @@ var secretKEM, secretKDF, secretAEAD = hpke.DHKEM(ecdh.X25519()), hpke.HKDFSHA25
 
 func newSecretKey(key [32]byte) (hpke.PrivateKey, error) { return secretKEM.NewPrivateKey(key[:]) }
 
-func (c *Ceremony) sealSecret(to *certified, dealer, recipient int, secret *scalar) ([]byte, error) {
+func (c *Ceremony) sealSecret(to *certifiedKeys, dealer, recipient int, secret *scalar) ([]byte, error) {
 	key, err := secretKEM.NewPublicKey(to.encryption.BytesMontgomery())
 	if err != nil {
 		return nil, err
 	}
-	return hpke.Seal(key, secretKDF, secretAEAD, c.in(dealDomain, dealer, recipient), secret.Bytes())
+	return hpke.Seal(key, secretKDF, secretAEAD, c.domain(dealDomain, dealer, recipient), secret.Bytes())
 }
 
 // openSecret decrypts a dealer's secret share and verifies it against the dealer's commitments.
 func (c *Ceremony) openSecret(key hpke.PrivateKey, dealer, recipient int, secret []byte, p polynomial) (*scalar, error) {
-	raw, err := hpke.Open(key, secretKDF, secretAEAD, c.in(dealDomain, dealer, recipient), secret)
+	raw, err := hpke.Open(key, secretKDF, secretAEAD, c.domain(dealDomain, dealer, recipient), secret)
 	if err != nil {
 		return nil, err
 	}
@@ -187,7 +187,7 @@ func (t *Trustee) secret(offers []Offer, deals []Deal) (*scalar, *Complaint, err
 	}
 	certificates, sum := certificatesOf(offers), new(scalar)
 	for i := range deals {
-		p, err := t.ceremony.dealt(i+1, certificates, &deals[i].Coefficients, deals[i].Signature)
+		p, err := t.ceremony.verifyDeal(i+1, certificates, &deals[i].Coefficients, deals[i].Signature)
 		if err != nil {
 			return nil, nil, fmt.Errorf("trustee %d: %w", i+1, err)
 		}

@@ -28,9 +28,9 @@ func (e *Election) CheckVote(card Point, sealed []byte) error {
 	return nil
 }
 
-// checking verifies one vote. It recomputes the commitments of all proofs, encodes them in one
+// voteVerifier verifies one vote. It recomputes the commitments of all proofs, encodes them in one
 // batch, which is much faster, and then compares the challenges.
-type checking struct {
+type voteVerifier struct {
 	*Election
 	commitments []extended
 	equations   []equation
@@ -51,7 +51,7 @@ type equation struct {
 type multiplesPair struct{ alpha, beta multiples }
 
 func (e *Election) check(card Point, v *vote) error {
-	c := &checking{Election: e}
+	c := &voteVerifier{Election: e}
 	statement := e.fingerprint() + "|" + card.text()
 	for i := range v.answers {
 		if err := c.answer(i, &v.answers[i], statement); err != nil {
@@ -65,7 +65,7 @@ func (e *Election) check(card Point, v *vote) error {
 }
 
 // answer adds the equations of an answer (§4.12, §4.13).
-func (c *checking) answer(question int, a *answer, statement string) error {
+func (c *voteVerifier) answer(question int, a *answer, statement string) error {
 	q := &c.Questions[question]
 	name := func(proof string) string { return fmt.Sprintf("question %d: the %s", question+1, proof) }
 	alphas, betas := edwards25519.NewIdentityPoint(), edwards25519.NewIdentityPoint()
@@ -86,32 +86,32 @@ func (c *checking) answer(question int, a *answer, statement string) error {
 			alphas.Add(alphas, alpha)
 			betas.Add(betas, beta)
 		}
-		if err := c.disjunction(name("proof of choice "+strconv.Itoa(i)), choicePrefix(statement, a.choices[i]), a.individual[i][:], suspect{of, 0}, suspect{of, 1}); err != nil {
+		if err := c.disjunction(name("proof of choice "+strconv.Itoa(i)), choicePrefix(statement, a.choices[i]), a.individual[i][:], statedClaim{of, 0}, statedClaim{of, 1}); err != nil {
 			return err
 		}
 	}
 	c.chosen.alpha.of(alphas)
 	c.chosen.beta.of(betas)
 	whole := wholeStatement(statement, a.choices)
-	overall := make([]suspect, 1, len(a.overall))
-	overall[0] = suspect{&c.blank, 1}
+	overall := make([]statedClaim, 1, len(a.overall))
+	overall[0] = statedClaim{&c.blank, 1}
 	for m := q.least(); m <= q.Max; m++ {
-		overall = append(overall, suspect{&c.chosen, m})
+		overall = append(overall, statedClaim{&c.chosen, m})
 	}
 	if err := c.disjunction(name("overall proof"), overallPrefix+whole, a.overall, overall...); err != nil {
 		return err
 	}
-	return c.disjunction(name("blank proof"), blankPrefix+whole, a.blank[:], suspect{&c.blank, 0}, suspect{&c.chosen, 0})
+	return c.disjunction(name("blank proof"), blankPrefix+whole, a.blank[:], statedClaim{&c.blank, 0}, statedClaim{&c.chosen, 0})
 }
 
-// suspect is a claim to verify: that a ciphertext encrypts a number.
-type suspect struct {
+// statedClaim is a claim to verify: that a ciphertext encrypts a number.
+type statedClaim struct {
 	of     *multiplesPair
 	number int
 }
 
 // disjunction adds the equation for a disjunctive proof.
-func (c *checking) disjunction(name, prefix string, proofs []Proof, claims ...suspect) error {
+func (c *voteVerifier) disjunction(name, prefix string, proofs []Proof, claims ...statedClaim) error {
 	hash := new(scalar)
 	for i, p := range proofs {
 		challenge, _, err := p.values()
@@ -140,7 +140,7 @@ func (c *checking) disjunction(name, prefix string, proofs []Proof, claims ...su
 }
 
 // signature adds the equation of the ballot's signature (§4.16).
-func (c *checking) signature(card Point, hash string, p Proof) error {
+func (c *voteVerifier) signature(card Point, hash string, p Proof) error {
 	challenge, _, err := p.values()
 	if err != nil {
 		return fmt.Errorf("the signature: %w", err)
@@ -157,7 +157,7 @@ func (c *checking) signature(card Point, hash string, p Proof) error {
 }
 
 // compare returns an error for the first equation that does not hold.
-func (c *checking) compare() error {
+func (c *voteVerifier) compare() error {
 	commitments := encodeAll(c.commitments)
 	for _, e := range c.equations {
 		if challengeOf(e.prefix, commitments[:e.commitments]).Equal(e.hash) != 1 {

@@ -87,7 +87,7 @@ func (b *Books) Update(ctx context.Context) error {
 	if err := b.begin(ctx, next); err != nil {
 		return err
 	}
-	for take, err := range store.Batches(b.store.Added(ctx, b.held, next), next.Since(b.held), atOnce, b.decode) {
+	for take, err := range store.Batches(b.store.Added(ctx, b.held, next), next.Since(b.held), batchSize, b.decode) {
 		if err != nil {
 			return err
 		}
@@ -149,8 +149,8 @@ func (b *Books) takeSnapshot() {
 	b.counted.View(func(g *count.Graph, _ *count.Counter, _ *store.Held) { g.Snapshot(b.graph) })
 }
 
-// atOnce is the number of entries processed per batch. Queries are served between batches.
-const atOnce = 4096
+// batchSize is the number of entries processed per batch. Queries are served between batches.
+const batchSize = 4096
 
 // forget removes the entries that next no longer covers from the domain.
 func (b *Books) forget(ctx context.Context, next *store.Held) error {

@@ -106,7 +106,7 @@ func owed(v *book.Book, until book.Date) map[Sum]int64 {
 			all[Sum{Fund: fund, Asset: a.Asset, Of: account}] += units
 		}
 	}
-	each(v, until, func(_ *booked, m *book.Move, units int64) {
+	each(v, until, func(_ *datedTransaction, m *book.Move, units int64) {
 		add(m.Fund, m.From, -units)
 		add(m.Fund, m.To, units)
 	})
@@ -117,7 +117,7 @@ func owed(v *book.Book, until book.Date) map[Sum]int64 {
 // flows sums the flows into and out of the account classes that within selects.
 func flows(v *book.Book, since, until book.Date, within func(book.Class) bool) sums {
 	s := sums{}
-	each(v, until, func(t *booked, m *book.Move, units int64) {
+	each(v, until, func(t *datedTransaction, m *book.Move, units int64) {
 		from, to := v.Account(m.From), v.Account(m.To)
 		of, other := m.From, from
 		switch {
@@ -171,7 +171,7 @@ type Spent struct {
 // on its own date, not when it is paid.
 func Spending(v *book.Book, since, until book.Date) (all []Spent) {
 	spent := map[Spent]int64{}
-	each(v, until, func(t *booked, m *book.Move, units int64) {
+	each(v, until, func(t *datedTransaction, m *book.Move, units int64) {
 		from, to := v.Account(m.From), v.Account(m.To)
 		switch {
 		case t.date < since || from.Class == to.Class:
@@ -199,9 +199,9 @@ func Spending(v *book.Book, since, until book.Date) (all []Spent) {
 	return all
 }
 
-// booked is the transaction that a move belongs to. For a correction it is the reversed
+// datedTransaction is the transaction that a move belongs to. For a correction it is the reversed
 // transaction, with the correction's date.
-type booked struct {
+type datedTransaction struct {
 	of     book.Posted
 	number int
 	date   book.Date
@@ -209,9 +209,9 @@ type booked struct {
 
 // each calls do for every move dated up to until. A correction yields the reversed moves with
 // negative units.
-func each(v *book.Book, until book.Date, do func(t *booked, m *book.Move, units int64)) {
+func each(v *book.Book, until book.Date, do func(t *datedTransaction, m *book.Move, units int64)) {
 	for i := range v.Transactions() {
-		t, sign := booked{of: v.Transaction(i), number: i}, int64(1)
+		t, sign := datedTransaction{of: v.Transaction(i), number: i}, int64(1)
 		if t.date = t.of.Date; t.date > until {
 			continue
 		}

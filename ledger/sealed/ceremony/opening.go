@@ -31,8 +31,8 @@ type CountState struct {
 	Totals   sealed.Totals // set once decrypted
 }
 
-// counting collects the trustees' proposals and shares.
-type counting struct {
+// decryption collects the trustees' proposals and shares.
+type decryption struct {
 	*CountState
 	trustees, threshold int
 	named               map[int]ledger.Hash // each trustee's latest proposal
@@ -46,7 +46,7 @@ func (s *KeyState) CountState(held *Held, sums []*sealed.Sum) (*CountState, erro
 	if s.Stage != Made {
 		return nil, errors.New("the ballot has no key")
 	}
-	c := &counting{CountState: new(CountState), trustees: s.Key.Trustees(), threshold: s.Key.Threshold(),
+	c := &decryption{CountState: new(CountState), trustees: s.Key.Trustees(), threshold: s.Key.Threshold(),
 		named: make(map[int]ledger.Hash), given: make(map[ledger.Hash][]sealed.Share), frozen: held.Frozen}
 	known := make(map[ledger.Hash]*sealed.Sum)
 	var order []ledger.Hash
@@ -87,7 +87,7 @@ func (s *KeyState) CountState(held *Held, sums []*sealed.Sum) (*CountState, erro
 }
 
 // bind binds each trustee to the first sum for which it published a share.
-func (c *counting) bind(order []ledger.Hash) {
+func (c *decryption) bind(order []ledger.Hash) {
 	bound := make(map[int]bool)
 	for _, hash := range order {
 		for _, share := range c.given[hash] {
@@ -104,7 +104,7 @@ func (c *counting) bind(order []ledger.Hash) {
 }
 
 // gave reports whether a trustee has published a share of any sum.
-func (c *counting) gave(trustee int) bool {
+func (c *decryption) gave(trustee int) bool {
 	for _, shares := range c.given {
 		if slices.ContainsFunc(shares, func(s sealed.Share) bool { return s.Trustee == trustee }) {
 			return true
@@ -114,7 +114,7 @@ func (c *counting) gave(trustee int) bool {
 }
 
 // wait determines the stage and the trustees that decryption is waiting for.
-func (c *counting) wait() {
+func (c *decryption) wait() {
 	naming, settled := make(map[ledger.Hash]int), make(map[ledger.Hash]int)
 	var free, silent []int // trustees that can still propose any sum, and those that have proposed none
 	for trustee := 1; trustee <= c.trustees; trustee++ {

@@ -20,8 +20,8 @@ type Open struct {
 // place identifies a move within a transaction.
 type place struct{ transaction, move int }
 
-// owing is a posting to a debt account. Positive units increase the debt.
-type owing struct {
+// debtPosting is a posting to a debt account. Positive units increase the debt.
+type debtPosting struct {
 	place
 	date  book.Date
 	at    book.Cell
@@ -29,8 +29,8 @@ type owing struct {
 	units int64
 }
 
-// settled is the part of a debt that one move pays off.
-type settled struct {
+// settlement is the part of a debt that one move pays off.
+type settlement struct {
 	other record.ContentID // the debt's contra account, such as the expense
 	by    int              // number of the transaction that created the debt
 	units int64
@@ -38,7 +38,7 @@ type settled struct {
 
 // account holds the open items of one account and fund. All of them have the same sign.
 type account struct {
-	items []owing          // the oldest first
+	items []debtPosting    // the oldest first
 	first int              // index of the first item that may be open
 	of    map[int][]int    // item indexes by originating transaction
 	who   map[string][]int // item indexes by the counterparty's public name
@@ -47,7 +47,7 @@ type account struct {
 // offset matches a move against the open items: first the transaction that it says it settles, then
 // items with the same public counterparty, then the oldest. Any remainder becomes an open item
 // itself.
-func (a *account) offset(v *book.Book, by *owing, each func(of *owing, units int64)) {
+func (a *account) offset(v *book.Book, by *debtPosting, each func(of *debtPosting, units int64)) {
 	t := v.Transaction(by.transaction)
 	pay := func(i int) {
 		o := &a.items[i]
@@ -91,8 +91,8 @@ func (a *account) offset(v *book.Book, by *owing, each func(of *owing, units int
 
 // debts computes the open items and settlements up to the end of a day. Transactions corrected by
 // then are excluded, along with their corrections.
-func debts(v *book.Book, on book.Date) (open map[book.Cell]*account, paid map[place][]settled) {
-	var all []owing
+func debts(v *book.Book, on book.Date) (open map[book.Cell]*account, paid map[place][]settlement) {
+	var all []debtPosting
 	undone := map[int]bool{}
 	for i := range v.Transactions() {
 		t := v.Transaction(i)
@@ -101,7 +101,7 @@ func debts(v *book.Book, on book.Date) (open map[book.Cell]*account, paid map[pl
 			undone[of] = true
 		}
 		for j, m := range t.Moves {
-			for _, end := range []owing{{at: book.Cell{Account: m.To, Fund: m.Fund}, other: m.From, units: m.Units}, {at: book.Cell{Account: m.From, Fund: m.Fund}, other: m.To, units: -m.Units}} {
+			for _, end := range []debtPosting{{at: book.Cell{Account: m.To, Fund: m.Fund}, other: m.From, units: m.Units}, {at: book.Cell{Account: m.From, Fund: m.Fund}, other: m.To, units: -m.Units}} {
 				class := v.Account(end.at.Account).Class
 				if !class.Owed() || t.Date > on {
 					continue
@@ -114,8 +114,8 @@ func debts(v *book.Book, on book.Date) (open map[book.Cell]*account, paid map[pl
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b owing) int { return cmp.Compare(a.date, b.date) })
-	open, paid = map[book.Cell]*account{}, map[place][]settled{}
+	slices.SortStableFunc(all, func(a, b debtPosting) int { return cmp.Compare(a.date, b.date) })
+	open, paid = map[book.Cell]*account{}, map[place][]settlement{}
 	for _, by := range all {
 		if undone[by.transaction] {
 			continue
@@ -123,8 +123,8 @@ func debts(v *book.Book, on book.Date) (open map[book.Cell]*account, paid map[pl
 		if open[by.at] == nil {
 			open[by.at] = &account{of: map[int][]int{}, who: map[string][]int{}}
 		}
-		open[by.at].offset(v, &by, func(of *owing, units int64) {
-			paid[by.place] = append(paid[by.place], settled{of.other, of.transaction, units})
+		open[by.at].offset(v, &by, func(of *debtPosting, units int64) {
+			paid[by.place] = append(paid[by.place], settlement{of.other, of.transaction, units})
 		})
 	}
 	return open, paid

@@ -43,11 +43,11 @@ const (
 	ReasonInsufficient    count.Reason = "insufficient"
 )
 
-// fate is a compact verdict: its index in the [Catalogue].
-type fate uint8
+// verdictCode is a compact verdict: its index in the [Catalogue].
+type verdictCode uint8
 
 const (
-	counted fate = iota
+	counted verdictCode = iota
 	breaches
 	pledges
 	proposes
@@ -77,7 +77,7 @@ const (
 	insufficient
 )
 
-func (f fate) refused() bool { return f >= unsound }
+func (f verdictCode) refused() bool { return f >= unsound }
 
 // Words is a verdict with its explanation for users: what happened, and what it means for the book.
 type Words struct {
