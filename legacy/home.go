@@ -14,34 +14,33 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// homes are the directories of all users.
+// homes manages the home directories of all users.
 type homes struct {
 	dir    string
 	limits Limits
 
 	mu   sync.Mutex
-	open map[string]*home // by the name of the directory
+	open map[string]*home // by directory name
 }
 
-// home is the directory of one user while sessions of that user use it. Whatever the paths say and
-// whatever symbolic links there are, nothing outside is reached: all access goes through an
-// [os.Root].
+// home is a user's open home directory, shared by the user's sessions. All access goes through an
+// [os.Root], so neither paths nor symbolic links can escape it.
 type home struct {
 	homes *homes
 	name  string
-	users int // sessions; the homes' lock is over it
+	users int // reference count; guarded by homes.mu
 
 	opening sync.Once
-	root    *os.Root // nil when opening failed
+	root    *os.Root // nil if opening failed
 	failure error
 
 	mu        sync.Mutex
-	bytes     int64 // of all files, unfinished uploads included
+	bytes     int64 // total size, including unfinished uploads
 	entries   int   // files and directories
 	transfers int
 }
 
-// Refusals of a home.
+// Errors returned by a home.
 var (
 	errQuota     = errors.New("the user's files together would be too large")
 	errFileSize  = errors.New("the file would be too large")
@@ -53,8 +52,7 @@ var (
 	errBusy      = errors.New("too many transfers are under way")
 )
 
-// openHomes prepares the directory of all users' directories and removes what uploads left when the
-// server was killed.
+// openHomes prepares the parent directory of all homes and removes partial uploads left by a crash.
 func openHomes(dir string, limits Limits) (*homes, error) {
 	if err := durable.MkdirAll(dir); err != nil {
 		return nil, err
@@ -71,8 +69,7 @@ func openHomes(dir string, limits Limits) (*homes, error) {
 	return &homes{dir: dir, limits: limits, open: map[string]*home{}}, nil
 }
 
-// acquire opens a user's directory, and makes it at the first time. Each home that is acquired must
-// be released.
+// acquire opens a user's home, creating it on first use. The caller must release it.
 func (h *homes) acquire(user string) (*home, error) {
 	name := UserDirectory(user)
 	h.mu.Lock()
@@ -83,7 +80,7 @@ func (h *homes) acquire(user string) (*home, error) {
 	}
 	u.users++
 	h.mu.Unlock()
-	u.opening.Do(func() { u.failure = u.openRoot() }) // takes a while if there are many files
+	u.opening.Do(func() { u.failure = u.openRoot() }) // slow if there are many files
 	if u.failure != nil {
 		u.release()
 		return nil, u.failure
@@ -125,7 +122,7 @@ func (u *home) openRoot() error {
 	return u.measure()
 }
 
-// measure finds out what the user's files take.
+// measure computes the user's disk usage.
 func (u *home) measure() error {
 	return fs.WalkDir(u.root.FS(), ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || name == "." {
@@ -146,8 +143,8 @@ func (u *home) measure() error {
 	})
 }
 
-// access brings the errors of a root down to what clients are told: that something is not there, or
-// is not theirs.
+// access reduces errors from the root to those that clients may see: not found, already exists or
+// no access.
 func access(err error) error {
 	switch {
 	case err == nil, errors.Is(err, fs.ErrNotExist):
@@ -158,8 +155,8 @@ func access(err error) error {
 	return errNoAccess
 }
 
-// list returns the names of the files, or of the directories, in a directory. Of a symbolic link it
-// shows what it leads to, and nothing of one that leads out.
+// list returns the names of either the files or the subdirectories of dir. Symbolic links are
+// followed, and omitted if they point outside the home.
 func (u *home) list(dir string, directories bool) ([]string, error) {
 	entries, err := fs.ReadDir(u.root.FS(), dir)
 	if err != nil {
@@ -188,7 +185,7 @@ func (u *home) stat(name string) (fs.FileInfo, error) {
 	return info, access(err)
 }
 
-// isDir returns nil for a directory.
+// isDir returns nil if name is a directory.
 func (u *home) isDir(name string) error {
 	info, err := u.stat(name)
 	if err == nil && !info.IsDir() {
@@ -257,10 +254,9 @@ func (u *home) forgetFile(info fs.FileInfo) {
 	}
 }
 
-// openFile opens a file for reading. What is renamed or deleted meanwhile does not matter to the
-// reader.
+// openFile opens a file for reading. Later renames and deletions do not affect the reader.
 func (u *home) openFile(name string) (*os.File, int64, error) {
-	u.mu.Lock() // not in the middle of a commit
+	u.mu.Lock() // excludes a concurrent commit
 	defer u.mu.Unlock()
 	info, err := u.stat(name)
 	if err != nil {
@@ -279,7 +275,7 @@ func (u *home) openFile(name string) (*os.File, int64, error) {
 	return f, info.Size(), nil
 }
 
-// beginTransfer notes a transfer; endTransfer must follow.
+// beginTransfer takes one of the user's transfer slots. The caller must call endTransfer.
 func (u *home) beginTransfer() error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -296,7 +292,7 @@ func (u *home) endTransfer() {
 	u.transfers--
 }
 
-// reserve takes n bytes of the quota.
+// reserve charges n bytes to the quota.
 func (u *home) reserve(n int64) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -307,19 +303,19 @@ func (u *home) reserve(n int64) error {
 	return nil
 }
 
-// part is a file that appears under its name whole or not at all.
+// pendingFile is an upload that appears under its target name atomically.
 type part struct {
 	home    *home
 	target  string
-	name    string // until then
+	name    string // temporary name
 	file    *os.File
 	size    int64
 	replace bool
 	done    bool
 }
 
-// create begins a file. With replace, one that is there is kept as a backup when the new one is
-// complete.
+// create starts a new file. If replace is set, an existing file is kept as a backup when the new
+// one is committed.
 func (u *home) create(target string, replace bool) (*part, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -339,7 +335,7 @@ func (u *home) create(target string, replace bool) (*part, error) {
 	return p, nil
 }
 
-// creatable says whether a file can be made under a name.
+// creatable returns nil if a file can be created at target.
 func (u *home) creatable(target string, replace bool) error {
 	if err := u.isDir(path.Dir(target)); err != nil {
 		return err
@@ -359,7 +355,7 @@ func (u *home) creatable(target string, replace bool) error {
 	return nil
 }
 
-// writeAt writes data at an offset. After an error nothing of the file is any good.
+// writeAt writes data at an offset. After an error the file must be aborted.
 func (p *part) writeAt(data []byte, offset int64) error {
 	limit := p.home.homes.limits.FileSize
 	if offset < 0 || offset > limit || int64(len(data)) > limit-offset {
@@ -375,13 +371,13 @@ func (p *part) writeAt(data []byte, offset int64) error {
 	return err
 }
 
-// commit makes the file durable under its name, or leaves everything as it was.
+// commit makes the file durable under its target name, or changes nothing.
 func (p *part) commit() error {
 	u := p.home
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	// A file has the mode that the original gives it, whatever the umask; the server's own
-	// directory keeps others out.
+	// Use the original's file mode regardless of the umask. The mode of the server's directory
+	// keeps other users out.
 	err := errors.Join(p.file.Chmod(0o644), p.file.Sync(), p.file.Close())
 	p.file = nil
 	if err == nil {
@@ -402,8 +398,8 @@ func (p *part) commit() error {
 	return durable.SyncDirIn(u.root, path.Dir(p.target))
 }
 
-// backup keeps a file that is about to be replaced as name_0, name_1 or name_2, whichever is free,
-// otherwise in place of name_0 (docs/original-protocol.md §7).
+// backup saves a file that is about to be replaced as the first free name of name_0, name_1 and
+// name_2, or else overwrites name_0 (docs/original-protocol.md §7).
 func (u *home) backup(target string) error {
 	if _, err := u.root.Lstat(target); err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
@@ -432,8 +428,8 @@ func (u *home) backup(target string) error {
 	return u.keep(target, name)
 }
 
-// keep gives a file a second name, so that there is no moment without the first. If the file system
-// cannot do that, it gives the file another name.
+// linkOrRename hard-links target to name, so that target never disappears. It falls back to
+// renaming if the file system has no hard links.
 func (u *home) keep(target, name string) error {
 	if err := u.root.Link(target, name); err == nil {
 		return nil
@@ -441,7 +437,7 @@ func (u *home) keep(target, name string) error {
 	return u.root.Rename(target, name)
 }
 
-// abort leaves nothing of a file that was not committed. After commit it does nothing.
+// abort removes an uncommitted file. It does nothing after commit.
 func (p *part) abort() {
 	p.home.mu.Lock()
 	defer p.home.mu.Unlock()

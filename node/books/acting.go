@@ -63,7 +63,7 @@ func (k *keeping) Act(ctx context.Context, a BookAct, p problem.Progress) (*Book
 	return plan, nil
 }
 
-// nameRecord gives the record a header if it has none.
+// ensureHeader generates a record header if the act has none.
 func (a *BookAct) nameRecord() error {
 	if a.Header != nil {
 		return nil
@@ -73,7 +73,8 @@ func (a *BookAct) nameRecord() error {
 	return err
 }
 
-// writtenBefore returns what was written under the header of an act before; nil if nothing was.
+// writtenBefore returns the result of an earlier write with the act's header, or nil if there was
+// none. This makes retries idempotent.
 func (k *keeping) writtenBefore(ctx context.Context, a *BookAct) (*BookActed, error) {
 	put, r, err := k.r.WrittenUnder(ctx, a.kind(), a.Header)
 	if put == nil || err != nil {
@@ -88,7 +89,7 @@ func (k *keeping) writtenBefore(ctx context.Context, a *BookAct) (*BookActed, er
 	return acted, err
 }
 
-// planOne says what would become of one record, and what it is made of.
+// planOne plans a single record. It returns the predicted result and the record to mint.
 func (k *keeping) planOne(ctx context.Context, a *BookAct) (plan *BookActed, toMake records.ToMake, err error) {
 	own, _ := k.r.Own()
 	plan = &BookActed{Balances: []BalanceChange{}, Warnings: []string{}, MustCite: []records.Place{}}
@@ -103,7 +104,7 @@ func (k *keeping) planOne(ctx context.Context, a *BookAct) (plan *BookActed, toM
 	return plan, toMake, err
 }
 
-// planBook plans a new book.
+// planBook plans the creation of a book.
 func (k *keeping) planBook(ctx context.Context, plan *BookActed, own ledger.Origin, a *BookAct) (toMake records.ToMake, err error) {
 	def, err := a.Create.definition(own, k.r.Genesis().Parties)
 	if err != nil {
@@ -126,7 +127,8 @@ func (k *keeping) planBook(ctx context.Context, plan *BookActed, own ledger.Orig
 	return toMake, err
 }
 
-// planRecord plans what this node wants to write about a book. Try says what the book makes of it.
+// planRecord plans a record that this node wants to write about a book. It calls try to predict the
+// record's outcome.
 func (v *bookFound) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, try func(book.Event) book.Outcome) (toMake records.ToMake, err error) {
 	body, err := v.planBody(plan, own, a)
 	if err != nil {
@@ -149,7 +151,7 @@ func (v *bookFound) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, t
 	for _, at := range plan.MustCite {
 		toMake.MustCite[at.Origin] = max(toMake.MustCite[at.Origin], at.Seq)
 	}
-	if v.Writer != own { // what others say of a book changes no balance
+	if v.Writer != own { // records by other parties do not change balances
 		return toMake, nil
 	}
 	if a.kind() == book.KindNote {
@@ -162,7 +164,7 @@ func (v *bookFound) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, t
 	return toMake, v.foresee(plan, event, try(event))
 }
 
-// planBody makes the body of what this node wants to write about a book, if it may.
+// planBody checks that this node may perform the act, and builds the record's body.
 func (v *bookFound) planBody(plan *BookActed, own ledger.Origin, a *BookAct) (any, error) {
 	switch {
 	case a.Approve != "":
@@ -187,7 +189,7 @@ func (v *bookFound) planBody(plan *BookActed, own ledger.Origin, a *BookAct) (an
 	return v.bodyOf(plan, a)
 }
 
-// warn says of a transaction what somebody may not mean.
+// warn adds warnings about aspects of a transaction that are probably unintended.
 func (v *bookFound) warn(plan *BookActed, body any) {
 	t, ok := body.(*book.Transaction)
 	if !ok {
@@ -199,8 +201,9 @@ func (v *bookFound) warn(plan *BookActed, body any) {
 	}
 }
 
-// recordOf says what the record of an act will say, and what it is made of. Others name it by its content, such as what moves
-// in a new account.
+// buildRecord returns the event that an act's record will decode to, and the record to mint. The
+// event has the content ID by which later records refer to it, as a posting refers to a new
+// account.
 func (a *BookAct) recordOf(of record.ContentID, body any) (e book.Event, toMake records.ToMake, err error) {
 	payload, err := book.Payload(of, body)
 	if err != nil {
@@ -219,8 +222,9 @@ func (a *BookAct) recordOf(of record.ContentID, body any) (e book.Event, toMake 
 	return e, records.ToMake{Kind: a.kind(), Payload: payload, Header: a.Header}, nil
 }
 
-// unprintable returns the name of a field with a text that does not fit a line; "" if all do. The ledger
-// takes such texts from others, and shows them marked. Here nobody means them.
+// unprintable returns the name of a field that contains a line break or control character, or "" if
+// there is none. The ledger accepts such text from other nodes and displays it escaped, but in
+// local input it is always a mistake.
 func unprintable(payload *record.Dict) string {
 	var odd func(record.Value) bool
 	odd = func(v record.Value) bool {
@@ -242,7 +246,8 @@ func unprintable(payload *record.Dict) string {
 	return ""
 }
 
-// foresee refuses what the book would refuse, and says what balances become.
+// applyOutcome adds the predicted balance changes and breaches to the plan. It returns an error if
+// the book would refuse the record.
 func (v *bookFound) foresee(plan *BookActed, e book.Event, o book.Outcome) error {
 	for _, c := range o.Changes {
 		a := v.Account(c.Account)
@@ -280,7 +285,7 @@ func (v *bookFound) foresee(plan *BookActed, e book.Event, o book.Outcome) error
 	return nil
 }
 
-// breachWords says what is wrong with spending from a fund.
+// breachWords describes each way in which spending can violate a fund's terms.
 var breachWords = map[book.BreachKind]string{
 	book.WrongCategory: "is not for this category",
 	book.WrongPurpose:  "is not for this purpose",
@@ -300,5 +305,5 @@ func (v *bookFound) breachShown(b *book.Breach) BookBreach {
 
 func lowerFirst(text string) string { return strings.ToLower(text[:1]) + text[1:] }
 
-// cite says that the entry has to have another one in its past.
+// cite records that the new entry must have the entry at the given place in its causal past.
 func (plan *BookActed) cite(at book.Place) { plan.MustCite = append(plan.MustCite, records.Place(at)) }

@@ -11,10 +11,10 @@ import (
 	"pyvnode/node/records"
 )
 
-// Booking is what is done while a batch is written.
+// Booking is the progress label used while a batch is written.
 const Booking = "booking"
 
-// actAll writes a batch, or tries it.
+// actBatch writes a batch, or only simulates it in a dry run.
 func (k *keeping) actAll(ctx context.Context, a *BookAct, p problem.Progress) (*BookActed, error) {
 	if len(a.Batch) > MaxBatch {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "write it in several batches", "a batch has at most %d records, and this one has %d", MaxBatch, len(a.Batch))
@@ -51,8 +51,8 @@ func (k *keeping) actAll(ctx context.Context, a *BookAct, p problem.Progress) (*
 	})
 }
 
-// rehearse tries the records of a batch, each after those before it, and returns what is to be made. What was written
-// before under the header of one of them is not made again.
+// simulateBatch applies the records of a batch in order to a copy of the book, and returns the
+// records to mint. It skips records whose header has already been written.
 func (k *keeping) rehearse(ctx context.Context, a *BookAct, out *BookActed) (toMake []records.ToMake, err error) {
 	own, _ := k.r.Own()
 	err = k.view(ctx, a.Book, nil, func(v *bookFound) error {
@@ -60,7 +60,7 @@ func (k *keeping) rehearse(ctx context.Context, a *BookAct, out *BookActed) (toM
 		v.Rehearse(func(copied *book.Book, play func(book.Event) book.Outcome) {
 			ahead := &bookFound{Book: copied, BookName: v.BookName, parties: v.parties, other: v.other, words: v.words}
 			for i := range a.Batch {
-				one := a.Batch[i] // a copy, which gets a header
+				one := a.Batch[i] // copied, because it is given a header
 				var done *BookActed
 				if done, err = k.writtenBefore(ctx, &one); err != nil {
 					return

@@ -14,10 +14,10 @@ import (
 	"pyvnode/node/records"
 )
 
-// Kept returns what of a gift was neither refunded nor reversed.
+// Kept returns the part of a gift that was neither refunded nor reversed.
 func (t *BookTransaction) Kept(a book.Asset) string { return a.Text(t.KeptUnits(a)) }
 
-// KeptUnits is the same in the smallest units of the asset.
+// KeptUnits is like Kept but returns the amount in the asset's smallest units.
 func (t *BookTransaction) KeptUnits(a book.Asset) (units int64) {
 	if t.Reversed {
 		return 0
@@ -35,148 +35,151 @@ func (t *BookTransaction) KeptUnits(a book.Asset) (units int64) {
 	return units
 }
 
-// Reader answers what can be asked of a ledger about its books. Books, accounts and funds are named as people name them: by
-// their labels, or by the first digits of their content IDs. Amounts are text for people, with the decimal places of their
-// asset, and beside it whole numbers of its smallest units for whoever computes with them. They never go through a
-// floating-point number. Refusals are [*problem.RefusedError]. What takes long says how far it is.
+// Reader queries the books in a ledger.
+//
+// Books, accounts and funds are identified by label or by a prefix of their content ID. Amounts are
+// returned as decimal text with the asset's number of decimal places, and also as integers in the
+// asset's smallest units. Floating point is never used. Refusals are [*problem.RefusedError]. Slow
+// calls report their progress.
 type Reader interface {
-	// List returns the books that are held, the oldest first.
+	// List returns all books in the ledger, oldest first.
 	List(ctx context.Context, _ ListBooks, p problem.Progress) ([]ListedBook, error)
-	// Balance says what each account of a book holds for each fund.
+	// Balance returns the balance of each account of a book, per fund.
 	Balance(ctx context.Context, q BookQuestion, p problem.Progress) (*BookBalance, error)
-	// Statement lists what moved in an account or a fund.
+	// Statement lists the postings to an account or a fund.
 	Statement(ctx context.Context, q StatementQuestion, p problem.Progress) (*BookStatement, error)
-	// Report sums up a period.
+	// Report summarises a period.
 	Report(ctx context.Context, q ReportQuestion, p problem.Progress) (*BookReport, error)
-	// Journal writes a book for hledger, in parts.
+	// Journal streams a book as an hledger journal.
 	Journal(ctx context.Context, q BookQuestion, p problem.Progress, each func(part string) error) error
-	// Export writes a book for other programs, in parts.
+	// Export streams a book in a format for other programs.
 	Export(ctx context.Context, q ExportQuestion, p problem.Progress, each func(part string) error) error
-	// Trace says what a gift was used for, or which gifts a payment took.
+	// Trace reports what a gift was spent on, or which gifts funded a payment.
 	Trace(ctx context.Context, q TraceQuestion, p problem.Progress) (*BookTrace, error)
-	// Transactions lists transactions, in the order of the log.
+	// Transactions lists transactions in log order.
 	Transactions(ctx context.Context, q TransactionsQuestion, p problem.Progress, each func(*BookTransaction) error) error
-	// Inbox lists what waits for the book's writer: payments of other books, and gifts that programs
-	// of the original recorded.
+	// Inbox lists the items waiting for the book's writer to accept them: payments from other
+	// books, and gifts recorded by original-protocol clients.
 	Inbox(ctx context.Context, q BookQuestion, p problem.Progress) ([]BookIncoming, error)
-	// Check says what people should look at.
+	// Check returns the items in a book that need review.
 	Check(ctx context.Context, q BookQuestion, p problem.Progress) (*BookCheck, error)
 }
 
-// Books answers about books, and writes into those of this node. If something is refused, nothing is written.
+// Books queries all books and writes to those that this node owns. A refused act writes nothing.
 type Books interface {
 	Reader
-	// Act writes a record into a book, or a batch of them.
+	// Act writes a record, or a batch of records, to a book.
 	Act(ctx context.Context, a BookAct, p problem.Progress) (*BookActed, error)
 }
 
-// ListBooks asks for all books.
+// ListBooks is the request to list all books.
 type ListBooks struct{}
 
-// BookName names a book.
+// BookName identifies a book.
 type BookName struct {
 	ID     record.ContentID `json:"book"`
 	Title  string           `json:"title"`
 	Writer ledger.Origin    `json:"writer"`
 }
 
-// Short returns the beginning of the book's ID, as people write it.
+// Short returns the prefix of the book's ID that is shown to users.
 func (b BookName) Short() string { return b.ID.String()[:records.ShortVoter] }
 
-// See says where more is to be seen of the book, such as in its balance.
+// See returns a hint that refers the user to a view of the book, such as its balance.
 func (b BookName) See(what string) string {
 	return fmt.Sprintf("see the %s of the book %s", what, b.Short())
 }
 
-// ListedBook is a book in a list.
+// ListedBook summarises a book in a list.
 type ListedBook struct {
 	BookName
 	Party        string `json:"party,omitempty"` // the writer's name in the genesis document
-	Own          bool   `json:"own"`             // this node writes it
-	Official     bool   `json:"official"`        // the genesis document names its writer
+	Own          bool   `json:"own"`             // this node is the writer
+	Official     bool   `json:"official"`        // the writer is a party in the genesis document
 	Transactions int    `json:"transactions"`
-	// Proposals are those that are not booked, the oldest first.
+	// Proposals lists the proposals that have not been booked, oldest first.
 	Proposals []BookProposal `json:"proposals,omitempty"`
-	Continued bool           `json:"continued,omitempty"` // in another book
+	Continued bool           `json:"continued,omitempty"` // the book has a successor
 }
 
-// BookProposal is what needs an approval: a transaction that the writer of a book proposed, or another party
-// that wants to continue it.
+// BookProposal is a request for approval: either a transaction proposed by the book's writer, or
+// another party's request to continue the book.
 type BookProposal struct {
 	ID        record.ContentID `json:"proposal"`
 	Place     records.Place    `json:"place"`
-	What      string           `json:"what"`           // in words
-	Type      book.Type        `json:"type,omitempty"` // empty if somebody wants to continue the book
+	What      string           `json:"what"`           // human-readable
+	Type      book.Type        `json:"type,omitempty"` // empty for a request to continue the book
 	Moves     []BookMove       `json:"moves"`
 	Category  string           `json:"category,omitempty"`
 	Purpose   string           `json:"purpose,omitempty"`
 	Recipient string           `json:"recipient,omitempty"` // as in a [BookTransaction]
 	State     ProposalState    `json:"state"`
-	Approvals int              `json:"approvals"`        // that it has
-	Needed    int              `json:"needed"`           // that it takes
-	Reason    string           `json:"reason,omitempty"` // why it was rejected, if the approver said so
-	Yours     bool             `json:"yours,omitempty"`  // it waits for this node
-	// Opening says that it is no proposal: trustees are to compare what the book brought forward from an earlier network.
+	Approvals int              `json:"approvals"`        // approvals received
+	Needed    int              `json:"needed"`           // approvals required
+	Reason    string           `json:"reason,omitempty"` // the approver's reason for rejecting it, if given
+	Yours     bool             `json:"yours,omitempty"`  // this node's response is pending
+	// Opening marks an item that is not a real proposal: it asks the trustees to verify the opening
+	// balances brought forward from an earlier network.
 	Opening bool `json:"opening,omitempty"`
 }
 
-// ProposalState says how far a proposal is.
+// ProposalState is the approval state of a proposal.
 type ProposalState string
 
-// How far a proposal is. One that was booked is none any more.
+// Proposal states. A proposal that has been booked is no longer listed.
 const (
 	ProposalWaits    ProposalState = "waits"
 	ProposalApproved ProposalState = "approved"
 	ProposalRejected ProposalState = "rejected"
 )
 
-// BookQuestion names a book.
+// BookQuestion selects a book.
 type BookQuestion struct {
 	Book string `json:"book"`
 }
 
-// BookBalance is what a book holds.
+// BookBalance is the current state of a book: its accounts, funds and balances.
 type BookBalance struct {
 	BookName
-	UpTo      records.Place      `json:"up_to"` // the newest entry that changed it
-	Rules     int                `json:"rules"` // the version of the rules by which it is counted
+	UpTo      records.Place      `json:"up_to"` // the latest entry that changed the book
+	Rules     int                `json:"rules"` // version of the book's accounting rules
 	Closed    book.Date          `json:"closed,omitempty"`
-	Before    []record.ContentID `json:"continues,omitempty"` // the book that it continues, the one that that continues, and so on
+	Before    []record.ContentID `json:"continues,omitempty"` // the book's predecessors, nearest first
 	After     []record.ContentID `json:"continued_by,omitempty"`
-	Forward   *BookForward       `json:"forward,omitempty"`  // from a book of an earlier network
-	Ended     bool               `json:"ended,omitempty"`    // its network has ended: see [WithEarlier]
-	Trustees  []ledger.Origin    `json:"trustees,omitempty"` // more than half of them can let another party continue the book
-	Approver  *ledger.Origin     `json:"approver,omitempty"` // of large payments
+	Forward   *BookForward       `json:"forward,omitempty"`  // set if brought forward from an earlier network
+	Ended     bool               `json:"ended,omitempty"`    // the book's network has ended; see [WithEarlier]
+	Trustees  []ledger.Origin    `json:"trustees,omitempty"` // a majority of them can let another party continue the book
+	Approver  *ledger.Origin     `json:"approver,omitempty"` // approves large payments
 	Accounts  []BookAccount      `json:"accounts"`
 	Balances  []FundBalance      `json:"balances"`
-	Promises  []OpenPromise      `json:"promises"` // of which something is open
+	Promises  []OpenPromise      `json:"promises"` // not yet fully settled
 	Templates []BookTemplate     `json:"templates,omitempty"`
-	Bookings  []Booked           `json:"bookings,omitempty"` // of a resource
-	Breaches  int                `json:"breaches"`           // how often an account was overdrawn, or the terms of a fund broken
-	Held      []HeldAmount       `json:"held"`               // in all holding accounts together
+	Bookings  []Booked           `json:"bookings,omitempty"` // reservations of a resource
+	Breaches  int                `json:"breaches"`           // number of overdrafts and violations of fund terms
+	Held      []HeldAmount       `json:"held"`               // totals over all holding accounts
 	Funds     []BookFund         `json:"funds"`
 }
 
-// BookAccount is an account of a book.
+// BookAccount is an account with its balance.
 type BookAccount struct {
 	ID      record.ContentID `json:"id"`
 	Label   string           `json:"label"`
 	Class   book.Class       `json:"class"`
 	Asset   book.Asset       `json:"asset"`
-	Balance string           `json:"balance"`          // for all funds together
-	Refuse  bool             `json:"refuse,omitempty"` // to be overdrawn
-	Income  book.Earning     `json:"income,omitempty"` // of an income account: what sort it is, unless it is gifts
+	Balance string           `json:"balance"`          // total over all funds
+	Refuse  bool             `json:"refuse,omitempty"` // refuse overdrafts
+	Income  book.Earning     `json:"income,omitempty"` // income type of an income account; empty for gifts
 	Retired bool             `json:"retired,omitempty"`
 }
 
-// HeldAmount is what holding accounts have of an asset.
+// HeldAmount is the total of one asset in holding accounts.
 type HeldAmount struct {
 	Asset     book.Asset `json:"asset"`
 	Balance   string     `json:"balance"`
 	Available string     `json:"available"`
 }
 
-// BookFund is a fund, with what the holding accounts have for it.
+// BookFund is a fund with its balances in the holding accounts.
 type BookFund struct {
 	ID         record.ContentID `json:"id"`
 	Label      string           `json:"label"`
@@ -187,70 +190,72 @@ type BookFund struct {
 	Held       []HeldAmount     `json:"held"`
 }
 
-// BookTerms are what spending from a fund is held against.
+// BookTerms are the restrictions that spending from a fund is checked against.
 type BookTerms struct {
 	Categories     []string       `json:"categories,omitempty"`
 	Purposes       []string       `json:"purposes,omitempty"`
 	Budget         []AssetBalance `json:"budget,omitempty"`
-	Administration string         `json:"administration,omitempty"` // the category that Cap is about
-	Cap            string         `json:"cap,omitempty"`            // the greatest share of what came in, such as 1/8
+	Administration string         `json:"administration,omitempty"` // the spending category that Cap limits
+	Cap            string         `json:"cap,omitempty"`            // maximum fraction of the fund's income, such as 1/8
 }
 
-// OpenPromise is a pledge or a commitment.
+// OpenPromise is a pledge or commitment that is not fully settled.
 type OpenPromise struct {
 	ID      record.ContentID `json:"promise"`
-	Account string           `json:"account,omitempty"` // of a commitment
+	Account string           `json:"account,omitempty"` // commitments only
 	Fund    string           `json:"fund"`
 	Asset   book.Asset       `json:"asset"`
 	Open    string           `json:"open"`
 	Due     book.Date        `json:"due,omitempty"`
 }
 
-// BookIncoming is what waits for a book's writer.
+// BookIncoming is an inbox item: a payment or gift waiting for the book's writer to accept it.
 type BookIncoming struct {
 	records.Place
-	Kind string         `json:"kind"` // book, or charity
+	Kind string         `json:"kind"` // "book" or "charity"
 	From string         `json:"from,omitempty"`
-	Paid []AssetBalance `json:"paid"` // of a payment
-	// Of a gift, as its program wrote it: a whole number or an exact decimal, else nothing.
+	Paid []AssetBalance `json:"paid"` // payments only
+	// Amount is a gift's amount as its client recorded it. It is empty unless that is an integer or
+	// an exact decimal.
 	Amount   string `json:"amount,omitempty"`
 	Currency string `json:"currency,omitempty"`
-	Backed   bool   `json:"backed"` // it can be accepted
+	Backed   bool   `json:"backed"` // ready to be accepted
 }
 
-// BookCheck is what people should look at in a book.
+// BookCheck lists the items in a book that need review.
 type BookCheck struct {
 	BookName
 	UpTo       records.Place   `json:"up_to"`
 	Breaches   []BookBreach    `json:"breaches"`
-	Assertions []BookAssertion `json:"assertions"` // what others said an account held
-	Doubtful   []string        `json:"doubtful"`   // references of what rests on payments that do not count any more
-	NearLimit  []string        `json:"near_limit"` // recipients of payments that just needed no approval, in words
-	Proposals  []string        `json:"proposals"`  // that wait, in words
-	Proposed   []BookProposal  `json:"proposed"`   // the same, one by one
-	Successors []string        `json:"successors"` // books that continue this one; two are an alarm
+	Assertions []BookAssertion `json:"assertions"` // balances reported by outside sources
+	Doubtful   []string        `json:"doubtful"`   // references of transactions that accept payments which are no longer valid
+	NearLimit  []string        `json:"near_limit"` // descriptions of payments just below the approval threshold, per recipient
+	Proposals  []string        `json:"proposals"`  // descriptions of pending proposals
+	Proposed   []BookProposal  `json:"proposed"`   // the same proposals, structured
+	Successors []string        `json:"successors"` // books that continue this one; more than one is an alarm
 }
 
-// BookBreach is an account that was overdrawn, or the terms of a fund that were broken.
+// BookBreach is an overdraft or a violation of a fund's terms.
 type BookBreach struct {
 	Ref     string          `json:"ref"`
 	Kind    book.BreachKind `json:"kind"`
-	Account string          `json:"account,omitempty"` // that was overdrawn
+	Account string          `json:"account,omitempty"` // the overdrawn account
 	Fund    string          `json:"fund"`
-	Text    string          `json:"text"` // all of this in words
+	Text    string          `json:"text"` // human-readable description
 }
 
-// BookAssertion is what somebody else said that an account held.
+// BookAssertion is a balance assertion: an account's balance according to an outside source, such
+// as a bank.
 type BookAssertion struct {
 	Account   string     `json:"account"`
 	Date      book.Date  `json:"date"`
 	Asset     book.Asset `json:"asset"`
 	Asserted  string     `json:"asserted"`
-	Off       string     `json:"off,omitempty"`       // asserted less booked; "" if they agree
-	Explained string     `json:"explained,omitempty"` // reference of a correction that makes up for it
+	Off       string     `json:"off,omitempty"`       // asserted minus booked balance; "" if they agree
+	Explained string     `json:"explained,omitempty"` // reference of a correction that accounts for the difference
 }
 
-// FundBalance is what an account holds for a fund.
+// FundBalance is an account's balance for one fund.
 type FundBalance struct {
 	Account   string     `json:"account"`
 	Class     book.Class `json:"class"`
@@ -260,53 +265,54 @@ type FundBalance struct {
 	Available string     `json:"available"`
 }
 
-// Period is some days, both included, as YYYY-MM-DD. Both may be missing.
+// Period is an inclusive date range, as YYYY-MM-DD. Either end may be omitted.
 type Period struct {
 	Since string `json:"since,omitempty"`
 	Until string `json:"until,omitempty"`
 }
 
-// Days are those of a [Period]; both are named.
+// Days is a parsed [Period], with both ends set.
 type Days struct {
 	Since book.Date `json:"since,omitempty"`
 	Until book.Date `json:"until"`
 }
 
-// StatementQuestion names an account or a fund, and the days that are asked for.
+// StatementQuestion selects an account or a fund, and a period.
 type StatementQuestion struct {
 	BookQuestion
 	Period
 	Of string `json:"of"`
 }
 
-// The kinds of reports.
+// Report kinds.
 const (
-	ReceiptsReport = "receipts" // what came into each fund, and what left it
-	IncomeReport   = "income"   // what each fund earned and spent, whenever it is paid
-	SpendingReport = "spending" // what was spent on each category, and what is left
-	BudgetReport   = "budget"   // what was planned for each category, what was spent on it and what is left
-	OwedReport     = "owed"     // what is owed at the end of the period, to whom or by whom, and since when
+	ReceiptsReport = "receipts" // receipts and payments of each fund
+	IncomeReport   = "income"   // income and spending of each fund, regardless of when it is paid
+	SpendingReport = "spending" // spending per category, and the remaining balance
+	BudgetReport   = "budget"   // planned, actual and remaining amounts per category
+	OwedReport     = "owed"     // payables and receivables at the end of the period, with counterparty and date
 )
 
-// On which basis reports are. What was earned or spent and is not paid is the difference, and each report says how much that is.
+// Accounting bases. They differ by the amounts earned or spent but not yet paid, which each report
+// shows.
 const (
-	CashBasis    = "cash"    // money counts when it moves
-	AccrualBasis = "accrual" // it counts when it is owed
+	CashBasis    = "cash"    // amounts count when they are paid
+	AccrualBasis = "accrual" // amounts count when they become due
 )
 
-// SpentLine is what a line of the report of spending is that has a category, or none.
+// SpentLine is the What of a report line that shows spending, with or without a category.
 const SpentLine = "spent"
 
-// ReportQuestion asks for a report.
+// ReportQuestion requests a report.
 type ReportQuestion struct {
 	BookQuestion
 	Period
 	Kind     string `json:"kind"`
-	Currency string `json:"currency,omitempty"` // in which all is summed up, by the rates of the book
-	By       string `json:"by,omitempty"`       // of a [BudgetReport]: month or year, each by itself
+	Currency string `json:"currency,omitempty"` // convert all amounts to this currency, using the book's exchange rates
+	By       string `json:"by,omitempty"`       // break a [BudgetReport] down by "month" or "year"
 }
 
-// BookReport sums up what happened in a period. What left is negative among receipts.
+// BookReport summarises a period. In a receipts report, outflows are negative.
 type BookReport struct {
 	BookName
 	Days
@@ -314,42 +320,42 @@ type BookReport struct {
 	Kind     string        `json:"kind"`
 	Basis    string        `json:"basis"`              // [CashBasis] or [AccrualBasis]
 	Lines    []ReportLine  `json:"lines"`              // by fund and asset
-	Planned  []PlannedLine `json:"planned,omitempty"`  // of a [BudgetReport]
-	Currency book.Asset    `json:"currency,omitempty"` // in which all is that has a rate
-	Rates    []BookRate    `json:"rates,omitempty"`    // that were used
+	Planned  []PlannedLine `json:"planned,omitempty"`  // [BudgetReport] only
+	Currency book.Asset    `json:"currency,omitempty"` // the currency of all amounts that could be converted
+	Rates    []BookRate    `json:"rates,omitempty"`    // the exchange rates used
 }
 
-// ReportLine is a sum.
+// ReportLine is one total in a report.
 type ReportLine struct {
 	FundID record.ContentID `json:"fund_id"`
 	Fund   string           `json:"fund"`
-	What   string           `json:"what"`         // a [report.Way]; [SpentLine] or "left" in the report of spending
-	Of     string           `json:"of,omitempty"` // the other account, or a category
+	What   string           `json:"what"`         // a [report.Way]; in a spending report, [SpentLine] or "left"
+	Of     string           `json:"of,omitempty"` // the counter-account or the category
 	Asset  book.Asset       `json:"asset"`
 	Amount string           `json:"amount"`
 	Units  int64            `json:"units"`
 
-	// Of what is owed: the transaction by which it became that.
+	// Ref identifies the transaction that created the debt, in an [OwedReport].
 	Ref     string    `json:"ref,omitempty"`
 	Since   book.Date `json:"since,omitempty"`
-	Who     string    `json:"who,omitempty"` // as in a [BookTransaction]; a name from the vault of who has it open
+	Who     string    `json:"who,omitempty"` // as in a [BookTransaction]; the real name if the caller has the vault unlocked
 	Purpose string    `json:"purpose,omitempty"`
 }
 
-// BookStatement is what moved in an account, or in the holding accounts of a fund.
+// BookStatement lists the postings to an account, or to the holding accounts of a fund.
 type BookStatement struct {
 	BookName
 	Days
 	UpTo    records.Place     `json:"up_to"`
 	OfID    record.ContentID  `json:"of_id"`   // the account or fund
 	Of      string            `json:"of"`      // its label
-	Account bool              `json:"account"` // it is an account, and not a fund
+	Account bool              `json:"account"` // true for an account, false for a fund
 	Totals  []StatementTotals `json:"totals"`
-	Lines   []BookLine        `json:"lines"` // in the order of their dates
+	Lines   []BookLine        `json:"lines"` // in date order
 }
 
-// StatementTotals are what a period did to an asset. Opening, in, less out, and what was moved from or
-// to other funds and assets make the closing balance.
+// StatementTotals are a period's totals for one asset. Closing is Opening + In - Out + Moved, where
+// Moved is the net amount transferred from other funds or exchanged from other assets.
 type StatementTotals struct {
 	Asset   book.Asset `json:"asset"`
 	Opening string     `json:"opening"`
@@ -366,10 +372,10 @@ type AssetBalance struct {
 	Units   int64      `json:"units"`
 }
 
-// BalanceOf returns an amount of an asset, of so many of its smallest units.
+// BalanceOf returns the AssetBalance for an amount in the asset's smallest units.
 func BalanceOf(a book.Asset, units int64) AssetBalance { return AssetBalance{a, a.Text(units), units} }
 
-// BookLine is what a transaction moved.
+// BookLine is a transaction's line in a statement.
 type BookLine struct {
 	Ref      string       `json:"ref"`
 	Date     book.Date    `json:"date"`
@@ -377,46 +383,46 @@ type BookLine struct {
 	Income   book.Earning `json:"income,omitempty"` // as in a [BookTransaction]
 	Asset    book.Asset   `json:"asset"`
 	Amount   string       `json:"amount"`
-	Balance  string       `json:"balance"` // after it
-	Units    int64        `json:"units"`   // the amount
+	Balance  string       `json:"balance"` // running balance after this line
+	Units    int64        `json:"units"`   // Amount in the asset's smallest units
 	Reversed bool         `json:"reversed,omitempty"`
-	Breach   bool         `json:"breach,omitempty"` // it overdrew an account, or broke the terms of a fund
+	Breach   bool         `json:"breach,omitempty"` // the transaction overdrew an account or violated a fund's terms
 }
 
-// TransactionsQuestion asks for the transactions of a book.
+// TransactionsQuestion requests the transactions of a book.
 type TransactionsQuestion struct {
 	BookQuestion
-	// People are donors or recipients as the ledger has them: private IDs, or names that are public.
-	// Without any all transactions are meant.
+	// People filters by donor or recipient, as stored in the ledger: a private ID or a public name.
+	// If it is empty, all transactions are returned.
 	People []string `json:"people,omitempty"`
-	Newest int      `json:"newest,omitempty"` // only so many, the last ones; 0 is all
-	Traced bool     `json:"traced,omitempty"` // with what was paid with each, and what is left
+	Newest int      `json:"newest,omitempty"` // limit to the latest n transactions; 0 means all
+	Traced bool     `json:"traced,omitempty"` // also fill in Used and Left of each transaction
 }
 
-// BookTransaction is a transaction that counts.
+// BookTransaction is a valid transaction of a book.
 type BookTransaction struct {
 	ID        record.ContentID `json:"id"`
 	Place     records.Place    `json:"place"`
 	Ref       string           `json:"ref"`
 	Date      book.Date        `json:"date"`
 	Type      book.Type        `json:"type"`
-	Income    book.Earning     `json:"income,omitempty"`  // of a donation that is no gift: what sort of income it is
-	Moves     []BookMove       `json:"moves"`             // none of a correction
-	Target    string           `json:"target,omitempty"`  // reference of what it refunds or corrects
-	Settles   string           `json:"settles,omitempty"` // reference of that by which it became owed what is paid here
+	Income    book.Earning     `json:"income,omitempty"`  // income type, for a donation that is not a gift
+	Moves     []BookMove       `json:"moves"`             // the postings; empty for a correction
+	Target    string           `json:"target,omitempty"`  // reference of the transaction that it refunds or corrects
+	Settles   string           `json:"settles,omitempty"` // reference of the transaction that created the debt being paid
 	Category  string           `json:"category,omitempty"`
 	Purpose   string           `json:"purpose,omitempty"`
 	Donor     string           `json:"donor,omitempty"`
 	Recipient string           `json:"recipient,omitempty"`
 	Commits   []ledger.Hash    `json:"commits,omitempty"`
 	Reversed  bool             `json:"reversed,omitempty"`
-	Given     []AssetBalance   `json:"given,omitempty"` // of a gift
+	Given     []AssetBalance   `json:"given,omitempty"` // gifts only
 	Refunded  []AssetBalance   `json:"refunded,omitempty"`
-	Used      []BookPart       `json:"used,omitempty"` // as in a [BookTrace], if that was asked for
+	Used      []BookPart       `json:"used,omitempty"` // as in a [BookTrace], if requested
 	Left      []BookPart       `json:"left,omitempty"` // likewise
 }
 
-// BookMove is an amount that went from one account to another.
+// BookMove is a double-entry posting: an amount moved from one account to another.
 type BookMove struct {
 	From   string     `json:"from"`
 	To     string     `json:"to"`
@@ -426,26 +432,27 @@ type BookMove struct {
 	Units  int64      `json:"units"`
 }
 
-// TraceQuestion names a transaction by its reference.
+// TraceQuestion selects a transaction by its reference.
 type TraceQuestion struct {
 	BookQuestion
 	Ref string `json:"ref"`
 }
 
-// BookTrace says where the money of a transaction went, or where it came from.
+// BookTrace shows where a transaction's money went, or where it came from.
 type BookTrace struct {
 	BookName
-	UpTo   records.Place `json:"up_to"` // a later correction can shift other slices
+	UpTo   records.Place `json:"up_to"` // a later correction can change the allocation
 	Ref    string        `json:"ref"`
-	Used   []BookPart    `json:"used"`             // what was paid with it
-	Taken  []BookPart    `json:"taken"`            // what it was paid with
-	Left   []BookPart    `json:"left"`             // what is left of it, by fund
-	Undone string        `json:"undone,omitempty"` // why it has no trace: it was corrected, or is a correction
+	Used   []BookPart    `json:"used"`             // the payments that it funded
+	Taken  []BookPart    `json:"taken"`            // the receipts that funded it
+	Left   []BookPart    `json:"left"`             // the unspent remainder, by fund
+	Undone string        `json:"undone,omitempty"` // why there is no trace: it was corrected, or is a correction
 }
 
-// BookPart is a part of an amount.
+// BookPart is a slice of a traced amount.
 type BookPart struct {
-	// Of the other transaction; without Ref nothing covers the part yet, or it is left.
+	// These fields describe the other transaction. Ref is empty if the slice is unspent or not yet
+	// covered.
 	Ref      string    `json:"ref,omitempty"`
 	Date     book.Date `json:"date,omitempty"`
 	Type     book.Type `json:"type,omitempty"`
@@ -456,15 +463,16 @@ type BookPart struct {
 	Asset  book.Asset `json:"asset"`
 	Amount string     `json:"amount"`
 	Units  int64      `json:"units"`
-	Moved  bool       `json:"moved,omitempty"` // into another fund, and not used
+	Moved  bool       `json:"moved,omitempty"` // moved to another fund rather than spent
 }
 
-// BookAct is one record to be written. Of the pointers one is set.
+// BookAct is a request to write one record. Exactly one of the action fields is set.
 type BookAct struct {
-	Book   string `json:"book,omitempty"` // of all but a new one
+	Book   string `json:"book,omitempty"` // required unless the act creates a book
 	DryRun bool   `json:"dry_run,omitempty"`
-	// Header is that of the record to be written, see [record.Make]; nil makes one. What is asked for
-	// twice with one header is written once.
+	// Header is the header of the record to write; see [record.Make]. If it is nil, one is
+	// generated. It acts as an idempotency key: a request repeated with the same header is written
+	// only once.
 	Header *uuid.UUID `json:"header,omitempty"`
 
 	Create  *NewBook        `json:"create,omitempty"`
@@ -472,39 +480,40 @@ type BookAct struct {
 	Fund    *NewFund        `json:"fund,omitempty"`
 	Post    *NewTransaction `json:"post,omitempty"`
 	Propose *NewTransaction `json:"propose,omitempty"`
-	Approve string          `json:"approve,omitempty"` // a proposal
+	Approve string          `json:"approve,omitempty"` // the proposal to approve
 	Reject  *NewRejection   `json:"reject,omitempty"`
-	// Continue is for a node that did not write the book so far.
+	// Continue takes over a book that another node has written so far.
 	Continue *Continuing   `json:"continue,omitempty"`
-	Upgrade  bool          `json:"upgrade,omitempty"` // go on with the book by the newest rules
+	Upgrade  bool          `json:"upgrade,omitempty"` // continue the book under the newest rules
 	Pledge   *NewPromise   `json:"pledge,omitempty"`
 	Commit   *NewPromise   `json:"commit,omitempty"`
-	Release  string        `json:"release,omitempty"` // a promise
+	Release  string        `json:"release,omitempty"` // the promise to release
 	Rename   *NewLabel     `json:"rename,omitempty"`
-	Retire   string        `json:"retire,omitempty"` // an account or a fund
+	Retire   string        `json:"retire,omitempty"` // the account or fund to retire
 	Assert   *NewAssertion `json:"assert,omitempty"`
 	Template *NewTemplate  `json:"template,omitempty"`
 	Plan     *NewPlan      `json:"plan,omitempty"`
 	Rate     *NewRate      `json:"rate,omitempty"`
 	Booking  *NewBooking   `json:"booking,omitempty"`
-	Cancel   string        `json:"cancel,omitempty"` // a booking
-	Close    string        `json:"close,omitempty"`  // the last day of a period
+	Cancel   string        `json:"cancel,omitempty"` // the booking to cancel
+	Close    string        `json:"close,omitempty"`  // the last day of the period to close
 
-	// Forward says with which book of an earlier network this one goes on, and Compared that another party has found its opening right.
-	// [Forwarding] writes them.
+	// Forward names the book of an earlier network that this book continues. Compared records that
+	// another party has verified the opening balances. [Forwarding] writes both.
 	Forward  *BookForward `json:"forward,omitempty"`
 	Compared bool         `json:"compared,omitempty"`
 
-	// Batch is several records at once, at most [MaxBatch], for the book that is named beside it. All are tried before
-	// any is written, each with what those before it change. A dry run says of each what the book would make of it;
-	// else the first that the book refuses is the error, and nothing is written.
+	// Batch holds up to [MaxBatch] records for the book named in Book. All are validated in order
+	// before any is written. A dry run reports the outcome of each. Otherwise the first refusal is
+	// returned as the error, and nothing is written.
 	Batch []BookAct `json:"batch,omitempty"`
 }
 
-// MaxBatch is how many records are written at once. A bank's statement has no more lines.
+// MaxBatch is the maximum number of records in a batch. It is also the maximum number of lines in a
+// bank statement.
 const MaxBatch = 100_000
 
-// kind returns the kind of the record that is written.
+// kind returns the record kind that the act writes.
 func (a *BookAct) kind() string {
 	switch {
 	case a.Reject != nil:
@@ -515,137 +524,140 @@ func (a *BookAct) kind() string {
 	return book.Kind
 }
 
-// NewRejection says no to a proposal.
+// NewRejection rejects a proposal.
 type NewRejection struct {
 	Proposal string `json:"proposal"`
-	Reason   string `json:"reason,omitempty"` // this is public for ever
+	Reason   string `json:"reason,omitempty"` // permanently public
 }
 
-// NewBook is a book that this node will write.
+// NewBook describes a book to create, with this node as its writer.
 type NewBook struct {
 	Title    string   `json:"title"`
-	Trustees []string `json:"trustees,omitempty"` // peer IDs, or names of parties
+	Trustees []string `json:"trustees,omitempty"` // peer IDs or party names
 	Approver string   `json:"approver,omitempty"` // likewise
-	Above    []string `json:"above,omitempty"`    // readAmounts with their assets, such as 500.00 USD/2
+	Above    []string `json:"above,omitempty"`    // amounts with their assets, such as 500.00 USD/2
 }
 
-// NewAccount is an account.
+// NewAccount describes an account to create.
 type NewAccount struct {
 	Label  string `json:"label"`
 	Class  string `json:"class"`
 	Asset  string `json:"asset"`
-	Refuse bool   `json:"refuse,omitempty"` // to be overdrawn
-	Income string `json:"income,omitempty"` // of an income account that is not for gifts: one of [book.Earnings]
+	Refuse bool   `json:"refuse,omitempty"` // refuse overdrafts
+	Income string `json:"income,omitempty"` // one of [book.Earnings], for an income account that is not for gifts
 }
 
-// NewFund is a fund.
+// NewFund describes a fund to create.
 type NewFund struct {
 	Label      string `json:"label"`
 	Purpose    string `json:"purpose,omitempty"`
 	Restricted bool   `json:"restricted,omitempty"`
-	// What spending is held against; any if empty.
+	// Restrictions on spending. An empty field imposes none.
 	Categories     []string `json:"categories,omitempty"`
 	Purposes       []string `json:"purposes,omitempty"`
-	Budget         []string `json:"budget,omitempty"`         // readAmounts with their assets, such as 500.00 USD/2
-	Administration string   `json:"administration,omitempty"` // the category that Cap is about
-	Cap            string   `json:"cap,omitempty"`            // the greatest share of what came in, such as 1/8
+	Budget         []string `json:"budget,omitempty"`         // amounts with their assets, such as 500.00 USD/2
+	Administration string   `json:"administration,omitempty"` // the spending category that Cap limits
+	Cap            string   `json:"cap,omitempty"`            // maximum fraction of the fund's income, such as 1/8
 }
 
-// NewTransaction is a transaction of one move or several, a correction, or a change of funds or assets. What is
-// left out is chosen if there is one choice only.
+// NewTransaction describes a transaction to post: one or more postings, a correction, a transfer
+// between funds or a currency exchange. An omitted field is filled in if there is only one possible
+// value.
 type NewTransaction struct {
-	Type     string `json:"type,omitempty"`   // of what settles a promise: as that needs
-	Ref      string `json:"ref,omitempty"`    // the next number
-	Date     string `json:"date,omitempty"`   // today
-	Amount   string `json:"amount,omitempty"` // of a refund: all
-	Units    int64  `json:"units,omitempty"`  // the amount as a program has it, in the smallest units of the asset; Amount is empty then
+	Type     string `json:"type,omitempty"`   // inferred when settling a promise
+	Ref      string `json:"ref,omitempty"`    // default: the next number
+	Date     string `json:"date,omitempty"`   // default: today
+	Amount   string `json:"amount,omitempty"` // default for a refund: the full amount
+	Units    int64  `json:"units,omitempty"`  // the amount in the asset's smallest units, as an alternative to Amount
 	From     string `json:"from,omitempty"`
 	To       string `json:"to,omitempty"`
 	Fund     string `json:"fund,omitempty"`
-	Target   string `json:"target,omitempty"` // reference of what is refunded or corrected
+	Target   string `json:"target,omitempty"` // reference of the transaction to refund or correct
 	Category string `json:"category,omitempty"`
 	Purpose  string `json:"purpose,omitempty"`
-	ToFund   string `json:"to_fund,omitempty"`  // of a change of funds
-	Gets     string `json:"gets,omitempty"`     // of an exchange: the amount that comes for the other one
+	ToFund   string `json:"to_fund,omitempty"`  // destination of a transfer between funds
+	Gets     string `json:"gets,omitempty"`     // the amount received in an exchange
 	Promise  string `json:"promise,omitempty"`  // the pledge or commitment that it settles
 	Pays     string `json:"pays,omitempty"`     // the book that it pays into
-	Source   string `json:"source,omitempty"`   // the place of what it accepts
-	Proposal string `json:"proposal,omitempty"` // it is what was proposed and approved
-	Earned   bool   `json:"earned,omitempty"`   // it is income that is no gift
-	Debt     string `json:"debt,omitempty"`     // what it does to what is owed, such as [DebtBill], in place of a type
-	// Parts are its moves, if there are several. Template names one of the book's, whose amounts they change.
+	Source   string `json:"source,omitempty"`   // the place of the inbox item that it accepts
+	Proposal string `json:"proposal,omitempty"` // the approved proposal that it books
+	Earned   bool   `json:"earned,omitempty"`   // earned income rather than a gift
+	Debt     string `json:"debt,omitempty"`     // a debt operation such as [DebtBill], instead of Type
+	// Parts lists the postings, if there are several. If Template names one of the book's
+	// templates, Parts overrides its amounts.
 	Parts    []NewPart `json:"parts,omitempty"`
 	Template string    `json:"template,omitempty"`
-	Settles  string    `json:"settles,omitempty"` // reference of that by which it became owed what is paid here
-	Holder   string    `json:"holder,omitempty"`  // of a resource: [HolderGives] or [HolderGets], which the pool does not
+	Settles  string    `json:"settles,omitempty"` // reference of the transaction that created the debt being paid
+	Holder   string    `json:"holder,omitempty"`  // for a resource: [HolderGives] or [HolderGets]; that side cannot be the pool
 
-	// What stands in public of people and papers. [treasury.Treasury.Act] fills it in.
+	// Public identifiers of people, and commitments to private data and documents.
+	// [treasury.Treasury.Act] fills them in.
 	Donor     string        `json:"donor,omitempty"`
 	Recipient string        `json:"recipient,omitempty"`
 	Commits   []ledger.Hash `json:"commits,omitempty"`
 }
 
-// NewPromise is a pledge, or a commitment if it names an account. What is left out is chosen if there
-// is one choice only.
+// NewPromise describes a pledge, or a commitment if it names an account. An omitted field is filled
+// in if there is only one possible value.
 type NewPromise struct {
 	Amount  string `json:"amount"`
-	Asset   string `json:"asset,omitempty"`   // of a pledge
-	Account string `json:"account,omitempty"` // of a commitment
+	Asset   string `json:"asset,omitempty"`   // pledges only
+	Account string `json:"account,omitempty"` // commitments only
 	Fund    string `json:"fund,omitempty"`
 	Due     string `json:"due,omitempty"`
 
-	Donor   string        `json:"donor,omitempty"` // of a pledge, as in a [NewTransaction]
+	Donor   string        `json:"donor,omitempty"` // pledges only; as in a [NewTransaction]
 	Commits []ledger.Hash `json:"commits,omitempty"`
 }
 
-// NewLabel is another name for an account or a fund.
+// NewLabel renames an account or a fund.
 type NewLabel struct {
 	Of     string `json:"of"`
 	Label  string `json:"label"`
-	Income string `json:"income,omitempty"` // as in a [NewAccount]; entries that are there stay what they are
+	Income string `json:"income,omitempty"` // as in a [NewAccount]; existing entries are not affected
 }
 
-// NewAssertion is what somebody else says that an account held at the end of a day.
+// NewAssertion is an account's balance at the end of a day according to an outside source.
 type NewAssertion struct {
 	Account string `json:"account"`
 	Date    string `json:"date"`
-	Amount  string `json:"amount"` // less than nothing if it is overdrawn
+	Amount  string `json:"amount"` // negative if overdrawn
 }
 
-// BookActed is what was written into a book, or would be.
+// BookActed is the result of an act, or its predicted result in a dry run.
 type BookActed struct {
 	DryRun   bool               `json:"dry_run,omitempty"`
 	Book     BookName           `json:"book"`
 	Action   book.Action        `json:"action"`
-	ID       record.ContentID   `json:"id"` // of the record; another one when it is written
+	ID       record.ContentID   `json:"id"` // the record's content ID; a dry run's differs from the final one
 	Ref      string             `json:"ref,omitempty"`
-	What     string             `json:"what,omitempty"` // what is written, in words
+	What     string             `json:"what,omitempty"` // human-readable description of the record
 	Payload  json.RawMessage    `json:"payload"`
-	Balances []BalanceChange    `json:"balances"` // that change
+	Balances []BalanceChange    `json:"balances"` // the balances that change
 	Warnings []string           `json:"warnings"`
-	Breaches []BookBreach       `json:"breaches,omitempty"` // of which the warnings say that every report marks them
-	MustCite []records.Place    `json:"must_cite"`          // what the entry has in its past, in other logs
+	Breaches []BookBreach       `json:"breaches,omitempty"` // also mentioned in Warnings; every report marks them
+	MustCite []records.Place    `json:"must_cite"`          // entries in other logs that the new entry must cite
 	Put      *records.PutResult `json:"put,omitempty"`      // nil if nothing was written
-	Batch    []BatchedAct       `json:"batch,omitempty"`    // what became of each record of a batch, which has nothing else but Book
+	Batch    []BatchedAct       `json:"batch,omitempty"`    // the result of each record of a batch; apart from Book, the other fields are then empty
 }
 
-// BatchedAct is what was made of one record of a batch, or would be.
+// BatchedAct is the result, or predicted result, of one record in a batch.
 type BatchedAct struct {
 	ID       record.ContentID      `json:"id"`
 	Ref      string                `json:"ref,omitempty"`
-	Balances []BalanceChange       `json:"balances,omitempty"` // that change, after the records before it
+	Balances []BalanceChange       `json:"balances,omitempty"` // the balances that change, given the preceding records
 	Warnings []string              `json:"warnings,omitempty"`
 	Breaches []BookBreach          `json:"breaches,omitempty"`
-	Refused  *problem.RefusedError `json:"refused,omitempty"` // why the book does not take it
+	Refused  *problem.RefusedError `json:"refused,omitempty"` // why the book refuses the record
 	Put      *records.PutResult    `json:"put,omitempty"`     // nil if it was not written
 }
 
-// BalanceChange is what a balance becomes.
+// BalanceChange is a balance before and after a record.
 type BalanceChange struct {
 	Account string     `json:"account"`
 	Fund    string     `json:"fund"`
 	Asset   book.Asset `json:"asset"`
 	Before  string     `json:"before"`
 	After   string     `json:"after"`
-	Units   int64      `json:"units"` // by which it grows
+	Units   int64      `json:"units"` // the increase, in the asset's smallest units
 }

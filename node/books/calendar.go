@@ -15,16 +15,17 @@ import (
 	"pyvnode/node/text/paper"
 )
 
-// NewBooking reserves a time for somebody who holds a part of a resource. Of one thing nothing else is reserved meanwhile.
+// NewBooking reserves a time slot for a holder of a resource. Bookings of the same item cannot
+// overlap.
 type NewBooking struct {
 	Holder  string `json:"holder"`
-	Since   string `json:"since"`          // YYYY-MM-DD HH:MM, where the resource is
-	Until   string `json:"until"`          // the same, or HH:MM of the same day
-	What    string `json:"what,omitempty"` // which one, if the resource has several things, such as rooms
+	Since   string `json:"since"`          // YYYY-MM-DD HH:MM, in the resource's local time
+	Until   string `json:"until"`          // same format, or HH:MM on the same day
+	What    string `json:"what,omitempty"` // the item, if the resource has several, such as rooms
 	Purpose string `json:"purpose,omitempty"`
 }
 
-// Booked is a time that somebody reserved.
+// Booked is a reserved time slot.
 type Booked struct {
 	ID      record.ContentID `json:"id"`
 	Since   string           `json:"since"`
@@ -34,7 +35,7 @@ type Booked struct {
 	Purpose string           `json:"purpose,omitempty"`
 }
 
-// readTimes reads when a booking begins and ends.
+// readTimes parses the start and end of a booking.
 func (n *NewBooking) readTimes() (since, until book.Moment, err error) {
 	text := strings.TrimSpace(n.Until)
 	if day, _, ok := strings.Cut(strings.TrimSpace(n.Since), " "); ok && !strings.Contains(text, "-") {
@@ -52,10 +53,11 @@ func (n *NewBooking) readTimes() (since, until book.Moment, err error) {
 	return since, until, nil
 }
 
-// mostBookings is how many bookings a calendar goes back.
+// maxBookings is the number of most recent bookings that a calendar considers.
 const mostBookings = 2000
 
-// bookings returns those that were not cancelled, by their beginning. Of two that overlap the first that was written counts.
+// bookings returns the bookings that were not cancelled, sorted by start time. If two overlap, the
+// one written first wins.
 func (v *bookFound) bookings() []Booked {
 	all, written, n := []Booked{}, 0, 0
 	for _, note := range v.Notes() {
@@ -90,7 +92,7 @@ func (b Booked) overlaps(other Booked) bool {
 	return strings.EqualFold(b.What, other.What) && b.Since < other.Until && other.Since < b.Until
 }
 
-// booking makes a booking, if nothing else is booked then.
+// booking builds a booking, provided that the slot is free.
 func (v *bookFound) booking(plan *BookActed, n *NewBooking) (any, error) {
 	since, until, err := n.readTimes()
 	if err != nil {
@@ -118,7 +120,7 @@ func (b Booked) String() string {
 	return text
 }
 
-// cancelBooking ends a booking, which is named by its ID.
+// cancelBooking builds the cancellation of the booking with the given ID prefix.
 func (v *bookFound) cancelBooking(plan *BookActed, name string) (any, error) {
 	for _, b := range v.bookings() {
 		if Names(name, b.ID, "") {
@@ -129,15 +131,15 @@ func (v *bookFound) cancelBooking(plan *BookActed, name string) (any, error) {
 	return nil, problem.Refuse(problem.ClassNotFound, "no-such-booking", "see the calendar", "nothing is booked under %q", record.Shorten(name)).Try(problem.ShowCalendar, v.Short())
 }
 
-// Calendar is when a resource is reserved, and for whom.
+// Calendar lists a resource's reservations.
 type Calendar struct {
 	BookName
 	Days
 	UpTo     records.Place `json:"up_to"`
-	Bookings []Booked      `json:"bookings"` // by their beginning
+	Bookings []Booked      `json:"bookings"` // sorted by start time
 }
 
-// CalendarOf lists the bookings of a resource that reach into a period.
+// CalendarOf returns the bookings of a resource that overlap a period.
 func CalendarOf(ctx context.Context, b Books, q BookQuestion, of Period, p problem.Progress) (*Calendar, error) {
 	days, err := of.Days()
 	if err != nil {
@@ -156,10 +158,10 @@ func CalendarOf(ctx context.Context, b Books, q BookQuestion, of Period, p probl
 	return out, nil
 }
 
-// Page returns a calendar as it is printed.
+// Page returns the calendar as a printable page.
 func (c *Calendar) Page() *paper.Page { return c.PageIn(paper.Words{}) }
 
-// PageIn returns the same with dates and amounts in other words.
+// PageIn is like Page but formats dates and amounts with w.
 func (c *Calendar) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Calendar", About: c.about(c.UpTo, [2]string{"period", c.Days.In(w)}), Heads: paper.Heads("day,from,to,what,who,purpose,booking")}
 	p.Heads[3].Spare, p.Heads[5].Spare = true, true

@@ -12,17 +12,18 @@ import (
 	"pyvnode/node/records"
 )
 
-// Continuing lets this node go on with the book of a writer who is lost. The first time it proposes that;
-// once more than half of the trustees have approved, it creates the book that goes on.
+// Continuing requests that this node take over a book whose writer is lost. The first request
+// writes a proposal. Once a majority of the trustees has approved it, a second request creates the
+// successor book.
 type Continuing struct {
-	// After is the reference of the last transaction that is to count; without it all does that counts
-	// now. It is for the proposal.
+	// After is the reference of the last transaction to keep. By default, all currently valid
+	// transactions are kept. It applies to the proposal only.
 	After string `json:"after,omitempty"`
-	// NewBook is what the new book has otherwise than the old one.
+	// NewBook holds the settings in which the new book differs from the old one.
 	NewBook
 }
 
-// sayContinuing puts into words who wants to continue the book.
+// describeSuccession describes a request to continue the book.
 func (v *bookFound) sayContinuing(c *book.Continuation) string {
 	after := "its beginning"
 	for i := range v.Transactions() {
@@ -33,7 +34,7 @@ func (v *bookFound) sayContinuing(c *book.Continuation) string {
 	return fmt.Sprintf("%s continues this book after %s", v.parties.Of(c.Place.Origin), after)
 }
 
-// planContinuing plans the next step of continuing a book on this node.
+// planContinuing plans the next step in taking over a book on this node.
 func (v *bookFound) planContinuing(plan *BookActed, own ledger.Origin, n *Continuing) (any, error) {
 	def := v.Definition()
 	for _, id := range v.Successors() {
@@ -65,7 +66,7 @@ func (v *bookFound) planContinuing(plan *BookActed, own ledger.Origin, n *Contin
 	return v.definitionOfHeir(plan, own, n, mine)
 }
 
-// proposeToContinue makes the proposal.
+// proposeToContinue builds the proposal to take over the book.
 func (v *bookFound) proposeToContinue(plan *BookActed, own ledger.Origin, after string) (any, error) {
 	last := v.Newest()
 	if after != "" {
@@ -81,7 +82,7 @@ func (v *bookFound) proposeToContinue(plan *BookActed, own ledger.Origin, after 
 	return &book.Proposal{Continues: &book.Continues{Seq: last.Seq, Hash: last.Hash}}, nil
 }
 
-// definitionOfHeir makes the book that continues this one.
+// successorDefinition builds the definition of the book that continues this one.
 func (v *bookFound) definitionOfHeir(plan *BookActed, own ledger.Origin, n *Continuing, agreed *book.Continuation) (any, error) {
 	old := v.Definition()
 	given := n.NewBook

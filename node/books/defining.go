@@ -12,7 +12,7 @@ import (
 	"pyvnode/node/problem"
 )
 
-// partyNamed reads a peer ID or the name of a party.
+// partyNamed parses a peer ID or a party name.
 func partyNamed(text string, parties ledger.Parties) (ledger.Origin, error) {
 	o, err := parties.Parse(text)
 	if err != nil {
@@ -41,7 +41,7 @@ func (n *NewBook) definition(own ledger.Origin, parties ledger.Parties) (*book.D
 	return d, err
 }
 
-// readAmounts reads amounts with their assets.
+// readAmounts parses amounts with their assets, such as "500.00 USD/2".
 func readAmounts(texts []string) (all []book.Amount, err error) {
 	for _, text := range texts {
 		text = strings.TrimSpace(text)
@@ -78,7 +78,7 @@ func (n *NewFund) fund() (*book.Fund, error) {
 	return f, err
 }
 
-// bodyOf makes the body of what is to be written into a book.
+// bodyOf builds the record body for an act by the book's writer.
 func (v *bookFound) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 	switch {
 	case a.Account != nil:
@@ -125,8 +125,8 @@ func (v *bookFound) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 	return v.otherBodyOf(plan, a)
 }
 
-// asListed writes category and purpose of a transaction as the terms of its funds do: Poor is no breach of what may
-// be spent on the poor.
+// matchFundTerms changes the case of a transaction's category and purpose to match its funds'
+// terms, so that "Poor" does not breach a fund restricted to "poor".
 func (v *bookFound) asListed(t *book.Transaction) {
 	for id, f := range v.Funds() {
 		if !slices.ContainsFunc(t.Moves, func(m book.Move) bool { return m.Fund == id }) {
@@ -140,8 +140,8 @@ func (v *bookFound) asListed(t *book.Transaction) {
 	}
 }
 
-// refuseMisspelt refuses a new asset that differs from one of the book only by capital letters or decimal places: nothing
-// could go from one to the other.
+// refuseMisspelt rejects a new asset that differs from an existing one only in case or decimal
+// places. Nothing could be moved between the two.
 func (v *bookFound) refuseMisspelt(asset book.Asset) error {
 	if _, err := book.ParseAsset(string(asset)); err != nil {
 		return problem.Refuse(problem.ClassUsage, "usage", "", "%v", err)
@@ -161,7 +161,7 @@ func (v *bookFound) refuseMisspelt(asset book.Asset) error {
 	return nil
 }
 
-// refuseTaken refuses a label by which one of some things is called already.
+// refuseTaken rejects a label that one of the given accounts or funds already has.
 func (v *bookFound) refuseTaken(label string, all []record.ContentID) error {
 	for _, id := range all {
 		if strings.EqualFold(v.Label(id), label) {
@@ -171,7 +171,7 @@ func (v *bookFound) refuseTaken(label string, all []record.ContentID) error {
 	return nil
 }
 
-// otherBodyOf makes the body of what is neither an account, a fund nor a transaction.
+// otherBodyOf builds the body for acts other than accounts, funds and transactions.
 func (v *bookFound) otherBodyOf(plan *BookActed, a *BookAct) (any, error) {
 	everything := slices.Concat(v.accounts(""), v.funds())
 	switch {
@@ -210,7 +210,7 @@ func (v *bookFound) otherBodyOf(plan *BookActed, a *BookAct) (any, error) {
 	return nil, problem.Refuse(problem.ClassUsage, "usage", "", "there is nothing to write")
 }
 
-// rename gives an account or a fund another label, which must be free.
+// rename builds the renaming of an account or a fund. The new label must be unused.
 func (v *bookFound) rename(n *NewLabel, all []record.ContentID) (any, error) {
 	id, err := v.findOne("account", "", n.Of, all)
 	if err != nil {
@@ -229,7 +229,7 @@ func (v *bookFound) rename(n *NewLabel, all []record.ContentID) (any, error) {
 	return &book.Rename{Of: id, Label: n.Label, Income: income}, errors.Join(err, v.refuseTaken(n.Label, others))
 }
 
-// retire ends the use of an account or a fund, in which nothing may be left.
+// retire builds the retirement of an account or a fund, which must be empty.
 func (v *bookFound) retire(name string, all []record.ContentID) (any, error) {
 	id, err := v.findOne("account", "", name, all)
 	if err != nil {
@@ -244,7 +244,7 @@ func (v *bookFound) retire(name string, all []record.ContentID) (any, error) {
 	return &book.Retire{Of: id}, nil
 }
 
-// promise makes a pledge, or a commitment.
+// promise builds a pledge or a commitment.
 func (v *bookFound) promise(n *NewPromise, commits bool) (*book.Promise, error) {
 	p := &book.Promise{Asset: book.Asset(n.Asset), Donor: n.Donor, Commits: n.Commits}
 	var err error
@@ -278,7 +278,7 @@ func (v *bookFound) promise(n *NewPromise, commits bool) (*book.Promise, error) 
 	return p, err
 }
 
-// assertion makes an assertion. An account can be empty or overdrawn.
+// assertion builds a balance assertion. The amount may be zero or negative.
 func (v *bookFound) assertion(n *NewAssertion) (*book.Assertion, error) {
 	account, err := v.findOne("account", "", n.Account, v.accounts(""))
 	if err != nil {
@@ -299,7 +299,7 @@ func (v *bookFound) assertion(n *NewAssertion) (*book.Assertion, error) {
 	return a, err
 }
 
-// readDate reads a date.
+// readDate parses a date and reports failure as a usage error.
 func readDate(text string) (book.Date, error) {
 	d, err := book.ParseDate(text)
 	if err != nil {
@@ -308,7 +308,7 @@ func readDate(text string) (book.Date, error) {
 	return d, nil
 }
 
-// readAmount reads an amount of an asset.
+// readAmount parses an amount of an asset and reports failure as a usage error.
 func readAmount(a book.Asset, text string) (int64, error) {
 	units, err := a.Units(text)
 	if err != nil {

@@ -1,35 +1,37 @@
-// Package books keeps the books of charities and trusts, and the stocks that are handed out.
+// Package books provides double-entry bookkeeping for charities and trusts, and tracks the
+// allocation of shared resources.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Books] is what can be asked of books and done in them. The rules are in package ledger/book; this package
-// names things as people do, and refuses beforehand what the rules would list as a breach. Who a
-// donor is, and what a bank's statement says, is for package treasury.
+// [Books] is the interface for querying and writing books. The accounting rules are in package
+// ledger/book. This package resolves labels to IDs, fills in defaults, and rejects records that the
+// rules would refuse before they are written. Donor identities and bank statements are handled by
+// package treasury.
 //
 // # Files
 //
-//	books.go               questions, acts and answers
-//	keeping.go, finding.go a ledger's books; what people mean by a name
-//	listing.go             transactions, what waits for the writer, and what somebody should look at
-//	acting.go, batch.go    from what somebody wants to do to a record: one, or many such as the lines of a bank
-//	defining.go            books, accounts, funds, promises and what else is no transaction
-//	transactions.go        transactions, with what was left out of them
-//	parts.go               transactions of several moves, and their templates
-//	earning.go             income that is no gift
-//	owed.go                loans, bills, invoices: what is owed
-//	rules.go               by which rules a book is counted
-//	linking.go             what a transaction settles, accepts or was approved as
-//	unlinkable.go          what would link a private ID to a person
-//	proposals.go           payments that others have to approve
-//	saying.go              what an act will mean, before it is written
-//	continuing.go          a book that another one continues
-//	forward.go             a book of an earlier network that this node goes on with
-//	several.go             the books of earlier networks beside those of now
-//	rates.go               a report in one currency
-//	planning.go            what was planned, spent and left
-//	exports.go             a book for other accounting programs, auditors, and whoever reads about grants
-//	reports.go, tracing.go reports; the way of a gift
-//	pages.go               all of it as it is printed
-//	resources.go           hours, machines and vouchers
-//	calendar.go            when they are reserved
+//	books.go               request and result types
+//	local.go, lookup.go    the in-process implementation; resolving names
+//	list.go                transactions, the inbox, and items to review
+//	act.go, batch.go       turning a request into a record, singly or in a batch
+//	definitions.go         books, accounts, funds, promises and other non-transactions
+//	transactions.go        building transactions and filling in defaults
+//	parts.go               transactions with several postings, and templates
+//	income.go              earned income, as opposed to gifts
+//	owed.go                payables and receivables: loans, bills, invoices
+//	rules.go               versions of the accounting rules
+//	links.go               links from a transaction to a promise, inbox item or proposal
+//	privacy.go             warnings about linking a private ID to a person
+//	proposals.go           payments that need approval
+//	describe.go            describing an act before it is written
+//	succession.go          taking over another writer's book
+//	forward.go             bringing a book forward from an earlier network
+//	earlier.go             showing earlier networks' books beside the current ones
+//	rates.go               exchange rates and currency conversion
+//	budget.go              budgets: planned versus actual amounts
+//	exports.go             exports for accounting programs, auditors and 360Giving
+//	reports.go, trace.go   reports; tracing the use of a gift
+//	pages.go               printable pages
+//	resources.go           resources such as hours, machines and vouchers
+//	calendar.go            reservations of resources
 package books

@@ -9,7 +9,7 @@ import (
 	"pyvnode/node/problem"
 )
 
-// earningOf reads what sort of income an account has.
+// earningOf parses an account's income type.
 func earningOf(text string, class book.Class) (book.Earning, error) {
 	e := book.Earning(strings.ToLower(text))
 	switch {
@@ -23,7 +23,7 @@ func earningOf(text string, class book.Class) (book.Earning, error) {
 	return e, nil
 }
 
-// earned returns what sort of income a transaction is that is no gift; "" of all others.
+// earned returns a transaction's income type, or "" if it is not earned income.
 func (v *bookFound) earned(number int, t *book.Posted) (sort book.Earning) {
 	if t.Type != book.Donation {
 		return ""
@@ -39,7 +39,8 @@ func (v *bookFound) earned(number int, t *book.Posted) (sort book.Earning) {
 	return sort
 }
 
-// ofSort leaves out income accounts of the other sort: gifts, or what was earned. What is owed can be both, and is mostly earned.
+// filterIncome drops the income accounts that do not match the transaction: gift accounts for
+// earned income, and the reverse. An invoice can be for either, and defaults to earned income.
 func (v *bookFound) ofSort(n *NewTransaction, all []record.ContentID) []record.ContentID {
 	earned := n.Earned || n.Debt == DebtInvoice
 	if n.From != "" && !n.Earned {
@@ -55,13 +56,13 @@ func (v *bookFound) ofSort(n *NewTransaction, all []record.ContentID) []record.C
 	return fit
 }
 
-// earningWords are what income is called that is no gift.
+// earningWords are the display names of the income types.
 var earningWords = map[book.Earning]string{book.Sales: "sale", book.Fees: "fee received", book.Interest: "interest", book.Refunds: "refund received", book.OtherIncome: "income"}
 
-// What says in a word what the transaction is.
+// What returns a short display name for the transaction's type.
 func (t *BookTransaction) What() string { return typeText(t.Type, t.Income) }
 
-// typeText is what a transaction is called in reports.
+// typeText returns the name that reports use for a transaction type.
 func typeText(t book.Type, income book.Earning) string {
 	if text := earningWords[income]; text != "" {
 		return text

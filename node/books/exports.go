@@ -19,25 +19,25 @@ import (
 	"pyvnode/node/text/sheet"
 )
 
-// Forms in which a book is exported.
+// Export formats.
 const (
 	AsHledger   = "hledger"
 	AsBeancount = "beancount"
-	AsTable     = "csv"           // a row for each amount, for an auditor's spreadsheet
-	AsGrants    = "360giving"     // grants that were made, as JSON of the 360Giving Data Standard
-	AsGrantsCSV = "360giving-csv" // the same as its table
+	AsTable     = "csv"           // one row per debit or credit, for an auditor's spreadsheet
+	AsGrants    = "360giving"     // grants awarded, as 360Giving Data Standard JSON
+	AsGrantsCSV = "360giving-csv" // the same, as CSV
 )
 
-// ExportForms are all of them.
+// ExportForms lists all export formats.
 var ExportForms = []string{AsHledger, AsBeancount, AsTable, AsGrants, AsGrantsCSV}
 
-// ExportQuestion asks for a book in a form that other programs read.
+// ExportQuestion requests a book in a format that other programs read.
 type ExportQuestion struct {
 	BookQuestion
-	Period        // of tables and grants; journals have all
-	As     string `json:"as,omitempty"` // one of [ExportForms]; hledger if it is left out
-	// Of grants: the category that they have, grants if it is left out; the publisher's prefix, such as 360G-relief; and
-	// the identifier of this organisation, such as GB-CHC-1164883.
+	Period        // applies to tables and grants; journals are always complete
+	As     string `json:"as,omitempty"` // one of [ExportForms]; default hledger
+	// For grants only: the spending category (default "grants"); the publisher's prefix, such as
+	// 360G-relief; and this organisation's identifier, such as GB-CHC-1164883.
 	Category     string `json:"category,omitempty"`
 	Prefix       string `json:"prefix,omitempty"`
 	Organisation string `json:"organisation,omitempty"`
@@ -55,7 +55,7 @@ func (k *keeping) Export(ctx context.Context, q ExportQuestion, p problem.Progre
 	if err != nil {
 		return err
 	}
-	var out bytes.Buffer // nothing waits for whoever reads it
+	var out bytes.Buffer // buffered, so that a slow reader does not hold the lock
 	if err := k.view(ctx, q.Book, p, func(v *bookFound) error {
 		switch q.As {
 		case "", AsHledger:
@@ -73,7 +73,7 @@ func (k *keeping) Export(ctx context.Context, q ExportQuestion, p problem.Progre
 	}
 	for out.Len() > 0 {
 		part := string(out.Next(atOnce))
-		rest, _ := out.ReadString('\n') // a part ends with a line
+		rest, _ := out.ReadString('\n') // each part ends at a line break
 		if err := each(part + rest); err != nil {
 			return err
 		}
@@ -81,8 +81,8 @@ func (k *keeping) Export(ctx context.Context, q ExportQuestion, p problem.Progre
 	return nil
 }
 
-// writeTable writes two rows for each move, one for each account. The amounts of each entry add up to nothing, and those of an
-// account to its balance.
+// writeTable writes two CSV rows per posting, one for each account. A transaction's amounts sum to
+// zero, and an account's amounts sum to its balance.
 func (v *bookFound) writeTable(to io.Writer, days Days) error {
 	w, err := sheet.New(to, "date", "reference", "type", "account", "class", "fund", "debit", "credit", "amount", "currency", "category", "purpose", "with", "reverses", "entry")
 	if err != nil {
@@ -123,7 +123,7 @@ func (v *bookFound) writeTable(to io.Writer, days Days) error {
 	return w.Flush()
 }
 
-// organisation and grant are what the 360Giving Data Standard has of them.
+// These types follow the 360Giving Data Standard.
 type (
 	organisation struct {
 		ID   string `json:"id"`
@@ -145,11 +145,11 @@ type (
 	}
 )
 
-// grantHeadings are the titles that the standard gives the columns of its table.
+// grantHeadings are the standard's column titles.
 var grantHeadings = []string{"Identifier", "Title", "Description", "Currency", "Amount Awarded", "Award Date", "Recipient Org:Identifier", "Recipient Org:Name",
 	"Funding Org:Identifier", "Funding Org:Name", "Grant Programme:Title"}
 
-// writeGrants writes the payments of a category to organisations whose names are public, less what came back.
+// writeGrants writes the payments in one category to publicly named organisations, net of refunds.
 func (v *bookFound) writeGrants(to io.Writer, q *ExportQuestion, days Days) error {
 	if q.Prefix == "" || q.Organisation == "" {
 		return problem.Refuse(problem.ClassUsage, "usage", "360Giving gives you the prefix; the identifier is that of org-id.guide, such as GB-CHC- and the number of your charity",
@@ -217,7 +217,7 @@ func (v *bookFound) grants(q *ExportQuestion, days Days) (all []grant) {
 	return all
 }
 
-// idPart makes a part of an identifier of a text, which is the same each time.
+// idPart derives a stable identifier component from a text.
 func idPart(text string) string {
 	return strings.Trim(strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {

@@ -25,7 +25,7 @@ func findBook(books *book.Books, d *book.Domain, parties ledger.Parties, name st
 			found = append(found, &bookFound{Book: v, BookName: BookName{ID: id, Title: def.Title, Writer: def.Writer}, parties: parties, other: other})
 		}
 	}
-	if len(found) > 1 { // a title goes on with the book that continues another one
+	if len(found) > 1 { // a title refers to the successor of a continued book
 		all := slices.Clone(found)
 		found = slices.DeleteFunc(found, func(v *bookFound) bool {
 			heirs := v.Successors()
@@ -45,22 +45,22 @@ func findBook(books *book.Books, d *book.Domain, parties ledger.Parties, name st
 	return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the first digits of its ID", "%q names several books: %s", record.Shorten(name), strings.Join(ids, ", "))
 }
 
-// noSuchBook is the reason for which a book is refused that is not here.
+// noSuchBook is the reason code for an unknown book.
 const noSuchBook = "no-such-book"
 
-// Names reports whether somebody means something by a name.
+// Names reports whether name matches a label, ignoring case, or is a prefix of the ID.
 func Names(name string, id record.ContentID, label string) bool {
 	return strings.EqualFold(name, label) || len(name) >= records.MinPrefix && strings.HasPrefix(id.String(), strings.ToLower(name))
 }
 
-// adding says how what a book lacks is added to it.
+// addTasks maps each type of item to the task that adds one to a book.
 var adding = map[string]problem.Task{"account": problem.AddAccount, "fund": problem.AddFund, "promise": problem.AddPledge, "proposal": problem.Propose}
 
-// lacking says for what an account is missing, by the option that would name it.
+// missingSuffixes completes the error message about a missing account, by option name.
 var lacking = map[string]string{"from": " from which this can come", "to": " to which this can go"}
 
-// findOne returns the only one of some things that a name fits. An empty name fits all that are meant. The option is what would
-// name it.
+// findOne returns the single ID in all that matches name. An empty name matches every ID. Error
+// hints refer to the given option.
 func (v *bookFound) findOne(what, option, name string, all []record.ContentID) (id record.ContentID, err error) {
 	var found []record.ContentID
 	for _, id := range all {
@@ -90,7 +90,7 @@ func (v *bookFound) findOne(what, option, name string, all []record.ContentID) (
 	return id, problem.Refuse(problem.ClassUsage, "ambiguous", "give the first digits of its ID", "%q names several: %s", record.Shorten(name), strings.Join(labels, ", "))
 }
 
-// accounts returns the accounts in use of some classes, and of an asset unless that is empty.
+// accounts returns the accounts that are not retired, optionally filtered by asset and class.
 func (v *bookFound) accounts(asset book.Asset, classes ...book.Class) (all []record.ContentID) {
 	for id, a := range v.Accounts() {
 		if !v.Retired(id) && (asset == "" || a.Asset == asset) && (len(classes) == 0 || slices.Contains(classes, a.Class)) {
@@ -109,7 +109,7 @@ func (v *bookFound) funds() (all []record.ContentID) {
 	return all
 }
 
-// asset returns what is in an account.
+// asset returns an account's asset, or "" if there is no such account.
 func (v *bookFound) asset(account record.ContentID) book.Asset {
 	if a := v.Account(account); a != nil {
 		return a.Asset
@@ -145,7 +145,7 @@ func (v *bookFound) proposal(name string, meant func(*book.Proposed) bool) (*boo
 	return &all[slices.IndexFunc(all, func(p book.Proposed) bool { return p.ID == id })], nil
 }
 
-// equity returns the account over which an asset changes its fund, or is exchanged.
+// equity returns the equity account through which an asset is exchanged or moved between funds.
 func (v *bookFound) equity(asset book.Asset) (id record.ContentID, err error) {
 	if all := v.accounts(asset, book.Equity); len(all) > 0 {
 		return all[0], nil

@@ -17,29 +17,30 @@ import (
 	"pyvnode/node/records"
 )
 
-// NewForward lets this node go on with a book of an earlier network, whoever kept it there: the balances of its last entry are the
-// opening of a new book. Other parties then compare the two.
+// NewForward requests that this node bring forward a book from an earlier network, regardless of
+// who wrote it there. The old book's final balances become the opening balances of a new book,
+// which other parties then verify.
 type NewForward struct {
-	Book   string `json:"book"` // of the earlier network
+	Book   string `json:"book"` // the book in the earlier network
 	DryRun bool   `json:"dry_run,omitempty"`
-	// NewBook is what the new book has otherwise than the old one.
+	// NewBook holds the settings in which the new book differs from the old one.
 	NewBook
 }
 
-// Forwarded is what a new book begins with.
+// Forwarded is the result of bringing a book forward.
 type Forwarded struct {
 	DryRun   bool             `json:"dry_run,omitempty"`
-	From     BookName         `json:"from"` // the book of the earlier network
+	From     BookName         `json:"from"` // the book in the earlier network
 	UpTo     records.Place    `json:"up_to"`
 	Book     BookName         `json:"book"`
-	Trustees []string         `json:"trustees"` // who are to compare it
+	Trustees []string         `json:"trustees"` // the parties asked to verify the opening balances
 	Opening  []OpeningBalance `json:"opening"`
 	Promises int              `json:"promises"`
-	Records  int              `json:"records"` // that were written
+	Records  int              `json:"records"` // number of records written
 	Warnings []string         `json:"warnings"`
 }
 
-// OpeningBalance is what an account brings into a new book for a fund.
+// OpeningBalance is an account's opening balance for one fund.
 type OpeningBalance struct {
 	Account string     `json:"account"`
 	Fund    string     `json:"fund"`
@@ -50,19 +51,20 @@ type OpeningBalance struct {
 	units int64
 }
 
-// BookForward is the book of an earlier network with which a book goes on.
+// BookForward identifies the book of an earlier network that a book was brought forward from.
 type BookForward struct {
 	Network ledger.Hash      `json:"network"`
 	Book    record.ContentID `json:"book"`
 	UpTo    records.Place    `json:"up_to"`
-	// ComparedBy are the parties that have compared the opening with their own copy. Needed is how many trustees have to.
+	// ComparedBy lists the parties that have verified the opening balances against their own copy.
+	// Needed is the number of trustees that must do so.
 	ComparedBy []ledger.Origin `json:"compared_by"`
-	Trustees   int             `json:"trustees"` // of those who have compared it
+	Trustees   int             `json:"trustees"` // number of trustees in ComparedBy
 	Needed     int             `json:"needed"`
-	Yours      bool            `json:"yours,omitempty"` // it waits for this node
+	Yours      bool            `json:"yours,omitempty"` // this node's verification is pending
 }
 
-// forwardShown says what a book was brought forward from; nil if it was not.
+// forwardStatus returns the book that this one was brought forward from, or nil if there is none.
 func (v *bookFound) forwardShown(own ledger.Origin) *BookForward {
 	f := v.Forward()
 	if f == nil {
@@ -78,10 +80,11 @@ func (v *bookFound) forwardShown(own ledger.Origin) *BookForward {
 	return out
 }
 
-// carried are the classes of accounts whose balances go over into a new book. What came in and was spent begins anew.
+// carriedClasses are the account classes whose balances carry over to a new book. Income and
+// spending start from zero.
 var carried = []book.Class{book.Holding, book.Receivable, book.Liability, book.Payable}
 
-// opening returns what the accounts of a book bring into the next one.
+// opening returns the balances that this book carries over to the next one.
 func (v *bookFound) opening() (all []OpeningBalance) {
 	for at, b := range v.Balances() {
 		if a := v.Account(at.Account); b.Units != 0 && slices.Contains(carried, a.Class) {
@@ -94,10 +97,10 @@ func (v *bookFound) opening() (all []OpeningBalance) {
 	return all
 }
 
-// Forwarding brings books of an earlier network forward, and compares them.
+// Forwarding brings books forward from an earlier network and verifies their opening balances.
 type Forwarding struct {
 	Now    Books
-	Before Reader // of the earlier ledger, which is read in this process
+	Before Reader // reads the earlier ledger; must be in-process
 	Here   *ledger.Genesis
 	Own    ledger.Origin
 }
@@ -111,8 +114,8 @@ func (f *Forwarding) viewEarlier(ctx context.Context, name string, p problem.Pro
 	return k.view(ctx, name, p, func(v *bookFound) error { return look(k, v) })
 }
 
-// Bring goes on with a book of the earlier network in a new one of this node. If it was interrupted, it can be done again: what is there
-// already is not written twice.
+// Bring creates a book on this node that continues a book of the earlier network. It is idempotent,
+// so it can be repeated after an interruption.
 func (f *Forwarding) Bring(ctx context.Context, n NewForward, p problem.Progress) (*Forwarded, error) {
 	out := &Forwarded{DryRun: n.DryRun, Trustees: []string{}, Opening: []OpeningBalance{}, Warnings: []string{}}
 	rules := 0
@@ -155,7 +158,8 @@ func (f *Forwarding) Bring(ctx context.Context, n NewForward, p problem.Progress
 	return out, nil
 }
 
-// trustees returns those of an old book who are parties of this network, or all others if none are.
+// trustees returns the old book's trustees that are parties in this network. If there are none, it
+// returns all other parties.
 func (f *Forwarding) trustees(old []ledger.Origin) (names []string) {
 	others := slices.DeleteFunc(f.Here.Named(), func(o ledger.Origin) bool { return o == f.Own })
 	same := slices.DeleteFunc(slices.Clone(others), func(o ledger.Origin) bool { return !slices.Contains(old, o) })
@@ -169,7 +173,8 @@ func (f *Forwarding) trustees(old []ledger.Origin) (names []string) {
 	return names
 }
 
-// keepApprover lets the same party approve large payments in the new book as in the old one, unless somebody chose another.
+// keepApprover carries the old book's approver over to the new one, unless the request names
+// another.
 func (f *Forwarding) keepApprover(old *bookFound, n *NewForward, out *Forwarded) {
 	def := old.Definition()
 	switch {
@@ -184,7 +189,7 @@ func (f *Forwarding) keepApprover(old *bookFound, n *NewForward, out *Forwarded)
 	}
 }
 
-// create creates the new book, unless that was done before.
+// create creates the new book if it does not exist yet.
 func (f *Forwarding) create(ctx context.Context, n *NewForward, from record.ContentID, rules int, p problem.Progress) (BookName, error) {
 	mine, err := ownBook(ctx, f.Now, n.Title, p)
 	if err != nil {
@@ -209,8 +214,9 @@ func (f *Forwarding) create(ctx context.Context, n *NewForward, from record.Cont
 	return mine.BookName, nil
 }
 
-// knowsRules refuses to begin a book by older rules than those of the old one, which may have accounts that they do not know. A node that
-// has just started does not know yet what the others count.
+// checkRules rejects a new book whose rules are older than the old book's, because they may not
+// support its account classes. This can happen just after startup, before the node has learned
+// which rules its peers support.
 func knowsRules(created *BookActed, rules int) error {
 	var said struct {
 		Rules int `json:"rules"`
@@ -222,15 +228,15 @@ func knowsRules(created *BookActed, rules int) error {
 		"not all nodes that count the book are known to know its rules").Try(problem.ShowPeers)
 }
 
-// remainder finds out what a new book still lacks of the old one.
+// remainder computes the records that the new book still needs from the old one.
 type remainder struct {
 	old     *bookFound
-	network ledger.Hash // of the old book
+	network ledger.Hash // the old book's network
 	now     *BookBalance
-	refs    map[string]bool // of the entries that the new one has
+	refs    map[string]bool // references already in the new book
 }
 
-// write writes what the new book lacks in one step.
+// write writes the records of one step that the new book still lacks.
 func (f *Forwarding) write(ctx context.Context, out *Forwarded, p problem.Progress, step func(*remainder) []BookAct) (int, error) {
 	q := BookQuestion{Book: out.Book.ID.String()}
 	there, err := f.Now.Balance(ctx, q, p)
@@ -253,7 +259,7 @@ func (f *Forwarding) write(ctx context.Context, out *Forwarded, p problem.Progre
 	return len(batch), err
 }
 
-// ownBook returns the book of this node with a title; nil if there is none.
+// ownBook returns this node's book with the given title, or nil if there is none.
 func ownBook(ctx context.Context, now Books, title string, p problem.Progress) (*BookBalance, error) {
 	all, err := now.List(ctx, ListBooks{}, p)
 	if err != nil {
@@ -267,10 +273,10 @@ func ownBook(ctx context.Context, now Books, title string, p problem.Progress) (
 	return nil, nil
 }
 
-// broughtForward is the label of an equity account where the old book had none of its asset.
+// broughtForward is the label of the equity account that is added for an asset that has none.
 const broughtForward = "Brought forward"
 
-// accounts returns the accounts and funds, after the word where they come from.
+// accounts returns the note that names the old book, followed by the missing accounts and funds.
 func (r *remainder) accounts() (all []BookAct) {
 	old, now := r.old, r.now
 	if now.Forward == nil {
@@ -302,7 +308,7 @@ func (r *remainder) accounts() (all []BookAct) {
 	return all
 }
 
-// fundForward returns a fund with what is left of its budget.
+// fundForward returns a copy of a fund, with its budget reduced by the amount spent.
 func (v *bookFound) fundForward(id record.ContentID, f *book.Fund) *NewFund {
 	n := &NewFund{Label: v.Label(id), Purpose: f.Purpose, Restricted: f.Restricted, Categories: f.Terms.Categories, Purposes: f.Terms.Purposes, Administration: f.Terms.Administration}
 	if f.Terms.Administration != "" {
@@ -315,7 +321,7 @@ func (v *bookFound) fundForward(id record.ContentID, f *book.Fund) *NewFund {
 	return n
 }
 
-// openingRef is the reference of an opening entry, with its number from the second on.
+// openingRef returns the reference of the i-th opening entry: "opening", "opening-2" and so on.
 func openingRef(i int) string {
 	if i == 0 {
 		return "opening"
@@ -323,7 +329,8 @@ func openingRef(i int) string {
 	return fmt.Sprintf("opening-%d", i+1)
 }
 
-// entries returns what is left once the accounts are there: balances, promises, templates and the end of the closed period.
+// entries returns the records that depend on the accounts: opening balances, promises, templates
+// and the closing date.
 func (r *remainder) entries() (all []BookAct) {
 	old, now := r.old, r.now
 	accounts, equity, funds := map[string]string{}, map[book.Asset]string{}, map[string]string{}
@@ -387,17 +394,19 @@ func (r *remainder) entries() (all []BookAct) {
 	return all
 }
 
-// OpeningChecked is what somebody found who compared the opening of a book with the one that it was brought forward from.
+// OpeningChecked is the result of verifying a book's opening balances against the book that it was
+// brought forward from.
 type OpeningChecked struct {
 	BookName
 	DryRun      bool               `json:"dry_run,omitempty"`
 	From        BookName           `json:"from"`
 	Opening     []OpeningBalance   `json:"opening"`
-	Differences []string           `json:"differences"` // in words
+	Differences []string           `json:"differences"` // human-readable
 	Put         *records.PutResult `json:"put,omitempty"`
 }
 
-// Compare compares the opening of a book with this node's own copy of the earlier ledger. If they agree, the node says so in the ledger.
+// Compare verifies a book's opening balances against this node's own copy of the earlier ledger. If
+// they match, it records that in the ledger.
 func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p problem.Progress) (*OpeningChecked, error) {
 	b, err := f.Now.Balance(ctx, BookQuestion{Book: name}, p)
 	if err != nil {
@@ -459,7 +468,7 @@ func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p probl
 	return out, nil
 }
 
-// compared makes the word of another party that it has compared the opening.
+// compared builds the note in which another party confirms the opening balances.
 func (v *bookFound) compared(plan *BookActed, own ledger.Origin) (any, error) {
 	f := v.Forward()
 	switch {

@@ -18,17 +18,18 @@ import (
 	"pyvnode/node/text/paper"
 )
 
-// keeping is [Books] in this process.
+// localBooks is the in-process implementation of [Books].
 type keeping struct {
 	r *records.Reader
-	w records.Writer // nil if nothing is written
+	w records.Writer // nil if read-only
 	b *livebook.Books
 
-	counts records.Counts // nil if this node is connected to no other one
-	words  paper.Words    // of dates and amounts in texts
+	counts records.Counts // nil if this node has no peers
+	words  paper.Words    // formats dates and amounts in messages
 }
 
-// In has the texts of answers say dates and amounts in some words. All else stays as it is.
+// In returns a copy of b that formats the dates and amounts in human-readable text with w. Other
+// fields are not affected.
 func In(b Books, w paper.Words) Books {
 	k, ok := b.(*keeping)
 	if !ok {
@@ -39,9 +40,10 @@ func In(b Books, w paper.Words) Books {
 	return &other
 }
 
-// NewBooks answers from a ledger that is open, and writes with a writer; nil if nothing is to be
-// written. Follows and counts are kept by a node that runs; without them the ledger is read when somebody asks, and of
-// other nodes nothing is known.
+// NewBooks returns the [Books] of an open ledger. If w is nil, they are read-only.
+//
+// A running node supplies follows and counts. If follows is nil, the ledger is read on demand. If
+// counts is nil, nothing is known about other nodes.
 func NewBooks(r *records.Reader, w records.Writer, follows *livebook.Books, counts records.Counts) Books {
 	if follows == nil {
 		own, _ := r.Own()
@@ -50,7 +52,7 @@ func NewBooks(r *records.Reader, w records.Writer, follows *livebook.Books, coun
 	return &keeping{r: r, w: w, b: follows, counts: counts}
 }
 
-// update reads what is new, which takes long the first time.
+// update processes new ledger entries. The first call can be slow.
 func (k *keeping) update(ctx context.Context, p problem.Progress) error {
 	followed := make(chan error, 1)
 	go func() { followed <- k.b.Update(ctx) }()
@@ -67,18 +69,18 @@ func (k *keeping) update(ctx context.Context, p problem.Progress) error {
 	}
 }
 
-// bookFound is a book that somebody named, while it may be looked at.
+// bookView is a resolved book. It is valid only during a call to view.
 type bookFound struct {
 	*book.Book
 	BookName
 	parties ledger.Parties
-	other   func(name string) (*bookFound, error) // finds another book
-	newest  func(*book.Definition) (why string)   // gives a book the newest rules, or says why not
+	other   func(name string) (*bookFound, error) // looks up another book
+	newest  func(*book.Definition) (why string)   // sets the newest rules on a definition, or returns why it cannot
 	alike   sameUnits
 	words   paper.Words
 }
 
-// view finds a book and lets it be looked at.
+// view looks up a book by name and calls look with it.
 func (k *keeping) view(ctx context.Context, name string, p problem.Progress, look func(*bookFound) error) error {
 	if err := k.update(ctx, p); err != nil {
 		return err
@@ -152,7 +154,7 @@ func (k *keeping) Balance(ctx context.Context, q BookQuestion, p problem.Progres
 	return out, err
 }
 
-// heldAmounts sums up what holding accounts have: in all, and for each fund.
+// heldAmounts returns the totals of the holding accounts, overall and per fund.
 func (v *bookFound) heldAmounts() ([]HeldAmount, []BookFund) {
 	all := map[book.Asset]book.Balance{}
 	byFund := map[record.ContentID]map[book.Asset]book.Balance{}
@@ -189,7 +191,7 @@ func heldOf(sums map[book.Asset]book.Balance) []HeldAmount {
 	return held
 }
 
-// termsOf puts the terms of a fund into words; nil if there are none.
+// termsOf converts a fund's terms for display. It returns nil if there are none.
 func termsOf(t *book.Terms) *BookTerms {
 	if len(t.Categories)+len(t.Purposes)+len(t.Budget) == 0 && t.Administration == "" {
 		return nil
@@ -204,8 +206,9 @@ func termsOf(t *book.Terms) *BookTerms {
 	return told
 }
 
-// SignOf turns the balances of accounts round that are below nothing by rule: what came in, what is owed and
-// what was there before. In reports they read as people expect.
+// SignOf returns -1 for the account classes with a normal credit balance (income, payables,
+// liabilities and equity), and 1 otherwise. Reports multiply by it so that these balances appear
+// positive.
 func SignOf(c book.Class) int64 {
 	switch c {
 	case book.Income, book.Payable, book.Liability, book.Equity:
@@ -214,5 +217,5 @@ func SignOf(c book.Class) int64 {
 	return 1
 }
 
-// accountText is an amount of an account as reports have it.
+// accountText formats an account's amount with the sign used in reports.
 func accountText(a *book.Account, units int64) string { return a.Asset.Text(SignOf(a.Class) * units) }

@@ -11,8 +11,9 @@ import (
 	"pyvnode/node/records"
 )
 
-// linkToOthers names in a transaction what it settles, pays into or accepts, and takes over what is left out.
-// It returns the asset that it has to be of, "" if any will do.
+// linkToOthers links a transaction to the promise that it settles, the book that it pays into, or
+// the inbox item that it accepts, and fills in omitted fields from them. It returns the required
+// asset, or "" if any is allowed.
 func (v *bookFound) linkToOthers(plan *BookActed, t *book.Transaction, n *NewTransaction) (book.Asset, error) {
 	if n.Pays != "" {
 		other, err := v.other(n.Pays)
@@ -30,8 +31,8 @@ func (v *bookFound) linkToOthers(plan *BookActed, t *book.Transaction, n *NewTra
 	return "", nil
 }
 
-// settlePromise makes a transaction settle a promise: without a type a pledge by a gift, and a commitment by
-// a payment.
+// settlePromise links a transaction to the promise that it settles. The default type is a donation
+// for a pledge and a payment for a commitment.
 func (v *bookFound) settlePromise(t *book.Transaction, n *NewTransaction) (book.Asset, error) {
 	p, err := v.openPromise(n.Promise)
 	if err != nil {
@@ -53,12 +54,13 @@ func (v *bookFound) settlePromise(t *book.Transaction, n *NewTransaction) (book.
 		}
 	}
 	if t.Type == book.Donation || t.Type == book.InKind {
-		t.Donor = cmp.Or(t.Donor, p.Donor) // that it is the same person shows anyway
+		t.Donor = cmp.Or(t.Donor, p.Donor) // the link already reveals that the donor is the same
 	}
 	return asset, nil
 }
 
-// acceptIncoming makes a transaction take in what waits for this book, with its amount.
+// acceptIncoming links a transaction to the inbox item that it accepts, and copies the item's
+// amount.
 func (v *bookFound) acceptIncoming(plan *BookActed, t *book.Transaction, n *NewTransaction) (book.Asset, error) {
 	for _, in := range v.Inbox() {
 		at := fmt.Sprintf("%v/%d", in.Place.Origin, in.Place.Seq)
@@ -81,8 +83,8 @@ func (v *bookFound) acceptIncoming(plan *BookActed, t *book.Transaction, n *NewT
 	return "", problem.Refuse(problem.ClassNotFound, "no-such-payment", v.See("inbox"), "nothing is waiting for this book at %q", record.Shorten(n.Source)).Try(problem.ShowInbox, v.Short())
 }
 
-// adoptGift fills in the amount of a gift that a program of the original recorded, if that is exact and
-// the book has an account of its currency.
+// adoptGift fills in the amount of a gift recorded by an original-protocol client. The amount must
+// be exact, and the book must have an income account in its currency.
 func (v *bookFound) adoptGift(u *book.Unbooked, n *NewTransaction) (book.Asset, error) {
 	if n.hasAmount() {
 		return "", nil
@@ -100,7 +102,7 @@ func (v *bookFound) adoptGift(u *book.Unbooked, n *NewTransaction) (book.Asset, 
 	return "", problem.Refuse(problem.ClassUsage, "bad-amount", "say how much it is", "the gift cannot be taken over as it is: %s", what).Try(problem.AdoptGift, v.Short(), n.Source)
 }
 
-// useApproval makes a transaction what was proposed.
+// useApproval fills in a transaction from an approved proposal.
 func (v *bookFound) useApproval(plan *BookActed, t *book.Transaction, name string) error {
 	p, err := v.proposal(name, func(p *book.Proposed) bool { return !p.Used })
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 
 // Transactions implements [Books].
 func (k *keeping) Transactions(ctx context.Context, q TransactionsQuestion, p problem.Progress, each func(*BookTransaction) error) error {
-	var all []BookTransaction // nothing waits for whoever reads them
+	var all []BookTransaction // buffered, so that a slow reader does not hold the lock
 	err := k.view(ctx, q.Book, p, func(v *bookFound) error {
 		people := map[string]bool{}
 		for _, who := range q.People {
@@ -44,7 +44,7 @@ func (k *keeping) Transactions(ctx context.Context, q TransactionsQuestion, p pr
 	return err
 }
 
-// transactionShown says what a transaction is.
+// toTransaction converts a posted transaction to its API form.
 func (v *bookFound) transactionShown(number int, t *book.Posted) BookTransaction {
 	out := BookTransaction{ID: t.ID, Place: records.Place(t.Place), Ref: t.Ref, Date: t.Date, Type: t.Type, Income: v.earned(number, t), Moves: v.movesShown(t.Moves), Category: t.Category, Purpose: t.Purpose,
 		Donor: t.Donor, Recipient: t.Recipient, Commits: t.Commits, Reversed: t.Reversed}
@@ -71,7 +71,7 @@ func (v *bookFound) transactionShown(number int, t *book.Posted) BookTransaction
 	return out
 }
 
-// movesShown says what moves.
+// toMoves converts postings to their API form.
 func (v *bookFound) movesShown(moves []book.Move) []BookMove {
 	all := []BookMove{}
 	for _, m := range moves {
@@ -81,7 +81,7 @@ func (v *bookFound) movesShown(moves []book.Move) []BookMove {
 	return all
 }
 
-// promises returns what is open of pledges and commitments.
+// promises returns the pledges and commitments that are not fully settled.
 func (v *bookFound) promises() []OpenPromise {
 	all := []OpenPromise{}
 	for p := range v.Promises() {
@@ -169,17 +169,17 @@ func (k *keeping) Check(ctx context.Context, q BookQuestion, p problem.Progress)
 	return out, err
 }
 
-// UnbookedGifts are gifts that programs of the original recorded and no balance has, by the text of
-// their currency.
+// UnbookedGifts totals the gifts in one currency that original-protocol clients recorded and that
+// are not yet in any balance.
 type UnbookedGifts struct {
 	Kind     string `json:"kind"`
 	Currency string `json:"currency"`
 	Gifts    int    `json:"gifts"`
-	Amount   string `json:"amount"`            // of all whose amounts are exact
-	Inexact  int    `json:"inexact,omitempty"` // how many are not
+	Amount   string `json:"amount"`            // sum of the exact amounts
+	Inexact  int    `json:"inexact,omitempty"` // number of gifts with inexact amounts
 }
 
-// SumUnbooked sums up the gifts in an inbox.
+// SumUnbooked totals the gifts in an inbox by currency.
 func SumUnbooked(inbox []BookIncoming) (all []UnbookedGifts) {
 	sums := map[string]*big.Rat{}
 	for _, in := range inbox {

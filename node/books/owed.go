@@ -11,15 +11,16 @@ import (
 	"pyvnode/node/problem"
 )
 
-// What a [NewTransaction] does to what is owed. Each says its type, and between which accounts it moves.
+// Debt operations of a [NewTransaction]. Each implies a transaction type and the account classes
+// that it moves between.
 const (
-	DebtBill    = "bill"    // something was bought that is paid later
-	DebtRepay   = "repay"   // what is owed is paid: a bill, a loan, a deposit, tax that was withheld
-	DebtBorrow  = "borrow"  // money came in that goes back, or has to be earned: a loan, a deposit, a grant in advance
-	DebtEarn    = "earn"    // a grant that came in advance was used as agreed
-	DebtInvoice = "invoice" // somebody has to pay
-	DebtCollect = "collect" // he does
-	DebtLend    = "lend"    // money went out that comes back: a loan, a deposit, an advance for expenses
+	DebtBill    = "bill"    // a purchase to be paid later
+	DebtRepay   = "repay"   // payment of a debt: a bill, a loan, a deposit or withheld tax
+	DebtBorrow  = "borrow"  // money received that must be returned or earned: a loan, a deposit, a grant in advance
+	DebtEarn    = "earn"    // a grant received in advance was used as agreed
+	DebtInvoice = "invoice" // a new receivable
+	DebtCollect = "collect" // payment of a receivable
+	DebtLend    = "lend"    // money paid out that is due back: a loan, a deposit, an expense advance
 )
 
 type debt struct {
@@ -40,7 +41,7 @@ var (
 	}
 )
 
-// owedAt returns the classes of the end of a debt at which the account says what is owed.
+// owedAt returns the account name and classes of the side of the operation that holds the debt.
 func (d debt) owedAt(from, to *string) (name *string, classes []book.Class) {
 	if d.from[0].Owed() {
 		return from, d.from
@@ -48,8 +49,8 @@ func (d debt) owedAt(from, to *string) (name *string, classes []book.Class) {
 	return to, d.to
 }
 
-// debtOf makes a transaction one that changes what is owed, and says between which classes it moves. What it settles fills in
-// what is left out.
+// debtOf sets a transaction's type from its debt operation, and returns the account classes that it
+// moves from and to. Omitted fields are filled in from the transaction that it settles.
 func (v *bookFound) debtOf(t *book.Transaction, n *NewTransaction) ([2][]book.Class, error) {
 	d, ok := debts[n.Debt]
 	if !ok || n.Type != "" {
@@ -63,7 +64,7 @@ func (v *bookFound) debtOf(t *book.Transaction, n *NewTransaction) ([2][]book.Cl
 			if !slices.Contains(classes, book.Payable) {
 				return [2][]book.Class{}, err
 			}
-			class = book.Payable // which books of older rules have too
+			class = book.Payable // also available under older rules
 		}
 		if all := v.accounts("", book.Holding); len(all) > 0 {
 			asset = string(v.asset(all[0]))
@@ -77,7 +78,8 @@ func (v *bookFound) debtOf(t *book.Transaction, n *NewTransaction) ([2][]book.Cl
 	return [2][]book.Class{d.from, d.to}, v.settleOpen(t, n, name, classes)
 }
 
-// settleOpen makes a transaction settle what became owed by another one: all that is open of it, unless there is an amount.
+// settleOpen links a transaction to the debt that it settles. The amount defaults to the
+// outstanding balance.
 func (v *bookFound) settleOpen(t *book.Transaction, n *NewTransaction, account *string, classes []book.Class) error {
 	i, ok := v.Find(n.Settles)
 	if !ok {
@@ -108,7 +110,8 @@ func (v *bookFound) settleOpen(t *book.Transaction, n *NewTransaction, account *
 	return err
 }
 
-// owedLines lists what is owed at the end of a day: to whom or by whom, and since when.
+// owedLines lists the payables and receivables at the end of a day, with their counterparties and
+// dates.
 func (v *bookFound) owedLines(on book.Date) []ReportLine {
 	all := []ReportLine{}
 	for _, o := range report.Owing(v.Book, on) {

@@ -11,16 +11,16 @@ import (
 	"pyvnode/node/text/paper"
 )
 
-// about returns the heading of a page: the book, and the entry up to which it goes.
+// about returns a page's heading: the book, and the last entry that the page covers.
 func (b *BookName) about(upTo records.Place, more ...[2]string) [][2]string {
 	all := append([][2]string{{"book", b.Title}, {"ID", b.Short()}}, more...)
 	return append(all, [2]string{"up to", fmt.Sprintf("%v/%d", upTo.Origin, upTo.Seq)})
 }
 
-// String says from which day to which.
+// String formats the date range.
 func (d Days) String() string { return d.In(paper.Words{}) }
 
-// In says the same in the words of a page.
+// In is like String but formats the dates with w.
 func (d Days) In(w paper.Words) string {
 	switch {
 	case d.Since == 0 && d.Until == endOfDays:
@@ -33,10 +33,10 @@ func (d Days) In(w paper.Words) string {
 	return w.Day(d.Since) + " to " + w.Day(d.Until)
 }
 
-// Page returns what a book holds as it is printed.
+// Page returns the balances as a printable page.
 func (b *BookBalance) Page() *paper.Page { return b.PageIn(paper.Words{}) }
 
-// PageIn returns the same with dates and amounts in other words.
+// PageIn is like Page but formats dates and amounts with w.
 func (b *BookBalance) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Balances", About: b.about(b.UpTo), Heads: paper.Heads("class,account,fund,#balance,#available,asset")}
 	p.About = append(p.About, [2]string{"basis", basisWords[AccrualBasis]})
@@ -75,10 +75,10 @@ func (b *BookBalance) PageIn(w paper.Words) *paper.Page {
 	return p
 }
 
-// owedWords say in a table which way something is owed.
+// owedWords label the direction of a debt in a table.
 var owedWords = map[string]string{string(report.Owes): "by us", string(report.Owed): "to us"}
 
-// owedPage lists what is owed, and how much that is together.
+// owedPage fills in the page of an [OwedReport], with totals.
 func (r *BookReport) owedPage(w paper.Words, p *paper.Page) *paper.Page {
 	p.Title, p.About[2], p.Heads = "What is owed", [2]string{"at the end of", w.Day(r.Until)}, paper.Heads("owed,account,who,since,reference,fund,#amount,asset")
 	if r.Until == endOfDays {
@@ -89,7 +89,7 @@ func (r *BookReport) owedPage(w paper.Words, p *paper.Page) *paper.Page {
 		what  string
 		asset book.Asset
 	}
-	p.Heads[5].Spare = !slices.ContainsFunc(r.Lines, func(l ReportLine) bool { return l.FundID != r.Lines[0].FundID }) // all say the same
+	p.Heads[5].Spare = !slices.ContainsFunc(r.Lines, func(l ReportLine) bool { return l.FundID != r.Lines[0].FundID }) // all lines have the same fund
 	var order []sum
 	sums := map[sum]int64{}
 	for _, l := range r.Lines {
@@ -108,13 +108,13 @@ func (r *BookReport) owedPage(w paper.Words, p *paper.Page) *paper.Page {
 	return p
 }
 
-// Page returns a statement as it is printed.
+// Page returns the statement as a printable page.
 func (s *BookStatement) Page() *paper.Page { return s.PageIn(paper.Words{}) }
 
-// PageIn returns the same with dates and amounts in other words.
+// PageIn is like Page but formats dates and amounts with w.
 func (s *BookStatement) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Statement of " + s.Of, About: s.about(s.UpTo, [2]string{"period", s.Days.In(w)}), Heads: paper.Heads("date,reference,what,#amount,#balance,asset")}
-	if !s.Account { // it is of what its holding accounts have
+	if !s.Account { // a fund's statement covers only holding accounts
 		p.About = append(p.About, [2]string{"basis", basisWords[CashBasis]})
 	}
 	for _, t := range s.Totals {
@@ -137,10 +137,10 @@ func (s *BookStatement) PageIn(w paper.Words) *paper.Page {
 	return p
 }
 
-// Page returns a trace as it is printed.
+// Page returns the trace as a printable page.
 func (t *BookTrace) Page() *paper.Page { return t.PageIn(paper.Words{}) }
 
-// PageIn returns the same with dates and amounts in other words.
+// PageIn is like Page but formats dates and amounts with w.
 func (t *BookTrace) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Trace of " + t.Ref, About: t.about(t.UpTo, [2]string{"reference", t.Ref}), Heads: paper.Heads("how,reference,date,for,fund,#amount,asset"),
 		Notes: []string{"Money has no colour. By convention what came first is used first, for each fund. A later correction can shift this."}}
@@ -165,16 +165,16 @@ func (t *BookTrace) PageIn(w paper.Words) *paper.Page {
 	return p
 }
 
-// basisWords say what the basis of a report means.
+// basisWords explain each accounting basis.
 var basisWords = map[string]string{
 	CashBasis:    "cash: money counts when it moves",
 	AccrualBasis: "accrual: income and spending count when they are owed, whenever they are paid",
 }
 
-// Page returns a report as it is printed.
+// Page returns the report as a printable page.
 func (r *BookReport) Page() *paper.Page { return r.PageIn(paper.Words{}) }
 
-// PageIn returns the same with dates and amounts in other words.
+// PageIn is like Page but formats dates and amounts with w.
 func (r *BookReport) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Receipts and payments", About: r.about(r.UpTo, [2]string{"period", r.Days.In(w)}, [2]string{"basis", basisWords[r.Basis]}), Heads: paper.Heads("fund,what,of,#amount,asset"),
 		Notes: []string{"What left is negative: each fund adds up to its closing balance. What is still owed is listed below that."}}

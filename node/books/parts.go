@@ -11,8 +11,8 @@ import (
 	"pyvnode/node/problem"
 )
 
-// NewPart is one of the moves of a transaction that has several, such as wages with the tax that is withheld. What is
-// left out is as in the transaction.
+// NewPart is one posting of a split transaction, such as wages with withheld tax. Omitted fields
+// default to those of the transaction.
 type NewPart struct {
 	Amount string `json:"amount"`
 	From   string `json:"from,omitempty"`
@@ -20,7 +20,7 @@ type NewPart struct {
 	Fund   string `json:"fund,omitempty"`
 }
 
-// ParsePart reads a part as people write it: AMOUNT: FROM > TO: FUND. All but the amount can be left out.
+// ParsePart parses a part written as "AMOUNT: FROM > TO: FUND". Only the amount is required.
 func ParsePart(text string) (p NewPart, err error) {
 	amount, way, _ := strings.Cut(text, ":")
 	from, to, both := strings.Cut(way, ">")
@@ -34,7 +34,7 @@ func ParsePart(text string) (p NewPart, err error) {
 	return p, nil
 }
 
-// severalMoves makes a transaction of several moves, or of a template.
+// severalMoves builds the postings of a split transaction from its parts or its template.
 func (v *bookFound) severalMoves(t *book.Transaction, n *NewTransaction) error {
 	if n.Template != "" {
 		if err := v.useTemplate(t, n); err != nil {
@@ -60,7 +60,7 @@ func (v *bookFound) severalMoves(t *book.Transaction, n *NewTransaction) error {
 	return nil
 }
 
-// BookTemplate is a transaction that can be written again and again. See [book.Template].
+// BookTemplate is a reusable transaction. See [book.Template].
 type BookTemplate struct {
 	Label     string     `json:"label"`
 	Type      book.Type  `json:"type"`
@@ -70,10 +70,11 @@ type BookTemplate struct {
 	Recipient string     `json:"recipient,omitempty"`
 }
 
-// mostTemplates is how many templates a book has. Of more the first by their labels count.
+// maxTemplates limits the templates of a book. If there are more, the first ones in label order are
+// used.
 const mostTemplates = 200
 
-// templates returns the templates in use, by their labels.
+// templates returns the templates in use, sorted by label.
 func (v *bookFound) templates() (all []*book.Template) {
 	newest := map[string]*book.Template{}
 	for _, note := range v.Notes() {
@@ -92,15 +93,15 @@ func (v *bookFound) templates() (all []*book.Template) {
 func (v *bookFound) templatesShown() []BookTemplate {
 	all := []BookTemplate{}
 	for _, t := range v.templates() {
-		if !slices.ContainsFunc(t.Moves, func(m book.Move) bool { return v.Account(m.From) == nil || v.Account(m.To) == nil }) { // nobody checked what a note names
+		if !slices.ContainsFunc(t.Moves, func(m book.Move) bool { return v.Account(m.From) == nil || v.Account(m.To) == nil }) { // the rules do not validate the IDs in a note
 			all = append(all, BookTemplate{t.Label, t.Type, v.movesShown(t.Moves), t.Category, t.Purpose, t.Recipient})
 		}
 	}
 	return all
 }
 
-// useTemplate fills in a transaction what its template has. An amount replaces that of the only part; a part replaces
-// that between the same accounts, or is added.
+// useTemplate fills in a transaction from its template. An amount overrides that of a single-part
+// template. A part overrides the template's part between the same accounts, or else is added.
 func (v *bookFound) useTemplate(t *book.Transaction, n *NewTransaction) error {
 	all := v.templates()
 	i := slices.IndexFunc(all, func(one *book.Template) bool { return strings.EqualFold(one.Label, n.Template) })
@@ -135,20 +136,20 @@ func (v *bookFound) useTemplate(t *book.Transaction, n *NewTransaction) error {
 	return nil
 }
 
-// NewTemplate names a transaction that is written again and again.
+// NewTemplate defines a reusable transaction.
 type NewTemplate struct {
 	Label string `json:"label"`
-	Entry string `json:"entry,omitempty"` // reference of an entry that is taken as it is
-	Drop  bool   `json:"drop,omitempty"`  // it is no longer used
+	Entry string `json:"entry,omitempty"` // reference of an entry to copy
+	Drop  bool   `json:"drop,omitempty"`  // remove the template
 
-	Type      string    `json:"type,omitempty"` // payment if it is left out
+	Type      string    `json:"type,omitempty"` // default: payment
 	Parts     []NewPart `json:"parts,omitempty"`
 	Category  string    `json:"category,omitempty"`
 	Purpose   string    `json:"purpose,omitempty"`
-	Recipient string    `json:"recipient,omitempty"` // a name that is public
+	Recipient string    `json:"recipient,omitempty"` // a public name
 }
 
-// template makes a template.
+// template builds a template note.
 func (v *bookFound) template(plan *BookActed, n *NewTemplate) (any, error) {
 	out := &book.Template{Label: strings.TrimSpace(n.Label), Type: book.Type(n.Type), Category: n.Category, Purpose: n.Purpose, Recipient: n.Recipient}
 	switch {

@@ -14,33 +14,34 @@ import (
 	"pyvnode/node/text/paper"
 )
 
-// NewPlan is what is to be spent from a fund on a category, or to come into it, in a month, a year or some days.
+// NewPlan is a budget line: a fund's planned spending in a category, or its planned income, for a
+// month, a year or a date range.
 type NewPlan struct {
-	Amount   string `json:"amount"` // 0 if nothing is planned any more
+	Amount   string `json:"amount"` // 0 removes the plan
 	Fund     string `json:"fund,omitempty"`
-	Category string `json:"category,omitempty"` // of spending; without it, all that is planned for no category
-	Income   string `json:"income,omitempty"`   // income account that it is to come from
-	For      string `json:"for,omitempty"`      // YYYY or YYYY-MM, in place of the days
+	Category string `json:"category,omitempty"` // spending category; if empty, all spending without a plan of its own
+	Income   string `json:"income,omitempty"`   // the income account, for planned income
+	For      string `json:"for,omitempty"`      // YYYY or YYYY-MM, instead of Period
 	Period
 }
 
-// PlannedLine is what was planned, and what became of it.
+// PlannedLine compares a planned amount with the actual one.
 type PlannedLine struct {
 	FundID  record.ContentID `json:"fund_id"`
 	Fund    string           `json:"fund"`
-	Income  bool             `json:"income,omitempty"` // it is to come in, and not to be spent
-	Of      string           `json:"of,omitempty"`     // the category, or the income account
-	In      string           `json:"in,omitempty"`     // YYYY-MM or YYYY, if months or years were asked for
+	Income  bool             `json:"income,omitempty"` // income rather than spending
+	Of      string           `json:"of,omitempty"`     // the category or the income account
+	In      string           `json:"in,omitempty"`     // YYYY-MM or YYYY, if the report is by month or year
 	Asset   book.Asset       `json:"asset"`
 	Planned string           `json:"planned"`
-	Actual  string           `json:"actual"` // spent, or earned
-	Left    string           `json:"left"`   // less than nothing if it was more than planned
+	Actual  string           `json:"actual"` // spent or earned
+	Left    string           `json:"left"`   // negative if the plan was exceeded
 }
 
-// Month counts months since the year 0.
+// Month is a number of months since January of year 0.
 type Month int
 
-// MonthOf returns the month of a day.
+// MonthOf returns the month that contains d.
 func MonthOf(d book.Date) Month { return Month(int(d/10000)*12 + int(d/100%100) - 1) }
 
 func (m Month) String() string { return fmt.Sprintf("%04d-%02d", int(m)/12, int(m)%12+1) }
@@ -51,7 +52,7 @@ func (m Month) days() (book.Date, book.Date) {
 	return book.DateOf(first), book.DateOf(first.AddDate(0, 1, -1))
 }
 
-// readFor reads a year or a month.
+// readFor parses YYYY or YYYY-MM and returns its first and last day.
 func readFor(text string) (since, until book.Date, err error) {
 	if at, err := time.Parse("2006", text); err == nil && at.Year() > 0 {
 		return book.DateOf(at), book.DateOf(at.AddDate(1, 0, -1)), nil
@@ -63,7 +64,7 @@ func readFor(text string) (since, until book.Date, err error) {
 	return 0, 0, problem.Refuse(problem.ClassUsage, "usage", "write a year such as 2027, or a month such as 2027-01", "%q is neither a year nor a month", record.Shorten(text))
 }
 
-// plan makes a plan.
+// plan builds a budget note.
 func (v *bookFound) plan(plan *BookActed, n *NewPlan) (any, error) {
 	out := &book.Plan{Category: strings.TrimSpace(n.Category)}
 	var err error
@@ -75,7 +76,7 @@ func (v *bookFound) plan(plan *BookActed, n *NewPlan) (any, error) {
 		accounts = v.accounts("", book.Income)
 	}
 	account, err := v.findOne("account", "income", n.Income, v.thatCanHold(accounts, n.Amount))
-	if err != nil && n.Income == "" && len(accounts) > 0 { // any will do of one asset
+	if err != nil && n.Income == "" && len(accounts) > 0 { // any account will do, if all have the same asset
 		account, err = accounts[0], nil
 		for _, id := range v.thatCanHold(accounts, n.Amount) {
 			if v.asset(id) != v.asset(v.thatCanHold(accounts, n.Amount)[0]) {
@@ -115,10 +116,10 @@ func (v *bookFound) plan(plan *BookActed, n *NewPlan) (any, error) {
 	return out, nil
 }
 
-// plannedKey is what something is planned for.
+// plannedKey identifies a budget line.
 type plannedKey struct {
 	fund     record.ContentID
-	account  record.ContentID // of income
+	account  record.ContentID // income only
 	category string
 	asset    book.Asset
 }
@@ -131,13 +132,13 @@ func keyOf(p *book.Plan) plannedKey {
 	return k
 }
 
-// mostPlans is how many plans for one thing are looked at, the newest.
+// maxPlans is the number of most recent plans considered per budget line.
 const mostPlans = 1000
 
-// plans returns the plans that count, by what they are for: the newest for each period.
+// plans returns the plans in effect, grouped by budget line. For each period, the newest plan wins.
 func (v *bookFound) plans() map[plannedKey][]*book.Plan {
 	newest, all := map[book.Plan]int{}, map[plannedKey][]*book.Plan{}
-	periodOf := func(p *book.Plan) book.Plan { // with what it is for, and without the amount
+	periodOf := func(p *book.Plan) book.Plan { // the plan's key and period, without the amount
 		k := keyOf(p)
 		return book.Plan{Fund: k.fund, Category: k.category + k.account.String(), Asset: k.asset, Since: p.Since, Until: p.Until}
 	}
@@ -161,8 +162,8 @@ func (v *bookFound) plans() map[plannedKey][]*book.Plan {
 	return all
 }
 
-// plannedFor returns what is planned for a month. Of several plans the shortest counts, and its amount is spread evenly over its
-// months.
+// plannedFor returns the amount planned for a month. If several plans cover it, the shortest wins.
+// A plan's amount is spread evenly over its months.
 func plannedFor(plans []*book.Plan, m Month) int64 {
 	var best *book.Plan
 	for _, p := range plans {
@@ -179,7 +180,7 @@ func plannedFor(plans []*book.Plan, m Month) int64 {
 	return share(n+1) - share(n)
 }
 
-// planned compares what was planned with what was spent and earned in whole months.
+// planned fills in a [BudgetReport], comparing planned and actual amounts over whole months.
 func (v *bookFound) planned(out *BookReport, by string) error {
 	plans := v.plans()
 	if len(plans) == 0 {
@@ -221,11 +222,11 @@ func (v *bookFound) planned(out *BookReport, by string) error {
 	return nil
 }
 
-// mostMonths is how many months a comparison has at most.
+// maxMonths limits the period of a budget report.
 const mostMonths = 600
 
-// addPlanned adds the lines of some months. What was spent on a category without a plan of its own is in the line for all else, if there
-// is one.
+// addPlanned adds the report lines for a range of months. Spending in a category without its own
+// plan goes to the fund's catch-all line, if there is one.
 func (v *bookFound) addPlanned(out *BookReport, plans map[plannedKey][]*book.Plan, first, last Month, label string) {
 	planned, actual, labels := map[plannedKey]int64{}, map[plannedKey]int64{}, map[plannedKey]string{}
 	for k, all := range plans {
@@ -272,7 +273,7 @@ func (v *bookFound) addPlanned(out *BookReport, plans map[plannedKey][]*book.Pla
 	})
 }
 
-// plannedPage prints what was planned.
+// plannedPage fills in the page of a [BudgetReport].
 func (r *BookReport) plannedPage(w paper.Words, p *paper.Page) *paper.Page {
 	p.Title, p.Heads = "Planned, spent and left", paper.Heads("in,fund,what,#planned,#so far,#left,asset")
 	p.Heads[0].Spare = true

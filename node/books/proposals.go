@@ -13,7 +13,7 @@ import (
 	"pyvnode/node/records"
 )
 
-// proposals returns what was proposed and is not booked, as a node sees it.
+// proposals returns the proposals that have not been booked, from the viewpoint of the node own.
 func (v *bookFound) proposals(own ledger.Origin) []BookProposal {
 	all, def := []BookProposal{}, v.Definition()
 	for _, p := range v.Proposals() {
@@ -38,7 +38,7 @@ func (v *bookFound) proposals(own ledger.Origin) []BookProposal {
 		switch {
 		case one.Approvals < one.Needed:
 			all = append(all, one)
-		case c.Place.Origin == own && len(v.Successors()) == 0: // it waits for this node to create the book that goes on
+		case c.Place.Origin == own && len(v.Successors()) == 0: // this node has yet to create the successor book
 			one.State, one.Yours = ProposalApproved, false
 			all = append(all, one)
 		}
@@ -50,7 +50,7 @@ func (v *bookFound) proposals(own ledger.Origin) []BookProposal {
 	return all
 }
 
-// inOneLine says in one line how far a proposal is.
+// inOneLine returns a one-line summary of the proposal and its state.
 func (p *BookProposal) inOneLine() string {
 	id := p.ID.String()[:records.ShortBallot]
 	switch p.State {
@@ -68,7 +68,8 @@ func (p *BookProposal) inOneLine() string {
 	return fmt.Sprintf("%s waits for its approval (%d of %d): %s", id, p.Approvals, p.Needed, p.What)
 }
 
-// movesOf returns what a proposal moves; of a correction, what it moves back.
+// movesOf returns a proposal's postings. For a correction, these are the reversed postings of its
+// target.
 func (v *bookFound) movesOf(p *book.Proposal) []book.Move {
 	all := slices.Clone(p.Moves)
 	if p.Type != book.Correction || p.Target == nil {
@@ -83,8 +84,8 @@ func (v *bookFound) movesOf(p *book.Proposal) []book.Move {
 	return all
 }
 
-// proposalToAnswer finds a proposal that this node approves or rejects: as the approver that of a transaction, as a
-// trustee that somebody continues the book.
+// proposalToAnswer looks up a proposal that this node can approve or reject: a transaction if it is
+// the approver, or a takeover of the book if it is a trustee.
 func (v *bookFound) proposalToAnswer(plan *BookActed, own ledger.Origin, name string) (*BookProposal, error) {
 	def := v.Definition()
 	if def.Approver != own && !slices.Contains(def.Trustees, own) {
@@ -116,7 +117,7 @@ func (v *bookFound) proposalToAnswer(plan *BookActed, own ledger.Origin, name st
 	return p, nil
 }
 
-// approve plans that this node approves a proposal, also one that it rejected.
+// approve plans this node's approval of a proposal, which it may have rejected earlier.
 func (v *bookFound) approve(plan *BookActed, own ledger.Origin, name string) (any, error) {
 	p, err := v.proposalToAnswer(plan, own, name)
 	if err != nil {
@@ -125,7 +126,7 @@ func (v *bookFound) approve(plan *BookActed, own ledger.Origin, name string) (an
 	return &book.Approval{Proposal: p.ID}, nil
 }
 
-// reject plans that this node says no to a proposal.
+// reject plans this node's rejection of a proposal.
 func (v *bookFound) reject(plan *BookActed, own ledger.Origin, n *NewRejection) (any, error) {
 	p, err := v.proposalToAnswer(plan, own, n.Proposal)
 	switch {
@@ -139,8 +140,8 @@ func (v *bookFound) reject(plan *BookActed, own ledger.Origin, n *NewRejection) 
 	return &book.Rejection{Proposal: p.ID, Reason: n.Reason}, nil
 }
 
-// takeOverWords lets a transaction say what its proposal said, and refuses another recipient or purpose than
-// those that were approved.
+// applyApprovedDetails copies a proposal's category, purpose, recipient and commitments to the
+// transaction. It rejects values that differ from the approved ones.
 func (v *bookFound) takeOverWords(t *book.Transaction, p *book.Proposal) error {
 	for _, one := range []struct {
 		what     string
@@ -155,8 +156,8 @@ func (v *bookFound) takeOverWords(t *book.Transaction, p *book.Proposal) error {
 	return nil
 }
 
-// notAsApproved returns the transactions that say another recipient or purpose than what was approved. The rules
-// compare amounts, accounts and funds only.
+// notAsApproved returns the transactions whose recipient or purpose differs from the approved
+// proposal's. The rules themselves compare only amounts, accounts and funds.
 func (v *bookFound) notAsApproved() (all []BookBreach) {
 	approved := map[record.ContentID]*book.Proposal{}
 	for _, p := range v.Proposals() {
@@ -176,7 +177,8 @@ func (v *bookFound) notAsApproved() (all []BookBreach) {
 	return all
 }
 
-// NotAsApproved is the kind of a breach where a transaction names another recipient or purpose than was approved.
+// NotAsApproved is the breach kind of a transaction whose recipient or purpose differs from the
+// approved one.
 const NotAsApproved book.BreachKind = "not-as-approved"
 
 // ProposalOf is a proposal with its book.
@@ -185,8 +187,8 @@ type ProposalOf struct {
 	BookProposal
 }
 
-// Proposals lists what was proposed and is not booked, in a book or, without a name, in all. What waits for
-// this node stands first.
+// Proposals lists the unbooked proposals of the named book, or of all books if name is empty. Those
+// awaiting this node's response come first.
 func Proposals(ctx context.Context, b Books, name string, p problem.Progress) ([]ProposalOf, error) {
 	all := []ProposalOf{}
 	if name != "" {

@@ -15,16 +15,16 @@ import (
 	"pyvnode/node/text/paper"
 )
 
-// NewRate says how much of one currency another one was worth.
+// NewRate records an exchange rate.
 type NewRate struct {
 	Of     string `json:"of"`               // such as EUR
-	Worth  string `json:"worth"`            // how much of In for one of Of, such as 1.0835
+	Worth  string `json:"worth"`            // the value of one Of in In, such as 1.0835
 	In     string `json:"in"`               // such as USD
-	Date   string `json:"date,omitempty"`   // today
-	Source string `json:"source,omitempty"` // whose rate it is
+	Date   string `json:"date,omitempty"`   // default: today
+	Source string `json:"source,omitempty"` // the source of the rate
 }
 
-// BookRate is a rate that a report uses.
+// BookRate is an exchange rate used in a report.
 type BookRate struct {
 	Of     book.Asset `json:"of"`
 	Rate   string     `json:"rate"`
@@ -43,7 +43,7 @@ func (r BookRate) in(w paper.Words) string {
 	return text
 }
 
-// assetNamed finds an asset of the book by its name, with its decimal places or without.
+// assetNamed looks up one of the book's assets by name, with or without the decimal places suffix.
 func (v *bookFound) assetNamed(name string) (book.Asset, error) {
 	var all []string
 	for _, id := range v.accounts("") {
@@ -58,7 +58,7 @@ func (v *bookFound) assetNamed(name string) (book.Asset, error) {
 	return "", problem.Refuse(problem.ClassUsage, "usage", "it has "+strings.Join(all, ", "), "the book has nothing in %q", record.Shorten(name))
 }
 
-// rate makes a rate.
+// rate builds an exchange rate note.
 func (v *bookFound) rate(plan *BookActed, n *NewRate) (any, error) {
 	r := &book.Rate{Date: book.DateOf(time.Now()), Quantity: strings.TrimSpace(n.Worth), Source: n.Source}
 	var err error
@@ -78,8 +78,9 @@ func (v *bookFound) rate(plan *BookActed, n *NewRate) (any, error) {
 	return r, nil
 }
 
-// rateOn returns how much of one asset another one is worth by the newest rate up to a day, in either direction; nil if there is
-// none. Of two for one day the later one counts.
+// rateOn returns the latest exchange rate between two assets on or before a day, or nil if there is
+// none. A rate recorded in the opposite direction is inverted. Of two rates for the same day, the
+// one written later wins.
 func (v *bookFound) rateOn(of, in book.Asset, on book.Date) (value *big.Rat, said BookRate) {
 	for _, note := range v.Notes() {
 		r, ok := note.(*book.Rate)
@@ -94,7 +95,7 @@ func (v *bookFound) rateOn(of, in book.Asset, on book.Date) (value *big.Rat, sai
 	return value, said
 }
 
-// convert returns an amount in another asset, rounded to its smallest unit.
+// convert converts an amount to another asset, rounding to its smallest unit.
 func convert(units int64, of, in book.Asset, rate *big.Rat) int64 {
 	scale := func(a book.Asset) *big.Rat {
 		return new(big.Rat).SetInt(new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(a.Places())), nil))
@@ -113,8 +114,9 @@ func convert(units int64, of, in book.Asset, rate *big.Rat) int64 {
 	return whole.Int64()
 }
 
-// inOne puts the lines of a report into one asset, by the rates of its last day, and adds a sum of all funds. What has no rate
-// stays as it is. A report adds up as before: what is a sum is summed up anew.
+// convertReport converts a report's lines to one asset at the rates of the report's last day, and
+// adds totals over all funds. Lines without a rate are left unchanged. Totals are recomputed so
+// that the report still adds up after rounding.
 func (v *bookFound) inOne(out *BookReport, name string) error {
 	in, err := v.assetNamed(name)
 	if err != nil {
@@ -170,10 +172,11 @@ func (v *bookFound) inOne(out *BookReport, name string) error {
 	return nil
 }
 
-// AllFunds is the fund of the lines of a report that sum up all of them in one currency.
+// AllFunds is the Fund of the report lines that total all funds in one currency.
 const AllFunds = "all funds"
 
-// sumUp makes closing balances and what is left after debts the sums of the lines above them: each line was rounded.
+// sumUp recomputes the closing and net balances from the preceding lines, each of which was
+// rounded.
 func sumUp(lines []ReportLine, kind string) {
 	sum := int64(0)
 	for i := range lines {

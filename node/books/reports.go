@@ -13,10 +13,10 @@ import (
 	"pyvnode/node/records"
 )
 
-// endOfDays is the last day of a period without end.
+// endOfDays is the last day of an open-ended period.
 const endOfDays = book.Date(99991231)
 
-// Days reads a period.
+// Days parses the period.
 func (p Period) Days() (d Days, err error) {
 	d.Until = endOfDays
 	if p.Since != "" {
@@ -35,7 +35,7 @@ func (p Period) Days() (d Days, err error) {
 	return d, err
 }
 
-// statementLine is what a transaction changed in an account or a fund.
+// statementLine is a transaction's net effect on an account or a fund.
 type statementLine struct {
 	transaction int
 	date        book.Date
@@ -43,7 +43,7 @@ type statementLine struct {
 	units       int64
 }
 
-// linesOf returns what changed an account, or the holding accounts of a fund, by date.
+// linesOf returns the changes to an account, or to a fund's holding accounts, in date order.
 func (v *bookFound) linesOf(of record.ContentID) (lines []statementLine) {
 	v.Moves(func(i int, at book.Cell, units int64) {
 		a := v.Account(at.Account)
@@ -115,10 +115,10 @@ func (k *keeping) Statement(ctx context.Context, q StatementQuestion, p problem.
 	return out, err
 }
 
-// totals are those of an asset in a statement.
+// totals accumulates one asset's totals for a statement.
 type totals struct{ opening, in, out, moved, closing int64 }
 
-// add adds what a transaction changed. A correction takes back what came in or went out.
+// add adds a transaction's effect. A correction reduces the total that its target added to.
 func (s *totals) add(v *bookFound, t *book.Posted, account bool, units int64) {
 	of, sign := t.Type, int64(1)
 	if t.Type == book.Correction {

@@ -12,23 +12,23 @@ import (
 	"pyvnode/node/text/paper"
 )
 
-// A resource is a book that hands out a stock of something: hours of a machine, rooms, vouchers, a
-// currency of one's own. Its accounts have these labels, and one more for each holder. None of them can
-// be overdrawn.
+// A resource is a book that allocates a stock of something: machine hours, rooms, vouchers or a
+// local currency. It has accounts with these labels, plus one per holder. No holding account can be
+// overdrawn.
 const (
-	ResourcePool   = "Pool"   // what nobody has
-	ResourceIssued = "Issued" // where it came from
+	ResourcePool   = "Pool"   // unallocated stock
+	ResourceIssued = "Issued" // the source of the stock
 	ResourceUsed   = "Used"
 	resourceFund   = "Use"
 )
 
-// At which end of a [NewTransaction] there is a holder of a resource.
+// The side of a [NewTransaction] on which a resource's holder is.
 const (
 	HolderGives = "gives"
 	HolderGets  = "gets"
 )
 
-// withoutPool leaves out the pool at the end at which a holder has to be.
+// withoutPool removes the pool from the candidate accounts on the side that must be a holder.
 func (v *bookFound) withoutPool(n *NewTransaction, end string, all []record.ContentID) []record.ContentID {
 	if n.Holder != end {
 		return all
@@ -36,16 +36,16 @@ func (v *bookFound) withoutPool(n *NewTransaction, end string, all []record.Cont
 	return slices.DeleteFunc(all, func(id record.ContentID) bool { return strings.EqualFold(v.Label(id), ResourcePool) })
 }
 
-// NewResource is a resource, or more holders for one that is there.
+// NewResource creates a resource, or adds holders to an existing one.
 type NewResource struct {
 	Title    string   `json:"title"`
-	Unit     string   `json:"unit"` // what is counted, such as hours, or hours/1 for tenths
+	Unit     string   `json:"unit"` // such as "hours", or "hours/1" for tenths
 	Holders  []string `json:"holders,omitempty"`
 	Trustees []string `json:"trustees,omitempty"`
 	DryRun   bool     `json:"dry_run,omitempty"`
 }
 
-// ResourceDefined says what was made of a resource, or would be.
+// ResourceDefined lists what [DefineResource] created, or would create.
 type ResourceDefined struct {
 	DryRun bool           `json:"dry_run,omitempty"`
 	Title  string         `json:"title"`
@@ -53,8 +53,8 @@ type ResourceDefined struct {
 	Last   *records.Place `json:"last,omitempty"`
 }
 
-// DefineResource makes the book of a resource, with its accounts, one record each. What is there already
-// stays, so it can be done again: after it was interrupted, and for more holders.
+// DefineResource creates a resource's book and accounts, with one record each. It skips those that
+// exist, so it can be repeated after an interruption or to add holders.
 func DefineResource(ctx context.Context, b Books, n NewResource, p problem.Progress) (*ResourceDefined, error) {
 	out := &ResourceDefined{DryRun: n.DryRun, Title: n.Title, Made: []string{}}
 	acts, err := n.acts(ctx, b, p)
@@ -64,7 +64,7 @@ func DefineResource(ctx context.Context, b Books, n NewResource, p problem.Progr
 	for _, a := range acts {
 		out.Made = append(out.Made, a.label())
 		if n.DryRun && acts[0].Create != nil && a.Create == nil {
-			continue // its book is not there to try it
+			continue // the book does not exist yet, so the act cannot be simulated
 		}
 		a.DryRun = n.DryRun
 		done, err := b.Act(ctx, a, p)
@@ -88,7 +88,7 @@ func (a *BookAct) label() string {
 	return a.Account.Label
 }
 
-// acts returns what there is to write.
+// acts returns the acts that are still needed.
 func (n *NewResource) acts(ctx context.Context, b Books, p problem.Progress) (acts []BookAct, err error) {
 	books, err := b.List(ctx, ListBooks{}, p)
 	if err != nil {
@@ -102,7 +102,7 @@ func (n *NewResource) acts(ctx context.Context, b Books, p problem.Progress) (ac
 	} else {
 		acts = append(acts, BookAct{Create: &NewBook{Title: n.Title, Trustees: n.Trustees}})
 	}
-	if len(has.Accounts) > 0 && !slices.ContainsFunc(has.Accounts, func(a BookAccount) bool { return a.Label == ResourceIssued }) { // the first that is made
+	if len(has.Accounts) > 0 && !slices.ContainsFunc(has.Accounts, func(a BookAccount) bool { return a.Label == ResourceIssued }) { // the first account created
 		return nil, problem.Refuse(problem.ClassFailure, "no-resource", "give the resource another title", "the book %q is not a resource", has.Title)
 	}
 	unit, err := n.unit(has)
@@ -131,7 +131,7 @@ func (n *NewResource) acts(ctx context.Context, b Books, p problem.Progress) (ac
 	return acts, nil
 }
 
-// unit returns what is counted, which stays as it is for a resource that is there.
+// unit returns the resource's asset. The unit of an existing resource cannot change.
 func (n *NewResource) unit(has *BookBalance) (string, error) {
 	unit := n.Unit
 	if unit != "" && !strings.Contains(unit, "/") {
@@ -152,7 +152,7 @@ func (n *NewResource) unit(has *BookBalance) (string, error) {
 	return unit, nil
 }
 
-// ResourceStatus says who has how much of a resource.
+// ResourceStatus shows how a resource is allocated.
 type ResourceStatus struct {
 	BookName
 	UpTo    records.Place    `json:"up_to"`
@@ -163,13 +163,13 @@ type ResourceStatus struct {
 	Holders []ResourceHolder `json:"holders"`
 }
 
-// ResourceHolder is somebody who has a part of a resource.
+// ResourceHolder is a holder and their share of a resource.
 type ResourceHolder struct {
 	Holder string `json:"holder"`
 	Has    string `json:"has"`
 }
 
-// StatusOfResource says who has how much of a resource.
+// StatusOfResource returns the current allocation of a resource.
 func StatusOfResource(ctx context.Context, b Books, q BookQuestion, p problem.Progress) (*ResourceStatus, error) {
 	has, err := b.Balance(ctx, q, p)
 	if err != nil {
@@ -196,7 +196,7 @@ func StatusOfResource(ctx context.Context, b Books, q BookQuestion, p problem.Pr
 	return s, nil
 }
 
-// Page returns who has how much as it is printed.
+// Page returns the status as a printable page.
 func (s *ResourceStatus) Page() *paper.Page {
 	p := &paper.Page{Title: "Who has what", About: s.about(s.UpTo, [2]string{"issued", s.Issued + " " + s.Asset.Name()}), Heads: paper.Heads("who,#has,unit")}
 	row := func(who, has string) { p.Rows = append(p.Rows, []string{who, has, s.Asset.Name()}) }
@@ -208,7 +208,7 @@ func (s *ResourceStatus) Page() *paper.Page {
 	return p
 }
 
-// ResourceHistory is what became of a resource.
+// ResourceHistory lists the transactions of a resource.
 type ResourceHistory struct {
 	BookName
 	UpTo  records.Place  `json:"up_to"`
@@ -219,7 +219,7 @@ type ResourceHistory struct {
 type ResourceStep struct {
 	Ref      string     `json:"ref"`
 	Date     book.Date  `json:"date"`
-	What     string     `json:"what"` // issue, allocate, use, return, pass on; else the type of the transaction
+	What     string     `json:"what"` // issue, allocate, use, return or pass on; otherwise the transaction type
 	From     string     `json:"from"`
 	To       string     `json:"to"`
 	Asset    book.Asset `json:"asset"`
@@ -228,7 +228,7 @@ type ResourceStep struct {
 	Reversed bool       `json:"reversed,omitempty"`
 }
 
-// HistoryOfResource says what became of a resource, in the order in which it was written.
+// HistoryOfResource returns a resource's transactions in log order.
 func HistoryOfResource(ctx context.Context, b Books, q BookQuestion, p problem.Progress) (*ResourceHistory, error) {
 	s, err := StatusOfResource(ctx, b, q, p)
 	if err != nil {
@@ -251,7 +251,7 @@ func HistoryOfResource(ctx context.Context, b Books, q BookQuestion, p problem.P
 	return out, err
 }
 
-// resourceStep says what a move of a resource is called.
+// resourceStep returns the display name of a resource's posting.
 func resourceStep(t book.Type, m BookMove) string {
 	switch {
 	case t == book.Opening && m.To == ResourcePool:
@@ -268,7 +268,7 @@ func resourceStep(t book.Type, m BookMove) string {
 	return string(t)
 }
 
-// Page returns a history as it is printed.
+// Page returns the history as a printable page.
 func (h *ResourceHistory) Page() *paper.Page {
 	p := &paper.Page{Title: "History", About: h.about(h.UpTo), Heads: paper.Heads("date,reference,what,from,to,#amount")}
 	for _, s := range h.Steps {

@@ -10,8 +10,9 @@ import (
 	"pyvnode/node/problem"
 )
 
-// newestRules gives a new book the newest rules if all nodes that have to count it know them, and says else why not. A
-// node that does not know them counts no such book.
+// newestRules sets the newest rules on a new book if its cosigners, trustees and approver all
+// support them. Otherwise it returns what must happen first. A node cannot evaluate a book whose
+// rules it does not know.
 func (k *keeping) newestRules(d *book.Definition) (why string) {
 	genesis := k.r.Genesis()
 	parties := slices.Concat(genesis.Cosigners, d.Trustees)
@@ -33,7 +34,7 @@ func (k *keeping) newestRules(d *book.Definition) (why string) {
 	return strings.Join(all, ", and ")
 }
 
-// refuseOwed refuses an account for what is owed in a book of rules that do not know any.
+// refuseOwed rejects a liability or receivable account in a book whose rules predate them.
 func (v *bookFound) refuseOwed(class book.Class) error {
 	if class != book.Liability && class != book.Receivable || v.Definition().RulesOf() >= book.OwedRulesVersion {
 		return nil
@@ -42,7 +43,8 @@ func (v *bookFound) refuseOwed(class book.Class) error {
 		Try(problem.UpgradeBook, v.Short())
 }
 
-// upgraded returns the book by which the same writer goes on with this one; nil if there is none.
+// upgraded returns the successor that the same writer created by upgrading this book, or nil if
+// there is none.
 func (v *bookFound) upgraded() *bookFound {
 	for _, id := range v.Successors() {
 		if heir, err := v.other(id.String()); err == nil && heir.Writer == v.Writer {
@@ -52,7 +54,7 @@ func (v *bookFound) upgraded() *bookFound {
 	return nil
 }
 
-// upgrade goes on with a book by the newest rules. All else stays as it is.
+// upgrade builds a successor that differs from this book only in using the newest rules.
 func (v *bookFound) upgrade(plan *BookActed) (any, error) {
 	old := v.Definition()
 	if old.RulesOf() >= book.OwedRulesVersion {

@@ -10,19 +10,20 @@ import (
 	"pyvnode/node/text/paper"
 )
 
-// saying collects what a record says, so that people read it before it stands there for good.
+// description collects the clauses that describe a record, so that the user can review it before it
+// becomes permanent.
 type saying []string
 
 func (s *saying) add(format string, args ...any) { *s = append(*s, fmt.Sprintf(format, args...)) }
 
-// given adds what is said, if it is.
+// addField adds a labelled value, unless it is empty.
 func (s *saying) given(what, text string) {
 	if text != "" {
 		s.add("%s: %s", what, text)
 	}
 }
 
-// who adds a donor or a recipient.
+// addParty adds a donor or a recipient.
 func (s *saying) who(what, text string) {
 	if IsPrivateID(text) {
 		text = "stays private, behind a random ID"
@@ -38,12 +39,12 @@ func amountsText(w paper.Words, all []book.Amount) string {
 	return strings.Join(texts, ", ")
 }
 
-// money says how much it is, and of what.
+// money formats an amount with its asset name.
 func (v *bookFound) money(a book.Asset, units int64) string {
 	return v.words.Amount(a.Text(units)) + " " + a.Name()
 }
 
-// sayBook says how a book begins.
+// describeBook describes a new book.
 func sayBook(w paper.Words, d *book.Definition, parties ledger.Parties) string {
 	s := saying{fmt.Sprintf("the book %q begins, and only %s writes it", d.Title, parties.Of(d.Writer))}
 	s.given("trustees", parties.List(d.Trustees))
@@ -53,7 +54,7 @@ func sayBook(w paper.Words, d *book.Definition, parties ledger.Parties) string {
 	return strings.Join(s, "; ")
 }
 
-// sayBody puts into words what is to be written into the book.
+// describeBody describes the body of a record that is about to be written.
 func (v *bookFound) sayBody(body any) string {
 	var s saying
 	switch b := body.(type) {
@@ -118,7 +119,7 @@ func (v *bookFound) sayBody(body any) string {
 	return strings.Join(s, "; ")
 }
 
-// datedUpTo says how many transactions are of a day or earlier.
+// datedUpTo returns the number of transactions dated on or before a day, as text.
 func (v *bookFound) datedUpTo(last book.Date) string {
 	n := 0
 	for i := range v.Transactions() {
@@ -129,7 +130,7 @@ func (v *bookFound) datedUpTo(last book.Date) string {
 	return problem.Plural(n, "transaction", "transactions")
 }
 
-// sayAssertion says whether somebody else's word about an account is what the book has.
+// describeAssertion describes whether a balance assertion matches the book.
 func (v *bookFound) sayAssertion(a *book.Assertion) string {
 	booked := int64(0)
 	v.Moves(func(i int, at book.Cell, units int64) {
@@ -146,7 +147,7 @@ func (v *bookFound) sayAssertion(a *book.Assertion) string {
 	return text + fmt.Sprintf("and in the book %s: they differ by %s, which every report shows until it is explained", amount(booked), amount(a.Units-booked))
 }
 
-// sayMoves puts into words what a proposal moves, or a transaction that is written like one.
+// describeMoves describes the postings of a proposal, or of a transaction converted to one.
 func (v *bookFound) sayMoves(p *book.Proposal) string {
 	what := string(p.Type)
 	if p.Target != nil {

@@ -7,13 +7,14 @@ import (
 	"pyvnode/node/problem"
 )
 
-// withEarlier answers about the books of several networks. It writes only into those of the newest.
+// withEarlier reads the books of several networks, and writes only to those of the current one.
 type withEarlier struct {
 	Books
 	earlier []Reader
 }
 
-// WithEarlier returns books that also answer about those of earlier networks, by their IDs or titles. Lists have only those of now.
+// WithEarlier returns a Books that falls back to earlier networks when a book's ID or title is not
+// found. List returns only the current network's books.
 func WithEarlier(now Books, earlier ...Reader) Books {
 	if len(earlier) == 0 {
 		return now
@@ -21,7 +22,7 @@ func WithEarlier(now Books, earlier ...Reader) Books {
 	return &withEarlier{now, earlier}
 }
 
-// asked asks one ledger after the other, until one has the book.
+// firstWithBook queries each ledger in turn until one has the book.
 func asked[T any](b *withEarlier, ask func(Reader) (T, error)) (T, error) {
 	out, err := ask(b.Books)
 	for _, r := range b.earlier {
@@ -40,7 +41,7 @@ func unknownBook(err error) bool {
 	return errors.As(err, &refused) && refused.Reason == noSuchBook
 }
 
-// done is the answer of what only reports errors.
+// done is the result type of calls that return only an error.
 type done = struct{}
 
 // Balance implements [Reader].

@@ -49,7 +49,7 @@ func (k *keeping) Trace(ctx context.Context, q TraceQuestion, p problem.Progress
 	return out, err
 }
 
-// addTraces says of transactions what was paid with them and what is left. Their numbers ascend.
+// addTraces fills in Used and Left of the transactions. Their numbers must be in ascending order.
 func (v *bookFound) addTraces(all []BookTransaction, numbers []int) {
 	trace := v.Trace()
 	for i := range trace.Slices {
@@ -65,7 +65,8 @@ func (v *bookFound) addTraces(all []BookTransaction, numbers []int) {
 	}
 }
 
-// sourceOf returns the number of the transaction that a slice came from; −1 if nothing has covered it yet.
+// sourceOf returns the number of the transaction that funded a slice, or -1 if the slice is not yet
+// covered.
 func sourceOf(t *book.Trace, slice int) int {
 	if credit := t.Slices[slice].Credit; credit >= 0 {
 		return t.Credits[credit].Transaction
@@ -73,7 +74,8 @@ func sourceOf(t *book.Trace, slice int) int {
 	return -1
 }
 
-// partShown says what a slice is, with the transaction at its other end; −1 if there is none yet.
+// toPart converts a slice to its API form. Other is the number of the transaction at its other end,
+// or -1 if there is none yet.
 func (v *bookFound) partShown(other int, s *book.Slice) BookPart {
 	p := BookPart{Fund: v.Label(s.Fund), Asset: s.Asset, Amount: s.Asset.Text(s.Units), Units: s.Units, Moved: s.Moved}
 	if other >= 0 {

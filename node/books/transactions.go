@@ -12,7 +12,8 @@ import (
 	"pyvnode/node/problem"
 )
 
-// accountsOf says between which accounts a type moves. An account that is not named is of the first class.
+// classesByType lists the account classes that each transaction type can move from and to. The
+// first class is the default if no account is named.
 var accountsOf = map[book.Type][2][]book.Class{
 	book.Donation: {{book.Income}, {book.Holding, book.Liability, book.Receivable}},
 	book.InKind:   {{book.Income}, {book.Holding, book.Liability, book.Receivable}},
@@ -22,7 +23,7 @@ var accountsOf = map[book.Type][2][]book.Class{
 	book.Opening:  {{book.Equity, book.Holding, book.Payable, book.Liability, book.Receivable}, {book.Holding, book.Equity, book.Payable, book.Liability, book.Receivable}},
 }
 
-// transaction fills in what somebody left out of a transaction.
+// transaction builds a transaction from a request, filling in omitted fields.
 func (v *bookFound) transaction(plan *BookActed, given *NewTransaction) (*book.Transaction, error) {
 	n := *given
 	t := &book.Transaction{Ref: n.Ref, Type: book.Type(n.Type), Date: book.DateOf(time.Now()), Category: n.Category, Purpose: n.Purpose,
@@ -59,7 +60,8 @@ func (v *bookFound) transaction(plan *BookActed, given *NewTransaction) (*book.T
 	return t, v.singleMove(t, &n, asset)
 }
 
-// singleMove makes a transaction of one move, of an asset unless that is empty.
+// singleMove builds a transaction with one posting. If asset is not empty, the accounts must hold
+// it.
 func (v *bookFound) singleMove(t *book.Transaction, n *NewTransaction, asset book.Asset) error {
 	classes, ok := accountsOf[t.Type]
 	if n.Debt != "" {
@@ -97,8 +99,8 @@ func (v *bookFound) singleMove(t *book.Transaction, n *NewTransaction, asset boo
 	return err
 }
 
-// thatCanPay returns those accounts from which something can go into another one that a name fits, since that
-// has the same asset; all if there are none.
+// filterByCounterAccount returns the accounts that share an asset with one of the other accounts
+// that matches name. If there are none, it returns all accounts.
 func (v *bookFound) thatCanPay(accounts []record.ContentID, name string, others []record.ContentID) []record.ContentID {
 	fit := slices.DeleteFunc(slices.Clone(accounts), func(id record.ContentID) bool {
 		return !slices.ContainsFunc(others, func(other record.ContentID) bool {
@@ -111,8 +113,8 @@ func (v *bookFound) thatCanPay(accounts []record.ContentID, name string, others 
 	return fit
 }
 
-// thatCanHold returns those accounts in whose asset an amount can be, such as "20 USD"; all if it can be in
-// none.
+// filterByAmount returns the accounts in whose asset an amount such as "20 USD" is valid. If there
+// are none, it returns all accounts.
 func (v *bookFound) thatCanHold(accounts []record.ContentID, amount string) []record.ContentID {
 	fit := slices.DeleteFunc(slices.Clone(accounts), func(id record.ContentID) bool {
 		_, err := v.asset(id).Units(amount)
@@ -124,7 +126,7 @@ func (v *bookFound) thatCanHold(accounts []record.ContentID, amount string) []re
 	return fit
 }
 
-// refundOrCorrect makes a transaction give back, or reverse, another one.
+// refundOrCorrect builds a refund or a reversal of another transaction.
 func (v *bookFound) refundOrCorrect(t *book.Transaction, n *NewTransaction) error {
 	i, ok := v.Find(n.Target)
 	if !ok {
@@ -171,10 +173,10 @@ func (v *bookFound) refundOrCorrect(t *book.Transaction, n *NewTransaction) erro
 	return nil
 }
 
-// hasAmount reports whether somebody said how much is moved.
+// hasAmount reports whether the request specifies an amount.
 func (n *NewTransaction) hasAmount() bool { return n.Amount != "" || n.Units != 0 }
 
-// units returns how much is moved.
+// units returns the requested amount in the asset's smallest units.
 func (n *NewTransaction) units(a book.Asset) (int64, error) {
 	switch {
 	case n.Units == 0:
@@ -187,7 +189,7 @@ func (n *NewTransaction) units(a book.Asset) (int64, error) {
 	return n.Units, nil
 }
 
-// changeFund makes a transaction that moves money from one fund to another, over the equity account.
+// changeFund builds a transfer between funds, through the equity account.
 func (v *bookFound) changeFund(t *book.Transaction, n *NewTransaction) error {
 	from, err := v.findOne("account", "from", n.From, v.accounts("", book.Holding))
 	if err != nil {
@@ -216,7 +218,7 @@ func (v *bookFound) changeFund(t *book.Transaction, n *NewTransaction) error {
 	return err
 }
 
-// exchange makes a transaction that gives an amount of one asset for an amount of another.
+// exchange builds an exchange of one asset for another.
 func (v *bookFound) exchange(t *book.Transaction, n *NewTransaction) error {
 	holding := v.accounts("", book.Holding)
 	from, err := v.findOne("account", "from", n.From, v.thatCanHold(holding, n.Amount))
@@ -250,7 +252,7 @@ func (v *bookFound) exchange(t *book.Transaction, n *NewTransaction) error {
 	return nil
 }
 
-// exchangeRate says what an exchange gave and brought; "" of what is none.
+// exchangeRate describes the two amounts of an exchange. It returns "" for other transaction types.
 func (v *bookFound) exchangeRate(of book.Type, moves []book.Move) string {
 	if of != book.Exchange {
 		return ""

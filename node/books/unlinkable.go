@@ -6,17 +6,18 @@ import (
 	"pyvnode/ledger/book"
 )
 
-// IsPrivateID reports whether the ledger names a donor or recipient by a random ID only.
+// IsPrivateID reports whether who is a random ID rather than the public name of a donor or
+// recipient.
 func IsPrivateID(who string) bool { return uuid.Validate(who) == nil }
 
-// sameUnits finds the transactions of a book whose first move is of so many units. It reads each once, also for a batch of
-// many records.
+// amountIndex indexes a book's transactions by the amount of their first posting. It is
+// incremental, so a large batch reads each transaction only once.
 type sameUnits struct {
-	newest map[int64]int // one more than the number of the newest transaction of so many units
-	before []int         // by number: the same of the one before it
+	newest map[int64]int // amount → 1 + number of the latest transaction with that amount
+	before []int         // transaction number → 1 + number of the previous one with the same amount
 }
 
-// readOn reads the transactions that were added to the book.
+// update indexes the transactions added since the last call.
 func (s *sameUnits) readOn(v *bookFound) {
 	if s.newest == nil {
 		s.newest = make(map[int64]int, v.Transactions())
@@ -31,7 +32,7 @@ func (s *sameUnits) readOn(v *bookFound) {
 	}
 }
 
-// standsOut reports whether no other transaction of its type has the amount of a transaction.
+// hasUniqueAmount reports whether no other transaction of the same type has t's amount.
 func (v *bookFound) standsOut(t *book.Transaction) bool {
 	v.alike.readOn(v)
 	for i := v.alike.newest[t.Moves[0].Units]; i > 0; i = v.alike.before[i-1] {
@@ -42,7 +43,8 @@ func (v *bookFound) standsOut(t *book.Transaction) bool {
 	return true
 }
 
-// givesAway says by what people can be found out whom a transaction has by a private ID.
+// privacyWarnings returns warnings about ways to identify a person whom a transaction names only by
+// a private ID.
 func (v *bookFound) givesAway(t *book.Transaction) (warnings []string) {
 	if !IsPrivateID(t.Donor) && !IsPrivateID(t.Recipient) || len(t.Moves) == 0 {
 		return nil

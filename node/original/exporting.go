@@ -23,30 +23,29 @@ import (
 	"pyvnode/node/records"
 )
 
-// ExportOptions says what to write a data directory of the original server from.
+// ExportOptions configure [Export].
 type ExportOptions struct {
-	Dir   string          // the adapter's
-	Users *users.Accounts // nil writes no users
-	// AdministratorsOnly leaves out users who are none, or may not log in.
+	Dir   string          // the adapter directory
+	Users *users.Accounts // if nil, no users are written
+	// AdministratorsOnly omits all users except enabled administrators.
 	AdministratorsOnly bool
-	// Admin, unless its name is empty, is an administrator to be made there, or in place of a user
-	// of that name.
+	// Admin, if it has a name, is an administrator to add to the export. It replaces any user of
+	// the same name.
 	Admin Admin
-	// SetAside says to export also the records of private kinds that were set aside.
+	// SetAside also exports the records of private kinds that were set aside on import.
 	SetAside bool
 
-	// Problem is called with everything that is left out, and why; Progress with how many of the
-	// records are written.
+	// Problem is called for each item that is omitted. Progress receives the number of records
+	// written.
 	Problem  func(dataroot.Finding) error
 	Progress func(records, total uint64)
 }
 
-// Admin is an administrator of an original server and his password there.
+// Admin holds the credentials of an administrator on an original server.
 type Admin struct{ Name, Password string }
 
-// LocksOutError says that an original server could not be administered with the users that it would
-// get: some, so that its first client can no longer make the first one, and no administrator among
-// them.
+// LocksOutError reports that an export would leave the original server without an administrator.
+// Once the server has any user, a client can no longer create the initial one.
 type LocksOutError struct{ Users []string }
 
 func (e *LocksOutError) Error() string {
@@ -61,12 +60,12 @@ func (e *LocksOutError) Error() string {
 	return "none of the users " + strings.Join(names, ", ") + " is an enabled administrator, so nobody could administer the original server; nothing was written"
 }
 
-// Exported counts what was written.
+// Exported summarises an export.
 type Exported struct {
 	Kinds map[string]uint64 `json:"kinds"` // records
 	Users int               `json:"users"`
-	// UsersLeftOut is how many users were left out: their passwords are hashed as the original
-	// cannot, or only administrators were asked for.
+	// UsersLeftOut counts the users omitted because the original cannot check their password hash
+	// or because only administrators were requested.
 	UsersLeftOut int  `json:"users_left_out"`
 	Site         bool `json:"site_id"`
 	Keys         int  `json:"key_pairs"`
@@ -75,10 +74,10 @@ type Exported struct {
 	LeftOut      int  `json:"files_left_out"`
 }
 
-// Export writes a data directory of the original server with all records that this node holds, in
-// the order of their arrival here. Of several with one kind and header, which the original cannot
-// tell apart, it shows the one that original clients of this node get under the header. Where the
-// original could not be administered the error is a [*LocksOutError], before anything else.
+// Export writes an original server's data directory with all of this node's records, in arrival
+// order. The original cannot distinguish records with the same kind and header, so the export makes
+// it serve the one that this node serves to original clients. If the result would have no
+// administrator, Export returns a [*LocksOutError] before writing anything.
 func Export(ctx context.Context, s *store.Store, b *dataroot.Builder, o ExportOptions) (*Exported, error) {
 	e := &exporting{ExportOptions: o, from: ledgerRecords{s}, to: b, sum: &Exported{Kinds: map[string]uint64{}}}
 	if err := e.users(ctx); err != nil {
@@ -110,10 +109,10 @@ type exporting struct {
 	sum   *Exported
 	done  uint64
 	total uint64
-	told  error // the first of Problem
+	told  error // first error returned by Problem
 }
 
-// found tells what is left out. Its error is that of what comes after.
+// found reports an omitted item. An error from Problem is saved and returned later.
 func (e *exporting) found(f dataroot.Finding) {
 	if e.told == nil {
 		e.told = e.Problem(f)
@@ -139,7 +138,7 @@ func (e *exporting) kind(ctx context.Context, kind string) (err error) {
 			return err
 		}
 		_, again := headers[r.Header]
-		if again { // the original shows the newest of several, so the one that it is to show is written last
+		if again { // the original serves the newest record with a header, so write the preferred one last
 			if r, err = e.from.Get(ctx, kind, r.Header); err == nil {
 				err = e.Problem(dataroot.Finding{File: "chain/" + kind, Kind: kind, Header: r.Header.String(), Reason: dataroot.Reason(records.LeftOut),
 					Detail: "another record has the same header, and the original shows only one of them"})
@@ -163,7 +162,7 @@ func (e *exporting) kind(ctx context.Context, kind string) (err error) {
 	return nil
 }
 
-// setAside writes what import set aside.
+// setAside exports the records that Import set aside.
 func (e *exporting) setAside(ctx context.Context) error {
 	dir := filepath.Join(e.Dir, SetAsideDir)
 	names, err := durable.Glob(dir, "*.pydb")
@@ -255,18 +254,18 @@ func (e *exporting) users(ctx context.Context) error {
 	return errors.Join(e.told, e.to.Users(list))
 }
 
-// site writes what the adapter's directory holds, which is laid out like the original's.
+// site exports the content of the adapter directory, which is laid out like the original's.
 func (e *exporting) site(ctx context.Context) error {
 	root, err := dataroot.Open(e.Dir)
 	if errors.Is(err, fs.ErrNotExist) || errors.As(err, new(*dataroot.NotDataRootError)) {
-		return nil // original clients were never here
+		return nil // the original protocol was never served
 	}
 	if err != nil {
 		return err
 	}
 	defer func() { _ = root.Close() }()
 	if id := root.SiteID(func(f dataroot.Finding) {
-		if f.Reason != dataroot.Missing { // before the first start there is none
+		if f.Reason != dataroot.Missing { // the site ID is created at the first start
 			e.found(f)
 		}
 	}); id != uuid.Nil {
@@ -292,9 +291,9 @@ func (e *exporting) site(ctx context.Context) error {
 	return e.files(ctx, root)
 }
 
-// files writes the files of users that there are.
+// files exports the user files.
 func (e *exporting) files(ctx context.Context, root *dataroot.Root) error {
-	names := map[string]string{} // of users, by their directories
+	names := map[string]string{} // user names by directory name
 	if e.Users != nil {
 		list, err := e.Users.Users(ctx)
 		if err != nil {

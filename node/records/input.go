@@ -24,16 +24,17 @@ func IgnoreEOF(err error) error {
 	return err
 }
 
-// Input is one record on its way into the ledger, not yet read.
+// Input is a submitted record that has not been parsed yet.
 type Input struct {
-	Line int    // where it stands in its source, from 1; 0 if there is only one
-	Kind string // as whoever sends it says; empty when the text must say
-	Text []byte // see [Lines] for its forms
-	Err  error  // why there is no text
+	Line int    // position in its source, from 1; 0 for a single record
+	Kind string // as given by the sender; if empty, Text must specify it
+	Text []byte // see [Lines] for the formats
+	Err  error  // set if the text could not be read
 
-	Packed bool // Text is a packed record, whatever it looks like
+	Packed bool // Text is a packed record; skip format detection
 
-	// MustCite says what its entry has to cite, and Hops how often it was sent on; see [ledger.Draft].
+	// MustCite lists the entries that the new entry must cite, and Hops is the record's hop count.
+	// See [ledger.Draft].
 	MustCite map[ledger.Origin]uint64
 	Hops     uint32
 
@@ -42,15 +43,15 @@ type Input struct {
 	// refused request has none. An error refuses the record.
 	Admitted func(context.Context) error `json:"-"`
 
-	Made *ledger.Draft // the record, made by this node just now; it takes the place of Text
+	Made *ledger.Draft // a record just minted by this node, used instead of Text
 
-	// Of a chain file: the header under which it kept the record, which must be the record's own,
-	// and where in the file.
+	// For a record from a chain file, KeptAs is its key, which must equal its header, and Offset is
+	// its position.
 	KeptAs string
 	Offset int64
 }
 
-// InputReason says, for programs, why a text is not a record with its kind.
+// InputReason is the machine-readable reason for rejecting an input.
 type InputReason string
 
 // The reasons of an [*InputError].
@@ -66,12 +67,12 @@ const (
 	DamagedRecord   InputReason = "damaged-record"
 	HeaderMismatch  InputReason = "header-mismatch"
 	PersonalData    InputReason = "personal-data"
-	NotText         InputReason = "not-text"    // a whole file
-	NotEntries      InputReason = "not-entries" // likewise
-	BadDraft        InputReason = "bad-draft"   // of a ballot
+	NotText         InputReason = "not-text"    // applies to a whole file
+	NotEntries      InputReason = "not-entries" // applies to a whole file
+	BadDraft        InputReason = "bad-draft"   // an invalid ballot draft
 )
 
-// InputError says that a text is not a record with its kind that this network takes.
+// InputError reports input that is not a valid record and kind for this network.
 type InputError struct {
 	Reason InputReason
 	Detail string
@@ -91,10 +92,10 @@ func (e *InputError) Explain() *problem.Problem {
 	return &problem.Problem{Class: class, Reason: string(e.Reason), Hint: e.Hint, ToDo: e.ToDo}
 }
 
-// Lines yields the lines of a text as inputs, in bounded memory. A line is a record as JSON object,
-// an object {"kind": …, "record": …} with more of what exports say, or packed text, which begins
-// with "pg ". Empty lines are left out, and so is a byte order mark before a line. The error is one
-// of reading, or an [*InputError] where the text is none.
+// Lines yields each line of r as an input, using bounded memory. A line is a record as a JSON
+// object, an export line {"kind": …, "record": …}, or packed text starting with "pg ". Empty lines
+// and byte order marks are skipped. The error is a read error, or an [*InputError] if r is not
+// text.
 func Lines(r io.Reader, kind string) iter.Seq2[Input, error] {
 	return func(yield func(Input, error) bool) {
 		in := bufio.NewReaderSize(r, 64<<10)
@@ -127,18 +128,17 @@ func Lines(r io.Reader, kind string) iter.Seq2[Input, error] {
 	}
 }
 
-// PeekForm refuses a source whose start says that it is something else than what a node reads.
-// Nothing is consumed, and nothing is waited for but the first byte: whoever sends records one by
-// one may wait for what becomes of a short line.
+// PeekForm is like [CheckForm] for a stream. It consumes nothing and blocks only for the first
+// byte, because a sender may wait for the outcome of a short line before sending more.
 func PeekForm(in *bufio.Reader) error {
 	if _, err := in.Peek(1); err != nil {
 		return IgnoreEOF(err)
 	}
-	start, _ := in.Peek(min(in.Buffered(), record.SourceBytes)) // which is there
+	start, _ := in.Peek(min(in.Buffered(), record.SourceBytes)) // already buffered, so it cannot fail
 	return CheckForm(start)
 }
 
-// CheckForm refuses a file whose start says that it is something else than what a node reads.
+// CheckForm rejects a file whose first bytes identify an unsupported format.
 func CheckForm(start []byte) error {
 	if what, hint := record.ForeignForm(start); what != "" {
 		return &InputError{Reason: NotText, Detail: "it is " + what, Hint: hint}
@@ -146,7 +146,7 @@ func CheckForm(start []byte) error {
 	return nil
 }
 
-// readLine reads a line with its end. Of a line that is too long nothing is kept.
+// readLine reads a line, including its newline. An overlong line is discarded.
 func readLine(in *bufio.Reader) (line []byte, tooLong bool, err error) {
 	for {
 		part, err := in.ReadSlice('\n')
@@ -162,8 +162,8 @@ func readLine(in *bufio.Reader) (line []byte, tooLong bool, err error) {
 	}
 }
 
-// Read finds out kind and packed record of an input. Packed text is as its maker wrote it, and
-// nothing in it was looked at.
+// Read returns the input's kind and packed record. Packed text is returned as is, without
+// validation.
 func (in Input) Read() (kind string, packed []byte, err error) {
 	if in.Err == nil && in.isPacked() {
 		err := in.checkKind()
@@ -177,8 +177,7 @@ func (in Input) Read() (kind string, packed []byte, err error) {
 	return kind, packed, err
 }
 
-// Record finds out kind and record of an input. The record is as its maker wrote it; its hash and
-// proof are not checked.
+// Record returns the input's kind and parsed record. It does not check the hash or proof of work.
 func (in Input) Record() (kind string, r *record.Record, err error) {
 	if in.Err != nil {
 		return in.Kind, nil, in.Err
@@ -211,8 +210,8 @@ func (in Input) checkKind() error {
 	return nil
 }
 
-// CheckKept refuses a record that its source kept under the header of another; empty means that it
-// does not say.
+// CheckKept rejects a record whose source stored it under a different header. An empty keptAs is
+// not checked.
 func CheckKept(keptAs string, header uuid.UUID) error {
 	if keptAs != "" && keptAs != header.String() {
 		return &InputError{Reason: HeaderMismatch, Detail: fmt.Sprintf("it was kept as %q and is %v", record.Shorten(keptAs), header)}

@@ -12,10 +12,12 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// maxCopy is how many bytes the copy of a vault may have: more than one of [MaxEntries] has.
+// maxCopy is the maximum size of a vault copy in bytes. It exceeds that of a vault with
+// [MaxEntries].
 const maxCopy = 4 << 30
 
-// ReadCopy returns the vault of a data directory as it is kept, encrypted, for whoever takes it over.
+// ReadCopy returns a data directory's vault in its stored, encrypted form, for handing over to
+// another node.
 func ReadCopy(ctx context.Context, data string) (raw []byte, err error) {
 	v, err := in(data, ledger.Hash{})
 	if err != nil {
@@ -85,8 +87,9 @@ func (v *Vault) writeCopy(from io.Reader) error {
 	return f.Commit()
 }
 
-// Adopt puts all entries of another vault into this one, and returns how many were not here. They keep their IDs, so the ledger of the
-// other vault's network goes on naming them; what is published of them here has other commitments.
+// Adopt copies all entries of another vault into this one and returns the number added. Entries
+// keep their IDs, so references from the other network's ledger remain valid, but their commitments
+// in this network are different.
 func (v *Vault) Adopt(ctx context.Context, other *Vault) (added int, err error) {
 	var some []Entry
 	put := func() error {

@@ -22,17 +22,17 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// Bounds of a new passphrase, in characters. Whoever copies the files can try passphrases for as
-// long as he likes.
+// Length limits for a new passphrase, in characters. Anyone who copies the files can guess
+// passphrases offline.
 const (
 	MinPassphrase = 12
 	MaxPassphrase = 1024
 )
 
-// Key opens a vault: a passphrase or the content of a key file. It prints as nothing.
+// Key opens a vault. It is a passphrase or the content of a key file, and is redacted when printed.
 type Key struct {
 	passphrase string
-	file       []byte // keySize; nil for a passphrase
+	file       []byte // keySize bytes; nil for a passphrase
 }
 
 // Format implements [fmt.Formatter].
@@ -41,8 +41,8 @@ func (Key) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, private) }
 // LogValue implements [slog.LogValuer].
 func (Key) LogValue() slog.Value { return slog.StringValue(private) }
 
-// Passphrase returns the key that is a passphrase, in whatever normalisation form of Unicode it was
-// typed. The error is [ErrPassphrase].
+// Passphrase returns the key for a passphrase, normalised to Unicode NFC. The error is
+// [ErrPassphrase].
 func Passphrase(text string) (Key, error) {
 	text = norm.NFC.String(text)
 	if n := utf8.RuneCountInString(text); n < MinPassphrase || n > MaxPassphrase {
@@ -51,9 +51,9 @@ func Passphrase(text string) (Key, error) {
 	return Key{passphrase: text}, nil
 }
 
-// ReadKeyFile returns the key in a key file, which no other user may be able to read
-// ([*durable.PermissionError]) and which must not be kept in the data directory, whose copies would
-// open themselves ([ErrKeyFile]).
+// ReadKeyFile reads a key file. The file must not be readable by other users
+// ([*durable.PermissionError]) or lie inside the data directory, where it would be copied along
+// with the vault ([ErrKeyFile]).
 func ReadKeyFile(path, data string) (Key, error) {
 	if err := apart(path, data); err != nil {
 		return Key{}, err
@@ -76,8 +76,8 @@ func ReadKeyFile(path, data string) (Key, error) {
 	return Key{file: key}, nil
 }
 
-// CreateKeyFile makes a key file that is not there yet, outside the data directory, and returns its
-// key. The error wraps [fs.ErrExist] if there is one, and [ErrKeyFile] for a place in the data
+// CreateKeyFile creates a new key file outside the data directory and returns its key. The error
+// wraps [fs.ErrExist] if the file exists, and [ErrKeyFile] if the path is inside the data
 // directory.
 func CreateKeyFile(path, data string) (Key, error) {
 	if err := apart(path, data); err != nil {
@@ -96,10 +96,10 @@ func CreateKeyFile(path, data string) (Key, error) {
 	return Key{file: key}, f.Commit()
 }
 
-// apart refuses a place inside the data directory.
+// checkOutside rejects a path inside the data directory.
 func apart(path, data string) error {
 	real := func(path string) string {
-		path, _ = filepath.Abs(path) // fails when the working directory is gone; then nothing is found
+		path, _ = filepath.Abs(path) // fails only if the working directory is gone, and then so does opening the file
 		if dir, err := filepath.EvalSymlinks(path); err == nil {
 			return dir
 		}
@@ -115,13 +115,13 @@ func apart(path, data string) error {
 	return nil
 }
 
-// The names of the two ways from a key to what wraps the data key.
+// The two methods of deriving the wrapping key.
 const (
 	byPassphrase = "argon2id"
 	byKeyFile    = "key-file"
 )
 
-// derivation says how the wrapping key is derived, and stands in the file.
+// derivation holds the key derivation parameters, as stored in the file header.
 type derivation struct {
 	Way     string `json:"key"`
 	Memory  uint32 `json:"m,omitempty"` // KiB
@@ -130,27 +130,28 @@ type derivation struct {
 	Salt    string `json:"salt"` // hex
 }
 
-// recommended is RFC 9106's second choice for argon2id. A vault is opened by a person, now and then:
-// a tenth of a second is nothing to him, and much to who guesses.
+// recommended is the second recommended argon2id option of RFC 9106. It takes about 0.1 s, which is
+// negligible for a person opening a vault but expensive for an attacker guessing passphrases.
 var recommended = derivation{Way: byPassphrase, Memory: 64 << 10, Time: 3, Threads: 4}
 
-// today is what new vaults cost to open.
+// defaultDerivation is used for new vaults.
 var today = recommended
 
-// CheapInTests makes new vaults cost next to nothing to open. Tests call it, which would wait for little else.
+// CheapInTests minimises the key derivation cost of new vaults, which would otherwise dominate test
+// time.
 func CheapInTests() { today = derivation{Way: byPassphrase, Memory: 8, Time: 1, Threads: 1} }
 
 const (
 	keySize  = chacha20poly1305.KeySize
 	saltSize = 16
 
-	// Bounds on what a file may ask for.
+	// Limits on the parameters that a file may request.
 	maxMemory  = 256 << 10 // KiB, four times what any release has asked for
 	maxTime    = 16
 	maxThreads = 16
 )
 
-// newDerivation returns how the wrapping key of a new file is derived.
+// newDerivation returns derivation parameters with a fresh salt for a new file.
 func newDerivation(k Key) derivation {
 	d := today
 	if k.file != nil {
@@ -180,7 +181,7 @@ func (d *derivation) check() error {
 
 const keyFileDomain = "pyvnode/vault/key-file/1\n"
 
-// wrapping derives what wraps the data key. The error is [ErrKeyKind].
+// wrapping derives the key that wraps the data key. The error is [ErrKeyKind].
 func (d *derivation) wrapping(k Key) ([]byte, error) {
 	salt, err := hex.DecodeString(d.Salt)
 	if err != nil {

@@ -20,16 +20,16 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// Bounds of the files. What is held of an entry in memory is its canonical bytes and about 200 more.
+// File limits. In memory an entry takes its canonical bytes plus about 200.
 const (
 	MaxEntries = 1_000_000
-	// MaxBatch is how many entries one write takes.
+	// MaxBatch is the maximum number of entries in one write.
 	MaxBatch = 10_000
 
-	maxHeader  = 2048      // bytes of both lines
-	maxFrame   = 128 << 20 // bytes of a frame; the largest entry takes less than 13 KiB
-	frameUnit  = 512       // the plain text of a frame is a multiple of this long
-	framed     = 4         // bytes of the length before a frame
+	maxHeader  = 2048      // bytes in both header lines
+	maxFrame   = 128 << 20 // bytes; the largest entry takes less than 13 KiB
+	frameUnit  = 512       // a frame's plaintext is padded to a multiple of this
+	framed     = 4         // size of a frame's length prefix
 	frameExtra = chacha20poly1305.NonceSizeX + chacha20poly1305.Overhead
 
 	sealedFormat  = "pyvnode-vault"
@@ -41,22 +41,22 @@ const (
 type header struct {
 	Format  string      `json:"format"`
 	Version int         `json:"version"`
-	Vault   uuid.UUID   `json:"vault"` // random; stays for as long as there is this vault
+	Vault   uuid.UUID   `json:"vault"` // random; constant for the life of the vault
 	Network ledger.Hash `json:"network"`
-	// Before is how many writes there were before the first frame of this file. It only grows.
+	// Before is the number of writes that precede this file's first frame. It never decreases.
 	Before uint64 `json:"writes"`
 	derivation
 }
 
-// opening is what stands before the frames: the header, and the data key, wrapped.
+// preamble is the part of the file before the frames: the header and the wrapped data key.
 type opening struct {
 	header
-	line    []byte // the first, with its end
-	wrapped []byte // nonce and data key
+	line    []byte // the first line, with its newline
+	wrapped []byte // nonce and encrypted data key
 	raw     []byte // both lines
 }
 
-// seal makes the opening of a new file. The data key is random.
+// seal generates a random data key and returns it with the preamble of a new file.
 func (h header) seal(wrapping []byte) (o *opening, data []byte, err error) {
 	line, err := json.Marshal(h)
 	if err != nil {
@@ -76,12 +76,12 @@ func (h header) seal(wrapping []byte) (o *opening, data []byte, err error) {
 	return o, data, nil
 }
 
-// sum tells damage from a wrong key.
+// sum returns the checksum that distinguishes corruption from a wrong key.
 func (o *opening) sum() [sha256.Size]byte {
 	return sha256.Sum256(append(bytes.Clone(o.line), o.wrapped...))
 }
 
-// open returns the data key; [ErrWrongKey] if this is not what wrapped it.
+// open unwraps the data key. It returns [ErrWrongKey] if the wrapping key is wrong.
 func (o *opening) open(wrapping []byte) ([]byte, error) {
 	aead, err := chacha20poly1305.NewX(wrapping)
 	if err != nil {
@@ -94,7 +94,7 @@ func (o *opening) open(wrapping []byte) ([]byte, error) {
 	return data, nil
 }
 
-// parseOpening reads both lines from the first bytes of a file.
+// parsePreamble parses the two header lines at the start of a file.
 func parseOpening(start []byte) (*opening, error) {
 	cut := errors.New("it does not begin with a valid vault header")
 	line, rest, ok := bytes.Cut(start, []byte("\n"))
@@ -136,12 +136,13 @@ func newSealer(data []byte, vault uuid.UUID) (*sealer, error) {
 
 const frameDomain = "pyvnode/vault/frame/1\n"
 
-// place binds a frame to its vault and its number.
+// associatedData returns the AEAD associated data, which binds a frame to its vault and write
+// number.
 func (s *sealer) place(write uint64) []byte {
 	return binary.BigEndian.AppendUint64(append([]byte(frameDomain), s.vault[:]...), write)
 }
 
-// stored is an entry as it stands in a frame.
+// storedEntry is the encoding of an entry in a frame.
 type stored struct {
 	ID     uuid.UUID       `json:"id"`
 	Ballot string          `json:"ballot,omitempty"`
@@ -151,7 +152,7 @@ type stored struct {
 
 var errTooLarge = errors.New("these entries are too large for one write")
 
-// appendFrame appends a frame with entries, the write of that number.
+// appendFrame appends the encrypted frame for the given write number.
 func (s *sealer) appendFrame(out []byte, write uint64, entries []stored) ([]byte, error) {
 	text, err := encodeStored(entries)
 	if err != nil {
@@ -184,8 +185,9 @@ var (
 	errBadFrame = errors.New("it is corrupted")
 )
 
-// readFrame reads the frame with the write of that number and returns how many bytes it takes.
-// [io.EOF] says that there is none; errCutFrame and errBadFrame that there is something else.
+// readFrame reads the frame for the given write number and returns its entries and encoded size. It
+// returns [io.EOF] if there is no frame, and errCutFrame or errBadFrame if it is truncated or
+// corrupt.
 func (s *sealer) readFrame(in io.Reader, write uint64) ([]stored, int64, error) {
 	var head [framed]byte
 	if _, err := io.ReadFull(in, head[:]); err != nil {
@@ -195,7 +197,7 @@ func (s *sealer) readFrame(in io.Reader, write uint64) ([]stored, int64, error) 
 	if size <= frameExtra || size > maxFrame || (size-frameExtra)%frameUnit != 0 {
 		return nil, 0, errBadFrame
 	}
-	var frame bytes.Buffer // grows with what is there, whatever the length says
+	var frame bytes.Buffer // grows with the actual data rather than the untrusted length
 	if _, err := io.CopyN(&frame, in, int64(size)); err != nil {
 		return nil, 0, replaced(cutOff(err), io.EOF, errCutFrame)
 	}
@@ -233,7 +235,7 @@ func (*skipped) UnmarshalJSON([]byte) error { return nil }
 
 func cutOff(err error) error { return replaced(err, io.ErrUnexpectedEOF, errCutFrame) }
 
-// replaced puts an error in place of another.
+// replaced returns then if err matches is, and err otherwise.
 func replaced(err, is, then error) error {
 	if errors.Is(err, is) {
 		return then
@@ -241,7 +243,7 @@ func replaced(err, is, then error) error {
 	return err
 }
 
-// mark says how many writes were acknowledged.
+// mark records the number of acknowledged writes, for rollback detection.
 type mark struct {
 	Format  string    `json:"format"`
 	Version int       `json:"version"`

@@ -8,13 +8,15 @@ import (
 	"pyvnode/node/text/sheet"
 )
 
-// Headings of the account whose statement it is: of its number, and of a name such as Savings.
+// Headings of the columns that identify the statement's own account, by number or by a name such as
+// Savings.
 var (
 	ownNumber = onceKeys("account,auftragskonto,iban/bban,iban auftragskonto,rekening,rekeningnummer,compte,numéro de compte,número de cuenta,conto,konto,kontonummer,account number")
 	ownName   = onceKeys("product,account name,wallet")
 )
 
-// ownAccount returns which of several accounts of its holder a row of a table is of.
+// ownAccount returns the holder's account that a table row belongs to, or "" if the row does not
+// say.
 func (r *reading) ownAccount(written []string) string {
 	for i, heading := range r.headings {
 		if i >= len(written) || r.columns[i] != "" || strings.TrimSpace(written[i]) == "" {
@@ -27,7 +29,7 @@ func (r *reading) ownAccount(written []string) string {
 	return ""
 }
 
-// ofAccount notes of which account what follows is.
+// ofAccount sets the account that the following rows belong to.
 func (r *reading) ofAccount(name string) {
 	if key(name) == "" {
 		return
@@ -37,7 +39,7 @@ func (r *reading) ofAccount(name string) {
 	}
 }
 
-// ending returns by what people tell an account from others: its name, or the end of its number.
+// ending returns a short display name for an account: its name, or the last digits of its number.
 func ending(account string) string {
 	const shown = 4
 	account = shorten(account)
@@ -47,7 +49,8 @@ func ending(account string) string {
 	return account
 }
 
-// choose leaves the rows of one account in one currency. Of several accounts somebody has to say which it is.
+// choose marks the rows of other accounts and currencies. If the file has several accounts, the
+// mapping must select one.
 func (r *reading) choose() error {
 	accounts, inOther := map[string]string{}, 0
 	for i := range r.rows {

@@ -10,18 +10,19 @@ import (
 	"pyvnode/ledger/book"
 )
 
-// entry is a line as its file has it, with what the file says that the account held after it. A balance that was only
-// carried over has no units.
+// entry is a line with the running balance that the file gives for it. A balance brought forward
+// has no Units.
 type entry struct {
 	Line
-	unread     bool  // something is wrong with it
-	gap        bool  // nobody knows what it moved
-	fee        int64 // less than 0; moved besides the units
+	unread     bool  // the line has a finding
+	gap        bool  // its amount is unknown
+	fee        int64 // negative; charged in addition to Units
 	balance    int64
 	hasBalance bool
 }
 
-// lead returns the first line after which the account does not hold what the lines before it make; 0 if there is none.
+// firstMismatch returns the number of the first line whose balance does not follow from the
+// preceding lines, or 0 if there is none.
 func lead(entries []entry) int {
 	held, known := int64(0), false
 	for i := range entries {
@@ -38,8 +39,8 @@ func lead(entries []entry) int {
 	return 0
 }
 
-// leadInAnyOrder reports whether entries lead from one balance to another in some order: each begins with what another one left. Banks
-// shuffle those of one day.
+// chainsInAnyOrder reports whether the entries can be ordered so that each starts from the balance
+// that another ends with. Some banks shuffle the lines within a day.
 func leadInAnyOrder(entries []entry) bool {
 	open, ends := map[int64]int{}, 0
 	for i := range entries {
@@ -56,8 +57,8 @@ func leadInAnyOrder(entries []entry) bool {
 	return ends <= 2
 }
 
-// breaks returns the first line at which balances and amounts of a file contradict each other; 0 if they do not. Files have the
-// oldest line first or the newest.
+// findContradiction returns the number of the first line at which a file's balances and amounts
+// disagree, or 0 if they agree. The file may be sorted oldest first or newest first.
 func breaks(opening *entry, entries []entry, closing *entry, ordered bool) int {
 	between := func(entries []entry) (all []entry) {
 		if opening != nil {
@@ -85,13 +86,13 @@ func breaks(opening *entry, entries []entry, closing *entry, ordered bool) int {
 	return at
 }
 
-// Held is what an account held at the end of a day.
+// Held is an account's balance at the end of a day.
 type Held struct {
 	Date  book.Date
 	Units int64
 }
 
-// heldAtEnd returns what the account held after the newest line, as the file says; nil if it does not.
+// heldAtEnd returns the balance after the newest line, or nil if the file does not give it.
 func heldAtEnd(opening *entry, entries []entry, closing *entry) *Held {
 	if len(entries) == 0 || slices.ContainsFunc(entries, func(e entry) bool { return e.unread || e.gap }) {
 		return nil
@@ -129,7 +130,8 @@ const (
 	closes
 )
 
-// heldWords are what banks write beside an amount that did not move, but was there before the first line or after the last.
+// heldWords maps the phrases with which banks label opening and closing balances to opens or
+// closes.
 var heldWords = sync.OnceValue(func() map[string]int {
 	all := map[string]int{}
 	for text := range keys("opening balance,beginning balance,beginning balance as of,balance brought forward,brought forward,balance forward,previous balance,starting balance,anfangssaldo,saldovortrag,alter saldo,alter kontostand,ancien solde,solde initial,solde précédent," +
@@ -143,7 +145,8 @@ var heldWords = sync.OnceValue(func() map[string]int {
 	return all
 })
 
-// heldWord returns what a cell says of a balance. The day of it may stand there too.
+// heldWord returns opens or closes if a cell labels such a balance, and 0 otherwise. It ignores a
+// date in the cell.
 func heldWord(word string) int {
 	return heldWords()[strings.Trim(strings.Map(func(r rune) rune {
 		if '0' <= r && r <= '9' {
@@ -153,13 +156,13 @@ func heldWord(word string) int {
 	}, word), "+-")]
 }
 
-// held is a balance beside the table, as it is written.
+// rawBalance is an unparsed balance from outside the table.
 type held struct {
 	line int
 	text string
 }
 
-// above takes balances from a line above the table.
+// above extracts opening and closing balances from a line above the table.
 func (r *reading) above(line int, cells []string) {
 	for i, cell := range cells {
 		text, value, _ := strings.Cut(cell, ":")
@@ -175,7 +178,8 @@ func (r *reading) above(line int, cells []string) {
 	}
 }
 
-// beside returns a balance beside the table; nil if there is none that can be read.
+// beside parses a balance from outside the table. It returns nil if the balance is missing or
+// invalid.
 func (r *reading) beside(h *held) *entry {
 	if h == nil {
 		return nil
@@ -187,7 +191,7 @@ func (r *reading) beside(h *held) *entry {
 	return &entry{Line: Line{Line: h.line}, balance: units, hasBalance: true}
 }
 
-// heldIn returns the balance that a line of the table says was carried over.
+// heldIn returns the amount of a table row that states an opening or closing balance.
 func (r *reading) heldIn(of *row) (int64, bool) {
 	for _, c := range []Column{Balance, Amount, In, Out} {
 		if text := of.cells[c]; strings.ContainsAny(text, "0123456789") {
@@ -207,7 +211,7 @@ func (r *reading) heldIn(of *row) (int64, bool) {
 	return 0, false
 }
 
-// fee returns what a line says that the bank took besides its amount.
+// fee returns the fee that a row charges in addition to its amount, as a negative number.
 func (r *reading) fee(of *row, units int64) int64 {
 	if net, why := r.units(of.cells[Net]); why == "" && net != 0 {
 		if units < 0 && net > 0 {
@@ -222,7 +226,7 @@ func (r *reading) fee(of *row, units int64) int64 {
 	return -max(fee, -fee)
 }
 
-// heldAll reports whether all lines have one balance, though they moved something.
+// heldAll reports whether all lines show the same balance although several of them moved money.
 func heldAll(entries []entry) bool {
 	moved := 0
 	for i := range entries {
@@ -238,11 +242,12 @@ func heldAll(entries []entry) bool {
 
 const broken = "the balance does not follow from the one before it: a line is missing here, or an amount is not what moved"
 
-// balanced returns the lines; whole reports whether the balances of the file lead from one to the other by them. It notes the newest.
+// balanced checks a part's entries against its balances and records the closing balance. It returns
+// the entries and whether they are consistent.
 func (r *reading) balanced(p *part, entries []entry) (_ []entry, whole bool) {
 	opening, closing := r.beside(p.opening), r.beside(p.closing)
 	ordered := r.Out == "" && r.way.column < 0 && !r.way.signed && !slices.Contains(r.columns, In) && !slices.Contains(r.columns, Out)
-	if heldAll(entries) { // each line has what the account holds today
+	if heldAll(entries) { // every line shows the current balance
 		for i := range entries {
 			entries[i].hasBalance = false
 		}
@@ -268,7 +273,7 @@ func (r *reading) balanced(p *part, entries []entry) (_ []entry, whole bool) {
 		r.holds(heldAtEnd(opening, entries, closing))
 		return entries, true
 	}
-	turned := slices.Clone(entries) // of a card that says what is owed
+	turned := slices.Clone(entries) // a card statement may show the amount owed
 	for i := range turned {
 		turned[i].balance = -turned[i].balance
 	}
@@ -296,7 +301,7 @@ func (r *reading) balanced(p *part, entries []entry) (_ []entry, whole bool) {
 	return nil, false
 }
 
-// holds notes what the account held after a part of the file, unless another one is newer.
+// holds records a part's closing balance, unless a later one is already known.
 func (r *reading) holds(at *Held) {
 	if at != nil && (r.Held == nil || at.Date >= r.Held.Date) {
 		r.Held = at

@@ -1,35 +1,36 @@
-// Package bank reads statements of banks, as banks and spreadsheets save them: CAMT.053 and CAMT.052, MT940, OFX, QIF, and CSV in any
-// encoding that package sheet tells, with one column of amounts or two, signs or words such as debit, and decimal commas or
-// points. All become the same lines.
+// Package bank parses bank statements in CAMT.053, CAMT.052, MT940, OFX, QIF and CSV into a common
+// form. A CSV file can use any encoding that package sheet detects, one amount column or two, signs
+// or words such as "debit", and decimal commas or points.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A file often says more than once what moved: by signs, by words, and by balances. These have to agree. If balances do not
-// lead from one to the next by the lines between them, something was lost or turned round, and nothing is read.
+// A file often describes a movement redundantly, with signs, words and running balances, and these
+// must agree. If the balances do not follow from the amounts, a line is missing or has the wrong
+// sign, and no lines are returned.
 //
-// What could mean two things is asked for and never guessed: 3/4/2026, or 1,250 where nothing else in
-// the file shows the decimal mark. Findings and errors say lines and never quote them, since nothing of a
-// statement may get into a log.
+// Ambiguous input is never guessed. The user is asked about a date like 3/4/2026, or about 1,250 if
+// nothing else in the file shows the decimal mark. Findings and errors give line numbers and never
+// quote the lines, so that no statement data can reach a log.
 //
 // # Files
 //
-//	bank.go      mappings, and how a file becomes lines
-//	formats.go   which format a file has
-//	camt.go      CAMT.053 and CAMT.052
-//	mt940.go     MT940 and MT942
-//	ofx.go       OFX
-//	qif.go       QIF
-//	table.go     CSV
-//	headings.go  what columns are, by their headings
-//	telling.go   and by what is in them
-//	accounts.go  files of several accounts or currencies
-//	sides.go     tables with a source and a target in each line
-//	names.go     names within texts
-//	cells.go     dates and amounts
-//	way.go       whether an amount came in or left
-//	state.go     whether it moved at all
-//	balance.go   whether balances follow from the lines
-//	fees.go      what is said of lines
+//	bank.go       mappings, and the entry point Read
+//	formats.go    format detection
+//	camt.go       CAMT.053 and CAMT.052
+//	mt940.go      MT940 and MT942
+//	ofx.go        OFX
+//	qif.go        QIF
+//	table.go      CSV
+//	headings.go   recognising columns by heading
+//	detect.go     recognising columns by content
+//	accounts.go   files with several accounts or currencies
+//	sides.go      tables with a source and a target in each row
+//	names.go      extracting names from descriptions
+//	cells.go      parsing dates and amounts
+//	direction.go  telling credits from debits
+//	state.go      pending and failed lines
+//	balance.go    checking running balances
+//	fees.go       recognising fees and transfers by description
 package bank
 
 import (
@@ -49,50 +50,54 @@ import (
 	"pyvnode/node/text/sheet"
 )
 
-// Bounds of a file.
+// File size limits.
 const (
 	MaxBytes = 64 << 20
 	MaxLines = 100_000
 
 	maxCells      = 5_000_000
 	maxColumns    = 1000
-	maxFields     = 10 * MaxLines // of MT940
+	maxFields     = 10 * MaxLines // MT940 fields
 	maxFindings   = 10 * MaxLines // more than a statement within the other limits can have
-	maxText       = 1000          // bytes that are kept of what a line says
-	headingWithin = 40            // rows in which the headings are looked for: banks write much above them
+	maxText       = 1000          // bytes kept of a line's description
+	headingWithin = 40            // rows searched for the headings; banks put long preambles above them
 )
 
-// Mapping says of the statements of an account what the files do not.
+// Mapping holds the settings for parsing an account's statements that the files themselves do not
+// reveal.
 type Mapping struct {
-	Columns  map[string]Column `json:"columns,omitempty"` // by heading, where it is not known or means something else
+	Columns  map[string]Column `json:"columns,omitempty"` // by heading, for unknown or misleading headings
 	Encoding string            `json:"encoding,omitempty"`
 	Dates    sheet.DateOrder   `json:"dates,omitempty"`
 	Decimal  string            `json:"decimal,omitempty"` // "," or "."
-	Fees     []string          `json:"fees,omitempty"`    // what is said of the bank's own fees, where that is not known
-	// Transfers are accounts of the same book, by what is said of money that goes there or comes from there; "" where it only looks so.
+	Fees     []string          `json:"fees,omitempty"`    // additional phrases that describe the bank's own fees
+	// Transfers maps a phrase in a description to the own account that the money moves to or from.
+	// An empty account marks a phrase that only looks like a transfer.
 	Transfers map[string]string `json:"transfers,omitempty"`
-	// Out is what says that an amount left, if that is not known: a word beside it; or + where an amount without a minus
-	// did, as on cards; or - where only one with a minus did.
+	// Out says how debits are marked, if that cannot be detected. It is a word beside the amount;
+	// or "+" if amounts without a minus are debits, as on card statements; or "-" if only amounts
+	// with a minus are.
 	Out string `json:"out,omitempty"`
-	// Number is the end of the account's number, or its name, where files have the lines of several.
+	// Number selects the account in files that contain several, by name or by the last digits of
+	// its number.
 	Number string `json:"number,omitempty"`
-	// Card says that the account is what is owed to a card: then what has no sign left.
+	// Card marks a credit card account, for which unsigned amounts are debits.
 	Card bool `json:"-"`
-	// Options are for whoever has to say what a file does not.
+	// Options controls how hints spell the options for this caller.
 	Options problem.Options `json:"-"`
 }
 
-// What people can be asked for, because a file does not tell it.
+// Options that hints can ask for when a file is ambiguous.
 const (
-	SayColumns  problem.Option = "columns"  // what they are, as HEADING=COLUMN; see [ReadColumns]
+	SayColumns  problem.Option = "columns"  // as HEADING=COLUMN; see [ReadColumns]
 	SayOut      problem.Option = "left"     // see [Mapping.Out]
-	SayDecimal  problem.Option = "decimal"  // the mark, a comma or a point
+	SayDecimal  problem.Option = "decimal"  // the decimal mark: a comma or a point
 	SayDates    problem.Option = "dates"    // day-first or month-first
 	SayNumber   problem.Option = "number"   // see [Mapping.Number]
 	SayTransfer problem.Option = "transfer" // as WORDS=ACCOUNT; see [Mapping.Transfers]
 )
 
-// With returns the mapping with what somebody says now, which goes before what was said earlier.
+// With returns m merged with now, whose settings take precedence.
 func (m Mapping) With(now Mapping) Mapping {
 	columns := map[string]Column{}
 	maps.Copy(columns, m.Columns)
@@ -105,10 +110,10 @@ func (m Mapping) With(now Mapping) Mapping {
 	return Mapping{columns, cmp.Or(now.Encoding, m.Encoding), cmp.Or(now.Dates, m.Dates), cmp.Or(now.Decimal, m.Decimal), slices.Compact(all), transfers, cmp.Or(now.Out, m.Out), cmp.Or(now.Number, m.Number), m.Card || now.Card, now.Options}
 }
 
-// Say says to people how they give an option.
+// Say formats an option and its values for a hint.
 func (m *Mapping) Say(o problem.Option, values ...string) string { return m.Options.Say(o, values...) }
 
-// Check refuses what no file can be read with.
+// Check validates the mapping.
 func (m *Mapping) Check() error {
 	for _, c := range m.Columns {
 		if !slices.Contains(Columns, c) {
@@ -124,12 +129,13 @@ func (m *Mapping) Check() error {
 	return nil
 }
 
-// MappingsFile is where mappings are kept in a data directory, by the content ID of the account.
+// MappingsFile is the file in a data directory that stores the mappings, by the account's content
+// ID.
 const MappingsFile = "statements.json"
 
 const maxMappings = 1 << 20 // bytes
 
-// Mappings reads what is kept in a data directory.
+// Mappings loads the mappings stored in a data directory.
 func Mappings(dir string) (map[string]Mapping, error) {
 	all := map[string]Mapping{}
 	raw, err := durable.ReadFile(filepath.Join(dir, MappingsFile), maxMappings)
@@ -142,14 +148,14 @@ func Mappings(dir string) (map[string]Mapping, error) {
 	return all, err
 }
 
-// Keep keeps the mapping of an account.
+// Keep stores an account's mapping.
 func Keep(dir, account string, m Mapping) error {
 	all, err := Mappings(dir)
 	if err != nil {
 		return err
 	}
 	m.Columns = maps.Clone(m.Columns)
-	maps.DeleteFunc(m.Columns, func(heading string, c Column) bool { return c == Ignore && known()[key(heading)] == Balance }) // the next file is whole
+	maps.DeleteFunc(m.Columns, func(heading string, c Column) bool { return c == Ignore && known()[key(heading)] == Balance }) // ignoring the balance applies to one file only
 	all[account] = m
 	raw, err := json.MarshalIndent(all, "", " ")
 	if err != nil {
@@ -158,37 +164,37 @@ func Keep(dir, account string, m Mapping) error {
 	return durable.WriteFile(filepath.Join(dir, MappingsFile), raw, 0o600)
 }
 
-// Line is a line of a statement that moved something.
+// Line is a statement line that moved money.
 type Line struct {
-	Line  int // of the file; or its number, if the file has all on one line
+	Line  int // line number; or the entry's ordinal if the file is a single line
 	Date  book.Date
-	Units int64 // less than 0 if it left the account
+	Units int64 // negative for a debit
 	Who   string
 	Text  string
-	// Alike is how many lines before it, of the same day, are the same.
+	// Alike is the number of identical lines before it on the same day.
 	Alike int
 }
 
-// Finding is what is wrong with a line.
+// Finding is a problem with one line.
 type Finding struct {
-	Line    int    `json:"line"` // of the file, from 1
+	Line    int    `json:"line"` // line number, from 1
 	Message string `json:"message"`
 }
 
-// Statement is what stands in a file.
+// Statement is a parsed file.
 type Statement struct {
-	Lines    []Line   // by date, without those that are wrong; nil if the file contradicts itself
-	LeftOut  []int    // lines that moved nothing, such as a balance that was carried over
-	Unmoved  []int    // those of them that the bank calls pending, or failed
-	Others   []int    // lines of other accounts or currencies
-	Told     []string // what columns are that were told by what is in them, as HEADING=COLUMN
-	Unread   []string // headings of columns that are not known, as they were written
+	Lines    []Line   // valid lines, by date; nil if the file is inconsistent
+	LeftOut  []int    // lines that moved no money, such as a balance brought forward
+	Unmoved  []int    // the subset that the bank marks as pending or failed
+	Others   []int    // lines for other accounts or currencies
+	Told     []string // columns detected from their contents, as HEADING=COLUMN
+	Unread   []string // headings of unrecognised columns, as written
 	Findings []Finding
-	Held     *Held // what the account held after the newest line; nil if the file does not say
+	Held     *Held // the balance after the newest line; nil if the file does not give it
 }
 
-// Read reads the statement of an account in which an asset is. The error is a [*sheet.FileError] for
-// what is no statement, and otherwise the reader's.
+// Read parses a statement for an account that holds the given asset. It returns a
+// [*sheet.FileError] if the input is not a usable statement. Any other error comes from the reader.
 func Read(in io.Reader, asset book.Asset, m Mapping) (*Statement, error) {
 	if err := m.Check(); err != nil {
 		return nil, err
@@ -251,7 +257,7 @@ func (s *Statement) wrong(line int, format string, args ...any) {
 	}
 }
 
-// take takes the lines that moved something. A fee is one of its own.
+// take adds the entries that moved money to Lines. A fee becomes a separate line.
 func (s *Statement) take(entries []entry) {
 	for _, e := range entries {
 		if e.Units != 0 && !e.unread {
@@ -263,10 +269,11 @@ func (s *Statement) take(entries []entry) {
 	}
 }
 
-// order sorts lines by date, as they stand in the file, and numbers those that are the same.
+// order sorts the lines by date, keeping the file's order within a day, and numbers identical
+// lines.
 func (s *Statement) order() {
 	if n := len(s.Lines); n > 0 && s.Lines[0].Date > s.Lines[n-1].Date {
-		slices.Reverse(s.Lines) // the newest stood first
+		slices.Reverse(s.Lines) // the file is sorted newest first
 	}
 	slices.SortStableFunc(s.Lines, func(a, b Line) int { return int(a.Date - b.Date) })
 	alike := map[Line]int{}

@@ -10,8 +10,8 @@ import (
 	"pyvnode/node/text/sheet"
 )
 
-// What is read of CAMT.053 and CAMT.052 (ISO 20022, BankToCustomerStatement and BankToCustomerAccountReport). Newer versions have
-// some texts one element deeper.
+// The elements read from CAMT.053 and CAMT.052 (ISO 20022 BankToCustomerStatement and
+// BankToCustomerAccountReport). Newer versions nest some values one element deeper.
 type (
 	camtAmount struct {
 		Value    string `xml:",chardata"`
@@ -64,7 +64,7 @@ type (
 	}
 )
 
-// camt reads CAMT.053 and CAMT.052. No entity is expanded but those of XML itself.
+// camt parses CAMT.053 and CAMT.052. Only XML's predefined entities are expanded.
 func (r *reading) camt(text string) error {
 	if strings.Count(text, "TxDtls") > 2*MaxLines { // an entry is decoded whole, with all its payments
 		return tooLong()
@@ -135,7 +135,8 @@ func camtSign(side string) string {
 	return "+"
 }
 
-// camtEntry adds an entry. One of several payments becomes a line for each, if they make up its amount.
+// camtEntry adds an entry. A batch entry becomes one line per payment, provided that the payments
+// add up to its amount.
 func (r *reading) camtEntry(line int, e *camtEntry) error {
 	if side := strings.TrimSpace(e.Side); side != "DBIT" && side != "CRDT" {
 		r.wrong(line, "nothing says whether its amount came in or left; save the file from your bank's website again")
@@ -178,7 +179,8 @@ func (r *reading) camtEntry(line int, e *camtEntry) error {
 	return nil
 }
 
-// camtAmounts returns the amounts of an entry's payments; nil if they do not make up that of the entry.
+// camtAmounts returns the amounts of an entry's payments, or nil if they do not add up to the
+// entry's amount.
 func (r *reading) camtAmounts(e *camtEntry) (amounts []string) {
 	sum, why := r.units(e.Amount.Value)
 	if why != "" || len(e.Payments) < 2 {

@@ -17,7 +17,7 @@ import (
 
 var clock = sheet.Pattern(`[T ]+\d{1,2}:\d{2}(:\d{2}(\.\d+)?)?( ?[AP]M)?( ?Z| ?[+-]\d{2}:?\d{2}| ?UTC| ?GMT)?$`)
 
-// readDate reads the day of a line. Banks write years of two digits, and times.
+// readDate parses a line's date. It accepts two-digit years and ignores a time of day.
 func readDate(text string) (sheet.Date, sheet.BadDate) {
 	d, bad := sheet.ReadDate(strings.TrimRight(clock().ReplaceAllString(strings.TrimSpace(vault.ASCIIDigits(text)), ""), ". "))
 	if bad == sheet.ShortYear {
@@ -26,7 +26,7 @@ func readDate(text string) (sheet.Date, sheet.BadDate) {
 	return d, bad
 }
 
-// written is an amount: a number, and what may stand on both sides of it, such as signs and a currency.
+// written matches an amount: a number with optional signs and currency on either side.
 var written = sync.OnceValue(func() *regexp.Regexp {
 	const signs, word = `[-+() ]`, `(?:\pL\.?){0,4}\p{Sc}?`
 	return regexp.MustCompile(`^(` + signs + `*` + word + signs + `*)([\d.,' ]*)(` + signs + `*` + word + `(?:` + signs + `+` + word + `)?` + signs + `*)$`)
@@ -34,15 +34,16 @@ var written = sync.OnceValue(func() *regexp.Regexp {
 
 var marks = strings.NewReplacer("\u00a0", " ", "\u2009", " ", "\u202f", " ", "\u200e", "", "\u200f", "", "’", "'", "−", "-", "–", "-", "٫", ".", "٬", ",")
 
-// amount is an amount as it is written.
+// amount is an amount split into its textual parts.
 type amount struct {
 	number   string // "" if there is none
 	negative bool
-	positive bool     // by a sign
-	words    []string // beside the number, in small letters, such as a currency
+	positive bool     // explicitly marked as positive
+	words    []string // lower-case words beside the number, such as a currency
 }
 
-// parse takes an amount apart; ok reports whether it is one, or says that there is none.
+// parse splits an amount into its parts. The result ok reports whether text is an amount or a
+// placeholder for none.
 func parse(text string) (a amount, ok bool) {
 	m := written().FindStringSubmatch(marks.Replace(vault.ASCIIDigits(text)))
 	if m == nil {
@@ -52,23 +53,22 @@ func parse(text string) (a amount, ok bool) {
 	a = amount{number: strings.TrimSpace(m[2]), words: strings.FieldsFunc(beside, func(r rune) bool { return strings.ContainsRune("-+(). ", r) })}
 	a.negative = strings.ContainsAny(beside, "-(") || slices.ContainsFunc(a.words, func(word string) bool { return sides()[word] < 0 })
 	a.positive = !a.negative && (strings.Contains(beside, "+") || slices.ContainsFunc(a.words, func(word string) bool { return sides()[word] > 0 }))
-	return a, a.number != "" || len(a.words) == 0 || strings.Contains(beside, "-") // a dash says that there is none
+	return a, a.number != "" || len(a.words) == 0 || strings.Contains(beside, "-") // a dash means no amount
 }
 
-// foreign reports whether a word is the code of another currency than the account's.
+// foreign reports whether word is the code of a currency other than the account's.
 func (r *reading) foreign(word string) bool {
 	held, unknown := currency.ParseISO(r.asset.Name())
 	code, none := currency.ParseISO(cmp.Or(renamed[strings.ToUpper(word)], word))
 	return unknown == nil && none == nil && code != held
 }
 
-// renamed are codes that banks write for currencies that have others since.
+// renamed maps obsolete or unofficial currency codes that banks use to ISO codes.
 var renamed = map[string]string{"RUR": "RUB", "CNH": "CNY"}
 
 const isForeign = "it is in another currency than the account; remove the line, and book it in an account of that currency"
 
-// markOf returns the decimal mark of an amount if that is plain; "" if it has none, or could be read in
-// two ways.
+// markOf returns an amount's decimal mark, or "" if it has none or is ambiguous.
 func markOf(text string) string {
 	a, _ := parse(text)
 	number := a.number
@@ -78,7 +78,7 @@ func markOf(text string) string {
 	}
 	before, mark, after := number[:at], number[at:at+1], number[at+1:]
 	switch {
-	case strings.Contains(before, mark): // it parts groups, so the other one is the decimal mark
+	case strings.Contains(before, mark): // a repeated mark separates groups, so the other one is the decimal mark
 		return map[string]string{",": ".", ".": ","}[mark]
 	case len(after) != 3 || strings.ContainsAny(before, ",.' ") || len(before) > 3 || before == "0":
 		return mark
@@ -90,7 +90,8 @@ var groups = strings.NewReplacer(",", "", ".", "", "'", "", " ", "")
 
 var plain = sheet.Pattern(`^\d+$`)
 
-// units reads an amount; 0 if there is none.
+// units parses an amount, which is 0 if text is empty. The second result describes the problem, if
+// any.
 func (r *reading) units(text string) (int64, string) {
 	const noAmount = "its amount cannot be read; write it as a number, such as 1250.00"
 	a, ok := parse(text)
@@ -131,10 +132,11 @@ func (r *reading) units(text string) (int64, string) {
 	return units, ""
 }
 
-// grouped is a whole number, with or without marks between groups of three digits, or of two as in India.
+// grouped matches an integer with optional separators between groups of three digits, or of two as
+// in India.
 var grouped = sheet.Pattern(`^(\d*|\d{1,3}(,\d{3})+|\d{1,2}(,\d{2})+,\d{3}|\d{1,3}(\.\d{3})+|\d{1,3}( \d{3})+|\d{1,3}('\d{3})+)$`)
 
-// shorten returns what is kept of a text.
+// shorten removes unprintable characters from text and truncates it to maxText bytes.
 func shorten(text string) string {
 	text = strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {

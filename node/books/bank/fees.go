@@ -8,16 +8,16 @@ import (
 	"pyvnode/node/vault"
 )
 
-// fees are what banks call what they take for themselves, in English, German and French. A line is a fee if
-// the bank says this of it and nothing else: "school fees" are not the bank's.
+// fees lists the terms for bank fees in English, German and French. A description must match one
+// exactly, so "school fees" is not a bank fee.
 const fees = "fee,fees,bank fee,bank fees,bank charge,bank charges,charges,service charge,service fee,account fee,monthly fee,monthly account fee,maintenance fee," +
 	"account maintenance fee,transaction fee,transfer fee,wire fee,overdraft fee,entgelt,entgelte,bankentgelt,kontoführung,kontoführungsentgelt,kontoführungsgebühr,kontofuehrung,kontofuehrungsentgelt," +
 	"kontofuehrungsgebuehr,abschlussentgelt,gebühr,gebühren,gebuehr,gebuehren,bankgebühren,bankgebuehren,frais,frais bancaires,frais de tenue de compte,frais de virement,commission bancaire"
 
 var knownFees = onceKeys(fees)
 
-// IsFee reports whether a line is what the bank took for itself: it is known by what the bank says, or that has
-// a text of the mapping in it.
+// IsFee reports whether a line is a bank fee: its description is a known term for one, or contains
+// a phrase from the mapping.
 func (m *Mapping) IsFee(l *Line) bool {
 	if l.Units >= 0 {
 		return false
@@ -30,7 +30,7 @@ func (m *Mapping) IsFee(l *Line) bool {
 	return l.Says(m.Fees...)
 }
 
-// Says reports whether a line has one of some words or phrases in it.
+// Says reports whether the line contains any of the words or phrases.
 func (l *Line) Says(phrases ...string) bool {
 	said := " " + vault.Fold(l.Who+" "+l.Text) + " "
 	return slices.ContainsFunc(phrases, func(phrase string) bool {
@@ -39,7 +39,8 @@ func (l *Line) Says(phrases ...string) bool {
 	})
 }
 
-// Transfer returns the account with which a line exchanged money, by what was said of such lines; said reports whether anything was.
+// Transfer looks a line up in the mapping's Transfers. It reports whether a phrase matched, and
+// returns that phrase's account.
 func (m *Mapping) Transfer(l *Line) (said bool, account string) {
 	for _, phrase := range slices.Sorted(maps.Keys(m.Transfers)) {
 		if l.Says(phrase) {

@@ -16,16 +16,16 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Formats names those that are read, as people ask their bank for them.
+// Formats lists the supported formats under the names that banks use.
 const Formats = "CSV, CAMT.053, MT940, OFX or QIF"
 
 const askFor = "download the statement from your bank's website as " + Formats
 
-// part is the statement of some days in a file: banks put several into one.
+// part is one statement in a file. A file can contain several.
 type part struct {
-	from    int // in the rows of the reading
+	from    int // index of its first row in parser.rows
 	account string
-	other   bool // it is of another account than the one that is read
+	other   bool // it belongs to a different account
 	opening *held
 	closing *held
 }
@@ -38,7 +38,7 @@ func (r *reading) begin() *part {
 	return &r.parts[len(r.parts)-1]
 }
 
-// add adds a line of a format that says what is what. Its columns are in the order of [fixed].
+// add adds a row from a format with named fields. Its columns are in the order of [fixed].
 func (r *reading) add(line int, s state, cells map[Column]string) error {
 	for _, cell := range cells {
 		r.size += len(cell) // one text can be repeated in many lines
@@ -55,15 +55,15 @@ func (r *reading) add(line int, s state, cells map[Column]string) error {
 	return nil
 }
 
-// fixed are the columns of the formats that say what is what.
+// fixed lists the columns of the formats with named fields.
 var fixed = []Column{Date, Amount, Who, Text, Currency, Direction}
 
-// joined joins texts as they are kept.
+// joined joins the non-empty texts with semicolons.
 func joined(texts ...string) string {
 	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), "; ")
 }
 
-// textOf returns the text of a file. Markup says itself which encoding it has.
+// textOf decodes a file to text. XML and SGML files declare their own encoding.
 func textOf(raw []byte, given string) (string, error) {
 	start := bytes.TrimLeft(bytes.TrimPrefix(raw, []byte(sheet.Mark)), " \t\r\n")
 	if !bytes.HasPrefix(start, []byte("<")) {
@@ -91,7 +91,8 @@ func textOf(raw []byte, given string) (string, error) {
 
 var declared = sheet.Pattern(`(?i)encoding=["']([\w.-]+)["']`)
 
-// named says of a file that is no text what to ask the bank for.
+// explainBinary returns an error that identifies a binary file and says what to ask the bank for
+// instead.
 func named(raw []byte, bad *sheet.FileError) error {
 	if bytes.HasPrefix(raw, []byte("PK\x03\x04")) && !sheet.IsWorkbook(raw) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("xl/")) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("[Content_Types]")) &&
 		!bytes.Contains(raw[:min(len(raw), 200)], []byte("mimetype")) {
@@ -109,7 +110,7 @@ func named(raw []byte, bad *sheet.FileError) error {
 	return sheet.Unreadable(strings.TrimSuffix(bad.Message, ", not a CSV file"), hint)
 }
 
-// others are formats that are known and not read, by how they begin.
+// unsupportedFormats lists formats that are recognised by their first bytes but not parsed.
 var others = []struct {
 	begins *regexp.Regexp
 	name   string
@@ -122,7 +123,7 @@ var others = []struct {
 	{regexp.MustCompile(`(?i)^<(!doctype )?html`), "a web page"},
 }
 
-// file takes the lines of a file, whatever its format.
+// file detects a file's format and parses its rows.
 func (r *reading) file(text string) error {
 	start := strings.TrimLeft(text[:min(len(text), 4096)], " \t\r\n")
 	switch {

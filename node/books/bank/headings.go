@@ -14,33 +14,33 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Column is what a column of a statement holds.
+// Column is the meaning of a statement column.
 type Column string
 
-// The columns.
+// Column meanings.
 const (
 	Date   Column = "date"
-	Amount Column = "amount" // less than nothing if it left the account
+	Amount Column = "amount" // negative for a debit
 	In     Column = "in"
 	Out    Column = "out"
-	Who    Column = "who"   // who paid, or was paid
-	Payer  Column = "payer" // of what came in, where another column has the payee
+	Who    Column = "who"   // the counterparty
+	Payer  Column = "payer" // the counterparty of a credit, if another column has the payee
 	Payee  Column = "payee"
-	Text   Column = "text" // what else the bank says; any number of columns
+	Text   Column = "text" // the description; can span several columns
 
-	Direction Column = "direction" // a word that says of an amount without a sign whether it left
-	Status    Column = "status"    // whether it moved at all
-	Fee       Column = "fee"       // what the bank took besides the amount
+	Direction Column = "direction" // a word that marks an unsigned amount as a debit or a credit
+	Status    Column = "status"    // completed, pending or failed
+	Fee       Column = "fee"       // the bank's fee, in addition to the amount
 	Net       Column = "net"       // the amount less the fee
-	Balance   Column = "balance"   // what the account held afterwards
+	Balance   Column = "balance"   // the running balance
 	Currency  Column = "currency"
 	Ignore    Column = "ignore"
 )
 
-// Columns are all of them.
+// Columns lists all column meanings.
 var Columns = []Column{Date, Amount, In, Out, Who, Payer, Payee, Text, Direction, Status, Fee, Net, Balance, Currency, Ignore}
 
-// ColumnNames names all of them.
+// ColumnNames returns all column meanings as a comma-separated list.
 func ColumnNames() string {
 	names := make([]string, len(Columns))
 	for i, c := range Columns {
@@ -49,7 +49,7 @@ func ColumnNames() string {
 	return strings.Join(names, ", ")
 }
 
-// ReadPairs reads what somebody says of several things, each as NAME=VALUE; ok reports whether all are written so.
+// ReadPairs parses NAME=VALUE pairs. The result ok reports whether all are well formed.
 func ReadPairs(texts []string) (pairs map[string]string, ok bool) {
 	for _, text := range texts {
 		at := strings.LastIndexByte(text, '=')
@@ -64,7 +64,7 @@ func ReadPairs(texts []string) (pairs map[string]string, ok bool) {
 	return pairs, true
 }
 
-// ReadColumns reads what somebody says that columns are, each as HEADING=COLUMN.
+// ReadColumns parses HEADING=COLUMN pairs.
 func ReadColumns(texts []string) (columns map[string]Column, ok bool) {
 	pairs, ok := ReadPairs(texts)
 	for heading, column := range pairs {
@@ -79,7 +79,8 @@ func ReadColumns(texts []string) (columns map[string]Column, ok bool) {
 //go:embed words.txt
 var wordsText string
 
-// known finds a column by its heading, as [key] makes it; spelled has the headings as banks write them, by which encodings are told.
+// known maps headings, normalised by [key], to their meanings. spelled holds the headings as banks
+// write them, for detecting the encoding.
 var known, spelled = sync.OnceValue(func() map[string]Column {
 	all := map[string]Column{}
 	for column, list := range sheet.ReadWords(wordsText) {
@@ -98,7 +99,7 @@ var known, spelled = sync.OnceValue(func() map[string]Column {
 	return all
 })
 
-// knownWords counts the cells of a text that are headings.
+// knownWords counts the cells in text that are known headings.
 func knownWords(text string) (n int) {
 	for cell := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\n' || strings.ContainsRune(sheet.Separators, r) }) {
 		if spelled()[strings.ToLower(strings.Trim(cell, "\" \r"))] {
@@ -108,10 +109,10 @@ func knownWords(text string) (n int) {
 	return n
 }
 
-// key is how headings are compared.
+// key normalises a heading for comparison.
 func key(heading string) string { return strings.ReplaceAll(vault.Fold(heading), " ", "") }
 
-// keys returns texts that commas part, as they are compared.
+// keys returns the set of normalised items in a comma-separated list.
 func keys(texts string) map[string]bool {
 	all := map[string]bool{}
 	for text := range strings.SplitSeq(texts, ",") {
@@ -120,13 +121,14 @@ func keys(texts string) map[string]bool {
 	return all
 }
 
-// onceKeys returns what makes them when they are first needed.
+// onceKeys is like keys but builds the set on first use.
 func onceKeys(texts string) func() map[string]bool {
 	return sync.OnceValue(func() map[string]bool { return keys(texts) })
 }
 
-// columnsOf returns what the cells of a line are if they are headings. What somebody says of a heading goes before what is known
-// of others, and of two alike the first counts; of who it was there may be several.
+// columnsOf interprets a row as headings and returns the meaning of each. The mapping takes
+// precedence over the built-in headings. If two columns have the same meaning the first wins,
+// except for Text, Who and Ignore, which can repeat.
 func (r *reading) columnsOf(cells []string) (columns []Column, found map[Column]bool) {
 	said := map[string]Column{}
 	for heading, column := range r.Columns {
@@ -153,12 +155,13 @@ func (r *reading) columnsOf(cells []string) (columns []Column, found map[Column]
 	r.ownName(cells, columns)
 	delete(found, "")
 	if i := slices.IndexFunc(cells, func(cell string) bool { return slices.Contains([]string{"value", "valor"}, key(cell)) }); i >= 0 && columns[i] == "" && !found[Amount] && !found[In] && !found[Out] {
-		columns[i], found[Amount] = Amount, true // elsewhere it is the day of the value
+		columns[i], found[Amount] = Amount, true // beside an amount column, this heading means the value date
 	}
 	return columns, found
 }
 
-// ownName leaves out the holder's name, such as "Naam" beside "Naam tegenpartij".
+// ownName ignores the column with the account holder's name, such as "Naam" beside "Naam
+// tegenpartij".
 func (r *reading) ownName(cells []string, columns []Column) {
 	for i, c := range columns {
 		name := key(cells[i])
@@ -170,7 +173,8 @@ func (r *reading) ownName(cells []string, columns []Column) {
 	}
 }
 
-// meaning returns which column a heading names. One with another currency than the account's names none.
+// meaning returns the meaning of a heading. A heading that names a currency other than the
+// account's has none.
 func (r *reading) meaning(heading string, given map[string]Column) Column {
 	if c := given[key(heading)]; c != "" {
 		return c

@@ -17,7 +17,7 @@ var (
 	mt940Balance = sheet.Pattern(`^([CD])(\d{6})([A-Z]{3})([\d,]+)`)
 )
 
-// mt940 reads MT940, and MT942, which has no balances.
+// mt940 parses MT940, and MT942, which has no balances.
 func (r *reading) mt940(text string) error {
 	if strings.Count(text, "\n:") > maxFields {
 		return tooLong()
@@ -102,7 +102,7 @@ func (r *reading) mt940Entry(line int, said, info, currency string) error {
 	}
 	s, sign := moves, "+"
 	switch m[3] {
-	case "D", "RC": // RC takes a credit back
+	case "D", "RC": // RC is the reversal of a credit
 		sign = "-"
 	case "EC", "ED":
 		s = unmoved
@@ -117,7 +117,7 @@ func (r *reading) mt940Entry(line int, said, info, currency string) error {
 	return r.add(line, s, map[Column]string{Date: mt940Day(m[1], m[2]), Amount: sign + m[5], Who: who, Text: what, Currency: currency})
 }
 
-// mt940Day returns the day of booking, which has no year: it is close to that of the value.
+// mt940Day returns the booking date. MT940 omits its year, so that is inferred from the value date.
 func mt940Day(value, booked string) string {
 	year, _ := strconv.Atoi(value[:2])
 	month, day := value[2:4], value[4:]
@@ -138,8 +138,8 @@ var (
 	slashTag = sheet.Pattern(`/(TRTP|IBAN|BIC|NAME|REMI|EREF|ORDP|BENM|CNTP|RTRN|MARF|CSID|PREF|ISDT|PURP|ULTD|ULTC|SVCL|KREF|CREF|ID|ADDR|TRCD|RREF)/`)
 )
 
-// mt940Info takes names and texts out of field 86, which banks of Germany and its neighbours part by codes such as ?20, and those of
-// the Netherlands by words such as /REMI/.
+// mt940Info extracts the counterparty and description from field 86. Banks in and around Germany
+// structure it with codes such as ?20, and Dutch banks with tags such as /REMI/.
 func mt940Info(info string) (who, what string) {
 	bare := strings.ReplaceAll(info, "\n", "")
 	if len(bare) > 6 && plain().MatchString(bare[:3]) && strings.ContainsRune("?~<>^|+", rune(bare[3])) {

@@ -9,8 +9,8 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Names stand within texts where a bank has one column for all: after a word for what they are, after a telephone number as
-// mobile money has it, or after "from" and "to".
+// Patterns for a name inside a description, for banks without a name column: after a label, after a
+// phone number as in mobile money, or after "from" or "to".
 var (
 	label   = sheet.Pattern(`(?i)(?:^|[\s;])(?:auftraggeber|empfänger|naam|name|payer|payee|ordering party|beneficiary|nadawca|od): ?(.+?)(?:[\s;]+[\pL/.]+:|;|$)`)
 	dialled = sheet.Pattern(`(?i)(?:^|\s)\+?\d[\d*]{7,14} ?- ?(.+?)(?: acc(?:ount|\.)?[ .:].*|;.*|$)`)
@@ -19,10 +19,11 @@ var (
 	handed  = sheet.Pattern(`(?i)\b(?:pix|twint|swish|bizum|vipps)(?: -|:) (.+?)(?: - .*|;.*|$)`)
 )
 
-// nobody are words of what is no name, though it stands where names do.
+// nonNames are words that appear in a name's position but show that it is not one.
 var nobody = []string{"account", "accounts", "card", "savings", "bank", "wallet", "balance", "konto", "compte"}
 
-// nameIn returns the name in a text; "" if none is plain.
+// nameIn extracts the counterparty's name from a description, or returns "" if there is no clear
+// one.
 func nameIn(text string, units int64) string {
 	if m := label().FindStringSubmatch(text); m != nil {
 		return m[1]

@@ -5,16 +5,17 @@ import (
 	"strings"
 )
 
-// ofx reads OFX, which some call QFX or QBO: the SGML of 1.x, where elements need no end, and the XML of 2.x.
+// ofx parses OFX, also known as QFX or QBO: both 1.x, which is SGML with optional end tags, and
+// 2.x, which is XML.
 func (r *reading) ofx(text string) error {
 	var (
-		cells     map[Column]string // of the transaction that is read
+		cells     map[Column]string // the current transaction
 		line      int
 		s         state
 		currency  string
-		to, other bool   // within the account or the currency of somebody else
-		until     string // the last day of the list
-		balance   *held  // of the account, when it is read
+		to, other bool   // inside the counterparty's account element, or a foreign currency element
+		until     string // the end date of the transaction list
+		balance   *held  // the ledger balance being parsed
 	)
 	end := func() error {
 		if cells == nil {
@@ -69,7 +70,7 @@ func (r *reading) ofx(text string) error {
 			if balance != nil {
 				balance.text = value
 			}
-		case "DTASOF": // often today, when more may have moved than the list has
+		case "DTASOF": // often today, which may include movements after the list ends
 			if balance != nil && len(r.parts) > 0 && len(value) >= 8 && len(until) >= 8 && value[:8] <= until[:8] {
 				r.parts[len(r.parts)-1].closing = balance
 			}
@@ -90,7 +91,7 @@ func (r *reading) ofx(text string) error {
 	}
 }
 
-// ofxField takes a field of a transaction.
+// ofxField stores one field of a transaction in cells.
 func ofxField(cells map[Column]string, name, value string) {
 	switch name {
 	case "DTPOSTED":

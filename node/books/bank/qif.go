@@ -7,7 +7,8 @@ import (
 	"pyvnode/node/text/sheet"
 )
 
-// qif reads QIF: a line for each field, which begins with its letter, and ^ after each transaction.
+// qif parses QIF, which has one field per line, identified by its first letter, and ^ after each
+// transaction.
 func (r *reading) qif(text string) error {
 	cells, begun, line := map[Column]string{}, 0, 0
 	kind := ""
@@ -42,7 +43,7 @@ func (r *reading) qif(text string) error {
 			case strings.HasPrefix(name, "type:invst"):
 				return sheet.Unreadable("this is the QIF of an investment account, which is not read", askFor)
 			case strings.HasPrefix(name, "type:"):
-				kind = "" // lists of categories and such
+				kind = "" // category lists and the like
 			}
 			continue
 		case field == "^":
@@ -51,7 +52,7 @@ func (r *reading) qif(text string) error {
 			}
 			continue
 		case kind == "account" && field == "N":
-			r.account = value // of what begins next
+			r.account = value // applies to the next section
 		case kind != "transactions":
 			continue
 		}
@@ -59,7 +60,7 @@ func (r *reading) qif(text string) error {
 			begun = line
 		}
 		switch field {
-		case "D": // years after 1999 follow an apostrophe, and single digits a space
+		case "D": // years after 1999 follow an apostrophe; single digits are padded with a space
 			cells[Date] = strings.NewReplacer("'", "/", " ", "").Replace(value)
 		case "T":
 			cells[Amount] = value

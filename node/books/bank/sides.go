@@ -5,15 +5,16 @@ import (
 	"strings"
 )
 
-// Wallets with several currencies export tables in which each line has a source and a target, with a currency and an amount each.
-// sided are the headings of those, besides others that are known.
+// sided holds the additional headings of multi-currency wallets. Each row of their exports has a
+// source and a target, each with a currency and an amount.
 var sided = map[string]Column{
 	key("Finished on"): Date,
 	key("Source name"): Payer, key("Source amount (after fees)"): Out, key("Source fee amount"): Fee,
 	key("Target name"): Payee, key("Target amount (after fees)"): In,
 }
 
-// sidesOf returns which columns have the currencies of the source and of the target; ok reports whether headings are those of such a table.
+// sidesOf returns the columns of the source and target currencies. The result ok reports whether
+// both exist.
 func sidesOf(headings []string) (source, target int, ok bool) {
 	is := func(name string) func(string) bool {
 		return func(heading string) bool { return key(heading) == key(name) }
@@ -22,7 +23,7 @@ func sidesOf(headings []string) (source, target int, ok bool) {
 	return source, target, source >= 0 && target >= 0
 }
 
-// side leaves of a line with a source and a target the side on which the account is.
+// side reduces a row with a source and a target to the side that affects the account.
 func (r *reading) side(of *row) {
 	if !r.sided || max(r.source, r.target) >= len(of.written) {
 		return
@@ -44,7 +45,7 @@ func (r *reading) side(of *row) {
 		delete(of.cells, In)
 	}
 	switch {
-	case left && came: // from the account into itself
+	case left && came: // from the account to itself
 		delete(of.cells, Out)
 		delete(of.cells, In)
 	case !left && !came && way > 0:

@@ -2,7 +2,7 @@ package bank
 
 import "slices"
 
-// state is whether a line moved money. Banks also list what is pending, and what came to nothing.
+// state says whether a line moved money. Banks also list pending and failed payments.
 type state int
 
 const (
@@ -11,7 +11,7 @@ const (
 	unmoved
 )
 
-// Words by which banks say it, in a column of their own or in any other.
+// Status words, which can appear in a status column or in any other.
 var (
 	settled = onceKeys("completed,complete,booked,book,posted,cleared,settled,success,successful,succeeded,processed,executed,paid,ok,done,refunded,partially refunded,reconciled,gebucht,verbucht,umsatz gebucht,ausgeführt," +
 		"abgeschlossen,erledigt,comptabilisé,effectué,exécuté,terminé,traité,validé,uitgevoerd,verwerkt,geboekt,voltooid,completado,completada,realizado,contabilizado,ejecutado,contabilizzato,eseguito,completato," +
@@ -23,13 +23,14 @@ var (
 		"odrzucona,anulowana,отклонено,отменено,не исполнено,交易关闭,已关闭,支付失败,失败,已撤销,مرفوضة,ملغاة,فاشلة")
 )
 
-// stateOf returns what a cell says of its line. What people write to each other is not asked but for what only banks say.
+// stateOf returns the state that a cell implies. In free text, only words that are specific to
+// banks count.
 func stateOf(of Column, said string) state {
 	switch {
 	case said == "" || slices.Contains([]Column{Who, Payer, Payee, Amount, Ignore}, of):
 	case waiting()[said], failed()[said] && of != Text:
 		return unmoved
-	case of == Status && !settled()[said] && len(said) != 2: // California is no status
+	case of == Status && !settled()[said] && len(said) != 2: // two letters are a US state, not a status
 		return unclear
 	}
 	return moves

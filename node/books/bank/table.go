@@ -15,37 +15,37 @@ import (
 	"pyvnode/node/vault"
 )
 
-// reading is a table while it is read.
+// parser holds the state of parsing one file.
 type reading struct {
 	Mapping
 	asset    book.Asset
 	headings []string
 	columns  []Column
 	rows     []row
-	size     int // bytes of text in rows that were not read from a table
+	size     int // bytes of text in rows from formats other than CSV
 	parts    []part
-	account  string // whose statement it is, from here on
+	account  string // the account that the following rows belong to
 	way      way
-	broken   bool // it contradicts itself
-	sided    bool // each line has a source and a target
-	source   int  // column of the currency there
+	broken   bool // the file is inconsistent
+	sided    bool // each row has a source and a target
+	source   int  // column of the source currency
 	target   int
 	Statement
 }
 
-// row is a line with its cells, as they were written and by what they are.
+// row is one line of a file, with its cells both by position and by meaning.
 type row struct {
 	line    int
 	written []string
-	words   []string // the same as [word] has them
+	words   []string // written, normalised by [word]
 	cells   map[Column]string
-	held    bool   // it says what the account held, and not what moved
-	account string // of which it is, if the file says so
-	other   bool   // it is of another account or currency than the one that is read
+	held    bool   // it states a balance, not a movement
+	account string // its account, if the file names one
+	other   bool   // it belongs to a different account or currency
 	state   state
 }
 
-// table finds out what the columns are, by headings or else by what is in them, and takes the rows.
+// table parses CSV. It identifies the columns by their headings, or else by their contents.
 func (r *reading) table(text string) error {
 	for line := range strings.Lines(text) {
 		if len(line) > maxColumns && slices.ContainsFunc([]string{";", ",", "\t", "|"}, func(separator string) bool { return strings.Count(line, separator) > maxColumns }) {
@@ -97,10 +97,12 @@ func (r *reading) table(text string) error {
 	return err
 }
 
-// moreCells is how many cells of a line after those with headings are kept: texts have separators in them, or go on there.
+// moreCells is the number of cells kept beyond the last heading. Descriptions may contain unquoted
+// separators or continue there.
 const moreCells = 8
 
-// headed finds the line with the headings of a date and of an amount, with each separator that there may be; 0 if there is none.
+// headed tries each separator to find the heading row, which must name a date and an amount. It
+// returns 0 if there is none.
 func (r *reading) headed(text, separators string) (from int, comma rune) {
 	best := 0
 	for _, separator := range separators {
@@ -174,7 +176,7 @@ func (r *reading) row(line int, cells []string) row {
 	return one
 }
 
-// Words of lines that sum up others: what stands in place of a date, and what banks say of all that moved.
+// Words that mark summary rows: totals appear in the date column, and turnovers anywhere.
 var (
 	totals    = onceKeys("total,totals,grand total,summe,gesamt,gesamtsumme,totaal,totale,suma,summa,somme,toplam,yhteensä,i alt,sum")
 	turnovers = onceKeys("turnover,total turnover,total debits,total credits,apyvarta,apgrozījums,käive")
@@ -184,8 +186,8 @@ func isTotal(of *row) bool {
 	return totals()[word(of.cells[Date])] || slices.ContainsFunc(of.words, func(word string) bool { return turnovers()[word] })
 }
 
-// resolveAmbiguities finds out from all lines what no single line tells: the order of dates, the decimal mark, and
-// which way amounts went. If they contradict each other nothing is settled.
+// resolveAmbiguities uses all rows to determine the date order, the decimal mark and the direction
+// of amounts. If the rows contradict each other, the question stays open.
 func (r *reading) resolveAmbiguities() error {
 	orders := map[sheet.DateOrder]bool{}
 	mark := func(columns ...Column) string {
@@ -209,7 +211,7 @@ func (r *reading) resolveAmbiguities() error {
 	return r.findWay()
 }
 
-// only returns what alone is in a set, or nothing.
+// only returns the set's single element, or "" unless it has exactly one.
 func only[T ~string](set map[T]bool) T {
 	if len(set) != 1 {
 		return ""
@@ -217,7 +219,7 @@ func only[T ~string](set map[T]bool) T {
 	return slices.Collect(maps.Keys(set))[0]
 }
 
-// read reads a row into what moved.
+// read converts a row to an entry.
 func (r *reading) read(of *row) (e entry, moved bool) {
 	if of.held && !of.other {
 		r.LeftOut = append(r.LeftOut, of.line)
@@ -241,7 +243,7 @@ func (r *reading) read(of *row) (e entry, moved bool) {
 		held, why := r.units(text)
 		e.balance, e.hasBalance = held, why == ""
 	}
-	if why == "" && units == 0 { // if the balance says otherwise, an amount is missing
+	if why == "" && units == 0 { // a changed balance would reveal a missing amount
 		r.LeftOut = append(r.LeftOut, of.line)
 		e.Line.Line = of.line
 		return e, e.hasBalance
@@ -268,7 +270,8 @@ func (r *reading) read(of *row) (e entry, moved bool) {
 	return e, true
 }
 
-// who returns who paid what came in, or was paid what left. Where a file has both, the other one is the account's holder.
+// who returns the counterparty: the payer of a credit or the payee of a debit. If a file has both
+// columns, the other one is the account holder.
 func (r *reading) who(of *row, units int64) string {
 	one, other := of.cells[Payer], of.cells[Payee]
 	if units < 0 {
@@ -286,7 +289,7 @@ func (r *reading) who(of *row, units int64) string {
 
 var account = sheet.Pattern(`^([A-Z]{2}\d{2}[A-Z0-9]{8,30}|[\d-]{5,})$`)
 
-// isAccount reports whether a text is the number of an account, and no name.
+// isAccount reports whether text is an account number rather than a name.
 func isAccount(text string) bool { return account().MatchString(strings.ReplaceAll(text, " ", "")) }
 
 // heading returns the heading of a column.

@@ -10,22 +10,24 @@ import (
 	"pyvnode/node/text/sheet"
 )
 
-// unheaded is a table whose headings say too little, or which has none. What its columns are is told by what is in them: dates are
-// dates, and if amounts lead from one balance to the next it is plain which is which. What could be two things is asked for.
+// columnDetector identifies columns from their contents, for tables with missing or unhelpful
+// headings. Dates are recognised by their format, and amounts and balances by adding up. If a
+// column is ambiguous, the user is asked.
 type unheaded struct {
 	*reading
-	rows  [][]string // that have a date and an amount
-	cells [][]string // of each column in them
+	rows  [][]string // sample rows that have a date and an amount
+	cells [][]string // the same cells, by column
 }
 
 const (
-	toldWithin = 500     // rows that are looked at
-	toldCells  = 100_000 // likewise
-	maxMoney   = 8       // columns of amounts
-	enough     = 2       // balances that follow from amounts before it is no chance
+	toldWithin = 500     // rows examined
+	toldCells  = 100_000 // cells examined
+	maxMoney   = 8       // numeric columns
+	enough     = 2       // balances that must add up to rule out coincidence
 )
 
-// detectColumns finds the first row with a date and an amount, with each separator that there may be, and what its columns are.
+// detectColumns tries each separator to find the first row with a date and an amount, and
+// identifies the columns.
 func (r *reading) detectColumns(text string, separators string) (line int, separator rune, err error) {
 	var best unheaded
 	for _, s := range separators {
@@ -67,7 +69,7 @@ func (r *reading) detectColumns(text string, separators string) (line int, separ
 		len(r.headings) >= min(width, len(best.rows[0]))-1 && len(r.headings) > 1 && !slices.ContainsFunc(r.headings, isMoney)
 	if isHeading {
 		r.headings = append(r.headings, make([]string, max(0, width-len(r.headings)))...)
-	} else { // columns have numbers instead
+	} else { // no headings: number the columns
 		r.headings = make([]string, width)
 		for i := range r.headings {
 			r.headings[i] = strconv.Itoa(i + 1)
@@ -81,7 +83,7 @@ func (r *reading) detectColumns(text string, separators string) (line int, separ
 	return line, separator, best.find()
 }
 
-// headingLine returns the line of the headings, before that of the first row.
+// headingLine returns the line number of the heading row, which precedes the first data row.
 func (r *reading) headingLine(text string, separator rune, first int) (line int) {
 	for at := range rows(text, separator, nil) {
 		if at >= first {
@@ -97,19 +99,19 @@ func isDay(cell string) bool {
 	return bad == "" && d.Year > 1990 && d.Year < 2100
 }
 
-// isMoney reports whether a cell is an amount beyond doubt: with decimals or a sign.
+// isMoney reports whether a cell is clearly an amount, because it has decimals or a sign.
 func isMoney(cell string) bool {
 	a, ok := parse(cell)
 	return ok && a.number != "" && (a.negative || a.positive || strings.ContainsAny(a.number, ".,")) && !isDay(cell) && len(a.number) < 16
 }
 
-// isNumber reports whether a cell can be an amount.
+// isNumber reports whether a cell could be an amount.
 func isNumber(cell string) bool {
 	a, ok := parse(cell)
 	return cell == "" || ok && len(a.number) < 16 && !isDay(cell)
 }
 
-// byColumn sorts the cells into their columns.
+// byColumn transposes rows into cells.
 func (u *unheaded) byColumn() {
 	u.cells = make([][]string, len(u.columns))
 	for i := range u.cells {
@@ -122,7 +124,7 @@ func (u *unheaded) byColumn() {
 	}
 }
 
-// find finds out what the columns are that nobody named.
+// find identifies the columns that have no meaning yet.
 func (u *unheaded) find() error {
 	u.byColumn()
 	if u.shifted() {
@@ -160,11 +162,11 @@ func (u *unheaded) take(i int, c Column) {
 	u.Told = append(u.Told, u.headings[i]+"="+string(c))
 }
 
-// amounts finds out which of some columns has the amounts.
+// amounts determines which of the numeric columns hold the amounts.
 func (u *unheaded) amounts(money []int) error {
 	said := slices.ContainsFunc(u.columns, func(c Column) bool { return c == Amount || c == In || c == Out })
 	free := slices.DeleteFunc(slices.Clone(money), func(i int) bool { return u.columns[i] != "" })
-	if has := func(i int) bool { return slices.ContainsFunc(u.cells[i], signed) }; slices.ContainsFunc(free, has) && !u.apart(free) { // the others are rates, or what was charged
+	if has := func(i int) bool { return slices.ContainsFunc(u.cells[i], signed) }; slices.ContainsFunc(free, has) && !u.apart(free) { // unsigned columns are rates or charges
 		free = slices.DeleteFunc(free, func(i int) bool { return !has(i) })
 	}
 	switch {
@@ -172,7 +174,7 @@ func (u *unheaded) amounts(money []int) error {
 		return nil
 	case u.byBalance(money):
 		return nil
-	case !said && len(free) == 1 && (u.Card || u.Out != "" || slices.Contains(u.columns, Direction) || slices.ContainsFunc(u.cells[free[0]], signed) || len(u.rows) > 2 && slices.ContainsFunc(u.cells, oneOfTwo)): // words beside it say which way it went
+	case !said && len(free) == 1 && (u.Card || u.Out != "" || slices.Contains(u.columns, Direction) || slices.ContainsFunc(u.cells[free[0]], signed) || len(u.rows) > 2 && slices.ContainsFunc(u.cells, oneOfTwo)): // another column gives the direction
 		u.take(free[0], Amount)
 		return nil
 	case !said && len(free) == 1:
@@ -198,7 +200,7 @@ func (u *unheaded) amounts(money []int) error {
 	return sheet.Unreadable(listed+", and it is unclear which of them moved", "say what each is, such as: "+u.Say(SayColumns, names[0]+"=amount", names[len(names)-1]+"=ignore"))
 }
 
-// apart reports whether each line has an amount in one of two columns.
+// apart reports whether there are two columns and every row has an amount in exactly one of them.
 func (u *unheaded) apart(columns []int) bool {
 	return len(columns) == 2 && !slices.ContainsFunc(u.rows, func(row []string) bool {
 		empty := 0
@@ -211,7 +213,7 @@ func (u *unheaded) apart(columns []int) bool {
 	})
 }
 
-// oneOfTwo reports whether a column has one of two short words in each line.
+// oneOfTwo reports whether every cell of a column is one of two short words.
 func oneOfTwo(cells []string) bool {
 	said := map[string]bool{}
 	for _, cell := range cells {
@@ -228,14 +230,15 @@ func signed(cell string) bool {
 	return a.negative || a.positive
 }
 
-// alike reports whether columns have the same amounts, such as one in the currency of the shop that is the account's too.
+// alike reports whether the columns hold identical amounts, as when the merchant's currency is also
+// the account's.
 func (u *unheaded) alike(columns []int) bool {
 	return !slices.ContainsFunc(u.rows, func(row []string) bool {
 		return slices.ContainsFunc(columns, func(i int) bool { return i >= len(row) || row[i] != row[columns[0]] })
 	}) && slices.ContainsFunc(u.cells[columns[0]], signed)
 }
 
-// byBalance takes the columns whose amounts lead from one balance to the next.
+// byBalance looks for amount and balance columns that add up, and reports whether it found them.
 func (u *unheaded) byBalance(money []int) bool {
 	if len(money) > maxMoney {
 		return false
@@ -279,7 +282,7 @@ func (u *unheaded) byBalance(money []int) bool {
 				u.takeAll(map[int]Column{one: Amount, balance: Balance})
 				return true
 			}
-			if one != balance && free(one, Amount) && fits(balance, func(n int) int64 { return units[one][max(0, n-1)] }) && slices.ContainsFunc(units[one], func(n int64) bool { return n < 0 }) { // what was there before
+			if one != balance && free(one, Amount) && fits(balance, func(n int) int64 { return units[one][max(0, n-1)] }) && slices.ContainsFunc(units[one], func(n int64) bool { return n < 0 }) { // the balance before each line
 				u.takeAll(map[int]Column{one: Amount, balance: Ignore})
 				return true
 			}
@@ -302,7 +305,8 @@ func (u *unheaded) takeAll(columns map[int]Column) {
 	}
 }
 
-// tellRest finds out what the headings do not say: where the words are, and the amounts if headings stand over the wrong columns.
+// detectRemaining identifies the columns that the headings leave open: the description, and the
+// amounts if the headings are misaligned.
 func (r *reading) tellRest(text string, separator rune, from int) error {
 	u, seen := unheaded{reading: r}, 0
 	for at, cells := range rows(text, separator, nil) {
@@ -325,10 +329,10 @@ func (r *reading) tellRest(text string, separator rune, from int) error {
 	return nil
 }
 
-// amounts are the columns that have some.
+// amounts lists the numeric column meanings.
 var amounts = []Column{Amount, In, Out, Balance}
 
-// shifted reports whether a heading of amounts stands over words.
+// shifted reports whether a column with an amount heading contains words instead.
 func (u *unheaded) shifted() bool {
 	for i, c := range u.columns {
 		if slices.Contains(amounts, c) && strings.ContainsFunc(strings.Join(u.cells[i], ""), unicode.IsLetter) && !strings.ContainsFunc(strings.Join(u.cells[i], ""), unicode.IsDigit) {
@@ -338,7 +342,8 @@ func (u *unheaded) shifted() bool {
 	return false
 }
 
-// texts takes the columns with words, if those that are known say nothing of most lines.
+// texts marks columns of free text as descriptions, if the known columns leave most rows without
+// one.
 func (u *unheaded) texts() {
 	said := 0
 	for n := range u.rows {
@@ -366,7 +371,7 @@ func (u *unheaded) texts() {
 		short := !slices.ContainsFunc(cells, func(cell string) bool {
 			return strings.Contains(strings.TrimSpace(cell), " ") || len([]rune(cell)) > 12
 		})
-		if 2*words >= len(cells) && (len(said) > 2 || !short) { // one of two words says something else, such as which way it went
+		if 2*words >= len(cells) && (len(said) > 2 || !short) { // a column with only two short words is something else, such as the direction
 			u.take(i, Text)
 		}
 	}

@@ -10,18 +10,18 @@ import (
 	"pyvnode/node/vault"
 )
 
-// way is how a table says whether an amount came in or left: with signs, by a word in a column, or as cards do, whose purchases
-// have no minus.
+// direction describes how a table tells credits from debits: by sign, by a word in a column, or as
+// on card statements, where purchases have no minus.
 type way struct {
-	signed bool   // an amount has a sign
-	turned bool   // what has no minus left
-	marked bool   // what came in has a plus or CR, and what left has nothing
-	column int    // of the words; -1 if there is none
-	in     string // a word of that column which says that an amount came in, as the only other one says that it left
+	signed bool   // some amount has a sign
+	turned bool   // amounts without a minus are debits
+	marked bool   // credits have a plus or CR, and debits are unmarked
+	column int    // the column of direction words; -1 if there is none
+	in     string // an unknown word in that column that must mean credit, since the only other one means debit
 }
 
-// sides are the words by which banks say of an amount that it left (-1) or came in (1). Lastschrift is none: the account's holder
-// may have drawn it.
+// sides maps the words with which banks mark debits to -1, and credits to 1. "Lastschrift" (direct
+// debit) is omitted, because the account holder may be the one collecting it.
 var sides = sync.OnceValue(func() map[string]int {
 	all := map[string]int{"-": -1, "+": 1}
 	for text := range keys("debit,dr,db,d,dbit,soll,s,withdrawal,out,af,afschrijving,debet,débito,cargo,debe,dare,addebito,uit,sortie,ausgang,belastung,ausgabe,outgoing,expense,sent,money out,paid out," +
@@ -35,7 +35,7 @@ var sides = sync.OnceValue(func() map[string]int {
 	return all
 })
 
-// word is how cells are compared with what banks say in them; "" if one is too long for that.
+// word normalises a cell for lookup in the word lists. It returns "" if the cell is too long.
 func word(cell string) string {
 	if cell = strings.TrimSpace(cell); cell == "+" || cell == "-" || len(cell) > 60 {
 		return map[string]string{"+": "+", "-": "-"}[cell]
@@ -51,14 +51,15 @@ func wordsOf(cells []string) []string {
 	return words
 }
 
-// Words by which cards are known: purchases, and what the holder pays for them.
+// Words that identify a card statement: purchases, and payments of the bill.
 var (
 	purchases = onceKeys("purchase,purchases,sale,card purchase,kauf,achat,aankoop,compra,acquisto")
 	paidOff   = []string{"payment received", "payment thank you", "thank you for your payment", "autopay payment", "automatic payment thank", "internet payment thank", "zahlung erhalten", "ihre zahlung dankend", "paiement recu", "betaling ontvangen", "bedankt voor uw betaling", "prelevement automatique enregistre", "pagamento recebido", "pago recibido"}
 	cards     = onceKeys("card member,cardmember,member name,cardholder,card holder,cardholder name,karteninhaber,titulaire de la carte,kaarthouder")
 )
 
-// findWay finds out which way amounts went. The error asks for it.
+// detectDirection determines how the file marks credits and debits. If that is ambiguous, the error
+// asks the user.
 func (r *reading) findWay() error {
 	r.way.column = -1
 	if !slices.Contains(r.columns, Amount) {
@@ -70,7 +71,7 @@ func (r *reading) findWay() error {
 		case strings.Trim(a.number, "0.,") == "" || r.rows[i].other:
 		case a.negative:
 			minus++
-		case a.positive || slices.Contains(r.rows[i].words, "cr"): // which may stand in a cell of its own
+		case a.positive || slices.Contains(r.rows[i].words, "cr"): // CR may be in a separate cell
 			plus++
 		default:
 			bare++
@@ -89,7 +90,7 @@ func (r *reading) findWay() error {
 	out, in := r.wordsIn()
 	most := 0
 	for i := range out {
-		if said := out[i] + in[i]; said > most && out[i] > 0 && (!r.way.signed || in[i] > 0) { // one word in all lines means something else
+		if said := out[i] + in[i]; said > most && out[i] > 0 && (!r.way.signed || in[i] > 0) { // the same word in every row means something else
 			r.way.column, most = i, said
 		}
 	}
@@ -116,7 +117,8 @@ func (r *reading) findWay() error {
 	return nil
 }
 
-// otherLetter returns the other one of two letters, of which one is known to say that an amount left: banks write D and K.
+// otherLetter returns the unknown letter in a column of two letters, one of which is known to mean
+// debit. Some banks write D and K.
 func (r *reading) otherLetter(column int) string {
 	all := map[string]bool{}
 	for i := range r.rows {
@@ -136,7 +138,8 @@ func (r *reading) otherLetter(column int) string {
 	return other
 }
 
-// findOther asks for the other one of two columns of amounts, where some lines have nothing in the one that is known.
+// findOther returns an error asking for the second amount column if only one of In and Out is known
+// and it is empty in some rows.
 func (r *reading) findOther() error {
 	one, other, what := In, Out, "left"
 	if slices.Contains(r.columns, Out) {
@@ -150,7 +153,7 @@ func (r *reading) findOther() error {
 	return sheet.Unreadable("no column is known to have what "+what+", and some lines have no amount without it", "say which it is, such as: "+r.Say(SayColumns, "HEADING="+string(other)))
 }
 
-// wordsIn counts, by column, the lines in which it says that an amount left or came in.
+// wordsIn counts the debit and credit words in each column.
 func (r *reading) wordsIn() (out, in []int) {
 	out, in = make([]int, len(r.columns)), make([]int, len(r.columns))
 	for i := range r.rows {
@@ -179,7 +182,8 @@ func (r *reading) countFilled(column int) (n int) {
 	return n
 }
 
-// halves reports whether a column has one of two words in each line, more than once.
+// halves reports whether a column has one of two words in every row with an amount, and there are
+// more than two rows.
 func (r *reading) halves(column int) bool {
 	count := map[string]int{}
 	for i := range r.rows {
@@ -196,7 +200,7 @@ func (r *reading) halves(column int) bool {
 	return len(count) == 2 && len(r.rows) > 2
 }
 
-// findCard finds out whether the file is of a card whose purchases have no minus.
+// findCard determines whether the file is a card statement in which purchases have no minus.
 func (r *reading) findCard() error {
 	turned, straight := false, false
 	for i := range r.rows {
@@ -222,7 +226,7 @@ func (r *reading) findCard() error {
 	return nil
 }
 
-// moved returns what a line moved; why says what is wrong with it.
+// moved returns a row's signed amount, or why it cannot be determined.
 func (r *reading) moved(of *row) (units int64, why string) {
 	var all [3]int64
 	for i, c := range []Column{Amount, In, Out} {
@@ -231,7 +235,7 @@ func (r *reading) moved(of *row) (units int64, why string) {
 		}
 	}
 	amount, in, out := all[0], all[1], all[2]
-	if out > 0 { // some write what left with a sign besides
+	if out > 0 { // debits may be written with or without a minus
 		out = -out
 	}
 	switch beside := in + out; {
@@ -245,7 +249,8 @@ func (r *reading) moved(of *row) (units int64, why string) {
 	return r.signed(of, amount)
 }
 
-// signed returns the amount of a line with its sign. One that is written goes before all that stands beside it.
+// signed applies the direction to a row's amount. An explicit sign takes precedence over any word
+// beside it.
 func (r *reading) signed(of *row, amount int64) (units int64, why string) {
 	said := 0
 	switch {

@@ -11,50 +11,53 @@ import (
 	"pyvnode/node/text/sheet"
 )
 
-// What a line of a bank's statement can be.
+// Classifications of a bank statement line.
 const (
 	AsGift     = "gift"
-	AsIncome   = "income" // that is no gift: a sale, a fee, interest
+	AsIncome   = "income" // earned income: a sale, a fee, interest
 	AsPayment  = "payment"
-	AsFee      = "fee"      // of the bank
-	AsTransfer = "transfer" // between accounts of the party; also a card's bill that is paid
-	AsExchange = "exchange" // of currencies, between accounts of the party
+	AsFee      = "fee"      // a bank fee
+	AsTransfer = "transfer" // between the party's own accounts, including payment of a card bill
+	AsExchange = "exchange" // a currency exchange between the party's own accounts
 	AsRefund   = "refund"   // of a gift or a payment
-	AsOwed     = "owed"     // a bill, a loan, a deposit or an invoice: it is paid, or begins
-	AsSkipped  = "skip"     // nothing for the book
+	AsOwed     = "owed"     // creates or settles a debt: a bill, a loan, a deposit or an invoice
+	AsSkipped  = "skip"     // not to be booked
 )
 
-// LineKinds are all of them.
+// LineKinds lists all classifications.
 var LineKinds = []string{AsGift, AsIncome, AsPayment, AsFee, AsTransfer, AsExchange, AsRefund, AsOwed, AsSkipped}
 
-// Answer says what a line of a statement is. Names are those of the book.
+// Answer is the classification of a statement line. Accounts and funds are named by their labels in
+// the book.
 type Answer struct {
 	What     string `json:"what,omitempty"`     // one of [LineKinds]
-	Who      string `json:"-"`                  // gave or got it; for the vault
-	Account  string `json:"account,omitempty"`  // the other one: where it came from, or went to
-	Fund     string `json:"fund,omitempty"`     // whose money it is
-	Category string `json:"category,omitempty"` // of a payment
-	Settles  string `json:"settles,omitempty"`  // a pledge or a commitment; of a refund the reference of what is given back, and of what is owed that of the bill; of an exchange the other amount
+	Who      string `json:"-"`                  // the counterparty; stored only in the vault
+	Account  string `json:"account,omitempty"`  // the counter-account
+	Fund     string `json:"fund,omitempty"`     // the fund that the money belongs to
+	Category string `json:"category,omitempty"` // payments only
+	Settles  string `json:"settles,omitempty"`  // a pledge or commitment; for a refund or debt, the original's reference; for an exchange, the other amount
 
-	since string // the mark of what was proposed
+	since string // the mark of the proposed answer
 }
 
-// mark returns a few letters that tell whether an answer was changed.
+// mark returns a short hash of the answer, used to detect edits.
 func (a *Answer) mark() string {
 	sum := sha256.Sum256([]byte(strings.Join(a.cells(), "\x00")))
 	return hex.EncodeToString(sum[:4])
 }
 
-// Since returns the answer with the [ImportedLine.Mark] of its line, by which it is known what somebody changed.
+// Since returns the answer tagged with its line's [ImportedLine.Mark], so that Import can tell
+// whether the user edited it.
 func (a Answer) Since(mark string) Answer {
 	a.since = mark
 	return a
 }
 
-// isTaken reports whether an answer is what was proposed, so that there is nothing to remember.
+// isUnchanged reports whether the answer equals the proposed one, in which case there is no rule to
+// learn.
 func (a *Answer) isTaken() bool { return a.since == a.mark() }
 
-// answerHeadings are what tables call the fields of an answer.
+// answerHeadings are the column headings for an answer's fields.
 var answerHeadings = []string{"what", "who", "account", "fund", "category", "settles"}
 
 func (a *Answer) fields() []*string {
@@ -68,7 +71,7 @@ func (a *Answer) cells() (cells []string) {
 	return cells
 }
 
-// answerIn reads an answer from a row of a table.
+// answerIn parses an answer from a table row.
 func answerIn(row map[string]string) (a Answer) {
 	for i, field := range a.fields() {
 		*field = row[answerHeadings[i]]
@@ -77,7 +80,8 @@ func answerIn(row map[string]string) (a Answer) {
 	return a
 }
 
-// check says what is wrong with an answer to a line that moved an amount; "" if nothing is.
+// check validates the answer for a line with the given amount. It returns the problem, or "" if
+// there is none.
 func (a *Answer) check(units int64) string {
 	switch {
 	case !slices.Contains(LineKinds, a.What):
@@ -100,10 +104,10 @@ func (a *Answer) check(units int64) string {
 	return ""
 }
 
-// BankRef returns the reference by which a line is answered.
+// BankRef returns the line's key in [Importing.Answers].
 func (l *ImportedLine) BankRef() string { return l.bankRef }
 
-// Mark tells what was proposed for a line from what is answered: see [Answer.Since].
+// Mark returns a hash of the answer proposed for the line. See [Answer.Since].
 func (l *ImportedLine) Mark() string { return l.mark }
 
 const (
@@ -111,8 +115,9 @@ const (
 	saysHeading = "bank says"
 )
 
-// Plan writes the lines that are not in the book yet, with what they would be booked as, as a table. Somebody changes that
-// in a spreadsheet, and [ReadPlan] reads it. What the bank says of people is in it.
+// Plan writes the lines that are not yet in the book as a table, with their proposed
+// classifications. The user edits it in a spreadsheet, and [ReadPlan] reads it back. The table
+// contains personal data from the bank.
 func (s *ImportedStatement) Plan(to io.Writer) error {
 	w, err := sheet.New(to, slices.Concat([]string{"line", "date", "amount", saysHeading}, answerHeadings, []string{"note", refHeading})...)
 	if err != nil {
@@ -135,7 +140,7 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 	return w.Flush()
 }
 
-// ReadPlan reads answers from a plan, by the references of lines.
+// ReadPlan parses a plan and returns its answers by line reference.
 func ReadPlan(in io.Reader) (map[string]Answer, error) {
 	rows, err := readTable(in, refHeading, "what")
 	if err != nil {
@@ -154,19 +159,19 @@ func ReadPlan(in io.Reader) (map[string]Answer, error) {
 	return answers, nil
 }
 
-// Planned reports whether there is any line to plan.
+// Planned reports whether the statement has any line that a plan could list.
 func (s *ImportedStatement) Planned() bool {
 	return slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.bankRef != "" })
 }
 
-// LineSum says what becomes of how many lines.
+// LineSum counts a statement's lines by outcome.
 type LineSum struct {
 	Booked int `json:"booked"`
 	Wrong  int `json:"wrong"`
-	Known  int `json:"known"` // or like something in the book
+	Known  int `json:"known"` // includes likely duplicates
 }
 
-// Sum counts the lines.
+// Sum counts the lines by outcome.
 func (s *ImportedStatement) Sum() (sum LineSum) {
 	for _, l := range s.Lines {
 		switch l.State {

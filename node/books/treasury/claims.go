@@ -24,28 +24,28 @@ import (
 //go:embed schemes/*.json
 var schemeFiles embed.FS
 
-// Scheme is how a tax office wants gifts listed for which it pays tax back. Files in the directory schemes have those that are
-// known; others are read from a file of the same form.
+// Scheme is a tax office's format for claiming tax back on gifts. The built-in schemes are in the
+// schemes directory. Others can be read from a file in the same format.
 type Scheme struct {
 	Name     string      `json:"name"`
 	Country  string      `json:"country"`
 	Currency string      `json:"currency"`
-	Least    string      `json:"least,omitempty"` // that somebody has to give in the period
-	Columns  [][2]string `json:"columns"`         // a heading, and what stands below it; see claimFields
-	Date     string      `json:"date"`            // how days are written, as Go has it: 02/01/2006
-	Needs    []string    `json:"needs"`           // what has to be known of a donor
+	Least    string      `json:"least,omitempty"` // minimum that a donor must give in the period
+	Columns  [][2]string `json:"columns"`         // pairs of heading and field name; see donorTotal.fields
+	Date     string      `json:"date"`            // a Go date layout, such as 02/01/2006
+	Needs    []string    `json:"needs"`           // donor fields that must not be empty
 }
 
-// Schemes returns the names of those that are known.
+// Schemes returns the names of the built-in schemes.
 func Schemes() (all []string) {
-	files, _ := schemeFiles.ReadDir("schemes") // it is part of the program
+	files, _ := schemeFiles.ReadDir("schemes") // embedded, so it cannot fail
 	for _, f := range files {
 		all = append(all, strings.TrimSuffix(f.Name(), ".json"))
 	}
 	return all
 }
 
-// SchemeFile returns the file of a scheme that is known.
+// SchemeFile returns the JSON source of a built-in scheme.
 func SchemeFile(name string) ([]byte, error) {
 	raw, err := schemeFiles.ReadFile(path.Join("schemes", strings.ToLower(name)+".json"))
 	if err != nil {
@@ -54,7 +54,7 @@ func SchemeFile(name string) ([]byte, error) {
 	return raw, nil
 }
 
-// SchemeNamed returns a scheme that is known.
+// SchemeNamed returns a built-in scheme.
 func SchemeNamed(name string) (*Scheme, error) {
 	raw, err := SchemeFile(name)
 	if err != nil {
@@ -63,7 +63,7 @@ func SchemeNamed(name string) (*Scheme, error) {
 	return ReadScheme(bytes.NewReader(raw))
 }
 
-// ReadScheme reads a scheme from a file.
+// ReadScheme parses and validates a scheme file.
 func ReadScheme(in io.Reader) (*Scheme, error) {
 	const most = 64 << 10
 	s := &Scheme{}
@@ -99,12 +99,12 @@ type Claim struct {
 	books.BookName
 	books.Days
 	Scheme  *Scheme            `json:"scheme"`
-	Rows    [][]string         `json:"rows"` // a cell for each column
+	Rows    [][]string         `json:"rows"` // one cell per column
 	Total   books.AssetBalance `json:"total"`
-	LeftOut []string           `json:"left_out"` // why donors are not in it, with how many there are
+	LeftOut []string           `json:"left_out"` // reasons for omitting donors, with counts
 }
 
-// claimed is what somebody gave.
+// donorTotal is one donor's total for a claim.
 type claimed struct {
 	*Giver
 	last  book.Date
@@ -112,10 +112,10 @@ type claimed struct {
 	asset book.Asset
 }
 
-// honorifics are titles that stand before names.
+// honorifics are titles that precede a name.
 var honorifics = []string{"mr", "mrs", "ms", "miss", "mx", "dr", "prof", "rev", "sir", "dame", "lady", "lord"}
 
-// fields returns what can stand in a column.
+// fields returns the values that a scheme's columns can refer to, by field name.
 func (c *claimed) fields(s *Scheme) map[string]string {
 	if c.Giver == nil {
 		c.Giver = &Giver{}
@@ -129,7 +129,7 @@ func (c *claimed) fields(s *Scheme) map[string]string {
 	if len(names) > 0 {
 		first, last = strings.Join(names[:len(names)-1], " "), names[len(names)-1]
 	}
-	if i := strings.LastIndex(p.Name, " "); i >= 0 && strings.Contains(p.Name[i:], "-") { // a double name is one
+	if i := strings.LastIndex(p.Name, " "); i >= 0 && strings.Contains(p.Name[i:], "-") { // keep a hyphenated surname together
 		parts := strings.Fields(strings.ReplaceAll(p.Name[i:], "-", " "))
 		first, last = strings.Join(names[:max(0, len(names)-len(parts))], " "), strings.Join(parts, " ")
 	}
@@ -153,7 +153,8 @@ func addressOf(p *vault.Person) string {
 	return strings.Join(slices.DeleteFunc([]string{p.Address, p.Address2, p.City}, func(s string) bool { return s == "" }), ", ")
 }
 
-// Claim lists for a tax office who gave how much money, of those who made the declaration that it takes.
+// Claim lists, for a tax office, the monetary gifts of each donor who has made the required
+// declaration.
 func (t *Treasury) Claim(ctx context.Context, q books.BookQuestion, of books.Period, s *Scheme, p problem.Progress) (*Claim, error) {
 	if t.Vault == nil {
 		return nil, vault.ErrNoVault
@@ -209,10 +210,10 @@ func (t *Treasury) Claim(ctx context.Context, q books.BookQuestion, of books.Per
 	return out, nil
 }
 
-// Page returns a claim as it is printed.
+// Page returns the claim as a printable page.
 func (c *Claim) Page() *paper.Page { return c.PageIn(paper.Words{}) }
 
-// PageIn returns the same with dates and amounts in other words.
+// PageIn is like Page but formats dates and amounts with w.
 func (c *Claim) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: c.Scheme.Name + " claim", About: [][2]string{{"book", c.Title}, {"period", c.Days.In(w)}}}
 	if c.Total.Asset != "" {

@@ -15,35 +15,36 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Donated is what somebody gave in a period, less what was given back since.
+// Donated lists a donor's gifts in a period, net of refunds.
 type Donated struct {
 	books.BookName
 	books.Days
-	Donor  string               `json:"donor"` // as he was asked for, or as the vault has him
+	Donor  string               `json:"donor"` // the name in the vault, or else as requested
 	Gifts  []DonatedGift        `json:"gifts"` // by date
 	Totals []books.AssetBalance `json:"totals"`
-	// Language is that of the letter; see [Donated.Page].
+	// Language is the language of the letter; see [Donated.Page].
 	Language language.Tag `json:"-"`
 
-	person *vault.Person // whose address is on the letter
+	person *vault.Person // provides the address on the letter
 }
 
-// DonatedGift is a gift of which something was kept.
+// DonatedGift is a gift that was not fully refunded.
 type DonatedGift struct {
 	Ref    string     `json:"ref"`
 	Date   book.Date  `json:"date"`
 	Fund   string     `json:"fund"`
 	Asset  book.Asset `json:"asset"`
 	Given  string     `json:"given"`
-	Kept   string     `json:"kept"` // given, less refunds
+	Kept   string     `json:"kept"` // Given minus refunds
 	InKind bool       `json:"in_kind,omitempty"`
-	// Reversed is never set: what was booked wrongly is left out.
+	// Reversed is never set, because reversed gifts are omitted.
 	Reversed bool `json:"reversed,omitempty"`
 
-	units int64 // kept
+	units int64 // Kept in the asset's smallest units
 }
 
-// givenBy returns what was kept of a gift. One that was booked wrongly, or went back whole, is on no statement.
+// givenBy returns the net amounts of a gift, per asset. It omits gifts that were reversed or fully
+// refunded.
 func givenBy(gift *books.BookTransaction) (all []DonatedGift) {
 	for _, given := range gift.Given {
 		if units := gift.KeptUnits(given.Asset); units > 0 {
@@ -53,7 +54,7 @@ func givenBy(gift *books.BookTransaction) (all []DonatedGift) {
 	return all
 }
 
-// Donated lists what somebody gave. Without a vault he is known by a private ID or a public name.
+// Donated lists a donor's gifts. Without a vault, who must be a private ID or a public name.
 func (t *Treasury) Donated(ctx context.Context, q books.BookQuestion, who string, of books.Period, p problem.Progress) (*Donated, error) {
 	days, err := of.Days()
 	if err != nil {
@@ -82,19 +83,19 @@ func (t *Treasury) Donated(ctx context.Context, q books.BookQuestion, who string
 	return out, nil
 }
 
-// Acknowledged is a gift as its donor gets it confirmed.
+// Acknowledged is the acknowledgement of a gift that is sent to its donor.
 type Acknowledged struct {
 	books.BookName
-	By     string                `json:"by"`     // the party that received it: another than now writes the book, if that was continued
-	Number int                   `json:"number"` // of the gift among those of the book, from 1: it never changes
+	By     string                `json:"by"`     // the receiving party; not the current writer if the book changed hands
+	Number int                   `json:"number"` // the gift's serial number in the book, from 1; it never changes
 	Gift   books.BookTransaction `json:"gift"`
-	Donor  string                `json:"donor,omitempty"`  // a public name, or as the vault has him
+	Donor  string                `json:"donor,omitempty"`  // a public name, or the name in the vault
 	Person *vault.Person         `json:"person,omitempty"` // from the vault
-	// Language is that of the letter; see [Acknowledged.Page].
+	// Language is the language of the letter; see [Acknowledged.Page].
 	Language language.Tag `json:"-"`
 }
 
-// Acknowledge confirms a gift by its reference.
+// Acknowledge returns the acknowledgement of the gift with the given reference.
 func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p problem.Progress) (*Acknowledged, error) {
 	b, err := t.Books.List(ctx, books.ListBooks{}, p)
 	if err != nil {
@@ -144,7 +145,7 @@ func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p pro
 	}
 	if e, err := t.Vault.Get(id); err == nil {
 		out.Person = &e.Person
-		if all, err := t.Whom(balance, id.String()); err == nil && len(all) > 0 { // a bank knows no address
+		if all, err := t.Whom(balance, id.String()); err == nil && len(all) > 0 { // entries from bank statements have no address
 			out.Person = whole(append(all, e))
 		}
 		out.Donor = out.Person.Name

@@ -9,12 +9,14 @@ import (
 	"pyvnode/node/text/sheet"
 )
 
-// changed is what banks write beside money that goes into another currency of its owner.
+// exchangeWords are the phrases with which banks describe a currency exchange.
 var changed = []string{"converted", "exchanged to", "exchanged from", "currency exchange"}
 
 var otherAmount = sheet.Pattern(`(\d[\d.,]*) ?([A-Z]{3})\b`)
 
-// exchange says what a line was changed into, or from, if the bank says both and there is one account in that currency; otherwise why asks.
+// exchange classifies a line as a currency exchange if its text gives the other amount and the book
+// has exactly one account in that currency. If the line only looks like an exchange, why asks the
+// user to decide.
 func (s *statement) exchange(l *bank.Line) (a Answer, why string) {
 	if !l.Says(changed...) || s.account.Class != book.Holding {
 		return a, ""
@@ -36,7 +38,7 @@ func (s *statement) exchange(l *bank.Line) (a Answer, why string) {
 	return a, "it looks like money that was changed into another currency. If both accounts are in the book it is an exchange: name the other one, and the amount there as what it settles"
 }
 
-// exchanged fills in a transaction with an account in another currency.
+// exchanged fills in the type and amounts of a currency exchange.
 func exchanged(t *books.NewTransaction, units int64, other string, asset book.Asset) {
 	t.Type, t.Gets = string(book.Exchange), other
 	if units > 0 {
@@ -44,7 +46,8 @@ func exchanged(t *books.NewTransaction, units int64, other string, asset book.As
 	}
 }
 
-// crosses reports whether a transaction has another end that is the party's too, and whose bank has another day for it.
+// crosses reports whether a transaction involves another of the party's own accounts, whose bank
+// may date it differently.
 func (s *statement) crosses(l *books.BookLine) bool {
 	return s.between[l.Ref] || slices.Contains([]book.Type{book.Transfer, book.Exchange}, l.Type)
 }

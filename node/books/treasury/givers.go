@@ -17,27 +17,28 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Givers are all who gave something in a period that they did not get back, with what they gave: for a letter to each of them, or
-// a file from which another program writes letters.
+// Givers lists all donors of a period with their gifts, net of refunds. It is used to print a
+// letter to each, or to export a mail merge file.
 type Givers struct {
 	books.BookName
 	books.Days
 	Givers []Giver `json:"givers"` // by name
-	// Unnamed are gifts whose donors nobody knows.
+	// Unnamed is the number of gifts whose donor is unknown.
 	Unnamed int `json:"unnamed,omitempty"`
-	// Language is that of the letters; see [Donated.Page].
+	// Language is the language of the letters; see [Donated.Page].
 	Language language.Tag `json:"-"`
 }
 
-// Giver is somebody who gave.
+// Giver is a donor with their gifts.
 type Giver struct {
 	Person   vault.Person         `json:"person"`
-	Declared string               `json:"declared,omitempty"` // the day of his declaration for the tax office
+	Declared string               `json:"declared,omitempty"` // date of the donor's tax declaration
 	Gifts    []DonatedGift        `json:"gifts"`              // by date
 	Totals   []books.AssetBalance `json:"totals"`
 }
 
-// Givers puts together the gifts of each person. Gifts of one name are of one person unless numbers or dates of birth tell otherwise.
+// Givers groups gifts by donor. Gifts under the same name belong to one person unless their numbers
+// or dates of birth differ.
 func (t *Treasury) Givers(ctx context.Context, q books.BookQuestion, of books.Period, p problem.Progress) (*Givers, error) {
 	all, err := t.Donors(ctx, q, of, p)
 	if err != nil {
@@ -58,7 +59,7 @@ func (t *Treasury) Givers(ctx context.Context, q books.BookQuestion, of books.Pe
 			out.Givers = append(out.Givers, Giver{})
 		}
 		g := &out.Givers[byName[key][at]]
-		person := gift.Donor // the newest goes first, and older ones add what it does not have
+		person := gift.Donor // the newest entry wins; older ones fill in its gaps
 		for n, field := range person.Fields() {
 			*field.Text = cmp.Or(*field.Text, *g.Person.Fields()[n].Text)
 		}
@@ -74,7 +75,7 @@ func (t *Treasury) Givers(ctx context.Context, q books.BookQuestion, of books.Pe
 	return out, nil
 }
 
-// totalOf sums up what was kept, by asset.
+// totalOf sums the net amounts by asset.
 func totalOf(gifts []DonatedGift) []books.AssetBalance {
 	sums, all := map[book.Asset]int64{}, []books.AssetBalance{}
 	for _, g := range gifts {
@@ -87,11 +88,11 @@ func totalOf(gifts []DonatedGift) []books.AssetBalance {
 	return all
 }
 
-// Page returns a table with a row for each donor and currency, for letters that another program writes; printed it is a letter to
-// each donor.
+// Page returns a mail merge table with one row per donor and currency. When printed, it is one
+// letter per donor.
 func (g *Givers) Page() *paper.Page { return g.PageIn(paper.Words{}) }
 
-// PageIn returns the same with dates and amounts in other words.
+// PageIn is like Page but formats dates and amounts with w.
 func (g *Givers) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Statements for donors of " + g.Title, About: [][2]string{{"period", g.Days.In(w)}, {"donors", strconv.Itoa(len(g.Givers))}}}
 	if g.Unnamed > 0 {

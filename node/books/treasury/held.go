@@ -7,27 +7,27 @@ import (
 	"pyvnode/node/books/bank"
 )
 
-// ComparedHeld is what an account held after the newest line of a statement: by the bank's file, and by the book once the
-// lines are booked that can be.
+// ComparedHeld reconciles an account's closing balance in a statement with its balance in the book,
+// assuming that all bookable lines are booked.
 type ComparedHeld struct {
 	Date book.Date `json:"date"`
 	File string    `json:"file"`
 	Book string    `json:"book"`
-	Off  string    `json:"off,omitempty"` // the first less the second; empty if they agree
+	Off  string    `json:"off,omitempty"` // File minus Book; empty if they agree
 	Why  HeldOff   `json:"why,omitempty"`
 }
 
-// HeldOff says why a book has another balance than the bank.
+// HeldOff is the reason why the book's balance differs from the bank's.
 type HeldOff string
 
-// Why a book has another balance.
+// Reasons for a differing balance.
 const (
-	OffByLines   HeldOff = "lines"   // lines of this statement that are not booked make up all of it
-	OffByOpening HeldOff = "opening" // the book has nothing from before this statement
-	OffBefore    HeldOff = "before"  // something is missing or too much in the book that is not of this statement
+	OffByLines   HeldOff = "lines"   // this statement's unbooked lines explain the whole difference
+	OffByOpening HeldOff = "opening" // the book has no entries before this statement
+	OffBefore    HeldOff = "before"  // an entry outside this statement is missing or extra
 )
 
-// compareHeld compares what the file says that the account held with what the book will have.
+// compareHeld compares the file's closing balance with the balance that the book will have.
 func (s *statement) compareHeld(file *bank.Held) {
 	if file == nil {
 		return
@@ -39,7 +39,7 @@ func (s *statement) compareHeld(file *bank.Held) {
 		}
 	}
 	sign := int64(1)
-	if s.isCard() { // a bank has it the other way round
+	if s.isCard() { // the bank uses the opposite sign
 		sign = -1
 	}
 	for i := range s.book.Lines {
@@ -75,7 +75,7 @@ func (s *statement) compareHeld(file *bank.Held) {
 	s.out.Held = c
 }
 
-// String says how the balances compare.
+// String describes the comparison.
 func (c *ComparedHeld) String() string {
 	if c.Off == "" {
 		return fmt.Sprintf("%s on %v, in the file and in the book", c.File, c.Date)

@@ -21,12 +21,13 @@ var letterFiles embed.FS
 var letterTexts = sync.OnceValue(func() *locale.Catalogue {
 	all, err := locale.Read(letterFiles)
 	if err != nil {
-		panic(err) // they are part of the program
+		panic(err) // the texts are embedded
 	}
 	return all
 })
 
-// letter is what a donor gets on paper. Without a language it is English, with dates and amounts as in files.
+// letter formats a letter to a donor. Without a language it uses English, with dates and amounts in
+// file format.
 type letter struct {
 	*locale.Texts
 	written paper.Words
@@ -42,12 +43,12 @@ func letterIn(tag language.Tag) letter {
 
 func (l letter) say(key string, pairs ...any) string { return l.Plain("letter."+key, pairs...) }
 
-// postalOf returns an address in one line.
+// postalOf returns a postal address on one line.
 func postalOf(who *vault.Person) string {
 	return strings.Join(slices.DeleteFunc([]string{who.Address, who.Address2, strings.TrimSpace(who.Zip + " " + who.City), who.Country}, func(s string) bool { return s == "" }), ", ")
 }
 
-// Page returns a donor's statement as it is printed.
+// Page returns the donor's statement as a printable page.
 func (d *Donated) Page() *paper.Page {
 	l := letterIn(d.Language)
 	days := d.Days.String()
@@ -72,7 +73,7 @@ func (d *Donated) Page() *paper.Page {
 	return p
 }
 
-// Page returns an acknowledgement as it is printed.
+// Page returns the acknowledgement as a printable page.
 func (a *Acknowledged) Page() *paper.Page {
 	g, l := &a.Gift, letterIn(a.Language)
 	p := &paper.Page{Language: a.Language, Title: l.say("gift", "Number", a.Number),

@@ -13,14 +13,14 @@ import (
 	"pyvnode/node/problem"
 )
 
-// How many days a bank's line and what is in the book may lie apart.
+// Maximum number of days between a bank line and a matching book entry.
 const (
-	daysApart   = 4   // somebody wrote it down on another day, or two banks did
-	daysToSend  = 10  // a payment was written down first
-	daysToClear = 190 // a cheque was, which is good for half a year
+	daysApart   = 4   // dated differently by the bookkeeper or by another bank
+	daysToSend  = 10  // a payment that was booked before it was sent
+	daysToClear = 190 // a cheque, which is valid for six months
 )
 
-// days returns how many days one date is after another.
+// days returns the number of days from b to a.
 func days(a, b book.Date) int {
 	at := func(d book.Date) time.Time {
 		return time.Date(int(d/10000), time.Month(d/100%100), int(d%100), 0, 0, 0, 0, time.UTC)
@@ -28,8 +28,10 @@ func days(a, b book.Date) int {
 	return int(at(a).Sub(at(b)) / (24 * time.Hour))
 }
 
-// near reports whether what is in the book may be a line of a bank. What came from this account's bank itself has its day, and another
-// reference if its columns were read otherwise; what another account of the party has too came from either.
+// near reports whether a book entry's date is close enough to match a bank line. An entry imported
+// from this account's own statement must have the same date; its reference can differ if the
+// columns were mapped differently. An entry that involves another own account may come from either
+// bank.
 func (s *statement) near(l *books.BookLine, of *bank.Line) bool {
 	late := days(of.Date, l.Date)
 	switch {
@@ -43,8 +45,9 @@ func (s *statement) near(l *books.BookLine, of *bank.Line) bool {
 	return -daysApart <= late && late <= daysApart
 }
 
-// alike takes what looks like a line out of what is left of the book, and returns its references: the nearest transaction of its
-// amount, or what was written down on one day as several.
+// alike finds unmatched book entries that look like duplicates of a line, marks them as matched,
+// and returns their references. It prefers the nearest transaction with the same amount, and
+// otherwise looks for several on one day that add up to it.
 func (s *statement) alike(of *bank.Line) string {
 	best, byDay := -1, map[book.Date][]int{}
 	for i := range s.others {
@@ -77,9 +80,10 @@ func (s *statement) alike(of *bank.Line) string {
 
 func abs(n int) int { return max(n, -n) }
 
-// parts finds two transactions of a day that make up an amount together, or all of a day; in the order of the book.
+// parts finds two transactions of one day, or all of a day's transactions, that add up to an
+// amount. It returns their indexes in book order.
 func (s *statement) parts(byDay map[book.Date][]int, units int64) []int {
-	const most = 100 // of a day that are tried
+	const most = 100 // days with more transactions are skipped
 	for i := range s.others {
 		day := byDay[s.others[i].Date]
 		if len(day) < 2 || day[0] != i || len(day) > most {
@@ -101,21 +105,22 @@ func (s *statement) parts(byDay map[book.Date][]int, units int64) []int {
 	return nil
 }
 
-// elsewhere is what left another account of the same party, or came into it.
+// otherPosting is a posting in another of the party's own accounts.
 type elsewhere struct {
 	account string
 	books.BookLine
 }
 
-// What banks write beside money that stays with its owner: some words of other money too, some only of that, and some of a card's
-// bill that was paid.
+// Phrases with which banks describe transfers between own accounts. Those in moving are also used
+// for other payments, those in within are unambiguous, and those in bill describe the payment of a
+// card bill.
 var (
 	moving = []string{"transfer", "transfers", "savings", "übertrag", "virement", "overboeking", "traspaso", "transferencia", "giroconto", "przelew", "överföring", "overførsel", "overføring"}
 	within = []string{"own account", "own accounts", "internal transfer", "to savings", "from savings", "umbuchung", "sparkonto", "tagesgeld", "tagesgeldkonto", "virement interne", "livret", "spaarrekening", "betaalrekening", "girofondi"}
 	bill   = []string{"payment thank you", "payment received thank you", "thank you for your payment", "autopay payment", "automatic payment thank you", "zahlung erhalten besten dank", "bedankt voor uw betaling", "prélèvement automatique enregistré"}
 )
 
-// ownAccounts lists what moved in other accounts of the party in the currency.
+// ownAccounts loads the postings of the party's other accounts in the same currency.
 func (s *statement) ownAccounts(ctx context.Context, q books.BookQuestion, all []books.BookAccount, p problem.Progress) error {
 	for i := range all {
 		a := &all[i]
@@ -137,7 +142,8 @@ func (s *statement) ownAccounts(ctx context.Context, q books.BookQuestion, all [
 	return nil
 }
 
-// transfer says with which account of the party a line exchanged money, if somebody said so; why asks whether it did.
+// transfer classifies a line as a transfer between own accounts if the mapping says so. If the line
+// only looks like a transfer, why asks the user to decide.
 func (s *statement) transfer(l *bank.Line) (a Answer, why string) {
 	with := func(account string) Answer { return Answer{What: AsTransfer, Account: account} }
 	if said, account := s.mapping.Transfer(l); said {

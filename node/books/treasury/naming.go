@@ -14,12 +14,12 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Donors are the gifts of a period with who gave them, as a table that somebody changes in a spreadsheet: gifts without a donor get
-// one, and two names of one person become one.
+// Donors lists a period's gifts with their donors. The user can edit it in a spreadsheet, to add
+// missing donors or to merge two names of one person.
 type Donors struct {
 	books.BookName
 	books.Days
-	Gifts []GiftOf `json:"gifts"` // in the order of the book
+	Gifts []GiftOf `json:"gifts"` // in book order
 }
 
 // GiftOf is a gift with its donor.
@@ -28,26 +28,26 @@ type GiftOf struct {
 	Date   book.Date    `json:"date"`
 	Asset  book.Asset   `json:"asset"`
 	Amount string       `json:"amount"`
-	Donor  vault.Person `json:"donor"` // without a name if nobody knows
+	Donor  vault.Person `json:"donor"` // has no name if the donor is unknown
 	Public bool         `json:"public,omitempty"`
-	// Declared is the day on which the donor declared that tax can be claimed back on his gifts.
+	// Declared is the date on which the donor declared that tax can be claimed back on their gifts.
 	Declared string `json:"declared,omitempty"`
 
 	entry uuid.UUID
 	given []DonatedGift
 }
 
-// donorHeadings are the columns of a person that donors have.
+// donorHeadings are the person fields that the table shows.
 var donorHeadings = []string{"name", "addr1", "addr2", "zip", "city", "country", "email", "phone", "number"}
 
-// declaredHeading is the column of declarations for the tax office.
+// declaredHeading is the heading of the tax declaration column.
 const declaredHeading = "declaration"
 
-// declarationNote is the name of an entry that says when a donor made one: its number is the day, and its notes are the ID of the
-// donor's entry.
+// declarationNote is the Name of a vault entry that records a tax declaration. Its Number is the
+// date, and its Notes hold the ID of the donor's entry.
 const declarationNote = "tax declaration of a donor"
 
-// declarations returns when donors made one, by the IDs of their entries.
+// declarations returns the dates of tax declarations, by donor entry ID.
 func (t *Treasury) declarations(book *books.BookBalance) (map[string]string, error) {
 	all := map[string]string{}
 	if t.Vault == nil {
@@ -64,7 +64,7 @@ func (t *Treasury) declarations(book *books.BookBalance) (map[string]string, err
 	return all, nil
 }
 
-// donorFields returns the fields for these columns.
+// donorFields returns pointers to the fields named in donorHeadings.
 func donorFields(p *vault.Person) (fields []*string) {
 	all := p.Fields()
 	for _, heading := range donorHeadings {
@@ -73,7 +73,7 @@ func donorFields(p *vault.Person) (fields []*string) {
 	return fields
 }
 
-// Donors lists the gifts of a period that count, with who gave them.
+// Donors lists the valid gifts of a period with their donors.
 func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Period, p problem.Progress) (*Donors, error) {
 	days, err := of.Days()
 	if err != nil {
@@ -121,9 +121,9 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 	return out, err
 }
 
-// NameDonors takes the donors of a table, as [Donors.Page] writes it, for gifts where they are others now, and returns those. The book
-// keeps what it has: who gave is for the vault. If all gifts of one name that a bank wrote get another one, so will those of its next
-// statement.
+// NameDonors reads an edited [Donors.Page] table, updates the donors that changed, and returns the
+// affected gifts. Only the vault changes, not the book. If all gifts under one name from a bank get
+// the same new name, a rule applies it to future statements too.
 func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.Reader, p problem.Progress) (changed *Donors, err error) {
 	if t.Vault == nil {
 		return nil, vault.ErrNoVault
@@ -142,7 +142,7 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 	}
 	changed = &Donors{BookName: now.BookName, Days: now.Days, Gifts: []GiftOf{}}
 	var entries []vault.Entry
-	renamed := map[string]map[string]bool{} // names that banks wrote, by what they are now
+	renamed := map[string]map[string]bool{} // old name → set of new names
 	for i, row := range rows {
 		gift := byRef[row[refHeading]]
 		if gift == nil {
@@ -167,7 +167,7 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 		if donor == gift.Donor {
 			if said != gift.Declared && gift.Donor.Name != "" {
 				id := gift.entry
-				if id == uuid.Nil { // his name is public
+				if id == uuid.Nil { // the donor's name is public
 					e := vault.NewEntry(now.ID.String(), donor)
 					entries = append(entries, e, vault.NewEntry(now.ID.String(), vault.Person{Name: donorNote, Number: gift.Ref, Notes: e.ID.String()}))
 					id = e.ID
@@ -197,7 +197,7 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 	return changed, t.renameByRule(ctx, q, renamed, p)
 }
 
-// renameByRule remembers names that became others wherever they stood.
+// renameByRule adds a rule for each name that was consistently replaced by another.
 func (t *Treasury) renameByRule(ctx context.Context, q books.BookQuestion, renamed map[string]map[string]bool, p problem.Progress) error {
 	b, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
@@ -224,10 +224,10 @@ func (t *Treasury) renameByRule(ctx context.Context, q books.BookQuestion, renam
 	return t.addRules(ctx, b, fresh)
 }
 
-// Page returns gifts and donors as they are printed.
+// Page returns the gifts and donors as a printable page.
 func (d *Donors) Page() *paper.Page { return d.PageIn(paper.Words{}) }
 
-// PageIn returns the same with dates and amounts in other words.
+// PageIn is like Page but formats dates and amounts with w.
 func (d *Donors) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Donors of " + d.Title, About: [][2]string{{"period", d.Days.In(w)}}, Heads: paper.Heads("date,#amount,asset," + refHeading)}
 	for _, heading := range donorHeadings {

@@ -36,7 +36,8 @@ func (s *statement) compareActs(a, b bankAct) int {
 	)
 }
 
-// movable reports whether a line needs nothing from the same day but money that came in.
+// movable reports whether a line can be reordered: the only thing that it may need from the same
+// day is incoming money.
 func (l *ImportedLine) movable() bool {
 	switch l.Answer.What {
 	case AsGift, AsIncome, AsPayment, AsFee:

@@ -13,7 +13,7 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Owed lists what is owed at the end of a period, with the names that the vault has.
+// Owed lists the payables and receivables at the end of a period, with names from the vault.
 func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.Progress) (*books.BookReport, error) {
 	q.Kind = books.OwedReport
 	out, err := t.Books.Report(ctx, q, p)
@@ -29,7 +29,7 @@ func (t *Treasury) Owed(ctx context.Context, q books.ReportQuestion, p problem.P
 	return out, err
 }
 
-// names returns the names of people by the private IDs that a book has of them.
+// names maps a book's private IDs to people's names.
 func (t *Treasury) names(ctx context.Context, q books.BookQuestion, p problem.Progress) (map[string]string, error) {
 	b, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
@@ -45,7 +45,8 @@ func (t *Treasury) names(ctx context.Context, q books.BookQuestion, p problem.Pr
 	return names, nil
 }
 
-// listOwed lists what is open, if the book has accounts for it that this statement is not of.
+// listOwed loads the open debts in the statement's currency. It does nothing for a card statement,
+// or if the book has no debt accounts.
 func (s *statement) listOwed(ctx context.Context, p problem.Progress) error {
 	if s.isCard() || len(s.accounts(book.Liability, book.Receivable, book.Payable)) == 0 {
 		return nil
@@ -57,7 +58,8 @@ func (s *statement) listOwed(ctx context.Context, p problem.Progress) error {
 	return err
 }
 
-// owed says which bill or debt a line settles: the only one that is open with exactly that amount, unless both name somebody else.
+// owed classifies a line as settling a debt if exactly one open debt has its amount and does not
+// name a different counterparty.
 func (s *statement) owed(l *bank.Line) (a Answer, why string) {
 	fits := func(o books.ReportLine) bool {
 		toUs := o.What == string(report.Owed)
@@ -73,7 +75,8 @@ func (s *statement) owed(l *bank.Line) (a Answer, why string) {
 	return Answer{What: AsOwed, Account: found.Of, Fund: found.Fund, Settles: found.Ref}, ""
 }
 
-// settlesOwed makes of a line what changes what is owed: it pays that, or else money was borrowed or lent.
+// settlesOwed sets the debt operation for a line: repay or collect if it reduces a debt, and
+// otherwise borrow or lend.
 func (s *statement) settlesOwed(t *books.NewTransaction, l *bank.Line, a *Answer) {
 	i := slices.IndexFunc(s.balance.Accounts, func(b books.BookAccount) bool { return b.Label == a.Account && b.Asset == s.account.Asset })
 	t.Settles = a.Settles
@@ -90,7 +93,7 @@ func (s *statement) settlesOwed(t *books.NewTransaction, l *bank.Line, a *Answer
 	}
 }
 
-// settledBy returns the reference by which a line names what it settles, as notes have it.
+// settledBy returns the short reference of the debt or promise that a transaction settles.
 func settledBy(t *books.NewTransaction) string {
 	if t.Settles != "" {
 		return t.Settles

@@ -11,7 +11,7 @@ import (
 	"pyvnode/node/text/paper"
 )
 
-// Page returns what became of a bank's statement as it is printed. Nothing that the bank says is in it.
+// Page returns the result of an import as a printable page. It contains no text from the bank.
 func (s *ImportedStatement) Page() *paper.Page {
 	p := &paper.Page{Title: "Import into " + s.Account, About: [][2]string{{"book", s.Title}, {"account", s.Account + ", in " + s.Asset.Name()}}, Heads: paper.Heads("line,date,#amount,what,reference,note")}
 	if s.DryRun {
@@ -45,7 +45,7 @@ func (s *ImportedStatement) Page() *paper.Page {
 	return p
 }
 
-// notes are what is said of a line beside its state.
+// notes returns the remarks shown beside a line's state.
 func (l *ImportedLine) notes() (notes []string) {
 	if l.Why != "" {
 		notes = append(notes, l.Why)
@@ -65,10 +65,10 @@ func (l *ImportedLine) notes() (notes []string) {
 	return append(notes, l.Breaches...)
 }
 
-// lineNumber returns the number of a line of a file.
+// lineNumber formats a line number.
 func lineNumber(line int) string { return strconv.Itoa(line) }
 
-// Pending names the lines that the bank calls pending or failed.
+// Pending lists the numbers of the lines that the bank marks as pending or failed.
 func (s *ImportedStatement) Pending() string {
 	const shown = 20
 	var lines []string

@@ -13,11 +13,13 @@ import (
 	"pyvnode/node/vault"
 )
 
-// donorNote is the name of an entry that says who gave a gift, after somebody found out or corrected it: its number is the gift's
-// reference, and its notes are the ID of the donor's entry. What is published of the gift stays as it was.
+// donorNote is the Name of a vault entry that attributes a gift to a donor after the fact. Its
+// Number is the gift's reference, and its Notes hold the ID of the donor's entry. The published
+// gift does not change.
 const donorNote = "donor of a gift"
 
-// entriesOf yields the entries of the vault for a book and for those that it continues, also in an earlier network, the oldest first.
+// entriesOf yields the vault entries of a book and its predecessors, including one in an earlier
+// network, oldest first.
 func (t *Treasury) entriesOf(book *books.BookBalance) iter.Seq2[vault.Entry, error] {
 	all := []string{book.ID.String()}
 	for _, id := range book.Before {
@@ -35,9 +37,11 @@ func (t *Treasury) entriesOf(book *books.BookBalance) iter.Seq2[vault.Entry, err
 	}
 }
 
-// Whom returns the entries of one person for a book and for those that it continues, the oldest first.
-// A person is named by his name, or by the ID of one of his entries. Entries of the same name are of one
-// person unless numbers or dates of birth tell otherwise; then the name alone is refused.
+// Whom returns one person's vault entries for a book and its predecessors, oldest first. The
+// argument who is the person's name or the ID of one of their entries.
+//
+// Entries with the same name belong to one person unless their numbers or dates of birth differ. In
+// that case the name alone is rejected as ambiguous.
 func (t *Treasury) Whom(book *books.BookBalance, who string) ([]vault.Entry, error) {
 	if t.Vault == nil {
 		return nil, nil
@@ -69,14 +73,14 @@ func (t *Treasury) Whom(book *books.BookBalance, who string) ([]vault.Entry, err
 	return found, nil
 }
 
-// samePerson reports whether two entries with one name can be of one person.
+// samePerson reports whether two entries with the same name can belong to one person.
 func samePerson(a, b *vault.Person) bool {
 	differ := func(a, b string) bool { return a != "" && b != "" && a != b }
 	return !differ(vault.Fold(a.Number), vault.Fold(b.Number)) && !differ(a.Born, b.Born)
 }
 
-// whole returns all that entries say of a person: the newest goes first, and older ones add what it does not have, such as an
-// address that no bank knows.
+// mergeEntries combines a person's entries. The newest wins, and older ones fill in its gaps, such
+// as the address that a bank statement lacks.
 func whole(entries []vault.Entry) *vault.Person {
 	p := &vault.Person{}
 	for _, e := range slices.Backward(entries) {
@@ -89,10 +93,10 @@ func whole(entries []vault.Entry) *vault.Person {
 	return p
 }
 
-// person returns what earlier entries for a book say of somebody; of a new name that alone.
+// person returns the merged details of a known person, or just the name of a new one.
 func (t *Treasury) person(book *books.BookBalance, who string) (*vault.Person, error) {
 	p := &vault.Person{Name: vault.Clean(who)}
-	if err := p.Check(); err != nil { // a name that cannot be written down can still look like a known one
+	if err := p.Check(); err != nil { // an invalid name could otherwise match a known one
 		return nil, err
 	}
 	known, err := t.Whom(book, who)
@@ -102,7 +106,8 @@ func (t *Treasury) person(book *books.BookBalance, who string) (*vault.Person, e
 	return p, err
 }
 
-// named returns the entries of donors that were found out or corrected later, by the references of gifts.
+// attributions returns the entry IDs of donors that were added or corrected afterwards, by gift
+// reference.
 func (t *Treasury) named(book *books.BookBalance) (map[string]uuid.UUID, error) {
 	all := map[string]uuid.UUID{}
 	if t.Vault == nil {
@@ -119,14 +124,15 @@ func (t *Treasury) named(book *books.BookBalance) (map[string]uuid.UUID, error) 
 	return all, nil
 }
 
-// OfPerson is what a book has of somebody.
+// OfPerson holds a person's vault entries and transactions in a book.
 type OfPerson struct {
 	books.BookName
-	Entries      []vault.Entry // the oldest first; the newest has the newest address
+	Entries      []vault.Entry // oldest first; the last has the current address
 	Transactions []books.BookTransaction
 }
 
-// Of finds all that a person gave to a book or got from it, under private IDs or by name.
+// Of returns all transactions in which a person is the donor or recipient, under a private ID or by
+// name.
 func (t *Treasury) Of(ctx context.Context, q books.BookQuestion, who string, p problem.Progress) (*OfPerson, error) {
 	b, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
@@ -145,7 +151,7 @@ func (t *Treasury) Of(ctx context.Context, q books.BookQuestion, who string, p p
 		people = append(people, e.ID.String(), e.Person.Name)
 	}
 	ask := books.TransactionsQuestion{BookQuestion: q, People: people}
-	if len(named) > 0 { // the book has others, or nobody
+	if len(named) > 0 { // attributed gifts have another donor, or none, in the ledger
 		ask.People = nil
 	}
 	err = t.Books.Transactions(ctx, ask, p, func(one *books.BookTransaction) error {

@@ -13,7 +13,8 @@ import (
 	"pyvnode/node/vault"
 )
 
-// take decides what becomes of a line: what somebody answered, or else what is proposed.
+// classify decides how to book a line: by the user's answer if there is one, and otherwise by the
+// proposed answer.
 func (s *statement) take(l *bank.Line) {
 	ref := s.ref(l)
 	told := ImportedLine{Line: l.Line, Date: l.Date, Amount: s.out.Asset.Text(l.Units), Units: l.Units, State: LineBooked, Ref: ref, Said: strings.TrimSpace(l.Who + " " + l.Text), bankRef: ref}
@@ -78,7 +79,8 @@ func (s *statement) take(l *bank.Line) {
 	}
 }
 
-// takeAnswers notes what was answered for some lines, for others of the statement that say the same and have no answer.
+// takeAnswers turns the user's answers into temporary rules for similar lines in the same statement
+// that have no answer.
 func (s *statement) takeAnswers(lines []bank.Line) {
 	for i := range lines {
 		ref := s.ref(&lines[i])
@@ -91,13 +93,14 @@ func (s *statement) takeAnswers(lines []bank.Line) {
 	}
 }
 
-// isOpen reports whether an answer is missing something.
+// isIncomplete reports whether an answer lacks required information.
 func (s *statement) isOpen(a Answer, l *bank.Line) bool {
 	option, _ := s.complete(&a)
 	return option != "" || a.check(l.Units) != ""
 }
 
-// propose says what a line is, by a rule or by what the bank says; why asks.
+// propose classifies a line by a rule or by the bank's description. If the user must decide, why
+// holds the question.
 func (s *statement) propose(l *bank.Line, rule *Rule, answered bool) (a Answer, why string) {
 	a.Who = l.Who
 	if rule != nil {
@@ -115,7 +118,7 @@ func (s *statement) propose(l *bank.Line, rule *Rule, answered bool) (a Answer, 
 			a.What, a.Account = AsIncome, s.income(book.Interest)[0]
 		case l.Units > 0:
 			a.What = AsGift
-		case s.mapping.IsFee(l) && !s.isCard(): // what is owed to a card is paid later
+		case s.mapping.IsFee(l) && !s.isCard(): // a card's fee is a debt that is paid later
 			a.What = AsFee
 		default:
 			a.What = AsPayment
@@ -129,8 +132,8 @@ func (s *statement) propose(l *bank.Line, rule *Rule, answered bool) (a Answer, 
 	return a, ""
 }
 
-// promise takes the only open pledge, or commitment in the account, of an amount; nil if there is none,
-// or several.
+// promise removes and returns the single open pledge, or commitment in this account, with the given
+// amount. It returns nil unless there is exactly one.
 func (s *statement) promise(commits bool, amount string, asset book.Asset) *books.OpenPromise {
 	fits := func(p books.OpenPromise) bool {
 		account := ""
@@ -148,8 +151,8 @@ func (s *statement) promise(commits bool, amount string, asset book.Asset) *book
 	return &found
 }
 
-// complete fills in the account and the fund of an answer that names none, if there is one choice only; else it returns those that fit,
-// and the option that names one for all lines.
+// complete fills in an answer's account and fund if there is only one candidate. Otherwise it
+// returns the candidates, and the option that selects one for all lines.
 func (s *statement) complete(a *Answer) (option string, fit []string) {
 	choose := func(into *string, given, by string, all []string) {
 		if *into = cmp.Or(*into, given); *into == "" && len(all) == 1 {
@@ -186,10 +189,11 @@ func (s *statement) complete(a *Answer) (option string, fit []string) {
 	return option, fit
 }
 
-// interest is what banks write beside it.
+// interest lists the words with which banks describe interest.
 var interest = []string{"interest", "interests", "zinsen", "habenzinsen", "intérêts", "intereses", "rente", "interessi", "faiz"}
 
-// income returns the labels of income accounts in use of some sorts, "" for gifts.
+// income returns the labels of the active income accounts of the given types. The type "" means
+// gifts.
 func (s *statement) income(sorts ...book.Earning) (labels []string) {
 	for _, a := range s.balance.Accounts {
 		if a.Class == book.Income && slices.Contains(sorts, a.Income) && a.Asset == s.account.Asset && !a.Retired {
@@ -199,7 +203,8 @@ func (s *statement) income(sorts ...book.Earning) (labels []string) {
 	return labels
 }
 
-// accounts returns the labels of accounts in use of a class, in the currency of the statement.
+// accounts returns the labels of the other active accounts of the given classes, in the statement's
+// currency.
 func (s *statement) accounts(classes ...book.Class) (labels []string) {
 	for _, a := range s.balance.Accounts {
 		if slices.Contains(classes, a.Class) && a.Asset == s.account.Asset && a.ID != s.account.ID && !a.Retired {
@@ -209,7 +214,8 @@ func (s *statement) accounts(classes ...book.Class) (labels []string) {
 	return labels
 }
 
-// label returns what an account or a fund is called that somebody named by its ID. Other names stay, for the book to refuse.
+// label resolves the ID of an account or a fund to its label. Other names are returned unchanged,
+// for the book to validate.
 func (s *statement) label(name string) string {
 	for _, a := range s.balance.Accounts {
 		if a.ID.String() == name {
@@ -224,7 +230,7 @@ func (s *statement) label(name string) string {
 	return name
 }
 
-// transaction makes what is written of a line.
+// transaction builds the transaction for a line.
 func (s *statement) transaction(l *bank.Line, a *Answer) *books.NewTransaction {
 	t := &books.NewTransaction{Ref: s.ref(l), Date: l.Date.String(), Units: max(l.Units, -l.Units), Fund: a.Fund, Category: a.Category, From: s.book.Of, To: a.Account}
 	if l.Units > 0 {
@@ -240,7 +246,7 @@ func (s *statement) transaction(l *bank.Line, a *Answer) *books.NewTransaction {
 			t.Type = string(book.Payment)
 		}
 	case AsTransfer:
-		if t.Type = string(book.Transfer); s.isCard() || slices.Contains(s.accounts(book.Payable), a.Account) { // a card's bill
+		if t.Type = string(book.Transfer); s.isCard() || slices.Contains(s.accounts(book.Payable), a.Account) { // payment of a card bill
 			t.Type = string(book.Payment)
 		}
 	case AsOwed:
@@ -259,11 +265,11 @@ func (s *statement) transaction(l *bank.Line, a *Answer) *books.NewTransaction {
 	return t
 }
 
-// private makes the entries of the vault that a line has: who it was, and what else the bank says.
+// private builds a line's vault entries: the counterparty and the bank's description.
 func (s *statement) private(l *bank.Line, a *Answer, ref string) (all []privateEntry) {
 	add := func(as string, p vault.Person) {
 		what := as + "0"
-		if as != asPaper && p.Name != l.Who { // another name than the bank's has an entry of its own
+		if as != asPaper && p.Name != l.Who { // a name that differs from the bank's gets its own entry
 			what += " " + p.Name
 		}
 		all = append(all, privateEntry{s.deriver.Entry(s.book.ID.String(), ref, what, p), as})

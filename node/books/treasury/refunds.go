@@ -11,19 +11,20 @@ import (
 	"pyvnode/node/vault"
 )
 
-// returned is what banks and shops write beside money that goes back.
+// refundWords are the words with which banks and shops describe a refund.
 var returned = []string{"refund", "refunded", "reversal", "returned", "chargeback", "retoure", "rückzahlung", "rückerstattung", "erstattung", "remboursement", "terugbetaling", "teruggave", "devolución", "reembolso",
 	"estorno", "rimborso", "zwrot", "återbetalning", "tilbakebetaling", "tilbagebetaling", "iade"}
 
-// settled is a gift or a payment that can be given back.
+// refundable is a gift or a payment that can be refunded.
 type settled struct {
 	ref   string
 	gift  bool
-	who   string // as names are compared
-	units int64  // that can still be given back
+	who   string // folded for comparison
+	units int64  // amount not yet refunded
 }
 
-// listSettled lists gifts and payments with whom they were of, if a line says that money goes back.
+// listSettled loads the refundable gifts and payments with their counterparties, if any line looks
+// like a refund.
 func (s *statement) listSettled(ctx context.Context, lines []bank.Line, p problem.Progress) error {
 	if !slices.ContainsFunc(lines, func(l bank.Line) bool { return l.Says(returned...) }) {
 		return nil
@@ -56,7 +57,8 @@ func (s *statement) listSettled(ctx context.Context, lines []bank.Line, p proble
 	})
 }
 
-// refund says what a line gives back: the newest transaction with the same person that was as much. Why asks what it is, if there is none.
+// refund classifies a line as a refund of the latest transaction with the same counterparty and at
+// least that amount. If there is none, why asks the user to decide.
 func (s *statement) refund(l *bank.Line) (a Answer, why string) {
 	if !l.Says(returned...) || s.isCard() {
 		return a, ""
@@ -68,7 +70,7 @@ func (s *statement) refund(l *bank.Line) (a Answer, why string) {
 			return Answer{What: AsRefund, Settles: was.ref}, ""
 		}
 	}
-	for _, one := range slices.Backward(s.acts) { // of the same statement
+	for _, one := range slices.Backward(s.acts) { // earlier lines of this statement
 		line := &s.out.Lines[one.at]
 		if was := line.Units; who != "" && vault.Fold(line.Answer.Who) == who && (was < 0) == (l.Units > 0) && max(was, -was) >= units {
 			return Answer{What: AsRefund, Settles: one.act.Post.Ref}, ""

@@ -18,46 +18,49 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Rule remembers an answer, for the next line that says the same. Rules name people, so they are in the vault.
+// Rule stores an answer so that it can be applied to similar lines in future. Rules contain names,
+// so they are kept in the vault.
 type Rule struct {
-	// Says is who it was, as the bank writes it, or else the words of the line. With a * somewhere, words that are within the
-	// line are enough. The reference of a line stands for that line alone.
+	// Says is the pattern: the counterparty as the bank writes it, or else the line's text. If it
+	// contains a *, it matches any line that includes its words. A line's reference matches only
+	// that line.
 	Says string `json:"says"`
 	Way  string `json:"way"`           // [CameIn] or [Left]
-	Who  string `json:"who,omitempty"` // whom the vault is to have, if that is another name
+	Who  string `json:"who,omitempty"` // the name to store in the vault, if it differs from the bank's
 	Answer
 }
 
-// Which lines a rule is for.
+// Directions of the lines that a rule applies to.
 const (
 	CameIn = "in"
 	Left   = "out"
 )
 
-// Rules are those of a book.
+// Rules lists a book's rules.
 type Rules struct {
 	books.BookName
-	Rules []Rule `json:"rules"` // the oldest first
+	Rules []Rule `json:"rules"` // oldest first
 }
 
-// ruleHeadings are the columns of rules. What one line settles no other does.
+// ruleHeadings are the columns of the rules table. They omit "settles", which is specific to one
+// line.
 var ruleHeadings = append([]string{"says", "way"}, answerHeadings[:len(answerHeadings)-1]...)
 
-// row returns a rule as a row of a table.
+// row returns the rule as a table row.
 func (r *Rule) row() []string {
 	a := r.Answer
 	a.Who = r.Who
 	return append([]string{r.Says, r.Way}, a.cells()[:len(answerHeadings)-1]...)
 }
 
-// ruleIn reads a rule from a row.
+// ruleIn parses a rule from a table row.
 func ruleIn(row map[string]string) Rule {
 	r := Rule{Says: row["says"], Way: strings.ToLower(row["way"]), Answer: answerIn(row)}
 	r.Who, r.Answer.Who, r.Settles = r.Answer.Who, "", ""
 	return r
 }
 
-// answer returns what a rule answers for a line of somebody.
+// answer returns the rule's answer for a line with the given counterparty.
 func (r *Rule) answer(who string) Answer {
 	a := r.Answer
 	a.Who = cmp.Or(r.Who, who)
@@ -76,7 +79,7 @@ func (r *Rule) check() string {
 	return ""
 }
 
-// wayOf returns the way of a line.
+// wayOf returns a line's direction.
 func wayOf(l *bank.Line) string {
 	if l.Units < 0 {
 		return Left
@@ -84,7 +87,8 @@ func wayOf(l *bank.Line) string {
 	return CameIn
 }
 
-// subject returns by what a line is known again: who it was, or its words without numbers, which change from month to month.
+// subject returns the text by which similar lines are recognised: the counterparty, or else the
+// description without words that contain digits, which change from month to month.
 func subject(l *bank.Line) string {
 	if l.Who != "" {
 		return l.Who
@@ -92,8 +96,8 @@ func subject(l *bank.Line) string {
 	return strings.Join(slices.DeleteFunc(strings.Fields(l.Text), func(word string) bool { return strings.ContainsFunc(word, unicode.IsDigit) }), " ")
 }
 
-// ruleFor returns the rule for a line; nil if there is none. That of the line itself goes first, then one that says all of it,
-// then the one that says most.
+// ruleFor returns the best rule for a line, or nil if none matches. A rule for the line's reference
+// wins, then an exact match, then the longest wildcard pattern.
 func ruleFor(rules []Rule, l *bank.Line, ref string) *Rule {
 	var best *Rule
 	rank := 0
@@ -111,14 +115,15 @@ func ruleFor(rules []Rule, l *bank.Line, ref string) *Rule {
 		case vault.Fold(r.Says) == vault.Fold(subject(l)):
 			now = 1 << 20
 		}
-		if now > 0 && now >= rank { // of two that are alike the newer one
+		if now > 0 && now >= rank { // on a tie, the newer rule wins
 			best, rank = r, now
 		}
 	}
 	return best
 }
 
-// learn returns what is to be remembered of an answer that is not what was proposed; nil if nothing is.
+// learn returns the rule to store for an answer that differs from the proposed one, or nil if there
+// is none.
 func learn(l *bank.Line, ref string, given, proposed Answer) *Rule {
 	r := &Rule{Says: subject(l), Way: wayOf(l), Answer: given}
 	r.Answer.Who, r.Settles = "", ""
@@ -129,7 +134,7 @@ func learn(l *bank.Line, ref string, given, proposed Answer) *Rule {
 	switch {
 	case given == proposed || given.What == AsRefund || given.What == AsExchange:
 		return nil
-	case given.What == AsSkipped: // of others that say the same nobody knows
+	case given.What == AsSkipped: // skipping does not carry over to similar lines
 		r = &Rule{Says: ref, Way: wayOf(l), Answer: Answer{What: AsSkipped}}
 	}
 	if r.check() != "" {
@@ -138,11 +143,12 @@ func learn(l *bank.Line, ref string, given, proposed Answer) *Rule {
 	return r
 }
 
-// ruleNote is the name under which the vault has a rule. An entry of the vault is a person's; one with such a name is
-// nobody's, and older releases leave it alone.
+// ruleNote is the Name of a vault entry that holds a rule. Vault entries normally describe people;
+// one with this name does not, and older releases ignore it.
 const ruleNote = "rule for bank statements"
 
-// rulesOf returns the rules of a book and of those that it continues, the oldest first, with the entries that have them.
+// rulesOf returns the rules of a book and its predecessors, oldest first, with the IDs of their
+// vault entries.
 func (t *Treasury) rulesOf(book *books.BookBalance) (rules []Rule, ids []uuid.UUID, err error) {
 	if t.Vault == nil {
 		return nil, nil, nil
@@ -162,12 +168,12 @@ func (t *Treasury) rulesOf(book *books.BookBalance) (rules []Rule, ids []uuid.UU
 	return rules, ids, nil
 }
 
-// sameLines reports whether another rule is for the same lines.
+// sameLines reports whether two rules match the same lines.
 func (r *Rule) sameLines(other Rule) bool {
 	return r.Way == other.Way && vault.Fold(r.Says) == vault.Fold(other.Says) && strings.Contains(r.Says, "*") == strings.Contains(other.Says, "*")
 }
 
-// addRules keeps rules, in place of those for the same lines.
+// addRules stores rules, replacing existing ones that match the same lines.
 func (t *Treasury) addRules(ctx context.Context, book *books.BookBalance, fresh []Rule) error {
 	if len(fresh) == 0 {
 		return nil
@@ -176,7 +182,7 @@ func (t *Treasury) addRules(ctx context.Context, book *books.BookBalance, fresh 
 	if err != nil {
 		return err
 	}
-	var last []Rule // of answers to lines that say the same
+	var last []Rule // the last of the new rules for each pattern
 	for i := range fresh {
 		if !slices.ContainsFunc(fresh[i+1:], fresh[i].sameLines) {
 			last = append(last, fresh[i])
@@ -205,7 +211,7 @@ func (t *Treasury) replaceRules(ctx context.Context, book *books.BookBalance, go
 			return err
 		}
 		e := vault.NewEntry(book.ID.String(), vault.Person{Name: ruleNote, Notes: string(notes)})
-		if e.Person.Check() == nil { // what is too long to be kept is asked for again
+		if e.Person.Check() == nil { // a rule that is too long is dropped, so the user is asked again
 			entries = append(entries, e)
 		}
 	}
@@ -227,7 +233,7 @@ func (t *Treasury) Rules(ctx context.Context, q books.BookQuestion, p problem.Pr
 	return out, err
 }
 
-// ChangeRules puts the rules of a table, as [Rules.Page] writes it, in place of all that there are.
+// ChangeRules replaces all of a book's rules with those in an edited [Rules.Page] table.
 func (t *Treasury) ChangeRules(ctx context.Context, q books.BookQuestion, in io.Reader, p problem.Progress) (*Rules, error) {
 	rows, err := readTable(in, "says", "way", "what")
 	if err != nil {
@@ -240,7 +246,7 @@ func (t *Treasury) ChangeRules(ctx context.Context, q books.BookQuestion, in io.
 	return t.SetRules(ctx, q, rules, p)
 }
 
-// SetRules puts rules in place of all that a book has.
+// SetRules replaces all of a book's rules.
 func (t *Treasury) SetRules(ctx context.Context, q books.BookQuestion, rules []Rule, p problem.Progress) (*Rules, error) {
 	b, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
@@ -258,7 +264,7 @@ func (t *Treasury) SetRules(ctx context.Context, q books.BookQuestion, rules []R
 	return &Rules{b.BookName, rules}, t.replaceRules(ctx, b, old, rules)
 }
 
-// Page returns rules as they are printed.
+// Page returns the rules as a printable page.
 func (r *Rules) Page() *paper.Page {
 	p := &paper.Page{Title: "Rules for statements of banks", About: [][2]string{{"book", r.Title}}, Heads: paper.Heads(strings.Join(ruleHeadings, ","))}
 	for i := range r.Rules {

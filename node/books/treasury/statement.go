@@ -17,114 +17,116 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Importing takes a bank's statement into an account.
+// Importing is a request to import a bank statement into an account.
 type Importing struct {
 	books.BookQuestion
 	Account  string `json:"account"`
-	From     string `json:"from,omitempty"`     // account from which gifts come; without it the only one that fits
-	To       string `json:"to,omitempty"`       // account into which payments and fees go; likewise
-	Fund     string `json:"fund,omitempty"`     // of what settles no promise
-	Category string `json:"category,omitempty"` // of what was paid
-	Alike    bool   `json:"alike,omitempty"`    // also book what looks like something in the book already
+	From     string `json:"from,omitempty"`     // income account for gifts; default: the only candidate
+	To       string `json:"to,omitempty"`       // spending account for payments and fees; default: the only candidate
+	Fund     string `json:"fund,omitempty"`     // fund for lines that do not settle a promise
+	Category string `json:"category,omitempty"` // category for payments
+	Alike    bool   `json:"alike,omitempty"`    // also book likely duplicates of existing entries
 	DryRun   bool   `json:"dry_run,omitempty"`
 
-	// Answers say what single lines are, by their references. What is proposed for the others is booked, unless they are
-	// to be left: then the answers are all that is meant.
+	// Answers classifies individual lines, by reference. The other lines are booked as proposed, or
+	// skipped if LeaveRest is set.
 	Answers   map[string]Answer `json:"-"`
 	LeaveRest bool              `json:"-"`
 }
 
-// What becomes of a line of a statement.
+// Outcomes of a statement line.
 const (
-	LineBooked  = "booked"  // or would be
-	LineKnown   = "known"   // it was imported before
-	LineAlike   = "alike"   // it looks like a transaction that is in the book
-	LineSkipped = "skipped" // as somebody said
-	LineWrong   = "wrong"   // the book does not take it, or something has to be said of it
+	LineBooked  = "booked"  // or would be, in a dry run
+	LineKnown   = "known"   // already imported
+	LineAlike   = "alike"   // a likely duplicate of a transaction in the book
+	LineSkipped = "skipped" // at the user's request
+	LineWrong   = "wrong"   // refused by the book, or needs an answer
 )
 
-// ImportedStatement is what became of a statement.
+// ImportedStatement is the result of importing a statement.
 type ImportedStatement struct {
 	books.BookName
 	Account string         `json:"account"`
 	Asset   book.Asset     `json:"asset"`
 	DryRun  bool           `json:"dry_run,omitempty"`
-	LeftOut []int          `json:"left_out"`          // lines of the file that moved nothing
-	Unmoved []int          `json:"unmoved,omitempty"` // those of them that the bank calls pending, or failed
-	Others  []int          `json:"others,omitempty"`  // lines of other accounts or currencies
-	Told    []string       `json:"told,omitempty"`    // what columns were told by what is in them, as HEADING=COLUMN
-	Unread  []string       `json:"unread,omitempty"`  // headings of its columns that are not known, and so not kept
+	LeftOut []int          `json:"left_out"`          // numbers of the lines that moved no money
+	Unmoved []int          `json:"unmoved,omitempty"` // the subset that the bank marks as pending or failed
+	Others  []int          `json:"others,omitempty"`  // lines for other accounts or currencies
+	Told    []string       `json:"told,omitempty"`    // columns detected from their contents, as HEADING=COLUMN
+	Unread  []string       `json:"unread,omitempty"`  // headings of unrecognised columns, which are not stored
 	Lines   []ImportedLine `json:"lines"`             // by date
-	Wrong   int            `json:"wrong"`             // how many were not booked for what is said of them
+	Wrong   int            `json:"wrong"`             // number of lines in the state [LineWrong]
 	Held    *ComparedHeld  `json:"held,omitempty"`    // nil if the file has no balances
 
-	options problem.Options // of whoever imports it
+	options problem.Options // how hints spell options for this caller
 }
 
-// SayAlike is the option to book also what looks like something in the book.
+// SayAlike is the option to book likely duplicates too.
 const SayAlike problem.Option = "alike"
 
-// ImportedLine is a line of a statement. What the bank says of it is for the page and the plan of whoever imports it, and
-// for no terminal.
+// ImportedLine is the result for one statement line. The bank's text is meant only for the
+// importing user's console page and plan, and is never printed to a terminal.
 type ImportedLine struct {
-	Line     int       `json:"line"` // of the file
+	Line     int       `json:"line"` // line number in the file
 	Date     book.Date `json:"date"`
-	Amount   string    `json:"amount"` // less than nothing if it left the account
-	Units    int64     `json:"units"`  // the amount
+	Amount   string    `json:"amount"` // negative for an outflow
+	Units    int64     `json:"units"`  // Amount in the asset's smallest units
 	State    string    `json:"state"`
-	Ref      string    `json:"ref"`                // of an alike one that of what it looks like
+	Ref      string    `json:"ref"`                // for a likely duplicate, the reference of the existing entry
 	Promise  string    `json:"promise,omitempty"`  // the pledge, the commitment or the bill that it settles
-	Fee      bool      `json:"fee,omitempty"`      // the bank took it for itself
-	Transfer string    `json:"transfer,omitempty"` // the account with which it was exchanged
-	Answer   Answer    `json:"answer"`             // as what it is booked
-	Rule     bool      `json:"rule,omitempty"`     // that is remembered from another line
-	Why      string    `json:"why,omitempty"`      // what is wrong with it
-	Breaches []string  `json:"breaches,omitempty"` // what it breaks if it is booked, after the lines before it
-	Said     string    `json:"-"`                  // by the bank: who, and for what
+	Fee      bool      `json:"fee,omitempty"`      // a bank fee
+	Transfer string    `json:"transfer,omitempty"` // the other account of a transfer
+	Answer   Answer    `json:"answer"`             // its classification
+	Rule     bool      `json:"rule,omitempty"`     // the answer comes from a rule
+	Why      string    `json:"why,omitempty"`      // why it cannot be booked
+	Breaches []string  `json:"breaches,omitempty"` // breaches that booking it causes, given the preceding lines
+	Said     string    `json:"-"`                  // the bank's counterparty and description
 
-	bankRef string // its own reference, also of an alike one
-	mark    string // of what was proposed
+	bankRef string // its own reference, even if it is a likely duplicate
+	mark    string // hash of the proposed answer
 }
 
-// statement is a bank's statement on its way into a book.
+// statement holds the state of one import.
 type statement struct {
 	*Treasury
 	in        Importing
 	deriver   *vault.Deriver
 	mapping   bank.Mapping
 	balance   *books.BookBalance
-	book      *books.BookStatement // of the account
+	book      *books.BookStatement // the account's existing postings
 	rules     []Rule
 	promises  []books.OpenPromise
 	known     map[string]bool
-	others    []books.BookLine      // of the book, for which nothing in the bank's statement was found yet
-	own       []string              // labels of the other accounts that the party holds, and of its cards
-	between   map[string]bool       // references of all that moved in them
-	elsewhere map[int64][]elsewhere // what moved in those that hold anything, by what it would be here
-	settled   []settled             // that can be given back
-	open      []books.ReportLine    // what is owed, and no line pays yet
+	others    []books.BookLine      // book entries not yet matched to a line
+	own       []string              // labels of the party's other holding and card accounts
+	between   map[string]bool       // references of all transactions in those accounts
+	elsewhere map[int64][]elsewhere // postings in the other holding accounts, by negated amount
+	settled   []settled             // candidates for refunds
+	open      []books.ReportLine    // open debts that no line settles yet
 	out       *ImportedStatement
 	acts      []bankAct
 	account   books.BookAccount
-	answered  []Rule // what the answers to some lines say of others
-	learned   []Rule // of lines that are not booked
-	unnamed   error  // asks for an account or a fund, for all lines without an answer
+	answered  []Rule // temporary rules derived from this statement's answers
+	learned   []Rule // new rules, initially only those from skipped lines
+	unnamed   error  // asks for a default account or fund for the unanswered lines
 }
 
 // bankAct is a line that is to be booked.
 type bankAct struct {
-	at      int // in ImportedStatement.Lines
+	at      int // index in ImportedStatement.Lines
 	act     books.BookAct
 	entries []privateEntry
 	learned *Rule
 }
 
-// Import books the lines of a bank's statement of whole days. What the bank says stays in the vault. A
-// line has the same reference each time, so what is in the book already is left alone, and an import
-// that was interrupted goes on where it was. A line that cannot be booked holds up itself: the error says so once the others
-// are booked. If the statement contradicts itself nothing is.
+// Import books the lines of a bank statement, which must cover whole days. The bank's text is
+// stored only in the vault.
+//
+// A line's reference is deterministic, so lines already in the book are skipped and an interrupted
+// import can be repeated. A line that cannot be booked does not block the others: Import books them
+// and then returns an error. If the statement is inconsistent, nothing is booked.
 func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m bank.Mapping, d *vault.Deriver, p problem.Progress) (*ImportedStatement, error) {
-	if err := ctx.Err(); err != nil { // also when every line is booked, and nothing would ask
+	if err := ctx.Err(); err != nil { // nothing else checks ctx if all lines are already booked
 		return nil, err
 	}
 	b, err := t.Books.Balance(ctx, in.BookQuestion, p)
@@ -187,7 +189,8 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	return s.out, s.unbooked(len(read.Findings) > 0 && len(read.Lines) == 0)
 }
 
-// takeBook notes what of the book the lines may be. Answers to other lines are refused: none of these would be booked.
+// takeBook collects the book entries that the lines could duplicate. It rejects answers that match
+// none of the lines, since they belong to another statement.
 func (s *statement) takeBook(lines []bank.Line) error {
 	refs, answered := map[string]bool{}, len(s.in.Answers) == 0
 	for i := range lines {
@@ -199,14 +202,14 @@ func (s *statement) takeBook(lines []bank.Line) error {
 		return problem.Refuse(problem.ClassBad, "bad-table", "have one written for this statement", "the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
 	}
 	for _, l := range s.book.Lines {
-		if s.isCard() { // a bank has it the other way round
+		if s.isCard() { // the bank uses the opposite sign
 			l.Units = -l.Units
 		}
 		if s.known[l.Ref] = true; !l.Reversed && !refs[l.Ref] && l.Type != book.Correction {
 			s.others = append(s.others, l)
 		}
 	}
-	for _, a := range s.in.Answers { // what somebody says that a line settles is not proposed for another one
+	for _, a := range s.in.Answers { // do not propose a promise that an answer already settles
 		if i := slices.IndexFunc(s.promises, func(p books.OpenPromise) bool { return books.Names(a.Settles, p.ID, "") }); a.Settles != "" && i >= 0 {
 			s.promises = slices.Delete(slices.Clone(s.promises), i, i+1)
 		}
@@ -214,15 +217,15 @@ func (s *statement) takeBook(lines []bank.Line) error {
 	return nil
 }
 
-// isCard reports whether the account is what is owed, such as to a card.
+// isCard reports whether the account is a debt account, such as a credit card.
 func (s *statement) isCard() bool { return books.SignOf(s.account.Class) < 0 }
 
-// ref returns the reference of a line.
+// ref returns a line's reference, which is a keyed hash of its contents.
 func (s *statement) ref(l *bank.Line) string {
 	return s.deriver.Ref(s.book.OfID.String(), l.Date.String(), s.out.Asset.Text(l.Units), l.Who, l.Text, strconv.Itoa(l.Alike))
 }
 
-// batch returns the lines that are to be booked, as one act.
+// batch returns the lines to book as a dry-run batch.
 func (s *statement) batch() books.BookAct {
 	act := books.BookAct{Book: s.book.ID.String(), DryRun: true}
 	for i := range s.acts {
@@ -231,7 +234,8 @@ func (s *statement) batch() books.BookAct {
 	return act
 }
 
-// try finds the lines that the book would refuse, each after those before it. The error is about how the statement is to be booked.
+// try simulates the batch and drops the lines that the book would refuse. It returns an error if
+// the import options themselves are wrong.
 func (s *statement) try(ctx context.Context, p problem.Progress) error {
 	if len(s.acts) == 0 {
 		return nil
@@ -262,7 +266,7 @@ func (s *statement) try(ctx context.Context, p problem.Progress) error {
 	return nil
 }
 
-// moves reports whether an act moves in the account what the bank says.
+// moves reports whether an act changes the account by the amount on the statement.
 func (s *statement) moves(changes []books.BalanceChange, units int64) bool {
 	for _, b := range changes {
 		if b.Account == s.account.Label && b.Asset == s.account.Asset {
@@ -272,8 +276,8 @@ func (s *statement) moves(changes []books.BalanceChange, units int64) bool {
 	return units == 0
 }
 
-// write writes the lines that the book takes, and remembers what was answered. What is private of them goes into the vault before; of
-// what was not written after all nothing stays there.
+// write books the accepted lines and stores the learned rules. It writes the private data to the
+// vault first, and removes it again for lines that fail to be written.
 func (s *statement) write(ctx context.Context, p problem.Progress) error {
 	if len(s.acts) > 0 {
 		var private []privateEntry
@@ -299,11 +303,12 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 	return s.addRules(ctx, s.balance, s.learned)
 }
 
-// forgetUnwritten takes out of the vault what lines put there that are not in the book: something came between.
+// forgetUnwritten removes the new vault entries of lines that did not reach the book, for example
+// because of a concurrent write.
 func (s *statement) forgetUnwritten(ctx context.Context, fresh []uuid.UUID) error {
 	now, err := s.Books.Statement(ctx, books.StatementQuestion{BookQuestion: s.in.BookQuestion, Of: s.book.OfID.String()}, nil)
 	if err != nil {
-		return err // then they may be in it
+		return err // keep the entries: the lines may be in the book
 	}
 	written := map[string]bool{}
 	for _, l := range now.Lines {
@@ -324,7 +329,7 @@ func (s *statement) forgetUnwritten(ctx context.Context, fresh []uuid.UUID) erro
 	return err
 }
 
-// unbooked counts the lines that are not booked for what is said of them.
+// unbooked counts the lines that cannot be booked, and returns an error if there are any.
 func (s *statement) unbooked(broken bool) error {
 	for _, l := range s.out.Lines {
 		if l.State == LineWrong {

@@ -15,11 +15,12 @@ const (
 	maxTable        = 16 << 20 // bytes
 	maxTableRows    = 100_000
 	maxTableColumns = 1000
-	maxTableCells   = 2_000_000 // that are not empty
+	maxTableCells   = 2_000_000 // non-empty cells
 )
 
-// readTable reads a table that was written here and changed in a spreadsheet, whatever that saved it as: each row by the
-// headings, of which some must be there.
+// readTable parses a table that pyvnode wrote and a spreadsheet saved again, in any encoding and
+// with any separator. It returns each row as a map from heading to cell. The needed headings must
+// be present.
 func readTable(in io.Reader, needed ...string) ([]map[string]string, error) {
 	refuse := func(message, hint string) error {
 		return problem.Refuse(problem.ClassBad, "bad-table", hint, "%s", message)

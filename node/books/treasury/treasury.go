@@ -15,29 +15,30 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Treasury is what a treasurer has: books, and the vault, which knows who the donors and recipients
-// are. The ledger, the journal and errors know them by random IDs only, a new one for each gift or
-// payment, so that nobody can link two of them.
+// Treasury combines the books with the vault, which holds the identities of donors and recipients.
+// The ledger, the journal and error messages contain only random IDs. Each gift or payment gets a
+// new ID, so that two of them cannot be linked.
 type Treasury struct {
 	Books books.Books
-	Vault *vault.Vault // nil if nobody needs a name
+	Vault *vault.Vault // nil if no names are needed
 }
 
-// Private is what is known of a transaction and stays in the vault. Of all of it a commitment is
+// Private is the data about a transaction that stays in the vault. Only commitments to it are
 // published.
 type Private struct {
-	// Of people of whom only the name is given, earlier entries for the book say more. An ID of such an
-	// entry can stand in place of the name.
+	// If a person has only a name, the other details are copied from earlier entries for the book.
+	// The ID of such an entry can be given instead of the name.
 	Donor, Recipient *vault.Person
-	// Papers are receipts, invoices or lines of a bank: entries with a name, and a number or notes.
+	// Papers are supporting documents such as receipts, invoices or bank statement lines. Each has
+	// a name, and a number or notes.
 	Papers []vault.Person
-	// Deriver makes the same entries again of a transaction with a reference that is imported again; nil
-	// makes random ones.
+	// Deriver derives the entries from the transaction's reference, so that a repeated import
+	// yields the same ones. If it is nil, they are random.
 	Deriver *vault.Deriver
 }
 
-// Act writes a record as [books.Books.Act] does, a transaction or a pledge, with what is private of it in
-// the vault. What is refused leaves nothing there.
+// Act writes a transaction or a pledge like [books.Books.Act], and stores its private data in the
+// vault. A refused act leaves nothing in the vault.
 func (t *Treasury) Act(ctx context.Context, a books.BookAct, of Private, p problem.Progress) (*books.BookActed, error) {
 	b, err := t.Books.Balance(ctx, books.BookQuestion{Book: a.Book}, p)
 	if err != nil {
@@ -50,7 +51,7 @@ func (t *Treasury) Act(ctx context.Context, a books.BookAct, of Private, p probl
 	publish(&a, entries, t.Vault.Network())
 	dry := a
 	dry.DryRun = true
-	if plan, err := t.Books.Act(ctx, dry, p); err != nil || a.DryRun || plan.Put != nil { // it was written before
+	if plan, err := t.Books.Act(ctx, dry, p); err != nil || a.DryRun || plan.Put != nil { // Put is set if it was already written
 		return plan, err
 	}
 	fresh, err := t.put(ctx, entries)
@@ -58,14 +59,14 @@ func (t *Treasury) Act(ctx context.Context, a books.BookAct, of Private, p probl
 		return nil, err
 	}
 	done, err := t.Books.Act(ctx, a, p)
-	if refused := new(problem.RefusedError); errors.As(err, &refused) && len(fresh) > 0 { // something came between
+	if refused := new(problem.RefusedError); errors.As(err, &refused) && len(fresh) > 0 { // refused after all, because of a concurrent write
 		_, undone := t.Vault.Forget(ctx, fresh...)
 		err = errors.Join(err, undone)
 	}
 	return done, err
 }
 
-// put puts entries into the vault and returns the IDs of those that were not there.
+// put stores entries in the vault and returns the IDs of those that are new.
 func (t *Treasury) put(ctx context.Context, entries []privateEntry) (fresh []uuid.UUID, err error) {
 	all, ids := make([]vault.Entry, len(entries)), make([]uuid.UUID, len(entries))
 	for i, e := range entries {
@@ -82,7 +83,7 @@ func (t *Treasury) put(ctx context.Context, entries []privateEntry) (fresh []uui
 	return fresh, nil
 }
 
-// What an entry of the vault is to a transaction.
+// Roles of a vault entry in a transaction.
 const (
 	asDonor     = "donor"
 	asRecipient = "recipient"
@@ -94,7 +95,7 @@ type privateEntry struct {
 	as string
 }
 
-// publish puts into a record what the ledger has of entries.
+// publish adds the entries' IDs and commitments to the act.
 func publish(a *books.BookAct, entries []privateEntry, network ledger.Hash) {
 	var donor, recipient string
 	var commits []ledger.Hash
@@ -122,7 +123,7 @@ func publish(a *books.BookAct, entries []privateEntry, network ledger.Hash) {
 	}
 }
 
-// entries makes what goes into the vault.
+// entries builds the vault entries for an act.
 func (t *Treasury) entries(book *books.BookBalance, a *books.BookAct, of Private) (all []privateEntry, err error) {
 	add := func(as string, n int, p *vault.Person) {
 		if p == nil || err != nil {

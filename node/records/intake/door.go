@@ -11,7 +11,7 @@ import (
 	"pyvnode/node/records"
 )
 
-// writing is one record on its way into the node's own log.
+// pendingRecord tracks one record through admission and storage.
 type writing struct {
 	in    records.Input
 	out   records.Outcome
@@ -19,9 +19,9 @@ type writing struct {
 	need  authority.Need
 }
 
-// admit is the door through which everything comes into the node's own log, whoever brings it and by whatever way. The
-// bytes of a record are read once here, and all rules go by what was found then: form, proof of work, who may know who the
-// voter is, who may speak for the party, and what the entry has to cite.
+// admit is the admission check for every record that enters the node's own log, whatever its
+// source. It parses the record once and applies all rules to the result: form, proof of work, voter
+// privacy, authority to speak for the party, and required citations.
 func (w *Writer) admit(ctx context.Context, checker *ledger.Checker, one *writing) {
 	in, out := &one.in, &one.out
 	*out = records.Outcome{Line: in.Line, Offset: in.Offset, Key: in.KeptAs, Kind: in.Kind, Fate: records.Refused}
@@ -45,7 +45,7 @@ func (w *Writer) admit(ctx context.Context, checker *ledger.Checker, one *writin
 	one.draft = d
 }
 
-// read makes a draft of what somebody brings.
+// read parses an input into a draft.
 func (w *Writer) read(checker *ledger.Checker, in *records.Input, out *records.Outcome) (*ledger.Draft, error) {
 	if in.Err == nil && in.Made != nil {
 		return in.Made, nil
@@ -61,7 +61,7 @@ func (w *Writer) read(checker *ledger.Checker, in *records.Input, out *records.O
 	if err == nil {
 		return d, nil
 	}
-	if w.privacy == NoPersonalVotes { // that it would publish somebody goes before whatever else is wrong
+	if w.privacy == NoPersonalVotes { // a privacy violation takes precedence over other errors
 		if personal := CheckAnonymous(kind, packed); personal != nil {
 			return nil, personal
 		}
@@ -72,7 +72,8 @@ func (w *Writer) read(checker *ledger.Checker, in *records.Input, out *records.O
 	return nil, err
 }
 
-// check holds a record against the rules of this node, and says what it asks of whoever brings it.
+// check applies this node's rules to a record and returns the authority that it requires of its
+// submitter.
 func (w *Writer) check(ctx context.Context, in *records.Input, d *ledger.Draft, claims *authority.Claims) (need authority.Need, err error) {
 	if w.privacy == NoPersonalVotes && claims.Personal != "" {
 		return need, anonymousOnly(claims.Personal)
@@ -94,7 +95,7 @@ func (w *Writer) check(ctx context.Context, in *records.Input, d *ledger.Draft, 
 	return need, nil
 }
 
-// setOutcome says what became of a record that was submitted.
+// setOutcome records the store's result for a submitted record.
 func (w *writing) setOutcome(a store.Appended) {
 	out := &w.out
 	if a.Err == nil {
@@ -113,7 +114,7 @@ func (w *writing) setOutcome(a store.Appended) {
 	}
 }
 
-// CheckWritable refuses a kind that can never be stored in the node's network.
+// CheckWritable rejects a kind that can never be stored in the node's network.
 func (w *Writer) CheckWritable(kind string) error {
 	if err := ledger.CheckKind(kind); err != nil {
 		return &records.InputError{Reason: records.BadKind, Detail: err.Error()}
