@@ -42,14 +42,14 @@ type home struct {
 
 // Errors returned by a home.
 var (
-	errQuota     = errors.New("the user's files together would be too large")
-	errFileSize  = errors.New("the file would be too large")
+	errQuota     = errors.New("user quota exceeded")
+	errFileSize  = errors.New("file too large")
 	errManyFiles = errors.New("the user has too many files")
-	errExists    = errors.New("there is such a file")
-	errIsDir     = errors.New("it is a directory")
-	errNotDir    = errors.New("it is no directory")
+	errExists    = errors.New("file already exists")
+	errIsDir     = errors.New("is a directory")
+	errNotDir    = errors.New("not a directory")
 	errNotEmpty  = errors.New("the directory is not empty")
-	errBusy      = errors.New("too many transfers are under way")
+	errBusy      = errors.New("too many transfers in progress")
 )
 
 // openHomes prepares the parent directory of all homes and removes partial uploads left by a crash.

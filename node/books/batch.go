@@ -91,7 +91,7 @@ func (k *keeping) rehearse(ctx context.Context, a *BookAct, out *BookActed) (toM
 // planNext plans one record of a batch.
 func (v *bookFound) planNext(plan *BookActed, own ledger.Origin, a *BookAct, play func(book.Event) book.Outcome) (toMake records.ToMake, err error) {
 	if a.Create != nil || a.Continue != nil || a.Upgrade || a.Approve != "" || a.Reject != nil || a.Batch != nil {
-		return toMake, problem.Refuse(problem.ClassUsage, "usage", "write it by itself", "a batch has only what the writer of one book says in it")
+		return toMake, problem.Refuse(problem.ClassUsage, "usage", "write it by itself", "a batch can contain only records by the writer of a single book")
 	}
 	if err := a.nameRecord(); err != nil {
 		return toMake, err

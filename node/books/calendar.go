@@ -124,7 +124,7 @@ func (b Booked) String() string {
 func (v *bookFound) cancelBooking(plan *BookActed, name string) (any, error) {
 	for _, b := range v.bookings() {
 		if Names(name, b.ID, "") {
-			plan.What = "not any more: " + b.String()
+			plan.What = "cancelled: " + b.String()
 			return &book.Booking{Cancels: &b.ID}, nil
 		}
 	}

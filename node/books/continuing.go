@@ -98,7 +98,7 @@ func (v *bookFound) definitionOfHeir(plan *BookActed, own ledger.Origin, n *Cont
 		d.Approver, d.Above = old.Approver, old.Above
 	}
 	if why := v.newest(d); why != "" && old.RulesOf() > d.RulesOf() {
-		return nil, problem.Refuse(problem.ClassFailure, "older-nodes", why, "not all nodes that count the book know its rules")
+		return nil, problem.Refuse(problem.ClassFailure, "older-nodes", why, "some nodes do not support this book's rules")
 	}
 	d.Continues = &agreed.ID
 	for _, a := range agreed.Approvals {

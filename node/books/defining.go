@@ -16,7 +16,7 @@ import (
 func partyNamed(text string, parties ledger.Parties) (ledger.Origin, error) {
 	o, err := parties.Parse(text)
 	if err != nil {
-		return o, problem.Refuse(problem.ClassUsage, "usage", "see who the parties are", "%v", err).Try(problem.ShowNetwork)
+		return o, problem.Refuse(problem.ClassUsage, "usage", "list the parties", "%v", err).Try(problem.ShowNetwork)
 	}
 	return o, nil
 }
@@ -48,7 +48,7 @@ func readAmounts(texts []string) (all []book.Amount, err error) {
 		at := strings.LastIndexByte(text, ' ')
 		asset, err := book.ParseAsset(text[at+1:])
 		if err != nil || at < 0 {
-			return nil, problem.Refuse(problem.ClassUsage, "usage", "write the amount, a space and the asset, such as \"500.00 USD/2\"", "%q does not say an amount and its asset", record.Shorten(text))
+			return nil, problem.Refuse(problem.ClassUsage, "usage", "write the amount, a space and the asset, such as \"500.00 USD/2\"", "%q is not an amount followed by an asset", record.Shorten(text))
 		}
 		units, err := asset.Units(text[:at])
 		if err != nil {
@@ -63,7 +63,7 @@ func (n *NewFund) fund() (*book.Fund, error) {
 	f := &book.Fund{Label: n.Label, Purpose: n.Purpose, Restricted: n.Restricted,
 		Terms: book.Terms{Categories: n.Categories, Purposes: n.Purposes, Administration: n.Administration}}
 	if (n.Cap == "") != (n.Administration == "") {
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "", "a cap needs the category of administration, and that needs a cap")
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "", "a cap and an administration category must be given together")
 	}
 	if n.Cap != "" {
 		if _, err := fmt.Sscanf(n.Cap+"\n", "%d/%d\n", &f.Terms.Cap[0], &f.Terms.Cap[1]); err != nil {

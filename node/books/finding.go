@@ -34,7 +34,7 @@ func findBook(books *book.Books, d *book.Domain, parties ledger.Parties, name st
 	}
 	switch len(found) {
 	case 0:
-		return nil, problem.Refuse(problem.ClassNotFound, noSuchBook, "see which books there are", "there is no book %q here", record.Shorten(name)).Try(problem.ListBooks)
+		return nil, problem.Refuse(problem.ClassNotFound, noSuchBook, "list the books", "there is no book %q here", record.Shorten(name)).Try(problem.ListBooks)
 	case 1:
 		return found[0], nil
 	}
@@ -83,7 +83,7 @@ func (v *bookFound) findOne(what, option, name string, all []record.ContentID) (
 		if what == "proposal" {
 			see, where = "proposals", problem.ListProposals
 		}
-		return id, problem.Refuse(problem.ClassNotFound, "no-such-"+what, v.See(see), "the book has no %s %q that fits", what, record.Shorten(name)).Try(where, v.Short())
+		return id, problem.Refuse(problem.ClassNotFound, "no-such-"+what, v.See(see), "the book has no matching %s %q", what, record.Shorten(name)).Try(where, v.Short())
 	case name == "":
 		return id, problem.Refuse(problem.ClassUsage, "usage", "name one", "there are several to choose from: %s", strings.Join(labels, ", ")).Try(problem.GiveOption, option)
 	}
@@ -150,6 +150,6 @@ func (v *bookFound) equity(asset book.Asset) (id record.ContentID, err error) {
 	if all := v.accounts(asset, book.Equity); len(all) > 0 {
 		return all[0], nil
 	}
-	return id, problem.Refuse(problem.ClassFailure, "no-such-account", "add one", "this goes over an equity account, and the book has none in %s", asset).
+	return id, problem.Refuse(problem.ClassFailure, "no-such-account", "add one", "this needs an equity account, and the book has none in %s", asset).
 		Try(problem.AddAccount, v.Short(), "", string(book.Equity), string(asset))
 }

@@ -225,7 +225,7 @@ func knowsRules(created *BookActed, rules int) error {
 		return err
 	}
 	return problem.Refuse(problem.ClassFailure, "older-nodes", "wait until this node is connected to the trustees and the cosigners; if it is, they have to upgrade pyvnode",
-		"not all nodes that count the book are known to know its rules").Try(problem.ShowPeers)
+		"some nodes may not support this book's rules").Try(problem.ShowPeers)
 }
 
 // remainder computes the records that the new book still needs from the old one.
@@ -477,7 +477,7 @@ func (v *bookFound) compared(plan *BookActed, own ledger.Origin) (any, error) {
 	case v.Writer == own:
 		return nil, problem.Refuse(problem.ClassDenied, "own-book", "other parties compare it", "this node writes the book %q itself", v.Title)
 	case slices.Contains(f.ComparedBy, own):
-		return nil, problem.Refuse(problem.ClassFailure, "already", "", "this node has said already that the opening is right")
+		return nil, problem.Refuse(problem.ClassFailure, "already", "", "this node has already confirmed the opening balances")
 	}
 	plan.What = fmt.Sprintf("the opening of %q is what the earlier network had", v.Title)
 	return &book.OpeningCompared{Of: f.ID}, nil

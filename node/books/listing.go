@@ -149,7 +149,7 @@ func (k *keeping) Check(ctx context.Context, q BookQuestion, p problem.Progress)
 			}
 		}
 		for _, n := range v.NearLimit() {
-			to := "to nobody who is named"
+			to := "to unnamed recipients"
 			if n.Recipient != "" {
 				to = fmt.Sprintf("to %q", n.Recipient)
 			}

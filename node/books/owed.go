@@ -54,7 +54,7 @@ func (d debt) owedAt(from, to *string) (name *string, classes []book.Class) {
 func (v *bookFound) debtOf(t *book.Transaction, n *NewTransaction) ([2][]book.Class, error) {
 	d, ok := debts[n.Debt]
 	if !ok || n.Type != "" {
-		return [2][]book.Class{}, problem.Refuse(problem.ClassUsage, "usage", "", "nothing is owed by %q", record.Shorten(n.Debt+n.Type))
+		return [2][]book.Class{}, problem.Refuse(problem.ClassUsage, "usage", "", "invalid debt operation %q", record.Shorten(n.Debt+n.Type))
 	}
 	t.Type = d.kind
 	name, classes := d.owedAt(&n.From, &n.To)

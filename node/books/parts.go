@@ -106,7 +106,7 @@ func (v *bookFound) useTemplate(t *book.Transaction, n *NewTransaction) error {
 	all := v.templates()
 	i := slices.IndexFunc(all, func(one *book.Template) bool { return strings.EqualFold(one.Label, n.Template) })
 	if i < 0 {
-		return problem.Refuse(problem.ClassNotFound, "no-such-template", "see which there are", "the book has no template %q", record.Shorten(n.Template)).Try(problem.ListTemplates, v.Short())
+		return problem.Refuse(problem.ClassNotFound, "no-such-template", "list the templates", "the book has no template %q", record.Shorten(n.Template)).Try(problem.ListTemplates, v.Short())
 	}
 	of := all[i]
 	if n.hasAmount() && len(of.Moves) > 1 {
@@ -168,7 +168,7 @@ func (v *bookFound) template(plan *BookActed, n *NewTemplate) (any, error) {
 			out.Recipient = cmp.Or(n.Recipient, of.Recipient)
 		}
 	case len(n.Parts) == 0:
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "name an entry that it is like, or its parts", "the template %q has no parts", out.Label)
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "name an entry to copy, or give its parts", "the template %q has no parts", out.Label)
 	default:
 		t := &book.Transaction{Type: book.Type(n.Type)}
 		if err := v.severalMoves(t, &NewTransaction{Parts: n.Parts}); err != nil {

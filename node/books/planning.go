@@ -217,7 +217,7 @@ func (v *bookFound) planned(out *BookReport, by string) error {
 			v.addPlanned(out, plans, m, min(last, m/12*12+11), m.String()[:len("2006")])
 		}
 	default:
-		return problem.Refuse(problem.ClassUsage, "usage", "want month or year", "a budget is not compared by %q", record.Shorten(by))
+		return problem.Refuse(problem.ClassUsage, "usage", "want month or year", "cannot break a budget down by %q", record.Shorten(by))
 	}
 	return nil
 }

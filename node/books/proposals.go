@@ -148,7 +148,7 @@ func (v *bookFound) takeOverWords(t *book.Transaction, p *book.Proposal) error {
 		is, said *string
 	}{{"category", &t.Category, &p.Category}, {"purpose", &t.Purpose, &p.Purpose}, {"recipient", &t.Recipient, &p.Recipient}} {
 		if *one.said != "" && *one.is != "" && *one.is != *one.said {
-			return problem.Refuse(problem.ClassUsage, "usage", "leave it out, or propose it again", "what was approved has another %s", one.what)
+			return problem.Refuse(problem.ClassUsage, "usage", "leave it out, or propose it again", "the approved proposal has a different %s", one.what)
 		}
 		*one.is = cmp.Or(*one.is, *one.said)
 	}

@@ -63,7 +63,7 @@ func (v *bookFound) upgrade(plan *BookActed) (any, error) {
 	id := v.BookName.ID
 	d := &book.Definition{Writer: old.Writer, Title: old.Title, Trustees: old.Trustees, Approver: old.Approver, Above: old.Above, Renews: &id}
 	if why := v.newest(d); why != "" {
-		return nil, problem.Refuse(problem.ClassFailure, "older-nodes", why, "not all nodes that count the book know the newest rules")
+		return nil, problem.Refuse(problem.ClassFailure, "older-nodes", why, "some nodes do not support the newest rules")
 	}
 	waiting := 0
 	for _, p := range v.Proposals() {

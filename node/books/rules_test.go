@@ -37,7 +37,7 @@ func TestUpgrade(t *testing.T) {
 	refusedFor(t, b, books.BookAct{Book: "Relief", Post: &books.NewTransaction{Debt: books.DebtBorrow, Amount: "1"}}, "counted by older rules")
 	refusedFor(t, b, books.BookAct{Book: "Relief", Post: &books.NewTransaction{Debt: books.DebtBill, Amount: "1"}}, "no account of class payable yet")
 	known = true
-	refusedFor(t, b, books.BookAct{Book: "Relief", Upgrade: true}, "not all nodes that count the book know the newest rules")
+	refusedFor(t, b, books.BookAct{Book: "Relief", Upgrade: true}, "some nodes do not support the newest rules")
 	counts = true
 	done := act(books.BookAct{Book: "Relief", Upgrade: true})
 	refusedFor(t, b, books.BookAct{Book: created.ID.String(), Post: &books.NewTransaction{Type: "donation", Amount: "1"}}, "goes on in another one")

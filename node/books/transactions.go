@@ -45,7 +45,7 @@ func (v *bookFound) transaction(plan *BookActed, given *NewTransaction) (*book.T
 	}
 	switch {
 	case n.Proposal != "" && (n.hasAmount() || n.From+n.To+n.Fund+n.ToFund+n.Type != ""):
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "leave them out, or propose it again", "what was proposed has its type, amount, accounts and fund already")
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "leave them out, or propose it again", "the proposal already fixes the type, amount, accounts and fund")
 	case n.Proposal != "":
 		return t, v.useApproval(plan, t, n.Proposal)
 	case len(n.Parts) > 0 || n.Template != "":
@@ -182,7 +182,7 @@ func (n *NewTransaction) units(a book.Asset) (int64, error) {
 	case n.Units == 0:
 		return readAmount(a, n.Amount)
 	case n.Amount != "":
-		return 0, problem.Refuse(problem.ClassUsage, "usage", "give one of them", "there is both an amount and its units")
+		return 0, problem.Refuse(problem.ClassUsage, "usage", "give one of them", "the request has both an amount and units")
 	case n.Units < 0 || n.Units > book.MaxUnits:
 		return 0, problem.Refuse(problem.ClassUsage, "bad-amount", "", "%s %s cannot be booked: want more than zero, and at most %s", a.Text(n.Units), a.Name(), a.Text(book.MaxUnits))
 	}

@@ -214,7 +214,7 @@ func (in Input) checkKind() error {
 // not checked.
 func CheckKept(keptAs string, header uuid.UUID) error {
 	if keptAs != "" && keptAs != header.String() {
-		return &InputError{Reason: HeaderMismatch, Detail: fmt.Sprintf("it was kept as %q and is %v", record.Shorten(keptAs), header)}
+		return &InputError{Reason: HeaderMismatch, Detail: fmt.Sprintf("stored under %q, but its header is %v", record.Shorten(keptAs), header)}
 	}
 	return nil
 }
@@ -245,7 +245,7 @@ func (in Input) readJSON() (kind string, r *record.Record, err error) {
 		return in.Kind, nil, &InputError{Reason: BadLine, Detail: err.Error()}
 	case in.Kind != "" && in.Kind != l.Kind:
 		return l.Kind, nil, &InputError{Reason: KindMismatch, Detail: fmt.Sprintf("the line says kind %q, not %q", l.Kind, in.Kind),
-			Hint: "name no kind, to take every record as the one that its line says"}
+			Hint: "omit the kind to use the one given on each line"}
 	}
 	if l.ContentID != nil {
 		id, err := l.Record.ContentID()

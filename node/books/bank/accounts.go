@@ -62,7 +62,7 @@ func (r *reading) choose() error {
 		}
 	}
 	if inOther > 0 && inOther == len(r.rows) {
-		return sheet.Unreadable("all lines are in another currency than the account, which is in "+r.asset.Name(), "choose the account in their currency")
+		return sheet.Unreadable("all lines are in a different currency from the account, which is in "+r.asset.Name(), "choose the account in their currency")
 	}
 	for _, p := range r.parts {
 		if p.account != "" && !slices.ContainsFunc(r.rows, func(of row) bool { return of.other && of.account == p.account }) {

@@ -240,7 +240,7 @@ func heldAll(entries []entry) bool {
 	return moved > 1
 }
 
-const broken = "the balance does not follow from the one before it: a line is missing here, or an amount is not what moved"
+const broken = "the balance does not follow from the previous one: a line is missing here, or an amount is wrong"
 
 // balanced checks a part's entries against its balances and records the closing balance. It returns
 // the entries and whether they are consistent.

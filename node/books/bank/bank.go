@@ -124,7 +124,7 @@ func (m *Mapping) Check() error {
 	case m.Decimal != "" && m.Decimal != "," && m.Decimal != ".":
 		return sheet.Unreadable("a decimal mark is a comma or a point", "")
 	case m.Dates != sheet.Told && m.Dates != sheet.DayFirst && m.Dates != sheet.MonthFirst:
-		return sheet.Unreadable("there is no such order of dates", "it is day-first or month-first")
+		return sheet.Unreadable("unknown date order", "it is day-first or month-first")
 	}
 	return nil
 }

@@ -80,7 +80,7 @@ func (r *reading) camt(text string) error {
 		}
 		line := in.Line()
 		if err != nil {
-			return sheet.Unreadable(fmt.Sprintf("this is XML that breaks off or is damaged at line %d", line), "save it from your bank's website again")
+			return sheet.Unreadable(fmt.Sprintf("the XML is truncated or damaged at line %d", line), "save it from your bank's website again")
 		}
 		start, ok := token.(xml.StartElement)
 		if !ok {
@@ -89,9 +89,9 @@ func (r *reading) camt(text string) error {
 		into := any(nil)
 		switch name := start.Name.Local; {
 		case name == "BkToCstmrDbtCdtNtfctn":
-			return sheet.Unreadable("this is CAMT.054, which has notices of single payments and no statement", askFor)
+			return sheet.Unreadable("this is CAMT.054, which contains payment notifications, not a statement", askFor)
 		case name == "CstmrCdtTrfInitn" || name == "CstmrDrctDbtInitn":
-			return sheet.Unreadable("this is PAIN, orders that a bank is given, and no statement", askFor)
+			return sheet.Unreadable("this is PAIN, which contains payment orders, not a statement", askFor)
 		case name == "Stmt" || name == "Rpt":
 			p = r.begin()
 		case p == nil:
@@ -106,7 +106,7 @@ func (r *reading) camt(text string) error {
 			continue
 		}
 		if err = d.DecodeElement(into, &start); err != nil {
-			return sheet.Unreadable(fmt.Sprintf("this is XML that breaks off or is damaged at line %d", line), "save it from your bank's website again")
+			return sheet.Unreadable(fmt.Sprintf("the XML is truncated or damaged at line %d", line), "save it from your bank's website again")
 		}
 		switch of := into.(type) {
 		case *camtAccount:

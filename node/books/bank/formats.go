@@ -140,7 +140,7 @@ func (r *reading) file(text string) error {
 	}
 	for _, other := range others {
 		if other.begins.MatchString(start) {
-			return sheet.Unreadable("this is "+other.name+", which is not read", askFor)
+			return sheet.Unreadable("this is "+other.name+", which is not supported", askFor)
 		}
 	}
 	r.begin()

@@ -41,7 +41,7 @@ func (r *reading) qif(text string) error {
 			case name == "account":
 				kind = name
 			case strings.HasPrefix(name, "type:invst"):
-				return sheet.Unreadable("this is the QIF of an investment account, which is not read", askFor)
+				return sheet.Unreadable("this is the QIF of an investment account, which is not supported", askFor)
 			case strings.HasPrefix(name, "type:"):
 				kind = "" // category lists and the like
 			}

@@ -85,7 +85,7 @@ func answerIn(row map[string]string) (a Answer) {
 func (a *Answer) check(units int64) string {
 	switch {
 	case !slices.Contains(LineKinds, a.What):
-		return "nothing says what it is: " + strings.Join(LineKinds, ", ")
+		return "it is not classified; choose one of: " + strings.Join(LineKinds, ", ")
 	case a.What == AsIncome && units < 0:
 		return "it left the account, so it is not income"
 	case a.What == AsGift && units < 0:
@@ -93,7 +93,7 @@ func (a *Answer) check(units int64) string {
 	case (a.What == AsPayment || a.What == AsFee) && units > 0:
 		return "it came into the account, so it is not a " + a.What + "; one that comes back is a refund"
 	case a.What == AsOwed && a.Account == "":
-		return "name the account that says what is owed"
+		return "name the account that holds the debt"
 	case a.What == AsTransfer && a.Account == "":
 		return "name your other account"
 	case a.What == AsExchange && (a.Account == "" || a.Settles == ""):

@@ -70,17 +70,17 @@ func ReadScheme(in io.Reader) (*Scheme, error) {
 	d := json.NewDecoder(io.LimitReader(in, most))
 	d.DisallowUnknownFields()
 	refuse := func(format string, args ...any) error {
-		return problem.Refuse(problem.ClassBad, "bad-scheme", "take one that is known as an example", "this is not a tax scheme: "+format, args...)
+		return problem.Refuse(problem.ClassBad, "bad-scheme", "use a built-in scheme as an example", "this is not a tax scheme: "+format, args...)
 	}
 	if err := d.Decode(s); err != nil {
 		return nil, refuse("%v", err)
 	}
 	if s.Name == "" || s.Currency == "" || len(s.Columns) == 0 || s.Date == "" {
-		return nil, refuse("it needs a name, a currency, columns and a form of dates")
+		return nil, refuse("it needs a name, a currency, columns and a date format")
 	}
 	for _, field := range s.fields() {
 		if _, ok := (&claimed{}).fields(s)[field]; !ok {
-			return nil, refuse("nothing is called %q", field)
+			return nil, refuse("unknown field %q", field)
 		}
 	}
 	return s, nil

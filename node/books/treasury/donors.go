@@ -69,7 +69,7 @@ func (t *Treasury) Donated(ctx context.Context, q books.BookQuestion, who string
 		out.Donor = whole(found.Entries).Name
 	}
 	if len(found.Transactions) == 0 {
-		return nil, problem.Refuse(problem.ClassNotFound, "no-such-donor", "give the name as the vault has it, or the private ID of a gift", "the book has nothing of this person")
+		return nil, problem.Refuse(problem.ClassNotFound, "no-such-donor", "give the name as the vault has it, or the private ID of a gift", "the book has no entries for this person")
 	}
 	for i := range found.Transactions {
 		gift := &found.Transactions[i]

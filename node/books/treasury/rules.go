@@ -70,7 +70,7 @@ func (r *Rule) answer(who string) Answer {
 func (r *Rule) check() string {
 	switch {
 	case vault.Fold(r.Says) == "":
-		return "a rule needs words that the bank says"
+		return "a rule needs words from the bank's description"
 	case r.Way != CameIn && r.Way != Left:
 		return "the direction of a rule is in or out"
 	case r.What != "" && !slices.Contains(LineKinds, r.What):

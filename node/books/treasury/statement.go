@@ -199,7 +199,7 @@ func (s *statement) takeBook(lines []bank.Line) error {
 		refs[ref], answered = true, answered || of
 	}
 	if !answered && len(lines) > 0 {
-		return problem.Refuse(problem.ClassBad, "bad-table", "have one written for this statement", "the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
+		return problem.Refuse(problem.ClassBad, "bad-table", "create a plan for this statement", "the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
 	}
 	for _, l := range s.book.Lines {
 		if s.isCard() { // the bank uses the opposite sign
