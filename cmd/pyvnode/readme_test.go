@@ -73,35 +73,34 @@ func TestReadmeCommands(t *testing.T) {
 	}
 }
 
-// TestReadmeLayout checks that the layout lists every directory that holds a package, and nothing
-// else. Packages for tests, whose names end in "test", may be left out, and so may what is in
-// scripts.
-func TestReadmeLayout(t *testing.T) {
+// TestSourceTree checks that the tree in docs/architecture.md lists every package and nothing else.
+// It may leave out test helpers, whose names end in "test", and the contents of scripts.
+func TestSourceTree(t *testing.T) {
 	t.Parallel()
-	raw, err := os.ReadFile("../../README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	_, tree, _ := strings.Cut(readText(t, "../../docs/architecture.md"), "\n## Source tree\n")
+	tree = strings.Split(tree, "```")[1]
 	listed := map[string]bool{}
-	var above []string // the directories that a line of the layout is in
-	for line := range strings.Lines(string(raw)) {
-		text, indented := strings.CutPrefix(line, "    ")
-		name, _, _ := strings.Cut(strings.TrimLeft(text, " "), " ")
-		if !indented || !strings.HasSuffix(name, "/") {
-			continue
-		}
-		depth := (len(text) - len(strings.TrimLeft(text, " "))) / 2
-		if depth > len(above) {
-			t.Fatalf("%q stands too far to the right", line)
-		}
-		above = append(above[:depth], name)
-		dir := path.Join(above...)
-		listed[dir] = true
-		if info, err := os.Stat(filepath.Join("../..", dir)); err != nil || !info.IsDir() {
-			t.Errorf("the layout lists %s, which is no directory", dir)
+	dirName := regexp.MustCompile(`[a-z0-9/]+/`)
+	const descriptionColumn = 22
+	var top string
+	for line := range strings.Lines(tree) {
+		parent := top
+		for i, at := range dirName.FindAllStringIndex(line, -1) {
+			dir := path.Join(parent, line[at[0]:at[1]])
+			switch {
+			case at[0] == 0:
+				dir = path.Clean(line[:at[1]])
+				top, parent = dir, dir
+			case i == 0 && dirName.FindStringIndex(line[at[1]:min(descriptionColumn, len(line))]) == nil:
+				parent = dir // its description names its subdirectories
+			}
+			listed[dir] = true
+			if info, err := os.Stat(filepath.Join("../..", dir)); err != nil || !info.IsDir() {
+				t.Errorf("the tree lists %s, which is not a directory", dir)
+			}
 		}
 	}
-	err = fs.WalkDir(os.DirFS("../.."), ".", func(file string, d fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS("../.."), ".", func(file string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
@@ -176,25 +175,19 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-// TestDecisions checks that each decision ends with a file or directory, and that this is there.
-func TestDecisions(t *testing.T) {
+// TestSourcePaths checks that the source files and directories that the documents name exist.
+func TestSourcePaths(t *testing.T) {
 	t.Parallel()
-	raw, err := os.ReadFile("../../docs/decisions.md")
-	if err != nil {
-		t.Fatal(err)
+	documents, err := filepath.Glob("../../docs/*.md")
+	if err != nil || len(documents) == 0 {
+		t.Fatalf("no documents: %v", err)
 	}
-	decisions := strings.Split(string(raw), "\n* **")[1:]
-	if len(decisions) == 0 {
-		t.Fatal("docs/decisions.md has no decisions")
-	}
-	for _, decision := range decisions {
-		decision, _, _ = strings.Cut(decision, "\n\n") // the next heading
-		title, _, _ := strings.Cut(decision, "**")
-		decision = strings.TrimSuffix(decision, "\n")
-		last := decision[strings.LastIndex(decision, "\n")+1:]
-		name := strings.Trim(last, " `")
-		if _, err := os.Stat(filepath.Join("../..", name)); err != nil || name == "" {
-			t.Errorf("the decision %q ends with %q, which is no file", title, last)
+	sourcePath := regexp.MustCompile("`((?:cmd|ledger|legacy|node|p2p|scripts)/[a-z][a-z0-9_/]*(?:\\.go)?)`")
+	for _, document := range append(documents, "../../README.md", "../../CONTRIBUTING.md") {
+		for _, match := range sourcePath.FindAllStringSubmatch(readText(t, document), -1) {
+			if _, err := os.Stat(filepath.Join("../..", match[1])); err != nil {
+				t.Errorf("%s names %s, which does not exist", document, match[1])
+			}
 		}
 	}
 }
@@ -215,7 +208,7 @@ func TestDemo(t *testing.T) {
 			t.Fatalf("%v\n%s", err, out)
 		}
 		shown := 0
-		for _, b := range blocks(t, "README.md", "Run") {
+		for _, b := range blocks(t, "README.md", "Get started") {
 			if b.language != "text" {
 				continue
 			}
