@@ -22,7 +22,7 @@ import (
 
 // ErrConflictingItem is returned when an [Adopter] finds different content at the destination. The
 // existing content is kept.
-var ErrOther = errors.New("a different one already exists and is kept")
+var ErrConflictingItem = errors.New("a different one already exists and is kept")
 
 // An Adopter imports an original server's site ID, keys, hosts and user files into an adapter
 // directory. It never overwrites anything: its methods return false if an identical item exists and
@@ -71,7 +71,7 @@ func (a *Adopter) SiteID(id uuid.UUID) (taken bool, err error) {
 		return false, err
 	}
 	if s.id != id.String() {
-		return false, fmt.Errorf("%w: %s; to import this one, stop the node, delete %s and import again", ErrOther, s.id, filepath.Join(a.dir, siteFile))
+		return false, fmt.Errorf("%w: %s; to import this one, stop the node, delete %s and import again", ErrConflictingItem, s.id, filepath.Join(a.dir, siteFile))
 	}
 	return false, nil
 }
@@ -90,7 +90,7 @@ func (a *Adopter) Key(name string, k *wire.PrivateKey) (taken bool, err error) {
 	switch {
 	case err == nil:
 		if before, err := wire.ParsePrivateKey(string(old)); err != nil || before.ID() != k.ID() {
-			return false, ErrOther
+			return false, ErrConflictingItem
 		}
 		return false, nil
 	case !errors.Is(err, fs.ErrNotExist):
@@ -151,7 +151,7 @@ func (a *Adopter) File(user, name string, content io.Reader) (taken bool, err er
 	u := a.home
 	if info, err := u.root.Lstat(name); err == nil {
 		if !info.Mode().IsRegular() {
-			return false, ErrOther
+			return false, ErrConflictingItem
 		}
 		old, err := u.root.Open(name)
 		if err != nil {
@@ -160,7 +160,7 @@ func (a *Adopter) File(user, name string, content io.Reader) (taken bool, err er
 		defer func() { _ = old.Close() }()
 		same, err := sameContent(old, content)
 		if err == nil && !same {
-			err = ErrOther
+			err = ErrConflictingItem
 		}
 		return false, err
 	}
@@ -172,7 +172,7 @@ func (a *Adopter) File(user, name string, content io.Reader) (taken bool, err er
 	}
 	p, err := u.create(name, false)
 	if errors.Is(err, errNotDir) {
-		err = ErrOther
+		err = ErrConflictingItem
 	}
 	if err != nil {
 		return false, err

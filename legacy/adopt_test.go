@@ -33,7 +33,7 @@ func TestAdopt(t *testing.T) {
 	id := uuid.New()
 	wants("ID", true, nil)(a.SiteID(id))
 	wants("the same ID", false, nil)(a.SiteID(id))
-	wants("another ID", false, legacy.ErrOther)(a.SiteID(uuid.New()))
+	wants("another ID", false, legacy.ErrConflictingItem)(a.SiteID(uuid.New()))
 
 	keys := make([]*wire.PrivateKey, 2)
 	for i := range keys {
@@ -43,7 +43,7 @@ func TestAdopt(t *testing.T) {
 	}
 	wants("key", true, nil)(a.Key("k", keys[0]))
 	wants("the same key", false, nil)(a.Key("k", keys[0]))
-	wants("another key of that name", false, legacy.ErrOther)(a.Key("k", keys[1]))
+	wants("another key of that name", false, legacy.ErrConflictingItem)(a.Key("k", keys[1]))
 	wants("another key", true, nil)(a.Key("l", keys[1]))
 	for _, name := range []string{"", "..", "a/b", `a\b`, strings.Repeat("x", 300)} {
 		if taken, err := a.Key(name, keys[0]); taken || err == nil {
@@ -70,11 +70,11 @@ func TestAdopt(t *testing.T) {
 	wants("file", true, nil)(file("alice", "a/b/c.txt", "hello"))
 	wants("the same file", false, nil)(file("alice", "a/b/c.txt", "hello"))
 	for _, other := range []string{"hullo", "hell", "hello!", ""} {
-		wants("another file of that name", false, legacy.ErrOther)(file("alice", "a/b/c.txt", other))
+		wants("another file of that name", false, legacy.ErrConflictingItem)(file("alice", "a/b/c.txt", other))
 	}
 	wants("file of another user", true, nil)(file("bob", "a", "x"))
-	wants("a file where a directory is", false, legacy.ErrOther)(file("alice", "a/b", "x"))
-	wants("a directory where a file is", false, legacy.ErrOther)(file("alice", "a/b/c.txt/d", "x"))
+	wants("a file where a directory is", false, legacy.ErrConflictingItem)(file("alice", "a/b", "x"))
+	wants("a directory where a file is", false, legacy.ErrConflictingItem)(file("alice", "a/b/c.txt/d", "x"))
 	wants("empty file", true, nil)(file("alice", "empty", ""))
 	wants("the same empty file", false, nil)(file("alice", "empty", ""))
 	for _, name := range []string{"", ".", "..", "../bob/b", "/etc/x", "a//b", ".part/x", "a\nb", "\xff", strings.Repeat("x", 300), strings.Repeat("x/", 600) + "x"} {

@@ -12,12 +12,12 @@ import (
 
 // authLevel is the authentication that a command requires (docs/original-protocol.md §5: states 0,
 // 5 and 6).
-type need int
+type authLevel int
 
 const (
-	needNothing  need = iota
-	needPassword      // state 5
-	needProof         // state 6 in production mode, 5 in development mode
+	needNothing  authLevel = iota
+	needPassword           // state 5
+	needProof              // state 6 in production mode, 5 in development mode
 )
 
 // command is a row of the command table, which drives help, precondition checks and dispatch.
@@ -25,7 +25,7 @@ type command struct {
 	name   string
 	usage  string // arguments, as shown by help
 	help   string
-	needs  need
+	needs  authLevel
 	params []param
 	// notAdmin is the reply to non-administrators. It is nil if the command is open to all users.
 	notAdmin record.Value
@@ -190,10 +190,10 @@ func (s *session) refresh(ctx context.Context) error {
 	if s.state < statePassword {
 		return nil
 	}
-	account, err := s.same(ctx)
+	account, err := s.currentUser(ctx)
 	if errors.Is(err, ErrNoUser) {
 		s.log.Info("logged out because the account changed", "user", s.account.Name)
-		s.forget()
+		s.reset()
 		return nil
 	}
 	if err != nil {
@@ -204,7 +204,7 @@ func (s *session) refresh(ctx context.Context) error {
 }
 
 // currentUser returns the session's user, or [ErrNoUser] if the account has changed since login.
-func (s *session) same(ctx context.Context) (User, error) {
+func (s *session) currentUser(ctx context.Context) (User, error) {
 	account, err := s.server.accounts.User(ctx, s.account.Name)
 	if err == nil && (account.Is(Disabled) || account.Generation != s.account.Generation) {
 		err = ErrNoUser
@@ -213,7 +213,7 @@ func (s *session) same(ctx context.Context) (User, error) {
 }
 
 // may reports whether the session has reached the given authentication level.
-func (s *session) may(n need) bool {
+func (s *session) may(n authLevel) bool {
 	switch n {
 	case needPassword:
 		return s.state >= statePassword

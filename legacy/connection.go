@@ -59,12 +59,12 @@ func (c *connection) refuse(reason string) {
 // serve sends the greeting and handles messages until the connection ends.
 func (c *connection) serve() {
 	defer func() { _ = c.conn.Close() }()
-	defer c.session.forget()
-	c.session.stranger(slog.LevelInfo, connected)
+	defer c.session.reset()
+	c.session.logAnonymous(slog.LevelInfo, connected)
 	c.in = bufio.NewReaderSize(c.conn, smallFrame)
 	err := c.send(list("OK", "pyvserv "+Version+" ready", c.session.id))
 	for err == nil {
-		err = c.turn()
+		err = c.serveMessage()
 	}
 	switch {
 	case errors.Is(err, errIdle):
@@ -74,11 +74,11 @@ func (c *connection) serve() {
 	case errors.Is(err, errEnd), errors.Is(err, errFailed):
 		c.linger()
 	}
-	c.session.leaves(err.Error())
+	c.session.logDisconnect(err.Error())
 }
 
 // serveMessage reads and answers one message.
-func (c *connection) turn() error {
+func (c *connection) serveMessage() error {
 	message, err := c.receive()
 	if errors.Is(err, errMessage) {
 		return c.send(list("ERR", "cannot unwrap / decode data."))

@@ -31,7 +31,7 @@ var (
 	ErrNoAccess   = errNoAccess
 	ParseRequest  = parseRequest
 	NewThrottle   = newThrottle
-	Neighbourhood = neighbourhood
+	Neighbourhood = clientPrefix
 )
 
 // Delay is throttle.delay.
@@ -80,7 +80,7 @@ func (s Session) Do(ctx context.Context, message record.Value) (answer record.Va
 func (s Session) State() (state int, user User) { return int(s.state), s.account }
 
 // End is what the end of a connection does.
-func (s Session) End() { s.forget() }
+func (s Session) End() { s.reset() }
 
 // Checking reports whether an `rcheck` is under way.
 func (s *Server) Checking() bool { return len(s.checking) > 0 }

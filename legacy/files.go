@@ -25,7 +25,7 @@ func (s *session) open() (*home, error) {
 
 // locate opens the user's directory and resolves name in it. If fine is false, r is the error
 // reply.
-func (s *session) place(name string) (h *home, where string, r reply, fine bool) {
+func (s *session) locate(name string) (h *home, where string, r reply, fine bool) {
 	h, err := s.open()
 	if err != nil {
 		return nil, "", s.internal("user files", err), false
@@ -73,12 +73,12 @@ func (s *session) fileError(err error, words fileReplies, name string) reply {
 	return s.internal("user files", err)
 }
 
-func (s *session) ls(_ context.Context, in request) reply  { return s.listing(in, false) }
-func (s *session) lsd(_ context.Context, in request) reply { return s.listing(in, true) }
+func (s *session) ls(_ context.Context, in request) reply  { return s.listDirectory(in, false) }
+func (s *session) lsd(_ context.Context, in request) reply { return s.listDirectory(in, true) }
 
 // listDirectory lists a directory. As in the original, a leading slash is relative to the user's
 // home, matching the output of `pwd`, while all other commands reject such names.
-func (s *session) listing(in request, directories bool) reply {
+func (s *session) listDirectory(in request, directories bool) reply {
 	name := in.text(0)
 	cwd, path := s.cwd, name
 	if strings.HasPrefix(name, "/") {
@@ -118,7 +118,7 @@ func fileName(name string) record.Text {
 
 func (s *session) cd(_ context.Context, in request) reply {
 	name := in.text(0)
-	h, where, r, fine := s.place(name)
+	h, where, r, fine := s.locate(name)
 	if !fine {
 		return r
 	}
@@ -131,7 +131,7 @@ func (s *session) cd(_ context.Context, in request) reply {
 
 func (s *session) mkdir(_ context.Context, in request) reply {
 	name := in.text(0)
-	h, where, r, fine := s.place(name)
+	h, where, r, fine := s.locate(name)
 	if !fine {
 		return r
 	}
@@ -144,7 +144,7 @@ func (s *session) mkdir(_ context.Context, in request) reply {
 
 func (s *session) rmdir(_ context.Context, in request) reply {
 	name := in.text(0)
-	h, where, r, fine := s.place(name)
+	h, where, r, fine := s.locate(name)
 	if !fine {
 		return r
 	}
@@ -160,7 +160,7 @@ func (s *session) rmdir(_ context.Context, in request) reply {
 
 func (s *session) del(_ context.Context, in request) reply {
 	name := in.text(0)
-	h, where, r, fine := s.place(name)
+	h, where, r, fine := s.locate(name)
 	if !fine {
 		return r
 	}
@@ -173,7 +173,7 @@ func (s *session) del(_ context.Context, in request) reply {
 // stat replies with ten numbers as text; `help fields` describes them.
 func (s *session) stat(_ context.Context, in request) reply {
 	name := in.text(0)
-	h, where, r, fine := s.place(name)
+	h, where, r, fine := s.locate(name)
 	if !fine {
 		return r
 	}
@@ -197,7 +197,7 @@ func (s *session) stat(_ context.Context, in request) reply {
 // it is complete.
 func (s *session) file(_ context.Context, in request) reply {
 	name := in.text(0)
-	h, where, r, fine := s.place(name)
+	h, where, r, fine := s.locate(name)
 	if !fine {
 		return r
 	}

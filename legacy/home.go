@@ -304,7 +304,7 @@ func (u *home) reserve(n int64) error {
 }
 
 // pendingFile is an upload that appears under its target name atomically.
-type part struct {
+type pendingFile struct {
 	home    *home
 	target  string
 	name    string // temporary name
@@ -316,7 +316,7 @@ type part struct {
 
 // create starts a new file. If replace is set, an existing file is kept as a backup when the new
 // one is committed.
-func (u *home) create(target string, replace bool) (*part, error) {
+func (u *home) create(target string, replace bool) (*pendingFile, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if err := u.creatable(target, replace); err != nil {
@@ -327,7 +327,7 @@ func (u *home) create(target string, replace bool) (*part, error) {
 	}
 	var random [12]byte
 	_, _ = rand.Read(random[:]) // never fails
-	p := &part{home: u, target: target, name: path.Join(partDir, hex.EncodeToString(random[:])), replace: replace}
+	p := &pendingFile{home: u, target: target, name: path.Join(partDir, hex.EncodeToString(random[:])), replace: replace}
 	var err error
 	if p.file, err = u.root.OpenFile(p.name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600); err != nil {
 		return nil, access(err)
@@ -356,7 +356,7 @@ func (u *home) creatable(target string, replace bool) error {
 }
 
 // writeAt writes data at an offset. After an error the file must be aborted.
-func (p *part) writeAt(data []byte, offset int64) error {
+func (p *pendingFile) writeAt(data []byte, offset int64) error {
 	limit := p.home.homes.limits.FileSize
 	if offset < 0 || offset > limit || int64(len(data)) > limit-offset {
 		return errFileSize
@@ -372,7 +372,7 @@ func (p *part) writeAt(data []byte, offset int64) error {
 }
 
 // commit makes the file durable under its target name, or changes nothing.
-func (p *part) commit() error {
+func (p *pendingFile) commit() error {
 	u := p.home
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -410,7 +410,7 @@ func (u *home) backup(target string) error {
 	for i := range 3 {
 		name := fmt.Sprintf("%s_%d", target, i)
 		if _, err := u.root.Lstat(name); errors.Is(err, fs.ErrNotExist) {
-			return u.keep(target, name)
+			return u.linkOrRename(target, name)
 		}
 	}
 	name := target + "_0"
@@ -425,12 +425,12 @@ func (u *home) backup(target string) error {
 		return err
 	}
 	u.forgetFile(first)
-	return u.keep(target, name)
+	return u.linkOrRename(target, name)
 }
 
 // linkOrRename hard-links target to name, so that target never disappears. It falls back to
 // renaming if the file system has no hard links.
-func (u *home) keep(target, name string) error {
+func (u *home) linkOrRename(target, name string) error {
 	if err := u.root.Link(target, name); err == nil {
 		return nil
 	}
@@ -438,13 +438,13 @@ func (u *home) keep(target, name string) error {
 }
 
 // abort removes an uncommitted file. It does nothing after commit.
-func (p *part) abort() {
+func (p *pendingFile) abort() {
 	p.home.mu.Lock()
 	defer p.home.mu.Unlock()
 	p.discard()
 }
 
-func (p *part) discard() {
+func (p *pendingFile) discard() {
 	if p.done {
 		return
 	}

@@ -36,7 +36,7 @@ func (s *session) ihost(ctx context.Context, in request) reply {
 	default:
 		return refuse("Operation must be 'add', 'del or list'.", in.args[1])
 	}
-	err := s.server.options.Noted(ctx, what, host, func() error { return change(host) })
+	err := s.server.options.Audit(ctx, what, host, func() error { return change(host) })
 	switch {
 	case errors.Is(err, errDuplicateHost):
 		return refuse("Duplicate entry.", host)

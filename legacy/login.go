@@ -64,10 +64,10 @@ func (s *session) pass(ctx context.Context, in request) reply {
 		s.log.Info("login", "user", account.Name)
 		return ok("Authenticated.", account.Name)
 	case errors.As(err, &limited):
-		s.limited(s.candidate, limited)
+		s.logLockout(s.candidate, limited)
 		return s.failure(refuse("Too many failed attempts, try again later.", in.name))
 	}
-	s.stranger(slog.LevelWarn, failedLogin, "user", shown(s.candidate), "reason", err)
+	s.logAnonymous(slog.LevelWarn, failedLogin, "user", truncateName(s.candidate), "reason", err)
 	switch {
 	case errors.Is(err, ErrNoUser):
 		return s.failure(refuse("No such user.", s.candidate))
@@ -82,8 +82,8 @@ func (s *session) pass(ctx context.Context, in request) reply {
 }
 
 // logLockout logs an attempt that was rejected unchecked after too many failures.
-func (s *session) limited(user string, err *LimitedError) {
-	s.stranger(slog.LevelWarn, lockedOut, "user", shown(user), "wait", err.Wait.Round(time.Second))
+func (s *session) logLockout(user string, err *LimitedError) {
+	s.logAnonymous(slog.LevelWarn, lockedOut, "user", truncateName(user), "wait", err.Wait.Round(time.Second))
 }
 
 // failure counts a failed attempt.
@@ -96,7 +96,7 @@ func (s *session) failure(r reply) reply {
 func (s *session) logout(context.Context, request) reply {
 	name := s.account.Name
 	s.log.Info("logout", "user", name)
-	s.forget()
+	s.reset()
 	return ok("Logged out.", name)
 }
 
@@ -120,7 +120,7 @@ func (s *session) twofa(ctx context.Context, in request) reply {
 		s.log.Warn("second factor failed", "user", s.account.Name, "reason", err)
 		return s.failure(refuse("Invalid 2FA code"))
 	case errors.As(err, &limited):
-		s.limited(s.account.Name, limited)
+		s.logLockout(s.account.Name, limited)
 		return s.failure(refuse("Too many failed attempts, try again later.", in.name))
 	}
 	return s.failure(s.internal("accounts", err))

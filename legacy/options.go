@@ -41,7 +41,7 @@ type Options struct {
 	// Audit runs an administrator's change to the server by calling do, and records the action and
 	// its target in the audit trail. If nil, the change is not recorded. The context identifies the
 	// client ([RequesterOf]).
-	Noted  func(ctx context.Context, what, on string, do func() error) error
+	Audit  func(ctx context.Context, what, on string, do func() error) error
 	Limits Limits
 	// Logger receives the server's log. If nil, nothing is logged.
 	Logger *slog.Logger
@@ -54,8 +54,8 @@ func (o Options) withDefaults() Options {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	if o.Noted == nil {
-		o.Noted = func(_ context.Context, _, _ string, do func() error) error { return do() }
+	if o.Audit == nil {
+		o.Audit = func(_ context.Context, _, _ string, do func() error) error { return do() }
 	}
 	return o
 }

@@ -70,7 +70,7 @@ func (s *session) rput(ctx context.Context, in request) reply {
 	}
 	var bad *record.Error
 	var refused *RefusedError
-	if why := forGood(err); why != "" && hops > 0 {
+	if why := permanentRefusal(err); why != "" && hops > 0 {
 		return refuse(notAgain+why, in.name)
 	}
 	switch {
@@ -111,7 +111,7 @@ const notAgain = "Not saved, and not to be sent again, as if it were a Duplicate
 
 // permanentRefusal returns the reason if err rejects a record permanently. It returns "" for
 // success, duplicates and temporary errors.
-func forGood(err error) string {
+func permanentRefusal(err error) string {
 	var bad *record.Error
 	var refused *RefusedError
 	switch {
@@ -344,18 +344,18 @@ func (s *session) rabs(ctx context.Context, in request) reply {
 }
 
 // recordBatch collects the records of a reply, up to a size limit.
-type found struct {
+type recordBatch struct {
 	items record.List
 	bytes int
 }
 
-func newFound(capacity int) *found {
-	return &found{items: make(record.List, 0, min(capacity, MaxListed))}
+func newFound(capacity int) *recordBatch {
+	return &recordBatch{items: make(record.List, 0, min(capacity, MaxListed))}
 }
 
 var errManyRecords = errors.New("too many records for a reply")
 
-func (f *found) add(r Record, err error) error {
+func (f *recordBatch) add(r Record, err error) error {
 	if err != nil {
 		return err
 	}
@@ -370,7 +370,7 @@ func (f *found) add(r Record, err error) error {
 	return nil
 }
 
-func (f *found) reply() reply { return ok(len(f.items), "records", f.items) }
+func (f *recordBatch) reply() reply { return ok(len(f.items), "records", f.items) }
 
 func (s *session) foundError(err error) reply {
 	if errors.Is(err, errManyRecords) {

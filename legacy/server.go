@@ -29,7 +29,7 @@ type Server struct {
 	site      *site
 	homes     *homes
 	throttle  *throttle
-	visits    visits
+	visits    logLimiter
 	listener  net.Listener
 	checking  chan struct{} // semaphore for the single running `rcheck`
 	transfers chan struct{} // semaphore for uploads and downloads
@@ -196,7 +196,7 @@ func (s *Server) serve(conn net.Conn) {
 	c := s.newConnection(conn, remoteAddr(conn))
 	wait, refusal := s.admit(c)
 	if refusal != "" {
-		c.session.stranger(slog.LevelWarn, refused, "reason", refusal)
+		c.session.logAnonymous(slog.LevelWarn, refused, "reason", refusal)
 		c.refuse(refusal)
 		return
 	}
@@ -220,7 +220,7 @@ func remoteAddr(conn net.Conn) netip.Addr {
 // admit registers a connection and returns the delay for its greeting, or the reason for refusing
 // it.
 func (s *Server) admit(c *connection) (wait time.Duration, refusal string) {
-	from := neighbourhood(c.session.from)
+	from := clientPrefix(c.session.from)
 	wait = s.throttle.delay(from, time.Now())
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -262,7 +262,7 @@ func (s *Server) leave(c *connection) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.open, c)
-	from := neighbourhood(c.session.from)
+	from := clientPrefix(c.session.from)
 	if s.from[from]--; s.from[from] <= 0 {
 		delete(s.from, from)
 	}

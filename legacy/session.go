@@ -42,9 +42,9 @@ type session struct {
 	account   User   // valid from statePassword on
 	failures  int    // failed `pass` and `twofa` attempts on this connection
 
-	home *home  // the user's directory, opened on first use
-	cwd  string // relative to home; "." at the top
-	part *part  // the upload started by `file`
+	home *home        // the user's directory, opened on first use
+	cwd  string       // relative to home; "." at the top
+	part *pendingFile // the upload started by `file`
 
 	// watch returns a context that is cancelled when the client disconnects. Long-running commands
 	// use it.
@@ -59,7 +59,7 @@ func (s *Server) newSession(id string, from netip.Addr) *session {
 }
 
 // reset logs the session out and discards any unfinished upload.
-func (s *session) forget() {
+func (s *session) reset() {
 	s.abandonUpload()
 	if s.home != nil {
 		s.home.release()
@@ -125,7 +125,7 @@ func (s *session) throt(ctx context.Context, in request) reply {
 	if !isSwitch {
 		return refuse("Must specify 'on' or 'off'", in.name)
 	}
-	err := s.server.options.Noted(ctx, "throttle turned "+strings.ToLower(words[on]), "", func() error {
+	err := s.server.options.Audit(ctx, "throttle turned "+strings.ToLower(words[on]), "", func() error {
 		s.server.throttle.set(on)
 		return nil
 	})

@@ -84,7 +84,7 @@ func (t *throttle) makeRoom(now time.Time) {
 
 // clientPrefix returns the prefix that counts as one client: an IPv4 address, or an IPv6 /64, which
 // usually belongs to a single customer.
-func neighbourhood(a netip.Addr) netip.Prefix {
+func clientPrefix(a netip.Addr) netip.Prefix {
 	a = a.Unmap()
 	bits := a.BitLen()
 	if a.Is6() {

@@ -34,7 +34,7 @@ func (s *session) beginTransfer(h *home) (end func(), err error) {
 // fput starts an upload. The client sends the content as messages, ending with an empty one.
 func (s *session) fput(_ context.Context, in request) reply {
 	name := in.text(0)
-	h, where, r, fine := s.place(name)
+	h, where, r, fine := s.locate(name)
 	if !fine {
 		return r
 	}
@@ -80,7 +80,7 @@ var (
 
 // receiveFile reads messages until an empty message or an empty frame. After a failure it drains
 // the rest of the upload, up to a limit, because the client reads the reply only at the end.
-func (c *connection) receiveFile(p *part) error {
+func (c *connection) receiveFile(p *pendingFile) error {
 	var failure error
 	var length, discarded int64
 	for {
@@ -100,7 +100,7 @@ func (c *connection) receiveFile(p *part) error {
 			}
 		case message == nil || isBytes && len(piece) == 0:
 			if failure == nil {
-				_, failure = c.session.same(c.server.ctx) // the account may have changed during a long upload
+				_, failure = c.session.currentUser(c.server.ctx) // the account may have changed during a long upload
 			}
 			if failure == nil {
 				failure = p.commit()
@@ -126,7 +126,7 @@ func (c *connection) receiveFile(p *part) error {
 // stream, then an empty frame and a second reply.
 func (s *session) fget(_ context.Context, in request) reply {
 	name := in.text(0)
-	h, where, r, fine := s.place(name)
+	h, where, r, fine := s.locate(name)
 	if !fine {
 		return r
 	}
@@ -164,7 +164,7 @@ func (s *session) fget(_ context.Context, in request) reply {
 // sendFile writes the frames of a download. whole is false if the file could not be read
 // completely.
 func (c *connection) sendFile(f *os.File, size int64) (whole bool, err error) {
-	out := bufio.NewWriterSize(impatientWriter{c}, wire.MaxFrame+2)
+	out := bufio.NewWriterSize(deadlineWriter{c}, wire.MaxFrame+2)
 	stream := c.session.key.Stream()
 	chunk := make([]byte, c.session.chunk)
 	left := size
@@ -187,9 +187,9 @@ func (c *connection) sendFile(f *os.File, size int64) (whole bool, err error) {
 }
 
 // deadlineWriter sets a new deadline for each write.
-type impatientWriter struct{ c *connection }
+type deadlineWriter struct{ c *connection }
 
-func (w impatientWriter) Write(data []byte) (int, error) {
+func (w deadlineWriter) Write(data []byte) (int, error) {
 	if err := w.c.conn.SetWriteDeadline(time.Now().Add(writeTimeout)); err != nil {
 		return 0, err
 	}

@@ -121,7 +121,7 @@ func (s *session) chpass(ctx context.Context, in request) reply {
 			s.log.Warn("password not changed", "user", name, "reason", err)
 			return refuse("Old pass must match", in.name)
 		case errors.As(err, &limited):
-			s.limited(name, limited)
+			s.logLockout(name, limited)
 			return refuse("Too many failed attempts, try again later.", in.name)
 		case err != nil:
 			return s.accountError(err, in, name)

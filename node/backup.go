@@ -67,7 +67,9 @@ func (o *BackupOptions) secretParts() []backup.Part {
 	}
 	parts = append(parts, backup.Part{Name: EarlierDir, Path: filepath.Join(o.Data, EarlierDir), Only: o.earlierVaults()})
 	return append(parts, backup.Part{Name: vault.Dir, Path: filepath.Join(o.Data, vault.Dir), Only: []string{vault.Sealed, vault.Mark},
-		During: func(ctx context.Context, copying func() error) error { return vault.Undisturbed(ctx, o.Data, copying) }})
+		During: func(ctx context.Context, copying func() error) error {
+			return vault.WithWriteLock(ctx, o.Data, copying)
+		}})
 }
 
 // earlierVaults returns the files of the vaults of earlier networks, which nobody else has. Their ledgers the other parties have too.

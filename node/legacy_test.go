@@ -471,7 +471,7 @@ func TestLegacyImportRunning(t *testing.T) {
 	if err := errors.Join(err, w.Close()); err != nil {
 		t.Fatal(err)
 	}
-	if got := sum.Kinds["vote"]; got.Stored != 1001 || sum.Users.New != 1 || sum.Keys.New != 1 || sum.Files.New != 1 || sum.Site != (original.Taken{LeftOut: 1}) {
+	if got := sum.Kinds["vote"]; got.Stored != 1001 || sum.Users.New != 1 || sum.Keys.New != 1 || sum.Files.New != 1 || sum.Site != (original.ItemCounts{LeftOut: 1}) {
 		t.Errorf("%+v, %+v", got, sum)
 	}
 	if len(problems) != 1 || problems[0].Fate != records.LeftOut || !strings.Contains(problems[0].Err.Error(), "the node is running") {

@@ -90,7 +90,7 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		},
 	}
 	for _, name := range []string{settings.Listen, settings.LegacyListen, settings.WebListen, settings.WebPublicListen, settings.WebCastListen} {
-		if !c.Insisted(name) {
+		if !c.Explicit(name) {
 			o.GiveWay = append(o.GiveWay, name)
 		}
 	}

@@ -17,7 +17,7 @@ func newOriginalCmd(a *app) *cobra.Command {
 		Writing:  a.writing,
 		Running:  a.running,
 		Accounts: a.accounts,
-		Noted:    a.noteInJournal,
+		Audit:    a.noteInJournal,
 		Explain:  failureOf,
 		Memory:   collectGarbageAt,
 	})

@@ -25,7 +25,7 @@ const (
 
 	// maxResyncData is the maximum data length of a candidate record when resynchronising. No real
 	// record is longer, and a malicious file could have a marker every few bytes.
-	maxFoundAgain = 2 * record.MaxRecord
+	maxResyncData = 2 * record.MaxRecord
 
 	// maxEffort is the number of damaged bytes that a scan searches and hashes while
 	// resynchronising. It far exceeds what accidental damage needs. Without it a malicious file
@@ -260,7 +260,7 @@ func (c *scan) frame(at int64) (f Frame, err error) {
 	}
 	// A wrong length may have swallowed records.
 	if form == nil {
-		bounded, err := c.bounded(l.end)
+		bounded, err := c.isBoundary(l.end)
 		if err != nil {
 			return f, err
 		}
@@ -295,7 +295,7 @@ func Unpadded(data []byte) []byte {
 
 // isBoundary reports whether a frame can end at an offset, because the file ends or another frame
 // starts there.
-func (c *scan) bounded(at int64) (bool, error) {
+func (c *scan) isBoundary(at int64) (bool, error) {
 	if at == c.size || c.named(at) {
 		return true, nil
 	}
@@ -329,7 +329,7 @@ func (c *scan) next(from, limit int64) (int64, error) {
 			continue
 		}
 		from += int64(i)
-		if sound, err := c.sound(from); err != nil || sound {
+		if sound, err := c.isRecordAt(from); err != nil || sound {
 			return from, err
 		}
 		from++
@@ -338,12 +338,12 @@ func (c *scan) next(from, limit int64) (int64, error) {
 }
 
 // isRecordAt reports whether a record certainly starts at an offset.
-func (c *scan) sound(at int64) (bool, error) {
+func (c *scan) isRecordAt(at int64) (bool, error) {
 	l, form, err := c.layout(at)
-	if form != nil || err != nil || l.data.size > maxFoundAgain {
+	if form != nil || err != nil || l.data.size > maxResyncData {
 		return false, err
 	}
-	if bounded, err := c.bounded(l.end); err != nil || !bounded && !c.named(at) {
+	if bounded, err := c.isBoundary(l.end); err != nil || !bounded && !c.named(at) {
 		return false, err
 	}
 	for _, part := range []span{l.key, l.data} {

@@ -255,7 +255,7 @@ func (c *Conn) Do(ctx context.Context, args ...any) (record.Value, error) {
 		reply = items[0]
 	}
 	if err := Refusal(name, reply); err != nil {
-		return nil, hide(err, args)
+		return nil, redact(err, args)
 	}
 	return reply, nil
 }
@@ -404,7 +404,7 @@ func (c *Conn) Login(ctx context.Context, user, password string) error {
 }
 
 // redact removes secret arguments from the reply in a RefusedError, in case the server echoed them.
-func hide(err error, args []any) error {
+func redact(err error, args []any) error {
 	refused, ok := err.(*RefusedError)
 	if !ok {
 		return err

@@ -79,7 +79,7 @@ func (r *Root) Chain(s Source, found func(Finding)) *Chain {
 		c.Size = chainfile.MaxFile
 	}
 	// An index has one row per record. Allow a few more, so that surplus rows can be reported.
-	limit := 8*min(c.Size/leastRecord, maxRecords) + 64<<10
+	limit := 8*min(c.Size/minRecordSize, maxRecords) + 64<<10
 	raw, err := r.read(c.indexPath, limit)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -144,7 +144,7 @@ func (c *Chain) prepare(ctx context.Context) error {
 var ErrManyRecords = fmt.Errorf("the file has more than %d records, more than any original chain file can hold", maxRecords)
 
 // keyIndex tracks the newest record for each key in a section of the chain file.
-type keys struct {
+type keyIndex struct {
 	newest map[string]int64 // offset by key
 	older  map[int64]bool   // offsets of superseded records
 	end    int64            // end of the section's last frame
@@ -153,7 +153,7 @@ type keys struct {
 // keysOf scans the chain file in parallel sections, split at offsets from the index. Parsing a
 // frame depends only on its offset, so a section is valid if the previous one ends exactly at its
 // start. Otherwise it is rescanned from that end.
-func (c *Chain) keysOf(ctx context.Context, parts int) (keys, error) {
+func (c *Chain) keysOf(ctx context.Context, parts int) (keyIndex, error) {
 	bounds := []int64{0}
 	for i := 1; i < parts; i++ {
 		if at := len(c.named) * i / parts; at < len(c.named) && int64(c.named[at]) > bounds[len(bounds)-1] {
@@ -161,7 +161,7 @@ func (c *Chain) keysOf(ctx context.Context, parts int) (keys, error) {
 		}
 	}
 	bounds = append(bounds, c.Size)
-	found, errs := make([]keys, len(bounds)-1), make([]error, len(bounds)-1)
+	found, errs := make([]keyIndex, len(bounds)-1), make([]error, len(bounds)-1)
 	var wg sync.WaitGroup
 	for i := range found {
 		wg.Go(func() { found[i], errs[i] = c.keysBetween(ctx, bounds[i], bounds[i+1]) })
@@ -186,9 +186,9 @@ func (c *Chain) keysOf(ctx context.Context, parts int) (keys, error) {
 }
 
 // keysBetween scans the frames that start in [from, to). A frame must start at from.
-func (c *Chain) keysBetween(ctx context.Context, from, to int64) (keys, error) {
+func (c *Chain) keysBetween(ctx context.Context, from, to int64) (keyIndex, error) {
 	const few = 1 << 16 // a forged index must not cause a large allocation
-	k := keys{newest: make(map[string]int64, min(few, c.namedIn(from, to))), older: map[int64]bool{}, end: from}
+	k := keyIndex{newest: make(map[string]int64, min(few, c.namedIn(from, to))), older: map[int64]bool{}, end: from}
 	if from >= to {
 		return k, nil
 	}
@@ -211,7 +211,7 @@ func (c *Chain) keysBetween(ctx context.Context, from, to int64) (keys, error) {
 	return k, nil
 }
 
-func (k *keys) note(key string, offset int64) {
+func (k *keyIndex) note(key string, offset int64) {
 	if before, known := k.newest[key]; known {
 		k.older[before] = true
 	}
@@ -219,7 +219,7 @@ func (k *keys) note(key string, offset int64) {
 }
 
 // follow merges in the next section.
-func (k *keys) follow(next keys) {
+func (k *keyIndex) follow(next keyIndex) {
 	for key, offset := range next.newest {
 		k.note(key, offset)
 	}

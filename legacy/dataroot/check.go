@@ -71,24 +71,24 @@ type check struct {
 	report *Report
 	done   uint64 // records
 
-	capped, cappedUnused Capped
+	capped, cappedUnused FindingLimiter
 }
 
 func (c *check) found(f Finding) {
 	c.report.Findings++
-	if c.capped.Tell(f.File) && c.Found != nil {
+	if c.capped.Allow(f.File) && c.Found != nil {
 		c.Found(f)
 	}
 }
 
 func (c *check) unused(f Finding) {
 	c.report.Unused++
-	if c.cappedUnused.Tell(f.File) && c.Options.Unused != nil {
+	if c.cappedUnused.Allow(f.File) && c.Options.Unused != nil {
 		c.Options.Unused(f)
 	}
 }
 
-func rest(of *Capped, tell func(Finding)) {
+func rest(of *FindingLimiter, tell func(Finding)) {
 	if tell == nil {
 		return
 	}
@@ -147,7 +147,7 @@ func (c *check) foundFile(f Finding) {
 }
 
 // checkedRecord is a record with the result of its check.
-type checked struct {
+type checkedRecord struct {
 	Item
 	facts record.Facts
 	prev  string // _PrevHash
@@ -190,7 +190,7 @@ func (c *check) chain(ctx context.Context, chain *Chain) error {
 	kind.Bytes += chain.Size
 	index := chain.checkIndex(c.found)
 	links := map[string]bool{} // links of the records seen so far
-	settle := func(batch []checked) {
+	settle := func(batch []checkedRecord) {
 		for i := range batch {
 			one := &batch[i]
 			c.done++
@@ -208,14 +208,14 @@ func (c *check) chain(ctx context.Context, chain *Chain) error {
 		}
 	}
 	const many, large = 1024, 8 << 20 // records, bytes
-	var batch []checked
+	var batch []checkedRecord
 	bytes := 0
 	for item, err := range chain.Items(ctx) {
 		if err != nil {
 			return err
 		}
 		bytes += len(item.Packed)
-		if batch = append(batch, checked{Item: item}); len(batch) == many || bytes > large {
+		if batch = append(batch, checkedRecord{Item: item}); len(batch) == many || bytes > large {
 			c.records(batch)
 			settle(batch)
 			batch, bytes = batch[:0], 0
@@ -228,7 +228,7 @@ func (c *check) chain(ctx context.Context, chain *Chain) error {
 }
 
 // reportRecord reports the faults of a readable record.
-func (c *check) reportRecord(chain *Chain, kind *KindReport, one *checked, links map[string]bool) {
+func (c *check) reportRecord(chain *Chain, kind *KindReport, one *checkedRecord, links map[string]bool) {
 	at := one.Offset
 	report := func(reason Reason, detail string) {
 		c.found(Finding{File: chain.File, Kind: chain.Kind, Offset: &at, Header: one.Key, Reason: reason, Detail: detail})
@@ -256,7 +256,7 @@ func (c *check) reportRecord(chain *Chain, kind *KindReport, one *checked, links
 }
 
 // records validates a batch in parallel.
-func (c *check) records(batch []checked) {
+func (c *check) records(batch []checkedRecord) {
 	workers := runtime.GOMAXPROCS(0)
 	var wg sync.WaitGroup
 	for w := range workers {

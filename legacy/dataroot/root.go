@@ -45,7 +45,7 @@ const (
 	maxRecords = 10_000_000
 	// minRecordSize is a lower bound on the size of a record in a chain file, in bytes. The hash,
 	// proof and header alone take 164.
-	leastRecord = 300
+	minRecordSize = 300
 	// maxEffort is the number of damaged bytes searched for further records, across all chain
 	// files.
 	maxEffort = 1 << 30

@@ -534,17 +534,17 @@ func (s *sender) nextRefused() (next time.Time, ok bool) {
 }
 
 // sendOutcome is the result of offering a record to a host.
-type sent int
+type sendOutcome int
 
 const (
-	sentNow sent = iota
+	sentNow sendOutcome = iota
 	sentBefore
 	sentNever // hop limit reached
 	sentRefused
 )
 
 // count tallies an outcome and reports whether it is final. The caller holds mu.
-func (t *target) count(outcome sent) bool {
+func (t *target) count(outcome sendOutcome) bool {
 	switch outcome {
 	case sentNow:
 		t.Sent++
@@ -559,7 +559,7 @@ func (t *target) count(outcome sent) bool {
 }
 
 // send offers a record to the host.
-func (s *sender) send(ctx context.Context, kind string, position uint64) (outcome sent, why string, err error) {
+func (s *sender) send(ctx context.Context, kind string, position uint64) (outcome sendOutcome, why string, err error) {
 	rec, err := s.r.source.At(ctx, kind, position)
 	if err != nil {
 		return 0, "", err

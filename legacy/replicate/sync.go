@@ -21,20 +21,20 @@ type Caller interface {
 }
 
 // SyncMethod is the method by which [Sync] enumerates records.
-type SyncWay string
+type SyncMethod string
 
 // The methods. Each finds every record.
 const (
 	// SyncAuto picks the method that is likely to be faster.
-	SyncAuto SyncWay = "auto"
+	SyncAuto SyncMethod = "auto"
 	// SyncByTime lists headers in time windows on both sides and reads only the missing records.
 	// Records that appear in no window are then found by position.
-	SyncByTime SyncWay = "time"
+	SyncByTime SyncMethod = "time"
 	// SyncByPosition reads all records on both sides. This is much faster on original servers,
 	// which scan their whole chain for each time window but not for a position.
-	SyncByPosition SyncWay = "position"
+	SyncByPosition SyncMethod = "position"
 	// syncBoth is SyncByTime followed by SyncByPosition.
-	syncBoth SyncWay = "time, then position"
+	syncBoth SyncMethod = "time, then position"
 )
 
 // SyncOptions configure [Sync].
@@ -44,7 +44,7 @@ type SyncOptions struct {
 	// without a timestamp are then excluded.
 	From, To time.Time
 	// By defaults to SyncAuto.
-	By SyncWay
+	By SyncMethod
 	// DryRun reports missing records without copying them.
 	DryRun bool
 	// Report, if not nil, receives every record that is unreadable or still missing from the
@@ -77,13 +77,13 @@ const (
 
 // SyncSummary tallies the outcomes for the records of one kind.
 type SyncSummary struct {
-	Kind   string  `json:"kind"`
-	By     SyncWay `json:"by"`
-	Why    string  `json:"why,omitempty"` // why that method was used
-	Source uint64  `json:"source"`        // records on the source at the start, limited to From and To if it can tell
-	Seen   uint64  `json:"seen"`          // records examined
-	Held   uint64  `json:"held"`          // already on the target
-	Stored uint64  `json:"stored"`
+	Kind   string     `json:"kind"`
+	By     SyncMethod `json:"by"`
+	Why    string     `json:"why,omitempty"` // why that method was used
+	Source uint64     `json:"source"`        // records on the source at the start, limited to From and To if it can tell
+	Seen   uint64     `json:"seen"`          // records examined
+	Held   uint64     `json:"held"`          // already on the target
+	Stored uint64     `json:"stored"`
 
 	Missing    uint64 `json:"missing"`
 	Conflicts  uint64 `json:"conflicts"`
@@ -126,13 +126,13 @@ const (
 // The summary is valid even if there is an error. Errors are those declared in this package or come
 // from the servers. A [*client.RefusedError] concerns the login, not a record.
 func Sync(ctx context.Context, source, target Caller, o SyncOptions) (SyncSummary, error) {
-	s := &syncing{SyncOptions: o, source: syncSide{source, o.Kind}, target: syncSide{target, o.Kind}, span: syncSpanOf(o.From, o.To)}
+	s := &syncer{SyncOptions: o, source: syncSide{source, o.Kind}, target: syncSide{target, o.Kind}, span: syncSpanOf(o.From, o.To)}
 	s.sum.Kind = o.Kind
 	err := s.run(ctx)
 	return s.sum, err
 }
 
-type syncing struct {
+type syncer struct {
 	SyncOptions
 	source, target syncSide
 	span           syncSpan
@@ -145,7 +145,7 @@ type syncing struct {
 	loaded     uint64    // target records examined, for progress
 }
 
-func (s *syncing) run(ctx context.Context) error {
+func (s *syncer) run(ctx context.Context) error {
 	for _, side := range []syncSide{s.source, s.target} {
 		if _, err := side.Do(ctx, "tout", syncTimeout); err != nil && refusal(err) == nil {
 			return err
@@ -182,7 +182,7 @@ func (s *syncing) run(ctx context.Context) error {
 }
 
 // plan chooses the method.
-func (s *syncing) plan(ctx context.Context) (SyncWay, error) {
+func (s *syncer) plan(ctx context.Context) (SyncMethod, error) {
 	if s.By == SyncByPosition {
 		return s.By, nil
 	}
@@ -223,7 +223,7 @@ func (s *syncing) plan(ctx context.Context) (SyncWay, error) {
 
 // faster benchmarks the two methods. A time window costs an original server a scan of its whole
 // chain, and a node almost nothing. A position costs either one a single record read.
-func (s *syncing) faster(ctx context.Context, matching uint64) (SyncWay, error) {
+func (s *syncer) faster(ctx context.Context, matching uint64) (SyncMethod, error) {
 	begin := time.Now()
 	_, err := s.source.list(ctx, syncNever)
 	if err == nil && !s.empty {
@@ -254,7 +254,7 @@ func (s *syncing) faster(ctx context.Context, matching uint64) (SyncWay, error) 
 // byTime walks the span in windows sized to fit a reply, and reports whether it saw every record
 // that the source had at the start. That holds if it saw as many as the source has at the end, or
 // at least the initial number if records were added and every header had a timestamp.
-func (s *syncing) byTime(ctx context.Context) (complete bool, err error) {
+func (s *syncer) byTime(ctx context.Context) (complete bool, err error) {
 	complete = true
 	longest := s.span.end - s.span.begin
 	for begin, length := s.span.begin, longest; begin < s.span.end; {
@@ -294,7 +294,7 @@ func (s *syncing) byTime(ctx context.Context) (complete bool, err error) {
 }
 
 // window processes the source's headers in one time window.
-func (s *syncing) window(ctx context.Context, w syncSpan, headers []syncHeader) error {
+func (s *syncer) window(ctx context.Context, w syncSpan, headers []syncHeader) error {
 	for _, h := range headers {
 		s.seen.add(h.key)
 	}
@@ -325,7 +325,7 @@ func (s *syncing) window(ctx context.Context, w syncSpan, headers []syncHeader) 
 }
 
 // missing returns the headers that the target lacks.
-func (s *syncing) missing(ctx context.Context, w syncSpan, headers []syncHeader) ([]syncHeader, error) {
+func (s *syncer) missing(ctx context.Context, w syncSpan, headers []syncHeader) ([]syncHeader, error) {
 	if s.empty {
 		return headers, nil
 	}
@@ -354,7 +354,7 @@ func (s *syncing) missing(ctx context.Context, w syncSpan, headers []syncHeader)
 }
 
 // byPosition walks the source's positions. If after is set, it skips the records that byTime saw.
-func (s *syncing) byPosition(ctx context.Context, after bool) error {
+func (s *syncer) byPosition(ctx context.Context, after bool) error {
 	known := &s.seen
 	if !after {
 		known = new(headerSet)
@@ -402,7 +402,7 @@ func (s *syncing) byPosition(ctx context.Context, after bool) error {
 }
 
 // load reads the target's headers into known.
-func (s *syncing) load(ctx context.Context, known *headerSet) error {
+func (s *syncer) load(ctx context.Context, known *headerSet) error {
 	err := s.target.positions(ctx, 0, s.targetSize, func(_ uint64, header string, _ []byte, err error) error {
 		if err != nil {
 			known.partial = true // header unknown
@@ -421,8 +421,8 @@ func (s *syncing) load(ctx context.Context, known *headerSet) error {
 }
 
 // put sends a record to the target.
-func (s *syncing) put(ctx context.Context, header string, packed []byte) error {
-	fields, err := sentOn(header, packed)
+func (s *syncer) put(ctx context.Context, header string, packed []byte) error {
+	fields, err := withNextHop(header, packed)
 	if err != nil {
 		return s.report(SyncRecord{Status: SyncUnreadable, Header: header, Because: err.Error()})
 	}
@@ -448,7 +448,7 @@ func (s *syncing) put(ctx context.Context, header string, packed []byte) error {
 }
 
 // withNextHop returns the record's fields with the hop count incremented.
-func sentOn(header string, packed []byte) (*record.Dict, error) {
+func withNextHop(header string, packed []byte) (*record.Dict, error) {
 	parsed, err := record.Parse(packed)
 	if err != nil {
 		return nil, err
@@ -462,7 +462,7 @@ func sentOn(header string, packed []byte) (*record.Dict, error) {
 	return fields, nil
 }
 
-func (s *syncing) report(r SyncRecord) error {
+func (s *syncer) report(r SyncRecord) error {
 	switch r.Kind = s.Kind; r.Status {
 	case SyncMissing:
 		s.sum.Missing++
@@ -479,7 +479,7 @@ func (s *syncing) report(r SyncRecord) error {
 	return s.Report(r)
 }
 
-func (s *syncing) progress() {
+func (s *syncer) progress() {
 	if s.Progress == nil {
 		return
 	}

@@ -309,7 +309,7 @@ func TestSyncBringsEverything(t *testing.T) {
 			missing, wanted = source.headers, source.headers
 		}
 		missing = slices.Sorted(slices.Values(missing))
-		o := replicate.SyncOptions{By: rapid.SampledFrom([]replicate.SyncWay{"", replicate.SyncAuto, replicate.SyncByTime, replicate.SyncByPosition}).Draw(t, "by")}
+		o := replicate.SyncOptions{By: rapid.SampledFrom([]replicate.SyncMethod{"", replicate.SyncAuto, replicate.SyncByTime, replicate.SyncByPosition}).Draw(t, "by")}
 
 		if len(source.unreadable) == 0 {
 			dry := o
@@ -392,7 +392,7 @@ func TestSyncIsCheap(t *testing.T) {
 // TestSyncSpan: only records of the span come, found by either way.
 func TestSyncSpan(t *testing.T) {
 	t.Parallel()
-	for _, by := range []replicate.SyncWay{replicate.SyncByTime, replicate.SyncByPosition} {
+	for _, by := range []replicate.SyncMethod{replicate.SyncByTime, replicate.SyncByPosition} {
 		last := at(election.Add(200*time.Second-time.Microsecond), 1)
 		source, target := newShelf(append(evenly(300), "no UUID", last)...), newShelf()
 		sum, _, err := runSync(t, source, target, replicate.SyncOptions{By: by, From: election.Add(10 * time.Second), To: election.Add(200 * time.Second)})
@@ -430,7 +430,7 @@ func TestSyncFallsBack(t *testing.T) {
 	for name, c := range map[string]struct {
 		headers []string
 		change  func(source *shelf)
-		by, way replicate.SyncWay
+		by, way replicate.SyncMethod
 		why     string
 		gone    uint64
 	}{
@@ -504,7 +504,7 @@ func TestSyncRefused(t *testing.T) {
 		"Error on block hash.":                                                             nil,
 		"Duplicate block, not saved.":                                                      nil,
 	} {
-		for _, by := range []replicate.SyncWay{replicate.SyncByTime, replicate.SyncByPosition} {
+		for _, by := range []replicate.SyncMethod{replicate.SyncByTime, replicate.SyncByPosition} {
 			source, target := newShelf(evenly(3)...), newShelf()
 			target.answer = answer
 			sum, reported, err := runSync(t, source, target, replicate.SyncOptions{By: by})
@@ -554,7 +554,7 @@ func TestSyncHops(t *testing.T) {
 // TestSyncWrongRecord: a record that is not the one that was asked for is not brought.
 func TestSyncWrongRecord(t *testing.T) {
 	t.Parallel()
-	for _, by := range []replicate.SyncWay{replicate.SyncByTime, replicate.SyncByPosition} {
+	for _, by := range []replicate.SyncMethod{replicate.SyncByTime, replicate.SyncByPosition} {
 		source, target := newShelf(evenly(3)...), newShelf()
 		source.records[source.headers[1]] = source.records[source.headers[0]]
 		sum, reported, err := runSync(t, source, target, replicate.SyncOptions{By: by})
@@ -587,7 +587,7 @@ func TestSyncServers(t *testing.T) {
 		must(t, c.Login(t.Context(), "bob", "pw"))
 		return c
 	}
-	for _, by := range []replicate.SyncWay{replicate.SyncByTime, replicate.SyncByPosition} {
+	for _, by := range []replicate.SyncMethod{replicate.SyncByTime, replicate.SyncByPosition} {
 		target.BeforePut = func(context.Context) error { return &legacy.RefusedError{Reason: "the disk is full", NotNow: true} }
 		sum, reported, err := runSync(t, dial(source), dial(target), replicate.SyncOptions{By: by})
 		if err != nil || sum.Refused != 11 || reported[0].Because != "Not saved: the disk is full rput" {
@@ -616,7 +616,7 @@ func TestSyncServers(t *testing.T) {
 	if err != nil || got.Hops != 3 {
 		t.Errorf("%v, sent on %d times", err, got.Hops)
 	}
-	for _, by := range []replicate.SyncWay{replicate.SyncByTime, replicate.SyncByPosition} {
+	for _, by := range []replicate.SyncMethod{replicate.SyncByTime, replicate.SyncByPosition} {
 		if sum, _, err := runSync(t, dial(source), dial(target), replicate.SyncOptions{By: by}); err != nil || sum.Held != 12 || sum.By != by {
 			t.Errorf("once more: %v, %+v", err, sum)
 		}

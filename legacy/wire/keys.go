@@ -29,19 +29,19 @@ var ErrKey = errors.New("not a key of the original protocol")
 var ErrCiphertext = errors.New("not encrypted for this key")
 
 // A curveSize describes one of the supported NIST curves.
-type size struct {
+type curveSize struct {
 	bits  int
 	bytes int // length of a coordinate or scalar
 	curve ecdh.Curve
 }
 
-var sizes = []size{
+var sizes = []curveSize{
 	{256, 32, ecdh.P256()},
 	{384, 48, ecdh.P384()},
 	{521, 66, ecdh.P521()},
 }
 
-func sizeOf(bits int) (*size, error) {
+func sizeOf(bits int) (*curveSize, error) {
 	for i := range sizes {
 		if sizes[i].bits == bits {
 			return &sizes[i], nil
@@ -66,13 +66,13 @@ func keyID(point []byte) (id KeyID) {
 // A PublicKey is a server key with which a client encrypts its session key.
 type PublicKey struct {
 	key  *ecdh.PublicKey
-	size *size
+	size *curveSize
 }
 
 // A PrivateKey is a key from the server's pool. It prints as its ID.
 type PrivateKey struct {
 	key  *ecdh.PrivateKey
-	size *size
+	size *curveSize
 }
 
 // GenerateKey generates a key pair of 256, 384 or 521 bits. For other sizes the error wraps
@@ -90,7 +90,7 @@ func GenerateKey(rand io.Reader, bits int) (*PrivateKey, error) {
 }
 
 // generate draws a private key by rejection sampling: a non-zero scalar below the curve's order.
-func (s *size) generate(rand io.Reader) (*ecdh.PrivateKey, error) {
+func (s *curveSize) generate(rand io.Reader) (*ecdh.PrivateKey, error) {
 	scalar := make([]byte, s.bytes)
 	for range 128 { // rejection is rare: less than 1 in 2^32 for P-256, and at most 1 in 2 for P-521
 		if _, err := io.ReadFull(rand, scalar); err != nil {
@@ -305,7 +305,7 @@ func point(k *ecdh.PublicKey) []byte {
 }
 
 // parsePoint parses the output of point and checks that it is on the curve.
-func (s *size) parsePoint(xy []byte) (*ecdh.PublicKey, error) {
+func (s *curveSize) parsePoint(xy []byte) (*ecdh.PublicKey, error) {
 	half := len(xy) / 2
 	if len(xy)%2 != 0 || half > s.bytes {
 		return nil, fmt.Errorf("%d bytes is not a valid length for a %d-bit point", len(xy), s.bits)

@@ -70,7 +70,7 @@ func newOffice(r *records.Reader, o ElectionOptions) *office {
 func (o *office) countHeld(ctx context.Context, p problem.Progress) error {
 	counted := make(chan error, 1)
 	go func() { counted <- o.b.Update(ctx) }()
-	tick := time.NewTicker(problem.ToldEvery)
+	tick := time.NewTicker(problem.ReportEvery)
 	defer tick.Stop()
 	for {
 		select {

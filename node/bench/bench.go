@@ -228,7 +228,7 @@ func (b *bench) mint() error {
 }
 
 // generatedLedger is a set of generated, signed logs.
-type made struct {
+type generatedLedger struct {
 	genesis *ledger.Genesis
 	file    string // an entry file
 	logs    int
@@ -281,13 +281,13 @@ func (b *bench) drafts(g *ledger.Genesis, from, to int) ([]*ledger.Draft, error)
 }
 
 // makeFile writes an entry file of several logs that cite each other.
-func (b *bench) makeFile(entries int) (*made, error) {
+func (b *bench) makeFile(entries int) (*generatedLedger, error) {
 	const logs, run = 3, 64
 	g, err := someGenesis(logs)
 	if err != nil {
 		return nil, err
 	}
-	m := &made{genesis: g, logs: logs, file: filepath.Join(b.Dir, "entries")}
+	m := &generatedLedger{genesis: g, logs: logs, file: filepath.Join(b.Dir, "entries")}
 	f, err := os.Create(m.file)
 	if err != nil {
 		return nil, err
@@ -468,7 +468,7 @@ func openNew(ctx context.Context, dir string, g *ledger.Genesis) (*store.Dir, er
 }
 
 // ingest stores an entry file the way a node does when catching up.
-func (b *bench) ingest(s *store.Store, m *made) (int, error) {
+func (b *bench) ingest(s *store.Store, m *generatedLedger) (int, error) {
 	f, err := os.Open(m.file)
 	if err != nil {
 		return 0, err

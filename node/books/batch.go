@@ -15,12 +15,12 @@ import (
 const Booking = "booking"
 
 // actBatch writes a batch, or only simulates it in a dry run.
-func (k *keeping) actAll(ctx context.Context, a *BookAct, p problem.Progress) (*BookActed, error) {
+func (k *localBooks) actBatch(ctx context.Context, a *BookAct, p problem.Progress) (*BookActed, error) {
 	if len(a.Batch) > MaxBatch {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "write it in several batches", "a batch has at most %d records, and this one has %d", MaxBatch, len(a.Batch))
 	}
 	out := &BookActed{DryRun: a.DryRun, Balances: []BalanceChange{}, Warnings: []string{}, MustCite: []records.Place{}, Batch: make([]BatchedAct, len(a.Batch))}
-	toMake, err := k.rehearse(ctx, a, out)
+	toMake, err := k.simulateBatch(ctx, a, out)
 	if err != nil || a.DryRun {
 		return out, err
 	}
@@ -53,12 +53,12 @@ func (k *keeping) actAll(ctx context.Context, a *BookAct, p problem.Progress) (*
 
 // simulateBatch applies the records of a batch in order to a copy of the book, and returns the
 // records to mint. It skips records whose header has already been written.
-func (k *keeping) rehearse(ctx context.Context, a *BookAct, out *BookActed) (toMake []records.ToMake, err error) {
+func (k *localBooks) simulateBatch(ctx context.Context, a *BookAct, out *BookActed) (toMake []records.ToMake, err error) {
 	own, _ := k.r.Own()
-	err = k.view(ctx, a.Book, nil, func(v *bookFound) error {
+	err = k.view(ctx, a.Book, nil, func(v *bookView) error {
 		out.Book = v.BookName
 		v.Rehearse(func(copied *book.Book, play func(book.Event) book.Outcome) {
-			ahead := &bookFound{Book: copied, BookName: v.BookName, parties: v.parties, other: v.other, words: v.words}
+			ahead := &bookView{Book: copied, BookName: v.BookName, parties: v.parties, other: v.other, words: v.words}
 			for i := range a.Batch {
 				one := a.Batch[i] // copied, because it is given a header
 				var done *BookActed
@@ -89,11 +89,11 @@ func (k *keeping) rehearse(ctx context.Context, a *BookAct, out *BookActed) (toM
 }
 
 // planNext plans one record of a batch.
-func (v *bookFound) planNext(plan *BookActed, own ledger.Origin, a *BookAct, play func(book.Event) book.Outcome) (toMake records.ToMake, err error) {
+func (v *bookView) planNext(plan *BookActed, own ledger.Origin, a *BookAct, play func(book.Event) book.Outcome) (toMake records.ToMake, err error) {
 	if a.Create != nil || a.Continue != nil || a.Upgrade || a.Approve != "" || a.Reject != nil || a.Batch != nil {
 		return toMake, problem.Refuse(problem.ClassUsage, "usage", "write it by itself", "a batch can contain only records by the writer of a single book")
 	}
-	if err := a.nameRecord(); err != nil {
+	if err := a.ensureHeader(); err != nil {
 		return toMake, err
 	}
 	return v.planRecord(plan, own, a, play)

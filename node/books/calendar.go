@@ -54,11 +54,11 @@ func (n *NewBooking) readTimes() (since, until book.Moment, err error) {
 }
 
 // maxBookings is the number of most recent bookings that a calendar considers.
-const mostBookings = 2000
+const maxBookings = 2000
 
 // bookings returns the bookings that were not cancelled, sorted by start time. If two overlap, the
 // one written first wins.
-func (v *bookFound) bookings() []Booked {
+func (v *bookView) bookings() []Booked {
 	all, written, n := []Booked{}, 0, 0
 	for _, note := range v.Notes() {
 		if _, ok := note.(*book.Booking); ok {
@@ -70,7 +70,7 @@ func (v *bookFound) bookings() []Booked {
 		if !ok {
 			continue
 		}
-		if n++; written-n >= mostBookings {
+		if n++; written-n >= maxBookings {
 			continue
 		}
 		if b.Cancels != nil {
@@ -93,7 +93,7 @@ func (b Booked) overlaps(other Booked) bool {
 }
 
 // booking builds a booking, provided that the slot is free.
-func (v *bookFound) booking(plan *BookActed, n *NewBooking) (any, error) {
+func (v *bookView) booking(plan *BookActed, n *NewBooking) (any, error) {
 	since, until, err := n.readTimes()
 	if err != nil {
 		return nil, err
@@ -121,7 +121,7 @@ func (b Booked) String() string {
 }
 
 // cancelBooking builds the cancellation of the booking with the given ID prefix.
-func (v *bookFound) cancelBooking(plan *BookActed, name string) (any, error) {
+func (v *bookView) cancelBooking(plan *BookActed, name string) (any, error) {
 	for _, b := range v.bookings() {
 		if Names(name, b.ID, "") {
 			plan.What = "cancelled: " + b.String()

@@ -44,19 +44,19 @@ type ExportQuestion struct {
 }
 
 // Journal implements [Books].
-func (k *keeping) Journal(ctx context.Context, q BookQuestion, p problem.Progress, each func(part string) error) error {
+func (k *localBooks) Journal(ctx context.Context, q BookQuestion, p problem.Progress, each func(part string) error) error {
 	return k.Export(ctx, ExportQuestion{BookQuestion: q}, p, each)
 }
 
 // Export implements [Books].
-func (k *keeping) Export(ctx context.Context, q ExportQuestion, p problem.Progress, each func(part string) error) error {
+func (k *localBooks) Export(ctx context.Context, q ExportQuestion, p problem.Progress, each func(part string) error) error {
 	const atOnce = 64 << 10
 	days, err := q.Days()
 	if err != nil {
 		return err
 	}
 	var out bytes.Buffer // buffered, so that a slow reader does not hold the lock
-	if err := k.view(ctx, q.Book, p, func(v *bookFound) error {
+	if err := k.view(ctx, q.Book, p, func(v *bookView) error {
 		switch q.As {
 		case "", AsHledger:
 			return report.WriteHledger(&out, v.Book)
@@ -83,7 +83,7 @@ func (k *keeping) Export(ctx context.Context, q ExportQuestion, p problem.Progre
 
 // writeTable writes two CSV rows per posting, one for each account. A transaction's amounts sum to
 // zero, and an account's amounts sum to its balance.
-func (v *bookFound) writeTable(to io.Writer, days Days) error {
+func (v *bookView) writeTable(to io.Writer, days Days) error {
 	w, err := sheet.New(to, "date", "reference", "type", "account", "class", "fund", "debit", "credit", "amount", "currency", "category", "purpose", "with", "reverses", "entry")
 	if err != nil {
 		return err
@@ -150,7 +150,7 @@ var grantHeadings = []string{"Identifier", "Title", "Description", "Currency", "
 	"Funding Org:Identifier", "Funding Org:Name", "Grant Programme:Title"}
 
 // writeGrants writes the payments in one category to publicly named organisations, net of refunds.
-func (v *bookFound) writeGrants(to io.Writer, q *ExportQuestion, days Days) error {
+func (v *bookView) writeGrants(to io.Writer, q *ExportQuestion, days Days) error {
 	if q.Prefix == "" || q.Organisation == "" {
 		return problem.Refuse(problem.ClassUsage, "usage", "360Giving gives you the prefix; the identifier is that of org-id.guide, such as GB-CHC- and the number of your charity",
 			"grants need the publisher's prefix and the identifier of your organisation")
@@ -184,7 +184,7 @@ func (v *bookFound) writeGrants(to io.Writer, q *ExportQuestion, days Days) erro
 
 func grantCategory(q *ExportQuestion) string { return cmp.Or(q.Category, "grants") }
 
-func (v *bookFound) grants(q *ExportQuestion, days Days) (all []grant) {
+func (v *bookView) grants(q *ExportQuestion, days Days) (all []grant) {
 	for i := range v.Transactions() {
 		t := v.Transaction(i)
 		if t.Type != book.Payment || t.Reversed || t.Date < days.Since || t.Date > days.Until || t.Recipient == "" || IsPrivateID(t.Recipient) || !strings.EqualFold(t.Category, grantCategory(q)) {

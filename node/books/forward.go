@@ -65,7 +65,7 @@ type BookForward struct {
 }
 
 // forwardStatus returns the book that this one was brought forward from, or nil if there is none.
-func (v *bookFound) forwardShown(own ledger.Origin) *BookForward {
+func (v *bookView) forwardStatus(own ledger.Origin) *BookForward {
 	f := v.Forward()
 	if f == nil {
 		return nil
@@ -82,12 +82,12 @@ func (v *bookFound) forwardShown(own ledger.Origin) *BookForward {
 
 // carriedClasses are the account classes whose balances carry over to a new book. Income and
 // spending start from zero.
-var carried = []book.Class{book.Holding, book.Receivable, book.Liability, book.Payable}
+var carriedClasses = []book.Class{book.Holding, book.Receivable, book.Liability, book.Payable}
 
 // opening returns the balances that this book carries over to the next one.
-func (v *bookFound) opening() (all []OpeningBalance) {
+func (v *bookView) opening() (all []OpeningBalance) {
 	for at, b := range v.Balances() {
-		if a := v.Account(at.Account); b.Units != 0 && slices.Contains(carried, a.Class) {
+		if a := v.Account(at.Account); b.Units != 0 && slices.Contains(carriedClasses, a.Class) {
 			all = append(all, OpeningBalance{v.Label(at.Account), v.Label(at.Fund), a.Asset, accountText(a, b.Units), a.Class, b.Units})
 		}
 	}
@@ -106,12 +106,12 @@ type Forwarding struct {
 }
 
 // viewEarlier calls look with a book of the earlier network.
-func (f *Forwarding) viewEarlier(ctx context.Context, name string, p problem.Progress, look func(*keeping, *bookFound) error) error {
-	k, ok := f.Before.(*keeping)
+func (f *Forwarding) viewEarlier(ctx context.Context, name string, p problem.Progress, look func(*localBooks, *bookView) error) error {
+	k, ok := f.Before.(*localBooks)
 	if !ok {
 		return errors.ErrUnsupported
 	}
-	return k.view(ctx, name, p, func(v *bookFound) error { return look(k, v) })
+	return k.view(ctx, name, p, func(v *bookView) error { return look(k, v) })
 }
 
 // Bring creates a book on this node that continues a book of the earlier network. It is idempotent,
@@ -119,7 +119,7 @@ func (f *Forwarding) viewEarlier(ctx context.Context, name string, p problem.Pro
 func (f *Forwarding) Bring(ctx context.Context, n NewForward, p problem.Progress) (*Forwarded, error) {
 	out := &Forwarded{DryRun: n.DryRun, Trustees: []string{}, Opening: []OpeningBalance{}, Warnings: []string{}}
 	rules := 0
-	err := f.viewEarlier(ctx, n.Book, p, func(_ *keeping, v *bookFound) error {
+	err := f.viewEarlier(ctx, n.Book, p, func(_ *localBooks, v *bookView) error {
 		rules = v.Definition().RulesOf()
 		if heirs := v.Successors(); len(heirs) > 0 {
 			return problem.Refuse(problem.ClassFailure, "continued", "bring that one forward", "another book continues %q already: %s", v.Title, heirs[0].String()[:records.ShortVoter])
@@ -175,7 +175,7 @@ func (f *Forwarding) trustees(old []ledger.Origin) (names []string) {
 
 // keepApprover carries the old book's approver over to the new one, unless the request names
 // another.
-func (f *Forwarding) keepApprover(old *bookFound, n *NewForward, out *Forwarded) {
+func (f *Forwarding) keepApprover(old *bookView, n *NewForward, out *Forwarded) {
 	def := old.Definition()
 	switch {
 	case n.Approver != "" || def.Approver == (ledger.Origin{}):
@@ -198,7 +198,7 @@ func (f *Forwarding) create(ctx context.Context, n *NewForward, from record.Cont
 	if mine == nil {
 		created, err := f.Now.Act(ctx, BookAct{DryRun: true, Create: &n.NewBook}, p)
 		if err == nil {
-			err = knowsRules(created, rules)
+			err = checkRules(created, rules)
 		}
 		if err == nil && !n.DryRun {
 			created, err = f.Now.Act(ctx, BookAct{Create: &n.NewBook}, p)
@@ -217,7 +217,7 @@ func (f *Forwarding) create(ctx context.Context, n *NewForward, from record.Cont
 // checkRules rejects a new book whose rules are older than the old book's, because they may not
 // support its account classes. This can happen just after startup, before the node has learned
 // which rules its peers support.
-func knowsRules(created *BookActed, rules int) error {
+func checkRules(created *BookActed, rules int) error {
 	var said struct {
 		Rules int `json:"rules"`
 	}
@@ -230,7 +230,7 @@ func knowsRules(created *BookActed, rules int) error {
 
 // remainder computes the records that the new book still needs from the old one.
 type remainder struct {
-	old     *bookFound
+	old     *bookView
 	network ledger.Hash // the old book's network
 	now     *BookBalance
 	refs    map[string]bool // references already in the new book
@@ -248,7 +248,7 @@ func (f *Forwarding) write(ctx context.Context, out *Forwarded, p problem.Progre
 		return 0, err
 	}
 	var batch []BookAct
-	err = f.viewEarlier(ctx, out.From.ID.String(), p, func(k *keeping, v *bookFound) error {
+	err = f.viewEarlier(ctx, out.From.ID.String(), p, func(k *localBooks, v *bookView) error {
 		batch = step(&remainder{v, k.r.Genesis().Network(), there, refs})
 		return nil
 	})
@@ -309,7 +309,7 @@ func (r *remainder) accounts() (all []BookAct) {
 }
 
 // fundForward returns a copy of a fund, with its budget reduced by the amount spent.
-func (v *bookFound) fundForward(id record.ContentID, f *book.Fund) *NewFund {
+func (v *bookView) fundForward(id record.ContentID, f *book.Fund) *NewFund {
 	n := &NewFund{Label: v.Label(id), Purpose: f.Purpose, Restricted: f.Restricted, Categories: f.Terms.Categories, Purposes: f.Terms.Purposes, Administration: f.Terms.Administration}
 	if f.Terms.Administration != "" {
 		n.Cap = fmt.Sprintf("%d/%d", f.Terms.Cap[0], f.Terms.Cap[1])
@@ -430,11 +430,11 @@ func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p probl
 		return nil, err
 	}
 	for _, a := range b.Accounts {
-		if !slices.Contains(carried, a.Class) {
+		if !slices.Contains(carriedClasses, a.Class) {
 			maps.DeleteFunc(has, func(at [3]string, _ int64) bool { return at[0] == a.Label && at[2] == string(a.Asset) })
 		}
 	}
-	err = f.viewEarlier(ctx, b.Forward.Book.String(), p, func(_ *keeping, v *bookFound) error {
+	err = f.viewEarlier(ctx, b.Forward.Book.String(), p, func(_ *localBooks, v *bookView) error {
 		out.From, out.Opening = v.BookName, v.opening()
 		if newest := records.Place(v.Newest()); newest != b.Forward.UpTo {
 			out.Differences = append(out.Differences, fmt.Sprintf("the book goes on after the entry from which it was brought forward: the newest is %v/%d, and not %v/%d", newest.Origin, newest.Seq, b.Forward.UpTo.Origin, b.Forward.UpTo.Seq))
@@ -469,7 +469,7 @@ func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p probl
 }
 
 // compared builds the note in which another party confirms the opening balances.
-func (v *bookFound) compared(plan *BookActed, own ledger.Origin) (any, error) {
+func (v *bookView) compared(plan *BookActed, own ledger.Origin) (any, error) {
 	f := v.Forward()
 	switch {
 	case f == nil:

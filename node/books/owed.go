@@ -51,7 +51,7 @@ func (d debt) owedAt(from, to *string) (name *string, classes []book.Class) {
 
 // debtOf sets a transaction's type from its debt operation, and returns the account classes that it
 // moves from and to. Omitted fields are filled in from the transaction that it settles.
-func (v *bookFound) debtOf(t *book.Transaction, n *NewTransaction) ([2][]book.Class, error) {
+func (v *bookView) debtOf(t *book.Transaction, n *NewTransaction) ([2][]book.Class, error) {
 	d, ok := debts[n.Debt]
 	if !ok || n.Type != "" {
 		return [2][]book.Class{}, problem.Refuse(problem.ClassUsage, "usage", "", "invalid debt operation %q", record.Shorten(n.Debt+n.Type))
@@ -80,7 +80,7 @@ func (v *bookFound) debtOf(t *book.Transaction, n *NewTransaction) ([2][]book.Cl
 
 // settleOpen links a transaction to the debt that it settles. The amount defaults to the
 // outstanding balance.
-func (v *bookFound) settleOpen(t *book.Transaction, n *NewTransaction, account *string, classes []book.Class) error {
+func (v *bookView) settleOpen(t *book.Transaction, n *NewTransaction, account *string, classes []book.Class) error {
 	i, ok := v.Find(n.Settles)
 	if !ok {
 		return problem.Refuse(problem.ClassNotFound, "no-such-transaction", "see what is owed", "the book has no transaction %q", record.Shorten(n.Settles)).
@@ -112,7 +112,7 @@ func (v *bookFound) settleOpen(t *book.Transaction, n *NewTransaction, account *
 
 // owedLines lists the payables and receivables at the end of a day, with their counterparties and
 // dates.
-func (v *bookFound) owedLines(on book.Date) []ReportLine {
+func (v *bookView) owedLines(on book.Date) []ReportLine {
 	all := []ReportLine{}
 	for _, o := range report.Owing(v.Book, on) {
 		a, t := v.Account(o.Account), v.Transaction(o.Transaction)

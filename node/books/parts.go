@@ -35,7 +35,7 @@ func ParsePart(text string) (p NewPart, err error) {
 }
 
 // severalMoves builds the postings of a split transaction from its parts or its template.
-func (v *bookFound) severalMoves(t *book.Transaction, n *NewTransaction) error {
+func (v *bookView) severalMoves(t *book.Transaction, n *NewTransaction) error {
 	if n.Template != "" {
 		if err := v.useTemplate(t, n); err != nil {
 			return err
@@ -72,10 +72,10 @@ type BookTemplate struct {
 
 // maxTemplates limits the templates of a book. If there are more, the first ones in label order are
 // used.
-const mostTemplates = 200
+const maxTemplates = 200
 
 // templates returns the templates in use, sorted by label.
-func (v *bookFound) templates() (all []*book.Template) {
+func (v *bookView) templates() (all []*book.Template) {
 	newest := map[string]*book.Template{}
 	for _, note := range v.Notes() {
 		if t, ok := note.(*book.Template); ok {
@@ -83,18 +83,18 @@ func (v *bookFound) templates() (all []*book.Template) {
 		}
 	}
 	for _, label := range slices.Sorted(maps.Keys(newest)) {
-		if t := newest[label]; len(t.Moves) > 0 && len(all) < mostTemplates {
+		if t := newest[label]; len(t.Moves) > 0 && len(all) < maxTemplates {
 			all = append(all, t)
 		}
 	}
 	return all
 }
 
-func (v *bookFound) templatesShown() []BookTemplate {
+func (v *bookView) toTemplates() []BookTemplate {
 	all := []BookTemplate{}
 	for _, t := range v.templates() {
 		if !slices.ContainsFunc(t.Moves, func(m book.Move) bool { return v.Account(m.From) == nil || v.Account(m.To) == nil }) { // the rules do not validate the IDs in a note
-			all = append(all, BookTemplate{t.Label, t.Type, v.movesShown(t.Moves), t.Category, t.Purpose, t.Recipient})
+			all = append(all, BookTemplate{t.Label, t.Type, v.toMoves(t.Moves), t.Category, t.Purpose, t.Recipient})
 		}
 	}
 	return all
@@ -102,7 +102,7 @@ func (v *bookFound) templatesShown() []BookTemplate {
 
 // useTemplate fills in a transaction from its template. An amount overrides that of a single-part
 // template. A part overrides the template's part between the same accounts, or else is added.
-func (v *bookFound) useTemplate(t *book.Transaction, n *NewTransaction) error {
+func (v *bookView) useTemplate(t *book.Transaction, n *NewTransaction) error {
 	all := v.templates()
 	i := slices.IndexFunc(all, func(one *book.Template) bool { return strings.EqualFold(one.Label, n.Template) })
 	if i < 0 {
@@ -150,7 +150,7 @@ type NewTemplate struct {
 }
 
 // template builds a template note.
-func (v *bookFound) template(plan *BookActed, n *NewTemplate) (any, error) {
+func (v *bookView) template(plan *BookActed, n *NewTemplate) (any, error) {
 	out := &book.Template{Label: strings.TrimSpace(n.Label), Type: book.Type(n.Type), Category: n.Category, Purpose: n.Purpose, Recipient: n.Recipient}
 	switch {
 	case n.Drop:
@@ -176,6 +176,6 @@ func (v *bookFound) template(plan *BookActed, n *NewTemplate) (any, error) {
 		}
 		out.Type, out.Moves = t.Type, t.Moves
 	}
-	plan.What = "a template " + out.Label + ", which changes no balance: " + v.sayMoves(&book.Proposal{Type: out.Type, Moves: out.Moves})
+	plan.What = "a template " + out.Label + ", which changes no balance: " + v.describeMoves(&book.Proposal{Type: out.Type, Moves: out.Moves})
 	return out, nil
 }

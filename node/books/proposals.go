@@ -14,13 +14,13 @@ import (
 )
 
 // proposals returns the proposals that have not been booked, from the viewpoint of the node own.
-func (v *bookFound) proposals(own ledger.Origin) []BookProposal {
+func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 	all, def := []BookProposal{}, v.Definition()
 	for _, p := range v.Proposals() {
 		if p.Used {
 			continue
 		}
-		one := BookProposal{ID: p.ID, Place: records.Place(p.Place), What: v.sayBody(p.Proposal), Type: p.Type, Moves: v.movesShown(v.movesOf(p.Proposal)),
+		one := BookProposal{ID: p.ID, Place: records.Place(p.Place), What: v.describeBody(p.Proposal), Type: p.Type, Moves: v.toMoves(v.movesOf(p.Proposal)),
 			Category: p.Category, Purpose: p.Purpose, Recipient: p.Recipient, State: ProposalWaits, Needed: 1}
 		switch {
 		case p.Approval != nil:
@@ -33,7 +33,7 @@ func (v *bookFound) proposals(own ledger.Origin) []BookProposal {
 		all = append(all, one)
 	}
 	for _, c := range v.Continuations() {
-		one := BookProposal{ID: c.ID, Place: records.Place(c.Place), What: v.sayContinuing(&c), Moves: []BookMove{}, State: ProposalWaits, Approvals: len(c.Approvals), Needed: len(def.Trustees)/2 + 1}
+		one := BookProposal{ID: c.ID, Place: records.Place(c.Place), What: v.describeSuccession(&c), Moves: []BookMove{}, State: ProposalWaits, Approvals: len(c.Approvals), Needed: len(def.Trustees)/2 + 1}
 		one.Yours = slices.Contains(def.Trustees, own) && !slices.ContainsFunc(c.Approvals, func(a book.Agreed) bool { return a.Place.Origin == own })
 		switch {
 		case one.Approvals < one.Needed:
@@ -43,7 +43,7 @@ func (v *bookFound) proposals(own ledger.Origin) []BookProposal {
 			all = append(all, one)
 		}
 	}
-	if f := v.forwardShown(own); f != nil && f.Trustees < f.Needed && len(def.Trustees) > 0 {
+	if f := v.forwardStatus(own); f != nil && f.Trustees < f.Needed && len(def.Trustees) > 0 {
 		all = append(all, BookProposal{ID: v.Forward().ID, Place: f.UpTo, What: "the opening is what the earlier network had", Moves: []BookMove{}, State: ProposalWaits,
 			Approvals: f.Trustees, Needed: f.Needed, Yours: f.Yours, Opening: true})
 	}
@@ -70,7 +70,7 @@ func (p *BookProposal) inOneLine() string {
 
 // movesOf returns a proposal's postings. For a correction, these are the reversed postings of its
 // target.
-func (v *bookFound) movesOf(p *book.Proposal) []book.Move {
+func (v *bookView) movesOf(p *book.Proposal) []book.Move {
 	all := slices.Clone(p.Moves)
 	if p.Type != book.Correction || p.Target == nil {
 		return all
@@ -86,7 +86,7 @@ func (v *bookFound) movesOf(p *book.Proposal) []book.Move {
 
 // proposalToAnswer looks up a proposal that this node can approve or reject: a transaction if it is
 // the approver, or a takeover of the book if it is a trustee.
-func (v *bookFound) proposalToAnswer(plan *BookActed, own ledger.Origin, name string) (*BookProposal, error) {
+func (v *bookView) proposalToAnswer(plan *BookActed, own ledger.Origin, name string) (*BookProposal, error) {
 	def := v.Definition()
 	if def.Approver != own && !slices.Contains(def.Trustees, own) {
 		return nil, problem.Refuse(problem.ClassDenied, "not-the-approver", "do it on the approver's node, or on a trustee's", "the book %q names this node, %v, neither as its approver nor as a trustee", v.Title, own)
@@ -118,7 +118,7 @@ func (v *bookFound) proposalToAnswer(plan *BookActed, own ledger.Origin, name st
 }
 
 // approve plans this node's approval of a proposal, which it may have rejected earlier.
-func (v *bookFound) approve(plan *BookActed, own ledger.Origin, name string) (any, error) {
+func (v *bookView) approve(plan *BookActed, own ledger.Origin, name string) (any, error) {
 	p, err := v.proposalToAnswer(plan, own, name)
 	if err != nil {
 		return nil, err
@@ -127,7 +127,7 @@ func (v *bookFound) approve(plan *BookActed, own ledger.Origin, name string) (an
 }
 
 // reject plans this node's rejection of a proposal.
-func (v *bookFound) reject(plan *BookActed, own ledger.Origin, n *NewRejection) (any, error) {
+func (v *bookView) reject(plan *BookActed, own ledger.Origin, n *NewRejection) (any, error) {
 	p, err := v.proposalToAnswer(plan, own, n.Proposal)
 	switch {
 	case err != nil:
@@ -142,7 +142,7 @@ func (v *bookFound) reject(plan *BookActed, own ledger.Origin, n *NewRejection) 
 
 // applyApprovedDetails copies a proposal's category, purpose, recipient and commitments to the
 // transaction. It rejects values that differ from the approved ones.
-func (v *bookFound) takeOverWords(t *book.Transaction, p *book.Proposal) error {
+func (v *bookView) applyApprovedDetails(t *book.Transaction, p *book.Proposal) error {
 	for _, one := range []struct {
 		what     string
 		is, said *string
@@ -158,7 +158,7 @@ func (v *bookFound) takeOverWords(t *book.Transaction, p *book.Proposal) error {
 
 // notAsApproved returns the transactions whose recipient or purpose differs from the approved
 // proposal's. The rules themselves compare only amounts, accounts and funds.
-func (v *bookFound) notAsApproved() (all []BookBreach) {
+func (v *bookView) notAsApproved() (all []BookBreach) {
 	approved := map[record.ContentID]*book.Proposal{}
 	for _, p := range v.Proposals() {
 		approved[p.ID] = p.Proposal

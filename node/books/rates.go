@@ -44,7 +44,7 @@ func (r BookRate) in(w paper.Words) string {
 }
 
 // assetNamed looks up one of the book's assets by name, with or without the decimal places suffix.
-func (v *bookFound) assetNamed(name string) (book.Asset, error) {
+func (v *bookView) assetNamed(name string) (book.Asset, error) {
 	var all []string
 	for _, id := range v.accounts("") {
 		a := v.asset(id)
@@ -59,7 +59,7 @@ func (v *bookFound) assetNamed(name string) (book.Asset, error) {
 }
 
 // rate builds an exchange rate note.
-func (v *bookFound) rate(plan *BookActed, n *NewRate) (any, error) {
+func (v *bookView) rate(plan *BookActed, n *NewRate) (any, error) {
 	r := &book.Rate{Date: book.DateOf(time.Now()), Quantity: strings.TrimSpace(n.Worth), Source: n.Source}
 	var err error
 	if r.Of, err = v.assetNamed(n.Of); err == nil {
@@ -81,7 +81,7 @@ func (v *bookFound) rate(plan *BookActed, n *NewRate) (any, error) {
 // rateOn returns the latest exchange rate between two assets on or before a day, or nil if there is
 // none. A rate recorded in the opposite direction is inverted. Of two rates for the same day, the
 // one written later wins.
-func (v *bookFound) rateOn(of, in book.Asset, on book.Date) (value *big.Rat, said BookRate) {
+func (v *bookView) rateOn(of, in book.Asset, on book.Date) (value *big.Rat, said BookRate) {
 	for _, note := range v.Notes() {
 		r, ok := note.(*book.Rate)
 		if !ok || r.Date > on || r.Date < said.Date || (r.Of != of || r.In != in) && (r.Of != in || r.In != of) {
@@ -117,7 +117,7 @@ func convert(units int64, of, in book.Asset, rate *big.Rat) int64 {
 // convertReport converts a report's lines to one asset at the rates of the report's last day, and
 // adds totals over all funds. Lines without a rate are left unchanged. Totals are recomputed so
 // that the report still adds up after rounding.
-func (v *bookFound) inOne(out *BookReport, name string) error {
+func (v *bookView) convertReport(out *BookReport, name string) error {
 	in, err := v.assetNamed(name)
 	if err != nil {
 		return err

@@ -44,7 +44,7 @@ type statementLine struct {
 }
 
 // linesOf returns the changes to an account, or to a fund's holding accounts, in date order.
-func (v *bookFound) linesOf(of record.ContentID) (lines []statementLine) {
+func (v *bookView) linesOf(of record.ContentID) (lines []statementLine) {
 	v.Moves(func(i int, at book.Cell, units int64) {
 		a := v.Account(at.Account)
 		if at.Account != of && (at.Fund != of || a.Class != book.Holding) || units == 0 {
@@ -62,12 +62,12 @@ func (v *bookFound) linesOf(of record.ContentID) (lines []statementLine) {
 }
 
 // Statement implements [Books].
-func (k *keeping) Statement(ctx context.Context, q StatementQuestion, p problem.Progress) (out *BookStatement, err error) {
+func (k *localBooks) Statement(ctx context.Context, q StatementQuestion, p problem.Progress) (out *BookStatement, err error) {
 	days, err := q.Days()
 	if err != nil {
 		return nil, err
 	}
-	err = k.view(ctx, q.Book, p, func(v *bookFound) error {
+	err = k.view(ctx, q.Book, p, func(v *bookView) error {
 		all := []record.ContentID{}
 		for id := range v.Accounts() {
 			all = append(all, id)
@@ -119,7 +119,7 @@ func (k *keeping) Statement(ctx context.Context, q StatementQuestion, p problem.
 type totals struct{ opening, in, out, moved, closing int64 }
 
 // add adds a transaction's effect. A correction reduces the total that its target added to.
-func (s *totals) add(v *bookFound, t *book.Posted, account bool, units int64) {
+func (s *totals) add(v *bookView, t *book.Posted, account bool, units int64) {
 	of, sign := t.Type, int64(1)
 	if t.Type == book.Correction {
 		i, _ := v.FindID(*t.Target)
@@ -136,12 +136,12 @@ func (s *totals) add(v *bookFound, t *book.Posted, account bool, units int64) {
 }
 
 // Report implements [Books].
-func (k *keeping) Report(ctx context.Context, q ReportQuestion, p problem.Progress) (out *BookReport, err error) {
+func (k *localBooks) Report(ctx context.Context, q ReportQuestion, p problem.Progress) (out *BookReport, err error) {
 	days, err := q.Days()
 	if err != nil {
 		return nil, err
 	}
-	err = k.view(ctx, q.Book, p, func(v *bookFound) error {
+	err = k.view(ctx, q.Book, p, func(v *bookView) error {
 		out = &BookReport{BookName: v.BookName, Days: days, UpTo: records.Place(v.Newest()), Kind: q.Kind, Lines: []ReportLine{}}
 		add := func(fund record.ContentID, what, of string, a book.Asset, units int64) {
 			out.Lines = append(out.Lines, ReportLine{FundID: fund, Fund: v.Label(fund), What: what, Of: of, Asset: a, Amount: a.Text(units), Units: units})
@@ -176,7 +176,7 @@ func (k *keeping) Report(ctx context.Context, q ReportQuestion, p problem.Progre
 			return v.planned(out, q.By)
 		case OwedReport:
 			if out.Lines = v.owedLines(days.Until); q.Currency != "" {
-				return v.inOne(out, q.Currency)
+				return v.convertReport(out, q.Currency)
 			}
 			return nil
 		default:
@@ -186,7 +186,7 @@ func (k *keeping) Report(ctx context.Context, q ReportQuestion, p problem.Progre
 			return cmp.Or(strings.Compare(a.Fund, b.Fund), cmp.Compare(a.Asset, b.Asset))
 		})
 		if q.Currency != "" {
-			return v.inOne(out, q.Currency)
+			return v.convertReport(out, q.Currency)
 		}
 		return nil
 	})

@@ -29,7 +29,7 @@ const (
 )
 
 // withoutPool removes the pool from the candidate accounts on the side that must be a holder.
-func (v *bookFound) withoutPool(n *NewTransaction, end string, all []record.ContentID) []record.ContentID {
+func (v *bookView) withoutPool(n *NewTransaction, end string, all []record.ContentID) []record.ContentID {
 	if n.Holder != end {
 		return all
 	}

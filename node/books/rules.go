@@ -13,7 +13,7 @@ import (
 // newestRules sets the newest rules on a new book if its cosigners, trustees and approver all
 // support them. Otherwise it returns what must happen first. A node cannot evaluate a book whose
 // rules it does not know.
-func (k *keeping) newestRules(d *book.Definition) (why string) {
+func (k *localBooks) newestRules(d *book.Definition) (why string) {
 	genesis := k.r.Genesis()
 	parties := slices.Concat(genesis.Cosigners, d.Trustees)
 	if d.Approver != (ledger.Origin{}) {
@@ -35,7 +35,7 @@ func (k *keeping) newestRules(d *book.Definition) (why string) {
 }
 
 // refuseOwed rejects a liability or receivable account in a book whose rules predate them.
-func (v *bookFound) refuseOwed(class book.Class) error {
+func (v *bookView) refuseOwed(class book.Class) error {
 	if class != book.Liability && class != book.Receivable || v.Definition().RulesOf() >= book.OwedRulesVersion {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (v *bookFound) refuseOwed(class book.Class) error {
 
 // upgraded returns the successor that the same writer created by upgrading this book, or nil if
 // there is none.
-func (v *bookFound) upgraded() *bookFound {
+func (v *bookView) upgraded() *bookView {
 	for _, id := range v.Successors() {
 		if heir, err := v.other(id.String()); err == nil && heir.Writer == v.Writer {
 			return heir
@@ -55,7 +55,7 @@ func (v *bookFound) upgraded() *bookFound {
 }
 
 // upgrade builds a successor that differs from this book only in using the newest rules.
-func (v *bookFound) upgrade(plan *BookActed) (any, error) {
+func (v *bookView) upgrade(plan *BookActed) (any, error) {
 	old := v.Definition()
 	if old.RulesOf() >= book.OwedRulesVersion {
 		return nil, problem.Refuse(problem.ClassFailure, "already", "", "the book %q is counted by the newest rules already", v.Title)

@@ -14,7 +14,7 @@ import (
 
 // classesByType lists the account classes that each transaction type can move from and to. The
 // first class is the default if no account is named.
-var accountsOf = map[book.Type][2][]book.Class{
+var classesByType = map[book.Type][2][]book.Class{
 	book.Donation: {{book.Income}, {book.Holding, book.Liability, book.Receivable}},
 	book.InKind:   {{book.Income}, {book.Holding, book.Liability, book.Receivable}},
 	book.Payment:  {{book.Holding, book.Payable, book.Liability, book.Receivable}, {book.Spending, book.Payable, book.Liability, book.Receivable}},
@@ -24,7 +24,7 @@ var accountsOf = map[book.Type][2][]book.Class{
 }
 
 // transaction builds a transaction from a request, filling in omitted fields.
-func (v *bookFound) transaction(plan *BookActed, given *NewTransaction) (*book.Transaction, error) {
+func (v *bookView) transaction(plan *BookActed, given *NewTransaction) (*book.Transaction, error) {
 	n := *given
 	t := &book.Transaction{Ref: n.Ref, Type: book.Type(n.Type), Date: book.DateOf(time.Now()), Category: n.Category, Purpose: n.Purpose,
 		Donor: n.Donor, Recipient: n.Recipient, Commits: n.Commits}
@@ -62,8 +62,8 @@ func (v *bookFound) transaction(plan *BookActed, given *NewTransaction) (*book.T
 
 // singleMove builds a transaction with one posting. If asset is not empty, the accounts must hold
 // it.
-func (v *bookFound) singleMove(t *book.Transaction, n *NewTransaction, asset book.Asset) error {
-	classes, ok := accountsOf[t.Type]
+func (v *bookView) singleMove(t *book.Transaction, n *NewTransaction, asset book.Asset) error {
+	classes, ok := classesByType[t.Type]
 	if n.Debt != "" {
 		var err error
 		if classes, err = v.debtOf(t, n); err != nil {
@@ -79,8 +79,8 @@ func (v *bookFound) singleMove(t *book.Transaction, n *NewTransaction, asset boo
 		classes[1] = classes[1][:1]
 	}
 	others := v.withoutPool(n, HolderGets, v.accounts(asset, classes[1]...))
-	givers := v.withoutPool(n, HolderGives, v.ofSort(n, v.accounts(asset, classes[0]...)))
-	from, err := v.findOne("account", "from", n.From, v.thatCanHold(v.thatCanPay(givers, n.To, others), n.Amount))
+	givers := v.withoutPool(n, HolderGives, v.filterIncome(n, v.accounts(asset, classes[0]...)))
+	from, err := v.findOne("account", "from", n.From, v.filterByAmount(v.filterByCounterAccount(givers, n.To, others), n.Amount))
 	if err != nil {
 		return err
 	}
@@ -101,7 +101,7 @@ func (v *bookFound) singleMove(t *book.Transaction, n *NewTransaction, asset boo
 
 // filterByCounterAccount returns the accounts that share an asset with one of the other accounts
 // that matches name. If there are none, it returns all accounts.
-func (v *bookFound) thatCanPay(accounts []record.ContentID, name string, others []record.ContentID) []record.ContentID {
+func (v *bookView) filterByCounterAccount(accounts []record.ContentID, name string, others []record.ContentID) []record.ContentID {
 	fit := slices.DeleteFunc(slices.Clone(accounts), func(id record.ContentID) bool {
 		return !slices.ContainsFunc(others, func(other record.ContentID) bool {
 			return other != id && v.asset(other) == v.asset(id) && (name == "" || Names(name, other, v.Label(other)))
@@ -115,7 +115,7 @@ func (v *bookFound) thatCanPay(accounts []record.ContentID, name string, others 
 
 // filterByAmount returns the accounts in whose asset an amount such as "20 USD" is valid. If there
 // are none, it returns all accounts.
-func (v *bookFound) thatCanHold(accounts []record.ContentID, amount string) []record.ContentID {
+func (v *bookView) filterByAmount(accounts []record.ContentID, amount string) []record.ContentID {
 	fit := slices.DeleteFunc(slices.Clone(accounts), func(id record.ContentID) bool {
 		_, err := v.asset(id).Units(amount)
 		return err != nil && !errors.Is(err, book.ErrUnclear)
@@ -127,7 +127,7 @@ func (v *bookFound) thatCanHold(accounts []record.ContentID, amount string) []re
 }
 
 // refundOrCorrect builds a refund or a reversal of another transaction.
-func (v *bookFound) refundOrCorrect(t *book.Transaction, n *NewTransaction) error {
+func (v *bookView) refundOrCorrect(t *book.Transaction, n *NewTransaction) error {
 	i, ok := v.Find(n.Target)
 	if !ok {
 		return problem.Refuse(problem.ClassNotFound, "no-such-transaction", v.See("transactions"), "the book has no transaction %q", record.Shorten(n.Target)).
@@ -190,7 +190,7 @@ func (n *NewTransaction) units(a book.Asset) (int64, error) {
 }
 
 // changeFund builds a transfer between funds, through the equity account.
-func (v *bookFound) changeFund(t *book.Transaction, n *NewTransaction) error {
+func (v *bookView) changeFund(t *book.Transaction, n *NewTransaction) error {
 	from, err := v.findOne("account", "from", n.From, v.accounts("", book.Holding))
 	if err != nil {
 		return err
@@ -219,14 +219,14 @@ func (v *bookFound) changeFund(t *book.Transaction, n *NewTransaction) error {
 }
 
 // exchange builds an exchange of one asset for another.
-func (v *bookFound) exchange(t *book.Transaction, n *NewTransaction) error {
+func (v *bookView) exchange(t *book.Transaction, n *NewTransaction) error {
 	holding := v.accounts("", book.Holding)
-	from, err := v.findOne("account", "from", n.From, v.thatCanHold(holding, n.Amount))
+	from, err := v.findOne("account", "from", n.From, v.filterByAmount(holding, n.Amount))
 	if err != nil {
 		return err
 	}
 	others := slices.DeleteFunc(holding, func(id record.ContentID) bool { return v.asset(id) == v.asset(from) })
-	to, err := v.findOne("account", "to", n.To, v.thatCanHold(others, n.Gets))
+	to, err := v.findOne("account", "to", n.To, v.filterByAmount(others, n.Gets))
 	if err != nil {
 		return err
 	}
@@ -253,7 +253,7 @@ func (v *bookFound) exchange(t *book.Transaction, n *NewTransaction) error {
 }
 
 // exchangeRate describes the two amounts of an exchange. It returns "" for other transaction types.
-func (v *bookFound) exchangeRate(of book.Type, moves []book.Move) string {
+func (v *bookView) exchangeRate(of book.Type, moves []book.Move) string {
 	if of != book.Exchange {
 		return ""
 	}

@@ -9,17 +9,17 @@ import (
 
 // The RPCs for books.
 var (
-	listBooks        = oneAnswer("/v1/books/list", books.Books.List)
-	bookBalance      = oneAnswer("/v1/books/balance", books.Books.Balance)
-	bookStatement    = oneAnswer("/v1/books/statement", books.Books.Statement)
-	bookReport       = oneAnswer("/v1/books/report", books.Books.Report)
-	bookTrace        = oneAnswer("/v1/books/trace", books.Books.Trace)
-	bookInbox        = oneAnswer("/v1/books/inbox", books.Books.Inbox)
-	checkBook        = oneAnswer("/v1/books/check", books.Books.Check)
-	actInBook        = oneAnswer("/v1/books/act", books.Books.Act).upTo(maxBatch)
-	bookJournal      = manyAnswers("/v1/books/journal", books.Books.Journal)
-	exportBook       = manyAnswers("/v1/books/export", books.Books.Export)
-	bookTransactions = manyAnswers("/v1/books/transactions", books.Books.Transactions)
+	listBooks        = unaryRPC("/v1/books/list", books.Books.List)
+	bookBalance      = unaryRPC("/v1/books/balance", books.Books.Balance)
+	bookStatement    = unaryRPC("/v1/books/statement", books.Books.Statement)
+	bookReport       = unaryRPC("/v1/books/report", books.Books.Report)
+	bookTrace        = unaryRPC("/v1/books/trace", books.Books.Trace)
+	bookInbox        = unaryRPC("/v1/books/inbox", books.Books.Inbox)
+	checkBook        = unaryRPC("/v1/books/check", books.Books.Check)
+	actInBook        = unaryRPC("/v1/books/act", books.Books.Act).upTo(maxBatch)
+	bookJournal      = streamRPC("/v1/books/journal", books.Books.Journal)
+	exportBook       = streamRPC("/v1/books/export", books.Books.Export)
+	bookTransactions = streamRPC("/v1/books/transactions", books.Books.Transactions)
 
 	bookQuestions = []servable[books.Books]{
 		listBooks, bookBalance, bookStatement, bookReport, bookTrace, bookInbox, checkBook, actInBook, bookJournal, exportBook, bookTransactions,

@@ -60,7 +60,7 @@ func (e *NotAnsweringError) Explain() *problem.Problem {
 }
 
 // probeTimeout is the time limit for the liveness probe and for status requests.
-const answerPatience = 5 * time.Second
+const probeTimeout = 5 * time.Second
 
 // Client talks to the node running on a data directory. It is safe for concurrent use.
 type Client struct {
@@ -111,7 +111,7 @@ func Dial(ctx context.Context, data string) (*Client, error) {
 		MaxConnsPerHost:     32,
 	}
 	c := &Client{data: data, where: where, http: &http.Client{Transport: transport}}
-	if err := errors.Join(probe.Close(), c.answers(ctx)); err != nil {
+	if err := errors.Join(probe.Close(), c.probe(ctx)); err != nil {
 		c.Close()
 		return nil, err
 	}
@@ -119,8 +119,8 @@ func Dial(ctx context.Context, data string) (*Client, error) {
 }
 
 // probe returns a [*NotAnsweringError] if the node hangs. Any response counts as alive.
-func (c *Client) answers(ctx context.Context) error {
-	ctx, cancel := c.within(ctx, answerPatience)
+func (c *Client) probe(ctx context.Context) error {
+	ctx, cancel := c.withTimeout(ctx, probeTimeout)
 	defer cancel()
 	answer, err := c.send(ctx, http.MethodGet, "/v1/levels", nil)
 	if err == nil {
@@ -133,7 +133,7 @@ func (c *Client) answers(ctx context.Context) error {
 }
 
 // withTimeout returns a context that times out with a [*NotAnsweringError] as its cause.
-func (c *Client) within(ctx context.Context, patience time.Duration) (context.Context, context.CancelFunc) {
+func (c *Client) withTimeout(ctx context.Context, patience time.Duration) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, patience, &NotAnsweringError{c.data, patience})
 }
 
@@ -162,7 +162,7 @@ func (c *Client) send(ctx context.Context, method, path string, body io.Reader) 
 		return answer, nil
 	}
 	defer func() { _ = answer.Body.Close() }()
-	e := new(carriedError)
+	e := new(wireError)
 	if err := json.NewDecoder(io.LimitReader(answer.Body, maxBody)).Decode(e); err != nil || e.Message == "" {
 		return nil, fmt.Errorf("the running node responded with %q to %s", answer.Status, path)
 	}
@@ -171,7 +171,7 @@ func (c *Client) send(ctx context.Context, method, path string, body io.Reader) 
 
 // call performs a non-streaming JSON request.
 func (c *Client) call(ctx context.Context, method, path string, in, out any) error {
-	ctx, cancel := c.within(ctx, timeout)
+	ctx, cancel := c.withTimeout(ctx, timeout)
 	defer cancel()
 	var body io.Reader
 	if in != nil {
@@ -194,7 +194,7 @@ func (c *Client) call(ctx context.Context, method, path string, in, out any) err
 
 // Status returns the node's status.
 func (c *Client) Status(ctx context.Context) (*health.Status, error) {
-	ctx, cancel := c.within(ctx, answerPatience) // short, since status is often requested because something hangs
+	ctx, cancel := c.withTimeout(ctx, probeTimeout) // short, since status is often requested because something hangs
 	defer cancel()
 	s := new(health.Status)
 	return s, c.call(ctx, http.MethodGet, "/v1/status", nil, s)

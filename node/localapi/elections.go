@@ -10,17 +10,17 @@ import (
 
 // The RPCs for elections.
 var (
-	listBallots       = oneAnswer("/v1/elections/list", ballots.Elections.List)
-	ballotStatus      = oneAnswer("/v1/elections/status", ballots.Elections.Status)
-	ballotTally       = oneAnswer("/v1/elections/tally", ballots.Elections.Tally)
-	explainEvent      = oneAnswer("/v1/elections/explain", ballots.Elections.Explain)
-	ballotCertificate = oneAnswer("/v1/elections/certificate", ballots.Elections.Certificate)
-	listStrays        = oneAnswer("/v1/elections/strays", ballots.Elections.Strays)
-	actInBallot       = oneAnswer("/v1/elections/act", ballots.Elections.Act)
-	enrollVoters      = oneAnswer("/v1/elections/enroll", ballots.Elections.Enroll)
-	listEvents        = manyAnswers("/v1/elections/events", ballots.Elections.Events)
-	listVoters        = manyAnswers("/v1/elections/voters", ballots.Elections.Voters)
-	ballotArchive     = manyAnswers("/v1/elections/archive", func(e ballots.Elections, ctx context.Context, q ballots.BallotQuestion, p problem.Progress, each func([]byte) error) error {
+	listBallots       = unaryRPC("/v1/elections/list", ballots.Elections.List)
+	ballotStatus      = unaryRPC("/v1/elections/status", ballots.Elections.Status)
+	ballotTally       = unaryRPC("/v1/elections/tally", ballots.Elections.Tally)
+	explainEvent      = unaryRPC("/v1/elections/explain", ballots.Elections.Explain)
+	ballotCertificate = unaryRPC("/v1/elections/certificate", ballots.Elections.Certificate)
+	listStrays        = unaryRPC("/v1/elections/strays", ballots.Elections.Strays)
+	actInBallot       = unaryRPC("/v1/elections/act", ballots.Elections.Act)
+	enrollVoters      = unaryRPC("/v1/elections/enroll", ballots.Elections.Enroll)
+	listEvents        = streamRPC("/v1/elections/events", ballots.Elections.Events)
+	listVoters        = streamRPC("/v1/elections/voters", ballots.Elections.Voters)
+	ballotArchive     = streamRPC("/v1/elections/archive", func(e ballots.Elections, ctx context.Context, q ballots.BallotQuestion, p problem.Progress, each func([]byte) error) error {
 		if a, ok := e.(ballots.Archiver); ok {
 			return a.Archive(ctx, q, p, each)
 		}

@@ -64,7 +64,7 @@ func Listen(dir string) (net.Listener, Endpoint, error) {
 	if err := errors.Join(os.Chmod(fresh, 0o600), durable.Give(fresh, dir), os.Rename(fresh, socket)); err != nil {
 		return nil, Endpoint{}, errors.Join(err, l.Close(), removeIfThere(fresh))
 	}
-	return &leavingNothing{l, socket}, Endpoint{Network: "unix", Address: socket}, nil
+	return &cleanupListener{l, socket}, Endpoint{Network: "unix", Address: socket}, nil
 }
 
 func listenLoopback(file string) (net.Listener, Endpoint, error) {
@@ -80,7 +80,7 @@ func listenLoopback(file string) (net.Listener, Endpoint, error) {
 	if err != nil {
 		return nil, Endpoint{}, errors.Join(err, l.Close())
 	}
-	return &leavingNothing{provingListener{l, e.Token}, file}, e, nil
+	return &cleanupListener{authListener{l, e.Token}, file}, e, nil
 }
 
 func removeIfThere(path string) error {
@@ -91,12 +91,14 @@ func removeIfThere(path string) error {
 }
 
 // cleanupListener is a listener that removes its file on Close.
-type leavingNothing struct {
+type cleanupListener struct {
 	net.Listener
 	file string
 }
 
-func (l *leavingNothing) Close() error { return errors.Join(removeIfThere(l.file), l.Listener.Close()) }
+func (l *cleanupListener) Close() error {
+	return errors.Join(removeIfThere(l.file), l.Listener.Close())
+}
 
 // find returns the endpoint of the node running on a data directory. The error wraps
 // [fs.ErrNotExist] if there is none.
@@ -129,7 +131,7 @@ func (e Endpoint) dial(ctx context.Context) (net.Conn, error) {
 	if err != nil || e.Token == "" {
 		return conn, err
 	}
-	if err := proveAsClient(ctx, conn, e.Token); err != nil {
+	if err := authenticate(ctx, conn, e.Token); err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
 	return conn, nil

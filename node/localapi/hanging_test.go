@@ -24,12 +24,12 @@ func TestHangingLedger(t *testing.T) {
 		c := &Client{data: "d", http: &http.Client{Transport: &http.Transport{DialContext: l.dial}}}
 		defer c.Close()
 
-		if err := c.answers(t.Context()); err != nil {
+		if err := c.probe(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		begun := time.Now()
 		_, err := c.Status(t.Context())
-		if late := (*NotAnsweringError)(nil); !errors.As(err, &late) || time.Since(begun) != answerPatience {
+		if late := (*NotAnsweringError)(nil); !errors.As(err, &late) || time.Since(begun) != probeTimeout {
 			t.Errorf("after %v: %v", time.Since(begun), err)
 		}
 	})

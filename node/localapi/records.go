@@ -31,7 +31,7 @@ type outcomeLine struct {
 	Fate      records.Fate     `json:"status,omitempty"`
 	Ack       store.Ack        `json:"ack"`
 	Held      store.Ref        `json:"held"`
-	Error     *carriedError    `json:"error,omitempty"`
+	Error     *wireError       `json:"error,omitempty"`
 	End       bool             `json:"end,omitempty"`
 }
 
@@ -184,11 +184,11 @@ func draftsIn(body io.Reader) iter.Seq2[records.Input, error] {
 func readText(in *bufio.Reader, most uint64) ([]byte, error) {
 	n, err := binary.ReadUvarint(in)
 	if err != nil || n > most {
-		return nil, errCutShort
+		return nil, errTruncated
 	}
 	text := make([]byte, n)
 	if _, err := io.ReadFull(in, text); err != nil {
-		return nil, errCutShort
+		return nil, errTruncated
 	}
 	return text, nil
 }

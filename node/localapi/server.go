@@ -53,7 +53,7 @@ const moreHeader = "Pyvnode-More"
 type importLine struct {
 	Progress intake.ImportProgress `json:"progress"`
 	Summary  intake.EntrySummary   `json:"summary"` // set only in the last line
-	Error    *carriedError         `json:"error,omitempty"`
+	Error    *wireError            `json:"error,omitempty"`
 	End      bool                  `json:"end,omitempty"`
 }
 
@@ -155,7 +155,7 @@ func (s *Server) routes() http.Handler {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			s.active.Add(1)
 			defer s.active.Add(-1)
-			answer := &answer{ResponseWriter: w, status: http.StatusOK}
+			answer := &statusWriter{ResponseWriter: w, status: http.StatusOK}
 			if err := h(answer, r); err != nil {
 				s.log.Debug("request failed", "route", route, "error", err)
 				answer.fail(statusOf(err), err)
@@ -191,32 +191,32 @@ func (s *Server) routes() http.Handler {
 	handle("GET /v1/snapshots/{id}/value", s.value)
 	handle("POST /v1/snapshots/{id}/values", s.values)
 	handle("GET /v1/snapshots/{id}/pairs", s.pairs)
-	serveQuestions(s, handle, s.o.Elections, electionQuestions)
-	serveQuestions(s, handle, s.o.Books, bookQuestions)
+	serveRPCs(s, handle, s.o.Elections, electionQuestions)
+	serveRPCs(s, handle, s.o.Books, bookQuestions)
 	return mux
 }
 
 // statusWriter records a response's status and whether it has started.
-type answer struct {
+type statusWriter struct {
 	http.ResponseWriter
 	status int
 	begun  bool
 }
 
-func (w *answer) WriteHeader(status int) {
+func (w *statusWriter) WriteHeader(status int) {
 	w.status, w.begun = status, true
 	w.ResponseWriter.WriteHeader(status)
 }
 
-func (w *answer) Write(b []byte) (int, error) {
+func (w *statusWriter) Write(b []byte) (int, error) {
 	w.begun = true
 	return w.ResponseWriter.Write(b)
 }
 
 // Unwrap is for [http.ResponseController].
-func (w *answer) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+func (w *statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-func (w *answer) fail(status int, err error) {
+func (w *statusWriter) fail(status int, err error) {
 	if w.begun {
 		return // the client sees a truncated stream
 	}
@@ -521,13 +521,13 @@ func appendText(dst, text []byte) []byte {
 }
 
 // errTruncated indicates a truncated value in a request or response.
-var errCutShort = errors.New("local API: truncated message")
+var errTruncated = errors.New("local API: truncated message")
 
 // cutText reads what appendText wrote.
 func cutText(from []byte) (text, rest []byte, err error) {
 	n, size := binary.Uvarint(from)
 	if size <= 0 || n > uint64(len(from)-size) {
-		return nil, nil, errCutShort
+		return nil, nil, errTruncated
 	}
 	return from[size : size+int(n) : size+int(n)], from[size+int(n):], nil
 }
@@ -561,5 +561,5 @@ func cutValue(page []byte) (value, rest []byte, err error) {
 	case len(page) > 0 && page[0] == 1:
 		return cutText(page[1:])
 	}
-	return nil, nil, errCutShort
+	return nil, nil, errTruncated
 }

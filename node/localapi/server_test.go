@@ -349,7 +349,7 @@ func TestAPIErrors(t *testing.T) {
 	if carry(nil).error() != nil {
 		t.Error("no error becomes one")
 	}
-	if (&carriedError{Type: "input", Detail: []byte("null"), Message: "x"}).error().Error() != "x" {
+	if (&wireError{Type: "input", Detail: []byte("null"), Message: "x"}).error().Error() != "x" {
 		t.Error("an error without its detail")
 	}
 }

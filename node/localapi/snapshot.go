@@ -123,7 +123,7 @@ func (s *remoteSnapshot) fetch(ctx context.Context, method, what string, query u
 	if err := ctx.Err(); err != nil {
 		return nil, nil, err
 	}
-	ctx, cancel := s.c.within(ctx, timeout)
+	ctx, cancel := s.c.withTimeout(ctx, timeout)
 	defer cancel()
 	answer, err := s.c.send(ctx, method, s.path+what+"?"+query.Encode(), body)
 	if err != nil {

@@ -11,13 +11,13 @@ import (
 )
 
 // legacyAccounts adapts a node's users to [legacy.Accounts].
-type accountsOf struct {
+type legacyAccounts struct {
 	*users.Accounts
 	journal *journal.Journal
 }
 
 // legacyErrors maps errors of package users to those of package legacy.
-var errorsOf = []struct{ ours, theirs error }{
+var legacyErrors = []struct{ ours, theirs error }{
 	{users.ErrNoUser, legacy.ErrNoUser},
 	{users.ErrBadPassword, legacy.ErrBadPassword},
 	{users.ErrDisabled, legacy.ErrDisabled},
@@ -41,7 +41,7 @@ func errorOf(err error) error {
 	if errors.As(err, &limited) {
 		return &legacy.LimitedError{Wait: limited.RetryAfter}
 	}
-	for _, e := range errorsOf {
+	for _, e := range legacyErrors {
 		if errors.Is(err, e.ours) {
 			return e.theirs
 		}
@@ -54,13 +54,13 @@ func userOf(u users.User, err error) (legacy.User, error) {
 }
 
 // Authenticate implements [legacy.Accounts].
-func (a accountsOf) Authenticate(ctx context.Context, name, password string, from netip.Addr) (legacy.User, error) {
+func (a legacyAccounts) Authenticate(ctx context.Context, name, password string, from netip.Addr) (legacy.User, error) {
 	return userOf(a.Accounts.Authenticate(ctx, name, password, from))
 }
 
 // checkVisible returns ErrNoUser for a web-only user. Such users are hidden from original clients,
 // whose traffic, including a new password, can be overheard.
-func (a accountsOf) mayKnow(ctx context.Context, name string) error {
+func (a legacyAccounts) checkVisible(ctx context.Context, name string) error {
 	if u, err := a.Accounts.User(ctx, name); err == nil && u.Flags.Has(users.WebOnly) {
 		return legacy.ErrNoUser
 	}
@@ -68,15 +68,15 @@ func (a accountsOf) mayKnow(ctx context.Context, name string) error {
 }
 
 // auditUser is like audit for an action on a user, who must be visible to original clients.
-func (a accountsOf) notedOn(ctx context.Context, what, name string, do func() error) error {
-	if err := a.mayKnow(ctx, name); err != nil {
+func (a legacyAccounts) auditUser(ctx context.Context, what, name string, do func() error) error {
+	if err := a.checkVisible(ctx, name); err != nil {
 		return err
 	}
-	return a.noted(ctx, what, name, do)
+	return a.audit(ctx, what, name, do)
 }
 
 // audit runs a client's action and records it in the journal.
-func (a accountsOf) noted(ctx context.Context, what, on string, do func() error) error {
+func (a legacyAccounts) audit(ctx context.Context, what, on string, do func() error) error {
 	e := byClient(ctx)
 	e.What, e.On = what, on
 	return a.journal.Do(ctx, e, do)
@@ -99,37 +99,37 @@ func byClient(ctx context.Context) journal.Entry {
 }
 
 // Initialise implements [legacy.Accounts].
-func (a accountsOf) Initialise(ctx context.Context, name, password string) error {
-	return errorOf(a.noted(ctx, "user initialised", name, func() error { return a.Accounts.Initialise(ctx, name, password) }))
+func (a legacyAccounts) Initialise(ctx context.Context, name, password string) error {
+	return errorOf(a.audit(ctx, "user initialised", name, func() error { return a.Accounts.Initialise(ctx, name, password) }))
 }
 
 // Add implements [legacy.Accounts].
-func (a accountsOf) Add(ctx context.Context, name, password string, flags legacy.Flags) error {
-	return errorOf(a.noted(ctx, "user added", name, func() error { return a.Accounts.Add(ctx, name, password, users.Flags(flags)) }))
+func (a legacyAccounts) Add(ctx context.Context, name, password string, flags legacy.Flags) error {
+	return errorOf(a.audit(ctx, "user added", name, func() error { return a.Accounts.Add(ctx, name, password, users.Flags(flags)) }))
 }
 
 // Delete implements [legacy.Accounts].
-func (a accountsOf) Delete(ctx context.Context, name string) error {
-	return errorOf(a.notedOn(ctx, "user deleted", name, func() error { return a.Accounts.Delete(ctx, name, users.KeepAdministrator) }))
+func (a legacyAccounts) Delete(ctx context.Context, name string) error {
+	return errorOf(a.auditUser(ctx, "user deleted", name, func() error { return a.Accounts.Delete(ctx, name, users.KeepAdministrator) }))
 }
 
 // SetDisabled implements [legacy.Accounts].
-func (a accountsOf) SetDisabled(ctx context.Context, name string, disabled bool) error {
+func (a legacyAccounts) SetDisabled(ctx context.Context, name string, disabled bool) error {
 	what := "user enabled"
 	if disabled {
 		what = "user disabled"
 	}
-	return errorOf(a.notedOn(ctx, what, name, func() error { return a.Accounts.SetDisabled(ctx, name, disabled, users.KeepAdministrator) }))
+	return errorOf(a.auditUser(ctx, what, name, func() error { return a.Accounts.SetDisabled(ctx, name, disabled, users.KeepAdministrator) }))
 }
 
 // SetPassword implements [legacy.Accounts].
-func (a accountsOf) SetPassword(ctx context.Context, name, password string) error {
-	return errorOf(a.notedOn(ctx, "user password-changed", name, func() error { return a.Accounts.SetPassword(ctx, name, password) }))
+func (a legacyAccounts) SetPassword(ctx context.Context, name, password string) error {
+	return errorOf(a.auditUser(ctx, "user password-changed", name, func() error { return a.Accounts.SetPassword(ctx, name, password) }))
 }
 
 // ChangePassword implements [legacy.Accounts].
-func (a accountsOf) ChangePassword(ctx context.Context, u legacy.User, password string) (changed legacy.User, err error) {
-	err = a.noted(ctx, "user password-changed", u.Name, func() (err error) {
+func (a legacyAccounts) ChangePassword(ctx context.Context, u legacy.User, password string) (changed legacy.User, err error) {
+	err = a.audit(ctx, "user password-changed", u.Name, func() (err error) {
 		changed, err = userOf(a.Accounts.ChangePassword(ctx, users.User{Name: u.Name, Generation: u.Generation}, password))
 		return err
 	})
@@ -137,15 +137,15 @@ func (a accountsOf) ChangePassword(ctx context.Context, u legacy.User, password 
 }
 
 // User implements [legacy.Accounts].
-func (a accountsOf) User(ctx context.Context, name string) (legacy.User, error) {
-	if err := a.mayKnow(ctx, name); err != nil {
+func (a legacyAccounts) User(ctx context.Context, name string) (legacy.User, error) {
+	if err := a.checkVisible(ctx, name); err != nil {
 		return legacy.User{}, err
 	}
 	return userOf(a.Accounts.User(ctx, name))
 }
 
 // Users implements [legacy.Accounts].
-func (a accountsOf) Users(ctx context.Context) ([]legacy.User, error) {
+func (a legacyAccounts) Users(ctx context.Context) ([]legacy.User, error) {
 	all, err := a.Accounts.Users(ctx)
 	list := []legacy.User{}
 	for _, u := range all {
@@ -158,12 +158,12 @@ func (a accountsOf) Users(ctx context.Context) ([]legacy.User, error) {
 }
 
 // VerifyCode implements [legacy.Accounts].
-func (a accountsOf) VerifyCode(ctx context.Context, name, code string, from netip.Addr) error {
+func (a legacyAccounts) VerifyCode(ctx context.Context, name, code string, from netip.Addr) error {
 	return errorOf(a.Accounts.VerifyCode(ctx, name, code, from))
 }
 
 // QRImage implements [legacy.Accounts].
-func (a accountsOf) QRImage(ctx context.Context, name string, verified bool) ([]byte, error) {
+func (a legacyAccounts) QRImage(ctx context.Context, name string, verified bool) ([]byte, error) {
 	image, err := a.Accounts.QRImage(ctx, name, verified)
 	return image, errorOf(err)
 }

@@ -218,13 +218,13 @@ func (r ledgerRecords) Watch() (changed <-chan struct{}, stop func()) { return r
 // original servers. Hops between nodes are internal to the network, are not recorded in entries,
 // and cannot cause loops, since a network stores a record once. A record submitted at another node
 // is therefore forwarded as if a client had submitted it here.
-type replicated struct {
+type replicationSource struct {
 	Ledger
 	own ledger.Origin
 }
 
 // At implements [replicate.Source].
-func (l replicated) At(ctx context.Context, kind string, position uint64) (legacy.Record, error) {
+func (l replicationSource) At(ctx context.Context, kind string, position uint64) (legacy.Record, error) {
 	e, err := l.at(ctx, kind, position)
 	r, err := recordOf(e, err)
 	if err == nil && e.Header.Origin != l.own {

@@ -111,7 +111,7 @@ func TestSpanOf(t *testing.T) {
 // TestErrors: every error of the accounts by which the adapter decides is one that it knows.
 func TestErrors(t *testing.T) {
 	t.Parallel()
-	for _, e := range errorsOf {
+	for _, e := range legacyErrors {
 		if err := errorOf(fmt.Errorf("user x: %w", e.ours)); !errors.Is(err, e.theirs) {
 			t.Errorf("%v becomes %v", e.ours, err)
 		}

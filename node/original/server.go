@@ -68,8 +68,8 @@ type Server struct {
 // Start starts the server.
 func Start(ctx context.Context, o Options) (*Server, error) {
 	s := &Server{o: o}
-	accounts := accountsOf{o.Users, o.Journal}
-	o.Server.Logger, o.Server.Noted = o.Log, accounts.noted
+	accounts := legacyAccounts{o.Users, o.Journal}
+	o.Server.Logger, o.Server.Audit = o.Log, accounts.audit
 	var err error
 	s.ledger = NewLedger(o)
 	if s.ledger.not, err = openRefusals(o.Server.Dir, o.Log); err != nil {
@@ -162,6 +162,6 @@ func (s *Server) replicate() error {
 	s.replication, err = replicate.Start(replicate.Options{
 		Dir: s.o.Server.Dir, Hosts: s.server.Hosts, User: s.o.Login.User, Password: strings.TrimRight(string(record.TrimMark(password)), "\r\n"),
 		MaxHops: uint32(s.o.Store.Genesis().MaxHops), Logger: s.o.Log,
-	}, replicated{s.ledger, s.o.Own})
+	}, replicationSource{s.ledger, s.o.Own})
 	return err
 }

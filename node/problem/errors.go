@@ -55,7 +55,7 @@ func (e *PrivateKindError) Explain() *Problem {
 }
 
 // sentinelError is a sentinel error that implements [Explained].
-type knownError struct {
+type sentinelError struct {
 	class                 Class
 	reason, message, hint string
 	todo                  *ToDo
@@ -63,17 +63,17 @@ type knownError struct {
 
 // New returns a sentinel error with a class, reason, hint and optional task.
 func New(class Class, reason, message, hint string, todo ...*ToDo) error {
-	e := &knownError{class: class, reason: reason, message: message, hint: hint}
+	e := &sentinelError{class: class, reason: reason, message: message, hint: hint}
 	if len(todo) > 0 {
 		e.todo = todo[0]
 	}
 	return e
 }
 
-func (e *knownError) Error() string { return e.message }
+func (e *sentinelError) Error() string { return e.message }
 
 // Explain implements [Explained].
-func (e *knownError) Explain() *Problem {
+func (e *sentinelError) Explain() *Problem {
 	return &Problem{Class: e.class, Reason: e.reason, Hint: e.hint, ToDo: e.todo}
 }
 

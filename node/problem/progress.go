@@ -5,7 +5,7 @@ import (
 )
 
 // ReportEvery is the interval between progress reports.
-const ToldEvery = 100 * time.Millisecond
+const ReportEvery = 100 * time.Millisecond
 
 // Counting reports the progress of a count.
 func (p Progress) Counting(done, total uint64) {

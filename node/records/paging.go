@@ -29,7 +29,7 @@ type Paged struct {
 
 // maxScanned is the maximum number of entries examined for one page. A page that reaches it may be
 // short and still have a successor.
-const maxLooked = 2000
+const maxScanned = 2000
 
 // Page returns a page of records and the cursor for the next page, which is empty at the end. Its
 // cost does not depend on the page's position. An invalid After yields a [*problem.Problem].
@@ -101,7 +101,7 @@ func (r *Reader) pageByTime(ctx context.Context, p Paged) (entries []Listed, nex
 }
 
 // reverseCursor reads a log backwards from a given entry.
-type backwards struct {
+type reverseCursor struct {
 	origin ledger.Origin
 	left   uint64          // entries not yet fetched
 	height uint64          // height of the next entry
@@ -109,12 +109,12 @@ type backwards struct {
 }
 
 // compare orders cursors by the canonical order of their next entries.
-func (b *backwards) compare(o *backwards) int {
+func (b *reverseCursor) compare(o *reverseCursor) int {
 	return cmp.Or(cmp.Compare(b.height, o.height), b.origin.Compare(o.origin))
 }
 
 // next returns the next entry. There must be one.
-func (b *backwards) next(ctx context.Context, s *store.Store) (*ledger.Entry, error) {
+func (b *reverseCursor) next(ctx context.Context, s *store.Store) (*ledger.Entry, error) {
 	if err := b.fill(ctx, s); err != nil {
 		return nil, err
 	}
@@ -130,7 +130,7 @@ func (b *backwards) next(ctx context.Context, s *store.Store) (*ledger.Entry, er
 	return e.Entry, nil
 }
 
-func (b *backwards) fill(ctx context.Context, s *store.Store) (err error) {
+func (b *reverseCursor) fill(ctx context.Context, s *store.Store) (err error) {
 	if len(b.read) > 0 {
 		return nil
 	}
@@ -147,13 +147,13 @@ func (b *backwards) fill(ctx context.Context, s *store.Store) (err error) {
 // pageOfAll merges all logs backwards from their heads. The cursor identifies the first entry of
 // the following page.
 func (r *Reader) pageOfAll(ctx context.Context, p Paged) (entries []Listed, next string, err error) {
-	logs, err := r.backwards(ctx, p.After)
+	logs, err := r.reverseCursors(ctx, p.After)
 	if err != nil {
 		return nil, "", err
 	}
 	for looked := 0; len(logs) > 0; looked++ {
-		at := slices.MaxFunc(logs, (*backwards).compare)
-		if len(entries) == p.Rows || looked == maxLooked {
+		at := slices.MaxFunc(logs, (*reverseCursor).compare)
+		if len(entries) == p.Rows || looked == maxScanned {
 			next = fmt.Sprintf("%d.%v", at.height, at.origin)
 			break
 		}
@@ -165,7 +165,7 @@ func (r *Reader) pageOfAll(ctx context.Context, p Paged) (entries []Listed, next
 			entries = append(entries, r.listed(e))
 		}
 		if at.left == 0 && len(at.read) == 0 {
-			logs = slices.DeleteFunc(logs, func(b *backwards) bool { return b == at })
+			logs = slices.DeleteFunc(logs, func(b *reverseCursor) bool { return b == at })
 		}
 	}
 	return entries, next, r.addStandings(ctx, entries)
@@ -173,8 +173,8 @@ func (r *Reader) pageOfAll(ctx context.Context, p Paged) (entries []Listed, next
 
 // reverseCursors returns a cursor for each log, positioned at the page cursor from, or at the head
 // if from is empty.
-func (r *Reader) backwards(ctx context.Context, from string) ([]*backwards, error) {
-	bound := &backwards{height: 1<<64 - 1}
+func (r *Reader) reverseCursors(ctx context.Context, from string) ([]*reverseCursor, error) {
+	bound := &reverseCursor{height: 1<<64 - 1}
 	if from != "" {
 		height, origin, _ := strings.Cut(from, ".")
 		var err error
@@ -185,11 +185,11 @@ func (r *Reader) backwards(ctx context.Context, from string) ([]*backwards, erro
 			return nil, errAfter
 		}
 	}
-	var logs []*backwards
+	var logs []*reverseCursor
 	for _, l := range r.s.Logs() {
-		b := &backwards{origin: l.Origin, left: l.Seq + 1, height: l.Height}
+		b := &reverseCursor{origin: l.Origin, left: l.Seq + 1, height: l.Height}
 		if b.compare(bound) > 0 {
-			if err := r.lower(ctx, b, bound); err != nil {
+			if err := r.seek(ctx, b, bound); err != nil {
 				return nil, err
 			}
 		}
@@ -202,7 +202,7 @@ func (r *Reader) backwards(ctx context.Context, from string) ([]*backwards, erro
 
 // seek positions b at the log's last entry that is not after bound. It uses binary search, since
 // heights increase within a log.
-func (r *Reader) lower(ctx context.Context, b, bound *backwards) error {
+func (r *Reader) seek(ctx context.Context, b, bound *reverseCursor) error {
 	low, high := uint64(0), b.left-1 // entries below low are not after bound; the entry at high is
 	for low < high {
 		mid := low + (high-low)/2
@@ -210,7 +210,7 @@ func (r *Reader) lower(ctx context.Context, b, bound *backwards) error {
 		if err != nil {
 			return err
 		}
-		if at := (&backwards{origin: b.origin, height: e.Header.Height}); at.compare(bound) > 0 {
+		if at := (&reverseCursor{origin: b.origin, height: e.Header.Height}); at.compare(bound) > 0 {
 			high = mid
 		} else {
 			low, b.height = mid+1, e.Header.Height

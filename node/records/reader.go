@@ -29,7 +29,7 @@ type Reader struct {
 func NewReader(s *store.Store, own *ledger.Origin) *Reader {
 	r := &Reader{s: s, own: own}
 	if s.Genesis().Quorum > 0 {
-		r.vouching = &counting{l: livecount.New(s, ledger.Origin{}), asked: true}
+		r.vouching = &localVouching{l: livecount.New(s, ledger.Origin{}), asked: true}
 	}
 	return r
 }
@@ -44,7 +44,7 @@ func (r *Reader) VouchedBy(v Vouching) {
 // ShowCounting sets a progress callback, which is called while the reader computes confirmation
 // states itself and when it has finished. Call it before the first query.
 func (r *Reader) ShowCounting(show func(counted, of uint64)) {
-	if c, ok := r.vouching.(*counting); ok && c.asked {
+	if c, ok := r.vouching.(*localVouching); ok && c.asked {
 		c.l.ShowProgress(show)
 	}
 }

@@ -54,7 +54,7 @@ func Install(ctx context.Context, dir string, unit []byte) (left []string, err e
 	if dir != Dir {
 		return []string{makeUser, makeData, reload, enable}, durable.WriteFile(filepath.Join(dir, File), unit, 0o644)
 	}
-	if err := errors.Join(mayChange(), findable()); err != nil {
+	if err := errors.Join(mayChange(), checkOnPath()); err != nil {
 		return nil, err
 	}
 	if _, err := os.Lstat(filepath.Join(PackageDir, File)); err == nil {
@@ -148,7 +148,7 @@ func mayChange() error {
 
 // checkOnPath returns an error if this program is outside systemd's search path. The unit names no
 // directory, so that it is the same on every machine.
-func findable() error {
+func checkOnPath() error {
 	program, err := os.Executable()
 	if err != nil {
 		return err

@@ -87,7 +87,7 @@ func (c *Config) addChosen() error {
 
 // Explicit reports whether the operator set a value outside the console, in which case no fallback
 // may replace it.
-func (c *Config) Insisted(name string) bool {
+func (c *Config) Explicit(name string) bool {
 	source := c.value(name).Source
 	return source != FromDefault && source != FromConsole
 }

@@ -29,10 +29,10 @@ func TestChosen(t *testing.T) {
 		}
 	}
 	c := load()
-	if c.Text(settings.WebPublicListen) != "0.0.0.0:4781" || len(c.List(settings.Listen)) != 2 || !c.Given(settings.Listen) || c.Insisted(settings.Listen) {
+	if c.Text(settings.WebPublicListen) != "0.0.0.0:4781" || len(c.List(settings.Listen)) != 2 || !c.Given(settings.Listen) || c.Explicit(settings.Listen) {
 		t.Errorf("chosen, but %q and %q", c.Text(settings.WebPublicListen), c.Text(settings.Listen))
 	}
-	if c := load("PYVNODE_WEB_PUBLIC_LISTEN=off"); c.Text(settings.WebPublicListen) != settings.Off || !c.Insisted(settings.WebPublicListen) {
+	if c := load("PYVNODE_WEB_PUBLIC_LISTEN=off"); c.Text(settings.WebPublicListen) != settings.Off || !c.Explicit(settings.WebPublicListen) {
 		t.Error("the choice counts more than what the operator says")
 	}
 	if err := settings.Choose(dir, map[string]string{settings.WebPublicListen: ""}); err != nil || load().Text(settings.WebPublicListen) != settings.Off {

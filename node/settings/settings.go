@@ -561,7 +561,7 @@ func (c *Config) findFile(src Sources, fromEnv string) error {
 	}
 	raw, err := durable.ReadFile(file, MaxFile)
 	switch {
-	case errors.Is(err, fs.ErrNotExist) && !named, !named && elsewhere(file):
+	case errors.Is(err, fs.ErrNotExist) && !named, !named && inaccessible(file):
 		return nil
 	case errors.Is(err, fs.ErrNotExist):
 		return &Error{Where: "config file " + file, Detail: "does not exist", Hint: hint}
@@ -574,7 +574,7 @@ func (c *Config) findFile(src Sources, fromEnv string) error {
 
 // inaccessible reports whether a file is in a directory that this user cannot search. That happens
 // when root runs a command as another user.
-func elsewhere(file string) bool {
+func inaccessible(file string) bool {
 	_, err := os.Lstat(file)
 	return errors.Is(err, fs.ErrPermission)
 }

@@ -24,7 +24,7 @@ type started struct {
 
 // perCommand lists the settings that commands do not inherit from the node. Alone is among them
 // because it may be safe for one start and fork the log at another.
-var ofCommand = []string{Data, Format, Alone}
+var perCommand = []string{Data, Format, Alone}
 
 // KeepStarted records in the data directory that its node was started with these settings.
 func (c *Config) KeepStarted() error {
@@ -39,7 +39,7 @@ func (c *Config) KeepStarted() error {
 		}
 	}
 	for _, v := range c.values {
-		if v.Source != FromEnvironment && v.Source != FromFlag || slices.Contains(ofCommand, v.Name) {
+		if v.Source != FromEnvironment && v.Source != FromFlag || slices.Contains(perCommand, v.Name) {
 			continue
 		}
 		if v.Kind == KindPath && v.Text != "" {
@@ -90,7 +90,7 @@ func (c *Config) addStarted(home string) error {
 		if text, ok := s.Settings[v.Name]; ok && of.check(text) == nil {
 			of.Text, of.Source, of.Where = text, FromNode, file
 		}
-		if v.Source != FromDefault || of.Source == FromDefault || slices.Contains(ofCommand, v.Name) {
+		if v.Source != FromDefault || of.Source == FromDefault || slices.Contains(perCommand, v.Name) {
 			continue
 		}
 		if of.Kind == KindPath && of.Text != "" {

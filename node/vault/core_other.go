@@ -4,4 +4,4 @@ package vault
 
 // disableCoreDumps does nothing, since these platforms do not write core files to the process's
 // directory.
-func noCore() {}
+func disableCoreDumps() {}

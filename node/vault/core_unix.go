@@ -6,7 +6,7 @@ import "golang.org/x/sys/unix"
 
 // disableCoreDumps prevents core dumps, which would expose decrypted data. A limit of 1 byte,
 // unlike 0, also stops Linux from piping the dump to a program (core(5)).
-func noCore() {
+func disableCoreDumps() {
 	var limit unix.Rlimit
 	if unix.Getrlimit(unix.RLIMIT_CORE, &limit) != nil {
 		return // then the limit cannot be set either

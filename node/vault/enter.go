@@ -32,7 +32,7 @@ func (v *Vault) Enter(ctx context.Context, ballot string, people ...Person) ([]E
 		wanted[person] = append(wanted[person], i)
 	}
 	entered := make([]Entered, len(people))
-	err := v.writing(ctx, func() error {
+	err := v.update(ctx, func() error {
 		for i := range people {
 			entered[i] = Entered{NewEntry(ballot, people[i]), true}
 		}
@@ -42,10 +42,10 @@ func (v *Vault) Enter(ctx context.Context, ballot string, people ...Person) ([]E
 				wanted[string(h.person)] = same[1:]
 			}
 		}
-		var fresh []stored
+		var fresh []storedEntry
 		for _, e := range entered {
 			if e.New {
-				fresh = append(fresh, stored{e.ID, ballot, e.Salt, e.Person.Canonical()})
+				fresh = append(fresh, storedEntry{e.ID, ballot, e.Salt, e.Person.Canonical()})
 			}
 		}
 		if len(v.order)+len(fresh) > MaxEntries {

@@ -55,7 +55,7 @@ func Passphrase(text string) (Key, error) {
 // ([*durable.PermissionError]) or lie inside the data directory, where it would be copied along
 // with the vault ([ErrKeyFile]).
 func ReadKeyFile(path, data string) (Key, error) {
-	if err := apart(path, data); err != nil {
+	if err := checkOutside(path, data); err != nil {
 		return Key{}, err
 	}
 	info, err := os.Stat(path)
@@ -80,7 +80,7 @@ func ReadKeyFile(path, data string) (Key, error) {
 // wraps [fs.ErrExist] if the file exists, and [ErrKeyFile] if the path is inside the data
 // directory.
 func CreateKeyFile(path, data string) (Key, error) {
-	if err := apart(path, data); err != nil {
+	if err := checkOutside(path, data); err != nil {
 		return Key{}, err
 	}
 	key := make([]byte, keySize)
@@ -97,7 +97,7 @@ func CreateKeyFile(path, data string) (Key, error) {
 }
 
 // checkOutside rejects a path inside the data directory.
-func apart(path, data string) error {
+func checkOutside(path, data string) error {
 	real := func(path string) string {
 		path, _ = filepath.Abs(path) // fails only if the working directory is gone, and then so does opening the file
 		if dir, err := filepath.EvalSymlinks(path); err == nil {
@@ -135,11 +135,13 @@ type derivation struct {
 var recommended = derivation{Way: byPassphrase, Memory: 64 << 10, Time: 3, Threads: 4}
 
 // defaultDerivation is used for new vaults.
-var today = recommended
+var defaultDerivation = recommended
 
 // CheapInTests minimises the key derivation cost of new vaults, which would otherwise dominate test
 // time.
-func CheapInTests() { today = derivation{Way: byPassphrase, Memory: 8, Time: 1, Threads: 1} }
+func CheapInTests() {
+	defaultDerivation = derivation{Way: byPassphrase, Memory: 8, Time: 1, Threads: 1}
+}
 
 const (
 	keySize  = chacha20poly1305.KeySize
@@ -153,7 +155,7 @@ const (
 
 // newDerivation returns derivation parameters with a fresh salt for a new file.
 func newDerivation(k Key) derivation {
-	d := today
+	d := defaultDerivation
 	if k.file != nil {
 		d = derivation{Way: byKeyFile}
 	}

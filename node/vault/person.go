@@ -162,7 +162,7 @@ func ParsePerson(raw []byte) (Person, error) {
 	if !utf8.Valid(raw) {
 		return p, errors.New("it is not valid UTF-8")
 	}
-	given, err := objectOfTexts(raw)
+	given, err := parseStringObject(raw)
 	if err != nil {
 		return p, err
 	}
@@ -178,7 +178,7 @@ func ParsePerson(raw []byte) (Person, error) {
 }
 
 // parseStringObject parses a flat JSON object of strings and rejects duplicate names.
-func objectOfTexts(raw []byte) (map[string]string, error) {
+func parseStringObject(raw []byte) (map[string]string, error) {
 	texts := map[string]string{}
 	broken := errors.New("it is not a JSON object with only string values")
 	dec := json.NewDecoder(bytes.NewReader(raw))

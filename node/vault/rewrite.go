@@ -22,7 +22,7 @@ import (
 // vault's key still opens, may remain on disk until the space is reused. They may also survive on
 // storage that remaps writes (SSDs, snapshots), and always do in backups.
 func (v *Vault) Forget(ctx context.Context, ids ...uuid.UUID) (overwritten bool, err error) {
-	err = v.writing(ctx, func() error {
+	err = v.update(ctx, func() error {
 		gone := map[uuid.UUID]bool{}
 		for _, id := range ids {
 			if v.byID[id] == nil {
@@ -30,7 +30,7 @@ func (v *Vault) Forget(ctx context.Context, ids ...uuid.UUID) (overwritten bool,
 			}
 			gone[id] = true
 		}
-		overwritten, err = v.rewrite(v.file.derivation, v.wrapping, func(h *held) bool { return !gone[h.id] })
+		overwritten, err = v.rewrite(v.file.derivation, v.wrapping, func(h *memEntry) bool { return !gone[h.id] })
 		return err
 	})
 	return overwritten, err
@@ -44,8 +44,8 @@ func (v *Vault) Rotate(ctx context.Context, key Key) (overwritten bool, err erro
 	if err != nil {
 		return false, err
 	}
-	err = v.writing(ctx, func() error {
-		overwritten, err = v.rewrite(how, wrapping, func(*held) bool { return true })
+	err = v.update(ctx, func() error {
+		overwritten, err = v.rewrite(how, wrapping, func(*memEntry) bool { return true })
 		return err
 	})
 	return overwritten, err
@@ -53,7 +53,7 @@ func (v *Vault) Rotate(ctx context.Context, key Key) (overwritten bool, err erro
 
 // rewrite replaces the file with one that has only the entries to keep, then overwrites the old
 // file.
-func (v *Vault) rewrite(how derivation, wrapping []byte, keep func(*held) bool) (overwritten bool, err error) {
+func (v *Vault) rewrite(how derivation, wrapping []byte, keep func(*memEntry) bool) (overwritten bool, err error) {
 	next := v.file.header
 	next.derivation, next.Before = how, v.writes+1
 	file, data, err := next.seal(wrapping)
@@ -65,10 +65,10 @@ func (v *Vault) rewrite(how derivation, wrapping []byte, keep func(*held) bool) 
 	if err != nil {
 		return false, err
 	}
-	var kept []stored
+	var kept []storedEntry
 	for _, h := range v.order {
 		if keep(h) {
-			kept = append(kept, stored{h.id, h.ballot, h.salt, json.RawMessage(h.person)})
+			kept = append(kept, storedEntry{h.id, h.ballot, h.salt, json.RawMessage(h.person)})
 		}
 	}
 	raw, writes := file.raw, next.Before

@@ -49,7 +49,7 @@ type header struct {
 }
 
 // preamble is the part of the file before the frames: the header and the wrapped data key.
-type opening struct {
+type preamble struct {
 	header
 	line    []byte // the first line, with its newline
 	wrapped []byte // nonce and encrypted data key
@@ -57,12 +57,12 @@ type opening struct {
 }
 
 // seal generates a random data key and returns it with the preamble of a new file.
-func (h header) seal(wrapping []byte) (o *opening, data []byte, err error) {
+func (h header) seal(wrapping []byte) (o *preamble, data []byte, err error) {
 	line, err := json.Marshal(h)
 	if err != nil {
 		return nil, nil, err
 	}
-	o = &opening{header: h, line: append(line, '\n')}
+	o = &preamble{header: h, line: append(line, '\n')}
 	data = make([]byte, keySize)
 	nonce := make([]byte, chacha20poly1305.NonceSizeX, frameExtra+keySize)
 	_, _ = rand.Read(data) // never fails
@@ -77,12 +77,12 @@ func (h header) seal(wrapping []byte) (o *opening, data []byte, err error) {
 }
 
 // sum returns the checksum that distinguishes corruption from a wrong key.
-func (o *opening) sum() [sha256.Size]byte {
+func (o *preamble) sum() [sha256.Size]byte {
 	return sha256.Sum256(append(bytes.Clone(o.line), o.wrapped...))
 }
 
 // open unwraps the data key. It returns [ErrWrongKey] if the wrapping key is wrong.
-func (o *opening) open(wrapping []byte) ([]byte, error) {
+func (o *preamble) open(wrapping []byte) ([]byte, error) {
 	aead, err := chacha20poly1305.NewX(wrapping)
 	if err != nil {
 		return nil, err
@@ -95,14 +95,14 @@ func (o *opening) open(wrapping []byte) ([]byte, error) {
 }
 
 // parsePreamble parses the two header lines at the start of a file.
-func parseOpening(start []byte) (*opening, error) {
+func parsePreamble(start []byte) (*preamble, error) {
 	cut := errors.New("it does not begin with a valid vault header")
 	line, rest, ok := bytes.Cut(start, []byte("\n"))
 	second, _, ended := bytes.Cut(rest, []byte("\n"))
 	if !ok || !ended {
 		return nil, cut
 	}
-	o := &opening{line: append(bytes.Clone(line), '\n'), raw: bytes.Clone(start[:len(line)+len(second)+2])}
+	o := &preamble{line: append(bytes.Clone(line), '\n'), raw: bytes.Clone(start[:len(line)+len(second)+2])}
 	wrapped, sum, _ := strings.Cut(string(second), " ")
 	var err error
 	if o.wrapped, err = hex.DecodeString(wrapped); err != nil || len(o.wrapped) != frameExtra+keySize {
@@ -138,12 +138,12 @@ const frameDomain = "pyvnode/vault/frame/1\n"
 
 // associatedData returns the AEAD associated data, which binds a frame to its vault and write
 // number.
-func (s *sealer) place(write uint64) []byte {
+func (s *sealer) associatedData(write uint64) []byte {
 	return binary.BigEndian.AppendUint64(append([]byte(frameDomain), s.vault[:]...), write)
 }
 
 // storedEntry is the encoding of an entry in a frame.
-type stored struct {
+type storedEntry struct {
 	ID     uuid.UUID       `json:"id"`
 	Ballot string          `json:"ballot,omitempty"`
 	Salt   Salt            `json:"salt"`
@@ -153,7 +153,7 @@ type stored struct {
 var errTooLarge = errors.New("these entries are too large for one write")
 
 // appendFrame appends the encrypted frame for the given write number.
-func (s *sealer) appendFrame(out []byte, write uint64, entries []stored) ([]byte, error) {
+func (s *sealer) appendFrame(out []byte, write uint64, entries []storedEntry) ([]byte, error) {
 	text, err := encodeStored(entries)
 	if err != nil {
 		return nil, err
@@ -169,10 +169,10 @@ func (s *sealer) appendFrame(out []byte, write uint64, entries []stored) ([]byte
 	out = binary.BigEndian.AppendUint32(out, uint32(len(plain)+frameExtra))
 	nonce := make([]byte, s.aead.NonceSize())
 	_, _ = rand.Read(nonce) // never fails
-	return s.aead.Seal(append(out, nonce...), nonce, plain, s.place(write)), nil
+	return s.aead.Seal(append(out, nonce...), nonce, plain, s.associatedData(write)), nil
 }
 
-func encodeStored(entries []stored) ([]byte, error) {
+func encodeStored(entries []storedEntry) ([]byte, error) {
 	var out bytes.Buffer
 	enc := json.NewEncoder(&out)
 	enc.SetEscapeHTML(false)
@@ -188,7 +188,7 @@ var (
 // readFrame reads the frame for the given write number and returns its entries and encoded size. It
 // returns [io.EOF] if there is no frame, and errCutFrame or errBadFrame if it is truncated or
 // corrupt.
-func (s *sealer) readFrame(in io.Reader, write uint64) ([]stored, int64, error) {
+func (s *sealer) readFrame(in io.Reader, write uint64) ([]storedEntry, int64, error) {
 	var head [framed]byte
 	if _, err := io.ReadFull(in, head[:]); err != nil {
 		return nil, 0, cutOff(err)
@@ -202,7 +202,7 @@ func (s *sealer) readFrame(in io.Reader, write uint64) ([]stored, int64, error) 
 		return nil, 0, replaced(cutOff(err), io.EOF, errCutFrame)
 	}
 	nonce, box := frame.Bytes()[:s.aead.NonceSize()], frame.Bytes()[s.aead.NonceSize():]
-	plain, err := s.aead.Open(box[:0], nonce, box, s.place(write))
+	plain, err := s.aead.Open(box[:0], nonce, box, s.associatedData(write))
 	if err != nil {
 		return nil, 0, errBadFrame
 	}
@@ -220,7 +220,7 @@ func (s *sealer) readFrame(in io.Reader, write uint64) ([]stored, int64, error) 
 
 // decodeStored decodes the entries of a frame. It counts them first, because a copy of a vault
 // comes from somebody else.
-func decodeStored(text []byte) (entries []stored, err error) {
+func decodeStored(text []byte) (entries []storedEntry, err error) {
 	var count []skipped
 	if json.Unmarshal(text, &count) != nil || len(count) > MaxBatch || json.Unmarshal(text, &entries) != nil {
 		return nil, errBadFrame

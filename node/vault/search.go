@@ -135,11 +135,11 @@ func (q *query) matches(p *Person) bool {
 			return true
 		}
 	}
-	return len(q.words) > 0 && named(strings.Fields(Fold(p.Name+" "+p.Nick)), q.words)
+	return len(q.words) > 0 && matchesName(strings.Fields(Fold(p.Name+" "+p.Nick)), q.words)
 }
 
 // matchesName reports whether each word is a prefix of a distinct word of name.
-func named(name, words []string) bool {
+func matchesName(name, words []string) bool {
 	used := make([]bool, len(name))
 next:
 	for _, w := range words {
@@ -164,7 +164,7 @@ next:
 func (v *Vault) Search(text, ballot string, limit int) (found []Entry, more int, err error) {
 	limit = max(1, min(limit, MaxFound))
 	q := newQuery(text)
-	err = v.reading(func() error {
+	err = v.read(func() error {
 		for _, h := range v.order {
 			if ballot != "" && h.ballot != ballot {
 				continue

@@ -46,18 +46,18 @@ type Vault struct {
 
 	mu       sync.Mutex // guards the remaining fields
 	wrapping []byte     // the wrapping key, valid across rewrites
-	file     *opening   // preamble of the current file
+	file     *preamble  // preamble of the current file
 	sealer   *sealer
 	size     int64  // bytes of the file read so far
 	writes   uint64 // writes read so far
-	byID     map[uuid.UUID]*held
-	byCommit map[ledger.Hash]*held
-	order    []*held // in insertion order
+	byID     map[uuid.UUID]*memEntry
+	byCommit map[ledger.Hash]*memEntry
+	order    []*memEntry // in insertion order
 	closed   bool
 }
 
 // memEntry is the in-memory form of an entry.
-type held struct {
+type memEntry struct {
 	id     uuid.UUID
 	ballot string
 	salt   Salt
@@ -65,7 +65,7 @@ type held struct {
 	commit ledger.Hash
 }
 
-func (h *held) entry() (Entry, error) {
+func (h *memEntry) entry() (Entry, error) {
 	e := Entry{ID: h.id, Ballot: h.ballot, Salt: h.salt}
 	if json.Unmarshal(h.person, &e.Person) != nil {
 		return e, errBadFrame
@@ -122,7 +122,7 @@ func in(data string, network ledger.Hash) (*Vault, error) {
 	if err != nil {
 		return nil, err
 	}
-	noCore()
+	disableCoreDumps()
 	return &Vault{dir: dir, network: network}, nil
 }
 
@@ -134,7 +134,7 @@ func Open(ctx context.Context, data string, network ledger.Hash, key Key) (*Vaul
 	if err != nil {
 		return nil, err
 	}
-	file, err := v.opening()
+	file, err := v.loadPreamble()
 	if err != nil {
 		return nil, err
 	}
@@ -164,10 +164,10 @@ func (v *Vault) Close() error {
 func (v *Vault) forgetAll() {
 	for _, h := range v.order {
 		clear(h.person)
-		*h = held{}
+		*h = memEntry{}
 	}
 	v.file, v.sealer, v.size, v.writes = nil, nil, 0, 0
-	v.byID, v.byCommit, v.order = map[uuid.UUID]*held{}, map[ledger.Hash]*held{}, nil
+	v.byID, v.byCommit, v.order = map[uuid.UUID]*memEntry{}, map[ledger.Hash]*memEntry{}, nil
 }
 
 // Format implements [fmt.Formatter]. It prints only the directory.
@@ -184,7 +184,7 @@ func (v *Vault) lock(ctx context.Context) (func() error, error) {
 
 // WithWriteLock calls do while holding the write lock of the data directory's vault, if there is
 // one, so that its files can be copied consistently. Writers wait in the meantime.
-func Undisturbed(ctx context.Context, data string, do func() error) (err error) {
+func WithWriteLock(ctx context.Context, data string, do func() error) (err error) {
 	if !Exists(data) || !durable.CanWrite(filepath.Join(data, Dir)) {
 		return do()
 	}
@@ -202,7 +202,7 @@ func Undisturbed(ctx context.Context, data string, do func() error) (err error) 
 
 // Destroy removes a data directory's vault and all its content. Close any open Vault first.
 func Destroy(ctx context.Context, data string) error {
-	return Undisturbed(ctx, data, func() error {
+	return WithWriteLock(ctx, data, func() error {
 		var errs []error
 		for _, name := range []string{Sealed, old, Mark} {
 			if err := os.Remove(filepath.Join(data, Dir, name)); !errors.Is(err, fs.ErrNotExist) {
@@ -221,7 +221,7 @@ func (v *Vault) damaged(name string, err error) error {
 }
 
 // loadPreamble reads the file's preamble.
-func (v *Vault) opening() (*opening, error) {
+func (v *Vault) loadPreamble() (*preamble, error) {
 	f, err := v.openFile()
 	if err != nil {
 		return nil, err
@@ -252,13 +252,13 @@ func (v *Vault) openFile() (*os.File, error) {
 	return f, nil
 }
 
-func (v *Vault) readOpening(f *os.File) (*opening, error) {
+func (v *Vault) readOpening(f *os.File) (*preamble, error) {
 	start := make([]byte, maxHeader)
 	n, err := f.ReadAt(start, 0)
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
-	file, err := parseOpening(start[:n])
+	file, err := parsePreamble(start[:n])
 	if err != nil {
 		return nil, v.damaged(Sealed, err)
 	}
@@ -322,7 +322,7 @@ func (v *Vault) catchUp() error {
 }
 
 // begin resets the vault to read a new file from its start.
-func (v *Vault) begin(file *opening) error {
+func (v *Vault) begin(file *preamble) error {
 	data, err := file.open(v.wrapping)
 	if err != nil {
 		return err
@@ -361,9 +361,9 @@ func (v *Vault) readFrames(f *os.File, acknowledged uint64) error {
 }
 
 // take adds entries to the in-memory indexes.
-func (v *Vault) take(entries []stored) {
+func (v *Vault) take(entries []storedEntry) {
 	for _, e := range entries {
-		h := &held{e.ID, e.Ballot, e.Salt, e.Person, commitment(v.network, e.ID, e.Salt, e.Person)}
+		h := &memEntry{e.ID, e.Ballot, e.Salt, e.Person, commitment(v.network, e.ID, e.Salt, e.Person)}
 		if n := len(v.order); n > 0 && v.order[n-1].ballot == h.ballot {
 			h.ballot = v.order[n-1].ballot // share one string
 		}
@@ -398,7 +398,7 @@ func (v *Vault) acknowledge(vault uuid.UUID, writes uint64) error {
 }
 
 // read refreshes the vault and calls do with mu held.
-func (v *Vault) reading(do func() error) error {
+func (v *Vault) read(do func() error) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if err := v.refresh(); err != nil {
@@ -408,7 +408,7 @@ func (v *Vault) reading(do func() error) error {
 }
 
 // update is like read, but also takes the write lock and cleans up after crashes.
-func (v *Vault) writing(ctx context.Context, do func() error) (err error) {
+func (v *Vault) update(ctx context.Context, do func() error) (err error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.closed {
@@ -440,8 +440,8 @@ func (v *Vault) Put(ctx context.Context, entries ...Entry) (added int, err error
 			return 0, fmt.Errorf("entry %d: %w", i+1, err)
 		}
 	}
-	err = v.writing(ctx, func() error {
-		fresh := make([]stored, 0, len(entries))
+	err = v.update(ctx, func() error {
+		fresh := make([]storedEntry, 0, len(entries))
 		seen := map[uuid.UUID]*Entry{}
 		for i := range entries {
 			e := &entries[i]
@@ -452,7 +452,7 @@ func (v *Vault) Put(ctx context.Context, entries ...Entry) (added int, err error
 				return fmt.Errorf("entry %d: %w", i+1, ErrOther)
 			}
 			if h == nil && seen[e.ID] == nil {
-				fresh = append(fresh, stored{e.ID, e.Ballot, e.Salt, person})
+				fresh = append(fresh, storedEntry{e.ID, e.Ballot, e.Salt, person})
 			}
 			seen[e.ID] = e
 		}
@@ -471,7 +471,7 @@ func (v *Vault) Put(ctx context.Context, entries ...Entry) (added int, err error
 }
 
 // append adds a frame to the file.
-func (v *Vault) append(entries []stored) error {
+func (v *Vault) append(entries []storedEntry) error {
 	frame, err := v.sealer.appendFrame(nil, v.writes+1, entries)
 	if err != nil {
 		return err
@@ -503,13 +503,13 @@ func (v *Vault) append(entries []stored) error {
 
 // Get returns the entry with an ID, or [ErrNoEntry].
 func (v *Vault) Get(id uuid.UUID) (e Entry, err error) {
-	err = v.reading(func() error { e, err = v.found(v.byID[id]); return err })
+	err = v.read(func() error { e, err = v.found(v.byID[id]); return err })
 	return e, err
 }
 
 // Missing returns the IDs that have no entry.
 func (v *Vault) Missing(ids ...uuid.UUID) (none []uuid.UUID, err error) {
-	err = v.reading(func() error {
+	err = v.read(func() error {
 		none = slices.DeleteFunc(slices.Clone(ids), func(id uuid.UUID) bool { return v.byID[id] != nil })
 		return nil
 	})
@@ -518,11 +518,11 @@ func (v *Vault) Missing(ids ...uuid.UUID) (none []uuid.UUID, err error) {
 
 // ByCommitment returns the entry with a commitment, such as that of a registration, or [ErrNoEntry].
 func (v *Vault) ByCommitment(commit ledger.Hash) (e Entry, err error) {
-	err = v.reading(func() error { e, err = v.found(v.byCommit[commit]); return err })
+	err = v.read(func() error { e, err = v.found(v.byCommit[commit]); return err })
 	return e, err
 }
 
-func (v *Vault) found(h *held) (Entry, error) {
+func (v *Vault) found(h *memEntry) (Entry, error) {
 	if h == nil {
 		return Entry{}, ErrNoEntry
 	}
@@ -531,7 +531,7 @@ func (v *Vault) found(h *held) (Entry, error) {
 
 // Len returns the number of entries.
 func (v *Vault) Len() (n int, err error) {
-	err = v.reading(func() error { n = len(v.order); return nil })
+	err = v.read(func() error { n = len(v.order); return nil })
 	return n, err
 }
 
@@ -540,7 +540,7 @@ func (v *Vault) Len() (n int, err error) {
 func (v *Vault) All() iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		var ids []uuid.UUID
-		err := v.reading(func() error {
+		err := v.read(func() error {
 			for _, h := range v.order {
 				ids = append(ids, h.id)
 			}
@@ -548,7 +548,7 @@ func (v *Vault) All() iter.Seq2[Entry, error] {
 		})
 		for chunk := range slices.Chunk(ids, 1000) {
 			var entries []Entry
-			err = v.reading(func() error {
+			err = v.read(func() error {
 				for _, id := range chunk {
 					h := v.byID[id]
 					if h == nil {

@@ -653,7 +653,7 @@ func FuzzOpen(f *testing.F) {
 	f.Add(raw[:len(raw)-1])
 	f.Add([]byte("{}\n00 00\n"))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		file, err := parseOpening(raw)
+		file, err := parsePreamble(raw)
 		if err != nil {
 			return
 		}

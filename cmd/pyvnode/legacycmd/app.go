@@ -29,7 +29,7 @@ type App struct {
 	Accounts func(do func(*users.Accounts) error) error
 
 	// Audit runs an action on behalf of the party and records it in the node's journal.
-	Noted func(ctx context.Context, what, on, detail string, do func() error) error
+	Audit func(ctx context.Context, what, on, detail string, do func() error) error
 	// Explain converts an error to a message for the user.
 	Explain func(error) *terminal.Failure
 	// Memory sets the garbage collection target percentage, like GOGC.

@@ -327,21 +327,21 @@ func (c *session) showStat(items []record.Value) error {
 }
 
 // progressCounter counts the bytes read or written and updates a progress display.
-type counted struct {
+type progressCounter struct {
 	io.Reader
 	io.Writer
 	n uint64
 	p *terminal.Progress
 }
 
-func (c *counted) Read(b []byte) (int, error) {
+func (c *progressCounter) Read(b []byte) (int, error) {
 	n, err := c.Reader.Read(b)
 	c.n += uint64(n)
 	c.p.Set(c.n)
 	return n, err
 }
 
-func (c *counted) Write(b []byte) (int, error) {
+func (c *progressCounter) Write(b []byte) (int, error) {
 	n, err := c.Writer.Write(b)
 	c.n += uint64(n)
 	c.p.Set(c.n)
@@ -363,7 +363,7 @@ func (c *session) put(ctx context.Context, file, as string) error {
 		}
 		p := c.Progress("uploading "+terminal.Printable(as), "bytes", uint64(info.Size()))
 		defer p.Stop()
-		in := &counted{Reader: f, p: p}
+		in := &progressCounter{Reader: f, p: p}
 		if err := c.conn.Upload(ctx, as, in); err != nil {
 			return err
 		}
@@ -383,7 +383,7 @@ func (c *session) get(ctx context.Context, name, to string) error {
 		_, err := c.conn.Download(ctx, name, c.Stdout)
 		return err
 	}
-	if err := free(to); err != nil {
+	if err := checkAbsent(to); err != nil {
 		return err
 	}
 	f, err := durable.Create(to)
@@ -391,7 +391,7 @@ func (c *session) get(ctx context.Context, name, to string) error {
 		return err
 	}
 	defer func() { _ = f.Abort() }()
-	out := &counted{Writer: f, p: p}
+	out := &progressCounter{Writer: f, p: p}
 	if _, err := c.conn.Download(ctx, name, out); err != nil {
 		return err
 	}
@@ -403,7 +403,7 @@ func (c *session) get(ctx context.Context, name, to string) error {
 }
 
 // checkAbsent returns an error if the file exists.
-func free(file string) error {
+func checkAbsent(file string) error {
 	if _, err := os.Lstat(file); err == nil {
 		return &terminal.Failure{Code: terminal.ExitFailure, Reason: "file-exists", Message: file + " exists", Hint: "it is not overwritten; give another name after the file's name"}
 	}
@@ -536,7 +536,7 @@ func (c *session) records(ctx context.Context, name string, args []string) error
 
 // qr saves the QR code of the TOTP secret in a file that only its owner can read.
 func (c *session) qr(ctx context.Context, file string) error {
-	if err := free(file); err != nil {
+	if err := checkAbsent(file); err != nil {
 		return err
 	}
 	reply, err := c.conn.Do(ctx, "qr")

@@ -62,7 +62,7 @@ exported unchanged.`,
 				o.Admin = original.Admin{Name: name, Password: secret}
 			}
 			// Audited, because keys and password hashes leave the data directory.
-			return a.Noted(cmd.Context(), "legacy export", args[0], "", func() error {
+			return a.Audit(cmd.Context(), "legacy export", args[0], "", func() error {
 				return a.Reading(cmd.Context(), func(n *node.Node) error {
 					return a.Accounts(func(accounts *users.Accounts) error {
 						o.Users = accounts

@@ -74,7 +74,7 @@ its hosts, and uses new key pairs after a restart.`,
 					return terminal.UsageError(fmt.Sprintf("--only: there is no kind %q in %s", kind, args[0]), "there are: "+strings.Join(kinds, ", "))
 				}
 			}
-			return a.Noted(cmd.Context(), "legacy import", args[0], strings.Join(only, ","), func() error {
+			return a.Audit(cmd.Context(), "legacy import", args[0], strings.Join(only, ","), func() error {
 				return a.Writing(cmd.Context(), func(w *intake.Writer) error {
 					return a.Accounts(func(accounts *users.Accounts) error {
 						return a.takeOver(cmd.Context(), w, original.ImportOptions{Root: root, Kinds: only, Personal: personal, Users: accounts, Dir: a.Config().LegacyDir(),
@@ -150,7 +150,7 @@ func (a *App) printSummary(w io.Writer, sum *original.Imported) error {
 	}
 	for _, part := range []struct {
 		name string
-		n    original.Taken
+		n    original.ItemCounts
 	}{{"users", sum.Users}, {"site ID", sum.Site}, {"key pairs", sum.Keys}, {"hosts", sum.Hosts}, {"users' files", sum.Files}} {
 		text := fmt.Sprintf("%d new, %d here already", part.n.New, part.n.Same)
 		if part.n.LeftOut > 0 {

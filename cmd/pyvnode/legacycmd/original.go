@@ -106,7 +106,7 @@ What they protect is weak, whatever their size: they exist because the original 
 			}
 			err := a.Buffered(func(w io.Writer) error {
 				made := fmt.Sprintf("%s of %d bits", problem.Plural(count, "pair", "pairs"), bits)
-				err := a.Noted(cmd.Context(), "legacy keygen", dir, made, func() error { return a.makeKeys(cmd.Context(), w, dir, count, bits) })
+				err := a.Audit(cmd.Context(), "legacy keygen", dir, made, func() error { return a.makeKeys(cmd.Context(), w, dir, count, bits) })
 				if errors.As(err, new(*records.NoLedgerError)) { // there is no node yet
 					err = a.makeKeys(cmd.Context(), w, dir, count, bits)
 				}

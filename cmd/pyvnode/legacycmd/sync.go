@@ -78,7 +78,7 @@ Passwords and codes are never arguments: leave them out, and they are asked for.
 
 // plan validates the flags and returns the options shared by all kinds.
 func (o *syncOptions) plan() (plan replicate.SyncOptions, err error) {
-	plan = replicate.SyncOptions{By: replicate.SyncWay(o.by), DryRun: o.dryRun}
+	plan = replicate.SyncOptions{By: replicate.SyncMethod(o.by), DryRun: o.dryRun}
 	piped := 0
 	for _, l := range []serverLogin{o.source, o.target} {
 		if l.user == "" {
@@ -109,7 +109,7 @@ func (o *syncOptions) plan() (plan replicate.SyncOptions, err error) {
 	switch {
 	case piped > 1:
 		return plan, terminal.UsageError("standard input can be used for only one thing", "put passwords and codes into files")
-	case !slices.Contains([]replicate.SyncWay{replicate.SyncAuto, replicate.SyncByTime, replicate.SyncByPosition}, plan.By):
+	case !slices.Contains([]replicate.SyncMethod{replicate.SyncAuto, replicate.SyncByTime, replicate.SyncByPosition}, plan.By):
 		return plan, terminal.UsageError(fmt.Sprintf("--by is %q; auto, time and position are allowed", o.by), "")
 	case !plan.To.IsZero() && !plan.From.Before(plan.To):
 		return plan, terminal.UsageError("--from is not before --to", "")

@@ -17,7 +17,7 @@ var (
 
 // ownAccount returns the holder's account that a table row belongs to, or "" if the row does not
 // say.
-func (r *reading) ownAccount(written []string) string {
+func (r *parser) ownAccount(written []string) string {
 	for i, heading := range r.headings {
 		if i >= len(written) || r.columns[i] != "" || strings.TrimSpace(written[i]) == "" {
 			continue
@@ -30,7 +30,7 @@ func (r *reading) ownAccount(written []string) string {
 }
 
 // ofAccount sets the account that the following rows belong to.
-func (r *reading) ofAccount(name string) {
+func (r *parser) ofAccount(name string) {
 	if key(name) == "" {
 		return
 	}
@@ -51,7 +51,7 @@ func ending(account string) string {
 
 // choose marks the rows of other accounts and currencies. If the file has several accounts, the
 // mapping must select one.
-func (r *reading) choose() error {
+func (r *parser) choose() error {
 	accounts, inOther := map[string]string{}, 0
 	for i := range r.rows {
 		of := &r.rows[i]

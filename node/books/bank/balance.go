@@ -23,7 +23,7 @@ type entry struct {
 
 // firstMismatch returns the number of the first line whose balance does not follow from the
 // preceding lines, or 0 if there is none.
-func lead(entries []entry) int {
+func firstMismatch(entries []entry) int {
 	held, known := int64(0), false
 	for i := range entries {
 		e := &entries[i]
@@ -41,7 +41,7 @@ func lead(entries []entry) int {
 
 // chainsInAnyOrder reports whether the entries can be ordered so that each starts from the balance
 // that another ends with. Some banks shuffle the lines within a day.
-func leadInAnyOrder(entries []entry) bool {
+func chainsInAnyOrder(entries []entry) bool {
 	open, ends := map[int64]int{}, 0
 	for i := range entries {
 		e := &entries[i]
@@ -59,7 +59,7 @@ func leadInAnyOrder(entries []entry) bool {
 
 // findContradiction returns the number of the first line at which a file's balances and amounts
 // disagree, or 0 if they agree. The file may be sorted oldest first or newest first.
-func breaks(opening *entry, entries []entry, closing *entry, ordered bool) int {
+func findContradiction(opening *entry, entries []entry, closing *entry, ordered bool) int {
 	between := func(entries []entry) (all []entry) {
 		if opening != nil {
 			all = append(all, *opening)
@@ -79,8 +79,8 @@ func breaks(opening *entry, entries []entry, closing *entry, ordered bool) int {
 	if way < 0 {
 		first, second = second, first
 	}
-	at := lead(between(first))
-	if at == 0 || (!ordered || way == 0) && lead(between(second)) == 0 || !ordered && opening == nil && closing == nil && leadInAnyOrder(entries) {
+	at := firstMismatch(between(first))
+	if at == 0 || (!ordered || way == 0) && firstMismatch(between(second)) == 0 || !ordered && opening == nil && closing == nil && chainsInAnyOrder(entries) {
 		return 0
 	}
 	return at
@@ -98,7 +98,7 @@ func heldAtEnd(opening *entry, entries []entry, closing *entry) *Held {
 		return nil
 	}
 	entries = slices.Clone(entries)
-	if first, last := entries[0].Date, entries[len(entries)-1].Date; first > last || first == last && lead(entries) != 0 {
+	if first, last := entries[0].Date, entries[len(entries)-1].Date; first > last || first == last && firstMismatch(entries) != 0 {
 		slices.Reverse(entries)
 	}
 	at := &Held{Date: entries[len(entries)-1].Date}
@@ -109,7 +109,7 @@ func heldAtEnd(opening *entry, entries []entry, closing *entry) *Held {
 	if opening != nil {
 		entries = slices.Insert(entries, 0, *opening)
 	}
-	if lead(entries) != 0 { // the lines of a day are shuffled
+	if firstMismatch(entries) != 0 { // the lines of a day are shuffled
 		return nil
 	}
 	known := false
@@ -157,13 +157,13 @@ func heldWord(word string) int {
 }
 
 // rawBalance is an unparsed balance from outside the table.
-type held struct {
+type rawBalance struct {
 	line int
 	text string
 }
 
 // above extracts opening and closing balances from a line above the table.
-func (r *reading) above(line int, cells []string) {
+func (r *parser) above(line int, cells []string) {
 	for i, cell := range cells {
 		text, value, _ := strings.Cut(cell, ":")
 		for _, next := range cells[i+1:] {
@@ -171,16 +171,16 @@ func (r *reading) above(line int, cells []string) {
 		}
 		switch heldWord(word(text)) {
 		case opens:
-			r.parts[0].opening = &held{line, value}
+			r.parts[0].opening = &rawBalance{line, value}
 		case closes:
-			r.parts[0].closing = &held{line, value}
+			r.parts[0].closing = &rawBalance{line, value}
 		}
 	}
 }
 
 // beside parses a balance from outside the table. It returns nil if the balance is missing or
 // invalid.
-func (r *reading) beside(h *held) *entry {
+func (r *parser) beside(h *rawBalance) *entry {
 	if h == nil {
 		return nil
 	}
@@ -192,7 +192,7 @@ func (r *reading) beside(h *held) *entry {
 }
 
 // heldIn returns the amount of a table row that states an opening or closing balance.
-func (r *reading) heldIn(of *row) (int64, bool) {
+func (r *parser) heldIn(of *row) (int64, bool) {
 	for _, c := range []Column{Balance, Amount, In, Out} {
 		if text := of.cells[c]; strings.ContainsAny(text, "0123456789") {
 			units, why := r.units(text)
@@ -212,7 +212,7 @@ func (r *reading) heldIn(of *row) (int64, bool) {
 }
 
 // fee returns the fee that a row charges in addition to its amount, as a negative number.
-func (r *reading) fee(of *row, units int64) int64 {
+func (r *parser) fee(of *row, units int64) int64 {
 	if net, why := r.units(of.cells[Net]); why == "" && net != 0 {
 		if units < 0 && net > 0 {
 			net = -net
@@ -244,7 +244,7 @@ const broken = "the balance does not follow from the previous one: a line is mis
 
 // balanced checks a part's entries against its balances and records the closing balance. It returns
 // the entries and whether they are consistent.
-func (r *reading) balanced(p *part, entries []entry) (_ []entry, whole bool) {
+func (r *parser) balanced(p *part, entries []entry) (_ []entry, whole bool) {
 	opening, closing := r.beside(p.opening), r.beside(p.closing)
 	ordered := r.Out == "" && r.way.column < 0 && !r.way.signed && !slices.Contains(r.columns, In) && !slices.Contains(r.columns, Out)
 	if heldAll(entries) { // every line shows the current balance
@@ -252,7 +252,7 @@ func (r *reading) balanced(p *part, entries []entry) (_ []entry, whole bool) {
 			entries[i].hasBalance = false
 		}
 	}
-	check := func(entries []entry) int { return breaks(opening, entries, closing, ordered) }
+	check := func(entries []entry) int { return findContradiction(opening, entries, closing, ordered) }
 	if i := slices.IndexFunc(entries, func(e entry) bool { return e.fee != 0 }); i >= 0 && !slices.Contains(r.columns, Net) {
 		bare := slices.Clone(entries)
 		for i := range bare {
@@ -302,7 +302,7 @@ func (r *reading) balanced(p *part, entries []entry) (_ []entry, whole bool) {
 }
 
 // holds records a part's closing balance, unless a later one is already known.
-func (r *reading) holds(at *Held) {
+func (r *parser) holds(at *Held) {
 	if at != nil && (r.Held == nil || at.Date >= r.Held.Date) {
 		r.Held = at
 	}

@@ -207,7 +207,7 @@ func Read(in io.Reader, asset book.Asset, m Mapping) (*Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &reading{Mapping: m, asset: asset}
+	r := &parser{Mapping: m, asset: asset}
 	if err := r.file(sheet.UnixLines(text)); err != nil {
 		return nil, err
 	}

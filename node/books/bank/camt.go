@@ -65,7 +65,7 @@ type (
 )
 
 // camt parses CAMT.053 and CAMT.052. Only XML's predefined entities are expanded.
-func (r *reading) camt(text string) error {
+func (r *parser) camt(text string) error {
 	if strings.Count(text, "TxDtls") > 2*MaxLines { // an entry is decoded whole, with all its payments
 		return tooLong()
 	}
@@ -112,7 +112,7 @@ func (r *reading) camt(text string) error {
 		case *camtAccount:
 			r.ofAccount(of.ID.IBAN + of.ID.Other)
 		case *camtBalance:
-			at := &held{line, camtSign(of.Side) + of.Amount.Value}
+			at := &rawBalance{line, camtSign(of.Side) + of.Amount.Value}
 			switch of.Type {
 			case "OPBD", "PRCD":
 				p.opening = at
@@ -137,7 +137,7 @@ func camtSign(side string) string {
 
 // camtEntry adds an entry. A batch entry becomes one line per payment, provided that the payments
 // add up to its amount.
-func (r *reading) camtEntry(line int, e *camtEntry) error {
+func (r *parser) camtEntry(line int, e *camtEntry) error {
 	if side := strings.TrimSpace(e.Side); side != "DBIT" && side != "CRDT" {
 		r.wrong(line, "nothing says whether its amount came in or left; save the file from your bank's website again")
 	}
@@ -181,7 +181,7 @@ func (r *reading) camtEntry(line int, e *camtEntry) error {
 
 // camtAmounts returns the amounts of an entry's payments, or nil if they do not add up to the
 // entry's amount.
-func (r *reading) camtAmounts(e *camtEntry) (amounts []string) {
+func (r *parser) camtAmounts(e *camtEntry) (amounts []string) {
 	sum, why := r.units(e.Amount.Value)
 	if why != "" || len(e.Payments) < 2 {
 		return nil

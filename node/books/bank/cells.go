@@ -57,7 +57,7 @@ func parse(text string) (a amount, ok bool) {
 }
 
 // foreign reports whether word is the code of a currency other than the account's.
-func (r *reading) foreign(word string) bool {
+func (r *parser) foreign(word string) bool {
 	held, unknown := currency.ParseISO(r.asset.Name())
 	code, none := currency.ParseISO(cmp.Or(renamed[strings.ToUpper(word)], word))
 	return unknown == nil && none == nil && code != held
@@ -92,7 +92,7 @@ var plain = sheet.Pattern(`^\d+$`)
 
 // units parses an amount, which is 0 if text is empty. The second result describes the problem, if
 // any.
-func (r *reading) units(text string) (int64, string) {
+func (r *parser) units(text string) (int64, string) {
 	const noAmount = "its amount cannot be read; write it as a number, such as 1250.00"
 	a, ok := parse(text)
 	number := a.number

@@ -26,12 +26,12 @@ type part struct {
 	from    int // index of its first row in parser.rows
 	account string
 	other   bool // it belongs to a different account
-	opening *held
-	closing *held
+	opening *rawBalance
+	closing *rawBalance
 }
 
 // begin starts a part. It stops adding parts once there are too many, which [Read] then refuses.
-func (r *reading) begin() *part {
+func (r *parser) begin() *part {
 	if len(r.parts) <= MaxLines {
 		r.parts = append(r.parts, part{from: len(r.rows), account: r.account})
 	}
@@ -39,7 +39,7 @@ func (r *reading) begin() *part {
 }
 
 // add adds a row from a format with named fields. Its columns are in the order of [fixed].
-func (r *reading) add(line int, s state, cells map[Column]string) error {
+func (r *parser) add(line int, s state, cells map[Column]string) error {
 	for _, cell := range cells {
 		r.size += len(cell) // one text can be repeated in many lines
 	}
@@ -69,7 +69,7 @@ func textOf(raw []byte, given string) (string, error) {
 	if !bytes.HasPrefix(start, []byte("<")) {
 		text, _, err := sheet.Text(raw, cmp.Or(given, sheet.EncodingByWords(raw, knownWords)))
 		if bad := new(sheet.FileError); errors.As(err, &bad) && given == "" {
-			return "", named(raw, bad)
+			return "", explainBinary(raw, bad)
 		}
 		return text, err
 	}
@@ -93,7 +93,7 @@ var declared = sheet.Pattern(`(?i)encoding=["']([\w.-]+)["']`)
 
 // explainBinary returns an error that identifies a binary file and says what to ask the bank for
 // instead.
-func named(raw []byte, bad *sheet.FileError) error {
+func explainBinary(raw []byte, bad *sheet.FileError) error {
 	if bytes.HasPrefix(raw, []byte("PK\x03\x04")) && !sheet.IsWorkbook(raw) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("xl/")) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("[Content_Types]")) &&
 		!bytes.Contains(raw[:min(len(raw), 200)], []byte("mimetype")) {
 		return sheet.Unreadable("this is a zip archive", "unpack it, and give the statements in it one by one")
@@ -111,7 +111,7 @@ func named(raw []byte, bad *sheet.FileError) error {
 }
 
 // unsupportedFormats lists formats that are recognised by their first bytes but not parsed.
-var others = []struct {
+var unsupportedFormats = []struct {
 	begins *regexp.Regexp
 	name   string
 }{
@@ -124,21 +124,21 @@ var others = []struct {
 }
 
 // file detects a file's format and parses its rows.
-func (r *reading) file(text string) error {
+func (r *parser) file(text string) error {
 	start := strings.TrimLeft(text[:min(len(text), 4096)], " \t\r\n")
 	switch {
 	case start == "":
 		return sheet.Unreadable("the file is empty", "save the statement from your bank's website once more")
 	case strings.Contains(strings.ToUpper(start), "<OFX>") || strings.HasPrefix(start, "OFXHEADER"):
 		return r.finishParts(r.ofx(text))
-	case strings.HasPrefix(start, "<") && !others[len(others)-1].begins.MatchString(start):
+	case strings.HasPrefix(start, "<") && !unsupportedFormats[len(unsupportedFormats)-1].begins.MatchString(start):
 		return r.finishParts(r.camt(text))
 	case mt940Begins().MatchString(start), mt940Within().MatchString(start):
 		return r.finishParts(r.mt940(text))
 	case strings.HasPrefix(strings.ToLower(start), "!type:"), strings.HasPrefix(strings.ToLower(start), "!account"), strings.HasPrefix(strings.ToLower(start), "!option:"):
 		return r.finishParts(r.qif(text))
 	}
-	for _, other := range others {
+	for _, other := range unsupportedFormats {
 		if other.begins.MatchString(start) {
 			return sheet.Unreadable("this is "+other.name+", which is not supported", askFor)
 		}
@@ -148,7 +148,7 @@ func (r *reading) file(text string) error {
 }
 
 // finishParts checks the statements that a format with named fields has yielded.
-func (r *reading) finishParts(err error) error {
+func (r *parser) finishParts(err error) error {
 	if err != nil {
 		return err
 	}

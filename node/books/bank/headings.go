@@ -129,7 +129,7 @@ func onceKeys(texts string) func() map[string]bool {
 // columnsOf interprets a row as headings and returns the meaning of each. The mapping takes
 // precedence over the built-in headings. If two columns have the same meaning the first wins,
 // except for Text, Who and Ignore, which can repeat.
-func (r *reading) columnsOf(cells []string) (columns []Column, found map[Column]bool) {
+func (r *parser) columnsOf(cells []string) (columns []Column, found map[Column]bool) {
 	said := map[string]Column{}
 	for heading, column := range r.Columns {
 		said[key(heading)] = column
@@ -162,7 +162,7 @@ func (r *reading) columnsOf(cells []string) (columns []Column, found map[Column]
 
 // ownName ignores the column with the account holder's name, such as "Naam" beside "Naam
 // tegenpartij".
-func (r *reading) ownName(cells []string, columns []Column) {
+func (r *parser) ownName(cells []string, columns []Column) {
 	for i, c := range columns {
 		name := key(cells[i])
 		if c == Who && name != "" && slices.ContainsFunc(cells, func(other string) bool {
@@ -175,7 +175,7 @@ func (r *reading) ownName(cells []string, columns []Column) {
 
 // meaning returns the meaning of a heading. A heading that names a currency other than the
 // account's has none.
-func (r *reading) meaning(heading string, given map[string]Column) Column {
+func (r *parser) meaning(heading string, given map[string]Column) Column {
 	if c := given[key(heading)]; c != "" {
 		return c
 	}

@@ -18,7 +18,7 @@ var (
 )
 
 // mt940 parses MT940, and MT942, which has no balances.
-func (r *reading) mt940(text string) error {
+func (r *parser) mt940(text string) error {
 	if strings.Count(text, "\n:") > maxFields {
 		return tooLong()
 	}
@@ -77,7 +77,7 @@ func (r *reading) mt940(text string) error {
 				break
 			}
 			currency = m[3]
-			at := &held{f.line, map[string]string{"C": "+", "D": "-"}[m[1]] + m[4]}
+			at := &rawBalance{f.line, map[string]string{"C": "+", "D": "-"}[m[1]] + m[4]}
 			if f.name[:2] == "60" {
 				p.opening = at
 			} else {
@@ -94,7 +94,7 @@ func (r *reading) mt940(text string) error {
 	return err
 }
 
-func (r *reading) mt940Entry(line int, said, info, currency string) error {
+func (r *parser) mt940Entry(line int, said, info, currency string) error {
 	m := mt940Entry().FindStringSubmatch(said)
 	if m == nil {
 		r.wrong(line, "it cannot be read as a line of MT940; save the file from your bank's website again")

@@ -20,7 +20,7 @@ var (
 )
 
 // nonNames are words that appear in a name's position but show that it is not one.
-var nobody = []string{"account", "accounts", "card", "savings", "bank", "wallet", "balance", "konto", "compte"}
+var nonNames = []string{"account", "accounts", "card", "savings", "bank", "wallet", "balance", "konto", "compte"}
 
 // nameIn extracts the counterparty's name from a description, or returns "" if there is no clear
 // one.
@@ -39,7 +39,7 @@ func nameIn(text string, units int64) string {
 		}
 		name := strings.Trim(m[1], " .,;-")
 		line := Line{Text: name}
-		if len(vault.Fold(name)) > 2 && !strings.ContainsFunc(name, unicode.IsDigit) && !line.Says(nobody...) {
+		if len(vault.Fold(name)) > 2 && !strings.ContainsFunc(name, unicode.IsDigit) && !line.Says(nonNames...) {
 			return name
 		}
 	}

@@ -7,15 +7,15 @@ import (
 
 // ofx parses OFX, also known as QFX or QBO: both 1.x, which is SGML with optional end tags, and
 // 2.x, which is XML.
-func (r *reading) ofx(text string) error {
+func (r *parser) ofx(text string) error {
 	var (
 		cells     map[Column]string // the current transaction
 		line      int
 		s         state
 		currency  string
-		to, other bool   // inside the counterparty's account element, or a foreign currency element
-		until     string // the end date of the transaction list
-		balance   *held  // the ledger balance being parsed
+		to, other bool        // inside the counterparty's account element, or a foreign currency element
+		until     string      // the end date of the transaction list
+		balance   *rawBalance // the ledger balance being parsed
 	)
 	end := func() error {
 		if cells == nil {
@@ -63,7 +63,7 @@ func (r *reading) ofx(text string) error {
 		case "/STMTTRN", "/STMTTRNP", "/BANKTRANLIST", "/BANKTRANLISTP", "AVAILBAL":
 			err, balance = end(), nil
 		case "LEDGERBAL":
-			err, balance = end(), &held{line: at}
+			err, balance = end(), &rawBalance{line: at}
 		case "DTEND":
 			until = value
 		case "BALAMT":

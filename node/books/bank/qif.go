@@ -9,7 +9,7 @@ import (
 
 // qif parses QIF, which has one field per line, identified by its first letter, and ^ after each
 // transaction.
-func (r *reading) qif(text string) error {
+func (r *parser) qif(text string) error {
 	cells, begun, line := map[Column]string{}, 0, 0
 	kind := ""
 	end := func() (err error) {

@@ -24,7 +24,7 @@ func sidesOf(headings []string) (source, target int, ok bool) {
 }
 
 // side reduces a row with a source and a target to the side that affects the account.
-func (r *reading) side(of *row) {
+func (r *parser) side(of *row) {
 	if !r.sided || max(r.source, r.target) >= len(of.written) {
 		return
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // parser holds the state of parsing one file.
-type reading struct {
+type parser struct {
 	Mapping
 	asset    book.Asset
 	headings []string
@@ -25,7 +25,7 @@ type reading struct {
 	size     int // bytes of text in rows from formats other than CSV
 	parts    []part
 	account  string // the account that the following rows belong to
-	way      way
+	way      direction
 	broken   bool // the file is inconsistent
 	sided    bool // each row has a source and a target
 	source   int  // column of the source currency
@@ -46,7 +46,7 @@ type row struct {
 }
 
 // table parses CSV. It identifies the columns by their headings, or else by their contents.
-func (r *reading) table(text string) error {
+func (r *parser) table(text string) error {
 	for line := range strings.Lines(text) {
 		if len(line) > maxColumns && slices.ContainsFunc([]string{";", ",", "\t", "|"}, func(separator string) bool { return strings.Count(line, separator) > maxColumns }) {
 			return sheet.Unreadable(fmt.Sprintf("a line has more than %d cells", maxColumns), askFor)
@@ -60,7 +60,7 @@ func (r *reading) table(text string) error {
 	from, comma := r.headed(rest, separators)
 	var err error
 	if from > 0 {
-		err = r.tellRest(rest, comma, from)
+		err = r.detectRemaining(rest, comma, from)
 	} else {
 		from, comma, err = r.detectColumns(rest, separators)
 	}
@@ -103,7 +103,7 @@ const moreCells = 8
 
 // headed tries each separator to find the heading row, which must name a date and an amount. It
 // returns 0 if there is none.
-func (r *reading) headed(text, separators string) (from int, comma rune) {
+func (r *parser) headed(text, separators string) (from int, comma rune) {
 	best := 0
 	for _, separator := range separators {
 		for line, cells := range rows(text, separator, nil) {
@@ -148,7 +148,7 @@ func rows(text string, separator rune, bad func(line int, err error)) func(yield
 	}
 }
 
-func (r *reading) row(line int, cells []string) row {
+func (r *parser) row(line int, cells []string) row {
 	one := row{line: line, written: cells, words: wordsOf(cells), cells: map[Column]string{}, account: r.ownAccount(cells)}
 	for i, cell := range cells {
 		c := Column("")
@@ -188,7 +188,7 @@ func isTotal(of *row) bool {
 
 // resolveAmbiguities uses all rows to determine the date order, the decimal mark and the direction
 // of amounts. If the rows contradict each other, the question stays open.
-func (r *reading) resolveAmbiguities() error {
+func (r *parser) resolveAmbiguities() error {
 	orders := map[sheet.DateOrder]bool{}
 	mark := func(columns ...Column) string {
 		marks := map[string]bool{}
@@ -208,7 +208,7 @@ func (r *reading) resolveAmbiguities() error {
 	}
 	r.Dates = cmp.Or(only(orders), r.Dates)
 	r.Decimal = cmp.Or(mark(Amount, In, Out), mark(Balance), r.Decimal)
-	return r.findWay()
+	return r.detectDirection()
 }
 
 // only returns the set's single element, or "" unless it has exactly one.
@@ -220,7 +220,7 @@ func only[T ~string](set map[T]bool) T {
 }
 
 // read converts a row to an entry.
-func (r *reading) read(of *row) (e entry, moved bool) {
+func (r *parser) read(of *row) (e entry, moved bool) {
 	if of.held && !of.other {
 		r.LeftOut = append(r.LeftOut, of.line)
 		held, known := r.heldIn(of)
@@ -272,7 +272,7 @@ func (r *reading) read(of *row) (e entry, moved bool) {
 
 // who returns the counterparty: the payer of a credit or the payee of a debit. If a file has both
 // columns, the other one is the account holder.
-func (r *reading) who(of *row, units int64) string {
+func (r *parser) who(of *row, units int64) string {
 	one, other := of.cells[Payer], of.cells[Payee]
 	if units < 0 {
 		one, other = other, one
@@ -293,7 +293,7 @@ var account = sheet.Pattern(`^([A-Z]{2}\d{2}[A-Z0-9]{8,30}|[\d-]{5,})$`)
 func isAccount(text string) bool { return account().MatchString(strings.ReplaceAll(text, " ", "")) }
 
 // heading returns the heading of a column.
-func (r *reading) heading(of Column) string {
+func (r *parser) heading(of Column) string {
 	if i := slices.Index(r.columns, of); i >= 0 {
 		return shorten(r.headings[i])
 	}

@@ -55,7 +55,7 @@ func (a Answer) Since(mark string) Answer {
 
 // isUnchanged reports whether the answer equals the proposed one, in which case there is no rule to
 // learn.
-func (a *Answer) isTaken() bool { return a.since == a.mark() }
+func (a *Answer) isUnchanged() bool { return a.since == a.mark() }
 
 // answerHeadings are the column headings for an answer's fields.
 var answerHeadings = []string{"what", "who", "account", "fund", "category", "settles"}

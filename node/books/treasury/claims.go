@@ -79,7 +79,7 @@ func ReadScheme(in io.Reader) (*Scheme, error) {
 		return nil, refuse("it needs a name, a currency, columns and a date format")
 	}
 	for _, field := range s.fields() {
-		if _, ok := (&claimed{}).fields(s)[field]; !ok {
+		if _, ok := (&donorTotal{}).fields(s)[field]; !ok {
 			return nil, refuse("unknown field %q", field)
 		}
 	}
@@ -105,7 +105,7 @@ type Claim struct {
 }
 
 // donorTotal is one donor's total for a claim.
-type claimed struct {
+type donorTotal struct {
 	*Giver
 	last  book.Date
 	units int64
@@ -116,7 +116,7 @@ type claimed struct {
 var honorifics = []string{"mr", "mrs", "ms", "miss", "mx", "dr", "prof", "rev", "sir", "dame", "lady", "lord"}
 
 // fields returns the values that a scheme's columns can refer to, by field name.
-func (c *claimed) fields(s *Scheme) map[string]string {
+func (c *donorTotal) fields(s *Scheme) map[string]string {
 	if c.Giver == nil {
 		c.Giver = &Giver{}
 	}
@@ -167,7 +167,7 @@ func (t *Treasury) Claim(ctx context.Context, q books.BookQuestion, of books.Per
 	why := map[string]int{}
 	for i := range all.Givers {
 		g := &all.Givers[i]
-		c := &claimed{Giver: g}
+		c := &donorTotal{Giver: g}
 		for _, gift := range g.Gifts {
 			if strings.EqualFold(gift.Asset.Name(), s.Currency) && !gift.InKind {
 				c.asset, c.units, c.last = gift.Asset, c.units+gift.units, max(c.last, gift.Date)

@@ -66,7 +66,7 @@ func (t *Treasury) Donated(ctx context.Context, q books.BookQuestion, who string
 	}
 	out := &Donated{BookName: found.BookName, Days: days, Donor: vault.Clean(who), Gifts: []DonatedGift{}, Totals: []books.AssetBalance{}}
 	if len(found.Entries) > 0 {
-		out.Donor = whole(found.Entries).Name
+		out.Donor = mergeEntries(found.Entries).Name
 	}
 	if len(found.Transactions) == 0 {
 		return nil, problem.Refuse(problem.ClassNotFound, "no-such-donor", "give the name as the vault has it, or the private ID of a gift", "the book has no entries for this person")
@@ -129,7 +129,7 @@ func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p pro
 			out.By = one.Party
 		}
 	}
-	named, err := t.named(balance)
+	named, err := t.attributions(balance)
 	if err != nil {
 		return nil, err
 	}
@@ -146,7 +146,7 @@ func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p pro
 	if e, err := t.Vault.Get(id); err == nil {
 		out.Person = &e.Person
 		if all, err := t.Whom(balance, id.String()); err == nil && len(all) > 0 { // entries from bank statements have no address
-			out.Person = whole(append(all, e))
+			out.Person = mergeEntries(append(all, e))
 		}
 		out.Donor = out.Person.Name
 	}

@@ -81,7 +81,7 @@ func samePerson(a, b *vault.Person) bool {
 
 // mergeEntries combines a person's entries. The newest wins, and older ones fill in its gaps, such
 // as the address that a bank statement lacks.
-func whole(entries []vault.Entry) *vault.Person {
+func mergeEntries(entries []vault.Entry) *vault.Person {
 	p := &vault.Person{}
 	for _, e := range slices.Backward(entries) {
 		for i, field := range p.Fields() {
@@ -101,14 +101,14 @@ func (t *Treasury) person(book *books.BookBalance, who string) (*vault.Person, e
 	}
 	known, err := t.Whom(book, who)
 	if len(known) > 0 {
-		p = whole(known)
+		p = mergeEntries(known)
 	}
 	return p, err
 }
 
 // attributions returns the entry IDs of donors that were added or corrected afterwards, by gift
 // reference.
-func (t *Treasury) named(book *books.BookBalance) (map[string]uuid.UUID, error) {
+func (t *Treasury) attributions(book *books.BookBalance) (map[string]uuid.UUID, error) {
 	all := map[string]uuid.UUID{}
 	if t.Vault == nil {
 		return all, nil
@@ -142,7 +142,7 @@ func (t *Treasury) Of(ctx context.Context, q books.BookQuestion, who string, p p
 	if of.Entries, err = t.Whom(b, who); err != nil {
 		return nil, err
 	}
-	named, err := t.named(b)
+	named, err := t.attributions(b)
 	if err != nil {
 		return nil, err
 	}

@@ -12,11 +12,11 @@ import (
 )
 
 // refundWords are the words with which banks and shops describe a refund.
-var returned = []string{"refund", "refunded", "reversal", "returned", "chargeback", "retoure", "rückzahlung", "rückerstattung", "erstattung", "remboursement", "terugbetaling", "teruggave", "devolución", "reembolso",
+var refundWords = []string{"refund", "refunded", "reversal", "returned", "chargeback", "retoure", "rückzahlung", "rückerstattung", "erstattung", "remboursement", "terugbetaling", "teruggave", "devolución", "reembolso",
 	"estorno", "rimborso", "zwrot", "återbetalning", "tilbakebetaling", "tilbagebetaling", "iade"}
 
 // refundable is a gift or a payment that can be refunded.
-type settled struct {
+type refundable struct {
 	ref   string
 	gift  bool
 	who   string // folded for comparison
@@ -26,7 +26,7 @@ type settled struct {
 // listSettled loads the refundable gifts and payments with their counterparties, if any line looks
 // like a refund.
 func (s *statement) listSettled(ctx context.Context, lines []bank.Line, p problem.Progress) error {
-	if !slices.ContainsFunc(lines, func(l bank.Line) bool { return l.Says(returned...) }) {
+	if !slices.ContainsFunc(lines, func(l bank.Line) bool { return l.Says(refundWords...) }) {
 		return nil
 	}
 	names := map[string]string{}
@@ -40,7 +40,7 @@ func (s *statement) listSettled(ctx context.Context, lines []bank.Line, p proble
 		if one.Reversed || one.Type != book.Donation && one.Type != book.Payment || len(one.Moves) != 1 || one.Moves[0].Asset != s.out.Asset {
 			return nil
 		}
-		was, who := settled{ref: one.Ref, gift: one.Type == book.Donation, units: one.Moves[0].Units}, one.Recipient
+		was, who := refundable{ref: one.Ref, gift: one.Type == book.Donation, units: one.Moves[0].Units}, one.Recipient
 		if was.gift {
 			who = one.Donor
 		}
@@ -60,7 +60,7 @@ func (s *statement) listSettled(ctx context.Context, lines []bank.Line, p proble
 // refund classifies a line as a refund of the latest transaction with the same counterparty and at
 // least that amount. If there is none, why asks the user to decide.
 func (s *statement) refund(l *bank.Line) (a Answer, why string) {
-	if !l.Says(returned...) || s.isCard() {
+	if !l.Says(refundWords...) || s.isCard() {
 		return a, ""
 	}
 	who, gift, units := vault.Fold(l.Who), l.Units < 0, max(l.Units, -l.Units)

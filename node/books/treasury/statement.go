@@ -97,12 +97,12 @@ type statement struct {
 	rules     []Rule
 	promises  []books.OpenPromise
 	known     map[string]bool
-	others    []books.BookLine      // book entries not yet matched to a line
-	own       []string              // labels of the party's other holding and card accounts
-	between   map[string]bool       // references of all transactions in those accounts
-	elsewhere map[int64][]elsewhere // postings in the other holding accounts, by negated amount
-	settled   []settled             // candidates for refunds
-	open      []books.ReportLine    // open debts that no line settles yet
+	others    []books.BookLine         // book entries not yet matched to a line
+	own       []string                 // labels of the party's other holding and card accounts
+	between   map[string]bool          // references of all transactions in those accounts
+	elsewhere map[int64][]otherPosting // postings in the other holding accounts, by negated amount
+	settled   []refundable             // candidates for refunds
+	open      []books.ReportLine       // open debts that no line settles yet
 	out       *ImportedStatement
 	acts      []bankAct
 	account   books.BookAccount
@@ -149,7 +149,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err != nil {
 		return nil, err
 	}
-	s := &statement{Treasury: t, in: in, deriver: d, mapping: m, balance: b, book: of, promises: b.Promises, known: map[string]bool{}, account: account, between: map[string]bool{}, elsewhere: map[int64][]elsewhere{},
+	s := &statement{Treasury: t, in: in, deriver: d, mapping: m, balance: b, book: of, promises: b.Promises, known: map[string]bool{}, account: account, between: map[string]bool{}, elsewhere: map[int64][]otherPosting{},
 		out: &ImportedStatement{BookName: of.BookName, Account: of.Of, Asset: of.Totals[0].Asset, DryRun: in.DryRun, LeftOut: read.LeftOut, Unmoved: read.Unmoved, Others: read.Others, Told: read.Told, Unread: read.Unread, Lines: []ImportedLine{}, options: m.Options}}
 	if s.rules, _, err = t.rulesOf(b); err != nil {
 		return nil, err
@@ -171,7 +171,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	}
 	s.takeAnswers(read.Lines)
 	for i := range read.Lines {
-		s.take(&read.Lines[i])
+		s.classify(&read.Lines[i])
 	}
 	s.sortActs()
 	if err := s.try(ctx, p); err != nil {

@@ -143,9 +143,11 @@ func Number(voterID string) string {
 }
 
 // compareVoters orders voters by displayed name, which is how operators look them up.
-func sameOrder(a, b *Voter) int {
+func compareVoters(a, b *Voter) int {
 	return cmp.Or(cmp.Compare(a.name(), b.name()), cmp.Compare(a.ID, b.ID))
 }
 
 // Sort sorts voters into the order in which they are written.
-func Sort(voters []Voter) { slices.SortFunc(voters, func(a, b Voter) int { return sameOrder(&a, &b) }) }
+func Sort(voters []Voter) {
+	slices.SortFunc(voters, func(a, b Voter) int { return compareVoters(&a, &b) })
+}

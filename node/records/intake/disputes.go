@@ -40,7 +40,7 @@ func (d *disputes) hold(e *ledger.Entry) bool {
 }
 
 // release removes and returns the buffered ancestors of an undisputed entry, in canonical order.
-func (d *disputes) lead(e *ledger.Entry) []*ledger.Entry {
+func (d *disputes) release(e *ledger.Entry) []*ledger.Entry {
 	if len(d.waiting) == 0 {
 		return nil
 	}

@@ -113,7 +113,7 @@ func (s *EntryFileSide) take(e *ledger.Entry, raw []byte, offset int64, waiting 
 		}
 		return err
 	}
-	for _, led := range waiting.lead(e) {
+	for _, led := range waiting.release(e) {
 		s.reached[led.Hash] = led.Citation()
 		s.before[led.Header.Prev] = true
 	}

@@ -31,7 +31,7 @@ func TestImportEvidenceForLater(t *testing.T) {
 	must(t, err)
 	d, err := (&ledger.Checker{Genesis: g}).Draft("vote", normal)
 	must(t, err)
-	i := &importing{s: openEmpty(t, g), ctx: t.Context()}
+	i := &entryImport{s: openEmpty(t, g), ctx: t.Context()}
 	held := func() (bytes int) {
 		for _, ev := range i.later {
 			bytes += len(ev.Bytes())

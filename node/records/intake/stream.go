@@ -25,7 +25,7 @@ const (
 
 // run is a batch of records in input order.
 type run struct {
-	records []writing
+	records []pendingRecord
 	drafts  []*ledger.Draft // drafts of the admitted records
 	wait    records.Waiter  // nil if there is nothing to wait for
 	checked chan struct{}   // closed when the drafts are set
@@ -128,7 +128,7 @@ func formRuns(ctx context.Context, read <-chan records.Input, inOrder, unchecked
 	defer close(inOrder)
 	defer close(unchecked)
 	for in := range read {
-		r := &run{records: append(make([]writing, 0, 1+len(read)), writing{in: in}), checked: make(chan struct{})}
+		r := &run{records: append(make([]pendingRecord, 0, 1+len(read)), pendingRecord{in: in}), checked: make(chan struct{})}
 	more:
 		for len(r.records) < writeRun {
 			select {
@@ -136,7 +136,7 @@ func formRuns(ctx context.Context, read <-chan records.Input, inOrder, unchecked
 				if !ok {
 					break more
 				}
-				r.records = append(r.records, writing{in: in})
+				r.records = append(r.records, pendingRecord{in: in})
 			default:
 				break more
 			}
@@ -216,7 +216,7 @@ func (w *Writer) submitRuns(ctx context.Context, failFast bool, inOrder <-chan *
 
 // cutAfterRefused drops everything after the first record that was refused.
 func (r *run) cutAfterRefused() {
-	first := slices.IndexFunc(r.records, func(w writing) bool { return w.draft == nil })
+	first := slices.IndexFunc(r.records, func(w pendingRecord) bool { return w.draft == nil })
 	r.records, r.drafts = r.records[:first+1], r.drafts[:first]
 }
 

@@ -23,7 +23,7 @@ const (
 // cosigner never signs an older one afterwards (C2SP tlog-cosignature), or a client asking for the
 // newest state could be shown a stale one. The size is therefore made durable before the signature
 // is released.
-type last struct {
+type signedSizes struct {
 	file  string // if empty, nothing is persisted
 	rules *ledger.Rules
 
@@ -38,7 +38,7 @@ type lastFile struct {
 }
 
 // sign records size and calls sign, unless a larger checkpoint of the log has already been signed.
-func (l *last) sign(o ledger.Origin, size uint64, sign func() error) error {
+func (l *signedSizes) sign(o ledger.Origin, size uint64, sign func() error) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if err := l.load(); err != nil {
@@ -64,7 +64,7 @@ func (l *last) sign(o ledger.Origin, size uint64, sign func() error) error {
 }
 
 // load reads the file on first use. Nothing is signed while it is unreadable.
-func (l *last) load() error {
+func (l *signedSizes) load() error {
 	if l.read {
 		return nil
 	}
@@ -92,7 +92,7 @@ func (l *last) load() error {
 	return nil
 }
 
-func (l *last) save() error {
+func (l *signedSizes) save() error {
 	if l.file == "" {
 		return nil
 	}

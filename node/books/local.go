@@ -1,0 +1,221 @@
+package books
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/livebook"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/record"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+	"pyvnode/node/text/paper"
+)
+
+// localBooks is the in-process implementation of [Books].
+type localBooks struct {
+	r *records.Reader
+	w records.Writer // nil if read-only
+	b *livebook.Books
+
+	counts records.Counts // nil if this node has no peers
+	words  paper.Words    // formats dates and amounts in messages
+}
+
+// In returns a copy of b that formats the dates and amounts in human-readable text with w. Other
+// fields are not affected.
+func In(b Books, w paper.Words) Books {
+	k, ok := b.(*localBooks)
+	if !ok {
+		return b
+	}
+	other := *k
+	other.words = w
+	return &other
+}
+
+// NewBooks returns the [Books] of an open ledger. If w is nil, they are read-only.
+//
+// A running node supplies follows and counts. If follows is nil, the ledger is read on demand. If
+// counts is nil, nothing is known about other nodes.
+func NewBooks(r *records.Reader, w records.Writer, follows *livebook.Books, counts records.Counts) Books {
+	if follows == nil {
+		own, _ := r.Own()
+		follows = livebook.New(r.Store(), livecount.New(r.Store(), own))
+	}
+	return &localBooks{r: r, w: w, b: follows, counts: counts}
+}
+
+// update processes new ledger entries. The first call can be slow.
+func (k *localBooks) update(ctx context.Context, p problem.Progress) error {
+	followed := make(chan error, 1)
+	go func() { followed <- k.b.Update(ctx) }()
+	tick := time.NewTicker(problem.ReportEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case err := <-followed:
+			return err
+		case <-tick.C:
+			done, total := k.b.Progress()
+			p.Tell(problem.Work{What: "reading books", Unit: "entries", Done: done, Total: total})
+		}
+	}
+}
+
+// bookView is a resolved book. It is valid only during a call to view.
+type bookView struct {
+	*book.Book
+	BookName
+	parties ledger.Parties
+	other   func(name string) (*bookView, error) // looks up another book
+	newest  func(*book.Definition) (why string)  // sets the newest rules on a definition, or returns why it cannot
+	alike   amountIndex
+	words   paper.Words
+}
+
+// view looks up a book by name and calls look with it.
+func (k *localBooks) view(ctx context.Context, name string, p problem.Progress, look func(*bookView) error) error {
+	if err := k.update(ctx, p); err != nil {
+		return err
+	}
+	var err error
+	k.b.View(func(books *book.Books, d *book.Domain) {
+		var v *bookView
+		if v, err = findBook(books, d, k.r.Genesis().Parties, name); err == nil {
+			v.newest, v.words = k.newestRules, k.words
+			err = look(v)
+		}
+	})
+	return err
+}
+
+// List implements [Books].
+func (k *localBooks) List(ctx context.Context, _ ListBooks, p problem.Progress) ([]ListedBook, error) {
+	if err := k.update(ctx, p); err != nil {
+		return nil, err
+	}
+	all := []ListedBook{}
+	own, _ := k.r.Own()
+	var err error
+	k.b.View(func(books *book.Books, d *book.Domain) {
+		for _, id := range books.All(d) {
+			var v *book.Book
+			if v, err = books.Book(d, id); err != nil {
+				return
+			}
+			def := v.Definition()
+			name := BookName{id, def.Title, def.Writer}
+			proposals := (&bookView{Book: v, BookName: name, parties: k.r.Genesis().Parties, words: k.words}).proposals(own)
+			all = append(all, ListedBook{name, k.r.Genesis().Parties[def.Writer], def.Writer == own, k.r.Genesis().Names(def.Writer), v.Transactions(), proposals, len(v.Successors()) > 0})
+		}
+	})
+	return all, err
+}
+
+// Balance implements [Books].
+func (k *localBooks) Balance(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookBalance, err error) {
+	err = k.view(ctx, q.Book, p, func(v *bookView) error {
+		out = &BookBalance{BookName: v.BookName, UpTo: records.Place(v.Newest()), Rules: v.Definition().RulesOf(), Closed: v.Closed(), Before: v.Predecessors(), After: v.Successors(), Accounts: []BookAccount{}, Balances: []FundBalance{}, Promises: v.promises(), Templates: v.toTemplates(), Bookings: v.bookings(), Trustees: v.Definition().Trustees}
+		if approver := v.Definition().Approver; approver != (ledger.Origin{}) {
+			out.Approver = &approver
+		}
+		sums := map[record.ContentID]int64{}
+		for at, b := range v.Balances() {
+			a := v.Account(at.Account)
+			sums[at.Account] += b.Units
+			out.Balances = append(out.Balances, FundBalance{v.Label(at.Account), a.Class, v.Label(at.Fund), a.Asset, accountText(a, b.Units), accountText(a, b.Available())})
+		}
+		for id, a := range v.Accounts() {
+			out.Accounts = append(out.Accounts, BookAccount{id, v.Label(id), a.Class, a.Asset, accountText(a, sums[id]), a.Limit.Refuse, v.Earns(id), v.Retired(id)})
+		}
+		classes := []book.Class{book.Holding, book.Receivable, book.Liability, book.Payable, book.Income, book.Spending, book.Equity}
+		inOrder := func(a, b book.Class, accounts, funds int) int {
+			return cmp.Or(slices.Index(classes, a)-slices.Index(classes, b), accounts, funds)
+		}
+		slices.SortStableFunc(out.Balances, func(a, b FundBalance) int {
+			return inOrder(a.Class, b.Class, strings.Compare(a.Account, b.Account), strings.Compare(a.Fund, b.Fund))
+		})
+		slices.SortStableFunc(out.Accounts, func(a, b BookAccount) int { return inOrder(a.Class, b.Class, strings.Compare(a.Label, b.Label), 0) })
+		for range v.Breaches() {
+			out.Breaches++
+		}
+		out.Held, out.Funds = v.heldAmounts()
+		own, _ := k.r.Own()
+		out.Forward = v.forwardStatus(own)
+		return nil
+	})
+	return out, err
+}
+
+// heldAmounts returns the totals of the holding accounts, overall and per fund.
+func (v *bookView) heldAmounts() ([]HeldAmount, []BookFund) {
+	all := map[book.Asset]book.Balance{}
+	byFund := map[record.ContentID]map[book.Asset]book.Balance{}
+	add := func(sums map[book.Asset]book.Balance, a book.Asset, b book.Balance) {
+		sum := sums[a]
+		sum.Units += b.Units
+		sum.Committed += b.Committed
+		sums[a] = sum
+	}
+	for at, b := range v.Balances() {
+		a := v.Account(at.Account)
+		if a.Class != book.Holding {
+			continue
+		}
+		if byFund[at.Fund] == nil {
+			byFund[at.Fund] = map[book.Asset]book.Balance{}
+		}
+		add(all, a.Asset, b)
+		add(byFund[at.Fund], a.Asset, b)
+	}
+	funds := []BookFund{}
+	for id, f := range v.Funds() {
+		funds = append(funds, BookFund{id, v.Label(id), f.Purpose, f.Restricted, v.Retired(id), termsOf(&f.Terms), heldOf(byFund[id])})
+	}
+	return heldOf(all), funds
+}
+
+func heldOf(sums map[book.Asset]book.Balance) []HeldAmount {
+	held := []HeldAmount{}
+	for a, b := range sums {
+		held = append(held, HeldAmount{a, a.Text(b.Units), a.Text(b.Available())})
+	}
+	slices.SortFunc(held, func(a, b HeldAmount) int { return cmp.Compare(a.Asset, b.Asset) })
+	return held
+}
+
+// termsOf converts a fund's terms for display. It returns nil if there are none.
+func termsOf(t *book.Terms) *BookTerms {
+	if len(t.Categories)+len(t.Purposes)+len(t.Budget) == 0 && t.Administration == "" {
+		return nil
+	}
+	told := &BookTerms{Categories: t.Categories, Purposes: t.Purposes, Administration: t.Administration}
+	if t.Administration != "" {
+		told.Cap = fmt.Sprintf("%d/%d", t.Cap[0], t.Cap[1])
+	}
+	for _, a := range t.Budget {
+		told.Budget = append(told.Budget, BalanceOf(a.Asset, a.Units))
+	}
+	return told
+}
+
+// SignOf returns -1 for the account classes with a normal credit balance (income, payables,
+// liabilities and equity), and 1 otherwise. Reports multiply by it so that these balances appear
+// positive.
+func SignOf(c book.Class) int64 {
+	switch c {
+	case book.Income, book.Payable, book.Liability, book.Equity:
+		return -1
+	}
+	return 1
+}
+
+// accountText formats an account's amount with the sign used in reports.
+func accountText(a *book.Account, units int64) string { return a.Asset.Text(SignOf(a.Class) * units) }

@@ -1,0 +1,246 @@
+package treasury
+
+import (
+	"context"
+	"io"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/books"
+	"pyvnode/node/problem"
+	"pyvnode/node/text/paper"
+	"pyvnode/node/vault"
+)
+
+// Donors lists a period's gifts with their donors. The user can edit it in a spreadsheet, to add
+// missing donors or to merge two names of one person.
+type Donors struct {
+	books.BookName
+	books.Days
+	Gifts []GiftOf `json:"gifts"` // in book order
+}
+
+// GiftOf is a gift with its donor.
+type GiftOf struct {
+	Ref    string       `json:"ref"`
+	Date   book.Date    `json:"date"`
+	Asset  book.Asset   `json:"asset"`
+	Amount string       `json:"amount"`
+	Donor  vault.Person `json:"donor"` // has no name if the donor is unknown
+	Public bool         `json:"public,omitempty"`
+	// Declared is the date on which the donor declared that tax can be claimed back on their gifts.
+	Declared string `json:"declared,omitempty"`
+
+	entry uuid.UUID
+	given []DonatedGift
+}
+
+// donorHeadings are the person fields that the table shows.
+var donorHeadings = []string{"name", "addr1", "addr2", "zip", "city", "country", "email", "phone", "number"}
+
+// declaredHeading is the heading of the tax declaration column.
+const declaredHeading = "declaration"
+
+// declarationNote is the Name of a vault entry that records a tax declaration. Its Number is the
+// date, and its Notes hold the ID of the donor's entry.
+const declarationNote = "tax declaration of a donor"
+
+// declarations returns the dates of tax declarations, by donor entry ID.
+func (t *Treasury) declarations(book *books.BookBalance) (map[string]string, error) {
+	all := map[string]string{}
+	if t.Vault == nil {
+		return all, nil
+	}
+	for e, err := range t.entriesOf(book) {
+		if err != nil {
+			return nil, err
+		}
+		if e.Person.Name == declarationNote {
+			all[e.Person.Notes] = e.Person.Number
+		}
+	}
+	return all, nil
+}
+
+// donorFields returns pointers to the fields named in donorHeadings.
+func donorFields(p *vault.Person) (fields []*string) {
+	all := p.Fields()
+	for _, heading := range donorHeadings {
+		fields = append(fields, all[slices.IndexFunc(all, func(f vault.Field) bool { return f.Name == heading })].Text)
+	}
+	return fields
+}
+
+// Donors lists the valid gifts of a period with their donors.
+func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Period, p problem.Progress) (*Donors, error) {
+	days, err := of.Days()
+	if err != nil {
+		return nil, err
+	}
+	b, err := t.Books.Balance(ctx, q, p)
+	if err != nil {
+		return nil, err
+	}
+	out := &Donors{BookName: b.BookName, Days: days, Gifts: []GiftOf{}}
+	declared, err := t.declarations(b)
+	if err != nil {
+		return nil, err
+	}
+	people, named := map[string]*vault.Entry{}, map[string]uuid.UUID{}
+	if t.Vault != nil {
+		if named, err = t.attributions(b); err != nil {
+			return nil, err
+		}
+		for e, err := range t.entriesOf(b) {
+			if err != nil {
+				return nil, err
+			}
+			people[e.ID.String()] = &e
+		}
+	}
+	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
+		if len(givenBy(one)) == 0 || one.Date < days.Since || one.Date > days.Until {
+			return nil
+		}
+		gift := GiftOf{Ref: one.Ref, Date: one.Date, Asset: one.Given[0].Asset, Amount: one.Given[0].Balance}
+		donor := one.Donor
+		if id, ok := named[one.Ref]; ok {
+			donor = id.String()
+		}
+		if e := people[donor]; e != nil {
+			gift.Donor, gift.entry, gift.Declared = e.Person, e.ID, declared[donor]
+		} else if !books.IsPrivateID(donor) {
+			gift.Donor.Name, gift.Public = donor, donor != ""
+		}
+		gift.given = givenBy(one)
+		out.Gifts = append(out.Gifts, gift)
+		return nil
+	})
+	return out, err
+}
+
+// NameDonors reads an edited [Donors.Page] table, updates the donors that changed, and returns the
+// affected gifts. Only the vault changes, not the book. If all gifts under one name from a bank get
+// the same new name, a rule applies it to future statements too.
+func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.Reader, p problem.Progress) (changed *Donors, err error) {
+	if t.Vault == nil {
+		return nil, vault.ErrNoVault
+	}
+	rows, err := readTable(in, refHeading, "name")
+	if err != nil {
+		return nil, err
+	}
+	now, err := t.Donors(ctx, q, books.Period{}, p)
+	if err != nil {
+		return nil, err
+	}
+	byRef := map[string]*GiftOf{}
+	for i := range now.Gifts {
+		byRef[now.Gifts[i].Ref] = &now.Gifts[i]
+	}
+	changed = &Donors{BookName: now.BookName, Days: now.Days, Gifts: []GiftOf{}}
+	var entries []vault.Entry
+	renamed := map[string]map[string]bool{} // old name → set of new names
+	for i, row := range rows {
+		gift := byRef[row[refHeading]]
+		if gift == nil {
+			return nil, problem.Refuse(problem.ClassBad, "bad-table", "leave the references as they were written; nothing was changed", "row %d of the table: the book has no gift of this reference", i+2)
+		}
+		donor := gift.Donor
+		for n, field := range donorFields(&donor) {
+			*field = row[donorHeadings[n]]
+		}
+		if gift.Donor.Name != "" && donor.Name != "" {
+			if renamed[gift.Donor.Name] == nil {
+				renamed[gift.Donor.Name] = map[string]bool{}
+			}
+			renamed[gift.Donor.Name][donor.Name] = true
+		}
+		said := row[declaredHeading]
+		if said != "" {
+			if _, err := book.ParseDate(said); err != nil {
+				return nil, problem.Refuse(problem.ClassBad, "bad-table", "nothing was changed", "row %d of the table, declaration: %v", i+2, err)
+			}
+		}
+		if donor == gift.Donor {
+			if said != gift.Declared && gift.Donor.Name != "" {
+				id := gift.entry
+				if id == uuid.Nil { // the donor's name is public
+					e := vault.NewEntry(now.ID.String(), donor)
+					entries = append(entries, e, vault.NewEntry(now.ID.String(), vault.Person{Name: donorNote, Number: gift.Ref, Notes: e.ID.String()}))
+					id = e.ID
+				}
+				entries = append(entries, vault.NewEntry(now.ID.String(), vault.Person{Name: declarationNote, Number: said, Notes: id.String()}))
+				gift.Declared = said
+				changed.Gifts = append(changed.Gifts, *gift)
+			}
+			continue
+		}
+		if donor.Name == "" {
+			return nil, problem.Refuse(problem.ClassBad, "bad-table", "nothing was changed; write the name of the donor, or destroy the entry of somebody who is to be forgotten", "row %d of the table has no name any more", i+2).Try(problem.ForgetPerson)
+		}
+		e := vault.NewEntry(now.ID.String(), donor)
+		entries = append(entries, e, vault.NewEntry(now.ID.String(), vault.Person{Name: donorNote, Number: gift.Ref, Notes: e.ID.String()}))
+		if said != "" {
+			entries = append(entries, vault.NewEntry(now.ID.String(), vault.Person{Name: declarationNote, Number: said, Notes: e.ID.String()}))
+		}
+		gift.Donor, gift.Declared = donor, said
+		changed.Gifts = append(changed.Gifts, *gift)
+	}
+	for some := range slices.Chunk(entries, vault.MaxBatch) {
+		if _, err := t.Vault.Put(ctx, some...); err != nil {
+			return nil, err
+		}
+	}
+	return changed, t.renameByRule(ctx, q, renamed, p)
+}
+
+// renameByRule adds a rule for each name that was consistently replaced by another.
+func (t *Treasury) renameByRule(ctx context.Context, q books.BookQuestion, renamed map[string]map[string]bool, p problem.Progress) error {
+	b, err := t.Books.Balance(ctx, q, p)
+	if err != nil {
+		return err
+	}
+	rules, _, err := t.rulesOf(b)
+	if err != nil {
+		return err
+	}
+	var fresh []Rule
+	for was, all := range renamed {
+		for is := range all {
+			if len(all) > 1 || is == was {
+				continue
+			}
+			r := Rule{Says: was, Way: CameIn}
+			if i := slices.IndexFunc(rules, func(old Rule) bool { return old.Way == CameIn && vault.Fold(old.Says) == vault.Fold(was) }); i >= 0 {
+				r = rules[i]
+			}
+			r.Who = is
+			fresh = append(fresh, r)
+		}
+	}
+	return t.addRules(ctx, b, fresh)
+}
+
+// Page returns the gifts and donors as a printable page.
+func (d *Donors) Page() *paper.Page { return d.PageIn(paper.Words{}) }
+
+// PageIn is like Page but formats dates and amounts with w.
+func (d *Donors) PageIn(w paper.Words) *paper.Page {
+	p := &paper.Page{Title: "Donors of " + d.Title, About: [][2]string{{"period", d.Days.In(w)}}, Heads: paper.Heads("date,#amount,asset," + refHeading)}
+	for _, heading := range donorHeadings {
+		p.Heads = append(p.Heads, paper.Head{Name: heading, Spare: heading != donorHeadings[0]})
+	}
+	p.Heads = append(p.Heads, paper.Head{Name: declaredHeading, Spare: true})
+	for i := range d.Gifts {
+		g := &d.Gifts[i]
+		row := []string{w.Date(g.Date), w.Amount(g.Amount), g.Asset.Name(), g.Ref}
+		for _, field := range donorFields(&g.Donor) {
+			row = append(row, *field)
+		}
+		p.Rows = append(p.Rows, append(row, g.Declared))
+	}
+	return p
+}

@@ -1,0 +1,289 @@
+package treasury
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/books"
+	"pyvnode/node/books/bank"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+	"pyvnode/node/vault"
+)
+
+// classify decides how to book a line: by the user's answer if there is one, and otherwise by the
+// proposed answer.
+func (s *statement) classify(l *bank.Line) {
+	ref := s.ref(l)
+	told := ImportedLine{Line: l.Line, Date: l.Date, Amount: s.out.Asset.Text(l.Units), Units: l.Units, State: LineBooked, Ref: ref, Said: strings.TrimSpace(l.Who + " " + l.Text), bankRef: ref}
+	defer func() { s.out.Lines = append(s.out.Lines, told) }()
+	answer, answered := s.in.Answers[ref]
+	if s.known[ref] {
+		told.State = LineKnown
+		return
+	}
+	if !s.in.Alike && (!answered || answer.What == AsSkipped) {
+		if refs := s.alike(l); refs != "" {
+			told.State, told.Ref, told.Answer = LineAlike, refs, Answer{What: AsSkipped, Who: l.Who}
+			told.mark = cmp.Or(answer.since, told.Answer.mark())
+			return
+		}
+	}
+	taken := answered && answer.isUnchanged()
+	if taken && s.isIncomplete(answer, l) {
+		if same := ruleFor(s.answered, l, ref); same != nil {
+			answer = same.answer(answer.Who).Since(answer.since)
+		}
+	}
+	rule := ruleFor(s.rules, l, ref)
+	proposed, why := s.propose(l, rule, answered)
+	s.complete(&proposed)
+	if !answered {
+		answer, told.Rule = proposed, rule != nil
+		if s.in.LeaveRest {
+			answer = Answer{What: AsSkipped, Who: l.Who}
+		}
+	} else {
+		why = ""
+	}
+	if option, fit := s.complete(&answer); option != "" && why == "" {
+		why = "several fit, so say which: " + strings.Join(fit, ", ")
+		if !answered && s.unnamed == nil {
+			s.unnamed = problem.Refuse(problem.ClassUsage, "usage", "name one", "there are several to choose from: %s", strings.Join(fit, ", ")).Try(problem.GiveOption, option)
+		}
+	}
+	told.mark, answer.since = cmp.Or(answer.since, answer.mark()), ""
+	told.Answer = answer
+	var learned *Rule
+	if answered && !taken {
+		learned = learn(l, ref, answer, proposed)
+	}
+	switch why = cmp.Or(why, answer.check(l.Units)); {
+	case why != "":
+		told.State, told.Why = LineWrong, why
+	case answer.What == AsSkipped:
+		if told.State = LineSkipped; learned != nil {
+			s.learned = append(s.learned, *learned)
+		}
+	default:
+		post := s.transaction(l, &answer)
+		told.Fee, told.Promise = answer.What == AsFee, settledBy(post)
+		if answer.What == AsTransfer {
+			told.Transfer = answer.Account
+		}
+		a := bankAct{at: len(s.out.Lines), act: books.BookAct{Book: s.book.ID.String(), Post: post}, entries: s.private(l, &answer, ref), learned: learned}
+		publish(&a.act, a.entries, s.Vault.Network())
+		s.acts = append(s.acts, a)
+	}
+}
+
+// takeAnswers turns the user's answers into temporary rules for similar lines in the same statement
+// that have no answer.
+func (s *statement) takeAnswers(lines []bank.Line) {
+	for i := range lines {
+		ref := s.ref(&lines[i])
+		if a, ok := s.in.Answers[ref]; ok && !a.isUnchanged() && !s.isIncomplete(a, &lines[i]) && a.What != AsSkipped {
+			a.since = ""
+			if r := learn(&lines[i], ref, a, Answer{}); r != nil {
+				s.answered = append(s.answered, *r)
+			}
+		}
+	}
+}
+
+// isIncomplete reports whether an answer lacks required information.
+func (s *statement) isIncomplete(a Answer, l *bank.Line) bool {
+	option, _ := s.complete(&a)
+	return option != "" || a.check(l.Units) != ""
+}
+
+// propose classifies a line by a rule or by the bank's description. If the user must decide, why
+// holds the question.
+func (s *statement) propose(l *bank.Line, rule *Rule, answered bool) (a Answer, why string) {
+	a.Who = l.Who
+	if rule != nil {
+		a = rule.answer(l.Who)
+	}
+	if a.What == "" {
+		for _, tell := range []func(*bank.Line) (Answer, string){s.refund, s.exchange, s.transfer, s.owed} {
+			if found, why := tell(l); found.What != "" || why != "" {
+				found.Who = a.Who
+				return found, why
+			}
+		}
+		switch {
+		case l.Units > 0 && l.Says(interest...) && len(s.income(book.Interest)) > 0:
+			a.What, a.Account = AsIncome, s.income(book.Interest)[0]
+		case l.Units > 0:
+			a.What = AsGift
+		case s.mapping.IsFee(l) && !s.isCard(): // a card's fee is a debt that is paid later
+			a.What = AsFee
+		default:
+			a.What = AsPayment
+		}
+	}
+	if (a.What == AsGift || a.What == AsPayment) && !answered {
+		if settles := s.promise(l.Units < 0, strings.TrimPrefix(s.out.Asset.Text(l.Units), "-"), s.out.Asset); settles != nil {
+			a.Fund, a.Settles = settles.Fund, settles.ID.String()[:records.ShortBallot]
+		}
+	}
+	return a, ""
+}
+
+// promise removes and returns the single open pledge, or commitment in this account, with the given
+// amount. It returns nil unless there is exactly one.
+func (s *statement) promise(commits bool, amount string, asset book.Asset) *books.OpenPromise {
+	fits := func(p books.OpenPromise) bool {
+		account := ""
+		if commits {
+			account = s.book.Of
+		}
+		return p.Account == account && p.Asset == asset && p.Open == amount
+	}
+	i := slices.IndexFunc(s.promises, fits)
+	if i < 0 || slices.ContainsFunc(s.promises[i+1:], fits) {
+		return nil
+	}
+	found := s.promises[i]
+	s.promises = slices.Delete(slices.Clone(s.promises), i, i+1)
+	return &found
+}
+
+// complete fills in an answer's account and fund if there is only one candidate. Otherwise it
+// returns the candidates, and the option that selects one for all lines.
+func (s *statement) complete(a *Answer) (option string, fit []string) {
+	choose := func(into *string, given, by string, all []string) {
+		if *into = cmp.Or(*into, given); *into == "" && len(all) == 1 {
+			*into = all[0]
+		}
+		if *into == "" && len(all) > 1 && option == "" {
+			option, fit = by, all
+		}
+	}
+	switch a.What {
+	case AsSkipped, AsRefund, "":
+		return "", nil
+	case AsGift:
+		gifts := s.income("")
+		if len(gifts) == 0 {
+			gifts = s.accounts(book.Income)
+		}
+		choose(&a.Account, s.label(s.in.From), "from", gifts)
+	case AsIncome:
+		choose(&a.Account, "", "from", s.income(book.Earnings...))
+	case AsPayment, AsFee:
+		choose(&a.Account, s.label(s.in.To), "to", s.accounts(book.Spending))
+	}
+	if a.What == AsPayment {
+		a.Category = cmp.Or(a.Category, s.in.Category)
+	}
+	var funds []string
+	for _, f := range s.balance.Funds {
+		if !f.Retired {
+			funds = append(funds, f.Label)
+		}
+	}
+	choose(&a.Fund, s.label(s.in.Fund), "fund", funds)
+	return option, fit
+}
+
+// interest lists the words with which banks describe interest.
+var interest = []string{"interest", "interests", "zinsen", "habenzinsen", "intérêts", "intereses", "rente", "interessi", "faiz"}
+
+// income returns the labels of the active income accounts of the given types. The type "" means
+// gifts.
+func (s *statement) income(sorts ...book.Earning) (labels []string) {
+	for _, a := range s.balance.Accounts {
+		if a.Class == book.Income && slices.Contains(sorts, a.Income) && a.Asset == s.account.Asset && !a.Retired {
+			labels = append(labels, a.Label)
+		}
+	}
+	return labels
+}
+
+// accounts returns the labels of the other active accounts of the given classes, in the statement's
+// currency.
+func (s *statement) accounts(classes ...book.Class) (labels []string) {
+	for _, a := range s.balance.Accounts {
+		if slices.Contains(classes, a.Class) && a.Asset == s.account.Asset && a.ID != s.account.ID && !a.Retired {
+			labels = append(labels, a.Label)
+		}
+	}
+	return labels
+}
+
+// label resolves the ID of an account or a fund to its label. Other names are returned unchanged,
+// for the book to validate.
+func (s *statement) label(name string) string {
+	for _, a := range s.balance.Accounts {
+		if a.ID.String() == name {
+			return a.Label
+		}
+	}
+	for _, f := range s.balance.Funds {
+		if f.ID.String() == name {
+			return f.Label
+		}
+	}
+	return name
+}
+
+// transaction builds the transaction for a line.
+func (s *statement) transaction(l *bank.Line, a *Answer) *books.NewTransaction {
+	t := &books.NewTransaction{Ref: s.ref(l), Date: l.Date.String(), Units: max(l.Units, -l.Units), Fund: a.Fund, Category: a.Category, From: s.book.Of, To: a.Account}
+	if l.Units > 0 {
+		t.From, t.To = t.To, t.From
+	}
+	switch a.What {
+	case AsGift, AsIncome:
+		t.Type = string(book.Donation)
+	case AsPayment:
+		t.Type = string(book.Payment)
+	case AsFee:
+		if t.Type = string(book.Fee); s.isCard() {
+			t.Type = string(book.Payment)
+		}
+	case AsTransfer:
+		if t.Type = string(book.Transfer); s.isCard() || slices.Contains(s.accounts(book.Payable), a.Account) { // payment of a card bill
+			t.Type = string(book.Payment)
+		}
+	case AsOwed:
+		s.settlesOwed(t, l, a)
+	case AsExchange:
+		exchanged(t, l.Units, a.Settles, s.out.Asset)
+	case AsRefund:
+		return &books.NewTransaction{Type: string(book.Refund), Ref: t.Ref, Date: t.Date, Units: t.Units, Target: a.Settles}
+	}
+	if a.What == AsGift || a.What == AsPayment {
+		t.Promise = a.Settles
+		if i := slices.IndexFunc(s.balance.Promises, func(p books.OpenPromise) bool { return a.Settles != "" && books.Names(a.Settles, p.ID, "") }); i >= 0 {
+			t.Promise = s.balance.Promises[i].ID.String()
+		}
+	}
+	return t
+}
+
+// private builds a line's vault entries: the counterparty and the bank's description.
+func (s *statement) private(l *bank.Line, a *Answer, ref string) (all []privateEntry) {
+	add := func(as string, p vault.Person) {
+		what := as + "0"
+		if as != asPaper && p.Name != l.Who { // a name that differs from the bank's gets its own entry
+			what += " " + p.Name
+		}
+		all = append(all, privateEntry{s.deriver.Entry(s.book.ID.String(), ref, what, p), as})
+	}
+	if a.Who != "" {
+		switch a.What {
+		case AsGift:
+			add(asDonor, vault.Person{Name: a.Who})
+		case AsPayment, AsFee, AsOwed, AsIncome:
+			add(asRecipient, vault.Person{Name: a.Who})
+		}
+	}
+	if l.Text != "" {
+		add(asPaper, vault.Person{Name: "bank statement", Notes: l.Text})
+	}
+	return all
+}

@@ -1,0 +1,113 @@
+package localapi
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"pyvnode/ledger/store"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+)
+
+// standingRequest asks for the confirmation status of entries, or waits for one to reach a state.
+type standingRequest struct {
+	Places []records.Place `json:"places"`
+	Want   records.State   `json:"want,omitempty"` // state to wait for; needs exactly one place
+}
+
+// maxStandingRequest is the maximum size of a standingRequest in bytes.
+const maxStandingRequest = records.MaxPlaces * 256
+
+func (s *Server) standings(w http.ResponseWriter, r *http.Request) error {
+	var q standingRequest
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxStandingRequest)).Decode(&q); err != nil {
+		return &requestError{err}
+	}
+	if len(q.Places) > records.MaxPlaces {
+		return &requestError{errors.New("too many places")}
+	}
+	standings, err := s.o.Vouching.Standings(r.Context(), q.Places)
+	if err != nil {
+		return err
+	}
+	return reply(w, standings)
+}
+
+// await responds once an entry reaches the wanted state or the node stops.
+func (s *Server) await(w http.ResponseWriter, r *http.Request) error {
+	var q standingRequest
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxStandingRequest)).Decode(&q); err != nil {
+		return &requestError{err}
+	}
+	if len(q.Places) != 1 {
+		return &requestError{errors.New("exactly one place is required")}
+	}
+	stream, end, err := s.stream(w, r)
+	if err != nil {
+		return err
+	}
+	defer end()
+	standing, err := s.o.Vouching.Wait(stream.ctx, q.Places[0], q.Want)
+	if err != nil {
+		return err
+	}
+	return stream.send(standing)
+}
+
+// Standings implements [records.Vouching].
+func (c *Client) Standings(ctx context.Context, places []records.Place) (all []records.Standing, err error) {
+	err = c.call(ctx, http.MethodPost, "/v1/standings", standingRequest{Places: places}, &all)
+	return all, err
+}
+
+// Wait implements [records.Vouching].
+func (c *Client) Wait(ctx context.Context, at records.Place, want records.State) (s records.Standing, err error) {
+	q := standingRequest{Places: []records.Place{at}, Want: want}
+	if s, err = c.await(ctx, q); err == nil || ctx.Err() == nil {
+		return s, err
+	}
+	// The context is done, so fetch the current status instead.
+	all, asked := c.Standings(context.WithoutCancel(ctx), q.Places)
+	if asked != nil || len(all) != 1 {
+		return s, ctx.Err()
+	}
+	return all[0], ctx.Err()
+}
+
+func (c *Client) await(ctx context.Context, q standingRequest) (s records.Standing, err error) {
+	raw, err := json.Marshal(q)
+	if err != nil {
+		return s, err
+	}
+	answer, err := c.send(ctx, http.MethodPost, "/v1/await", bytes.NewReader(raw))
+	if err != nil {
+		return s, err
+	}
+	defer func() { _ = answer.Body.Close() }()
+	if err := json.NewDecoder(answer.Body).Decode(&s); err != nil {
+		return s, fmt.Errorf("%w: %w", problem.ErrConnectionLost, err)
+	}
+	return s, nil
+}
+
+func (s *Server) receipt(w http.ResponseWriter, r *http.Request) error {
+	var at store.Ref
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&at); err != nil {
+		return &requestError{err}
+	}
+	receipt, err := s.o.Receipts(r.Context(), at)
+	if err != nil {
+		return err
+	}
+	return reply(w, receipt)
+}
+
+// Receipt asks the running node for a receipt. It is a [records.Receipts].
+func (c *Client) Receipt(ctx context.Context, at store.Ref) (receipt []byte, err error) {
+	err = c.call(ctx, http.MethodPost, "/v1/receipts", at, &receipt)
+	return receipt, err
+}

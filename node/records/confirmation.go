@@ -1,0 +1,125 @@
+package records
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
+)
+
+// State is an entry's confirmation level, which depends on the cosigners that vouch for it. See
+// docs/confirmed.md.
+type State string
+
+// The states, in increasing order.
+const (
+	Recorded  State = "recorded"
+	Backed    State = "backed"
+	Confirmed State = "confirmed"
+)
+
+// rank orders the states.
+func (s State) rank() int {
+	switch s {
+	case Backed:
+		return 1
+	case Confirmed:
+		return 2
+	}
+	return 0
+}
+
+// AtLeast reports whether s is other or a higher state.
+func (s State) AtLeast(other State) bool { return s.rank() >= other.rank() }
+
+// Standing is an entry's confirmation status.
+type Standing struct {
+	State     State `json:"state"`
+	Lapsed    bool  `json:"lapsed,omitempty"` // it was confirmed, as far as this node knows, until a confirming cosigner was frozen
+	Backers   int   `json:"backers"`          // number of cosigners that vouch for it
+	Quorum    int   `json:"quorum"`
+	Cosigners int   `json:"cosigners"`
+}
+
+func (s Standing) String() string {
+	switch {
+	case s.State == Confirmed:
+		return string(Confirmed)
+	case s.Lapsed:
+		return fmt.Sprintf("confirmed, by what this node holds; a confirmer was frozen since. %d of %d cosigners vouch for it", s.Backers, s.Cosigners)
+	case s.State == Backed:
+		return fmt.Sprintf("%s: %d of %d cosigners vouch for it", s.State, s.Backers, s.Cosigners)
+	}
+	return fmt.Sprintf("%s: %d of %d cosigners vouch for it; %d make it backed", s.State, s.Backers, s.Cosigners, s.Quorum)
+}
+
+// Place identifies an entry by its position and hash.
+type Place struct {
+	Origin ledger.Origin `json:"origin"`
+	Seq    uint64        `json:"seq"`
+	Hash   ledger.Hash   `json:"hash"`
+}
+
+// PlaceOf returns the place of an entry.
+func PlaceOf(e *ledger.Entry) Place {
+	return Place{Origin: e.Header.Origin, Seq: e.Header.Seq, Hash: e.Hash}
+}
+
+// MaxPlaces is the maximum number of entries in one query.
+const MaxPlaces = 256
+
+// Vouching reports the confirmation status of entries.
+type Vouching interface {
+	// Standings returns the status of up to [MaxPlaces] entries, in order.
+	Standings(ctx context.Context, places []Place) ([]Standing, error)
+	// Wait blocks until an entry reaches at least the wanted state or ctx is done, and returns its
+	// status at that point.
+	Wait(ctx context.Context, at Place, want State) (Standing, error)
+}
+
+// localVouching computes confirmation states in this process.
+type localVouching struct {
+	l *livecount.Ledger
+	// asked is set if nothing updates the count in the background, so each query must.
+	asked bool
+}
+
+// Counting returns a Vouching backed by a count that the caller keeps up to date.
+func Counting(l *livecount.Ledger) Vouching { return &localVouching{l: l} }
+
+// Standings implements [Vouching].
+func (c *localVouching) Standings(ctx context.Context, places []Place) ([]Standing, error) {
+	if c.asked {
+		if _, err := c.l.Update(ctx, time.Now()); err != nil {
+			return nil, err
+		}
+	}
+	standings := make([]Standing, len(places))
+	for i, p := range places {
+		standings[i] = c.standing(c.l.Standing(p.Origin, p.Seq, p.Hash))
+	}
+	return standings, nil
+}
+
+// Wait implements [Vouching].
+func (c *localVouching) Wait(ctx context.Context, at Place, want State) (Standing, error) {
+	s, err := c.l.Wait(ctx, at.Origin, at.Seq, at.Hash, func(s livecount.Standing) bool { return stateOf(s).AtLeast(want) })
+	return c.standing(s), err
+}
+
+func (c *localVouching) standing(s livecount.Standing) Standing {
+	r := c.l.Rules()
+	return Standing{State: stateOf(s), Lapsed: s.Lapsed, Backers: s.Backers, Quorum: r.Quorum, Cosigners: len(r.Cosigners)}
+}
+
+func stateOf(s livecount.Standing) State {
+	switch {
+	case s.Confirmed:
+		return Confirmed
+	case s.Backed:
+		return Backed
+	}
+	return Recorded
+}
