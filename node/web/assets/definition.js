@@ -16,7 +16,7 @@ const sealedRules = 2; // the first rules with secret ballots
  * @returns {any}
  */
 export function plain(value) {
-  if (value instanceof Dict) return Object.fromEntries(value.pairs.map(([key, of]) => [key, plain(of)]));
+  if (value instanceof Dict) return Object.fromEntries(value.pairs.map((/** @type {[string, unknown]} */ [key, of]) => [key, plain(of)]));
   if (Array.isArray(value)) return value.map(plain);
   return typeof value === 'bigint' ? Number(value) : value;
 }
@@ -41,8 +41,9 @@ async function readDefinition(raw) {
  */
 function keepsSecrecy(now, before) {
   if (!before) return true;
+  if (!now) return false;
   // A trustee that is listed twice must not stand in for two.
-  return Boolean(now) && now.threshold >= before.threshold && new Set(now.trustees).size >= now.threshold &&
+  return now.threshold >= before.threshold && new Set(now.trustees).size >= now.threshold &&
     now.trustees.every((trustee) => before.trustees.includes(trustee));
 }
 
