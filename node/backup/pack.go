@@ -34,6 +34,9 @@ const (
 	maxPackedManifest = 16 << 20 // bytes, enough for 50,000 logs
 )
 
+var errNotPacked = &problem.Problem{Class: problem.ClassBad, Reason: "damaged-backup", Message: "the file is not a backup, or is incomplete",
+	Hint: "use the file that the Backup page saved"}
+
 // isPacked reports whether [Pack] could have written a member of an archive.
 func isPacked(h *tar.Header) bool {
 	for key := range h.PAXRecords {
@@ -61,11 +64,12 @@ func Unpack(ctx context.Context, from io.Reader, dir string) error {
 			return nil
 		}
 		if err != nil || files == maxPackedFiles || !isPacked(h) {
-			return errors.Join(ctx.Err(), &problem.Problem{Class: problem.ClassBad, Reason: "damaged-backup", Message: "the file is not a backup, or is incomplete",
-				Hint: "use the file that the Backup page saved"})
+			return errors.Join(ctx.Err(), errNotPacked)
 		}
 		manifest = manifest || h.Name == ManifestFile
-		if err := extract(root, h, archive); err != nil {
+		if err := extract(root, h, archive); errors.Is(err, io.ErrUnexpectedEOF) {
+			return errNotPacked
+		} else if err != nil {
 			return fmt.Errorf("%s: %w", h.Name, err)
 		}
 	}
