@@ -29,7 +29,7 @@
 // A voter's card signs a statement (ledger/election/statement.go). The node checks it against the
 // ballot and the registration (ballots/casting/server.go), and makes a record of it with its proof of
 // work (ballots/casting/storing.go). A desk writes a record itself (ballots/voting.go), and an
-// original client sends one (adapter/ledger.go). All of them go through one door (intake/door.go), which
+// original client sends one (adapter/ledger.go). All of them share one write path (intake/admit.go), which
 // reads the record once and checks form, proof of work, roles (authority) and personal data.
 //
 // The store signs an entry around the record and syncs it to disk (ledger/store/builder.go). Gossip

@@ -33,10 +33,10 @@ func ReadCopy(ctx context.Context, data string) (raw []byte, err error) {
 	return raw, err
 }
 
-// WithCopy puts a copy from [ReadCopy] into a data directory and calls use. If that fails, the copy
-// is removed, so that it does not stand in the way of a better one. A vault that the directory has
-// already is used instead. The error is [ErrCopy] if from is no vault, and [ErrNetwork] if it is
-// another network's.
+// WithCopy installs a copy from [ReadCopy] in a data directory and calls use. If use fails, the
+// copy is removed so that it does not block a later attempt. If the directory already has a vault,
+// that one is used instead. WithCopy returns [ErrCopy] if from is not a vault, and [ErrNetwork] if
+// it belongs to another network.
 func WithCopy(data string, network ledger.Hash, from io.Reader, use func() error) error {
 	buffered := bufio.NewReaderSize(from, maxHeader)
 	start, err := buffered.Peek(maxHeader)
