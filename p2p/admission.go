@@ -151,7 +151,7 @@ func (n *Network) evictVisitors() {
 	var all []network.Conn
 	from := map[Address]int{}
 	for _, c := range n.host.Network().Conns() {
-		if id := c.RemotePeer(); !n.known[id] && n.neighbour(id) == nil {
+		if id := c.RemotePeer(); !n.known[id] && n.neighbour(id) == nil && !n.relays.has(id) {
 			all = append(all, c)
 			from[AddressOf(c)]++
 		}

@@ -58,7 +58,7 @@ func NewClientHostOf(key ed25519.PrivateKey) (host.Host, error) {
 }
 
 func newClientHost(more ...libp2p.Option) (host.Host, error) {
-	return libp2p.New(append(more, transports(), libp2p.NoListenAddrs, libp2p.DisableRelay(), libp2p.DisableMetrics(), libp2p.UserAgent(userAgent))...)
+	return libp2p.New(append(more, transports(), libp2p.NoListenAddrs, libp2p.EnableRelay(), libp2p.DisableMetrics(), libp2p.UserAgent(userAgent))...)
 }
 
 // UnreachableError reports that a peer could not be reached.

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
-	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -14,9 +13,8 @@ import (
 	dht "github.com/libp2p/go-libp2p-kad-dht"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/core/peerstore"
-	"github.com/libp2p/go-libp2p/p2p/discovery/mdns"
 	drouting "github.com/libp2p/go-libp2p/p2p/discovery/routing"
+	ma "github.com/multiformats/go-multiaddr"
 
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/record"
@@ -41,30 +39,21 @@ func (n *Network) discover() error {
 			n.running.Go(func() { _ = n.dial(p) })
 		}
 	}
-	if loopbackOnly(n.host.Addrs()) {
-		return nil
+	if n.o.Host == nil {
+		n.running.Go(n.machine.run)
 	}
-	name := "pyvnode-" + n.genesis.Network().Short()
-	if n.o.MDNS {
-		service := mdns.NewMdnsService(n.host, name, mdnsNotifee(n.nearby))
-		if err := service.Start(); err != nil {
-			n.log.Warn("cannot start mDNS discovery", "error", err)
-		} else {
-			n.running.Go(func() {
-				<-n.ctx.Done()
-				_ = service.Close()
-			})
-		}
-	}
-	if n.o.DHT {
+	if n.o.DHT && (n.punches || n.o.Host != nil) {
 		n.running.Go(func() {
-			if err := n.search(name); err != nil && n.ctx.Err() == nil {
+			if err := n.search(n.discoveryName()); err != nil && n.ctx.Err() == nil {
 				n.log.Warn("DHT discovery failed", "error", err)
 			}
 		})
 	}
 	return nil
 }
+
+// discoveryName is the name under which the network's nodes find each other by mDNS and in the DHT.
+func (n *Network) discoveryName() string { return "pyvnode-" + n.genesis.Network().Short() }
 
 // Meet connects to peers that were configured after the node started, and keeps them connected.
 func (n *Network) Meet(peers []peer.AddrInfo) {
@@ -88,13 +77,7 @@ type mdnsNotifee func(peer.AddrInfo)
 func (f mdnsNotifee) HandlePeerFound(p peer.AddrInfo) { f(p) }
 
 // nearby dials a peer found on the local network, unless the node is closing.
-func (n *Network) nearby(p peer.AddrInfo) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.ctx.Err() == nil {
-		n.running.Go(func() { _ = n.dial(p) })
-	}
-}
+func (n *Network) nearby(p peer.AddrInfo) { n.spawn(func() { _ = n.dial(p) }) }
 
 // search advertises this node in the network's DHT and dials the nodes it finds there.
 func (n *Network) search(name string) error {
@@ -144,92 +127,19 @@ func (n *Network) dial(p peer.AddrInfo) bool {
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, ioTimeout)
 	defer cancel()
-	err := n.host.Connect(ctx, p)
+	err := n.host.Connect(network.WithForceDirectDial(ctx, "discovered"), p) // also if a circuit exists
 	if err != nil && n.ctx.Err() == nil {
 		n.log.Debug("cannot reach peer", "peer", p.ID, "error", err)
 	}
 	return err == nil
 }
 
-// keepConnected dials a configured peer or a party, and redials with exponential backoff whenever
-// the connection is lost. It uses both the configured addresses and those the party announced.
-func (n *Network) keepConnected(p peer.AddrInfo) {
-	news := n.parties.news[p.ID] // nil unless the peer is a party
-	n.host.Peerstore().AddAddrs(p.ID, p.Addrs, peerstore.PermanentAddrTTL)
-	gone := make(chan struct{}, 1)
-	notify := &network.NotifyBundle{DisconnectedF: func(_ network.Network, c network.Conn) {
-		if c.RemotePeer() == p.ID {
-			select {
-			case gone <- struct{}{}:
-			default:
-			}
-		}
-	}}
-	n.host.Network().Notify(notify)
-	defer n.host.Network().StopNotify(notify)
-	wait := retryMin
-	for {
-		n.mu.Lock()
-		out := n.banRemaining(p.ID)
-		n.mu.Unlock()
-		select {
-		case <-time.After(out):
-		case <-n.ctx.Done():
-			return
-		}
-		to := peer.AddrInfo{ID: p.ID, Addrs: slices.Concat(p.Addrs, n.parties.addrs(p.ID))}
-		if len(to.Addrs) == 0 {
-			select {
-			case <-news:
-				continue
-			case <-n.ctx.Done():
-				return
-			}
-		}
-		ctx, cancel := context.WithTimeout(n.ctx, ioTimeout)
-		err := n.host.Connect(ctx, to)
-		cancel()
-		if n.ctx.Err() != nil {
-			return
-		}
-		first := n.reach.note(p.ID, err)
-		if err == nil {
-			since := time.Now()
-			for there := true; there; there = n.host.Network().Connectedness(p.ID) == network.Connected { // a peer can have several connections
-				select {
-				case <-gone:
-				case <-n.ctx.Done():
-					return
-				}
-			}
-			if time.Since(since) > wait { // a quick disconnect means that the peer has no free slot
-				wait = retryMin
-			}
-		} else {
-			what, level := "a party", slog.LevelDebug
-			if n.configured[p.ID] {
-				what = "a configured peer"
-				if first {
-					level = slog.LevelWarn
-				}
-			}
-			n.log.Log(n.ctx, level, what+" is unreachable; retrying", "peer", p.ID, "error", oneLine(err), "next", wait)
-		}
-		select {
-		case <-time.After(wait/2 + rand.N(wait)):
-		case <-news:
-		case <-n.ctx.Done():
-			return
-		}
-		wait = min(2*wait, retryMax)
-	}
-}
-
 // peersFile is the format of the saved peers file.
 type peersFile struct {
-	Peers   []peer.AddrInfo `json:"peers"`
-	Parties [][]byte        `json:"parties,omitempty"` // signed address records
-	Rules   KnownRules      `json:"rules,omitempty"`
+	Peers   []peer.AddrInfo         `json:"peers"`
+	Parties [][]byte                `json:"parties,omitempty"` // signed address records
+	Rules   KnownRules              `json:"rules,omitempty"`
+	Last    map[string]ma.Multiaddr `json:"last,omitempty"` // where each party was last connected directly
 }
 
 // savePeers writes the addresses of recently connected peers and of parties to the peers file.
@@ -239,7 +149,7 @@ func (n *Network) savePeers() {
 	}
 	n.saving.Lock()
 	defer n.saving.Unlock()
-	file := peersFile{Parties: n.parties.all(), Rules: n.parties.knownRules()}
+	file := peersFile{Parties: n.parties.all(), Rules: n.parties.knownRules(), Last: n.routes.lastAddrs()}
 	for _, b := range n.allNeighbours() {
 		if digest, _ := b.lastHave(); digest == nil {
 			continue // not part of this network
@@ -279,6 +189,7 @@ func (n *Network) loadPeers() {
 	}
 	n.savedPeers = file.Peers
 	maps.Copy(n.parties.rules, file.Rules)
+	maps.Copy(n.routes.last, file.Last)
 	for _, raw := range file.Parties {
 		n.parties.take(raw)
 	}

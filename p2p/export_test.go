@@ -45,9 +45,6 @@ const (
 	FramePush      = byte(framePush)
 )
 
-// BehindNAT are the options of hosts that are beyond loopback.
-var BehindNAT = behindNAT
-
 // SaidToCount is what [Network.Counts] returns of a party that is connected to neighbours alone.
 func (n *Network) SaidToCount(party ledger.Origin, name protocol.ID) (counts, known bool) {
 	return n.parties.saysCounts(party.PeerID(), name)

@@ -1,7 +1,6 @@
 package p2p
 
 import (
-	"context"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"fmt"
@@ -14,14 +13,18 @@ import (
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/libp2p/go-libp2p/p2p/host/autorelay"
+	basichost "github.com/libp2p/go-libp2p/p2p/host/basic"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
+	"github.com/libp2p/go-libp2p/p2p/protocol/holepunch"
 	"github.com/libp2p/go-libp2p/p2p/security/noise"
 	libp2ptls "github.com/libp2p/go-libp2p/p2p/security/tls"
 	quic "github.com/libp2p/go-libp2p/p2p/transport/quic"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
+
+	"pyvnode/p2p/portmap"
+	"pyvnode/p2p/relay"
 )
 
 // userAgent is the agent string that nodes announce.
@@ -52,22 +55,23 @@ func alwaysValid(c *libp2ptls.IdentityConfig) {
 }
 
 // newHost creates the node's host, reserving connections for the given number of known peers.
-func newHost(o *Options, known int) (host.Host, error) {
+// The mapper is nil unless ports are mapped.
+func newHost(o *Options, known int) (h host.Host, mapper *portmap.Mapper, err error) {
 	key, err := crypto.UnmarshalEd25519PrivateKey(o.Key)
 	if err != nil {
-		return nil, fmt.Errorf("identity key: %w", err)
+		return nil, nil, fmt.Errorf("identity key: %w", err)
 	}
 	listen, err := parseAddrs(o.Listen)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	announce, err := parseAddrs(o.Announce)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	manager, err := resources(o.Visits, known)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	opts := []libp2p.Option{
 		transports(),
@@ -76,6 +80,10 @@ func newHost(o *Options, known int) (host.Host, error) {
 		libp2p.ResourceManager(manager),
 		libp2p.UserAgent(userAgent),
 		libp2p.SwarmOpts(swarm.WithDialRanker(rankAddrs)),
+		libp2p.EnableRelay(),
+		// Failed dials to offline parties would otherwise turn off QUIC and IPv6.
+		libp2p.UDPBlackHoleSuccessCounter(nil),
+		libp2p.IPv6BlackHoleSuccessCounter(nil),
 	}
 	if len(announce) > 0 {
 		opts = append(opts, libp2p.AddrsFactory(func(own []ma.Multiaddr) []ma.Multiaddr {
@@ -90,64 +98,56 @@ func newHost(o *Options, known int) (host.Host, error) {
 	} else {
 		opts = append(opts, libp2p.DisableMetrics())
 	}
-	made := make(chan host.Host, 1)
-	if loopbackOnly(listen) {
-		opts = append(opts, libp2p.DisableRelay())
-	} else {
-		opts = append(opts, libp2p.NATPortMap(), libp2p.EnableNATService(), libp2p.EnableAutoNATv2())
-		opts = append(opts, behindNAT(made)...)
+	if !loopbackOnly(listen) {
+		opts = append(opts, libp2p.EnableNATService(), libp2p.EnableAutoNATv2(),
+			libp2p.EnableHolePunching(holepunch.WithAddrFilter(punchAddrs{listen})))
+		if o.MapPorts {
+			opts = append(opts, libp2p.NATManager(func(n network.Network) basichost.NATManager {
+				mapper = portmap.Start(n, o.Logger)
+				return mapper
+			}))
+		}
 	}
-	h, err := libp2p.New(opts...)
-	if err != nil {
-		return nil, fmt.Errorf("listen on %v: %w", o.Listen, err)
+	if h, err = libp2p.New(opts...); err != nil {
+		return nil, nil, fmt.Errorf("listen on %v: %w", o.Listen, err)
 	}
-	made <- h
-	return h, nil
+	return h, mapper, nil
 }
 
-// behindNAT returns the options for NAT traversal. Publicly reachable nodes act as relays. A node
-// behind NAT reserves a slot with up to two of its peers and is dialled through them, after which
-// both sides attempt hole punching. Relayed connections are limited in size and duration and are
-// not used for sync.
-//
-// The caller must send the resulting host on made, which must be buffered.
-func behindNAT(made chan host.Host) []libp2p.Option {
-	peers := func(ctx context.Context, count int) <-chan peer.AddrInfo {
-		found := make(chan peer.AddrInfo)
-		go func() {
-			defer close(found)
-			var h host.Host
-			select {
-			case h = <-made:
-				made <- h
-			case <-ctx.Done():
-				return
+// punchAddrs widens the addresses offered for hole punching to every listening port at every observed
+// IP address. A node is observed only on the transport by which it reached the relay, and one seen
+// over TCP cannot punch with one seen over QUIC.
+type punchAddrs struct{ listen []ma.Multiaddr }
+
+func (p punchAddrs) FilterLocal(_ peer.ID, observed []ma.Multiaddr) []ma.Multiaddr {
+	all := slices.Clone(observed)
+	for _, seen := range observed {
+		for _, listen := range p.listen {
+			if seen[0].Code() == listen[0].Code() && listen[1].Value() != "0" {
+				all = append(all, slices.Concat(seen[:1], listen[1:]))
 			}
-			for i, id := range h.Network().Peers() {
-				if i == count {
-					return
-				}
-				select {
-				case found <- h.Peerstore().PeerInfo(id):
-				case <-ctx.Done():
-					return
-				}
-			}
-		}()
-		return found
+		}
 	}
-	return []libp2p.Option{
-		libp2p.EnableRelay(),
-		libp2p.EnableRelayService(),
-		libp2p.EnableAutoRelayWithPeerSource(peers, autorelay.WithMinCandidates(1), autorelay.WithNumRelays(relays),
-			autorelay.WithBootDelay(relayDelay), autorelay.WithBackoff(searchMax)),
-		libp2p.EnableHolePunching(),
-	}
+	return ma.Unique(all)
 }
 
-// rankAddrs uses libp2p's default dial order, but prefers TCP on loopback, where QUIC takes three
-// times the CPU for no gain.
+func (punchAddrs) FilterRemote(_ peer.ID, addrs []ma.Multiaddr) []ma.Multiaddr { return addrs }
+
+// rankAddrs dials direct addresses first, and circuits only if none of them has answered in time.
 func rankAddrs(addrs []ma.Multiaddr) []network.AddrDelay {
+	direct := slices.DeleteFunc(slices.Clone(addrs), relay.IsCircuit)
+	ranked := rankDirect(direct)
+	for _, a := range addrs {
+		if relay.IsCircuit(a) {
+			ranked = append(ranked, network.AddrDelay{Addr: a, Delay: time.Duration(min(len(direct), 1)) * circuitDelay})
+		}
+	}
+	return ranked
+}
+
+// rankDirect uses libp2p's default dial order, but prefers TCP on loopback, where QUIC takes three
+// times the CPU for no gain.
+func rankDirect(addrs []ma.Multiaddr) []network.AddrDelay {
 	if !loopbackOnly(addrs) {
 		return swarm.DefaultDialRanker(addrs)
 	}

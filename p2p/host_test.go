@@ -54,7 +54,7 @@ func TestClockAhead(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = other.Close() })
-	node, err := newHost(&Options{Key: ledgertest.Key("alice"), Listen: []string{"/ip4/127.0.0.1/udp/0/quic-v1", "/ip4/127.0.0.1/tcp/0"}, Visits: fewVisits}, 1)
+	node, _, err := newHost(&Options{Key: ledgertest.Key("alice"), Listen: []string{"/ip4/127.0.0.1/udp/0/quic-v1", "/ip4/127.0.0.1/tcp/0"}, Visits: fewVisits}, 1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -146,8 +146,9 @@ const (
 	maxPartyRecord    = 2 << 10
 	maxPartiesMessage = 64 << 10
 	partiesCost       = 8
-	// relays is the number of relays that a node behind NAT uses.
-	relays = 2
+	// maxRelays is the maximum number of relays, other than parties, that a node stays connected to.
+	// It lists up to advertisedRelays among its addresses.
+	maxRelays, advertisedRelays = 4, 2
 	// configuredOutbound is the maximum number of configured peers that are kept connected.
 	configuredOutbound = 64
 )
@@ -155,6 +156,9 @@ const (
 // fewVisits is the default visitor limit. It is enough for auditors and for nodes joining the
 // network.
 var fewVisits = Visits{All: 64, Address: 32, Rate: 1, Burst: 32}
+
+// relayVisits is the visitor limit of a relay that is not a node. Voters in one hall share an address.
+var relayVisits = Visits{All: 256, Address: 128, Rate: 20, Burst: 128}
 
 const (
 	// minStay is how long a new neighbour is protected from eviction.
@@ -213,8 +217,25 @@ const (
 	answerWorth = 2 << 10
 	// ioTimeout is how long a peer may take to respond, or to read a response.
 	ioTimeout = 20 * time.Second
-	// relayDelay is how long a node collects relay candidates before choosing one.
-	relayDelay = 20 * time.Second
+	// relayPoll is how often reservations and routes are checked. reserveInterval is how often a
+	// reservation, which lasts an hour, is renewed.
+	relayPoll, reserveInterval = time.Second, 20 * time.Minute
+	// circuitDelay is the head start of a peer's direct addresses over its circuits.
+	circuitDelay = time.Second
+	// punchStartTime is how long libp2p's hole punching service may take to start.
+	punchStartTime = 6 * time.Second
+	// punchRetry is the age at which a circuit is first reopened. It outlasts libp2p's three attempts.
+	punchRetry = 45 * time.Second
+	// routesSettle is how long connections must be unchanged before a single point of failure is reported.
+	routesSettle = 15 * time.Second
+	// interfacePoll is how often the machine's addresses are checked. Connections to relays are probed
+	// every probeInterval, and closed after probeTimeout without an answer.
+	interfacePoll, probeInterval, probeTimeout = 2 * time.Second, 10 * time.Second, 6 * time.Second
+	// dialTimeout limits one attempt to reach a peer at all its addresses.
+	dialTimeout = 10 * time.Second
+	// partyRetryMax caps the backoff for parties and relays. It is well below the 30 seconds for which
+	// a router keeps an unanswered UDP flow, so two parties that dial each other get through.
+	partyRetryMax = 8 * time.Second
 	// searchMin and searchMax bound the interval between DHT searches. It starts short, until the
 	// nodes found are connected.
 	searchMin, searchMax = 5 * time.Second, 5 * time.Minute

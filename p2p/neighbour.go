@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/p2p/relay"
 )
 
 // neighbour compares frontiers with one connected peer and fetches the entries this node lacks.
@@ -128,7 +130,8 @@ func (b *neighbour) lastHave() (*ledger.Hash, uint64) {
 func (b *neighbour) status(own ledger.Hash) PeerInfo {
 	host := b.n.host
 	s := PeerInfo{ID: b.id, Since: b.since, Protected: b.n.configured[b.id], Latency: host.Peerstore().LatencyEWMA(b.id)}
-	if conns := host.Network().ConnsToPeer(b.id); len(conns) > 0 {
+	if conns := slices.Concat(b.n.splitConns(b.id)); len(conns) > 0 {
+		s.Via = relay.Of(conns[0].RemoteMultiaddr()).ID
 		s.Addr, s.Direction = conns[0].RemoteMultiaddr().String(), "outbound"
 		if conns[0].Stat().Direction == network.DirInbound {
 			s.Direction = "inbound"
@@ -167,7 +170,8 @@ func (b *neighbour) compare() (err error) {
 	}
 	s.until = time.Now().Add(rowsTime)
 	theirs, err := s.have(&own, b.rows)
-	if errors.Is(err, store.ErrOtherNetwork) && n.parties.news[b.id] != nil { // a named party that has not joined yet
+	// While a network is being founded, its parties are still in networks of their own.
+	if errors.Is(err, store.ErrOtherNetwork) && (n.parties.news[b.id] != nil || n.relays.has(b.id) || n.relayToken() != "") {
 		return err
 	}
 	if errors.Is(err, store.ErrOtherNetwork) || errors.Is(err, errFrame) {

@@ -19,6 +19,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
+	"pyvnode/p2p/relay"
 )
 
 // Network is a node's connection to its peer-to-peer network. It is safe for concurrent use.
@@ -44,6 +45,12 @@ type Network struct {
 	twin       twinReport
 	received   received
 	reach      dialErrors
+	relays     *relays
+	routes     *routes
+	machine    *machine
+	redial     broadcast // makes every disconnected peer be dialled at once
+	announced  []ma.Multiaddr
+	punches    bool // the host listens beyond loopback, so it punches holes
 	parties    *parties
 	saving     sync.Mutex      // held while the peers file is written
 	savedPeers []peer.AddrInfo // peers saved by earlier runs; set before start
@@ -95,12 +102,16 @@ func New(ctx context.Context, o Options) (*Network, error) {
 	for _, party := range genesis.Named() {
 		known[party.PeerID()] = true
 	}
-	h := o.Host
+	announced, err := parseAddrs(o.Announce)
+	if err != nil {
+		return nil, err
+	}
+	h, local := o.Host, new(machine)
 	if h == nil {
-		var err error
-		if h, err = newHost(&o, len(known)); err != nil {
+		if h, local.mapper, err = newHost(&o, len(known)+maxRelays); err != nil {
 			return nil, err
 		}
+		local.ips = machineIPs()
 	}
 	delete(configured, h.ID())
 	n := &Network{
@@ -122,6 +133,9 @@ func New(ctx context.Context, o Options) (*Network, error) {
 		retry:      make(chan struct{}, 1),
 		verify:     make(chan struct{}, 1),
 	}
+	n.announced, n.machine, local.n = announced, local, n
+	n.punches = !loopbackOnly(slices.DeleteFunc(h.Network().ListenAddresses(), relay.IsCircuit))
+	n.relays, n.routes = newRelays(n), newRoutes(n)
 	n.scores = newPullScores(n.configured)
 	n.turns, n.slowTurns = newTurns(1, pullTurn, n.scores), newTurns(slowPlaces, slowTurn, n.scores)
 	n.servedPulls = newPullLimiter()
@@ -172,6 +186,9 @@ func (n *Network) start() error {
 			n.running.Go(func() { l.run(n.ctx) })
 		}
 	}
+	if err := n.relays.start(); err != nil {
+		return err
+	}
 	return n.discover()
 }
 
@@ -191,9 +208,28 @@ func (n *Network) Close() error {
 	if n.gossip != nil {
 		errs = append(errs, n.gossip.close())
 	}
+	if n.relays.service != nil {
+		errs = append(errs, n.relays.service.Close())
+	}
 	errs = append(errs, n.host.Close())
 	n.running.Wait()
 	return errors.Join(errs...)
+}
+
+// spawn runs f in a goroutine that Close waits for, unless the network is closing.
+func (n *Network) spawn(f func()) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.ctx.Err() == nil {
+		n.running.Go(f)
+	}
+}
+
+// isTrusted reports whether a peer is a party or a configured peer.
+func (n *Network) isTrusted(id peer.ID) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.known[id] || slices.ContainsFunc(n.met, func(p peer.AddrInfo) bool { return p.ID == id })
 }
 
 // Host returns the libp2p host.
@@ -434,6 +470,7 @@ func (n *Network) Overview() Overview {
 	s.Received = n.received.load()
 	s.Absent = len(n.absent())
 	s.Away = n.parties.away()
+	s.Relays, s.SinglePoints = n.relays.info(), n.routes.singlePoints()
 	for _, b := range n.allNeighbours() {
 		s.Peers++
 		if digest, _ := b.lastHave(); digest != nil && *digest == s.Digest {
@@ -447,15 +484,6 @@ func (n *Network) Overview() Overview {
 		}
 	}
 	return s
-}
-
-// Addrs returns this node's dialable addresses, including its peer ID.
-func (n *Network) Addrs() []string {
-	var texts []string
-	for _, a := range n.host.Addrs() {
-		texts = append(texts, a.Encapsulate(ma.StringCast("/p2p/"+n.host.ID().String())).String())
-	}
-	return texts
 }
 
 // Peers returns all neighbours and all disconnected configured peers. Configured peers come first.

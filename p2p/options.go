@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"pyvnode/ledger/store"
+	"pyvnode/p2p/relay"
 )
 
 // Options configure [New].
@@ -19,7 +20,7 @@ type Options struct {
 	// Key is the node's identity. The store signs with the same key if the node may write.
 	Key ed25519.PrivateKey
 	// Listen lists multiaddrs such as /ip4/127.0.0.1/udp/0/quic-v1 and /ip4/127.0.0.1/tcp/0. If all
-	// are loopback addresses, mDNS, DHT, relaying and hole punching are disabled.
+	// are loopback addresses, mDNS, DHT, port mapping and hole punching are disabled.
 	Listen []string
 	// Announce lists additional multiaddrs at which the node is reachable, such as a router's.
 	Announce []string
@@ -29,6 +30,13 @@ type Options struct {
 	// Links are peers to which entries are pushed, with hop counts. They also count as configured
 	// peers.
 	Links []peer.AddrInfo
+	// Relays are used in addition to the parties and configured peers, all of which relay too.
+	Relays []relay.Code
+	// MapPorts asks the router to forward the listening ports.
+	MapPorts bool
+	// Vacant, if not nil, reports whether the node is still free to join a network. It then keeps
+	// connections to nodes of other networks, and lets a founder use it as a relay.
+	Vacant func() bool
 	// Visits limits connections from clients that are not nodes. The zero value admits a few.
 	Visits Visits
 	// PeersFile is the file that stores peer addresses between runs. If empty, none are stored.

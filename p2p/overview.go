@@ -24,6 +24,8 @@ type PeerInfo struct {
 	Agrees    bool          `json:"agrees"`     // Digest equals this node's current digest
 	LastHeard time.Time     `json:"last_heard"` // when Digest was received
 	LastError string        `json:"last_error"` // error of the last exchange, if it failed
+	// Via is the relay through which the peer is connected. It is empty for a direct connection.
+	Via peer.ID `json:"via,omitempty"`
 	// Ahead is how far the peer's clock is ahead of the local one, or nil if unknown.
 	Ahead *time.Duration `json:"clock_ahead_ns,omitempty"`
 	// Upgrade identifies the node whose release is too old. It is omitted if the nodes are
@@ -35,6 +37,14 @@ type PeerInfo struct {
 type Away struct {
 	ID    peer.ID   `json:"id"`
 	Since time.Time `json:"since"` // when it disconnected, or when this node started
+}
+
+// RelayInfo is the state of a relay that is not a party.
+type RelayInfo struct {
+	ID        peer.ID `json:"id"`
+	Addr      string  `json:"addr"`
+	Ready     bool    `json:"ready"`                // this node can be reached through it
+	LastError string  `json:"last_error,omitempty"` // why it is not ready
 }
 
 // LinkInfo is the state of a replication link: a configured peer to which entries are pushed.
@@ -85,6 +95,10 @@ type Overview struct {
 	TooOld      []peer.ID    `json:"too_old,omitempty"` // neighbours that are ignored until they are upgraded
 	TooNew      []peer.ID    `json:"too_new,omitempty"` // neighbours that are ignored until this node is upgraded
 	Received    Received     `json:"received"`
+	Relays      []RelayInfo  `json:"relays,omitempty"`
+	// SinglePoints are the machines through which parties must connect. If one fails, nothing is
+	// confirmed, although enough cosigners still run.
+	SinglePoints []peer.ID `json:"single_points,omitempty"`
 }
 
 // Progress reports the progress of a running pull.

@@ -33,6 +33,10 @@ type partiesMessage struct {
 	// [BooksProtocolID], respectively.
 	Ballots []peer.ID `json:"ballots,omitempty"`
 	Books   []peer.ID `json:"books,omitempty"`
+	// Relayed lists the connected parties that the sender reaches only through a relay. Relays lists
+	// the relays, other than parties, through which the sender can be reached.
+	Relayed []peer.ID `json:"relayed,omitempty"`
+	Relays  []peer.ID `json:"relays,omitempty"`
 }
 
 // parties tracks the addresses of up to [keptParties] parties named in the genesis document,
@@ -74,10 +78,11 @@ type partyRecord struct {
 
 // partiesReport is a neighbour's most recent report.
 type partiesReport struct {
-	at        time.Time     // by the neighbour's clock
-	ahead     time.Duration // offset from the local clock
-	connected map[peer.ID]bool
-	counts    map[protocol.ID][]peer.ID // the connected parties that support each of [rulesProtocols]
+	at              time.Time     // by the neighbour's clock
+	ahead           time.Duration // offset from the local clock
+	connected       map[peer.ID]bool
+	relayed, relays []peer.ID                 // as in [partiesMessage]
+	counts          map[protocol.ID][]peer.ID // the connected parties that support each of [rulesProtocols]
 }
 
 // overtook reports whether s was sent later than other, which arrived on a different stream. No
@@ -100,8 +105,8 @@ func newParties(n *Network) *parties {
 	return p
 }
 
-// relayed reports whether the peer's addresses are relayed to other nodes.
-func (p *parties) relayed(id peer.ID) bool { return p.news[id] != nil || id == p.n.host.ID() }
+// tracks reports whether a party's address record is kept and passed on.
+func (p *parties) tracks(id peer.ID) bool { return p.news[id] != nil || id == p.n.host.ID() }
 
 // addrs returns a party's last announced addresses.
 func (p *parties) addrs(id peer.ID) []ma.Multiaddr {
@@ -124,7 +129,7 @@ func (p *parties) take(raw []byte) bool {
 		return false
 	}
 	r, ok := any.(*peer.PeerRecord)
-	if !ok || !r.PeerID.MatchesPublicKey(envelope.PublicKey) || !p.relayed(r.PeerID) {
+	if !ok || !r.PeerID.MatchesPublicKey(envelope.PublicKey) || !p.tracks(r.PeerID) {
 		return false
 	}
 	p.mu.Lock()
@@ -146,7 +151,7 @@ func (p *parties) announce() {
 		return
 	}
 	own := p.n.host.ID()
-	all := p.n.host.Addrs()
+	all := p.n.addrs()
 	if !loopbackOnly(all) { // loopback addresses are useless to other machines
 		all = slices.DeleteFunc(all, manet.IsIPLoopback)
 	}
@@ -225,6 +230,35 @@ func (p *parties) run() {
 	}
 }
 
+// touch schedules a new report to all neighbours.
+func (p *parties) touch() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.change++
+	kick(p.wake)
+}
+
+// reportedLinks returns the connections that the connected parties have reported, and whether all of
+// them have.
+func (p *parties) reportedLinks() (graph linkGraph, complete bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	graph = linkGraph{}
+	for _, from := range p.kept {
+		report, ok := p.reports[from]
+		if !ok && p.gone[from].IsZero() {
+			return nil, false
+		}
+		for to := range report.connected {
+			graph.add(from, to, !slices.Contains(report.relayed, to))
+		}
+		for _, to := range report.relays {
+			graph.add(from, to, true)
+		}
+	}
+	return graph, true
+}
+
 // due reports whether an exchange with the neighbour is due, and if so records the attempt.
 func (p *parties) due(b *neighbour) bool {
 	p.mu.Lock()
@@ -255,6 +289,7 @@ func (p *parties) tellAgain(id peer.ID) {
 
 // message returns the message for a neighbour and the version that it reflects.
 func (p *parties) message(to peer.ID) (m partiesMessage, change int) {
+	m.Relayed, m.Relays = p.n.routes.report()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, r := range p.records {
@@ -284,7 +319,7 @@ func (p *parties) exchange(b *neighbour) error {
 	defer cancel()
 	s, err := n.host.NewStream(network.WithNoDial(ctx, "connected"), b.id, PartiesProtocolID)
 	if err != nil {
-		if book, ok := peerstore.GetCertifiedAddrBook(n.host.Peerstore()); ok && p.relayed(b.id) {
+		if book, ok := peerstore.GetCertifiedAddrBook(n.host.Peerstore()); ok && p.tracks(b.id) {
 			if envelope := book.GetPeerRecord(b.id); envelope != nil {
 				if raw, err := envelope.Marshal(); err == nil && p.take(raw) {
 					kick(p.wake)
@@ -334,6 +369,7 @@ func (p *parties) hear(s network.Stream, from peer.ID) error {
 	}
 	at := time.UnixMilli(m.Time)
 	heard := partiesReport{at: at, ahead: time.Until(at), connected: map[peer.ID]bool{}, counts: map[protocol.ID][]peer.ID{}}
+	heard.relayed, heard.relays = m.Relayed, m.Relays[:min(len(m.Relays), maxRelays)]
 	for _, id := range m.Connected {
 		if p.news[id] != nil {
 			heard.connected[id] = true

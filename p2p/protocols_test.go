@@ -1,6 +1,10 @@
 package p2p
 
-import "testing"
+import (
+	"testing"
+
+	"pyvnode/p2p/relay"
+)
 
 // Released nodes use these names on the wire. Some look like import paths, so a search and replace
 // can change them without breaking any test that runs one release only.
@@ -10,7 +14,7 @@ func TestProtocolNames(t *testing.T) {
 		{GenesisProtocolID, "genesis/1"}, {PartiesProtocolID, "parties/1"}, {CastProtocolID, "cast/1"},
 		{BallotsProtocolID, "ballots/3"}, {BooksProtocolID, "books/2"}, {CosignProtocolID, "cosign/1"},
 		{InviteProtocolID, "invite/1"}, {EarlierProtocolID, "earlier/1"},
-		{entriesTopic, "entries/1/"}, {evidenceTopic, "evidence/1/"},
+		{relay.ProtocolID, "relay/1"}, {entriesTopic, "entries/1/"}, {evidenceTopic, "evidence/1/"},
 	} {
 		if want := "/pyvnode/" + c.want; c.got != want {
 			t.Errorf("protocol name is %q, want %q", c.got, want)

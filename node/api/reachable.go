@@ -22,6 +22,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/health"
 	"pyvnode/node/original"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -256,6 +257,9 @@ type (
 	TreasuryRules        = treasury.Rules
 )
 
+// From package [pyvnode/node/health].
+type Connection = health.Connection
+
 // From package [pyvnode/node/original].
 type (
 	OriginalAdmin         = original.Admin
@@ -326,6 +330,7 @@ type (
 	NetworkOverview = p2p.Overview
 	OfflinePeer     = p2p.Away
 	PeerArrivals    = p2p.Came
+	RelayInfo       = p2p.RelayInfo
 	PeerInfo        = p2p.PeerInfo
 	PeerUpgrade     = p2p.Upgrade
 	ReceivedEntries = p2p.Received

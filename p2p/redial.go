@@ -1,0 +1,140 @@
+package p2p
+
+import (
+	"context"
+	"log/slog"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/peerstore"
+	"github.com/libp2p/go-libp2p/p2p/net/swarm"
+)
+
+// keepConnected stays connected to a configured peer, a party or a relay, redialling with backoff.
+func (n *Network) keepConnected(p peer.AddrInfo) {
+	news := n.parties.news[p.ID] // nil unless it is a party
+	n.host.Peerstore().AddAddrs(p.ID, p.Addrs, peerstore.PermanentAddrTTL)
+	gone := make(chan struct{}, 1)
+	notify := &network.NotifyBundle{DisconnectedF: func(_ network.Network, c network.Conn) {
+		if c.RemotePeer() == p.ID {
+			kick(gone)
+		}
+	}}
+	n.host.Network().Notify(notify)
+	defer n.host.Network().StopNotify(notify)
+	longest := retryMax
+	if news != nil || n.relays.has(p.ID) {
+		longest = partyRetryMax
+	}
+	for wait, first := retryMin, time.Now(); ; wait = min(2*wait, longest) {
+		n.mu.Lock()
+		banned := n.banRemaining(p.ID)
+		n.mu.Unlock()
+		select {
+		case <-time.After(banned):
+		case <-n.ctx.Done():
+			return
+		}
+		redial := n.redial.next()
+		if n.connect(n.routesTo(p, time.Since(first)), redial) {
+			since := time.Now()
+			for n.host.Network().Connectedness(p.ID) == network.Connected { // it can have several connections
+				select {
+				case <-gone:
+				case <-n.ctx.Done():
+					return
+				}
+			}
+			if redial = n.redial.next(); time.Since(since) > wait { // otherwise it had no slot for this node
+				wait = retryMin
+			}
+		}
+		select {
+		case <-time.After(wait/2 + rand.N(wait)):
+		case <-news:
+		case <-redial:
+			wait = retryMin
+		case <-n.ctx.Done():
+			return
+		}
+	}
+}
+
+// routesTo adds every known way of reaching a party to its configured addresses.
+func (n *Network) routesTo(p peer.AddrInfo, trying time.Duration) peer.AddrInfo {
+	if n.parties.news[p.ID] == nil {
+		return p
+	}
+	listed := n.parties.addrs(p.ID)
+	p.Addrs = slices.Concat(p.Addrs, listed)
+	if last := n.routes.lastAddrs()[p.ID.String()]; last != nil {
+		p.Addrs = append(p.Addrs, last)
+	}
+	// Give the party's own addresses time to arrive, or a reachable party would be relayed needlessly.
+	if len(listed) > 0 || trying > punchStartTime {
+		p.Addrs = append(p.Addrs, n.relays.circuitsTo(p.ID)...)
+	}
+	return p
+}
+
+// connect dials a peer and reports whether it is connected. It gives up when abort is closed, since a
+// dial to an unreachable address would delay the next attempt.
+func (n *Network) connect(p peer.AddrInfo, abort <-chan struct{}) bool {
+	if len(p.Addrs) == 0 {
+		return n.host.Network().Connectedness(p.ID) == network.Connected
+	}
+	if s, ok := n.host.Network().(*swarm.Swarm); ok {
+		s.Backoff().Clear(p.ID) // keepConnected has its own
+	}
+	ctx, cancel := context.WithTimeout(n.ctx, dialTimeout)
+	defer cancel()
+	dialled := make(chan error, 1)
+	go func() { dialled <- n.host.Connect(ctx, p) }()
+	var err error
+	select {
+	case err = <-dialled:
+	case <-abort:
+		cancel()
+		return <-dialled == nil
+	}
+	if n.ctx.Err() != nil {
+		return false
+	}
+	if first := n.reach.note(p.ID, err); err != nil {
+		level := slog.LevelDebug
+		if first && (n.configured[p.ID] || n.relays.has(p.ID)) {
+			level = slog.LevelWarn
+		}
+		n.log.Log(n.ctx, level, "cannot reach a peer; retrying", "peer", p.ID, "error", oneLine(err))
+	}
+	return err == nil
+}
+
+// broadcast wakes every goroutine that waits for it. The zero value is ready to use.
+type broadcast struct {
+	mu sync.Mutex
+	c  chan struct{}
+}
+
+// next returns a channel that the next call of notify closes.
+func (b *broadcast) next() <-chan struct{} {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.c == nil {
+		b.c = make(chan struct{})
+	}
+	return b.c
+}
+
+func (b *broadcast) notify() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.c != nil {
+		close(b.c)
+		b.c = nil
+	}
+}
