@@ -16,13 +16,32 @@ const (
 
 // chores are what a node that runs does by itself every now and then, at the least priority.
 type chores struct {
-	ctx     context.Context
-	stop    context.CancelFunc
-	running sync.WaitGroup
+	ctx       context.Context
+	stop      context.CancelFunc
+	running   sync.WaitGroup
+	wallClock func() time.Time
+}
+
+// sleepUntil waits until the wall clock reaches t, and reports false if the chores end first. Timers
+// stop while a laptop sleeps, so it checks the clock every minute. A clock that is set back delays it
+// by no more than limit.
+func (c *chores) sleepUntil(t time.Time, limit time.Duration) bool {
+	for start := time.Now(); time.Since(start) < limit; {
+		left := t.Round(0).Sub(c.wallClock())
+		if left <= 0 {
+			break
+		}
+		select {
+		case <-time.After(min(left, time.Minute)):
+		case <-c.ctx.Done():
+			return false
+		}
+	}
+	return c.ctx.Err() == nil
 }
 
 func newChores() *chores {
-	c := new(chores)
+	c := &chores{wallClock: time.Now}
 	c.ctx, c.stop = context.WithCancel(context.Background())
 	return c
 }
@@ -34,9 +53,7 @@ func (c *chores) begin(after, every time.Duration, do func(context.Context) erro
 		runtime.LockOSThread() // for ever: the thread ends with this
 		beNice()
 		for wait := after; ; {
-			select {
-			case <-time.After(wait):
-			case <-c.ctx.Done():
+			if !c.sleepUntil(c.wallClock().Add(wait), every) {
 				return
 			}
 			wait = every

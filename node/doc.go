@@ -22,6 +22,7 @@
 //	trustees/       the secrets of this node as a trustee of secret ballots; see package trustee
 //	earlier/        networks before this one, each with a data directory of its own; see [EarlierData]
 //	legacy/         what the original's clients have on the server; see package legacy
+//	relay/          the key and members of "pyvnode relay"; see [StartRelay]
 //	api.sock        while a node runs: how other processes reach it; see package localapi
 //
 // # The life of a vote
@@ -51,6 +52,7 @@
 //	node.go                       opening a ledger, founding and joining a network
 //	running.go, runoptions.go     starting and stopping a node, and its options
 //	services.go, listen.go        the servers of a running node, and their fallback ports
+//	relay.go                      running a relay that is not a node
 //	samekey.go                    refusing to run beside a node with the same key
 //	status.go, metrics.go         the node's status and Prometheus metrics
 //	reload.go                     reloading settings on SIGHUP

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"slices"
 	"strings"
@@ -74,11 +75,12 @@ func anyPorts(addrs []string) []string {
 	return moved
 }
 
-// checkFree refuses addresses on which another program listens. libp2p would share the port of
-// another libp2p program, and each would get some of the other's connections, or be content with
-// half of the addresses.
-func checkFree(ctx context.Context, addrs []string) error {
-	var lc net.ListenConfig
+// checkFree rejects addresses on which another program listens. libp2p would share the port with
+// another libp2p program, or silently use only some of the addresses.
+//
+// A machine may lack UDP or IPv6 altogether. That is logged and tolerated if another address works.
+func checkFree(ctx context.Context, addrs []string, log *slog.Logger) error {
+	var unavailable []error
 	for _, text := range addrs {
 		addr, err := multiaddr.NewMultiaddr(text)
 		if err != nil {
@@ -86,20 +88,33 @@ func checkFree(ctx context.Context, addrs []string) error {
 		}
 		kind, host, err := manet.DialArgs(addr)
 		if err != nil {
-			continue // nothing that the system's listeners know: libp2p decides
+			continue // not a system transport, so libp2p decides
 		}
-		var probe io.Closer
-		if strings.HasPrefix(kind, "udp") {
-			probe, err = lc.ListenPacket(ctx, kind, host)
-		} else {
-			probe, err = lc.Listen(ctx, kind, host)
+		if err = tryListen(ctx, kind, host); err == nil {
+			continue
 		}
-		if err != nil {
-			return &ListenError{settings.Listen, fmt.Errorf("listen on %s: %w", text, err)}
-		}
-		if err := probe.Close(); err != nil {
+		optional := strings.HasPrefix(kind, "udp") || kind == "tcp6" && manet.IsIPUnspecified(addr)
+		err = &ListenError{settings.Listen, fmt.Errorf("listen on %s: %w", text, err)}
+		if unavailable = append(unavailable, err); !optional || addressInUse(err) || len(unavailable) == len(addrs) {
 			return err
 		}
 	}
+	for _, err := range unavailable {
+		log.Warn("continuing without an address", "error", err)
+	}
 	return nil
+}
+
+func tryListen(ctx context.Context, kind, host string) (err error) {
+	var lc net.ListenConfig
+	var probe io.Closer
+	if strings.HasPrefix(kind, "udp") {
+		probe, err = lc.ListenPacket(ctx, kind, host)
+	} else {
+		probe, err = lc.Listen(ctx, kind, host)
+	}
+	if err != nil {
+		return err
+	}
+	return probe.Close()
 }

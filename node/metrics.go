@@ -143,17 +143,33 @@ func (c networkCollector) Collect(to chan<- prometheus.Metric) {
 // warningsCollector tells Prometheus what the operator should know.
 type warningsCollector struct{ status func() health.Status }
 
+var descParty = prometheus.NewDesc("pyvnode_network_party_connection",
+	"1 for each other party, by how it is connected (direct, relayed or none) and through which peer ID.", []string{"origin", "connection", "via"}, nil)
+
 var descWarnings = prometheus.NewDesc("pyvnode_warnings",
 	"What is wrong now, as doctor lists it, by reason; grave is yes when something does not work until it is mended.", []string{"reason", "grave"}, nil)
 
 // Describe implements [prometheus.Collector].
-func (c warningsCollector) Describe(to chan<- *prometheus.Desc) { to <- descWarnings }
+func (c warningsCollector) Describe(to chan<- *prometheus.Desc) {
+	to <- descWarnings
+	to <- descParty
+}
 
 // Collect implements [prometheus.Collector].
 func (c warningsCollector) Collect(to chan<- prometheus.Metric) {
 	type labels struct{ reason, grave string }
 	count := map[labels]int{}
-	for _, w := range c.status().Warnings {
+	s := c.status()
+	for _, p := range s.Named {
+		if !p.Own {
+			via := ""
+			if p.Peer != nil {
+				via = p.Peer.Via.String()
+			}
+			to <- prometheus.MustNewConstMetric(descParty, prometheus.GaugeValue, 1, p.Origin.String(), string(p.Connection), via)
+		}
+	}
+	for _, w := range s.Warnings {
 		l := labels{w.Reason, "no"}
 		if w.Grave {
 			l.grave = "yes"

@@ -187,7 +187,7 @@ func (r *Running) start(ctx context.Context) error {
 		registry.MustRegister(&ledgerCollector{store: r.node.store, changed: time.Now()}, diskCollector{r.node.store}, backupAge{data})
 		o.Metrics = registry
 	}
-	err = r.givingWay(settings.Listen, func() error { return checkFree(ctx, o.Listen) }, func() { o.Listen = anyPorts(o.Listen) })
+	err = r.givingWay(settings.Listen, func() error { return checkFree(ctx, o.Listen, r.log) }, func() { o.Listen = anyPorts(o.Listen) })
 	if err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
 	"pyvnode/p2p"
+	"pyvnode/p2p/relay"
 )
 
 // RunOptions say how to run a node.
@@ -84,6 +85,7 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		Network: p2p.Options{
 			Listen:        c.List(settings.Listen),
 			Announce:      c.List(settings.Announce),
+			MapPorts:      c.Bool(settings.PortMapping),
 			MDNS:          c.Bool(settings.MDNS),
 			DHT:           c.Bool(settings.DHT),
 			Confirmations: c.Int(settings.Confirmations),
@@ -109,6 +111,13 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 	if o.Network.Links, err = settings.ParsePeers(c.List(settings.Links)); err != nil {
 		return o, &settings.Error{Where: settings.Links, Detail: err.Error()}
 	}
+	for _, text := range c.List(settings.Relays) {
+		code, err := relay.ParseCode(text)
+		if err != nil {
+			return o, &settings.Error{Where: settings.Relays, Detail: err.Error()}
+		}
+		o.Network.Relays = append(o.Network.Relays, code)
+	}
 	o.Network.Peers, err = readPeerSetting(c)
 	return o, err
 }
@@ -129,6 +138,7 @@ func (r *Running) networkOptions(key ed25519.PrivateKey, own peer.ID) p2p.Option
 	o := r.o.Network
 	o.Store, o.Key, o.Logger = r.node.store, key, part(r.o.Logger, settings.PartP2P)
 	o.Alone, o.PeersFile = r.o.Alone, filepath.Join(r.o.Data, RememberedFile)
+	o.Vacant = r.vacant
 	forget := func() {
 		if err := forgetRestored(r.o.Data); err != nil {
 			r.log.Warn("the node will ask others again when it starts next", "error", err)

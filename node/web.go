@@ -117,6 +117,8 @@ func (n consoleNode) FoundingWarnings(ctx context.Context) ([]string, error) {
 	return n.r.foundingWarnings(ctx)
 }
 
+func (n consoleNode) RelayCode() string { return n.r.relayCode() }
+
 func (n consoleNode) CastingPage() string {
 	_, _, cast := n.r.pages.addresses()
 	return cast

@@ -42,6 +42,13 @@ func (a *app) printWarnings(w io.Writer, s *health.Status) error {
 	if err := terminal.PrintLine(w, "%s", sentence); err != nil {
 		return err
 	}
+	for _, row := range routeRows(s) {
+		if row[0] == "route" {
+			if err := terminal.Indented(w, row[1]); err != nil {
+				return err
+			}
+		}
+	}
 	for _, one := range s.Warnings {
 		sign := "!"
 		if one.Grave {

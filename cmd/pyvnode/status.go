@@ -66,6 +66,7 @@ func statusRows(s *health.Status, now time.Time) [][2]string {
 			rows = append(rows, [2]string{"party", fmt.Sprintf("%s: %s", s.Parties.Of(p.Origin), p.State)})
 		}
 	}
+	rows = append(rows, routeRows(s)...)
 	if s.Syncing != nil {
 		rows = append(rows, [2]string{"fetching", fmt.Sprintf("%d of %s, from %s", s.Syncing.Done, problem.Plural(s.Syncing.Total, "entry", "entries"), s.Syncing.Peer)})
 	}
@@ -106,6 +107,23 @@ func statusRows(s *health.Status, now time.Time) [][2]string {
 	}
 	if len(s.Warnings) > 0 {
 		rows = append(rows, [2]string{"", "what to do: pyvnode doctor"})
+	}
+	return rows
+}
+
+// routeRows lists how the parties are connected, and the relays.
+func routeRows(s *health.Status) (rows [][2]string) {
+	for _, p := range s.Named {
+		if route := p.Route(); route != "" {
+			rows = append(rows, [2]string{"route", fmt.Sprintf("%s is %s", s.Parties.Of(p.Origin), route)})
+		}
+	}
+	for _, r := range s.Relays {
+		state := "not ready"
+		if r.Ready {
+			state = "ready"
+		}
+		rows = append(rows, [2]string{"relay", r.Addr + ", " + state})
 	}
 	return rows
 }

@@ -1,9 +1,6 @@
 package health
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
@@ -22,27 +19,13 @@ type Invitation struct {
 	Command string `json:"command"`
 }
 
-// Invite returns an invitation by a node that runs. Of its addresses it takes one that others can
-// reach, as far as that can be told.
+// Invite returns an invitation with the node's best address, which is its first.
 func (s *Status) Invite() Invitation {
 	i := Invitation{Name: s.Name, Network: s.Network}
-	reach := func(text string) int {
-		addr, err := multiaddr.NewMultiaddr(text)
-		switch {
-		case err != nil || manet.IsIPLoopback(addr):
-			return 0
-		case strings.HasPrefix(text, "/dns"): // somebody chose to announce it
-			return 4
-		case manet.IsPublicAddr(addr):
-			return 3
-		case strings.HasPrefix(text, "/ip4/"):
-			return 2
-		}
-		return 1
-	}
 	if len(s.Listen) > 0 {
-		i.Address = slices.MaxFunc(s.Listen, func(a, b string) int { return reach(a) - reach(b) })
-		i.Nearby = reach(i.Address) == 0
+		i.Address = s.Listen[0]
+		addr, err := multiaddr.NewMultiaddr(i.Address)
+		i.Nearby = err != nil || manet.IsIPLoopback(addr)
 	}
 	i.Command = "pyvnode network join --from " + i.Address + " --network " + i.Network.String()
 	return i

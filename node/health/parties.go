@@ -26,11 +26,13 @@ type Party struct {
 	// Away is since when it is connected neither to this node nor to one that this node sees.
 	Away *time.Time `json:"away,omitempty"`
 	// Unvouched is how many of this node's entries a cosigner does not vouch for yet.
-	Unvouched uint64     `json:"unvouched,omitempty"`
-	Peer      *Peer      `json:"-"` // as a neighbour; nil if it is not connected
-	Mood      Mood       `json:"mood"`
-	State     string     `json:"state"`           // in words
-	Heard     *time.Time `json:"heard,omitempty"` // when it last said what it holds
+	Unvouched  uint64     `json:"unvouched,omitempty"`
+	Peer       *Peer      `json:"-"`                    // as a neighbour; nil if it is not connected
+	Connection Connection `json:"connection,omitempty"` // empty for this node
+	Via        string     `json:"via,omitempty"`        // name of the party or relay through which it is connected
+	Mood       Mood       `json:"mood"`
+	State      string     `json:"state"`           // in words
+	Heard      *time.Time `json:"heard,omitempty"` // when it last said what it holds
 }
 
 // Mood says how good a state is.
@@ -83,6 +85,7 @@ func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview 
 		if ref, ok := l.Unvouched(p.Origin, own); ok && p.Cosigner && !p.Own {
 			p.Unvouched = ownRow.Size() - ref.Seq
 		}
+		p.setConnection(rules.Parties)
 		p.Mood, p.State = p.setState(overview)
 	}
 	slices.SortFunc(all[1:], func(a, b Party) int {

@@ -58,6 +58,7 @@ func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *S
 	}
 	w.ofVouching(s.Vouched, w.ofAway(s.Away, &held.Genesis().Rules))
 	w.ofPeers(s, held.Genesis())
+	w.ofRoutes(s)
 	w.ofReleases(s)
 	w.ofEvidence(held.Evidence(), s.ID.String())
 	w.ofClocks(measured(s.Named, clocks(ctx, held, own, now)))
@@ -195,6 +196,9 @@ func (w *warnings) ofVouching(v *Vouched, gone []ledger.Origin) {
 func (w *warnings) ofPeers(s *Status, g *ledger.Genesis) {
 	switch {
 	case s.Peers > 0:
+	case isolated(s):
+		w.warn("alone", "the others may be running but unreachable. Start the machine through which the parties connect; or forward port 4711 "+
+			"to this one, and have them enter its address on their Network page. See why dialling fails", "alone: no other node is connected").try(problem.ShowPeers)
 	case s.Absent > 0 || len(g.Members) > 1 || g.Open:
 		w.warn("alone", "the others may be off, behind a firewall, or at another address by now; see why", "alone: no other node is connected").try(problem.ShowPeers)
 	default:

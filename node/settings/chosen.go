@@ -17,7 +17,7 @@ import (
 const ChosenFile = "chosen.json"
 
 // choosable are the settings that can be chosen in the console.
-var choosable = []string{Listen, Announce, WebPublicListen, WebCastListen, WebCastURL, BackupDir, BackupRecipients}
+var choosable = []string{Listen, Announce, Relays, WebPublicListen, WebCastListen, WebCastURL, BackupDir, BackupRecipients}
 
 // Choose saves settings chosen in the console, merging them with earlier choices. They take effect
 // at the next start. An empty value removes a choice.
@@ -63,6 +63,9 @@ func readChosen(file string) (*Config, error) {
 	}
 	if err == nil {
 		err = c.parse(file, raw)
+	}
+	if listen := &c.values[slices.IndexFunc(c.values, func(v Value) bool { return v.Name == Listen })]; err == nil && listen.Text == listenIPv4 {
+		err = listen.set(ListenEverywhere, FromConsole, file)
 	}
 	return c, err
 }

@@ -9,12 +9,14 @@ import (
 	"io/fs"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/multiformats/go-multiaddr"
 
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/record"
+	"pyvnode/p2p/relay"
 )
 
 // BootstrapFile is the name of the peer list in a data directory. Its format is {"peers":
@@ -76,6 +78,17 @@ func ParsePeers(texts []string) ([]peer.AddrInfo, error) {
 // AddPeers adds addresses to a data directory's peer list, creating it if necessary. The error is
 // an [*Error] or a file system error.
 func AddPeers(dir string, addrs ...string) error {
+	return changePeers(dir, func(string) bool { return false }, addrs)
+}
+
+// SetPeer replaces the direct addresses of one peer in the peer list of a data directory.
+func SetPeer(dir string, id peer.ID, addr string) error {
+	suffix := "/p2p/" + id.String()
+	outdated := func(old string) bool { return strings.HasSuffix(old, suffix) && !strings.Contains(old, "/p2p-circuit") }
+	return changePeers(dir, outdated, []string{addr + suffix})
+}
+
+func changePeers(dir string, remove func(addr string) bool, addrs []string) error {
 	file := filepath.Join(dir, BootstrapFile)
 	var doc peersDoc
 	if _, err := ReadPeers(file); err == nil {
@@ -89,6 +102,7 @@ func AddPeers(dir string, addrs ...string) error {
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+	doc.Peers = slices.DeleteFunc(doc.Peers, remove)
 	for _, addr := range addrs {
 		if !slices.Contains(doc.Peers, addr) {
 			doc.Peers = append(doc.Peers, addr)
@@ -102,4 +116,15 @@ func AddPeers(dir string, addrs ...string) error {
 		return err
 	}
 	return durable.WriteFile(file, append(raw, '\n'), 0o644)
+}
+
+// ListenEverywhere is the value of [Listen] for all of a machine's IPv4 and IPv6 addresses.
+const ListenEverywhere = "/ip4/0.0.0.0/udp/4711/quic-v1,/ip4/0.0.0.0/tcp/4711,/ip6/::/udp/4711/quic-v1,/ip6/::/tcp/4711"
+
+// listenIPv4 is what the console of release 0.1.0 chose for the same purpose.
+const listenIPv4 = "/ip4/0.0.0.0/udp/4711/quic-v1,/ip4/0.0.0.0/tcp/4711"
+
+func checkRelay(text string) error {
+	_, err := relay.ParseCode(text)
+	return err
 }

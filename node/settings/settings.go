@@ -78,6 +78,8 @@ const (
 	LogLevels     = "log_levels"
 	Listen        = "listen"
 	Announce      = "announce"
+	Relays        = "relays"
+	PortMapping   = "port_mapping"
 	Peers         = "peers"
 	Links         = "links"
 	MDNS          = "mdns"
@@ -170,6 +172,10 @@ var Table = sync.OnceValue(func() []Setting {
 			Help:    "where other nodes reach this one; port 0 picks a free port"},
 		{Name: Announce, Kind: KindList, Run: true, Unset: "only where it listens", parse: checkAnnounce, Want: "multiaddrs such as /ip4/203.0.113.5/tcp/4711 or /dns4/node.example.org/tcp/4711",
 			Help: "other addresses where this node can be reached, such as that of a router that forwards a port"},
+		{Name: Relays, Kind: KindList, Run: true, Unset: "none", parse: checkRelay, Want: "codes as \"pyvnode relay\" prints them",
+			Help: "relays through which this node is reached; parties learn them from each other"},
+		{Name: PortMapping, Kind: KindBool, Run: true, Default: "true",
+			Help: "ask the router to forward the ports, by UPnP or NAT-PMP; off if the node listens only on loopback"},
 		{Name: Peers, Kind: KindPath, Run: true, Unset: BootstrapFile + " in the data directory, if it exists",
 			Help: "file that lists peers to connect to"},
 		{Name: Links, Kind: KindList, Run: true, Unset: "none", parse: checkPeer, Want: "multiaddrs that end in /p2p/PEERID",

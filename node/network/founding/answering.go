@@ -26,14 +26,16 @@ var ErrInUse = problem.New(problem.ClassDenied, "network-chosen", "this node has
 func (s *Service) ask(ctx context.Context, i *Invitation, exchange func(network.Stream) error) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, exchangeTime)
 	defer cancel()
-	h, err := p2p.NewClientHostOf(s.o.Key)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, h.Close()) }()
-	to := i.info()
-	if err := h.Connect(ctx, to); err != nil {
-		return &p2p.UnreachableError{Peer: to, Err: err}
+	h, to := s.o.Host, i.info()
+	// A founder that cannot be dialled connects to this node instead, and uses it as its relay.
+	if !s.o.Vacant() || h.Network().Connectedness(to.ID) != network.Connected {
+		if h, err = p2p.NewClientHostOf(s.o.Key); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, h.Close()) }()
+		if err := h.Connect(ctx, to); err != nil {
+			return &p2p.UnreachableError{Peer: to, Err: err}
+		}
 	}
 	stream, err := h.NewStream(network.WithNoDial(ctx, "connected"), to.ID, ProtocolID)
 	if err != nil {
@@ -190,7 +192,8 @@ func (s *Service) fetch(j *Joining) error {
 	if err != nil {
 		return err
 	}
-	return s.Decide(g, peersOf(g, a.Peers)...)
+	// The founder has just restarted, and may not list the address at which it was reached yet.
+	return s.Decide(g, slices.Concat(j.Invitation.Addrs, peersOf(g, a.Peers))...)
 }
 
 // check refuses a genesis document that is not of the network to which this party was invited.

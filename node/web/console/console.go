@@ -70,6 +70,8 @@ type Node interface {
 	CastingPage() string
 	// Founding is the node's part in founding a network with others.
 	Founding() *founding.Service
+	// RelayCode lets a founder use this node as its relay. It is empty unless the node is vacant.
+	RelayCode() string
 	// Vacant reports whether nobody has chosen the node's network, nor written in it.
 	Vacant() bool
 	// Found founds the network that was planned, and FoundAlone one of this node only. Both have the node start again.

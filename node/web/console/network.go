@@ -16,12 +16,14 @@ type networkData struct {
 	Evidence    []records.Accusation
 	Originals   bool // the user can change the original servers
 	Admin       bool
+	Reach       reachData
 	Earlier     bool // there is a network before this one
 }
 
 func (c *console) showNetwork(x *web.Exchange) error {
 	data := networkData{Now: c.feed.currentID(), Status: c.status(), Originals: x.HasRole(users.Admin) && c.Node.Originals() != nil,
 		Admin: x.HasRole(users.Admin), Earlier: c.hasEarlier() && x.HasRole(users.Officer|users.Treasurer)}
+	data.Reach = c.reachData(data.Status, "/network")
 	var err error
 	if data.Replication, err = replicationOf(x.Context(), c.Node, data.Status); err != nil {
 		return err

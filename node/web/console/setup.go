@@ -1,16 +1,10 @@
 package console
 
 import (
-	"fmt"
 	"io"
 	"net"
 	"slices"
-	"strconv"
 	"strings"
-
-	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/multiformats/go-multiaddr"
-	manet "github.com/multiformats/go-multiaddr/net"
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/health"
@@ -29,6 +23,8 @@ func (c *console) setupRoutes() []web.Route {
 		{Pattern: "POST /setup/plan", Handle: c.planNetwork},
 		{Pattern: "POST /setup/abandon", Handle: c.abandonSetup},
 		{Pattern: "POST /setup/address", Handle: c.announceAddress},
+		{Pattern: "POST /setup/relay", Handle: c.chooseRelay},
+		{Pattern: "POST /setup/peer", Handle: c.changePeerAddress},
 		{Pattern: "POST /setup/guests", Handle: c.changeGuests},
 		{Pattern: "GET /setup/guests/{id}", Handle: c.showGuest},
 		{Pattern: "GET /setup/guests/{id}/file", Handle: c.sendGuestFile},
@@ -49,12 +45,10 @@ type setupData struct {
 	Form     setupForm
 	Plan     *founding.Plan
 	Joining  *founding.Joining
-	Job      *job     // that restores a backup
-	Addrs    []string // where others reach this node, as HOST:PORT
-	Nearby   string   // key of a warning about them; empty if there is none
-	Fixed    bool     // the operator has set the addresses himself
-	PublicAt string   // where everybody sees the public pages; empty if nowhere
-	Now      string   // network that the new one goes on with; empty if the node is in none that counts
+	Job      *job // that restores a backup
+	Reach    reachData
+	PublicAt string // where everybody sees the public pages; empty if nowhere
+	Now      string // network that the new one goes on with; empty if the node is in none that counts
 }
 
 // Restoring reports whether a backup is being restored.
@@ -78,8 +72,7 @@ func (c *console) readSetup(*web.Exchange) (any, error) { return c.setupData(), 
 
 func (c *console) setupData() setupData {
 	state, s := c.Node.Founding().State(), c.Node.Status()
-	data := setupData{Plan: state.Plan, Joining: state.Joining, Job: c.job(restoreJob), PublicAt: s.Public, Fixed: c.insisted(settings.Listen) || c.insisted(settings.Announce)}
-	data.Addrs, data.Nearby = reachedAt(s.Listen)
+	data := setupData{Plan: state.Plan, Joining: state.Joining, Job: c.job(restoreJob), PublicAt: s.Public, Reach: c.reachData(&s, "/setup")}
 	if !c.Node.Vacant() {
 		data.Now = s.Name
 		if !c.Node.Founding().Active() {
@@ -128,34 +121,6 @@ func (c *console) followSetup(x *web.Exchange) error {
 	return nil
 }
 
-// reachedAt returns addresses as people write them, and the key of a warning if not everybody can use them.
-func reachedAt(listen []string) (all []string, warning string) {
-	warning = "setup.only-here"
-	for _, text := range listen {
-		addr, err := multiaddr.NewMultiaddr(text)
-		if err != nil {
-			continue
-		}
-		addr, _ = peer.SplitAddr(addr) // the node's ID is no address for people
-		_, at, err := manet.DialArgs(addr)
-		if host, port, split := net.SplitHostPort(at); err != nil || split != nil || host == "" {
-			continue
-		} else if at = net.JoinHostPort(host, port); slices.Contains(all, at) {
-			continue
-		}
-		switch {
-		case manet.IsIPLoopback(addr):
-			continue
-		case strings.HasPrefix(text, "/dns") || manet.IsPublicAddr(addr):
-			warning = ""
-		case warning != "":
-			warning = "setup.only-near"
-		}
-		all = append(all, at)
-	}
-	return all, warning
-}
-
 // insisted reports whether the operator has set something by other means than the console, which come first.
 func (c *console) insisted(name string) bool {
 	i := slices.IndexFunc(c.Settings, func(v settings.Value) bool { return v.Name == name })
@@ -164,7 +129,7 @@ func (c *console) insisted(name string) bool {
 
 // Where a node listens once its administrator wants others to reach it.
 const (
-	openListen   = "/ip4/0.0.0.0/udp/4711/quic-v1,/ip4/0.0.0.0/tcp/4711"
+	openListen   = settings.ListenEverywhere
 	openPublic   = "0.0.0.0:4781"
 	openCasting  = "0.0.0.0:4782"
 	nearbyPublic = "127.0.0.1:4781"
@@ -257,43 +222,6 @@ func (c *console) abandonSetup(x *web.Exchange) error {
 		return c.showSetupProblem(x, err)
 	}
 	return x.Redirect("/setup")
-}
-
-// announceAddress adds the address of a router, or a name, at which others reach this node.
-func (c *console) announceAddress(x *web.Exchange) error {
-	addr, err := addressOf(x.PostFormValue("address"))
-	if err == nil {
-		err = c.withJournal(x, "settings chosen", settings.Announce, addr, func() error { return settings.Choose(c.Data, map[string]string{settings.Announce: addr}) })
-	}
-	if err != nil {
-		return c.showSetupProblem(x, err)
-	}
-	c.Node.Restart()
-	return x.Redirect("/setup")
-}
-
-// addressOf reads a host, with or without a port, as people write it. An empty text is none.
-func addressOf(text string) (string, error) {
-	const usual = 4711
-	if text = strings.TrimSpace(text); text == "" {
-		return "", nil
-	}
-	host, port, err := net.SplitHostPort(text)
-	if err != nil {
-		host, port = strings.Trim(text, "[]"), strconv.Itoa(usual)
-	}
-	kind := "dns"
-	if ip := net.ParseIP(host); ip != nil {
-		kind = "ip6"
-		if ip.To4() != nil {
-			kind = "ip4"
-		}
-	}
-	addr, err := multiaddr.NewMultiaddr(fmt.Sprintf("/%s/%s/tcp/%s", kind, host, port))
-	if err != nil || strings.ContainsAny(host, "/ ") {
-		return "", web.BadRequest("write a name such as node.example.org, or an address such as 203.0.113.5", "this is not the address of a machine")
-	}
-	return addr.String(), nil
 }
 
 // changeGuests changes the list of those who are invited.
@@ -401,6 +329,8 @@ type invitedData struct {
 	Public  bool
 	Now     string // network in which the node is, and with which the new one goes on
 	Problem *problem.Problem
+	// RelayCode lets a founder that cannot be reached connect to this node instead.
+	RelayCode string
 }
 
 // readInvitation reads an invitation that was pasted, or is in a file.
@@ -454,6 +384,9 @@ func (c *console) answerInvitation(x *web.Exchange) error {
 	if err := c.withJournal(x, "invitation answered", i.Network, i.From, answer); err != nil {
 		if data.Problem = explain.Error(err); data.Problem.Class == problem.ClassFailure {
 			return err
+		}
+		if data.Problem.Class == problem.ClassUnreachable && i.Founded == nil {
+			data.RelayCode = c.Node.RelayCode()
 		}
 		return x.ShowPage("invited", data)
 	}

@@ -1,0 +1,66 @@
+package main
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
+	"pyvnode/node/records"
+	"pyvnode/node/settings"
+	"pyvnode/p2p"
+)
+
+func newRelayCmd(a *app) *cobra.Command {
+	var o p2p.RelayOptions
+	cmd := &cobra.Command{
+		Use:   "relay [GENESIS]",
+		Short: "Run a relay that connects parties behind routers",
+		Long: `Runs a relay on a server with a public address, until it is stopped. Parties that cannot reach each other connect
+through it. It has no ledger, no vote and no key share, and cannot read what it forwards.
+
+It prints a relay code. One party enters the code in its console, or in the setting "relays", and the relay then serves
+that party's network. Share the code only with the parties. With GENESIS, the relay serves that network from the start.
+
+Only the network's parties can be reached through the relay. Anybody else, such as a voter, can connect to a party for
+two minutes and 16 MiB at a time. Up to 128 such visitors share 1 MiB a second.`,
+		Example: `  pyvnode relay
+  pyvnode relay genesis.json --announce /dns/relay.example.org/tcp/4711`,
+		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if len(args) > 0 {
+				if o.Genesis, err = records.ReadGenesis(args[0]); err != nil {
+					return err
+				}
+			}
+			if len(o.Listen) == 0 {
+				o.Listen = strings.Split(settings.ListenEverywhere, ",")
+			}
+			o.Logger = a.Log
+			r, err := node.StartRelay(cmd.Context(), a.cfg.Data(), o)
+			if err != nil {
+				return err
+			}
+			if err = a.printRelay(r); err == nil {
+				<-cmd.Context().Done()
+			}
+			return errors.Join(err, r.Close())
+		},
+	}
+	cmd.Flags().StringSliceVar(&o.Listen, "listen", nil, "multiaddrs to listen on (default: port 4711 of all addresses)")
+	cmd.Flags().StringSliceVar(&o.Announce, "announce", nil, "the server's public multiaddr, if it is not one of its own addresses")
+	return cmd
+}
+
+func (a *app) printRelay(r *p2p.Relay) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, struct {
+			Code   string   `json:"code"`
+			Listen []string `json:"listen"`
+		}{r.Code(), r.Addrs()})
+	}
+	a.Talk("The relay is running. Open port 4711 in the firewall, for TCP and UDP. If the code does not begin with the server's public address, use --announce. The relay code is:")
+	return terminal.PrintLine(a.Stdout, "%s", r.Code())
+}
