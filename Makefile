@@ -8,7 +8,7 @@ REVISION = $(shell git rev-parse HEAD 2>/dev/null)
 export CGO_ENABLED ?= 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 
-.PHONY: help build test lint docs race package bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases browser pictures genservice instservice
+.PHONY: help build test lint docs race package bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab browser pictures genservice instservice
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-13s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -63,6 +63,9 @@ interop: build ## the original server's own programs against nodes; needs Python
 
 releases: build ## nodes of released versions and today's in one network; builds them from history the first time
 	scripts/releases bin/pyvnode
+
+natlab: build ## real nodes behind simulated routers, in network namespaces; needs root, iproute2 and nftables
+	scripts/natlab bin/pyvnode
 
 browser: build ## the pages of real nodes in a real browser; needs Node.js, Chromium and, the first time, npm's packages
 	scripts/browser bin/pyvnode
