@@ -12,10 +12,11 @@ import (
 	"pyvnode/node/records"
 )
 
-// ActionAmend defines a ballot in the place of one that is not open. It is what an officer does: the record is a define.
+// ActionAmend replaces a ballot that is not open yet. It exists only as an officer's action: the
+// record it writes is a define.
 const ActionAmend election.Action = "amend"
 
-// amend plans a ballot in the place of one that is not open.
+// amend plans the replacement of a ballot that is not open yet.
 func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, progress problem.Progress) (*planned, error) {
 	if err := s.asRegistrar("amend it"); err != nil {
 		return nil, err
@@ -71,7 +72,7 @@ func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, prog
 	return p, nil
 }
 
-// says says what an amendment means for those who have to do with the ballot.
+// describeAmendment describes the consequences of an amendment for voters, desks and trustees.
 func (p *planned) says(s *ballotState, def *election.Definition, roll []*election.Registration) {
 	if len(roll) > 0 {
 		p.changes("the roll stays, with %s and their IDs; cards that are printed already stay valid", problem.Plural(len(roll), "voter", "voters"))
@@ -96,8 +97,8 @@ func sameTrustees(a, b *election.Sealed) bool {
 	return a != nil && b != nil && a.Threshold == b.Threshold && slices.Equal(a.Trustees, b.Trustees)
 }
 
-// inherited returns a draft with what it leaves out, because nobody writes it down: the ballot's uuid, its trustees, and the IDs of
-// questions and options.
+// inherited fills in the fields that officers omit from a draft with the old ballot's values: the
+// uuid, the trustees, and the IDs of questions and options.
 func (o *office) inherited(ctx context.Context, s *ballotState, d *BallotDraft) (*BallotDraft, error) {
 	out, old := *d, s.draft()
 	if out.Sealed != nil && len(out.Sealed.Trustees) == 0 && old.Sealed != nil {
@@ -134,7 +135,7 @@ func (o *office) inherited(ctx context.Context, s *ballotState, d *BallotDraft) 
 			return nil, err
 		}
 		if slices.ContainsFunc(s.Desks, course.Serves) {
-			out.UUID = "" // a desk serves one ballot of each
+			out.UUID = "" // a desk serves only one ballot per uuid
 		}
 	}
 	return &out, nil
@@ -161,7 +162,7 @@ func (o *office) refuseWeakerSecrecy(ctx context.Context, def *election.Definiti
 	return nil
 }
 
-// refuseVoters refuses a ballot in which somebody on the roll could not vote.
+// refuseVoters rejects an amendment that would leave a registered voter unable to vote.
 func (o *office) refuseVoters(s *ballotState, def *election.Definition, roll []*election.Registration) error {
 	cards, holds := map[election.CardKey]bool{}, map[string]int{}
 	for _, r := range roll {
@@ -189,7 +190,8 @@ func (o *office) refuseVoters(s *ballotState, def *election.Definition, roll []*
 	return nil
 }
 
-// doubtOlderNodes warns of nodes that tell voters with printed cards that their ballot is not open.
+// warnOfOlderNodes warns about older nodes, which would tell voters with printed cards that their
+// ballot is not open.
 func (o *office) doubtOlderNodes(p *planned, def *election.Definition, roll []*election.Registration) {
 	if !slices.ContainsFunc(roll, func(r *election.Registration) bool { return r.Card != election.CardKey{} }) {
 		return
@@ -199,8 +201,8 @@ func (o *office) doubtOlderNodes(p *planned, def *election.Definition, roll []*e
 	}
 }
 
-// rollOfFormer returns the registrations that hold in ballots of which another one takes the place: that of the newest ballot in which
-// a voter was registered. They are in the order of [SortRegistrations].
+// rollOfFormer returns the active registrations of the superseded ballots, in the order of
+// [SortRegistrations]. For each voter, the newest ballot that registered them decides.
 func (o *office) rollOfFormer(ctx context.Context, former []record.ContentID) (roll []*election.Registration, err error) {
 	at := map[string]int{} // by voter ID
 	for _, id := range former {
@@ -225,7 +227,7 @@ func (o *office) rollOfFormer(ctx context.Context, former []record.ContentID) (r
 	return roll, nil
 }
 
-// leftBehind returns the voters of the ballots of which this one takes the place who were never registered in it.
+// leftBehind returns the voters of the superseded ballots who have never been registered in d.
 func (o *office) leftBehind(ctx context.Context, d *election.Definition) ([]*election.Registration, error) {
 	if len(d.Amends) == 0 {
 		return nil, nil
@@ -245,7 +247,7 @@ func (o *office) leftBehind(ctx context.Context, d *election.Definition) ([]*ele
 	return slices.DeleteFunc(roll, func(r *election.Registration) bool { return here[r.VoterID] }), nil
 }
 
-// takeOver registers those who were left behind. What was interrupted goes on where it was.
+// takeOver registers the voters that leftBehind returns. It resumes an interrupted run.
 func (o *office) takeOver(ctx context.Context, ballot record.ContentID, p problem.Progress) (*Enrolled, error) {
 	def, err := o.b.Definition(ctx, ballot)
 	if err != nil {
@@ -268,7 +270,7 @@ func (o *office) takeOver(ctx context.Context, ballot record.ContentID, p proble
 	return o.enter(ctx, def.ID, toMake, p)
 }
 
-// finishAmending takes over what is left of the roll of a ballot that was amended.
+// finishAmending carries over the rest of an amended ballot's roll.
 func (o *office) finishAmending(ctx context.Context, a *Act, p problem.Progress) (*Acted, error) {
 	s, err := o.loadState(ctx, a.Ballot, p)
 	if err != nil {
@@ -302,7 +304,7 @@ func (o *office) finishAmending(ctx context.Context, a *Act, p problem.Progress)
 	return done, o.countHeld(ctx, nil)
 }
 
-// refusePartOfRoll refuses to open a ballot whose roll was not taken over whole.
+// refusePartOfRoll refuses to open a ballot until its whole roll has been carried over.
 func (o *office) refusePartOfRoll(ctx context.Context, s *ballotState) error {
 	left, err := o.leftBehind(ctx, s.Definition)
 	if err != nil || len(left) == 0 {
@@ -312,15 +314,15 @@ func (o *office) refusePartOfRoll(ctx context.Context, s *ballotState) error {
 		"the ballot was amended, and a part of its roll is not registered again yet: %s", problem.Plural(len(left), "voter", "voters")).Try(problem.FinishAmending, nameOf(s.Definition).Short())
 }
 
-// Amendment says how a ballot was changed before it was opened.
+// Amendment describes a change made to a ballot before it was opened.
 type Amendment struct {
-	Ballot  record.ContentID `json:"ballot"` // that it was before
-	At      records.Place    `json:"at"`     // of the definition that took its place
+	Ballot  record.ContentID `json:"ballot"` // the superseded ballot
+	At      records.Place    `json:"at"`     // the entry of the new definition
 	Time    problem.Moment   `json:"time"`
 	Changes []Change         `json:"changes"`
 }
 
-// amendments says how a ballot was changed, the first time first.
+// amendments returns a ballot's amendments, oldest first.
 func (o *office) amendments(ctx context.Context, s *ballotState) (all []Amendment, err error) {
 	before := make([]*election.Definition, 0, len(s.Amends)+1)
 	for _, id := range s.Amends {
@@ -328,7 +330,7 @@ func (o *office) amendments(ctx context.Context, s *ballotState) (all []Amendmen
 		if err != nil {
 			return nil, err
 		}
-		if newest != s.ID { // it was opened, so it stands for itself
+		if newest != s.ID { // it was opened, so it was not superseded
 			continue
 		}
 		def, err := o.b.Definition(ctx, id)
@@ -361,7 +363,7 @@ func (o *office) amendments(ctx context.Context, s *ballotState) (all []Amendmen
 	return all, nil
 }
 
-// First returns the ID under which a ballot was first known. Vaults keep its voters under that one.
+// First returns the ballot's ID before any amendment. Vaults store its voters under that ID.
 func (n *BallotName) First() record.ContentID {
 	if len(n.Amends) > 0 {
 		return n.Amends[0]

@@ -17,44 +17,45 @@ import (
 	"pyvnode/node/problem/explain"
 )
 
-// AttendOptions are the options of [Attend].
+// SchedulerOptions configures [RunScheduler].
 type AttendOptions struct {
-	Elections Elections // of [NewElections]; it writes what is due
-	// MaySign says why this node may not sign, and nil if it may. Before it knows its own log to the end, it does not
-	// know what it has said.
+	Elections Elections // from [NewElections]; writes the records that are due
+	// MaySign returns an error if this node may not sign yet, for example because it has not
+	// recovered the end of its own log.
 	MaySign func() error
-	// Write writes a record as the node itself.
+	// Write writes a record on the node's own behalf.
 	Write func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error
 	// LostShares receives the current list of lost key shares after every check; it may be nil.
 	LostShares func([]ShareLoss)
-	// Again is how long it takes until it looks again; 0 means [DefaultAgain].
+	// Interval is the time between checks; 0 means [DefaultInterval].
 	Again  time.Duration
 	Logger *slog.Logger
 }
 
-// DefaultAgain is how long a node waits until it looks again for what it has to do in ballots by itself, unless something changes.
-// Between two looks there is a pause.
+// DefaultInterval is the time between the scheduler's checks while the ledger is idle. pause is the
+// minimum time between two checks.
 const (
 	DefaultAgain = 10 * time.Second
 	pause        = time.Second
 )
 
-// Attend does what officers of this node have decided before, until ctx ends. As the registrar it ends ballots that are to close
-// by themselves, and goes on with the roll of one that was amended. What it accepted in a ballot that was amended then, as a desk or
-// as one of the same trustees, it accepts in the one that takes its place. What is due follows from the ledger alone, so a node that
-// was off does it when it is back.
+// RunScheduler carries out earlier decisions of this node's officers until ctx is done. As the
+// registrar, it closes ballots with an automatic end and finishes carrying over the roll of an
+// amended ballot. If the node accepted a ballot as a desk or trustee, it also accepts the amended
+// version, provided that the trustees are unchanged. Due work is derived from the ledger alone, so
+// a node catches up after being offline.
 func Attend(ctx context.Context, o AttendOptions) {
 	if o.Again == 0 {
 		o.Again = DefaultAgain
 	}
-	of, _ := o.Elections.(*office) // which NewElections makes
+	of, _ := o.Elections.(*office) // the type that NewElections returns
 	a := &attending{AttendOptions: o, office: of, whole: map[record.ContentID]bool{}, told: map[record.ContentID]string{}, closing: map[record.ContentID]bool{}}
 	a.shares = shareWatcher{office: of, report: a.reportShare}
 	defer a.running.Wait()
 	for {
 		changed := a.b.Changed()
 		next := a.turn(ctx)
-		for _, ring := range []<-chan struct{}{nil, changed} { // at first nothing, so that a busy ledger is not looked at all the time
+		for _, ring := range []<-chan struct{}{nil, changed} { // pause first, so that a busy ledger does not cause constant checks
 			wait := pause
 			if ring != nil {
 				wait = min(o.Again, time.Until(next))
@@ -72,20 +73,20 @@ func Attend(ctx context.Context, o AttendOptions) {
 	}
 }
 
-// attending is what [Attend] remembers from turn to turn.
+// scheduler holds the state of [RunScheduler] between checks.
 type attending struct {
 	AttendOptions
 	*office
-	whole  map[record.ContentID]bool // ballots that were amended, of which nothing is left to do before the opening
+	whole  map[record.ContentID]bool // amended ballots that need no more work before they open
 	shares shareWatcher
 
-	running sync.WaitGroup // closes, which wait for others
+	running sync.WaitGroup // closes in progress, which wait for other parties
 	mu      sync.Mutex
 	closing map[record.ContentID]bool
-	told    map[record.ContentID]string // what was said in the log last
+	told    map[record.ContentID]string // the last error logged for each ballot
 }
 
-// turn does what is due, and returns when something will be at the latest.
+// turn performs the actions that are due and returns the time of the next check.
 func (a *attending) turn(ctx context.Context) (next time.Time) {
 	next = time.Now().Add(a.Again)
 	if a.r.Store().Count(election.KindBallot) == 0 {
@@ -96,7 +97,7 @@ func (a *attending) turn(ctx context.Context) (next time.Time) {
 			a.LostShares(losses)
 		}
 	}
-	if own, _ := a.r.Own(); a.r.Store().Held().Undisputed(own) == 0 { // nobody here decided anything
+	if own, _ := a.r.Own(); a.r.Store().Held().Undisputed(own) == 0 { // this node has written nothing, so nothing is due
 		return next
 	}
 	all, err := a.b.Ballots(ctx)
@@ -121,7 +122,7 @@ func (a *attending) turn(ctx context.Context) (next time.Time) {
 	return next
 }
 
-// due returns what is due in a ballot; or nothing, and when something will be.
+// due returns the action that is due in a ballot or, if there is none, the time when one will be.
 func (a *attending) due(ctx context.Context, b *livetally.Ballot) (act election.Action, at time.Time, err error) {
 	def, err := a.b.Definition(ctx, b.ID)
 	if err != nil {
@@ -155,7 +156,7 @@ func (a *attending) due(ctx context.Context, b *livetally.Ballot) (act election.
 	return election.ActionClosing, at, nil
 }
 
-// dueAmended returns what is due in a ballot that took the place of another one.
+// dueAmended returns the action that is due in a ballot that replaced an earlier one.
 func (a *attending) dueAmended(ctx context.Context, def *election.Definition) (election.Action, error) {
 	own, _ := a.r.Own()
 	if def.Registrar == own {
@@ -191,7 +192,7 @@ func (a *attending) dueAmended(ctx context.Context, def *election.Definition) (e
 			return election.ActionKeyOffer, err
 		}
 	}
-	a.whole[def.ID] = def.Registrar == own && len(def.Desks) == 0 && def.Sealed == nil // others may still accept the former one
+	a.whole[def.ID] = def.Registrar == own && len(def.Desks) == 0 && def.Sealed == nil // otherwise a consent to the former ballot may still arrive
 	return "", nil
 }
 
@@ -204,7 +205,8 @@ func (a *attending) reportShare(ctx context.Context, ballot record.ContentID, pa
 	a.logOutcome(ctx, ballot, authority.KindKeyShare, err)
 }
 
-// act does something in a ballot. A close waits for others, and nothing else waits for it.
+// act performs an action in a ballot. A close waits for other parties, so it runs in the
+// background.
 func (a *attending) act(ctx context.Context, ballot record.ContentID, what election.Action) {
 	if err := a.MaySign(); err != nil {
 		a.logOutcome(ctx, ballot, what, err)
@@ -212,7 +214,7 @@ func (a *attending) act(ctx context.Context, ballot record.ContentID, what elect
 	}
 	do := func() {
 		_, err := a.Elections.Act(ctx, Act{Action: what, Ballot: ballot.String()}, nil)
-		if err != nil && explain.Error(err).Reason == "already" { // an officer was first
+		if err != nil && explain.Error(err).Reason == "already" { // an officer did it first
 			err = nil
 		}
 		a.logOutcome(ctx, ballot, what, err)
@@ -235,7 +237,7 @@ func (a *attending) act(ctx context.Context, ballot record.ContentID, what elect
 	})
 }
 
-// logOutcome writes into the log what was done, or why it could not be; the latter once as long as that stays so.
+// logOutcome logs the outcome of an action. A repeated error is logged only once.
 func (a *attending) logOutcome(ctx context.Context, ballot record.ContentID, what election.Action, err error) {
 	if ctx.Err() != nil {
 		return

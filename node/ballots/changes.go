@@ -12,21 +12,22 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Change is one difference between a ballot and what it was before.
+// Change is one difference between a ballot and its previous version.
 type Change struct {
 	What Changed `json:"what"`
-	// Of is the question that it is about; empty if it is about the ballot, or the question itself.
+	// Of is the text of the affected question. It is empty for a change to the ballot, or to the
+	// question's text.
 	Of string `json:"of,omitempty"`
-	// Before and After are what people read, or numbers. One is empty if something was added or taken away; both, if the rest of
-	// the definition tells it better.
+	// Before and After are display texts or numbers. One is empty for an addition or removal. Both
+	// are empty for a change that has no short description.
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
 }
 
-// Changed is what is different.
+// Changed identifies the part of a ballot that changed.
 type Changed string
 
-// What can be different.
+// The parts of a ballot that can change.
 const (
 	ChangedTitle     Changed = "title"
 	ChangedOpens     Changed = "opens"
@@ -43,7 +44,7 @@ const (
 	ChangedRules     Changed = "rules" // anything else
 )
 
-// String says it in words.
+// String describes the change in English.
 func (c Change) String() string {
 	what := map[Changed]string{ChangedOpens: "planned start", ChangedCloses: "planned end", ChangedChoices: "number of choices", ChangedRules: "other rules"}[c.What]
 	if what = cmp.Or(what, string(c.What)); c.Of != "" {
@@ -62,7 +63,7 @@ func (c Change) String() string {
 
 // differences collects changes.
 type differences struct {
-	of  string // question
+	of  string // the current question
 	all []Change
 }
 
@@ -72,14 +73,14 @@ func (d *differences) add(what Changed, before, after string) {
 	}
 }
 
-// rest adds a change that has no words.
+// rest adds a generic change of rules if before and after differ.
 func (d *differences) rest(before, after any) {
 	if fmt.Sprintf("%+v", before) != fmt.Sprintf("%+v", after) {
 		d.all = append(d.all, Change{What: ChangedRules, Of: d.of})
 	}
 }
 
-// changesOf says what is different between two definitions, as drafts with nothing left out.
+// changesOf returns the differences between two complete drafts.
 func changesOf(before, after *BallotDraft, parties ledger.Parties) []Change {
 	d := new(differences)
 	d.add(ChangedTitle, before.Title, after.Title)
@@ -117,7 +118,7 @@ func changesOf(before, after *BallotDraft, parties ledger.Parties) []Change {
 		d.question(was, q)
 		d.of = ""
 	}
-	if len(d.all) == 0 { // only the order
+	if len(d.all) == 0 { // only the order can differ
 		ids := func(in *BallotDraft) (all []string) {
 			for _, q := range in.Questions {
 				all = append(all, q.ID)
@@ -132,7 +133,7 @@ func changesOf(before, after *BallotDraft, parties ledger.Parties) []Change {
 	return d.all
 }
 
-// question adds what is different in a question.
+// question adds the differences between two versions of a question.
 func (d *differences) question(before, after *DraftQuestion) {
 	label := func(q *DraftQuestion, id string) string {
 		if i := slices.IndexFunc(q.Options, func(o DraftOption) bool { return o.ID == id }); i >= 0 {
@@ -159,7 +160,7 @@ func (d *differences) question(before, after *DraftQuestion) {
 	}
 	choices := func(q *DraftQuestion) string {
 		if q.Rule != "" && q.Max == len(q.Options) {
-			return "" // as many as there are
+			return "" // unlimited
 		}
 		return fmt.Sprintf("%d–%d", q.Min, q.Max)
 	}
@@ -177,7 +178,7 @@ func (d *differences) question(before, after *DraftQuestion) {
 	d.rest(rest(before), rest(after))
 }
 
-// shareOf writes a share as everybody reads it.
+// shareOf formats a threshold in a language-neutral way.
 func shareOf(t *DraftThreshold) string {
 	switch {
 	case t == nil:
@@ -188,7 +189,7 @@ func shareOf(t *DraftThreshold) string {
 	return fmt.Sprintf("> %d/%d", t.More[0], t.More[1])
 }
 
-// partyNames says what parties are called that a definition names.
+// partyNames returns the names of the parties with the given IDs, separated by commas.
 func partyNames(ids []string, parties ledger.Parties) string {
 	names := make([]string, len(ids))
 	for i, id := range ids {

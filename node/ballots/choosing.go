@@ -2,13 +2,13 @@ package ballots
 
 import "pyvnode/ledger/election"
 
-// ChosenIn is what was chosen in a question: nothing in a blank vote.
+// ChosenIn lists the options chosen in one question. A blank vote has no labels.
 type ChosenIn struct {
 	Question string   `json:"question"`
 	Labels   []string `json:"labels"`
 }
 
-// ChosenIn says what is chosen in each question, as people read it.
+// ChosenIn returns the labels of the chosen options for each question.
 func (d *BallotDraft) ChosenIn(choices election.Choices) (all []ChosenIn) {
 	for i := range d.Questions {
 		q := &d.Questions[i]
@@ -19,7 +19,7 @@ func (d *BallotDraft) ChosenIn(choices election.Choices) (all []ChosenIn) {
 	return all
 }
 
-// of returns what it takes to read choices in a question.
+// of returns a question with just the fields needed to interpret choices.
 func (q *DraftQuestion) of() *election.Question {
 	out := &election.Question{ID: q.ID, Rule: q.Rule}
 	for _, o := range q.Options {
@@ -28,13 +28,13 @@ func (q *DraftQuestion) of() *election.Question {
 	return out
 }
 
-// ChosenIn says the same of an event; nothing of one that is no vote.
+// ChosenIn returns the labels chosen in an event, or nil if the event is not a vote.
 func (t *ToldEvent) ChosenIn(d *BallotDraft) []ChosenIn {
 	if t.Chosen == "" {
 		return nil
 	}
 	all := d.ChosenIn(t.Choices)
-	if t.Choices == nil && len(all) == 1 { // it is no option
+	if t.Choices == nil && len(all) == 1 { // the choice matches no option
 		all[0].Labels = []string{t.Chosen}
 	}
 	return all

@@ -12,12 +12,12 @@ import (
 	"pyvnode/node/records"
 )
 
-// waitsFactor is for how many times view_after the registrar waits for views.
+// waitsFactor is how long the registrar waits for views, as a multiple of view_after.
 const waitsFactor = 2
 
-// awaitViews waits until all cosigners have said what they had seen when the closing came, or time
-// is up: counted from the closing, or from now as long as there are too few views for a close. It
-// waits for nothing if nobody cosigns, if there is no closing, or if nothing comes in.
+// awaitViews waits until every cosigner has published its view of the closing, or until a timeout.
+// The timeout runs from the closing, or from now while there are too few views to close. It returns
+// at once if there are no cosigners, there is no closing, or the node is not running.
 func (o *office) awaitViews(ctx context.Context, ballot string, p problem.Progress) error {
 	if o.o.Follows == nil {
 		return nil
@@ -33,7 +33,7 @@ func (o *office) awaitViews(ctx context.Context, ballot string, p problem.Progre
 			return err
 		}
 		if s.own != s.Registrar || s.word.Closing == nil || s.closed != nil {
-			return nil // which is refused in words
+			return nil // the caller reports the refusal
 		}
 		missing := s.course.Unviewed()
 		if len(missing) == 0 {
@@ -64,12 +64,12 @@ func (o *office) awaitViews(ctx context.Context, ballot string, p problem.Progre
 	}
 }
 
-// timeOf returns when an entry was written, as its node's clock said.
+// timeOf returns the time at which an entry was written, by its author's clock.
 func (o *office) timeOf(ctx context.Context, at election.Place) (time.Time, error) {
 	return o.b.TimeOf(ctx, at)
 }
 
-// awaitedWords says from whom something is awaited before the ballot is closed.
+// awaitedWords describes the parties that the close is still waiting for.
 func (s *ballotState) awaitedWords(left time.Duration) (words []string) {
 	for _, desk := range s.course.Unshut() {
 		words = append(words, fmt.Sprintf("%s has not shut its desk", s.parties.Of(desk)))
@@ -113,7 +113,8 @@ func (o *office) close(ctx context.Context, p *planned, s *ballotState) (err err
 	return err
 }
 
-// refuseEarlyClose refuses a close that would come too early to be one, and says what is missing.
+// refuseEarlyClose refuses a close that would be invalid because it is too early, and names the
+// missing parties.
 func (o *office) refuseEarlyClose(ctx context.Context, p *planned, s *ballotState) error {
 	k := s.course.Quorum
 	if k == 0 {
@@ -139,7 +140,7 @@ func (o *office) refuseEarlyClose(ctx context.Context, p *planned, s *ballotStat
 	return nil
 }
 
-// stateResult plans that an officer of a cosigner states the result.
+// stateResult plans a cosigner's statement of the result.
 func (o *office) stateResult(ctx context.Context, p *planned, s *ballotState, at string) error {
 	rules := &o.r.Genesis().Rules
 	cosigns := false
@@ -169,7 +170,7 @@ func (o *office) stateResult(ctx context.Context, p *planned, s *ballotState, at
 		return err
 	}
 	for _, stated := range beside.Results {
-		if stated.Entry.Origin == s.own && (r.Close == nil || stated.At == r.Domain.Hash) { // or it was about the time before the close
+		if stated.Entry.Origin == s.own && (r.Close == nil || stated.At == r.Domain.Hash) { // a statement about a time before the close does not count
 			return problem.Refuse(problem.ClassFailure, "already", "the first one counts; see all that were stated",
 				"this node has stated a result already, with entry %s", placeText(stated.Entry)).Try(problem.ShowBallot, p.Ballot.Short())
 		}
@@ -192,8 +193,8 @@ func (o *office) stateResult(ctx context.Context, p *planned, s *ballotState, at
 	return err
 }
 
-// withoutRegistrar says how officers agree on a result when the registrar will not close. All have to
-// name the same entry, and the first word of each counts.
+// withoutRegistrar explains how officers can agree on a result if the registrar will never close
+// the ballot. They must all name the same entry, and only each cosigner's first statement counts.
 func (o *office) withoutRegistrar(stated []election.StatedResult) string {
 	if len(stated) > 0 {
 		return fmt.Sprintf("if its registrar will never close it, count up to the same entry as %s", o.r.Genesis().Parties.Of(stated[0].Entry.Origin))
@@ -202,7 +203,7 @@ func (o *office) withoutRegistrar(stated []election.StatedResult) string {
 		o.r.Genesis().Quorum)
 }
 
-// agreedEntry returns the entry up to which somebody has counted without the registrar; empty if nobody has.
+// agreedEntry returns the entry named by the first stated result, or "" if there is none.
 func agreedEntry(stated []election.StatedResult) string {
 	if len(stated) == 0 {
 		return ""
@@ -210,8 +211,8 @@ func agreedEntry(stated []election.StatedResult) string {
 	return stated[0].At.Short()
 }
 
-// countAt counts a ballot: in the past of the entry that is named; else at its close,
-// if there is one; else now.
+// countAt counts a ballot as of the named entry. If at is empty, it counts as of the close or,
+// without one, as of now.
 func (o *office) countAt(ctx context.Context, s *ballotState, at string, p problem.Progress) (*election.Result, Finality, error) {
 	if at != "" {
 		place, err := o.entry(ctx, at)
@@ -232,7 +233,7 @@ func (o *office) countAt(ctx context.Context, s *ballotState, at string, p probl
 	return r, s.worth, err
 }
 
-// entry finds the entry that somebody names, by its place or the beginning of its hash.
+// entry looks up an entry by its position (ORIGIN/SEQ) or a prefix of its hash.
 func (o *office) entry(ctx context.Context, name string) (election.Place, error) {
 	var at election.Place
 	if strings.Contains(name, "/") {

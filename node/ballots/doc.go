@@ -1,39 +1,39 @@
-// Package ballots is what officers, desks and voters do in elections, and what can be asked about
-// them.
+// Package ballots implements the actions of officers, desks and voters in an election, and the
+// queries about elections.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Elections] is the whole of it. The rules of counting are in package ledger/election, and this package
-// decides nothing about them: it refuses beforehand, in words, what the count would refuse. Does a
-// vote count? See ledger/election; story.go shows the verdict.
+// [Elections] is the entry point. The counting rules live in package ledger/election. This package
+// only anticipates them: it rejects, with an explanation, a record that the count would refuse.
+// story.go reports the count's verdict on a vote.
 //
 // # Files
 //
-//	elections.go           questions, acts and answers
-//	draft.go, choosing.go  a ballot as an officer writes it; what was chosen, as people read it
-//	amending.go            a ballot that takes the place of one that is not open
-//	changes.go             what is different between the two
+//	elections.go           the interface, with its requests and responses
+//	draft.go, choices.go   a ballot as an officer writes it; the labels of a vote's choices
+//	amend.go               replacing a ballot that is not open yet
+//	changes.go             the differences between two versions of a ballot
 //	motion.go              the answers of a motion: roles, defaults, and detecting a reversed order
 //	motionwords.go         the words by which answers are recognised
 //	labels.go              comparing labels
 //	schedule.go            parsing and validating a ballot's times
 //	figures.go             the shares and the turnout that decide a question
-//	timing.go              the planned end, and moving it
-//	attending.go           what a node does by itself, because its officers decided it before
-//	rules.go               by which rules a new ballot is counted
-//	sealed.go              who keeps the votes of a secret ballot so, and how far they are
-//	trustees.go            what officers of trustees decide; package trustee does the rest
+//	reschedule.go          the planned end, and moving it
+//	scheduler.go           actions that a node performs automatically for its officers
+//	rules.go               choosing the version of the counting rules
+//	sealed.go              the trustees of a secret ballot and their progress
+//	trustees.go            the decisions of a trustee's officer; package trustee does the rest
 //	exposure.go            warnings that the totals of a secret ballot can reveal votes
 //	outlook.go             whether the count can still refuse a vote
 //	order.go               the order in which registrations are published
-//	keyparts.go            saving, restoring and destroying a trustee's part of the key
+//	keyparts.go            saving, restoring and destroying a trustee's key share
 //	lostshares.go          reporting and warning of lost key shares
-//	secrecy.go             what is said before its count is open; trackers, and the archive for programs of Belenios
-//	office.go, closing.go  what officers write, and how a ballot ends
-//	voting.go              votes, withdrawals and objections at a desk
-//	voters.go, proxies.go  the voters of a ballot, and the votes that they hold for others
-//	reading.go             how a ballot stands, and its result
-//	story.go               the story of a voter, a registration or an event
-//	events.go, tables.go   lists of a ballot, as answers and as files
+//	secrecy.go             a tally that is still encrypted; trackers; the Belenios archive
+//	office.go, close.go    officers' records, and closing a ballot
+//	votes.go               registrations, votes, withdrawals and challenges at a desk
+//	voters.go, proxies.go  a ballot's voters and their proxies
+//	status.go              a ballot's status, tally and certificate
+//	story.go               the history of a voter, registration or event
+//	events.go, tables.go   lists of events and voters, and their export
 //	strays.go              votes that belong to no ballot
 package ballots

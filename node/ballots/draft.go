@@ -23,44 +23,44 @@ import (
 	"pyvnode/node/text/locale"
 )
 
-// BallotDraft is a ballot as an officer writes it down, before it is defined. What is left out gets
-// its default.
+// BallotDraft is a ballot as an officer writes it, before it is defined. Omitted fields take their
+// defaults.
 type BallotDraft struct {
 	Title     string          `json:"title"`
-	UUID      string          `json:"uuid,omitempty"` // random
+	UUID      string          `json:"uuid,omitempty"` // default: random
 	Questions []DraftQuestion `json:"questions"`
 	Voters    string          `json:"voters,omitempty"` // card, desk or both; both if there are desks, else card
 	Desks     []string        `json:"desks,omitempty"`  // parties, peer IDs, or "this" for this node
 	Opens     string          `json:"opens,omitempty"`  // RFC 3339, or 2026-12-01 08:00 in the zone
 	Closes    string          `json:"closes,omitempty"`
 	Zone      string          `json:"zone,omitempty"`      // name of a time zone
-	Autoclose bool            `json:"autoclose,omitempty"` // this node ends the ballot by itself then
+	Autoclose bool            `json:"autoclose,omitempty"` // this node ends the ballot automatically at Closes
 	Weights   bool            `json:"weights,omitempty"`
 	Late      bool            `json:"late,omitempty"`
 	Original  bool            `json:"original,omitempty"`
 	Personal  bool            `json:"personal,omitempty"` // the original server's programs may publish birth dates and parts of names
 	Test      bool            `json:"test,omitempty"`
-	Overwrite *int            `json:"overwrite,omitempty"` // -1, without limit
+	Overwrite *int            `json:"overwrite,omitempty"` // how often a vote can be replaced; -1 means unlimited
 	Contact   string          `json:"contact,omitempty"`
-	Language  string          `json:"language,omitempty"` // of letters, papers and pages where nobody wishes another: a tag such as de
+	Language  string          `json:"language,omitempty"` // default language of letters, papers and pages: a tag such as de
 	Proxies   int             `json:"proxies,omitempty"`  // how many votes one voter may hold for others
 	Sealed    *DraftSealed    `json:"sealed,omitempty"`   // votes are secret
 }
 
 // DraftQuestion is a question of a draft.
 type DraftQuestion struct {
-	ID        string          `json:"id,omitempty"` // q1, q2, …
+	ID        string          `json:"id,omitempty"` // default: q1, q2, …
 	Text      string          `json:"text"`
 	Options   []DraftOption   `json:"options,omitempty"`
-	Min       int             `json:"min,omitempty"`   // 0
-	Max       int             `json:"max,omitempty"`   // 1
-	Seats     int             `json:"seats,omitempty"` // 1
+	Min       int             `json:"min,omitempty"`   // default: 0
+	Max       int             `json:"max,omitempty"`   // default: 1
+	Seats     int             `json:"seats,omitempty"` // default: 1
 	Threshold *DraftThreshold `json:"threshold,omitempty"`
 	// Motion makes the question one that is carried or rejected. Without a threshold it needs more
 	// votes for than against. Its answers are named by For, Against and Abstain, or listed in Options
 	// in that order.
 	Motion  bool            `json:"motion,omitempty"`
-	Turnout *DraftThreshold `json:"turnout,omitempty"` // what share of the registered has to vote
+	Turnout *DraftThreshold `json:"turnout,omitempty"` // the share of registered voters who must vote
 	// For, Against and Abstain are the labels of a motion's answers. Each defaults to the usual word
 	// in the ballot's language. Setting any of them, or NoAbstain, implies Motion. A defined ballot
 	// reports its answers in Options.
@@ -68,9 +68,10 @@ type DraftQuestion struct {
 	Against   string `json:"against,omitempty"`
 	Abstain   string `json:"abstain,omitempty"`
 	NoAbstain bool   `json:"no_abstain,omitempty"` // the motion offers only For and Against
-	// Rule makes people rank the options, as many as they like, and says how rankings are counted.
+	// Rule makes this a ranked question and selects the counting method. Voters may rank any number
+	// of options.
 	Rule ranked.Rule `json:"rule,omitempty"`
-	Lot  []string    `json:"lot,omitempty"` // IDs of all options in an order that was drawn, for ties that the rule leaves open
+	Lot  []string    `json:"lot,omitempty"` // all option IDs in an order drawn by lot, to break ties that the rule leaves open
 }
 
 // LotLabels returns the labels of the options in the order that was drawn for ties, if there is one.
@@ -83,16 +84,16 @@ func (q DraftQuestion) LotLabels() (labels []string) {
 	return labels
 }
 
-// DraftThreshold says which share an option has to exceed, or to reach, and of what.
+// DraftThreshold is the share that an option must exceed (More) or reach (Least), and its base.
 type DraftThreshold struct {
-	Of    election.ThresholdOf `json:"of,omitempty"` // of a turnout registered, and nothing else
+	Of    election.ThresholdOf `json:"of,omitempty"` // for a turnout, only registered is valid
 	More  [2]int64             `json:"more,omitzero"`
 	Least [2]int64             `json:"least,omitzero"`
 }
 
 // DraftOption is an option of a draft. As JSON it is an object, or its label alone.
 type DraftOption struct {
-	ID    string `json:"id,omitempty"` // made of the label
+	ID    string `json:"id,omitempty"` // default: derived from the label
 	Label string `json:"label"`
 }
 
@@ -107,7 +108,7 @@ func (o *DraftOption) UnmarshalJSON(text []byte) error {
 	return dec.Decode((*plain)(o))
 }
 
-// ExampleDraft returns a draft with every field, to begin with.
+// ExampleDraft returns a sample draft for officers to start from.
 func ExampleDraft() *BallotDraft {
 	unlimited := -1
 	return &BallotDraft{
@@ -129,8 +130,8 @@ func ExampleDraft() *BallotDraft {
 // MaxDraft bounds a draft, in bytes.
 const MaxDraft = 1 << 20
 
-// ReadBallotDraft reads a draft: the JSON of one, or a ballot of the original server's programs, as JSON
-// or packed. The error is an [*records.InputError].
+// ReadBallotDraft parses a draft in JSON, or a ballot of the original server's programs in JSON or
+// packed form. The error is an [*records.InputError].
 func ReadBallotDraft(text []byte) (*BallotDraft, error) {
 	bad := func(format string, args ...any) error {
 		return &records.InputError{Reason: records.BadDraft, Detail: "this is not a draft of a ballot: " + fmt.Sprintf(format, args...),
@@ -162,7 +163,8 @@ func ReadBallotDraft(text []byte) (*BallotDraft, error) {
 	return d, nil
 }
 
-// draftOfOriginal makes a draft of a ballot of the original server's programs. It is one question.
+// draftOfOriginal converts a ballot of the original server's programs into a draft with one
+// question.
 func draftOfOriginal(p *record.Dict) (*BallotDraft, bool) {
 	get := func(name string) string {
 		v, _ := p.Get(record.Text(name))
@@ -175,13 +177,13 @@ func draftOfOriginal(p *record.Dict) (*BallotDraft, bool) {
 			q.Options = append(q.Options, DraftOption{Label: label})
 		}
 	}
-	// It keeps its uuid, by which the programs name it in votes. They vote at desks.
+	// The ballot keeps its uuid, which those programs use in votes. They vote through desks.
 	d := &BallotDraft{Title: get("name"), UUID: get("uuid"), Questions: []DraftQuestion{q}, Original: true, Desks: []string{"this"}}
 	return d, len(q.Options) > 0
 }
 
-// Definition fills in what a draft leaves out. The registrar is this node. The error is an
-// [*records.InputError].
+// Definition converts the draft into a definition with this node as the registrar, filling in
+// defaults. The error is an [*records.InputError].
 func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*election.Definition, error) {
 	bad := func(format string, args ...any) error {
 		return &records.InputError{Reason: records.BadDraft, Detail: "this ballot cannot be defined: " + fmt.Sprintf(format, args...)}
@@ -283,7 +285,7 @@ func (p *planned) checkDraft(d *BallotDraft, def *election.Definition) error {
 	return nil
 }
 
-// question fills in what the i-th question of a draft leaves out.
+// question converts the i-th question of a draft, filling in defaults.
 func (q DraftQuestion) question(i int, lang string) (election.Question, error) {
 	q.ID = cmp.Or(q.ID, "q"+strconv.Itoa(i+1))
 	if err := q.expandAnswers(lang); err != nil {
@@ -325,7 +327,7 @@ func (q DraftQuestion) question(i int, lang string) (election.Question, error) {
 	return out, nil
 }
 
-// threshold returns the threshold of a definition; nil for none.
+// threshold converts t for a definition. It returns nil if t is nil.
 func (t *DraftThreshold) threshold() *election.Threshold {
 	if t == nil {
 		return nil
@@ -333,7 +335,7 @@ func (t *DraftThreshold) threshold() *election.Threshold {
 	return &election.Threshold{Of: t.Of, More: t.More, Least: t.Least}
 }
 
-// draftThreshold is the way back.
+// draftThreshold is the inverse of [DraftThreshold.threshold].
 func draftThreshold(t *election.Threshold) *DraftThreshold {
 	if t == nil {
 		return nil
@@ -341,8 +343,8 @@ func draftThreshold(t *election.Threshold) *DraftThreshold {
 	return &DraftThreshold{Of: t.Of, More: t.More, Least: t.Least}
 }
 
-// idOf makes the ID of the n-th option from its label: the letters and digits of its first word if
-// they are ASCII and nobody else's, else a number.
+// idOf derives the n-th option's ID from its label. It uses the first word if that is short,
+// alphanumeric ASCII and unused, and a number otherwise.
 func idOf(label string, n int, taken map[string]bool) string {
 	const longest = 12
 	first, _, _ := strings.Cut(strings.ToLower(label), " ")
@@ -362,7 +364,7 @@ func idOf(label string, n int, taken map[string]bool) string {
 	return plain
 }
 
-// parseDesk reads what a person calls a desk.
+// parseDesk parses a party name, a peer ID or "this".
 func parseDesk(text string, own ledger.Origin, parties ledger.Parties) (ledger.Origin, error) {
 	if text == "this" {
 		return own, nil
@@ -374,7 +376,7 @@ func parseDesk(text string, own ledger.Origin, parties ledger.Parties) (ledger.O
 	return o, nil
 }
 
-// DraftOf returns a definition as a draft, with nothing left out.
+// DraftOf converts a definition into a draft with every field set.
 func DraftOf(def *election.Definition) *BallotDraft {
 	d := &BallotDraft{
 		Title: def.Title, UUID: def.UUID, Voters: string(def.Voters), Opens: def.Opens, Closes: def.Closes, Zone: def.Zone,

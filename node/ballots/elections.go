@@ -15,42 +15,45 @@ import (
 	"pyvnode/node/records"
 )
 
-// Reader answers what can be asked of a ledger about its ballots. Ballots are named as people name them: by a prefix of
-// their content ID, or by their title. Refusals are [*problem.RefusedError]. What takes long says how far it is.
+// Reader answers queries about a ledger's ballots. A ballot is identified by its title or a prefix
+// of its content ID. Refusals are of type [*problem.RefusedError]. Slow calls report their
+// progress.
 type Reader interface {
-	// List returns the ballots that are held: the official ones in the order in which they were
-	// defined, then what claims to be one.
+	// List returns the stored ballots: the official ones in order of definition, then the
+	// unofficial ones.
 	List(ctx context.Context, _ ListBallots, p problem.Progress) ([]ListedBallot, error)
-	// Status says how far a ballot is, and what is awaited from whom.
+	// Status returns a ballot's progress and the parties it is waiting for.
 	Status(ctx context.Context, q BallotQuestion, p problem.Progress) (*BallotStatus, error)
 	// Tally counts a ballot.
 	Tally(ctx context.Context, q TallyQuestion, p problem.Progress) (*Tally, error)
-	// Explain tells the whole story of one voter, registration or event.
+	// Explain returns the full history of one voter, registration or event.
 	Explain(ctx context.Context, q ExplainQuestion, p problem.Progress) (*Story, error)
-	// Events calls each with what is said of every event, in the order of their IDs.
+	// Events calls each for every event and its verdict, in order of event ID.
 	Events(ctx context.Context, q EventsQuestion, p problem.Progress, each func(*ToldEvent) error) error
-	// Strays says which votes belong to no ballot, and why.
+	// Strays returns the votes that belong to no ballot, with the reasons.
 	Strays(ctx context.Context, _ ListBallots, p problem.Progress) ([]Stray, error)
 	// Certificate returns the result document with the signed results of cosigners.
 	Certificate(ctx context.Context, q BallotQuestion, p problem.Progress) (*Certificate, error)
-	// Voters calls each with every voter, in the order in which they were registered. They come one after
-	// the other in the same memory.
+	// Voters calls each for every voter, in order of registration. The Voter is reused between
+	// calls.
 	Voters(ctx context.Context, q VotersQuestion, p problem.Progress, each func(*Voter) error) error
 }
 
-// Elections answers about ballots, and acts in them. If something is refused, nothing is written.
+// Elections adds write operations to [Reader]. A refused operation writes nothing.
 type Elections interface {
 	Reader
 	// Act writes one record of an officer or a desk.
 	Act(ctx context.Context, a Act, p problem.Progress) (*Acted, error)
-	// Enroll registers voters, or replaces their registrations. All are checked before the first is written. Those who are
-	// registered so already are left as they are, so what was interrupted can be done again.
+	// Enroll registers voters or replaces their registrations. It validates all of them before
+	// writing any. Identical existing registrations are skipped, so an interrupted call can be
+	// repeated.
 	Enroll(ctx context.Context, e Enrolling, p problem.Progress) (*Enrolled, error)
 }
 
 // ListBallots asks for all ballots.
 type ListBallots struct {
-	// Deciding leaves out those in which this node's officer has nothing to decide as a trustee. That is quick.
+	// Deciding limits the list to ballots that may need a decision from this node's officer as a
+	// trustee. It is much faster.
 	Deciding bool `json:"deciding,omitempty"`
 }
 
@@ -60,59 +63,62 @@ type BallotName struct {
 	Title string           `json:"title"`
 	UUID  string           `json:"uuid"`
 	Test  bool             `json:"test,omitempty"`
-	// Language is that of its texts, as a tag; empty if the ballot does not say it.
+	// Language is the language tag of the ballot's texts, or empty if unspecified.
 	Language string `json:"language,omitempty"`
-	// Amends are the ballots of which this one took the place before it was opened, the first one first. Cards for them are good here.
+	// Amends lists the ballots that this one superseded before it opened, oldest first. Their cards
+	// remain valid.
 	Amends []record.ContentID `json:"amends,omitempty"`
 }
 
-// ListedBallot is a ballot as a list has it.
+// ListedBallot is an item in a list of ballots.
 type ListedBallot struct {
 	BallotName
 	Registrar  ledger.Origin  `json:"registrar"`
-	Official   bool           `json:"official"`      // it stands in the log of its registrar, which is named
-	Why        string         `json:"why,omitempty"` // it is not
+	Official   bool           `json:"official"`      // it is in its registrar's log, and the genesis document names that registrar
+	Why        string         `json:"why,omitempty"` // why it is not official
 	At         records.Place  `json:"at"`
-	Phase      election.Phase `json:"status,omitempty"` // of an official one
+	Phase      election.Phase `json:"status,omitempty"` // set for official ballots only
 	Registered int64          `json:"registered"`
 	Voted      int64          `json:"voted"`
-	// Election is the hash of what the votes of a secret ballot are encrypted to; zero before its key is made.
+	// Election is the hash of the document that a secret ballot's votes are encrypted to. It is
+	// zero until the key is generated.
 	Election ledger.Hash `json:"election,omitzero"`
-	Hidden   bool        `json:"hidden,omitempty"` // the votes are secret, and their count is not open yet
-	// Decides is what this node's officer has to decide as a trustee of the ballot: key-offer or count-sum.
+	Hidden   bool        `json:"hidden,omitempty"` // the votes are secret and the tally is not decrypted yet
+	// Decides is the decision pending for this node's officer as a trustee: key-offer or count-sum.
 	Decides election.Action `json:"decides,omitempty"`
 }
 
-// BallotQuestion names a ballot, and perhaps the entry whose past is to be counted.
+// BallotQuestion identifies a ballot and, optionally, the entry as of which to count it.
 type BallotQuestion struct {
 	Ballot string `json:"ballot"`
-	At     string `json:"at,omitempty"` // an entry: its hash, or its place
+	At     string `json:"at,omitempty"` // an entry's hash or position
 }
 
 // TallyQuestion asks for the count of a ballot.
 type TallyQuestion struct {
 	BallotQuestion
-	// Sums asks for no more than the sums while votes still come in, because they are kept up to date and
-	// verdicts are not: the document has the questions only, and there are neither bytes nor a digest.
+	// Sums requests only the totals while voting is in progress. Totals are maintained
+	// incrementally, unlike verdicts. The document then holds only the questions, and Bytes and
+	// Digest are empty.
 	Sums bool `json:"sums,omitempty"`
 }
 
-// ExplainQuestion names what is to be explained: a voter ID, or a prefix of the content ID of a
-// registration, of an event's ID or of an entry's hash; or a place.
+// ExplainQuestion identifies the subject to explain: a voter ID, an entry's position, or a prefix
+// of a registration's content ID, an event ID or an entry hash.
 type ExplainQuestion struct {
 	BallotQuestion
 	What string `json:"what"`
-	// NoProofs leaves out root, digest and proofs, because it takes a look at all verdicts to make them.
+	// NoProofs omits the root, digest and proofs, which require computing every verdict.
 	NoProofs bool `json:"no_proofs,omitempty"`
 }
 
-// EventsQuestion asks for the events of a ballot, of one class or reason unless these are empty.
+// EventsQuestion requests a ballot's events, optionally filtered by class or reason.
 type EventsQuestion struct {
 	BallotQuestion
 	Class  count.Class  `json:"class,omitempty"`
 	Reason count.Reason `json:"reason,omitempty"`
-	After  ledger.Hash  `json:"after,omitzero"` // only those that come after this one
-	Rows   int          `json:"rows,omitempty"` // only so many; 0 is all
+	After  ledger.Hash  `json:"after,omitzero"` // start after this event
+	Rows   int          `json:"rows,omitempty"` // maximum number of events; 0 means all
 }
 
 // Act is one record to be written.
@@ -120,25 +126,26 @@ type Act struct {
 	Action election.Action `json:"action"`
 	Ballot string          `json:"ballot,omitempty"`
 	DryRun bool            `json:"dry_run,omitempty"` // nothing is written
-	// Header is that of the record to be written, see [record.Make]; nil makes one. What is asked for
-	// again with the same one is not done again.
+	// Header is the record's header (see [record.Make]) and serves as an idempotency key: a request
+	// repeated with the same header writes nothing. If nil, one is generated.
 	Header *uuid.UUID `json:"header,omitempty"`
 
-	Draft    *BallotDraft `json:"draft,omitempty"`    // define, and amend; without one amend goes on with what was interrupted
+	Draft    *BallotDraft `json:"draft,omitempty"`    // define and amend; an amend without a draft resumes an interrupted one
 	Register *Registering `json:"register,omitempty"` // register
 	Voter    string       `json:"voter,omitempty"`    // cast, uncast, withdraw: a voter ID, or a prefix of a registration's content ID
 	Chosen   []string     `json:"chosen,omitempty"`   // cast: [QUESTION=]OPTION[,OPTION …]; none is blank
-	Code     string       `json:"code,omitempty"`     // challenge: of the slip
+	Code     string       `json:"code,omitempty"`     // challenge: the code on the slip
 	Text     string       `json:"text,omitempty"`     // challenge
-	At       string       `json:"at,omitempty"`       // result and count-sum, of a ballot without a close
+	At       string       `json:"at,omitempty"`       // result and count-sum, for a ballot that has no close
 	NoWait   bool         `json:"no_wait,omitempty"`  // close: do not wait for views
 
 	// RegistrarLost lets count-sum name an entry although the end was never announced. Once enough
 	// trustees do so, voting is over.
 	RegistrarLost bool `json:"registrar_lost,omitempty"`
 
-	// reschedule: a time as drafts have it, and its time zone unless it is that of the ballot; and whether this node ends the
-	// ballot by itself then. What is left out stays.
+	// For reschedule: the new end in the format of drafts, its time zone if that differs from the
+	// ballot's, and whether this node then ends the ballot automatically. Omitted fields are
+	// unchanged.
 	Closes    string `json:"closes,omitempty"`
 	Zone      string `json:"zone,omitempty"`
 	Autoclose *bool  `json:"autoclose,omitempty"`
@@ -146,48 +153,49 @@ type Act struct {
 
 // Registering is a voter to be registered.
 type Registering struct {
-	VoterID string `json:"nuuid,omitempty"`  // random
-	Weight  int64  `json:"weight,omitempty"` // 1
+	VoterID string `json:"nuuid,omitempty"`  // default: random
+	Weight  int64  `json:"weight,omitempty"` // default: 1
 	Commit  string `json:"commit"`
 	Card    string `json:"card,omitempty"`     // a public key
-	NewCard bool   `json:"new_card,omitempty"` // a card is made, and its code returned
+	NewCard bool   `json:"new_card,omitempty"` // generate a card and return its code
 	Desk    string `json:"desk,omitempty"`     // a peer ID, or "this"
-	// Replaces is a voter ID, or a prefix of a registration's content ID. What else is left out stays as it was there.
+	// Replaces is a voter ID or a prefix of a registration's content ID. Omitted fields are copied
+	// from that registration.
 	Replaces string `json:"replaces,omitempty"`
-	Proxy    string `json:"proxy,omitempty"`     // voter ID of who holds the vote
-	InPerson bool   `json:"in_person,omitempty"` // nobody holds it any more
+	Proxy    string `json:"proxy,omitempty"`     // voter ID of the proxy holder
+	InPerson bool   `json:"in_person,omitempty"` // revoke the proxy
 }
 
-// Acted is what was written, or would be.
+// Acted describes the record that was written or, in a dry run, would be.
 type Acted struct {
 	Action     election.Action    `json:"action"`
 	DryRun     bool               `json:"dry_run,omitempty"`
 	Ballot     BallotName         `json:"ballot"`
 	Kind       string             `json:"kind"`
 	Payload    json.RawMessage    `json:"payload"`
-	MustCite   []records.Place    `json:"must_cite"`          // what the entry has in its past, in other logs
-	Changes    []string           `json:"changes"`            // what it changes, in words
-	Warnings   []string           `json:"warnings,omitempty"` // what speaks against doing it now, in words
+	MustCite   []records.Place    `json:"must_cite"`          // entries of other logs that must be in the entry's causal past
+	Changes    []string           `json:"changes"`            // descriptions of the record's effects
+	Warnings   []string           `json:"warnings,omitempty"` // reasons not to do this now
 	Voter      string             `json:"voter,omitempty"`
-	Proxy      string             `json:"proxy,omitempty"`      // voter ID of who holds the voter's vote
-	Stood      election.Action    `json:"stood,omitempty"`      // what counted for the voter before: a cast, an uncast or a withdrawal
+	Proxy      string             `json:"proxy,omitempty"`      // voter ID of the proxy holder
+	Stood      election.Action    `json:"stood,omitempty"`      // the voter's previous effective action: cast, uncast or withdraw
 	Reg        string             `json:"reg,omitempty"`        // content ID of the registration
-	Commit     string             `json:"commit,omitempty"`     // that the registration published
-	Slip       string             `json:"slip,omitempty"`       // code, for the voter alone
-	Code       string             `json:"code,omitempty"`       // of the voter's new card, likewise
-	CardText   string             `json:"card_text,omitempty"`  // likewise, see [election.Card]
+	Commit     string             `json:"commit,omitempty"`     // the commitment that the registration published
+	Slip       string             `json:"slip,omitempty"`       // the slip's code; only the voter may see it
+	Code       string             `json:"code,omitempty"`       // the new card's code; only the voter may see it
+	CardText   string             `json:"card_text,omitempty"`  // the new card, equally secret; see [election.Card]
 	Put        *records.PutResult `json:"put,omitempty"`        // nil if nothing was written
-	Definition *BallotDraft       `json:"definition,omitempty"` // what was defined
+	Definition *BallotDraft       `json:"definition,omitempty"` // the ballot as defined
 	Motions    []MotionAnswers    `json:"motions,omitempty"`    // how the options of its motions are counted
-	Amended    []Change           `json:"amended,omitempty"`    // what is different from the ballot before
-	TakenOver  *Enrolled          `json:"taken_over,omitempty"` // of the roll of the ballot before
+	Amended    []Change           `json:"amended,omitempty"`    // differences from the superseded ballot
+	TakenOver  *Enrolled          `json:"taken_over,omitempty"` // voters carried over from the superseded ballot
 	Drawn      []string           `json:"drawn,omitempty"`      // fields of the payload that are random
 	Safe       []records.Place    `json:"safe,omitempty"`       // a vote is safe when these are confirmed
-	Next       string             `json:"next,omitempty"`       // what to do now
-	ToDo       *problem.ToDo      `json:"to_do,omitempty"`      // the same for programs and pages; see [Acted.With]
+	Next       string             `json:"next,omitempty"`       // the suggested next step
+	ToDo       *problem.ToDo      `json:"to_do,omitempty"`      // Next in machine-readable form; see [Acted.With]
 }
 
-// With returns what was written with the command to run next.
+// With returns a copy of a whose Next includes the command to run.
 func (a Acted) With(c problem.Commands) *Acted {
 	if c != nil {
 		a.Next, a.ToDo = c.Hint(a.Next, a.ToDo), nil
@@ -195,92 +203,93 @@ func (a Acted) With(c problem.Commands) *Acted {
 	return &a
 }
 
-// BallotStatus says how far a ballot is.
+// BallotStatus describes a ballot's progress.
 type BallotStatus struct {
 	BallotName
 	Parties    ledger.Parties `json:"parties,omitempty"`
 	Registrar  ledger.Origin  `json:"registrar"`
-	Definition *BallotDraft   `json:"definition"` // what is asked, and by which rules
-	Roles      []string       `json:"roles"`      // of this node: registrar, desk, cosigner, trustee
+	Definition *BallotDraft   `json:"definition"` // the questions and rules
+	Roles      []string       `json:"roles"`      // this node's roles: registrar, desk, cosigner, trustee
 	Phase      election.Phase `json:"status"`
 	Final      Finality       `json:"final"`
-	Amended    []Amendment    `json:"amended,omitempty"` // how it was changed before it was opened
-	Moved      []MovedEnd     `json:"moved,omitempty"`   // how the planned end was moved; the definition has it as it is now
+	Amended    []Amendment    `json:"amended,omitempty"` // amendments made before the opening
+	Moved      []MovedEnd     `json:"moved,omitempty"`   // changes to the planned end; Definition has the current one
 	Defined    Step           `json:"defined"`
 	Opened     *Step          `json:"opened"`
 	Closing    *Step          `json:"closing"`
 	Close      *Step          `json:"close"`
 	Roll       Roll           `json:"roll"`
-	Held       Roll           `json:"held"`    // the same if all that is held were vouched for
-	Turnout    Turnout        `json:"turnout"` // of Roll, in the unit that decides
+	Held       Roll           `json:"held"`    // like Roll, but including entries that are not vouched for yet
+	Turnout    Turnout        `json:"turnout"` // computed from Roll, by weight if votes are weighted
 	Desks      []DeskStatus   `json:"desks"`
-	Views      []ViewStatus   `json:"views"` // of cosigners, once the end is announced
+	Views      []ViewStatus   `json:"views"` // one per cosigner, once the end is announced
 	Quorum     int            `json:"quorum"`
 	Results    []StatedResult `json:"results"`
 	Awaited    []Awaited      `json:"awaited"`
 	Challenges int            `json:"challenges"`
-	Warnings   []string       `json:"warnings"` // what people should look at, in words
-	// Sealed says how far the trustees of a secret ballot are; nil of an open one.
+	Warnings   []string       `json:"warnings"` // problems that need attention
+	// Sealed is the progress of a secret ballot's trustees. It is nil for an open ballot.
 	Sealed *SealedStatus `json:"sealed,omitempty"`
 }
 
-// Finality says what a count is worth.
+// Finality says how far a count can be relied on.
 type Finality = livetally.Certainty
 
-// What a count is worth.
+// The levels of finality.
 const (
 	Provisional   = livetally.Provisional
 	Final         = livetally.Final
 	OnePartysWord = livetally.OnePartysWord
 )
 
-// Step is a record of an officer, and how it stands.
+// Step is an officer's record and its confirmation state.
 type Step struct {
 	records.Place
-	Time     problem.Moment    `json:"time,omitzero"`      // as its node's clock said
-	Standing *records.Standing `json:"standing,omitempty"` // left out if nobody cosigns
+	Time     problem.Moment    `json:"time,omitzero"`      // by its author's clock
+	Standing *records.Standing `json:"standing,omitempty"` // omitted if the network has no cosigners
 }
 
 // Roll says how many voters there are, and how many voted.
 type Roll struct {
-	Registered election.Amount `json:"registered"` // less those who were taken off before the opening
+	Registered election.Amount `json:"registered"` // excluding voters removed before the opening
 	Late       election.Amount `json:"late"`
 	Replaced   election.Amount `json:"replaced"`
 	Contested  election.Amount `json:"contested"`
 	Withdrawn  election.Amount `json:"withdrawn"`
 	Voted      election.Amount `json:"voted"`            // blank votes included
-	Proxies    election.Amount `json:"proxies,omitzero"` // voters whose vote another one holds
+	Proxies    election.Amount `json:"proxies,omitzero"` // voters represented by a proxy
 }
 
-// DeskStatus says how far a desk of a ballot is.
+// DeskStatus is the state of one of a ballot's desks.
 type DeskStatus struct {
 	Origin ledger.Origin `json:"origin"`
 	Own    bool          `json:"own,omitempty"`
 	Serves bool          `json:"serves"`
-	Shut   bool          `json:"shut"` // for the closing
+	Shut   bool          `json:"shut"` // the desk has shut in response to the closing
 	Frozen bool          `json:"frozen,omitempty"`
 }
 
-// ViewStatus says whether a cosigner has said what it had seen when the closing came.
+// ViewStatus says whether a cosigner has published its view: the entries it had seen when the
+// closing arrived.
 type ViewStatus struct {
 	Origin ledger.Origin `json:"origin"`
 	Own    bool          `json:"own,omitempty"`
 	Viewed bool          `json:"viewed"`
 }
 
-// StatedResult is what an officer of a cosigner stated.
+// StatedResult is a result stated by a cosigner's officer.
 type StatedResult struct {
 	Origin ledger.Origin `json:"origin"`
 	At     records.Place `json:"at"`
-	Of     ledger.Hash   `json:"of"` // the entry whose past was counted
+	Of     ledger.Hash   `json:"of"` // the entry as of which the ballot was counted
 	Digest ledger.Hash   `json:"digest"`
-	Agrees bool          `json:"agrees"` // with what was computed here
-	Counts bool          `json:"counts"` // it is the first one of a cosigner; of a closed ballot, the first about its close
+	Agrees bool          `json:"agrees"` // it matches this node's own count
+	Counts bool          `json:"counts"` // it is the cosigner's first statement or, for a closed ballot, its first about the close
 }
 
-// Awaited is something that others have to do before a ballot goes on.
+// Awaited is an action that a party must take before a ballot can proceed.
 type Awaited struct {
-	What  string         `json:"what"` // in words
+	What  string         `json:"what"` // a description for people
 	From  ledger.Origin  `json:"from"`
 	Since problem.Moment `json:"since,omitzero"`
 }
@@ -293,48 +302,48 @@ type Tally struct {
 	Final      Finality           `json:"final"`
 	Weights    bool               `json:"weights,omitempty"`
 	Definition *BallotDraft       `json:"definition"`
-	At         *records.Place     `json:"at,omitempty"` // the entry whose past was counted, if one was named
+	At         *records.Place     `json:"at,omitempty"` // the entry as of which the ballot was counted, if one was given
 	Document   *election.Document `json:"document"`
 	Digest     ledger.Hash        `json:"digest"`             // of the document
 	Bytes      []byte             `json:"bytes"`              // the document
-	Figures    []Figures          `json:"figures"`            // that decide each question
+	Figures    []Figures          `json:"figures"`            // the deciding figures of each question
 	Warnings   []string           `json:"warnings,omitempty"` // about motions that look reversed
-	Beside     []string           `json:"beside"`             // what was found later, which changes no result
-	// Sealed says how far the trustees of a secret ballot are; nil of another one. As long as it hides what was chosen, the
-	// document has the turnout alone.
+	Beside     []string           `json:"beside"`             // later findings that do not affect the result
+	// Sealed is the progress of a secret ballot's trustees, and nil for an open ballot. Until the
+	// tally is decrypted, the document holds only the turnout.
 	Sealed *SealedStatus `json:"sealed,omitempty"`
 }
 
 // Certificate is a result document with the signed results of cosigners.
 type Certificate struct {
 	BallotName
-	Signed int    `json:"signed"` // by how many cosigners
+	Signed int    `json:"signed"` // the number of cosigners that signed
 	Bytes  []byte `json:"bytes"`
 }
 
-// ToldEvent is what is said of an event, and what it says itself as far as it is held here.
+// ToldEvent is an event's verdict together with its content, if this node stores it.
 type ToldEvent struct {
 	count.Verdict
-	Words  string            `json:"words"` // what the verdict means
+	Words  string            `json:"words"` // an explanation of the verdict
 	Action election.Action   `json:"action,omitempty"`
-	At     *records.Place    `json:"at,omitempty"`  // of a statement: where the first carrier stands that came here
-	Time   problem.Moment    `json:"time,omitzero"` // of that entry
+	At     *records.Place    `json:"at,omitempty"`  // for a statement, the first entry carrying it that arrived here
+	Time   problem.Moment    `json:"time,omitzero"` // the time of the entry at At
 	Voter  string            `json:"voter,omitempty"`
 	Reg    *record.ContentID `json:"reg,omitempty"`
-	N      uint64            `json:"n,omitempty"`      // of a statement
-	Chosen string            `json:"chosen,omitempty"` // of a cast, in words
-	// Choices are the same by their IDs; none if it is no option.
+	N      uint64            `json:"n,omitempty"`      // a statement's sequence number
+	Chosen string            `json:"chosen,omitempty"` // a cast's choices as text
+	// Choices holds the same choices by ID. It is empty if the vote matches no option.
 	Choices election.Choices `json:"choices,omitempty"`
-	Tracker string           `json:"tracker,omitempty"`   // of a secret vote, in their place: what the voter's device showed
-	Text    string           `json:"text,omitempty"`      // of a challenge
+	Tracker string           `json:"tracker,omitempty"`   // replaces the choices of a secret vote; the voter's device showed it
+	Text    string           `json:"text,omitempty"`      // the text of a challenge
 	Bad     string           `json:"malformed,omitempty"` // why it is malformed
-	Slip    *ledger.Hash     `json:"slip,omitempty"`      // of a vote at a desk: the hash of the code on the voter's slip
-	Proof   *count.Proof     `json:"proof,omitempty"`     // in a story with a root
-	// Registers is what a registration says of the voter.
+	Slip    *ledger.Hash     `json:"slip,omitempty"`      // for a desk vote, the hash of the code on the voter's slip
+	Proof   *count.Proof     `json:"proof,omitempty"`     // set if the story has a root
+	// Registers is the content of a registration event.
 	Registers *Registers `json:"registers,omitempty"`
 }
 
-// Story is the whole story of one voter, or of one event that belongs to no voter.
+// Story is the full history of one voter, or of one event that belongs to no voter.
 type Story struct {
 	BallotName
 	Parties       ledger.Parties     `json:"parties,omitempty"`
@@ -342,13 +351,13 @@ type Story struct {
 	Final         Finality           `json:"final"`
 	Voter         string             `json:"voter,omitempty"`
 	Registrations []ToldRegistration `json:"registrations"`
-	Outcome       string             `json:"outcome,omitempty"` // what counts in the end, in words
+	Outcome       string             `json:"outcome,omitempty"` // a description of what finally counts
 	Events        []ToldEvent        `json:"events"`            // in canonical order
-	Root          ledger.Hash        `json:"root,omitzero"`     // of the tree of verdicts, to which the proofs lead; before the close only with at
-	Digest        ledger.Hash        `json:"digest,omitzero"`   // of the result document, which names that root; before the close only with at
+	Root          ledger.Hash        `json:"root,omitzero"`     // Merkle root of the verdicts, for the proofs; before the close, set only with at
+	Digest        ledger.Hash        `json:"digest,omitzero"`   // digest of the result document containing Root; before the close, set only with at
 }
 
-// ToldRegistration is how a registration stands.
+// ToldRegistration is the state of a registration.
 type ToldRegistration struct {
 	ID        record.ContentID    `json:"reg"`
 	At        records.Place       `json:"at"`
@@ -358,11 +367,11 @@ type ToldRegistration struct {
 	Desk      *ledger.Origin      `json:"desk,omitempty"`
 	Contested bool                `json:"contested,omitempty"`
 	Replaced  *record.ContentID   `json:"replaced_by,omitempty"`
-	Proxy     string              `json:"proxy,omitempty"` // voter ID of who holds the vote
-	Decides   bool                `json:"decides"`         // for its voter
+	Proxy     string              `json:"proxy,omitempty"` // voter ID of the proxy holder
+	Decides   bool                `json:"decides"`         // this registration determines its voter's vote
 }
 
-// DeskOf finds the desk that somebody names.
+// DeskOf returns the desk with the given peer ID. An empty name or "this" means this node.
 func (b *BallotStatus) DeskOf(name string) (ledger.Origin, error) {
 	for _, d := range b.Desks {
 		if d.Own && (name == "" || name == "this") || d.Origin.String() == name {

@@ -11,7 +11,7 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Registers is what a registration says of its voter.
+// Registers is the content of a registration.
 type Registers struct {
 	ElectronicID string            `json:"uuid"`
 	Weight       int64             `json:"weight"`
@@ -19,7 +19,7 @@ type Registers struct {
 	Card         *election.CardKey `json:"card,omitempty"`
 	Desk         *ledger.Origin    `json:"desk,omitempty"`
 	Replaces     *record.ContentID `json:"replaces,omitempty"`
-	Proxy        string            `json:"proxy,omitempty"` // voter ID of who holds the vote, in a ballot with proxies
+	Proxy        string            `json:"proxy,omitempty"` // voter ID of the proxy holder, if the ballot allows proxies
 }
 
 func registersOf(r *election.Registration) *Registers {
@@ -32,7 +32,7 @@ func registersOf(r *election.Registration) *Registers {
 	return s
 }
 
-// ListEvents returns all events of a ballot. Those of one log are in its order.
+// ListEvents returns all events of a ballot, sorted by log and position.
 func ListEvents(ctx context.Context, e Reader, q BallotQuestion, p problem.Progress) ([]*ToldEvent, error) {
 	var events []*ToldEvent
 	err := e.Events(ctx, EventsQuestion{BallotQuestion: q}, p, func(one *ToldEvent) error {
@@ -59,16 +59,16 @@ func boolToInt(b bool) int {
 	return 0
 }
 
-// Participant is a voter, and whether he took part. What he chose is not said.
+// Participant is a voter and whether they took part. It does not reveal their choices.
 type Participant struct {
 	Voter
 	Took Took `json:"took_part"`
 }
 
-// Took says whether a voter took part.
+// ParticipationStatus says whether a voter took part.
 type Took string
 
-// Whether a voter took part. A blank vote is one.
+// The participation statuses. A blank vote counts as taking part.
 const (
 	TookPart      Took = "yes"
 	TookNone      Took = "no"
@@ -76,7 +76,7 @@ const (
 	TookWithdrawn Took = "withdrawn"
 )
 
-// Participation says of every voter whether he took part, in the order in which they were registered.
+// Participation returns every voter's participation, in order of registration.
 func Participation(ctx context.Context, e Reader, q BallotQuestion, p problem.Progress) ([]Participant, error) {
 	all := []Participant{}
 	err := e.Voters(ctx, VotersQuestion{Ballot: q.Ballot, At: q.At}, p, func(v *Voter) error {

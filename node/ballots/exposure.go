@@ -44,7 +44,7 @@ func (o *office) warnOfClosing(ctx context.Context, p *planned, s *ballotState) 
 	return nil
 }
 
-// warnOfExposure says how the totals of some votes could reveal single ones.
+// warnOfExposure warns of the ways in which the totals could reveal individual votes.
 func (p *planned) warnOfExposure(e trustee.Exposure, votes int) {
 	if e.FewVotes {
 		p.warns("%s only: the totals can show how single people voted", problem.Plural(votes, "vote", "votes"))

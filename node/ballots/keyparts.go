@@ -10,14 +10,14 @@ import (
 	"pyvnode/node/problem"
 )
 
-// KeyPart is what this node keeps as a trustee of a secret ballot: the secret of which its part of the key is made. An officer
-// saves a copy, gives it back to a node that lost it, and destroys it when the count is final.
+// KeyPart is the secret from which this trustee's key share for a ballot is derived. An officer
+// saves a copy, restores it to a node that lost it, and destroys it once the count is final.
 type KeyPart struct {
 	of   *BallotStatus
 	kept *trustee.Secrets
 }
 
-// KeyPartOf returns the part that this node has in the key of a ballot, whether it keeps it or has lost it.
+// KeyPartOf returns this node's key share for a ballot, even if the node has lost the secret.
 func KeyPartOf(s *BallotStatus, kept *trustee.Secrets) (*KeyPart, error) {
 	if s.Sealed == nil || s.Sealed.Own() == 0 {
 		return nil, problem.Refuse(problem.ClassDenied, "not-a-trustee", "do it on the node of a trustee; see who they are", "this node is not a trustee of the ballot").Try(problem.ShowBallot, s.Short())
@@ -25,7 +25,7 @@ func KeyPartOf(s *BallotStatus, kept *trustee.Secrets) (*KeyPart, error) {
 	return &KeyPart{s, kept}, nil
 }
 
-// Kept reports whether the node has it.
+// Kept reports whether the node still has the secret.
 func (k *KeyPart) Kept() (bool, error) {
 	_, err := k.kept.Of(k.of.ID)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -34,7 +34,7 @@ func (k *KeyPart) Kept() (bool, error) {
 	return err == nil, err
 }
 
-// missing says that there is nothing to be saved or destroyed.
+// missing turns a missing-file error into a refusal.
 func (k *KeyPart) missing(err error) error {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -51,7 +51,8 @@ func (k *KeyPart) Copy() ([]byte, error) {
 	return secret.Bytes()
 }
 
-// Restore takes back a copy. The node finds out from the ledger what it has done, and goes on as a trustee.
+// Restore installs a saved copy. The node recovers its progress from the ledger and resumes as a
+// trustee.
 func (k *KeyPart) Restore(ctx context.Context, secret *trustee.Secret) error {
 	if secret.Ballot != k.of.ID || secret.Trustee != k.of.Sealed.Own() {
 		return k.another(secret)
@@ -62,7 +63,7 @@ func (k *KeyPart) Restore(ctx context.Context, secret *trustee.Secret) error {
 	return problem.Refuse(problem.ClassFailure, "already", "see how far the trustees are", "this node has its secret of the ballot, which is never overwritten").Try(problem.ShowBallot, k.of.Short())
 }
 
-// another says whose secret a file has.
+// another returns the refusal for a secret of a different ballot or trustee.
 func (k *KeyPart) another(secret *trustee.Secret) error {
 	if secret.Ballot != k.of.ID {
 		return problem.Refuse(problem.ClassFailure, "other-secret", "name the ballot to which it belongs", "the file has the secret of ballot %s", BallotName{ID: secret.Ballot}.Short())
@@ -74,10 +75,11 @@ func (k *KeyPart) another(secret *trustee.Secret) error {
 	return problem.Refuse(problem.ClassFailure, "other-secret", "each trustee has a secret of its own", "the file has the secret %s", whose)
 }
 
-// Needed reports whether the count still needs it.
+// Needed reports whether the count still needs the secret.
 func (k *KeyPart) Needed() bool { return !k.of.Sealed.Over(k.of.Final) }
 
-// Forget destroys it, with those of the ballots of which this one took the place. If the count still needs it, anyway has to say so.
+// Forget destroys the secret, along with those of the ballots that this one superseded. It refuses
+// while the count needs the secret, unless anyway is set.
 func (k *KeyPart) Forget(ctx context.Context, anyway bool) error {
 	if _, err := k.kept.Of(k.of.ID); errors.Is(err, fs.ErrNotExist) {
 		return k.missing(err)

@@ -8,12 +8,12 @@ import (
 	"pyvnode/node/problem"
 )
 
-// activeRoll are the registrations by which the voters of a ballot are on its roll, as they will be once what is
-// planned is written.
+// activeRoll holds a ballot's active registrations as they will be after the planned records are
+// written.
 type activeRoll struct {
 	*ballotState
 	voters, commits map[string]*election.RegState
-	holds           map[string]int // by voter ID: how many votes a voter holds for others
+	holds           map[string]int // number of proxies held, by voter ID
 }
 
 func (o *office) activeRoll(ctx context.Context, s *ballotState) (*activeRoll, error) {
@@ -27,7 +27,7 @@ func (o *office) activeRoll(ctx context.Context, s *ballotState) (*activeRoll, e
 	return a, err
 }
 
-// put adds a registration, in the place of the one that its voter has.
+// put adds a registration, replacing the voter's current one.
 func (a *activeRoll) put(r *election.RegState) {
 	if old := a.voters[r.VoterID]; old != nil {
 		a.holds[a.Holder(old.Registration)]--
@@ -36,7 +36,7 @@ func (a *activeRoll) put(r *election.RegState) {
 	a.holds[a.Holder(r.Registration)]++
 }
 
-// mayHold refuses a holder of a voter's vote whom the count would refuse.
+// mayHold rejects a proxy that the count would refuse.
 func (a *activeRoll) mayHold(r *election.Registration) error {
 	old, holder := a.voters[r.VoterID], a.voters[r.Proxy]
 	ballot := nameOf(a.Definition).Short()
@@ -63,7 +63,7 @@ func (a *activeRoll) mayHold(r *election.Registration) error {
 	return nil
 }
 
-// refuseHolder refuses to take somebody off the roll who holds votes for others.
+// refuseHolder refuses to remove a voter from the roll while they hold proxies.
 func (o *office) refuseHolder(ctx context.Context, s *ballotState, voter string) error {
 	if s.Proxies == 0 || s.word.Opened != nil {
 		return nil
@@ -76,7 +76,7 @@ func (o *office) refuseHolder(ctx context.Context, s *ballotState, voter string)
 		voter, problem.Plural(a.holds[voter], "vote", "votes")).Try(problem.GiveProxy, nameOf(s.Definition).Short())
 }
 
-// holdsVote says who holds a voter's vote from now on, if that changes.
+// holdsVote describes a change of the voter's proxy holder.
 func (p *planned) holdsVote(s *ballotState, r *election.Registration, old *election.RegState) {
 	before := ""
 	if old != nil {
@@ -96,7 +96,8 @@ func (p *planned) holdsVote(s *ballotState, r *election.Registration, old *elect
 	}
 }
 
-// isAs reports whether a registration makes somebody a voter as another one does.
+// sameRegistration reports whether two registrations agree in commitment, weight, card, desk and
+// proxy.
 func isAs(a, b *election.Registration) bool {
 	return a.Commit == b.Commit && a.Weight == b.Weight && a.Card == b.Card && a.Desk == b.Desk && a.Proxy == b.Proxy
 }

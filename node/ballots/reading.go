@@ -37,7 +37,7 @@ func (o *office) List(ctx context.Context, q ListBallots, p problem.Progress) ([
 			}
 		}
 		if b.Standing == livetally.Official && b.Newest != b.ID {
-			continue // another one took its place
+			continue // superseded
 		}
 		l := ListedBallot{BallotName: BallotName{ID: b.ID, Title: b.Title, UUID: b.UUID, Test: b.Test}, Registrar: b.Registrar, Official: b.Standing == livetally.Official, At: records.Place(b.At)}
 		switch b.Standing {
@@ -72,7 +72,8 @@ func (o *office) List(ctx context.Context, q ListBallots, p problem.Progress) ([
 	return list, nil
 }
 
-// rollOf says how many voters there are, and how many voted. Every question has the same voters.
+// rollOf returns the numbers of registered and participating voters. They are the same for every
+// question.
 func rollOf(r *election.Result) (roll Roll) {
 	if len(r.Questions) == 0 {
 		return roll
@@ -140,7 +141,7 @@ func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 	return b, o.warnOfNamedSum(ctx, b, s)
 }
 
-// roles says what this node is in the ballot.
+// roles returns this node's roles in the ballot.
 func (s *ballotState) roles(rules *ledger.Rules) []string {
 	roles := []string{}
 	if s.own == s.Registrar {
@@ -161,8 +162,8 @@ func (s *ballotState) roles(rules *ledger.Rules) []string {
 // Is reports whether this node has a role in the ballot: registrar, desk, cosigner or trustee.
 func (b *BallotStatus) Is(role string) bool { return slices.Contains(b.Roles, role) }
 
-// addSteps adds the records that say how far the ballot is, and how far each is vouched for. What is not vouched for yet is
-// among them.
+// addSteps adds the records that advanced the ballot, with their confirmation states. It includes
+// records that are not vouched for yet.
 func (o *office) addSteps(ctx context.Context, b *BallotStatus, s *ballotState) error {
 	named := []*election.Place{&s.at, s.word.Opened, s.word.Closing, nil}
 	if s.closed != nil {
@@ -192,7 +193,7 @@ func (o *office) addSteps(ctx context.Context, b *BallotStatus, s *ballotState) 
 	return nil
 }
 
-// statedResults lists what officers stated, and whether it is what was computed here.
+// statedResults lists the results that officers stated and compares each with this node's count.
 func (o *office) statedResults(beside *election.Beside, r *election.Result) ([]StatedResult, error) {
 	list := []StatedResult{}
 	if len(beside.Results) == 0 {
@@ -208,7 +209,7 @@ func (o *office) statedResults(beside *election.Beside, r *election.Result) ([]S
 			return nil, err
 		}
 	}
-	spoken := map[ledger.Origin]bool{} // of a closed ballot, about its close
+	spoken := map[ledger.Origin]bool{} // for a closed ballot, only statements about the close
 	for _, c := range slices.SortedFunc(slices.Values(beside.Results), func(a, b election.StatedResult) int {
 		return cmp.Or(a.Entry.Origin.Compare(b.Entry.Origin), cmp.Compare(a.Entry.Seq, b.Entry.Seq))
 	}) {
@@ -222,7 +223,7 @@ func (o *office) statedResults(beside *election.Beside, r *election.Result) ([]S
 	return list, nil
 }
 
-// addAwaited adds what is awaited from whom before the ballot goes on.
+// addAwaited adds the actions that the ballot is waiting for.
 func (o *office) addAwaited(b *BallotStatus, s *ballotState) {
 	add := func(from ledger.Origin, since problem.Moment, format string, args ...any) {
 		b.Awaited = append(b.Awaited, Awaited{What: fmt.Sprintf(format, args...), From: from, Since: since})
@@ -276,7 +277,7 @@ func (o *office) addAwaited(b *BallotStatus, s *ballotState) {
 	}
 }
 
-// warn says what people should look at.
+// warn adds the problems that need attention.
 func (b *BallotStatus) warn(r *election.Result) {
 	add := func(format string, args ...any) { b.Warnings = append(b.Warnings, fmt.Sprintf(format, args...)) }
 	for _, a := range r.Alarms {
@@ -306,8 +307,8 @@ func (b *BallotStatus) warn(r *election.Result) {
 	}
 }
 
-// agreed returns the cosigners whose officers stated the same result, and of which entry's past; none as
-// long as they are too few.
+// agreed returns the cosigners that stated the same result, and the entry as of which they counted.
+// It returns none unless they form a quorum.
 func (b *BallotStatus) agreed() (by []ledger.Origin, of ledger.Hash) {
 	for _, one := range b.Results {
 		by = nil
@@ -333,7 +334,7 @@ func (b *BallotStatus) Signed(t *Tally) (by []ledger.Origin) {
 	return by
 }
 
-// Certifies reports whether so many of them did that there is a certificate.
+// Certifies reports whether enough cosigners stated this count to form a certificate.
 func (b *BallotStatus) Certifies(t *Tally) bool { return b.Quorum > 0 && len(b.Signed(t)) >= b.Quorum }
 
 // Tally implements [Elections].
@@ -397,7 +398,7 @@ func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 	return t, nil
 }
 
-// resultFor returns the count that somebody asks for.
+// resultFor returns the count that q requests.
 func (o *office) resultFor(ctx context.Context, q BallotQuestion, p problem.Progress) (*ballotState, *election.Result, Finality, error) {
 	if err := o.countHeld(ctx, p); err != nil {
 		return nil, nil, "", err
@@ -448,11 +449,12 @@ func (o *office) Certificate(ctx context.Context, q BallotQuestion, p problem.Pr
 	return c, err
 }
 
-// CheckedCertificate is a certificate that holds.
+// CheckedCertificate is a certificate that passed verification.
 type CheckedCertificate struct {
 	Document *election.Document `json:"document"`
-	Signed   []ledger.Origin    `json:"signed"` // by these cosigners
-	// Definition says what the IDs in the document stand for; nil where the ballot is not held.
+	Signed   []ledger.Origin    `json:"signed"` // the cosigners that signed it
+	// Definition gives the labels for the IDs in the document. It is nil if the ballot is not
+	// stored here.
 	Definition *BallotDraft `json:"definition,omitempty"`
 	Warnings   []string     `json:"warnings,omitempty"` // about motions that look reversed
 }
@@ -480,8 +482,8 @@ func (c *CheckedCertificate) question(i int) *DraftQuestion {
 	return q
 }
 
-// Results says in words what each question came to, as its name and text. Options are called by their IDs where the
-// ballot is not held.
+// Results describes the outcome of each question as pairs of name and text. Options appear by ID if
+// the ballot is not stored here.
 func (c *CheckedCertificate) Results() (all [][2]string) {
 	d := c.Document
 	t := Tally{Phase: election.PhaseClosing}
@@ -517,8 +519,8 @@ func (c *CheckedCertificate) Results() (all [][2]string) {
 	return all
 }
 
-// CheckCertificate reads a certificate from a file and checks it with the genesis document alone.
-// An error that is about the certificate is a [*problem.RefusedError].
+// CheckCertificate reads a certificate from a file and verifies it using only the genesis document.
+// An invalid certificate yields a [*problem.RefusedError].
 func CheckCertificate(g *ledger.Genesis, file string) (*CheckedCertificate, error) {
 	raw, err := durable.ReadFile(file, election.MaxCertificate)
 	if err != nil {

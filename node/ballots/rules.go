@@ -104,8 +104,8 @@ func (o *office) checkReleases(p *planned, d *election.Definition) error {
 // yes is what the first option of a motion is called in some languages.
 var yes = []string{"yes", "for", "in favour", "in favor", "ja", "oui", "pour", "sí", "si", "sì", "sim", "tak", "ano", "да", "evet", "نعم"}
 
-// asksMotions warns of questions that look like motions and are elections: there No can be elected, and who abstains
-// votes for an option like others.
+// asksMotions warns about elections that look like motions. In an election, "No" can be elected and
+// "Abstain" is an ordinary option.
 func (p *planned) asksMotions(d *election.Definition) {
 	for i := range d.Questions {
 		q := &d.Questions[i]

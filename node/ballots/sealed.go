@@ -18,11 +18,11 @@ import (
 	"pyvnode/node/problem"
 )
 
-// DraftSealed makes the votes of a ballot secret: they are encrypted, and only their sum is ever opened. As
-// JSON it is an object, or true, which leaves all to the defaults.
+// DraftSealed makes a ballot secret: votes are encrypted, and only their homomorphic sum is ever
+// decrypted. In JSON it is an object, or true for the defaults.
 type DraftSealed struct {
-	Trustees  []string `json:"trustees,omitempty"`  // parties, peer IDs, or "this" for this node; all cosigners
-	Threshold int      `json:"threshold,omitempty"` // how many of them open the count; the quorum, and more than half
+	Trustees  []string `json:"trustees,omitempty"`  // parties, peer IDs, or "this" for this node; default: all cosigners
+	Threshold int      `json:"threshold,omitempty"` // trustees needed to decrypt; default: the quorum, and more than half
 }
 
 // UnmarshalJSON implements [json.Unmarshaler].
@@ -36,8 +36,7 @@ func (s *DraftSealed) UnmarshalJSON(text []byte) error {
 	return dec.Decode((*plain)(s))
 }
 
-// withTrustees returns a draft whose trustees are named, if its votes are secret: unless it says otherwise, all cosigners
-// of the network.
+// withTrustees fills in a secret draft's default trustees (all cosigners) and threshold.
 func (d *BallotDraft) withTrustees(rules *ledger.Rules) *BallotDraft {
 	if d.Sealed == nil {
 		return d
@@ -57,7 +56,7 @@ func (d *BallotDraft) withTrustees(rules *ledger.Rules) *BallotDraft {
 	return &filled
 }
 
-// trustees reads who keeps votes secret; nil if they are not.
+// trustees parses the list of trustees. It returns nil for an open ballot.
 func (s *DraftSealed) trustees(own ledger.Origin, parties ledger.Parties) (*election.Sealed, error) {
 	if s == nil {
 		return nil, nil
@@ -81,30 +80,32 @@ func (s *DraftSealed) trustees(own ledger.Origin, parties ledger.Parties) (*elec
 	return out, nil
 }
 
-// SealedStatus says how far the trustees of a secret ballot are.
+// SealedStatus is the progress of a secret ballot's trustees.
 type SealedStatus struct {
-	Threshold int                 `json:"threshold"` // how many of them open the count
+	Threshold int                 `json:"threshold"` // the number of trustees needed to decrypt the tally
 	Trustees  []TrusteeStatus     `json:"trustees"`
 	Key       ceremony.Stage      `json:"key"`
-	Count     ceremony.CountStage `json:"count,omitempty"` // once there is something to open
-	// Officers says that those who are awaited have to decide something. Otherwise their nodes do it.
+	Count     ceremony.CountStage `json:"count,omitempty"` // set once there is a tally to decrypt
+	// Officers is set if the awaited step needs a decision by officers. Otherwise the nodes take it
+	// automatically.
 	Officers bool `json:"officers,omitempty"`
-	// Election is the hash of the document that votes are encrypted to; zero before the key is made.
+	// Election is the hash of the document that votes are encrypted to. It is zero until the key is
+	// generated.
 	Election ledger.Hash `json:"election,omitzero"`
 }
 
-// TrusteeStatus says how far a trustee is.
+// TrusteeStatus is the progress of one trustee.
 type TrusteeStatus struct {
 	Origin  ledger.Origin `json:"origin"`
 	Own     bool          `json:"own,omitempty"`
-	Awaited bool          `json:"awaited,omitempty"` // the key, or the count, waits for it
-	Guilty  bool          `json:"guilty,omitempty"`  // of the failure
+	Awaited bool          `json:"awaited,omitempty"` // key generation or decryption is waiting for it
+	Guilty  bool          `json:"guilty,omitempty"`  // it caused the failure
 	Lost    bool          `json:"lost,omitempty"`    // it no longer holds its key share
-	Problem string        `json:"problem,omitempty"` // what it said that does not count, in words
+	Problem string        `json:"problem,omitempty"` // why one of its messages was rejected
 }
 
-// sealedStatus says how far the trustees of a ballot are; nil if its votes are no secret. The result is that of its close, or
-// of another past that is to be counted; nil if there is none.
+// sealedStatus returns the progress of a ballot's trustees, or nil for an open ballot. r is the
+// result to decrypt, as of the close or another entry; it may be nil.
 func (o *office) sealedStatus(ctx context.Context, s *ballotState, r *election.Result) (*SealedStatus, error) {
 	if s.Sealed == nil {
 		return nil, nil
@@ -126,7 +127,7 @@ func (o *office) sealedStatus(ctx context.Context, s *ballotState, r *election.R
 		if c != nil {
 			st.Count, waits, guilty, problems = c.Opening.Stage, c.Opening.Waits, c.Opening.Guilty, c.Opening.Problems
 			st.Officers = st.Count == ceremony.AwaitsSum && !c.ByNodes()
-			if st.Count == ceremony.AwaitsSum && r.Close != nil && s.worth == Provisional { // for others to confirm the close
+			if st.Count == ceremony.AwaitsSum && r.Close != nil && s.worth == Provisional { // the close must be confirmed first
 				st.Officers, waits = false, nil
 			}
 		}
@@ -152,7 +153,8 @@ func (o *office) sealedStatus(ctx context.Context, s *ballotState, r *election.R
 	return st, nil
 }
 
-// addOwn adds what only this node knows of itself as a trustee: whether it has the secret of what it said.
+// addOwn adds the state that only this trustee knows: whether it still has the secret matching its
+// offer.
 func (o *office) addOwn(s *ballotState, t *TrusteeStatus, number int, key *ceremony.KeyState) error {
 	accepted := key.Stage != ceremony.AwaitsOffers || !slices.Contains(key.Waits, number)
 	if o.o.Secrets == nil || !accepted || key.Stage == ceremony.Failed {
@@ -173,7 +175,7 @@ func (o *office) addOwn(s *ballotState, t *TrusteeStatus, number int, key *cerem
 	return nil
 }
 
-// Awaited returns the trustees for whom the key or the count waits.
+// Awaited returns the trustees that key generation or decryption is waiting for.
 func (s *SealedStatus) Awaited() (all []ledger.Origin) {
 	for _, t := range s.Trustees {
 		if t.Awaited {
@@ -183,32 +185,32 @@ func (s *SealedStatus) Awaited() (all []ledger.Origin) {
 	return all
 }
 
-// Own returns which trustee this node is, from 1; 0 if it is none.
+// Own returns this node's 1-based trustee number, or 0 if it is not a trustee.
 func (s *SealedStatus) Own() int {
 	return slices.IndexFunc(s.Trustees, func(t TrusteeStatus) bool { return t.Own }) + 1
 }
 
-// Over reports whether nobody needs the trustees' secrets any more, in a ballot whose count is worth that much.
+// Over reports whether the trustees' secrets are no longer needed, given the finality of the count.
 func (s *SealedStatus) Over(worth Finality) bool {
 	return s.Key == ceremony.Failed || s.Count == ceremony.Opened && worth != Provisional
 }
 
-// TrusteeState says how far a trustee is, in one word.
+// TrusteeState summarises a trustee's progress.
 type TrusteeState string
 
-// How far a trustee is.
+// The states of a trustee.
 const (
 	TrusteeAccepts  TrusteeState = "accepts"  // its officer has to accept
-	TrusteeAccepted TrusteeState = "accepted" // and waits for others
-	TrusteeMakes    TrusteeState = "makes"    // its node has to make its part of the key
-	TrusteeHolds    TrusteeState = "holds"    // its part of the key
-	TrusteeDecides  TrusteeState = "decides"  // its officer has to decide that the count is opened
-	TrusteeOpens    TrusteeState = "opens"    // its node has to help to open the count
+	TrusteeAccepted TrusteeState = "accepted" // it is waiting for the other trustees
+	TrusteeMakes    TrusteeState = "makes"    // its node has to take part in distributed key generation
+	TrusteeHolds    TrusteeState = "holds"    // it holds its key share
+	TrusteeDecides  TrusteeState = "decides"  // its officer has to approve the decryption
+	TrusteeOpens    TrusteeState = "opens"    // its node has to publish a partial decryption
 	TrusteeLost     TrusteeState = "lost"     // its secret is gone
-	TrusteeGuilty   TrusteeState = "guilty"   // of the failure
+	TrusteeGuilty   TrusteeState = "guilty"   // it caused the failure
 )
 
-// StateOf says how far a trustee is.
+// StateOf returns a trustee's state.
 func (s *SealedStatus) StateOf(t *TrusteeStatus) TrusteeState {
 	making := s.Key != ceremony.Made
 	switch {
@@ -230,7 +232,8 @@ func (s *SealedStatus) StateOf(t *TrusteeStatus) TrusteeState {
 	return TrusteeHolds
 }
 
-// what says in words what a trustee has to do, with a place for its name; empty if nothing.
+// what returns a format string, taking the trustee's name, that describes the pending action. It is
+// empty if there is none.
 func (t TrusteeState) what() string {
 	return map[TrusteeState]string{
 		TrusteeAccepts: "trustee %s, to accept",
@@ -240,7 +243,7 @@ func (t TrusteeState) what() string {
 	}[t]
 }
 
-// awaitTrustees adds the trustees for whom the key or the count waits.
+// awaitTrustees adds the trustees that key generation or decryption is waiting for.
 func (b *BallotStatus) awaitTrustees(since problem.Moment) {
 	if b.Sealed == nil {
 		return
@@ -253,8 +256,8 @@ func (b *BallotStatus) awaitTrustees(since problem.Moment) {
 	}
 }
 
-// KeyDoubt says why voters are registered too early: as long as a secret ballot has no key, it may have to be defined anew.
-// It is empty if they are not.
+// KeyDoubt returns a warning against registering voters before a secret ballot has its key, because
+// the ballot may have to be redefined. It returns "" otherwise.
 func (b *BallotStatus) KeyDoubt() string {
 	if b.Sealed == nil || b.Sealed.Key == ceremony.Made {
 		return ""
@@ -264,7 +267,7 @@ func (b *BallotStatus) KeyDoubt() string {
 
 const keyDoubt = "the key of the ballot is not made yet: if that fails, the ballot has to be defined again, and all cards reprinted"
 
-// warnOfTrustees says what people should look at among trustees.
+// warnOfTrustees adds the trustees' problems that need attention.
 func (b *BallotStatus) warnOfTrustees(add func(format string, args ...any)) {
 	if b.Sealed == nil {
 		return
@@ -293,8 +296,8 @@ func (b *BallotStatus) warnOfTrustees(add func(format string, args ...any)) {
 	}
 }
 
-// openSealed plans the opening of a secret ballot, which names the key that its trustees made. All that they said is
-// in its past.
+// openSealed plans the opening of a secret ballot. The record names the generated key and has all
+// key generation messages in its causal past.
 func (o *office) openSealed(ctx context.Context, p *planned, s *ballotState, roll election.Open) (*record.Dict, error) {
 	key, err := o.b.Key(ctx, s.ID)
 	if err != nil {
@@ -336,7 +339,7 @@ func (o *office) openSealed(ctx context.Context, p *planned, s *ballotState, rol
 	return named.Payload(s.ID, roll)
 }
 
-// refuseWithoutKey refuses what needs the key of a secret ballot, as long as it is not made.
+// refuseWithoutKey returns a refusal until the secret ballot's key has been generated.
 func (o *office) refuseWithoutKey(ctx context.Context, s *ballotState) error {
 	key, err := o.b.Key(ctx, s.ID)
 	if err == nil && key.Stage != ceremony.Made {
@@ -345,7 +348,7 @@ func (o *office) refuseWithoutKey(ctx context.Context, s *ballotState) error {
 	return err
 }
 
-// refuseKeyless says why there is no key yet, or never will be.
+// refuseKeyless explains why key generation is incomplete or has failed.
 func (o *office) refuseKeyless(s *ballotState, key *ceremony.KeyState) error {
 	parties := func(numbers []int) string {
 		var all []ledger.Origin

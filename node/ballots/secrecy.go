@@ -15,17 +15,17 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Hides reports whether nobody knows yet what was chosen: in a secret ballot whose count is not open. Then there is the
-// turnout, and nothing else to show.
+// Hides reports whether the ballot is secret and its tally is still encrypted. Only the turnout is
+// known then.
 func (s *SealedStatus) Hides() bool { return s != nil && s.Count != ceremony.Opened }
 
-// Closed reports whether there is a count to open: the opening waits for trustees.
+// Closed reports whether there is a tally for the trustees to decrypt.
 func (s *SealedStatus) Closed() bool { return s.Count != "" }
 
-// Stuck reports whether nobody will ever open the count.
+// Stuck reports whether the tally can never be decrypted.
 func (s *SealedStatus) Stuck() bool { return s.Count == ceremony.Stuck }
 
-// All reports whether the count takes every trustee.
+// All reports whether decryption needs every trustee.
 func (s *SealedStatus) All() bool { return s.Threshold == len(s.Trustees) }
 
 // Origins returns the trustees.
@@ -36,7 +36,8 @@ func (s *SealedStatus) Origins() (all []ledger.Origin) {
 	return all
 }
 
-// secrecy says why there is no count to be seen, and whom it waits for; empty if there is one.
+// secrecy explains why the tally is not available and which trustees it is waiting for. It returns
+// "" if the tally is available.
 func (s *SealedStatus) secrecy(parties ledger.Parties) string {
 	if !s.Hides() {
 		return ""
@@ -56,13 +57,14 @@ func (s *SealedStatus) secrecy(parties ledger.Parties) string {
 	return fmt.Sprintf("the votes are secret; the count is opened after the close by %s: %s", by, parties.List(s.Origins()))
 }
 
-// Secrecy says of a secret ballot why there is no count to be seen, and whom it waits for; empty if there is one.
+// Secrecy explains why a secret ballot's tally is not available and which trustees it is waiting
+// for. It returns "" if the tally is available.
 func (b *BallotStatus) Secrecy() string { return b.Sealed.secrecy(b.Parties) }
 
-// Secrecy says the same of a count.
+// Secrecy is like [BallotStatus.Secrecy].
 func (t *Tally) Secrecy() string { return t.Sealed.secrecy(t.Parties) }
 
-// refuseHidden refuses what says what was chosen, as long as nobody knows it.
+// refuseHidden returns a refusal while the tally is still encrypted.
 func (o *office) refuseHidden(ctx context.Context, s *ballotState, r *election.Result, what string) error {
 	if r.Known() {
 		return nil
@@ -78,7 +80,8 @@ func notOpen(b BallotName, what, why string) error {
 	return problem.Refuse(problem.ClassFailure, "count-not-open", "see how far it is", "%s yet: %s", what, why).Try(problem.ShowBallot, b.Short())
 }
 
-// ResultDocument returns the bytes of the result document. Of a secret ballot there is none before its count is open.
+// ResultDocument returns the bytes of the result document. A secret ballot has none until its tally
+// is decrypted.
 func (t *Tally) ResultDocument() ([]byte, error) {
 	if why := t.Secrecy(); why != "" {
 		return nil, notOpen(t.BallotName, "there is no result", why)
@@ -86,17 +89,18 @@ func (t *Tally) ResultDocument() ([]byte, error) {
 	return t.Bytes, nil
 }
 
-// Archiver has the archives of secret ballots, for programs of Belenios. It stands beside [Reader], so that those who have
-// implemented that need not have it.
+// Archiver exports secret ballots as Belenios archives. It is separate from [Reader] so that
+// existing implementations of Reader remain valid.
 type Archiver interface {
-	// Archive calls each with the parts of the archive, in their order.
+	// Archive calls each for successive chunks of the archive.
 	Archive(ctx context.Context, q BallotQuestion, p problem.Progress, each func(part []byte) error) error
 }
 
-// archivePart is how much of an archive is handed on at once.
+// archivePart is the size of an archive chunk in bytes.
 const archivePart = 256 << 10
 
-// WriteArchive writes the archive of a secret ballot whose count is open. [sealed.ArchiveName] says what its file is called.
+// WriteArchive writes the archive of a secret ballot whose tally is decrypted. [sealed.ArchiveName]
+// gives its file name.
 func WriteArchive(ctx context.Context, e Reader, q BallotQuestion, p problem.Progress, to io.Writer) error {
 	a, ok := e.(Archiver)
 	if !ok {
@@ -108,7 +112,8 @@ func WriteArchive(ctx context.Context, e Reader, q BallotQuestion, p problem.Pro
 	})
 }
 
-// WriteArchiveFile writes it into a file of the current directory, whose name it returns. Without force no file is replaced.
+// WriteArchiveFile writes the archive to a file in the current directory and returns its name. It
+// overwrites a file only if force is set.
 func WriteArchiveFile(ctx context.Context, e Reader, q BallotQuestion, force bool, p problem.Progress) (string, error) {
 	s, err := e.Status(ctx, BallotQuestion{Ballot: q.Ballot}, p)
 	if err != nil {
@@ -121,7 +126,7 @@ func WriteArchiveFile(ctx context.Context, e Reader, q BallotQuestion, force boo
 	return name, writeWhole(name, force, func(to io.Writer) error { return WriteArchive(ctx, e, q, p, to) })
 }
 
-// parts hands on what is written to it.
+// parts adapts a function to [io.Writer].
 type parts func([]byte) error
 
 func (each parts) Write(part []byte) (int, error) { return len(part), each(part) }
@@ -147,10 +152,10 @@ func (o *office) Archive(ctx context.Context, q BallotQuestion, p problem.Progre
 	return errors.Join(archive.Write(w), w.Flush())
 }
 
-// trackers makes the trackers of sealed votes.
+// trackers computes the trackers of encrypted votes.
 type trackers struct{ election *sealed.Election }
 
-// trackersOf returns those of a ballot. Before its key is made there are none.
+// trackersOf returns a ballot's trackers. There are none until its key is generated.
 func (o *office) trackersOf(ctx context.Context, s *ballotState, r *election.Result) (trackers, error) {
 	if s.Sealed == nil {
 		return trackers{}, nil
@@ -165,7 +170,8 @@ func (o *office) trackersOf(ctx context.Context, s *ballotState, r *election.Res
 	return trackers{key.Election}, nil
 }
 
-// track returns the tracker of a card's sealed vote, which the voter's device showed; empty if the vote is none of this ballot.
+// track returns the tracker that the voter's device showed for an encrypted vote, or "" if the vote
+// is not for this ballot.
 func (t trackers) track(card election.CardKey, vote []byte) string {
 	if t.election == nil || vote == nil {
 		return ""
@@ -177,10 +183,10 @@ func (t trackers) track(card election.CardKey, vote []byte) string {
 	return tracker
 }
 
-// trackerSize is how many characters a tracker has.
+// trackerSize is the length of a tracker.
 const trackerSize = 43
 
-// findTracker returns the ID of the vote with a tracker; the name itself if it is none.
+// findTracker returns the ID of the vote whose tracker is name. If there is none, it returns name.
 func (o *office) findTracker(ctx context.Context, s *ballotState, name string, p problem.Progress) (string, error) {
 	if s.Sealed == nil || len(name) != trackerSize {
 		return name, nil

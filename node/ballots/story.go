@@ -15,13 +15,13 @@ import (
 	"pyvnode/node/records"
 )
 
-// heldRecord is a record of kind ballot or vote that is held, and what it says.
+// heldRecord is a stored ballot or vote record and its decoded event.
 type heldRecord struct {
 	entry *store.Stored
 	event election.Event
 }
 
-// eachRecord visits all records of some kinds that are held, in the order in which they arrived.
+// eachRecord visits all stored records of the given kinds in order of arrival.
 func (o *office) eachRecord(ctx context.Context, p problem.Progress, visit func(h *heldRecord) error, kinds ...string) error {
 	const atOnce = 1024
 	var d election.Decoder
@@ -39,7 +39,7 @@ func (o *office) eachRecord(ctx context.Context, p problem.Progress, visit func(
 			for _, e := range stored {
 				event, err := d.Decode(kind, e.Record, false)
 				if err != nil {
-					continue // disputed, and nobody's word
+					continue // a disputed entry, attributed to nobody
 				}
 				if err := visit(&heldRecord{e, event}); err != nil {
 					return err
@@ -51,7 +51,7 @@ func (o *office) eachRecord(ctx context.Context, p problem.Progress, visit func(
 	return nil
 }
 
-// eventReader says what the events of a ballot are.
+// eventReader describes the events of a ballot.
 type eventReader struct {
 	*ballotState
 	network ledger.Hash
@@ -69,7 +69,7 @@ func (o *office) newEventReader(ctx context.Context, s *ballotState, r *election
 		cards: map[record.ContentID]election.CardKey{}, trackers: trackers}, err
 }
 
-// readEvents finds out what the events say that have a verdict.
+// readEvents loads the content of every event that has a verdict.
 func (o *office) readEvents(ctx context.Context, s *ballotState, r *election.Result, p problem.Progress) (*eventReader, error) {
 	t, err := o.newEventReader(ctx, s, r)
 	if err != nil {
@@ -89,7 +89,7 @@ func (o *office) readEvents(ctx context.Context, s *ballotState, r *election.Res
 	return t, err
 }
 
-// readSomeEvents finds out what some events say.
+// readSomeEvents loads the content of the given events.
 func (o *office) readSomeEvents(ctx context.Context, s *ballotState, r *election.Result, some []election.Subject) (*eventReader, error) {
 	t, err := o.newEventReader(ctx, s, r)
 	if err != nil {
@@ -107,7 +107,7 @@ func (o *office) readSomeEvents(ctx context.Context, s *ballotState, r *election
 	for i, e := range stored {
 		event, err := d.Decode(e.Header.Kind, e.Record, false)
 		if err != nil || e.Hash != some[i].At.Hash {
-			continue // disputed, and nobody's word
+			continue // a disputed entry, attributed to nobody
 		}
 		h := &heldRecord{e, event}
 		if t.of[some[i].Event] = h; h.reg() != nil {
@@ -117,7 +117,7 @@ func (o *office) readSomeEvents(ctx context.Context, s *ballotState, r *election
 	return t, nil
 }
 
-// ids returns the events that a record is, or brings.
+// ids returns the event IDs of a record: its own, and that of the statement it carries.
 func (t *eventReader) ids(h *heldRecord) []ledger.Hash {
 	ids := []ledger.Hash{h.entry.Hash}
 	if s := h.event.Statement; s != nil {
@@ -139,8 +139,8 @@ func (h *heldRecord) reg() *record.ContentID {
 	return nil
 }
 
-// voterOf returns the ID of the voter that an event is about; empty if it is about none. Programs of
-// the original name voters by their IDs, also those who are not registered.
+// voterOf returns the ID of the voter that an event concerns, or "". The original server's programs
+// name voters by ID, even unregistered ones.
 func (t *eventReader) voterOf(h *heldRecord) string {
 	if reg := h.reg(); reg != nil {
 		return t.voters[*reg]
@@ -151,7 +151,7 @@ func (t *eventReader) voterOf(h *heldRecord) string {
 	return ""
 }
 
-// describe says what an event is, with its verdict.
+// describe combines a verdict with its event's content.
 func (t *eventReader) describe(v *count.Verdict) ToldEvent {
 	told := ToldEvent{Verdict: *v, Words: election.Explain(v.Class, v.Reason)}
 	h := t.of[v.Event]
@@ -166,7 +166,7 @@ func (t *eventReader) describe(v *count.Verdict) ToldEvent {
 		told.Registers = registersOf(e.Registration)
 	}
 	if v.Reason == election.ReasonCarrier {
-		return told // its statement tells the rest
+		return told // the statement's own event has the details
 	}
 	var choices election.Choices
 	switch {
@@ -220,8 +220,8 @@ func (o *office) Events(ctx context.Context, q EventsQuestion, p problem.Progres
 	return nil
 }
 
-// eventsFor finds the events that somebody wants to see. While votes come in, some of all are judged by themselves;
-// whoever wants all, or those of one class or reason, has to wait for a whole result.
+// eventsFor selects the requested events. While voting is in progress, an unfiltered page is judged
+// on its own. Listing everything or filtering by class or reason needs a full count.
 func (o *office) eventsFor(ctx context.Context, s *ballotState, q *EventsQuestion, p problem.Progress) (*eventReader, error) {
 	if q.Rows > 0 && q.Class == "" && q.Reason == "" && q.At == "" && s.closed == nil {
 		r, of, err := o.b.Page(ctx, s.ID, q.After, q.Rows, p.Counting)
@@ -319,7 +319,7 @@ func (o *office) Explain(ctx context.Context, q ExplainQuestion, p problem.Progr
 		if err != nil {
 			return nil, err
 		}
-		if story.Root = doc.VerdictsRoot; r.Known() { // the document changes once more when the count is open, the verdicts do not
+		if story.Root = doc.VerdictsRoot; r.Known() { // decryption changes the document, but not the verdicts
 			if story.Digest, err = doc.Digest(); err != nil {
 				return nil, err
 			}
@@ -350,9 +350,9 @@ func (t *eventReader) describeStory(story *Story, of []election.Subject) error {
 	return nil
 }
 
-// registered returns the registered voter whom a name means: by the voter ID, else by the beginning of a
-// registration's ID; "" if it means none, or several. Whatever else is called so is not meant then, since
-// others may write events of any name.
+// registered returns the registered voter that name refers to, by voter ID or else by a prefix of a
+// registration's ID. It returns "" unless exactly one matches. Registered voters take precedence
+// over other matches, because anyone can write an event with any name.
 func registered(r *election.Result, name string) string {
 	lower, found, several := strings.ToLower(name), "", false
 	for i := range r.Registrations {
@@ -370,8 +370,8 @@ func registered(r *election.Result, name string) string {
 	return found
 }
 
-// voterMeant returns the voter whom a name means, of the events that it means; "" if it means one that is about
-// no voter.
+// voterMeant returns the one voter that the events matching name concern, or "" for a single event
+// that concerns no voter.
 func voterMeant(s *ballotState, name string, of []election.Subject) (string, error) {
 	if len(of) == 0 {
 		return "", problem.Refuse(problem.ClassNotFound, "not-found", "see all events of the ballot",
@@ -385,7 +385,7 @@ func voterMeant(s *ballotState, name string, of []election.Subject) (string, err
 	return of[0].Voter, nil
 }
 
-// outcome says what counts in the end for a voter, by the registration that decides.
+// outcome describes what finally counts for a voter, given their deciding registration.
 func (t *eventReader) outcome(reg *election.RegState) string {
 	v, _, ok := t.r.Verdicts.Find(reg.Holding)
 	switch {

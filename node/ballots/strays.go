@@ -13,10 +13,10 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Stray is a number of votes in one log that belong to no ballot, for one reason.
+// Stray counts the votes in one log that belong to no ballot for the same reason.
 type Stray struct {
 	Why     StrayReason   `json:"why"`
-	Text    string        `json:"text"` // goes on after "votes"
+	Text    string        `json:"text"` // completes a phrase that starts with "votes"
 	Log     ledger.Origin `json:"log"`
 	Votes   int           `json:"votes"`
 	Example uuid.UUID     `json:"example"` // header of the first one
@@ -27,8 +27,8 @@ type StrayReason string
 
 // Why votes belong to no ballot.
 const (
-	NamesNoBallot  StrayReason = "no-ballot"      // as clients of the original server made them before there were ballots
-	UnknownBallot  StrayReason = "unknown-ballot" // no official one of this ID or uuid is held here
+	NamesNoBallot  StrayReason = "no-ballot"      // written by the original server's clients before ballots existed
+	UnknownBallot  StrayReason = "unknown-ballot" // no official ballot with this ID or uuid is stored here
 	NotForOriginal StrayReason = "not-for-originals"
 	NotServed      StrayReason = "not-served"
 )
@@ -87,7 +87,7 @@ func (o *office) Strays(ctx context.Context, _ ListBallots, p problem.Progress) 
 	return all, err
 }
 
-// strayReason says why a record of kind vote belongs to none of the ballots; empty if it belongs to one.
+// strayReason returns why a vote record belongs to none of the ballots, or "" if it belongs to one.
 func strayReason(h *heldRecord, counted []*election.Result) StrayReason {
 	why := UnknownBallot
 	if !h.event.NamesBallot && h.event.BUUID == "" {

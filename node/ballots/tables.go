@@ -29,9 +29,8 @@ const (
 	ParticipationTable = "participation"
 )
 
-// WriteTables writes the result of a ballot, every event with its verdict, and who took part into a
-// directory, for spreadsheets (see package sheet) and for programs. It returns the paths of the files.
-// Without force no file is replaced.
+// WriteTables exports a ballot's result, events and participation to dir as CSV (see package sheet)
+// and JSON, and returns the paths. It overwrites files only if force is set.
 func WriteTables(ctx context.Context, e Reader, q BallotQuestion, dir string, force bool, p problem.Progress) ([]string, error) {
 	names := []string{ResultsTable, EventsTable, ParticipationTable}
 	for _, name := range names {
@@ -65,11 +64,11 @@ func WriteTables(ctx context.Context, e Reader, q BallotQuestion, dir string, fo
 
 // BallotTable is one of the tables about a ballot.
 type BallotTable struct {
-	CSV  func(io.Writer) error // writes it for spreadsheets
+	CSV  func(io.Writer) error // writes the table for spreadsheets
 	rows any
 }
 
-// NewBallotTable makes the table of a name: [ResultsTable], [EventsTable] or [ParticipationTable].
+// NewBallotTable builds the named table: [ResultsTable], [EventsTable] or [ParticipationTable].
 func NewBallotTable(ctx context.Context, e Reader, q BallotQuestion, name string, p problem.Progress) (*BallotTable, error) {
 	switch name {
 	case ResultsTable:
@@ -89,7 +88,7 @@ func NewBallotTable(ctx context.Context, e Reader, q BallotQuestion, name string
 	return nil, problem.Refuse(problem.ClassNotFound, "not-found", "there are results, events and participation", "there is no table %q", record.Shorten(name))
 }
 
-// JSON writes it for programs.
+// JSON writes the table as JSON.
 func (t *BallotTable) JSON(to io.Writer) error {
 	enc := json.NewEncoder(to)
 	enc.SetEscapeHTML(false)
@@ -97,7 +96,7 @@ func (t *BallotTable) JSON(to io.Writer) error {
 	return enc.Encode(t.rows)
 }
 
-// Vacant refuses files that are there, before any is written.
+// Vacant returns a refusal if any of the named files exists, unless force is set.
 func Vacant(force bool, dir string, names ...string) error {
 	for _, name := range names {
 		path := filepath.Join(dir, name)
@@ -108,7 +107,8 @@ func Vacant(force bool, dir string, names ...string) error {
 	return nil
 }
 
-// writeWhole writes a file whole or not at all, and writePrivate one that only its owner can read.
+// writeWhole writes a file atomically. [WritePrivate] does the same, but makes it readable only by
+// its owner.
 func writeWhole(path string, force bool, write func(io.Writer) error) error {
 	return writeFile(path, force, 0o644, write)
 }
@@ -133,8 +133,8 @@ func writeFile(path string, force bool, mode fs.FileMode, write func(io.Writer) 
 	return f.Commit()
 }
 
-// writeResults writes what every option got, and who did not vote: of all voters, of those on the roll,
-// and of those who are told apart.
+// writeResults writes each option's votes and the number of non-voters, in total and for each class
+// of voter.
 func writeResults(to io.Writer, t *Tally) error {
 	w, err := sheet.New(to, "ballot", "count", "question", "voters", "option", "label", "votes", "weight", "outcome")
 	if err != nil {
@@ -149,7 +149,7 @@ func writeResults(to io.Writer, t *Tally) error {
 			all := group.of
 			row := func(option, label string, a election.Amount, outcome string) error {
 				votes := strconv.FormatInt(a.Number, 10)
-				if a.Number == 0 && a.Weight > 0 { // how many is not known
+				if a.Number == 0 && a.Weight > 0 { // the number of votes is unknown
 					votes = ""
 				}
 				return w.Row(t.Title, string(t.Final), q.Text, group.name, option, label, votes, strconv.FormatInt(a.Weight, 10), outcome)
@@ -193,7 +193,7 @@ func writeResults(to io.Writer, t *Tally) error {
 	return w.Flush()
 }
 
-// writeRounds writes what every option had in each round of a count of rankings.
+// writeRounds writes each option's votes in every round of a ranked count.
 func writeRounds(w *sheet.Writer, t *Tally, q *DraftQuestion, r *election.QuestionResult) error {
 	if r.Ranked == nil {
 		return nil
@@ -215,7 +215,7 @@ func writeRounds(w *sheet.Writer, t *Tally, q *DraftQuestion, r *election.Questi
 	return nil
 }
 
-// Outcome says in words what the count says of an option; mostly nothing.
+// Outcome describes an option's outcome. It is empty for most options.
 func (t *Tally) Outcome(r *election.QuestionResult, id string) string {
 	var words []string
 	switch {
@@ -241,7 +241,7 @@ func (t *Tally) Outcome(r *election.QuestionResult, id string) string {
 	return strings.Join(words, "; ")
 }
 
-// MotionOutcome says in words what became of a motion.
+// MotionOutcome describes a motion's outcome.
 func (t *Tally) MotionOutcome(r *election.QuestionResult) string {
 	words := string(r.Motion)
 	if t.Phase != election.PhaseClosed {
@@ -253,7 +253,8 @@ func (t *Tally) MotionOutcome(r *election.QuestionResult) string {
 	return words
 }
 
-// writeEvents writes every event with its verdict. Of secret votes it has the trackers in the place of what was chosen.
+// writeEvents writes every event with its verdict. Secret votes show their trackers instead of
+// choices.
 func writeEvents(to io.Writer, events []*ToldEvent, secret bool) error {
 	chosen := "chosen"
 	if secret {
@@ -281,7 +282,7 @@ func writeEvents(to io.Writer, events []*ToldEvent, secret bool) error {
 	return w.Flush()
 }
 
-// writeParticipation writes who took part, and not what anybody chose.
+// writeParticipation writes who took part, without their choices.
 func writeParticipation(to io.Writer, voters []Participant) error {
 	w, err := sheet.New(to, "voter", "took part", "votes by", "weight", "voters", "registration")
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"pyvnode/node/records"
 )
 
-// MovedEnd says that the planned end of a ballot was moved.
+// MovedEnd records a change to a ballot's planned end.
 type MovedEnd struct {
 	From string         `json:"from,omitempty"` // RFC 3339, as planned before
 	To   string         `json:"to"`
@@ -20,22 +20,22 @@ type MovedEnd struct {
 	Time problem.Moment `json:"time"` // when it was moved
 }
 
-// plan returns when the ballot is to end, as its registrar said last.
+// plan returns the registrar's latest schedule for the ballot's end.
 func (s *ballotState) plan() election.Schedule { return s.course.Plan }
 
-// draft returns the definition as a draft, with the planned end as it is now.
+// draft returns the definition as a draft, with the current planned end.
 func (s *ballotState) draft() *BallotDraft {
 	d, plan := DraftOf(s.Definition), s.plan()
 	d.Closes, d.Autoclose = plan.Closes, plan.Autoclose
 	return d
 }
 
-// movedEnds says how the planned end was moved, the first time first.
+// movedEnds returns the changes to the planned end, oldest first.
 func (o *office) movedEnds(ctx context.Context, s *ballotState) (all []MovedEnd, err error) {
 	before := s.Closes
 	for _, m := range s.course.Moved {
 		if m.Closes == before {
-			continue // it is only who ends it
+			continue // only Autoclose changed
 		}
 		when, err := o.timeOf(ctx, m.At)
 		if err != nil {
@@ -47,20 +47,20 @@ func (o *office) movedEnds(ctx context.Context, s *ballotState) (all []MovedEnd,
 	return all, nil
 }
 
-// PlannedEnd returns when the voting is to end; zero if that is not said.
+// PlannedEnd returns the planned end of voting, or the zero time if there is none.
 func (b *BallotStatus) PlannedEnd() time.Time {
-	at, _ := time.Parse(time.RFC3339, b.Definition.Closes) // what people read may be no time
+	at, _ := time.Parse(time.RFC3339, b.Definition.Closes) // the field may hold free text
 	return at
 }
 
-// Overdue reports whether the planned end is over while people can still vote.
+// Overdue reports whether the planned end has passed while voting is still open.
 func (b *BallotStatus) Overdue() bool {
 	end := b.PlannedEnd()
 	return b.Phase == election.PhaseOpen && !end.IsZero() && time.Now().After(end)
 }
 
-// Unheard returns the parties for which a ballot waits that is ending: desks that have not shut, and cosigners that have not said what they
-// had seen.
+// Unheard returns the parties that a closing ballot is waiting for: desks that have not shut, and
+// cosigners that have not published their views.
 func (b *BallotStatus) Unheard() (all []ledger.Origin) {
 	for _, d := range b.Desks {
 		if d.Serves && !d.Shut && !d.Frozen {
@@ -75,7 +75,7 @@ func (b *BallotStatus) Unheard() (all []ledger.Origin) {
 	return all
 }
 
-// reschedule plans to move the planned end, or to say who ends the ballot then.
+// reschedule plans a change to the planned end or to automatic closing.
 func (o *office) reschedule(p *planned, s *ballotState, a *Act) (err error) {
 	if err := s.asRegistrar("move its planned end"); err != nil {
 		return err
@@ -134,7 +134,7 @@ func (o *office) reschedule(p *planned, s *ballotState, a *Act) (err error) {
 	return err
 }
 
-// endWords says when the ballot is to end.
+// endWords describes a planned end.
 func (s *ballotState) endWords(plan election.Schedule) string {
 	words := problem.TimeInZone(plan.Closes, s.Zone)
 	if plan.Closes == "" {

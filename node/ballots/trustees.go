@@ -15,7 +15,7 @@ import (
 	"pyvnode/node/records"
 )
 
-// asTrustee returns which trustee of the ballot this node is, from 1.
+// asTrustee returns this node's 1-based trustee number, or a refusal if it is not a trustee.
 func (s *ballotState) asTrustee() (number int, err error) {
 	if s.Sealed == nil {
 		return 0, problem.Refuse(problem.ClassFailure, "not-secret", "", "the ballot is not secret, so it has no trustees")
@@ -27,7 +27,7 @@ func (s *ballotState) asTrustee() (number int, err error) {
 	return number, nil
 }
 
-// secret returns what this node keeps as a trustee of a ballot; nil if it keeps nothing.
+// secret returns this node's trustee secret for a ballot, or nil if it has none.
 func (o *office) secret(ballot record.ContentID) (*trustee.Secret, error) {
 	if o.o.Secrets == nil {
 		return nil, nil
@@ -39,7 +39,7 @@ func (o *office) secret(ballot record.ContentID) (*trustee.Secret, error) {
 	return secret, err
 }
 
-// noSecret says that this node said something as a trustee for which it does not have the secret any more.
+// noSecret returns the refusal for a trustee that has accepted but no longer has its secret.
 func (s *ballotState) noSecret() error {
 	return problem.Refuse(problem.ClassFailure, "no-secret", "give it the copy that was saved",
 		"this node accepted the role of trustee in the ballot, and does not have its secret any more").Try(problem.RestoreTrustee, nameOf(s.Definition).Short())
@@ -91,8 +91,8 @@ func (o *office) accept(ctx context.Context, p *planned, s *ballotState) error {
 	return nil
 }
 
-// decideCount plans that an officer decides which votes this trustee would open: those of the close, or without
-// the registrar those in the past of an entry on which officers agree.
+// decideCount plans an officer's approval to decrypt a tally: the one as of the close or, without
+// the registrar, as of an entry on which officers agree.
 func (o *office) decideCount(ctx context.Context, p *planned, s *ballotState, a *Act, progress problem.Progress) error {
 	if _, err := s.asTrustee(); err != nil {
 		return err
@@ -130,7 +130,7 @@ func (o *office) decideCount(ctx context.Context, p *planned, s *ballotState, a 
 		return s.noSecret()
 	}
 	decided := r.Domain
-	var counted *election.Place // which the node cannot find by itself
+	var counted *election.Place // the node cannot derive this entry itself
 	if r.Close == nil {
 		counted = &decided
 	}
@@ -175,7 +175,8 @@ func (s *ballotState) refuseWhileVoting(r *election.Result, registrarLost bool) 
 	return nil
 }
 
-// refuseSum refuses to name a sum to no avail, or against what was promised.
+// refuseSum refuses to approve a sum if that is redundant, or if this trustee has partially
+// decrypted a different one.
 func (o *office) refuseSum(ctx context.Context, s *ballotState, c *trustee.Count, secret *trustee.Secret, counted *election.Place) error {
 	ballot := nameOf(s.Definition).Short()
 	if c.Opening.Stage == ceremony.Opened {
@@ -198,7 +199,7 @@ func (o *office) refuseSum(ctx context.Context, s *ballotState, c *trustee.Count
 	return nil
 }
 
-// refuseEarlyResult refuses the past of an entry that shows too little of what cosigners had seen.
+// refuseEarlyResult refuses to count as of an entry that has too few cosigners' views in its past.
 func (o *office) refuseEarlyResult(r *election.Result) error {
 	rules := &o.r.Genesis().Rules
 	if have := len(rules.Cosigners) - len(r.Missing.Cosigners); r.Close == nil && r.Closing != nil && have < rules.Quorum {
@@ -208,7 +209,8 @@ func (o *office) refuseEarlyResult(r *election.Result) error {
 	return nil
 }
 
-// mayDecide reports whether it is worth a closer look whether this node's officer has something to decide as a trustee.
+// mayDecide is a cheap check of whether this node's officer might have a decision to make as a
+// trustee.
 func (o *office) mayDecide(ctx context.Context, b *livetally.Ballot) (bool, error) {
 	own, _ := o.r.Own()
 	if b.Standing != livetally.Official || b.Phase != election.PhaseDefined && b.Phase != election.PhaseClosed {
@@ -225,7 +227,7 @@ func (o *office) mayDecide(ctx context.Context, b *livetally.Ballot) (bool, erro
 	return secret != nil && secret.Sum.IsZero(), err
 }
 
-// decides returns what this node's officer has to decide as a trustee; empty if nothing.
+// decides returns the decision pending for this node's officer as a trustee, or "".
 func (s *SealedStatus) decides() election.Action {
 	if s.Own() == 0 {
 		return ""
@@ -239,7 +241,8 @@ func (s *SealedStatus) decides() election.Action {
 	return ""
 }
 
-// doubtKey warns of registering voters in a secret ballot that may never have a key.
+// checkKey warns against registering voters before key generation is complete, and refuses if it
+// has failed.
 func (o *office) doubtKey(ctx context.Context, p *planned, s *ballotState) error {
 	if s.Sealed == nil {
 		return nil
@@ -256,8 +259,9 @@ func (o *office) doubtKey(ctx context.Context, p *planned, s *ballotState) error
 	return nil
 }
 
-// ShareElsewhere makes this trustee's share of a count as the payload of a record of kind "ballot" that any party can write: it
-// says itself whose it is. So a trustee whose own log is frozen can still help.
+// ShareElsewhere returns this trustee's partial decryption as the payload of a "ballot" record. The
+// payload identifies the trustee, so any party can write it. This lets a trustee contribute even if
+// its own log is frozen.
 func ShareElsewhere(ctx context.Context, r *records.Reader, secrets *trustee.Secrets, ballot string, p problem.Progress) (*record.Dict, error) {
 	o := newOffice(r, ElectionOptions{Secrets: secrets})
 	if err := o.countHeld(ctx, p); err != nil {

@@ -14,14 +14,14 @@ import (
 	"pyvnode/node/records"
 )
 
-// VotersQuestion asks for the voters of a ballot, as far as they are held here, vouched for or not.
+// VotersQuestion requests a ballot's voters from all stored entries, whether vouched for or not.
 type VotersQuestion struct {
 	Ballot string `json:"ballot"`
-	At     string `json:"at,omitempty"`    // an entry whose past is counted, see [BallotQuestion]
-	Voter  string `json:"voter,omitempty"` // only who has this voter ID
+	At     string `json:"at,omitempty"`    // the entry as of which to count; see [BallotQuestion]
+	Voter  string `json:"voter,omitempty"` // limits the list to this voter ID
 }
 
-// Voter is a voter of a ballot, by the registration with which he votes now.
+// Voter is a voter's current registration in a ballot.
 type Voter struct {
 	VoterID   string              `json:"nuuid"`
 	Reg       record.ContentID    `json:"reg"`
@@ -31,11 +31,12 @@ type Voter struct {
 	Class     election.VoterClass `json:"class"`
 	Card      *election.CardKey   `json:"card,omitempty"`
 	Desk      *ledger.Origin      `json:"desk,omitempty"`
-	Proxy     string              `json:"proxy,omitempty"` // voter ID of who holds the vote
+	Proxy     string              `json:"proxy,omitempty"` // voter ID of the proxy holder
 	Contested bool                `json:"contested,omitempty"`
-	// Stands is what counts for the voter now: a cast, an uncast or a withdrawal; empty for nothing.
+	// Stands is the voter's effective action: cast, uncast or withdraw. It is empty if there is
+	// none.
 	Stands election.Action `json:"stands,omitempty"`
-	// FormerCards are those that the voter had before, which may be lost.
+	// FormerCards are the voter's earlier cards, which may have been lost.
 	FormerCards []election.CardKey `json:"former_cards,omitempty"`
 }
 
@@ -53,7 +54,7 @@ func (o *office) Voters(ctx context.Context, q VotersQuestion, p problem.Progres
 		return err
 	}
 	var v Voter
-	replaced := map[record.ContentID]election.Action{} // what stands for a voter by an older registration, by the next one
+	replaced := map[record.ContentID]election.Action{} // actions under replaced registrations, keyed by the successor
 	former := map[record.ContentID][]election.CardKey{}
 	for i := range registrations {
 		r := &registrations[i]
@@ -86,8 +87,8 @@ func (o *office) Voters(ctx context.Context, q VotersQuestion, p problem.Progres
 	return nil
 }
 
-// registrations returns the registrations that the registrar's log accepts, and at least those of the voter
-// who is asked for: in the past of an entry, if one is named. What came too late for the close stands for nobody.
+// registrations returns the registrations accepted from the registrar's log, as of q.At if set. If
+// q names a voter, other voters' may be omitted. Registrations that missed the close are excluded.
 func (o *office) registrations(ctx context.Context, s *ballotState, q VotersQuestion, p problem.Progress) ([]election.RegState, error) {
 	if q.At != "" {
 		r, _, err := o.countAt(ctx, s, q.At, p)
@@ -102,20 +103,20 @@ func (o *office) registrations(ctx context.Context, s *ballotState, q VotersQues
 	return o.b.Registrations(ctx, s.ID, q.Voter)
 }
 
-// MaxEnrolled is how many voters are registered in one go.
+// MaxEnrolled is the maximum number of voters in one batch.
 const MaxEnrolled = 1000
 
-// Enrolling are voters to be registered. They have voter IDs, and cards that were made before.
+// Enrolling is a batch of voters to register. Their voter IDs and cards must already exist.
 type Enrolling struct {
 	Ballot string        `json:"ballot"`
 	Voters []Registering `json:"voters"` // at most [MaxEnrolled]
 }
 
-// Enrolled says how many voters were registered, and how many were before.
+// Enrolled counts the voters that were newly registered and those that already were.
 type Enrolled struct {
 	New  int            `json:"new"`
 	Held int            `json:"held"`
-	Last *records.Place `json:"last,omitempty"` // of the new ones; all are confirmed with it
+	Last *records.Place `json:"last,omitempty"` // the last new entry; confirming it confirms them all
 }
 
 // Enroll implements [Elections].
@@ -152,7 +153,7 @@ func (o *office) Enroll(ctx context.Context, e Enrolling, p problem.Progress) (*
 	return done, err
 }
 
-// enter writes registrations into the ledger. One that is held already stays as it is.
+// enter writes registrations to the ledger, skipping those that are already stored.
 func (o *office) enter(ctx context.Context, ballot record.ContentID, toMake []records.ToMake, p problem.Progress) (*Enrolled, error) {
 	done := &Enrolled{}
 	err := o.w.NotedOnce(ctx, ballot.String(), func(w records.Writer) (string, error) {
@@ -170,7 +171,8 @@ func (o *office) enter(ctx context.Context, ballot record.ContentID, toMake []re
 	return done, err
 }
 
-// newRegistrations checks all voters, and returns the records to be made for those who are not registered yet.
+// newRegistrations validates all voters and returns the records to write for those not yet
+// registered.
 func (o *office) newRegistrations(ctx context.Context, s *ballotState, voters []Registering) (toMake []records.ToMake, err error) {
 	roll, err := o.activeRoll(ctx, s)
 	if err != nil {
@@ -230,5 +232,5 @@ func (o *office) newRegistrations(ctx context.Context, s *ballotState, voters []
 	return toMake, nil
 }
 
-// RegisteringVoters is what is done while voters are registered.
+// RegisteringVoters is the progress label used while voters are being registered.
 const RegisteringVoters = "registering"

@@ -15,8 +15,8 @@ import (
 	"pyvnode/node/records"
 )
 
-// voter finds the registration that somebody names, by voter ID or by a prefix of its content ID.
-// Of several registrations of one voter it is the active one.
+// voter looks up a registration by voter ID or a prefix of its content ID. If the voter has
+// several, it returns the active one.
 func (s *ballotState) voter(name string) (*election.RegState, error) {
 	found, err := s.find(name)
 	if err != nil {
@@ -84,7 +84,7 @@ func (o *office) register(ctx context.Context, p *planned, s *ballotState, in *R
 	return nil
 }
 
-// takesVoters refuses to register anybody if this node cannot, or if it is too late.
+// takesVoters returns a refusal if this node is not the registrar or the end has been announced.
 func (s *ballotState) takesVoters() error {
 	if err := s.asRegistrar("register voters"); err != nil {
 		return err
@@ -95,7 +95,7 @@ func (s *ballotState) takesVoters() error {
 	return nil
 }
 
-// notLate refuses new voters of a ballot that is open, unless it allows them.
+// notLate refuses new voters in an open ballot, unless it allows late registration.
 func (s *ballotState) notLate() error {
 	if s.word.Opened != nil && !s.Late {
 		return problem.Refuse(problem.ClassFailure, "late", "", "the ballot was opened with entry %s, and allows no late registrations", placeText(*s.word.Opened))
@@ -103,7 +103,7 @@ func (s *ballotState) notLate() error {
 	return nil
 }
 
-// registers says what a registration means.
+// registers describes the effects of a registration.
 func (p *planned) registers(s *ballotState, r *election.Registration, old *election.RegState, in *Registering) {
 	p.Voter, p.Commit, p.Proxy = r.VoterID, r.Commit, s.Holder(r)
 	if r.Replaces == nil {
@@ -117,7 +117,7 @@ func (p *planned) registers(s *ballotState, r *election.Registration, old *elect
 	}
 	p.holdsVote(s, r, old)
 	switch {
-	case old != nil && old.Card == r.Card && old.Desk == r.Desk: // only who holds the vote is another
+	case old != nil && old.Card == r.Card && old.Desk == r.Desk: // only the proxy holder changes
 	case r.Replaces != nil && s.word.Opened != nil:
 		p.changes("voter %s gets another way to vote; the old one is void from then on, and an existing vote counts until the new one is used", r.VoterID)
 	case r.Replaces != nil:
@@ -135,7 +135,7 @@ func (p *planned) registers(s *ballotState, r *election.Registration, old *elect
 	}
 }
 
-// replacing takes over what a registration keeps of the one that it replaces.
+// replacing finds the registration that r replaces, if any, and copies the inherited fields to r.
 func (s *ballotState) replacing(r *election.Registration, in *Registering) (*election.RegState, error) {
 	if in.Replaces == "" {
 		r.Proxy = in.Proxy
@@ -151,8 +151,8 @@ func (s *ballotState) replacing(r *election.Registration, in *Registering) (*ele
 	return old, in.takeOver(r, old)
 }
 
-// takeOver takes over what a registration keeps of the one that it replaces: also how the voter votes, and who holds the vote, if
-// nothing else is said.
+// takeOver copies to r the fields that it inherits from old. These include the card or desk and the
+// proxy, unless the request sets them.
 func (in *Registering) takeOver(r *election.Registration, old *election.RegState) error {
 	if in.VoterID != "" && in.VoterID != old.VoterID || in.Weight != 0 && in.Weight != old.Weight {
 		return problem.Refuse(problem.ClassUsage, "malformed", "leave both out", "a registration keeps the voter ID and the weight of the one that it replaces: %s and %d",
@@ -171,13 +171,14 @@ func (in *Registering) takeOver(r *election.Registration, old *election.RegState
 	return nil
 }
 
-// OwnCardPage is the path, below that of a casting page, of the page on which voters make a card of their own.
+// OwnCardPage is the path, relative to a casting page, of the page where voters generate their own
+// card.
 const OwnCardPage = "card"
 
-// says reports whether it is said how the voter votes.
+// hasMethod reports whether the request specifies a card or a desk.
 func (in *Registering) says() bool { return in.Card != "" || in.NewCard || in.Desk != "" }
 
-// actingFor says who acts for the voter.
+// actingFor sets the registration's card or desk from the request.
 func (s *ballotState) actingFor(p *planned, r *election.Registration, in *Registering, network ledger.Hash) error {
 	if in.Desk == "" && s.Voters == election.ByDesk {
 		return problem.Refuse(problem.ClassFailure, "desks-only", "name the voter's desk", "the ballot takes votes at desks only").Try(problem.GiveOption, "desk")
@@ -212,7 +213,7 @@ func (s *ballotState) actingFor(p *planned, r *election.Registration, in *Regist
 	return nil
 }
 
-// mayRegister refuses a second registration of a voter, and late ones if the ballot does.
+// mayRegister refuses a duplicate registration, and a late one unless the ballot allows it.
 func (s *ballotState) mayRegister(r *election.Registration) error {
 	if err := s.notLate(); err != nil {
 		return err
@@ -231,7 +232,7 @@ func (s *ballotState) mayRegister(r *election.Registration) error {
 	return nil
 }
 
-// atDesk finds a registration for which this node acts as the desk.
+// atDesk looks up a registration for which this node is the desk.
 func (o *office) atDesk(s *ballotState, name string) (*election.RegState, error) {
 	if s.Sealed != nil {
 		return nil, problem.Refuse(problem.ClassDenied, "cards-only", "the voter votes with the card, also on the casting page; a voter without one gets one from the registrar",
@@ -313,7 +314,8 @@ func (o *office) vote(p *planned, s *ballotState, a *Act) error {
 	return err
 }
 
-// citeFor says what a record for a voter has to have in its past, and what makes it safe.
+// citeFor sets the entries that a voter's record must cite, and those that must be confirmed for it
+// to be safe.
 func (o *office) citeFor(p *planned, s *ballotState, r *election.RegState) {
 	p.Voter, p.Stood, p.Reg, p.Commit, p.Proxy = r.VoterID, r.Stands, r.ID.String(), r.Commit, s.Holder(r.Registration)
 	p.cites(s.own, r.At)
@@ -332,7 +334,7 @@ func (s *ballotState) mayReplace(r *election.RegState) error {
 	return problem.Refuse(problem.ClassFailure, "overwrite-limit", "", "the vote of voter %s cannot be changed any more: in this ballot %s", r.VoterID, Replaceable(s.Overwrite))
 }
 
-// Replaceable says how often a vote can be replaced, if there is a limit.
+// Replaceable describes a limit on how often a vote can be replaced.
 func Replaceable(limit int) string {
 	if limit == 0 {
 		return "a vote cannot be replaced"
@@ -340,7 +342,7 @@ func Replaceable(limit int) string {
 	return "a vote can be replaced " + problem.Plural(limit, "time", "times")
 }
 
-// withdraw plans that a registration ends: at its desk for the voter, or by the registrar.
+// withdraw plans the end of a registration, either at the voter's desk or by the registrar.
 func (o *office) withdraw(ctx context.Context, p *planned, s *ballotState, a *Act) error {
 	r, err := s.voter(a.Voter)
 	if err != nil {
@@ -378,7 +380,7 @@ func (o *office) withdraw(ctx context.Context, p *planned, s *ballotState, a *Ac
 	return err
 }
 
-// challenge plans to publish a voter's word about a vote at a desk.
+// challenge plans the publication of a voter's objection to a desk vote.
 func (o *office) challenge(ctx context.Context, p *planned, s *ballotState, a *Act) error {
 	code, err := election.ParseCode(a.Code)
 	if err != nil {
@@ -404,7 +406,7 @@ func (o *office) challenge(ctx context.Context, p *planned, s *ballotState, a *A
 	return err
 }
 
-// chosen reads what was chosen; see [election.Definition.Choose].
+// chosen parses choices; see [election.Definition.Choose].
 func chosen(d *election.Definition, texts []string) (election.Choices, error) {
 	c, err := d.Choose(texts)
 	if err != nil {
