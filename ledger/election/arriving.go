@@ -6,15 +6,15 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// What an entry that arrives changes in a count that is up to date.
+// Incremental updates: how a new entry changes an up-to-date count.
 
-// chainVotes are the votes of a chain, in its order, and how many of them are known to be in time.
+// chainVotes lists the votes of a chain in order, and how many of them are known to be in time.
 type chainVotes struct {
 	votes  []uint32
 	inTime int
 }
 
-// followChains begins to follow what becomes backed.
+// followChains starts tracking which votes become backed.
 func (t *tally) followChains() {
 	t.chains = map[uint32]*chainVotes{}
 	for _, i := range t.ballot.events {
@@ -26,12 +26,12 @@ func (t *tally) followChains() {
 		}
 	}
 	for _, c := range t.chains {
-		slices.Sort(c.votes) // events have numbers in the order in which they stand in a chain
+		slices.Sort(c.votes) // event indexes ascend along a chain
 		t.advance(c, false)
 	}
 }
 
-// follow notes a vote of the domain under its chain.
+// follow records a vote in the domain under its chain.
 func (t *tally) follow(i uint32) {
 	e := &t.ev.list[i]
 	if !e.is(vote) || e.action == doesRegister || e.action == doesChallenge || !t.plain.Has(e.id) {
@@ -46,7 +46,8 @@ func (t *tally) follow(i uint32) {
 	c.votes = append(c.votes, i)
 }
 
-// advance goes over the votes of a chain that have come to be in time.
+// advance moves past the votes of a chain that are now in time. If changes is set, it marks their
+// registrations for recounting.
 func (t *tally) advance(c *chainVotes, changes bool) {
 	for ; c.inTime < len(c.votes); c.inTime++ {
 		e := &t.ev.list[c.votes[c.inTime]]
@@ -59,15 +60,15 @@ func (t *tally) advance(c *chainVotes, changes bool) {
 	}
 }
 
-// touch has the registration counted again that an event names.
+// touch marks the registration that an event refers to for recounting.
 func (t *tally) touch(e *event) {
 	if n := t.registrationOf(e); n >= 0 {
 		t.dirty(n)
 	}
 }
 
-// add takes up an entry that the domain has taken up already, with the chains of which it made more
-// backed. It reports false if all has to be counted anew.
+// add processes an entry that was already added to the domain. grown lists the chains whose backed
+// prefix it extended. It reports false if a full recount is needed.
 func (t *tally) add(id count.ID, grown *[]uint32) bool {
 	t.see()
 	opened, closing := t.opened, t.closing
@@ -85,12 +86,12 @@ func (t *tally) add(id count.ID, grown *[]uint32) bool {
 	return t.opened == opened && t.closing == closing
 }
 
-// arrive takes up the event of an entry.
+// arrive processes a new event. It reports false if a full recount is needed.
 func (t *tally) arrive(i uint32) bool {
 	e := &t.ev.list[i]
 	switch e.action {
 	case doesDefine:
-		return e.ballot != t.number // which another entry has defined already
+		return e.ballot != t.number // a second definition of this ballot
 	case doesServe:
 		delete(t.served, t.g.Log(e.id))
 	case doesShut, doesView:
@@ -108,13 +109,13 @@ func (t *tally) arrive(i uint32) bool {
 	return true
 }
 
-// names reports whether a shut or view names the closing.
+// names reports whether a shut or view refers to the closing.
 func (t *tally) names(e *event) bool {
 	return e.more != nil && slices.Contains(e.more.closings, t.ev.event(*t.closing).hash)
 }
 
-// grew takes up that more of a chain is backed. It reports false if that is of the registrar's log,
-// which forked: then another branch may count.
+// grew handles the growth of a chain's backed prefix. It reports false if the chain belongs to the
+// registrar's log and that log has forked, because a different branch may count now.
 func (t *tally) grew(chain uint32) bool {
 	log := t.g.Log(t.g.Tail(chain))
 	chains := t.g.Chains(log)
@@ -133,8 +134,8 @@ func (t *tally) grew(chain uint32) bool {
 	return true
 }
 
-// refork looks anew after which entry a log parts into branches that are backed. If that changed,
-// all votes in it are counted again.
+// refork recomputes where a log forks into backed branches. If that changed, it marks all votes in
+// the log for recounting.
 func (t *tally) refork(log uint32, chains []uint32) {
 	before := t.forks[log]
 	delete(t.forks, log)

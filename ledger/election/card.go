@@ -12,36 +12,37 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// cardScheme begins the text of a card. The number is the version of the text.
+// cardScheme is the prefix of a card's text. The number is the format version.
 const cardScheme = "pyvnode:card/1?"
 
-// Bounds of a card's text.
+// Limits on a card's text.
 const (
 	MaxCardText  = 4096 // bytes
 	MaxCardNodes = 8
 )
 
-// Card is what a voter gets, on paper with a QR code, or in a file: what it takes to vote. All but
-// the ballot may be missing, and is then asked for. A card without a code is no secret.
+// Card is a voter's credential, handed out on paper as a QR code or in a file. Every field but
+// Ballot may be missing, in which case the voter is asked for it. A card without a code is not
+// secret.
 type Card struct {
 	Code    Code
-	Network ledger.Hash      // zero if the card does not say
-	Ballot  record.ContentID // of the definition
-	Nodes   []string         // multiaddrs with peer IDs, to try in this order
+	Network ledger.Hash      // zero if not specified
+	Ballot  record.ContentID // content ID of the definition
+	Nodes   []string         // multiaddrs with peer IDs, in the order to try
 }
 
-// String returns the text of a card without its code, for messages.
+// String returns the card's text without its code, for use in messages.
 func (c *Card) String() string {
 	public := *c
 	public.Code = Code{}
 	return public.Print()
 }
 
-// Print returns the text of the card as QR codes and files hold it:
+// Print returns the card's text as stored in QR codes and files:
 //
 //	pyvnode:card/1?code=7K3QP-…&network=<64 hex digits>&ballot=<64 hex digits>&node=/ip4/…/p2p/12D3KooW…
 //
-// What is not known is left out, and "node" stands once for each node. Nothing is escaped.
+// Unset fields are omitted, and "node" is repeated for each node. Nothing is escaped.
 func (c *Card) Print() string {
 	var fields []string
 	if !c.Code.IsZero() {
@@ -59,9 +60,9 @@ func (c *Card) Print() string {
 	return cardScheme + strings.Join(fields, "&")
 }
 
-// ParseCard reads the text of a card, or a code alone. Space anywhere in it is passed over, so that
-// a text that was wrapped into lines is still one; so is the address of a page before it, up to a #. The error says what is wrong with which part;
-// that of the code is a [*CodeError]. It never quotes the code.
+// ParseCard parses a card's text or a bare code. It ignores all whitespace, so the text may be
+// wrapped, and a leading URL up to a #. The error names the invalid field, and wraps a [*CodeError]
+// if that is the code. It never quotes the code.
 func ParseCard(text string) (*Card, error) {
 	if len(text) > MaxCardText {
 		return nil, fmt.Errorf("the card has %d bytes; %d are allowed", len(text), MaxCardText)
@@ -109,7 +110,7 @@ func (c *Card) set(name, value string) (err error) {
 		c.Code, err = ParseCode(value)
 	case "network":
 		if c.Network, err = ledger.ParseHash(value); err == nil && c.Network.IsZero() {
-			err = errZero // which would stand for one that is not known
+			err = errZero // zero means unset
 		}
 	case "ballot":
 		if c.Ballot, err = record.ParseContentID(value); err == nil && c.Ballot == (record.ContentID{}) {

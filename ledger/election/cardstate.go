@@ -9,20 +9,21 @@ import (
 	"pyvnode/ledger/sealed"
 )
 
-// CardState is how a ballot and a card in it stand, without what others voted.
+// CardState is the state of a ballot and of one card in it. It reveals nothing about other votes.
 type CardState struct {
 	Definition   Place
 	Opened       *Place // nil if not opened
-	Closed       bool   // nothing that is said from now on can count: the views, or the close, are there
-	Registration *Place // the newest accepted one that names the card; nil if none does
-	Replaced     bool   // by another registration
-	Withdrawn    bool   // by the card, or before the opening by the registrar
-	Spent        bool   // its vote was replaced as often as the ballot allows
-	// Carriers are entries with the card's valid statements, one for each, highest number first. If
-	// one has the opening in its past, it is such a one.
+	Closed       bool   // no further vote can count: the views or the close exist
+	Registration *Place // newest accepted registration of the card; nil if none
+	Replaced     bool   // replaced by another registration
+	Withdrawn    bool   // withdrawn by the card, or by the registrar before the opening
+	Spent        bool   // the vote was replaced as often as the ballot allows
+	// Carriers holds one entry for each valid statement of the card, highest number first. Entries
+	// with the opening in their causal past are preferred.
 	Carriers []Carrier
-	// Election is what votes of a sealed ballot are encrypted to, and Ready are the entries in which its
-	// trustees confirmed that, in their order. Both are nil before it is opened.
+	// Election holds the public parameters that the votes of a sealed ballot are encrypted with.
+	// Ready lists the entries in which the trustees confirmed them, in trustee order. Both are nil
+	// until the ballot is opened.
 	Election *sealed.Election
 	Ready    []Place
 }
@@ -30,11 +31,11 @@ type CardState struct {
 // Carrier is an entry that carries a statement.
 type Carrier struct {
 	Place
-	Opened bool // it has the opening in its past
+	Opened bool // the opening is in the entry's causal past
 }
 
-// Card returns how the ballot and a card in it stand. A zero card is none. The error is that of
-// [Live.Result].
+// Card returns the state of the ballot and of a card in it. Pass the zero key for the ballot alone.
+// It fails like [Live.Brief].
 func (l *Live) Card(card CardKey) (CardState, error) {
 	t, err := l.current()
 	if err != nil {
@@ -45,8 +46,8 @@ func (l *Live) Card(card CardKey) (CardState, error) {
 	return s, nil
 }
 
-// Verdict returns how the vote in an entry stands: that of a desk, or the statement of a card.
-// It reports false if the domain has no such vote. The error is that of [Live.Brief].
+// Verdict returns the verdict on the vote in an entry, which is a desk's vote or a card's
+// statement. It reports false if the domain has no such vote. It fails like [Live.Brief].
 func (l *Live) Verdict(id count.ID) (v count.Verdict, ok bool, err error) {
 	t, err := l.current()
 	if err != nil || !t.plain.Has(id) || !t.ev.known(id) {
@@ -72,8 +73,9 @@ func (l *Live) Verdict(id count.ID) (v count.Verdict, ok bool, err error) {
 	return v, true, nil
 }
 
-// over reports whether nothing counts that is said from now on: k cosigners have said what they had
-// seen, so less than k are left whose citations are in time. Where nobody cosigns the close decides.
+// over reports whether it is too late for new votes to count. That is so once k cosigners have
+// published their views, because fewer than k remain whose citations are in time. Without
+// cosigners, the close decides.
 func (t *tally) over() bool {
 	if t.closing == nil || t.k > 0 {
 		return t.closing != nil && len(t.viewed) >= t.k
@@ -84,7 +86,7 @@ func (t *tally) over() bool {
 	})
 }
 
-// card returns how a card stands.
+// card returns the state of a card.
 func (t *tally) card(card CardKey) (s CardState) {
 	for _, id := range t.ballot.official {
 		if t.plain.Has(id) {
@@ -120,7 +122,7 @@ func (t *tally) entryOf(id count.ID) Place {
 	return Place{t.g.Origin(id), t.g.Seq(id), t.ev.event(id).hash}
 }
 
-// readyPlaces returns where each trustee said that the key of an open ballot is made.
+// readyPlaces returns the entry in which each trustee confirmed the key of an opened ballot.
 func (t *tally) readyPlaces() []Place {
 	if t.ready != nil {
 		return t.ready
@@ -136,7 +138,7 @@ func (t *tally) readyPlaces() []Place {
 	return t.ready
 }
 
-// ofCard returns the newest registration that names a card; -1 if there is none.
+// ofCard returns the newest registration of a card, or -1.
 func (w *walk) ofCard(card CardKey) int32 {
 	if w.cards == nil {
 		w.cards = map[CardKey]int32{}
@@ -152,15 +154,15 @@ func (w *walk) ofCard(card CardKey) int32 {
 	return -1
 }
 
-// statementsOf returns the best carrier of each valid statement of a registration's card, highest number
-// first.
+// statementsOf returns the preferred carrier of each valid statement by a registration's card,
+// highest number first.
 func (t *tally) statementsOf(r *voterReg) (statements []*event) {
 	best := map[ledger.Hash]*event{}
 	for _, e := range t.votesOf(r) {
 		if !e.is(carrier) || t.general(e) != undecided {
 			continue
 		}
-		// The oldest is the last one that comes by here.
+		// Votes come newest first, so the oldest carrier wins.
 		if before := best[e.statementID]; before == nil || !t.hasOpen(before.id) || t.hasOpen(e.id) {
 			best[e.statementID] = e
 		}

@@ -12,27 +12,26 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Certificate is a result document with the signed entries in which officers of cosigners state
-// that they computed the same. It is checked with the genesis document and nothing else: whoever
-// holds it need not trust who gave it to him. What it does not show is that those cosigners had
-// seen the same ledger; their `result` entries stand in their logs for that.
+// Certificate is a result document together with the signed entries in which the cosigners'
+// officers state that they computed the same result. Verifying it takes only the genesis document,
+// so its source need not be trusted. It does not prove that those cosigners had seen the same
+// ledger; for that, see the `result` entries in their logs.
 type Certificate struct {
 	Format   int             `json:"certificate"` // 1
-	Document json.RawMessage `json:"document"`    // the bytes of [Document.Bytes]
-	// Results are whole entries, in the order of the cosigners in the genesis document, one of each.
+	Document json.RawMessage `json:"document"`    // output of [Document.Bytes]
+	// Results holds complete entries, one per cosigner, in the order of the genesis document.
 	Results [][]byte `json:"results"` // base64
 }
 
-// CertificateFormat is the only format there is.
+// CertificateFormat is the only supported format version.
 const CertificateFormat = 1
 
-// MaxCertificate bounds a certificate in bytes.
+// MaxCertificate is the maximum size of a certificate in bytes.
 const MaxCertificate = 16 << 20
 
-// NewCertificate puts a certificate together from entries of kind ballot that state a result.
-// Those that state another result, or another entry, and those of others than cosigners are left
-// out; of each cosigner the first one that fits is taken. It fails if fewer than the quorum are
-// left.
+// NewCertificate builds a certificate from ballot entries that state a result. It skips entries
+// that state a different result, refer to a different entry or are not by a cosigner, and uses the
+// first match from each cosigner. It fails if fewer than a quorum remain.
 func NewCertificate(g *ledger.Genesis, d *Document, stated []*ledger.Entry) (*Certificate, error) {
 	raw, err := d.Bytes()
 	if err != nil {
@@ -54,7 +53,7 @@ func NewCertificate(g *ledger.Genesis, d *Document, stated []*ledger.Entry) (*Ce
 	return c, c.enough(g)
 }
 
-// NoQuorumError says that too few cosigners stated the result.
+// NoQuorumError reports that too few cosigners stated the result.
 type NoQuorumError struct{ Have, Need int }
 
 func (e *NoQuorumError) Error() string {
@@ -71,7 +70,7 @@ func (c *Certificate) enough(g *ledger.Genesis) error {
 	return nil
 }
 
-// states checks that an entry states a result, and is signed.
+// states checks that an entry is validly signed and states the given result.
 func states(g *ledger.Genesis, e *ledger.Entry, d *Document, digest ledger.Hash) error {
 	h := &e.Header
 	if h.Kind != KindBallot {
@@ -111,9 +110,9 @@ func (c *Certificate) Bytes() ([]byte, error) {
 	return jcs.Transform(plain)
 }
 
-// CheckCertificate reads and checks a certificate: the document is written as it must be, and its
-// sums come out; and k cosigners of the network signed that they computed it. It returns the
-// document and those cosigners.
+// CheckCertificate parses and verifies a certificate: the document must be canonical, its sums must
+// add up, and k cosigners of the network must have signed it. It returns the document and those
+// cosigners.
 func CheckCertificate(g *ledger.Genesis, raw []byte) (*Document, []ledger.Origin, error) {
 	if len(raw) > MaxCertificate {
 		return nil, nil, fmt.Errorf("the certificate has %d bytes, at most %d are allowed", len(raw), MaxCertificate)
@@ -165,8 +164,8 @@ func CheckCertificate(g *ledger.Genesis, raw []byte) (*Document, []ledger.Origin
 	return d, who, c.enough(g)
 }
 
-// ParseDocument reads a result document strictly: it must be written exactly as [Document.Bytes]
-// writes it, and its sums must come out.
+// ParseDocument parses a result document strictly: it must match the output of [Document.Bytes],
+// and its sums must add up.
 func ParseDocument(raw []byte) (*Document, error) {
 	if len(raw) > MaxCertificate {
 		return nil, fmt.Errorf("the result document has %d bytes, at most %d are allowed", len(raw), MaxCertificate)
@@ -196,7 +195,7 @@ func ParseDocument(raw []byte) (*Document, error) {
 	return &d, nil
 }
 
-// strict reads JSON without passing over what it does not know.
+// strict decodes JSON, rejecting unknown fields and trailing data.
 func strict(raw []byte, into any) error {
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.DisallowUnknownFields()

@@ -13,8 +13,8 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Choices are what somebody chose: the IDs of options by the ID of their question. In canonical
-// form the options of a question ascend in the order of their bytes, without repeats.
+// Choices maps question IDs to the IDs of the chosen options. In canonical form, each question's
+// options are sorted bytewise and have no duplicates.
 type Choices map[string][]string
 
 // Canonical returns the choices in canonical form.
@@ -26,8 +26,8 @@ func (c Choices) Canonical() Choices {
 	return out
 }
 
-// inOrder returns the choices with the options of each question in the order of their bytes. It changes
-// none, because several records may share them.
+// inOrder returns the choices with each question's options sorted bytewise. It does not modify c,
+// which several records may share.
 func (c Choices) inOrder() Choices {
 	for question, options := range c {
 		if !slices.IsSorted(options) {
@@ -38,7 +38,7 @@ func (c Choices) inOrder() Choices {
 	return c
 }
 
-// questions returns the IDs of the questions in the order of their bytes.
+// questions returns the question IDs, sorted bytewise.
 func (c Choices) questions() []string {
 	all := make([]string, 0, len(c))
 	for question := range c {
@@ -48,7 +48,7 @@ func (c Choices) questions() []string {
 	return all
 }
 
-// dict returns the choices with the questions in the order of their bytes.
+// dict returns the choices as a record dict, with the questions sorted bytewise.
 func (c Choices) dict() *record.Dict {
 	d := new(record.Dict)
 	for _, question := range c.questions() {
@@ -61,7 +61,8 @@ func (c Choices) dict() *record.Dict {
 	return d
 }
 
-// Validate says why choices are not in canonical form or over the bounds of any ballot.
+// Validate checks that the choices are in canonical form and within the limits that apply to all
+// ballots.
 func (c Choices) Validate() error {
 	if len(c) > MaxQuestions {
 		return fmt.Errorf("there are choices for %d questions; a ballot has at most %d", len(c), MaxQuestions)
@@ -88,9 +89,9 @@ func (c Choices) Validate() error {
 
 var errSecret = errors.New("the ballot is secret: choices are encrypted, and must not be written in the open")
 
-// CheckChoices says what about choices that are to be cast does not fit the questions, in words. No choice
-// at all, of all questions or of some, is a blank vote whatever the least number is. It refuses all in a
-// sealed ballot, where [Definition.Plain] is what is encrypted.
+// CheckChoices checks that choices match the ballot's questions. Choosing nothing in a question is
+// a blank vote, regardless of its minimum. It always fails for a sealed ballot, where the output of
+// [Definition.Plain] is encrypted instead.
 func (d *Definition) CheckChoices(c Choices) error {
 	if d.Sealed != nil {
 		return errSecret
@@ -98,7 +99,7 @@ func (d *Definition) CheckChoices(c Choices) error {
 	return d.fit(c)
 }
 
-// fit says what about choices does not fit the questions.
+// fit checks that choices match the ballot's questions.
 func (d *Definition) fit(c Choices) error {
 	for _, id := range c.questions() {
 		i := slices.IndexFunc(d.Questions, func(q Question) bool { return q.ID == id })
@@ -132,7 +133,7 @@ func optionsAre(n int) string {
 	return fmt.Sprintf("%d options are", n)
 }
 
-// Takes says how many options of a question may be chosen, if any are.
+// Takes describes how many options a non-blank vote may choose.
 func (q *Question) Takes() string {
 	least := max(q.Min, 1)
 	if least >= q.Max {
@@ -141,9 +142,9 @@ func (q *Question) Takes() string {
 	return fmt.Sprintf("%d to %d", least, q.Max)
 }
 
-// Choose reads choices as people write them: [QUESTION=]OPTION[,OPTION …] each, by ID or exact label.
-// The question may be left out if there is one only. The choices are in canonical form and fit the
-// questions.
+// Choose parses choices typed by a user. Each has the form [QUESTION=]OPTION[,OPTION …], using IDs
+// or exact labels. The question may be omitted if there is only one. The result is in canonical
+// form and valid for the ballot.
 func (d *Definition) Choose(texts []string) (Choices, error) {
 	c := Choices{}
 	for _, text := range texts {
@@ -165,7 +166,7 @@ func (d *Definition) Choose(texts []string) (Choices, error) {
 	return c, d.fit(c)
 }
 
-// question finds the question that a choice is about, and the options in it.
+// question returns the question that a typed choice refers to, and the text of its options.
 func (d *Definition) question(text string) (*Question, string) {
 	for i := range d.Questions {
 		q := &d.Questions[i]
@@ -181,8 +182,8 @@ func (d *Definition) question(text string) (*Question, string) {
 	return nil, ""
 }
 
-// Choose finds the options that a text names by ID or exact label, with commas between them, and
-// returns their IDs in canonical form. Where options are ranked, the first one is the most preferred.
+// Choose parses a comma-separated list of option IDs or exact labels, and returns the IDs in
+// canonical form. In a ranked question, the first option is the most preferred.
 func (q *Question) Choose(text string) ([]string, error) {
 	var ids []string
 	for parts := strings.Split(text, ","); len(parts) > 0; {
@@ -203,8 +204,8 @@ func (q *Question) Choose(text string) ([]string, error) {
 	return ids, nil
 }
 
-// first finds the option that a text names first, of which the parts between commas are given. Its name
-// may have commas, such as "Okoro, Ben", so the longest one is taken.
+// first returns the first option in a list that was split at commas. Labels may contain commas, as
+// in "Okoro, Ben", so the longest match wins.
 func (q *Question) first(parts []string) (name string, option int) {
 	for n := min(len(parts), MaxLabel); n > 0; n-- {
 		name = strings.Join(parts[:n], ",")
@@ -219,7 +220,7 @@ func (q *Question) first(parts []string) (name string, option int) {
 	return name, option
 }
 
-// Say says in words what is chosen. Nil are the choices of a sealed vote, which nobody knows.
+// Say describes the choices in words. In a sealed ballot, nil stands for encrypted choices.
 func (d *Definition) Say(c Choices) string {
 	if d.Sealed != nil && c == nil {
 		return "secret"
@@ -236,8 +237,8 @@ func (d *Definition) Say(c Choices) string {
 	return strings.Join(parts, "; ")
 }
 
-// Labels returns the labels of what is chosen in a question, in the order of its options, or of their ranks; nil if
-// nothing is.
+// Labels returns the labels of the options chosen in a question, in definition order or by rank. It
+// returns nil if none is chosen.
 func (q *Question) Labels(c Choices) (labels []string) {
 	if ranking, ok := q.plain(c[q.ID]); ok && q.Rule != "" {
 		for _, id := range ranking {
@@ -262,9 +263,9 @@ func validID(of, id string) error {
 	return nil
 }
 
-// appendKey appends a text that is the same for the same choices only.
+// appendKey appends a map key that is unique to the choices.
 func (c Choices) appendKey(dst []byte) []byte {
-	if len(c) == 1 { // as in most ballots
+	if len(c) == 1 { // the common case
 		for question, options := range c {
 			return appendTexts(appendTexts(dst, question), options...)
 		}
@@ -275,7 +276,7 @@ func (c Choices) appendKey(dst []byte) []byte {
 	return dst
 }
 
-// appendTexts appends texts so that other ones never look the same.
+// appendTexts appends an unambiguous, length-prefixed encoding of texts.
 func appendTexts(dst []byte, texts ...string) []byte {
 	dst = binary.AppendUvarint(dst, uint64(len(texts)))
 	for _, text := range texts {
@@ -284,13 +285,13 @@ func appendTexts(dst []byte, texts ...string) []byte {
 	return dst
 }
 
-// evaluation is what choices are worth in a ballot.
+// evaluation is a set of choices resolved against a ballot's questions.
 type evaluation struct {
 	bad    bool
-	chosen [][]uint8 // by question: indexes of options; none is blank
+	chosen [][]uint8 // option indexes by question; empty means blank
 }
 
-// evaluate says what choices are worth. One bad choice makes all of them bad.
+// evaluate resolves choices against the ballot. One invalid choice invalidates all of them.
 func (d *Definition) evaluate(c Choices) evaluation {
 	e := evaluation{chosen: make([][]uint8, len(d.Questions))}
 	known := 0
@@ -321,8 +322,8 @@ func (d *Definition) evaluate(c Choices) evaluation {
 	return e
 }
 
-// originalChoice makes out what the vprim of the original's programs means, in a ballot of one
-// question: an option by its ID, else by its exact label; or blank.
+// originalChoice interprets the vprim field sent by original clients. In a ballot with one
+// question, it is an option's ID, else an option's exact label, or blank.
 func (d *Definition) originalChoice(prim string) (option string, blank, ok bool) {
 	if prim == "" || prim == "None" {
 		return "", true, true

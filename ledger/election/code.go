@@ -14,65 +14,66 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// CodeLength is how many characters a code has, hyphens not counted. The last is the check
+// CodeLength is the number of characters in a code, excluding hyphens. The last one is the check
 // character.
 const CodeLength = 20
 
-// codeGroup is how many characters stand together where a code is written for people.
+// codeGroup is the number of characters per group in a printed code.
 const codeGroup = 5
 
-// maxCodeText bounds the text in which a code is looked for, in bytes: more is no code.
+// maxCodeText is the maximum length in bytes of a text to be parsed as a code.
 const maxCodeText = 256
 
-// codeAlphabet is Crockford's base32: no I, L, O and U, which are read as others or as words.
+// codeAlphabet is Crockford's base32. It omits I, L and O, which are easily misread, and U, to
+// avoid accidental words.
 const codeAlphabet = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 
-// Domains of what is hashed.
+// Domain separation prefixes for hashes.
 const (
 	checkDomain   = "pyvnode/card-check/1\n"
 	cardKeyDomain = "pyvnode/card-key/1\n"
 	slipDomain    = "pyvnode/slip/1\n"
 )
 
-// Code is what stands on a voter's card, and in the same form on the slip of a vote at a desk: 95
-// random bits as 19 characters, and a check character. Who has a card's code can vote with it. Its
-// one canonical text, which is what is hashed, is the 20 characters in upper case without anything
-// between them; see [Code.Canonical]. The zero Code is none.
+// Code is the secret on a voter's card, and also the format of the code on a desk's slip: 95 random
+// bits in 19 characters, plus a check character. Anyone who knows a card's code can vote with it.
+// Hashes use its canonical form, 20 upper-case characters without separators; see [Code.Canonical].
+// The zero Code means no code.
 type Code struct{ canonical string }
 
-// NewCode makes a code of random bytes.
+// NewCode returns a random code.
 func NewCode() Code {
 	var raw [CodeLength - 1]byte
-	_, _ = rand.Read(raw[:]) // which never fails
+	_, _ = rand.Read(raw[:]) // never fails
 	for i, b := range raw {
-		raw[i] = codeAlphabet[b%byte(len(codeAlphabet))] // 256 is a multiple of 32, so all are equally likely
+		raw[i] = codeAlphabet[b%byte(len(codeAlphabet))] // unbiased, because 32 divides 256
 	}
 	return Code{string(raw[:]) + string(checkCharacter(string(raw[:])))}
 }
 
-// checkCharacter returns what stands after the 19 characters of a code: the first five bits of a
-// hash of them. A wrong character is found with a probability of 31 in 32.
+// checkCharacter returns the check character for the first 19 characters of a code: the first five
+// bits of their hash. It detects a typo with probability 31/32.
 func checkCharacter(characters string) byte {
 	sum := sha256.Sum256([]byte(checkDomain + characters))
 	return codeAlphabet[sum[0]>>3]
 }
 
-// CodeFault is what is wrong with a text that was to be a code.
+// CodeFault classifies an invalid code.
 type CodeFault string
 
-// What is wrong with a code.
+// The ways in which a code can be invalid.
 const (
 	CodeLengthWrong    CodeFault = "length"
 	CodeCharacterWrong CodeFault = "character"
 	CodeCheckWrong     CodeFault = "check"
 )
 
-// CodeError says what is wrong with a code, without quoting more of it than a wrong character.
+// CodeError describes an invalid code. It reveals at most one invalid character of it.
 type CodeError struct {
 	Fault     CodeFault
-	Length    int  // that it has, for CodeLengthWrong
-	Position  int  // of the wrong character, from 1, spaces and hyphens not counted
-	Character rune // that is wrong
+	Length    int  // actual length, for CodeLengthWrong
+	Position  int  // 1-based position of the invalid character, ignoring spaces and hyphens
+	Character rune // the invalid character
 }
 
 func (e *CodeError) Error() string {
@@ -87,8 +88,8 @@ func (e *CodeError) Error() string {
 	return "a character of the code is wrong, or two have changed places: the last one, which checks the others, does not fit them"
 }
 
-// ParseCode reads a code as people write it: in upper or lower case, with O for 0 and I or L for 1,
-// and with spaces and hyphens anywhere. The error is a [*CodeError].
+// ParseCode parses a code typed by a user. It accepts either case, O for 0, I or L for 1, and
+// spaces and hyphens anywhere. The error is a [*CodeError].
 func ParseCode(text string) (Code, error) {
 	if len(text) > maxCodeText {
 		return Code{}, &CodeError{Fault: CodeLengthWrong, Length: utf8.RuneCountInString(text)}
@@ -113,7 +114,7 @@ func ParseCode(text string) (Code, error) {
 	return Code{string(code)}, nil
 }
 
-// codeCharacter returns the character of a code that somebody meant.
+// codeCharacter normalizes a typed character, and reports whether it is in the alphabet.
 func codeCharacter(r rune) (byte, bool) {
 	if r > unicode.MaxASCII {
 		return 0, false
@@ -131,16 +132,16 @@ func codeCharacter(r rune) (byte, bool) {
 	return c, strings.IndexByte(codeAlphabet, c) >= 0
 }
 
-// IsZero reports whether there is no code.
+// IsZero reports whether c is the zero Code.
 func (c Code) IsZero() bool { return c.canonical == "" }
 
-// Canonical returns the text that is hashed: 20 characters.
+// Canonical returns the 20-character form that is hashed.
 func (c Code) Canonical() string { return c.canonical }
 
-// String hides the code: it is a secret that must not get into a log. See [Code.Print].
+// String returns a placeholder, so that the secret cannot end up in a log. See [Code.Print].
 func (c Code) String() string { return "(a code)" }
 
-// Print returns the code as it is printed for the voter: four groups of five with hyphens.
+// Print formats the code for the voter, as four groups of five characters separated by hyphens.
 func (c Code) Print() string {
 	var groups []string
 	for rest := c.canonical; rest != ""; rest = rest[codeGroup:] {
@@ -149,21 +150,21 @@ func (c Code) Print() string {
 	return strings.Join(groups, "-")
 }
 
-// CardKey returns the private key of the card in a ballot of a network. Its seed is HKDF-SHA256
-// (RFC 5869) of the canonical text, without salt, with the info
+// CardKey derives the card's private key for a network and ballot. The seed is HKDF-SHA256 (RFC
+// 5869) of the canonical code, with no salt and the info
 //
 //	"pyvnode/card-key/1\n" ‖ network (32 bytes) ‖ ballot ID (32 bytes)
 //
-// So one code used for two ballots has two keys that nobody can link without it.
+// A code used in two ballots therefore yields two keys that are unlinkable without the code.
 func (c Code) CardKey(network ledger.Hash, ballot record.ContentID) ed25519.PrivateKey {
 	info := cardKeyDomain + string(network[:]) + string(ballot[:])
 	seed, err := hkdf.Key(sha256.New, []byte(c.canonical), nil, info, ed25519.SeedSize)
 	if err != nil {
-		panic(err) // only for lengths that SHA-256 does not give
+		panic(err) // only if the requested length is too large
 	}
 	return ed25519.NewKeyFromSeed(seed)
 }
 
-// SlipHash returns what a desk's record says of the code on a slip: the SHA-256 of
-// "pyvnode/slip/1\n" ‖ the canonical text.
+// SlipHash returns the commitment to a slip's code that a desk records: the SHA-256 of
+// "pyvnode/slip/1\n" ‖ the canonical code.
 func (c Code) SlipHash() ledger.Hash { return sha256.Sum256([]byte(slipDomain + c.canonical)) }

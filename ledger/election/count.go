@@ -8,10 +8,10 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// UnknownBallotError says that there is no such ballot.
+// UnknownBallotError reports that a ballot does not exist or is not official.
 type UnknownBallotError struct {
 	Ballot  record.ContentID
-	Defined bool // but not in the log of its registrar, or that one is not named in the genesis document
+	Defined bool // defined, but not in its registrar's log, or the registrar is not named in the genesis document
 }
 
 func (e *UnknownBallotError) Error() string {
@@ -21,10 +21,10 @@ func (e *UnknownBallotError) Error() string {
 	return fmt.Sprintf("no ballot %s is defined", e.Ballot)
 }
 
-// CountAt counts a ballot in the past of an entry. If that past shows a valid close of the ballot,
-// the result is that of the past of the close. The hash of the result's domain is zero if the entry
-// is no event: the graph does not know it, and the caller has to set it. The error is an
-// [*UnknownBallotError], or what tell returns.
+// CountAt counts a ballot over the causal past of an entry. If that contains a valid close of the
+// ballot, it counts the causal past of the close instead. If the entry is not an event, the
+// result's domain hash is zero and the caller must set it, because the graph does not store hashes.
+// The error is an [*UnknownBallotError] or comes from tell.
 func CountAt(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.ContentID, at count.ID, tell Tell) (*Result, error) {
 	t, err := newTally(g, rules, ev, ballot)
 	if err != nil {
@@ -47,8 +47,8 @@ func CountAt(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.Cont
 	return t.resultAt(at)
 }
 
-// Count counts a ballot in a domain. If that shows a valid close, the result is that of the past of
-// the close, as [CountAt] gives it; else it is provisional. The error is as from [CountAt].
+// Count counts a ballot over a domain. If the domain contains a valid close, the result is that of
+// [CountAt] for the close; otherwise it is provisional. It fails like [CountAt].
 func Count(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.ContentID, domain *count.Set, tell Tell) (*Result, error) {
 	t, err := newTally(g, rules, ev, ballot)
 	if err != nil {
@@ -64,20 +64,21 @@ func Count(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.Conten
 	return t.report()
 }
 
-// Tell is told now and then how far a count is, about. Its error ends the count.
+// Tell is a callback that periodically receives the approximate progress of a count. Returning an
+// error aborts the count.
 type Tell func(done, total uint64) error
 
-// steps tells how far a count is. None are told of nil.
+// steps reports the progress of a count. A nil value reports nothing.
 type steps struct {
 	tell        Tell
 	done, total uint64
 	err         error
 }
 
-// tellEvery is how many steps are taken in between.
+// tellEvery is the number of steps between progress reports.
 const tellEvery = 4096
 
-// newSteps returns the steps of a count in a domain: its entries are looked at some times.
+// newSteps returns a progress reporter for a count, which makes several passes over the domain.
 func newSteps(tell Tell, domain *count.Set) *steps {
 	const times = 6
 	if tell == nil {
@@ -86,7 +87,7 @@ func newSteps(tell Tell, domain *count.Set) *steps {
 	return &steps{tell: tell, total: times * uint64(domain.Len())}
 }
 
-// next reports whether to go on.
+// next counts one step and reports whether to continue.
 func (s *steps) next() bool {
 	if s == nil {
 		return true
@@ -97,7 +98,7 @@ func (s *steps) next() bool {
 	return s.err == nil
 }
 
-// tellNow tells without waiting for more steps, and reports whether to go on.
+// tellNow reports progress immediately, and returns whether to continue.
 func (s *steps) tellNow() bool {
 	if s != nil && s.err == nil {
 		s.err = s.tell(min(s.done, s.total), s.total)
@@ -112,7 +113,7 @@ func (s *steps) ended() error {
 	return s.err
 }
 
-// countIn counts what is in a domain.
+// countIn counts the ballot over a domain.
 func (t *tally) countIn(domain *count.Set) error {
 	t.plain = t.backing(domain)
 	if !t.defined(t.plain) {
@@ -122,7 +123,7 @@ func (t *tally) countIn(domain *count.Set) error {
 	return t.steps.ended()
 }
 
-// backing returns what is backed in a domain.
+// backing computes which entries of a domain are backed.
 func (t *tally) backing(domain *count.Set) *count.Backing {
 	b := count.NewBacking(t.g, t.rules, nil, nil)
 	for id := range domain.All() {
@@ -134,8 +135,8 @@ func (t *tally) backing(domain *count.Set) *count.Backing {
 	return b
 }
 
-// closedAt returns the count of the past of a close, if it is the close of its branch (rule 5): valid,
-// and none before it is. Otherwise it returns nil. That depends on nothing but its past.
+// closedAt returns the tally of a close's causal past if the close is the first valid one on its
+// branch (rule 5), and nil otherwise. The answer depends only on that past.
 func (t *tally) closedAt(id count.ID) *tally {
 	sub := t.validClose(id)
 	if sub == nil {
@@ -150,13 +151,13 @@ func (t *tally) closedAt(id count.ID) *tally {
 	return sub
 }
 
-// isClose reports whether an event may be the close: it stands in the registrar's log, after the
+// isClose reports whether an event is a candidate close: it is in the registrar's log, after the
 // closing.
 func (t *tally) isClose(e *event) bool {
 	return t.closing != nil && t.g.Log(e.id) == t.log && t.inLog(e.id) && t.g.Seq(e.id) > t.g.Seq(*t.closing) && t.general(e) == undecided
 }
 
-// validClose returns the count of the past of a close, if it is valid; else nil.
+// validClose returns the tally of a close's causal past, or nil if the close is invalid.
 func (t *tally) validClose(id count.ID) *tally {
 	sub := &tally{g: t.g, rules: t.rules, ev: t.ev, number: t.number, ballot: t.ballot, def: t.def, k: t.k, log: t.log, tip: &id,
 		following: t.following, steps: t.steps}
@@ -176,8 +177,8 @@ func (t *tally) validClose(id count.ID) *tally {
 	return sub
 }
 
-// findClose returns the count of the past of the first valid close on the registrar's branch as far
-// as that stands; nil if there is none.
+// findClose returns the tally for the first valid close on the accepted part of the registrar's
+// branch, or nil if there is none.
 func (t *tally) findClose() *tally {
 	if t.closing == nil || len(t.viewed) < t.k {
 		return nil
@@ -192,7 +193,7 @@ func (t *tally) findClose() *tally {
 	return nil
 }
 
-// resultAt returns the result for the past of an entry.
+// resultAt returns the result for the causal past of an entry.
 func (t *tally) resultAt(at count.ID) (*Result, error) {
 	r, err := t.report()
 	if err != nil {

@@ -13,17 +13,18 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// curve remembers what was found out about a sealed ballot by calculating on the curve, which takes
-// nearly all the time that one costs. None of it depends on what is counted, so all counts share it.
+// curve caches the results of elliptic curve operations, which dominate the cost of a sealed
+// ballot. They do not depend on the domain, so all counts share the cache.
 type curve struct {
 	mu    sync.Mutex
 	votes map[proofKey]bool
-	// What is wrong with shares, by record and sum. Anybody can write such records, and as many.
+	// Verification results for partial decryptions, by record and sum. Anyone can write any number
+	// of such records.
 	shares map[shareKey]error
 	cards  map[CardKey]bool
-	keys   map[ledger.Hash]*ceremony.KeyState // by the entry that opens a ballot with them; nil if it cannot
+	keys   map[ledger.Hash]*ceremony.KeyState // by the hash of the opening entry; nil if its key is invalid
 
-	elections map[record.ContentID]*sealed.Election // of the ballots that were opened in some count, by ID
+	elections map[record.ContentID]*sealed.Election // by ballot ID, for ballots that some count found opened
 }
 
 func newCurve() *curve {
@@ -31,7 +32,7 @@ func newCurve() *curve {
 		elections: map[record.ContentID]*sealed.Election{}}
 }
 
-// remembered returns what is known in a map of a curve, or finds it out.
+// remembered looks up a key in one of the cache's maps, computing and storing the value on a miss.
 func remembered[K comparable, V any](c *curve, in map[K]V, of K, find func() V) V {
 	c.mu.Lock()
 	v, ok := in[of]
@@ -45,27 +46,27 @@ func remembered[K comparable, V any](c *curve, in map[K]V, of K, find func() V) 
 	return v
 }
 
-// has reports whether a card's key is a point that votes in a sealed ballot can be checked by.
+// has reports whether a card's key is a valid point for verifying sealed votes.
 func (c *curve) has(card CardKey) bool {
 	return remembered(c, c.cards, card, func() bool { return sealed.CheckPoint(sealed.Point(card)) == nil })
 }
 
-// shareKey names a trustee's share of a sum.
+// shareKey identifies a trustee's partial decryption of a sum.
 type shareKey struct {
 	record record.ContentID
 	sum    ledger.Hash
 }
 
-// checkShare says what is wrong with a share of a sum that a record has.
+// checkShare verifies the partial decryption in a record.
 func (c *curve) checkShare(id record.ContentID, share *ceremony.Share, sum *sealed.Sum, key *sealed.Key) error {
 	return remembered(c, c.shares, shareKey{id, share.Sum}, func() error { return sum.CheckShare(key, &share.Share) })
 }
 
-// proofKey names the proofs of a vote: by halves of the statement's ID, which names the card too, and of
-// the hash of the election.
+// proofKey identifies the proofs of a vote by half of the statement ID, which also determines the
+// card, and half of the election hash.
 type proofKey struct{ statement, election [ledger.HashSize / 2]byte }
 
-// proof is a sealed vote whose proofs are to be checked.
+// proof is a sealed vote whose zero-knowledge proofs need verifying.
 type proof struct {
 	proofKey
 	in   *sealed.Election
@@ -86,7 +87,7 @@ func (p proof) check() bool { return p.in.CheckVote(sealed.Point(p.card), p.vote
 
 func (p proof) holds(c *curve) bool { return remembered(c, c.votes, p.proofKey, p.check) }
 
-// knows returns whether proofs hold, if that is known.
+// knows returns the cached verification result for p, if there is one.
 func (c *curve) knows(p proof) (holds, known bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -94,9 +95,9 @@ func (c *curve) knows(p proof) (holds, known bool) {
 	return holds, known
 }
 
-// ProofsHold checks the proofs of a sealed vote that a card's statement brings, before it is stored. Counts
-// remember that they hold. That they do not is forgotten, because anybody with a card can send any number
-// of such votes. It may be called at any time, by any number of goroutines.
+// ProofsHold verifies the zero-knowledge proofs of the sealed vote in a card's statement before it
+// is stored. Success is cached for later counts. Failure is not, because any card holder can send
+// unlimited invalid votes. It is safe for concurrent use.
 func (ev *Events) ProofsHold(in *sealed.Election, s *Statement, card CardKey) bool {
 	p := proofIn(in, s.ID(), card, s.Sealed)
 	holds, known := ev.curve.knows(p)
@@ -108,22 +109,23 @@ func (ev *Events) ProofsHold(in *sealed.Election, s *Statement, card CardKey) bo
 	return holds
 }
 
-// ProofCheck is a sealed vote whose proofs are to be checked.
+// ProofCheck is a pending verification of a sealed vote's proofs.
 type ProofCheck struct {
 	proof
 	curve *curve
 }
 
-// CheckProofs checks proofs on all cores, and remembers the answers for all counts.
+// CheckProofs verifies proofs in parallel and caches the results for all counts.
 func CheckProofs(checks []ProofCheck) {
 	onAllCores(len(checks), func(i int) { checks[i].holds(checks[i].curve) })
 }
 
-// Unproven returns the sealed votes among events that are about to be added, after [CheckSignatures], whose
-// proofs nobody has checked yet: those in ballots that are counted already, and of each card no more than can
-// count. A count checks the others, and keeps everybody waiting meanwhile.
+// Unproven returns the unverified sealed votes among events that are about to be added. Call it
+// after [CheckSignatures]. It covers only ballots that are already being counted, and no more votes
+// per card than can count. The remaining votes are verified during a count, which blocks other
+// callers.
 func (ev *Events) Unproven(events []*Event) (checks []ProofCheck) {
-	of := map[uint32]int{} // votes of a registration
+	of := map[uint32]int{} // number of votes by registration
 	for _, e := range events {
 		s := e.Statement
 		if s == nil || s.Sealed == nil || e.signature != right {
@@ -154,11 +156,11 @@ func (ev *Events) Unproven(events []*Event) (checks []ProofCheck) {
 	return checks
 }
 
-// proofsTogether is how many proofs are checked between two looks at whether to go on.
+// proofsTogether is the number of proofs verified between checks for cancellation.
 const proofsTogether = 256
 
-// prove checks the proofs of the votes that are about to be counted on all cores. What it leaves out is
-// checked where it is asked for.
+// prove verifies, in parallel, the proofs of the votes that are about to be counted. Any that it
+// misses are verified on demand.
 func (t *tally) prove() {
 	if t.key == nil {
 		return
@@ -180,7 +182,7 @@ func (t *tally) prove() {
 	}
 }
 
-// onAllCores does n things in any order.
+// onAllCores calls do for each i below n, in parallel.
 func onAllCores(n int, do func(i int)) {
 	var next atomic.Int64
 	var working sync.WaitGroup
@@ -194,8 +196,9 @@ func onAllCores(n int, do func(i int)) {
 	working.Wait()
 }
 
-// keyOf returns the key that an opening names, if all trustees made it in the past of the opening and
-// confirmed the same election; else nil. What they say elsewhere, or later, changes nothing about it.
+// keyOf returns the key that an opening refers to if, in the opening's causal past, all trustees
+// completed the DKG and confirmed the same election. Otherwise it returns nil. Trustee records
+// outside that past are irrelevant.
 func (t *tally) keyOf(opening *event) *ceremony.KeyState {
 	named := opening.more.key
 	if named == nil || len(named.Ready) != len(t.def.Sealed.Trustees) {
@@ -218,9 +221,10 @@ func (t *tally) keyOf(opening *event) *ceremony.KeyState {
 	return key
 }
 
-// complained reports whether a trustee complained about the deals of a key before it was ready after all.
+// complained reports whether a trustee complained about a key's deals before confirming the key
+// anyway.
 func complained(records []ceremony.Record, key *ceremony.KeyState) bool {
-	ready := map[int]uint64{} // places in logs
+	ready := map[int]uint64{} // sequence numbers by trustee
 	for _, at := range records {
 		if at.Trustee > 0 && at.ID == key.ReadyIDs[at.Trustee-1] {
 			ready[at.Trustee] = at.Seq
@@ -232,7 +236,7 @@ func complained(records []ceremony.Record, key *ceremony.KeyState) bool {
 	})
 }
 
-// trusteesIn returns what trustees said in a domain.
+// trusteesIn returns the trustees' records in a domain.
 func (t *tally) trusteesIn(domain *count.Set) *ceremony.Held {
 	held := new(ceremony.Held)
 	for _, i := range t.ballot.trustees {
@@ -250,7 +254,7 @@ func (t *tally) trusteesIn(domain *count.Set) *ceremony.Held {
 	return held
 }
 
-// disputed reports whether a domain has an entry of the same log on another branch.
+// disputed reports whether the domain contains an entry on a different branch of id's log.
 func (t *tally) disputed(id count.ID, domain *count.Set) bool {
 	if len(t.g.Chains(t.g.Log(id))) == 1 {
 		return false

@@ -11,8 +11,8 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// Decode says what a record of kind ballot or vote says. It never fails: malformed is an answer. It
-// looks at nothing but the record, so it may be called by many goroutines at once.
+// Decode decodes a ballot or vote record. It never fails: problems are reported in Event.Malformed.
+// It depends only on the record and is safe for concurrent use.
 func Decode(kind string, r *record.Record) Event {
 	id, err := r.ContentID()
 	if err != nil {
@@ -21,27 +21,27 @@ func Decode(kind string, r *record.Record) Event {
 	return decode(kind, id, newFields(r.Payload()))
 }
 
-// Decoder decodes packed records, and keeps what they have in common between calls. It is not safe for
-// concurrent use; the zero value is ready for it.
+// Decoder decodes packed records, caching common parts between calls. The zero value is ready to
+// use. It is not safe for concurrent use.
 type Decoder struct {
-	Network ledger.Hash // in which cards sign; zero if their statements are not looked at
+	Network ledger.Hash // network that cards sign for; zero if statements are not verified
 
 	checker record.Checker
-	desk    record.Text // of the last registration: many are for one desk
+	desk    record.Text // desk of the previous registration, which often repeats
 	origin  ledger.Origin
-	said    [8]saidChoices // lately: many records say the same
-	next    int            // the oldest of them
+	said    [8]saidChoices // recently decoded choices, which often repeat
+	next    int            // index of the oldest
 }
 
-// saidChoices are choices and what they were read from.
+// saidChoices is a cache entry: decoded choices and their source.
 type saidChoices struct {
 	in      *record.Dict
 	choices Choices
 }
 
-// Decode is the function [Decode] for many records: it takes a third of the time. The error is that of
-// [record.Parse]. Checked says that [Event.Checked] was true of this very record, so that it need not be
-// found out again.
+// Decode is like the function [Decode], but three times as fast over many records. It fails like
+// [record.Parse]. Set checked if [Event.Checked] was true for this same record before, to skip
+// those checks.
 func (d *Decoder) Decode(kind string, packed []byte, checked bool) (Event, error) {
 	id, payload, err := d.checker.Content(packed)
 	if err != nil {
@@ -63,7 +63,7 @@ func decode(kind string, content record.ContentID, f *fields) Event {
 	}
 	e.action(f)
 	switch e.Action {
-	case ActionDefine, ActionShut, ActionView: // what they are about does not stand in such a field
+	case ActionDefine, ActionShut, ActionView: // these do not refer to their ballot in that field
 		e.Ballot, e.NamesBallot = record.ContentID{}, false
 	}
 	if f.Why == "" && e.Action != "" {
@@ -79,11 +79,11 @@ func decode(kind string, content record.ContentID, f *fields) Event {
 	return e
 }
 
-// action makes out what the record does.
+// action determines the record's action.
 func (e *Event) action(f *fields) {
 	if !f.Has(fieldAction) {
 		switch {
-		case e.Kind == KindVote: // so programs of the original vote
+		case e.Kind == KindVote: // this is how original clients vote
 			e.Action = ActionCast
 		case f.Has(fieldQuestions):
 			e.Action = ActionDefine
@@ -104,7 +104,7 @@ func (e *Event) action(f *fields) {
 	}
 }
 
-// body reads what belongs to the action.
+// body decodes the action-specific fields.
 func (e *Event) body(f *fields) {
 	if e.Kind == KindVote {
 		e.vote(f)
@@ -133,14 +133,14 @@ func (e *Event) body(f *fields) {
 	f.ID(fieldBallot)
 }
 
-// maxCount bounds sums: 2^32 entries of the greatest weight are less.
+// maxCount bounds sums. It exceeds 2^32 entries of the maximum weight.
 const maxCount = 1 << 52
 
-// vote reads an event of kind vote.
+// vote decodes an event of kind vote.
 func (e *Event) vote(f *fields) {
 	if e.Action == ActionRegister {
 		if !e.NamesBallot {
-			e.Action = "" // as the original's programs register, which nobody counts
+			e.Action = "" // a registration by an original client, which is never counted
 			return
 		}
 		e.Registration = f.registration()
@@ -176,7 +176,7 @@ func (e *Event) vote(f *fields) {
 	e.Vote = v
 }
 
-// statement reads what a card signed.
+// statement decodes a card's signed statement.
 func (f *fields) statement(a Action) *Statement {
 	s := &Statement{Network: f.network, Action: a, Ballot: f.ballotID(), Reg: f.ID(fieldReg), N: uint64(f.Number(fieldN, 1, MaxN, nil))}
 	if s.Sealed = f.sealedVote(); a != ActionCast || s.Sealed == nil {
@@ -203,7 +203,7 @@ func (f *fields) registration() *Registration {
 		old := f.ID(fieldReplaces)
 		r.Replaces = &old
 	}
-	if v, _ := f.Dict.Get(record.Text(fieldProxy)); v != nil { // never malformed: ballots without proxies pass it over
+	if v, _ := f.Dict.Get(record.Text(fieldProxy)); v != nil { // never malformed, because ballots without proxies ignore it
 		if holder, _ := v.(record.Text); len(holder) <= MaxName {
 			r.Proxy = string(holder)
 		}
@@ -241,7 +241,7 @@ func (f *fields) definition() *Definition {
 	}
 	d.Personal = d.Original && f.decidesNothing(fieldPersonal)
 	d.Autoclose, d.Amends = f.decidesNothing(fieldAutoclose), f.amends()
-	if v, _ := f.Dict.Get(record.Text(fieldLanguage)); v != nil { // never malformed: it decides nothing that is counted
+	if v, _ := f.Dict.Get(record.Text(fieldLanguage)); v != nil { // never malformed, because it does not affect the count
 		if text, ok := v.(record.Text); ok && len(text) <= MaxName {
 			d.Language = string(text)
 		}
@@ -265,7 +265,8 @@ func (f *fields) definition() *Definition {
 	return d
 }
 
-// question reads a question. What only later rules have is passed over in a ballot of older ones, as it always was.
+// question decodes a question. For compatibility, it ignores fields that the ballot's rules version
+// does not have.
 func (f *fields) question(rules int) Question {
 	q := Question{ID: f.Text("id", MaxID, true), Text: f.Text(fieldText, MaxText, false), Min: int(f.NumberOr("min", 0, MaxOptions, 0)),
 		Max: int(f.NumberOr("max", 1, MaxOptions, 1)), Seats: int(f.NumberOr("seats", 1, MaxOptions, 1)), Threshold: f.threshold(fieldThreshold, rules)}
@@ -285,7 +286,7 @@ func (f *fields) question(rules int) Question {
 	return q
 }
 
-// threshold reads a threshold; nil if there is none.
+// threshold decodes a threshold, or returns nil if the field is absent.
 func (f *fields) threshold(key string, rules int) *Threshold {
 	v, ok := f.Dict.Get(record.Text(key))
 	if !ok {
@@ -301,7 +302,7 @@ func (f *fields) threshold(key string, rules int) *Threshold {
 	return t
 }
 
-// share reads a numerator and a denominator; zeros if there are none.
+// share decodes a numerator and a denominator, which are zero if absent.
 func (f *fields) share(key string) (share [2]int64) {
 	for i, v := range f.List(key, len(share)) {
 		part := newFields(new(record.Dict).Set(record.Text(key), v))
@@ -311,7 +312,7 @@ func (f *fields) share(key string) (share [2]int64) {
 	return share
 }
 
-// Validate says what is wrong with a definition.
+// Validate checks that a definition is well-formed.
 func (d *Definition) Validate() error {
 	switch {
 	case d.Title == "" || d.UUID == "":

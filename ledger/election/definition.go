@@ -8,72 +8,75 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Bounds of a ballot, which are part of what makes records well-formed. Lengths are in bytes.
+// Limits on a ballot. Records that exceed them are malformed. Lengths are in bytes.
 const (
 	MaxQuestions = 64
-	MaxOptions   = 256 // of a question
-	MaxID        = 64  // of a question or an option
+	MaxOptions   = 256 // for a question
+	MaxID        = 64  // length of a question or option ID
 	MaxDesks     = 256
-	MaxLabel     = 500     // of an option, a title, a contact
-	MaxText      = 4000    // of a question
-	MaxName      = 128     // of a voter ID, an electronic ID, a ballot's uuid, a commitment, a time
-	MaxWeight    = 1e6     // of a registration
-	MaxClosings  = 64      // of a shut or view
-	MaxShare     = 1e9     // of the numerator and denominator of a threshold
-	MaxOverwrite = 1 << 31 // of the limit of replaced votes
-	MaxProxies   = 1e6     // of the votes that one voter holds for others
-	MaxAmends    = 32      // ballots that one takes the place of
+	MaxLabel     = 500     // length of an option label, title or contact
+	MaxText      = 4000    // for a question
+	MaxName      = 128     // length of a voter ID, electronic ID, ballot uuid, commitment or time
+	MaxWeight    = 1e6     // weight of a registration
+	MaxClosings  = 64      // closings per shut or view
+	MaxShare     = 1e9     // numerator and denominator of a threshold
+	MaxOverwrite = 1 << 31 // highest limit on vote replacements
+	MaxProxies   = 1e6     // proxy votes per holder
+	MaxAmends    = 32      // ballots that one ballot amends
 
-	MaxSealedOverwrite = 100 // likewise in a sealed ballot, where each vote takes milliseconds to check
+	MaxSealedOverwrite = 100 // like MaxOverwrite for a sealed ballot, where verifying a vote takes milliseconds
 )
 
-// Versions of the counting rules that this package knows, which definitions name. A program that does
-// not know one counts no such ballot, rather than wrongly.
+// The supported versions of the counting rules. Each definition specifies one. A program refuses to
+// count a ballot with an unknown version rather than miscount it.
 const (
 	RulesVersion       = 1
-	SealedRulesVersion = 2 // of ballots with secret votes
-	// StatutesRulesVersion is that of open and secret ballots alike, with what statutes ask for: motions, any
-	// majority, a minimum turnout, rankings, and proxies.
+	SealedRulesVersion = 2 // adds secret votes
+	// StatutesRulesVersion covers both open and secret ballots, and adds features that bylaws
+	// require: motions, arbitrary majorities, a minimum turnout, ranked voting and proxies.
 	StatutesRulesVersion = 3
 )
 
-// Voters says who may act for a ballot's voters.
+// Voters specifies how a ballot's voters vote: by card, at a desk, or either way.
 type Voters string
 
-// Who may act for voters.
+// The ways of voting.
 const (
 	ByCard Voters = "card"
 	ByDesk Voters = "desk"
 	ByBoth Voters = "both"
 )
 
-// Definition is what defines a ballot.
+// Definition describes a ballot.
 type Definition struct {
-	ID        record.ContentID // of its record, which names the ballot
+	ID        record.ContentID // content ID of the defining record, which identifies the ballot
 	Registrar ledger.Origin
 	Title     string
-	UUID      string // what events name as buuid
+	UUID      string // the buuid field of events
 	Questions []Question
 	Voters    Voters
 	Desks     []ledger.Origin
-	Opens     string // RFC 3339, for people
-	Closes    string // likewise
-	Zone      string // name of the time zone of both
+	Opens     string // RFC 3339; informational
+	Closes    string // RFC 3339; informational
+	Zone      string // time zone name for Opens and Closes
 	Weights   bool   // votes count by weight
-	Late      bool   // registrations after the opening are allowed
-	Original  bool   // programs of the original may vote at its desks
-	// Personal says that those programs may publish birth dates and parts of names. No count asks.
+	Late      bool   // registration is allowed after the opening
+	Original  bool   // original clients may vote at its desks
+	// Personal allows original clients to publish birth dates and parts of names. It does not
+	// affect the count.
 	Personal  bool
-	Autoclose bool // the registrar's node ends the ballot by itself when its time is over
+	Autoclose bool // the registrar's node closes the ballot automatically at the closing time
 	Test      bool
-	Overwrite int // how often a vote may be replaced; -1 without limit
+	Overwrite int // how often a vote may be replaced; -1 means unlimited
 	Contact   string
-	Language  string  // a tag such as de: of letters, papers and pages where nobody wishes another; empty if the ballot does not say
-	Sealed    *Sealed // nil if votes are open
-	Proxies   int     // how many votes one voter may hold for others; 0 if there are no proxies
-	// Amends are the ballots of which this one takes the place, the first of them first: see [Definition.Replaces]. No count asks.
+	Language  string  // default language tag, such as de, for letters, papers and pages; empty if unspecified
+	Sealed    *Sealed // nil unless votes are secret
+	Proxies   int     // maximum number of proxy votes per holder; 0 disables proxies
+	// Amends lists the ballots that this one replaces, oldest first; see [Definition.Replaces]. It
+	// does not affect the count.
 	Amends []record.ContentID
-	// Version is that of the rules by which the ballot is counted. 0 stands for the oldest that know all it has.
+	// Version is the version of the counting rules. Zero means the oldest version that supports all
+	// of the ballot's features.
 	Version int
 }
 
@@ -95,56 +98,57 @@ func (d *Definition) KeepsSecrecy(old *Definition) bool {
 		!slices.ContainsFunc(d.Sealed.Trustees, isNew)
 }
 
-// Question is what voters are asked.
+// Question is one question on a ballot.
 type Question struct {
 	ID, Text  string
 	Options   []Option
-	Min, Max  int // how many options may be chosen; none at all is a blank vote whatever Min is
+	Min, Max  int // number of options that may be chosen; choosing none is a blank vote regardless of Min
 	Seats     int
 	Threshold *Threshold
-	// Motion says that the question is one: it is carried or rejected. Its options are, in this order, the votes for
-	// it, those against it, and abstentions, if people can choose to abstain. Its threshold is for the first.
+	// Motion marks a question that is either carried or rejected. Its options are, in order: for,
+	// against and, optionally, abstain. Its threshold applies to the first.
 	Motion bool
-	// Rule says that people rank the options, and how rankings are counted. Min and Max are then how many they rank.
+	// Rule, if set, makes this a ranked question and selects the counting method. Min and Max then
+	// limit how many options are ranked.
 	Rule    ranked.Rule
-	Lot     []string   // all options, in an order drawn before the count, which decides ties that nothing else does; nil if none was
-	Turnout *Threshold // what share of the registered has to vote, or nothing is carried and nobody elected; nil for any
+	Lot     []string   // all options in an order drawn before the count, as the last tie-breaker; nil if no lot was drawn
+	Turnout *Threshold // share of registered voters who must vote for anything to be carried or anyone elected; nil for no minimum
 }
 
-// Option is what can be chosen.
+// Option is one possible answer to a question.
 type Option struct{ ID, Label string }
 
-// Threshold is what share of some votes an option has to exceed, or to reach: one of More and Least is set, each a
-// numerator and a denominator.
+// Threshold is the share of votes that an option must exceed (More) or reach (Least). Exactly one
+// of the two is set, as a numerator and a denominator.
 type Threshold struct {
 	Of    ThresholdOf `json:"of"`
 	More  [2]int64    `json:"more,omitzero"`
 	Least [2]int64    `json:"least,omitzero"`
 }
 
-// ThresholdOf says of what a threshold is a share.
+// ThresholdOf is the base that a threshold is measured against.
 type ThresholdOf string
 
-// Of what a threshold is a share.
+// The bases of a threshold.
 const (
 	OfRegistered ThresholdOf = "registered"
 	OfCast       ThresholdOf = "cast" // valid and blank votes
 	OfValid      ThresholdOf = "valid"
-	// OfForAndAgainst leaves out abstentions. Only motions have it.
+	// OfForAndAgainst excludes abstentions. It applies only to motions.
 	OfForAndAgainst ThresholdOf = "for-and-against"
 )
 
-// Registration is what makes somebody a voter of a ballot.
+// Registration entitles one voter to vote in a ballot.
 type Registration struct {
-	ID           record.ContentID // of its record, which events name as reg
+	ID           record.ContentID // content ID of its record; the reg field of events
 	Ballot       record.ContentID
 	BUUID        string
 	VoterID      string // nuuid
 	ElectronicID string // uuid
 	Weight       int64
-	Commit       string        // to the vault entry
+	Commit       string        // commitment to the vault entry
 	Card         CardKey       // zero if a desk acts for the voter
-	Desk         ledger.Origin // zero if a card does
+	Desk         ledger.Origin // zero if a card acts for the voter
 	Replaces     *record.ContentID
-	Proxy        string // voter ID of who holds the voter's vote; see [Definition.Holder]
+	Proxy        string // voter ID of the proxy holder; see [Definition.Holder]
 }

@@ -1,67 +1,72 @@
-// Package election counts ballots. Everybody who holds the same entries comes to the same result,
-// byte for byte, and to exactly one verdict for every event.
+// Package election counts ballots deterministically. Any two nodes with the same entries compute
+// the same result, byte for byte, and exactly one verdict for every event.
 //
-// # The domain
+// # How an election runs
 //
-// A registrar defines a ballot, registers voters and opens it. A registration says who acts for a
-// voter: a card, whose signed statements count from whatever log carries them, or a desk, whose
-// events count in its own log. The registrar announces the closing, desks shut, cosigners say in a
-// view what they had seen, and the registrar closes the ballot. The result is that of the past of
-// the close, which all who hold the close hold too.
+// A registrar defines a ballot, registers voters and opens it. Each registration specifies who acts
+// for the voter: a card, which is a signing credential whose statements count in whichever log
+// carries them, or a desk (polling station), whose events count in its own log. To end the ballot,
+// the registrar announces the closing, the desks shut, each cosigner publishes a view of what it
+// has seen, and the registrar writes the close. The result is computed from the causal past of the
+// close, which every node that has the close also has.
 //
-// # The rules in short
+// # Summary of the rules
 //
-//   - Rights first. What an origin or a key has no right to gets its verdict and changes nothing for anyone.
-//   - One log decides who is registered, in its order, so nothing about it is a race. What was registered before the
-//     opening is the roll. After it the registrar can take nothing away.
-//   - A voter can hold the votes of others, as many as the ballot allows. Who does is settled before the opening.
-//   - An event counts if it is backed by citations in time: those of a cosigner's entries up to and with its view of
-//     the closing.
-//   - Of a card's statements the one with the highest number holds, of a desk's events for a voter the last. Two
-//     different votes with one number annul each other.
-//   - Where a log forks, what counts is on one branch, or neither if both are backed in time. Where nobody cosigns,
-//     what stands before the first fork counts, and the result is one party's word.
-//   - Every event has one verdict, the sums must come out, and both are checked.
-//   - Of a sealed ballot the close fixes the sum of the encrypted votes, and what it says is known once its trustees
-//     have opened it. No other rule looks into a vote.
+//   - Authorization comes first. An unauthorized event gets a verdict and has no other effect.
+//   - The order of the registrar's log alone decides who is registered, so there are no races. The
+//     registrations before the opening form the roll. After the opening, the registrar cannot
+//     revoke anything.
+//   - A voter can hold proxy votes, up to the ballot's limit. Proxies are fixed before the opening.
+//   - An event counts if it is backed in time: only a cosigner's citations up to and including its
+//     view of the closing are considered.
+//   - Among a card's statements the one with the highest number wins, and among a desk's events for
+//     a voter the last one. Two different votes with the same number are an equivocation and annul
+//     each other.
+//   - If a log forks, only one branch counts, or neither if both are backed in time. Without
+//     cosigners, only the entries before the first fork count, and the result rests on one party's
+//     word.
+//   - Every event has exactly one verdict and the sums must add up. Both invariants are checked.
+//   - In a sealed (secret) ballot, the close fixes the homomorphic sum of the encrypted votes, and
+//     the result is known once the trustees have decrypted it. No other rule depends on the content
+//     of a vote.
 //
-// # How it is counted
+// # Implementation
 //
-// [Decode] says what a record says, whatever else there is. [Events] keep that in little room, for
-// all ballots. A tally counts one ballot in a domain, in layers: what is backed; the registrar's
-// branch; the walk over it; what is in time; what becomes of each registration and its voter.
-// [CountAt] does that for the past of an entry, and [Count] for all that is held: both from a
-// snapshot of the events, so that nobody else waits. [Live] keeps the sums up to date: an entry makes
-// the registrations be counted again whose votes it brings or makes backed. Where layers below
-// change, all is counted anew.
+// [Decode] decodes a single record without context. [Events] stores the decoded events of all
+// ballots compactly. A tally counts one ballot over a domain (a set of entries) in layers: the
+// backed entries, the registrar's branch, the walk along that branch, the entries that are in time,
+// and finally the state of each registration and voter. [CountAt] does this for the causal past of
+// an entry and [Count] for any domain. Both work on a snapshot of the events, so they do not block
+// other work. [Live] maintains the sums incrementally: a new entry recounts only the registrations
+// whose votes it adds or backs. A change to a lower layer triggers a full recount.
 //
 // # Files
 //
-//	event.go, decode.go, fields.go       what a record says
-//	definition.go, payload.go            ballots and registrations; payloads of all records
-//	statement.go, code.go, choices.go    what a card signs, codes, and choices
-//	events.go, numbers.go, packed.go     the events of a graph
-//	original.go                          votes as programs of the original make them
-//	followers.go                         what has definitions and closings in its past
-//	signatures.go, labels.go             signatures of cards; what votes say beside
-//	sealed.go                            what sealed ballots have besides
-//	curve.go                             their keys and proofs, each checked once
-//	opening.go                           opening their count
-//	tally.go                             the layers of a count
-//	walk.go                              the registrar's log
-//	proxies.go                           votes that voters hold for others
-//	rights.go                            who may do what
-//	taking.go, holding.go                which events of a registration take part, and which holds
-//	voting.go, totals.go                 voters and sums
-//	outcome.go                           what the sums decide, and whether doubtful voters could have turned it
-//	doubtful.go                          the options whose own outcome they could have changed
-//	statutes.go                          versions of the rules; motions, majorities and turnouts
-//	ranking.go                           questions whose options are ranked; package ranked counts them
-//	verdicts.go, fate.go, summary.go     every event's verdict, and what belongs beside the sums
-//	result.go                            what a count gives
-//	count.go, live.go, arriving.go       counts of a past, and of a domain that grows
-//	subjects.go                          some verdicts without a look at all events
-//	card.go, cardstate.go                how a card stands
-//	document.go, certificate.go          the result document, and who vouches for it
-//	words.go                             the catalogue of verdicts
+//	event.go, decode.go, fields.go        decoding records
+//	definition.go, payload.go             ballots and registrations; encoding records
+//	statement.go, code.go, choices.go     card statements, codes and choices
+//	events.go, numbers.go, packed.go      compact event storage
+//	original.go                           votes by original clients
+//	followers.go                          descendants of definitions and closings
+//	signatures.go, labels.go              card signatures; redundant labels in votes
+//	sealed.go                             sealed ballots
+//	curve.go                              cache of verified keys and proofs
+//	opening.go                            decrypting the tally
+//	tally.go                              the layers of a count
+//	walk.go                               the registrar's log
+//	proxies.go                            proxy votes
+//	rights.go                             authorization
+//	taking.go, holding.go                 a registration's eligible events, and which one wins
+//	voting.go, totals.go                  voters and sums
+//	outcome.go                            outcomes, and whether doubtful voters could have changed them
+//	doubtful.go                           the same analysis for each option
+//	statutes.go                           rules versions; motions, majorities and turnout
+//	ranking.go                            ranked questions, which package ranked counts
+//	verdicts.go, fate.go, summary.go      verdicts, and the details reported with the sums
+//	result.go                             the result of a count
+//	count.go, live.go, arriving.go        full and incremental counts
+//	subjects.go                           selected verdicts without a full scan
+//	card.go, cardstate.go                 cards and their state
+//	document.go, certificate.go           the result document and its certificate
+//	words.go                              the catalogue of verdicts
 package election

@@ -12,48 +12,49 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Document is the result document: all that the past of one entry shows of a ballot. Nodes with the
-// same entry have the same bytes. It holds integers and text only; what is yes or no is 1 or 0.
+// Document is the result document of a ballot, computed from the causal past of one entry. Nodes
+// that have that entry produce identical bytes. It contains only integers and text; booleans are 1
+// or 0.
 //
-// Status, later evidence and later challenges are not in it, since they are no function of that
-// past.
+// It omits status, later evidence and later challenges, because they do not follow from that past.
 type Document struct {
 	Rules   int              `json:"rules"`
 	Network ledger.Hash      `json:"network"`
 	Ballot  record.ContentID `json:"ballot"`
 	Test    int              `json:"test"` // 1 for a rehearsal
-	// Domain is the entry of which the past was counted: the close, if the ballot is closed.
+	// Domain is the entry whose causal past was counted. For a closed ballot, it is the close.
 	Domain ledger.Hash `json:"domain"`
-	// Closing is the entry that announced the end, and Close the one that ended the ballot; null
-	// while there is none.
+	// Closing is the entry that announced the end of the ballot, and Close the entry that ended it.
+	// Each is null until it exists.
 	Closing *ledger.Hash `json:"closing"`
 	Close   *ledger.Hash `json:"close"`
 
 	Questions []QuestionResult `json:"questions"`
-	// Proxies are the voters whose vote another one holds; nil if the ballot has none.
+	// Proxies counts the voters represented by a proxy. It is nil if the ballot does not allow
+	// proxies.
 	Proxies *Amount `json:"proxies,omitempty"`
-	// Counts are the numbers of events by class and reason.
+	// Counts holds the number of events by class and reason.
 	Counts count.Tally `json:"counts"`
 	Sums   Sums        `json:"sums"`
 
-	Sealed *SealedDocument `json:"sealed,omitempty"` // of a sealed ballot
+	Sealed *SealedDocument `json:"sealed,omitempty"` // only for a sealed ballot
 
 	Flags      []Flag      `json:"flags"`
 	Missing    Missing     `json:"missing"`
 	Alarms     []Alarm     `json:"alarms"`
 	Challenges []Challenge `json:"challenges"`
 
-	// VerdictsDigest is the SHA-256 of all verdicts as bytes, and VerdictsRoot the root of their
-	// tree; see [count.Verdicts].
+	// VerdictsDigest is the SHA-256 of the encoded verdicts, and VerdictsRoot is the root of their
+	// Merkle tree; see [count.Verdicts].
 	VerdictsDigest ledger.Hash `json:"verdicts_digest"`
 	VerdictsRoot   ledger.Hash `json:"verdicts_root"`
 }
 
-// SealedDocument is what the document of a sealed ballot has besides.
+// SealedDocument holds the additional fields of a sealed ballot's result document.
 type SealedDocument struct {
-	Election *ledger.Hash `json:"election"` // of the document that votes are encrypted to; null before the ballot is opened
-	Sum      *ledger.Hash `json:"sum"`      // which trustees open; null before the close
-	Opened   int          `json:"opened"`   // 1 once they did; before that there is the turnout alone, and no outcome
+	Election *ledger.Hash `json:"election"` // hash of the election parameters used for encryption; null before the opening
+	Sum      *ledger.Hash `json:"sum"`      // hash of the encrypted tally that the trustees decrypt; null before the close
+	Opened   int          `json:"opened"`   // 1 once the tally is decrypted; until then only the turnout is known
 }
 
 // QuestionResult is the result of one question.
@@ -73,22 +74,22 @@ type QuestionResult struct {
 	Contested        DocumentTotals `json:"contested"`
 }
 
-// Tie returns the options among which statutes have to decide: those that are tied for the last seat, and pass the
-// threshold.
+// Tie returns the options that pass the threshold and are tied for the last seat. The bylaws have
+// to break the tie.
 func (r *QuestionResult) Tie() []string { return r.tie(r.Threshold) }
 
-// DocumentTotals are totals with the options' names. Of sealed votes Options is nil, and nothing else says
-// what they chose.
+// DocumentTotals is Totals with option IDs. For encrypted votes, Options is nil and no other field
+// reveals the choices.
 type DocumentTotals struct {
 	Totals
-	Options []OptionTotals `json:"options"` // in the order of the definition
+	Options []OptionTotals `json:"options"` // in definition order
 }
 
-// WeightsAlone reports whether it is known what weight chose each option, and not how many voters did: so much shows the
-// sum of sealed votes that count by weight.
+// WeightsAlone reports whether only each option's weight is known and not its number of voters, as
+// in the decrypted tally of a weighted sealed ballot.
 func (d *DocumentTotals) WeightsAlone() bool { return d.Options != nil && d.Sealed.Number > 0 }
 
-// MarshalJSON implements [json.Marshaler]. What nobody knows is left out: a number of 0 would be a wrong one.
+// MarshalJSON implements [json.Marshaler]. It omits unknown numbers, because 0 would be misleading.
 func (d DocumentTotals) MarshalJSON() ([]byte, error) {
 	type plain DocumentTotals
 	type weight struct {
@@ -121,15 +122,16 @@ func (d DocumentTotals) MarshalJSON() ([]byte, error) {
 	return json.Marshal(plain(d))
 }
 
-// OptionTotals is what one option got.
+// OptionTotals holds the votes for one option.
 type OptionTotals struct {
 	ID string `json:"id"`
 	Amount
 }
 
-// Sums are the numbers that must come out. All are checked before a document is made.
+// Sums holds the number of events in each class. They are checked to add up before a document is
+// created.
 type Sums struct {
-	Events         int64 `json:"events"` // all, which is the sum of the classes
+	Events         int64 `json:"events"` // total of all classes
 	Counted        int64 `json:"counted"`
 	Uncast         int64 `json:"uncast"`
 	Withdrawn      int64 `json:"withdrawn"`
@@ -139,7 +141,8 @@ type Sums struct {
 	Administrative int64 `json:"administrative"`
 }
 
-// Bytes returns the document as RFC 8785 JSON: what is hashed, signed and published.
+// Bytes returns the document as canonical JSON (RFC 8785), the form that is hashed, signed and
+// published.
 func (d *Document) Bytes() ([]byte, error) {
 	plain, err := json.Marshal(d)
 	if err != nil {
@@ -148,7 +151,8 @@ func (d *Document) Bytes() ([]byte, error) {
 	return jcs.Transform(plain)
 }
 
-// Digest returns the SHA-256 of the document's bytes, which the `result` records of officers name.
+// Digest returns the SHA-256 of the document's bytes, which officers state in their `result`
+// records.
 func (d *Document) Digest() (ledger.Hash, error) {
 	raw, err := d.Bytes()
 	return sha256.Sum256(raw), err
@@ -164,7 +168,7 @@ func (s Sums) Balanced() bool {
 	return s.Events == s.Counted+s.Uncast+s.Withdrawn+s.Superseded+s.Refused+s.Copy+s.Administrative
 }
 
-// documentTotals returns totals with the options' names, if it is known what the votes chose.
+// documentTotals adds option IDs to totals if the choices are known.
 func documentTotals(q *Question, t *Totals, known bool) DocumentTotals {
 	if !known {
 		return DocumentTotals{Totals: *t}
@@ -176,8 +180,8 @@ func documentTotals(q *Question, t *Totals, known bool) DocumentTotals {
 	return d
 }
 
-// questionResult returns the result of a question. Of a sealed ballot it is known what all voters chose
-// together, once the sum is open, and never what some of them did.
+// questionResult returns the result of a question. In a sealed ballot, only the total over all
+// voters is ever decrypted, never a subtotal.
 func (r *Result) questionResult(q *Question, t *QuestionTotals) (QuestionResult, error) {
 	open := r.Definition.Sealed == nil
 	counted, o := r.Known(), &Outcome{Elected: []string{}, Tied: []string{}}
@@ -200,8 +204,8 @@ func (r *Result) questionResult(q *Question, t *QuestionTotals) (QuestionResult,
 	return of, nil
 }
 
-// Document makes the result document. It fails if sums do not come out, which is a fault of this
-// program and never of the ledger.
+// Document builds the result document. It fails if the sums do not add up, which indicates a bug in
+// this program and never a problem with the ledger.
 func (r *Result) Document(network ledger.Hash) (*Document, error) {
 	d := &Document{Rules: r.Definition.Rules(), Network: network, Ballot: r.Definition.ID, Domain: r.Domain.Hash,
 		Closing: r.Closing.hash(), Close: r.Close.hash(), Counts: r.Verdicts.Tally(),
@@ -250,8 +254,8 @@ func (r *Result) sealedDocument() (*SealedDocument, error) {
 	return d, nil
 }
 
-// QuestionResults returns the part of the document that says what each option got. It needs no
-// verdicts. It fails as [Result.Document] does.
+// QuestionResults returns the per-question part of the document. It does not need verdicts. It
+// fails like [Result.Document].
 func (r *Result) QuestionResults() ([]QuestionResult, error) {
 	all := make([]QuestionResult, len(r.Questions))
 	for i := range r.Questions {
@@ -276,7 +280,7 @@ func (p *Place) hash() *ledger.Hash {
 	return &p.Hash
 }
 
-// orNone makes a list that JSON shows as empty, not as null.
+// orNone turns a nil slice into an empty one, which JSON encodes as [] rather than null.
 func orNone[T any](list []T) []T {
 	if list == nil {
 		return []T{}

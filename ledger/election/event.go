@@ -6,16 +6,16 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// The kinds of records that elections are made of.
+// The record kinds used in elections.
 const (
 	KindBallot = "ballot"
 	KindVote   = "vote"
 )
 
-// Action is what a record of kind ballot or vote does.
+// Action is the operation that a ballot or vote record performs.
 type Action string
 
-// What a record of kind ballot does.
+// The actions of ballot records.
 const (
 	ActionDefine  Action = "define"
 	ActionServe   Action = "serve"
@@ -25,11 +25,12 @@ const (
 	ActionView    Action = "view"
 	ActionClose   Action = "close"
 	ActionResult  Action = "result"
-	// ActionReschedule moves the planned end. Ballots have it from [StatutesRulesVersion] on.
+	// ActionReschedule changes the planned closing time. It requires [StatutesRulesVersion] or
+	// later.
 	ActionReschedule Action = "reschedule"
 )
 
-// What trustees of a sealed ballot do in records of kind ballot; see package ceremony.
+// The actions of a sealed ballot's trustees, also in ballot records; see package ceremony.
 const (
 	ActionKeyOffer     Action = "key-offer"
 	ActionKeyDeal      Action = "key-deal"
@@ -39,7 +40,7 @@ const (
 	ActionCountShare   Action = "count-share"
 )
 
-// What a record of kind vote does.
+// The actions of vote records.
 const (
 	ActionRegister  Action = "register"
 	ActionCast      Action = "cast"
@@ -48,10 +49,10 @@ const (
 	ActionChallenge Action = "challenge"
 )
 
-// actionUnregister is how programs of the original call a withdrawal.
+// actionUnregister is the original clients' name for a withdrawal.
 const actionUnregister = "unregister"
 
-// kindOf returns the kind of the records that do something; empty if nobody knows the action.
+// kindOf returns the record kind that an action belongs to, or "" if the action is unknown.
 func (a Action) kindOf() string {
 	switch a {
 	case ActionDefine, ActionServe, ActionOpen, ActionClosing, ActionShut, ActionView, ActionClose, ActionResult, ActionReschedule,
@@ -63,83 +64,85 @@ func (a Action) kindOf() string {
 	return ""
 }
 
-// Event is what a record of kind ballot or vote says, decoded once. Of the pointers at most one is
-// set, by Action; none if the record is malformed.
+// Event is a decoded ballot or vote record. Action determines which pointer field is set. At most
+// one is, and none if the record is malformed.
 type Event struct {
 	Kind      string
-	Action    Action // "" if the record does nothing that elections know
+	Action    Action // "" if the record has no election action
 	Content   record.ContentID
-	Malformed string // why it is malformed, whatever the ledger holds; "" if it is not
+	Malformed string // why the record itself is malformed; "" if it is well-formed
 
-	Ballot      record.ContentID // that it names
+	Ballot      record.ContentID // the ballot it refers to
 	NamesBallot bool
-	BUUID       string // the ballot's uuid, as programs of the original name it; "" if absent
+	BUUID       string // the ballot's uuid, which original clients use; "" if absent
 
 	Definition   *Definition
 	Open         *Open
-	OpenKey      *OpenKey      // of an opening that names one
-	Closings     []ledger.Hash // of shut and view; also of malformed ones, so that they can be listed
+	OpenKey      *OpenKey      // for an opening that refers to a key
+	Closings     []ledger.Hash // for shut and view; also set if they are malformed, so that they can be listed
 	Result       *ResultClaim
 	Schedule     *Schedule
-	Trustee      ceremony.Statement // what a trustee of a sealed ballot says; nil if none does
+	Trustee      ceremony.Statement // a trustee's statement in a sealed ballot, or nil
 	Registration *Registration
-	Vote         *Vote       // of a desk, a registrar or a program of the original
-	Statement    *Statement  // of a card; its Network is not in the record
-	statementID  ledger.Hash // its ID, once it is prepared
-	signature    signature   // the card's
-	Labels       Labels      // what a vote says beside, of Vote and Statement
+	Vote         *Vote       // by a desk, a registrar or an original client
+	Statement    *Statement  // by a card; its Network is not part of the record
+	statementID  ledger.Hash // set by Events.Prepare
+	signature    signature   // whether the card's signature was verified
+	Labels       Labels      // redundant labels of a Vote or Statement
 }
 
-// Signed reports whether the event is a card's statement of which the signature is known to be right.
+// Signed reports whether the event is a card's statement with a verified signature.
 func (e *Event) Signed() bool { return e.Statement != nil && e.signature == right }
 
-// Checked reports whether what the record says was found right by checks on the curve: that a card's
-// key is one, or that the card signed. It is so for good, because a registration is named by its content.
+// Checked reports whether the record passed its elliptic curve check: a registration's card key is
+// a valid point, or a statement's signature is valid. This never changes, because registrations are
+// content-addressed.
 func (e *Event) Checked() bool {
 	return e.Signed() || e.Registration != nil && e.Registration.Card != CardKey{}
 }
 
-// Labels are what a vote's record says for programs of the original. They decide nothing where
-// there is a registration, but must not contradict it.
+// Labels are the fields that a vote record carries for original clients. If the vote refers to a
+// registration, they have no effect but must not contradict it.
 type Labels struct {
 	VoterID      string // nuuid; "" if absent
 	ElectronicID string // uuid; "" if absent
-	Prim         string // vprim: the label of the one option that is chosen
+	Prim         string // vprim: the label of the single chosen option
 	HasPrim      bool
 }
 
-// Open is what a registrar says when it opens a ballot: how many registrations there are, and what
-// they weigh together.
+// Open is the registrar's statement when opening a ballot: the number of registrations and their
+// total weight.
 type Open struct{ Registered, Weight int64 }
 
-// OpenKey is how the opening of a sealed ballot names the key that its trustees made.
+// OpenKey identifies the trustees' joint key in the opening of a sealed ballot.
 type OpenKey struct {
-	Ready    []record.ContentID // the records in which all trustees, in their order, said that they have their parts
-	Election ledger.Hash        // of the document that votes are encrypted to
+	Ready    []record.ContentID // records in which the trustees confirmed their key shares, in trustee order
+	Election ledger.Hash        // hash of the election parameters used for encryption
 }
 
-// ResultClaim is what an officer says was computed: the digest of the result document for the past
-// of an entry.
+// ResultClaim is an officer's statement of a result: the digest of the result document for the
+// causal past of an entry.
 type ResultClaim struct {
 	Digest ledger.Hash
 	At     ledger.Hash
 }
 
-// Schedule is when a registrar wants to end a ballot. No count asks: voting ends with the closing, whatever the time is.
+// Schedule is the registrar's planned closing time. It does not affect the count: voting ends with
+// the closing entry, regardless of the clock.
 type Schedule struct {
-	Closes    string // RFC 3339, for people
-	Autoclose bool   // the registrar's node ends the ballot by itself then
+	Closes    string // RFC 3339; informational
+	Autoclose bool   // the registrar's node closes the ballot automatically at that time
 }
 
-// Vote is what somebody else than a card says about a vote: a desk, a registrar, or a desk's voter
-// who challenges.
+// Vote is a vote event that is not signed by a card. It comes from a desk, a registrar, or a desk
+// voter who files a challenge.
 type Vote struct {
 	Reg     record.ContentID
-	HasReg  bool // false of votes by programs of the original, which name the voter by nuuid
+	HasReg  bool // false for original clients, which identify the voter by nuuid
 	Choices Choices
-	// HasChoices is false of votes by programs of the original, whose choice is vprim.
+	// HasChoices is false for original clients, which put the choice in vprim.
 	HasChoices bool
-	Slip       ledger.Hash // of a cast: the hash of the code on the voter's slip; zero if absent
-	Code       Code        // of a challenge: the code on the slip
-	Text       string      // of a challenge
+	Slip       ledger.Hash // for a cast: hash of the code on the voter's slip; zero if absent
+	Code       Code        // for a challenge: the code on the slip
+	Text       string      // for a challenge
 }

@@ -9,64 +9,64 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Events are the events of a graph's entries, decoded once and kept as small as may be. They are
-// the same in every domain and for every ballot. They belong to one goroutine, and so do the counts
-// that use them; [Events.Snapshot] is for others.
+// Events stores the decoded events of a graph's entries compactly. It is shared by all domains and
+// ballots. Neither it nor the counts that use it are safe for concurrent use; give other goroutines
+// an [Events.Snapshot].
 //
-// What an event says never changes once it is here. That is what makes snapshots cheap.
+// Stored events are immutable, which makes snapshots cheap.
 type Events struct {
 	g       *count.Graph
 	network ledger.Hash
 
 	list []event
-	at   []uint32 // by count.ID: one more than the index in list; 0 if the entry is no event
+	at   []uint32 // by count.ID: index in list plus one; 0 if the entry is not an event
 
-	ballotNumbers map[record.ContentID]uint32 // of the ballots that are defined or named
-	ballots       []*ballotName               // by number; the first stands for none
-	regNumbers    numbers                     // of the registrations that are made or named
-	regs          []regName                   // by number; the first stands for none
+	ballotNumbers map[record.ContentID]uint32 // numbers of defined or referenced ballots
+	ballots       []*ballotName               // by number; 0 means none
+	regNumbers    numbers                     // numbers of existing or referenced registrations
+	regs          []regName                   // by number; 0 means none
 
-	choices map[string]uint32 // numbers of sets of choices, by what tells them apart
-	chosen  []Choices         // by number; the first is none at all
+	choices map[string]uint32 // numbers of distinct choices, by Choices.appendKey
+	chosen  []Choices         // by number; 0 means no choices
 
-	signed count.Set // carriers of which the card's signature is right, by index in list
-	// early are votes that came before the registration that they name, by its number; those that
-	// can act for it once it is known, else all.
+	signed count.Set // list indexes of carriers with a valid card signature
+	// early holds the votes that arrived before their registration, by registration number. Once
+	// the registration is known, only its authorized votes remain.
 	early map[uint32][]uint32
-	// unsure are statements among them of which the card is not known yet, by index in list.
+	// unsure holds the early statements whose card is not known yet, by list index.
 	unsure map[uint32]*Statement
 
-	byUUID   map[string][]uint32 // votes that name no ballot, by the buuid that they name
+	byUUID   map[string][]uint32 // votes without a ballot ID, by buuid
 	closings map[ledger.Hash]*closingName
 	serves   map[uint32][]uint32 // by log
 
 	curve *curve
 }
 
-// ballotName is what events name as their ballot.
+// ballotName indexes the events that refer to one ballot ID.
 type ballotName struct {
-	definition *Definition // nil if none is known
-	events     []uint32    // those that name it, and those that define it
-	closes     []uint32    // closes among them
-	said       []uint32    // results and challenges among them
-	trustees   []uint32    // what trustees say among them
-	official   []count.ID  // entries that define it in the log of its registrar
+	definition *Definition // nil if unknown
+	events     []uint32    // events that refer to it or define it
+	closes     []uint32    // subset: closes
+	said       []uint32    // subset: results and challenges
+	trustees   []uint32    // subset: trustee statements
+	official   []count.ID  // entries that define it in its registrar's log
 }
 
-// regName is what votes name as their registration.
+// regName indexes the votes that refer to one registration ID.
 type regName struct {
 	id           record.ContentID
-	registration *Registration // nil if none is known
-	last         uint32        // one more than the newest vote that can act for it; event.before leads to the others
+	registration *Registration // nil if unknown
+	last         uint32        // index plus one of the newest authorized vote; event.before links to the older ones
 }
 
-// closingName is what shuts and views name as a closing.
+// closingName indexes the shuts and views that refer to one closing hash.
 type closingName struct {
-	is    uint32   // one more than the closing; 0 if it is not known, or none
-	named []uint32 // shuts and views that name it
+	is    uint32   // index plus one of the closing; 0 if the entry is unknown or not a closing
+	named []uint32 // shuts and views that refer to it
 }
 
-// NewEvents returns the events of no entry of a graph, which may have entries already.
+// NewEvents returns an empty Events for a graph, which may already have entries.
 func NewEvents(g *count.Graph, network ledger.Hash) *Events {
 	return &Events{g: g, network: network, ballotNumbers: map[record.ContentID]uint32{}, ballots: make([]*ballotName, 1),
 		regNumbers: newNumbers(), regs: make([]regName, 1), choices: map[string]uint32{}, chosen: make([]Choices, 1),
@@ -74,9 +74,9 @@ func NewEvents(g *count.Graph, network ledger.Hash) *Events {
 		closings: map[ledger.Hash]*closingName{}, serves: map[uint32][]uint32{}, curve: newCurve()}
 }
 
-// Snapshot returns the events as they are now, to count one ballot with in another goroutine, while
-// others are added here. G is a snapshot of the graph that was made just before. That takes some ten
-// milliseconds for a million events.
+// Snapshot returns a copy for counting one ballot in another goroutine while ev keeps growing. g
+// must be a snapshot of the graph taken just before. It takes a few tens of milliseconds per
+// million events.
 func (ev *Events) Snapshot(g *count.Graph, ballot record.ContentID) *Events {
 	s := &Events{g: g, network: ev.network, list: ev.list, at: ev.at, ballotNumbers: map[record.ContentID]uint32{}, ballots: slices.Clone(ev.ballots),
 		regs: slices.Clone(ev.regs), chosen: ev.chosen, signed: ev.signed.Clone(), early: maps.Clone(ev.early), byUUID: map[string][]uint32{},
@@ -115,28 +115,28 @@ func (ev *Events) Snapshot(g *count.Graph, ballot record.ContentID) *Events {
 	return s
 }
 
-// Grow makes room for that many events, so that a great many need not be moved as more come.
+// Grow preallocates space for the given number of events.
 func (ev *Events) Grow(events int) { ev.list = count.GrowTo(ev.list, events) }
 
-// Len returns how many events there are.
+// Len returns the number of events.
 func (ev *Events) Len() int { return len(ev.list) }
 
-// Prepare computes the ID of a statement, which is much of the work of [Events.Add]: before that, and
-// by any number of goroutines at once. Add does it otherwise.
+// Prepare computes a statement's ID, which is much of the cost of [Events.Add]. It is safe for
+// concurrent use. Calling it before Add is optional.
 func (ev *Events) Prepare(e *Event) {
 	if e.Statement == nil || !e.statementID.IsZero() {
 		return
 	}
 	if e.Statement.Network != ev.network {
-		e.Statement = e.Statement.In(ev.network) // others may have the same event
+		e.Statement = e.Statement.In(ev.network) // copy, because the event may be shared
 	}
 	e.statementID = e.Statement.ID()
 }
 
-// Add adds the event of an entry of the graph, after those of all that the entry names. Entries of
-// other kinds than ballot and vote have none.
+// Add adds the event of a graph entry. The events of the entry's dependencies must be added first.
+// Only ballot and vote entries have events.
 func (ev *Events) Add(id count.ID, hash ledger.Hash, e *Event) {
-	free := e.Kind == KindVote && !e.NamesBallot && e.BUUID != "" // it may be of a desk's ballot
+	free := e.Kind == KindVote && !e.NamesBallot && e.BUUID != "" // may belong to a ballot that the desk serves
 	if ev.known(id) || !e.NamesBallot && e.Definition == nil && len(e.Closings) == 0 && !free {
 		return
 	}
@@ -166,7 +166,7 @@ func (ev *Events) Add(id count.ID, hash ledger.Hash, e *Event) {
 
 func (ev *Events) known(id count.ID) bool { return int(id) < len(ev.at) && ev.at[id] != 0 }
 
-// ballotNumber returns the number of a ballot.
+// ballotNumber returns a ballot's number, assigning one if necessary.
 func (ev *Events) ballotNumber(id record.ContentID) uint32 {
 	n, ok := ev.ballotNumbers[id]
 	if !ok {
@@ -176,7 +176,7 @@ func (ev *Events) ballotNumber(id record.ContentID) uint32 {
 	return n
 }
 
-// regNumber returns the number of a registration.
+// regNumber returns a registration's number, assigning one if necessary.
 func (ev *Events) regNumber(id record.ContentID) uint32 {
 	n, ok := ev.regNumbers.find(id, ev.regs)
 	if !ok {
@@ -187,7 +187,7 @@ func (ev *Events) regNumber(id record.ContentID) uint32 {
 	return n
 }
 
-// pack fills in what only some events have.
+// pack fills in the optional fields of p.
 func (ev *Events) pack(p *event, e *Event) {
 	var m more
 	switch {
@@ -210,7 +210,7 @@ func (ev *Events) pack(p *event, e *Event) {
 		}
 	}
 	m.open, m.key, m.result, m.closings, m.trustee = e.Open, e.OpenKey, e.Result, e.Closings, e.Trustee
-	if p.is(original) || e.BUUID != "" || e.Labels != (Labels{}) { // an original may name no voter at all
+	if p.is(original) || e.BUUID != "" || e.Labels != (Labels{}) { // an original client may not identify any voter
 		m.buuid, m.labels = e.BUUID, e.Labels
 		if p.is(original) || !ev.fits(p, &m) {
 			p.flags |= uncertain
@@ -223,9 +223,9 @@ func (ev *Events) pack(p *event, e *Event) {
 	}
 }
 
-// act notes a vote under the registration that it names if it can act for it: by the card's
-// signature, or in the log of its desk (rule 2). Whatever else names it says nothing about it, and is
-// not looked at again when it is counted.
+// act links a vote to its registration if it is authorized, either by the card's signature or by
+// being in the desk's log (rule 2). Unauthorized votes cannot affect the registration and are not
+// revisited when it is counted.
 func (ev *Events) act(i uint32, p *event, e *Event) {
 	r := &ev.regs[p.reg]
 	if r.registration == nil {
@@ -243,7 +243,7 @@ func (ev *Events) act(i uint32, p *event, e *Event) {
 	}
 }
 
-// acts reports whether a vote can act for a registration.
+// acts reports whether a vote is authorized to act for a registration.
 func (ev *Events) acts(i uint32, p *event, r *Registration, valid bool) bool {
 	if p.is(carrier) {
 		if valid {
@@ -254,11 +254,11 @@ func (ev *Events) acts(i uint32, p *event, r *Registration, valid bool) bool {
 	return p.action != doesChallenge && r.Desk == ev.g.Origin(p.id)
 }
 
-// register notes a registration, and which votes that came before it can act for it.
+// register records a registration, and determines which of its early votes are authorized.
 func (ev *Events) register(number uint32, r *Registration) {
 	name := &ev.regs[number]
 	if name.registration != nil {
-		return // the same one, in another log
+		return // a copy in another log
 	}
 	name.registration = r
 	early := ev.early[number]
@@ -279,7 +279,7 @@ func (ev *Events) register(number uint32, r *Registration) {
 	}
 }
 
-// index notes where the event is to be found.
+// index adds an event to the lookup indexes.
 func (ev *Events) index(i uint32, e *Event, free bool) {
 	p := &ev.list[i]
 	if p.ballot != 0 {
@@ -315,7 +315,7 @@ func (ev *Events) index(i uint32, e *Event, free bool) {
 	}
 }
 
-// define notes the definition of a ballot, and whether it is the official one.
+// define records a ballot's definition, and whether this entry is an official one.
 func (ev *Events) define(i uint32, d *Definition) {
 	p := &ev.list[i]
 	p.ballot = ev.ballotNumber(p.content)
@@ -326,7 +326,7 @@ func (ev *Events) define(i uint32, d *Definition) {
 	}
 }
 
-// choicesOf returns the number of the choices of an event. 0 stands for none at all.
+// choicesOf interns an event's choices and returns their number, or 0 if there are none.
 func (ev *Events) choicesOf(e *Event) uint32 {
 	var c Choices
 	switch {
@@ -357,10 +357,10 @@ func (ev *Events) closing(h ledger.Hash) *closingName {
 	return c
 }
 
-// event returns the event of an entry that has one.
+// event returns an entry's event, which must exist.
 func (ev *Events) event(id count.ID) *event { return &ev.list[ev.at[id]-1] }
 
-// acting ranges over the votes that can act for a registration, the newest first.
+// acting iterates over a registration's authorized votes, newest first.
 func (ev *Events) acting(reg uint32, yield func(uint32, *event) bool) {
 	for next := ev.regs[reg].last; next != 0; {
 		e := &ev.list[next-1]

@@ -2,7 +2,7 @@ package election
 
 import "pyvnode/ledger/count"
 
-// fate is a class with a reason, as a small number.
+// fate is a compact code for a verdict's class and reason.
 type fate uint8
 
 const (
@@ -62,7 +62,7 @@ const (
 	numFates
 )
 
-// fates says what each fate is in words of the catalogue.
+// fates maps each code to its class and reason in the catalogue.
 var fates = [numFates]struct {
 	class  count.Class
 	reason count.Reason

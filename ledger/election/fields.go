@@ -8,7 +8,7 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// The names of fields in payloads. Those of votes are the original's where it has them.
+// Payload field names. Votes use the original implementation's names where it has them.
 const (
 	fieldAction     = "Action"
 	fieldAmends     = "amends"
@@ -64,19 +64,19 @@ const (
 	fieldZone       = "zone"
 )
 
-// fields reads the fields of a payload, or of a dict in it.
+// fields decodes the fields of a payload or of a nested dict.
 type fields struct {
 	count.Fields
-	decoder *Decoder         // nil if there is none
-	network ledger.Hash      // of a card's statement
+	decoder *Decoder         // may be nil
+	network ledger.Hash      // for a card's statement
 	checked bool             // see [Decoder.Decode]
-	ballot  record.ContentID // if named
-	named   bool             // the payload names a ballot
+	ballot  record.ContentID // valid if named is set
+	named   bool             // the payload refers to a ballot
 }
 
 func newFields(d *record.Dict) *fields { return &fields{Fields: count.Fields{Dict: d}} }
 
-// ballotID reads the ID of a ballot, which must be there.
+// ballotID decodes the required ballot ID.
 func (f *fields) ballotID() record.ContentID {
 	if f.named {
 		return f.ballot
@@ -84,7 +84,7 @@ func (f *fields) ballotID() record.ContentID {
 	return f.ID(fieldBallot)
 }
 
-// deskOrigin reads the peer ID of a desk.
+// deskOrigin decodes a desk's peer ID.
 func (f *fields) deskOrigin() ledger.Origin {
 	d := f.decoder
 	if d == nil {
@@ -102,7 +102,7 @@ func (f *fields) deskOrigin() ledger.Origin {
 	return d.origin
 }
 
-// choices reads option IDs by question. Nobody may change them.
+// choices decodes the option IDs by question. The result is shared and must not be modified.
 func (f *fields) choices() Choices {
 	v, ok := f.Dict.Get(record.Text(fieldChoices))
 	if !ok {
@@ -115,7 +115,7 @@ func (f *fields) choices() Choices {
 	}
 	if f.decoder != nil {
 		for i := range f.decoder.said {
-			if said := &f.decoder.said[i]; said.in == d { // which the scanner keeps as long as many have it
+			if said := &f.decoder.said[i]; said.in == d { // the scanner reuses frequently seen dicts
 				return said.choices
 			}
 		}
@@ -146,7 +146,8 @@ func (f *fields) choices() Choices {
 	return c
 }
 
-// decidesNothing reads a flag that no count asks for, so that it makes nothing malformed.
+// decidesNothing decodes a flag that does not affect the count, so an invalid value does not make
+// the record malformed.
 func (f *fields) decidesNothing(key string) bool {
 	v, _ := f.Dict.Get(record.Text(key))
 	i, _ := v.(record.Int)
@@ -154,7 +155,8 @@ func (f *fields) decidesNothing(key string) bool {
 	return n == 1
 }
 
-// amends reads which ballots another one takes the place of. It decides nothing that is counted either.
+// amends decodes the list of amended ballots. It does not affect the count, so an invalid list is
+// ignored.
 func (f *fields) amends() (all []record.ContentID) {
 	v, _ := f.Dict.Get(record.Text(fieldAmends))
 	list, _ := v.(record.List)
@@ -172,8 +174,8 @@ func (f *fields) amends() (all []record.ContentID) {
 	return all
 }
 
-// closings reads entry hashes, as many as there are: also a list that is too long is listed under
-// what it names.
+// closings decodes a list of entry hashes. It returns them even if the list is too long, so that
+// the malformed event is still indexed under them.
 func (f *fields) closings() (all []ledger.Hash) {
 	v, _ := f.Dict.Get(record.Text(fieldClosings))
 	list, ok := v.(record.List)

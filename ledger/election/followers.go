@@ -5,16 +5,16 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// followers are the entries that have one of some entries in their past.
+// followers is the lazily computed set of descendants of some root entries.
 type followers struct {
 	set   count.Set
-	next  count.ID // those before it have been looked at
-	known int      // how many of the entries have been taken in
+	next  count.ID // first entry not yet examined
+	known int      // number of roots already processed
 	of    map[count.ID]bool
 }
 
-// has reports whether an entry follows one of some, to which others may have been appended since it
-// was last asked.
+// has reports whether an entry descends from one of the roots in some. The list may have grown
+// since the previous call.
 func (f *followers) has(g *count.Graph, id count.ID, some []count.ID) bool {
 	for ; f.known < len(some); f.known++ {
 		if f.of == nil {
@@ -35,7 +35,7 @@ func (f *followers) has(g *count.Graph, id count.ID, some []count.ID) bool {
 	return f.set.Has(id)
 }
 
-// following remembers what follows definitions, by the number of the ballot, and closings.
+// following caches the descendants of definitions, by ballot number, and of closings.
 type following struct {
 	definitions map[uint32]*followers
 	closings    map[ledger.Hash]*followers
@@ -45,7 +45,7 @@ func newFollowing() *following {
 	return &following{definitions: map[uint32]*followers{}, closings: map[ledger.Hash]*followers{}}
 }
 
-// sawDefinition reports whether an official definition of a ballot is in the past of an entry.
+// sawDefinition reports whether an official definition of a ballot is in an entry's causal past.
 func (t *tally) sawDefinition(id count.ID, ballot uint32) bool {
 	f := t.following.definitions[ballot]
 	if f == nil {
@@ -55,7 +55,7 @@ func (t *tally) sawDefinition(id count.ID, ballot uint32) bool {
 	return f.has(t.g, id, t.ev.ballots[ballot].official)
 }
 
-// sawClosings reports whether all that a shut or view names are closings in its past.
+// sawClosings reports whether every hash in a shut or view is a closing in its causal past.
 func (t *tally) sawClosings(e *event) bool {
 	for _, h := range e.more.closings {
 		c := t.ev.closing(h)

@@ -4,32 +4,32 @@ import (
 	"pyvnode/ledger"
 )
 
-// held is an event of one registration that takes part: a valid statement of its card, or an event
-// of its desk, in time and with choices of the ballot.
+// held is an eligible event of one registration: a valid statement by its card or an event by its
+// desk that is in time and has valid choices.
 type held struct {
-	n           uint64 // of a statement; of a desk's event its place
+	n           uint64 // statement number, or the position of a desk's event
 	action      actionNumber
-	eval        uint32 // of a cast: number of what the choices are worth
-	event       uint32 // a carrier of the statement; the event
+	eval        uint32 // for a cast: index of the evaluated choices
+	event       uint32 // the event, or a carrier of the statement
 	statementID ledger.Hash
 	out         fate
 }
 
-// holding is what becomes of a registration.
+// holding is the result of resolving a registration's events.
 type holding struct {
-	last      int // index of the event that holds: a cast, an uncast, or the withdrawal; -1 if there is none
+	last      int // index of the winning cast, uncast or withdrawal; -1 if none
 	annulled  bool
 	withdrawn bool
-	used      int // numbers of casts and uncasts that were taken
+	used      int // statement numbers consumed by casts and uncasts
 }
 
-// hold decides which of a registration's events holds, and what becomes of the others (rule 4). They
-// ascend by n. Limit is how often a vote may be replaced; -1 is without limit. Of a sealed ballot, holds
-// says whether the proofs of a cast hold. It is asked last, and of no more votes than the limit allows,
-// so that nobody can keep all others busy.
+// hold picks the winner among a registration's events, which must be sorted by n, and assigns
+// verdicts to all of them (rule 4). limit is how often a vote may be replaced, or -1 for no limit.
+// For a sealed ballot, holds verifies the proofs of a cast. It is called last, and only for votes
+// within the limit, to prevent denial of service.
 func hold(events []held, limit int, holds func(*held) bool) holding {
 	h := holding{last: -1}
-	end := -1 // the withdrawal with the least n, which is the one
+	end := -1 // the effective withdrawal, which has the lowest n
 	for i := range events {
 		if events[i].action != doesWithdraw {
 			continue
@@ -92,7 +92,7 @@ func hold(events []held, limit int, holds func(*held) bool) holding {
 	return h
 }
 
-// all gives one fate to the votes of a group, which are not withdrawals.
+// all assigns one verdict to every event in a group except withdrawals.
 func all(group []held, out fate) {
 	for i := range group {
 		if group[i].action != doesWithdraw {
@@ -101,7 +101,7 @@ func all(group []held, out fate) {
 	}
 }
 
-// only returns the one vote of a group.
+// only returns the single event in a group that is not a withdrawal.
 func only(group []held) *held {
 	for i := range group {
 		if group[i].action != doesWithdraw {

@@ -1,7 +1,7 @@
 package election
 
-// fits reports whether what an event says beside contradicts neither the definition nor the
-// registration that it names, as far as that is known for certain already.
+// fits reports whether an event's labels are already known to be consistent with its definition and
+// registration.
 func (ev *Events) fits(p *event, m *more) bool {
 	if p.ballot == 0 || ev.ballots[p.ballot].definition == nil {
 		return false
@@ -17,8 +17,8 @@ func (ev *Events) fits(p *event, m *more) bool {
 	return r != nil && m.labels.fit(d, r, p.action, ev.chosen[p.choices])
 }
 
-// fit reports whether the labels of a vote contradict neither the registration nor the choices. A
-// label of choices that are no choices of the ballot contradicts nothing.
+// fit reports whether a vote's labels are consistent with the registration and the choices. If the
+// choices are invalid, any option label is accepted.
 func (l *Labels) fit(d *Definition, r *Registration, a actionNumber, c Choices) bool {
 	if l.VoterID != "" && l.VoterID != r.VoterID || l.ElectronicID != "" && l.ElectronicID != r.ElectronicID {
 		return false

@@ -7,12 +7,12 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// Live counts a ballot in a domain that grows entry by entry, such as what a node holds. It answers
-// what takes no look at all events; [Count] gives the whole result. It belongs to one goroutine.
+// Live counts a ballot incrementally over a growing domain, such as a node's ledger. It answers
+// queries that do not need a scan of all events; use [Count] for the full result. It is not safe
+// for concurrent use.
 //
-// What an entry changes is counted by itself: the registrations whose events it makes known or
-// backed. Only what changes the frame of all (the opening, the closing, a fork of the registrar's
-// log) makes the ballot be counted anew, when something is asked next.
+// A new entry recounts only the registrations whose events it adds or backs. Structural changes
+// (the opening, the closing, a fork of the registrar's log) cause a full recount at the next query.
 type Live struct {
 	g      *count.Graph
 	rules  *ledger.Rules
@@ -20,24 +20,25 @@ type Live struct {
 	ballot record.ContentID
 
 	domain *count.Backing
-	tally  *tally // nil if the domain does not hold the ballot's definition, or all has to be counted anew
+	tally  *tally // nil if the domain lacks the definition or a full recount is needed
 	grown  []uint32
 
-	key   *ceremony.KeyState // of a sealed ballot before its opening, as of what trustees had said
+	key   *ceremony.KeyState // cached DKG state of an unopened sealed ballot, computed from keyOf
 	keyOf *ceremony.Held
 }
 
-// NewLive returns a count of an empty domain.
+// NewLive returns a count over an empty domain.
 func NewLive(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.ContentID) *Live {
 	l := &Live{g: g, rules: rules, ev: ev, ballot: ballot}
 	l.domain = count.NewBacking(g, rules, nil, l.grew)
 	return l
 }
 
-// grew notes a chain of which more is backed, by all citations or by those in time.
+// grew records a chain whose backed prefix grew, by all citations or by those in time.
 func (l *Live) grew(chain uint32) { l.grown = append(l.grown, chain) }
 
-// Add adds an entry to the domain, after all that it names and after its event was given to Events.
+// Add adds an entry to the domain. Its dependencies must already be in the domain, and its event in
+// Events.
 func (l *Live) Add(id count.ID) {
 	l.grown = l.grown[:0]
 	l.domain.Add(id)
@@ -46,11 +47,11 @@ func (l *Live) Add(id count.ID) {
 	}
 }
 
-// Anew reports whether everything is counted anew when something is asked next.
+// Anew reports whether the next query needs a full recount.
 func (l *Live) Anew() bool { return l.tally == nil }
 
-// Move makes the count go on with other events and their graph, of which those that it has used up to
-// now are a snapshot: so a long count can be made beside everything else.
+// Move switches the count from a snapshot to the graph and events that the snapshot was taken from.
+// This lets a long count run in the background.
 func (l *Live) Move(g *count.Graph, ev *Events) {
 	l.g, l.ev = g, ev
 	l.domain.Move(g)
@@ -60,9 +61,9 @@ func (l *Live) Move(g *count.Graph, ev *Events) {
 	}
 }
 
-// Brief returns how the ballot stands in the whole domain, closed or not, without what takes a look at
-// all events: verdicts, registrations and what is beside. The error is an [*UnknownBallotError] as
-// long as the ballot is not defined.
+// Brief returns the ballot's state over the whole domain, even if it is closed. It omits the parts
+// that need a full scan: verdicts, registrations and Beside. It returns an [*UnknownBallotError]
+// until the ballot is defined.
 func (l *Live) Brief() (*Result, error) {
 	t, err := l.settled()
 	if err != nil {
@@ -71,7 +72,7 @@ func (l *Live) Brief() (*Result, error) {
 	return t.begin().result, nil
 }
 
-// Overview is [Live.Brief] with the flags, and with what people say.
+// Overview is like [Live.Brief], but also fills in Flags and Beside.
 func (l *Live) Overview() (*Result, error) {
 	r, err := l.Brief()
 	if err != nil {
@@ -81,8 +82,9 @@ func (l *Live) Overview() (*Result, error) {
 	return r, nil
 }
 
-// Find returns the accepted registrations that a name means: the active one with that voter ID; else
-// all with it, or whose content ID begins so, in at least so many hex digits.
+// Find looks up accepted registrations by name. It returns the active registration with that voter
+// ID if there is one. Otherwise it returns all with that voter ID, or whose content ID starts with
+// name, which must then have at least the given number of hex digits.
 func (l *Live) Find(name string, digits int) ([]RegState, error) {
 	t, err := l.settled()
 	if err != nil {
@@ -101,8 +103,8 @@ func (l *Live) Find(name string, digits int) ([]RegState, error) {
 	return found, nil
 }
 
-// Registrations returns the accepted registrations of a voter ID, in the order of the registrar's log; all
-// if it is empty.
+// Registrations returns a voter ID's accepted registrations in the order of the registrar's log. An
+// empty ID selects all voters.
 func (l *Live) Registrations(voter string) (some []RegState, err error) {
 	t, err := l.settled()
 	if err != nil {
@@ -119,7 +121,7 @@ func (l *Live) Registrations(voter string) (some []RegState, err error) {
 	return some, nil
 }
 
-// BySlip returns the registration for which its desk wrote a vote with a slip; nil if there is none.
+// BySlip returns the registration whose desk recorded a vote with the given slip hash, or nil.
 func (l *Live) BySlip(slip ledger.Hash) (*RegState, error) {
 	t, err := l.settled()
 	if err != nil {
@@ -138,7 +140,7 @@ func (l *Live) BySlip(slip ledger.Hash) (*RegState, error) {
 	return nil, nil
 }
 
-// settled returns the count of the domain, with all that changed.
+// settled returns the tally with all pending changes applied.
 func (l *Live) settled() (*tally, error) {
 	t, err := l.current()
 	if err != nil {
@@ -148,7 +150,7 @@ func (l *Live) settled() (*tally, error) {
 	return t, nil
 }
 
-// current returns the count of the domain.
+// current returns the tally, recounting from scratch if necessary.
 func (l *Live) current() (*tally, error) {
 	if l.tally != nil {
 		return l.tally, nil

@@ -6,11 +6,11 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// numbers are the numbers of registrations by their content IDs. The first bytes of an ID tell it
-// from all others, as a rule, and are found in half the time.
+// numbers maps registration content IDs to numbers. It is keyed by the first eight bytes of an ID,
+// which are almost always unique and halve the lookup time.
 type numbers struct {
 	short map[uint64]uint32
-	long  map[record.ContentID]uint32 // those of which the first bytes were taken; it takes 2^32 tries to make one
+	long  map[record.ContentID]uint32 // IDs whose prefix collides; finding a collision takes 2^32 attempts
 }
 
 func newNumbers() numbers {
@@ -19,7 +19,7 @@ func newNumbers() numbers {
 
 func shortOf(id record.ContentID) uint64 { return binary.LittleEndian.Uint64(id[:]) }
 
-// find returns the number of an ID. Regs has the whole IDs by number.
+// find returns the number of an ID. regs holds the full IDs by number.
 func (m *numbers) find(id record.ContentID, regs []regName) (uint32, bool) {
 	n, ok := m.short[shortOf(id)]
 	if !ok || regs[n].id == id {
@@ -29,7 +29,7 @@ func (m *numbers) find(id record.ContentID, regs []regName) (uint32, bool) {
 	return n, ok
 }
 
-// add adds an ID that is not there.
+// add inserts an ID, which must be new.
 func (m *numbers) add(id record.ContentID, n uint32) {
 	if _, taken := m.short[shortOf(id)]; taken {
 		m.long[id] = n

@@ -13,30 +13,33 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// SealedVotes is what a result has of a sealed ballot that was opened for voting. The votes that count
-// follow from the past that was counted, and so does their sum. What that says is known once trustees
-// gave their shares of it, which come later; see [Result.Open].
+// SealedVotes holds the encrypted votes in the result of a sealed ballot that was opened for
+// voting. The counted past determines which votes count, and therefore their homomorphic sum. The
+// totals become known later, when the trustees publish their partial decryptions; see
+// [Result.Open].
 type SealedVotes struct {
 	Key     *ceremony.KeyState
-	Voters  []sealed.Voter       // all who can vote; those who voted with the vote that counts
-	Opening *ceremony.CountState // how far the opening of the sum is; nil if nobody looked
-	Settled *Place               // see [Result.Open]; nil as long as it is not, and without a hash if it is no event
+	Voters  []sealed.Voter       // all eligible voters, each with the vote that counts, if any
+	Opening *ceremony.CountState // progress of the decryption; nil if not computed
+	Settled *Place               // see [Result.Open]; nil until settled; Hash is zero if the entry is not an event
 
 	sum func() (*sealed.Sum, error)
 }
 
-// Sum returns the encrypted sum of the votes that count, which trustees name by its hash.
+// Sum returns the homomorphic sum of the votes that count. Trustees refer to it by its hash.
 func (s *SealedVotes) Sum() (*sealed.Sum, error) { return s.sum() }
 
-// Opened reports whether the sum is open. Before that a result has the turnout alone.
+// Opened reports whether the sum has been decrypted. Until then, the result shows only the turnout.
 func (s *SealedVotes) Opened() bool {
 	return s != nil && s.Opening != nil && s.Opening.Stage == ceremony.Opened
 }
 
-// Known reports whether it is known what people chose: in a sealed ballot only once its sum is open.
+// Known reports whether the totals are known. For a sealed ballot, that requires decrypting the
+// sum.
 func (r *Result) Known() bool { return r.Definition.Sealed == nil || r.Sealed.Opened() }
 
-// sealedVotes returns what a result has of a sealed ballot; nil before it is opened.
+// sealedVotes returns the encrypted votes of a sealed ballot, or nil before it is opened for
+// voting.
 func (t *tally) sealedVotes() *SealedVotes {
 	if t.key == nil {
 		return nil
@@ -57,10 +60,10 @@ func (t *tally) sealedVotes() *SealedVotes {
 	return s
 }
 
-// votesTogether is how many votes are added up in one go.
+// votesTogether is the number of votes summed per parallel task.
 const votesTogether = 64
 
-// sumOf adds up the votes of voters, on all cores.
+// sumOf adds up the encrypted votes in parallel.
 func sumOf(e *sealed.Election, voters []sealed.Voter) (*sealed.Sum, error) {
 	parts := slices.Collect(slices.Chunk(voters, votesTogether))
 	sums, failed := make([]*sealed.Sum, len(parts)), make([]error, len(parts))
@@ -81,9 +84,9 @@ func sumOf(e *sealed.Election, voters []sealed.Voter) (*sealed.Sum, error) {
 	return all, nil
 }
 
-// resultOf returns the result of the close that the rules find in a domain, nil if there is none. If two
-// histories of a sealed ballot's registrar are backed, it is that of the close whose sum was opened: no
-// second one can be, so the other is only listed.
+// resultOf returns the result of the valid close in a domain, or nil if there is none. If two
+// branches of a sealed ballot's registrar are backed, it picks the close whose sum was decrypted. A
+// second sum cannot be decrypted, so the other close is only listed.
 func (t *tally) resultOf(close *tally, domain *count.Set) (*Result, error) {
 	var all []*Result
 	if close != nil {
@@ -118,7 +121,7 @@ func (t *tally) resultOf(close *tally, domain *count.Set) (*Result, error) {
 	return r, err
 }
 
-// byPlace orders events of a log.
+// byPlace orders the events of a log by position.
 func (t *tally) byPlace(a, b uint32) int { return t.compare(t.ev.list[a].id, t.ev.list[b].id) }
 
 func (t *tally) compare(a, b count.ID) int {
@@ -128,16 +131,16 @@ func (t *tally) compare(a, b count.ID) int {
 
 var errNotSealed = errors.New("the ballot is not sealed, or was not opened")
 
-// Open returns the result with what the trustees of a sealed ballot say in a domain about its sum: how far
-// the opening is, and the totals if enough of them gave their shares. Any of them give the same totals,
-// so all who can open the sum have the same document.
+// Open returns a copy of a sealed ballot's result, updated with the trustees' records in a domain:
+// the progress of the decryption and, given enough partial decryptions, the totals. Any sufficient
+// set of trustees yields the same totals, and therefore the same document.
 //
-// Which shares are taken is settled by the first entry of the registrar's log after the close in whose
-// past there are enough. Until there is one, those of other trustees may still take their place. So what
-// is exported after that stays the same for ever.
+// The set of partial decryptions in use is settled by the first entry in the registrar's log after
+// the close that has enough of them in its causal past. Until then, other trustees' shares may
+// replace them. After that, exports never change.
 //
-// [Count] and [CountAt] do this at a close. It is for a result that was remembered, and for one of
-// another past that officers agree on without the registrar, which nothing settles.
+// [Count] and [CountAt] already do this for a close. Use Open to refresh a cached result, or for a
+// result that officers agreed on without the registrar, which is never settled.
 func (r *Result) Open(g *count.Graph, rules *ledger.Rules, ev *Events, domain *count.Set) (*Result, error) {
 	if r.Sealed == nil {
 		return nil, errNotSealed
@@ -149,14 +152,14 @@ func (r *Result) Open(g *count.Graph, rules *ledger.Rules, ev *Events, domain *c
 	return t.open(domain, []*Result{r})
 }
 
-// Unsettled reports whether a result has to be opened again when trustees may have said more: until it is
-// settled which shares open the count. While people vote there is nothing to open, unless officers agree on the
-// past of an entry.
+// Unsettled reports whether [Result.Open] must be called again when new trustee records arrive,
+// because the set of partial decryptions is not settled yet. It is false during voting, unless the
+// result is for the causal past of a specific entry.
 func (r *Result) Unsettled() bool {
 	return r.Sealed != nil && r.Sealed.Settled == nil && (r.Closing != nil || r.Domain != Place{})
 }
 
-// open returns the result of which the sum is open, else the first one.
+// open returns the result whose sum was decrypted, or else the first.
 func (t *tally) open(domain *count.Set, all []*Result) (*Result, error) {
 	if all[0].Sealed == nil {
 		return all[0], nil
@@ -195,8 +198,8 @@ func (t *tally) open(domain *count.Set, all []*Result) (*Result, error) {
 	return first, nil
 }
 
-// countState returns how far the opening of some sums is. Shares that are wrong are looked at once, since
-// anybody can write them; those in logs of trustees are listed.
+// countState returns the decryption progress of the given sums. Anyone can write invalid shares, so
+// each is verified only once. Those in trustees' logs are reported as problems.
 func (t *tally) countState(key *ceremony.KeyState, held *ceremony.Held, sums []*sealed.Sum) (*ceremony.CountState, error) {
 	right, wrong := &ceremony.Held{Frozen: held.Frozen}, []ceremony.Problem(nil)
 	known := map[ledger.Hash]*sealed.Sum{}
@@ -225,7 +228,7 @@ func (t *tally) countState(key *ceremony.KeyState, held *ceremony.Held, sums []*
 	return state, err
 }
 
-// settleShares finds out which shares open the count for good, and puts the totals into its result.
+// settleShares determines the final set of partial decryptions and adds the totals to the result.
 func (t *tally) settleShares(r *Result, sum *sealed.Sum, domain *count.Set) error {
 	votes := r.Sealed
 	if at, ok := t.settling(r, sum, domain); ok {
@@ -241,8 +244,8 @@ func (t *tally) settleShares(r *Result, sum *sealed.Sum, domain *count.Set) erro
 	return r.addTotals(votes.Opening.Totals)
 }
 
-// settling returns the first entry of the registrar's log after the close that has enough valid shares
-// in its past.
+// settling returns the first entry in the registrar's log after the close that has enough valid
+// shares in its causal past.
 func (t *tally) settling(r *Result, sum *sealed.Sum, domain *count.Set) (first count.ID, found bool) {
 	if r.Close == nil {
 		return 0, false
@@ -287,8 +290,8 @@ func (t *tally) settling(r *Result, sum *sealed.Sum, domain *count.Set) (first c
 	return first, found
 }
 
-// addTotals puts what the sum says into a result that has the turnout. Of ballots that count by weight
-// it says weights only.
+// addTotals adds the decrypted totals to a result that has only the turnout. For a weighted ballot,
+// they are weights only.
 func (r *Result) addTotals(totals sealed.Totals) error {
 	amount := func(n int64) Amount {
 		if r.Definition.Weights {
@@ -316,7 +319,8 @@ func (r *Result) addTotals(totals sealed.Totals) error {
 	return nil
 }
 
-// Archive returns all that is public of a sealed ballot whose count is open, for programs of Belenios.
+// Archive returns the public data of a decrypted sealed ballot, for verification with the Belenios
+// tools.
 func (r *Result) Archive() (*sealed.Archive, error) {
 	if !r.Sealed.Opened() {
 		return nil, errors.New("the count is not open")
@@ -329,11 +333,11 @@ func (r *Result) Archive() (*sealed.Archive, error) {
 		Shares: r.Sealed.Opening.Shares, Totals: r.Sealed.Opening.Totals}, nil
 }
 
-// Frozen says from which entry on a log is disputed, for which it takes evidence. What is held of the log
-// may look as if nothing were wrong, because nobody leads to its other branch.
+// Frozen returns the sequence number from which evidence shows a log to be disputed. The domain
+// alone may not reveal this, because no entry may depend on the other branch.
 type Frozen func(ledger.Origin) (from uint64, frozen bool)
 
-// Said returns what is said for the trustees of a sealed ballot in the whole domain.
+// Said returns the trustee records of a sealed ballot in the whole domain.
 func (l *Live) Said(frozen Frozen) (*ceremony.Held, error) {
 	t, err := l.current()
 	if err != nil {
@@ -360,8 +364,8 @@ func (l *Live) Said(frozen Frozen) (*ceremony.Held, error) {
 	return held, nil
 }
 
-// Key returns how far the key of a sealed ballot is in the whole domain. It is worked out once for all that
-// trustees said, because their proofs take long to check.
+// Key returns the DKG state of a sealed ballot in the whole domain. It is cached until the trustee
+// records change, because their proofs are slow to verify.
 func (l *Live) Key(frozen Frozen) (*ceremony.KeyState, error) {
 	held, err := l.Said(frozen)
 	if err != nil {

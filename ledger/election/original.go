@@ -6,11 +6,11 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// IsOriginal reports whether an event is a vote as programs of the original make it: it names its
-// voter by the voter ID, and no registration (rule 7).
+// IsOriginal reports whether an event is a vote in the original clients' format, which identifies
+// the voter by voter ID instead of by registration (rule 7).
 func (e *Event) IsOriginal() bool { return e.Vote != nil && !e.Vote.HasReg }
 
-// SayOriginal says in words what such a vote chooses.
+// SayOriginal describes the choice in an original client's vote.
 func (d *Definition) SayOriginal(e *Event) string {
 	if c, ok := d.OriginalChoices(e); ok {
 		return d.Say(c)
@@ -18,8 +18,8 @@ func (d *Definition) SayOriginal(e *Event) string {
 	return fmt.Sprintf("%q, which is no option", record.Shorten(e.Labels.Prim))
 }
 
-// OriginalChoices returns what a vote chooses that a program of the original made; not ok if that is no
-// option.
+// OriginalChoices returns the choices in an original client's vote. It reports false if the vote
+// does not match any option.
 func (d *Definition) OriginalChoices(e *Event) (c Choices, ok bool) {
 	if e.Vote.HasChoices {
 		return e.Vote.Choices, true

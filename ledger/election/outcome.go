@@ -6,37 +6,39 @@ import (
 	"slices"
 )
 
-// Outcome is what the sums of a question say. It is computed, never a decision: ties and doubtful
-// voters are for the statutes.
+// Outcome is what follows from a question's totals. It is purely computed: ties and doubtful voters
+// are left to the bylaws.
 type Outcome struct {
-	// Elected are the options that hold a seat for certain: the first ones, as many as there are
-	// seats, without those that are tied for the last seat, and without those that fail the
-	// threshold.
+	// Elected lists the options that are certain of a seat: the top options, one per seat, except
+	// any that are tied for the last seat or fail the threshold.
 	Elected []string `json:"elected"`
-	// Tied are the options that have equally many votes around the last seat.
+	// Tied lists the options that are tied for the last seat.
 	Tied []string `json:"tied"`
-	// Passed are the options that pass the threshold, if there is one.
+	// Passed lists the options that pass the threshold, if there is one.
 	Passed []string `json:"passed,omitempty"`
-	// Margin is what the last in has more than the first out; absent if nobody is out.
+	// Margin is the lead of the last winner over the first loser. It is absent if there is no
+	// loser.
 	Margin *int64 `json:"margin,omitempty"`
-	// Motion is what became of a motion, which elects nobody; empty for other questions.
+	// Motion is the decision on a motion, which elects nobody. It is empty for other questions.
 	Motion MotionOutcome `json:"motion,omitempty"`
-	// TurnoutMissed is 1 if fewer voted than have to. Then nothing is carried, and nobody elected.
+	// TurnoutMissed is 1 if the minimum turnout was not reached, in which case nothing is carried
+	// and nobody is elected.
 	TurnoutMissed int `json:"turnout_missed,omitempty"`
-	// Depends says that the late, replaced and contested voters could have turned it.
+	// Depends reports that the late, replaced and contested voters could have changed the outcome.
 	Depends bool `json:"-"`
 }
 
-// MotionOutcome is what became of a motion.
+// MotionOutcome is the decision on a motion.
 type MotionOutcome string
 
-// What becomes of motions.
+// The decisions on a motion.
 const (
 	Carried  MotionOutcome = "carried"
 	Rejected MotionOutcome = "rejected"
 )
 
-// box is what a question's totals come to: weights if votes count by weight, else numbers of voters.
+// box holds a question's totals in one unit: weight in a weighted ballot, and otherwise the number
+// of voters.
 type box struct {
 	registered, cast, valid int64
 	options                 []int64
@@ -51,7 +53,7 @@ func (t *Totals) box(weights bool) *box {
 	return b
 }
 
-// outcome computes what the votes in a box say.
+// outcome computes the outcome of the given totals.
 func (q *Question) outcome(b *box) *Outcome {
 	o := &Outcome{Elected: []string{}, Tied: []string{}}
 	if q.Turnout != nil && !q.Turnout.passed(b.cast, b) {
@@ -69,7 +71,7 @@ func (q *Question) outcome(b *box) *Outcome {
 	}
 	votes := b.options
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(votes[b], votes[a]) })
-	border := int64(-1) // the votes of those that are tied for the last seat
+	border := int64(-1) // vote count of the options tied for the last seat
 	if q.Seats < len(order) {
 		margin := votes[order[q.Seats-1]] - votes[order[q.Seats]]
 		o.Margin = &margin
@@ -94,8 +96,8 @@ func (q *Question) outcome(b *box) *Outcome {
 	return o
 }
 
-// tie returns the options among which statutes have to decide: those that are tied for the last seat. Who
-// fails the threshold gets no seat, and options with equally many votes fail it together.
+// tie returns the options tied for the last seat, which the bylaws must decide between. It returns
+// nil if they fail the threshold, since none of them then gets a seat.
 func (o *Outcome) tie(h *Threshold) []string {
 	if h != nil && len(o.Tied) > 0 && !slices.Contains(o.Passed, o.Tied[0]) {
 		return nil
@@ -103,7 +105,7 @@ func (o *Outcome) tie(h *Threshold) []string {
 	return o.Tied
 }
 
-// Support returns how many votes are for a motion, and of how many its threshold asks for a share.
+// Support returns the votes for a motion, and the total that its threshold applies to.
 func (r *QuestionResult) Support(weights bool) (votes, of int64) {
 	return r.All.Options[votesFor].Measure(weights), r.Base(weights)
 }
@@ -122,7 +124,7 @@ func (r *QuestionResult) Base(weights bool) int64 {
 	return r.Threshold.base(all.box(weights))
 }
 
-// outcome computes what the sums of a question say.
+// outcome computes a question's outcome, including whether it depends on doubtful voters.
 func (r *Result) outcome(q *Question, t *QuestionTotals) *Outcome {
 	b, weights := t.All.box(r.Definition.Weights), r.Definition.Weights
 	o := q.outcome(b)
@@ -138,11 +140,12 @@ func (r *Result) outcome(q *Question, t *QuestionTotals) *Outcome {
 	return o
 }
 
-// depends reports whether late, replaced and contested voters would have turned an outcome by doing something else.
-// Each has one vote, which is taken back before it is given anew. If anything they could have done turns the outcome,
-// then one of the extremes does: all of them choose one option alone, or nothing, or do not vote.
+// depends reports whether the late, replaced and contested voters could have changed an outcome by
+// voting differently. Their actual votes are removed first. If any behavior changes the outcome,
+// then one of the extremes does: they all choose one single option, all vote blank, or all abstain
+// from voting.
 //
-// Nobody knows what some of the voters chose in a sealed ballot, so any option may have had their votes.
+// In a sealed ballot their actual votes are unknown, so each option is tried as the one they chose.
 func (q *Question) depends(o *Outcome, all, doubtful *box, sealed bool) bool {
 	if doubtful.registered == 0 {
 		return false
@@ -160,7 +163,7 @@ func (q *Question) depends(o *Outcome, all, doubtful *box, sealed bool) bool {
 	return false
 }
 
-// without returns what is in a box without the votes of some voters, who stay registered.
+// without returns the totals minus the votes of some voters, who remain registered.
 func (b *box) without(some *box) *box {
 	rest := &box{registered: b.registered, cast: b.cast - some.cast, valid: b.valid - some.valid, options: slices.Clone(b.options)}
 	for i := range rest.options {
@@ -169,7 +172,8 @@ func (b *box) without(some *box) *box {
 	return rest
 }
 
-// turns reports whether some voters can make another outcome of the votes of all others.
+// turns reports whether the given amount of voters can change the outcome, given everyone else's
+// votes.
 func (q *Question) turns(o *Outcome, others *box, voters int64) bool {
 	differs := func() bool { return !q.outcome(others).same(o, q.Threshold) }
 	if differs() {
@@ -190,14 +194,14 @@ func (q *Question) turns(o *Outcome, others *box, voters int64) bool {
 	return false
 }
 
-// same reports whether two outcomes decide the same.
+// same reports whether two outcomes are equivalent.
 func (o *Outcome) same(other *Outcome, h *Threshold) bool {
 	set := func(ids []string) []string { return slices.Sorted(slices.Values(ids)) }
 	return o.Motion == other.Motion && slices.Equal(set(o.Elected), set(other.Elected)) && slices.Equal(set(o.tie(h)), set(other.tie(h)))
 }
 
-// mayDepend is what rules before [StatutesRulesVersion] have in the place of depends. It takes each doubtful voter for
-// two votes, whatever they did, so it is also true where nobody could have turned anything.
+// mayDepend replaces depends in rules before [StatutesRulesVersion]. It assumes that every doubtful
+// voter can shift the margin by two votes, so it has false positives.
 func (q *Question) mayDepend(o *Outcome, b *box, doubtful int64) bool {
 	if doubtful > 0 && o.Margin != nil && *o.Margin <= 2*doubtful {
 		return true
@@ -210,10 +214,11 @@ func (q *Question) mayDepend(o *Outcome, b *box, doubtful int64) bool {
 			return true
 		}
 	}
-	return doubtful > 0 && q.Threshold.base(b) == 0 // then one vote would be all of them
+	return doubtful > 0 && q.Threshold.base(b) == 0 // a single vote would be 100%
 }
 
-// passed reports whether so many votes are the share that the threshold asks for. Shares of nothing are not passed.
+// passed reports whether the votes meet the threshold. A threshold with a base of zero is never
+// met.
 func (h *Threshold) passed(votes int64, b *box) bool {
 	base := h.base(b)
 	if h.Least != ([2]int64{}) {
@@ -236,7 +241,7 @@ func (h *Threshold) Needed(base int64) int64 {
 	return low
 }
 
-// base returns of how much the threshold is a share.
+// base returns the total that the threshold is a share of.
 func (h *Threshold) base(b *box) int64 {
 	switch h.Of {
 	case OfRegistered:
@@ -249,7 +254,7 @@ func (h *Threshold) base(b *box) int64 {
 	return b.valid
 }
 
-// greater reports whether a×b > c×d, of which all but a are not negative.
+// greater reports whether a×b > c×d, without overflow. Only a may be negative.
 func greater(a, b, c, d int64) bool {
 	if a < 0 {
 		return false

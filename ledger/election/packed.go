@@ -7,20 +7,20 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// event is an [Event], packed.
+// event is the compact form of an [Event].
 type event struct {
 	id          count.ID
 	action      actionNumber
 	flags       flags
-	ballot      uint32 // number; 0 is none
-	reg         uint32 // number of the registration that this is, or names; likewise
-	choices     uint32 // number
-	before      uint32 // one more than the vote before this one that can act for the same registration
-	n           uint64 // of a statement
+	ballot      uint32 // ballot number; 0 means none
+	reg         uint32 // number of the registration that this is or refers to; 0 means none
+	choices     uint32 // index in Events.chosen
+	before      uint32 // index plus one of the previous authorized vote for the same registration
+	n           uint64 // statement number
 	hash        ledger.Hash
 	content     record.ContentID
-	statementID ledger.Hash // ID of the statement, or the hash of the code on a desk's slip
-	more        *more       // what few events have
+	statementID ledger.Hash // statement ID, or hash of the code on a desk's slip
+	more        *more       // rarely used fields
 }
 
 type more struct {
@@ -32,24 +32,25 @@ type more struct {
 	code     Code
 	text     string
 	buuid    string
-	replaces uint32 // number of the registration that another one replaces; 0 is none
+	replaces uint32 // number of the registration being replaced; 0 means none
 	trustee  ceremony.Statement
-	sealed   []byte // the vote of a sealed ballot
+	sealed   []byte // encrypted vote in a sealed ballot
 }
 
 type flags uint8
 
 const (
 	malformed flags = 1 << iota
-	carrier         // of a card's statement
-	original        // a vote without reg, as programs of the original make it
-	uncertain       // there are labels or a buuid to be compared with the registration and the definition
-	vote            // of kind vote
+	carrier         // carries a card's statement
+	original        // a vote without reg, as original clients write it
+	uncertain       // has labels or a buuid that must still be compared with the registration and definition
+	vote            // has kind vote
 )
 
 func (e *event) is(f flags) bool { return e.flags&f != 0 }
 
-// event returns the ID by which verdicts name what holds: of a carrier's statement, or the entry's.
+// event returns the ID used in verdicts: the statement ID for a carrier, and otherwise the entry
+// hash.
 func (e *event) event() ledger.Hash {
 	if e.is(carrier) {
 		return e.statementID
@@ -57,7 +58,7 @@ func (e *event) event() ledger.Hash {
 	return e.hash
 }
 
-// actionNumber is a small number for an action.
+// actionNumber is the compact form of an Action.
 type actionNumber uint8
 
 const (
@@ -71,7 +72,7 @@ const (
 	doesClose
 	doesResult
 	doesReschedule
-	makesKey // for a sealed ballot, as doesSum and doesShare open its count
+	makesKey // any DKG step of a sealed ballot; doesSum and doesShare decrypt its tally
 	doesSum
 	doesShare
 	doesRegister
@@ -87,7 +88,7 @@ var actionNumbers = map[Action]actionNumber{ActionDefine: doesDefine, ActionServ
 	ActionChallenge: doesChallenge, ActionKeyOffer: makesKey, ActionKeyDeal: makesKey, ActionKeyReady: makesKey,
 	ActionKeyComplaint: makesKey, ActionCountSum: doesSum, ActionCountShare: doesShare}
 
-// actions is the reverse, for what can hold.
+// actions is the inverse of actionNumbers. It is ambiguous only for makesKey.
 var actions = func() (all [doesChallenge + 1]Action) {
 	for action, number := range actionNumbers {
 		all[number] = action

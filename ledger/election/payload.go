@@ -10,7 +10,7 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// payload is a dict that is put together.
+// payload builds a record's payload dict.
 type payload struct{ dict *record.Dict }
 
 func act(a Action) payload {
@@ -41,8 +41,7 @@ func (p payload) flag(key string, yes bool) payload {
 	return p.number(key, 0)
 }
 
-// checked returns the payload if it is read as it was meant: the error says why it would be
-// malformed.
+// checked decodes the payload as a check, and returns an error if it would be malformed.
 func (p payload) checked(kind string) (*record.Dict, error) {
 	r, err := record.FromDict(new(record.Dict).Set(record.Text(record.KeyPayload), p.dict))
 	if err != nil {
@@ -55,8 +54,8 @@ func (p payload) checked(kind string) (*record.Dict, error) {
 }
 
 // Payload returns the payload of the record that defines the ballot. If there is one question with
-// at most eight options, it has the fields of the original too. The error says what is wrong, in
-// words.
+// at most eight options, it includes the fields that original clients read. It fails if the
+// definition is invalid.
 func (d *Definition) Payload() (*record.Dict, error) {
 	p := act(ActionDefine).text(fieldRegistrar, d.Registrar.String()).text(fieldTitle, d.Title).text(fieldUUID, d.UUID)
 	questions := record.List{}
@@ -98,7 +97,7 @@ func (d *Definition) Payload() (*record.Dict, error) {
 	return p.checked(KindBallot)
 }
 
-// originalOptions is how many options a ballot of the original has.
+// originalOptions is the number of options on a ballot in the original implementation.
 const originalOptions = 8
 
 func (d *Definition) forOriginal(p payload) {
@@ -117,7 +116,7 @@ func (d *Definition) forOriginal(p payload) {
 	p.text("vnotes", d.Questions[0].Text)
 }
 
-// cutDate returns the date of a time in RFC 3339.
+// cutDate splits an RFC 3339 time after its date.
 func cutDate(t string) (date, rest string, ok bool) {
 	if len(t) < len("2006-01-02") {
 		return "", t, false
@@ -178,7 +177,7 @@ func (r *Registration) Payload() (*record.Dict, error) {
 	return p.checked(KindVote)
 }
 
-// OfficerPayload returns the payload of a serve, closing or close of a ballot.
+// OfficerPayload returns the payload of a serve, closing or close record.
 func OfficerPayload(a Action, ballot record.ContentID) (*record.Dict, error) {
 	return act(a).text(fieldBallot, ballot.String()).checked(KindBallot)
 }
@@ -203,7 +202,8 @@ func (k *OpenKey) Payload(ballot record.ContentID, o Open) (*record.Dict, error)
 	return p.checked(KindBallot)
 }
 
-// ClosingsPayload returns the payload of a shut or view of closings, given by their entries' hashes.
+// ClosingsPayload returns the payload of a shut or view for the closings with the given entry
+// hashes.
 func ClosingsPayload(a Action, closings []ledger.Hash) (*record.Dict, error) {
 	p, list := act(a), record.List{}
 	for _, h := range closings {
@@ -213,7 +213,7 @@ func ClosingsPayload(a Action, closings []ledger.Hash) (*record.Dict, error) {
 	return p.checked(KindBallot)
 }
 
-// Payload returns the payload of the record that moves the planned end of a ballot.
+// Payload returns the payload of the record that reschedules the end of a ballot.
 func (s *Schedule) Payload(ballot record.ContentID) (*record.Dict, error) {
 	p := act(ActionReschedule).text(fieldBallot, ballot.String()).text(fieldCloses, s.Closes)
 	return p.flag(fieldAutoclose, s.Autoclose).checked(KindBallot)
@@ -225,9 +225,8 @@ func (c *ResultClaim) Payload(ballot record.ContentID) (*record.Dict, error) {
 		checked(KindBallot)
 }
 
-// Payload returns the payload of a vote at a desk: cast, uncast or withdraw; of a registrar's
-// withdraw; or of a challenge by a slip's code. For programs of the original it repeats what the
-// registration says.
+// Payload returns the payload of a desk's cast, uncast or withdraw, of a registrar's withdraw, or
+// of a challenge by slip code. It repeats the registration's IDs for original clients.
 func (v *Vote) Payload(a Action, d *Definition, r *Registration) (*record.Dict, error) {
 	p := voteOf(a, d, r)
 	switch a {
@@ -242,8 +241,8 @@ func (v *Vote) Payload(a Action, d *Definition, r *Registration) (*record.Dict, 
 	return p.checked(KindVote)
 }
 
-// Payload returns the payload of a carrier: the record that brings a card's statement into a log.
-// For programs of the original it repeats what the registration says.
+// Payload returns the payload of a carrier, the record that puts a card's statement into a log. It
+// repeats the registration's IDs for original clients.
 func (s *Statement) Payload(d *Definition, r *Registration) (*record.Dict, error) {
 	if s.Ballot != d.ID || s.Reg != r.ID {
 		return nil, fmt.Errorf("the statement is of ballot %s and registration %s, and not of %s and %s", s.Ballot, s.Reg, d.ID, r.ID)
@@ -265,8 +264,7 @@ func voteOf(a Action, d *Definition, r *Registration) payload {
 		text(fieldNUUID, r.VoterID).text(fieldUUID, r.ElectronicID)
 }
 
-// chosen sets the choices as they are, and what the original's programs call the chosen option if there
-// is one choice.
+// chosen sets the choices unchanged. For a single choice, it also sets vprim for original clients.
 func (p payload) chosen(c Choices, d *Definition) {
 	dict := new(record.Dict)
 	for _, question := range c.questions() {
@@ -282,9 +280,9 @@ func (p payload) chosen(c Choices, d *Definition) {
 	}
 }
 
-// primOf returns the vprim of choices, if there is one question and one choice: the option's label, or
-// its ID where the label means something else. "None" is a blank vote, and a label can be another
-// option's ID. Not ok if neither means the option; then the vote is whole without it.
+// primOf returns the vprim for a single choice in a single question. That is the option's label, or
+// its ID if the label is ambiguous: "None" means a blank vote, and a label may equal another
+// option's ID. It reports false if neither works, in which case the vote is valid without vprim.
 func (d *Definition) primOf(c Choices) (prim string, ok bool) {
 	if len(d.Questions) != 1 {
 		return "", false

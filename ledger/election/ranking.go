@@ -11,18 +11,18 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Bounds of ranked questions, which keep the rounds of their counts in a certificate.
+// Limits on ranked questions, which ensure that all rounds of the count fit in a certificate.
 const (
-	MaxRanked   = 200          // options of all ranked questions of a ballot together
-	maxRankedID = MaxID - rank // of an option
+	MaxRanked   = 200          // total options in a ballot's ranked questions
+	maxRankedID = MaxID - rank // length of an option ID
 )
 
-// rank is how many bytes say at which place an option is ranked: "001.ben" is the first choice. Choices have their
-// options in the order of their bytes, which is then that of the ranks. So a ranking is signed, stored and read like
-// any other choice.
+// rank is the length of the prefix that encodes an option's rank: "001.ben" is the first
+// preference. Choices are sorted bytewise, which is then rank order, so a ranking is signed, stored
+// and decoded like any other choice.
 const rank = len("001.")
 
-// Rank returns options as choices have them, of which the first is the most preferred.
+// Rank encodes a ranking, most preferred first, for use in Choices.
 func Rank(ids []string) []string {
 	out := make([]string, len(ids))
 	for i, id := range ids {
@@ -31,7 +31,7 @@ func Rank(ids []string) []string {
 	return out
 }
 
-// Unrank returns the options of a ranking, the most preferred first. Not ok if it is none: ranks are 1, 2 and so on.
+// Unrank is the inverse of [Rank]. It reports false unless the ranks are consecutive from 1.
 func Unrank(choices []string) (ids []string, ok bool) {
 	for i, choice := range choices {
 		if len(choice) <= rank || choice[:rank] != fmt.Sprintf("%03d.", i+1) {
@@ -42,7 +42,8 @@ func Unrank(choices []string) (ids []string, ok bool) {
 	return ids, true
 }
 
-// plain returns the options that choices in a question name, of a ranked one the most preferred first.
+// plain returns the option IDs in a question's choices. For a ranked question, they are in order of
+// preference.
 func (q *Question) plain(choices []string) (ids []string, ok bool) {
 	if q.Rule == "" {
 		return choices, true
@@ -58,7 +59,7 @@ var (
 	errRankedSealed   = errors.New("options cannot be ranked in a secret ballot yet, because only sums of votes are ever opened: hold an open ballot, or let people choose without an order")
 )
 
-// validateRanking says what is wrong with a question whose options are ranked.
+// validateRanking checks a ranked question.
 func (q *Question) validateRanking() error {
 	switch {
 	case q.Rule == "" && q.Lot == nil:
@@ -91,7 +92,7 @@ func (q *Question) ids() []string {
 	return ids
 }
 
-// validateRankings says what a ballot with ranked questions cannot have.
+// validateRankings checks the ballot-wide restrictions on ranked questions.
 func (d *Definition) validateRankings() error {
 	options := 0
 	for i := range d.Questions {
@@ -111,19 +112,19 @@ func (d *Definition) validateRankings() error {
 	return nil
 }
 
-// RankedResult is how the rankings of a question were counted. Votes are text, because they can have five decimal
-// places.
+// RankedResult holds the rounds of a ranked question's count. Votes are strings, because they can
+// have five decimal places.
 type RankedResult struct {
 	Rule   ranked.Rule   `json:"rule"`
 	Rounds []RankedRound `json:"rounds"`
 }
 
-// RankedRound is a round of a count; see [ranked.Round]. Options are named by their IDs.
+// RankedRound is one round of a count; see [ranked.Round]. Options are identified by their IDs.
 type RankedRound struct {
 	Action    ranked.Action `json:"action"`
-	From      string        `json:"from,omitempty"` // whose votes were transferred
-	Tie       []string      `json:"tie,omitempty"`  // among whom From was taken, because they had equally many votes
-	Votes     []string      `json:"votes"`          // of each option, in the order of the definition
+	From      string        `json:"from,omitempty"` // option whose votes were transferred
+	Tie       []string      `json:"tie,omitempty"`  // tied options from which From was selected
+	Votes     []string      `json:"votes"`          // by option, in definition order
 	Exhausted string        `json:"exhausted"`
 	Lost      string        `json:"lost"`
 	Needed    string        `json:"needed"`
@@ -147,7 +148,7 @@ func (q *Question) count(rankings []ranked.Ballot) (*ranked.Result, error) {
 	return r, nil
 }
 
-// rankedOutcome returns what the rankings of a question say, and the rounds of their count.
+// rankedOutcome returns the outcome of a ranked question and the rounds of its count.
 func (q *Question) rankedOutcome(t *QuestionTotals, weights bool) (*Outcome, *RankedResult, error) {
 	r, err := q.count(t.Rankings)
 	if err != nil {
@@ -186,19 +187,20 @@ func (q *Question) rankedOutcome(t *QuestionTotals, weights bool) (*Outcome, *Ra
 	return o, out, err
 }
 
-// votesText writes votes that are counted in a unit, without zeros behind the decimal point.
+// votesText formats a fixed-point number of votes without trailing zeros.
 func votesText(votes, unit int64) string {
 	whole, part := strconv.FormatInt(votes/unit, 10), votes%unit
 	if part == 0 {
 		return whole
 	}
-	digits := strconv.FormatInt(unit+part, 10)[1:] // with its leading zeros
+	digits := strconv.FormatInt(unit+part, 10)[1:] // keeps the leading zeros
 	return whole + "." + strings.TrimRight(digits, "0")
 }
 
-// rankingDepends reports whether doubtful voters could have turned the count of rankings. It tries the same extremes as
-// [Question.depends]. Of rankings they are not all that can matter: who is ranked next can decide who is excluded first, and by
-// that who wins. That is rare, and nobody can try all rankings.
+// rankingDepends reports whether doubtful voters could have changed the outcome of a ranked
+// question. It tries the same extremes as [Question.depends]. That is not exhaustive, because later
+// preferences can change the order of exclusion and thus the winner. Such cases are rare, and
+// trying all rankings is infeasible.
 func (q *Question) rankingDepends(r *ranked.Result, t *QuestionTotals, all, doubtful *box) (bool, error) {
 	if doubtful.registered == 0 || q.Seats >= len(q.Options) {
 		return false, nil
@@ -219,13 +221,15 @@ func (q *Question) rankingDepends(r *ranked.Result, t *QuestionTotals, all, doub
 	return false, nil
 }
 
-// sameSeats reports whether two counts elect the same, or stop at the same tie.
+// sameSeats reports whether two counts elect the same candidates and, if incomplete, stop at the
+// same tie.
 func sameSeats(a, b *ranked.Result) bool {
 	set := func(options []int) []int { return slices.Sorted(slices.Values(options)) }
 	return slices.Equal(set(a.Elected), set(b.Elected)) && (a.Open == nil) == (b.Open == nil) && (a.Open == nil || slices.Equal(set(a.Open.Lot), set(b.Open.Lot)))
 }
 
-// rankings returns the votes that count in a question, equal ones together: all, and without those of doubtful voters.
+// rankings returns a question's counted votes with identical ones grouped: all of them, and those
+// of voters who are not doubtful.
 func (t *tally) rankings(question int) (all, certain []ranked.Ballot) {
 	for i := range t.cast {
 		weight, doubtful := t.cast[i].all.Number, t.cast[i].doubtful.Number

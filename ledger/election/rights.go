@@ -7,8 +7,8 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// general decides what can be said of an event before anything of the ballot's state is asked:
-// undecided lets it pass.
+// general applies the checks that do not depend on the ballot's state. It returns undecided if the
+// event passes.
 func (t *tally) general(e *event) fate {
 	switch {
 	case !t.g.Sound(e.id):
@@ -23,8 +23,7 @@ func (t *tally) general(e *event) fate {
 	return undecided
 }
 
-// contradicts reports whether what a vote says beside is not what the registration says, or what
-// was chosen.
+// contradicts reports whether a vote's labels contradict its registration or its choices.
 func (t *tally) contradicts(e *event) bool {
 	if !e.is(uncertain) || e.is(original) {
 		return false
@@ -33,14 +32,15 @@ func (t *tally) contradicts(e *event) bool {
 	return n >= 0 && t.regs[n].voter >= 0 && !e.more.labels.fit(t.def, t.regs[n].Registration, e.action, t.ev.chosen[e.choices])
 }
 
-// excluded reports whether a ballot has no such records: votes of the original's programs, voters of a
-// desk or a card; what belongs to sealed ballots in others, and the reverse; and what only later rules know.
+// excluded reports whether the ballot does not allow this kind of record: votes by original
+// clients, desk or card voters, sealed records in an open ballot and vice versa, or records from
+// later rules versions.
 func (t *tally) excluded(e *event) bool {
 	switch {
 	case e.is(original):
-		return !t.def.Original // it names the ballot, and no registration
+		return !t.def.Original // it refers to the ballot but to no registration
 	case e.action == doesReschedule:
-		return t.def.Rules() < StatutesRulesVersion // which know no such record
+		return t.def.Rules() < StatutesRulesVersion // older rules lack this record
 	case e.action == makesKey || e.action == doesSum || e.action == doesShare:
 		return t.def.Sealed == nil
 	case e.action == doesCast:
@@ -54,13 +54,13 @@ func (t *tally) excluded(e *event) bool {
 		t.def.Sealed != nil && (!t.def.Weights && r.Weight != 1 || !t.ev.curve.has(r.Card))
 }
 
-// uuidFits reports whether an event names no other buuid than that of a ballot.
+// uuidFits reports whether an event's buuid, if it has one, matches the ballot's.
 func (ev *Events) uuidFits(e *event, d *Definition) bool {
 	return !e.is(uncertain) || e.more.buuid == "" || e.more.buuid == d.UUID
 }
 
-// mayAct reports whether the role of an event's log does not exclude it (rule 2). For votes the
-// registration decides.
+// mayAct reports whether the role of an event's author permits its action (rule 2). Votes must also
+// pass mayVote.
 func (t *tally) mayAct(e *event) bool {
 	desk := func() bool { return slices.Contains(t.def.Desks, t.g.Origin(e.id)) }
 	switch e.action {
@@ -82,7 +82,7 @@ func (t *tally) mayAct(e *event) bool {
 	return true
 }
 
-// hasRight reports whether an event stands in a log where it has a right.
+// hasRight reports whether an event is authorized in the log that contains it.
 func (t *tally) hasRight(e *event) bool {
 	if !t.g.Sound(e.id) || e.is(malformed) {
 		return false
@@ -90,7 +90,7 @@ func (t *tally) hasRight(e *event) bool {
 	switch e.action {
 	case doesCast, doesUncast, doesWithdraw, doesChallenge:
 		if e.action == doesWithdraw && !e.is(carrier) && t.g.Log(e.id) == t.log {
-			return true // also when it took the registration off the roll
+			return true // even if it removed the registration from the roll
 		}
 		n := t.registrationOf(e)
 		return n >= 0 && t.regs[n].voter >= 0 && t.mayVote(n, e)
@@ -98,8 +98,8 @@ func (t *tally) hasRight(e *event) bool {
 	return t.mayAct(e)
 }
 
-// voteFate decides what can be said of an event of kind vote without looking at others: isCarrier
-// of a valid carrier, undecided of a desk's event that takes part unless time or choices exclude it.
+// voteFate judges a vote event in isolation. It returns isCarrier for a valid carrier, and
+// undecided for a desk's event that is eligible subject to its timing and choices.
 func (t *tally) voteFate(e *event) fate {
 	if out := t.general(e); out != undecided {
 		return out
@@ -114,7 +114,7 @@ func (t *tally) voteFate(e *event) fate {
 		return isCarrier
 	case e.action == doesChallenge:
 		return challenges
-	case t.editsRoll(e): // and the walk did not come so far
+	case t.editsRoll(e): // and the walk has not reached it
 		if t.regs[n].voter < 0 && t.inLog(e.id) {
 			return notRegistered
 		}
@@ -123,12 +123,13 @@ func (t *tally) voteFate(e *event) fate {
 	return undecided
 }
 
-// editsRoll reports whether an event of kind vote is the registrar's own, and not a desk's.
+// editsRoll reports whether a vote event is a withdrawal by the registrar acting as registrar, not
+// as a desk.
 func (t *tally) editsRoll(e *event) bool {
 	return e.action == doesWithdraw && !e.is(carrier) && t.g.Log(e.id) == t.log && !t.ofOwnDesk(e)
 }
 
-// registrationOf returns the registration that an event names, or to which it is bound (rule 7).
+// registrationOf returns the registration that an event refers to or is bound to (rule 7), or -1.
 func (t *tally) registrationOf(e *event) int32 {
 	if !e.is(original) {
 		return t.registration(e.reg)
@@ -142,8 +143,8 @@ func (t *tally) registrationOf(e *event) int32 {
 	return -1
 }
 
-// mayVote reports whether an event that names a registration has a right (rule 2): by the card's
-// signature, in the log of the desk, in that of the registrar, or by the code of a slip.
+// mayVote reports whether an event is authorized for registration n (rule 2): by the card's
+// signature, by being in the desk's or the registrar's log, or by a slip's code.
 func (t *tally) mayVote(n int32, e *event) bool {
 	r := &t.regs[n]
 	if e.is(carrier) {
@@ -158,7 +159,7 @@ func (t *tally) mayVote(n int32, e *event) bool {
 	return r.Desk != (ledger.Origin{}) && r.Desk == t.g.Origin(e.id) && t.serves(e.id)
 }
 
-// hasSlip reports whether the registration's desk handed out a slip.
+// hasSlip reports whether the registration's desk issued the given slip.
 func (t *tally) hasSlip(n int32, slip ledger.Hash) bool {
 	for _, e := range t.votesOf(&t.regs[n]) {
 		if e.statementID == slip && e.action == doesCast && !e.is(carrier) && !e.is(malformed) && t.g.Sound(e.id) && t.mayVote(n, e) {

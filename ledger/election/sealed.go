@@ -11,16 +11,16 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// Sealed is what a ballot with secret votes says of who keeps them so. Its votes are encrypted, and of
-// what people chose only the sum is ever opened; package sealed has the cryptography.
+// Sealed configures the trustees of a secret ballot. Votes are encrypted, and only their sum is
+// ever decrypted. The cryptography is in package sealed.
 type Sealed struct {
-	Trustees  []ledger.Origin // who make the key, and open the count; numbered from 1 in this order
-	Threshold int             // how many of them it takes to open the count
+	Trustees  []ledger.Origin // generate the key and decrypt the tally; numbered from 1 in this order
+	Threshold int             // number of trustees needed to decrypt
 }
 
 var errCardsOnly = errors.New("in a sealed ballot people vote by card only: voters is card, and there are no desks and no programs of the original")
 
-// validateSealed says what a sealed ballot cannot have.
+// validateSealed checks the restrictions on a sealed ballot.
 func (d *Definition) validateSealed() error {
 	trustees := d.Sealed.Trustees
 	switch {
@@ -40,7 +40,7 @@ func (d *Definition) validateSealed() error {
 	return sealed.CheckQuestions(d.Title, d.sealedQuestions())
 }
 
-// sealedQuestions returns the questions as votes are encrypted for them.
+// sealedQuestions converts the questions to the form used for encryption.
 func (d *Definition) sealedQuestions() []sealed.Question {
 	all := make([]sealed.Question, len(d.Questions))
 	for i := range d.Questions {
@@ -53,8 +53,8 @@ func (d *Definition) sealedQuestions() []sealed.Question {
 	return all
 }
 
-// Plain returns choices as [sealed.Election.Encrypt] takes them: for each question which options are chosen.
-// The error says what does not fit the questions, in words.
+// Plain converts choices to the plaintext for [sealed.Election.Encrypt]: one boolean per option of
+// each question. It fails if the choices do not match the questions.
 func (d *Definition) Plain(c Choices) ([][]bool, error) {
 	all := make([][]bool, len(d.Questions))
 	for i := range d.Questions {
@@ -66,14 +66,15 @@ func (d *Definition) Plain(c Choices) ([][]bool, error) {
 	return all, d.fit(c)
 }
 
-// Ceremony returns what the making of a sealed ballot's key depends on.
+// Ceremony returns the parameters for a sealed ballot's distributed key generation (DKG).
 func (d *Definition) Ceremony(network ledger.Hash) *ceremony.Ballot {
 	return &ceremony.Ballot{Title: d.Title, Questions: d.sealedQuestions(),
 		Ceremony: sealed.Ceremony{Network: network, Ballot: d.ID, Trustees: len(d.Sealed.Trustees), Threshold: d.Sealed.Threshold}}
 }
 
-// Election reads the document that votes of a sealed ballot are encrypted to. The error says why it is none
-// of this ballot. Whether its key is that of the trustees, their word tells.
+// Election parses the election parameters that a sealed ballot's votes are encrypted with, and
+// checks that they belong to this ballot. It does not check the key, which only the trustees'
+// confirmations can establish.
 func (d *Definition) Election(network ledger.Hash, document []byte) (*sealed.Election, error) {
 	e, err := sealed.ParseElection(document)
 	if err != nil {
@@ -86,7 +87,7 @@ func (d *Definition) Election(network ledger.Hash, document []byte) (*sealed.Ele
 	return own, err
 }
 
-// Trustee returns the number of a trustee, from 1; 0 of anybody else.
+// Trustee returns a trustee's 1-based number, or 0 if o is not a trustee.
 func (d *Definition) Trustee(o ledger.Origin) int {
 	if d.Sealed == nil {
 		return 0
@@ -94,7 +95,7 @@ func (d *Definition) Trustee(o ledger.Origin) int {
 	return slices.Index(d.Sealed.Trustees, o) + 1
 }
 
-// trustee is [Definition.Trustee] as it counts: 0 too of one that the genesis document does not name.
+// trustee is like [Definition.Trustee], but also returns 0 if the genesis document does not name o.
 func (d *Definition) trustee(rules *ledger.Rules, o ledger.Origin) int {
 	if !rules.Names(o) {
 		return 0
@@ -112,7 +113,7 @@ func (s *Sealed) payload() *record.Dict {
 	return p.number(fieldThreshold, int64(s.Threshold)).dict
 }
 
-// sealed reads who keeps a ballot's votes secret.
+// sealed decodes the trustees and threshold of a sealed ballot.
 func (f *fields) sealed() *Sealed {
 	v, _ := f.Dict.Get(record.Text(fieldSealed))
 	dict, ok := v.(*record.Dict)
@@ -133,16 +134,16 @@ func (f *fields) sealed() *Sealed {
 	return s
 }
 
-// sealedVote reads choices that are encrypted: bytes, where others are a dict. It returns nil if they
-// are none.
+// sealedVote returns the encrypted choices, which are bytes instead of a dict, or nil if there are
+// none.
 func (f *fields) sealedVote() []byte {
 	v, _ := f.Dict.Get(record.Text(fieldChoices))
 	b, _ := v.(record.Bytes)
 	return b
 }
 
-// openKey reads which key an opening names; nil if it names none. That makes no record malformed,
-// because openings of other ballots can have any such fields.
+// openKey decodes the key reference in an opening, or returns nil. An invalid one does not make the
+// record malformed, because the openings of other ballots may use these field names freely.
 func (f *fields) openKey() *OpenKey {
 	if !f.Has(fieldReady) {
 		return nil

@@ -7,7 +7,7 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// signature says what is known of a card's signature.
+// signature is the verification state of a card's signature.
 type signature uint8
 
 const (
@@ -23,16 +23,16 @@ func signatureOf(valid bool) signature {
 	return wrong
 }
 
-// SignatureCheck is a card's signature that is to be checked.
+// SignatureCheck is a pending verification of a card's signature.
 type SignatureCheck struct {
 	event     *Event
 	statement *Statement
 	card      CardKey
 }
 
-// Unchecked returns the signatures of cards among events that are about to be added, as far as their
-// registrations are known or among them, and after [Events.Prepare]. [Events.Add] checks what nobody
-// has checked, one by one. Checks may be spread over goroutines, see [CheckSignatures].
+// Unchecked returns the unverified card signatures in events that are about to be added, if their
+// registrations are known or in the same batch. Call [Events.Prepare] first, and pass the result to
+// [CheckSignatures]. [Events.Add] verifies any remaining signatures one by one.
 func (ev *Events) Unchecked(events []*Event) (checks []SignatureCheck) {
 	among := map[record.ContentID]*Registration{}
 	for _, e := range events {
@@ -58,11 +58,12 @@ func (ev *Events) Unchecked(events []*Event) (checks []SignatureCheck) {
 	return checks
 }
 
-// batch is how many signatures are checked together. If one is wrong, each is checked by itself.
+// batch is the number of signatures per batch verification. If a batch fails, each signature is
+// verified separately.
 const batch = 64
 
-// CheckSignatures checks signatures, as [Statement.Check] does, many at a time, and notes what it
-// finds in their events. Different slices may be checked by different goroutines at once.
+// CheckSignatures verifies signatures like [Statement.Check], but in batches, and records the
+// results in their events. It may be called concurrently on disjoint slices.
 func CheckSignatures(checks []SignatureCheck) {
 	for len(checks) > 0 {
 		some := checks[:min(batch, len(checks))]
@@ -75,7 +76,7 @@ func CheckSignatures(checks []SignatureCheck) {
 	}
 }
 
-// allSigned checks signatures together.
+// allSigned reports whether a batch of signatures is valid.
 func allSigned(checks []SignatureCheck) bool {
 	v := ed25519consensus.NewPreallocatedBatchVerifier(len(checks))
 	for i := range checks {

@@ -19,15 +19,15 @@ import (
 	"pyvnode/ledger/sealed"
 )
 
-// CardKey is the Ed25519 public key of a voter's card, as a registration names it. As text it is 64
-// lower-case hex digits.
+// CardKey is the Ed25519 public key of a voter's card, as stored in a registration. Its text form
+// is 64 lower-case hex digits.
 type CardKey [ed25519.PublicKeySize]byte
 
 // CardKeyOf returns the public key of a card's private key.
 func CardKeyOf(key ed25519.PrivateKey) CardKey { return CardKey(key.Public().(ed25519.PublicKey)) }
 
-// ParseCardKey reads 64 lower-case hex digits. It refuses what no key pair has, see
-// [ledger.Origin.IsKey]: under such a key anybody could sign.
+// ParseCardKey parses 64 lower-case hex digits. It rejects values that no key pair can have,
+// because anyone could forge signatures for them; see [ledger.Origin.IsKey].
 func ParseCardKey(text string) (CardKey, error) {
 	k, err := parseCardKey(text)
 	if err == nil && !ledger.Origin(k).IsKey() {
@@ -36,13 +36,13 @@ func ParseCardKey(text string) (CardKey, error) {
 	return k, err
 }
 
-// parseCardKey is ParseCardKey of what is known to be a key.
+// parseCardKey is like ParseCardKey, but skips the curve check.
 func parseCardKey(text string) (CardKey, error) {
 	var k CardKey
 	if !lowerHex(text, len(k)) {
 		return CardKey{}, fmt.Errorf("card key %q: want %d lower-case hex digits", record.Shorten(text), 2*len(k))
 	}
-	_, _ = hex.Decode(k[:], []byte(text)) // which are hex digits
+	_, _ = hex.Decode(k[:], []byte(text)) // validated above
 	return k, nil
 }
 
@@ -61,16 +61,16 @@ func (k *CardKey) UnmarshalText(text []byte) error {
 	return err
 }
 
-// Signature is a card's signature over a statement. As text it is 128 lower-case hex digits.
+// Signature is a card's signature over a statement. Its text form is 128 lower-case hex digits.
 type Signature [ed25519.SignatureSize]byte
 
-// ParseSignature reads 128 lower-case hex digits.
+// ParseSignature parses 128 lower-case hex digits.
 func ParseSignature(text string) (Signature, error) {
 	var s Signature
 	if !lowerHex(text, len(s)) {
 		return s, fmt.Errorf("signature %q: want %d lower-case hex digits", record.Shorten(text), 2*len(s))
 	}
-	_, _ = hex.Decode(s[:], []byte(text)) // which are hex digits
+	_, _ = hex.Decode(s[:], []byte(text)) // validated above
 	return s, nil
 }
 
@@ -89,7 +89,7 @@ func (s *Signature) UnmarshalText(text []byte) error {
 	return err
 }
 
-// lowerHex reports whether text is so many bytes in lower-case hex.
+// lowerHex reports whether text is the lower-case hex encoding of size bytes.
 func lowerHex(text string, size int) bool {
 	if len(text) != 2*size {
 		return false
@@ -102,32 +102,32 @@ func lowerHex(text string, size int) bool {
 	return true
 }
 
-// statementDomain stands before the packing in what is signed, so that no signature made for
-// another purpose can pass for one over a statement.
+// statementDomain is the domain separation prefix for signed statements, so that a signature made
+// for another purpose cannot be reused.
 const statementDomain = "pyvnode/vote/1\n"
 
-// Bounds of a statement, which are part of what makes one well-formed.
+// Limits on a statement. One that exceeds them is malformed.
 const (
-	MaxN             = 1 << 32 // greatest number of a statement; the least is 1
-	MaxChallengeText = 1000    // bytes of a challenge's text
+	MaxN             = 1 << 32 // highest statement number; the lowest is 1
+	MaxChallengeText = 1000    // length of a challenge's text in bytes
 )
 
-// Statement is what a card says, in whatever record and log it stands. Its fields and no others are
-// signed, so they alone decide what it is worth.
+// Statement is a message signed by a card, independent of the record and log that carry it. Only
+// these fields are signed, so only they determine its meaning.
 type Statement struct {
 	Network ledger.Hash      `json:"network"`
-	Ballot  record.ContentID `json:"ballot"`            // of the definition
-	Reg     record.ContentID `json:"reg"`               // of the registration
+	Ballot  record.ContentID `json:"ballot"`            // content ID of the definition
+	Reg     record.ContentID `json:"reg"`               // content ID of the registration
 	Action  Action           `json:"action"`            // cast, uncast, withdraw or challenge
-	Choices Choices          `json:"choices,omitempty"` // of a cast; a question without choices, or left out, is blank
-	Sealed  []byte           `json:"sealed,omitempty"`  // of a cast in a sealed ballot, in the place of choices
-	N       uint64           `json:"n"`                 // 1 to [MaxN]: of a card's statements the highest holds
-	Text    string           `json:"text,omitempty"`    // of a challenge
+	Choices Choices          `json:"choices,omitempty"` // for a cast; an empty or omitted question is blank
+	Sealed  []byte           `json:"sealed,omitempty"`  // for a cast in a sealed ballot, instead of Choices
+	N       uint64           `json:"n"`                 // 1 to [MaxN]; a card's highest-numbered statement wins
+	Text    string           `json:"text,omitempty"`    // for a challenge
 	Sig     Signature        `json:"sig,omitzero"`
 }
 
-// Validate says why a statement is malformed, whatever the ballot and the card may be. Without an
-// error it has one encoding only.
+// Validate checks that a statement is well-formed, independent of any ballot or card. A valid
+// statement has exactly one encoding.
 func (s *Statement) Validate() error {
 	switch s.Action {
 	case ActionCast, ActionUncast, ActionWithdraw, ActionChallenge:
@@ -151,8 +151,8 @@ func (s *Statement) Validate() error {
 	return s.Choices.Validate()
 }
 
-// The keys of what is signed, in the order of their bytes. They are not all spelled as the fields of
-// a record are.
+// The keys of the signed dict, in bytewise order. Some are spelled differently from the record's
+// fields.
 const (
 	signedAction  = "action"
 	signedBallot  = "ballot"
@@ -160,25 +160,25 @@ const (
 	signedN       = "n"
 	signedNetwork = "network"
 	signedReg     = "reg"
-	signedText    = "text" // of a challenge only
+	signedText    = "text" // only in a challenge
 )
 
-// usualStatement is the room that what is signed takes, in bytes, unless much is chosen.
+// usualStatement is a buffer size in bytes that fits all but the largest statements.
 const usualStatement = 1 << 10
 
-// Bytes returns what is signed: a domain, then the canonical packing of the fields but the
-// signature, see docs/formats.md. Statements that [Statement.Validate] refuses have bytes too, as
-// long as their text is UTF-8.
+// Bytes returns the signed message: a domain separation prefix and the canonical encoding of all
+// fields except the signature; see docs/formats.md. It also works for statements that
+// [Statement.Validate] rejects, as long as their text is valid UTF-8.
 func (s *Statement) Bytes() []byte { return s.appendBytes(make([]byte, 0, usualStatement)) }
 
-// packing is room for what is signed: to count a ballot, that of every card's vote is packed.
+// packing pools encoding buffers, because a count encodes every card's statement.
 var packing = sync.Pool{New: func() any { return new(record.Fields) }}
 
 func (s *Statement) appendBytes(dst []byte) []byte {
 	if s.Sealed != nil {
 		signed, err := sealed.Statement(s.Network, s.Ballot, s.Reg, min(s.N, MaxN+1), s.Sealed)
 		if err != nil {
-			return nil // which has no text that could be wrong
+			return nil // unreachable: there is no text that could be invalid
 		}
 		return append(dst, signed...)
 	}
@@ -196,21 +196,21 @@ func (s *Statement) appendBytes(dst []byte) []byte {
 	}
 	signed, err := f.AppendPack(append(dst, statementDomain...))
 	if err != nil {
-		return nil // text that is not UTF-8, which Validate refuses
+		return nil // invalid UTF-8, which Validate rejects
 	}
 	return signed
 }
 
-// How many bytes a request to store a card's vote may have.
+// Maximum size in bytes of a request to store a card's vote.
 const (
 	MaxCast       = 4 << 10
 	MaxSealedCast = 48 << 10 // in a sealed ballot
 )
 
-// LargestCast returns how many bytes such a request has at most in a ballot: if in every question as
-// much is chosen as may be, of the longest.
+// LargestCast returns the size in bytes of the largest possible vote request for the ballot, which
+// chooses the maximum number of the longest options in every question.
 func (d *Definition) LargestCast() int {
-	const around = 128 // what the request says besides the statement
+	const around = 128 // request overhead around the statement
 	s := Statement{Action: ActionCast, Choices: Choices{}, N: MaxN, Sig: Signature{1}}
 	if d.Sealed != nil {
 		s.Sealed = make([]byte, (&sealed.Election{Questions: d.sealedQuestions()}).VoteSize())
@@ -230,7 +230,7 @@ func (d *Definition) LargestCast() int {
 	return sizeOf(s) + around
 }
 
-// sizeOf returns how many bytes something has as JSON.
+// sizeOf returns the length of v's JSON encoding.
 func sizeOf(v any) int {
 	raw, err := json.Marshal(v)
 	if err != nil {
@@ -239,20 +239,21 @@ func sizeOf(v any) int {
 	return len(raw)
 }
 
-// In returns the statement as one of a network, which records leave out.
+// In returns a copy of the statement with the network set, since records omit it.
 func (s *Statement) In(network ledger.Hash) *Statement {
 	of := *s
 	of.Network = network
 	return &of
 }
 
-// ID returns the event ID: the SHA-256 of what is signed. Two statements with one ID say the same.
+// ID returns the event ID, which is the SHA-256 of the signed message. Statements with the same ID
+// have the same content.
 func (s *Statement) ID() ledger.Hash {
 	var room [usualStatement]byte
 	return sha256.Sum256(s.appendBytes(room[:0]))
 }
 
-// Sign sets the signature of a card's private key. The error is that of [Statement.Validate].
+// Sign signs the statement with a card's private key. It fails like [Statement.Validate].
 func (s *Statement) Sign(key ed25519.PrivateKey) error {
 	if err := s.Validate(); err != nil {
 		return err
@@ -261,9 +262,9 @@ func (s *Statement) Sign(key ed25519.PrivateKey) error {
 	return nil
 }
 
-// Check reports whether the statement is well-formed and the card signed it. The card's key must be
-// one that [ledger.Origin.IsKey] takes, and the signature is valid as ZIP 215 defines it, like
-// those of entries: one answer for every counter, one by one and in batches.
+// Check reports whether the statement is well-formed and signed by the card. The card's key must
+// satisfy [ledger.Origin.IsKey]. As for entries, validity follows ZIP 215, so that all nodes agree,
+// whether they verify singly or in batches.
 func (s *Statement) Check(card CardKey) bool {
 	return s.Validate() == nil && ledger.Origin(card).IsKey() && ed25519consensus.Verify(card[:], s.Bytes(), s.Sig[:])
 }

@@ -8,10 +8,10 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Rules returns the version of the rules by which the ballot is counted.
+// Rules returns the version of the rules used to count the ballot.
 func (d *Definition) Rules() int { return max(d.Version, d.OldestRules()) }
 
-// OldestRules returns the version of the oldest rules that know all that the ballot has.
+// OldestRules returns the oldest rules version that supports all of the ballot's features.
 func (d *Definition) OldestRules() int {
 	switch {
 	case d.Proxies > 0 || slices.ContainsFunc(d.Questions, func(q Question) bool { return q.NeedsStatutes() != "" }):
@@ -22,8 +22,8 @@ func (d *Definition) OldestRules() int {
 	return RulesVersion
 }
 
-// NeedsStatutes says in words what the question has that rules before [StatutesRulesVersion] do not know; empty if
-// there is nothing.
+// NeedsStatutes describes a feature of the question that requires [StatutesRulesVersion], or
+// returns "" if there is none.
 func (q *Question) NeedsStatutes() string {
 	switch {
 	case q.Motion:
@@ -38,12 +38,12 @@ func (q *Question) NeedsStatutes() string {
 	return ""
 }
 
-// The options of a motion, by their places.
+// The indexes of a motion's options.
 const (
 	votesFor = iota
 	votesAgainst
 	abstentions
-	motionOptions // how many there are at most
+	motionOptions // maximum number of options
 )
 
 var (
@@ -53,7 +53,7 @@ var (
 	errTurnoutOf     = errors.New("the turnout is a share of registered")
 )
 
-// validateStatutes says what is wrong with what a question takes to be decided.
+// validateStatutes checks a question's threshold, turnout, ranking and motion settings.
 func (q *Question) validateStatutes() error {
 	if q.Threshold != nil {
 		if err := q.Threshold.validate("threshold", q.Motion); err != nil {

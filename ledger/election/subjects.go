@@ -13,20 +13,20 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Subject is what a verdict is about: an event of a ballot. Who has it can ask for its verdict, and find
-// its entry, without a look at all others.
+// Subject is a handle for one event of a ballot. It gives access to the event's verdict and entry
+// without a full scan.
 type Subject struct {
-	Event ledger.Hash // the ID of a card's statement, or the hash of an entry
-	At    Place       // of the entry; of a statement the first carrier that came
-	Voter string      // ID of the voter whom it is about; "" if it is about none who is known
-	Card  CardKey     // of that voter's registration; zero if it names none
+	Event ledger.Hash // a card statement's ID, or an entry's hash
+	At    Place       // the entry; for a statement, the first carrier to arrive
+	Voter string      // voter ID; "" if the event concerns no known voter
+	Card  CardKey     // card in that voter's registration; zero if none
 
-	of uint32 // the entry's event, by index
+	of uint32 // index of the entry's event
 }
 
-// Story returns the events of a ballot that a name means, with all others of their voters. A name is a voter
-// ID, or the beginning of the ID of a registration or an event in at least so many hex digits. Not all of
-// them need have a verdict: some may be in no domain that is counted.
+// Story returns a ballot's events that match a name, and all other events of the same voters. The
+// name is a voter ID, or a prefix of a registration or event ID with at least the given number of
+// hex digits. Some of the events may be outside the counted domain and have no verdict.
 func (ev *Events) Story(ballot record.ContentID, name string, digits int) []Subject {
 	begins, voters := newBeginning(name, digits), map[string]bool{name: true}
 	for i := range ev.regs {
@@ -36,7 +36,7 @@ func (ev *Events) Story(ballot record.ContentID, name string, digits int) []Subj
 	}
 	for {
 		known := len(voters)
-		theirs := make([]bool, len(ev.regs)) // registrations
+		theirs := make([]bool, len(ev.regs)) // by registration number
 		for i := range ev.regs {
 			r := ev.regs[i].registration
 			theirs[i] = r != nil && voters[r.VoterID] && r.Ballot == ballot
@@ -56,13 +56,13 @@ func (ev *Events) Story(ballot record.ContentID, name string, digits int) []Subj
 	}
 }
 
-// Locate returns the events of a ballot with some IDs, in no order.
+// Locate returns a ballot's events with the given IDs, in no particular order.
 func (ev *Events) Locate(ballot record.ContentID, ids map[ledger.Hash]bool) []Subject {
 	all := ev.subjects(ballot, func(e *event) bool { return ids[e.hash] || e.is(carrier) && ids[e.statementID] })
 	return slices.DeleteFunc(all, func(s Subject) bool { return !ids[s.Event] })
 }
 
-// subjects returns the events of a ballot that wanted entries tell, each once.
+// subjects returns the distinct subjects of a ballot's entries that satisfy want.
 func (ev *Events) subjects(ballot record.ContentID, want func(*event) bool) (all []Subject) {
 	carried := map[ledger.Hash]bool{}
 	for i, e := range ev.about(ev.ballotNumbers[ballot]) {
@@ -87,8 +87,8 @@ func (ev *Events) subject(i uint32, id ledger.Hash, ballot record.ContentID) Sub
 	return s
 }
 
-// about ranges over the events that a ballot may have verdicts about: those that name it, votes by programs
-// of the original that name its buuid alone, and what names a closing of it.
+// about iterates over the events that can have a verdict in a ballot: those that refer to it,
+// original clients' votes with its buuid, and responses to its closings.
 func (ev *Events) about(number uint32) iter.Seq2[uint32, *event] {
 	return func(yield func(uint32, *event) bool) {
 		b := ev.ballots[number]
@@ -123,8 +123,8 @@ func (ev *Events) about(number uint32) iter.Seq2[uint32, *event] {
 	}
 }
 
-// voterOf returns the ID of the voter whom an event is about; "" if it is about none who is known. Programs
-// of the original name voters by their IDs, also those who are not registered.
+// voterOf returns the ID of the voter that an event concerns, or "" if unknown. Original clients'
+// votes state the voter ID, even for unregistered voters.
 func (ev *Events) voterOf(e *event, ballot record.ContentID) string {
 	if e.is(original) {
 		return e.more.labels.VoterID
@@ -135,13 +135,14 @@ func (ev *Events) voterOf(e *event, ballot record.ContentID) string {
 	return ""
 }
 
-// beginning is how the IDs begin that a name means.
+// beginning is a hex prefix for matching IDs.
 type beginning struct {
-	digits string // lower hex digits; "" if it means none
-	whole  string // the bytes that they make
+	digits string // lower-case hex digits; "" matches nothing
+	whole  string // the complete bytes in digits
 }
 
-// newBeginning returns how the IDs begin that a name means, if it has at least so many digits.
+// newBeginning parses a name as a hex prefix of at least the given length. Any other name matches
+// nothing.
 func newBeginning(name string, digits int) beginning {
 	lower := strings.ToLower(name)
 	whole, err := hex.DecodeString(lower[:len(lower)/2*2])
@@ -155,8 +156,8 @@ func (b *beginning) is(id *[32]byte) bool {
 	return b.digits != "" && id[0] == b.whole[0] && string(id[:len(b.whole)]) == b.whole && strings.HasPrefix(hex.EncodeToString(id[:]), b.digits)
 }
 
-// Part is [Live.Brief] with the verdicts of some events of the ballot, as far as they have any, and with the
-// registrations among them. They are the same as in the whole result.
+// Part is like [Live.Brief], but adds the verdicts on the given events, where they have one, and
+// the registrations among them. These match the full result.
 func (l *Live) Part(of []Subject) (*Result, error) {
 	t, err := l.settled()
 	if err != nil {
@@ -167,8 +168,8 @@ func (l *Live) Part(of []Subject) (*Result, error) {
 	return r.result, nil
 }
 
-// Page is [Live.Part] of so many events that have a verdict, from the first after an ID on, in the order of
-// their IDs. It returns them too.
+// Page is like [Live.Part] for the next page of events that have a verdict, in ID order, starting
+// after the given ID. It also returns those events.
 func (l *Live) Page(after ledger.Hash, events int) (*Result, []Subject, error) {
 	page, err := l.Brief()
 	if err != nil {
@@ -190,8 +191,8 @@ func (l *Live) Page(after ledger.Hash, events int) (*Result, []Subject, error) {
 	return page, of, nil
 }
 
-// after returns the events of the domain that have the least IDs after one, in their order: at most so many.
-// Of each entry at least one ID has a verdict.
+// after returns up to most events in the domain with the lowest IDs above id, in order. Each entry
+// has at least one ID with a verdict.
 func (t *tally) after(id ledger.Hash, most int) (least []Subject) {
 	end := ledger.Hash(bytes.Repeat([]byte{0xff}, len(id)))
 	cut := func() {
@@ -222,7 +223,7 @@ func (t *tally) after(id ledger.Hash, most int) (least []Subject) {
 	return least
 }
 
-// some tells what the whole report has of some events.
+// some fills in the report for the given events only.
 func (r *report) some(of []Subject) {
 	wanted, voters, regs := make(map[ledger.Hash]bool, len(of)), map[int32]bool{}, map[int32]bool{}
 	challenged := false
@@ -260,8 +261,8 @@ func (r *report) some(of []Subject) {
 	}
 }
 
-// fateOf decides an event that the ballot may have a verdict about; undecided if it has none, or if it
-// takes part in the vote of a registration.
+// fateOf judges an event that may have a verdict in the ballot. It returns undecided if it has
+// none, or if it is judged with the other votes of its registration.
 func (r *report) fateOf(i uint32, e *event) fate {
 	switch {
 	case e.ballot == r.number:

@@ -11,7 +11,7 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// cloneTotals returns the sums, which go on changing.
+// cloneTotals returns a deep copy of the running totals.
 func (t *tally) cloneTotals() []QuestionTotals {
 	all := slices.Clone(t.totals)
 	for i := range all {
@@ -25,7 +25,7 @@ func (t *tally) cloneTotals() []QuestionTotals {
 	return all
 }
 
-// state returns how an accepted registration stands. What changed has to be settled.
+// state returns the state of an accepted registration. Pending changes must have been recounted.
 func (t *tally) state(n int32) RegState {
 	reg := &t.regs[n]
 	s := RegState{Registration: reg.Registration, At: t.entryOf(t.ev.list[reg.event].id), Class: reg.class, Contested: reg.contested}
@@ -43,7 +43,7 @@ func (t *tally) state(n int32) RegState {
 	return s
 }
 
-// states returns how all accepted registrations stand.
+// states returns the state of every accepted registration.
 func (t *tally) states() []RegState {
 	all := make([]RegState, len(t.regs))
 	for n := range t.regs {
@@ -52,7 +52,7 @@ func (t *tally) states() []RegState {
 	return all
 }
 
-// beside finds what people say.
+// beside collects the challenges and stated results.
 func (t *tally) beside() (b Beside) {
 	for c := range t.challenges() {
 		b.Challenges = append(b.Challenges, c.Challenge)
@@ -62,8 +62,8 @@ func (t *tally) beside() (b Beside) {
 	return b
 }
 
-// Stated returns the results that officers stated of a ballot in a domain, and whether somebody
-// challenges something there: who has a right to that takes a count.
+// Stated returns the results that officers stated for a ballot in a domain, and whether the domain
+// contains any challenge. Only a count can tell whether a challenge is authorized.
 func (ev *Events) Stated(ballot record.ContentID, domain *count.Set) (results []StatedResult, challenged bool) {
 	return ev.stated(ev.ballots[ev.ballotNumber(ballot)], domain)
 }
@@ -83,13 +83,13 @@ func (ev *Events) stated(ballot *ballotName, domain *count.Set) (results []State
 	return results, challenged
 }
 
-// heardChallenge is a challenge; signed says that it is a card's statement.
+// heardChallenge is an authorized challenge. signed means that it is a card's statement.
 type heardChallenge struct {
 	Challenge
 	signed bool
 }
 
-// challenges ranges over the challenges that voters have a right to, each once.
+// challenges iterates over the distinct authorized challenges.
 func (t *tally) challenges() iter.Seq[heardChallenge] {
 	return func(yield func(heardChallenge) bool) {
 		told := map[ledger.Hash]bool{}
@@ -113,10 +113,10 @@ func (t *tally) challenges() iter.Seq[heardChallenge] {
 	}
 }
 
-// companions are electronic IDs, each with the voter ID beside which it first stood in a registration.
+// companions maps each electronic ID to the first voter ID it was registered with.
 type companions struct {
 	first   map[string]string
-	several map[string]bool // those that stood beside another one too
+	several map[string]bool // electronic IDs registered with more than one voter ID
 }
 
 func (c *companions) add(r *Registration) {
@@ -127,8 +127,8 @@ func (c *companions) add(r *Registration) {
 	}
 }
 
-// flags finds electronic IDs with several voter IDs, and the reverse. It looks only at registrations
-// that came since somebody last asked.
+// flags finds electronic IDs with several voter IDs, and vice versa. It examines only the
+// registrations added since the previous call.
 func (w *walk) flags() (all []Flag) {
 	if w.flagged == 0 {
 		w.electronicIDs = companions{make(map[string]string, len(w.regs)), map[string]bool{}}
@@ -145,7 +145,7 @@ func (w *walk) flags() (all []Flag) {
 	return all
 }
 
-// missing finds the desks that serve and did not shut for the closing, and the cosigners without a
+// missing finds the serving desks that did not shut for the closing, and the cosigners without a
 // view of it.
 func (r *report) missing() {
 	if r.closing == nil {
@@ -176,7 +176,7 @@ func (r *report) missing() {
 	}
 }
 
-// check makes sure that the sums come out (rule 9). An error is a fault of this program.
+// check verifies that the sums add up (rule 9). An error indicates a bug in this program.
 func (r *report) check() error {
 	for i := 1; i < len(r.result.Verdicts); i++ {
 		if r.result.Verdicts[i-1].Event == r.result.Verdicts[i].Event {

@@ -8,8 +8,8 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// held returns the events of a registration that take part, with what becomes of them. They are
-// good until the next call.
+// held returns a registration's candidate events with their verdicts, and the resolution. The slice
+// is valid until the next call.
 func (t *tally) held(r int32) ([]held, holding) {
 	if t.def.Sealed == nil {
 		return t.heldIf(r, nil)
@@ -17,7 +17,7 @@ func (t *tally) held(r int32) ([]held, holding) {
 	return t.heldIf(r, func(h *held) bool { return t.proofOf(r, h).holds(t.ev.curve) })
 }
 
-// heldIf is held with an answer to whether the proofs of a sealed vote hold.
+// heldIf is like held, but calls holds to verify the proofs of a sealed vote.
 func (t *tally) heldIf(r int32, holds func(*held) bool) ([]held, holding) {
 	t.work = t.work[:0]
 	reg := &t.regs[r]
@@ -29,7 +29,7 @@ func (t *tally) heldIf(r int32, holds func(*held) bool) ([]held, holding) {
 	slices.SortFunc(t.work, func(a, b held) int {
 		return cmp.Or(cmp.Compare(a.out, b.out), cmp.Compare(a.n, b.n), a.statementID.Compare(b.statementID))
 	})
-	part := t.work // those without a fate come first
+	part := t.work // undecided events sort first
 	for i := range part {
 		if part[i].out != undecided {
 			part = part[:i]
@@ -39,7 +39,7 @@ func (t *tally) heldIf(r int32, holds func(*held) bool) ([]held, holding) {
 	return t.work, hold(part, t.def.Overwrite, holds)
 }
 
-// collect finds the votes of the domain that programs of the original made for the ballot.
+// collect finds the votes by original clients for this ballot in the domain.
 func (t *tally) collect() {
 	for _, i := range t.ev.byUUID[t.def.UUID] {
 		t.collectOne(i)
@@ -58,8 +58,8 @@ func (t *tally) collectOne(i uint32) {
 	}
 }
 
-// statements collects the valid statements of a card, each once, with the fate of those that take
-// no part.
+// statements collects a card's distinct valid statements, and assigns verdicts to the ineligible
+// ones.
 func (t *tally) statements(reg *voterReg) {
 	for i, e := range t.votesOf(reg) {
 		if !e.is(carrier) || e.action == doesChallenge || t.voteFate(e) != isCarrier {
@@ -67,7 +67,7 @@ func (t *tally) statements(reg *voterReg) {
 		}
 		t.work = append(t.work, held{n: e.n, action: e.action, event: i, statementID: e.statementID, out: t.carried(e)})
 	}
-	if len(t.work) > 1 { // of several carriers of one statement the best is taken
+	if len(t.work) > 1 { // keep the best carrier of each statement
 		slices.SortFunc(t.work, func(a, b held) int {
 			return cmp.Or(a.statementID.Compare(b.statementID), cmp.Compare(a.out.rank(), b.out.rank()))
 		})
@@ -78,8 +78,8 @@ func (t *tally) statements(reg *voterReg) {
 	}
 }
 
-// rank orders what carriers make of a statement, the best first: one in time is needed at all, and
-// one that has seen the opening too.
+// rank orders the verdicts that carriers give a statement, best first. A carrier must be in time,
+// and should also follow the opening.
 func (o fate) rank() int {
 	switch o {
 	case undecided:
@@ -90,8 +90,8 @@ func (o fate) rank() int {
 	return 2
 }
 
-// carried returns the fate of a statement as far as one carrier decides it. Of a forked log both
-// branches may carry, if they are backed in time.
+// carried returns the verdict that one carrier implies for its statement. In a forked log, both
+// branches may carry statements if they are backed in time.
 func (t *tally) carried(e *event) fate {
 	switch {
 	case !t.inTime(e.id):
@@ -102,7 +102,7 @@ func (t *tally) carried(e *event) fate {
 	return undecided
 }
 
-// choose looks at the choices of a cast.
+// choose evaluates the choices of a cast.
 func (t *tally) choose(h *held) {
 	if h.out != undecided || h.action != doesCast || t.def.Sealed != nil {
 		return
@@ -112,7 +112,7 @@ func (t *tally) choose(h *held) {
 	}
 }
 
-// deskEvents collects the events of a registration's desk that are its own.
+// deskEvents collects the events that a registration's desk recorded for it.
 func (t *tally) deskEvents(r int32) {
 	reg := &t.regs[r]
 	take := func(i uint32, e *event) {
@@ -133,8 +133,8 @@ func (t *tally) deskEvents(r int32) {
 	}
 }
 
-// votesOf ranges over the events of the domain that name a registration and the ballot, and can act
-// for it. Whoever names a registration and another ballot says nothing here.
+// votesOf iterates over a registration's authorized events in the domain. It skips those that refer
+// to a different ballot.
 func (t *tally) votesOf(r *voterReg) iter.Seq2[uint32, *event] {
 	return func(yield func(uint32, *event) bool) {
 		t.ev.acting(r.number, func(i uint32, e *event) bool {
@@ -143,7 +143,7 @@ func (t *tally) votesOf(r *voterReg) iter.Seq2[uint32, *event] {
 	}
 }
 
-// deskTime returns the fate of an event of a desk as far as time decides it.
+// deskTime judges the timing of a desk's event.
 func (t *tally) deskTime(e *event) fate {
 	switch {
 	case !t.inTime(e.id) || t.afterFork(e.id):
@@ -158,7 +158,7 @@ func (t *tally) deskTime(e *event) fate {
 
 func (t *tally) hasOpen(id count.ID) bool { return t.opened != nil && t.hasSeen(id, *t.opened) }
 
-// evaluation returns the number of what the choices of a cast are worth.
+// evaluation returns the index in evals for a cast's choices.
 func (t *tally) evaluation(e *event) uint32 {
 	if e.is(original) && e.choices == 0 {
 		return t.primEvaluation(e.more.labels.Prim)

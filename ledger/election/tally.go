@@ -8,41 +8,42 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// tally counts one ballot in a domain. What it knows is in layers, each found from those before:
+// tally counts one ballot over a domain. Its state is built in layers, each derived from the
+// previous ones:
 //
-//   - what is backed in the domain, and from that the branch of the registrar's log and how much of it stands
-//   - how much of that branch each entry has in its past
-//   - the walk over it, which gives registrations, open and closing
-//   - with a closing, what is backed by citations in time
-//   - what becomes of each registration, and of its voter
+//   - the backed entries of the domain, which determine the accepted branch of the registrar's log
+//   - how much of that branch is in each entry's causal past
+//   - the walk along that branch, which yields the registrations, the opening and the closing
+//   - after a closing, the entries backed by citations in time
+//   - the state of each registration and voter
 //
-// The first layers change seldom. When they do, those after them are counted anew.
+// The lower layers rarely change. When one does, all layers above it are recomputed.
 type tally struct {
 	g      *count.Graph
 	rules  *ledger.Rules
 	ev     *Events
-	number uint32 // of the ballot's name
+	number uint32 // ballot number in ev
 	ballot *ballotName
 	def    *Definition
 	k      int
 
-	plain *count.Backing // holds the domain
-	grown func(uint32)   // told of chains of which more is backed; nil if nobody wants to know
-	timed *count.Backing // by citations in time; the same as plain without a closing
-	tip   *count.ID      // the close whose branch it is; nil if what is backed decides
+	plain *count.Backing // backing by all citations; contains the domain
+	grown func(uint32)   // called when a chain's backed prefix grows; may be nil
+	timed *count.Backing // backing by citations in time; same as plain until there is a closing
+	tip   *count.ID      // the close that selects the branch; nil if backing selects it
 
-	log    uint32            // of the registrar
-	branch map[uint32]uint64 // of the registrar's log: how many entries, from the log's first on, by chain
-	sees   []uint32          // by entry: how many entries of the branch are in its past
+	log    uint32            // the registrar's log
+	branch map[uint32]uint64 // the registrar's branch: for each chain, the sequence number at which it ends (exclusive)
+	sees   []uint32          // by entry: number of branch entries in its causal past
 
 	walk
-	closed *count.ID       // a valid close, if it is the tip
-	views  marks           // of the closing, in logs of cosigners
-	viewed map[uint32]bool // logs of cosigners with one in the domain
-	shuts  marks           // for the closing, in logs of desks
+	closed *count.ID       // the tip, if it is a valid close
+	views  marks           // cosigners' views of the closing
+	viewed map[uint32]bool // cosigner logs with a view in the domain
+	shuts  marks           // desks' shuts for the closing
 	served map[uint32][]served
 	forks  map[uint32]fork
-	chains map[uint32]*chainVotes // of a live count
+	chains map[uint32]*chainVotes // only in a live count
 
 	following *following
 	steps     *steps
@@ -50,7 +51,7 @@ type tally struct {
 	voting
 }
 
-// newTally returns a count of a domain that holds nothing yet. The ballot must be known.
+// newTally returns a tally over an empty domain. It fails unless the ballot is official.
 func newTally(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.ContentID) (*tally, error) {
 	number := ev.ballotNumbers[ballot]
 	if number == 0 || ev.ballots[number].definition == nil {
@@ -65,12 +66,12 @@ func newTally(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.Con
 	return t, nil
 }
 
-// defined reports whether a domain holds an official definition.
+// defined reports whether a domain contains an official definition.
 func (t *tally) defined(domain *count.Backing) bool {
 	return slices.ContainsFunc(t.ballot.official, domain.Has)
 }
 
-// recount finds all layers anew.
+// recount recomputes all layers.
 func (t *tally) recount() {
 	t.timed, t.forks = t.plain, map[uint32]fork{}
 	t.chooseBranch()
@@ -96,7 +97,7 @@ func (t *tally) recount() {
 	}
 }
 
-// registrations returns how many events say that they register somebody.
+// registrations returns the number of register events, valid or not.
 func (t *tally) registrations() (n int) {
 	for _, i := range t.ballot.events {
 		if t.ev.list[i].action == doesRegister {
@@ -106,15 +107,15 @@ func (t *tally) registrations() (n int) {
 	return n
 }
 
-// chooseBranch finds which branch of the registrar's log counts, and how much of it: that of the
-// close; else what is backed, up to where branches part that are both.
+// chooseBranch selects the part of the registrar's log that counts. That is the branch of the close
+// if there is one, and otherwise the backed part up to any fork with two backed branches.
 func (t *tally) chooseBranch() {
 	var chain uint32
 	end := ^uint64(0)
 	switch tips := t.plain.Tips(t.log); {
 	case t.tip != nil:
 		chain, end = t.g.Chain(*t.tip), t.g.Seq(*t.tip)+1
-	case len(tips) == 0: // and nothing of it counts
+	case len(tips) == 0: // none of it will count
 		chain = t.g.Chains(t.log)[0]
 	case len(tips) == 1:
 		chain = t.g.Chain(tips[0])
@@ -136,13 +137,13 @@ func (t *tally) chooseBranch() {
 	}
 }
 
-// onBranch reports whether an entry stands in the registrar's log, on the branch that counts.
+// onBranch reports whether an entry is on the selected branch of the registrar's log.
 func (t *tally) onBranch(id count.ID) bool {
 	end, ok := t.branch[t.g.Chain(id)]
 	return ok && t.g.Seq(id) < end
 }
 
-// see finds how much of the branch new entries of the graph have in their past.
+// see computes, for each new entry in the graph, how much of the branch is in its causal past.
 func (t *tally) see() {
 	if n := t.g.Len(); cap(t.sees) < n {
 		t.sees = slices.Grow(t.sees, n-len(t.sees))
@@ -162,11 +163,11 @@ func (t *tally) see() {
 	}
 }
 
-// hasSeen reports whether an entry has one of the branch in its past, or is it.
+// hasSeen reports whether the branch entry of is id itself or in its causal past.
 func (t *tally) hasSeen(id count.ID, of count.ID) bool { return uint64(t.sees[id]) > t.g.Seq(of) }
 
-// inTime reports whether an entry counts as far as time is concerned. The registrar's branch up to
-// the closing needs nothing more; other entries have to be backed by citations in time.
+// inTime reports whether an entry is early enough to count. Entries on the registrar's branch up to
+// the closing always are. Others must be backed by citations in time.
 func (t *tally) inTime(id count.ID) bool {
 	if !t.g.Sound(id) {
 		return false
@@ -177,7 +178,7 @@ func (t *tally) inTime(id count.ID) bool {
 	return t.timed.Backed(id) && (t.k > 0 || !t.afterFork(id))
 }
 
-// fixed returns how many entries of the branch are in time as they are.
+// fixed returns the number of branch entries that are in time without being backed.
 func (t *tally) fixed() uint64 {
 	switch {
 	case t.closing != nil:
@@ -185,17 +186,17 @@ func (t *tally) fixed() uint64 {
 	case t.tip != nil:
 		return t.g.Seq(*t.tip) + 1
 	}
-	return 0 // what is backed is in time
+	return 0 // only backed entries are in time
 }
 
-// fork says after which entry the backed branches of a log part.
+// fork describes where the backed branches of a log diverge.
 type fork struct {
 	last        count.ID
 	all, forked bool
 }
 
-// afterFork reports whether an entry stands after a place at which its log parts into branches that
-// are both backed in time.
+// afterFork reports whether an entry follows a fork in its log whose branches are both backed in
+// time.
 func (t *tally) afterFork(id count.ID) bool {
 	log := t.g.Log(id)
 	if len(t.g.Chains(log)) == 1 {
@@ -214,8 +215,8 @@ func (t *tally) forkOf(log uint32) fork {
 	return f
 }
 
-// tooLate returns the fate of an entry that is not in time, or does not count although it is: it
-// stands on another branch than what counts.
+// tooLate returns the verdict for an entry that is not in time, or is in time but on a branch that
+// does not count.
 func (t *tally) tooLate(id count.ID) fate {
 	if t.k > 0 && t.timed.Backed(id) {
 		return forked
@@ -223,8 +224,8 @@ func (t *tally) tooLate(id count.ID) fate {
 	return notInTime
 }
 
-// marks are places in logs, of which the first on each branch matters.
-type marks map[uint32]uint64 // by chain: the least sequence number
+// marks is a set of log positions, of which only the first on each branch matters.
+type marks map[uint32]uint64 // lowest sequence number by chain
 
 func (m marks) add(g *count.Graph, id count.ID) {
 	chain, seq := g.Chain(id), g.Seq(id)
@@ -233,7 +234,7 @@ func (m marks) add(g *count.Graph, id count.ID) {
 	}
 }
 
-// before reports whether a place is among the predecessors of an entry.
+// before reports whether a marked position precedes an entry in its log.
 func (m marks) before(g *count.Graph, id count.ID) bool {
 	if len(m) == 0 {
 		return false
@@ -251,15 +252,15 @@ func (m marks) before(g *count.Graph, id count.ID) bool {
 	}
 }
 
-// findViews finds the views of the closing, and the shuts for it.
+// findViews finds the views and shuts that respond to the closing.
 func (t *tally) findViews() {
 	for _, i := range t.ev.closing(t.ev.event(*t.closing).hash).named {
 		t.noteView(i)
 	}
 }
 
-// noteView notes an event that names the closing. That it is a view or a shut does not depend on
-// the domain.
+// noteView records an event that refers to the closing. Whether it is a valid view or shut does not
+// depend on the domain.
 func (t *tally) noteView(i uint32) {
 	e := &t.ev.list[i]
 	if !t.g.Sound(e.id) || e.is(malformed) || !t.hasSeen(e.id, *t.closing) {
@@ -276,15 +277,15 @@ func (t *tally) noteView(i uint32) {
 	}
 }
 
-// served is a serve of some ballot that holds.
+// served is a valid serve event for some ballot.
 type served struct {
 	at     count.ID
 	ballot uint32
 	uuid   string
 }
 
-// serves reports whether the desk in whose log an entry stands had taken up its service for the
-// ballot before.
+// serves reports whether an entry's author was already serving the ballot as a desk when it wrote
+// the entry.
 func (t *tally) serves(id count.ID) bool {
 	for _, s := range t.servedIn(t.g.Log(id)) {
 		if s.ballot == t.number && s.at != id && t.g.Precedes(s.at, id) {
@@ -294,7 +295,8 @@ func (t *tally) serves(id count.ID) bool {
 	return false
 }
 
-// servedIn returns the serves of a log that hold. It depends on nothing but the entries before each.
+// servedIn returns the valid serve events of a log. The validity of each depends only on earlier
+// entries.
 func (t *tally) servedIn(log uint32) []served {
 	list, ok := t.served[log]
 	if ok {
@@ -315,8 +317,8 @@ func (t *tally) servedIn(log uint32) []served {
 	return list
 }
 
-// servable returns the definition of the ballot that a serve names, if its log is that of a desk of
-// the ballot, and an official definition is in its past; else nil.
+// servable returns the definition of the ballot that a serve refers to, if its author is one of
+// that ballot's desks and an official definition is in its causal past. Otherwise it returns nil.
 func (t *tally) servable(e *event) *Definition {
 	d := t.ev.ballots[e.ballot].definition
 	if d == nil || e.is(malformed) || !t.g.Sound(e.id) || !t.rules.Names(d.Registrar) || !slices.Contains(d.Desks, t.g.Origin(e.id)) ||

@@ -2,7 +2,7 @@ package election
 
 import "pyvnode/ledger/election/ranked"
 
-// Amount is a number of voters, and what their votes weigh together.
+// Amount is a number of voters and their total weight.
 type Amount struct {
 	Number int64 `json:"number"`
 	Weight int64 `json:"weight"`
@@ -16,34 +16,34 @@ func (a Amount) Measure(weights bool) int64 {
 	return a.Number
 }
 
-// Add adds an amount.
+// Add adds b to a.
 func (a *Amount) Add(b Amount) {
 	a.Number += b.Number
 	a.Weight += b.Weight
 }
 
-// Sub takes an amount away.
+// Sub subtracts b from a.
 func (a *Amount) Sub(b Amount) {
 	a.Number -= b.Number
 	a.Weight -= b.Weight
 }
 
-// Totals are the sums of one question over some voters. Every registered voter is in exactly one of
-// Valid, Blank, NotVoted, Withdrawn and Sealed.
+// Totals holds one question's sums over a group of voters. Every registered voter is in exactly one
+// of Valid, Blank, NotVoted, Withdrawn and Sealed.
 type Totals struct {
-	Registered Amount `json:"registered"` // less those withdrawn before the ballot was opened
+	Registered Amount `json:"registered"` // excludes voters withdrawn before the opening
 	Valid      Amount `json:"valid"`
 	Blank      Amount `json:"blank"`
 	NotVoted   Amount `json:"not_voted"`
 	Withdrawn  Amount `json:"withdrawn"`
-	// Sealed are voters of a sealed ballot of whom it is not known how many were blank. Once the count
-	// is open there are none among all voters; but if votes count by weight, it shows weights only, and
-	// the number of who voted stays here.
+	// Sealed counts encrypted votes that cannot be split into valid and blank. For the group of all
+	// voters it drops to zero after decryption, except in a weighted ballot: that reveals only
+	// weights, so the number of votes remains here.
 	Sealed  Amount   `json:"sealed,omitzero"`
-	Options []Amount `json:"-"` // in the order of the definition
+	Options []Amount `json:"-"` // in definition order
 }
 
-// Balanced reports whether the sums come out, by number and by weight.
+// Balanced reports whether the sums add up, both by number and by weight.
 func (t *Totals) Balanced() bool {
 	var sum Amount
 	for _, part := range []Amount{t.Valid, t.Blank, t.NotVoted, t.Withdrawn, t.Sealed} {
@@ -52,7 +52,7 @@ func (t *Totals) Balanced() bool {
 	return sum == t.Registered
 }
 
-// Voted returns those who voted, whatever they chose.
+// Voted returns the voters who cast a vote, including blank ones.
 func (t *Totals) Voted() Amount {
 	voted := t.Registered
 	voted.Sub(t.NotVoted)
@@ -60,13 +60,14 @@ func (t *Totals) Voted() Amount {
 	return voted
 }
 
-// QuestionTotals are the sums of one question: of all voters, and of some by themselves. A voter
-// belongs to Roll, Late or Replaced by the newest registration; the contested are among those.
+// QuestionTotals holds one question's sums over all voters and over subgroups. A voter's newest
+// registration places them in Roll, Late or Replaced. Contested overlaps those groups.
 type QuestionTotals struct {
 	All, WithoutContested           Totals
 	Roll, Late, Replaced, Contested Totals
-	Doubtful                        Totals // of all late, replaced and contested voters together
-	// Rankings are the votes of all, where options are ranked. There the options of the sums have first preferences.
+	Doubtful                        Totals // all late, replaced and contested voters
+	// Rankings holds all votes in a ranked question. The option totals of such a question count
+	// first preferences.
 	Rankings []ranked.Ballot
-	Certain  []ranked.Ballot // those of voters who are not doubtful
+	Certain  []ranked.Ballot // the rankings of voters who are not doubtful
 }

@@ -10,31 +10,32 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// report puts together a result: every event's verdict, and what belongs beside the sums.
+// report builds a result: a verdict for every event, and the details that accompany the sums.
 type report struct {
 	*tally
 	result    *Result
-	strangers []*event // those that have no right in their log, and may be copies
+	strangers []*event // events that are unauthorized in their log, and may be copies
 }
 
-// origins says in whose logs a content has a right.
+// origins summarizes the logs in which a record's content is authorized.
 type origins struct {
 	log  uint32
 	many bool
 	any  bool
 }
 
-// report returns the result as things stand. An error is a fault of this program.
+// report returns the current result. An error, other than an aborted count, indicates a bug in this
+// program.
 func (t *tally) report() (*Result, error) {
 	t.recountChanged()
 	r := t.begin()
 	var beside sync.WaitGroup
-	beside.Go(func() { r.result.Flags = t.flags() }) // which need nothing but the roll
+	beside.Go(func() { r.result.Flags = t.flags() }) // needs only the roll
 	r.result.Verdicts = make(count.Verdicts, 0, t.verdicts())
 	r.events()
 	r.votes()
 	r.signedChallenges()
-	beside.Go(r.result.Verdicts.Sort) // which nothing else needs
+	beside.Go(r.result.Verdicts.Sort) // nothing below reads the verdicts
 	r.result.Registrations, r.result.Beside, r.result.Sealed = t.states(), t.beside(), t.sealedVotes()
 	beside.Wait()
 	if err := t.steps.ended(); err != nil {
@@ -44,7 +45,7 @@ func (t *tally) report() (*Result, error) {
 	return r.result, err
 }
 
-// verdicts returns about how many verdicts there are.
+// verdicts estimates the number of verdicts.
 func (t *tally) verdicts() int {
 	n := len(t.ballot.events)
 	for _, i := range t.ballot.events {
@@ -55,7 +56,7 @@ func (t *tally) verdicts() int {
 	return n
 }
 
-// begin returns the result with what takes no look at all events.
+// begin starts a report with the parts that do not need a full scan.
 func (t *tally) begin() *report {
 	r := &report{tally: t, result: &Result{Definition: t.def, K: t.k, Phase: PhaseDefined}}
 	if t.opened != nil {
@@ -92,7 +93,7 @@ func (r *report) addVerdict(event ledger.Hash, out fate, facts count.Facts) {
 	r.result.Verdicts = append(r.result.Verdicts, count.Verdict{Event: event, Class: o.class, Reason: o.reason, Facts: facts})
 }
 
-// facts are the numbers that a verdict rests on.
+// facts returns the numbers that a verdict is based on.
 func (r *report) facts(out fate, backers int) count.Facts {
 	if out != notInTime {
 		return nil
@@ -108,8 +109,7 @@ func (r *report) tellEntry(e *event, out fate) {
 	r.addVerdict(e.hash, out, r.facts(out, backers))
 }
 
-// events tells the verdicts of all entries, but of those that take part in the vote of a
-// registration.
+// events adds the verdicts on all entries except the eligible votes of registrations.
 func (r *report) events() {
 	for _, i := range r.ballot.events {
 		if !r.steps.next() {
@@ -130,8 +130,8 @@ func (r *report) events() {
 	r.copies()
 }
 
-// tellOrAsk tells the verdict of an entry, unless it is decided elsewhere: by the vote of a
-// registration, or by whether the same record stands in another log.
+// tellOrAsk adds an entry's verdict, unless that depends on the other votes of its registration or
+// on whether the same record is in another log.
 func (r *report) tellOrAsk(e *event, out fate) {
 	switch out {
 	case undecided:
@@ -142,7 +142,7 @@ func (r *report) tellOrAsk(e *event, out fate) {
 	}
 }
 
-// closingEvents tells the verdicts of views and shuts that name a closing of the ballot, each once.
+// closingEvents adds one verdict for each view and shut that refers to a closing of the ballot.
 func (r *report) closingEvents() {
 	told := map[uint32]bool{}
 	for _, c := range r.ballot.events {
@@ -159,12 +159,13 @@ func (r *report) closingEvents() {
 	}
 }
 
-// isClosing reports whether views and shuts that name an event of the ballot have verdicts in it.
+// isClosing reports whether an event is a closing whose views and shuts get verdicts in this
+// ballot.
 func (r *report) isClosing(e *event) bool {
 	return e.action == doesClosing && !e.is(malformed) && r.g.Log(e.id) == r.log && r.g.Sound(e.id) && r.plain.Has(e.id)
 }
 
-// namingFate decides a view or a shut.
+// namingFate judges a view or a shut.
 func (r *report) namingFate(e *event) fate {
 	out := r.general(e)
 	switch {
@@ -184,8 +185,8 @@ func (r *report) namingFate(e *event) fate {
 	return shuts
 }
 
-// shutBefore reports whether earlier shuts of the same log hold for all closings of the ballot that
-// a shut names.
+// shutBefore reports whether earlier valid shuts in the same log already cover all of this ballot's
+// closings that a shut refers to.
 func (r *report) shutBefore(e *event) bool {
 	return !slices.ContainsFunc(e.more.closings, func(h ledger.Hash) bool {
 		c := r.ev.closing(h)
@@ -197,8 +198,8 @@ func (r *report) shutBefore(e *event) bool {
 	})
 }
 
-// entryFate decides an event that names the ballot, or defines it; undecided if it takes part in
-// the vote of a registration.
+// entryFate judges an event that refers to or defines the ballot. It returns undecided for an
+// eligible vote of a registration.
 func (r *report) entryFate(i uint32, e *event) fate {
 	if out := r.tellsOf(i); out != undecided {
 		return out
@@ -230,7 +231,7 @@ func (r *report) entryFate(i uint32, e *event) fate {
 	case e.action == doesServe:
 		return r.serveFate(e)
 	}
-	if e.action == doesRegister && r.inLog(e.id) { // and the walk did not come so far
+	if e.action == doesRegister && r.inLog(e.id) { // and the walk has not reached it
 		if _, out := r.replacedBy(e); out != undecided {
 			return out
 		}
@@ -264,14 +265,15 @@ func (t *tally) closeFate(e *event) fate {
 	return earlyClose
 }
 
-// inLog reports whether an entry belongs to what rule 5 calls the registrar's log: the branch of the
-// close, or what is backed. A close needs no more than that, other events citations in time.
+// inLog reports whether an entry is in the registrar's log in the sense of rule 5: on the branch of
+// the close, or else backed. That suffices for a close. Other events also need citations in time.
 func (t *tally) inLog(id count.ID) bool {
 	return t.onBranch(id) && (t.tip != nil || t.plain.Backed(id) && (t.k > 0 || !t.afterFork(id)))
 }
 
-// copies tells the verdicts of those that have no right in their log: the same record may stand in
-// another one where it has a right (rule 8). What it says is the same, so it is found where they were.
+// copies adds the verdicts on events that are unauthorized in their own log. Such an event is a
+// copy if the same record is authorized in another log (rule 8). Identical records are in the same
+// indexes, so only those are searched.
 func (r *report) copies() {
 	if len(r.strangers) == 0 {
 		return
@@ -307,7 +309,7 @@ func (r *report) copies() {
 	}
 }
 
-// votes tells the verdicts of what takes part in the vote of each registration.
+// votes adds the verdicts on the eligible votes of all registrations.
 func (r *report) votes() {
 	for v := range r.voters {
 		if !r.steps.next() {
@@ -317,7 +319,7 @@ func (r *report) votes() {
 	}
 }
 
-// tellVoter tells the verdicts of what takes part in the vote of a voter's registrations.
+// tellVoter adds the verdicts on the eligible votes of one voter's registrations.
 func (r *report) tellVoter(v int32) {
 	if r.voters[v].gone {
 		return
@@ -330,7 +332,7 @@ func (r *report) tellVoter(v int32) {
 	}
 }
 
-// signedChallenges tells the verdicts of statements of cards that challenge.
+// signedChallenges adds the verdicts on challenges signed by cards.
 func (r *report) signedChallenges() {
 	for c := range r.challenges() {
 		if c.signed {
@@ -339,7 +341,7 @@ func (r *report) signedChallenges() {
 	}
 }
 
-// tellRegistration tells the verdicts of the events of one registration.
+// tellRegistration adds the verdicts on one registration's events.
 func (r *report) tellRegistration(n int32, newest, superseding bool) {
 	events, h := r.held(n)
 	var backers map[ledger.Hash]int
@@ -370,8 +372,8 @@ func (r *report) tellRegistration(n int32, newest, superseding bool) {
 	}
 }
 
-// carriers returns how many cosigners vouch in time for each statement of a registration: for the
-// carrier that most vouch for.
+// carriers returns, for each statement of a registration, the number of cosigners that back its
+// best carrier in time.
 func (r *report) carriers(n int32) map[ledger.Hash]int {
 	backers := map[ledger.Hash]int{}
 	for _, e := range r.votesOf(&r.regs[n]) {

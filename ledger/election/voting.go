@@ -1,41 +1,41 @@
 package election
 
-// voting is what became of the voters (rules 3 and 4). A voter is a registration with what it
-// replaced after the opening.
+// voting holds the state of all voters and their running totals (rules 3 and 4). A voter is a
+// registration together with those it replaced after the opening.
 type voting struct {
 	voters   []voter
 	totals   []QuestionTotals
-	doubtful Amount              // of the late, replaced and contested voters
-	changed  []int32             // voters to be counted again
-	free     map[string][]uint32 // by voter ID: votes that programs of the original made (rule 7)
+	doubtful Amount              // late, replaced and contested voters
+	changed  []int32             // voters that need recounting
+	free     map[string][]uint32 // original clients' votes by voter ID (rule 7)
 	evals    []evaluation
-	cast     []castSo          // by number in evals
-	evalOf   []uint32          // by number of choices: one more than the index in evals
-	prims    map[string]uint32 // likewise by vprim
-	work     []held            // room for one registration's events
+	cast     []castSo          // parallel to evals
+	evalOf   []uint32          // by choices number: index in evals plus one
+	prims    map[string]uint32 // by vprim: index in evals
+	work     []held            // scratch buffer for one registration's events
 }
 
-// castSo are those whose votes are worth the same, and hold.
+// castSo totals the counted votes that have the same evaluation.
 type castSo struct{ all, doubtful Amount }
 
-// voter is one that is counted.
+// voter is the counting state of one voter.
 type voter struct {
-	newest  int32 // registration
+	newest  int32 // index of the newest registration
 	gone    bool  // withdrawn before the opening
-	changed bool  // is in voting.changed
+	changed bool  // listed in voting.changed
 	counted ballotPaper
 }
 
-// ballotPaper is what a voter adds to the sums.
+// ballotPaper is a voter's contribution to the sums.
 type ballotPaper struct {
 	what      paper
-	eval      uint32 // of a vote
+	eval      uint32 // index in evals, for a vote
 	contested bool
 	class     VoterClass
 	weight    int64
 }
 
-// paper is what is in a voter's place.
+// paper is the kind of a voter's contribution.
 type paper uint8
 
 const (
@@ -46,7 +46,7 @@ const (
 	votedWithdrawn
 )
 
-// newVoting returns what became of nobody yet, with room for that many voters.
+// newVoting returns an empty state with capacity for the given number of voters.
 func newVoting(d *Definition, voters int) voting {
 	v := voting{voters: make([]voter, 0, voters), changed: make([]int32, 0, voters), free: map[string][]uint32{}, prims: map[string]uint32{}, totals: make([]QuestionTotals, len(d.Questions))}
 	for i := range v.totals {
@@ -74,7 +74,7 @@ func (t *tally) removeVoter(v int32) {
 	t.dirtyVoter(v)
 }
 
-// dirty notes that a registration has to be counted again.
+// dirty marks a registration for recounting.
 func (t *tally) dirty(reg int32) {
 	if v := t.regs[reg].voter; v >= 0 {
 		t.dirtyVoter(v)
@@ -88,7 +88,7 @@ func (t *tally) dirtyVoter(v int32) {
 	}
 }
 
-// recountChanged counts again the voters for whom something has changed.
+// recountChanged recounts the voters that are marked as changed.
 func (t *tally) recountChanged() {
 	t.prove()
 	for _, v := range t.changed {
@@ -107,7 +107,7 @@ func (t *tally) recountChanged() {
 	t.changed = t.changed[:0]
 }
 
-// addPaper adds what a voter put in the box to the sums, or takes it out.
+// addPaper adds a voter's contribution to the sums, or removes it if sign is -1.
 func (t *tally) addPaper(p ballotPaper, sign int64) {
 	if p.what == noPaper {
 		return
@@ -130,7 +130,7 @@ func (t *tally) addPaper(p ballotPaper, sign int64) {
 		var chosen []uint8
 		if p.what == voted {
 			if chosen = t.evals[p.eval].chosen[i]; t.def.Questions[i].Rule != "" {
-				chosen = chosen[:min(1, len(chosen))] // each vote is one, for the first preference
+				chosen = chosen[:min(1, len(chosen))] // the totals count only first preferences
 			}
 		}
 		q.All.addPaper(p.what, chosen, one)
@@ -172,7 +172,7 @@ func (s *Totals) addPaper(what paper, chosen []uint8, one Amount) {
 	}
 }
 
-// paperOf counts a voter's registrations, and returns what is in the box.
+// paperOf resolves a voter's registrations and returns the voter's contribution.
 func (t *tally) paperOf(v int32) ballotPaper {
 	if t.voters[v].gone {
 		return ballotPaper{}
@@ -204,8 +204,8 @@ func (t *tally) paperOf(v int32) ballotPaper {
 	return p
 }
 
-// deciding returns the registration that decides for a voter: the newest with an event that holds,
-// or with votes that annul each other; else the newest.
+// deciding returns the registration that determines a voter's vote: the newest one with a winning
+// event or annulled votes, or else the newest of all.
 func (t *tally) deciding(v int32) int32 {
 	newest := t.voters[v].newest
 	for n := newest; n >= 0; n = t.regs[n].older {

@@ -6,65 +6,65 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// walk is what the registrar's log says, in its order: who is registered, when the ballot was
-// opened and its closing announced (rule 3).
+// walk is the state derived from reading the registrar's log in order: the registrations, the
+// opening and the closing (rule 3).
 type walk struct {
-	next int // how many of the ballot's events have been looked at
+	next int // number of the ballot's events processed
 
 	regs   []voterReg
-	byName []int32            // by number: one more than the index of the registration
-	newest map[string]int32   // by voter ID: likewise, of the newest; see active
-	desks  map[string][]int32 // by voter ID: registrations for desks, where programs of the original vote
-	roll   Amount             // what is active, until the ballot is opened
+	byName []int32            // by registration number: index in regs plus one
+	newest map[string]int32   // by voter ID: index plus one of the newest registration; see active
+	desks  map[string][]int32 // by voter ID: desk registrations, if original clients may vote
+	roll   Amount             // active registrations, up to the opening
 	proxies
 
 	opened, closing *count.ID
-	key             *ceremony.KeyState // of a sealed ballot, once it is opened
+	key             *ceremony.KeyState // a sealed ballot's key, once it is opened
 	ready           []Place            // see readyPlaces
-	weight          int64              // of all who can vote
-	told            []fate             // by event: what was decided on the way
+	weight          int64              // total weight of all eligible voters
+	told            []fate             // by event: verdicts assigned during the walk
 
-	cards  map[CardKey]int32 // newest registration by card; nil before somebody asks for a card
-	carded int               // registrations that are in it
+	cards  map[CardKey]int32 // newest registration by card; built lazily
+	carded int               // number of registrations in cards
 
 	severalElectronic map[string]bool // voter IDs with several electronic IDs
 	electronicIDs     companions      // see flags
-	flagged           int             // registrations that are in them
+	flagged           int             // number of registrations in electronicIDs
 }
 
-// voterReg is a registration that was accepted.
+// voterReg is an accepted registration.
 type voterReg struct {
 	*Registration
 	event     uint32
 	number    uint32
 	class     VoterClass
-	voter     int32 // index; -1 if it was taken off the roll
-	older     int32 // what it replaced after the opening; -1 if nothing
-	newer     int32 // what replaced it
+	voter     int32 // index in voters; -1 if removed from the roll
+	older     int32 // the registration it replaced after the opening, or -1
+	newer     int32 // the registration that replaced it, or -1
 	contested bool
 	standing  standing // as last counted
 }
 
-// standing is what became of a registration's events.
+// standing is the stored resolution of a registration's events.
 type standing struct {
-	last                int32 // the event that holds, or a carrier of it; -1 if there is none
+	last                int32 // the winning event or one of its carriers; -1 if none
 	used                int32 // see holding
 	annulled, withdrawn bool
 }
 
-// decides reports whether a registration decides for its voter. A withdrawal of an old one ended
-// that only.
+// decides reports whether a registration determines its voter's vote. Withdrawing a replaced
+// registration ends only that registration.
 func (s standing) decides(newest bool) bool {
 	return s.annulled || s.last >= 0 && (!s.withdrawn || newest)
 }
 
-// newWalk returns a walk that has not begun, with room for that many registrations.
+// newWalk returns an empty walk with capacity for the given number of registrations.
 func newWalk(ev *Events, registrations int) walk {
 	return walk{regs: make([]voterReg, 0, registrations), byName: make([]int32, len(ev.regs)), newest: make(map[string]int32, registrations),
 		desks: map[string][]int32{}, proxies: proxies{holds: map[string]int{}}, severalElectronic: map[string]bool{}, told: make([]fate, len(ev.list))}
 }
 
-// registration returns the index of an accepted registration by its number; -1 if there is none.
+// registration returns the index of the accepted registration with the given number, or -1.
 func (w *walk) registration(number uint32) int32 {
 	if int(number) >= len(w.byName) {
 		return -1
@@ -72,7 +72,7 @@ func (w *walk) registration(number uint32) int32 {
 	return w.byName[number] - 1
 }
 
-// active returns the index of the registration by which a voter ID is on the roll; -1 if there is none.
+// active returns the index of a voter ID's registration on the roll, or -1.
 func (w *walk) active(voterID string) int32 {
 	if n := w.newest[voterID] - 1; n >= 0 && w.regs[n].voter >= 0 {
 		return n
@@ -80,7 +80,7 @@ func (w *walk) active(voterID string) int32 {
 	return -1
 }
 
-// noteFate notes the fate of an event.
+// noteFate records an event's verdict.
 func (w *walk) noteFate(i uint32, out fate) {
 	for int(i) >= len(w.told) {
 		w.told = append(w.told, undecided)
@@ -95,8 +95,8 @@ func (w *walk) tellsOf(i uint32) fate {
 	return w.told[i]
 }
 
-// walkOn goes on along the registrar's branch as far as it stands. It stops after a closing, because
-// what follows needs citations in time.
+// walkOn advances along the accepted part of the registrar's branch. It pauses after a closing,
+// because later entries need citations in time.
 func (t *tally) walkOn() {
 	for ; t.next < len(t.ballot.events); t.next++ {
 		i := t.ballot.events[t.next]
@@ -119,12 +119,12 @@ func (t *tally) walkOn() {
 	}
 }
 
-// countsOnBranch reports whether an entry of the branch counts.
+// countsOnBranch reports whether an entry on the branch counts.
 func (t *tally) countsOnBranch(id count.ID) bool {
 	return t.tip != nil && t.closing == nil || t.inTime(id)
 }
 
-// ofRegistrar reports whether an event is one that the registrar's log decides in its order.
+// ofRegistrar reports whether an event is judged by its order in the registrar's log.
 func (t *tally) ofRegistrar(e *event) bool {
 	switch e.action {
 	case doesRegister, doesOpen, doesClosing:
@@ -135,14 +135,14 @@ func (t *tally) ofRegistrar(e *event) bool {
 	return false
 }
 
-// ofOwnDesk reports whether a withdrawal in the registrar's log is that of the registration's desk,
-// which the registrar is too.
+// ofOwnDesk reports whether the registrar wrote a withdrawal in its other role as the
+// registration's desk.
 func (t *tally) ofOwnDesk(e *event) bool {
 	n := t.registration(e.reg)
 	return e.is(original) || t.opened != nil && n >= 0 && t.regs[n].Desk == t.def.Registrar && t.serves(e.id)
 }
 
-// step decides one event of the registrar.
+// step judges one of the registrar's events.
 func (t *tally) step(i uint32, e *event) fate {
 	switch e.action {
 	case doesRegister:
@@ -175,7 +175,7 @@ func (t *tally) step(i uint32, e *event) fate {
 	return announces
 }
 
-// register takes up a registration.
+// register judges a registration, and adds it if it is accepted.
 func (t *tally) register(i uint32, e *event) fate {
 	r := voterReg{Registration: t.ev.regs[e.reg].registration, event: i, number: e.reg, class: OnRoll, voter: -1, older: -1, newer: -1, standing: standing{last: -1}}
 	old, out := t.replacedBy(e)
@@ -203,8 +203,8 @@ func (t *tally) register(i uint32, e *event) fate {
 	return out
 }
 
-// replacedBy returns the index of the registration that a new one replaces, -1 if it replaces none,
-// and why it may not.
+// replacedBy returns the index of the registration that e replaces, or -1. It returns a verdict if
+// the replacement is not allowed.
 func (t *tally) replacedBy(e *event) (old int32, out fate) {
 	r := t.ev.regs[e.reg].registration
 	if r.Replaces == nil {
@@ -220,15 +220,15 @@ func (t *tally) replacedBy(e *event) (old int32, out fate) {
 	return old, undecided
 }
 
-// ofAnother reports whether a card is that of another voter than the one whose registration is replaced;
-// -1 if none is. Who hands in somebody else's key cannot vote with it, but nobody could tell the two apart
-// in a sealed ballot that is checked by card.
+// ofAnother reports whether a card already belongs to a voter other than that of the replaced
+// registration old, which may be -1. Someone who registers another voter's key cannot vote with it,
+// but a sealed ballot is verified by card, so the two voters would be indistinguishable.
 func (t *tally) ofAnother(card CardKey, old int32) bool {
 	n := t.ofCard(card)
 	return n >= 0 && t.regs[n].voter >= 0 && (old < 0 || t.regs[n].voter != t.regs[old].voter)
 }
 
-// take adds a registration, in the place of an old one unless that is -1.
+// take adds a registration, replacing old unless that is -1.
 func (t *tally) take(r voterReg, old int32) {
 	index := int32(len(t.regs))
 	if t.hold(t.def, r.Registration, 1); old >= 0 {
@@ -241,7 +241,7 @@ func (t *tally) take(r voterReg, old int32) {
 		if t.opened == nil {
 			t.roll.Add(Amount{1, r.Weight})
 		}
-	case t.opened == nil: // only the roll is edited
+	case t.opened == nil: // this only edits the roll
 		o := &t.regs[old]
 		r.voter, o.voter, o.class, o.newer = o.voter, -1, OffRoll, index
 		t.voters[r.voter].newest = index
@@ -263,7 +263,8 @@ func (t *tally) take(r voterReg, old int32) {
 	t.dirty(index)
 }
 
-// withdraw is the registrar's: before the opening it edits the roll, after it it changes nothing.
+// withdraw handles a withdrawal by the registrar. Before the opening it edits the roll. Afterwards
+// it only marks the voter as contested.
 func (t *tally) withdraw(e *event) fate {
 	n := t.registration(e.reg)
 	if n < 0 || t.regs[n].voter < 0 {

@@ -2,18 +2,18 @@ package election
 
 import "pyvnode/ledger/count"
 
-// Classes of verdicts. Each event of a ballot has exactly one.
+// The classes of verdicts. Each event of a ballot has exactly one.
 const (
-	Counted        count.Class = "counted"        // the cast that holds
-	Uncast         count.Class = "uncast"         // the uncast that holds
+	Counted        count.Class = "counted"        // the winning cast
+	Uncast         count.Class = "uncast"         // the winning uncast
 	Withdrawn      count.Class = "withdrawn"      // the withdrawal that ended a registration
-	Superseded     count.Class = "superseded"     // what those replaced
-	Refused        count.Class = "refused"        // what the rules do not allow
-	Copy           count.Class = "copy"           // the same record has its right in another log
+	Superseded     count.Class = "superseded"     // a vote replaced by one of the above
+	Refused        count.Class = "refused"        // not allowed by the rules
+	Copy           count.Class = "copy"           // the same record is authorized in another log
 	Administrative count.Class = "administrative" // officers' actions, carriers, challenges
 )
 
-// Reasons of verdicts, of a class that has several.
+// The reasons that subdivide the classes.
 const (
 	ReasonUnsound               count.Reason = "unsound"
 	ReasonMalformed             count.Reason = "malformed"
@@ -45,14 +45,14 @@ const (
 	ReasonCounted          count.Reason = "counted"
 	ReasonReplacedStanding count.Reason = "replaced-standing"
 	ReasonUncast           count.Reason = "uncast"
-	ReasonWithdrawn        count.Reason = "withdrawn" // of a withdrawal, and of a refused vote above it
+	ReasonWithdrawn        count.Reason = "withdrawn" // for a withdrawal, and for a refused vote with a higher number
 	ReasonSuperseded       count.Reason = "superseded"
 	ReasonCopy             count.Reason = "copy"
 
 	ReasonDefine              count.Reason = "define"
 	ReasonServe               count.Reason = "serve"
 	ReasonRegistered          count.Reason = "registered"
-	ReasonLate                count.Reason = "late" // of a registration that is allowed, and of one that is refused
+	ReasonLate                count.Reason = "late" // for a late registration, whether accepted or refused
 	ReasonReplaced            count.Reason = "replaced"
 	ReasonWithdrawnBeforeOpen count.Reason = "withdrawn-before-open"
 	ReasonContested           count.Reason = "contested"
@@ -69,14 +69,15 @@ const (
 	ReasonChallenge           count.Reason = "challenge"
 )
 
-// Words explain a verdict to people: what happened, and what it means for the vote.
+// Words is the plain-language explanation of a verdict: what happened, and what it means for the
+// vote.
 type Words struct {
 	Class  count.Class
 	Reason count.Reason
 	Text   string
 }
 
-// Catalogue has every verdict that the rules can give, in the order of the manual.
+// Catalogue lists every verdict that the rules can produce, in the order of the manual.
 var Catalogue = []Words{
 	{Counted, ReasonCounted, "This vote counts."},
 	{Counted, ReasonReplacedStanding, "The voter has since been given a new card or another desk. This vote counts until the voter votes there."},
@@ -132,7 +133,7 @@ var Catalogue = []Words{
 	{Administrative, ReasonChallenge, "A voter objected: this is not what I did."},
 }
 
-// WordsOf returns what the catalogue has of a verdict; nil for one that no rule gives.
+// WordsOf returns the catalogue entry for a verdict, or nil if no rule produces it.
 func WordsOf(class count.Class, reason count.Reason) *Words {
 	for i := range Catalogue {
 		if w := &Catalogue[i]; w.Class == class && w.Reason == reason {
@@ -142,7 +143,7 @@ func WordsOf(class count.Class, reason count.Reason) *Words {
 	return nil
 }
 
-// Explain returns what a verdict means, in words.
+// Explain returns the plain-language explanation of a verdict.
 func Explain(class count.Class, reason count.Reason) string {
 	if w := WordsOf(class, reason); w != nil {
 		return w.Text

@@ -1,4 +1,5 @@
-// Package electiontest makes ledgers with an election in them, as large as a benchmark wants.
+// Package electiontest builds ledgers of any size that contain an election, for tests and
+// benchmarks.
 //
 // This package is internal to pyvnode, and can change with every release.
 package electiontest
@@ -16,11 +17,11 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Ledger writes a ledger with one ballot, by several parties: the first is the registrar, the second a
-// desk, and cards vote at all of them.
+// Ledger generates a ledger with one ballot and several parties. The first party is the registrar
+// and the second a desk. Card votes are spread over all parties.
 type Ledger struct {
 	Ballot *election.Definition
-	Cards  int // votes by card
+	Cards  int // number of card votes
 	Voters int // half of them have cards
 
 	tb      testing.TB
@@ -32,21 +33,21 @@ type Ledger struct {
 	voters  []voter
 }
 
-// party is somebody who writes a log.
+// party is the author of a log.
 type party struct {
 	key  ed25519.PrivateKey
 	log  ledger.Log
 	head ledger.Citation
 }
 
-// voter is a registration's ID with the key of the card, nil if there is none. There are many, and a
-// benchmark beside them should find little in memory.
+// voter is a registration ID and the card's key, or nil for a desk voter. It is kept small so that
+// it does not distort memory benchmarks.
 type voter struct {
 	id  record.ContentID
 	key ed25519.PrivateKey
 }
 
-// registration returns what registers a voter.
+// registration returns the registration of voter i.
 func (l *Ledger) registration(i int) *election.Registration {
 	v := &l.voters[i]
 	r := &election.Registration{ID: v.id, Ballot: l.Ballot.ID, BUUID: "u", VoterID: l.VoterID(i),
@@ -62,7 +63,7 @@ func (l *Ledger) registration(i int) *election.Registration {
 // VoterID returns the ID of a voter.
 func (l *Ledger) VoterID(i int) string { return fmt.Sprintf("voter-%030d", i) }
 
-// New writes a ballot into a store, with so many entries in all.
+// New writes a ballot with the given total number of entries to a store.
 func New(tb testing.TB, g *ledger.Genesis, s *store.Store, names []string, entries int) *Ledger {
 	tb.Helper()
 	l := &Ledger{tb: tb, g: g, s: s}
@@ -152,7 +153,7 @@ func (l *Ledger) vote() {
 	l.say(l.next/2%len(l.parties), election.KindVote, payload, err)
 }
 
-// Cast writes a vote that the store has at once.
+// Cast writes one vote and stores it immediately.
 func (l *Ledger) Cast() {
 	l.vote()
 	l.flush()

@@ -14,21 +14,21 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// SecretParties are those of a [Secret]: three cosigners, of whom two make a quorum and any two can open the count, and the
-// registrar.
+// SecretParties names the parties of a [Secret]: three cosigners and the registrar. Any two
+// cosigners form a quorum and can decrypt the tally.
 var SecretParties = []string{"anna", "bert", "cora", "registrar"}
 
-// SecretVoters is how many voters a [Secret] has. The first three chose Ben, the fourth nobody, the others Ana, and the last did
-// not vote.
+// SecretVoters is the number of voters in a [Secret]. The first three vote for Ben, the fourth
+// votes blank, the last does not vote, and the rest vote for Ana.
 const SecretVoters = 12
 
-// Secret is an election with secret votes, from its definition to the open count, without any node.
+// Secret simulates a secret ballot from definition to decryption, without any nodes.
 type Secret struct {
 	*Trustees
-	Network    *ledgertest.Network // its entries
+	Network    *ledgertest.Network // holds the entries
 	Definition *election.Definition
 	Voters     []*election.Registration
-	Votes      [][]byte // by voter, sealed; nil of the last
+	Votes      [][]byte // encrypted votes by voter; nil for the last
 
 	tb testing.TB
 }
@@ -38,7 +38,8 @@ func SecretCard(voter int) ed25519.PrivateKey {
 	return ledgertest.Key(fmt.Sprint("secret voter ", voter))
 }
 
-// NewSecret returns such an election, with weights if votes are to count by them. All have voted, and it is not closed.
+// NewSecret returns an election, optionally weighted, in which all votes are cast but the ballot is
+// not yet closed.
 func NewSecret(tb testing.TB, weights bool) *Secret {
 	tb.Helper()
 	doc := ledgertest.Doc(SecretParties...)
@@ -77,7 +78,7 @@ func NewSecret(tb testing.TB, weights bool) *Secret {
 	return s
 }
 
-// say lets a party write a record, having seen all that there is.
+// say writes a record as the given party, citing all other parties.
 func (s *Secret) say(who, kind string, payload *record.Dict, err error) record.ContentID {
 	s.tb.Helper()
 	must(s.tb, err)
@@ -97,7 +98,7 @@ func (s *Secret) trustee(number int, says ceremony.Statement) record.ContentID {
 	return s.say(SecretParties[number-1], election.KindBallot, says.Payload(s.Definition.ID), nil)
 }
 
-// vouch lets everybody say what they have seen.
+// vouch makes all parties cite each other's entries.
 func (s *Secret) vouch() {
 	s.tb.Helper()
 	for range 2 {
@@ -127,7 +128,7 @@ func (s *Secret) vote(v int) {
 	s.say(SecretParties[v%3], election.KindVote, payload, err)
 }
 
-// Close ends the ballot. Its count then waits for two trustees.
+// Close closes the ballot. The tally then needs two trustees to decrypt it.
 func (s *Secret) Close() {
 	s.tb.Helper()
 	payload, err := election.OfficerPayload(election.ActionClosing, s.Definition.ID)
@@ -143,7 +144,7 @@ func (s *Secret) Close() {
 	s.vouch()
 }
 
-// OpenCount has two trustees open the count.
+// OpenCount makes two trustees decrypt the tally.
 func (s *Secret) OpenCount() {
 	s.tb.Helper()
 	sum := s.Election.NewSum()
@@ -161,7 +162,7 @@ func (s *Secret) OpenCount() {
 	s.vouch()
 }
 
-// Sign has officers of two cosigners state the result.
+// Sign makes the officers of two cosigners state the result.
 func (s *Secret) Sign(r *election.ResultClaim) {
 	s.tb.Helper()
 	for _, c := range SecretParties[:2] {

@@ -11,11 +11,11 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// Trustees are those of a sealed ballot, whose secrets a test knows. The key follows from their numbers
-// alone, so it is the same whatever they say; what they say in several variants differs.
+// Trustees simulates the trustees of a sealed ballot. Their secrets derive from their numbers, so
+// the key is always the same. The variant arguments produce different records for that key.
 type Trustees struct {
 	Ballot   *ceremony.Ballot
-	Offers   []sealed.Offer // of variant 0, as the deals are
+	Offers   []sealed.Offer // variant 0, like Deals
 	Deals    []sealed.Deal
 	Election *sealed.Election
 
@@ -45,7 +45,7 @@ func NewTrustees(tb testing.TB, d *election.Definition, network ledger.Hash) *Tr
 	return t
 }
 
-// Offer returns what a trustee says first.
+// Offer returns a trustee's first DKG message.
 func (t *Trustees) Offer(number int, variant uint64) ceremony.Offer {
 	t.tb.Helper()
 	o, err := t.all[number-1].Offer(ledgertest.NewRand(variant))
@@ -53,7 +53,7 @@ func (t *Trustees) Offer(number int, variant uint64) ceremony.Offer {
 	return ceremony.Offer{Offer: *o}
 }
 
-// Deal returns what a trustee answers to offers, whose records are given too.
+// Deal returns a trustee's response to the offers, which have the given record IDs.
 func (t *Trustees) Deal(number int, variant uint64, records []record.ContentID, offers []sealed.Offer) ceremony.Deal {
 	t.tb.Helper()
 	d, err := t.all[number-1].Deal(offers, ledgertest.NewRand(variant))
@@ -61,7 +61,7 @@ func (t *Trustees) Deal(number int, variant uint64, records []record.ContentID, 
 	return ceremony.Deal{Offers: records, Deal: *d}
 }
 
-// Ready returns what a trustee answers to deals, whose records are given too.
+// Ready returns a trustee's response to the deals, which have the given record IDs.
 func (t *Trustees) Ready(number int, variant uint64, records []record.ContentID, offers []sealed.Offer, deals []sealed.Deal) ceremony.Ready {
 	t.tb.Helper()
 	key, complaint, err := t.all[number-1].Ready(offers, deals, ledgertest.NewRand(variant))
@@ -72,8 +72,8 @@ func (t *Trustees) Ready(number int, variant uint64, records []record.ContentID,
 	return ceremony.Ready{Deals: records, Key: *key, Election: t.Election.Hash()}
 }
 
-// MakeKey has the trustees make the key: say writes a record of a trustee. It returns what the ballot
-// opens with.
+// MakeKey runs the DKG, calling say to write each trustee record. It returns the key reference for
+// the ballot's opening.
 func (t *Trustees) MakeKey(say func(trustee int, says ceremony.Statement) record.ContentID) *election.OpenKey {
 	t.tb.Helper()
 	var offers, deals []record.ContentID
@@ -90,7 +90,7 @@ func (t *Trustees) MakeKey(say func(trustee int, says ceremony.Statement) record
 	return key
 }
 
-// Share returns a trustee's share of a sum.
+// Share returns a trustee's partial decryption of a sum.
 func (t *Trustees) Share(number int, variant uint64, sum *sealed.Sum) ceremony.Share {
 	t.tb.Helper()
 	s, err := t.all[number-1].Share(t.Offers, t.Deals, sum, ledgertest.NewRand(variant))

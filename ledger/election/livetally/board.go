@@ -10,57 +10,57 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// board is what a node has to know of ballots to do its own part in them, and to say what is
-// awaited from whom. It counts nothing. It follows official ballots only, so what strangers define
-// costs no more than its place in facts.
+// board tracks the ballot state that a node needs to perform its own duties and to report whom a
+// ballot is waiting for. It does not count votes. It tracks only official ballots, so a stranger's
+// definition costs just one list element.
 type board struct {
 	rules *ledger.Rules
 	own   ledger.Origin
-	facts []fact // all that matters, to begin again from when entries leave the domain
+	facts []fact // all relevant events, replayed when entries leave the domain
 
-	defined []Ballot // all that are defined, strangers' too
+	defined []Ballot // all defined ballots, including strangers'
 
 	ballots  map[record.ContentID]*ballot
 	amended  map[record.ContentID][]*ballot // the ballots that name an ID in amends, oldest first
 	carded   map[registrarOf]bool           // ballots for which a card was registered
-	parts    map[record.ContentID]bool      // ballots in which this node has a part: registrar or desk
-	closings map[ledger.Hash]*closing       // the announced ends that are to be answered
-	unshut   map[*closing]bool              // those that this node has to shut for
-	unviewed map[*closing]bool              // those that this node has to view
-	// carriers are the logs of strangers that carry statements of a ballot's cards, with the first
-	// entry of each that does.
+	parts    map[record.ContentID]bool      // ballots in which this node is the registrar or a desk
+	closings map[ledger.Hash]*closing       // closings that need a response
+	unshut   map[*closing]bool              // closings that this node still owes a shut
+	unviewed map[*closing]bool              // closings that this node still owes a view
+	// carriers holds, for each ballot, the strangers' logs that carry card statements, with the
+	// first such entry in each.
 	carriers map[record.ContentID]map[ledger.Origin]count.ID
 }
 
-// fact is an event of kind ballot: what it says, and where.
+// fact is a ballot event and its position in the ledger.
 type fact struct {
 	id     count.ID
 	at     election.Place
 	event  *election.Event
-	joined time.Time // when this node noticed it
+	joined time.Time // when this node first saw it
 }
 
 // ballot is an official ballot.
 type ballot struct {
 	*election.Definition
-	defined []count.ID             // the entries that define it: several if the registrar's log forked
-	serving map[ledger.Origin]bool // desks that said that they serve it
+	defined []count.ID             // defining entries; several if the registrar's log forked
+	serving map[ledger.Origin]bool // desks that announced they serve it
 	marks   []*mark
-	moved   []fact // the planned end, by its registrar
+	moved   []fact // the registrar's reschedule events
 }
 
 // mark is an open, closing or close in the registrar's log.
 type mark struct {
 	fact
-	looked, closes bool // of a close: whether it was found out, and what
+	looked, closes bool // for a close: whether it was checked, and whether it is valid
 }
 
-// closing is the announced end of a ballot, with what desks and cosigners answered.
+// closing is the announced end of a ballot, with the responses of desks and cosigners.
 type closing struct {
 	*mark
 	ballot *ballot
 	shuts  map[ledger.Origin]bool
-	views  map[ledger.Origin][]count.ID // of cosigners: several where one forked its log
+	views  map[ledger.Origin][]count.ID // by cosigner; several if its log forked
 }
 
 func newBoard(rules *ledger.Rules, own ledger.Origin) *board {
@@ -75,7 +75,7 @@ func (b *board) clear() {
 	b.unshut, b.unviewed = map[*closing]bool{}, map[*closing]bool{}
 }
 
-// add takes in an event of kind ballot, after those of all that its entry names.
+// add processes a ballot event. The events of its dependencies must be added first.
 func (b *board) add(g *count.Graph, f fact) {
 	if f.event.Malformed != "" || !g.Sound(f.id) {
 		return
@@ -89,7 +89,7 @@ func (b *board) add(g *count.Graph, f fact) {
 	}
 }
 
-// standing says what a definition is in a log.
+// standing classifies a definition found in the given log.
 func (b *board) standing(d *election.Definition, in ledger.Origin) Standing {
 	switch {
 	case d.Registrar != in:
@@ -100,14 +100,14 @@ func (b *board) standing(d *election.Definition, in ledger.Origin) Standing {
 	return Other
 }
 
-// carried reports whether that is noted of a log.
+// carried reports whether a log is already known to carry statements for a ballot.
 func (b *board) carried(ballot record.ContentID, o ledger.Origin) bool {
 	_, ok := b.carriers[ballot][o]
 	return ok
 }
 
-// carries notes that the log of a stranger carries a statement of a ballot's card. Named origins
-// and desks are cited anyway, and nothing else of a stranger can count.
+// carries records that a stranger's log carries a card statement for a ballot. Named origins and
+// desks are cited anyway, and no other event by a stranger can count.
 func (b *board) carries(ballot record.ContentID, o ledger.Origin, id count.ID) {
 	if b.carriers[ballot] == nil {
 		b.carriers[ballot] = map[ledger.Origin]count.ID{}
@@ -117,7 +117,7 @@ func (b *board) carries(ballot record.ContentID, o ledger.Origin, id count.ID) {
 	}
 }
 
-// again begins anew with what is left of the domain.
+// again rebuilds the board from the entries that remain in the domain.
 func (b *board) again(g *count.Graph, in func(count.ID) bool) {
 	b.facts = slices.DeleteFunc(b.facts, func(f fact) bool { return !in(f.id) })
 	b.defined = slices.DeleteFunc(b.defined, func(d Ballot) bool { return !in(d.id) })
@@ -127,8 +127,8 @@ func (b *board) again(g *count.Graph, in func(count.ID) bool) {
 	}
 }
 
-// apply reports whether a fact is of interest. If it is not, it never will be: what it may be about
-// is in its past, or is not there for it.
+// apply applies a fact and reports whether it is relevant. An irrelevant fact never becomes
+// relevant, because it can refer only to its own causal past.
 func (b *board) apply(g *count.Graph, f fact) bool {
 	e, o := f.event, f.at.Origin
 	switch e.Action {
@@ -179,13 +179,13 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 	return false
 }
 
-// registrarOf is a ballot and a log that claims to register voters for it.
+// registrarOf pairs a ballot with a log that claims to register voters for it.
 type registrarOf struct {
 	ballot record.ContentID
 	origin ledger.Origin
 }
 
-// registered notes a registration in a log.
+// registered records a registration found in the given log.
 func (b *board) registered(r *election.Registration, in ledger.Origin) {
 	if r.Card != (election.CardKey{}) && b.rules.Names(in) {
 		b.carded[registrarOf{r.Ballot, in}] = true
@@ -212,9 +212,9 @@ func (b *board) newest(id record.ContentID) record.ContentID {
 	return newest.ID
 }
 
-// mark takes in what the registrar said of the course of a ballot. A closing is to be answered if
-// an open came after the closing before it. Whether that open was in order is for the count to say;
-// here it only keeps a registrar from being answered often.
+// mark processes an open, closing or close by the registrar. A closing needs a response only if
+// there was an open since the previous closing. The count decides whether that open was valid; the
+// check here only limits how many responses a registrar can trigger.
 func (b *board) mark(g *count.Graph, of *ballot, m *mark) {
 	announces := m.event.Action == election.ActionClosing && of.last(g, m.id) == election.ActionOpen
 	of.marks = append(of.marks, m)
@@ -231,8 +231,8 @@ func (b *board) mark(g *count.Graph, of *ballot, m *mark) {
 	}
 }
 
-// last returns whether an open or a closing came last before an entry of the registrar's log, on
-// its branch.
+// last returns the action of the latest open or closing before an entry, on the same branch of the
+// registrar's log.
 func (of *ballot) last(g *count.Graph, id count.ID) election.Action {
 	for _, m := range slices.Backward(of.marks) {
 		if m.event.Action != election.ActionClose && g.Precedes(m.id, id) {
@@ -242,8 +242,8 @@ func (of *ballot) last(g *count.Graph, id count.ID) election.Action {
 	return ""
 }
 
-// opened returns the newest open, nil if there is none. Where it is confirmed, those before it are
-// too, so it need not be known which was in order.
+// opened returns the newest open, or nil. If it is confirmed then so are the earlier ones, so it
+// does not matter which one was valid.
 func (of *ballot) opened() *mark {
 	for _, m := range slices.Backward(of.marks) {
 		if m.event.Action == election.ActionOpen {
@@ -253,7 +253,7 @@ func (of *ballot) opened() *mark {
 	return nil
 }
 
-// status says how far an official ballot is, by what its registrar said.
+// phase returns the phase of an official ballot according to its registrar's entries.
 func (b *board) phase(g *count.Graph, id record.ContentID) election.Phase {
 	of, status := b.ballots[id], election.PhaseDefined
 	if of == nil {
@@ -271,8 +271,8 @@ func (b *board) phase(g *count.Graph, id record.ContentID) election.Phase {
 	return status
 }
 
-// served notes that this node has a part in a ballot, and closings to shut for, if it says only now
-// that it serves it.
+// served handles a desk's serve event. If the desk is this node, it records the node's part in the
+// ballot and any earlier closings that now need a shut.
 func (b *board) served(of *ballot, desk ledger.Origin) {
 	if desk != b.own {
 		return
@@ -285,13 +285,13 @@ func (b *board) served(of *ballot, desk ledger.Origin) {
 	}
 }
 
-// answered takes in a shut or a view, and reports whether it answers any closing.
+// answered processes a shut or view, and reports whether it responds to any closing.
 func (b *board) answered(g *count.Graph, f fact) (some bool) {
 	shut, o := f.event.Action == election.ActionShut, f.at.Origin
 	for _, hash := range f.event.Closings {
 		c := b.closings[hash]
 		switch {
-		case c == nil || !g.InPast(c.id, f.id): // one that is not to be answered, or that this cannot mean
+		case c == nil || !g.InPast(c.id, f.id): // needs no response, or is not in the causal past
 			continue
 		case shut && slices.Contains(c.ballot.Desks, o):
 			c.shuts[o] = true
@@ -311,9 +311,9 @@ func (b *board) answered(g *count.Graph, f fact) (some bool) {
 	return some
 }
 
-// closed reports whether the registrar has closed the ballot for good: with the views of enough
-// cosigners in the past of its close. Whether the closing is backed in time as well is left to the
-// count, which looks at every citation.
+// closed reports whether the registrar has written a close with enough cosigners' views in its
+// causal past. Whether the closing is also backed in time is left to the count, which examines
+// every citation.
 func (c *closing) closed(g *count.Graph, quorum int) bool {
 	tries := 0
 	for _, m := range c.ballot.marks {
@@ -339,6 +339,6 @@ func (c *closing) closed(g *count.Graph, quorum int) bool {
 	return false
 }
 
-// mostCloses is how many closes of one ballot are looked at in one go. Each costs what came since the
-// views.
+// mostCloses is the maximum number of closes of one ballot examined per call. Each takes time
+// proportional to the number of entries since the views.
 const mostCloses = 64

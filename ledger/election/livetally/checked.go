@@ -18,39 +18,38 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Checked remembers of which entries [election.Event.Checked] is true, over restarts: to check the
-// signatures of cards takes longer than everything else that a count from the beginning does. It is
-// one bit for an entry. A log is a chain of hashes, so if the newest entry of which something is
-// remembered still stands at its place, those before it do.
+// Checked is a persistent cache of the entries for which [election.Event.Checked] is true, at one
+// bit per entry. Verifying card signatures dominates the cost of a full count. Because a log is a
+// hash chain, if the newest cached entry is still in place then so are all earlier ones.
 //
-// One goroutine adds and saves, while others may ask.
+// One goroutine may add and save while others read.
 type Checked struct {
 	file  string
 	log   *slog.Logger
-	fresh int // marks that are not in the file
+	fresh int // number of unsaved marks
 
-	mu   sync.RWMutex // is held to change logs, and by those who ask
+	mu   sync.RWMutex // guards changes to logs, and reads by other goroutines
 	logs map[ledger.Origin]*checkedLog
 }
 
-// checkedLog is what is remembered of a log.
+// checkedLog is the cached state of one log.
 type checkedLog struct {
-	bits []byte // that of an entry is bit seq%8 of byte seq/8
-	last uint64 // sequence number of the newest entry that is marked
+	bits []byte // an entry's mark is bit seq%8 of byte seq/8
+	last uint64 // sequence number of the newest marked entry
 	hash ledger.Hash
 }
 
 const (
 	checkedMagic = "pyvnode/checked/1\n"
-	// maxChecked bounds the file in bytes: a thousand million entries.
+	// maxChecked is the maximum file size in bytes, enough for a billion entries.
 	maxChecked = 128 << 20
-	// worthWriting is how many marks are written together. To check as many signatures again takes
-	// longer than to write a file for millions of entries.
+	// worthWriting is the number of new marks that justifies a save. Verifying that many signatures
+	// again takes longer than writing the file for millions of entries.
 	worthWriting = 1024
 )
 
-// OpenChecked returns what is remembered in a file, which need not exist. A damaged one is begun anew:
-// nothing is lost but time.
+// OpenChecked loads the cache from a file, which need not exist. A corrupt file is ignored, which
+// only costs time.
 func OpenChecked(file string, log *slog.Logger) *Checked {
 	c := &Checked{file: file, log: log}
 	raw, err := durable.ReadFile(file, maxChecked)
@@ -66,8 +65,8 @@ func OpenChecked(file string, log *slog.Logger) *Checked {
 	return c
 }
 
-// keepHeld forgets what is remembered of logs that have other entries in a store, which may be an older
-// copy or another ledger.
+// keepHeld drops the cached logs that do not match the store, which may be a restored backup or a
+// different ledger.
 func (c *Checked) keepHeld(ctx context.Context, s *store.Store) error {
 	for o, l := range c.logs {
 		e, err := s.Get(ctx, store.Ref{Origin: o, Seq: l.last})
@@ -81,7 +80,7 @@ func (c *Checked) keepHeld(ctx context.Context, s *store.Store) error {
 	return nil
 }
 
-// of says of each entry whether it is marked.
+// of reports, for each entry, whether it is marked.
 func (c *Checked) of(entries []store.HeldEntry) []bool {
 	marked := make([]bool, len(entries))
 	if c == nil {
@@ -95,9 +94,9 @@ func (c *Checked) of(entries []store.HeldEntry) []bool {
 	return marked
 }
 
-// has reports whether an entry is marked. Nobody may add meanwhile.
+// has reports whether an entry is marked. It must not run concurrently with add.
 func (c *Checked) has(e *store.HeldEntry) bool {
-	if e.Disputed { // which may stand on another branch
+	if e.Disputed { // it may be on another branch
 		return false
 	}
 	l, seq := c.logs[e.Header.Origin], e.Header.Seq
@@ -127,7 +126,7 @@ func (c *Checked) add(e *store.HeldEntry) {
 	c.fresh++
 }
 
-// save writes the file if there are so many new marks.
+// save writes the file if there are at least the given number of new marks.
 func (c *Checked) save(least int) {
 	if c == nil || c.fresh < least {
 		return
@@ -138,8 +137,8 @@ func (c *Checked) save(least int) {
 	}
 }
 
-// encode returns the bytes of the file: for each log its origin, the newest marked entry and its hash,
-// and the bits up to there; then the SHA-256 of all that.
+// encode returns the file contents: for each log, its origin, the sequence number and hash of the
+// newest marked entry, and the bitmap up to that entry. A SHA-256 checksum follows.
 func (c *Checked) encode() []byte {
 	out := []byte(checkedMagic)
 	for _, o := range slices.SortedFunc(maps.Keys(c.logs), ledger.Origin.Compare) {

@@ -11,36 +11,36 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Course is how far a ballot is, by what its desks said, and what desks and cosigners said of its
-// closing.
+// Course is the progress of a ballot: which desks serve it, and how desks and cosigners responded
+// to its closing.
 type Course struct {
-	Quorum int // how many views the close takes
+	Quorum int // number of views that the close needs
 	Desks  []DeskCourse
-	// Closing is the announced end; nil if there is none that is to be answered. Views are the
-	// first ones of cosigners for it.
+	// Closing is the announced end of the ballot, or nil if no closing needs a response. Views
+	// holds each cosigner's first view of it.
 	Closing *election.Place
 	Views   []election.Place
-	// Closes are the first records of the registrar that say that they close the ballot after that.
-	// The count of the past of each says whether it does.
+	// Closes lists the registrar's first close records after the closing. Only counting the causal
+	// past of each shows whether it is valid.
 	Closes    []election.Place
-	Moved     []MovedEnd        // before the closing
+	Moved     []MovedEnd        // reschedules before the closing
 	Plan      election.Schedule // the planned end in force now, or at the closing
 	cosigners []ledger.Origin
 }
 
-// MovedEnd is a record by which the registrar moved the planned end.
+// MovedEnd is a record in which the registrar rescheduled the end of the ballot.
 type MovedEnd struct {
 	election.Schedule
 	At election.Place
 }
 
-// DeskCourse is what a desk said. It is frozen if there is evidence against it.
+// DeskCourse is the state of a desk. Frozen means that there is evidence of misbehavior against it.
 type DeskCourse struct {
 	Origin               ledger.Origin
 	Serves, Shut, Frozen bool
 }
 
-// Course returns how far an official ballot is.
+// Course returns the progress of an official ballot.
 func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Course, error) {
 	if err := e.begun(ctx); err != nil {
 		return nil, err
@@ -56,7 +56,7 @@ func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Cours
 	for _, m := range b.marks {
 		if of := e.board.closings[m.at.Hash]; of != nil {
 			answered = of
-			break // the first one after the opening is the one
+			break // only the first closing after the opening counts
 		}
 	}
 	c.Plan = election.Schedule{Closes: b.Closes, Autoclose: b.Autoclose}
@@ -88,7 +88,7 @@ func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Cours
 	return c, nil
 }
 
-// TimeOf returns when an entry was written, by the clock of its node.
+// TimeOf returns when an entry was written, according to its author's clock.
 func (e *Elections) TimeOf(ctx context.Context, at election.Place) (time.Time, error) {
 	stored, err := e.store.Get(ctx, store.Ref{Origin: at.Origin, Seq: at.Seq})
 	if err != nil {
@@ -107,10 +107,10 @@ func (c *Course) desk(o ledger.Origin) DeskCourse {
 // Serves reports whether an origin serves the ballot as a desk.
 func (c *Course) Serves(o ledger.Origin) bool { return c.desk(o).Serves }
 
-// Shut reports whether a desk has shut for the closing.
+// Shut reports whether a desk has shut in response to the closing.
 func (c *Course) Shut(o ledger.Origin) bool { return c.desk(o).Shut }
 
-// Unshut returns the desks that cosigners wait for.
+// Unshut returns the desks that the cosigners are waiting for.
 func (c *Course) Unshut() (desks []ledger.Origin) {
 	for _, d := range c.Desks {
 		if c.Closing != nil && d.Serves && !d.Shut && !d.Frozen {
@@ -120,7 +120,7 @@ func (c *Course) Unshut() (desks []ledger.Origin) {
 	return desks
 }
 
-// Unviewed returns the cosigners without a view of the closing.
+// Unviewed returns the cosigners that have not yet written a view of the closing.
 func (c *Course) Unviewed() (cosigners []ledger.Origin) {
 	for _, o := range c.cosigners {
 		if c.Closing != nil && !slices.ContainsFunc(c.Views, func(v election.Place) bool { return v.Origin == o }) {

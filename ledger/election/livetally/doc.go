@@ -1,31 +1,32 @@
-// Package livetally follows the elections of a ledger that grows: it counts the ballots that somebody
-// asks for, and writes what this node owes to each by itself. Package election has the rules.
+// Package livetally tracks the elections in a growing ledger. It counts ballots on demand, and
+// automatically writes the entries that the closing protocol requires of this node. The counting
+// rules are in package election.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Elections] follows the same graph of entries as [pyvnode/ledger/count/livecount], and decodes the
-// records of ballots and votes once. It counts what is asked for and the ballots in which this node
-// has a part. A count is told of each entry that arrives.
+// [Elections] uses the same entry graph as [pyvnode/ledger/count/livecount], and decodes each
+// ballot and vote record once. It counts the ballots that callers ask for and those in which this
+// node has a role, and updates these counts as entries arrive.
 //
-// # What a node writes by itself
+// # Automatic entries
 //
-// When the registrar of a ballot announces its end, in a closing, the node of each desk that serves
-// the ballot writes a shut: nothing that the desk does after it counts. The node of each cosigner
-// writes a view. Before that it waits for the shuts of desks whose logs are not frozen, for a
-// while, and then cites whatever is uncited of the logs that matter. What k cosigners cited by then
-// is in time. Both are written once for a closing, and for many closings at once.
+// When a registrar announces the end of a ballot in a closing, each desk that serves the ballot
+// writes a shut, after which nothing it records counts. Each cosigner writes a view. It first waits
+// a limited time for the shuts of desks whose logs are not frozen, and then cites all uncited
+// entries of the relevant logs. An entry is in time if k cosigners have cited it by their views. A
+// node responds to each closing once, and one record can cover many closings.
 //
-// What is owed follows from the entries alone. So a node that is killed, or put back from an old
-// copy, goes on where it was.
+// These duties are derived from the entries alone, so a node resumes correctly after a crash or
+// after being restored from a backup.
 //
 // # Files
 //
-//	elections.go  following what a store holds
-//	results.go    asking about it
-//	course.go     how far a ballot is
+//	elections.go  following the store
+//	results.go    queries and cached counts
+//	course.go     a ballot's progress
 //	outlook.go    whether the count can still refuse a vote
-//	checked.go    which signatures of cards were checked, over restarts
-//	board.go      what there is to know of ballots without counting
-//	duty.go       what this node owes, and what is awaited from whom
-//	run.go        keeping up, and writing what is owed
+//	checked.go    persistent cache of verified card signatures
+//	board.go      ballot state that needs no counting
+//	duty.go       this node's duties, and whom a ballot is waiting for
+//	run.go        the background loop
 package livetally

@@ -14,31 +14,31 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// outlook is what is known at the moment at which a node asks what it owes.
+// outlook holds the inputs for deciding which entries this node must write.
 type outlook struct {
 	counter *count.Counter
 	held    *store.Held
 	now     time.Time
 
 	viewAfter, pace time.Duration
-	shut, viewed    time.Time // when this node last wrote one
-	most            int       // closings in one record
+	shut, viewed    time.Time // when this node last wrote a shut and a view
+	most            int       // maximum closings per record
 }
 
-// step is an entry that a node owes: a shut, a view, or a witness entry that cites for the view
-// after it what that cannot cite too.
+// step is an entry that this node must write: a shut, a view, or a witness entry for citations that
+// do not fit in the following view.
 type step struct {
-	action   election.Action // empty of a witness entry
+	action   election.Action // empty for a witness entry
 	closings []ledger.Hash
 	cite     map[ledger.Origin]uint64
 }
 
-// mostBefore is how many witness entries come before a view at most.
+// mostBefore is the maximum number of witness entries before a view.
 const mostBefore = 64
 
-// due returns what this node is to write now, in order, and when to ask again; zero if only a
-// change can make something due. It depends on nothing but what it is given and what the domain
-// shows, so it does not matter after which step a node stopped: what it has written is done.
+// due returns the entries that this node should write now, in order, and when to check again. A
+// zero time means only after a change. It depends only on o and the domain, so a node can stop
+// after any step and resume later.
 func (b *board) due(o *outlook) (steps []step, again time.Time) {
 	later := func(t time.Time) {
 		if again.IsZero() || t.Before(again) {
@@ -76,7 +76,7 @@ func (b *board) due(o *outlook) (steps []step, again time.Time) {
 	return b.viewing(o, ready), again
 }
 
-// inOrder returns closings by when this node noticed them.
+// inOrder sorts closings by when this node first saw them.
 func inOrder(set map[*closing]bool) []*closing {
 	all := make([]*closing, 0, len(set))
 	for c := range set {
@@ -88,9 +88,9 @@ func inOrder(set map[*closing]bool) []*closing {
 	return all
 }
 
-// citable reports whether an entry of this node can have a closing in its past: it can cite it, or
-// it has it there already. One that is disputed is answered if it is backed: it may be the one that
-// officers state a result for.
+// citable reports whether this node's next entry can have a closing in its causal past, because it
+// can cite the closing or already depends on it. A disputed closing gets a response if it is
+// backed, since officers may state a result for it.
 func (b *board) citable(o *outlook, c *closing) bool {
 	ref := store.Ref{Origin: c.at.Origin, Seq: c.at.Seq}
 	switch {
@@ -102,8 +102,8 @@ func (b *board) citable(o *outlook, c *closing) bool {
 	return o.counter.Standing(c.id).Backed && o.counter.Knows(c.id)
 }
 
-// unshut returns the desks that are waited for: they serve the ballot, their logs are not frozen,
-// and they have not said that they shut for the closing.
+// unshut returns the desks still awaited: those that serve the ballot, are not frozen and have not
+// shut for the closing.
 func (c *closing) unshut(held *store.Held) (desks []ledger.Origin) {
 	for desk := range c.ballot.serving {
 		if !c.shuts[desk] && held.Evidence(desk) == nil {
@@ -130,10 +130,10 @@ func (b *board) shutting(o *outlook) (step, bool) {
 	return s, len(s.closings) > 0
 }
 
-// viewing returns the view of some closings, and before it the witness entries that cite what it
-// cannot: together whatever is verified, undisputed and uncited of named logs, of desks that serve
-// these ballots, and of logs with statements of cards for them. What comes in meanwhile does not
-// make it more.
+// viewing returns a view of the closings, preceded by witness entries for the citations that do not
+// fit in it. Together they cite all verified, undisputed and uncited entries of named logs, of
+// desks that serve these ballots, and of logs that carry card statements for them. Entries that
+// arrive later do not extend the plan.
 func (b *board) viewing(o *outlook, closings []*closing) (steps []step) {
 	view := step{action: election.ActionView}
 	var logs []ledger.Origin
@@ -153,7 +153,7 @@ func (b *board) viewing(o *outlook, closings []*closing) (steps []step) {
 	for _, c := range closings {
 		add(slices.SortedFunc(maps.Keys(c.ballot.serving), ledger.Origin.Compare)...)
 	}
-	for _, c := range closings { // the first come first: a flood of later ones displaces none
+	for _, c := range closings { // oldest first, so that a flood of new logs displaces none
 		carriers := b.carriers[c.ballot.ID]
 		add(slices.SortedFunc(maps.Keys(carriers), func(x, y ledger.Origin) int { return cmp.Compare(carriers[x], carriers[y]) })...)
 	}
@@ -166,7 +166,7 @@ func (b *board) viewing(o *outlook, closings []*closing) (steps []step) {
 	return append(steps, view)
 }
 
-// newest returns where some logs are to be cited.
+// newest returns the sequence number to cite for each log.
 func newest(held *store.Held, logs []ledger.Origin) map[ledger.Origin]uint64 {
 	cite := map[ledger.Origin]uint64{}
 	for _, o := range logs {
@@ -175,25 +175,24 @@ func newest(held *store.Held, logs []ledger.Origin) map[ledger.Origin]uint64 {
 	return cite
 }
 
-// Awaited is a ballot whose end was announced, and from whom something is awaited since then.
+// Awaited describes a ballot whose end was announced, and the parties it is still waiting for.
 type Awaited struct {
 	Ballot  record.ContentID `json:"ballot"`
 	Title   string           `json:"title"`
-	Closing ledger.Hash      `json:"closing"` // of the entry
-	Since   time.Time        `json:"since"`   // when this node noticed; it knows nothing of the time before it was started
-	Shuts   []ledger.Origin  `json:"shuts"`   // desks that serve it and are not frozen
-	Views   []ledger.Origin  `json:"views"`   // cosigners
+	Closing ledger.Hash      `json:"closing"` // hash of the closing entry
+	Since   time.Time        `json:"since"`   // when this node first saw the closing; never earlier than the node's start
+	Shuts   []ledger.Origin  `json:"shuts"`   // desks that serve the ballot, are not frozen and have not shut
+	Views   []ledger.Origin  `json:"views"`   // cosigners that have not written a view
 	Viewed  int              `json:"viewed"`
-	Quorum  int              `json:"quorum"` // how many views the close needs
+	Quorum  int              `json:"quorum"` // number of views that the close needs
 	// Close is the registrar, which has not closed the ballot yet.
 	Close ledger.Origin `json:"close"`
 }
 
-// mostAwaited is how many ballots are listed as awaiting something.
+// mostAwaited is the maximum number of waiting ballots that are listed.
 const mostAwaited = 64
 
-// awaited returns what is awaited of the ballots whose end is announced and that are not closed,
-// the longest first.
+// awaited lists the ballots that have a closing but no close, longest wait first.
 func (b *board) awaited(g *count.Graph, held *store.Held) (list []Awaited) {
 	all := map[*closing]bool{}
 	for _, c := range b.closings {

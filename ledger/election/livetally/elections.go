@@ -17,44 +17,44 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Elections follows the ballots of a store. Its methods may be called concurrently. What takes long is
-// counted from a snapshot, so that nobody waits for it who does not ask for it.
+// Elections tracks the ballots in a store. It is safe for concurrent use. Long counts run on a
+// snapshot, so they do not block other callers.
 type Elections struct {
 	store   *store.Store
 	counted *livecount.Ledger
 	own     ledger.Origin
 
-	asked     chan struct{} // closed once somebody has asked for elections
+	asked     chan struct{} // closed after the first query
 	ask       sync.Once
-	turn      chan struct{} // is full while somebody follows
-	building  chan struct{} // is full while somebody begins to keep a count
-	reporting chan struct{} // is full while somebody counts a whole result
-	read      atomic.Uint64 // entries, while it begins to follow
-	strangers *rate.Limiter // counts that strangers make begin
-	checked   *Checked      // belongs to whoever follows; nil if nothing is remembered
-	noticed   time.Time     // belongs to whoever follows, as does reached
-	reached   *store.Held   // what somebody was following when it was stopped
+	turn      chan struct{} // cancelable mutex for following the store
+	building  chan struct{} // cancelable mutex for building a live count
+	reporting chan struct{} // cancelable mutex for computing a full result
+	read      atomic.Uint64 // entries read so far, for Progress
+	strangers *rate.Limiter // limits how often strangers can start a count
+	checked   *Checked      // guarded by turn; nil if there is no cache
+	noticed   time.Time     // guarded by turn, as is reached
+	reached   *store.Held   // target of an interrupted update
 
 	mu         sync.Mutex
-	held       *store.Held  // what is followed; nil before the first time
-	graph      *count.Graph // what was counted when something was last followed, so that long counts keep nobody else from counting
-	domain     count.Set    // what is followed
-	highest    count.ID     // of the domain
+	held       *store.Held  // the snapshot processed last; nil before the first update
+	graph      *count.Graph // private copy as of the last update, so that long counts do not block the ledger's own counting
+	domain     count.Set    // the entries processed
+	highest    count.ID     // highest ID in the domain
 	events     *election.Events
 	board      *board
 	counts     map[countKey]*ballotCount
 	results    map[record.ContentID]*wholeResult
 	finals     map[finalKey]*wholeResult
-	confirmed  map[ledger.Hash]bool // closes that were confirmed at some time
-	version    uint64               // of what is followed
-	generation uint64               // goes up whenever entries leave the domain, or come back to it
+	confirmed  map[ledger.Hash]bool // closes that were ever confirmed
+	version    uint64               // incremented by every update
+	generation uint64               // incremented when entries leave or rejoin the domain
 	awaited    atomic.Pointer[[]Awaited]
 	changed    chan struct{} // closed by the next change
 }
 
-// New returns a view of the ballots of a store, which is counted by a ledger. It follows nothing
-// before it is asked, or [Elections.Run] finds that this node has a part in elections. Own is this
-// node's origin.
+// New returns a tracker for the ballots in s. counted is the live count of the same store, and own
+// is this node's origin. It reads nothing until the first query, or until [Elections.Run] finds
+// that this node takes part in elections.
 func New(s *store.Store, counted *livecount.Ledger, own ledger.Origin) *Elections {
 	rules := &s.Genesis().Rules
 	g := count.NewGraph()
@@ -68,11 +68,10 @@ func New(s *store.Store, counted *livecount.Ledger, own ledger.Origin) *Election
 	return e
 }
 
-// Remember makes elections use and keep what is remembered of signatures of cards. It must be called
-// before anything else.
+// Remember sets the cache of verified card signatures. It must be called before any other method.
 func (e *Elections) Remember(c *Checked) { e.checked = c }
 
-// keepChecked writes all that is remembered, unless somebody is following just now.
+// keepChecked saves the signature cache, unless an update is in progress.
 func (e *Elections) keepChecked() {
 	select {
 	case e.turn <- struct{}{}:
@@ -82,7 +81,7 @@ func (e *Elections) keepChecked() {
 	}
 }
 
-// acquire waits for a turn.
+// acquire locks a cancelable mutex.
 func acquire(ctx context.Context, turn chan struct{}) error {
 	select {
 	case turn <- struct{}{}:
@@ -92,13 +91,13 @@ func acquire(ctx context.Context, turn chan struct{}) error {
 	}
 }
 
-// Update counts what the store holds now, and follows that.
+// Update brings the ledger's count and the elections up to date with the store.
 func (e *Elections) Update(ctx context.Context) error {
 	if err := acquire(ctx, e.turn); err != nil {
 		return err
 	}
 	defer func() { <-e.turn }()
-	if e.held == nil { // which nobody else changes
+	if e.held == nil { // only the holder of turn writes it
 		if err := e.first(ctx); err != nil {
 			return err
 		}
@@ -110,7 +109,8 @@ func (e *Elections) Update(ctx context.Context) error {
 	return e.goOn(ctx)
 }
 
-// first follows what is counted for the first time now, if nothing was counted before.
+// first processes the entries in the same pass as the ledger's initial count, if that has not run
+// yet.
 func (e *Elections) first(ctx context.Context) error {
 	if e.checked != nil {
 		if err := e.checked.keepHeld(ctx, e.store); err != nil {
@@ -140,8 +140,8 @@ func (e *Elections) first(ctx context.Context) error {
 	return err
 }
 
-// begun makes sure that something is followed. What that is after the first time, [Elections.Run]
-// keeps up to date.
+// begun runs the first update if there has been none. After that, [Elections.Run] keeps the state
+// current.
 func (e *Elections) begun(ctx context.Context) error {
 	e.mu.Lock()
 	begun := e.held != nil
@@ -153,8 +153,8 @@ func (e *Elections) begun(ctx context.Context) error {
 	return e.Update(ctx)
 }
 
-// Progress says how many entries were read, of how many, since it began to follow the store; done
-// is 0 before that, and both are equal when all of them are.
+// Progress returns how many entries the initial load has read, and the total. done is 0 before the
+// load starts and equals total after it.
 func (e *Elections) Progress() (done, total uint64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -165,29 +165,28 @@ func (e *Elections) Progress() (done, total uint64) {
 	return min(e.read.Load(), total), total
 }
 
-// Changed returns a channel that the next change of what is followed closes.
+// Changed returns a channel that is closed by the next update that changes anything.
 func (e *Elections) Changed() <-chan struct{} {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.changed
 }
 
-// atOnce is how many entries are taken in, or counted, in one go. Questions are answered in
-// between.
+// atOnce is the number of entries processed per batch. Queries are served between batches.
 const atOnce = 4096
 
-// arrived is an entry that joins the domain.
+// arrived is a decoded entry that is joining the domain.
 type arrived struct {
 	store.HeldEntry
-	event *election.Event // nil if it is of no interest to elections
-	id    count.ID        // once it was taken in
+	event *election.Event // nil if irrelevant to elections
+	id    count.ID        // set by join
 }
 
 func (a *arrived) place() election.Place {
 	return election.Place{Origin: a.Header.Origin, Seq: a.Header.Seq, Hash: a.Hash}
 }
 
-// follow goes on to what is counted now.
+// follow catches up with the ledger's count.
 func (e *Elections) follow(ctx context.Context) error {
 	if err := acquire(ctx, e.turn); err != nil {
 		return err
@@ -196,7 +195,7 @@ func (e *Elections) follow(ctx context.Context) error {
 	return e.goOn(ctx)
 }
 
-// goOn is follow for who has the turn.
+// goOn implements follow. The caller holds turn.
 func (e *Elections) goOn(ctx context.Context) error {
 	next := e.counted.Held()
 	if next == e.held {
@@ -217,8 +216,8 @@ func (e *Elections) goOn(ctx context.Context) error {
 	return nil
 }
 
-// begin looks at the entries that are counted now, and takes out what the next moment does not cover
-// any more.
+// begin starts an update: it copies the graph, and removes the entries that the next snapshot no
+// longer covers.
 func (e *Elections) begin(ctx context.Context, next *store.Held) error {
 	e.mu.Lock()
 	e.snapshotGraph()
@@ -249,17 +248,17 @@ func (e *Elections) begin(ctx context.Context, next *store.Held) error {
 	for _, id := range gone {
 		e.domain.Remove(id)
 	}
-	clear(e.counts) // they are begun with again when somebody asks
+	clear(e.counts) // rebuilt on demand
 	e.board.again(e.graph, e.domain.Has)
 	return nil
 }
 
-// snapshotGraph takes the entries that are counted now. The caller holds mu.
+// snapshotGraph copies the ledger's current graph. The caller holds mu.
 func (e *Elections) snapshotGraph() {
 	e.counted.View(func(g *count.Graph, _ *count.Counter, _ *store.Held) { g.Snapshot(e.graph) })
 }
 
-// end says that a moment is followed.
+// end finishes an update and publishes its snapshot.
 func (e *Elections) end(next *store.Held) {
 	e.reached = nil
 	e.checked.save(worthWriting)
@@ -273,21 +272,22 @@ func (e *Elections) end(next *store.Held) {
 	e.changed = make(chan struct{})
 }
 
-// eventOf says what an entry is to elections; nil if it is nothing. Checked says that its event was
-// checked before.
+// eventOf decodes an entry's election event, or returns nil if it has none. checked means that the
+// event was verified before.
 func eventOf(d *election.Decoder, entry *ledger.Entry, checked bool) *election.Event {
 	h := &entry.Header
 	if h.Kind != election.KindBallot && h.Kind != election.KindVote {
 		return nil
 	}
 	event, err := d.Decode(h.Kind, entry.Record, checked)
-	if err != nil { // of a disputed entry nothing may have been checked
+	if err != nil { // a disputed entry may never have been validated
 		return nil
 	}
 	return &event
 }
 
-// registration reads a registration from the log of a ballot's registrar; nil if it is not there.
+// registration reads a registration from the log of a ballot's registrar. It returns nil if there
+// is none.
 func (e *Elections) registration(ctx context.Context, d *election.Definition, id record.ContentID) (*election.Registration, store.Ref, error) {
 	refs, err := e.store.ByContent(ctx, election.KindVote, id)
 	if err != nil {
@@ -312,7 +312,7 @@ func (e *Elections) registration(ctx context.Context, d *election.Definition, id
 	return nil, store.Ref{}, nil
 }
 
-// decode decodes entries that are to join the domain.
+// decode decodes the entries that are about to join the domain.
 func (e *Elections) decode(entries []store.HeldEntry) []arrived {
 	batch, checked := make([]arrived, len(entries)), e.checked.of(entries)
 	spread(len(batch), func(from, to int) {
@@ -327,7 +327,7 @@ func (e *Elections) decode(entries []store.HeldEntry) []arrived {
 	return batch
 }
 
-// take takes in entries that joined the domain.
+// take verifies a batch of entries and adds it to the domain.
 func (e *Elections) take(ctx context.Context, batch []arrived) error {
 	events := make([]*election.Event, 0, len(batch))
 	for i := range batch {
@@ -357,8 +357,8 @@ func (e *Elections) take(ctx context.Context, batch []arrived) error {
 	return e.carry(ctx, batch)
 }
 
-// carry notes which strangers' logs carry statements of cards that the registrar of an official
-// ballot has registered. A carrier cites the registrar's log, so the registration is there before it.
+// carry records which strangers' logs carry statements by cards registered for an official ballot.
+// A carrier cites the registrar's log, so the registration always arrives first.
 func (e *Elections) carry(ctx context.Context, batch []arrived) error {
 	for i := range batch {
 		a := &batch[i]
@@ -384,9 +384,9 @@ func (e *Elections) carry(ctx context.Context, batch []arrived) error {
 	return nil
 }
 
-// spread lets all cores do parts of something.
+// spread splits the range [0, n) over all cores.
 func spread(n int, part func(from, to int)) {
-	const least = 64 // less is not worth a goroutine
+	const least = 64 // smaller parts are not worth a goroutine
 	size := max(least, (n+runtime.GOMAXPROCS(0)-1)/runtime.GOMAXPROCS(0))
 	var all sync.WaitGroup
 	for from := 0; from < n; from += size {
@@ -399,14 +399,14 @@ func spread(n int, part func(from, to int)) {
 	all.Wait()
 }
 
-// join takes in one entry. The caller holds mu.
+// join adds one entry to the domain. The caller holds mu.
 func (e *Elections) join(a *arrived) {
 	id, ok := e.graph.Find(a.Header.Origin, a.Header.Seq, a.Hash)
 	if !ok || !e.domain.Add(id) {
 		return
 	}
 	if a.id = id; id < e.highest {
-		e.generation++ // it comes back
+		e.generation++ // the entry is rejoining
 	}
 	e.highest = max(e.highest, id)
 	if a.event != nil {

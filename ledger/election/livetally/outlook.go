@@ -33,7 +33,8 @@ func (e *Elections) Outlook(ctx context.Context, ballot record.ContentID, at ele
 	if err := e.follow(ctx); err != nil { // the caller may have seen the entry confirmed just now
 		return Outlook{}, err
 	}
-	// All that is held is taken at its word: an earlier vote that is backed later can displace this one.
+	// Count without requiring cosigners: an earlier vote that is backed later can displace this
+	// one.
 	var verdict count.Verdict
 	var known bool
 	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) (err error) {
@@ -115,7 +116,7 @@ func (e *Elections) validCloses(ctx context.Context, ballot record.ContentID, co
 // NamedSum is an encrypted tally that a threshold of trustees have agreed to decrypt.
 type NamedSum struct {
 	Sum     ledger.Hash
-	records []store.Ref // the first of each trustee that names it
+	records []store.Ref // each trustee's first record that names it
 }
 
 // NamedSums returns the sums that a threshold of trustees have named. Once there is one, its
@@ -147,8 +148,8 @@ func (e *Elections) NamedSums(ctx context.Context, def *election.Definition) ([]
 	return slices.DeleteFunc(sums, func(s NamedSum) bool { return len(s.records) < def.Sealed.Threshold }), nil
 }
 
-// The fields of a count-sum record that name the entry whose past was summed, if it is no close.
-// They are a hint that no count reads.
+// Fields of a count-sum record that identify the entry whose past was summed, if that is not a
+// close. They are only a hint, which the count ignores.
 const (
 	fieldAtOrigin = "at_origin"
 	fieldAtSeq    = "at_seq"
@@ -165,7 +166,7 @@ func SumPayload(ballot record.ContentID, sum ledger.Hash, at *election.Place) *r
 	return payload
 }
 
-// resultOfSum returns the result whose votes add up to a sum; nil if none is known.
+// resultOfSum returns the result whose votes add up to a sum, or nil if none is known.
 func (e *Elections) resultOfSum(ctx context.Context, def *election.Definition, sum NamedSum, closes []*election.Result) (*election.Result, error) {
 	matches := func(r *election.Result) bool {
 		if r == nil || r.Sealed == nil {
@@ -188,7 +189,8 @@ func (e *Elections) resultOfSum(ctx context.Context, def *election.Definition, s
 	return nil, nil
 }
 
-// countHinted counts the past that a count-sum record names; nil if it names none that is held.
+// countHinted counts the causal past that a count-sum record points to. It returns nil if there is
+// no hint or the entry is missing.
 func (e *Elections) countHinted(ctx context.Context, ballot record.ContentID, ref store.Ref) (*election.Result, error) {
 	named, err := e.store.Get(ctx, ref)
 	if err != nil {

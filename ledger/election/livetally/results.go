@@ -18,30 +18,31 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// Counts that are kept up to date with each entry. What is not asked for is not counted, so
-// strangers who define thousands of ballots cost nothing.
+// Limits on live counts. Ballots are counted only on demand, so a stranger who defines thousands of
+// them costs nothing.
 const (
-	mostCounts = 16               // kept at a time
-	idle       = 10 * time.Minute // how long a count is kept that nobody asks for
-	mostFinals = 16               // whole results that are remembered, now and of the past of an entry
+	mostCounts = 16               // live counts kept at a time
+	idle       = 10 * time.Minute // how long an unused count is kept
+	mostFinals = 16               // size of each cache of full results (current, and as of an entry)
 
-	// How often strangers make the count of a ballot begin, and how many at once.
+	// Rate limit for counts started by strangers.
 	strangerEvery, strangerBurst = 10 * time.Second, mostCounts
 )
 
-// ballotCount is a count that is kept up to date.
+// ballotCount is a live count and the time of its last use.
 type ballotCount struct {
 	live  *election.Live
 	asked time.Time
 }
 
-// countKey is what a count is of: a ballot by the rules, or with all that is held taken at its word.
+// countKey identifies a live count. If word is set, the count accepts all stored entries without
+// requiring cosigners.
 type countKey struct {
 	ballot record.ContentID
 	word   bool
 }
 
-// moment is what is followed at some time, to count one ballot with beside everything else.
+// moment is a snapshot of the state, for counting one ballot in the background.
 type moment struct {
 	graph      *count.Graph
 	events     *election.Events
@@ -51,32 +52,32 @@ type moment struct {
 	generation uint64
 }
 
-// moment returns what is followed now. The caller holds mu.
+// moment returns a snapshot of the current state. The caller holds mu.
 func (e *Elections) moment(ballot record.ContentID) *moment {
 	g := new(count.Graph)
 	e.graph.Snapshot(g)
 	return &moment{g, e.events.Snapshot(g, ballot), e.domain.Clone(), e.highest, e.version, e.generation}
 }
 
-// wholeResult is a whole result of a ballot, which takes much room. That of the live domain is as of a
+// wholeResult is a cached full result, which can be large. For the live domain it is valid for one
 // version.
 type wholeResult struct {
 	*election.Result
 	version    uint64
 	generation uint64
 	asked      time.Time
-	document   func() (*election.Document, error) // makes it once
+	document   func() (*election.Document, error) // memoized
 }
 
-// remember returns a result as it is remembered.
+// remember wraps a result for caching.
 func (e *Elections) remember(r *election.Result, of *moment) *wholeResult {
 	return &wholeResult{r, of.version, of.generation, time.Now(), sync.OnceValues(func() (*election.Document, error) {
 		return r.Document(e.store.Genesis().Network())
 	})}
 }
 
-// Document returns the document of a result that was counted here; nobody may change it. To make one
-// takes a look at all verdicts, so that of a remembered result is made once.
+// Document returns the document for a result that e computed. The caller must not modify it.
+// Building a document scans all verdicts, so it is built only once for a cached result.
 func (e *Elections) Document(r *election.Result) (*election.Document, error) {
 	e.mu.Lock()
 	all := slices.AppendSeq(slices.Collect(maps.Values(e.results)), maps.Values(e.finals))
@@ -87,9 +88,9 @@ func (e *Elections) Document(r *election.Result) (*election.Document, error) {
 	return r.Document(e.store.Genesis().Network())
 }
 
-// Result returns how a ballot stands in the live domain, with the verdicts of all events: the result of
-// the close, if there is a valid one. It is counted from the beginning, during which progress is
-// called if it is not nil, and remembered until something changes.
+// Result returns a ballot's full result over the live domain, with a verdict for every event. If
+// there is a valid close, it is the result of that close. The result is counted from scratch,
+// reporting to progress if that is not nil, and cached until something changes.
 func (e *Elections) Result(ctx context.Context, ballot record.ContentID, progress func(done, total uint64)) (*election.Result, error) {
 	if err := e.begun(ctx); err != nil {
 		return nil, err
@@ -132,8 +133,8 @@ func (e *Elections) Result(ctx context.Context, ballot record.ContentID, progres
 	return result, nil
 }
 
-// isCurrent reports whether a result is still what a count would give. That of a close is, while nothing
-// leaves the domain and the registrar's log has no other branch. The caller holds mu.
+// isCurrent reports whether a cached result is still valid. The result of a close stays valid as
+// long as no entry leaves the domain and the registrar's log does not fork. The caller holds mu.
 func (e *Elections) isCurrent(r *wholeResult) bool {
 	if r.version == e.version || r.Close == nil || r.generation != e.generation {
 		return r.version == e.version
@@ -142,13 +143,14 @@ func (e *Elections) isCurrent(r *wholeResult) bool {
 	return ok && len(e.graph.Chains(log)) == 1
 }
 
-// mayOpen reports whether trustees of a sealed ballot may have said more about the sum of a result since it
-// was remembered. The caller holds mu.
+// mayOpen reports whether the trustees of a sealed ballot may have published more partial
+// decryptions since r was cached. The caller holds mu.
 func (e *Elections) mayOpen(r *wholeResult) bool {
 	return r.Unsettled() && (r.version != e.version || r.generation != e.generation)
 }
 
-// open returns a result with what trustees of a sealed ballot have said about its sum; others as they are.
+// open applies the trustees' latest records to an unsettled sealed result. It returns other results
+// unchanged.
 func (e *Elections) open(r *election.Result, now *moment) (*election.Result, error) {
 	if !r.Unsettled() {
 		return r, nil
@@ -156,7 +158,7 @@ func (e *Elections) open(r *election.Result, now *moment) (*election.Result, err
 	return r.Open(now.graph, e.board.rules, now.events, &now.domain)
 }
 
-// tellOf makes a count tell how far it is, and end with ctx.
+// tellOf returns a callback that reports progress and aborts the count when ctx is done.
 func tellOf(ctx context.Context, progress func(done, total uint64)) election.Tell {
 	return func(done, total uint64) error {
 		if progress != nil {
@@ -166,10 +168,10 @@ func tellOf(ctx context.Context, progress func(done, total uint64)) election.Tel
 	}
 }
 
-// Brief returns how a ballot stands in the live domain, closed or not, without what takes a look at all
-// events; see [election.Live.Brief]. If nobody has asked for a while, it is counted from the
-// beginning. With word, what is held is taken at its word, as if nobody cosigned: that is what a node
-// goes by in what it writes itself, since its newest entries are not vouched for yet.
+// Brief returns a ballot's state over the live domain, without the parts that need a full scan; see
+// [election.Live.Brief]. After a long idle period it counts from scratch. If word is set, it
+// accepts all stored entries as if there were no cosigners. A node uses that mode to decide what to
+// write, because its own newest entries are not backed yet.
 func (e *Elections) Brief(ctx context.Context, ballot record.ContentID, word bool, progress func(done, total uint64)) (r *election.Result, err error) {
 	err = e.count(ctx, countKey{ballot, word}, progress, func(l *election.Live) (err error) {
 		r, err = l.Brief()
@@ -178,7 +180,8 @@ func (e *Elections) Brief(ctx context.Context, ballot record.ContentID, word boo
 	return r, err
 }
 
-// Overview is [Elections.Brief] by the rules, with flags and with what people say.
+// Overview is like [Elections.Brief] under the normal rules, and adds flags, challenges and stated
+// results.
 func (e *Elections) Overview(ctx context.Context, ballot record.ContentID, progress func(done, total uint64)) (r *election.Result, err error) {
 	err = e.count(ctx, countKey{ballot: ballot}, progress, func(l *election.Live) (err error) {
 		r, err = l.Overview()
@@ -200,7 +203,7 @@ func (e *Elections) Definition(ctx context.Context, ballot record.ContentID) (*e
 	return e.board.ballots[ballot].Definition, nil
 }
 
-// Newest returns the ballot that takes the place of another one; that one itself if none does.
+// Newest returns the latest amendment of a ballot, or the ballot itself if it has none.
 func (e *Elections) Newest(ctx context.Context, ballot record.ContentID) (record.ContentID, error) {
 	if err := e.begun(ctx); err != nil {
 		return ballot, err
@@ -225,7 +228,7 @@ func (e *Elections) Weakened(ctx context.Context, def *election.Definition) (ids
 	return ids, nil
 }
 
-// Key returns how far the key of a sealed ballot is, by all that is held.
+// Key returns the DKG state of a sealed ballot, based on all stored entries.
 func (e *Elections) Key(ctx context.Context, ballot record.ContentID) (key *ceremony.KeyState, err error) {
 	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) (err error) {
 		key, err = l.Key(e.frozen)
@@ -234,7 +237,7 @@ func (e *Elections) Key(ctx context.Context, ballot record.ContentID) (key *cere
 	return key, err
 }
 
-// Said returns what is said for the trustees of a sealed ballot, by all that is held.
+// Said returns the trustee records of a sealed ballot, based on all stored entries.
 func (e *Elections) Said(ctx context.Context, ballot record.ContentID) (said *ceremony.Held, err error) {
 	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) (err error) {
 		said, err = l.Said(e.frozen)
@@ -243,7 +246,8 @@ func (e *Elections) Said(ctx context.Context, ballot record.ContentID) (said *ce
 	return said, err
 }
 
-// Unled returns those of some entries of others to which this node's log does not lead yet.
+// Unled returns those of the given entries that are in other logs and not yet in the causal past of
+// this node's log.
 func (e *Elections) Unled(ctx context.Context, places []election.Place) (unled []election.Place, err error) {
 	if err := e.begun(ctx); err != nil {
 		return nil, err
@@ -262,7 +266,7 @@ func (e *Elections) Unled(ctx context.Context, places []election.Place) (unled [
 	return unled, nil
 }
 
-// frozen is an [election.Frozen]. The caller holds mu.
+// frozen implements [election.Frozen]. The caller holds mu.
 func (e *Elections) frozen(o ledger.Origin) (from uint64, frozen bool) {
 	if ev := e.held.Evidence(o); ev != nil {
 		return ev.Seq(), true
@@ -270,7 +274,7 @@ func (e *Elections) frozen(o ledger.Origin) (from uint64, frozen bool) {
 	return 0, false
 }
 
-// Beside returns what people say of a ballot up to now, also after its close.
+// Beside returns a ballot's challenges and stated results, including those after its close.
 func (e *Elections) Beside(ctx context.Context, ballot record.ContentID, progress func(done, total uint64)) (*election.Beside, error) {
 	if err := e.begun(ctx); err != nil {
 		return nil, err
@@ -291,11 +295,11 @@ func (e *Elections) Beside(ctx context.Context, ballot record.ContentID, progres
 	return &r.Beside, nil
 }
 
-// minPrefix is how many hex digits name a registration at least.
+// minPrefix is the minimum number of hex digits in an abbreviated ID.
 const minPrefix = 4
 
-// Find returns the registrations that a name means, by the word of the registrar alone: a voter ID, or
-// the beginning of a content ID; see [election.Live.Find].
+// Find looks up registrations by voter ID or content ID prefix, without requiring cosigners; see
+// [election.Live.Find].
 func (e *Elections) Find(ctx context.Context, ballot record.ContentID, name string) (found []election.RegState, err error) {
 	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) (err error) {
 		found, err = l.Find(name, minPrefix)
@@ -304,8 +308,8 @@ func (e *Elections) Find(ctx context.Context, ballot record.ContentID, name stri
 	return found, err
 }
 
-// Registrations returns the registrations that the registrar's log accepts, by its word alone: those of a
-// voter ID, or all if it is empty.
+// Registrations returns the accepted registrations of a voter ID, or all of them if it is empty. It
+// does not require cosigners.
 func (e *Elections) Registrations(ctx context.Context, ballot record.ContentID, voter string) (some []election.RegState, err error) {
 	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) (err error) {
 		some, err = l.Registrations(voter)
@@ -314,7 +318,8 @@ func (e *Elections) Registrations(ctx context.Context, ballot record.ContentID, 
 	return some, err
 }
 
-// Story returns the events that a name means, with all others of their voters; see [election.Events.Story].
+// Story returns the events that match a name, and all other events of the same voters; see
+// [election.Events.Story].
 func (e *Elections) Story(ctx context.Context, ballot record.ContentID, name string) ([]election.Subject, error) {
 	if err := e.begun(ctx); err != nil {
 		return nil, err
@@ -324,7 +329,7 @@ func (e *Elections) Story(ctx context.Context, ballot record.ContentID, name str
 	return e.events.Story(ballot, name, minPrefix), nil
 }
 
-// Locate returns the events of a ballot with some IDs, in no order.
+// Locate returns a ballot's events with the given IDs, in no particular order.
 func (e *Elections) Locate(ctx context.Context, ballot record.ContentID, ids map[ledger.Hash]bool) ([]election.Subject, error) {
 	if err := e.begun(ctx); err != nil {
 		return nil, err
@@ -334,7 +339,8 @@ func (e *Elections) Locate(ctx context.Context, ballot record.ContentID, ids map
 	return e.events.Locate(ballot, ids), nil
 }
 
-// Part is [Elections.Brief] by the rules, with the verdicts of some events; see [election.Live.Part].
+// Part is like [Elections.Brief] under the normal rules, and adds the verdicts on the given events;
+// see [election.Live.Part].
 func (e *Elections) Part(ctx context.Context, ballot record.ContentID, of []election.Subject, progress func(done, total uint64)) (r *election.Result, err error) {
 	err = e.count(ctx, countKey{ballot: ballot}, progress, func(l *election.Live) (err error) {
 		r, err = l.Part(of)
@@ -343,7 +349,7 @@ func (e *Elections) Part(ctx context.Context, ballot record.ContentID, of []elec
 	return r, err
 }
 
-// Page is [Elections.Part] of the events that come after one; see [election.Live.Page].
+// Page is like [Elections.Part] for one page of events; see [election.Live.Page].
 func (e *Elections) Page(ctx context.Context, ballot record.ContentID, after ledger.Hash, events int, progress func(done, total uint64)) (r *election.Result, of []election.Subject, err error) {
 	err = e.count(ctx, countKey{ballot: ballot}, progress, func(l *election.Live) (err error) {
 		r, of, err = l.Page(after, events)
@@ -352,7 +358,7 @@ func (e *Elections) Page(ctx context.Context, ballot record.ContentID, after led
 	return r, of, err
 }
 
-// BySlip returns the registration for which its desk wrote a vote with a slip; nil if there is none.
+// BySlip returns the registration whose desk recorded a vote with the given slip hash, or nil.
 func (e *Elections) BySlip(ctx context.Context, ballot record.ContentID, slip ledger.Hash) (r *election.RegState, err error) {
 	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) (err error) {
 		r, err = l.BySlip(slip)
@@ -361,16 +367,17 @@ func (e *Elections) BySlip(ctx context.Context, ballot record.ContentID, slip le
 	return r, err
 }
 
-// BusyError says that a ballot is not counted now, because strangers asked for too many others.
+// BusyError reports that a ballot cannot be counted now, because strangers have started too many
+// other counts.
 type BusyError struct{ Ballot record.ContentID }
 
 func (e *BusyError) Error() string {
 	return fmt.Sprintf("ballot %v is not counted at this moment, and others were asked for shortly before; ask again later", e.Ballot)
 }
 
-// Card returns how an official ballot and a card in it stand in the live domain. A zero card is none.
-// Strangers may ask: of ballots that are not counted at the time few are begun with, the others get a
-// [*BusyError]. Another error is an [*election.UnknownBallotError].
+// Card returns the state of an official ballot and of a card in it, over the live domain. Pass the
+// zero key for the ballot alone. Strangers may call it, so starting a new count is rate-limited and
+// can fail with a [*BusyError]. An unknown ballot yields an [*election.UnknownBallotError].
 func (e *Elections) Card(ctx context.Context, ballot record.ContentID, card election.CardKey) (s election.CardState, err error) {
 	if err := e.begun(ctx); err != nil {
 		return s, err
@@ -391,7 +398,7 @@ func (e *Elections) Card(ctx context.Context, ballot record.ContentID, card elec
 	if err != nil || s.Spent || len(s.Carriers) == 0 {
 		return s, err
 	}
-	// Votes that nobody vouches for yet use up the limit as soon as somebody does.
+	// Votes that are not backed yet will count toward the limit once they are.
 	err = e.count(ctx, countKey{ballot, true}, nil, func(l *election.Live) error {
 		held, err := l.Card(card)
 		s.Spent = held.Spent
@@ -400,13 +407,13 @@ func (e *Elections) Card(ctx context.Context, ballot record.ContentID, card elec
 	return s, err
 }
 
-// ProofsHold checks the proofs of a sealed vote that is about to be stored, so that no count has to: see
+// ProofsHold verifies the proofs of a sealed vote before it is stored, so that counts need not; see
 // [election.Events.ProofsHold].
 func (e *Elections) ProofsHold(in *sealed.Election, s *election.Statement, card election.CardKey) bool {
 	return e.events.ProofsHold(in, s, card)
 }
 
-// count calls use, which must be short, with a count that is up to date.
+// count calls use with an up-to-date count. use must return quickly.
 func (e *Elections) count(ctx context.Context, of countKey, progress func(done, total uint64), use func(*election.Live) error) error {
 	if err := e.begun(ctx); err != nil {
 		return err
@@ -422,7 +429,7 @@ func (e *Elections) count(ctx context.Context, of countKey, progress func(done, 
 	}
 	defer func() { <-e.building }()
 	for {
-		if done, err := e.use(of, use); done { // others may have waited for the same
+		if done, err := e.use(of, use); done { // another goroutine may have built it meanwhile
 			return err
 		}
 		if done, err := e.build(ctx, of, progress, use); done || err != nil {
@@ -431,7 +438,7 @@ func (e *Elections) count(ctx context.Context, of countKey, progress func(done, 
 	}
 }
 
-// use calls use with a count that is there, and that is not to be counted anew.
+// use calls use with an existing count, unless there is none or it needs a full recount.
 func (e *Elections) use(of countKey, use func(*election.Live) error) (done bool, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -443,8 +450,8 @@ func (e *Elections) use(of countKey, use func(*election.Live) error) (done bool,
 	return true, use(c.live)
 }
 
-// build counts a ballot from the beginning, beside everything else, and then takes in what came
-// meanwhile. It reports false if something left the domain, or came back: then it begins again.
+// build counts a ballot from a snapshot, then catches up with the entries that arrived meanwhile.
+// It reports false if entries left or rejoined the domain, in which case the caller must retry.
 func (e *Elections) build(ctx context.Context, of countKey, progress func(done, total uint64), use func(*election.Live) error) (done bool, err error) {
 	e.mu.Lock()
 	now := e.moment(of.ballot)
@@ -478,8 +485,8 @@ func (e *Elections) build(ctx context.Context, of countKey, progress func(done, 
 	return true, use(live)
 }
 
-// official returns an [*election.UnknownBallotError] unless a ballot is official: only then there is
-// something to count.
+// official returns an [*election.UnknownBallotError] unless the ballot is official. Other ballots
+// are never counted.
 func (e *Elections) official(ballot record.ContentID) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -489,7 +496,7 @@ func (e *Elections) official(ballot record.ContentID) error {
 	return &election.UnknownBallotError{Ballot: ballot, Defined: slices.ContainsFunc(e.board.defined, func(b Ballot) bool { return b.ID == ballot })}
 }
 
-// rulesOf returns by which rules a count is done.
+// rulesOf returns the rules for a count.
 func (e *Elections) rulesOf(of countKey) *ledger.Rules {
 	if !of.word {
 		return e.board.rules
@@ -499,8 +506,8 @@ func (e *Elections) rulesOf(of countKey) *ledger.Rules {
 	return &rules
 }
 
-// evict forgets counts and results that nobody has asked for lately, and if there are too many counts,
-// those that were asked for longest ago. The caller holds mu.
+// evict drops idle counts and results, and then the least recently used counts if there are too
+// many. It keeps the count given by but. The caller holds mu.
 func (e *Elections) evict(but countKey) {
 	maps.DeleteFunc(e.results, func(_ record.ContentID, r *wholeResult) bool { return time.Since(r.asked) >= idle })
 	maps.DeleteFunc(e.finals, func(_ finalKey, r *wholeResult) bool { return time.Since(r.asked) >= idle })
@@ -521,21 +528,21 @@ func (e *Elections) evict(but countKey) {
 	}
 }
 
-// NotFoundError says that no entry of the live domain is meant.
+// NotFoundError reports that an entry is not in the live domain.
 type NotFoundError struct{ At store.Ref }
 
 func (e *NotFoundError) Error() string {
 	return fmt.Sprintf("entry %v is not among those that are counted: it is not here, or disputed without anything that leads to it", e.At)
 }
 
-// finalKey is what a result of a past depends on.
+// finalKey identifies the result for the causal past of an entry.
 type finalKey struct {
 	ballot record.ContentID
 	at     ledger.Hash
 }
 
-// CountAt counts a ballot in the past of an entry. Nothing changes that result any more, but that the count
-// of a sealed ballot is opened: by what trustees have said up to now.
+// CountAt counts a ballot over the causal past of an entry. The result never changes, except that a
+// sealed ballot's tally is decrypted as the trustees' records arrive.
 func (e *Elections) CountAt(ctx context.Context, ballot record.ContentID, at election.Place, progress func(done, total uint64)) (*election.Result, error) {
 	if err := e.begun(ctx); err != nil {
 		return nil, err
@@ -565,7 +572,7 @@ func (e *Elections) CountAt(ctx context.Context, ballot record.ContentID, at ele
 		r = known.Result
 	} else if r, err = election.CountAt(now.graph, e.board.rules, now.events, ballot, id, tellOf(ctx, progress)); err != nil {
 		return nil, err
-	} else if r.Domain.Hash.IsZero() { // that of an entry which is no event, such as a witness
+	} else if r.Domain.Hash.IsZero() { // the entry is not an event, for example a witness entry
 		r.Domain.Hash = at.Hash
 	}
 	if r, err = e.open(r, now); err != nil {
@@ -580,23 +587,24 @@ func (e *Elections) CountAt(ctx context.Context, ballot record.ContentID, at ele
 	return r, nil
 }
 
-// Certainty says what a result is worth.
+// Certainty describes how far a result can be relied on.
 type Certainty string
 
-// What a result is worth.
+// The levels of certainty.
 const (
-	// Provisional is a result before the close, or of a close that is not confirmed.
+	// Provisional means that there is no close yet, or that it is not confirmed.
 	Provisional Certainty = "provisional"
-	// Final is a result whose close is confirmed.
+	// Final means that the close is confirmed.
 	Final Certainty = "final"
-	// FinalLapsed is one whose close was confirmed, and is not while a confirmer is frozen.
+	// FinalLapsed means that the close was confirmed, but no longer is because a confirmer is
+	// frozen.
 	FinalLapsed Certainty = "final; a confirmer was frozen since"
-	// OnePartysWord is a result where nobody cosigns.
+	// OnePartysWord means that the network has no cosigners.
 	OnePartysWord Certainty = "one party's word"
 )
 
-// Closed returns the result of a ballot's close, and what it is worth; nil if the live domain shows
-// no valid close.
+// Closed returns the result of a ballot's close and its certainty. It returns nil if the live
+// domain has no valid close.
 func (e *Elections) Closed(ctx context.Context, ballot record.ContentID, progress func(done, total uint64)) (*election.Result, Certainty, error) {
 	r, err := e.Result(ctx, ballot, progress)
 	if err != nil || r.Close == nil {
@@ -605,7 +613,7 @@ func (e *Elections) Closed(ctx context.Context, ballot record.ContentID, progres
 	return r, e.Certainty(*r.Close), nil
 }
 
-// Certainty says what the result of a valid close is worth.
+// Certainty returns the certainty of a valid close's result.
 func (e *Elections) Certainty(close election.Place) Certainty {
 	if e.board.rules.Quorum == 0 {
 		return OnePartysWord
@@ -623,17 +631,17 @@ func (e *Elections) Certainty(close election.Place) Certainty {
 	return Provisional
 }
 
-// Standing says whose log a ballot's definition stands in.
+// Standing classifies a ballot's definition by the log that contains it.
 type Standing string
 
-// Whose log a ballot's definition stands in.
+// The kinds of definitions.
 const (
-	Official Standing = "official" // the log of its registrar, whom the genesis document names
-	Copied   Standing = "copy"     // another's than its registrar's
-	Other    Standing = "other"    // that of a registrar whom the genesis document does not name
+	Official Standing = "official" // in the log of its registrar, who is named in the genesis document
+	Copied   Standing = "copy"     // in a log other than its registrar's
+	Other    Standing = "other"    // in the log of a registrar who is not named in the genesis document
 )
 
-// Ballot is a ballot that an entry of the live domain defines.
+// Ballot describes a ballot defined in the live domain.
 type Ballot struct {
 	ID        record.ContentID
 	Title     string
@@ -642,16 +650,16 @@ type Ballot struct {
 	Test      bool
 	At        election.Place
 	Standing  Standing
-	// Phase says how far an official one is, by what its registrar said. The count has the last
-	// word.
+	// Phase is an official ballot's phase according to its registrar's entries. Only the count is
+	// authoritative.
 	Phase election.Phase
-	// Newest is the ballot that takes the place of an official one, which may be it itself.
+	// Newest is the latest amendment of an official ballot, or the ballot itself.
 	Newest record.ContentID
 
 	id count.ID
 }
 
-// Ballots returns all ballots, official ones first, in the order in which they came.
+// Ballots returns all ballots, official ones first, in order of arrival.
 func (e *Elections) Ballots(ctx context.Context) ([]Ballot, error) {
 	if err := e.begun(ctx); err != nil {
 		return nil, err
@@ -669,17 +677,16 @@ func (e *Elections) Ballots(ctx context.Context) ([]Ballot, error) {
 	return all, nil
 }
 
-// Safety says how what a vote rests on stands.
+// Safety holds the confirmation status of a vote and of the entries it relies on.
 type Safety struct {
 	Vote, Registration, Open livecount.Standing
 }
 
-// Safe reports whether the vote counts in every valid close that comes: it, its registration and
-// the open are confirmed.
+// Safe reports whether the vote, its registration and the opening are all confirmed, so that the
+// vote counts in every future valid close.
 func (s Safety) Safe() bool { return s.Vote.Confirmed && s.Registration.Confirmed && s.Open.Confirmed }
 
-// Safe says how far a vote in a log is from being safe: one that a desk wrote, or a carrier of a
-// card's statement.
+// Safe returns the confirmation status of a desk's vote or of a carrier of a card's statement.
 func (e *Elections) Safe(ctx context.Context, at election.Place) (Safety, error) {
 	var s Safety
 	if err := e.begun(ctx); err != nil {
@@ -721,7 +728,7 @@ func (e *Elections) Safe(ctx context.Context, at election.Place) (Safety, error)
 	return s, nil
 }
 
-// regOf returns the registration that an event names.
+// regOf returns the registration that an event refers to.
 func regOf(event *election.Event) (record.ContentID, bool) {
 	switch {
 	case event.Statement != nil:
@@ -732,7 +739,6 @@ func regOf(event *election.Event) (record.ContentID, bool) {
 	return record.ContentID{}, false
 }
 
-// Awaited returns what is awaited, from whom and since when, of the ballots whose end is announced
-// and that are not closed: the longest first, and at most 64. It is empty before anything is
-// followed.
+// Awaited lists up to 64 ballots that have a closing but no close, longest wait first, with the
+// parties they are waiting for. It is empty before the first update.
 func (e *Elections) Awaited() []Awaited { return *e.awaited.Load() }

@@ -16,29 +16,29 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// DefaultViewAfter is how long a cosigner waits for desks to shut, before it says what it has seen
-// of a ballot that is closing.
+// DefaultViewAfter is how long a cosigner waits for desks to shut before it writes its view of a
+// closing.
 const DefaultViewAfter = time.Minute
 
-// Options are the options of [Elections.Run].
+// Options configures [Elections.Run].
 type Options struct {
 	// ViewAfter is how long a view waits for desks to shut; 0 means [DefaultViewAfter].
 	ViewAfter time.Duration
-	// WitnessAfter is how long it takes from one view to the next, at least; 0 means
-	// [counting.DefaultWitnessAfter]. Both are local matters.
+	// WitnessAfter is the minimum interval between views; 0 means [livecount.DefaultWitnessAfter].
+	// Nodes need not agree on either duration.
 	WitnessAfter time.Duration
-	// Write writes a record of a kind into this node's log. The entry cites some logs, each at a
-	// sequence number or a later one. Nil means that this node writes nothing by itself.
+	// Write appends a record to this node's log. The entry cites each log in cite at the given
+	// sequence number or later. If Write is nil, the node writes nothing automatically.
 	Write func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error
-	// MaySign says why this node may not sign, and nil if it may. Before it knows its own log to the
-	// end, it does not know what it has said.
+	// MaySign returns an error if this node must not sign yet. Until it has its complete log, it
+	// cannot know what it has already written.
 	MaySign func() error
 	Logger  *slog.Logger
 }
 
-// Run writes what this node owes to elections, and keeps counts up to date, until ctx ends or
-// something cannot be read. It begins when there is a ballot, if this node takes part in the
-// network by writing, and else when somebody asks for elections.
+// Run writes this node's shuts and views and keeps the counts up to date, until ctx is done or a
+// read fails. On a node that writes to the ledger, it starts working once a ballot exists. On other
+// nodes it waits for the first query.
 func (e *Elections) Run(ctx context.Context, o Options) error {
 	if o.ViewAfter == 0 {
 		o.ViewAfter = DefaultViewAfter
@@ -82,17 +82,18 @@ func (e *Elections) Run(ctx context.Context, o Options) error {
 	}
 }
 
-// running is what [Elections.Run] remembers from turn to turn.
+// running is the state of the [Elections.Run] loop.
 type running struct {
 	*Elections
 	Options
 	begun        bool
-	shut, viewed time.Time     // when this node last wrote one
-	warming      chan struct{} // is full while a ballot is counted beside everything else
+	shut, viewed time.Time     // when this node last wrote a shut and a view
+	warming      chan struct{} // full while a background count is running
 	running      sync.WaitGroup
 }
 
-// turn follows what is new and writes what is due. It returns when to look again if nothing changes.
+// turn processes new entries and writes those that are due. It returns when to run again if nothing
+// changes.
 func (r *running) turn(ctx context.Context) (again time.Time, err error) {
 	if !r.begun {
 		if r.begun = r.begins(); !r.begun {
@@ -108,9 +109,8 @@ func (r *running) turn(ctx context.Context) (again time.Time, err error) {
 	if r.Write == nil || len(steps) == 0 {
 		return again, nil
 	}
-	// What is owed is found out once more, from all that the store holds. If this node may sign
-	// before that, its own log is there to the end: then it says nothing twice, also if it was put
-	// back from an old copy.
+	// Recompute the duties from the whole store. If the node may sign before this update, its own
+	// log is complete, so it never repeats an entry, even after being restored from a backup.
 	now := time.Now()
 	if r.MaySign != nil && r.MaySign() != nil {
 		return now.Add(r.WitnessAfter), nil
@@ -121,7 +121,7 @@ func (r *running) turn(ctx context.Context) (again time.Time, err error) {
 	steps, again = r.due()
 	for _, s := range steps {
 		if err := r.write(ctx, s); err != nil {
-			// It may not sign, or what was to be cited has been disputed meanwhile.
+			// Signing is not allowed, or an entry to cite has become disputed.
 			r.Logger.Warn("what this node owes to elections could not be written; it is tried again", "action", s.action, "error", err)
 			return now.Add(r.WitnessAfter), ctx.Err()
 		}
@@ -132,8 +132,8 @@ func (r *running) turn(ctx context.Context) (again time.Time, err error) {
 	return again, nil
 }
 
-// warm begins to count a ballot in which this node has a part and that is not closed, if that is not
-// done, and forgets counts that nobody needs.
+// warm starts a background count for an unclosed ballot in which this node has a role, and evicts
+// unused counts.
 func (r *running) warm(ctx context.Context) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -150,7 +150,7 @@ func (r *running) warm(ctx context.Context) {
 	r.evict(countKey{})
 }
 
-// start counts a ballot beside everything else.
+// start counts a ballot in the background.
 func (r *running) start(ctx context.Context, ballot record.ContentID) {
 	r.warming <- struct{}{}
 	r.running.Go(func() {
@@ -161,8 +161,8 @@ func (r *running) start(ctx context.Context, ballot record.ContentID) {
 	})
 }
 
-// begins reports whether there is a reason to follow: somebody has asked, or there are ballots and
-// this node writes.
+// begins reports whether to start following the store: there was a query, or ballots exist and this
+// node writes to the ledger.
 func (r *running) begins() bool {
 	r.mu.Lock()
 	asked := r.held != nil
@@ -170,7 +170,7 @@ func (r *running) begins() bool {
 	return asked || r.store.Count(election.KindBallot) > 0 && (r.store.Held().Undisputed(r.own) > 0 || slices.Contains(r.board.rules.Cosigners, r.own))
 }
 
-// due returns what this node owes now.
+// due returns the entries that this node should write now.
 func (r *running) due() (steps []step, again time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -184,13 +184,12 @@ func (r *running) due() (steps []step, again time.Time) {
 	return steps, again
 }
 
-// mostClosings returns how many closings a record of so many bytes can name.
+// mostClosings returns how many closings fit in a record of limit bytes.
 func mostClosings(limit int) int {
-	const rest, each = 512, 96 // bytes of a packed record, and for each hash in it
+	const rest, each = 512, 96 // bytes of fixed overhead, and per hash
 	return min(max((limit-rest)/each, 1), election.MaxClosings)
 }
 
-// write writes one entry.
 func (r *running) write(ctx context.Context, s step) error {
 	if s.action == "" {
 		return r.Write(ctx, ledger.KindWitness, new(record.Dict), s.cite)

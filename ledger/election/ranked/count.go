@@ -7,8 +7,9 @@ import (
 	"slices"
 )
 
-// Count counts an election. It stops at a tie that needs a lot which was not drawn, see [Result.Open]. An
-// error says what is wrong with the election; rankings that voters could cast never are.
+// Count counts an election. It stops at a tie that needs a lot that has not been drawn; see
+// [Result.Open]. It fails only if the election is invalid, which no vote that a voter can cast
+// causes.
 func Count(e *Election) (*Result, error) {
 	if err := e.validate(); err != nil {
 		return nil, err
@@ -48,27 +49,28 @@ func Count(e *Election) (*Result, error) {
 	}
 }
 
-// papers are what [Ballot] has, which always move together. They are small, since there can be millions.
+// papers is the parcel of identical papers in one [Ballot], which always move together. It is kept
+// small because there can be millions.
 type papers struct {
 	ballot int
-	value  int32 // of each, of which nobody has more than one vote
-	next   int32 // place of the ranking after who holds them
+	value  int32 // value of each paper, at most one vote
+	next   int32 // position in the ranking after the current holder
 }
 
-// counting is a count that is under way.
+// counting is the state of a count in progress.
 type counting struct {
 	*Election
 	*Result
-	piles      [][]papers // by who holds them
-	votes      []int64    // of each candidate
-	continuing []int      // who is neither elected nor excluded, ascending
+	piles      [][]papers // by candidate
+	votes      []int64    // by candidate
+	continuing []int      // candidates neither elected nor excluded, in ascending order
 	in         [MaxCandidates]bool
-	vacant     int // seats
+	vacant     int // unfilled seats
 	exhausted  int64
 	lost       int64
 }
 
-// give gives papers to the first of those they rank who is continuing, and returns what they are worth.
+// give moves papers to their next continuing preference, and returns their total value.
 func (c *counting) give(p papers) int64 {
 	b := &c.Ballots[p.ballot]
 	worth := b.Weight * int64(p.value)
@@ -84,7 +86,8 @@ func (c *counting) give(p papers) int64 {
 	return worth
 }
 
-// needed returns how many votes elect somebody: a majority of those that are with candidates, or the quota.
+// needed returns the number of votes required for election: a majority of the unexhausted votes, or
+// the quota.
 func (c *counting) needed() int64 {
 	if c.Rule == InstantRunoff {
 		return sum(c.votes)/2 + 1
@@ -92,7 +95,7 @@ func (c *counting) needed() int64 {
 	return (c.Valid/int64(c.Seats+1) + 1) * c.Unit
 }
 
-// end says who is elected after the votes of a round have moved, and keeps the round.
+// end determines who is elected after a round's transfer, and records the round.
 func (c *counting) end(r Round) error {
 	r.Votes, r.Exhausted, r.Lost, r.Needed = slices.Clone(c.votes), c.exhausted, c.lost, c.needed()
 	if all := sum(r.Votes) + r.Exhausted + r.Lost; all != c.Valid*c.Unit {
@@ -116,15 +119,15 @@ func (c *counting) end(r Round) error {
 	return nil
 }
 
-// leave makes somebody get no more votes.
+// leave removes a candidate from the continuing ones.
 func (c *counting) leave(candidate int) {
 	c.in[candidate] = false
 	c.continuing = slices.DeleteFunc(c.continuing, func(i int) bool { return i == candidate })
 }
 
-// next says whose votes are transferred next. From is -1 if that needs a lot.
+// next selects the candidate whose votes are transferred next. From is -1 if that needs a lot.
 func (c *counting) next() Round {
-	var over []int // who has a surplus
+	var over []int // candidates with a surplus
 	for _, i := range c.Elected {
 		if c.votes[i] > c.needed() {
 			over = append(over, i)
@@ -141,7 +144,7 @@ func (c *counting) next() Round {
 	return r
 }
 
-// transfer transfers somebody's surplus, or all votes of somebody who is excluded.
+// transfer transfers an elected candidate's surplus, or all votes of an excluded one.
 func (c *counting) transfer(action Action, from int) error {
 	had, leaves := c.votes[from], c.votes[from]
 	if action == Surplus {
@@ -160,14 +163,14 @@ func (c *counting) transfer(action Action, from int) error {
 	c.piles[from] = nil
 	c.votes[from] -= leaves
 	lost := leaves - given
-	if lost < 0 || lost > number { // less than a unit for each ballot
+	if lost < 0 || lost > number { // rounding loses less than one unit per ballot
 		return fmt.Errorf("the ballots of candidate %d take %d votes along, and should %d", from, given, leaves)
 	}
 	c.lost += lost
 	return nil
 }
 
-// share returns value×part/whole without its remainder. The part is not greater than the whole.
+// share returns value×part/whole, rounded down. part must not exceed whole.
 func share(value, part, whole int64) int64 {
 	hi, lo := bits.Mul64(uint64(value), uint64(part))
 	quotient, _ := bits.Div64(hi, lo, uint64(whole))

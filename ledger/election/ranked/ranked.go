@@ -5,81 +5,84 @@ import (
 	"math"
 )
 
-// Rule is how rankings are counted.
+// Rule is a method for counting rankings.
 type Rule string
 
-// The rules that this package counts by. The package comment says what they are.
+// The supported methods, which the package comment describes.
 const (
 	InstantRunoff Rule = "instant-runoff" // for one seat
-	ScottishSTV   Rule = "scottish-stv"   // for several, or one
+	ScottishSTV   Rule = "scottish-stv"   // for one or more seats
 )
 
-// MaxCandidates is how many candidates an election may have.
+// MaxCandidates is the maximum number of candidates in an election.
 const MaxCandidates = 256
 
-// places is what one vote is in the units that Scottish STV counts in: it has five decimal places.
+// places is the number of fixed-point units per vote in Scottish STV, which uses five decimal
+// places.
 const places = 100_000
 
-// Election is what is counted. Candidates are numbers, from 0.
+// Election is the input to a count. Candidates are numbered from 0.
 type Election struct {
 	Rule       Rule
 	Candidates int
 	Seats      int
-	Ballots    []Ballot // in any order, grouped or not: the result is the same
-	// Lots are for ties that nothing else decides. Each is an order in which candidates were drawn; the first
-	// one that has all the tied candidates counts, and who was drawn first is transferred or excluded.
+	Ballots    []Ballot // order and grouping do not affect the result
+	// Lots break ties that earlier rounds cannot. Each lists candidates in the order in which they
+	// were drawn. The first lot that contains all tied candidates applies, and the candidate drawn
+	// first is transferred or excluded.
 	Lots [][]int
 }
 
-// Ballot is a ranking, and how often it was cast.
+// Ballot is a ranking and the number of times it was cast.
 type Ballot struct {
-	Ranking []uint8 // candidates, the most preferred first, none twice; empty if the ballot is blank
+	Ranking []uint8 // distinct candidates, most preferred first; empty for a blank ballot
 	Weight  int64   // a ballot of weight 3 counts as three ballots
 }
 
-// Result is what a count gives.
+// Result is the result of a count.
 type Result struct {
-	Valid   int64 // weight of the ballots that rank somebody
-	Blank   int64 // weight of the others, which play no part
-	Unit    int64 // what one vote is in the rounds, where votes can have decimal places
+	Valid   int64 // weight of the ballots that rank at least one candidate
+	Blank   int64 // weight of the blank ballots, which are ignored
+	Unit    int64 // fixed-point units per vote in Rounds
 	Rounds  []Round
-	Elected []int // in the order of their election; those of one round by their votes
-	Open    *Tie  // needs a lot before the count can go on; nil if the count is complete
+	Elected []int // in order of election, and by votes within a round
+	Open    *Tie  // the tie that needs a lot before the count can continue; nil if the count is complete
 }
 
-// Round is a round, or stage, of a count. Its votes are in [Result.Unit], and are those at its end.
+// Round is one round, or stage, of a count. Its votes are the totals at the end of the round, in
+// units of [Result.Unit].
 type Round struct {
 	Action    Action
-	From      int     // whose votes were transferred; -1 in the first round
-	Tie       *Tie    // that was decided to find From; nil if there was none
-	Votes     []int64 // of each candidate
-	Exhausted int64   // on ballots that rank nobody further who could have them
-	Lost      int64   // by leaving out what is beyond the last decimal place
-	Needed    int64   // to be elected
-	// Elected are those who got a seat in this round. Who has fewer votes than needed got it because no more
-	// candidates were left than seats.
+	From      int     // candidate whose votes were transferred; -1 in the first round
+	Tie       *Tie    // the tie broken to select From, or nil
+	Votes     []int64 // by candidate
+	Exhausted int64   // votes on ballots with no continuing preference
+	Lost      int64   // votes lost to rounding
+	Needed    int64   // votes required for election
+	// Elected lists the candidates elected in this round. Any with fewer votes than Needed were
+	// elected because the remaining candidates did not outnumber the seats.
 	Elected []int
 }
 
-// Action is what a round does.
+// Action is the kind of a round.
 type Action string
 
-// What rounds do.
+// The kinds of rounds.
 const (
 	First     Action = "first"     // count first preferences
-	Surplus   Action = "surplus"   // transfer what somebody elected has beyond the quota
-	Exclusion Action = "exclusion" // exclude who has fewest votes, and transfer them
+	Surplus   Action = "surplus"   // transfer an elected candidate's votes above the quota
+	Exclusion Action = "exclusion" // exclude the candidate with the fewest votes, and transfer those votes
 )
 
-// Tie is between candidates with equally many votes, one of whom has to be taken.
+// Tie describes candidates with equal votes, one of whom must be selected.
 type Tie struct {
-	Action Action // what the one is taken for: Surplus or Exclusion
+	Action Action // purpose of the selection: Surplus or Exclusion
 	Among  []int
-	Lot    []int // those whom no earlier round tells apart; nil if one decided
-	Taken  int   // -1 if no lot was drawn yet
+	Lot    []int // candidates also tied in all earlier rounds; nil if a round broke the tie
+	Taken  int   // the selected candidate; -1 if no lot has been drawn yet
 }
 
-// validate says why an election cannot be counted.
+// validate checks that an election can be counted.
 func (e *Election) validate() error {
 	switch {
 	case e.Rule != InstantRunoff && e.Rule != ScottishSTV:
@@ -89,7 +92,7 @@ func (e *Election) validate() error {
 	case e.Seats < 1 || e.Rule == InstantRunoff && e.Seats > 1:
 		return fmt.Errorf("%s does not fill %d seats", e.Rule, e.Seats)
 	}
-	most := int64(math.MaxInt64 / places) // so that all votes can be added up
+	most := int64(math.MaxInt64 / places) // so that sums cannot overflow
 	for i := range e.Ballots {
 		b := &e.Ballots[i]
 		if b.Weight < 0 || b.Weight > most {
@@ -108,7 +111,7 @@ func (e *Election) validate() error {
 	return nil
 }
 
-// distinct says why an order is not one of some of so many candidates.
+// distinct checks that order contains only valid candidates, each at most once.
 func distinct[T uint8 | int](candidates int, order []T) error {
 	var seen [MaxCandidates]bool
 	for _, c := range order {

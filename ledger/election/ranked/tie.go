@@ -5,15 +5,16 @@ import (
 	"slices"
 )
 
-// take takes who has most votes, for a surplus, or fewest. Between equals the last round decides in which they had
-// not equally many, and then a lot.
+// take selects the candidate with the most votes for a surplus, or the fewest for an exclusion.
+// Ties are broken by the latest round in which the candidates differed, and then by lot.
 func (c *counting) take(action Action, from []int) (taken int, tie *Tie) {
 	last := len(c.Rounds) - 1
 	among := extreme(action, from, c.Rounds[last].Votes)
 	if len(among) == 1 {
 		return among[0], nil
 	}
-	// Who has no votes has none to transfer. If all of them are excluded anyway, their order changes nothing.
+	// Candidates without votes transfer nothing, so if all of them will be excluded, the order is
+	// irrelevant.
 	if action == Exclusion && c.votes[among[0]] == 0 && len(from)-len(among) >= c.vacant {
 		return among[0], nil
 	}
@@ -28,7 +29,8 @@ func (c *counting) take(action Action, from []int) (taken int, tie *Tie) {
 	return tie.Taken, tie
 }
 
-// extreme returns those of some candidates who have most votes, for a surplus, or fewest.
+// extreme returns the candidates in from with the most votes for a surplus, or the fewest for an
+// exclusion.
 func extreme(action Action, from []int, votes []int64) (those []int) {
 	for _, i := range from {
 		order := 0
@@ -48,7 +50,7 @@ func extreme(action Action, from []int, votes []int64) (those []int) {
 	return those
 }
 
-// drawn returns who was drawn first of some candidates; -1 if no lot has all of them.
+// drawn returns the candidate in among who was drawn first, or -1 if no lot contains them all.
 func (e *Election) drawn(among []int) int {
 	for _, lot := range e.Lots {
 		if !slices.ContainsFunc(among, func(c int) bool { return !slices.Contains(lot, c) }) {
