@@ -79,7 +79,7 @@ func ParseCard(text string) (*Card, error) {
 	rest, ok := strings.CutPrefix(whole, cardScheme)
 	if !ok {
 		if strings.HasPrefix(whole, "pyvnode:") {
-			return nil, fmt.Errorf("the card is of a kind or version that this program does not know: it has to begin with %s", cardScheme)
+			return nil, fmt.Errorf("unsupported card type or version: the card must begin with %s", cardScheme)
 		}
 		code, err := ParseCode(whole)
 		if err != nil {
@@ -92,7 +92,7 @@ func ParseCard(text string) (*Card, error) {
 	for field := range strings.SplitSeq(rest, "&") {
 		name, value, _ := strings.Cut(field, "=")
 		if seen[name] && name != "node" {
-			return nil, fmt.Errorf("the card says twice what its %s is", name)
+			return nil, fmt.Errorf("the card has more than one %s field", name)
 		}
 		seen[name] = true
 		if err := c.set(name, value); err != nil {
@@ -102,7 +102,7 @@ func ParseCard(text string) (*Card, error) {
 	return c, nil
 }
 
-var errZero = errors.New("it is all zeros, which no hash is")
+var errZero = errors.New("an all-zero hash is not valid")
 
 func (c *Card) set(name, value string) (err error) {
 	switch name {
@@ -123,7 +123,7 @@ func (c *Card) set(name, value string) (err error) {
 		_, err = peer.AddrInfoFromString(value)
 		c.Nodes = append(c.Nodes, value)
 	default:
-		return fmt.Errorf("this program knows no such part; the parts are code, network, ballot and node")
+		return fmt.Errorf("unknown field; valid fields are code, network, ballot and node")
 	}
 	return err
 }

@@ -339,14 +339,14 @@ func TestCardText(t *testing.T) {
 	}
 	for text, why := range map[string]string{
 		"":                                    "0 characters",
-		"pyvnode:card/2?code=" + code.Print(): "does not know",
-		"pyvnode:card/1?":                     "no such part",
+		"pyvnode:card/2?code=" + code.Print(): "unsupported card type",
+		"pyvnode:card/1?":                     "unknown field",
 		"pyvnode:card/1?code=00000":           "code: the code has 5 characters",
 		"pyvnode:card/1?network=00":           "network: hash",
 		"pyvnode:card/1?ballot=zz":            "ballot: ",
 		"pyvnode:card/1?node=/ip4/1.2.3.4":    "node: ",
 		"pyvnode:card/1?colour=red":           "colour: ",
-		"pyvnode:card/1?ballot=" + whole.Ballot.String() + "&ballot=" + whole.Ballot.String(): "twice",
+		"pyvnode:card/1?ballot=" + whole.Ballot.String() + "&ballot=" + whole.Ballot.String(): "more than one ballot field",
 		"pyvnode:card/1?" + strings.Repeat("&node="+node, 9)[1:]:                              "more than 8",
 		strings.Repeat(" ", MaxCardText+1):                                                    "are allowed",
 	} {

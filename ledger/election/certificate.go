@@ -58,7 +58,7 @@ type NoQuorumError struct{ Have, Need int }
 
 func (e *NoQuorumError) Error() string {
 	if e.Need == 0 {
-		return "nobody cosigns in this network, so there is nobody to certify a result"
+		return "nobody cosigns in this network, so results cannot be certified"
 	}
 	return fmt.Sprintf("%d of the %d cosigners that are needed stated this result", e.Have, e.Need)
 }
@@ -81,7 +81,7 @@ func states(g *ledger.Genesis, e *ledger.Entry, d *Document, digest ledger.Hash)
 		return err
 	}
 	if !e.VerifySignature() {
-		return errors.New("its signature is wrong")
+		return errors.New("its signature is invalid")
 	}
 	r, err := record.Parse(e.Record)
 	if err != nil {
@@ -92,7 +92,7 @@ func states(g *ledger.Genesis, e *ledger.Entry, d *Document, digest ledger.Hash)
 	case ev.Malformed != "":
 		return errors.New(ev.Malformed)
 	case ev.Result == nil || ev.Ballot != d.Ballot:
-		return errors.New("it states no result of this ballot")
+		return errors.New("it does not state a result for this ballot")
 	case ev.Result.At != d.Domain:
 		return fmt.Errorf("it is about entry %s, not about %s", ev.Result.At.Beside(d.Domain), d.Domain.Beside(ev.Result.At))
 	case ev.Result.Digest != digest:
@@ -122,20 +122,20 @@ func CheckCertificate(g *ledger.Genesis, raw []byte) (*Document, []ledger.Origin
 		return nil, nil, fmt.Errorf("this is not a certificate: %w", err)
 	}
 	if c.Format != CertificateFormat {
-		return nil, nil, fmt.Errorf("the certificate has format %d, this program knows %d", c.Format, CertificateFormat)
+		return nil, nil, fmt.Errorf("the certificate has format %d, this program supports %d", c.Format, CertificateFormat)
 	}
 	if again, err := c.Bytes(); err != nil || !bytes.Equal(again, raw) {
-		return nil, nil, errors.New("the certificate is not written in the one way that it must be")
+		return nil, nil, errors.New("the certificate is not in canonical form")
 	}
 	d, err := ParseDocument(c.Document)
 	if err != nil {
 		return nil, nil, err
 	}
 	if d.Network != g.Network() {
-		return nil, nil, fmt.Errorf("the certificate is of the network %s, not of %s", d.Network.Beside(g.Network()), g.Network().Beside(d.Network))
+		return nil, nil, fmt.Errorf("the certificate is for network %s, not %s", d.Network.Beside(g.Network()), g.Network().Beside(d.Network))
 	}
 	if d.Sealed != nil && d.Sealed.Opened != 1 {
-		return nil, nil, errors.New("the certificate is of a sealed ballot whose count is not open: it says who voted, and no result")
+		return nil, nil, errors.New("the certificate is for a sealed ballot whose tally has not been decrypted: it shows turnout but no result")
 	}
 	digest, err := d.Digest()
 	if err != nil {
@@ -153,7 +153,7 @@ func CheckCertificate(g *ledger.Genesis, raw []byte) (*Document, []ledger.Origin
 			err = states(g, e, d, digest)
 		}
 		if err == nil && (!cosigns[e.Header.Origin] || seen[e.Header.Origin]) {
-			err = errors.New("it is of an origin that does not cosign, or that is there already")
+			err = errors.New("its origin is not a cosigner or appears twice")
 		}
 		if err != nil {
 			return nil, nil, fmt.Errorf("entry %d of the certificate does not count: %w", i+1, err)
@@ -179,7 +179,7 @@ func ParseDocument(raw []byte) (*Document, error) {
 		return nil, err
 	}
 	if canonical, err := jcs.Transform(raw); err != nil || !bytes.Equal(again, canonical) {
-		return nil, errors.New("the result document is not complete, or has more than it should")
+		return nil, errors.New("the result document has missing or extra fields")
 	}
 	if !d.Sums.Balanced() || sumsOf(d.Counts) != d.Sums {
 		return nil, fmt.Errorf("the result document's classes do not add up: %+v", d.Sums)
@@ -203,7 +203,7 @@ func strict(raw []byte, into any) error {
 		return err
 	}
 	if d.More() {
-		return errors.New("something follows after its end")
+		return errors.New("unexpected trailing data")
 	}
 	return nil
 }

@@ -73,21 +73,21 @@ func (c Choices) Validate() error {
 		}
 		options := c[question]
 		if len(options) > MaxOptions {
-			return fmt.Errorf("%d options are chosen in question %q; one has at most %d", len(options), question, MaxOptions)
+			return fmt.Errorf("%d options are chosen in question %q; a question has at most %d", len(options), question, MaxOptions)
 		}
 		for i, option := range options {
 			if err := validID("option", option); err != nil {
 				return err
 			}
 			if i > 0 && options[i-1] >= option {
-				return fmt.Errorf("the options chosen in question %q are not in ascending order, each once", question)
+				return fmt.Errorf("the options chosen in question %q are not sorted and unique", question)
 			}
 		}
 	}
 	return nil
 }
 
-var errSecret = errors.New("the ballot is secret: choices are encrypted, and must not be written in the open")
+var errSecret = errors.New("the ballot is secret: choices must be encrypted, not written in plain text")
 
 // CheckChoices checks that choices match the ballot's questions. Choosing nothing in a question is
 // a blank vote, regardless of its minimum. It always fails for a sealed ballot, where the output of
@@ -153,7 +153,7 @@ func (d *Definition) Choose(texts []string) (Choices, error) {
 			return nil, fmt.Errorf("%q names no question of the ballot: want QUESTION=OPTION", record.Shorten(text))
 		}
 		if _, twice := c[q.ID]; twice {
-			return nil, fmt.Errorf("question %q is answered twice; several options are given with commas", q.ID)
+			return nil, fmt.Errorf("question %q is answered twice; separate several options with commas", q.ID)
 		}
 		if strings.TrimSpace(options) == "" {
 			continue // blank

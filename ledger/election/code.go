@@ -85,7 +85,7 @@ func (e *CodeError) Error() string {
 	case CodeLengthWrong:
 		return fmt.Sprintf("the code has %d characters instead of %d", e.Length, CodeLength)
 	}
-	return "a character of the code is wrong, or two have changed places: the last one, which checks the others, does not fit them"
+	return "a character of the code is wrong, or two are swapped: the check character at the end does not match"
 }
 
 // ParseCode parses a code typed by a user. It accepts either case, O for 0, I or L for 1, and

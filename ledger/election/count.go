@@ -16,7 +16,7 @@ type UnknownBallotError struct {
 
 func (e *UnknownBallotError) Error() string {
 	if e.Defined {
-		return fmt.Sprintf("ballot %s is not official: it is not defined in the log of its registrar, or that is no party of the network", e.Ballot)
+		return fmt.Sprintf("ballot %s is not official: it is not defined in its registrar's log, or the registrar is not a party to the network", e.Ballot)
 	}
 	return fmt.Sprintf("no ballot %s is defined", e.Ballot)
 }

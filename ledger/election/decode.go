@@ -71,7 +71,7 @@ func decode(kind string, content record.ContentID, f *fields) Event {
 		e.body(f)
 	}
 	if e.Action == "" && e.NamesBallot {
-		f.Bad("it names a ballot and does nothing")
+		f.Bad("it names a ballot but no action")
 	}
 	if e.Malformed = f.Why; f.Why != "" {
 		e.Definition, e.Open, e.OpenKey, e.Result, e.Schedule, e.Trustee, e.Registration, e.Vote, e.Statement = nil, nil, nil, nil, nil, nil, nil, nil, nil
@@ -97,10 +97,10 @@ func (e *Event) action(f *fields) {
 	switch e.Action.kindOf() {
 	case e.Kind:
 	case "":
-		f.Bad("nobody knows the action %q", record.Shorten(string(e.Action)))
+		f.Bad("unknown action %q", record.Shorten(string(e.Action)))
 		e.Action = ""
 	default:
-		f.Bad("%s is no action of a %s", e.Action, e.Kind)
+		f.Bad("%s is not a valid action for a %s", e.Action, e.Kind)
 	}
 }
 
@@ -211,7 +211,7 @@ func (f *fields) registration() *Registration {
 	var err error
 	switch card, desk := f.Has(fieldCard), f.Has(fieldDesk); {
 	case card == desk:
-		f.Bad("a registration names either a card or a desk")
+		f.Bad("a registration must name either a card or a desk")
 	case desk:
 		r.Desk = f.deskOrigin()
 	default:
@@ -343,7 +343,7 @@ func (d *Definition) Validate() error {
 		}
 	}
 	if d.Version != 0 && d.Version != StatutesRulesVersion {
-		return fmt.Errorf("rules %d are named; leave them out, or name %d", d.Version, StatutesRulesVersion)
+		return fmt.Errorf("rules version %d cannot be requested; omit it or use %d", d.Version, StatutesRulesVersion)
 	}
 	if err := d.validateRankings(); err != nil {
 		return err

@@ -125,14 +125,14 @@ func (f *fields) choices() Choices {
 		question, ok := key.(record.Text)
 		list, isList := v.(record.List)
 		if !ok || !isList || len(list) > MaxOptions {
-			f.Bad("choices are not lists of at most %d options by the text IDs of questions", MaxOptions)
+			f.Bad("choices must map question IDs to lists of at most %d options", MaxOptions)
 			return nil
 		}
 		options := make([]string, 0, len(list))
 		for _, v := range list {
 			option, ok := v.(record.Text)
 			if !ok || len(option) > MaxID {
-				f.Bad("a choice is not the ID of an option, of at most %d bytes", MaxID)
+				f.Bad("a choice is not an option ID of at most %d bytes", MaxID)
 				return nil
 			}
 			options = append(options, string(option))

@@ -305,7 +305,7 @@ func (r *Result) addTotals(totals sealed.Totals) error {
 		voted := all.Voted()
 		blank := totals[i][0]
 		if blank > voted.Weight {
-			return errors.New("the opened sum has more blank votes than there are votes")
+			return errors.New("the decrypted sum has more blank votes than there are votes")
 		}
 		all.Blank, all.Valid = amount(blank), amount(voted.Weight-blank)
 		if all.Sealed = (Amount{}); r.Definition.Weights {

@@ -15,7 +15,7 @@ func (d *Definition) SayOriginal(e *Event) string {
 	if c, ok := d.OriginalChoices(e); ok {
 		return d.Say(c)
 	}
-	return fmt.Sprintf("%q, which is no option", record.Shorten(e.Labels.Prim))
+	return fmt.Sprintf("%q, which is not an option", record.Shorten(e.Labels.Prim))
 }
 
 // OriginalChoices returns the choices in an original client's vote. It reports false if the vote

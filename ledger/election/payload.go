@@ -245,7 +245,7 @@ func (v *Vote) Payload(a Action, d *Definition, r *Registration) (*record.Dict, 
 // repeats the registration's IDs for original clients.
 func (s *Statement) Payload(d *Definition, r *Registration) (*record.Dict, error) {
 	if s.Ballot != d.ID || s.Reg != r.ID {
-		return nil, fmt.Errorf("the statement is of ballot %s and registration %s, and not of %s and %s", s.Ballot, s.Reg, d.ID, r.ID)
+		return nil, fmt.Errorf("the statement is for ballot %s and registration %s, not %s and %s", s.Ballot, s.Reg, d.ID, r.ID)
 	}
 	p := voteOf(s.Action, d, r)
 	switch {

@@ -52,11 +52,11 @@ func (q *Question) plain(choices []string) (ids []string, ok bool) {
 }
 
 var (
-	errRankedMotion   = errors.New("a motion is no ranking")
-	errRankedShare    = errors.New("a ranking has no threshold: the rule says how many votes it takes")
-	errRankedLot      = errors.New("lot is not all options, each once, in the order in which they were drawn")
-	errRankedOriginal = errors.New("programs of the original server cannot rank options: set original to 0")
-	errRankedSealed   = errors.New("options cannot be ranked in a secret ballot yet, because only sums of votes are ever opened: hold an open ballot, or let people choose without an order")
+	errRankedMotion   = errors.New("a motion cannot be ranked")
+	errRankedShare    = errors.New("a ranked question cannot have a threshold: its rule determines the votes needed")
+	errRankedLot      = errors.New("lot must list every option exactly once, in the order drawn")
+	errRankedOriginal = errors.New("original clients cannot rank options: set original to 0")
+	errRankedSealed   = errors.New("options cannot be ranked in a secret ballot yet, because only sums of votes are decrypted: hold an open ballot, or let people choose without ranking")
 )
 
 // validateRanking checks a ranked question.
@@ -71,11 +71,11 @@ func (q *Question) validateRanking() error {
 	case q.Threshold != nil:
 		return errRankedShare
 	case q.Rule == ranked.InstantRunoff && q.Seats > 1:
-		return fmt.Errorf("%s fills one seat, and there are %d; take %s", q.Rule, q.Seats, ranked.ScottishSTV)
+		return fmt.Errorf("%s fills one seat, but there are %d; use %s", q.Rule, q.Seats, ranked.ScottishSTV)
 	}
 	for _, o := range q.Options {
 		if len(o.ID) > maxRankedID {
-			return fmt.Errorf("the ID of option %q has %d bytes; it can have %d where options are ranked", record.Shorten(o.ID), len(o.ID), maxRankedID)
+			return fmt.Errorf("the ID of option %q has %d bytes; the limit in a ranked question is %d", record.Shorten(o.ID), len(o.ID), maxRankedID)
 		}
 	}
 	if q.Lot != nil && !slices.Equal(slices.Sorted(slices.Values(q.Lot)), slices.Sorted(slices.Values(q.ids()))) {
@@ -107,7 +107,7 @@ func (d *Definition) validateRankings() error {
 	case d.Original:
 		return errRankedOriginal
 	case options > MaxRanked:
-		return fmt.Errorf("%d options are to be ranked; a ballot has at most %d of them", options, MaxRanked)
+		return fmt.Errorf("the ballot has %d ranked options; at most %d are allowed", options, MaxRanked)
 	}
 	return nil
 }

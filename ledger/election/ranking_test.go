@@ -51,15 +51,15 @@ func TestRanking(t *testing.T) {
 func TestRankingRefused(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(*Definition){
-		"secret ballot yet": func(d *Definition) { d.Sealed = new(Sealed) },
-		"original server":   func(d *Definition) { d.Original = true },
-		"the rule is":       func(d *Definition) { d.Questions[0].Rule = "borda" },
-		"fills one seat":    func(d *Definition) { d.Questions[0].Seats = 2 },
-		"is no ranking":     func(d *Definition) { d.Questions[0].Motion = true },
-		"no threshold":      func(d *Definition) { d.Questions[0].Threshold = &Threshold{Of: OfValid, More: [2]int64{1, 2}} },
-		"lot is not all":    func(d *Definition) { d.Questions[0].Lot = []string{"ann", "ann", "ben"} },
-		"it can have 60":    func(d *Definition) { d.Questions[0].Options[0].ID = strings.Repeat("x", 61) },
-		"at most 200":       func(d *Definition) { d.Questions = manyRanked(201) },
+		"secret ballot yet":       func(d *Definition) { d.Sealed = new(Sealed) },
+		"original clients":        func(d *Definition) { d.Original = true },
+		"the rule is":             func(d *Definition) { d.Questions[0].Rule = "borda" },
+		"fills one seat":          func(d *Definition) { d.Questions[0].Seats = 2 },
+		"motion cannot be ranked": func(d *Definition) { d.Questions[0].Motion = true },
+		"cannot have a threshold": func(d *Definition) { d.Questions[0].Threshold = &Threshold{Of: OfValid, More: [2]int64{1, 2}} },
+		"lot must list every":     func(d *Definition) { d.Questions[0].Lot = []string{"ann", "ann", "ben"} },
+		"question is 60":          func(d *Definition) { d.Questions[0].Options[0].ID = strings.Repeat("x", 61) },
+		"at most 200":             func(d *Definition) { d.Questions = manyRanked(201) },
 	} {
 		d := ofRanking(ranked.InstantRunoff, 1)
 		change(d)

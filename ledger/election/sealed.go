@@ -18,7 +18,7 @@ type Sealed struct {
 	Threshold int             // number of trustees needed to decrypt
 }
 
-var errCardsOnly = errors.New("in a sealed ballot people vote by card only: voters is card, and there are no desks and no programs of the original")
+var errCardsOnly = errors.New("in a sealed ballot people vote by card only: set voters to card, with no desks and no original clients")
 
 // validateSealed checks the restrictions on a sealed ballot.
 func (d *Definition) validateSealed() error {
@@ -82,7 +82,7 @@ func (d *Definition) Election(network ledger.Hash, document []byte) (*sealed.Ele
 	}
 	own, err := sealed.NewElection(network, d.ID, d.Title, d.sealedQuestions(), e.Key)
 	if err == nil && own.Hash() != e.Hash() {
-		err = errors.New("it has another network, ballot, title or questions")
+		err = errors.New("its network, ballot, title or questions do not match")
 	}
 	return own, err
 }
@@ -118,7 +118,7 @@ func (f *fields) sealed() *Sealed {
 	v, _ := f.Dict.Get(record.Text(fieldSealed))
 	dict, ok := v.(*record.Dict)
 	if !ok {
-		f.Bad("the ballot is sealed, and sealed is no dict with trustees and threshold")
+		f.Bad("the ballot is sealed, but sealed is not a dict with trustees and threshold")
 		return nil
 	}
 	in, s := newFields(dict), new(Sealed)

@@ -577,13 +577,13 @@ func TestSealedDefinitions(t *testing.T) {
 	for want, change := range map[string]func(*election.Definition){
 		"": func(*election.Definition) {},
 		"in a sealed ballot people vote by card only": func(d *election.Definition) { d.Voters = election.ByBoth },
-		"no desks":                 func(d *election.Definition) { d.Desks = d.Sealed.Trustees },
-		"programs of the original": func(d *election.Definition) { d.Original = true },
-		"overwrite is -1":          func(d *election.Definition) { d.Overwrite = -1 },
-		"overwrite is 101":         func(d *election.Definition) { d.Overwrite = 101 },
-		"listed twice":             func(d *election.Definition) { d.Sealed.Trustees[1] = d.Sealed.Trustees[0] },
-		"more than half":           func(d *election.Definition) { d.Sealed.Threshold = 1 },
-		"1 trustees":               func(d *election.Definition) { d.Sealed.Trustees = d.Sealed.Trustees[:1] },
+		"no desks":            func(d *election.Definition) { d.Desks = d.Sealed.Trustees },
+		"no original clients": func(d *election.Definition) { d.Original = true },
+		"overwrite is -1":     func(d *election.Definition) { d.Overwrite = -1 },
+		"overwrite is 101":    func(d *election.Definition) { d.Overwrite = 101 },
+		"listed twice":        func(d *election.Definition) { d.Sealed.Trustees[1] = d.Sealed.Trustees[0] },
+		"more than half":      func(d *election.Definition) { d.Sealed.Threshold = 1 },
+		"1 trustees":          func(d *election.Definition) { d.Sealed.Trustees = d.Sealed.Trustees[:1] },
 		"ask less in one ballot": func(d *election.Definition) {
 			for i := range 51 {
 				q := d.Questions[0]

@@ -31,7 +31,7 @@ func CardKeyOf(key ed25519.PrivateKey) CardKey { return CardKey(key.Public().(ed
 func ParseCardKey(text string) (CardKey, error) {
 	k, err := parseCardKey(text)
 	if err == nil && !ledger.Origin(k).IsKey() {
-		return CardKey{}, fmt.Errorf("card key %s is no Ed25519 public key that belongs to a private one", text)
+		return CardKey{}, fmt.Errorf("card key %s is not a valid Ed25519 public key", text)
 	}
 	return k, err
 }
@@ -132,15 +132,15 @@ func (s *Statement) Validate() error {
 	switch s.Action {
 	case ActionCast, ActionUncast, ActionWithdraw, ActionChallenge:
 	default:
-		return fmt.Errorf("action %q is none of a card's: want cast, uncast, withdraw or challenge", record.Shorten(string(s.Action)))
+		return fmt.Errorf("action %q is not valid for a card: want cast, uncast, withdraw or challenge", record.Shorten(string(s.Action)))
 	}
 	switch {
 	case s.N < 1 || s.N > MaxN:
-		return fmt.Errorf("n is %d, and has to be 1 to %d", s.N, uint64(MaxN))
+		return fmt.Errorf("n is %d; want 1 to %d", s.N, uint64(MaxN))
 	case s.Action != ActionCast && len(s.Choices) > 0:
 		return fmt.Errorf("%s has choices, which only a cast has", s.Action)
 	case s.Sealed != nil && (s.Action != ActionCast || len(s.Choices) > 0 || len(s.Sealed) == 0 || len(s.Sealed) > sealed.MaxVote):
-		return fmt.Errorf("a sealed vote of %d bytes: only a cast has one, without other choices, of 1 to %d bytes", len(s.Sealed), sealed.MaxVote)
+		return fmt.Errorf("invalid sealed vote of %d bytes: it must be in a cast without other choices, and have 1 to %d bytes", len(s.Sealed), sealed.MaxVote)
 	case s.Action != ActionChallenge && s.Text != "":
 		return fmt.Errorf("%s has a text, which only a challenge has", s.Action)
 	case len(s.Text) > MaxChallengeText:

@@ -47,10 +47,10 @@ const (
 )
 
 var (
-	errMotionOptions = errors.New("a motion has two options, for and against it, and perhaps a third to abstain, in this order")
-	errMotionSeats   = errors.New("in a motion people choose one option, and it has no seats: max and seats are 1")
+	errMotionOptions = errors.New("a motion's options are, in this order: for, against and, optionally, abstain")
+	errMotionSeats   = errors.New("in a motion people choose one option, and there are no seats: max and seats must be 1")
 	errMotionShare   = errors.New("a motion needs a threshold: the share of votes that carries it")
-	errTurnoutOf     = errors.New("the turnout is a share of registered")
+	errTurnoutOf     = errors.New("the turnout must be a share of registered")
 )
 
 // validateStatutes checks a question's threshold, turnout, ranking and motion settings.

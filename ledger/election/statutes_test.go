@@ -59,7 +59,7 @@ func decodeBallot(t *testing.T, p *record.Dict) Event {
 func TestStatutesRefused(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(*Question){
-		"two options":      func(q *Question) { q.Options = q.Options[:1] },
+		"options are":      func(q *Question) { q.Options = q.Options[:1] },
 		"max and seats":    func(q *Question) { q.Max = 2 },
 		"needs a thresh":   func(q *Question) { q.Threshold = nil },
 		"only motions":     func(q *Question) { q.Motion = false },

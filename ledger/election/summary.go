@@ -187,7 +187,7 @@ func (r *report) check() error {
 		q := &r.result.Questions[i]
 		for _, part := range q.parts() {
 			if !part.Balanced() {
-				return fmt.Errorf("the sums of question %q do not come out", r.def.Questions[i].ID)
+				return fmt.Errorf("the sums of question %q do not add up", r.def.Questions[i].ID)
 			}
 		}
 		var classes, contested Amount
@@ -197,7 +197,7 @@ func (r *report) check() error {
 		contested.Add(q.Contested.Registered)
 		contested.Add(q.WithoutContested.Registered)
 		if classes != q.All.Registered || contested != q.All.Registered {
-			return fmt.Errorf("the parts of question %q are not all voters", r.def.Questions[i].ID)
+			return fmt.Errorf("the subtotals of question %q do not cover all voters", r.def.Questions[i].ID)
 		}
 	}
 	return nil

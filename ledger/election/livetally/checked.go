@@ -57,7 +57,7 @@ func OpenChecked(file string, log *slog.Logger) *Checked {
 		c.logs, err = parseChecked(raw)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		log.Warn("signatures of cards are checked again, because it is not known which were right", "file", file, "error", err)
+		log.Warn("cannot read the signature cache; card signatures will be verified again", "file", file, "error", err)
 	}
 	if c.logs == nil {
 		c.logs = map[ledger.Origin]*checkedLog{}
@@ -133,7 +133,7 @@ func (c *Checked) save(least int) {
 	}
 	c.fresh = 0
 	if err := durable.WriteFile(c.file, c.encode(), 0o600); err != nil {
-		c.log.Warn("which signatures of cards were right was not written; after a restart they are checked again", "error", err)
+		c.log.Warn("cannot write the signature cache; card signatures will be verified again after a restart", "error", err)
 	}
 }
 
@@ -154,10 +154,10 @@ func (c *Checked) encode() []byte {
 func parseChecked(raw []byte) (map[ledger.Origin]*checkedLog, error) {
 	end := len(raw) - sha256.Size
 	if end < len(checkedMagic) || string(raw[:len(checkedMagic)]) != checkedMagic {
-		return nil, errors.New("it is of another kind or version")
+		return nil, errors.New("unsupported file type or version")
 	}
 	if sum := sha256.Sum256(raw[:end]); !bytes.Equal(sum[:], raw[end:]) {
-		return nil, errors.New("its checksum is wrong")
+		return nil, errors.New("checksum mismatch")
 	}
 	logs := map[ledger.Origin]*checkedLog{}
 	const head = len(ledger.Origin{}) + 8 + ledger.HashSize
@@ -169,7 +169,7 @@ func parseChecked(raw []byte) (map[ledger.Origin]*checkedLog, error) {
 		o := ledger.Origin(rest)
 		rest = rest[head:]
 		if l.last/8 >= uint64(len(rest)) {
-			return nil, fmt.Errorf("the log of %v is cut off", o)
+			return nil, fmt.Errorf("the log of %v is truncated", o)
 		}
 		l.bits, rest = rest[:l.last/8+1:l.last/8+1], rest[l.last/8+1:]
 		logs[o] = l

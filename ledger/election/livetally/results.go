@@ -372,7 +372,7 @@ func (e *Elections) BySlip(ctx context.Context, ballot record.ContentID, slip le
 type BusyError struct{ Ballot record.ContentID }
 
 func (e *BusyError) Error() string {
-	return fmt.Sprintf("ballot %v is not counted at this moment, and others were asked for shortly before; ask again later", e.Ballot)
+	return fmt.Sprintf("ballot %v cannot be counted now because too many others were requested recently; try again later", e.Ballot)
 }
 
 // Card returns the state of an official ballot and of a card in it, over the live domain. Pass the
@@ -532,7 +532,7 @@ func (e *Elections) evict(but countKey) {
 type NotFoundError struct{ At store.Ref }
 
 func (e *NotFoundError) Error() string {
-	return fmt.Sprintf("entry %v is not among those that are counted: it is not here, or disputed without anything that leads to it", e.At)
+	return fmt.Sprintf("entry %v is not counted: this node does not have it, or it is disputed and no other entry depends on it", e.At)
 }
 
 // finalKey identifies the result for the causal past of an entry.

@@ -122,7 +122,7 @@ func (r *running) turn(ctx context.Context) (again time.Time, err error) {
 	for _, s := range steps {
 		if err := r.write(ctx, s); err != nil {
 			// Signing is not allowed, or an entry to cite has become disputed.
-			r.Logger.Warn("what this node owes to elections could not be written; it is tried again", "action", s.action, "error", err)
+			r.Logger.Warn("cannot write a required election entry; will retry", "action", s.action, "error", err)
 			return now.Add(r.WitnessAfter), ctx.Err()
 		}
 	}
@@ -156,7 +156,7 @@ func (r *running) start(ctx context.Context, ballot record.ContentID) {
 	r.running.Go(func() {
 		defer func() { <-r.warming }()
 		if _, err := r.Brief(ctx, ballot, false, nil); err != nil && ctx.Err() == nil {
-			r.Logger.Warn("a ballot could not be counted", "ballot", ballot, "error", err)
+			r.Logger.Warn("cannot count a ballot", "ballot", ballot, "error", err)
 		}
 	})
 }

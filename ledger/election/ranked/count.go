@@ -99,7 +99,7 @@ func (c *counting) needed() int64 {
 func (c *counting) end(r Round) error {
 	r.Votes, r.Exhausted, r.Lost, r.Needed = slices.Clone(c.votes), c.exhausted, c.lost, c.needed()
 	if all := sum(r.Votes) + r.Exhausted + r.Lost; all != c.Valid*c.Unit {
-		return fmt.Errorf("round %d has %d votes, and there are %d", len(c.Rounds)+1, all, c.Valid*c.Unit)
+		return fmt.Errorf("round %d has %d votes, want %d", len(c.Rounds)+1, all, c.Valid*c.Unit)
 	}
 	for _, i := range c.continuing {
 		if c.votes[i] >= r.Needed {
@@ -164,7 +164,7 @@ func (c *counting) transfer(action Action, from int) error {
 	c.votes[from] -= leaves
 	lost := leaves - given
 	if lost < 0 || lost > number { // rounding loses less than one unit per ballot
-		return fmt.Errorf("the ballots of candidate %d take %d votes along, and should %d", from, given, leaves)
+		return fmt.Errorf("the ballots of candidate %d transfer %d votes, want %d", from, given, leaves)
 	}
 	c.lost += lost
 	return nil

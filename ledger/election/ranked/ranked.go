@@ -86,17 +86,17 @@ type Tie struct {
 func (e *Election) validate() error {
 	switch {
 	case e.Rule != InstantRunoff && e.Rule != ScottishSTV:
-		return fmt.Errorf("no rule %q for counting rankings", e.Rule)
+		return fmt.Errorf("unknown rule %q for counting rankings", e.Rule)
 	case e.Candidates < 1 || e.Candidates > MaxCandidates:
 		return fmt.Errorf("there are %d candidates; an election has 1 to %d", e.Candidates, MaxCandidates)
 	case e.Seats < 1 || e.Rule == InstantRunoff && e.Seats > 1:
-		return fmt.Errorf("%s does not fill %d seats", e.Rule, e.Seats)
+		return fmt.Errorf("%s cannot fill %d seats", e.Rule, e.Seats)
 	}
 	most := int64(math.MaxInt64 / places) // so that sums cannot overflow
 	for i := range e.Ballots {
 		b := &e.Ballots[i]
 		if b.Weight < 0 || b.Weight > most {
-			return fmt.Errorf("ballot %d has weight %d; negative ones are impossible, and all together have at most %d", i, b.Weight, int64(math.MaxInt64/places))
+			return fmt.Errorf("ballot %d has weight %d; weights must not be negative or total more than %d", i, b.Weight, int64(math.MaxInt64/places))
 		}
 		most -= b.Weight
 		if err := distinct(e.Candidates, b.Ranking); err != nil {
@@ -119,7 +119,7 @@ func distinct[T uint8 | int](candidates int, order []T) error {
 		case int(c) < 0 || int(c) >= candidates:
 			return fmt.Errorf("there is no candidate %d", c)
 		case seen[c]:
-			return fmt.Errorf("candidate %d is there twice", c)
+			return fmt.Errorf("candidate %d is listed twice", c)
 		}
 		seen[c] = true
 	}

@@ -205,8 +205,8 @@ func TestLyingAboutKey(t *testing.T) {
 			a.Ready[1] = e.Append(nil)
 		}},
 		"garbage":         {"the word of trustee", func(a *Answer) { a.Ready[1] = []byte("garbage") }},
-		"another network": {"another network, ballot", func(a *Answer) { a.Election = document(func(e *sealed.Election) { e.Network[0] ^= 1 }) }},
-		"another ballot":  {"another network, ballot", func(a *Answer) { a.Election = document(func(e *sealed.Election) { e.Ballot[0] ^= 1 }) }},
+		"another network": {"its network, ballot", func(a *Answer) { a.Election = document(func(e *sealed.Election) { e.Network[0] ^= 1 }) }},
+		"another ballot":  {"its network, ballot", func(a *Answer) { a.Election = document(func(e *sealed.Election) { e.Ballot[0] ^= 1 }) }},
 		"another question": {"title or questions", func(a *Answer) {
 			a.Election = document(func(e *sealed.Election) { e.Questions[0].Text = "Who does not?" })
 		}},
