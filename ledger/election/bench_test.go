@@ -278,7 +278,7 @@ func BenchmarkDecode(b *testing.B) {
 				checks[i] = SignatureCheck{event: new(Event), statement: s, card: reg.Card}
 			}
 			CheckSignatures(checks)
-			if checks[0].event.signature != right {
+			if checks[0].event.signature != signatureValid {
 				b.Fatal("refused")
 			}
 		}

@@ -54,7 +54,7 @@ func (l *Live) Verdict(id count.ID) (v count.Verdict, ok bool, err error) {
 		return v, false, err
 	}
 	e := t.ev.event(id)
-	if !e.is(vote) || t.general(e) != undecided {
+	if !e.is(vote) || t.checkStateless(e) != undecided {
 		return v, false, nil
 	}
 	n := t.registrationOf(e)
@@ -64,8 +64,8 @@ func (l *Live) Verdict(id count.ID) (v count.Verdict, ok bool, err error) {
 	if v.Event = e.hash; e.is(carrier) {
 		v.Event = e.statementID
 	}
-	events, _ := t.held(n)
-	i := slices.IndexFunc(events, func(h held) bool { return h.statementID == v.Event })
+	events, _ := t.resolve(n)
+	i := slices.IndexFunc(events, func(h candidateEvent) bool { return h.statementID == v.Event })
 	if i < 0 {
 		return v, false, nil
 	}
@@ -108,7 +108,7 @@ func (t *tally) card(card CardKey) (s CardState) {
 	r := &t.regs[n]
 	at := t.entryOf(t.ev.list[r.event].id)
 	s.Registration, s.Replaced, s.Withdrawn = &at, r.newer >= 0, r.newer < 0 && r.class == OffRoll
-	_, counts := t.held(n)
+	_, counts := t.resolve(n)
 	s.Spent = t.def.Overwrite >= 0 && counts.used > t.def.Overwrite
 	statements := t.statementsOf(r)
 	for _, e := range statements {
@@ -159,7 +159,7 @@ func (w *walk) ofCard(card CardKey) int32 {
 func (t *tally) statementsOf(r *voterReg) (statements []*event) {
 	best := map[ledger.Hash]*event{}
 	for _, e := range t.votesOf(r) {
-		if !e.is(carrier) || t.general(e) != undecided {
+		if !e.is(carrier) || t.checkStateless(e) != undecided {
 			continue
 		}
 		// Votes come newest first, so the oldest carrier wins.

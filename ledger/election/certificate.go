@@ -118,7 +118,7 @@ func CheckCertificate(g *ledger.Genesis, raw []byte) (*Document, []ledger.Origin
 		return nil, nil, fmt.Errorf("the certificate has %d bytes, at most %d are allowed", len(raw), MaxCertificate)
 	}
 	var c Certificate
-	if err := strict(raw, &c); err != nil {
+	if err := decodeStrict(raw, &c); err != nil {
 		return nil, nil, fmt.Errorf("this is not a certificate: %w", err)
 	}
 	if c.Format != CertificateFormat {
@@ -171,7 +171,7 @@ func ParseDocument(raw []byte) (*Document, error) {
 		return nil, fmt.Errorf("the result document has %d bytes, at most %d are allowed", len(raw), MaxCertificate)
 	}
 	var d Document
-	if err := strict(raw, &d); err != nil {
+	if err := decodeStrict(raw, &d); err != nil {
 		return nil, fmt.Errorf("this is not a result document: %w", err)
 	}
 	again, err := d.Bytes()
@@ -195,8 +195,8 @@ func ParseDocument(raw []byte) (*Document, error) {
 	return &d, nil
 }
 
-// strict decodes JSON, rejecting unknown fields and trailing data.
-func strict(raw []byte, into any) error {
+// decodeStrict decodes JSON, rejecting unknown fields and trailing data.
+func decodeStrict(raw []byte, into any) error {
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.DisallowUnknownFields()
 	if err := d.Decode(into); err != nil {

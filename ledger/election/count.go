@@ -31,7 +31,7 @@ func CountAt(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.Cont
 		return nil, err
 	}
 	past := g.Past(at)
-	t.steps = newSteps(tell, past)
+	t.steps = newProgressReporter(tell, past)
 	if ev.known(at) && ev.event(at).action == doesClose && ev.event(at).ballot == t.number && g.Log(at) == t.log {
 		closed := t.closedAt(at)
 		if closed != nil {
@@ -54,7 +54,7 @@ func Count(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.Conten
 	if err != nil {
 		return nil, err
 	}
-	t.steps = newSteps(tell, domain)
+	t.steps = newProgressReporter(tell, domain)
 	if err := t.countIn(domain); err != nil {
 		return nil, err
 	}
@@ -68,8 +68,8 @@ func Count(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.Conten
 // error aborts the count.
 type Tell func(done, total uint64) error
 
-// steps reports the progress of a count. A nil value reports nothing.
-type steps struct {
+// progressReporter reports the progress of a count. A nil value reports nothing.
+type progressReporter struct {
 	tell        Tell
 	done, total uint64
 	err         error
@@ -78,17 +78,17 @@ type steps struct {
 // tellEvery is the number of steps between progress reports.
 const tellEvery = 4096
 
-// newSteps returns a progress reporter for a count, which makes several passes over the domain.
-func newSteps(tell Tell, domain *count.Set) *steps {
+// newProgressReporter returns a progress reporter for a count, which makes several passes over the domain.
+func newProgressReporter(tell Tell, domain *count.Set) *progressReporter {
 	const times = 6
 	if tell == nil {
 		return nil
 	}
-	return &steps{tell: tell, total: times * uint64(domain.Len())}
+	return &progressReporter{tell: tell, total: times * uint64(domain.Len())}
 }
 
 // next counts one step and reports whether to continue.
-func (s *steps) next() bool {
+func (s *progressReporter) next() bool {
 	if s == nil {
 		return true
 	}
@@ -99,14 +99,14 @@ func (s *steps) next() bool {
 }
 
 // tellNow reports progress immediately, and returns whether to continue.
-func (s *steps) tellNow() bool {
+func (s *progressReporter) tellNow() bool {
 	if s != nil && s.err == nil {
 		s.err = s.tell(min(s.done, s.total), s.total)
 	}
 	return s.ended() == nil
 }
 
-func (s *steps) ended() error {
+func (s *progressReporter) ended() error {
 	if s == nil {
 		return nil
 	}
@@ -154,7 +154,7 @@ func (t *tally) closedAt(id count.ID) *tally {
 // isClose reports whether an event is a candidate close: it is in the registrar's log, after the
 // closing.
 func (t *tally) isClose(e *event) bool {
-	return t.closing != nil && t.g.Log(e.id) == t.log && t.inLog(e.id) && t.g.Seq(e.id) > t.g.Seq(*t.closing) && t.general(e) == undecided
+	return t.closing != nil && t.g.Log(e.id) == t.log && t.inLog(e.id) && t.g.Seq(e.id) > t.g.Seq(*t.closing) && t.checkStateless(e) == undecided
 }
 
 // validClose returns the tally of a close's causal past, or nil if the close is invalid.

@@ -29,12 +29,12 @@ type Decoder struct {
 	checker record.Checker
 	desk    record.Text // desk of the previous registration, which often repeats
 	origin  ledger.Origin
-	said    [8]saidChoices // recently decoded choices, which often repeat
-	next    int            // index of the oldest
+	said    [8]cachedChoices // recently decoded choices, which often repeat
+	next    int              // index of the oldest
 }
 
-// saidChoices is a cache entry: decoded choices and their source.
-type saidChoices struct {
+// cachedChoices is a cache entry: decoded choices and their source.
+type cachedChoices struct {
 	in      *record.Dict
 	choices Choices
 }
@@ -151,7 +151,7 @@ func (e *Event) vote(f *fields) {
 		Prim: f.Text(fieldVPrim, MaxLabel, false), HasPrim: f.Has(fieldVPrim)}
 	if f.Has(fieldSig) || f.Has(fieldN) {
 		if e.Statement = f.statement(e.Action); f.checked {
-			e.signature = right
+			e.signature = signatureValid
 		}
 		return
 	}

@@ -47,26 +47,26 @@
 //	statement.go, code.go, choices.go     card statements, codes and choices
 //	events.go, numbers.go, packed.go      compact event storage
 //	original.go                           votes by original clients
-//	followers.go                          descendants of definitions and closings
+//	descendants.go                        descendants of definitions and closings
 //	signatures.go, labels.go              card signatures; redundant labels in votes
 //	sealed.go                             sealed ballots
-//	curve.go                              cache of verified keys and proofs
-//	opening.go                            decrypting the tally
+//	cryptocache.go                        cache of verified keys and proofs
+//	decryption.go                         decrypting the tally
 //	tally.go                              the layers of a count
 //	walk.go                               the registrar's log
 //	proxies.go                            proxy votes
 //	rights.go                             authorization
-//	taking.go, holding.go                 a registration's eligible events, and which one wins
-//	voting.go, totals.go                  voters and sums
+//	eligibility.go, precedence.go         a registration's eligible events, and which one wins
+//	voters.go, totals.go                  voters and sums
 //	outcome.go                            outcomes, and whether doubtful voters could have changed them
 //	doubtful.go                           the same analysis for each option
 //	statutes.go                           rules versions; motions, majorities and turnout
 //	ranking.go                            ranked questions, which package ranked counts
 //	verdicts.go, fate.go, summary.go      verdicts, and the details reported with the sums
 //	result.go                             the result of a count
-//	count.go, live.go, arriving.go        full and incremental counts
+//	count.go, live.go, incremental.go     full and incremental counts
 //	subjects.go                           selected verdicts without a full scan
 //	card.go, cardstate.go                 cards and their state
 //	document.go, certificate.go           the result document and its certificate
-//	words.go                              the catalogue of verdicts
+//	catalogue.go                          the catalogue of verdicts
 package election

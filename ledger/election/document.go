@@ -209,7 +209,7 @@ func (r *Result) questionResult(q *Question, t *QuestionTotals) (QuestionResult,
 func (r *Result) Document(network ledger.Hash) (*Document, error) {
 	d := &Document{Rules: r.Definition.Rules(), Network: network, Ballot: r.Definition.ID, Domain: r.Domain.Hash,
 		Closing: r.Closing.hash(), Close: r.Close.hash(), Counts: r.Verdicts.Tally(),
-		Flags: orNone(r.Flags), Missing: Missing{orNone(r.Missing.Desks), orNone(r.Missing.Cosigners)}, Alarms: orNone(r.Alarms), Challenges: orNone(r.Challenges)}
+		Flags: nonNil(r.Flags), Missing: Missing{nonNil(r.Missing.Desks), nonNil(r.Missing.Cosigners)}, Alarms: nonNil(r.Alarms), Challenges: nonNil(r.Challenges)}
 	if r.Definition.Test {
 		d.Test = 1
 	}
@@ -280,8 +280,8 @@ func (p *Place) hash() *ledger.Hash {
 	return &p.Hash
 }
 
-// orNone turns a nil slice into an empty one, which JSON encodes as [] rather than null.
-func orNone[T any](list []T) []T {
+// nonNil turns a nil slice into an empty one, which JSON encodes as [] rather than null.
+func nonNil[T any](list []T) []T {
 	if list == nil {
 		return []T{}
 	}

@@ -13,7 +13,7 @@ import (
 // document.
 func (r *Result) DoubtfulOptions(question int) ([]string, error) {
 	q, t, weights := &r.Definition.Questions[question], &r.Questions[question], r.Definition.Weights
-	all, doubtful := t.All.box(weights), t.Doubtful.box(weights)
+	all, doubtful := t.All.measured(weights), t.Doubtful.measured(weights)
 	switch {
 	case doubtful.registered == 0 || !r.Known():
 		return nil, nil
@@ -42,7 +42,7 @@ func seatOf[T comparable](option T, elected, tied []T) seat {
 	return seatLost
 }
 
-func (q *Question) doubtfulOptions(all, doubtful *box, sealed bool) (ids []string) {
+func (q *Question) doubtfulOptions(all, doubtful *measuredTotals, sealed bool) (ids []string) {
 	actual := q.outcome(all)
 	if q.Motion {
 		if q.depends(actual, all, doubtful, sealed) {
@@ -52,7 +52,7 @@ func (q *Question) doubtfulOptions(all, doubtful *box, sealed bool) (ids []strin
 	}
 	for i, option := range q.Options {
 		now := seatOf(option.ID, actual.Elected, actual.tie(q.Threshold))
-		differs := func(b *box) bool {
+		differs := func(b *measuredTotals) bool {
 			o := q.outcome(b)
 			return seatOf(option.ID, o.Elected, o.tie(q.Threshold)) != now
 		}
@@ -66,20 +66,20 @@ func (q *Question) doubtfulOptions(all, doubtful *box, sealed bool) (ids []strin
 // extremes returns the best and the worst totals that the doubtful voters could produce for an
 // option. Weights are treated as divisible, so the extremes may be wider than what is possible, but
 // never narrower.
-func (q *Question) extremes(option int, all, doubtful *box, sealed bool) []*box {
+func (q *Question) extremes(option int, all, doubtful *measuredTotals, sealed bool) []*measuredTotals {
 	voters := doubtful.registered
 	// In a secret ballot the votes to take back are unknown. At worst they were for this option.
 	taken := doubtful
 	if sealed {
-		taken = &box{cast: doubtful.cast, valid: min(doubtful.cast, all.valid), options: make([]int64, len(all.options))}
+		taken = &measuredTotals{cast: doubtful.cast, valid: min(doubtful.cast, all.valid), options: make([]int64, len(all.options))}
 		taken.options[option] = min(doubtful.cast, all.options[option])
 	}
-	voting := func(valid int64) *box {
+	voting := func(valid int64) *measuredTotals {
 		b := all.without(taken)
 		b.cast, b.valid = b.cast+voters, b.valid+valid
 		return b
 	}
-	boxes := []*box{voting(0), all.without(taken)}
+	boxes := []*measuredTotals{voting(0), all.without(taken)}
 	for lead := range int64(2) { // the rivals draw level, or lead by one vote
 		worst := voting(voters)
 		votes, rivals := worst.options, worst.rivals(option)
@@ -102,7 +102,7 @@ func (q *Question) extremes(option int, all, doubtful *box, sealed bool) []*box 
 }
 
 // rivals returns all other options, the strongest first.
-func (b *box) rivals(option int) (rivals []int) {
+func (b *measuredTotals) rivals(option int) (rivals []int) {
 	for i := range b.options {
 		if i != option {
 			rivals = append(rivals, i)
@@ -114,7 +114,7 @@ func (b *box) rivals(option int) (rivals []int) {
 
 // move changes the votes of each option by the wanted amount, as far as the voters can. Each voter
 // has a number of choices, and can give an option only one of them.
-func (b *box) move(options []int, voters int64, choices int, wanted func(option int) int64) {
+func (b *measuredTotals) move(options []int, voters int64, choices int, wanted func(option int) int64) {
 	left := voters * int64(choices)
 	for _, i := range options {
 		limit := min(voters, left)
@@ -126,7 +126,7 @@ func (b *box) move(options []int, voters int64, choices int, wanted func(option 
 
 // doubtfulRanked compares the count of rankings with the extremes that [Question.rankingDepends]
 // tries.
-func (q *Question) doubtfulRanked(t *QuestionTotals, all, doubtful *box) (ids []string, err error) {
+func (q *Question) doubtfulRanked(t *QuestionTotals, all, doubtful *measuredTotals) (ids []string, err error) {
 	seats := func(votes []ranked.Ballot, cast int64) ([]seat, error) {
 		seats := make([]seat, len(q.Options))
 		if q.Turnout != nil && !q.Turnout.passed(cast, all) {

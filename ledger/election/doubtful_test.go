@@ -14,8 +14,8 @@ func TestDoubtfulOptions(t *testing.T) {
 	t.Parallel()
 	const options, absent = 4, -1
 	// A vote is a bit set of options.
-	count := func(votes []int) *box {
-		b := &box{registered: int64(len(votes)), options: make([]int64, options)}
+	count := func(votes []int) *measuredTotals {
+		b := &measuredTotals{registered: int64(len(votes)), options: make([]int64, options)}
 		for _, vote := range votes {
 			if vote == absent {
 				continue
@@ -71,7 +71,7 @@ func TestDoubtfulOptions(t *testing.T) {
 		if got := q.doubtfulOptions(all, theirs, false); !slices.Equal(got, want) {
 			t.Fatalf("%+v, threshold %+v, votes %+v, doubtful %+v: got %v, want %v", q, q.Threshold, all, theirs, got, want)
 		}
-		got := q.doubtfulOptions(all, &box{registered: theirs.registered, cast: theirs.cast}, true)
+		got := q.doubtfulOptions(all, &measuredTotals{registered: theirs.registered, cast: theirs.cast}, true)
 		if slices.ContainsFunc(want, func(id string) bool { return !slices.Contains(got, id) }) {
 			t.Fatalf("secret %+v, threshold %+v, votes %+v, doubtful %+v: got %v, want at least %v", q, q.Threshold, all, theirs, got, want)
 		}
@@ -82,8 +82,8 @@ func TestDoubtfulOptions(t *testing.T) {
 func TestClearOutcomesAreNotDoubtful(t *testing.T) {
 	t.Parallel()
 	q := question(2, nil, "a", "b", "c", "d")
-	all := &box{registered: 21, cast: 20, valid: 20, options: []int64{10, 5, 5, 0}}
-	late := &box{registered: 1, options: make([]int64, 4)}
+	all := &measuredTotals{registered: 21, cast: 20, valid: 20, options: []int64{10, 5, 5, 0}}
+	late := &measuredTotals{registered: 1, options: make([]int64, 4)}
 	if got := q.doubtfulOptions(all, late, true); !slices.Equal(got, []string{"b", "c"}) {
 		t.Errorf("secret ballot: got %v", got)
 	}
@@ -101,7 +101,7 @@ func TestNeeded(t *testing.T) {
 		{Of: OfValid, More: [2]int64{1, 2}}, {Of: OfValid, Least: [2]int64{2, 3}}, {Of: OfValid, More: [2]int64{MaxShare - 1, MaxShare}},
 	} {
 		for _, base := range []int64{0, 1, 2, 9, 76, 2000, 1e12} {
-			b, n := &box{valid: base}, h.Needed(base)
+			b, n := &measuredTotals{valid: base}, h.Needed(base)
 			if base > 0 && !h.passed(n, b) || n < 1 || h.passed(n-1, b) {
 				t.Errorf("%+v of %d: got %d", h, base, n)
 			}

@@ -92,7 +92,7 @@ type Event struct {
 }
 
 // Signed reports whether the event is a card's statement with a verified signature.
-func (e *Event) Signed() bool { return e.Statement != nil && e.signature == right }
+func (e *Event) Signed() bool { return e.Statement != nil && e.signature == signatureValid }
 
 // Checked reports whether the record passed its elliptic curve check: a registration's card key is
 // a valid point, or a statement's signature is valid. This never changes, because registrations are

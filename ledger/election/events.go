@@ -22,9 +22,9 @@ type Events struct {
 	at   []uint32 // by count.ID: index in list plus one; 0 if the entry is not an event
 
 	ballotNumbers map[record.ContentID]uint32 // numbers of defined or referenced ballots
-	ballots       []*ballotName               // by number; 0 means none
+	ballots       []*ballotIndex              // by number; 0 means none
 	regNumbers    numbers                     // numbers of existing or referenced registrations
-	regs          []regName                   // by number; 0 means none
+	regs          []regIndex                  // by number; 0 means none
 
 	choices map[string]uint32 // numbers of distinct choices, by Choices.appendKey
 	chosen  []Choices         // by number; 0 means no choices
@@ -37,14 +37,14 @@ type Events struct {
 	unsure map[uint32]*Statement
 
 	byUUID   map[string][]uint32 // votes without a ballot ID, by buuid
-	closings map[ledger.Hash]*closingName
+	closings map[ledger.Hash]*closingIndex
 	serves   map[uint32][]uint32 // by log
 
-	curve *curve
+	curve *cryptoCache
 }
 
-// ballotName indexes the events that refer to one ballot ID.
-type ballotName struct {
+// ballotIndex indexes the events that refer to one ballot ID.
+type ballotIndex struct {
 	definition *Definition // nil if unknown
 	events     []uint32    // events that refer to it or define it
 	closes     []uint32    // subset: closes
@@ -53,25 +53,25 @@ type ballotName struct {
 	official   []count.ID  // entries that define it in its registrar's log
 }
 
-// regName indexes the votes that refer to one registration ID.
-type regName struct {
+// regIndex indexes the votes that refer to one registration ID.
+type regIndex struct {
 	id           record.ContentID
 	registration *Registration // nil if unknown
 	last         uint32        // index plus one of the newest authorized vote; event.before links to the older ones
 }
 
-// closingName indexes the shuts and views that refer to one closing hash.
-type closingName struct {
+// closingIndex indexes the shuts and views that refer to one closing hash.
+type closingIndex struct {
 	is    uint32   // index plus one of the closing; 0 if the entry is unknown or not a closing
 	named []uint32 // shuts and views that refer to it
 }
 
 // NewEvents returns an empty Events for a graph, which may already have entries.
 func NewEvents(g *count.Graph, network ledger.Hash) *Events {
-	return &Events{g: g, network: network, ballotNumbers: map[record.ContentID]uint32{}, ballots: make([]*ballotName, 1),
-		regNumbers: newNumbers(), regs: make([]regName, 1), choices: map[string]uint32{}, chosen: make([]Choices, 1),
+	return &Events{g: g, network: network, ballotNumbers: map[record.ContentID]uint32{}, ballots: make([]*ballotIndex, 1),
+		regNumbers: newNumbers(), regs: make([]regIndex, 1), choices: map[string]uint32{}, chosen: make([]Choices, 1),
 		early: map[uint32][]uint32{}, unsure: map[uint32]*Statement{}, byUUID: map[string][]uint32{},
-		closings: map[ledger.Hash]*closingName{}, serves: map[uint32][]uint32{}, curve: newCurve()}
+		closings: map[ledger.Hash]*closingIndex{}, serves: map[uint32][]uint32{}, curve: newCryptoCache()}
 }
 
 // Snapshot returns a copy for counting one ballot in another goroutine while ev keeps growing. g
@@ -80,7 +80,7 @@ func NewEvents(g *count.Graph, network ledger.Hash) *Events {
 func (ev *Events) Snapshot(g *count.Graph, ballot record.ContentID) *Events {
 	s := &Events{g: g, network: ev.network, list: ev.list, at: ev.at, ballotNumbers: map[record.ContentID]uint32{}, ballots: slices.Clone(ev.ballots),
 		regs: slices.Clone(ev.regs), chosen: ev.chosen, signed: ev.signed.Clone(), early: maps.Clone(ev.early), byUUID: map[string][]uint32{},
-		closings: map[ledger.Hash]*closingName{}, serves: maps.Clone(ev.serves), curve: ev.curve}
+		closings: map[ledger.Hash]*closingIndex{}, serves: maps.Clone(ev.serves), curve: ev.curve}
 	for i, b := range s.ballots {
 		if b != nil {
 			now := *b
@@ -96,7 +96,7 @@ func (ev *Events) Snapshot(g *count.Graph, ballot record.ContentID) *Events {
 	if b.definition != nil {
 		s.byUUID[b.definition.UUID] = ev.byUUID[b.definition.UUID]
 	}
-	copied := func(h ledger.Hash) *closingName {
+	copied := func(h ledger.Hash) *closingIndex {
 		if s.closings[h] == nil {
 			now := *ev.closings[h]
 			s.closings[h] = &now
@@ -171,7 +171,7 @@ func (ev *Events) ballotNumber(id record.ContentID) uint32 {
 	n, ok := ev.ballotNumbers[id]
 	if !ok {
 		n = uint32(len(ev.ballots))
-		ev.ballots, ev.ballotNumbers[id] = append(ev.ballots, new(ballotName)), n
+		ev.ballots, ev.ballotNumbers[id] = append(ev.ballots, new(ballotIndex)), n
 	}
 	return n
 }
@@ -181,7 +181,7 @@ func (ev *Events) regNumber(id record.ContentID) uint32 {
 	n, ok := ev.regNumbers.find(id, ev.regs)
 	if !ok {
 		n = uint32(len(ev.regs))
-		ev.regs = append(ev.regs, regName{id: id})
+		ev.regs = append(ev.regs, regIndex{id: id})
 		ev.regNumbers.add(id, n)
 	}
 	return n
@@ -189,7 +189,7 @@ func (ev *Events) regNumber(id record.ContentID) uint32 {
 
 // pack fills in the optional fields of p.
 func (ev *Events) pack(p *event, e *Event) {
-	var m more
+	var m eventExtras
 	switch {
 	case e.Statement != nil:
 		s := e.Statement
@@ -235,10 +235,10 @@ func (ev *Events) act(i uint32, p *event, e *Event) {
 		}
 		return
 	}
-	if e.Statement != nil && e.signature == unchecked {
+	if e.Statement != nil && e.signature == signatureUnchecked {
 		e.signature = signatureOf(e.Statement.Check(r.registration.Card))
 	}
-	if ev.acts(i, p, r.registration, e.signature == right) {
+	if ev.acts(i, p, r.registration, e.signature == signatureValid) {
 		p.before, r.last = r.last, i+1
 	}
 }
@@ -348,10 +348,10 @@ func (ev *Events) choicesOf(e *Event) uint32 {
 	return n
 }
 
-func (ev *Events) closing(h ledger.Hash) *closingName {
+func (ev *Events) closing(h ledger.Hash) *closingIndex {
 	c := ev.closings[h]
 	if c == nil {
-		c = new(closingName)
+		c = new(closingIndex)
 		ev.closings[h] = c
 	}
 	return c

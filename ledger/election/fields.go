@@ -140,7 +140,7 @@ func (f *fields) choices() Choices {
 		c[string(question)] = options
 	}
 	if f.decoder != nil {
-		f.decoder.said[f.decoder.next] = saidChoices{d, c}
+		f.decoder.said[f.decoder.next] = cachedChoices{d, c}
 		f.decoder.next = (f.decoder.next + 1) % len(f.decoder.said)
 	}
 	return c

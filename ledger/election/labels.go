@@ -2,7 +2,7 @@ package election
 
 // fits reports whether an event's labels are already known to be consistent with its definition and
 // registration.
-func (ev *Events) fits(p *event, m *more) bool {
+func (ev *Events) fits(p *event, m *eventExtras) bool {
 	if p.ballot == 0 || ev.ballots[p.ballot].definition == nil {
 		return false
 	}

@@ -93,7 +93,7 @@ func (l *Live) Find(name string, digits int) ([]RegState, error) {
 	if n := t.active(name); n >= 0 {
 		return []RegState{t.state(n)}, nil
 	}
-	begins := newBeginning(name, digits)
+	begins := newIDPrefix(name, digits)
 	var found []RegState
 	for n := range t.regs {
 		if begins.is((*[32]byte)(&t.ev.regs[t.regs[n].number].id)) || t.regs[n].VoterID == name {

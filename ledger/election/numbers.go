@@ -20,7 +20,7 @@ func newNumbers() numbers {
 func shortOf(id record.ContentID) uint64 { return binary.LittleEndian.Uint64(id[:]) }
 
 // find returns the number of an ID. regs holds the full IDs by number.
-func (m *numbers) find(id record.ContentID, regs []regName) (uint32, bool) {
+func (m *numbers) find(id record.ContentID, regs []regIndex) (uint32, bool) {
 	n, ok := m.short[shortOf(id)]
 	if !ok || regs[n].id == id {
 		return n, ok

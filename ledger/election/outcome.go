@@ -37,16 +37,16 @@ const (
 	Rejected MotionOutcome = "rejected"
 )
 
-// box holds a question's totals in one unit: weight in a weighted ballot, and otherwise the number
+// measuredTotals holds a question's totals in one unit: weight in a weighted ballot, and otherwise the number
 // of voters.
-type box struct {
+type measuredTotals struct {
 	registered, cast, valid int64
 	options                 []int64
 }
 
-func (t *Totals) box(weights bool) *box {
+func (t *Totals) measured(weights bool) *measuredTotals {
 	measure := func(a Amount) int64 { return a.Measure(weights) }
-	b := &box{registered: measure(t.Registered), cast: measure(t.Valid) + measure(t.Blank) + measure(t.Sealed), valid: measure(t.Valid), options: make([]int64, len(t.Options))}
+	b := &measuredTotals{registered: measure(t.Registered), cast: measure(t.Valid) + measure(t.Blank) + measure(t.Sealed), valid: measure(t.Valid), options: make([]int64, len(t.Options))}
 	for i, got := range t.Options {
 		b.options[i] = measure(got)
 	}
@@ -54,7 +54,7 @@ func (t *Totals) box(weights bool) *box {
 }
 
 // outcome computes the outcome of the given totals.
-func (q *Question) outcome(b *box) *Outcome {
+func (q *Question) outcome(b *measuredTotals) *Outcome {
 	o := &Outcome{Elected: []string{}, Tied: []string{}}
 	if q.Turnout != nil && !q.Turnout.passed(b.cast, b) {
 		o.TurnoutMissed = 1
@@ -121,15 +121,15 @@ func (r *QuestionResult) Base(weights bool) int64 {
 	for _, o := range r.All.Options {
 		all.Options = append(all.Options, o.Amount)
 	}
-	return r.Threshold.base(all.box(weights))
+	return r.Threshold.base(all.measured(weights))
 }
 
 // outcome computes a question's outcome, including whether it depends on doubtful voters.
 func (r *Result) outcome(q *Question, t *QuestionTotals) *Outcome {
-	b, weights := t.All.box(r.Definition.Weights), r.Definition.Weights
+	b, weights := t.All.measured(r.Definition.Weights), r.Definition.Weights
 	o := q.outcome(b)
 	if r.Definition.Rules() >= StatutesRulesVersion {
-		o.Depends = q.depends(o, b, t.Doubtful.box(weights), r.Definition.Sealed != nil)
+		o.Depends = q.depends(o, b, t.Doubtful.measured(weights), r.Definition.Sealed != nil)
 		return o
 	}
 	doubtful := r.Doubtful.Number
@@ -146,7 +146,7 @@ func (r *Result) outcome(q *Question, t *QuestionTotals) *Outcome {
 // from voting.
 //
 // In a sealed ballot their actual votes are unknown, so each option is tried as the one they chose.
-func (q *Question) depends(o *Outcome, all, doubtful *box, sealed bool) bool {
+func (q *Question) depends(o *Outcome, all, doubtful *measuredTotals, sealed bool) bool {
 	if doubtful.registered == 0 {
 		return false
 	}
@@ -154,7 +154,7 @@ func (q *Question) depends(o *Outcome, all, doubtful *box, sealed bool) bool {
 		return q.turns(o, all.without(doubtful), doubtful.registered)
 	}
 	for i, votes := range all.options {
-		chose := &box{cast: doubtful.cast, valid: min(doubtful.cast, all.valid), options: make([]int64, len(all.options))}
+		chose := &measuredTotals{cast: doubtful.cast, valid: min(doubtful.cast, all.valid), options: make([]int64, len(all.options))}
 		chose.options[i] = min(doubtful.cast, votes)
 		if q.turns(o, all.without(chose), doubtful.registered) {
 			return true
@@ -164,8 +164,8 @@ func (q *Question) depends(o *Outcome, all, doubtful *box, sealed bool) bool {
 }
 
 // without returns the totals minus the votes of some voters, who remain registered.
-func (b *box) without(some *box) *box {
-	rest := &box{registered: b.registered, cast: b.cast - some.cast, valid: b.valid - some.valid, options: slices.Clone(b.options)}
+func (b *measuredTotals) without(some *measuredTotals) *measuredTotals {
+	rest := &measuredTotals{registered: b.registered, cast: b.cast - some.cast, valid: b.valid - some.valid, options: slices.Clone(b.options)}
 	for i := range rest.options {
 		rest.options[i] -= some.options[i]
 	}
@@ -174,7 +174,7 @@ func (b *box) without(some *box) *box {
 
 // turns reports whether the given amount of voters can change the outcome, given everyone else's
 // votes.
-func (q *Question) turns(o *Outcome, others *box, voters int64) bool {
+func (q *Question) turns(o *Outcome, others *measuredTotals, voters int64) bool {
 	differs := func() bool { return !q.outcome(others).same(o, q.Threshold) }
 	if differs() {
 		return true
@@ -202,7 +202,7 @@ func (o *Outcome) same(other *Outcome, h *Threshold) bool {
 
 // mayDepend replaces depends in rules before [StatutesRulesVersion]. It assumes that every doubtful
 // voter can shift the margin by two votes, so it has false positives.
-func (q *Question) mayDepend(o *Outcome, b *box, doubtful int64) bool {
+func (q *Question) mayDepend(o *Outcome, b *measuredTotals, doubtful int64) bool {
 	if doubtful > 0 && o.Margin != nil && *o.Margin <= 2*doubtful {
 		return true
 	}
@@ -219,7 +219,7 @@ func (q *Question) mayDepend(o *Outcome, b *box, doubtful int64) bool {
 
 // passed reports whether the votes meet the threshold. A threshold with a base of zero is never
 // met.
-func (h *Threshold) passed(votes int64, b *box) bool {
+func (h *Threshold) passed(votes int64, b *measuredTotals) bool {
 	base := h.base(b)
 	if h.Least != ([2]int64{}) {
 		return base > 0 && !greater(base, h.Least[0], votes, h.Least[1])
@@ -229,7 +229,7 @@ func (h *Threshold) passed(votes int64, b *box) bool {
 
 // Needed returns the fewest votes that pass the threshold for a base. It is at least 1.
 func (h *Threshold) Needed(base int64) int64 {
-	b := &box{registered: base, cast: base, valid: base, options: []int64{votesFor: base, votesAgainst: 0}}
+	b := &measuredTotals{registered: base, cast: base, valid: base, options: []int64{votesFor: base, votesAgainst: 0}}
 	low, high := int64(1), base+1
 	for low < high {
 		if mid := low + (high-low)/2; h.passed(mid, b) {
@@ -242,7 +242,7 @@ func (h *Threshold) Needed(base int64) int64 {
 }
 
 // base returns the total that the threshold is a share of.
-func (h *Threshold) base(b *box) int64 {
+func (h *Threshold) base(b *measuredTotals) int64 {
 	switch h.Of {
 	case OfRegistered:
 		return b.registered

@@ -16,7 +16,7 @@ func question(seats int, h *Threshold, ids ...string) *Question {
 
 // outcome is what rules 1 and 2 say.
 func outcome(q *Question, t *Totals, doubtful Amount, weights bool) *Outcome {
-	b := t.box(weights)
+	b := t.measured(weights)
 	o := q.outcome(b)
 	o.Depends = q.mayDepend(o, b, doubtful.Number)
 	return o
@@ -108,7 +108,7 @@ func TestMotion(t *testing.T) {
 			totals.Valid.Add(Amount{n, 0})
 		}
 		totals.Registered = Amount{totals.Valid.Number + c.blank + c.notVoted + c.out, 0}
-		o := q.outcome(totals.box(false))
+		o := q.outcome(totals.measured(false))
 		if got := fmt.Sprint(o.Motion, " ", o.TurnoutMissed); got != c.want || len(o.Elected)+len(o.Tied) > 0 {
 			t.Errorf("%s: %s, elected %v, tied %v; want %s", c.name, got, o.Elected, o.Tied, c.want)
 		}
@@ -140,9 +140,9 @@ func TestDepends(t *testing.T) {
 		doubtful.NotVoted.Weight, doubtful.Registered.Weight = c.idle, c.idle+doubtful.Valid.Weight
 		totals.NotVoted.Weight, totals.Registered.Weight = c.idle, totals.Valid.Weight+c.idle
 		q := question(1, nil, "a", "b")
-		all := totals.box(true)
+		all := totals.measured(true)
 		o := q.outcome(all)
-		if older, is := q.mayDepend(o, all, doubtful.Registered.Weight), q.depends(o, all, doubtful.box(true), false); older != c.older || is != c.is {
+		if older, is := q.mayDepend(o, all, doubtful.Registered.Weight), q.depends(o, all, doubtful.measured(true), false); older != c.older || is != c.is {
 			t.Errorf("%s: %v, by older rules %v; want %v and %v", c.name, is, older, c.is, c.older)
 		}
 	}
@@ -201,12 +201,12 @@ func TestOutcomeDepends(t *testing.T) {
 			}
 			return t
 		}
-		now, did := count(states).box(false), count(states[:doubtful])
+		now, did := count(states).measured(false), count(states[:doubtful])
 		before, turned := q.outcome(now), false
 		var try func(i int)
 		try = func(i int) {
 			if i == doubtful {
-				turned = turned || !q.outcome(count(states).box(false)).same(before, q.Threshold)
+				turned = turned || !q.outcome(count(states).measured(false)).same(before, q.Threshold)
 				return
 			}
 			old := states[i]
@@ -217,7 +217,7 @@ func TestOutcomeDepends(t *testing.T) {
 			states[i] = old
 		}
 		try(0)
-		if depends := q.depends(before, now, did.box(false), false); depends != turned {
+		if depends := q.depends(before, now, did.measured(false), false); depends != turned {
 			t.Fatalf("it depends on %d of %v: %v; they can turn %+v, threshold %+v, turnout %+v, motion %v, which says %+v: %v",
 				doubtful, states, depends, now, q.Threshold, q.Turnout, q.Motion, before, turned)
 		}
@@ -226,7 +226,7 @@ func TestOutcomeDepends(t *testing.T) {
 		}
 		did.Sealed = Amount{did.Valid.Number + did.Blank.Number, 0}
 		did.Valid, did.Blank, did.Options = Amount{}, Amount{}, make([]Amount, 3)
-		if turned && !q.depends(before, now, did.box(false), true) {
+		if turned && !q.depends(before, now, did.measured(false), true) {
 			t.Fatalf("in a secret ballot it does not depend on %d of %v, who can turn %+v, threshold %+v, which says %+v", doubtful, states, now, q.Threshold, before)
 		}
 	}

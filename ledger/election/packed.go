@@ -19,11 +19,11 @@ type event struct {
 	n           uint64 // statement number
 	hash        ledger.Hash
 	content     record.ContentID
-	statementID ledger.Hash // statement ID, or hash of the code on a desk's slip
-	more        *more       // rarely used fields
+	statementID ledger.Hash  // statement ID, or hash of the code on a desk's slip
+	more        *eventExtras // rarely used fields
 }
 
-type more struct {
+type eventExtras struct {
 	open     *Open
 	key      *OpenKey
 	result   *ResultClaim

@@ -154,7 +154,7 @@ func (q *Question) rankedOutcome(t *QuestionTotals, weights bool) (*Outcome, *Ra
 	if err != nil {
 		return nil, nil, err
 	}
-	all := t.All.box(weights)
+	all := t.All.measured(weights)
 	names := func(options []int) []string {
 		ids := []string{}
 		for _, i := range options {
@@ -183,7 +183,7 @@ func (q *Question) rankedOutcome(t *QuestionTotals, weights bool) (*Outcome, *Ra
 		}
 		out.Rounds = append(out.Rounds, round)
 	}
-	o.Depends, err = q.rankingDepends(r, t, all, t.Doubtful.box(weights))
+	o.Depends, err = q.rankingDepends(r, t, all, t.Doubtful.measured(weights))
 	return o, out, err
 }
 
@@ -201,7 +201,7 @@ func votesText(votes, unit int64) string {
 // question. It tries the same extremes as [Question.depends]. That is not exhaustive, because later
 // preferences can change the order of exclusion and thus the winner. Such cases are rare, and
 // trying all rankings is infeasible.
-func (q *Question) rankingDepends(r *ranked.Result, t *QuestionTotals, all, doubtful *box) (bool, error) {
+func (q *Question) rankingDepends(r *ranked.Result, t *QuestionTotals, all, doubtful *measuredTotals) (bool, error) {
 	if doubtful.registered == 0 || q.Seats >= len(q.Options) {
 		return false, nil
 	}

@@ -116,11 +116,11 @@ func TestRankingDepends(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			doubtful := &box{registered: 1}
+			doubtful := &measuredTotals{registered: 1}
 			if all[0].Ranking != nil {
 				doubtful.cast = 1
 			}
-			depends, err := q.rankingDepends(result, &QuestionTotals{Rankings: all, Certain: all[1:]}, &box{}, doubtful)
+			depends, err := q.rankingDepends(result, &QuestionTotals{Rankings: all, Certain: all[1:]}, &measuredTotals{}, doubtful)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -7,9 +7,9 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// general applies the checks that do not depend on the ballot's state. It returns undecided if the
+// checkStateless applies the checks that do not depend on the ballot's state. It returns undecided if the
 // event passes.
-func (t *tally) general(e *event) fate {
+func (t *tally) checkStateless(e *event) fate {
 	switch {
 	case !t.g.Sound(e.id):
 		return unsound
@@ -101,7 +101,7 @@ func (t *tally) hasRight(e *event) bool {
 // voteFate judges a vote event in isolation. It returns isCarrier for a valid carrier, and
 // undecided for a desk's event that is eligible subject to its timing and choices.
 func (t *tally) voteFate(e *event) fate {
-	if out := t.general(e); out != undecided {
+	if out := t.checkStateless(e); out != undecided {
 		return out
 	}
 	n := t.registrationOf(e)

@@ -11,16 +11,16 @@ import (
 type signature uint8
 
 const (
-	unchecked signature = iota
-	right
-	wrong
+	signatureUnchecked signature = iota
+	signatureValid
+	signatureInvalid
 )
 
 func signatureOf(valid bool) signature {
 	if valid {
-		return right
+		return signatureValid
 	}
-	return wrong
+	return signatureInvalid
 }
 
 // SignatureCheck is a pending verification of a card's signature.
@@ -42,7 +42,7 @@ func (ev *Events) Unchecked(events []*Event) (checks []SignatureCheck) {
 	}
 	for _, e := range events {
 		s := e.Statement
-		if s == nil || e.signature != unchecked {
+		if s == nil || e.signature != signatureUnchecked {
 			continue
 		}
 		r := among[s.Reg]

@@ -28,7 +28,7 @@ type Subject struct {
 // name is a voter ID, or a prefix of a registration or event ID with at least the given number of
 // hex digits. Some of the events may be outside the counted domain and have no verdict.
 func (ev *Events) Story(ballot record.ContentID, name string, digits int) []Subject {
-	begins, voters := newBeginning(name, digits), map[string]bool{name: true}
+	begins, voters := newIDPrefix(name, digits), map[string]bool{name: true}
 	for i := range ev.regs {
 		if r := &ev.regs[i]; begins.is((*[32]byte)(&r.id)) && r.registration != nil && r.registration.Ballot == ballot {
 			voters[r.registration.VoterID] = true
@@ -135,24 +135,24 @@ func (ev *Events) voterOf(e *event, ballot record.ContentID) string {
 	return ""
 }
 
-// beginning is a hex prefix for matching IDs.
-type beginning struct {
+// idPrefix is a hex prefix for matching IDs.
+type idPrefix struct {
 	digits string // lower-case hex digits; "" matches nothing
 	whole  string // the complete bytes in digits
 }
 
-// newBeginning parses a name as a hex prefix of at least the given length. Any other name matches
+// newIDPrefix parses a name as a hex prefix of at least the given length. Any other name matches
 // nothing.
-func newBeginning(name string, digits int) beginning {
+func newIDPrefix(name string, digits int) idPrefix {
 	lower := strings.ToLower(name)
 	whole, err := hex.DecodeString(lower[:len(lower)/2*2])
 	if err != nil || len(name) < max(digits, 2) || len(name) > 2*len(ledger.Hash{}) {
-		return beginning{}
+		return idPrefix{}
 	}
-	return beginning{lower, string(whole)}
+	return idPrefix{lower, string(whole)}
 }
 
-func (b *beginning) is(id *[32]byte) bool {
+func (b *idPrefix) is(id *[32]byte) bool {
 	return b.digits != "" && id[0] == b.whole[0] && string(id[:len(b.whole)]) == b.whole && strings.HasPrefix(hex.EncodeToString(id[:]), b.digits)
 }
 

@@ -68,7 +68,7 @@ func (ev *Events) Stated(ballot record.ContentID, domain *count.Set) (results []
 	return ev.stated(ev.ballots[ev.ballotNumber(ballot)], domain)
 }
 
-func (ev *Events) stated(ballot *ballotName, domain *count.Set) (results []StatedResult, challenged bool) {
+func (ev *Events) stated(ballot *ballotIndex, domain *count.Set) (results []StatedResult, challenged bool) {
 	for _, i := range ballot.said {
 		e := &ev.list[i]
 		switch {
@@ -83,15 +83,15 @@ func (ev *Events) stated(ballot *ballotName, domain *count.Set) (results []State
 	return results, challenged
 }
 
-// heardChallenge is an authorized challenge. signed means that it is a card's statement.
-type heardChallenge struct {
+// validChallenge is an authorized challenge. signed means that it is a card's statement.
+type validChallenge struct {
 	Challenge
 	signed bool
 }
 
 // challenges iterates over the distinct authorized challenges.
-func (t *tally) challenges() iter.Seq[heardChallenge] {
-	return func(yield func(heardChallenge) bool) {
+func (t *tally) challenges() iter.Seq[validChallenge] {
+	return func(yield func(validChallenge) bool) {
 		told := map[ledger.Hash]bool{}
 		for _, i := range t.ballot.said {
 			e := &t.ev.list[i]
@@ -102,7 +102,7 @@ func (t *tally) challenges() iter.Seq[heardChallenge] {
 				continue
 			}
 			told[e.event()] = true
-			c := heardChallenge{Challenge{Event: e.event(), Reg: t.regs[t.registrationOf(e)].ID}, e.is(carrier)}
+			c := validChallenge{Challenge{Event: e.event(), Reg: t.regs[t.registrationOf(e)].ID}, e.is(carrier)}
 			if e.more != nil {
 				c.Text = e.more.text
 			}
@@ -113,13 +113,13 @@ func (t *tally) challenges() iter.Seq[heardChallenge] {
 	}
 }
 
-// companions maps each electronic ID to the first voter ID it was registered with.
-type companions struct {
+// electronicIDIndex maps each electronic ID to the first voter ID it was registered with.
+type electronicIDIndex struct {
 	first   map[string]string
 	several map[string]bool // electronic IDs registered with more than one voter ID
 }
 
-func (c *companions) add(r *Registration) {
+func (c *electronicIDIndex) add(r *Registration) {
 	if before, ok := c.first[r.ElectronicID]; !ok {
 		c.first[r.ElectronicID] = r.VoterID
 	} else if before != r.VoterID {
@@ -131,7 +131,7 @@ func (c *companions) add(r *Registration) {
 // registrations added since the previous call.
 func (w *walk) flags() (all []Flag) {
 	if w.flagged == 0 {
-		w.electronicIDs = companions{make(map[string]string, len(w.regs)), map[string]bool{}}
+		w.electronicIDs = electronicIDIndex{make(map[string]string, len(w.regs)), map[string]bool{}}
 	}
 	for ; w.flagged < len(w.regs); w.flagged++ {
 		w.electronicIDs.add(w.regs[w.flagged].Registration)

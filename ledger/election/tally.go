@@ -23,7 +23,7 @@ type tally struct {
 	rules  *ledger.Rules
 	ev     *Events
 	number uint32 // ballot number in ev
-	ballot *ballotName
+	ballot *ballotIndex
 	def    *Definition
 	k      int
 
@@ -41,14 +41,14 @@ type tally struct {
 	views  marks           // cosigners' views of the closing
 	viewed map[uint32]bool // cosigner logs with a view in the domain
 	shuts  marks           // desks' shuts for the closing
-	served map[uint32][]served
+	served map[uint32][]serveRecord
 	forks  map[uint32]fork
 	chains map[uint32]*chainVotes // only in a live count
 
-	following *following
-	steps     *steps
+	following *descendantCache
+	steps     *progressReporter
 
-	voting
+	voterTotals
 }
 
 // newTally returns a tally over an empty domain. It fails unless the ballot is official.
@@ -57,7 +57,7 @@ func newTally(g *count.Graph, rules *ledger.Rules, ev *Events, ballot record.Con
 	if number == 0 || ev.ballots[number].definition == nil {
 		return nil, &UnknownBallotError{Ballot: ballot}
 	}
-	t := &tally{g: g, rules: rules, ev: ev, number: number, ballot: ev.ballots[number], k: rules.Quorum, following: newFollowing()}
+	t := &tally{g: g, rules: rules, ev: ev, number: number, ballot: ev.ballots[number], k: rules.Quorum, following: newDescendantCache()}
 	t.def = t.ballot.definition
 	if !rules.Names(t.def.Registrar) || len(t.ballot.official) == 0 {
 		return nil, &UnknownBallotError{Ballot: ballot, Defined: true}
@@ -80,10 +80,10 @@ func (t *tally) recount() {
 	registrations := t.registrations()
 	t.walk = newWalk(t.ev, registrations)
 	t.views, t.shuts, t.viewed = marks{}, marks{}, map[uint32]bool{}
-	t.served = map[uint32][]served{}
-	t.voting = newVoting(t.def, registrations)
+	t.served = map[uint32][]serveRecord{}
+	t.voterTotals = newVoterTotals(t.def, registrations)
 	t.collect()
-	t.walkOn()
+	t.advanceWalk()
 	if t.closing != nil {
 		t.findViews()
 		t.timed, t.forks = count.NewBacking(t.g, t.rules, func(id count.ID) bool { return !t.views.before(t.g, id) }, t.grown), map[uint32]fork{}
@@ -93,7 +93,7 @@ func (t *tally) recount() {
 			}
 			t.timed.Add(id)
 		}
-		t.walkOn()
+		t.advanceWalk()
 	}
 }
 
@@ -277,8 +277,8 @@ func (t *tally) noteView(i uint32) {
 	}
 }
 
-// served is a valid serve event for some ballot.
-type served struct {
+// serveRecord is a valid serve event for some ballot.
+type serveRecord struct {
 	at     count.ID
 	ballot uint32
 	uuid   string
@@ -297,7 +297,7 @@ func (t *tally) serves(id count.ID) bool {
 
 // servedIn returns the valid serve events of a log. The validity of each depends only on earlier
 // entries.
-func (t *tally) servedIn(log uint32) []served {
+func (t *tally) servedIn(log uint32) []serveRecord {
 	list, ok := t.served[log]
 	if ok {
 		return list
@@ -308,9 +308,9 @@ func (t *tally) servedIn(log uint32) []served {
 		if d == nil || !t.ev.uuidFits(e, d) {
 			continue
 		}
-		taken := slices.ContainsFunc(list, func(s served) bool { return s.uuid == d.UUID && t.g.Precedes(s.at, e.id) })
+		taken := slices.ContainsFunc(list, func(s serveRecord) bool { return s.uuid == d.UUID && t.g.Precedes(s.at, e.id) })
 		if !taken {
-			list = append(list, served{e.id, e.ballot, d.UUID})
+			list = append(list, serveRecord{e.id, e.ballot, d.UUID})
 		}
 	}
 	t.served[log] = list

@@ -167,7 +167,7 @@ func (r *report) isClosing(e *event) bool {
 
 // namingFate judges a view or a shut.
 func (r *report) namingFate(e *event) fate {
-	out := r.general(e)
+	out := r.checkStateless(e)
 	switch {
 	case out != undecided:
 		return out
@@ -193,7 +193,7 @@ func (r *report) shutBefore(e *event) bool {
 		return c.is > 0 && r.ev.list[c.is-1].ballot == r.number && !slices.ContainsFunc(c.named, func(i uint32) bool {
 			o := &r.ev.list[i]
 			return o.action == doesShut && o.id != e.id && r.g.Log(o.id) == r.g.Log(e.id) && r.g.Precedes(o.id, e.id) &&
-				r.general(o) == undecided && r.sawClosings(o)
+				r.checkStateless(o) == undecided && r.sawClosings(o)
 		})
 	})
 }
@@ -207,7 +207,7 @@ func (r *report) entryFate(i uint32, e *event) fate {
 	if e.is(vote) && e.action != doesRegister {
 		return r.voteFate(e)
 	}
-	out := r.general(e)
+	out := r.checkStateless(e)
 	switch {
 	case out != undecided:
 		if out == notAuthorised && e.action == doesDefine {
@@ -245,7 +245,7 @@ func (r *report) serveFate(e *event) fate {
 		return notAuthorised
 	case !r.inTime(e.id) || r.afterFork(e.id):
 		return r.tooLate(e.id)
-	case slices.ContainsFunc(r.servedIn(r.g.Log(e.id)), func(s served) bool { return s.at == e.id }):
+	case slices.ContainsFunc(r.servedIn(r.g.Log(e.id)), func(s serveRecord) bool { return s.at == e.id }):
 		return servesBallot
 	}
 	return already
@@ -343,7 +343,7 @@ func (r *report) signedChallenges() {
 
 // tellRegistration adds the verdicts on one registration's events.
 func (r *report) tellRegistration(n int32, newest, superseding bool) {
-	events, h := r.held(n)
+	events, h := r.resolve(n)
 	var backers map[ledger.Hash]int
 	for i := range events {
 		e := &events[i]

@@ -27,9 +27,9 @@ type walk struct {
 	cards  map[CardKey]int32 // newest registration by card; built lazily
 	carded int               // number of registrations in cards
 
-	severalElectronic map[string]bool // voter IDs with several electronic IDs
-	electronicIDs     companions      // see flags
-	flagged           int             // number of registrations in electronicIDs
+	severalElectronic map[string]bool   // voter IDs with several electronic IDs
+	electronicIDs     electronicIDIndex // see flags
+	flagged           int               // number of registrations in electronicIDs
 }
 
 // voterReg is an accepted registration.
@@ -42,19 +42,19 @@ type voterReg struct {
 	older     int32 // the registration it replaced after the opening, or -1
 	newer     int32 // the registration that replaced it, or -1
 	contested bool
-	standing  standing // as last counted
+	standing  regStatus // as last counted
 }
 
-// standing is the stored resolution of a registration's events.
-type standing struct {
+// regStatus is the stored resolution of a registration's events.
+type regStatus struct {
 	last                int32 // the winning event or one of its carriers; -1 if none
-	used                int32 // see holding
+	used                int32 // see resolution
 	annulled, withdrawn bool
 }
 
 // decides reports whether a registration determines its voter's vote. Withdrawing a replaced
 // registration ends only that registration.
-func (s standing) decides(newest bool) bool {
+func (s regStatus) decides(newest bool) bool {
 	return s.annulled || s.last >= 0 && (!s.withdrawn || newest)
 }
 
@@ -95,9 +95,9 @@ func (w *walk) tellsOf(i uint32) fate {
 	return w.told[i]
 }
 
-// walkOn advances along the accepted part of the registrar's branch. It pauses after a closing,
+// advanceWalk advances along the accepted part of the registrar's branch. It pauses after a closing,
 // because later entries need citations in time.
-func (t *tally) walkOn() {
+func (t *tally) advanceWalk() {
 	for ; t.next < len(t.ballot.events); t.next++ {
 		i := t.ballot.events[t.next]
 		e := &t.ev.list[i]
@@ -107,7 +107,7 @@ func (t *tally) walkOn() {
 		if !t.countsOnBranch(e.id) {
 			return
 		}
-		if t.general(e) != undecided {
+		if t.checkStateless(e) != undecided {
 			continue
 		}
 		out := t.step(i, e)
@@ -177,14 +177,14 @@ func (t *tally) step(i uint32, e *event) fate {
 
 // register judges a registration, and adds it if it is accepted.
 func (t *tally) register(i uint32, e *event) fate {
-	r := voterReg{Registration: t.ev.regs[e.reg].registration, event: i, number: e.reg, class: OnRoll, voter: -1, older: -1, newer: -1, standing: standing{last: -1}}
+	r := voterReg{Registration: t.ev.regs[e.reg].registration, event: i, number: e.reg, class: OnRoll, voter: -1, older: -1, newer: -1, standing: regStatus{last: -1}}
 	old, out := t.replacedBy(e)
 	if out != undecided {
 		return out
 	}
 	out = registered
 	switch {
-	case old < 0 && t.active(r.VoterID) >= 0 || t.def.Sealed != nil && t.ofAnother(r.Card, old):
+	case old < 0 && t.active(r.VoterID) >= 0 || t.def.Sealed != nil && t.cardTaken(r.Card, old):
 		return duplicateRegistration
 	case t.def.Sealed != nil && old < 0 && r.Weight > sealed.MaxWeight-t.weight:
 		return isMalformed
@@ -220,10 +220,10 @@ func (t *tally) replacedBy(e *event) (old int32, out fate) {
 	return old, undecided
 }
 
-// ofAnother reports whether a card already belongs to a voter other than that of the replaced
+// cardTaken reports whether a card already belongs to a voter other than that of the replaced
 // registration old, which may be -1. Someone who registers another voter's key cannot vote with it,
 // but a sealed ballot is verified by card, so the two voters would be indistinguishable.
-func (t *tally) ofAnother(card CardKey, old int32) bool {
+func (t *tally) cardTaken(card CardKey, old int32) bool {
 	n := t.ofCard(card)
 	return n >= 0 && t.regs[n].voter >= 0 && (old < 0 || t.regs[n].voter != t.regs[old].voter)
 }

@@ -117,8 +117,8 @@ func (b *board) carries(ballot record.ContentID, o ledger.Origin, id count.ID) {
 	}
 }
 
-// again rebuilds the board from the entries that remain in the domain.
-func (b *board) again(g *count.Graph, in func(count.ID) bool) {
+// rebuild rebuilds the board from the entries that remain in the domain.
+func (b *board) rebuild(g *count.Graph, in func(count.ID) bool) {
 	b.facts = slices.DeleteFunc(b.facts, func(f fact) bool { return !in(f.id) })
 	b.defined = slices.DeleteFunc(b.defined, func(d Ballot) bool { return !in(d.id) })
 	b.clear()
@@ -321,7 +321,7 @@ func (c *closing) closed(g *count.Graph, quorum int) bool {
 			continue
 		}
 		if !m.looked {
-			if tries++; tries > mostCloses {
+			if tries++; tries > maxCloses {
 				return false
 			}
 			viewed := 0
@@ -339,6 +339,6 @@ func (c *closing) closed(g *count.Graph, quorum int) bool {
 	return false
 }
 
-// mostCloses is the maximum number of closes of one ballot examined per call. Each takes time
+// maxCloses is the maximum number of closes of one ballot examined per call. Each takes time
 // proportional to the number of entries since the views.
-const mostCloses = 64
+const maxCloses = 64

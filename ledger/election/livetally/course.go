@@ -42,7 +42,7 @@ type DeskCourse struct {
 
 // Course returns the progress of an official ballot.
 func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Course, error) {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return nil, err
 	}
 	e.mu.Lock()
@@ -81,7 +81,7 @@ func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Cours
 		}
 	}
 	for _, m := range b.marks {
-		if m.event.Action == election.ActionClose && e.graph.Precedes(answered.id, m.id) && len(c.Closes) < mostCloses {
+		if m.event.Action == election.ActionClose && e.graph.Precedes(answered.id, m.id) && len(c.Closes) < maxCloses {
 			c.Closes = append(c.Closes, m.at)
 		}
 	}

@@ -21,12 +21,12 @@
 //
 // # Files
 //
-//	elections.go  following the store
-//	results.go    queries and cached counts
-//	course.go     a ballot's progress
-//	outlook.go    whether the count can still refuse a vote
-//	checked.go    persistent cache of verified card signatures
-//	board.go      ballot state that needs no counting
-//	duty.go       this node's duties, and whom a ballot is waiting for
-//	run.go        the background loop
+//	elections.go       following the store
+//	results.go         queries and cached counts
+//	course.go          a ballot's progress
+//	outlook.go         whether the count can still refuse a vote
+//	signaturecache.go  persistent cache of verified card signatures
+//	board.go           ballot state that needs no counting
+//	duty.go            this node's duties, and whom a ballot is waiting for
+//	run.go             the background loop
 package livetally

@@ -14,8 +14,8 @@ import (
 	"pyvnode/ledger/store"
 )
 
-// outlook holds the inputs for deciding which entries this node must write.
-type outlook struct {
+// dutyContext holds the inputs for deciding which entries this node must write.
+type dutyContext struct {
 	counter *count.Counter
 	held    *store.Held
 	now     time.Time
@@ -33,13 +33,13 @@ type step struct {
 	cite     map[ledger.Origin]uint64
 }
 
-// mostBefore is the maximum number of witness entries before a view.
-const mostBefore = 64
+// maxWitnessesBeforeView is the maximum number of witness entries before a view.
+const maxWitnessesBeforeView = 64
 
 // due returns the entries that this node should write now, in order, and when to check again. A
 // zero time means only after a change. It depends only on o and the domain, so a node can stop
 // after any step and resume later.
-func (b *board) due(o *outlook) (steps []step, again time.Time) {
+func (b *board) due(o *dutyContext) (steps []step, again time.Time) {
 	later := func(t time.Time) {
 		if again.IsZero() || t.Before(again) {
 			again = t
@@ -91,7 +91,7 @@ func inOrder(set map[*closing]bool) []*closing {
 // citable reports whether this node's next entry can have a closing in its causal past, because it
 // can cite the closing or already depends on it. A disputed closing gets a response if it is
 // backed, since officers may state a result for it.
-func (b *board) citable(o *outlook, c *closing) bool {
+func (b *board) citable(o *dutyContext, c *closing) bool {
 	ref := store.Ref{Origin: c.at.Origin, Seq: c.at.Seq}
 	switch {
 	case c.at.Origin == b.own:
@@ -115,7 +115,7 @@ func (c *closing) unshut(held *store.Held) (desks []ledger.Origin) {
 }
 
 // shutting returns the shut that is due, which cites the closings.
-func (b *board) shutting(o *outlook) (step, bool) {
+func (b *board) shutting(o *dutyContext) (step, bool) {
 	s := step{action: election.ActionShut, cite: map[ledger.Origin]uint64{}}
 	for _, c := range inOrder(b.unshut) {
 		_, cited := s.cite[c.at.Origin]
@@ -134,7 +134,7 @@ func (b *board) shutting(o *outlook) (step, bool) {
 // fit in it. Together they cite all verified, undisputed and uncited entries of named logs, of
 // desks that serve these ballots, and of logs that carry card statements for them. Entries that
 // arrive later do not extend the plan.
-func (b *board) viewing(o *outlook, closings []*closing) (steps []step) {
+func (b *board) viewing(o *dutyContext, closings []*closing) (steps []step) {
 	view := step{action: election.ActionView}
 	var logs []ledger.Origin
 	taken := map[ledger.Origin]bool{b.own: true}
@@ -157,7 +157,7 @@ func (b *board) viewing(o *outlook, closings []*closing) (steps []step) {
 		carriers := b.carriers[c.ballot.ID]
 		add(slices.SortedFunc(maps.Keys(carriers), func(x, y ledger.Origin) int { return cmp.Compare(carriers[x], carriers[y]) })...)
 	}
-	logs = logs[:min(len(logs), (mostBefore+1)*ledger.MaxSeen)]
+	logs = logs[:min(len(logs), (maxWitnessesBeforeView+1)*ledger.MaxSeen)]
 	for len(logs) > ledger.MaxSeen {
 		steps = append(steps, step{cite: newest(o.held, logs[:ledger.MaxSeen])})
 		logs = logs[ledger.MaxSeen:]
@@ -189,8 +189,8 @@ type Awaited struct {
 	Close ledger.Origin `json:"close"`
 }
 
-// mostAwaited is the maximum number of waiting ballots that are listed.
-const mostAwaited = 64
+// maxAwaited is the maximum number of waiting ballots that are listed.
+const maxAwaited = 64
 
 // awaited lists the ballots that have a closing but no close, longest wait first.
 func (b *board) awaited(g *count.Graph, held *store.Held) (list []Awaited) {
@@ -199,7 +199,7 @@ func (b *board) awaited(g *count.Graph, held *store.Held) (list []Awaited) {
 		all[c] = true
 	}
 	for _, c := range inOrder(all) {
-		if len(list) == mostAwaited {
+		if len(list) == maxAwaited {
 			break
 		}
 		if c.closed(g, b.rules.Quorum) {

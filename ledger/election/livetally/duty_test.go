@@ -137,7 +137,7 @@ func (w *world) due() (steps []step, again time.Time) {
 	must(w.t, w.elections.Update(w.t.Context()))
 	e := w.elections
 	e.counted.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) {
-		steps, again = e.board.due(&outlook{counter: c, held: e.held, now: w.now, viewAfter: time.Minute, pace: 5 * time.Second,
+		steps, again = e.board.due(&dutyContext{counter: c, held: e.held, now: w.now, viewAfter: time.Minute, pace: 5 * time.Second,
 			shut: w.shut, viewed: w.viewed, most: election.MaxClosings})
 	})
 	return steps, again
@@ -146,7 +146,7 @@ func (w *world) due() (steps []step, again time.Time) {
 // write writes a step, as the node would.
 func (w *world) write(s step) {
 	w.t.Helper()
-	r := running{Elections: w.elections, Options: Options{Logger: slog.New(slog.DiscardHandler),
+	r := runLoop{Elections: w.elections, Options: Options{Logger: slog.New(slog.DiscardHandler),
 		Write: func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error {
 			_, err := w.store.Append(ctx, w.draft(kind, payload, nil, cite))
 			return err

@@ -43,8 +43,8 @@ type Elections struct {
 	events     *election.Events
 	board      *board
 	counts     map[countKey]*ballotCount
-	results    map[record.ContentID]*wholeResult
-	finals     map[finalKey]*wholeResult
+	results    map[record.ContentID]*cachedResult
+	finals     map[finalKey]*cachedResult
 	confirmed  map[ledger.Hash]bool // closes that were ever confirmed
 	version    uint64               // incremented by every update
 	generation uint64               // incremented when entries leave or rejoin the domain
@@ -62,7 +62,7 @@ func New(s *store.Store, counted *livecount.Ledger, own ledger.Origin) *Election
 		store: s, counted: counted, own: own, strangers: rate.NewLimiter(rate.Every(strangerEvery), strangerBurst), asked: make(chan struct{}),
 		turn: make(chan struct{}, 1), building: make(chan struct{}, 1), reporting: make(chan struct{}, 1),
 		graph: g, events: election.NewEvents(g, s.Genesis().Network()), board: newBoard(rules, own), counts: map[countKey]*ballotCount{},
-		results: map[record.ContentID]*wholeResult{}, finals: map[finalKey]*wholeResult{}, confirmed: map[ledger.Hash]bool{}, changed: make(chan struct{}),
+		results: map[record.ContentID]*cachedResult{}, finals: map[finalKey]*cachedResult{}, confirmed: map[ledger.Hash]bool{}, changed: make(chan struct{}),
 	}
 	e.awaited.Store(new([]Awaited))
 	return e
@@ -106,7 +106,7 @@ func (e *Elections) Update(ctx context.Context) error {
 	if _, err := e.counted.Update(ctx, time.Now()); err != nil {
 		return err
 	}
-	return e.goOn(ctx)
+	return e.followLocked(ctx)
 }
 
 // first processes the entries in the same pass as the ledger's initial count, if that has not run
@@ -140,9 +140,9 @@ func (e *Elections) first(ctx context.Context) error {
 	return err
 }
 
-// begun runs the first update if there has been none. After that, [Elections.Run] keeps the state
+// ensureLoaded runs the first update if there has been none. After that, [Elections.Run] keeps the state
 // current.
-func (e *Elections) begun(ctx context.Context) error {
+func (e *Elections) ensureLoaded(ctx context.Context) error {
 	e.mu.Lock()
 	begun := e.held != nil
 	e.mu.Unlock()
@@ -172,17 +172,17 @@ func (e *Elections) Changed() <-chan struct{} {
 	return e.changed
 }
 
-// atOnce is the number of entries processed per batch. Queries are served between batches.
-const atOnce = 4096
+// batchSize is the number of entries processed per batch. Queries are served between batches.
+const batchSize = 4096
 
-// arrived is a decoded entry that is joining the domain.
-type arrived struct {
+// decodedEntry is a decoded entry that is joining the domain.
+type decodedEntry struct {
 	store.HeldEntry
 	event *election.Event // nil if irrelevant to elections
 	id    count.ID        // set by join
 }
 
-func (a *arrived) place() election.Place {
+func (a *decodedEntry) place() election.Place {
 	return election.Place{Origin: a.Header.Origin, Seq: a.Header.Seq, Hash: a.Hash}
 }
 
@@ -192,11 +192,11 @@ func (e *Elections) follow(ctx context.Context) error {
 		return err
 	}
 	defer func() { <-e.turn }()
-	return e.goOn(ctx)
+	return e.followLocked(ctx)
 }
 
-// goOn implements follow. The caller holds turn.
-func (e *Elections) goOn(ctx context.Context) error {
+// followLocked implements follow. The caller holds turn.
+func (e *Elections) followLocked(ctx context.Context) error {
 	next := e.counted.Held()
 	if next == e.held {
 		return nil
@@ -204,7 +204,7 @@ func (e *Elections) goOn(ctx context.Context) error {
 	if err := e.begin(ctx, next); err != nil {
 		return err
 	}
-	for batch, err := range store.Batches(e.store.Added(ctx, e.held, next), next.Since(e.held), atOnce, e.decode) {
+	for batch, err := range store.Batches(e.store.Added(ctx, e.held, next), next.Since(e.held), batchSize, e.decode) {
 		if err != nil {
 			return err
 		}
@@ -249,7 +249,7 @@ func (e *Elections) begin(ctx context.Context, next *store.Held) error {
 		e.domain.Remove(id)
 	}
 	clear(e.counts) // rebuilt on demand
-	e.board.again(e.graph, e.domain.Has)
+	e.board.rebuild(e.graph, e.domain.Has)
 	return nil
 }
 
@@ -261,7 +261,7 @@ func (e *Elections) snapshotGraph() {
 // end finishes an update and publishes its snapshot.
 func (e *Elections) end(next *store.Held) {
 	e.reached = nil
-	e.checked.save(worthWriting)
+	e.checked.save(saveThreshold)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.held = next
@@ -313,13 +313,13 @@ func (e *Elections) registration(ctx context.Context, d *election.Definition, id
 }
 
 // decode decodes the entries that are about to join the domain.
-func (e *Elections) decode(entries []store.HeldEntry) []arrived {
-	batch, checked := make([]arrived, len(entries)), e.checked.of(entries)
-	spread(len(batch), func(from, to int) {
+func (e *Elections) decode(entries []store.HeldEntry) []decodedEntry {
+	batch, checked := make([]decodedEntry, len(entries)), e.checked.of(entries)
+	inParallel(len(batch), func(from, to int) {
 		d := election.Decoder{Network: e.store.Genesis().Network()}
 		for i := from; i < to; i++ {
 			event := eventOf(&d, entries[i].Entry, checked[i])
-			if batch[i] = (arrived{HeldEntry: entries[i], event: event}); event != nil {
+			if batch[i] = (decodedEntry{HeldEntry: entries[i], event: event}); event != nil {
 				e.events.Prepare(event)
 			}
 		}
@@ -328,7 +328,7 @@ func (e *Elections) decode(entries []store.HeldEntry) []arrived {
 }
 
 // take verifies a batch of entries and adds it to the domain.
-func (e *Elections) take(ctx context.Context, batch []arrived) error {
+func (e *Elections) take(ctx context.Context, batch []decodedEntry) error {
 	events := make([]*election.Event, 0, len(batch))
 	for i := range batch {
 		if event := batch[i].event; event != nil {
@@ -338,7 +338,7 @@ func (e *Elections) take(ctx context.Context, batch []arrived) error {
 	e.mu.Lock()
 	checks := e.events.Unchecked(events)
 	e.mu.Unlock()
-	spread(len(checks), func(from, to int) { election.CheckSignatures(checks[from:to]) })
+	inParallel(len(checks), func(from, to int) { election.CheckSignatures(checks[from:to]) })
 	for i := range batch {
 		if event := batch[i].event; event != nil && event.Checked() {
 			e.checked.add(&batch[i].HeldEntry)
@@ -359,7 +359,7 @@ func (e *Elections) take(ctx context.Context, batch []arrived) error {
 
 // carry records which strangers' logs carry statements by cards registered for an official ballot.
 // A carrier cites the registrar's log, so the registration always arrives first.
-func (e *Elections) carry(ctx context.Context, batch []arrived) error {
+func (e *Elections) carry(ctx context.Context, batch []decodedEntry) error {
 	for i := range batch {
 		a := &batch[i]
 		if a.event == nil || !a.event.Signed() || e.board.rules.Names(a.Header.Origin) {
@@ -384,8 +384,8 @@ func (e *Elections) carry(ctx context.Context, batch []arrived) error {
 	return nil
 }
 
-// spread splits the range [0, n) over all cores.
-func spread(n int, part func(from, to int)) {
+// inParallel splits the range [0, n) over all cores.
+func inParallel(n int, part func(from, to int)) {
 	const least = 64 // smaller parts are not worth a goroutine
 	size := max(least, (n+runtime.GOMAXPROCS(0)-1)/runtime.GOMAXPROCS(0))
 	var all sync.WaitGroup
@@ -400,7 +400,7 @@ func spread(n int, part func(from, to int)) {
 }
 
 // join adds one entry to the domain. The caller holds mu.
-func (e *Elections) join(a *arrived) {
+func (e *Elections) join(a *decodedEntry) {
 	id, ok := e.graph.Find(a.Header.Origin, a.Header.Seq, a.Hash)
 	if !ok || !e.domain.Add(id) {
 		return

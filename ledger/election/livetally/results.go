@@ -21,12 +21,12 @@ import (
 // Limits on live counts. Ballots are counted only on demand, so a stranger who defines thousands of
 // them costs nothing.
 const (
-	mostCounts = 16               // live counts kept at a time
-	idle       = 10 * time.Minute // how long an unused count is kept
-	mostFinals = 16               // size of each cache of full results (current, and as of an entry)
+	maxCounts        = 16               // live counts kept at a time
+	idle             = 10 * time.Minute // how long an unused count is kept
+	maxCachedResults = 16               // size of each cache of full results (current, and as of an entry)
 
 	// Rate limit for counts started by strangers.
-	strangerEvery, strangerBurst = 10 * time.Second, mostCounts
+	strangerEvery, strangerBurst = 10 * time.Second, maxCounts
 )
 
 // ballotCount is a live count and the time of its last use.
@@ -42,8 +42,8 @@ type countKey struct {
 	word   bool
 }
 
-// moment is a snapshot of the state, for counting one ballot in the background.
-type moment struct {
+// ballotSnapshot is a snapshot of the state, for counting one ballot in the background.
+type ballotSnapshot struct {
 	graph      *count.Graph
 	events     *election.Events
 	domain     count.Set
@@ -52,16 +52,16 @@ type moment struct {
 	generation uint64
 }
 
-// moment returns a snapshot of the current state. The caller holds mu.
-func (e *Elections) moment(ballot record.ContentID) *moment {
+// snapshot returns a snapshot of the current state. The caller holds mu.
+func (e *Elections) snapshot(ballot record.ContentID) *ballotSnapshot {
 	g := new(count.Graph)
 	e.graph.Snapshot(g)
-	return &moment{g, e.events.Snapshot(g, ballot), e.domain.Clone(), e.highest, e.version, e.generation}
+	return &ballotSnapshot{g, e.events.Snapshot(g, ballot), e.domain.Clone(), e.highest, e.version, e.generation}
 }
 
-// wholeResult is a cached full result, which can be large. For the live domain it is valid for one
+// cachedResult is a cached full result, which can be large. For the live domain it is valid for one
 // version.
-type wholeResult struct {
+type cachedResult struct {
 	*election.Result
 	version    uint64
 	generation uint64
@@ -70,8 +70,8 @@ type wholeResult struct {
 }
 
 // remember wraps a result for caching.
-func (e *Elections) remember(r *election.Result, of *moment) *wholeResult {
-	return &wholeResult{r, of.version, of.generation, time.Now(), sync.OnceValues(func() (*election.Document, error) {
+func (e *Elections) remember(r *election.Result, of *ballotSnapshot) *cachedResult {
+	return &cachedResult{r, of.version, of.generation, time.Now(), sync.OnceValues(func() (*election.Document, error) {
 		return r.Document(e.store.Genesis().Network())
 	})}
 }
@@ -82,7 +82,7 @@ func (e *Elections) Document(r *election.Result) (*election.Document, error) {
 	e.mu.Lock()
 	all := slices.AppendSeq(slices.Collect(maps.Values(e.results)), maps.Values(e.finals))
 	e.mu.Unlock()
-	if i := slices.IndexFunc(all, func(known *wholeResult) bool { return known.Result == r }); i >= 0 {
+	if i := slices.IndexFunc(all, func(known *cachedResult) bool { return known.Result == r }); i >= 0 {
 		return all[i].document()
 	}
 	return r.Document(e.store.Genesis().Network())
@@ -92,7 +92,7 @@ func (e *Elections) Document(r *election.Result) (*election.Document, error) {
 // there is a valid close, it is the result of that close. The result is counted from scratch,
 // reporting to progress if that is not nil, and cached until something changes.
 func (e *Elections) Result(ctx context.Context, ballot record.ContentID, progress func(done, total uint64)) (*election.Result, error) {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return nil, err
 	}
 	if err := e.official(ballot); err != nil {
@@ -112,7 +112,7 @@ func (e *Elections) Result(ctx context.Context, ballot record.ContentID, progres
 		e.mu.Unlock()
 		return known.Result, nil
 	}
-	now := e.moment(ballot)
+	now := e.snapshot(ballot)
 	e.mu.Unlock()
 	var result *election.Result
 	var err error
@@ -126,7 +126,7 @@ func (e *Elections) Result(ctx context.Context, ballot record.ContentID, progres
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if len(e.results) >= mostFinals {
+	if len(e.results) >= maxCachedResults {
 		clear(e.results)
 	}
 	e.results[ballot] = e.remember(result, now)
@@ -135,7 +135,7 @@ func (e *Elections) Result(ctx context.Context, ballot record.ContentID, progres
 
 // isCurrent reports whether a cached result is still valid. The result of a close stays valid as
 // long as no entry leaves the domain and the registrar's log does not fork. The caller holds mu.
-func (e *Elections) isCurrent(r *wholeResult) bool {
+func (e *Elections) isCurrent(r *cachedResult) bool {
 	if r.version == e.version || r.Close == nil || r.generation != e.generation {
 		return r.version == e.version
 	}
@@ -145,13 +145,13 @@ func (e *Elections) isCurrent(r *wholeResult) bool {
 
 // mayOpen reports whether the trustees of a sealed ballot may have published more partial
 // decryptions since r was cached. The caller holds mu.
-func (e *Elections) mayOpen(r *wholeResult) bool {
+func (e *Elections) mayOpen(r *cachedResult) bool {
 	return r.Unsettled() && (r.version != e.version || r.generation != e.generation)
 }
 
 // open applies the trustees' latest records to an unsettled sealed result. It returns other results
 // unchanged.
-func (e *Elections) open(r *election.Result, now *moment) (*election.Result, error) {
+func (e *Elections) open(r *election.Result, now *ballotSnapshot) (*election.Result, error) {
 	if !r.Unsettled() {
 		return r, nil
 	}
@@ -192,7 +192,7 @@ func (e *Elections) Overview(ctx context.Context, ballot record.ContentID, progr
 
 // Definition returns the definition of an official ballot.
 func (e *Elections) Definition(ctx context.Context, ballot record.ContentID) (*election.Definition, error) {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return nil, err
 	}
 	if err := e.official(ballot); err != nil {
@@ -205,7 +205,7 @@ func (e *Elections) Definition(ctx context.Context, ballot record.ContentID) (*e
 
 // Newest returns the latest amendment of a ballot, or the ballot itself if it has none.
 func (e *Elections) Newest(ctx context.Context, ballot record.ContentID) (record.ContentID, error) {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return ballot, err
 	}
 	e.mu.Lock()
@@ -215,7 +215,7 @@ func (e *Elections) Newest(ctx context.Context, ballot record.ContentID) (record
 
 // Weakened returns the secret ballots that a definition amends without keeping their secrecy.
 func (e *Elections) Weakened(ctx context.Context, def *election.Definition) (ids []record.ContentID, err error) {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return nil, err
 	}
 	e.mu.Lock()
@@ -249,7 +249,7 @@ func (e *Elections) Said(ctx context.Context, ballot record.ContentID) (said *ce
 // Unled returns those of the given entries that are in other logs and not yet in the causal past of
 // this node's log.
 func (e *Elections) Unled(ctx context.Context, places []election.Place) (unled []election.Place, err error) {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return nil, err
 	}
 	e.mu.Lock()
@@ -276,7 +276,7 @@ func (e *Elections) frozen(o ledger.Origin) (from uint64, frozen bool) {
 
 // Beside returns a ballot's challenges and stated results, including those after its close.
 func (e *Elections) Beside(ctx context.Context, ballot record.ContentID, progress func(done, total uint64)) (*election.Beside, error) {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return nil, err
 	}
 	if err := e.official(ballot); err != nil {
@@ -321,7 +321,7 @@ func (e *Elections) Registrations(ctx context.Context, ballot record.ContentID, 
 // Story returns the events that match a name, and all other events of the same voters; see
 // [election.Events.Story].
 func (e *Elections) Story(ctx context.Context, ballot record.ContentID, name string) ([]election.Subject, error) {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return nil, err
 	}
 	e.mu.Lock()
@@ -331,7 +331,7 @@ func (e *Elections) Story(ctx context.Context, ballot record.ContentID, name str
 
 // Locate returns a ballot's events with the given IDs, in no particular order.
 func (e *Elections) Locate(ctx context.Context, ballot record.ContentID, ids map[ledger.Hash]bool) ([]election.Subject, error) {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return nil, err
 	}
 	e.mu.Lock()
@@ -379,7 +379,7 @@ func (e *BusyError) Error() string {
 // zero key for the ballot alone. Strangers may call it, so starting a new count is rate-limited and
 // can fail with a [*BusyError]. An unknown ballot yields an [*election.UnknownBallotError].
 func (e *Elections) Card(ctx context.Context, ballot record.ContentID, card election.CardKey) (s election.CardState, err error) {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return s, err
 	}
 	if err := e.official(ballot); err != nil {
@@ -415,7 +415,7 @@ func (e *Elections) ProofsHold(in *sealed.Election, s *election.Statement, card 
 
 // count calls use with an up-to-date count. use must return quickly.
 func (e *Elections) count(ctx context.Context, of countKey, progress func(done, total uint64), use func(*election.Live) error) error {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return err
 	}
 	if err := e.official(of.ballot); err != nil {
@@ -454,12 +454,12 @@ func (e *Elections) use(of countKey, use func(*election.Live) error) (done bool,
 // It reports false if entries left or rejoined the domain, in which case the caller must retry.
 func (e *Elections) build(ctx context.Context, of countKey, progress func(done, total uint64), use func(*election.Live) error) (done bool, err error) {
 	e.mu.Lock()
-	now := e.moment(of.ballot)
+	now := e.snapshot(of.ballot)
 	e.mu.Unlock()
 	live := election.NewLive(now.graph, e.rulesOf(of), now.events, of.ballot)
 	tell, taken, total := tellOf(ctx, progress), uint64(0), uint64(now.domain.Len())
 	for id := range now.domain.All() {
-		if live.Add(id); taken%atOnce == 0 {
+		if live.Add(id); taken%batchSize == 0 {
 			if err := tell(taken, total); err != nil {
 				return false, err
 			}
@@ -509,14 +509,14 @@ func (e *Elections) rulesOf(of countKey) *ledger.Rules {
 // evict drops idle counts and results, and then the least recently used counts if there are too
 // many. It keeps the count given by but. The caller holds mu.
 func (e *Elections) evict(but countKey) {
-	maps.DeleteFunc(e.results, func(_ record.ContentID, r *wholeResult) bool { return time.Since(r.asked) >= idle })
-	maps.DeleteFunc(e.finals, func(_ finalKey, r *wholeResult) bool { return time.Since(r.asked) >= idle })
+	maps.DeleteFunc(e.results, func(_ record.ContentID, r *cachedResult) bool { return time.Since(r.asked) >= idle })
+	maps.DeleteFunc(e.finals, func(_ finalKey, r *cachedResult) bool { return time.Since(r.asked) >= idle })
 	for id, c := range e.counts {
 		if id != but && time.Since(c.asked) >= idle {
 			delete(e.counts, id)
 		}
 	}
-	for len(e.counts) > mostCounts {
+	for len(e.counts) > maxCounts {
 		var oldest countKey
 		var at time.Time
 		for id, c := range e.counts {
@@ -544,7 +544,7 @@ type finalKey struct {
 // CountAt counts a ballot over the causal past of an entry. The result never changes, except that a
 // sealed ballot's tally is decrypted as the trustees' records arrive.
 func (e *Elections) CountAt(ctx context.Context, ballot record.ContentID, at election.Place, progress func(done, total uint64)) (*election.Result, error) {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return nil, err
 	}
 	if err := acquire(ctx, e.reporting); err != nil {
@@ -564,7 +564,7 @@ func (e *Elections) CountAt(ctx context.Context, ballot record.ContentID, at ele
 		e.mu.Unlock()
 		return nil, &NotFoundError{store.Ref{Origin: at.Origin, Seq: at.Seq}}
 	}
-	now := e.moment(ballot)
+	now := e.snapshot(ballot)
 	e.mu.Unlock()
 	var r *election.Result
 	var err error
@@ -580,7 +580,7 @@ func (e *Elections) CountAt(ctx context.Context, ballot record.ContentID, at ele
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if len(e.finals) >= mostFinals {
+	if len(e.finals) >= maxCachedResults {
 		clear(e.finals)
 	}
 	e.finals[key] = e.remember(r, now)
@@ -661,7 +661,7 @@ type Ballot struct {
 
 // Ballots returns all ballots, official ones first, in order of arrival.
 func (e *Elections) Ballots(ctx context.Context) ([]Ballot, error) {
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return nil, err
 	}
 	e.mu.Lock()
@@ -689,7 +689,7 @@ func (s Safety) Safe() bool { return s.Vote.Confirmed && s.Registration.Confirme
 // Safe returns the confirmation status of a desk's vote or of a carrier of a card's statement.
 func (e *Elections) Safe(ctx context.Context, at election.Place) (Safety, error) {
 	var s Safety
-	if err := e.begun(ctx); err != nil {
+	if err := e.ensureLoaded(ctx); err != nil {
 		return s, err
 	}
 	stored, err := e.store.Get(ctx, store.Ref{Origin: at.Origin, Seq: at.Seq})

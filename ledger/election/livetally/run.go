@@ -46,7 +46,7 @@ func (e *Elections) Run(ctx context.Context, o Options) error {
 	if o.WitnessAfter == 0 {
 		o.WitnessAfter = livecount.DefaultWitnessAfter
 	}
-	r := running{Elections: e, Options: o, warming: make(chan struct{}, 1)}
+	r := runLoop{Elections: e, Options: o, warming: make(chan struct{}, 1)}
 	defer r.running.Wait()
 	defer e.keepChecked()
 	stored, stop := e.store.Watch()
@@ -82,8 +82,8 @@ func (e *Elections) Run(ctx context.Context, o Options) error {
 	}
 }
 
-// running is the state of the [Elections.Run] loop.
-type running struct {
+// runLoop is the state of the [Elections.Run] loop.
+type runLoop struct {
 	*Elections
 	Options
 	begun        bool
@@ -94,7 +94,7 @@ type running struct {
 
 // turn processes new entries and writes those that are due. It returns when to run again if nothing
 // changes.
-func (r *running) turn(ctx context.Context) (again time.Time, err error) {
+func (r *runLoop) turn(ctx context.Context) (again time.Time, err error) {
 	if !r.begun {
 		if r.begun = r.begins(); !r.begun {
 			return again, nil
@@ -134,7 +134,7 @@ func (r *running) turn(ctx context.Context) (again time.Time, err error) {
 
 // warm starts a background count for an unclosed ballot in which this node has a role, and evicts
 // unused counts.
-func (r *running) warm(ctx context.Context) {
+func (r *runLoop) warm(ctx context.Context) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for id := range r.board.parts {
@@ -143,7 +143,7 @@ func (r *running) warm(ctx context.Context) {
 		}
 		if c := r.counts[countKey{ballot: id}]; c != nil && !c.live.Anew() {
 			c.asked = time.Now()
-		} else if len(r.counts) < mostCounts && len(r.warming) == 0 {
+		} else if len(r.counts) < maxCounts && len(r.warming) == 0 {
 			r.start(ctx, id)
 		}
 	}
@@ -151,7 +151,7 @@ func (r *running) warm(ctx context.Context) {
 }
 
 // start counts a ballot in the background.
-func (r *running) start(ctx context.Context, ballot record.ContentID) {
+func (r *runLoop) start(ctx context.Context, ballot record.ContentID) {
 	r.warming <- struct{}{}
 	r.running.Go(func() {
 		defer func() { <-r.warming }()
@@ -163,7 +163,7 @@ func (r *running) start(ctx context.Context, ballot record.ContentID) {
 
 // begins reports whether to start following the store: there was a query, or ballots exist and this
 // node writes to the ledger.
-func (r *running) begins() bool {
+func (r *runLoop) begins() bool {
 	r.mu.Lock()
 	asked := r.held != nil
 	r.mu.Unlock()
@@ -171,26 +171,26 @@ func (r *running) begins() bool {
 }
 
 // due returns the entries that this node should write now.
-func (r *running) due() (steps []step, again time.Time) {
+func (r *runLoop) due() (steps []step, again time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.held == nil {
 		return nil, again
 	}
 	r.counted.View(func(_ *count.Graph, c *count.Counter, _ *store.Held) {
-		steps, again = r.board.due(&outlook{counter: c, held: r.held, now: time.Now(), viewAfter: r.ViewAfter, pace: r.WitnessAfter,
-			shut: r.shut, viewed: r.viewed, most: mostClosings(r.board.rules.RecordLimit())})
+		steps, again = r.board.due(&dutyContext{counter: c, held: r.held, now: time.Now(), viewAfter: r.ViewAfter, pace: r.WitnessAfter,
+			shut: r.shut, viewed: r.viewed, most: maxClosings(r.board.rules.RecordLimit())})
 	})
 	return steps, again
 }
 
-// mostClosings returns how many closings fit in a record of limit bytes.
-func mostClosings(limit int) int {
+// maxClosings returns how many closings fit in a record of limit bytes.
+func maxClosings(limit int) int {
 	const rest, each = 512, 96 // bytes of fixed overhead, and per hash
 	return min(max((limit-rest)/each, 1), election.MaxClosings)
 }
 
-func (r *running) write(ctx context.Context, s step) error {
+func (r *runLoop) write(ctx context.Context, s step) error {
 	if s.action == "" {
 		return r.Write(ctx, ledger.KindWitness, new(record.Dict), s.cite)
 	}

@@ -152,7 +152,7 @@ func TestMostCounts(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "desk", []string{"registrar", "desk"}, 2, 2)
 	var ballots []record.ContentID
-	for range 3 * mostCounts {
+	for range 3 * maxCounts {
 		ballots = append(ballots, w.define("registrar"))
 	}
 	for range 2 {
@@ -161,8 +161,8 @@ func TestMostCounts(t *testing.T) {
 			if err != nil || r.Definition.ID != ballot {
 				t.Fatalf("ballot %v: %v, %v", ballot, r, err)
 			}
-			if n := len(w.elections.counts); n > mostCounts {
-				t.Fatalf("%d counts are kept, at most %d are wanted", n, mostCounts)
+			if n := len(w.elections.counts); n > maxCounts {
+				t.Fatalf("%d counts are kept, at most %d are wanted", n, maxCounts)
 			}
 		}
 	}

@@ -14,7 +14,7 @@ func Count(e *Election) (*Result, error) {
 	if err := e.validate(); err != nil {
 		return nil, err
 	}
-	c := &counting{Election: e, Result: &Result{Unit: 1}, piles: make([][]papers, e.Candidates), votes: make([]int64, e.Candidates), vacant: e.Seats}
+	c := &countState{Election: e, Result: &Result{Unit: 1}, piles: make([][]parcel, e.Candidates), votes: make([]int64, e.Candidates), vacant: e.Seats}
 	if e.Rule == ScottishSTV {
 		c.Unit = places
 	}
@@ -29,7 +29,7 @@ func Count(e *Election) (*Result, error) {
 			continue
 		}
 		c.Valid += b.Weight
-		c.give(papers{ballot: i, value: int32(c.Unit)})
+		c.give(parcel{ballot: i, value: int32(c.Unit)})
 	}
 	for round := (Round{Action: First, From: -1}); ; {
 		if err := c.end(round); err != nil {
@@ -49,19 +49,19 @@ func Count(e *Election) (*Result, error) {
 	}
 }
 
-// papers is the parcel of identical papers in one [Ballot], which always move together. It is kept
+// parcel is the parcel of identical papers in one [Ballot], which always move together. It is kept
 // small because there can be millions.
-type papers struct {
+type parcel struct {
 	ballot int
 	value  int32 // value of each paper, at most one vote
 	next   int32 // position in the ranking after the current holder
 }
 
-// counting is the state of a count in progress.
-type counting struct {
+// countState is the state of a count in progress.
+type countState struct {
 	*Election
 	*Result
-	piles      [][]papers // by candidate
+	piles      [][]parcel // by candidate
 	votes      []int64    // by candidate
 	continuing []int      // candidates neither elected nor excluded, in ascending order
 	in         [MaxCandidates]bool
@@ -71,7 +71,7 @@ type counting struct {
 }
 
 // give moves papers to their next continuing preference, and returns their total value.
-func (c *counting) give(p papers) int64 {
+func (c *countState) give(p parcel) int64 {
 	b := &c.Ballots[p.ballot]
 	worth := b.Weight * int64(p.value)
 	for _, to := range b.Ranking[p.next:] {
@@ -88,7 +88,7 @@ func (c *counting) give(p papers) int64 {
 
 // needed returns the number of votes required for election: a majority of the unexhausted votes, or
 // the quota.
-func (c *counting) needed() int64 {
+func (c *countState) needed() int64 {
 	if c.Rule == InstantRunoff {
 		return sum(c.votes)/2 + 1
 	}
@@ -96,7 +96,7 @@ func (c *counting) needed() int64 {
 }
 
 // end determines who is elected after a round's transfer, and records the round.
-func (c *counting) end(r Round) error {
+func (c *countState) end(r Round) error {
 	r.Votes, r.Exhausted, r.Lost, r.Needed = slices.Clone(c.votes), c.exhausted, c.lost, c.needed()
 	if all := sum(r.Votes) + r.Exhausted + r.Lost; all != c.Valid*c.Unit {
 		return fmt.Errorf("round %d has %d votes, want %d", len(c.Rounds)+1, all, c.Valid*c.Unit)
@@ -120,13 +120,13 @@ func (c *counting) end(r Round) error {
 }
 
 // leave removes a candidate from the continuing ones.
-func (c *counting) leave(candidate int) {
+func (c *countState) leave(candidate int) {
 	c.in[candidate] = false
 	c.continuing = slices.DeleteFunc(c.continuing, func(i int) bool { return i == candidate })
 }
 
 // next selects the candidate whose votes are transferred next. From is -1 if that needs a lot.
-func (c *counting) next() Round {
+func (c *countState) next() Round {
 	var over []int // candidates with a surplus
 	for _, i := range c.Elected {
 		if c.votes[i] > c.needed() {
@@ -145,7 +145,7 @@ func (c *counting) next() Round {
 }
 
 // transfer transfers an elected candidate's surplus, or all votes of an excluded one.
-func (c *counting) transfer(action Action, from int) error {
+func (c *countState) transfer(action Action, from int) error {
 	had, leaves := c.votes[from], c.votes[from]
 	if action == Surplus {
 		leaves -= c.needed()

@@ -7,7 +7,7 @@ import (
 
 // take selects the candidate with the most votes for a surplus, or the fewest for an exclusion.
 // Ties are broken by the latest round in which the candidates differed, and then by lot.
-func (c *counting) take(action Action, from []int) (taken int, tie *Tie) {
+func (c *countState) take(action Action, from []int) (taken int, tie *Tie) {
 	last := len(c.Rounds) - 1
 	among := extreme(action, from, c.Rounds[last].Votes)
 	if len(among) == 1 {

@@ -8,17 +8,17 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// held returns a registration's candidate events with their verdicts, and the resolution. The slice
+// resolve returns a registration's candidate events with their verdicts, and the resolution. The slice
 // is valid until the next call.
-func (t *tally) held(r int32) ([]held, holding) {
+func (t *tally) resolve(r int32) ([]candidateEvent, resolution) {
 	if t.def.Sealed == nil {
-		return t.heldIf(r, nil)
+		return t.resolveWith(r, nil)
 	}
-	return t.heldIf(r, func(h *held) bool { return t.proofOf(r, h).holds(t.ev.curve) })
+	return t.resolveWith(r, func(h *candidateEvent) bool { return t.proofOf(r, h).holds(t.ev.curve) })
 }
 
-// heldIf is like held, but calls holds to verify the proofs of a sealed vote.
-func (t *tally) heldIf(r int32, holds func(*held) bool) ([]held, holding) {
+// resolveWith is like resolve, but calls holds to verify the proofs of a sealed vote.
+func (t *tally) resolveWith(r int32, holds func(*candidateEvent) bool) ([]candidateEvent, resolution) {
 	t.work = t.work[:0]
 	reg := &t.regs[r]
 	if reg.Card != (CardKey{}) {
@@ -26,7 +26,7 @@ func (t *tally) heldIf(r int32, holds func(*held) bool) ([]held, holding) {
 	} else {
 		t.deskEvents(r)
 	}
-	slices.SortFunc(t.work, func(a, b held) int {
+	slices.SortFunc(t.work, func(a, b candidateEvent) int {
 		return cmp.Or(cmp.Compare(a.out, b.out), cmp.Compare(a.n, b.n), a.statementID.Compare(b.statementID))
 	})
 	part := t.work // undecided events sort first
@@ -36,7 +36,7 @@ func (t *tally) heldIf(r int32, holds func(*held) bool) ([]held, holding) {
 			break
 		}
 	}
-	return t.work, hold(part, t.def.Overwrite, holds)
+	return t.work, resolveEvents(part, t.def.Overwrite, holds)
 }
 
 // collect finds the votes by original clients for this ballot in the domain.
@@ -65,13 +65,13 @@ func (t *tally) statements(reg *voterReg) {
 		if !e.is(carrier) || e.action == doesChallenge || t.voteFate(e) != isCarrier {
 			continue
 		}
-		t.work = append(t.work, held{n: e.n, action: e.action, event: i, statementID: e.statementID, out: t.carried(e)})
+		t.work = append(t.work, candidateEvent{n: e.n, action: e.action, event: i, statementID: e.statementID, out: t.carried(e)})
 	}
 	if len(t.work) > 1 { // keep the best carrier of each statement
-		slices.SortFunc(t.work, func(a, b held) int {
+		slices.SortFunc(t.work, func(a, b candidateEvent) int {
 			return cmp.Or(a.statementID.Compare(b.statementID), cmp.Compare(a.out.rank(), b.out.rank()))
 		})
-		t.work = slices.CompactFunc(t.work, func(a, b held) bool { return a.statementID == b.statementID })
+		t.work = slices.CompactFunc(t.work, func(a, b candidateEvent) bool { return a.statementID == b.statementID })
 	}
 	for i := range t.work {
 		t.choose(&t.work[i])
@@ -103,7 +103,7 @@ func (t *tally) carried(e *event) fate {
 }
 
 // choose evaluates the choices of a cast.
-func (t *tally) choose(h *held) {
+func (t *tally) choose(h *candidateEvent) {
 	if h.out != undecided || h.action != doesCast || t.def.Sealed != nil {
 		return
 	}
@@ -119,7 +119,7 @@ func (t *tally) deskEvents(r int32) {
 		if e.is(carrier) || e.action == doesChallenge || t.voteFate(e) != undecided {
 			return
 		}
-		h := held{n: t.g.Seq(e.id), action: e.action, event: i, statementID: e.hash, out: t.deskTime(e)}
+		h := candidateEvent{n: t.g.Seq(e.id), action: e.action, event: i, statementID: e.hash, out: t.deskTime(e)}
 		t.choose(&h)
 		t.work = append(t.work, h)
 	}

@@ -43,9 +43,9 @@ const (
 	checkedMagic = "pyvnode/checked/1\n"
 	// maxChecked is the maximum file size in bytes, enough for a billion entries.
 	maxChecked = 128 << 20
-	// worthWriting is the number of new marks that justifies a save. Verifying that many signatures
+	// saveThreshold is the number of new marks that justifies a save. Verifying that many signatures
 	// again takes longer than writing the file for millions of entries.
-	worthWriting = 1024
+	saveThreshold = 1024
 )
 
 // OpenChecked loads the cache from a file, which need not exist. A corrupt file is ignored, which

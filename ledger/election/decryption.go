@@ -258,13 +258,13 @@ func (t *tally) settling(r *Result, sum *sealed.Sum, domain *count.Set) (first c
 	type share struct {
 		trustee int
 		given   []count.ID
-		after   followers
+		after   descendants
 	}
 	var shares []*share
 	for _, i := range t.ballot.trustees {
 		e := &t.ev.list[i]
 		says, ok := e.more.trustee.(ceremony.Share)
-		if !ok || says.Sum != hash || !domain.Has(e.id) || t.general(e) != undecided || t.ev.curve.checkShare(e.content, &says, sum, r.Sealed.Key.Key) != nil {
+		if !ok || says.Sum != hash || !domain.Has(e.id) || t.checkStateless(e) != undecided || t.ev.curve.checkShare(e.content, &says, sum, r.Sealed.Key.Key) != nil {
 			continue
 		}
 		at := slices.IndexFunc(shares, func(s *share) bool { return s.trustee == says.Trustee })

@@ -1,28 +1,28 @@
 package election
 
-// voting holds the state of all voters and their running totals (rules 3 and 4). A voter is a
+// voterTotals holds the state of all voters and their running totals (rules 3 and 4). A voter is a
 // registration together with those it replaced after the opening.
-type voting struct {
+type voterTotals struct {
 	voters   []voter
 	totals   []QuestionTotals
 	doubtful Amount              // late, replaced and contested voters
 	changed  []int32             // voters that need recounting
 	free     map[string][]uint32 // original clients' votes by voter ID (rule 7)
 	evals    []evaluation
-	cast     []castSo          // parallel to evals
+	cast     []choiceTotals    // parallel to evals
 	evalOf   []uint32          // by choices number: index in evals plus one
 	prims    map[string]uint32 // by vprim: index in evals
-	work     []held            // scratch buffer for one registration's events
+	work     []candidateEvent  // scratch buffer for one registration's events
 }
 
-// castSo totals the counted votes that have the same evaluation.
-type castSo struct{ all, doubtful Amount }
+// choiceTotals totals the counted votes that have the same evaluation.
+type choiceTotals struct{ all, doubtful Amount }
 
 // voter is the counting state of one voter.
 type voter struct {
 	newest  int32 // index of the newest registration
 	gone    bool  // withdrawn before the opening
-	changed bool  // listed in voting.changed
+	changed bool  // listed in voterTotals.changed
 	counted ballotPaper
 }
 
@@ -46,9 +46,9 @@ const (
 	votedWithdrawn
 )
 
-// newVoting returns an empty state with capacity for the given number of voters.
-func newVoting(d *Definition, voters int) voting {
-	v := voting{voters: make([]voter, 0, voters), changed: make([]int32, 0, voters), free: map[string][]uint32{}, prims: map[string]uint32{}, totals: make([]QuestionTotals, len(d.Questions))}
+// newVoterTotals returns an empty state with capacity for the given number of voters.
+func newVoterTotals(d *Definition, voters int) voterTotals {
+	v := voterTotals{voters: make([]voter, 0, voters), changed: make([]int32, 0, voters), free: map[string][]uint32{}, prims: map[string]uint32{}, totals: make([]QuestionTotals, len(d.Questions))}
 	for i := range v.totals {
 		for _, t := range v.totals[i].parts() {
 			t.Options = make([]Amount, len(d.Questions[i].Options))
@@ -119,7 +119,7 @@ func (t *tally) addPaper(p ballotPaper, sign int64) {
 	}
 	if p.what == voted {
 		for len(t.cast) <= int(p.eval) {
-			t.cast = append(t.cast, castSo{})
+			t.cast = append(t.cast, choiceTotals{})
 		}
 		if t.cast[p.eval].all.Add(one); doubtful {
 			t.cast[p.eval].doubtful.Add(one)
@@ -183,8 +183,8 @@ func (t *tally) paperOf(v int32) ballotPaper {
 	for n := newest; n >= 0; n = t.regs[n].older {
 		r := &t.regs[n]
 		p.contested = p.contested || r.contested
-		events, h := t.held(n)
-		r.standing = standing{last: -1, used: int32(h.used), annulled: h.annulled, withdrawn: h.withdrawn}
+		events, h := t.resolve(n)
+		r.standing = regStatus{last: -1, used: int32(h.used), annulled: h.annulled, withdrawn: h.withdrawn}
 		if h.last >= 0 {
 			r.standing.last = int32(events[h.last].event)
 		}

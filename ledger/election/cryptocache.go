@@ -13,9 +13,9 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// curve caches the results of elliptic curve operations, which dominate the cost of a sealed
+// cryptoCache caches the results of elliptic curve operations, which dominate the cost of a sealed
 // ballot. They do not depend on the domain, so all counts share the cache.
-type curve struct {
+type cryptoCache struct {
 	mu    sync.Mutex
 	votes map[proofKey]bool
 	// Verification results for partial decryptions, by record and sum. Anyone can write any number
@@ -27,13 +27,13 @@ type curve struct {
 	elections map[record.ContentID]*sealed.Election // by ballot ID, for ballots that some count found opened
 }
 
-func newCurve() *curve {
-	return &curve{votes: map[proofKey]bool{}, shares: map[shareKey]error{}, cards: map[CardKey]bool{}, keys: map[ledger.Hash]*ceremony.KeyState{},
+func newCryptoCache() *cryptoCache {
+	return &cryptoCache{votes: map[proofKey]bool{}, shares: map[shareKey]error{}, cards: map[CardKey]bool{}, keys: map[ledger.Hash]*ceremony.KeyState{},
 		elections: map[record.ContentID]*sealed.Election{}}
 }
 
-// remembered looks up a key in one of the cache's maps, computing and storing the value on a miss.
-func remembered[K comparable, V any](c *curve, in map[K]V, of K, find func() V) V {
+// memoize looks up a key in one of the cache's maps, computing and storing the value on a miss.
+func memoize[K comparable, V any](c *cryptoCache, in map[K]V, of K, find func() V) V {
 	c.mu.Lock()
 	v, ok := in[of]
 	c.mu.Unlock()
@@ -47,8 +47,8 @@ func remembered[K comparable, V any](c *curve, in map[K]V, of K, find func() V) 
 }
 
 // has reports whether a card's key is a valid point for verifying sealed votes.
-func (c *curve) has(card CardKey) bool {
-	return remembered(c, c.cards, card, func() bool { return sealed.CheckPoint(sealed.Point(card)) == nil })
+func (c *cryptoCache) has(card CardKey) bool {
+	return memoize(c, c.cards, card, func() bool { return sealed.CheckPoint(sealed.Point(card)) == nil })
 }
 
 // shareKey identifies a trustee's partial decryption of a sum.
@@ -58,8 +58,8 @@ type shareKey struct {
 }
 
 // checkShare verifies the partial decryption in a record.
-func (c *curve) checkShare(id record.ContentID, share *ceremony.Share, sum *sealed.Sum, key *sealed.Key) error {
-	return remembered(c, c.shares, shareKey{id, share.Sum}, func() error { return sum.CheckShare(key, &share.Share) })
+func (c *cryptoCache) checkShare(id record.ContentID, share *ceremony.Share, sum *sealed.Sum, key *sealed.Key) error {
+	return memoize(c, c.shares, shareKey{id, share.Sum}, func() error { return sum.CheckShare(key, &share.Share) })
 }
 
 // proofKey identifies the proofs of a vote by half of the statement ID, which also determines the
@@ -79,16 +79,16 @@ func proofIn(in *sealed.Election, statement ledger.Hash, card CardKey, vote []by
 	return proof{proofKey{[ledger.HashSize / 2]byte(statement[:]), [ledger.HashSize / 2]byte(hash[:])}, in, card, vote}
 }
 
-func (t *tally) proofOf(r int32, h *held) proof {
+func (t *tally) proofOf(r int32, h *candidateEvent) proof {
 	return proofIn(t.key.Election, h.statementID, t.regs[r].Card, t.ev.list[h.event].more.sealed)
 }
 
 func (p proof) check() bool { return p.in.CheckVote(sealed.Point(p.card), p.vote) == nil }
 
-func (p proof) holds(c *curve) bool { return remembered(c, c.votes, p.proofKey, p.check) }
+func (p proof) holds(c *cryptoCache) bool { return memoize(c, c.votes, p.proofKey, p.check) }
 
 // knows returns the cached verification result for p, if there is one.
-func (c *curve) knows(p proof) (holds, known bool) {
+func (c *cryptoCache) knows(p proof) (holds, known bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	holds, known = c.votes[p.proofKey]
@@ -103,7 +103,7 @@ func (ev *Events) ProofsHold(in *sealed.Election, s *Statement, card CardKey) bo
 	holds, known := ev.curve.knows(p)
 	if !known {
 		if holds = p.check(); holds {
-			remembered(ev.curve, ev.curve.votes, p.proofKey, func() bool { return true })
+			memoize(ev.curve, ev.curve.votes, p.proofKey, func() bool { return true })
 		}
 	}
 	return holds
@@ -112,7 +112,7 @@ func (ev *Events) ProofsHold(in *sealed.Election, s *Statement, card CardKey) bo
 // ProofCheck is a pending verification of a sealed vote's proofs.
 type ProofCheck struct {
 	proof
-	curve *curve
+	curve *cryptoCache
 }
 
 // CheckProofs verifies proofs in parallel and caches the results for all counts.
@@ -128,7 +128,7 @@ func (ev *Events) Unproven(events []*Event) (checks []ProofCheck) {
 	of := map[uint32]int{} // number of votes by registration
 	for _, e := range events {
 		s := e.Statement
-		if s == nil || s.Sealed == nil || e.signature != right {
+		if s == nil || s.Sealed == nil || e.signature != signatureValid {
 			continue
 		}
 		ev.curve.mu.Lock()
@@ -168,7 +168,7 @@ func (t *tally) prove() {
 	var all []proof
 	for _, v := range t.changed {
 		for n := t.voters[v].newest; n >= 0 && !t.voters[v].gone; n = t.regs[n].older {
-			t.heldIf(n, func(h *held) bool {
+			t.resolveWith(n, func(h *candidateEvent) bool {
 				all = append(all, t.proofOf(n, h))
 				return true
 			})
@@ -204,7 +204,7 @@ func (t *tally) keyOf(opening *event) *ceremony.KeyState {
 	if named == nil || len(named.Ready) != len(t.def.Sealed.Trustees) {
 		return nil
 	}
-	key := remembered(t.ev.curve, t.ev.curve.keys, opening.hash, func() *ceremony.KeyState {
+	key := memoize(t.ev.curve, t.ev.curve.keys, opening.hash, func() *ceremony.KeyState {
 		held := t.trusteesIn(t.g.Past(opening.id))
 		held.Opened = named.Ready
 		key, err := t.def.Ceremony(t.ev.network).KeyState(held)
@@ -241,7 +241,7 @@ func (t *tally) trusteesIn(domain *count.Set) *ceremony.Held {
 	held := new(ceremony.Held)
 	for _, i := range t.ballot.trustees {
 		e := &t.ev.list[i]
-		if domain.Has(e.id) && t.general(e) == undecided {
+		if domain.Has(e.id) && t.checkStateless(e) == undecided {
 			held.Records = append(held.Records, ceremony.Record{ID: e.content, Trustee: t.def.trustee(t.rules, t.g.Origin(e.id)), Seq: t.g.Seq(e.id),
 				Disputed: t.disputed(e.id, domain), Says: e.more.trustee})
 		}

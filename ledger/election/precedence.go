@@ -4,9 +4,9 @@ import (
 	"pyvnode/ledger"
 )
 
-// held is an eligible event of one registration: a valid statement by its card or an event by its
+// candidateEvent is an eligible event of one registration: a valid statement by its card or an event by its
 // desk that is in time and has valid choices.
-type held struct {
+type candidateEvent struct {
 	n           uint64 // statement number, or the position of a desk's event
 	action      actionNumber
 	eval        uint32 // for a cast: index of the evaluated choices
@@ -15,20 +15,20 @@ type held struct {
 	out         fate
 }
 
-// holding is the result of resolving a registration's events.
-type holding struct {
+// resolution is the result of resolving a registration's events.
+type resolution struct {
 	last      int // index of the winning cast, uncast or withdrawal; -1 if none
 	annulled  bool
 	withdrawn bool
 	used      int // statement numbers consumed by casts and uncasts
 }
 
-// hold picks the winner among a registration's events, which must be sorted by n, and assigns
+// resolveEvents picks the winner among a registration's events, which must be sorted by n, and assigns
 // verdicts to all of them (rule 4). limit is how often a vote may be replaced, or -1 for no limit.
 // For a sealed ballot, holds verifies the proofs of a cast. It is called last, and only for votes
 // within the limit, to prevent denial of service.
-func hold(events []held, limit int, holds func(*held) bool) holding {
-	h := holding{last: -1}
+func resolveEvents(events []candidateEvent, limit int, holds func(*candidateEvent) bool) resolution {
+	h := resolution{last: -1}
 	end := -1 // the effective withdrawal, which has the lowest n
 	for i := range events {
 		if events[i].action != doesWithdraw {
@@ -52,14 +52,14 @@ func hold(events []held, limit int, holds func(*held) bool) holding {
 		switch {
 		case votes == 0:
 		case end >= 0 && events[from].n > events[end].n:
-			all(group, refusedWithdrawn)
-		case votes == 1 && only(group).action == doesUncast && (h.last < 0 || events[h.last].action == doesUncast):
-			all(group, unchanged)
+			setVerdicts(group, refusedWithdrawn)
+		case votes == 1 && singleVote(group).action == doesUncast && (h.last < 0 || events[h.last].action == doesUncast):
+			setVerdicts(group, unchanged)
 		case limit >= 0 && h.used > limit:
-			all(group, overwriteLimit)
-		case votes == 1 && holds != nil && only(group).action == doesCast && !holds(only(group)):
+			setVerdicts(group, overwriteLimit)
+		case votes == 1 && holds != nil && singleVote(group).action == doesCast && !holds(singleVote(group)):
 			h.used++
-			only(group).out = badProof
+			singleVote(group).out = badProof
 		default:
 			h.used++
 			if h.last >= 0 {
@@ -67,7 +67,7 @@ func hold(events []held, limit int, holds func(*held) bool) holding {
 			}
 			h.last, h.annulled = -1, votes > 1
 			if h.annulled {
-				all(group, equivocation)
+				setVerdicts(group, equivocation)
 				break
 			}
 			for i := from; i < to; i++ {
@@ -82,7 +82,7 @@ func hold(events []held, limit int, holds func(*held) bool) holding {
 		if h.last >= 0 {
 			events[h.last].out = superseded
 		}
-		return holding{last: end, withdrawn: true, used: h.used}
+		return resolution{last: end, withdrawn: true, used: h.used}
 	}
 	if h.last >= 0 {
 		if events[h.last].out = counted; events[h.last].action == doesUncast {
@@ -92,8 +92,8 @@ func hold(events []held, limit int, holds func(*held) bool) holding {
 	return h
 }
 
-// all assigns one verdict to every event in a group except withdrawals.
-func all(group []held, out fate) {
+// setVerdicts assigns one verdict to every event in a group except withdrawals.
+func setVerdicts(group []candidateEvent, out fate) {
 	for i := range group {
 		if group[i].action != doesWithdraw {
 			group[i].out = out
@@ -101,8 +101,8 @@ func all(group []held, out fate) {
 	}
 }
 
-// only returns the single event in a group that is not a withdrawal.
-func only(group []held) *held {
+// singleVote returns the single event in a group that is not a withdrawal.
+func singleVote(group []candidateEvent) *candidateEvent {
 	for i := range group {
 		if group[i].action != doesWithdraw {
 			return &group[i]

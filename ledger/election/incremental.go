@@ -123,7 +123,7 @@ func (t *tally) grew(chain uint32) bool {
 		if len(chains) > 1 {
 			return false
 		}
-		t.walkOn()
+		t.advanceWalk()
 	}
 	if len(chains) > 1 {
 		t.refork(log, chains)

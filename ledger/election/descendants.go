@@ -5,8 +5,8 @@ import (
 	"pyvnode/ledger/count"
 )
 
-// followers is the lazily computed set of descendants of some root entries.
-type followers struct {
+// descendants is the lazily computed set of descendants of some root entries.
+type descendants struct {
 	set   count.Set
 	next  count.ID // first entry not yet examined
 	known int      // number of roots already processed
@@ -15,7 +15,7 @@ type followers struct {
 
 // has reports whether an entry descends from one of the roots in some. The list may have grown
 // since the previous call.
-func (f *followers) has(g *count.Graph, id count.ID, some []count.ID) bool {
+func (f *descendants) has(g *count.Graph, id count.ID, some []count.ID) bool {
 	for ; f.known < len(some); f.known++ {
 		if f.of == nil {
 			f.of, f.next = map[count.ID]bool{}, some[f.known]
@@ -35,21 +35,21 @@ func (f *followers) has(g *count.Graph, id count.ID, some []count.ID) bool {
 	return f.set.Has(id)
 }
 
-// following caches the descendants of definitions, by ballot number, and of closings.
-type following struct {
-	definitions map[uint32]*followers
-	closings    map[ledger.Hash]*followers
+// descendantCache caches the descendants of definitions, by ballot number, and of closings.
+type descendantCache struct {
+	definitions map[uint32]*descendants
+	closings    map[ledger.Hash]*descendants
 }
 
-func newFollowing() *following {
-	return &following{definitions: map[uint32]*followers{}, closings: map[ledger.Hash]*followers{}}
+func newDescendantCache() *descendantCache {
+	return &descendantCache{definitions: map[uint32]*descendants{}, closings: map[ledger.Hash]*descendants{}}
 }
 
 // sawDefinition reports whether an official definition of a ballot is in an entry's causal past.
 func (t *tally) sawDefinition(id count.ID, ballot uint32) bool {
 	f := t.following.definitions[ballot]
 	if f == nil {
-		f = new(followers)
+		f = new(descendants)
 		t.following.definitions[ballot] = f
 	}
 	return f.has(t.g, id, t.ev.ballots[ballot].official)
@@ -64,7 +64,7 @@ func (t *tally) sawClosings(e *event) bool {
 		}
 		f := t.following.closings[h]
 		if f == nil {
-			f = new(followers)
+			f = new(descendants)
 			t.following.closings[h] = f
 		}
 		if !f.has(t.g, e.id, []count.ID{t.ev.list[c.is-1].id}) {
