@@ -167,9 +167,9 @@ func (a *app) printReport(path string, networkAsked bool, r *audit.Report) error
 		rows := [][2]string{{"audited", path}, {"source", r.Source}}
 		if r.Name != "" {
 			rows = append(rows, [2]string{"network", fmt.Sprintf("%s (%s)", r.Name, r.Network)})
-			whence := "as it says itself; --network checks it"
+			whence := "self-declared; verify it with --network"
 			if networkAsked {
-				whence = "as --network asks"
+				whence = "matches --network"
 			}
 			rows = append(rows, [2]string{"", whence})
 		}
@@ -177,8 +177,10 @@ func (a *app) printReport(path string, networkAsked bool, r *audit.Report) error
 			[2]string{"entries", fmt.Sprint(r.Entries)},
 			[2]string{"records", fmt.Sprintf("%d sound", r.Records)},
 			[2]string{"signatures", fmt.Sprintf("%d checked", r.Signatures)},
-			[2]string{"index rows", fmt.Sprintf("%d compared", r.IndexRows)},
 		)
+		if r.IndexRows > 0 {
+			rows = append(rows, [2]string{"index rows", fmt.Sprintf("%d compared", r.IndexRows)})
+		}
 		if c := r.Counted; c != nil {
 			rows = append(rows, [2]string{"confirmed", confirmedText(c.Events, c.Quorum, c.Cosigners)})
 			for _, alarm := range c.Alarms {
@@ -192,7 +194,7 @@ func (a *app) printReport(path string, networkAsked bool, r *audit.Report) error
 		if r.Digest != nil {
 			rows = append(rows, [2]string{"digest", r.Digest.String()})
 		}
-		rows = append(rows, [2]string{"time", fmt.Sprintf("%v, entries per second: %.0f", r.Duration.Round(time.Millisecond), rate)})
+		rows = append(rows, [2]string{"time", fmt.Sprintf("%v (%.0f entries/s)", r.Duration.Round(time.Millisecond), rate)})
 		if err := terminal.Pairs(w, rows...); err != nil {
 			return err
 		}

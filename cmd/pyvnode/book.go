@@ -31,6 +31,7 @@ func newBookCmd(a *app) *cobra.Command {
 		newBookListCmd(a), newBookBalanceCmd(a), newBookStatementCmd(a), newBookReportCmd(a), newBookTraceCmd(a), newBookExportCmd(a), newBookInboxCmd(a), newBookCheckCmd(a),
 		newBookImportCmd(a), newBookRulesCmd(a), newBookDonorsCmd(a), newBookDonorCmd(a), newBookStatementsCmd(a), newBookTaxClaimCmd(a), newBookAcknowledgeCmd(a),
 	)
+	groupCommands(cmd, bookGroups)
 	return cmd
 }
 

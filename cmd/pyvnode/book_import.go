@@ -195,7 +195,7 @@ func (a *app) writePlan(s *statementOf, out *treasury.ImportedStatement, err err
 		{"in the book", problem.Plural(sum.Known, "line", "lines")},
 	}
 	if refused := new(problem.RefusedError); errors.As(err, &refused) && refused.Class == problem.ClassUsage {
-		told = append(told, [2]string{"quicker", refused.Detail + "; " + refused.Hint + " for all lines"})
+		told = append(told, [2]string{"hint", refused.Detail + "; " + refused.Hint + " for all lines"})
 	}
-	return terminal.Pairs(a.Stdout, append(told, [2]string{"then", "change the plan in a spreadsheet, and import the same file with --plan"})...)
+	return terminal.Pairs(a.Stdout, append(told, [2]string{"next", "change the plan in a spreadsheet, and import the same file with --plan"})...)
 }

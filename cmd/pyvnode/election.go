@@ -36,6 +36,7 @@ func newElectionCmd(a *app) *cobra.Command {
 		newElectionEventsCmd(a), newElectionResultCmd(a), newElectionCertificateCmd(a), newElectionMinutesCmd(a),
 		newElectionCheckCmd(a), newElectionCheckSealedCmd(a), newElectionExportCmd(a),
 	)
+	groupCommands(cmd, electionGroups)
 	return cmd
 }
 
@@ -215,7 +216,10 @@ func (a *app) printActed(done *ballots.Acted) error {
 		if done.DryRun {
 			return a.printPlan(w, done)
 		}
-		rows := [][2]string{{"ballot", done.Ballot.ID.String()}, {"title", done.Ballot.Title}}
+		rows := [][2]string{ballotRow(done.Ballot)}
+		if done.Action == election.ActionDefine || done.Action == ballots.ActionAmend { // the ID is new
+			rows = fullBallotRows(done.Ballot)
+		}
 		if done.Definition != nil {
 			rows = append(rows, definitionRows(done.Definition)...)
 		}
@@ -226,9 +230,7 @@ func (a *app) printActed(done *ballots.Acted) error {
 		if done.TakenOver != nil {
 			rows = append(rows, [2]string{"registered", problem.Plural(done.TakenOver.New, "voter", "voters")})
 		}
-		for _, what := range done.Changes {
-			rows = append(rows, [2]string{"now", what})
-		}
+		rows = append(rows, resultRows(done)...)
 		rows = append(rows, warningRows(done)...)
 		if done.Next != "" {
 			rows = append(rows, [2]string{"next", done.Next})
@@ -238,9 +240,29 @@ func (a *app) printActed(done *ballots.Acted) error {
 	})
 }
 
+// ballotRow names a ballot by its title and the ID prefix that commands accept.
+func ballotRow(b ballots.BallotName) [2]string {
+	return [2]string{"ballot", b.Title + " (" + b.Short() + ")"}
+}
+
+// fullBallotRows names a ballot by its title and its full ID.
+func fullBallotRows(b ballots.BallotName) [][2]string {
+	return [][2]string{{"title", b.Title}, {"ballot", b.ID.String()}}
+}
+
+// resultRows lists the effects of an action under a single label.
+func resultRows(done *ballots.Acted) (rows [][2]string) {
+	label := "result"
+	for _, change := range done.Changes {
+		rows = append(rows, [2]string{label, change})
+		label = ""
+	}
+	return rows
+}
+
 func warningRows(done *ballots.Acted) (rows [][2]string) {
 	for _, what := range done.Warnings {
-		rows = append(rows, [2]string{"look at this", what})
+		rows = append(rows, [2]string{"warning", what})
 	}
 	return rows
 }
@@ -249,7 +271,7 @@ func voterRows(done *ballots.Acted) (rows [][2]string) {
 	if done.Voter != "" {
 		rows = append(rows, [2]string{"voter", done.Voter})
 	}
-	if done.Reg != "" {
+	if done.Reg != "" && (done.Voter == "" || done.Action != election.ActionCast) {
 		rows = append(rows, [2]string{"registration", done.Reg})
 	}
 	if done.Proxy != "" {
@@ -262,7 +284,7 @@ func voterRows(done *ballots.Acted) (rows [][2]string) {
 func (a *app) printPlan(w io.Writer, plan *ballots.Acted) error {
 	rows := [][2]string{{"dry run", "nothing was written"}, {"would write", string(plan.Action) + ", a record of kind " + plan.Kind}}
 	if plan.Action != election.ActionDefine && plan.Action != ballots.ActionAmend {
-		rows = append(rows, [2]string{"ballot", plan.Ballot.ID.String()}, [2]string{"title", plan.Ballot.Title})
+		rows = append(rows, ballotRow(plan.Ballot))
 	} else if plan.Definition != nil {
 		rows = append(rows, [2]string{"title", plan.Ballot.Title})
 		rows = append(rows, definitionRows(plan.Definition)...)
@@ -271,12 +293,10 @@ func (a *app) printPlan(w io.Writer, plan *ballots.Acted) error {
 	for _, at := range plan.MustCite {
 		rows = append(rows, [2]string{"must cite", placeText(at.Origin, at.Seq)})
 	}
-	for _, what := range plan.Changes {
-		rows = append(rows, [2]string{"would mean", what})
-	}
+	rows = append(rows, resultRows(plan)...)
 	rows = append(rows, warningRows(plan)...)
 	if len(plan.Drawn) > 0 {
-		rows = append(rows, [2]string{"drawn anew", strings.Join(plan.Drawn, ", ") + ": random, and another one when it is written"})
+		rows = append(rows, [2]string{"note", strings.Join(plan.Drawn, ", ") + ": random, will differ when written"})
 	}
 	if plan.Put == nil && plan.Kind == election.KindVote && plan.Action == ballots.ActionAmend { // it only goes on with the roll
 		return terminal.Pairs(w, rows...)
@@ -302,9 +322,9 @@ func (a *app) printCodes(w io.Writer, done *ballots.Acted) error {
 		rows = [][2]string{{"  code", done.Code}, {"  stored", "nowhere"}, {"  text", done.CardText}, {"  to vote", "put the text into a file, and: pyvnode vote FILE"}}
 	case done.Slip != "":
 		about = "The slip is for the voter alone: whoever has its code can find the vote."
-		rows = [][2]string{{"  code", done.Slip}, {"  ballot", done.Ballot.Short() + " " + done.Ballot.Title},
+		rows = [][2]string{{"  code", done.Slip}, {"  ballot", done.Ballot.Title + " (" + done.Ballot.Short() + ")"},
 			{"  safe", "when the vote, the registration and the opening are confirmed"},
-			{"  wrong?", "with the code: pyvnode election challenge " + done.Ballot.Short()}}
+			{"  dispute", "with the code: pyvnode election challenge " + done.Ballot.Short()}}
 	default:
 		return nil
 	}

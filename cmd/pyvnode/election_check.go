@@ -120,7 +120,7 @@ func printCheck(w io.Writer, c *registry.BallotCheck) error {
 	if len(c.Findings) > 0 {
 		found = fmt.Sprintf("%s to decide, %d to know", problem.Plural(wrong, "thing", "things"), len(c.Findings)-wrong)
 	}
-	err := terminal.Pairs(w, [2]string{"ballot", c.ID.String()}, [2]string{"title", c.Title}, [2]string{"looked at", looked}, [2]string{"found", found})
+	err := terminal.Pairs(w, ballotRow(c.BallotName), [2]string{"looked at", looked}, [2]string{"found", found})
 	for i := range c.Findings {
 		f := &c.Findings[i]
 		mark := "to know"

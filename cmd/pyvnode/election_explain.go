@@ -53,7 +53,7 @@ func (a *app) printStory(w io.Writer, s *ballots.Story) error {
 	if a.JSON() {
 		return terminal.PrintJSON(w, s)
 	}
-	rows := [][2]string{{"ballot", s.ID.String()}, {"title", s.Title}}
+	rows := [][2]string{ballotRow(s.BallotName)}
 	if s.Voter != "" {
 		rows = append(rows, [2]string{"voter", s.Voter}, [2]string{"outcome", s.Outcome})
 	}

@@ -148,7 +148,7 @@ func (a *app) printFiles(files []string) error {
 }
 
 func printForOriginal(w io.Writer, out *registry.ForOriginal) error {
-	rows := [][2]string{{"ballot", out.ID.String()}, {"title", out.Title}, {"desk", out.Desk.String()}, {"voters", fmt.Sprint(out.Voters)}}
+	rows := [][2]string{ballotRow(out.BallotName), {"desk", out.Desk.String()}, {"voters", fmt.Sprint(out.Voters)}}
 	if len(out.Files) > 2 {
 		rows = append(rows, [2]string{"names", fmt.Sprintf("of %d of them", out.Named)})
 	}

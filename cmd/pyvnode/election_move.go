@@ -90,7 +90,7 @@ func (a *app) printMoved(m *registry.Moved) error {
 		return terminal.PrintJSON(a.Stdout, m)
 	}
 	voters := func(n int) string { return problem.Plural(n, "voter", "voters") }
-	rows := [][2]string{{"ballot", m.Ballot.ID.String()}, {"title", m.Ballot.Title}}
+	rows := [][2]string{ballotRow(m.Ballot)}
 	what := "moved"
 	if m.Status == "checked" {
 		rows = append(rows, [2]string{"dry run", "nothing was written"})
@@ -105,13 +105,13 @@ func (a *app) printMoved(m *registry.Moved) error {
 		rows = append(rows, [2]string{"have voted", fmt.Sprintf("%d of them; each vote counts until its voter votes in the new way", m.Voted)})
 	}
 	if m.Held > 0 {
-		rows = append(rows, [2]string{"there before", voters(m.Held)})
+		rows = append(rows, [2]string{"unchanged", voters(m.Held)})
 	}
 	if m.Withdrawn > 0 {
 		rows = append(rows, [2]string{"withdrawn", voters(m.Withdrawn) + ", who cannot vote any more and stay as they are"})
 	}
 	for _, text := range m.Warnings {
-		rows = append(rows, [2]string{"look at this", text})
+		rows = append(rows, [2]string{"warning", text})
 	}
 	if m.Last != nil {
 		rows = append(rows, [2]string{"last entry", placeText(m.Last.Origin, m.Last.Seq)})

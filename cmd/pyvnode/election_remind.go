@@ -59,7 +59,7 @@ func (a *app) printReminders(out *registry.Reminders) error {
 		return terminal.PrintJSON(a.Stdout, out)
 	}
 	return a.Buffered(func(w io.Writer) error {
-		rows := [][2]string{{"ballot", out.Ballot.ID.String()}, {"title", out.Ballot.Title}, {"not voted", problem.Plural(out.Voters, "voter", "voters")}}
+		rows := [][2]string{ballotRow(out.Ballot), {"not voted", problem.Plural(out.Voters, "voter", "voters")}}
 		if out.Unknown > 0 {
 			rows = append(rows, [2]string{"unknown", problem.Plural(out.Unknown, "other", "others") + ", who are not in the vault"})
 		}

@@ -298,7 +298,7 @@ func (a *app) printEntered(e *registry.Entered) error {
 		if len(e.Preview) > 0 {
 			err = errors.Join(err, printPreview(w, e), terminal.PrintLine(w, ""))
 		}
-		rows := [][2]string{{"ballot", e.Ballot.ID.String()}, {"title", e.Ballot.Title},
+		rows := [][2]string{ballotRow(e.Ballot),
 			{"list", fmt.Sprintf("%s: %d wrong, %d doubtful", problem.Plural(e.Rows, "row", "rows"), e.Wrong, e.Doubtful)}}
 		if len(e.Preview) > 0 {
 			rows = append(rows, [2]string{"columns", columnsOf(e)})
@@ -310,7 +310,7 @@ func (a *app) printEntered(e *registry.Entered) error {
 		case e.Wrong > 0, e.Status == "checked" && e.Asked > 0 && e.Agree == "":
 			return errors.Join(err, terminal.Pairs(w, rows...))
 		case e.Status == "checked":
-			rows = append(rows, [2]string{"dry run", "nothing was written"}, [2]string{"would be new", problem.Plural(e.New, "voter", "voters")})
+			rows = append(rows, [2]string{"dry run", "nothing was written"}, [2]string{"would add", problem.Plural(e.New, "voter", "voters")})
 		default:
 			rows = append(rows, [2]string{"new", problem.Plural(e.New, "voter", "voters")})
 		}
@@ -324,13 +324,15 @@ func (a *app) printEntered(e *registry.Entered) error {
 		if e.Proxies > 0 {
 			rows = append(rows, [2]string{"  by proxy", problem.Plural(e.Proxies, "voter", "voters") + ", who vote by proxy"})
 		}
-		rows = append(rows, [2]string{"on it before", problem.Plural(e.Held, "voter", "voters")})
+		if e.Held > 0 {
+			rows = append(rows, [2]string{"unchanged", problem.Plural(e.Held, "voter", "voters")})
+		}
 		if e.Early != "" {
-			rows = append(rows, [2]string{"look at this", e.Early})
+			rows = append(rows, [2]string{"warning", e.Early})
 		}
 		rows = append(rows, cardRows(e.Cards, e.Sheets)...)
 		if e.Missing > 0 {
-			rows = append(rows, [2]string{"cards elsewhere", fmt.Sprintf("%d of those who were on it before; if one is lost: pyvnode election reissue", e.Missing)})
+			rows = append(rows, [2]string{"cards elsewhere", fmt.Sprintf("%d of the unchanged voters; if one is lost: pyvnode election reissue", e.Missing)})
 		}
 		if e.Last != nil {
 			rows = append(rows, [2]string{"last entry", placeText(e.Last.Origin, e.Last.Seq)})

@@ -34,7 +34,7 @@ and since when.`,
 
 // ballotRows says how far a ballot is.
 func ballotRows(s *ballots.BallotStatus, now time.Time) [][2]string {
-	rows := [][2]string{{"ballot", s.ID.String()}, {"title", s.Title}}
+	rows := fullBallotRows(s.BallotName)
 	if s.Test {
 		rows = append(rows, [2]string{"test", "this is a rehearsal"})
 	}

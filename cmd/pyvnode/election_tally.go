@@ -53,7 +53,7 @@ func printTally(w io.Writer, t *ballots.Tally) error {
 		count += "; the ballot is " + string(t.Phase)
 	}
 	secrecy := t.Secrecy()
-	rows := [][2]string{{"ballot", t.ID.String()}, {"title", t.Title}, {"count", cmp.Or(secrecy, count)}}
+	rows := [][2]string{ballotRow(t.BallotName), {"count", cmp.Or(secrecy, count)}}
 	if t.Test {
 		rows = append(rows, [2]string{"test", "this is a rehearsal"})
 	}
@@ -78,7 +78,7 @@ func printTally(w io.Writer, t *ballots.Tally) error {
 		rows = append(rows, [2]string{"digest", t.Digest.String()})
 	}
 	for _, what := range t.Beside {
-		rows = append(rows, [2]string{"beside", what})
+		rows = append(rows, [2]string{"note", what})
 	}
 	return errors.Join(terminal.PrintLine(w, ""), terminal.Pairs(w, rows...))
 }

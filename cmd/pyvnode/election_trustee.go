@@ -131,7 +131,7 @@ func (a *app) printSecret(done trusteeSecret, text string) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, done)
 	}
-	rows := [][2]string{{"ballot", done.Ballot.ID.String()}, {"title", done.Ballot.Title}, {"secret", text}}
+	rows := [][2]string{ballotRow(done.Ballot), {"secret", text}}
 	if done.Next != "" {
 		rows = append(rows, [2]string{"next", done.Next})
 	}

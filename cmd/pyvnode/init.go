@@ -84,16 +84,15 @@ func (a *app) printInitialised(g *ledger.Genesis, own ledger.Origin) error {
 		writers = "this node only"
 	}
 	rows := [][2]string{
-		{"origin", own.String()},
 		{"network", fmt.Sprintf("%s (%s)", g.Name, g.Network())},
+		{"origin", own.String()},
 		{"writers", writers},
 	}
 	rows = append(rows, vouchingRows(&g.Rules)...)
 	err := terminal.Pairs(a.Stdout, append(rows,
 		[2]string{"strength", strengthText(&g.Rules)},
-		[2]string{"key", out.Files[0] + " (keep a copy in a safe place, show it to nobody)"},
-		[2]string{"genesis", out.Files[1] + " (give it to everybody who is to join)"},
-		[2]string{"ledger", out.Files[2]},
+		[2]string{"key", out.Files[0] + " (secret: back it up)"},
+		[2]string{"genesis", out.Files[1] + " (share it with other parties)"},
 	)...)
 	here := a.dataFlag()
 	switch {

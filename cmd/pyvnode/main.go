@@ -142,6 +142,7 @@ Start a node with "pyvnode run", store a record with "pyvnode put", and check ev
 		newServiceCmd(a), newConfigCmd(a), newVersionCmd(a), newManCmd(),
 		newBenchCmd(a),
 	)
+	groupCommands(root, rootGroups)
 	return root
 }
 

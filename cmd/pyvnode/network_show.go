@@ -121,7 +121,7 @@ func vouchingRows(r *ledger.Rules) (rows [][2]string) {
 	}
 	rows = append(rows, [2]string{"vouching", v.Words})
 	if v.Advice != "" {
-		rows = append(rows, [2]string{"better", v.Advice})
+		rows = append(rows, [2]string{"hint", v.Advice})
 	}
 	return rows
 }

@@ -109,7 +109,7 @@ itself, see "pyvnode status".`,
 			if !s.Current {
 				file += ", not as this program writes it: pyvnode service install"
 			}
-			return terminal.Pairs(a.Stdout, [2]string{"file", file}, [2]string{"with the machine", s.Enabled}, [2]string{"now", s.Active})
+			return terminal.Pairs(a.Stdout, [2]string{"file", file}, [2]string{"at boot", s.Enabled}, [2]string{"state", s.Active})
 		},
 	}
 }

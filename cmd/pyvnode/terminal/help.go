@@ -42,17 +42,15 @@ func usageText(cmd *cobra.Command) string {
 		b.WriteString("\nExamples:\n" + examples(cmd.Example))
 	}
 	if cmd.HasAvailableSubCommands() {
-		b.WriteString("\nCommands:\n")
-		for _, sub := range cmd.Commands() {
-			if sub.IsAvailableCommand() || sub.Name() == "help" {
-				b.WriteString(entryText(sub.Name(), cmd.NamePadding()+columnGap, sub.Short))
-			}
+		for _, group := range cmd.Groups() {
+			b.WriteString(commandList(cmd, group))
 		}
+		b.WriteString(commandList(cmd, &cobra.Group{Title: "Commands"})) // those without a group
 	}
 	for _, part := range []struct {
 		title string
 		flags *pflag.FlagSet
-	}{{"Flags", cmd.LocalFlags()}, {"Flags of every command", cmd.InheritedFlags()}} {
+	}{{"Flags", cmd.LocalFlags()}, {"Global flags", cmd.InheritedFlags()}} {
 		if part.flags.HasAvailableFlags() {
 			b.WriteString("\n" + part.title + ":\n")
 			part.flags.VisitAll(func(f *pflag.Flag) { b.WriteString(flagText(f)) })
@@ -62,6 +60,20 @@ func usageText(cmd *cobra.Command) string {
 		b.WriteString("\n" + paragraphs(fmt.Sprintf("More about a command: %s COMMAND --help", cmd.CommandPath())) + "\n")
 	}
 	return b.String()
+}
+
+// commandList lists the subcommands in a group under its title. It returns "" if there are none.
+func commandList(cmd *cobra.Command, group *cobra.Group) string {
+	var b strings.Builder
+	for _, sub := range cmd.Commands() {
+		if sub.GroupID == group.ID && (sub.IsAvailableCommand() || sub.Name() == "help") {
+			b.WriteString(entryText(sub.Name(), cmd.NamePadding()+columnGap, sub.Short))
+		}
+	}
+	if b.Len() == 0 {
+		return ""
+	}
+	return "\n" + group.Title + ":\n" + b.String()
 }
 
 // hanging is an indented line, with more indentation where it goes on.

@@ -1,0 +1,32 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+// TestCommandGroups checks that the long command lists show every command under a heading.
+func TestCommandGroups(t *testing.T) {
+	t.Parallel()
+	root := newRootCmd(new(app))
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	for _, path := range [][]string{nil, {"book"}, {"election"}} {
+		parent, _, err := root.Find(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		usage := parent.UsageString()
+		for _, sub := range parent.Commands() {
+			if !parent.ContainsGroup(sub.GroupID) {
+				t.Errorf("%s has no group: add it to groups.go", sub.CommandPath())
+				continue
+			}
+			_, section, _ := strings.Cut(usage, "\n"+sub.GroupID+":")
+			section, _, _ = strings.Cut(section, "\n\n")
+			if !strings.Contains(section, "\n  "+sub.Name()) {
+				t.Errorf("%s is not listed under %q:\n%s", sub.CommandPath(), sub.GroupID, usage)
+			}
+		}
+	}
+}
