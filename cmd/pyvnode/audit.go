@@ -65,7 +65,7 @@ If a node is running, the audit reads a snapshot of its entries and indexes, not
 			if err != nil {
 				return err
 			}
-			if runs { // it speaks of the result
+			if runs { // the running node reports the result in its status
 				if err := health.NewAudits(path).Keep(report); err != nil {
 					a.Log.Warn("the result of this audit was not stored", "error", err)
 				}
@@ -89,7 +89,7 @@ If a node is running, the audit reads a snapshot of its entries and indexes, not
 	return cmd
 }
 
-// parseNetwork reads the value of a flag --network.
+// parseNetwork parses the value of --network.
 func parseNetwork(text string) (*ledger.Hash, error) {
 	hash, err := ledger.ParseHash(strings.ToLower(text))
 	if err != nil {
@@ -98,7 +98,7 @@ func parseNetwork(text string) (*ledger.Hash, error) {
 	return &hash, nil
 }
 
-// audit audits what is at a path, and says whether that is what a node holds that runs.
+// audit audits the ledger at path. runs reports whether it audited a running node's snapshot.
 func (a *app) audit(ctx context.Context, path string, network *ledger.Hash, noSignatures bool) (r *audit.Report, runs bool, err error) {
 	p := a.Progress("auditing", "entries", 0)
 	defer p.Stop()
@@ -129,7 +129,7 @@ func (a *app) audit(ctx context.Context, path string, network *ledger.Hash, noSi
 	return r, runs, err
 }
 
-// runningSnapshot returns what the node holds that runs on a directory; nil if none does.
+// runningSnapshot returns a snapshot from the node running on dir, or nil if there is none.
 func (a *app) runningSnapshot(ctx context.Context, dir string) (store.Snapshot, error) {
 	c, err := localapi.Dial(ctx, dir)
 	if err != nil {
@@ -143,7 +143,7 @@ func (a *app) runningSnapshot(ctx context.Context, dir string) (store.Snapshot, 
 	return snapshot, err
 }
 
-// auditResult says in one line what an audit showed, and no more than it did.
+// auditResult summarises an audit in one line, without claiming more than was checked.
 func auditResult(r *audit.Report) string {
 	switch {
 	case !r.Clean():

@@ -62,10 +62,11 @@ no secrets: keep your own copy of identity.pem, since nobody else has it. Cards 
 	return cmd
 }
 
-// passphraseWork is how hard it is to try a passphrase, as a power of two. It is set in tests; 0 is what age recommends.
+// passphraseWork is the scrypt work factor, as a power of two. Tests lower it; 0 means age's
+// default.
 var passphraseWork int
 
-// recipients returns for whom secrets are encrypted; none if nobody is named.
+// recipients returns the age recipients given by flags, if any.
 func (a *app) recipients(ctx context.Context, named []string, ask bool, from *terminal.PasswordSource) (all []age.Recipient, err error) {
 	if ask || from.File != "" {
 		if len(named) > 0 {
@@ -99,7 +100,7 @@ func (a *app) recipients(ctx context.Context, named []string, ask bool, from *te
 	return all, nil
 }
 
-// readRecipients reads a public key of age, or a file with such keys.
+// readRecipients parses an age public key, or reads a file of such keys.
 func readRecipients(text string) (all []age.Recipient, err error) {
 	parse := func(in io.Reader) error {
 		if all, err = age.ParseRecipients(in); err != nil {
@@ -133,7 +134,7 @@ func (a *app) backUp(ctx context.Context, n *node.Node, o node.BackupOptions) er
 	return a.printBackup(o.Dir, m)
 }
 
-// printBackup says what a backup has.
+// printBackup prints a summary of a backup.
 func (a *app) printBackup(dir string, m *backup.Manifest) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, struct {

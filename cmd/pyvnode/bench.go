@@ -39,7 +39,7 @@ of your ledgers. 1,000,000 entries take a few minutes and about 5 GB of disk.`,
 			}
 			o.Result = func(r bench.Result) {
 				if !text {
-					line, _ := json.Marshal(r) // a struct of numbers and texts
+					line, _ := json.Marshal(r) // cannot fail: only numbers and strings
 					fmt.Fprintf(out, "%s\n", line)
 					return
 				}
@@ -53,7 +53,7 @@ of your ledgers. 1,000,000 entries take a few minutes and about 5 GB of disk.`,
 	cmd.Flags().StringVar(&o.Dir, "dir", "", "directory to work in (default: the system's temporary directory)")
 	cmd.AddCommand(&cobra.Command{
 		Use:    "probe DIRECTORY",
-		Hidden: true, // bench calls it in a process of its own, so that memory is measured fresh
+		Hidden: true, // run in a child process, so that memory is measured from a clean start
 		Args:   terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			collectGarbageOfNode()
@@ -92,7 +92,7 @@ func printBenchResult(out interface{ Write([]byte) (int, error) }, r bench.Resul
 			err = errors.Join(err, terminal.Indented(out, line))
 		}
 	}
-	_ = err // the measuring goes on
+	_ = err // a failed write must not stop the benchmark
 }
 
 var benchColumns = []int{50, 10, 0}

@@ -35,7 +35,7 @@ func newBookCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// askBooks opens what a command reads, asks, and closes it.
+// askBooks calls do with read access to the books of a ledger.
 func (a *app) askBooks(ctx context.Context, s ledgerSource, do func(books.Books) error) error {
 	return a.openSource(ctx, s, func(c *localapi.Client) error { return do(c.Books()) }, func(r *records.Reader) error { return do(books.NewBooks(r, nil, nil, nil)) })
 }
@@ -138,7 +138,7 @@ approve it later.`,
 	})
 }
 
-// addBookFlags adds what a book has for good.
+// addBookFlags adds the flags for a book's immutable settings.
 func addBookFlags(flags *pflag.FlagSet, n *books.NewBook) {
 	flags.StringArrayVar(&n.Trustees, "trustee", nil, "party or peer ID that may agree to a successor; repeat for more")
 	flags.StringVar(&n.Approver, "approver", "", "party or peer ID that approves large amounts")
@@ -327,7 +327,7 @@ func newBookRetireCmd(a *app) *cobra.Command {
 	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], Retire: args[1]} })
 }
 
-// newBookList does the same for an answer that is a list.
+// newBookList is like [newBookQuestion] for a result that is a list.
 func newBookList[Item any](
 	a *app, cmd *cobra.Command, ask func(context.Context, books.Books, []string, problem.Progress) ([]Item, error), print func(io.Writer, []Item) error,
 ) *cobra.Command {
@@ -359,7 +359,7 @@ func newBookAsking[Out any](
 	return cmd
 }
 
-// newBookReport makes a command that asks about a book, and writes the answer as people want it.
+// newBookReport builds a command that prints a report on a book as text, CSV, HTML or JSON.
 func newBookReport[Out printable](a *app, cmd *cobra.Command, ask func(context.Context, books.Books, []string, problem.Progress) (Out, error)) *cobra.Command {
 	var f reportFlags
 	var s ledgerSource
@@ -393,16 +393,16 @@ const aboutAmounts = `
 Write AMOUNT as you usually do: 1250, 1,250.00 or 1.250,00. An ambiguous amount, such as 1,250, is refused. The
 transaction is public for ever, so leave out people's names.`
 
-// The flags of all transactions, and of those that move an amount.
+// Flags shared by all transactions, and by those that post an amount.
 const (
 	ofAll   = "ref date "
 	ofMoves = ofAll + "from to fund purpose "
 )
 
-// preset returns a transaction of a type.
+// preset returns an empty transaction of type t.
 func preset(t book.Type) books.NewTransaction { return books.NewTransaction{Type: string(t)} }
 
-// owing returns a transaction that changes what is owed.
+// owing returns an empty transaction that changes a debt.
 func owing(debt string) books.NewTransaction { return books.NewTransaction{Debt: debt} }
 
 var transactionCmds = []transactionCmd{

@@ -16,10 +16,10 @@ import (
 	"pyvnode/node/records"
 )
 
-// earlierUsage is about the flag that names the ledger of the network that this one succeeds.
+// earlierUsage is the help text of --earlier.
 const earlierUsage = "ledger of the earlier network: its data directory, or an entry file (default: the one that this node keeps)"
 
-// forwarding opens the ledger of the earlier network, and lets a command go on with its books.
+// forwarding calls do with the books of the predecessor network and of this one.
 func (a *app) forwarding(ctx context.Context, earlier string, w *actionFlags, do func(*books.Forwarding, problem.Progress) error) error {
 	g, err := records.OwnGenesis(a.cfg.Data())
 	if err != nil {
@@ -46,7 +46,7 @@ func (a *app) forwarding(ctx context.Context, earlier string, w *actionFlags, do
 	})
 }
 
-// readingEarlier reads a data directory, whether or not a node runs there, or an entry file.
+// readingEarlier opens an entry file or a data directory, which may belong to a running node.
 func (a *app) readingEarlier(ctx context.Context, path string, do func(*records.Reader) error) error {
 	if info, err := os.Stat(path); err == nil && !info.IsDir() {
 		return a.readingFile(ctx, path, do)

@@ -61,7 +61,7 @@ and whether somebody is continuing the book.`,
 	})
 }
 
-// newBookQuestion makes a command that asks about books and prints the answer.
+// newBookQuestion builds a command that runs a query on books and prints the result.
 func newBookQuestion[Out any](
 	a *app, cmd *cobra.Command, ask func(context.Context, books.Books, []string, problem.Progress) (Out, error), print func(io.Writer, Out) error,
 ) *cobra.Command {

@@ -15,12 +15,12 @@ import (
 const aboutVault = `On the treasurer's node, names come from the vault. Without it, such as in an export, gifts have only their private IDs
 and names that are public.`
 
-// newBookPrivate makes a command that asks about a book and the people in it.
+// newBookPrivate builds a report command that takes people's names from the vault.
 func newBookPrivate[Out printable](a *app, cmd *cobra.Command, ask func(context.Context, *treasury.Treasury, []string, problem.Progress) (Out, error)) *cobra.Command {
 	return newBookNaming(a, cmd, func([]string) bool { return true }, ask)
 }
 
-// newBookNaming does the same for a command that names people only if it is asked for some things.
+// newBookNaming is like [newBookPrivate], but opens the vault only if named reports true.
 func newBookNaming[Out printable](
 	a *app, cmd *cobra.Command, named func(args []string) bool, ask func(context.Context, *treasury.Treasury, []string, problem.Progress) (Out, error),
 ) *cobra.Command {

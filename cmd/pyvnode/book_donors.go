@@ -12,7 +12,6 @@ import (
 	"pyvnode/node/problem"
 )
 
-// newBookDonorsCmd makes a command for who gave each gift.
 func newBookDonorsCmd(a *app) *cobra.Command {
 	var table string
 	var days books.Period

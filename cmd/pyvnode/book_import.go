@@ -19,14 +19,14 @@ import (
 	"pyvnode/node/vault"
 )
 
-// statementOf is a bank's statement, and how it is read.
+// statementFlags holds the arguments and flags of "book import".
 type statementOf struct {
 	treasury.Importing
 	bank.Mapping
 	key     keySource
 	file    string
-	plan    string      // to be read
-	to      reportFlags // of the plan that is written
+	plan    string      // plan file to read
+	to      reportFlags // plan file to write
 	columns []string
 	own     []string
 	dates   string
@@ -106,7 +106,7 @@ is remembered for the account.`,
 	return cmd
 }
 
-// flagOfStatement returns the flags that say what a statement does not.
+// flagOfStatement returns the flag that supplies a detail missing from a statement.
 func flagOfStatement(o problem.Option, values ...string) string {
 	if o == bank.SayColumns {
 		o = "map"
@@ -114,9 +114,10 @@ func flagOfStatement(o problem.Option, values ...string) string {
 	return flagOf(string(o), values...)
 }
 
-// importStatement opens what it takes: the file, the plan, the vault, and the key from which references come.
+// importStatement opens the statement, the plan and the vault, loads the key that references are
+// derived from, and runs the import.
 func (a *app) importStatement(ctx context.Context, s *statementOf) error {
-	if !vault.Exists(a.cfg.Data()) { // before asking for a passphrase
+	if !vault.Exists(a.cfg.Data()) { // check before prompting for a passphrase
 		return vault.ErrNoVault
 	}
 	d, err := node.DeriverOf(a.cfg.Data())
@@ -142,7 +143,7 @@ func (a *app) importStatement(ctx context.Context, s *statementOf) error {
 	})
 }
 
-// withInput opens a file, or standard input for -.
+// withInput calls do with the named file, or with standard input for "-".
 func (a *app) withInput(file string, do func(io.Reader) error) error {
 	if file == "-" {
 		return do(a.Stdin)
@@ -170,7 +171,7 @@ func (a *app) takeStatement(ctx context.Context, s *statementOf, t *treasury.Tre
 	if s.to.output != "" {
 		return a.writePlan(s, out, err)
 	}
-	if refused := new(problem.RefusedError); errors.As(err, &refused) && refused.Class == problem.ClassUsage { // said once, and not for each line
+	if refused := new(problem.RefusedError); errors.As(err, &refused) && refused.Class == problem.ClassUsage { // report it once, not for every line
 		return err
 	}
 	if !s.DryRun {
@@ -179,7 +180,7 @@ func (a *app) takeStatement(ctx context.Context, s *statementOf, t *treasury.Tre
 	return errors.Join(a.printBook(&reportFlags{as: "text"}, out), err)
 }
 
-// writePlan writes the lines for a spreadsheet. What was to be asked stands in it.
+// writePlan writes the statement's lines, with any open questions, as a spreadsheet.
 func (a *app) writePlan(s *statementOf, out *treasury.ImportedStatement, err error) error {
 	if len(out.Lines) > 0 && !out.Planned() {
 		return err

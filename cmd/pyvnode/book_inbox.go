@@ -28,7 +28,7 @@ balance until you accept or adopt them, which you can do once enough others have
 	}, func(w io.Writer, all []books.BookIncoming) error {
 		var rows [][]string
 		for _, in := range all {
-			amount, state := cmp.Or(in.Amount, "?")+" "+in.Currency, "can be accepted" // it may be none that is exact
+			amount, state := cmp.Or(in.Amount, "?")+" "+in.Currency, "can be accepted" // there may be no exact amount
 			for _, paid := range in.Paid {
 				amount = paid.Balance + " " + paid.Asset.Name()
 			}

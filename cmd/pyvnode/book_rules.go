@@ -14,7 +14,6 @@ import (
 	"pyvnode/node/vault"
 )
 
-// newBookRulesCmd makes a command for what was answered to lines of statements.
 func newBookRulesCmd(a *app) *cobra.Command {
 	var table string
 	cmd := &cobra.Command{
@@ -49,7 +48,7 @@ Rules name people, so they are stored in the vault.`,
 	})
 }
 
-// readTable reads a table that changes the vault, and notes that.
+// readTable reads a table that changes the vault, and records that in the journal.
 func (a *app) readTable(ctx context.Context, what, on, file string, read func(io.Reader) error) error {
 	return a.noteInJournal(ctx, what, on, "", func() error {
 		return terminal.WithFile(file, func(f *os.File) error { return read(f) })

@@ -11,7 +11,6 @@ import (
 	"pyvnode/node/problem"
 )
 
-// newBookStatementsCmd makes a command for a statement to each donor.
 func newBookStatementsCmd(a *app) *cobra.Command {
 	var days books.Period
 	var in string

@@ -13,7 +13,6 @@ import (
 	"pyvnode/node/problem"
 )
 
-// newBookTaxClaimCmd makes a command for what a tax office wants to know.
 func newBookTaxClaimCmd(a *app) *cobra.Command {
 	var days books.Period
 	var scheme string
@@ -39,7 +38,7 @@ Only donors who made a declaration are in it. Enter its date in the column "decl
 	})
 }
 
-// schemeOf returns a scheme by its name, or from a file.
+// schemeOf returns the named built-in scheme, or reads one from a .json file.
 func schemeOf(name string) (s *treasury.Scheme, err error) {
 	if !strings.HasSuffix(name, ".json") {
 		return treasury.SchemeNamed(name)

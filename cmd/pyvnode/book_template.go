@@ -6,7 +6,7 @@ import (
 	"pyvnode/node/books"
 )
 
-// partsFlag reads the parts of an entry.
+// partsFlag is a repeatable flag that collects the postings of a transaction.
 type partsFlag struct{ parts *[]books.NewPart }
 
 func (f partsFlag) Type() string   { return "part" }

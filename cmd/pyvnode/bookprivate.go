@@ -18,7 +18,7 @@ import (
 	"pyvnode/node/vault"
 )
 
-// privateData are the people and papers of a record in a book. They stay in the vault.
+// privateData holds the flags for a record's people and documents, which are stored in the vault.
 type privateData struct {
 	key              keySource
 	donor, recipient string
@@ -32,7 +32,7 @@ The name stays in this node's vault; the ledger has a random ID, a new one each 
 arguments: with -, the name is asked for, or read from standard input. For somebody who is in the vault for this book,
 give the name or the ID of an entry.`
 
-// addPerson adds the flag for a donor or a recipient, and what belongs to it.
+// addPerson adds the flag for a donor, recipient or other party, and the related flags.
 func (b *privateData) addPerson(cmd *cobra.Command, who string) {
 	words := map[string]string{"with": "other party, such as who has to be paid"}
 	cmd.Flags().StringVar(map[string]*string{"donor": &b.donor, "recipient": &b.recipient, "with": &b.recipient}[who], who, "", "name of the "+cmp.Or(words[who], who)+", for the vault; - asks for it")
@@ -45,7 +45,7 @@ func (b *privateData) addPerson(cmd *cobra.Command, who string) {
 	b.key.addFlags(flags)
 }
 
-// name returns a name that may have to be asked for. Then there has to be one.
+// name returns given, or prompts for a name if given is "-". An empty answer is an error.
 func (b *privateData) name(ctx context.Context, a *app, given, word string) (name string, err error) {
 	switch {
 	case given != "-":
@@ -61,8 +61,8 @@ func (b *privateData) name(ctx context.Context, a *app, given, word string) (nam
 	return name, err
 }
 
-// read finds out what belongs into the vault; nil if nothing does. Names that are to be public go into
-// the record.
+// read returns the data to store in the vault, or nil if there is none. With --named, names go into
+// the record instead.
 func (b *privateData) read(ctx context.Context, a *app, act *books.BookAct) (*treasury.Private, error) {
 	if b.donor == "" && b.recipient == "" && len(b.papers) == 0 {
 		return nil, nil
@@ -108,7 +108,7 @@ func (b *privateData) read(ctx context.Context, a *app, act *books.BookAct) (*tr
 	return of, nil
 }
 
-// readPaper returns what the vault keeps of a paper: its name, and as its number the SHA-256.
+// readPaper returns the vault entry for a document: its file name, with its SHA-256 as the number.
 func readPaper(file string) (p vault.Person, err error) {
 	h := sha256.New()
 	err = terminal.WithFile(file, func(f *os.File) error {

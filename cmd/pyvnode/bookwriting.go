@@ -19,19 +19,19 @@ import (
 	"pyvnode/node/vault"
 )
 
-// transactionCmd describes a command that books a transaction, or proposes one. Its first argument names
-// the book. The others, and its flags, go into the fields of the transaction that they are called by.
+// transactionCmd describes a command that books or proposes a transaction. Its first argument is
+// the book. The other arguments and the flags fill in transaction fields by name.
 type transactionCmd struct {
 	use, short, long, example string
 	preset                    books.NewTransaction
-	flags                     string // the names of its flags
+	flags                     string // flag names, separated by spaces
 	proposes                  bool
 }
 
-// transactionField is a field of a transaction that an argument or a flag fills in.
+// transactionField is a transaction field that an argument or a flag sets.
 type transactionField struct {
 	text  *string
-	usage string // of the flag
+	usage string // the flag's help text
 }
 
 func transactionFields(t *books.NewTransaction) map[string]transactionField {
@@ -88,13 +88,13 @@ func newTransactionCmd(a *app, c *transactionCmd) *cobra.Command {
 	})
 }
 
-// bookFlags are the flags of commands that write into a book.
+// bookFlags holds the flags of commands that write to a book.
 type bookFlags struct {
 	actionFlags
 	privateData
 }
 
-// newBookWriting makes a command that writes one record, of its arguments and flags.
+// newBookWriting builds a command that writes one record from its arguments and flags.
 func newBookWriting(a *app, cmd *cobra.Command, w *bookFlags, act func(args []string) books.BookAct) *cobra.Command {
 	names, least := argumentsOf(cmd.Use)
 	cmd.Args = terminal.Arguments(cobra.RangeArgs(least, len(names)))
@@ -103,8 +103,8 @@ func newBookWriting(a *app, cmd *cobra.Command, w *bookFlags, act func(args []st
 	return cmd
 }
 
-// argumentsOf returns what a usage calls its arguments, and how many there must be: [AMOUNT] may be
-// missing.
+// argumentsOf returns the argument names in a usage line and the number that are required. Names in
+// brackets are optional.
 func argumentsOf(use string) (names []string, least int) {
 	for _, word := range strings.Fields(use)[1:] {
 		if strings.HasPrefix(word, "-") {
@@ -118,8 +118,8 @@ func argumentsOf(use string) (names []string, least int) {
 	return names, least
 }
 
-// actInBook writes one record into a book, and what is private of it into the vault, and prints what became
-// of it.
+// actInBook writes one record to a book, stores its private data in the vault, and prints the
+// result.
 func (a *app) actInBook(cmd *cobra.Command, w *bookFlags, act books.BookAct) error {
 	ctx := cmd.Context()
 	act.DryRun = w.dryRun
@@ -130,7 +130,7 @@ func (a *app) actInBook(cmd *cobra.Command, w *bookFlags, act books.BookAct) err
 	if private == nil {
 		return a.actInBooks(ctx, w, func(b books.Books, p problem.Progress) (*books.BookActed, error) { return b.Act(ctx, act, p) })
 	}
-	if !vault.Exists(a.cfg.Data()) { // before asking for a passphrase
+	if !vault.Exists(a.cfg.Data()) { // check before prompting for a passphrase
 		return vault.ErrNoVault
 	}
 	return a.openVault(ctx, &w.key, func(v *vault.Vault) error {
@@ -156,8 +156,8 @@ func (a *app) actInBooks(ctx context.Context, w *bookFlags, act func(books.Books
 	})
 }
 
-// writingBooks opens the ledger for a command that writes into books, or goes through the node that
-// runs. A dry run only reads.
+// writingBooks calls do with write access to the books, through the running node if there is one. A
+// dry run gets read access only.
 func (a *app) writingBooks(ctx context.Context, w *actionFlags, do func(books.Books) error) error {
 	if w.dryRun {
 		return a.askBooks(ctx, ledgerSource{}, do)

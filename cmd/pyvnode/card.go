@@ -12,7 +12,7 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// madeCard is what is said of a card that a voter made: nothing of it is secret.
+// madeCard is the output of "card". It contains no secrets.
 type madeCard struct {
 	Ballot  record.ContentID `json:"ballot"`
 	Network ledger.Hash      `json:"network"`

@@ -13,12 +13,12 @@ import (
 	"pyvnode/node/settings"
 )
 
-// completionPatience is how long somebody who presses the tab key waits at most.
+// completionTimeout limits how long tab completion may take.
 const completionPatience = 2 * time.Second
 
-// addCompletions lets shells complete what commands take: ballots, books, and the values of settings.
+// addCompletions registers shell completion for ballots, books and setting values.
 func addCompletions(a *app, root *cobra.Command) {
-	choices := map[string][]string{} // by flag
+	choices := map[string][]string{} // by flag name
 	for _, s := range settings.Table() {
 		if len(s.Choices) > 0 {
 			choices[s.Flag()] = s.Choices
@@ -34,7 +34,7 @@ func addCompletions(a *app, root *cobra.Command) {
 	add(root)
 }
 
-// completeArguments does so for one command, of which choices are the values of some flags.
+// completeArguments registers completion for one command. choices maps flag names to their values.
 func (a *app) completeArguments(cmd *cobra.Command, choices map[string][]string) {
 	takes := strings.Fields(cmd.Use)
 	if len(takes) > 1 && cmd.ValidArgsFunction == nil {
@@ -55,7 +55,7 @@ func (a *app) completeArguments(cmd *cobra.Command, choices map[string][]string)
 		default:
 			return
 		}
-		_ = cmd.RegisterFlagCompletionFunc(f.Name, complete) // fails only if it has one already
+		_ = cmd.RegisterFlagCompletionFunc(f.Name, complete) // fails only if one is already registered
 	})
 }
 
@@ -64,13 +64,14 @@ func (a *app) completeFirst(names func(*app, context.Context) ([]string, error))
 	first := a.complete(names)
 	return func(cmd *cobra.Command, args []string, begun string) ([]string, cobra.ShellCompDirective) {
 		if len(args) > 0 {
-			return nil, cobra.ShellCompDirectiveDefault // perhaps a file
+			return nil, cobra.ShellCompDirectiveDefault // may be a file name
 		}
 		return first(cmd, args, begun)
 	}
 }
 
-// complete offers names from the ledger. A ledger that cannot be read has none: nobody wants an error in place of a word.
+// complete offers names from the ledger. If the ledger is unreadable it offers none, because an
+// error message would garble the command line.
 func (a *app) complete(names func(*app, context.Context) ([]string, error)) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, _ []string, begun string) (offered []string, _ cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(cmd.Context(), completionPatience)

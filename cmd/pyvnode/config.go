@@ -10,7 +10,7 @@ import (
 	"pyvnode/node/settings"
 )
 
-// setting is a value as config show prints it.
+// setting is one setting in the output of "config show".
 type setting struct {
 	Name   string          `json:"name"`
 	Value  json.RawMessage `json:"value"`
@@ -37,7 +37,7 @@ sources override earlier ones.`,
 	return cmd
 }
 
-// settingJSON returns a value as the configuration file has it.
+// settingJSON encodes a value as it appears in the configuration file.
 func settingJSON(v settings.Value) (json.RawMessage, error) {
 	switch v.Kind {
 	case settings.KindInteger, settings.KindBool:

@@ -17,7 +17,7 @@ import (
 	"pyvnode/node/records/compare"
 )
 
-// listedMissing is how many missing entries diff lists unless asked for more.
+// listedMissing is the default for --limit.
 const listedMissing = 20
 
 func newDiffCmd(a *app) *cobra.Command {
@@ -55,7 +55,7 @@ func checkLimit(limit int) error {
 	return nil
 }
 
-// diff prints how two ledgers differ; the error says that they do.
+// diff prints the differences between two ledgers, and returns an error if there are any.
 func (a *app) diff(ctx context.Context, nameA, nameB string, limit int) error {
 	sides := compare.Sides{
 		Open: func(ctx context.Context, dir string) (*records.Reader, func() error, error) {
@@ -113,7 +113,7 @@ func printComparison(w io.Writer, c *compare.Comparison, nameA, nameB string) er
 	return errors.Join(append(errs, print("%s", c.Verdict))...)
 }
 
-// logText says how two copies of a log differ.
+// logText describes how two copies of a log differ.
 func logText(l *compare.LogComparison) string {
 	short, long, ahead := l.A, l.B, "B"
 	if l.A > l.B {

@@ -40,8 +40,8 @@ func newElectionCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// askElections opens what a command reads, asks, and closes it. A node that runs has counted
-// already.
+// askElections calls do with read access to the ballots of a ledger. It prefers a running node,
+// which has the counts cached.
 func (a *app) askElections(ctx context.Context, s ledgerSource, do func(ballots.Elections) error) error {
 	return a.openSource(ctx, s, func(c *localapi.Client) error { return do(c.Elections()) },
 		func(r *records.Reader) error {
@@ -49,7 +49,7 @@ func (a *app) askElections(ctx context.Context, s ledgerSource, do func(ballots.
 		})
 }
 
-// act does what a command says and prints what was done.
+// act performs an action on a ballot and prints the result.
 func (a *app) act(cmd *cobra.Command, w *actionFlags, act ballots.Act) error {
 	ctx := cmd.Context()
 	act.DryRun = w.dryRun
@@ -76,13 +76,14 @@ func (a *app) actIn(ctx context.Context, e ballots.Elections, w *actionFlags, ac
 	return errors.Join(a.printActed(done), err)
 }
 
-// writingElections opens the ledger for a command that writes, or goes through the node that runs.
+// writingElections calls do with write access to the ballots, through the running node if there is
+// one.
 func (a *app) writingElections(ctx context.Context, do func(ballots.Elections) error) error {
 	return a.openForActing(ctx, func(c *localapi.Client) error { return do(c.Elections()) },
 		func(n *node.Node, w *intake.Writer) error { return do(n.Elections(w)) })
 }
 
-// newBallotAct makes a command that needs nothing but a ballot.
+// newBallotAct builds a command whose only argument is a ballot.
 func newBallotAct(a *app, action election.Action, short, long string) *cobra.Command {
 	var w actionFlags
 	cmd := &cobra.Command{
@@ -136,7 +137,7 @@ not voted, if a minimum turnout is not reached, or if the totals of a secret bal
 	return cmd
 }
 
-// confirmsEnd asks whether voting is to end, if something speaks against that now.
+// confirmsEnd asks for confirmation if ending the vote now would raise warnings.
 func (a *app) confirmsEnd(ctx context.Context, ballot string) (sure bool, err error) {
 	var plan *ballots.Acted
 	err = a.askElections(ctx, ledgerSource{}, func(e ballots.Elections) (err error) {
@@ -176,7 +177,7 @@ others vouch for the announcement, the ballot is closed. Otherwise nothing is wr
 	return cmd
 }
 
-// newVoterAct makes a command that needs nothing but a ballot and a voter.
+// newVoterAct builds a command whose arguments are a ballot and a voter.
 func newVoterAct(a *app, action election.Action, short, long string) *cobra.Command {
 	var w actionFlags
 	cmd := &cobra.Command{
@@ -206,7 +207,7 @@ The registrar takes voters off the roll before the opening; after it the registr
 which changes no count and is shown beside the result.`)
 }
 
-// printActed prints what was written, or would be.
+// printActed prints the result of an action or of its dry run.
 func (a *app) printActed(done *ballots.Acted) error {
 	done = done.With(commandOf)
 	if a.JSON() {
@@ -280,7 +281,7 @@ func voterRows(done *ballots.Acted) (rows [][2]string) {
 	return rows
 }
 
-// printPlan prints what would be written, to the field.
+// printPlan prints the result of a dry run, including the full record.
 func (a *app) printPlan(w io.Writer, plan *ballots.Acted) error {
 	rows := [][2]string{{"dry run", "nothing was written"}, {"would write", string(plan.Action) + ", a record of kind " + plan.Kind}}
 	if plan.Action != election.ActionDefine && plan.Action != ballots.ActionAmend {
@@ -298,7 +299,7 @@ func (a *app) printPlan(w io.Writer, plan *ballots.Acted) error {
 	if len(plan.Drawn) > 0 {
 		rows = append(rows, [2]string{"note", strings.Join(plan.Drawn, ", ") + ": random, will differ when written"})
 	}
-	if plan.Put == nil && plan.Kind == election.KindVote && plan.Action == ballots.ActionAmend { // it only goes on with the roll
+	if plan.Put == nil && plan.Kind == election.KindVote && plan.Action == ballots.ActionAmend { // it only resumes copying the roll
 		return terminal.Pairs(w, rows...)
 	}
 	text, err := prettyRecord(plan.Payload)
@@ -312,7 +313,7 @@ func (a *app) printPlan(w io.Writer, plan *ballots.Acted) error {
 	return err
 }
 
-// printCodes prints what is for the voter alone.
+// printCodes prints the voter's secret card or slip code.
 func (a *app) printCodes(w io.Writer, done *ballots.Acted) error {
 	var about string
 	var rows [][2]string
@@ -331,7 +332,7 @@ func (a *app) printCodes(w io.Writer, done *ballots.Acted) error {
 	return errors.Join(terminal.PrintLine(w, ""), terminal.PrintLine(w, "%s", about), terminal.Pairs(w, rows...))
 }
 
-// newBallotQuestion makes a command that asks about one ballot.
+// newBallotQuestion builds a command that runs a query on one ballot.
 func newBallotQuestion(
 	a *app, name, short, long, example string, ask func(*cobra.Command, ballots.Elections, ballots.BallotQuestion, problem.Progress) (func(io.Writer) error, error),
 ) *cobra.Command {
@@ -361,7 +362,7 @@ func newBallotQuestion(
 	return cmd
 }
 
-// definitionRows says what is asked, and by which rules.
+// definitionRows describes a ballot's questions and rules.
 func definitionRows(d *ballots.BallotDraft) (rows [][2]string) {
 	who := map[string]string{"card": "by card", "desk": "at desks", "both": "by card and at desks"}[d.Voters]
 	if d.Weights {
@@ -437,7 +438,7 @@ func choiceText(q *ballots.DraftQuestion) string {
 	return text
 }
 
-// thresholdText says which share a threshold asks for, and of what.
+// thresholdText describes a threshold as a share and its base.
 func thresholdText(t *ballots.DraftThreshold) string {
 	of := map[election.ThresholdOf]string{
 		election.OfRegistered: "all who are registered", election.OfCast: "all votes, blank ones too", election.OfForAndAgainst: "the votes for and against",

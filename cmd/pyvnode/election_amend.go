@@ -15,7 +15,7 @@ import (
 	"pyvnode/node/ballots/registry"
 )
 
-// amendFlags are an amendment: a whole ballot in a file, or single things.
+// amendFlags describes an amendment: either a whole ballot in a file, or individual changes.
 type amendFlags struct {
 	actionFlags
 	title, contact      string
@@ -124,7 +124,7 @@ func (f *amendFlags) run(a *app, cmd *cobra.Command, args []string) error {
 	return a.refreshCards(cmd.Context(), args[0], files)
 }
 
-// refreshCards updates the letters in a directory, and says which files it changed.
+// refreshCards updates the letters in a directory and reports the changed files.
 func (a *app) refreshCards(ctx context.Context, ballot string, files registry.CardFiles) error {
 	return a.askElections(ctx, ledgerSource{}, func(e ballots.Elections) error {
 		s, err := e.Status(ctx, ballots.BallotQuestion{Ballot: ballot}, nil)
@@ -146,7 +146,7 @@ func (a *app) refreshCards(ctx context.Context, ballot string, files registry.Ca
 	})
 }
 
-// apply changes a draft as the flags say.
+// apply applies the flags to a draft.
 func (f *amendFlags) apply(cmd *cobra.Command, d *ballots.BallotDraft) error {
 	if cmd.Flags().Changed("title") && len(d.Questions) == 1 && d.Questions[0].Text == d.Title {
 		d.Questions[0].Text = f.title
@@ -195,7 +195,7 @@ func (f *amendFlags) applyAnswers(cmd *cobra.Command, d *ballots.BallotDraft) er
 	return nil
 }
 
-// relabel gives the one option that a text names another label.
+// relabel applies an ID=LABEL argument, and reports whether it matched exactly one option.
 func relabel(d *ballots.BallotDraft, text string) bool {
 	id, label, _ := strings.Cut(text, "=")
 	var found []*ballots.DraftOption

@@ -89,7 +89,7 @@ names.`,
 	return cmd
 }
 
-// checkCertificate says what a certificate proves.
+// checkCertificate verifies a certificate and prints its contents.
 func (a *app) checkCertificate(ctx context.Context, file string, s ledgerSource) error {
 	g, err := a.genesis(s.genesis)
 	if err != nil {

@@ -77,7 +77,7 @@ asks for the key of the vault, or reads it from a file.`,
 	return cmd
 }
 
-// printStrays says which votes belong to no ballot.
+// printStrays lists the votes that belong to no ballot.
 func (a *app) printStrays(cmd *cobra.Command, s ledgerSource) error {
 	return a.askElections(cmd.Context(), s, func(e ballots.Elections) error {
 		p := a.showProgress()
@@ -104,7 +104,7 @@ func (a *app) printStrays(cmd *cobra.Command, s ledgerSource) error {
 	})
 }
 
-// printCheck prints what was found, and the records of each finding beside each other.
+// printCheck prints the findings, each with its records side by side.
 func printCheck(w io.Writer, c *registry.BallotCheck) error {
 	looked := fmt.Sprintf("%s and %s", problem.Plural(c.Voters, "voter", "voters"), problem.Plural(c.Votes, "vote", "votes"))
 	if c.People != nil {
@@ -136,7 +136,7 @@ func printCheck(w io.Writer, c *registry.BallotCheck) error {
 	return err
 }
 
-// printBeside prints two records beside each other, and further pairs below.
+// printBeside prints records side by side, two at a time.
 func printBeside(w io.Writer, sides []registry.Facts) error {
 	const label, wide = 13, 31
 	var err error
@@ -170,7 +170,7 @@ func printBeside(w io.Writer, sides []registry.Facts) error {
 	return err
 }
 
-// wrapText breaks a text into lines of so many columns: after a space or a hyphen, if there is one.
+// wrapText wraps text to the given width, breaking after a space, hyphen or comma if possible.
 func wrapText(text string, columns int) (lines []string) {
 	for terminal.ColumnsOf(text) > columns {
 		end, good := 0, 0

@@ -17,7 +17,7 @@ import (
 	"pyvnode/node/ballots/casting"
 )
 
-// checkedVote is what a device encrypted, which turned out to be what it shows.
+// checkedVote is the output of a successful cast-or-audit (Benaloh) challenge.
 type checkedVote struct {
 	Ballot  record.ContentID `json:"ballot"`
 	Title   string           `json:"title"`
@@ -27,7 +27,7 @@ type checkedVote struct {
 
 type checkedChoice struct {
 	Question string   `json:"question"`
-	Chosen   []string `json:"chosen"` // labels; none is a blank vote
+	Chosen   []string `json:"chosen"` // option labels; empty for a blank vote
 }
 
 func newElectionCheckSealedCmd(a *app) *cobra.Command {
@@ -89,7 +89,7 @@ func badDevice(why string) error {
 		Hint: "do not vote with it or with that page, and tell the election office"}
 }
 
-// readOpened reads the file of an opened vote.
+// readOpened reads a vote that was opened for audit instead of being cast.
 func (a *app) readOpened(name string) (vote *casting.OpenedVote, e *sealed.Election, err error) {
 	read := func(in io.Reader) error {
 		raw, err := io.ReadAll(io.LimitReader(in, casting.MaxOpened+1))

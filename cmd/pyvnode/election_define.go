@@ -18,11 +18,11 @@ import (
 	"pyvnode/node/text/locale"
 )
 
-// draftFlags are a ballot that is given as a file, or by flags.
+// draftFlags describes a ballot, given either as a file or by flags.
 type draftFlags struct {
 	actionFlags
 	draft     ballots.BallotDraft
-	question  ballots.DraftQuestion // the only one, of flags
+	question  ballots.DraftQuestion // the single question that flags define
 	options   []string
 	threshold string
 	turnout   string
@@ -31,8 +31,8 @@ type draftFlags struct {
 	overwrite int
 	example   bool
 	print     bool
-	pick      string   // one of several ballots in the file
-	says      []string // names of the flags that say what the ballot is
+	pick      string   // selects one of several ballots in the file
+	says      []string // names of the flags that define the ballot
 }
 
 func newElectionDefineCmd(a *app) *cobra.Command {
@@ -85,7 +85,7 @@ prints it, so that you can edit it first.`,
 	return cmd
 }
 
-// printDraft prints a draft as a file to be edited.
+// printDraft prints a draft as editable JSON.
 func (a *app) printDraft(d *ballots.BallotDraft) error {
 	raw, err := json.MarshalIndent(d, "", "  ")
 	if err != nil {
@@ -135,7 +135,7 @@ func (d *draftFlags) addFlags(flags *pflag.FlagSet) {
 	d.actionFlags.addFlags(flags)
 }
 
-// read reads the draft of a file, or makes one of flags.
+// read returns the draft from the file argument, or builds it from flags.
 func (d *draftFlags) read(a *app, cmd *cobra.Command, args []string) (*ballots.BallotDraft, error) {
 	switch {
 	case len(args) == 1:
@@ -158,12 +158,12 @@ func (d *draftFlags) read(a *app, cmd *cobra.Command, args []string) (*ballots.B
 		return nil, terminal.UsageError("--trustee and --trustees-needed go with --sealed", terminal.HelpHint(cmd))
 	}
 	if d.question.Rule != "" && !cmd.Flags().Changed("max") {
-		d.question.Max = 0 // all of them
+		d.question.Max = 0 // rank all options
 	}
 	return &d.draft, d.oneQuestion()
 }
 
-// readDraft reads a draft from a file; - is standard input.
+// readDraft reads a draft from a file, or from standard input for "-".
 func (a *app) readDraft(name, which string) (d *ballots.BallotDraft, err error) {
 	read := func(in io.Reader) error {
 		raw, err := io.ReadAll(io.LimitReader(in, registry.MaxBallotFile+1))
@@ -179,7 +179,7 @@ func (a *app) readDraft(name, which string) (d *ballots.BallotDraft, err error) 
 	return d, err
 }
 
-// oneQuestion makes the draft's only question.
+// oneQuestion builds the draft's single question from flags.
 func (d *draftFlags) oneQuestion() error {
 	q := &d.question
 	for _, text := range d.options {
@@ -208,7 +208,8 @@ func (d *draftFlags) oneQuestion() error {
 	return nil
 }
 
-// readShare reads a share that has to be exceeded, as 1/2 or more-than-1/2, or reached, as at-least-1/2; nil if it is none.
+// readShare parses a share to exceed (1/2 or more-than-1/2) or to reach (at-least-1/2). It returns
+// nil if text is invalid.
 func readShare(text string) *ballots.DraftThreshold {
 	t := new(ballots.DraftThreshold)
 	part, least := strings.CutPrefix(text, "at-least-")

@@ -50,7 +50,7 @@ or a record, named by the hash of its entry. Each has exactly one verdict: a cla
 	return cmd
 }
 
-// printEvent prints one event of a list.
+// printEvent prints the nth event of a list, after the column headings if n is 1.
 func (a *app) printEvent(w io.Writer, n int, e *ballots.ToldEvent) error {
 	if a.JSON() {
 		return terminal.PrintJSON(w, e)

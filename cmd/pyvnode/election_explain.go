@@ -101,7 +101,7 @@ func registrationText(r *ballots.ToldRegistration, parties ledger.Parties) strin
 	return text
 }
 
-// printTold prints what is said of an event, and what it says itself.
+// printEventReport prints an event's content and its verdict.
 func printTold(w io.Writer, e *ballots.ToldEvent) error {
 	what := string(e.Action)
 	switch {

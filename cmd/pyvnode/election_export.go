@@ -121,7 +121,7 @@ func (a *app) exportElection(cmd *cobra.Command, s ledgerSource, q ballots.Ballo
 	})
 }
 
-// exportArchive writes the archive of a secret ballot.
+// exportArchive writes the Belenios archive of a secret ballot.
 func (a *app) exportArchive(cmd *cobra.Command, s ledgerSource, q ballots.BallotQuestion, force bool) error {
 	return a.askElections(cmd.Context(), s, func(e ballots.Elections) error {
 		p := a.showProgress()
@@ -135,7 +135,7 @@ func (a *app) exportArchive(cmd *cobra.Command, s ledgerSource, q ballots.Ballot
 	})
 }
 
-// printFiles names the files that were written.
+// printFiles lists the files that were written.
 func (a *app) printFiles(files []string) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, map[string][]string{"files": files})

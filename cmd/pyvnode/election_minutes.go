@@ -57,7 +57,7 @@ party makes the same minutes from its own copy of the records.`,
 	return cmd
 }
 
-// paper makes a paper about an election that is over.
+// paper renders a printable document, such as the minutes, for a finished election.
 func (a *app) paper(ctx context.Context, s ledgerSource, q ballots.BallotQuestion, name string, spoken language.Tag) (raw []byte, err error) {
 	print := func(e ballots.Elections, g *ledger.Genesis) error {
 		p := a.showProgress()

@@ -119,7 +119,7 @@ func (a *app) printMoved(m *registry.Moved) error {
 	return a.Buffered(func(w io.Writer) error { return terminal.Pairs(w, append(rows, cardRows(m.Cards, m.Sheets)...)...) })
 }
 
-// cardRows says where cards and letters are.
+// cardRows lists the files that contain cards and letters.
 func cardRows(file string, sheets []string) (rows [][2]string) {
 	if file == "" {
 		return nil

@@ -61,7 +61,7 @@ func (a *app) reissue(ctx context.Context, r *rollRegistry, w *actionFlags, of r
 			}
 			w.waiting.others = done.Safe
 			if output != "" && !done.DryRun {
-				done.Code, done.CardText = "", "" // they are in the file, and need not be on a screen
+				done.Code, done.CardText = "", "" // they are in the file; keep them off the screen
 				a.Talk("The new card is in %s: print it, give it to the voter, and remove the file.", output)
 				if r.nowhere() {
 					a.Talk("It does not say where to vote. Give the voter the address of a node to use with --node.")
@@ -76,7 +76,7 @@ func (a *app) reissue(ctx context.Context, r *rollRegistry, w *actionFlags, of r
 	return a.putAndWait(ctx, &w.waiting, func() error { return run(a.enrolling(ctx)) })
 }
 
-// writeCard writes a card to a new file; without a name nobody wants one.
+// writeCard writes a card to a new file. It does nothing if name is empty.
 func writeCard(name string, about *cards.About, card *cards.Voter) error {
 	if name == "" {
 		return nil

@@ -24,13 +24,13 @@ import (
 	"pyvnode/node/vault"
 )
 
-// registry is what commands of the election office have in common.
+// rollRegistry holds the flags shared by the election office's commands.
 type rollRegistry struct {
 	key   keySource
 	names []string
 	nodes []string
 	page  string
-	// language is that of letters for voters of whom the list does not say it.
+	// language is the language of letters to voters for whom the list gives none.
 	language string
 }
 
@@ -39,25 +39,25 @@ func (r *rollRegistry) addFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&r.names, "name", nil, "name of a desk or party that the genesis document does not name, as NAME=PEERID; repeat for more")
 }
 
-// addCardFlags adds what stands on cards.
+// addCardFlags adds the flags for the text printed on cards.
 func (r *rollRegistry) addCardFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&r.nodes, "node", nil, "for the cards: multiaddr of a node that accepts votes, with its peer ID; repeat for more, up to 8")
 	flags.StringVar(&r.page, "page", "", "for the cards: address of a page where voters can vote (default: that of the node running here)")
 	addLanguageFlag(flags, &r.language, "cards and letters", ofBallot)
 }
 
-// What goes for whom nobody named a language.
+// Descriptions of the default for --language.
 const (
 	ofBallot  = " (default: that of the ballot)"
 	isEnglish = " (default English)"
 )
 
-// addLanguageFlag adds the language of what is printed for people.
+// addLanguageFlag adds --language for a printed document.
 func addLanguageFlag(flags *pflag.FlagSet, to *string, what, otherwise string) {
 	flags.StringVar(to, "language", "", "language of "+what+": "+locale.Names()+otherwise)
 }
 
-// languageOf returns the language that somebody names; none without a name.
+// languageOf parses the value of --language. An empty name yields the zero tag.
 func languageOf(name string) (language.Tag, error) {
 	tag, ok := locale.Find(name)
 	if name != "" && !ok {
@@ -66,12 +66,12 @@ func languageOf(name string) (language.Tag, error) {
 	return tag, nil
 }
 
-// findPage has cards lead to the voting page of the node that runs, if nothing else is given.
+// findPage points cards at the running node's voting page, unless --node or --page is given.
 func (r *rollRegistry) findPage(ctx context.Context, a *app) {
 	if !r.nowhere() {
 		return
 	}
-	_ = a.running(ctx, func(c *localapi.Client) error { // where none runs there is no page
+	_ = a.running(ctx, func(c *localapi.Client) error { // without a running node there is no page
 		s, err := c.Status(ctx)
 		if err == nil && s.CastPage != "" {
 			r.page = s.CastPage + "/"
@@ -80,11 +80,11 @@ func (r *rollRegistry) findPage(ctx context.Context, a *app) {
 	})
 }
 
-// nowhere reports whether nothing is given that says on cards where to vote.
+// nowhere reports whether cards would have no address to vote at.
 func (r *rollRegistry) nowhere() bool { return len(r.nodes) == 0 && r.page == "" }
 
-// open opens the vault if it is wanted, and then the ballots: nobody waits for the ledger while
-// somebody types a passphrase.
+// open calls do with a registry. It opens the vault first, so that the ledger is not locked while
+// the user types a passphrase.
 func (r *rollRegistry) open(ctx context.Context, a *app, withVault bool, elections func(func(ballots.Elections) error) error, do func(*registry.Registry) error) error {
 	g, err := records.OwnGenesis(a.cfg.Data())
 	if err != nil {
@@ -110,13 +110,14 @@ func (r *rollRegistry) open(ctx context.Context, a *app, withVault bool, electio
 	if !withVault {
 		return run(nil)
 	}
-	if !vault.Exists(a.cfg.Data()) { // before asking for a passphrase
+	if !vault.Exists(a.cfg.Data()) { // check before prompting for a passphrase
 		return vault.ErrNoVault
 	}
 	return a.openVault(ctx, &r.key, run)
 }
 
-// asking opens the ballots for a command that only reads, and writing for one that registers.
+// asking returns a function that opens the ballots read-only; [app.enrolling] is the writing
+// counterpart.
 func (a *app) asking(ctx context.Context) func(func(ballots.Elections) error) error {
 	return func(do func(ballots.Elections) error) error { return a.askElections(ctx, ledgerSource{}, do) }
 }
@@ -200,10 +201,10 @@ no card is lost. You can use a longer list later: voters who are already on the 
 	return cmd
 }
 
-// separators are what may stand between cells, by what they are called.
+// separators maps the values of --separator to cell separators.
 var separators = map[string]rune{"semicolon": ';', ";": ';', "comma": ',', ",": ',', "tab": '\t', "\t": '\t', "bar": '|', "|": '|'}
 
-// rollOptions reads flags that say how a list is read.
+// rollOptions parses the flags that control how a voter list is read.
 func rollOptions(o *roll.Options, columns []string, separator, dates string) error {
 	o.Columns = map[string]roll.Column{}
 	for _, text := range columns {
@@ -235,7 +236,7 @@ func (a *app) enterRoll(ctx context.Context, r *rollRegistry, file string, ask r
 	defer func() { _ = in.Close() }() // opened for reading only
 	withVault, elections := true, a.enrolling(ctx)
 	if ask.DryRun {
-		withVault, elections = vault.Exists(a.cfg.Data()), a.asking(ctx) // it says who is registered already
+		withVault, elections = vault.Exists(a.cfg.Data()), a.asking(ctx) // to report voters who are already registered
 	}
 	r.findPage(ctx, a)
 	run := func() error {
@@ -265,7 +266,7 @@ func (a *app) enterRoll(ctx context.Context, r *rollRegistry, file string, ask r
 	return a.noteInJournal(ctx, "election roll", ask.Ballot, "", run)
 }
 
-// maxFindings is how many findings are printed for people; the others are counted.
+// maxFindings limits the findings printed as text. The rest are only counted.
 const maxFindings = 100
 
 func (a *app) printEntered(e *registry.Entered) error {
@@ -287,7 +288,7 @@ func (a *app) printEntered(e *registry.Entered) error {
 				sort = "AGREE?"
 			}
 			hint := f.Hint
-			if f.Reason == roll.Published && f.Cell != "" { // as it is typed
+			if f.Reason == roll.Published && f.Cell != "" { // show the flag to type
 				hint += fmt.Sprintf(": --map %q", f.Cell+"=ignore")
 			}
 			err = errors.Join(err, terminal.Columns(w, []int{8, 0}, sort, f.String()+"; "+hint))
@@ -344,7 +345,7 @@ func (a *app) printEntered(e *registry.Entered) error {
 	})
 }
 
-// columnsOf says as what each column was read.
+// columnsOf describes how each column was interpreted.
 func columnsOf(e *registry.Entered) string {
 	var all []string
 	for i, column := range e.Columns {
@@ -355,7 +356,7 @@ func columnsOf(e *registry.Entered) string {
 	return strings.Join(all, ", ")
 }
 
-// printPreview prints how the first rows are understood.
+// printPreview shows how the first rows were interpreted.
 func printPreview(w io.Writer, e *registry.Entered) error {
 	var rows [][]string
 	for _, p := range e.Preview {
@@ -372,7 +373,7 @@ func printPreview(w io.Writer, e *registry.Entered) error {
 	return terminal.RowsOrNone(w, []int{4, 6, 10, 10, 12, 0}, []string{"LINE", "WEIGHT", "BORN", "NUMBER", "VOTES BY", "NAME"}, rows)
 }
 
-// cutTo cuts a text to so many columns.
+// cutTo truncates text to the given width, with an ellipsis.
 func cutTo(text string, columns int) string {
 	r := []rune(text)
 	for terminal.ColumnsOf(string(r)) > columns {

@@ -32,7 +32,7 @@ and since when.`,
 		})
 }
 
-// ballotRows says how far a ballot is.
+// ballotRows describes a ballot's definition and progress.
 func ballotRows(s *ballots.BallotStatus, now time.Time) [][2]string {
 	rows := fullBallotRows(s.BallotName)
 	if s.Test {
@@ -150,7 +150,7 @@ func deskText(d *ballots.DeskStatus, parties ledger.Parties) string {
 	return text + ": does not serve yet"
 }
 
-// resultText says what an officer stated. Closed is nil as long as the ballot is not closed.
+// resultText describes a result that an officer signed. closed is nil until the ballot is closed.
 func resultText(r *ballots.StatedResult, parties ledger.Parties, closed *ballots.Step) string {
 	who := parties.Of(r.Origin)
 	switch {

@@ -83,7 +83,7 @@ func printTally(w io.Writer, t *ballots.Tally) error {
 	return errors.Join(terminal.PrintLine(w, ""), terminal.Pairs(w, rows...))
 }
 
-// votedText says how many voted. Every question has the same voters.
+// votedText describes the turnout, which is the same for every question.
 func votedText(t *ballots.Tally) string {
 	all := &t.Document.Questions[0].All
 	text := amountText(all.Voted(), t.Definition.Weights) + " of " + amountText(all.Registered, t.Definition.Weights)
@@ -93,7 +93,7 @@ func votedText(t *ballots.Tally) string {
 	return text
 }
 
-// printQuestion prints the count of one question: the options in the order of their votes.
+// printQuestion prints the count of one question, with options sorted by votes.
 func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
 	q, r, f := &t.Definition.Questions[question], &t.Document.Questions[question], t.FiguresOf(question)
 	weights, alone := t.Definition.Weights, r.All.WeightsAlone()
@@ -141,7 +141,7 @@ func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
 	return err
 }
 
-// markText says what the count says of an option.
+// markText returns the note after an option's label, such as "(elected)".
 func markText(t *ballots.Tally, r *election.QuestionResult, id string) string {
 	switch {
 	case slices.Contains(r.Tie(), id):
@@ -157,7 +157,7 @@ func markText(t *ballots.Tally, r *election.QuestionResult, id string) string {
 	return ""
 }
 
-// printRounds prints how rankings were counted. The table above it has first preferences.
+// printRounds prints the rounds of a ranked count. The table above them shows first preferences.
 func printRounds(w io.Writer, q *ballots.DraftQuestion, r *election.QuestionResult) (err error) {
 	if r.Ranked == nil {
 		return nil
@@ -208,7 +208,7 @@ func reversalLine(q *ballots.DraftQuestion) string {
 	return ""
 }
 
-// turnoutLine gives the turnout where it has a minimum, or is not the number of voters.
+// turnoutLine describes the turnout if it has a minimum or is weighted.
 func turnoutLine(q *ballots.DraftQuestion, r *election.QuestionResult, f *ballots.Figures) string {
 	switch {
 	case r.TurnoutMissed == 1:
@@ -263,7 +263,7 @@ func dependsText(r *election.QuestionResult, weights bool) string {
 	return strings.TrimSpace(text)
 }
 
-// eventsText says how many events there are of each class.
+// eventsText gives the number of events in each class.
 func eventsText(t count.Tally) string {
 	parts := []string{}
 	for _, class := range []count.Class{

@@ -118,7 +118,7 @@ by itself. This is for a trustee whose log is frozen, and who is needed to open 
 	}
 }
 
-// trusteeSecret is what is said of a trustee's secret: nothing of it is secret.
+// trusteeSecret is the output of commands that handle a key share. It contains no secrets.
 type trusteeSecret struct {
 	Ballot ballots.BallotName `json:"ballot"`
 	Status string             `json:"status"` // saved, restored, forgotten
@@ -126,7 +126,7 @@ type trusteeSecret struct {
 	Next   string             `json:"next,omitempty"`
 }
 
-// printSecret says what became of a trustee's secret.
+// printSecret prints what was done with a trustee's key share.
 func (a *app) printSecret(done trusteeSecret, text string) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, done)
@@ -138,7 +138,7 @@ func (a *app) printSecret(done trusteeSecret, text string) error {
 	return terminal.Pairs(a.Stdout, rows...)
 }
 
-// keyPart returns what this node has of the key of a secret ballot, of which it is a trustee.
+// keyPart returns this node's key share for a secret ballot.
 func (a *app) keyPart(ctx context.Context, name string) (s *ballots.BallotStatus, part *ballots.KeyPart, err error) {
 	err = a.askElections(ctx, ledgerSource{}, func(e ballots.Elections) error {
 		p := a.showProgress()
@@ -180,7 +180,7 @@ No backup of the node has the secret. "pyvnode election trustee restore" gives i
 	}
 }
 
-// writeSecret writes a secret to a new file for its owner alone.
+// writeSecret writes a secret to a new file that only its owner can read.
 func writeSecret(secret []byte, file string) error {
 	f, err := durable.CreateNew(file)
 	if err != nil {
@@ -245,7 +245,7 @@ that you saved as well: whoever gets the secrets of enough trustees can read eve
 	return cmd
 }
 
-// trusteeRows says who keeps the votes of a secret ballot so, and how far they are.
+// trusteeRows lists the trustees of a secret ballot and their progress.
 func trusteeRows(s *ballots.BallotStatus) (rows [][2]string) {
 	if s.Sealed == nil {
 		return nil

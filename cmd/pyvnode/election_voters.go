@@ -77,16 +77,16 @@ vault. --output writes a table for a spreadsheet, with telephone numbers and e-m
 	return cmd
 }
 
-// standsText says what stands for a voter.
+// standsText labels a voter's effective action.
 var standsText = map[election.Action]string{
 	"": "-", election.ActionCast: "voted", election.ActionUncast: "taken back", election.ActionWithdraw: "withdrawn",
 }
 
-// shownID is how many characters name a voter in a list.
+// shownID is the width of a voter's ID in a list.
 const shownID = 12
 
-// shortID returns what every command takes for a voter: the voter ID if it is short, and otherwise the
-// beginning of the registration's content ID.
+// shortID returns a name for the voter that every command accepts: the voter ID if it is short,
+// otherwise a prefix of the registration's content ID.
 func shortID(v *registry.NamedVoter) string {
 	if len(v.VoterID) <= shownID {
 		return v.VoterID

@@ -17,8 +17,8 @@ import (
 	"pyvnode/node/settings"
 )
 
-// wantsJSON says in which form an error is to be printed. If the configuration could not be
-// read, the command line and the environment tell.
+// wantsJSON reports whether errors are printed as JSON. If the configuration failed to load, it
+// checks the command line and the environment.
 func (a *app) wantsJSON(args []string) bool {
 	if a.cfg != nil {
 		return a.cfg.Format() == settings.FormatJSON
@@ -34,9 +34,9 @@ func (a *app) wantsJSON(args []string) bool {
 	return slices.Contains(a.environ, settings.EnvPrefix+"FORMAT="+settings.FormatJSON)
 }
 
-// failureOf makes an error what the user gets to see. What is in the way of listening, and in an
-// original server's files, is for flags of this program to mend; package explain knows all
-// others.
+// failureOf converts an error to the failure shown to the user. Listen errors and errors in an
+// original server's files get hints that name this program's flags; package explain handles the
+// rest.
 func failureOf(err error) *terminal.Failure {
 	var f *terminal.Failure
 	if errors.As(err, &f) {
@@ -53,7 +53,7 @@ func failureOf(err error) *terminal.Failure {
 		return f
 	}
 	p := explain.Error(err)
-	switch { // what a flag can do about it, too
+	switch { // add hints that name flags
 	case errors.As(err, new(*problem.NeedsNodeError)):
 		p.Hint = "if this directory is the only copy and the newest, give --alone; otherwise " + p.Hint
 	case errors.As(err, new(*records.NoLedgerError)):
@@ -62,7 +62,7 @@ func failureOf(err error) *terminal.Failure {
 	return terminal.FailureOf(p.With(commandOf))
 }
 
-// explainListening says which flag moves a listener.
+// explainListening explains a listen error and names the flag that changes the address.
 func explainListening(e *node.ListenError, set terminal.Setter) *terminal.Failure {
 	flag := settings.Setting{Name: e.Setting}.Flag()
 	other := fmt.Sprintf("choose another port with --%s, or port 0 for any free one", flag)
@@ -75,7 +75,7 @@ func explainListening(e *node.ListenError, set terminal.Setter) *terminal.Failur
 		other += "; --" + flag + " off serves no such pages"
 	}
 	switch {
-	case errors.Is(e, syscall.EADDRINUSE), strings.Contains(e.Error(), "address already in use"): // libp2p does not wrap it
+	case errors.Is(e, syscall.EADDRINUSE), strings.Contains(e.Error(), "address already in use"): // libp2p does not wrap the errno
 		return set(terminal.ExitFailure, "address-in-use", "another program listens there, perhaps another node: "+other)
 	case errors.Is(e, fs.ErrPermission):
 		return set(terminal.ExitDenied, "permission", "ports below 1024 need special privileges: "+other)

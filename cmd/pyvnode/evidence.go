@@ -114,7 +114,7 @@ func (a *app) writeEvidence(ev *proof.Evidence, output string, force bool) error
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Abort() }() // does nothing after Commit
+	defer func() { _ = f.Abort() }() // no-op after Commit
 	if _, err := f.Write(ev.Bytes()); err != nil {
 		return err
 	}
@@ -165,7 +165,7 @@ It prints what the evidence proves; the exit code is 4 when it proves nothing.`,
 	return cmd
 }
 
-// genesis reads the genesis document of a file, or of the data directory when none is named.
+// genesis reads the genesis document from file, or from the data directory if file is empty.
 func (a *app) genesis(file string) (*ledger.Genesis, error) {
 	if file != "" {
 		return records.ReadGenesis(file)
@@ -188,7 +188,7 @@ func (a *app) verifyEvidence(file string, g *ledger.Genesis) (ev *proof.Evidence
 	return ev, err
 }
 
-// printDisputes prints what an audit says of evidence.
+// printDisputes prints the evidence that an audit found.
 func printDisputes(w io.Writer, r *audit.Report) error {
 	for _, ev := range r.Evidence {
 		if err := terminal.PrintLine(w, "evidence: %v is frozen at entry %d: it %s (%s)", ev.Origin, ev.Seq, ev.What, ev.ID.Short()); err != nil {

@@ -63,7 +63,7 @@ func (a *app) exportFile(ctx context.Context, r *records.Reader, output string, 
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Abort() }() // does nothing after Commit
+	defer func() { _ = f.Abort() }() // no-op after Commit
 	count, err := a.export(ctx, r, f, raw, kind)
 	if err == nil {
 		err = f.Commit()

@@ -41,7 +41,6 @@ the same digest have the same entries and evidence, to the byte.`,
 	}
 }
 
-// printFrontier prints the rows of a frontier.
 func printFrontier(w io.Writer, f ledger.Frontier) error {
 	widths := []int{peerIDColumns, 12, 0}
 	for i, row := range f {
@@ -51,7 +50,7 @@ func printFrontier(w io.Writer, f ledger.Frontier) error {
 			}
 		}
 		cells, hash := []string{row.Origin.String(), fmt.Sprint(row.Seq), fmt.Sprint(row.Height)}, row.Hash.String()
-		if row.Size() == 0 { // frozen from its first entry on
+		if row.Size() == 0 { // frozen at its first entry
 			cells, hash = []string{row.Origin.String(), "none"}, ""
 		}
 		err := terminal.Columns(w, widths, cells...)
@@ -69,8 +68,8 @@ func printFrontier(w io.Writer, f ledger.Frontier) error {
 	return nil
 }
 
-// printFreezes prints what the digest covers of frozen logs beside their rows: from which entry on
-// they are disputed, by which evidence, and a hash of what undisputed entries cite of the rest.
+// printFreezes prints the other inputs to the digest for each frozen log: the first disputed entry,
+// the evidence, and a hash of the disputed entries that undisputed ones cite.
 func printFreezes(w io.Writer, f ledger.Frontier) error {
 	for _, row := range f {
 		if row.Frozen == nil {

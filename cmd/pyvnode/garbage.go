@@ -7,33 +7,35 @@ import (
 	"runtime/metrics"
 )
 
-// garbagePercent is by how many percent the heap grows before garbage is collected: audits make much that is short-lived, and
-// what lives long is little.
+// garbagePercent is the default GOGC. It is high because audits allocate many short-lived objects
+// while the live heap is small.
 const garbagePercent = 200
 
-// collectGarbageAt sets that percentage, unless the user does (GOGC).
+// collectGarbageAt sets the GC percentage, unless the user has set GOGC.
 func collectGarbageAt(percent int) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(percent)
 	}
 }
 
-// collectGarbageOfNode goes by what a collection has to look through instead. Most of what a node holds are a few large
-// buffers of the database, which cost a collection nothing, and would make room for twice as much garbage.
+// collectGarbageOfNode paces the GC by the scannable heap instead of the live heap. Most of a
+// node's heap is a few large database buffers, which cost nothing to scan but would allow twice
+// their size in garbage.
 func collectGarbageOfNode() {
 	now := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}}
 	last := garbagePercent
 	afterEachCollection(func() {
 		metrics.Read(now)
 		percent := garbagePercentOf(now[0].Value.Uint64(), now[1].Value.Uint64())
-		if percent != last { // it stops everything for a moment
+		if percent != last { // setting it stops the world
 			collectGarbageAt(percent)
 			last = percent
 		}
 	})
 }
 
-// leastGarbage is what may come together in any case, so that nodes with little in memory do not collect all the time.
+// leastGarbage is the minimum heap growth between collections, so that a small heap is not
+// collected constantly.
 const leastGarbage = 64 << 20
 
 func garbagePercentOf(held, searched uint64) int {
@@ -41,9 +43,9 @@ func garbagePercentOf(held, searched uint64) int {
 	return int(min(garbagePercent, max(1, 100*room/max(1, held))))
 }
 
-// afterEachCollection calls do as long as the process runs.
+// afterEachCollection calls do after every garbage collection.
 func afterEachCollection(do func()) {
-	runtime.AddCleanup(new([64]byte), func(do func()) { // smaller ones may share the fate of others
+	runtime.AddCleanup(new([64]byte), func(do func()) { // smaller objects may share an allocation, and never be freed
 		do()
 		afterEachCollection(do)
 	}, do)

@@ -129,7 +129,7 @@ func kindsOf(found []records.Found) []string {
 	return slices.Compact(kinds)
 }
 
-// sayKinds says so when a reference names records of several kinds: they are different ones.
+// noteKinds prints a note if ref matches distinct records of several kinds.
 func (a *app) sayKinds(ref records.Reference, kinds []string) {
 	if len(kinds) > 1 {
 		a.Talk("%s names records of %d kinds, which are different records: %s; --kind shows one of them", ref, len(kinds), strings.Join(kinds, ", "))

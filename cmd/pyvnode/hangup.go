@@ -8,26 +8,25 @@ import (
 	"time"
 )
 
-// hangups tell apart the two things that SIGHUP means. When a terminal goes, what was started in it
-// ends, unless nohup started it. To a node that runs, whoever else sends it says that its settings
-// have changed.
+// hangups distinguishes the two meanings of SIGHUP. If the terminal has closed, the command exits,
+// unless it runs under nohup. Otherwise the signal asks a running node to reload its settings.
 type hangups struct {
 	signals  chan os.Signal
-	end      func()        // ends the command
-	reload   chan struct{} // somebody wants the node to read its settings anew
-	ignored  bool          // as nohup has it
-	terminal bool          // there is one that can go
-	node     atomic.Bool   // a node runs
+	end      func()        // cancels the command
+	reload   chan struct{} // receives reload requests
+	ignored  bool          // SIGHUP was ignored at startup, as under nohup
+	terminal bool          // the process has a controlling terminal
+	node     atomic.Bool   // a node is running
 }
 
 const (
-	// terminalGoes is how long a terminal may take to go after it was said that it does.
+	// terminalCloseDelay is how long a terminal may take to close after SIGHUP.
 	terminalGoes = 300 * time.Millisecond
-	// terminalLooked is how often a command looks whether it has outlived its terminal.
+	// terminalPollInterval is how often a command checks whether it has outlived its terminal.
 	terminalLooked = 10 * time.Second
 )
 
-// followHangUps begins to wait for SIGHUP.
+// followHangUps starts handling SIGHUP.
 func followHangUps(end func()) *hangups {
 	h := &hangups{
 		signals: make(chan os.Signal, 1), end: end, reload: make(chan struct{}, 1),
@@ -40,8 +39,8 @@ func followHangUps(end func()) *hangups {
 	return h
 }
 
-// ofNode says that from now on a node runs, which does something with the signal even under nohup. It
-// returns where it hears of it.
+// ofNode records that a node is running, which handles SIGHUP even under nohup. It returns the
+// channel of reload requests.
 func (h *hangups) ofNode() <-chan struct{} {
 	h.node.Store(true)
 	if h.ignored {
@@ -62,18 +61,18 @@ func (h *hangups) follow() {
 			}
 			select {
 			case h.reload <- struct{}{}:
-			default: // it will anyway
+			default: // a reload is already pending
 			}
 		case <-looking.C:
 			if gone++; hasTerminal() {
 				gone = 0
 			}
-			h.terminal = h.terminal && gone < 2 // once more, lest the signal is under way
+			h.terminal = h.terminal && gone < 2 // wait one more tick: the signal may be in flight
 		}
 	}
 }
 
-// terminalIsGone reports whether the terminal goes now, which may take a moment.
+// terminalIsGone reports whether the terminal closes within terminalCloseDelay.
 func terminalIsGone() bool {
 	for deadline := time.Now().Add(terminalGoes); time.Now().Before(deadline); time.Sleep(terminalGoes / 10) {
 		if !hasTerminal() {
@@ -83,7 +82,8 @@ func terminalIsGone() bool {
 	return false
 }
 
-// hasTerminal reports whether this process has a controlling terminal, wherever its input comes from.
+// hasTerminal reports whether this process has a controlling terminal, even if its input is
+// redirected.
 func hasTerminal() bool {
 	tty, err := os.OpenFile("/dev/tty", os.O_RDWR|syscall.O_NOCTTY, 0)
 	return err == nil && tty.Close() == nil

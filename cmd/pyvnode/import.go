@@ -51,10 +51,11 @@ stored in the same way.`,
 	return cmd
 }
 
-// standardInput is what standard input is called to people.
+// standardInput is the name of standard input in messages.
 const standardInput = "standard input"
 
-// importFrom imports from a stream, of size bytes where that is known. Its name is for people.
+// importFrom imports from r. size is its length in bytes, or 0 if unknown; name is used in
+// messages.
 func (a *app) importFrom(ctx context.Context, r io.Reader, name string, size uint64, kind string) error {
 	in := bufio.NewReaderSize(r, 256<<10)
 	format, err := intake.DetectFormat(in)
@@ -77,13 +78,13 @@ func (a *app) importFrom(ctx context.Context, r io.Reader, name string, size uin
 	})
 }
 
-// importChain imports a chain file, which is read twice: the newest of several records with one key
-// counts.
+// importChain imports a chain file. It reads the file twice, because only the newest record with
+// each key counts.
 func (a *app) importChain(ctx context.Context, r io.Reader, name, kind string) error {
 	f, ok := r.(io.ReadSeeker)
 	if ok {
 		_, err := f.Seek(0, io.SeekStart)
-		ok = err == nil // a pipe has the method and cannot
+		ok = err == nil // a pipe has a Seek method that fails
 	}
 	if !ok {
 		return terminal.UsageError("a chain file of the original server cannot come from standard input: it is read twice", "give the name of the file")

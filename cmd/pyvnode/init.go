@@ -15,7 +15,7 @@ import (
 	"pyvnode/node/settings"
 )
 
-// initResult is what init prints.
+// initResult is the output of "init".
 type initResult struct {
 	Data      string            `json:"data"`
 	Origin    ledger.Origin     `json:"origin"`
@@ -107,8 +107,9 @@ func (a *app) printInitialised(g *ledger.Genesis, own ledger.Origin) error {
 	return err
 }
 
-// dataFlag returns the flag without which the next command would mean another data directory, where "pyvnode
-// run" founds a network; empty if it needs none.
+// dataFlag returns " --data DIR" if the data directory was given as a flag, and "" otherwise.
+// Suggested commands must repeat it, or "pyvnode run" would create a network in the default
+// directory.
 func (a *app) dataFlag() string {
 	for _, v := range a.cfg.Values() {
 		if v.Name == settings.Data && v.Source == settings.FromFlag {
@@ -118,5 +119,5 @@ func (a *app) dataFlag() string {
 	return ""
 }
 
-// foundingFlags are the names of the flags that founding.addFlags adds.
+// foundingFlags lists the flags that [networkFlags.addFlags] adds.
 var foundingFlags = []string{"name", "party", "open", "origin-bits", "member", "strength", "private-kind", "cosigner", "quorum", "no-cosigners", "successor-of", "force"}

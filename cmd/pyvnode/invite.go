@@ -44,7 +44,7 @@ func (a *app) printInvitation(i health.Invitation) error {
 		if err != nil {
 			return err
 		}
-		return terminal.PrintLine(w, "%s", i.Command) // not broken, however long it is: it is copied into a shell
+		return terminal.PrintLine(w, "%s", i.Command) // never wrapped, because it is pasted into a shell
 	})
 	if err != nil || !terminal.IsTerminal(a.Stdout) {
 		return err

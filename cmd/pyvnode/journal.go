@@ -16,7 +16,7 @@ import (
 	"pyvnode/node/records"
 )
 
-// noteInJournal does something in the party's name and notes it, in a data directory that holds a ledger.
+// noteInJournal runs do and records it in the journal. The data directory must contain a ledger.
 func (a *app) noteInJournal(ctx context.Context, what, on, detail string, do func() error) error {
 	if _, err := records.OwnGenesis(a.cfg.Data()); err != nil {
 		return err
@@ -28,7 +28,7 @@ func (a *app) noteInJournal(ctx context.Context, what, on, detail string, do fun
 	return j.Do(ctx, byCommand(what, on, detail), do)
 }
 
-// noteInJournalAfter notes what was done to a data directory that held no ledger before.
+// noteInJournalAfter records a completed action, for commands that may start without a ledger.
 func (a *app) noteInJournalAfter(ctx context.Context, what, on, detail string) error {
 	j, err := journal.Open(a.cfg.Data(), nil)
 	if err != nil {
@@ -37,12 +37,12 @@ func (a *app) noteInJournalAfter(ctx context.Context, what, on, detail string) e
 	return j.Note(ctx, byCommand(what, on, detail), nil)
 }
 
-// byCommand is what the journal says of something that a command does.
+// byCommand returns the journal entry for an action taken on the command line.
 func byCommand(what, on, detail string) journal.Entry {
 	return journal.Entry{Way: journal.Command, Who: systemUser(), What: what, On: on, Detail: detail}
 }
 
-// systemUser returns the name of the user of the operating system.
+// systemUser returns the name of the operating system user.
 func systemUser() string {
 	u, err := user.Current()
 	switch {

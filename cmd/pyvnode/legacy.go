@@ -7,8 +7,7 @@ import (
 	"pyvnode/node/settings"
 )
 
-// newOriginalCmd returns the commands for the original server and its clients, which have a package
-// of their own.
+// newOriginalCmd returns the "legacy" commands, which package legacycmd implements.
 func newOriginalCmd(a *app) *cobra.Command {
 	return legacycmd.NewCommand(&legacycmd.App{
 		Terminal: &a.Terminal,

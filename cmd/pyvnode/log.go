@@ -72,7 +72,7 @@ empty log, lists the logs that it stores. --from is inclusive, --to exclusive.`,
 	addEntriesFlag(cmd.Flags(), &file)
 	cmd.Flags().Uint64Var(&from, "from", 0, "first sequence number")
 	cmd.Flags().Uint64Var(&to, "to", math.MaxUint64, "sequence number to stop before (default: the end)")
-	cmd.Flags().Lookup("to").DefValue = "0" // so that the help does not print the number
+	cmd.Flags().Lookup("to").DefValue = "0" // hide the default in the help
 	return cmd
 }
 

@@ -1,10 +1,9 @@
-// Command pyvnode keeps a node's ledger. It makes and stores records; it shows, checks, exports and
-// imports them; and it runs a node in its network. The manual is in docs/manual.md.
+// Command pyvnode runs a node and manages its ledger: it creates, stores, shows, verifies, exports
+// and imports records. The manual is in docs/manual.md.
 //
-// This package is the command line only: it reads flags, opens what a command works on, and prints.
-// What the commands do is in package node. How they print, ask, show progress and fail is in
-// package terminal, and the commands for the original server and its clients are in package
-// original.
+// This package is only the command line: it parses flags, opens the ledger and prints results. The
+// logic is in package node. Output, prompts, progress and exit codes are in package terminal, and
+// the commands for the original server and its clients are in package legacycmd.
 package main
 
 import (
@@ -32,7 +31,7 @@ import (
 )
 
 func main() {
-	cobra.MousetrapHelpText = "" // it opens the console instead
+	cobra.MousetrapHelpText = "" // a double-click opens the console instead
 	collectGarbageAt(garbagePercent)
 	os.Exit(run())
 }
@@ -58,8 +57,8 @@ func run() int {
 	return code
 }
 
-// leaveToOwner gives the owner of the data directory what a command of root has made there for clients
-// of the original server. All else was his from the beginning.
+// leaveToOwner chowns any legacy files that root created to the owner of the data directory. All
+// other files are created with the right owner.
 func (a *app) leaveToOwner() {
 	if a.cfg == nil || a.cfg.Data() == "" {
 		return
@@ -69,7 +68,7 @@ func (a *app) leaveToOwner() {
 	}
 }
 
-// app is what all commands share.
+// app holds the state shared by all commands.
 type app struct {
 	terminal.Terminal
 	environ      []string
@@ -78,7 +77,7 @@ type app struct {
 
 	// Set before a command runs, from flags and configuration.
 	cfg    *settings.Config
-	levels *settings.Levels // of what is logged
+	levels *settings.Levels // log levels
 }
 
 // run executes a command line and returns its exit code.
@@ -151,7 +150,7 @@ func (a *app) configure(cmd *cobra.Command) error {
 	for c := cmd; c != nil; c = c.Parent() {
 		switch c.Name() {
 		case "man", "completion", "help", cobra.ShellCompRequestCmd, cobra.ShellCompNoDescRequestCmd:
-			return nil // these must work whatever the configuration says
+			return nil // these must work even with an invalid configuration
 		}
 	}
 	cfg, err := a.load(cmd)
@@ -173,14 +172,14 @@ func (a *app) configure(cmd *cobra.Command) error {
 	return nil
 }
 
-// load reads the settings that hold for a command.
+// load reads the settings that apply to cmd.
 func (a *app) load(cmd *cobra.Command) (*settings.Config, error) {
 	src := settings.Sources{Environ: a.environ, Flags: terminal.GivenSettings(cmd), ConfigDir: a.config, Home: a.home, OfNode: cmd.Name() != "run" && cmd.Name() != "open"}
 	src.File, _ = cmd.Flags().GetString("config")
 	return settings.Load(src)
 }
 
-// logHandler writes what is logged to standard error, in the form of errors.
+// logHandler returns a handler that logs to standard error, in the same format as errors.
 func (a *app) logHandler() slog.Handler {
 	w, all := terminal.PrintableWriter(a.Stderr), &slog.HandlerOptions{Level: slog.LevelDebug}
 	form := func(w io.Writer) slog.Handler {
@@ -195,7 +194,7 @@ func (a *app) logHandler() slog.Handler {
 	return form(w)
 }
 
-// needsData reports whether a command works with the data directory, as it is called.
+// needsData reports whether cmd, with its arguments and flags, needs the data directory.
 func needsData(cmd *cobra.Command) bool {
 	args := cmd.Flags().NArg()
 	given := func(flag string) bool {
@@ -224,5 +223,5 @@ func needsData(cmd *cobra.Command) bool {
 	return true
 }
 
-// options returns how to open this node.
+// options returns the options for opening this node.
 func (a *app) options() node.Options { return node.OptionsOf(a.cfg, a.Log) }

@@ -34,7 +34,7 @@ func newManCmd() *cobra.Command {
 	return cmd
 }
 
-// writeManPages writes a page for each command. What holds for all of them is on that of the program.
+// writeManPages writes a man page for each command. Common sections go on the main page.
 func writeManPages(root *cobra.Command, dir string) error {
 	if err := doc.GenManTree(root, &doc.GenManHeader{Title: "PYVNODE", Section: "1", Source: "pyvnode"}, dir); err != nil {
 		return err
@@ -49,7 +49,7 @@ func writeManPages(root *cobra.Command, dir string) error {
 	return os.WriteFile(page, []byte(before+manSections()+next+after), 0o644)
 }
 
-// manSections are the sections about exit codes, files and the environment, in roff.
+// manSections returns the roff sections on exit codes, files and the environment.
 func manSections() string {
 	var b strings.Builder
 	section := func(title string, rows [][2]string) {
@@ -75,7 +75,7 @@ func manSections() string {
 	return b.String()
 }
 
-// roff returns a text in which nothing is an instruction.
+// roff escapes text for roff.
 func roff(text string) string {
 	text = strings.NewReplacer(`\`, `\e`, "-", `\-`, "\n", " ").Replace(text)
 	if strings.HasPrefix(text, ".") || strings.HasPrefix(text, "'") {

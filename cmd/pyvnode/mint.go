@@ -82,8 +82,8 @@ Without a data directory, records get the strength that original servers require
 	return cmd
 }
 
-// strengthOf returns what the network asks of a record, or the default when there is no data
-// directory.
+// strengthOf returns the proof-of-work strength that the network requires for kind, or the default
+// if there is no data directory.
 func (a *app) strengthOf(kind string) (int, error) {
 	if a.cfg.Data() == "" {
 		return ledger.DefaultStrength, nil
@@ -98,7 +98,7 @@ func (a *app) strengthOf(kind string) (int, error) {
 	return max(g.StrengthOf(kind), 1), nil
 }
 
-// mintedLine returns a record as the line that put reads.
+// mintedLine encodes a record as a line that "put" accepts.
 func mintedLine(kind string, r *record.Record, packed bool) ([]byte, error) {
 	switch {
 	case packed:
@@ -118,7 +118,7 @@ func mintedLine(kind string, r *record.Record, packed bool) ([]byte, error) {
 	return ledger.AppendJSONLine(nil, &ledger.JSONLine{Kind: kind, Record: r})
 }
 
-// mint makes a record of a payload, dated now.
+// mint creates a record with the current time and computes its proof of work.
 func (a *app) mint(ctx context.Context, payload *record.Dict, strength int) (*record.Record, error) {
 	r, err := record.New(payload, time.Now(), rand.Reader)
 	if err != nil {
@@ -129,7 +129,7 @@ func (a *app) mint(ctx context.Context, payload *record.Dict, strength int) (*re
 	return r, record.Minter{Strength: max(strength, 1), Workers: a.cfg.Workers(), Progress: p.Set}.Mint(ctx, r)
 }
 
-// readPayload makes a payload of arguments or of the --payload flag.
+// readPayload builds a payload from key=value arguments or from --payload.
 func readPayload(cmd *cobra.Command, args []string, payload string) (*record.Dict, error) {
 	given := cmd.Flags().Changed("payload")
 	switch {
@@ -166,7 +166,7 @@ func payloadObject(text string) (*record.Dict, error) {
 	return d, nil
 }
 
-// detailOf is what an error of package record says to people, without its reason.
+// detailOf returns the message of a [record.Error] without its reason code.
 func detailOf(err error) string {
 	var bad *record.Error
 	if errors.As(err, &bad) {
@@ -175,7 +175,7 @@ func detailOf(err error) string {
 	return err.Error()
 }
 
-// How people write numbers that JSON does not take.
+// Common number formats that are not valid JSON.
 var (
 	decimalComma    = regexp.MustCompile(`^-?[0-9]+,[0-9]+$`)
 	groupedByComma  = regexp.MustCompile(`^-?[0-9]{1,3}(,[0-9]{3})+(\.[0-9]+)?$`)
@@ -185,7 +185,7 @@ var (
 	ignoredInNumber = strings.NewReplacer("_", "", "'", "", " ", "")
 )
 
-// nearestNumbers guesses which numbers a text means that is none in JSON.
+// nearestNumbers suggests the JSON numbers that an invalid number may have meant.
 func nearestNumbers(text string) (guesses []string) {
 	plain := ignoredInNumber.Replace(strings.TrimPrefix(strings.TrimSpace(text), "+"))
 	if decimalComma.MatchString(plain) {
@@ -212,7 +212,7 @@ func nearestNumbers(text string) (guesses []string) {
 	})
 }
 
-// parsePair reads key=text or key:=JSON.
+// parsePair parses key=text or key:=JSON.
 func parsePair(arg string) (string, record.Value, error) {
 	key, text, ok := strings.Cut(arg, "=")
 	key, typed := strings.CutSuffix(key, ":")

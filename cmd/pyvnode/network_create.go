@@ -13,10 +13,10 @@ import (
 	"pyvnode/node"
 )
 
-// networkFlags say what a new network is to be like.
+// networkFlags holds the flags that describe a new network.
 type networkFlags struct {
 	doc         ledger.GenesisDoc
-	party       string // for which this node speaks
+	party       string // name of this node's party
 	members     []string
 	cosigners   []string
 	noCosigners bool
@@ -40,7 +40,7 @@ func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&f.doc.PrivateKinds, "private-kind", f.doc.PrivateKinds, "kind of records that must never be published; repeat for more")
 }
 
-// foundNetwork makes the data directory of a new network.
+// foundNetwork creates a network and its data directory.
 func (a *app) foundNetwork(cmd *cobra.Command, f *networkFlags) error {
 	if f.doc.Open && len(f.members) > 0 {
 		return terminal.UsageError("--member does not go with --open: in an open network everyone may write", terminal.HelpHint(cmd))
@@ -78,8 +78,8 @@ func (a *app) foundNetwork(cmd *cobra.Command, f *networkFlags) error {
 	return errors.Join(a.printInitialised(g, own), noted)
 }
 
-// originsOf reads the nodes that a flag names, each as ID or PARTY=ID, and notes their parties; nil if
-// there are none.
+// originsOf parses flag values of the form ID or PARTY=ID, and adds the names to parties. It
+// returns nil if texts is empty.
 func originsOf(flag string, texts []string, parties ledger.Parties) (all []ledger.Origin, err error) {
 	for _, text := range texts {
 		party, id, named := cutLast(text, "=")
@@ -95,7 +95,8 @@ func originsOf(flag string, texts []string, parties ledger.Parties) (all []ledge
 	return all, nil
 }
 
-// cutLast cuts a text at the last separator, if there is one; otherwise all is after it.
+// cutLast is like [strings.Cut] at the last separator. Without one, it returns all of text as
+// after.
 func cutLast(text, separator string) (before, after string, found bool) {
 	if i := strings.LastIndex(text, separator); i >= 0 {
 		return text[:i], text[i+len(separator):], true

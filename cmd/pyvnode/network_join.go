@@ -13,16 +13,16 @@ import (
 	"pyvnode/node/settings"
 )
 
-// joinFlags say which network to join, and where its genesis document comes from.
+// joinFlags identifies the network to join and the source of its genesis document.
 type joinFlags struct {
-	file    string // that holds it, or
-	from    string // address of a node that sends it
-	network string // hash of the document, in hex; empty if it is not known
-	trust   bool   // the node is believed without
+	file    string // file that contains the document
+	from    string // or the address of a node that serves it
+	network string // expected hash of the document in hex, or empty
+	trust   bool   // accept the node's document without a hash
 	peers   []string
 }
 
-// joinNetwork makes the data directory of a network that exists.
+// joinNetwork creates a data directory for an existing network.
 func (a *app) joinNetwork(cmd *cobra.Command, j joinFlags) error {
 	if _, err := settings.ParsePeers([]string{j.file}); err == nil {
 		return terminal.UsageError("this is the address of a node, and not the file of a genesis document: "+j.file, "give the address with --from, and the network's hash with --network")

@@ -101,7 +101,7 @@ func (a *app) printGenesis(g *ledger.Genesis, file string) error {
 	})
 }
 
-// namedText says who a member or cosigner is.
+// namedText formats a member or cosigner as its party's name and its peer ID.
 func namedText(g *ledger.Genesis, o ledger.Origin, own bool) string {
 	text := o.String()
 	if own {
@@ -113,7 +113,7 @@ func namedText(g *ledger.Genesis, o ledger.Origin, own bool) string {
 	return text
 }
 
-// vouchingRows says the same to people.
+// vouchingRows describes the network's quorum and fault tolerance.
 func vouchingRows(r *ledger.Rules) (rows [][2]string) {
 	v := health.ResilienceOf(r)
 	if n := len(r.Cosigners); n > 0 {

@@ -45,8 +45,8 @@ This is what happens when somebody double-clicks the program.`,
 	return cmd
 }
 
-// openConsole shows the console in a browser. A link for the first administrator is opened by the file that has it: other
-// users of the machine see the arguments of programs.
+// openConsole opens the console in a browser. The setup link is secret, so it is opened through a
+// file: other users of the machine can see process arguments.
 func (a *app) openConsole(console, welcome string) error {
 	if console == "" {
 		return problem.ErrNoConsole
@@ -66,7 +66,7 @@ func (a *app) openConsole(console, welcome string) error {
 	return nil
 }
 
-// startBrowser has the system open a file or an address in the user's browser.
+// startBrowser opens a file or URL in the user's browser.
 func startBrowser(ctx context.Context, what string) error {
 	command := []string{"xdg-open", what}
 	switch runtime.GOOS {
@@ -79,6 +79,6 @@ func startBrowser(ctx context.Context, what string) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	go func() { _ = cmd.Wait() }() // it may be the browser itself
+	go func() { _ = cmd.Wait() }() // do not block: the process may be the browser itself
 	return nil
 }

@@ -20,8 +20,8 @@ import (
 	"pyvnode/node/records/intake"
 )
 
-// ledgerSource says where a command reads ballots: in the ledger of the data directory, or in another one
-// that somebody gave an auditor.
+// ledgerSource selects the ledger that a command reads: the data directory's, or the one given with
+// --in, such as an auditor's copy.
 type ledgerSource struct{ in, genesis string }
 
 func (s *ledgerSource) addFlags(flags *pflag.FlagSet) {
@@ -29,7 +29,8 @@ func (s *ledgerSource) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&s.genesis, "genesis", "", "with --in: genesis document that it must have")
 }
 
-// openSource opens what a command reads, asks the node that runs or what is open here, and closes it.
+// openSource calls there if a node is running on the source. Otherwise it opens the source and
+// calls here.
 func (a *app) openSource(ctx context.Context, s ledgerSource, there func(*localapi.Client) error, here func(*records.Reader) error) error {
 	if s.in == "" && s.genesis != "" {
 		return terminal.UsageError("--genesis goes with --in", "the ledger of the data directory has its own genesis document")
@@ -71,7 +72,7 @@ func (a *app) openSource(ctx context.Context, s ledgerSource, there func(*locala
 	})
 }
 
-// check refuses another network than the one that the genesis document founds.
+// check returns an error if g differs from the document given with --genesis.
 func (s *ledgerSource) check(g *ledger.Genesis) error {
 	if s.genesis == "" {
 		return nil
@@ -86,11 +87,11 @@ func (s *ledgerSource) check(g *ledger.Genesis) error {
 	return nil
 }
 
-// actionFlags are the flags of all commands that write.
+// actionFlags holds the flags shared by all commands that write.
 type actionFlags struct {
 	dryRun  bool
 	waiting waitFlags
-	then    func(*ballots.Acted) error // what follows when it was written; nil for nothing
+	then    func(*ballots.Acted) error // optional; called after a successful write
 }
 
 func (w *actionFlags) addFlags(flags *pflag.FlagSet) {
@@ -99,7 +100,8 @@ func (w *actionFlags) addFlags(flags *pflag.FlagSet) {
 	terminal.AddSettings(flags, terminal.OfWriting)
 }
 
-// openForActing lets a command write: through the node if it runs, and otherwise into the ledger itself.
+// openForActing calls there if a node is running. Otherwise it opens the ledger for writing and
+// calls here.
 func (a *app) openForActing(ctx context.Context, there func(*localapi.Client) error, here func(*node.Node, *intake.Writer) error) error {
 	c, err := localapi.Dial(ctx, a.cfg.Data())
 	if err == nil {
@@ -113,7 +115,8 @@ func (a *app) openForActing(ctx context.Context, there func(*localapi.Client) er
 	return a.useWriter(n, err, here)
 }
 
-// openForWriting opens the ledger, and shows how far the proof of work is that a node without one does first.
+// openForWriting opens the ledger, showing progress if the node must first compute its proof of
+// work.
 func (a *app) openForWriting(ctx context.Context) (*node.Node, error) {
 	p := a.Progress("searching this node's proof of work", "hashes", 0)
 	defer p.Stop()
@@ -123,7 +126,8 @@ func (a *app) openForWriting(ctx context.Context) (*node.Node, error) {
 	})
 }
 
-// useWriter is [app.useNode] with a writer that notes in the journal what the operator does.
+// useWriter is like [app.useNode], with a writer that records the operator's actions in the
+// journal.
 func (a *app) useWriter(n *node.Node, err error, do func(*node.Node, *intake.Writer) error) error {
 	return a.useNode(n, err, func(n *node.Node) error {
 		j, err := journal.Open(a.cfg.Data(), nil)
@@ -134,7 +138,7 @@ func (a *app) useWriter(n *node.Node, err error, do func(*node.Node, *intake.Wri
 	})
 }
 
-// reading opens the ledger for a command that changes nothing, and closes it afterwards.
+// reading calls do with the ledger opened read-only.
 func (a *app) reading(ctx context.Context, do func(*records.Reader) error) error {
 	return a.readingNode(ctx, func(n *node.Node) error { return a.counting(n.Reader, do) })
 }
@@ -144,7 +148,7 @@ func (a *app) readingNode(ctx context.Context, do func(*node.Node) error) error 
 	return a.useNode(n, err, do)
 }
 
-// readingFile is reading of an entry file, if one is named.
+// readingFile is like [app.reading], but reads an entry file if file is not empty.
 func (a *app) readingFile(ctx context.Context, file string, do func(*records.Reader) error) error {
 	if file == "" {
 		return a.reading(ctx, do)
@@ -162,7 +166,7 @@ func (a *app) readingFile(ctx context.Context, file string, do func(*records.Rea
 	return err
 }
 
-// counting shows how far it is when a reader has to find out by itself who vouches for what.
+// counting calls do, showing progress if the reader has to compute confirmation states itself.
 func (a *app) counting(r *records.Reader, do func(*records.Reader) error) error {
 	p := a.Progress("counting who vouches for what", "entries", 0)
 	defer p.Stop()
@@ -176,13 +180,12 @@ func (a *app) counting(r *records.Reader, do func(*records.Reader) error) error 
 	return do(r)
 }
 
-// addEntriesFlag adds the flag with which a command reads an entry file in place of the ledger.
+// addEntriesFlag adds --file, which reads an entry file instead of the ledger.
 func addEntriesFlag(flags *pflag.FlagSet, file *string) {
 	flags.StringVar(file, "file", "", "read this entry file, after checking it, instead of the data directory's ledger")
 }
 
-// writing opens the ledger for a command that adds records of this node, or goes through the node
-// that runs.
+// writing calls do with a writer for this node's log, through the running node if there is one.
 func (a *app) writing(ctx context.Context, do func(*intake.Writer) error) error {
 	n, err := a.openForWriting(ctx)
 	if errors.Is(err, durable.ErrLocked) || errors.As(err, new(*problem.NeedsNodeError)) {
@@ -198,13 +201,12 @@ func (a *app) writing(ctx context.Context, do func(*intake.Writer) error) error 
 	return a.useWriter(n, err, func(_ *node.Node, w *intake.Writer) error { return do(w) })
 }
 
-// importer takes entries of others.
+// importer imports entries signed by other nodes.
 type importer interface {
 	ImportEntries(ctx context.Context, in io.Reader, progress func(intake.ImportProgress)) (intake.EntrySummary, error)
 }
 
-// importing opens the ledger for a command that takes entries of others, or goes through the node
-// that runs.
+// importing calls do with an importer, through the running node if there is one.
 func (a *app) importing(ctx context.Context, do func(importer) error) error {
 	collectGarbageAt(50) // the machine may have little memory
 	n, err := node.OpenForImport(ctx, a.options())
@@ -214,8 +216,7 @@ func (a *app) importing(ctx context.Context, do func(importer) error) error {
 	return a.useNode(n, err, func(n *node.Node) error { return do(n) })
 }
 
-// through calls do with the node that runs on the data directory; without is the error when none
-// does.
+// through is like [app.running], but returns the error without if no node is running.
 func (a *app) through(ctx context.Context, without error, do func(*localapi.Client) error) error {
 	err := a.running(ctx, do)
 	if errors.As(err, new(*localapi.NotRunningError)) {
@@ -224,7 +225,7 @@ func (a *app) through(ctx context.Context, without error, do func(*localapi.Clie
 	return err
 }
 
-// running calls do with the node that runs on the data directory.
+// running calls do with a client of the node running on the data directory.
 func (a *app) running(ctx context.Context, do func(*localapi.Client) error) error {
 	c, err := localapi.Dial(ctx, a.cfg.Data())
 	if err != nil {

@@ -14,16 +14,16 @@ import (
 	"pyvnode/node/text/paper"
 )
 
-// printable is an answer that can be printed as a page.
+// printable is a result that can be rendered as a page.
 type printable interface{ Page() *paper.Page }
 
-// forms are what a report can be written as, besides JSON.
+// forms maps the values of --as to renderers.
 var forms = map[string]func(*paper.Page, io.Writer) error{"text": printPage, "csv": (*paper.Page).CSV, "html": (*paper.Page).HTML}
 
-// reportFlags say in which form a report is written, and where.
+// reportFlags selects a report's format and destination.
 type reportFlags struct {
 	as, output     string
-	force, private bool // private files only their owner can read
+	force, private bool // private makes the file readable by its owner only
 }
 
 func (f *reportFlags) addFlags(cmd *cobra.Command) {
@@ -40,7 +40,7 @@ func (f *reportFlags) check(cmd *cobra.Command) error {
 	return nil
 }
 
-// printBook prints a report on a book, or writes it into a file.
+// printBook prints a report on a book, or writes it to a file.
 func (a *app) printBook(f *reportFlags, answer printable) error {
 	write := func(w io.Writer) error {
 		if a.JSON() {
@@ -54,13 +54,13 @@ func (a *app) printBook(f *reportFlags, answer printable) error {
 	return a.writeWhole(f, write)
 }
 
-// writeWhole writes a file whole or not at all, and says so.
+// writeWhole writes a file atomically and prints its name.
 func (a *app) writeWhole(f *reportFlags, write func(io.Writer) error) error {
 	file, err := createOutput(f.output, f.force)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = file.Abort() }() // does nothing after Commit
+	defer func() { _ = file.Abort() }() // no-op after Commit
 	if f.private {
 		file.Mode = 0o600
 	}
@@ -74,8 +74,8 @@ func (a *app) writeWhole(f *reportFlags, write func(io.Writer) error) error {
 	return nil
 }
 
-// printPage prints a report on a terminal: columns as wide as what is in them, but for those that would
-// not fit beside the others.
+// printPage prints a report as text. Columns fit their content, and are narrowed if the screen is
+// too small.
 func printPage(p *paper.Page, w io.Writer) error {
 	p = p.Bare()
 	if err := terminal.Pairs(w, p.About...); err != nil {
@@ -120,7 +120,7 @@ func printNotes(p *paper.Page, w io.Writer) error {
 	return nil
 }
 
-// narrowColumns makes the widest columns of text narrower until all fit on a screen.
+// narrowColumns shrinks the widest text columns until the table fits the screen.
 func narrowColumns(heads []paper.Head, widths []int) {
 	const gap, least = 2, 8
 	for {
@@ -137,7 +137,7 @@ func narrowColumns(heads []paper.Head, widths []int) {
 	}
 }
 
-// writeDocument writes a document to the byte, whole or not at all.
+// writeDocument writes raw unchanged to standard output, or atomically to a file.
 func (a *app) writeDocument(output string, force bool, raw []byte) error {
 	if output == "" {
 		_, err := a.RawOut().Write(raw)
@@ -147,14 +147,14 @@ func (a *app) writeDocument(output string, force bool, raw []byte) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Abort() }() // does nothing after Commit
+	defer func() { _ = f.Abort() }() // no-op after Commit
 	if _, err := f.Write(raw); err != nil {
 		return err
 	}
 	return f.Commit()
 }
 
-// createOutput starts a file that a flag names. One that is there is replaced only by force.
+// createOutput creates an output file. It replaces an existing file only if force is set.
 func createOutput(path string, force bool) (*durable.File, error) {
 	create := durable.CreateNew
 	if force {
@@ -167,15 +167,15 @@ func createOutput(path string, force bool) (*durable.File, error) {
 	return f, err
 }
 
-// createAgain is [createOutput] of a command that may run every night: what it wrote itself, as ours
-// tells, is replaced too.
+// createAgain is like [createOutput], but also replaces the command's own earlier output, as
+// identified by ours. This lets the command run on a schedule.
 func createAgain(path string, force bool, ours func(old io.Reader) bool) (*durable.File, error) {
 	return createOutput(path, force || wasOurs(path, ours))
 }
 
-// wasOurs reports whether there is a file that a command wrote itself.
+// wasOurs reports whether path is a regular file that ours accepts.
 func wasOurs(path string, ours func(old io.Reader) bool) bool {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // a pipe would wait for somebody
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // opening a pipe would block
 		return false
 	}
 	f, err := os.Open(path)

@@ -62,10 +62,10 @@ func (a *app) printPeers(w io.Writer, peers []health.Peer, now time.Time) error 
 	return nil
 }
 
-// peerIDColumns is how long a peer ID is.
+// peerIDColumns is the length of a peer ID.
 const peerIDColumns = 52
 
-// peerLines says what does not stand in a peer's row.
+// peerLines returns the details printed below a peer's row.
 func peerLines(p health.Peer, now time.Time) (lines []string) {
 	state := "not connected"
 	if !p.Since.IsZero() {

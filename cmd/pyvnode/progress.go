@@ -7,12 +7,12 @@ import (
 	"pyvnode/node/problem"
 )
 
-// nodeProgress shows how far a node is with something that takes long.
+// nodeProgress displays the progress of a node's long-running operation.
 type nodeProgress struct {
 	a    *app
 	bar  *terminal.Progress
 	what string
-	said string // what is awaited
+	said string // the last printed list of awaited items
 }
 
 func (a *app) showProgress() *nodeProgress { return &nodeProgress{a: a} }

@@ -18,10 +18,10 @@ import (
 	"pyvnode/node/records/intake"
 )
 
-// putResult is what became of one record, as put prints it.
+// putResult is the output of "put" for one record.
 type putResult struct {
 	records.PutResult
-	Error *terminal.Failure `json:"error,omitempty"` // with the exit code
+	Error *terminal.Failure `json:"error,omitempty"` // includes the exit code
 }
 
 func putResultOf(r records.PutResult) putResult {
@@ -120,7 +120,7 @@ func (a *app) putOne(cmd *cobra.Command, kind string, args []string, payload str
 	})
 }
 
-// putFiles stores the records of files, or of standard input when there are none.
+// putFiles stores the records in files, or those on standard input if files is empty.
 func (a *app) putFiles(ctx context.Context, w *intake.Writer, kind string, files []string, failFast bool, waiting *waitFlags) error {
 	if kind != "" {
 		if err := w.CheckWritable(kind); err != nil {
@@ -164,7 +164,7 @@ func (a *app) putFiles(ctx context.Context, w *intake.Writer, kind string, files
 	return problem.Empty(problem.ClassBad, strings.Join(empty, ", "), "nothing was stored from it: it has no records")
 }
 
-// printPut prints one outcome at once, so that a program that feeds records can follow.
+// printPut prints one outcome unbuffered, so that a program piping in records can follow along.
 func (a *app) printPut(w io.Writer, file string, out records.Outcome) error {
 	if a.JSON() {
 		return terminal.PrintJSON(w, putResultOf(out.Result(file)))

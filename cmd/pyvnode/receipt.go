@@ -96,7 +96,7 @@ file too; "pyvnode version" prints its SHA-256.`,
 	return cmd
 }
 
-// receiptOutput says where a receipt goes.
+// receiptOutput holds the output flags of the receipt commands.
 type receiptOutput struct {
 	file  string
 	force bool
@@ -109,7 +109,7 @@ func (o *receiptOutput) addFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&o.print, "print", false, "write a page to print (HTML), with the record, a QR code to look it up, and the receipt")
 }
 
-// makeReceipt has the running node get the signatures, and writes the receipt.
+// makeReceipt asks the running node to collect the cosignatures, and writes the receipt.
 func (a *app) makeReceipt(cmd *cobra.Command, ref records.Reference, kind string, out *receiptOutput) error {
 	return a.running(cmd.Context(), func(c *localapi.Client) error {
 		return a.reading(cmd.Context(), func(r *records.Reader) error {
@@ -143,13 +143,13 @@ func (a *app) makeReceipt(cmd *cobra.Command, ref records.Reference, kind string
 	})
 }
 
-// trackedReceipt is a receipt with what its record does not say.
+// trackedReceipt adds a secret vote's tracker to its receipt.
 type trackedReceipt struct {
 	*records.Receipt
-	Tracker string `json:"tracker,omitempty"` // of a secret vote
+	Tracker string `json:"tracker,omitempty"` // secret votes only
 }
 
-// trackerOf returns by what the voter knows the vote that a receipt is of; empty unless it is a secret one.
+// trackerOf returns the tracker if the receipt is for a secret vote, and "" otherwise.
 func trackerOf(ctx context.Context, e ballots.Elections, receipt *records.Receipt) (string, error) {
 	r, err := record.ParseJSON(receipt.Record)
 	if err != nil {
@@ -172,8 +172,8 @@ func trackerOf(ctx context.Context, e ballots.Elections, receipt *records.Receip
 	return "", nil
 }
 
-// withTracker returns the record of a secret vote with the tracker in the place of the encrypted choices, which nobody can
-// read. The receipt has them.
+// withTracker replaces a secret vote's encrypted choices with its tracker, for display. The receipt
+// itself still contains them.
 func withTracker(raw json.RawMessage, tracker string) (json.RawMessage, error) {
 	r, err := record.ParseJSON(raw)
 	if err != nil || tracker == "" {
@@ -183,7 +183,7 @@ func withTracker(raw json.RawMessage, tracker string) (json.RawMessage, error) {
 	return r.MarshalJSON()
 }
 
-// receiptPage returns a receipt as a page to print.
+// receiptPage renders a receipt as a printable page.
 func (a *app) receiptPage(ctx context.Context, c *localapi.Client, receipt *records.Receipt, tracker string) ([]byte, error) {
 	s, err := c.Status(ctx)
 	if err != nil {
@@ -202,7 +202,7 @@ func (a *app) receiptPage(ctx context.Context, c *localapi.Client, receipt *reco
 	return html.Bytes(), err
 }
 
-// readReceipt reads and checks a receipt.
+// readReceipt reads and verifies a receipt.
 func (a *app) readReceipt(file string, g *ledger.Genesis) (receipt *records.Receipt, err error) {
 	check := func(r io.Reader) error {
 		raw, err := io.ReadAll(io.LimitReader(r, proof.MaxReceipt+1))
@@ -219,7 +219,7 @@ func (a *app) readReceipt(file string, g *ledger.Genesis) (receipt *records.Rece
 	return receipt, err
 }
 
-// signedBy says what vouches for a receipt.
+// signedBy describes a receipt's signatures.
 func signedBy(r *records.Receipt) string {
 	if r.Quorum == 0 {
 		return "its origin signed it, and nobody cosigns in this network"

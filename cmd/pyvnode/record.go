@@ -11,8 +11,7 @@ import (
 
 func placeText(o ledger.Origin, seq uint64) string { return fmt.Sprintf("%v/%d", o, seq) }
 
-// prettyRecord returns a record as indented JSON for people, with everything that could move a
-// terminal's cursor written as an escape.
+// prettyRecord formats a record as indented JSON, with terminal control characters escaped.
 func prettyRecord(raw json.RawMessage) (string, error) {
 	var out bytes.Buffer
 	if err := json.Indent(&out, raw, "", "  "); err != nil {

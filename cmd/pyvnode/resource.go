@@ -29,7 +29,7 @@ func newResourceCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// resourceCmds are transactions of a book with the accounts of a resource.
+// resourceCmds are book transactions preset with a resource's accounts.
 var resourceCmds = []transactionCmd{
 	{use: "issue RESOURCE AMOUNT", short: "Add to the pool of a resource", flags: ofAll + "purpose",
 		preset: books.NewTransaction{Type: string(book.Opening), From: books.ResourceIssued, To: books.ResourcePool},

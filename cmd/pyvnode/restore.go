@@ -66,7 +66,7 @@ func (a *app) passphraseIdentity(ctx context.Context, from *terminal.PasswordSou
 	return backup.Passphrase(text)
 }
 
-// readIdentities reads private keys of age.
+// readIdentities reads age private keys from a file.
 func readIdentities(file string) (keys []age.Identity, err error) {
 	if file == "" {
 		return nil, terminal.UsageError("the secrets in this backup, among them the node's key, are encrypted",
@@ -102,7 +102,7 @@ func (a *app) restore(ctx context.Context, from string, o node.RestoreOptions) e
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, struct {
 			Data    string         `json:"data"`
-			Origin  *ledger.Origin `json:"origin"` // whose node it was
+			Origin  *ledger.Origin `json:"origin"` // the node that was backed up
 			Time    time.Time      `json:"time"`
 			Entries uint64         `json:"entries"`
 			Secrets bool           `json:"secrets"`

@@ -45,7 +45,8 @@ It ends with the terminal in which it was started, unless nohup started it.`,
 	return cmd
 }
 
-// runNode runs a node, which reads its settings anew with load. Once it runs, it is shown to ready, if that is not nil.
+// runNode runs a node until it stops. load rereads the settings. If ready is not nil, it is called
+// once the node is running.
 func (a *app) runNode(ctx context.Context, load func() (*settings.Config, error), ready func(*node.Running) error) error {
 	collectGarbageOfNode()
 	changed := a.hangups.ofNode()
@@ -68,7 +69,7 @@ func (a *app) runNode(ctx context.Context, load func() (*settings.Config, error)
 	}
 	r, err := node.Run(ctx, o)
 	founded := false
-	if errors.As(err, new(*records.NoLedgerError)) && len(o.Network.Peers) == 0 && len(o.Network.Links) == 0 { // with peers, it is to join theirs
+	if errors.As(err, new(*records.NoLedgerError)) && len(o.Network.Peers) == 0 && len(o.Network.Links) == 0 { // with peers, the user means to join their network
 		if err := a.foundOwn(ctx); err != nil {
 			return err
 		}
@@ -114,7 +115,7 @@ func (a *app) runNode(ctx context.Context, load func() (*settings.Config, error)
 	return errors.Join(err, r.Close())
 }
 
-// untilEnd waits for the end of a node, and has it take up its settings when they change.
+// untilEnd waits for the node to stop, and reloads its settings on request.
 func (a *app) untilEnd(ctx context.Context, changed <-chan struct{}, r *node.Running, load func() (*settings.Config, error)) error {
 	var reloading sync.WaitGroup
 	defer reloading.Wait()
@@ -124,8 +125,8 @@ func (a *app) untilEnd(ctx context.Context, changed <-chan struct{}, r *node.Run
 	return r.Wait(ctx)
 }
 
-// reloadWhen has the node take up its settings each time when they have changed. While they cannot be
-// read it goes on with those that it has.
+// reloadWhen reloads the node's settings on every signal from changed. If they are invalid, the
+// node keeps the current ones.
 func (a *app) reloadWhen(ctx context.Context, changed <-chan struct{}, r *node.Running, load func() (*settings.Config, error)) {
 	for {
 		select {
@@ -145,7 +146,7 @@ func (a *app) reloadWhen(ctx context.Context, changed <-chan struct{}, r *node.R
 	}
 }
 
-// foundOwn makes the data directory of a network of this node's own.
+// foundOwn creates a network with this node as its only member.
 func (a *app) foundOwn(ctx context.Context) error {
 	g, err := node.FoundMadeUp(ctx, a.cfg.Data())
 	if err != nil {
@@ -154,8 +155,8 @@ func (a *app) foundOwn(ctx context.Context) error {
 	return a.noteInJournalAfter(ctx, "network created", g.Name, g.Network().String())
 }
 
-// printReady says that the node listens: to programs on standard output, to people on standard
-// error.
+// printReady prints the "ready" line for programs on standard output, and details for people on
+// standard error.
 func (a *app) printReady(r *node.Running, founded bool) error {
 	s, welcome := r.Status(), r.WelcomeLink()
 	if founded {
@@ -164,7 +165,7 @@ func (a *app) printReady(r *node.Running, founded bool) error {
 	rows := [][2]string{{"node", s.ID.String()}, {"network", fmt.Sprintf("%s (%s)", s.Name, s.Network)}}
 	rows = append(rows, statusAddresses(s)...)
 	if !a.Quiet {
-		_ = terminal.Pairs(a.Stderr, rows...) // nobody depends on it
+		_ = terminal.Pairs(a.Stderr, rows...) // informational only
 	}
 	if s.SigningWhy != "" {
 		a.Talk("It does not write yet: %s", s.SigningWhy)

@@ -18,7 +18,7 @@ func newServiceCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// unitFile is the file that all these commands mean.
+// unitFile returns the systemd unit for the service commands.
 func unitFile() []byte { return service.Unit(terminal.NeedPerson()) }
 
 func newServicePrintCmd(a *app) *cobra.Command {

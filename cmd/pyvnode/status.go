@@ -128,10 +128,10 @@ func routeRows(s *health.Status) (rows [][2]string) {
 	return rows
 }
 
-// ballotName names a ballot for people: its title, and the beginning of its ID.
+// ballotName formats a ballot's title and ID prefix.
 func ballotName(a *livetally.Awaited) string { return fmt.Sprintf("%q (%.8s)", a.Title, a.Ballot) }
 
-// vouchedRows says how far others vouch for what is held.
+// vouchedRows describes how much of the ledger is confirmed.
 func vouchedRows(v *health.Vouched) (rows [][2]string) {
 	if v == nil {
 		return nil
@@ -139,7 +139,7 @@ func vouchedRows(v *health.Vouched) (rows [][2]string) {
 	return append(rows, [2]string{"confirmed", confirmedText(v.Events, v.Quorum, v.Cosigners)})
 }
 
-// confirmedText says how many entries are confirmed. Witness entries are not counted.
+// confirmedText describes how many entries are confirmed, excluding witness entries.
 func confirmedText(events count.Reach, quorum, cosigners int) string {
 	text := fmt.Sprintf("%d of %s", events.Confirmed, problem.Plural(events.Entries, "record", "records"))
 	if events.Backed > events.Confirmed {

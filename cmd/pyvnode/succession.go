@@ -46,7 +46,7 @@ func (a *app) planSuccessor(cmd *cobra.Command, f *networkFlags) (proceed bool, 
 }
 
 // readPredecessor parses the value of --successor-of. The succession is nil if the old ledger is
-// not at hand.
+// not available locally.
 func (a *app) readPredecessor(ctx context.Context, text string) (*ledger.Predecessor, *node.Succession, error) {
 	usage := func(err error) error {
 		return terminal.UsageError(fmt.Sprintf("--successor-of: %v", err),

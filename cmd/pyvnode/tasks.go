@@ -7,8 +7,8 @@ import (
 	"pyvnode/node/problem"
 )
 
-// commands says by which command a task is done. Words in capital letters are for what it is done to, in
-// that order.
+// commands maps each task to its command line. Upper-case words are placeholders for the task's
+// arguments, in order.
 var commands = map[problem.Task]string{
 	problem.Audit:            "audit",
 	problem.BackUp:           "backup DIR",
@@ -113,7 +113,8 @@ var commands = map[problem.Task]string{
 	problem.UpgradeBook:      "book upgrade BOOK",
 }
 
-// commandOf returns the command line that does a task. An option is one of the command that was run.
+// commandOf returns the command line for a task. For [problem.GiveOption] it returns only the flag,
+// to be added to the command that was run.
 func commandOf(do *problem.ToDo) string {
 	if do.Task == problem.GiveOption {
 		return flagOf(do.On[0], do.On[1:]...)
@@ -131,7 +132,7 @@ func commandOf(do *problem.ToDo) string {
 	return strings.Join(words, " ")
 }
 
-// flagOf returns an option with its values as they are typed.
+// flagOf formats a flag once for each of its values.
 func flagOf(name string, values ...string) string {
 	flag := "--" + name
 	if len(values) == 0 {
@@ -144,7 +145,7 @@ func flagOf(name string, values ...string) string {
 	return strings.Join(all, " ")
 }
 
-// quoted returns an argument as a shell takes it.
+// quoted quotes arg for a shell, if necessary.
 func quoted(arg string) string {
 	if strings.ContainsFunc(arg, func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("-_./:@%+=,…", r)

@@ -14,12 +14,12 @@ import (
 	"pyvnode/node/access/users"
 )
 
-// listedUser is a user as user list prints him.
+// listedUser is one user in the output of "user list".
 type listedUser struct {
 	Name         string         `json:"name"`
 	Flags        []string       `json:"flags"`
 	SecondFactor bool           `json:"second_factor"`
-	From         []netip.Prefix `json:"from,omitempty"` // of a replicator
+	From         []netip.Prefix `json:"from,omitempty"` // replicators only
 	Roles        users.Roles    `json:"roles,omitempty"`
 }
 
@@ -36,7 +36,7 @@ func newUserCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// accounts opens the users in the data directory.
+// accounts calls do with the data directory's user database.
 func (a *app) accounts(do func(*users.Accounts) error) error {
 	accounts, err := node.OpenAccounts(a.options())
 	if err != nil {
@@ -46,7 +46,7 @@ func (a *app) accounts(do func(*users.Accounts) error) error {
 	return errors.Join(err, accounts.Close())
 }
 
-// changeUser does something to a user and says that it was done.
+// changeUser applies a change to a user, records it in the journal and prints a confirmation.
 func (a *app) changeUser(ctx context.Context, name, status, done string, change func(*users.Accounts) error) error {
 	err := a.noteInJournal(ctx, "user "+status, name, "", func() error { return a.accounts(change) })
 	if err != nil {
@@ -62,7 +62,7 @@ func (a *app) changeUser(ctx context.Context, name, status, done string, change 
 	return err
 }
 
-// ofUser says which user an error is about.
+// ofUser adds the user's name to errors about that user.
 func ofUser(name string, err error) error {
 	switch {
 	case errors.Is(err, users.ErrNoUser), errors.Is(err, users.ErrUserExists), errors.Is(err, users.ErrInitialUser), errors.Is(err, users.ErrNoSecondFactor):
@@ -71,7 +71,7 @@ func ofUser(name string, err error) error {
 	return err
 }
 
-// listUser returns a user as programs get him.
+// listUser converts a user to its JSON form.
 func listUser(u users.User) listedUser {
 	out := listedUser{Name: u.Name, Flags: []string{}, SecondFactor: u.Enrolled, From: u.From, Roles: u.Roles()}
 	if u.Flags != 0 {
@@ -188,7 +188,7 @@ func newUserPasswordCmd(a *app) *cobra.Command {
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.changeUser(cmd.Context(), args[0], "password-changed", "changed the password of", func(accounts *users.Accounts) error {
-				if _, err := accounts.User(cmd.Context(), args[0]); err != nil { // before asking for a password
+				if _, err := accounts.User(cmd.Context(), args[0]); err != nil { // check before prompting for a password
 					return err
 				}
 				secret, err := password.Read(cmd.Context(), &a.Terminal)

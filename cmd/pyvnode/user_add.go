@@ -51,7 +51,7 @@ password there.`,
 				flags |= users.WebOnly
 			}
 			return a.changeUser(cmd.Context(), name, "added", "added", func(accounts *users.Accounts) error {
-				if _, err := accounts.User(cmd.Context(), name); err == nil { // before asking for a password
+				if _, err := accounts.User(cmd.Context(), name); err == nil { // check before prompting for a password
 					return users.ErrUserExists
 				}
 				secret, err := password.Read(cmd.Context(), &a.Terminal)
@@ -74,7 +74,7 @@ password there.`,
 	return cmd
 }
 
-// parsePrefixes reads addresses and address prefixes.
+// parsePrefixes parses IP addresses and CIDR prefixes.
 func parsePrefixes(texts []string) ([]netip.Prefix, error) {
 	var prefixes []netip.Prefix
 	for _, text := range texts {

@@ -86,11 +86,11 @@ func (a *app) printEnrolment(e *users.Enrolment, image string) error {
 	return nil
 }
 
-// qrText draws a QR code for a terminal, two rows in each line, dark on light whatever the
-// terminal's colours are.
+// qrText renders a QR code for a terminal, two rows per line, dark on light regardless of the
+// terminal's colours.
 func qrText(modules [][]bool) string {
 	const (
-		margin = 4              // modules, which scanners ask for
+		margin = 4              // quiet zone, in modules
 		begin  = "\x1b[30;107m" // black on bright white (ECMA-48, §8.3.117)
 		end    = "\x1b[0m\n"
 	)

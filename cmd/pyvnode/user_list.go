@@ -49,7 +49,7 @@ func (a *app) printUsers(w io.Writer, all []users.User) error {
 		if err := terminal.Columns(w, widths, terminal.Printable(u.Name), u.Flags.String(), yesNo(u.Enrolled), prefixTexts(u.From)); err != nil {
 			return err
 		}
-		if u.Granted != 0 { // the other roles are flags
+		if u.Granted != 0 { // the other roles appear under FLAGS
 			if err := terminal.Indented(w, "roles "+strings.Join(u.Granted.Names(), ", ")); err != nil {
 				return err
 			}

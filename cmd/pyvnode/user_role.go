@@ -11,7 +11,7 @@ import (
 	"pyvnode/node/access/users"
 )
 
-// changedRoles is what user role prints.
+// changedRoles is the output of "user role".
 type changedRoles struct {
 	Status string      `json:"status"`
 	Name   string      `json:"name"`
@@ -35,7 +35,7 @@ A user without a role can still store records that carry no authority. The role 
 "pyvnode user add --replicator". A user who loses a role is logged out.`,
 		Example: `  pyvnode user role anna +officer
   pyvnode user role bob +desk -officer`,
-		DisableFlagParsing: true, // -ROLE is no flag; Args reads what else there is
+		DisableFlagParsing: true, // -ROLE is not a flag; Args parses the real flags
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var changed users.User
 			err := a.noteInJournal(cmd.Context(), "user role", name, fmt.Sprintf("given %v, taken %v", give, take), func() error {
@@ -82,8 +82,7 @@ A user without a role can still store records that carry no authority. The role 
 	return cmd
 }
 
-// splitRoles takes what begins with + out of a command line, and what begins with one hyphen and is
-// longer than a flag of one letter.
+// splitRoles separates +ROLE and -ROLE arguments from the rest. One-letter flags are not roles.
 func splitRoles(args []string) (roles, others []string) {
 	for i, arg := range args {
 		switch {

@@ -28,8 +28,8 @@ func newVaultCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// keySource says what opens a vault: a key file or a passphrase, neither of which is ever an
-// argument.
+// keySource selects the vault's key: a key file or a passphrase. The secret itself is never a
+// command-line argument.
 type keySource struct {
 	passphrase terminal.PasswordSource
 	file       string
@@ -41,7 +41,7 @@ func (k *keySource) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&k.file, "key-file", "", "open the vault with this key file, stored elsewhere, and not with a passphrase")
 }
 
-// read returns the key of a vault that is there.
+// read returns the key of an existing vault.
 func (k *keySource) read(ctx context.Context, a *app) (vault.Key, error) {
 	switch {
 	case k.file != "" && k.passphrase.File != "":
@@ -55,12 +55,12 @@ func (k *keySource) read(ctx context.Context, a *app) (vault.Key, error) {
 	}
 	key, err := vault.Passphrase(text)
 	if errors.Is(err, vault.ErrPassphrase) {
-		return key, vault.ErrWrongKey // it can be no vault's
+		return key, vault.ErrWrongKey // no vault can have an invalid passphrase
 	}
 	return key, err
 }
 
-// newKey returns a key that a vault is to have. A key file is made, if it is not there.
+// newKey returns a new key for a vault. It creates the key file if it is missing.
 func newKey(ctx context.Context, a *app, passphrase *terminal.PasswordSource, file string) (vault.Key, error) {
 	if file != "" {
 		key, err := vault.CreateKeyFile(file, a.cfg.Data())
@@ -79,7 +79,7 @@ func newKey(ctx context.Context, a *app, passphrase *terminal.PasswordSource, fi
 	return vault.Passphrase(text)
 }
 
-// openVault opens the vault for a command and closes it afterwards.
+// openVault calls do with the unlocked vault.
 func (a *app) openVault(ctx context.Context, from *keySource, do func(*vault.Vault) error) error {
 	key, err := from.read(ctx, a)
 	if err != nil {
@@ -92,7 +92,7 @@ func (a *app) openVault(ctx context.Context, from *keySource, do func(*vault.Vau
 	return errors.Join(do(v), v.Close())
 }
 
-// oneInput refuses standard input for two things at once.
+// oneInput returns an error if more than one of files is standard input.
 func oneInput(files ...string) error {
 	used := 0
 	for _, file := range files {
@@ -106,7 +106,7 @@ func oneInput(files ...string) error {
 	return nil
 }
 
-// vaultStatus is what commands of the vault print that return nothing else.
+// vaultStatus is the output of vault commands that have no other result.
 type vaultStatus struct {
 	Status      string      `json:"status"`
 	IDs         []uuid.UUID `json:"ids,omitempty"`
@@ -115,7 +115,7 @@ type vaultStatus struct {
 	File        string      `json:"file,omitempty"`
 }
 
-// printVault prints what was done to the vault.
+// printVault prints the result of a vault command.
 func (a *app) printVault(status vaultStatus, text string) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, status)
@@ -123,7 +123,7 @@ func (a *app) printVault(status vaultStatus, text string) error {
 	return terminal.PrintLine(a.Stdout, "%s", text)
 }
 
-// sayWhatStays says what writing a vault anew cannot reach.
+// warnOfOldCopies warns about the copies that rewriting a vault cannot erase.
 func (a *app) sayWhatStays(overwritten bool) {
 	if overwritten {
 		a.Talk("The old file was overwritten. Backups keep theirs, and so may a disk that writes elsewhere.")
@@ -132,7 +132,7 @@ func (a *app) sayWhatStays(overwritten bool) {
 	}
 }
 
-// parseEntryID reads an ID. What is none may be somebody's name, and is not repeated.
+// parseEntryID parses an entry ID. The error omits the input, which may be a person's name.
 func parseEntryID(text string) (uuid.UUID, error) {
 	id, err := uuid.Parse(text)
 	if err != nil || id.String() != strings.ToLower(text) {
@@ -142,7 +142,7 @@ func parseEntryID(text string) (uuid.UUID, error) {
 	return id, nil
 }
 
-// personRows are the fields of a person that are not empty, the name first.
+// personRows returns a person's non-empty fields, starting with the name.
 func personRows(p *vault.Person) [][2]string {
 	rows := [][2]string{{"name", p.Name}}
 	for _, f := range p.Fields() {
@@ -153,7 +153,8 @@ func personRows(p *vault.Person) [][2]string {
 	return rows
 }
 
-// keptUnder returns the ID under which the vault keeps people for a ballot. Where the ledger cannot be asked, it is the one that is given.
+// keptUnder returns the ID under which the vault stores a ballot's people. If the ledger is
+// unavailable, it returns ballot unchanged.
 func (a *app) keptUnder(ctx context.Context, ballot string) string {
 	if ballot != "" {
 		_ = a.askElections(ctx, ledgerSource{}, func(e ballots.Elections) error {

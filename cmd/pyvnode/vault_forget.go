@@ -14,7 +14,7 @@ import (
 	"pyvnode/node/vault"
 )
 
-// maxForgotten is how many IDs the journal can note in one line.
+// maxForgotten is the number of IDs that fit in one journal entry.
 const maxForgotten = 8
 
 func newVaultForgetCmd(a *app) *cobra.Command {

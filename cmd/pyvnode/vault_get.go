@@ -36,7 +36,7 @@ func newVaultGetCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// entryFinder finds what an ID or a commitment names.
+// entryFinder returns a function that looks up an entry by ID or by commitment.
 func entryFinder(text string) (func(*vault.Vault) (vault.Entry, error), error) {
 	if commit, err := ledger.ParseHash(text); err == nil {
 		return func(v *vault.Vault) (vault.Entry, error) { return v.ByCommitment(commit) }, nil

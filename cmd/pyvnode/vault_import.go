@@ -38,7 +38,7 @@ Without a vault, one is created with the same passphrase. Set your own with "pyv
 			earlier := node.EarlierData(data, g.Predecessor.Network)
 			added := 0
 			adopt := func() error {
-				if !vault.Exists(earlier) { // before asking for a passphrase
+				if !vault.Exists(earlier) { // check before prompting for a passphrase
 					return &problem.Problem{Class: problem.ClassNotFound, Reason: "no-vault", Message: "this node has no vault of the earlier network", Hint: "give a copy of the one that somebody else kept"}
 				}
 				opened, err := key.read(cmd.Context(), a)

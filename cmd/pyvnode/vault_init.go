@@ -24,7 +24,7 @@ and nobody can give you a new one.`,
 			if file != "" && passphrase.File != "" {
 				return terminal.UsageError("--key-file does not go with --passphrase-file", "a vault is opened by one of them")
 			}
-			if _, err := records.OwnGenesis(a.cfg.Data()); err != nil { // before asking for a passphrase
+			if _, err := records.OwnGenesis(a.cfg.Data()); err != nil { // check before prompting for a passphrase
 				return err
 			}
 			key, err := newKey(cmd.Context(), a, &passphrase, file)

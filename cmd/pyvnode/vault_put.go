@@ -65,7 +65,7 @@ ballot keeps their entry, so you can repeat an interrupted command.`,
 	return cmd
 }
 
-// readPeople reads people from a file, from standard input, or as they are typed.
+// readPeople reads people from a file or standard input, or prompts for one if file is empty.
 func (a *app) readPeople(ctx context.Context, file string) (people []vault.Person, err error) {
 	switch file {
 	case "-":
@@ -81,7 +81,7 @@ func (a *app) readPeople(ctx context.Context, file string) (people []vault.Perso
 	return people, err
 }
 
-// askPerson asks for the fields of a person.
+// askPerson prompts for each field of a person.
 func (a *app) askPerson(ctx context.Context) (vault.Person, error) {
 	var p vault.Person
 	a.Talk("Enter leaves a field empty.")

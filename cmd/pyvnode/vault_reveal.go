@@ -29,7 +29,7 @@ file only to those who may know it. The journal records the ID.`,
 			}
 			return a.openVault(cmd.Context(), &key, func(v *vault.Vault) error {
 				var r vault.Revelation
-				// The name of the file may say whom it is about, so the journal does not get to see it.
+				// The file name may identify the person, so it is left out of the journal.
 				err := a.noteInJournal(cmd.Context(), "vault reveal", id.String(), "", func() error {
 					e, err := v.Get(id)
 					r = e.Reveal(v.Network())
@@ -56,7 +56,7 @@ func (a *app) writeRevelation(r *vault.Revelation, output string, force bool) er
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Abort() }() // does nothing after Commit
+	defer func() { _ = f.Abort() }() // no-op after Commit
 	f.Mode = 0o600
 	if err := terminal.PrintJSON(f, r); err != nil {
 		return err

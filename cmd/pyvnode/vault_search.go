@@ -69,7 +69,7 @@ func (a *app) readQuery(ctx context.Context, file string) (text string, err erro
 		return "", terminal.UsageError("there is no terminal to ask for the search text", "give a file that holds it: --query-file FILE, or - for standard input")
 	}
 	if errors.Is(err, io.EOF) {
-		return "", nil // it is empty, and finds nobody
+		return "", nil // an empty query matches nothing
 	}
 	return text, err
 }

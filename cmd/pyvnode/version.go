@@ -15,20 +15,20 @@ import (
 	"pyvnode/node/web/public"
 )
 
-// build says which program this is.
+// build describes this binary.
 type build struct {
 	Version     string `json:"version"`
 	Revision    string `json:"revision,omitempty"`
-	Modified    bool   `json:"modified,omitempty"` // built from sources with changes that are not committed
+	Modified    bool   `json:"modified,omitempty"` // built with uncommitted changes
 	Go          string `json:"go"`
 	Platform    string `json:"platform"`
 	StoreFormat int    `json:"store_format"`
-	BallotRules int    `json:"ballot_rules"` // the newest that it counts by
+	BallotRules int    `json:"ballot_rules"` // newest supported version
 	Verifier    string `json:"verifier"`     // SHA-256 of the page that checks receipts
 }
 
-// version and revision are set by the linker, see the Makefile and scripts/package; empty in a program that was built in
-// other ways.
+// version and revision are set by the linker (see the Makefile and scripts/package), and are empty
+// in other builds.
 var version, revision string
 
 func thisBuild() build {

@@ -26,7 +26,7 @@ import (
 	"pyvnode/node/settings"
 )
 
-// voting is one vote by card, from the command line to the receipt.
+// voteCommand holds the state of one run of "vote", from the flags to the receipt.
 type voting struct {
 	*app
 	ballot, network         string
@@ -42,7 +42,7 @@ type voting struct {
 	action  election.Action
 	want    casting.Level
 	card    *election.Card
-	next    int // of the card's nodes: the one to try next
+	next    int // index of the card's next node to try
 	dialled []*casting.Client
 	asker   *terminal.Asker // nil without a terminal
 }
@@ -105,7 +105,7 @@ program beforehand that it is checked.`,
 	return cmd
 }
 
-// check refuses what makes no sense, before anybody is asked anything.
+// check validates the flags before any prompt is shown.
 func (v *voting) check(cmd *cobra.Command) error {
 	v.action = election.ActionCast
 	given := 0
@@ -140,7 +140,7 @@ func (v *voting) check(cmd *cobra.Command) error {
 	return nil
 }
 
-// needsNobody reports whether the program need not ask whether to sign.
+// needsNobody reports whether the command can run without asking for confirmation.
 func (v *voting) needsNobody() bool { return v.yes || v.dryRun || v.status || v.opened != "" }
 
 func (v *voting) run(ctx context.Context, args []string) error {
@@ -201,7 +201,8 @@ func (v *voting) run(ctx context.Context, args []string) error {
 	return v.send(ctx, c, p, said.Statement, election.CardKeyOf(key), out)
 }
 
-// confirms asks whether to sign and send. A secret vote can be opened instead: the tracker was shown by then.
+// confirms asks whether to sign and send. For a secret vote, whose tracker is already shown, the
+// voter can audit it instead (a Benaloh challenge).
 func (v *voting) confirms(ctx context.Context, said *saying) (bool, error) {
 	if said.opening == nil {
 		return v.asker.Yes(ctx, "Sign this and send it?")
@@ -219,7 +220,7 @@ func (v *voting) confirms(ctx context.Context, said *saying) (bool, error) {
 	return false, err
 }
 
-// readCard reads the card, and completes it from flags.
+// readCard reads the card and fills in missing parts from flags.
 func (v *voting) readCard(ctx context.Context, args []string) error {
 	if err := v.parseCard(ctx, args); err != nil {
 		return err
@@ -256,7 +257,7 @@ func (v *voting) parseCard(ctx context.Context, args []string) error {
 	return nil
 }
 
-// completeCard completes the card from flags.
+// completeCard fills in the card's missing parts from flags.
 func (v *voting) completeCard() error {
 	for _, flag := range []struct {
 		name, text string
@@ -283,7 +284,8 @@ func (v *voting) completeCard() error {
 	return nil
 }
 
-// completeCardPart sets what the card does not say. It refuses to say something else than the card.
+// completeCardPart sets part from a flag value. It returns an error if the card has a different
+// value.
 func completeCardPart[T comparable](part *T, parse func(string) (T, error), text string) error {
 	got, err := parse(text)
 	var none T
@@ -294,7 +296,7 @@ func completeCardPart[T comparable](part *T, parse func(string) (T, error), text
 	return err
 }
 
-// cardText returns what a file, standard input or somebody at the terminal says.
+// cardText returns the card's text from a file, standard input or a prompt.
 func (v *voting) cardText(ctx context.Context, args []string) (string, error) {
 	var raw []byte
 	read := func(in io.Reader) (err error) {
@@ -319,7 +321,7 @@ func (v *voting) cardText(ctx context.Context, args []string) (string, error) {
 	return string(raw), err
 }
 
-// connect asks the card's nodes in turn for the ballot and the card, until one knows them.
+// connect tries the card's nodes in order until one knows the ballot and the card.
 func (v *voting) connect(ctx context.Context) (*casting.Client, *casting.Paper, ed25519.PrivateKey, error) {
 	var failed error
 	for v.next < len(v.card.Nodes) {
@@ -353,14 +355,14 @@ func (v *voting) dialNext(ctx context.Context) (*casting.Client, error) {
 	return c, err
 }
 
-// hangUp ends all connections.
+// hangUp closes all connections.
 func (v *voting) hangUp() {
 	for _, c := range v.dialled {
 		_ = c.Close()
 	}
 }
 
-// askNode asks a node for the ballot and the card.
+// askNode fetches the ballot and the card's registration from a node.
 func (v *voting) askNode(ctx context.Context, c *casting.Client) (*casting.Paper, ed25519.PrivateKey, error) {
 	if v.card.Network.IsZero() {
 		if err := v.learnNetwork(ctx, c); err != nil {
@@ -375,7 +377,7 @@ func (v *voting) askNode(ctx context.Context, c *casting.Client) (*casting.Paper
 	return p, key, err
 }
 
-// learnNetwork takes the node's word for the network, once the voter has compared it.
+// learnNetwork accepts the network that the node reports, once the voter has confirmed it.
 func (v *voting) learnNetwork(ctx context.Context, c *casting.Client) error {
 	p, err := c.Ballot(ctx, ledger.Hash{}, v.card.Ballot)
 	if err != nil {
@@ -396,7 +398,7 @@ func (v *voting) learnNetwork(ctx context.Context, c *casting.Client) error {
 	return nil
 }
 
-// showBallot shows what the vote is about, and what the card has said before.
+// showBallot prints the ballot and the card's last statement.
 func (v *voting) showBallot(p *casting.Paper) error {
 	d := p.Definition
 	rows := [][2]string{
@@ -431,7 +433,7 @@ func (v *voting) showBallot(p *casting.Paper) error {
 	return terminal.Pairs(v.Stdout, rows...)
 }
 
-// secrecyRow says whether the vote is open or secret. Every step shows it.
+// secrecyRow states whether the vote is open or secret. Every step shows it.
 func secrecyRow(d *election.Definition) [2]string {
 	if d.Sealed != nil {
 		return [2]string{"secret", "your choices are encrypted here, and only the totals are published"}
@@ -444,7 +446,7 @@ var riskTexts = map[casting.Risk]string{
 	casting.RiskFewVoters: "fewer than ten people can vote, so the totals can reveal your vote",
 }
 
-// statementText says what a statement of the card says.
+// statementText describes a statement signed by the card.
 func statementText(p *casting.Paper, s *election.Statement) string {
 	switch {
 	case s.Action != election.ActionCast:
@@ -455,15 +457,15 @@ func statementText(p *casting.Paper, s *election.Statement) string {
 	return p.Definition.Say(s.Choices)
 }
 
-// saying is what the card is to say.
+// pendingStatement is the statement that the card is about to send.
 type saying struct {
 	*election.Statement
-	again   bool             // the card has said just that already: it is that statement, with its signature
-	choices election.Choices // of a new vote; the statement of a secret one has them encrypted
-	opening *sealed.Opening  // of a new secret vote
+	again   bool             // Statement is an identical one that was already signed and sent
+	choices election.Choices // plaintext of a new vote; a secret vote's Statement has only the ciphertext
+	opening *sealed.Opening  // set for a new secret vote
 }
 
-// statement makes what is to be signed.
+// statement builds the statement to sign.
 func (v *voting) statement(ctx context.Context, p *casting.Paper, key ed25519.PrivateKey) (*saying, error) {
 	if v.status {
 		if len(p.Known) == 0 {
@@ -497,8 +499,8 @@ func (v *voting) statement(ctx context.Context, p *casting.Paper, key ed25519.Pr
 	return out, err
 }
 
-// warnOfLimit says that a ballot may not let this vote replace another. Which votes count towards the
-// limit only a count can tell.
+// warnOfLimit warns if this vote may exceed the ballot's limit on replacements. Only a count can
+// tell which votes count towards the limit.
 func (v *voting) warnOfLimit(p *casting.Paper) {
 	limit, before := p.Definition.Overwrite, p.Votes()
 	if limit >= 0 && before > limit && (v.action == election.ActionCast || v.action == election.ActionUncast) {
@@ -507,7 +509,7 @@ func (v *voting) warnOfLimit(p *casting.Paper) {
 	}
 }
 
-// chosen returns what was chosen on the command line, or asks.
+// chosen returns the choices from the command line, or prompts for them.
 func (v *voting) chosen(ctx context.Context, d *election.Definition) (election.Choices, error) {
 	if v.blank {
 		return election.Choices{}, nil
@@ -535,7 +537,7 @@ func (v *voting) chosen(ctx context.Context, d *election.Definition) (election.C
 	return c, nil
 }
 
-// askQuestion asks until the answer fits the question.
+// askQuestion prompts until the answer is valid.
 func (v *voting) askQuestion(ctx context.Context, d *election.Definition, i int) ([]string, error) {
 	q := &d.Questions[i]
 	if err := terminal.Pairs(v.Stdout, secrecyRow(d), [2]string{fmt.Sprintf("%d of %d:", i+1, len(d.Questions)), q.Text}); err != nil {

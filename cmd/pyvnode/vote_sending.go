@@ -18,19 +18,19 @@ import (
 	"pyvnode/node/records"
 )
 
-// voteResult is what was signed and what became of it, as vote prints it.
+// voteResult is the output of "vote": the signed statement and its state.
 type voteResult struct {
 	Title     string             `json:"title"`
 	Secret    bool               `json:"secret"`          // otherwise everybody can see the vote
 	Risks     []casting.Risk     `json:"risks,omitempty"` // why the totals can reveal a secret vote
 	Statement election.Statement `json:"statement"`
-	Signed    string             `json:"signed,omitempty"` // the text that is signed; what is signed for a secret vote is none
+	Signed    string             `json:"signed,omitempty"` // the signed text; empty for a secret vote, whose signed bytes are not text
 	Event     ledger.Hash        `json:"event"`
-	Tracker   string             `json:"tracker,omitempty"` // of a secret vote
-	Opened    string             `json:"opened,omitempty"`  // the file that shows what is in a vote, which is not sent then
+	Tracker   string             `json:"tracker,omitempty"` // secret votes only
+	Opened    string             `json:"opened,omitempty"`  // file with the opened vote, which is then not sent
 	DryRun    bool               `json:"dry_run,omitempty"`
 	Place     *records.Place     `json:"place,omitempty"`
-	New       bool               `json:"new"` // it was recorded now, and not before
+	New       bool               `json:"new"` // recorded by this run
 	Level     casting.Level      `json:"level,omitempty"`
 	Standing  *records.Standing  `json:"standing,omitempty"`
 }
@@ -40,20 +40,20 @@ func newVoted(p *casting.Paper, s *saying, dryRun bool) *voteResult {
 	out.Secret, out.Risks = p.Definition.Sealed != nil, p.Risks()
 	if s.Sealed == nil {
 		out.Signed = string(s.Bytes())
-	} else if !dryRun { // in which case another vote would be sent
+	} else if !dryRun { // the real vote would get a different tracker
 		out.Tracker = p.Tracker(s.Statement, p.Registration.Card)
 	}
 	return out
 }
 
-// print shows exactly what is signed, in words and as it is.
+// print shows the statement to sign, both in words and verbatim.
 func (o *voteResult) print(w io.Writer, p *casting.Paper, s *saying) error {
 	rows := [][2]string{secrecyRow(p.Definition), {"action", string(s.Action)}}
 	choices := s.choices
 	if s.Sealed == nil {
 		choices = s.Choices
 	}
-	if s.Action == election.ActionCast && choices != nil { // what was voted in secret is known to the voter alone
+	if s.Action == election.ActionCast && choices != nil { // an earlier secret vote's choices are not available
 		for i := range p.Definition.Questions {
 			q := &p.Definition.Questions[i]
 			rows = append(rows, [2]string{q.ID, cmp.Or(strings.Join(q.Labels(choices), ", "), "blank")})
@@ -73,7 +73,7 @@ func (o *voteResult) print(w io.Writer, p *casting.Paper, s *saying) error {
 	return terminal.Pairs(w, rows...)
 }
 
-// send gives the statement to the node and waits as far as is wanted.
+// send submits the statement and waits for the level given by --wait.
 func (v *voting) send(ctx context.Context, c *casting.Client, p *casting.Paper, s *election.Statement, card election.CardKey, out *voteResult) error {
 	limited, cancel := context.WithTimeout(ctx, v.timeout)
 	defer cancel()
@@ -100,7 +100,7 @@ func (v *voting) send(ctx context.Context, c *casting.Client, p *casting.Paper, 
 			}
 		}
 		if r = next; !r.Level.AtLeast(v.want) {
-			pause(limited) // a node with many that wait answers at once
+			pause(limited) // a node with many waiting clients replies immediately
 		}
 	}
 	out.setReceipt(r)
@@ -121,11 +121,12 @@ func (v *voting) send(ctx context.Context, c *casting.Client, p *casting.Paper, 
 	return nil
 }
 
-// mostRetries is how often the last node is asked again to store a statement that it could not store.
+// maxStoreRetries limits the retries at the last node when it cannot store a statement.
 const mostRetries = 3
 
-// store gives a statement to the node, and to the others on the card if it cannot store it now. All get the same bytes, so
-// it is one vote wherever it arrives. It returns the node that stored it.
+// store submits a statement, failing over to the card's other nodes. Every node gets the same
+// bytes, so it is one vote wherever it arrives. store returns the client of the node that stored
+// it.
 func (v *voting) store(ctx context.Context, c *casting.Client, p *casting.Paper, s *election.Statement, card election.CardKey) (*casting.Client, *casting.Receipt, error) {
 	r, err := c.Send(ctx, p.Genesis, s, card, casting.Recorded)
 	for retries := 0; casting.ElsewhereMay(err) && ctx.Err() == nil; {
@@ -146,9 +147,9 @@ func (v *voting) store(ctx context.Context, c *casting.Client, p *casting.Paper,
 	return c, r, err
 }
 
-// openVote writes what is in a secret vote to a file, in place of sending it.
+// openVote writes a secret vote and its opening to a file for an audit, instead of sending it.
 func (v *voting) openVote(ctx context.Context, p *casting.Paper, s *saying, out *voteResult) error {
-	if s.N > uint64(time.Now().Unix()) { // then the next vote could get the same number, with which this one was encrypted
+	if s.N > uint64(time.Now().Unix()) { // the next vote could reuse the number that this one was encrypted with
 		return &terminal.Failure{Code: terminal.ExitFailure, Reason: "clock-behind", Message: "the last vote of the card is ahead of the clock of this machine, so no vote can be opened; nothing was sent",
 			Hint: "set the clock right, or try again a little later"}
 	}
@@ -172,8 +173,8 @@ func (v *voting) openVote(ctx context.Context, p *casting.Paper, s *saying, out 
 	return nil
 }
 
-// waitOutNumber returns when the second of a number is over, so that the next run of this program takes a
-// higher one even at a node that does not know of this vote.
+// waitOutNumber waits until the Unix second n has passed, so that the next run picks a higher
+// number even at a node that has not seen this vote.
 func (v *voting) waitOutNumber(ctx context.Context, n uint64) {
 	if left := time.Until(time.Unix(int64(n)+1, 0)); left > 0 && left <= time.Second {
 		select {
@@ -183,7 +184,7 @@ func (v *voting) waitOutNumber(ctx context.Context, n uint64) {
 	}
 }
 
-// pause waits a moment between two questions to a node.
+// pause waits between two requests to a node.
 func pause(ctx context.Context) {
 	select {
 	case <-time.After(time.Second):
@@ -191,17 +192,17 @@ func pause(ctx context.Context) {
 	}
 }
 
-// setReceipt notes where the statement is, and how far it is vouched for.
+// setReceipt records the statement's place and confirmation level.
 func (o *voteResult) setReceipt(r *casting.Receipt) {
 	at := records.PlaceOf(r.Entry)
 	o.Place, o.Level, o.Standing = &at, r.Level, &r.Standing
 }
 
-// printLevel says how far the statement is vouched for now.
+// printLevel prints the statement's current confirmation level.
 func (v *voting) printLevel(out *voteResult, r *casting.Receipt) error {
 	out.setReceipt(r)
 	if v.JSON() {
-		return nil // it is printed at the end, as one value
+		return nil // printed at the end, as one JSON value
 	}
 	return terminal.PrintLine(v.Stdout, "%s %s", r.Level, placeText(r.Entry.Header.Origin, r.Entry.Header.Seq))
 }

@@ -14,13 +14,13 @@ import (
 	"pyvnode/node/records"
 )
 
-// waitFlags say whether a command waits for cosigners to vouch for what a command stored: for the newest entry of each log,
-// since what is before it in its log is vouched for with it.
+// waitFlags implements --wait. It tracks only the newest stored entry of each log, because
+// confirming an entry also confirms those before it.
 type waitFlags struct {
 	want    string
 	timeout time.Duration
 	newest  map[ledger.Origin]uint64
-	others  []records.Place // entries that must stand as well
+	others  []records.Place // additional entries to wait for
 }
 
 func (w *waitFlags) addFlags(flags *pflag.FlagSet) {
@@ -28,7 +28,7 @@ func (w *waitFlags) addFlags(flags *pflag.FlagSet) {
 	flags.DurationVar(&w.timeout, "timeout", time.Minute, "how long to wait with --wait")
 }
 
-// add remembers where a record stands that was stored, or that was there already.
+// add tracks the place of a stored or duplicate record.
 func (w *waitFlags) add(out records.Outcome) {
 	ref := out.Ack.Ref
 	switch out.Fate {
@@ -44,7 +44,8 @@ func (w *waitFlags) add(out records.Outcome) {
 	w.newest[ref.Origin] = max(w.newest[ref.Origin], ref.Seq)
 }
 
-// putAndWait refuses what could never be waited for, stores, and waits.
+// putAndWait calls put and then waits as --wait asks. It fails before put if the wait could never
+// succeed.
 func (a *app) putAndWait(ctx context.Context, w *waitFlags, put func() error) error {
 	if w.want == "" {
 		return put()
@@ -71,7 +72,7 @@ func (a *app) putAndWait(ctx context.Context, w *waitFlags, put func() error) er
 	})
 }
 
-// wait waits for all that was noted. Standings are printed as they are reached.
+// wait waits for each tracked entry to reach the wanted state, and prints it when it does.
 func (a *app) wait(ctx context.Context, c *localapi.Client, w *waitFlags, want records.State) error {
 	limited, cancel := context.WithTimeout(ctx, w.timeout)
 	defer cancel()

@@ -47,7 +47,7 @@ second factor or with the password of an original server are not let in.`,
 				return err
 			}
 			return a.running(cmd.Context(), func(c *localapi.Client) error {
-				if s, err := c.Status(cmd.Context()); err != nil || s.Web == "" { // before anything is asked
+				if s, err := c.Status(cmd.Context()); err != nil || s.Web == "" { // check before any prompt
 					return errors.Join(err, problem.ErrNoConsole)
 				}
 				if terminal.IsTerminal(a.Stdin) {
@@ -77,7 +77,7 @@ func (a *app) printWebLogin(l *health.WebLogin) error {
 	return terminal.Pairs(a.Stdout, [2]string{"link", l.Link}, [2]string{"code", l.Code}, [2]string{"until", terminal.UTC(l.Ends)})
 }
 
-// prepareForWeb offers on a terminal to make what a user needs to get into the console.
+// prepareForWeb interactively creates anything that the user lacks for a console login.
 func (a *app) prepareForWeb(ctx context.Context, accounts *users.Accounts, name string) error {
 	u, err := accounts.User(ctx, name)
 	if errors.Is(err, users.ErrNoUser) {
@@ -144,7 +144,7 @@ func (a *app) addForWeb(ctx context.Context, accounts *users.Accounts, name stri
 	return accounts.User(ctx, name)
 }
 
-// askWebPassword asks for a new password until it is long enough.
+// askWebPassword prompts for a new password until it is long enough.
 func (a *app) askWebPassword(ctx context.Context) (string, error) {
 	for {
 		a.Talk("A password for the console has %d characters or more; four or five words are good.", users.MinWebPassword)
@@ -155,7 +155,7 @@ func (a *app) askWebPassword(ctx context.Context) (string, error) {
 	}
 }
 
-// enrolForWeb makes a second factor for a user, who shows with a code that he has it.
+// enrolForWeb creates a TOTP secret for the user and verifies it with a code.
 func (a *app) enrolForWeb(ctx context.Context, accounts *users.Accounts, name string) error {
 	var e *users.Enrolment
 	err := a.noteInJournal(ctx, "user enrol", name, "", func() (err error) {
