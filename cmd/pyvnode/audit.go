@@ -121,7 +121,7 @@ func (a *app) audit(ctx context.Context, path string, network *ledger.Hash, noSi
 	})
 	switch {
 	case errors.Is(err, compare.ErrNoNetwork):
-		return nil, false, terminal.UsageError(fmt.Sprintf("--network does not go with %s, which does not name its network", path),
+		return nil, false, terminal.UsageError(fmt.Sprintf("--network cannot be used with %s, which does not name its network", path),
 			"an entry file does: pyvnode export --raw")
 	case path == a.cfg.Data() && errors.Is(err, fs.ErrNotExist):
 		return nil, false, records.MissingLedger(path, err)
@@ -138,7 +138,7 @@ func (a *app) runningSnapshot(ctx context.Context, dir string) (store.Snapshot, 
 	defer c.Close()
 	snapshot, err := c.Snapshot(ctx)
 	if err == nil {
-		a.Talk("A node runs on %s: what it holds now is audited; the files are not looked at until it stops.", dir)
+		a.Talk("A node runs on %s: auditing a snapshot of its entries. Stop the node to audit its files.", dir)
 	}
 	return snapshot, err
 }

@@ -56,7 +56,7 @@ no secrets: keep your own copy of identity.pem, since nobody else has it. Cards 
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringArrayVar(&recipients, "recipient", nil, "who can read the secrets: an age public key, or a file of such keys; repeat for more")
+	flags.StringArrayVar(&recipients, "recipient", nil, "age public key to encrypt the secrets to, or a file of such keys; repeat for more")
 	flags.BoolVar(&passphrase, "passphrase", false, "ask for a passphrase to encrypt the secrets")
 	from.AddFlag(flags)
 	return cmd
@@ -70,7 +70,7 @@ var passphraseWork int
 func (a *app) recipients(ctx context.Context, named []string, ask bool, from *terminal.PasswordSource) (all []age.Recipient, err error) {
 	if ask || from.File != "" {
 		if len(named) > 0 {
-			return nil, terminal.UsageError("a passphrase does not go with --recipient", "give one of them")
+			return nil, terminal.UsageError("a passphrase cannot be used with --recipient", "give one of them")
 		}
 		text, err := from.Read(ctx, &a.Terminal)
 		if err != nil {

@@ -71,7 +71,7 @@ use it. Release what is not needed.`,
 		Example: `  pyvnode book commit "Relief fund" 80.00 --account Cash
   pyvnode book settle "Relief fund" 4f1d22`,
 	}
-	cmd.Flags().StringVar(&n.Account, "account", "", "account that has it (default: the only holding account)")
+	cmd.Flags().StringVar(&n.Account, "account", "", "account that holds the amount (default: the only holding account)")
 	cmd.Flags().StringVar(&n.Fund, "fund", "", "fund that it belongs to (default: the only one)")
 	cmd.Flags().StringVar(&n.Due, "due", "", "day by which it is needed, YYYY-MM-DD")
 	return newBookWriting(a, cmd, new(bookFlags), func(args []string) books.BookAct {
@@ -131,7 +131,7 @@ func newBookRejectCmd(a *app) *cobra.Command {
 approve it later.`,
 		Example: `  pyvnode book reject "Relief fund" 4f1d22 --reason "three offers are missing"`,
 	}
-	cmd.Flags().StringVar(&n.Reason, "reason", "", "reason, which is public for ever")
+	cmd.Flags().StringVar(&n.Reason, "reason", "", "reason, which stays public permanently")
 	return newBookWriting(a, cmd, new(bookFlags), func(args []string) books.BookAct {
 		n.Proposal = args[1]
 		return books.BookAct{Book: args[0], Reject: &n}
@@ -140,7 +140,7 @@ approve it later.`,
 
 // addBookFlags adds the flags for a book's immutable settings.
 func addBookFlags(flags *pflag.FlagSet, n *books.NewBook) {
-	flags.StringArrayVar(&n.Trustees, "trustee", nil, "party or peer ID that may agree to a successor; repeat for more")
+	flags.StringArrayVar(&n.Trustees, "trustee", nil, "party or peer ID that may approve a successor; repeat for more")
 	flags.StringVar(&n.Approver, "approver", "", "party or peer ID that approves large amounts")
 	flags.StringArrayVar(&n.Above, "above", nil, "with --approver: amount and asset, such as \"500.00 USD/2\"; repeat for other assets")
 }
@@ -189,11 +189,9 @@ the title, trustees and approver of the old one unless flags say otherwise.`,
 
 func newBookUpgradeCmd(a *app) *cobra.Command {
 	return newBookWriting(a, &cobra.Command{
-		Use:   "upgrade BOOK",
-		Short: "Continue a book by the newest rules",
-		Long: `Continues a book that an older release created, by the newest rules: with accounts for money owed. The new book has a new
-ID and everything that was in the old one; the old one stays readable as it is. All nodes that count the book need a
-release that knows the new rules, and this node has to be connected to them.`,
+		Use:     "upgrade BOOK",
+		Short:   "Migrate a book to the newest rules",
+		Long:    "Migrates a book from an older release to the newest rules, which add accounts for money owed. The new book has a new\nID and all the contents of the old one, which stays readable. Every node that evaluates the book needs a release that\nsupports the new rules, and this node must be connected to them.",
 		Example: `  pyvnode book upgrade "Relief fund"`,
 	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], Upgrade: true} })
 }
@@ -246,8 +244,8 @@ booked, since it happened, and reports mark it.`,
   pyvnode book fund "Relief fund" Zakat --restricted --category poor --category needy --administration amil --cap 1/8`,
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&n.Purpose, "purpose", "", "what its money is for")
-	flags.BoolVar(&n.Restricted, "restricted", false, "its money may be used for nothing else")
+	flags.StringVar(&n.Purpose, "purpose", "", "purpose of the fund")
+	flags.BoolVar(&n.Restricted, "restricted", false, "restrict the fund's money to its purpose")
 	flags.StringArrayVar(&n.Categories, "category", nil, "category that its money may be spent on; repeat for more (default: any)")
 	flags.StringArrayVar(&n.Purposes, "for", nil, "purpose that payments may have; repeat for more (default: any)")
 	flags.StringArrayVar(&n.Budget, "budget", nil, "spending limit, such as \"500.00 USD/2\"; repeat for other assets")
@@ -259,7 +257,7 @@ booked, since it happened, and reports mark it.`,
 	})
 }
 
-const aboutIncome = "for class income: what sort it is, gifts, sales, fees, interest, refunds or other (default: gifts)"
+const aboutIncome = "for class income: gifts, sales, fees, interest, refunds or other (default: gifts)"
 
 func newBookRenameCmd(a *app) *cobra.Command {
 	var n books.NewLabel
@@ -305,13 +303,13 @@ func newBookRateCmd(a *app) *cobra.Command {
 	var n books.NewRate
 	cmd := &cobra.Command{
 		Use:   "rate BOOK CURRENCY RATE OTHER",
-		Short: "Write down an exchange rate, for sums in one currency",
+		Short: "Record an exchange rate, for totals in one currency",
 		Long: `Writes down how much of the other currency one unit of a currency was worth on a day. Reports with --currency use it, so
 that anybody can compute the same sums. It changes no balance.`,
 		Example: `  pyvnode book rate "Relief fund" EUR 1.0835 USD --date 2026-12-31 --source "European Central Bank"`,
 	}
 	cmd.Flags().StringVar(&n.Date, "date", "", "day of the rate, YYYY-MM-DD (default: today)")
-	cmd.Flags().StringVar(&n.Source, "source", "", "who published it")
+	cmd.Flags().StringVar(&n.Source, "source", "", "publisher of the rate")
 	return newBookWriting(a, cmd, new(bookFlags), func(args []string) books.BookAct {
 		n.Of, n.Worth, n.In = args[1], args[2], args[3]
 		return books.BookAct{Book: args[0], Rate: &n}
@@ -436,10 +434,10 @@ holding account. It has no donor, gets no acknowledgement, and reports list it b
 	{use: "earn BOOK [AMOUNT]", short: "Book a grant in advance as income", preset: owing(books.DebtEarn), flags: ofMoves + "settles donor",
 		long:    `Books a part of a grant in advance as income, once it was used as agreed. Without AMOUNT, all that --settles left.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book earn "Relief fund" 1,000.00 --settles G1`},
-	{use: "invoice BOOK AMOUNT", short: "Book what somebody has to pay you", preset: owing(books.DebtInvoice), flags: ofMoves + "with",
+	{use: "invoice BOOK AMOUNT", short: "Book an invoice that is paid later", preset: owing(books.DebtInvoice), flags: ofMoves + "with",
 		long:    `Books income that is paid later. It stands in an account of class receivable until "pyvnode book collect" books the payment.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book invoice "Relief fund" 150.00 --from "Hall hire" --ref I7 --with -`},
-	{use: "collect BOOK [AMOUNT]", short: "Book the payment of an invoice, or money that comes back", preset: owing(books.DebtCollect), flags: ofMoves + "settles with",
+	{use: "collect BOOK [AMOUNT]", short: "Book the payment of an invoice, or a repaid loan", preset: owing(books.DebtCollect), flags: ofMoves + "settles with",
 		long:    `Books a payment of what somebody owes you. With --settles, the account, the fund and the amount left are those of that entry.` + aboutAmounts,
 		example: `  pyvnode book collect "Relief fund" --settles I7 --to Bank`},
 	{use: "lend BOOK AMOUNT", short: "Book a loan, a deposit or an advance that you gave", preset: owing(books.DebtLend), flags: ofMoves + "with",
@@ -455,7 +453,7 @@ holding account. It has no donor, gets no acknowledgement, and reports list it b
 		long: `Exchanges an amount of one asset for an amount of another, as on the receipt: the rate follows from both. The book needs
 an equity account for each asset. You can write an asset after its amount.` + aboutAmounts,
 		example: `  pyvnode book exchange "Relief fund" "100.00 USD" "92.50 EUR" --fund General`},
-	{use: "post BOOK [AMOUNT]", short: "Book a transaction of any type, also of several parts", flags: ofMoves + "type category promise pays proposal donor recipient part template",
+	{use: "post BOOK [AMOUNT]", short: "Book a transaction of any type, with one or more parts", flags: ofMoves + "type category promise pays proposal donor recipient part template",
 		long: `Books an amount that moves from one account to another. The type is donation, in-kind, payment, fee, transfer, or
 opening, which brings in what was there before the book. With --proposal it books what was proposed and approved, and
 takes no AMOUNT.

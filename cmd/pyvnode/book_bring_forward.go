@@ -63,7 +63,7 @@ func newBookBringForwardCmd(a *app) *cobra.Command {
 	var earlier string
 	cmd := &cobra.Command{
 		Use:   "bring-forward BOOK",
-		Short: "Continue a book of the network before this one",
+		Short: "Continue a book from the previous network",
 		Long: `Lets this node continue a book of the network that this one succeeds, whoever kept it there. The new book has the accounts,
 funds, pledges and templates of the old one, and opens with its balances. Income and spending begin anew.
 

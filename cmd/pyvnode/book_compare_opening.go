@@ -29,7 +29,7 @@ command says so in the ledger, in this party's name. If they do not, it lists th
 				if err := a.printOpeningChecked(done); err != nil || len(done.Differences) == 0 {
 					return err
 				}
-				return &problem.Problem{Class: problem.ClassBad, Reason: "opening-differs", Message: "the book does not open with what the earlier network had",
+				return &problem.Problem{Class: problem.ClassBad, Reason: "opening-differs", Message: "the book's opening balances differ from those of the earlier network",
 					Hint: "ask its writer to correct it; nothing was written"}
 			})
 		},

@@ -63,10 +63,10 @@ is remembered for the account.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			s.Book, s.file = args[0], args[1]
 			if s.Account == "" {
-				return terminal.UsageError("name the account with --account", terminal.HelpHint(cmd))
+				return terminal.UsageError("--account is required", terminal.HelpHint(cmd))
 			}
 			if s.to.output != "" && !s.DryRun {
-				return terminal.UsageError("--output writes a plan, which goes with --dry-run", "use --left for the mark of outgoing amounts")
+				return terminal.UsageError("--output writes a plan and requires --dry-run", "use --left for the mark of outgoing amounts")
 			}
 			if err := oneInput(s.file, s.plan, s.key.passphrase.File); err != nil {
 				return err
@@ -87,15 +87,15 @@ is remembered for the account.`,
 	flags.StringVar(&s.Number, "number", "", "end of the account's number at the bank, or its name there, if the file has several")
 	flags.StringVar(&s.Fund, "fund", "", "fund for lines that settle no promise (default: the only one)")
 	flags.StringVar(&s.From, "from", "", "account that gifts come from (default: the only one that fits)")
-	flags.StringVar(&s.To, "to", "", "account that payments and fees go to (default: likewise)")
+	flags.StringVar(&s.To, "to", "", "account that payments and fees go to (default: the only one that fits)")
 	flags.StringVar(&s.Category, "category", "", "category of payments")
 	flags.StringArrayVar(&s.Fees, "fee", nil, "words that mark the bank's own fees, if they are not detected; repeat for more")
 	flags.StringArrayVar(&s.own, "transfer", nil, "words that mark money to or from another account of yours, as WORDS=ACCOUNT; repeat for more")
 	flags.BoolVar(&s.Alike, "alike", false, "also book lines that seem to be in the book already")
 	flags.BoolVar(&s.DryRun, "dry-run", false, "write nothing; show how each line would be booked")
-	flags.StringVarP(&s.to.output, "output", "o", "", "with --dry-run: write a plan to this file, with all that the bank says")
+	flags.StringVarP(&s.to.output, "output", "o", "", "with --dry-run: write a plan to this file, with all of the bank's details")
 	flags.BoolVar(&s.to.force, "force", false, "replace an existing plan")
-	flags.StringVar(&s.plan, "plan", "", "book only the lines of this plan, as it says")
+	flags.StringVar(&s.plan, "plan", "", "book only the lines in this plan, as specified there")
 	flags.StringArrayVar(&s.columns, "map", nil, "meaning of a column, as HEADING=COLUMN; without headings, give its number; repeat for more")
 	flags.StringVar(&s.Out, "left", "", "what marks outgoing amounts, if not detected: a word beside them; + if they have no minus, or - if only they have one")
 	flags.StringVar(&s.dates, "dates", "", "day-first or month-first, if the dates are ambiguous")

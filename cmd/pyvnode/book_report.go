@@ -15,7 +15,7 @@ func newBookReportCmd(a *app) *cobra.Command {
 	var q books.ReportQuestion
 	cmd := &cobra.Command{
 		Use:   "report BOOK {receipts | income | spending | budget | owed}",
-		Short: "Sum up a period, compare it with what was planned, or list what is owed",
+		Short: "Report on a period, a budget or outstanding debts",
 		Long: `Sums up a period for each fund. Every report says on which basis it is, and what is still owed.
 
   receipts  what came in and went out, and the closing balance: money counts when it moves (cash basis)
@@ -36,8 +36,8 @@ With --currency, all amounts are in one currency, with a sum of all funds. The r
 		Args: terminal.Arguments(cobra.ExactArgs(2)),
 	}
 	addPeriod(cmd, &q.Period)
-	cmd.Flags().StringVar(&q.Currency, "currency", "", "sum everything up in this currency, such as USD")
-	cmd.Flags().StringVar(&q.By, "by", "", "for the budget: month or year, each by itself")
+	cmd.Flags().StringVar(&q.Currency, "currency", "", "convert all amounts to this currency, such as USD")
+	cmd.Flags().StringVar(&q.By, "by", "", "break the budget down by month or year")
 	named := func(args []string) bool { return args[1] == books.OwedReport }
 	return newBookNaming(a, cmd, named, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*books.BookReport, error) {
 		q.Book, q.Kind = args[0], args[1]

@@ -28,7 +28,7 @@ func newBookTemplateCmd(a *app) *cobra.Command {
 	var n books.NewTemplate
 	cmd := &cobra.Command{
 		Use:   "template BOOK LABEL",
-		Short: "Save an entry that you book again and again, such as wages or rent",
+		Short: "Save a recurring entry, such as wages or rent",
 		Long: `Saves a template under a name: the parts of an entry, or those of an entry that is in the book. It changes no balance.
 Book it with "pyvnode book post BOOK --template LABEL", also with other amounts. A template with the same name replaces it.
 It is public for ever, so leave out people's names.`,
@@ -41,7 +41,7 @@ It is public for ever, so leave out people's names.`,
 	flags.StringVar(&n.Entry, "entry", "", "reference of an entry that is saved as it is")
 	flags.StringVar(&n.Type, "type", "", "type of the entry: payment, donation, fee or transfer (default: payment)")
 	flags.StringVar(&n.Category, "category", "", "category of spending")
-	flags.StringVar(&n.Purpose, "purpose", "", "what it is for")
+	flags.StringVar(&n.Purpose, "purpose", "", "purpose of the entry")
 	flags.BoolVar(&n.Drop, "drop", false, "stop using this template")
 	return newBookWriting(a, cmd, new(bookFlags), func(args []string) books.BookAct {
 		n.Label = args[1]

@@ -34,13 +34,13 @@ give the name or the ID of an entry.`
 
 // addPerson adds the flag for a donor, recipient or other party, and the related flags.
 func (b *privateData) addPerson(cmd *cobra.Command, who string) {
-	words := map[string]string{"with": "other party, such as who has to be paid"}
+	words := map[string]string{"with": "other party, such as a creditor"}
 	cmd.Flags().StringVar(map[string]*string{"donor": &b.donor, "recipient": &b.recipient, "with": &b.recipient}[who], who, "", "name of the "+cmp.Or(words[who], who)+", for the vault; - asks for it")
 	flags := cmd.Flags()
 	if flags.Lookup("named") != nil {
 		return
 	}
-	flags.BoolVar(&b.named, "named", false, "publish the name for ever, and store nothing in the vault")
+	flags.BoolVar(&b.named, "named", false, "publish the name permanently, and store nothing in the vault")
 	flags.StringArrayVar(&b.papers, "paper", nil, "receipt or invoice: the vault stores its name and its SHA-256; repeat for more")
 	b.key.addFlags(flags)
 }

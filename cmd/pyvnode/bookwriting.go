@@ -47,18 +47,18 @@ func transactionFields(t *books.NewTransaction) map[string]transactionField {
 		"date":     {&t.Date, "day of the transaction, YYYY-MM-DD (default: today)"},
 		"type":     {&t.Type, "type of transaction, such as payment or transfer; see above"},
 		"from":     {&t.From, "account that the amount comes from (default: the only one that fits)"},
-		"to":       {&t.To, "account that it goes to (default: likewise)"},
+		"to":       {&t.To, "account that the amount goes to (default: the only one that fits)"},
 		"fund":     {&t.Fund, "fund that it belongs to (default: the only one)"},
 		"to-fund":  {&t.ToFund, "fund that it moves to (default: the only other one)"},
 		"category": {&t.Category, "category of spending, such as one that the fund allows"},
-		"purpose":  {&t.Purpose, "what it is for; this is public for ever"},
-		"promise":  {&t.Promise, "pledge or commitment that it settles: the beginning of its ID"},
-		"pays":     {&t.Pays, "somebody else's book that it pays into"},
+		"purpose":  {&t.Purpose, "purpose, which stays public permanently"},
+		"promise":  {&t.Promise, "ID prefix of the pledge or commitment to settle"},
+		"pays":     {&t.Pays, "another party's book that receives the payment"},
 		"template": {&t.Template, "template of the book, such as Wages"},
 		"settles":  {&t.Settles, "reference of the entry that recorded the debt"},
 		"of":       {&t.Target, "reference of the transaction that is refunded or corrected"},
 		"gets":     {&t.Gets, "amount received in an exchange"},
-		"proposal": {&t.Proposal, "beginning of the ID of the approved proposal"},
+		"proposal": {&t.Proposal, "ID prefix of the approved proposal"},
 	}
 }
 

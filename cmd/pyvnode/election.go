@@ -101,7 +101,7 @@ func newBallotAct(a *app, action election.Action, short, long string) *cobra.Com
 }
 
 func newElectionServeCmd(a *app) *cobra.Command {
-	return newBallotAct(a, election.ActionServe, "Serve a ballot as a desk",
+	return newBallotAct(a, election.ActionServe, "Make this node a voting desk for a ballot",
 		`Announces that this node accepts votes for a ballot, as one of its desks. Only votes that it writes after that count.
 From then on only users with the role desk can vote in the ballot here.
 
@@ -133,7 +133,7 @@ not voted, if a minimum turnout is not reached, or if the totals of a secret bal
 		}
 		return end(cmd, args)
 	}
-	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return cmd
 }
 
@@ -201,7 +201,7 @@ registration's content ID.`)
 }
 
 func newElectionWithdrawCmd(a *app) *cobra.Command {
-	return newVoterAct(a, election.ActionWithdraw, "End a registration",
+	return newVoterAct(a, election.ActionWithdraw, "Withdraw a voter's registration",
 		`Ends the registration of a voter and takes back their vote, for good. At the voter's desk it is the voter who withdraws.
 The registrar takes voters off the roll before the opening; after it the registrar can only contest a registration,
 which changes no count and is shown beside the result.`)
@@ -356,7 +356,7 @@ func newBallotQuestion(
 		},
 	}
 	if name != "status" {
-		cmd.Flags().StringVar(&q.At, "at", "", "count the past of this entry: its place (ORIGIN/SEQ), or the beginning of its hash")
+		cmd.Flags().StringVar(&q.At, "at", "", "count as of this entry: its place (ORIGIN/SEQ) or a hash prefix")
 	}
 	s.addFlags(cmd.Flags())
 	return cmd

@@ -55,9 +55,9 @@ registration and the opening are confirmed; --wait confirmed waits for that.`,
 			return a.act(cmd, &w, ballots.Act{Action: election.ActionCast, Ballot: args[0], Voter: args[1], Chosen: args[2:]})
 		},
 	}
-	cmd.Flags().BoolVar(&blank, "blank", false, "choose nothing")
+	cmd.Flags().BoolVar(&blank, "blank", false, "cast a blank vote")
 	cmd.Flags().StringVar(&slip, "slip", "", "file for the slip; an existing one is replaced")
-	cmd.Flags().StringVar(&paper, "paper", string(cards.Receipt), "what the slip is printed on: 80mm, a4 or text")
+	cmd.Flags().StringVar(&paper, "paper", string(cards.Receipt), "paper format of the slip: 80mm, a4 or text")
 	addLanguageFlag(cmd.Flags(), &in, "the slip", ofBallot)
 	w.addFlags(cmd.Flags())
 	return cmd

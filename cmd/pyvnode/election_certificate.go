@@ -41,7 +41,7 @@ names.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case check != "" && (len(args) > 0 || q.At != "" || output != "" || toPrint != ""):
-				return terminal.UsageError("--check goes with --genesis and --in alone", "the file says which ballot it is about")
+				return terminal.UsageError("--check can only be combined with --genesis and --in", "the file says which ballot it is about")
 			case check != "":
 				return a.checkCertificate(cmd.Context(), check, s)
 			case len(args) == 0:
@@ -80,12 +80,12 @@ names.`,
 	flags := cmd.Flags()
 	flags.StringVarP(&output, "output", "o", "", "file to write (default: standard output)")
 	flags.BoolVar(&force, "force", false, "replace an existing file")
-	flags.StringVar(&q.At, "at", "", "use the past of this entry, if there is no close")
+	flags.StringVar(&q.At, "at", "", "count as of this entry, if the ballot is not closed")
 	flags.StringVar(&check, "check", "", "check this file")
-	flags.StringVar(&toPrint, "print", "", "write it to this file as a page for people, in HTML")
+	flags.StringVar(&toPrint, "print", "", "write a printable HTML page to this file")
 	addLanguageFlag(flags, &in, "that page", ofBallot)
 	s.addFlags(flags)
-	flags.Lookup("genesis").Usage = "with --in and --check: genesis document that it must have"
+	flags.Lookup("genesis").Usage = "with --in or --check: the expected genesis document"
 	return cmd
 }
 

@@ -25,7 +25,7 @@ changes no count, and is shown with the result.`,
 		Args:    terminal.Arguments(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if strings.TrimSpace(text) == "" {
-				return terminal.UsageError("say with --text what is wrong with the vote", "")
+				return terminal.UsageError("--text is required: describe what is wrong with the vote", "")
 			}
 			var code string
 			if len(args) == 2 {

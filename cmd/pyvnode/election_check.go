@@ -42,7 +42,7 @@ asks for the key of the vault, or reads it from a file.`,
 			withVault = withVault || key.file != "" || key.passphrase.File != ""
 			if len(args) == 0 {
 				if withVault || q.At != "" {
-					return terminal.UsageError("--vault and --at are about one ballot", "name it; see: pyvnode election list")
+					return terminal.UsageError("--vault and --at require a ballot", "name it; see: pyvnode election list")
 				}
 				return a.printStrays(cmd, s)
 			}
@@ -70,7 +70,7 @@ asks for the key of the vault, or reads it from a file.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&q.At, "at", "", "look at the past of this entry: its place (ORIGIN/SEQ), or the beginning of its hash")
+	flags.StringVar(&q.At, "at", "", "check as of this entry: its place (ORIGIN/SEQ) or a hash prefix")
 	flags.BoolVar(&withVault, "vault", false, "also look for people who are in the vault twice")
 	key.addFlags(flags)
 	s.addFlags(flags)

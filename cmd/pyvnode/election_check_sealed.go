@@ -34,7 +34,7 @@ func newElectionCheckSealedCmd(a *app) *cobra.Command {
 	var s ledgerSource
 	cmd := &cobra.Command{
 		Use:   "check-sealed FILE [TRACKER]",
-		Short: "Check whether a device encrypts votes as it says",
+		Short: "Check that a device encrypts votes honestly",
 		Long: `Checks a device with which somebody votes in a secret ballot. The device shows the tracker of a vote. Then the voter has
 the vote opened in place of sending it, and gets a file: from the casting page, or from "pyvnode vote". This command says
 which choices are in that vote, whether it is encrypted to the key that the trustees of the ballot made, and whether it has

@@ -45,7 +45,7 @@ or a record, named by the hash of its entry. Each has exactly one verdict: a cla
 	flags := cmd.Flags()
 	flags.StringVar(&class, "class", "", "only events of this class, such as counted or refused")
 	flags.StringVar(&reason, "reason", "", "only events with this reason, such as not-in-time")
-	flags.StringVar(&q.At, "at", "", "count the past of this entry: its place (ORIGIN/SEQ), or the beginning of its hash")
+	flags.StringVar(&q.At, "at", "", "count as of this entry: its place (ORIGIN/SEQ) or a hash prefix")
 	s.addFlags(flags)
 	return cmd
 }

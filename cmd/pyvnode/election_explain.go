@@ -44,7 +44,7 @@ vote was sent: if it is the same, the vote arrived as it was made. You can also 
 			})
 		},
 	}
-	cmd.Flags().StringVar(&q.At, "at", "", "count the past of this entry: its place (ORIGIN/SEQ), or the beginning of its hash")
+	cmd.Flags().StringVar(&q.At, "at", "", "count as of this entry: its place (ORIGIN/SEQ) or a hash prefix")
 	s.addFlags(cmd.Flags())
 	return cmd
 }

@@ -64,17 +64,17 @@ the result document as sum. Run all four: by itself "verify" can miss votes that
 			}
 			switch {
 			case ways != 1:
-				return terminal.UsageError("say what to write: --tables DIR, --original DIR or --as belenios", terminal.HelpHint(cmd))
+				return terminal.UsageError("one of --tables DIR, --original DIR or --as belenios is required", terminal.HelpHint(cmd))
 			case as != "" && as != "belenios":
 				return terminal.UsageError("--as: there is no such format; want belenios", terminal.HelpHint(cmd))
 			case as != "" && (withVault || original.Desk != ""):
-				return terminal.UsageError("--desk and --vault go with --original", "the archive has no names")
+				return terminal.UsageError("--desk and --vault require --original", "the archive has no names")
 			case as != "":
 				return a.exportArchive(cmd, s, q, original.Force)
 			case tables != "" && (withVault || original.Desk != ""):
-				return terminal.UsageError("--desk and --vault go with --original", "tables have no names")
+				return terminal.UsageError("--desk and --vault require --original", "tables have no names")
 			case original.Dir != "" && q.At != "":
-				return terminal.UsageError("--at goes with --tables and --as", "")
+				return terminal.UsageError("--at requires --tables or --as", "")
 			case !withVault:
 				return a.exportElection(cmd, s, q, tables, &original)
 			}
@@ -90,8 +90,8 @@ the result document as sum. Run all four: by itself "verify" can miss votes that
 	flags.StringVar(&as, "as", "", "belenios: the count of a secret ballot for belenios-tool, in the current directory")
 	flags.StringVar(&original.Desk, "desk", "", "with --original: peer ID of the desk (default: this node)")
 	flags.BoolVar(&original.Force, "force", false, "replace existing files")
-	flags.BoolVar(&withVault, "vault", false, "with --original: write who the voters are, from this node's vault")
-	flags.StringVar(&q.At, "at", "", "with --tables and --as: count the past of this entry: its place (ORIGIN/SEQ), or the beginning of its hash")
+	flags.BoolVar(&withVault, "vault", false, "with --original: also write the voters' names, from this node's vault")
+	flags.StringVar(&q.At, "at", "", "with --tables or --as: count as of this entry: its place (ORIGIN/SEQ) or a hash prefix")
 	key.addFlags(flags)
 	s.addFlags(flags)
 	return cmd

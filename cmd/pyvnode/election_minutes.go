@@ -51,7 +51,7 @@ party makes the same minutes from its own copy of the records.`,
 	flags := cmd.Flags()
 	flags.StringVarP(&output, "output", "o", "", "file to write (default: standard output)")
 	flags.BoolVar(&force, "force", false, "replace an existing file")
-	flags.StringVar(&q.At, "at", "", "use the past of this entry, if there is no close")
+	flags.StringVar(&q.At, "at", "", "count as of this entry, if the ballot is not closed")
 	addLanguageFlag(flags, &in, "the minutes", ofBallot)
 	s.addFlags(flags)
 	return cmd

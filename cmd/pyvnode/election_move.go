@@ -40,7 +40,7 @@ run the same command to continue.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ask.Ballot, ask.Voters, ask.DryRun = args[0], args[1:], w.dryRun
 			if ask.To == "" || ask.From == "" && len(ask.Voters) == 0 {
-				return terminal.UsageError("name the voters, or their desk with --from, and their new desk with --to", terminal.HelpHint(cmd))
+				return terminal.UsageError("--to is required, with either voters or --from", terminal.HelpHint(cmd))
 			}
 			return a.moveVoters(cmd.Context(), &r, &w, ask)
 		},

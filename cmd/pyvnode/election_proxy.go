@@ -18,7 +18,7 @@ func newElectionProxyCmd(a *app) *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
 		Use:   "proxy BALLOT VOTER {--holder VOTER | --in-person}",
-		Short: "Let a voter hold the vote of another one",
+		Short: "Let one voter vote by proxy for another",
 		Long: `Gives the vote of a voter to another one, who casts it in addition to their own: with the first voter's card, or at that voter's desk. The
 ballot has to allow that ("pyvnode election define --proxies"), and says how many votes one voter may hold for others. Votes cannot be
 passed on. VOTER is a voter ID, the beginning of the ID of a registration, or the ID of the voter's entry in the vault.
@@ -31,7 +31,7 @@ one. A vote that the holder has cast counts until the voter votes.`,
 		Args: terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if (of.Holder == "") != of.InPerson || of.Holder != "" && output != "" {
-				return terminal.UsageError("give --holder, or --in-person and perhaps --output", terminal.HelpHint(cmd))
+				return terminal.UsageError("give either --holder, or --in-person with an optional --output", terminal.HelpHint(cmd))
 			}
 			if of.Ballot, of.Voter, of.DryRun = args[0], args[1], w.dryRun; output != "" {
 				return a.reissue(cmd.Context(), &r, &w, registry.Reissue{Ballot: of.Ballot, Voter: of.Voter, InPerson: true, DryRun: of.DryRun}, output)
@@ -40,7 +40,7 @@ one. A vote that the holder has cast counts until the voter votes.`,
 		},
 	}
 	cmd.Flags().StringVar(&of.Holder, "holder", "", "voter who holds the vote from now on")
-	cmd.Flags().BoolVar(&of.InPerson, "in-person", false, "nobody holds the vote any more")
+	cmd.Flags().BoolVar(&of.InPerson, "in-person", false, "revoke the proxy")
 	cmd.Flags().StringVar(&output, "output", "", "file for a new card, as HTML; it must not exist yet")
 	r.addCardFlags(cmd.Flags())
 	r.addFlags(cmd.Flags())

@@ -48,11 +48,11 @@ away: the old vote counts until the new card is used.`,
 	flags := cmd.Flags()
 	flags.StringVar(&r.VoterID, "voter", "", "voter ID, which is public (default: a random one)")
 	flags.Int64Var(&r.Weight, "weight", 0, "weight of the vote, 1 to 1000000 (default 1)")
-	flags.StringVar(&r.Commit, "commit", "", "salted commitment to what the authority knows of the voter, 64 hex digits")
+	flags.StringVar(&r.Commit, "commit", "", "salted commitment to the voter's personal data, 64 hex digits")
 	flags.BoolVar(&r.NewCard, "new-card", false, "make a card, and print its code")
 	flags.StringVar(&r.Card, "card", "", "public key of the voter's card, 64 hex digits")
 	flags.StringVar(&r.Desk, "desk", "", "desk where the voter votes: its party, its peer ID, or this for this node")
-	flags.StringVar(&r.Proxy, "proxy", "", "voter ID of whoever holds the vote for this voter")
+	flags.StringVar(&r.Proxy, "proxy", "", "voter ID of this voter's proxy")
 	flags.StringVar(&r.Replaces, "replaces", "", "voter ID or registration that this one replaces")
 	w.addFlags(flags)
 	return cmd

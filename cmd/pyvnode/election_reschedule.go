@@ -35,13 +35,13 @@ A new end, and any automatic one, must be in the future.`,
 				act.Autoclose = &autoclose
 			}
 			if act.Closes == "" && act.Autoclose == nil {
-				return terminal.UsageError("say when the ballot is to end, or give --autoclose", terminal.HelpHint(cmd))
+				return terminal.UsageError("an end time or --autoclose is required", terminal.HelpHint(cmd))
 			}
 			return a.act(cmd, &w, act)
 		},
 	}
 	cmd.Flags().StringVar(&zone, "zone", "", "name of the time zone of TIME (default: that of the ballot)")
-	cmd.Flags().BoolVar(&autoclose, "autoclose", false, "this node ends the ballot by itself at that time")
+	cmd.Flags().BoolVar(&autoclose, "autoclose", false, "close the ballot automatically at that time")
 	w.addFlags(cmd.Flags())
 	return cmd
 }

@@ -33,11 +33,11 @@ have done so, there is a certificate (pyvnode election certificate).`,
 			q.Ballot = args[0]
 			switch {
 			case sign && (output != "" || s.in != ""):
-				return terminal.UsageError("--sign does not go with --output and --in: it writes into this node's log", "")
+				return terminal.UsageError("--sign cannot be used with --output or --in: it writes to this node's log", "")
 			case sign:
 				return a.act(cmd, &w, ballots.Act{Action: election.ActionResult, Ballot: q.Ballot, At: q.At})
 			case w.dryRun || w.waiting.want != "":
-				return terminal.UsageError("--dry-run and --wait go with --sign", "")
+				return terminal.UsageError("--dry-run and --wait require --sign", "")
 			}
 			return a.askElections(cmd.Context(), s, func(e ballots.Elections) error {
 				p := a.showProgress()
@@ -63,7 +63,7 @@ have done so, there is a certificate (pyvnode election certificate).`,
 	flags.BoolVar(&sign, "sign", false, "state in this node's log that it computed this document")
 	flags.StringVarP(&output, "output", "o", "", "file to write (default: standard output)")
 	flags.BoolVar(&force, "force", false, "replace an existing file")
-	flags.StringVar(&q.At, "at", "", "count the past of this entry: its place (ORIGIN/SEQ), or the beginning of its hash")
+	flags.StringVar(&q.At, "at", "", "count as of this entry: its place (ORIGIN/SEQ) or a hash prefix")
 	s.addFlags(flags)
 	w.addFlags(flags)
 	return cmd

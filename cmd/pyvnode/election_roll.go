@@ -171,7 +171,7 @@ no card is lost. You can use a longer list later: voters who are already on the 
 				})
 			}
 			if len(args) == 0 || ask.Ballot == "" {
-				return terminal.UsageError("name the list, and with --ballot the ballot", terminal.HelpHint(cmd))
+				return terminal.UsageError("a voter list and --ballot are required", terminal.HelpHint(cmd))
 			}
 			if err := oneInput(args[0], r.key.passphrase.File); err != nil {
 				return err
@@ -183,10 +183,10 @@ no card is lost. You can use a longer list later: voters who are already on the 
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&ask.Ballot, "ballot", "", "beginning of the ballot's ID, or its title")
+	flags.StringVar(&ask.Ballot, "ballot", "", "ID prefix or title of the ballot")
 	flags.StringVar(&ask.Cards, "cards", "", "directory for cards and letters; created if it is missing")
 	flags.BoolVar(&ask.DryRun, "dry-run", false, "write nothing; show what was found, and how the first rows are understood")
-	flags.StringVar(&ask.Agreed, "agree", "", "agree to what the list asks; --dry-run shows the questions, and the word to give")
+	flags.StringVar(&ask.Agreed, "agree", "", "confirm the list's open questions; --dry-run shows them, and the word to give")
 	flags.BoolVar(&ask.BesideOthers, "beside-others", false, "register the list although the roll has voters who are not in the vault; none of them may be on the list")
 	flags.StringArrayVar(&columns, "map", nil, "meaning of a column, as HEADING=COLUMN; ignore leaves it out; repeat for more")
 	flags.StringVar(&ask.Read.Otherwise, "otherwise", "", "how voters vote if the list does not say: card, or a desk by its name, its peer ID, or this for this node")

@@ -20,14 +20,10 @@ import (
 func newElectionTrusteeCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trustee",
-		Short: "Be a trustee of a secret ballot",
-		Long: `The trustees of a secret ballot make its key together, and together open the count. Their nodes decrypt only the totals.
-Fewer trustees than the threshold can decrypt nothing, but that many could conspire to read every vote.
-
-The officer of each trustee accepts once, before cards are printed. The nodes do the rest by themselves, in any order.
-"pyvnode election status" shows whom they wait for.`,
-		Args: terminal.SubcommandOnly,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		Short: "Act as a trustee of a secret ballot",
+		Long:  "The trustees of a secret ballot generate its key together (distributed key generation), and together open the count.\nTheir nodes decrypt only the totals. Fewer trustees than the threshold can decrypt nothing, but that many could conspire\nto read every vote.\n\nThe officer of each trustee accepts once, before cards are printed. The nodes do the rest automatically, in any order.\n\"pyvnode election status\" shows whom they are waiting for.",
+		Args:  terminal.SubcommandOnly,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newTrusteeAcceptCmd(a), newTrusteeCountCmd(a), newTrusteeShareCmd(a), newTrusteeSaveCmd(a), newTrusteeRestoreCmd(a), newTrusteeForgetCmd(a))
 	return cmd
@@ -59,7 +55,7 @@ func newTrusteeCountCmd(a *app) *cobra.Command {
 	var registrarLost bool
 	cmd := &cobra.Command{
 		Use:   "count BALLOT",
-		Short: "Decide that the count of a ballot is opened",
+		Short: "Agree to decrypt the totals of a ballot",
 		Long: `Says that this trustee is ready to open the count. Once enough trustees are ready to open the same count, their nodes open it.
 
 A trustee's node decides that by itself when the close is confirmed. It waits for its officer if the totals could show how single
@@ -85,7 +81,7 @@ have done so, nodes refuse further votes, and votes after that entry do not coun
 func newTrusteeShareCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "share BALLOT",
-		Short: "Print a trustee's part of the count, for another party to store",
+		Short: "Print a trustee's partial decryption, for another party to store",
 		Long: `Prints this trustee's part of the count as a record that any other party can store, with "pyvnode put --file". A trustee's node stores it
 by itself. This is for a trustee whose log is frozen, and who is needed to open the count. The part is no secret.`,
 		Example: `  pyvnode election trustee share 4f1d22 > part.json
@@ -196,7 +192,7 @@ func writeSecret(secret []byte, file string) error {
 func newTrusteeRestoreCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "restore BALLOT FILE",
-		Short: "Give a trustee's node its saved secret back",
+		Short: "Restore a trustee's secret from a saved copy",
 		Long: `Takes this trustee's secret of a ballot from FILE, as "pyvnode election trustee save" wrote it. A node that was restored from a backup,
 or replaced, needs that before it can go on as a trustee. It finds out from the ledger what it has done, and goes on a few seconds later.`,
 		Example: "  pyvnode election trustee restore 4f1d22 /media/stick/board.json",

@@ -38,7 +38,7 @@ vault. --output writes a table for a spreadsheet, with telephone numbers and e-m
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if query != "" {
 				if anonymous {
-					return terminal.UsageError("--query-file does not go with --ids", "voters' names are in the vault")
+					return terminal.UsageError("--query-file cannot be used with --ids", "voters' names are in the vault")
 				}
 				err := oneInput(query, r.key.passphrase.File)
 				if err == nil {

@@ -21,7 +21,7 @@ import (
 func newEvidenceCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "evidence",
-		Short: "Show and check proof that an origin lied",
+		Short: "Show and verify proof that a node forked its log or lied",
 		Args:  terminal.SubcommandOnly,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -81,7 +81,7 @@ the network's genesis document can check it with "pyvnode evidence verify", with
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if output != "" && plain {
-				return terminal.UsageError("--output and --base64 do not go together", terminal.HelpHint(cmd))
+				return terminal.UsageError("--output cannot be used with --base64", terminal.HelpHint(cmd))
 			}
 			return a.reading(cmd.Context(), func(r *records.Reader) error {
 				ev, err := r.FindEvidence(args[0])

@@ -32,7 +32,7 @@ unless you give --force.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case raw && kind != "":
-				return terminal.UsageError("--kind does not go with --raw: a part of a log cannot be checked", "leave out --raw to export records of one kind")
+				return terminal.UsageError("--kind cannot be used with --raw: a part of a log cannot be checked", "leave out --raw to export records of one kind")
 			case raw && output == "" && terminal.IsTerminal(a.Stdout):
 				return terminal.UsageError("an entry file is binary and would garble the terminal", "name a file with --output")
 			}

@@ -47,7 +47,7 @@ stored in the same way.`,
 		},
 	}
 	terminal.AddSettings(cmd.Flags(), terminal.OfWriting)
-	cmd.Flags().StringVar(&kind, "kind", "", "kind of records that do not name their own")
+	cmd.Flags().StringVar(&kind, "kind", "", "kind for records that do not specify one")
 	return cmd
 }
 
@@ -65,7 +65,7 @@ func (a *app) importFrom(ctx context.Context, r io.Reader, name string, size uin
 	switch format {
 	case intake.EntryFormat:
 		if kind != "" {
-			return terminal.UsageError("--kind does not go with an entry file: its entries name their kinds", "")
+			return terminal.UsageError("--kind cannot be used with an entry file: its entries name their kinds", "")
 		}
 		return a.importing(ctx, func(i importer) error {
 			return a.noteInJournal(ctx, "import", name, string(format), func() error { return a.importEntries(ctx, i, name, in, size) })

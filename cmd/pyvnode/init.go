@@ -52,7 +52,7 @@ used; an existing ledger is never touched.`,
 			}
 			for _, name := range foundingFlags {
 				if cmd.Flags().Changed(name) {
-					return terminal.UsageError(fmt.Sprintf("--%s does not go with --genesis: that document says everything", name), terminal.HelpHint(cmd))
+					return terminal.UsageError(fmt.Sprintf("--%s cannot be used with --genesis: that document defines the network", name), terminal.HelpHint(cmd))
 				}
 			}
 			return a.joinNetwork(cmd, joinFlags{file: genesis})

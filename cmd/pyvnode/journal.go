@@ -59,7 +59,7 @@ func newJournalCmd(a *app) *cobra.Command {
 	var limit int
 	cmd := &cobra.Command{
 		Use:   "journal",
-		Short: "Show what was done in this party's name",
+		Short: "Show the audit log of actions taken in this party's name",
 		Long: `Shows what operators, and users of original clients, did in the name of this node's party: who did what, when, to what,
 and how it ended, oldest first. Stored records are included if they need a role. The journal stays on this node, and
 never contains secrets.`,
@@ -99,7 +99,7 @@ never contains secrets.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&since, "since", "", "only what ended at or after this: a date, or a time such as 2026-11-28T08:00:00Z")
+	cmd.Flags().StringVar(&since, "since", "", "only actions that ended at or after this date, or a time such as 2026-11-28T08:00:00Z")
 	cmd.Flags().IntVar(&limit, "limit", 0, "show only this many of the newest; 0 means all")
 	return cmd
 }

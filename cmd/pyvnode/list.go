@@ -86,7 +86,7 @@ func checkListing(l *records.Listing, from, to string, limit int) error {
 		return terminal.UsageError(fmt.Sprintf("--by %q is not an order: want chain, time or arrival", l.Order), "")
 	}
 	if l.Reverse && l.Order != records.ByArrival {
-		return terminal.UsageError("--reverse goes with --by arrival only", "")
+		return terminal.UsageError("--reverse requires --by arrival", "")
 	}
 	if limit < 0 {
 		return terminal.UsageError(fmt.Sprintf("--limit is %d; want 0 or more", limit), "")

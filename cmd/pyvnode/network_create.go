@@ -33,7 +33,7 @@ func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&f.members, "member", nil, "another node that may write: its peer ID, or PARTY=ID with its party's name; repeat for more")
 	flags.StringArrayVar(&f.cosigners, "cosigner", nil, "node that vouches for the entries of others, named like a member; repeat for more (default: all members, if there are several)")
 	flags.IntVar(&f.doc.Quorum, "quorum", 0, "how many cosigners confirm an entry (default: the fewest that are safe while fewer than a third lie)")
-	flags.BoolVar(&f.noCosigners, "no-cosigners", false, "have nobody vouch for the entries of others")
+	flags.BoolVar(&f.noCosigners, "no-cosigners", false, "create the network without cosigners")
 	flags.StringVar(&f.successorOf, "successor-of", "", "network that the new one succeeds: its data directory, or NETWORK:DIGEST")
 	flags.BoolVar(&f.force, "force", false, "with --successor-of: do not ask, and abandon the old network's unfinished ballots")
 	flags.IntVar(&f.doc.Strength, "strength", f.doc.Strength, "proof of work that each record needs, in zero hex digits")
@@ -43,10 +43,10 @@ func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
 // foundNetwork creates a network and its data directory.
 func (a *app) foundNetwork(cmd *cobra.Command, f *networkFlags) error {
 	if f.doc.Open && len(f.members) > 0 {
-		return terminal.UsageError("--member does not go with --open: in an open network everyone may write", terminal.HelpHint(cmd))
+		return terminal.UsageError("--member cannot be used with --open: in an open network everyone may write", terminal.HelpHint(cmd))
 	}
 	if f.noCosigners && (len(f.cosigners) > 0 || f.doc.Quorum != 0) {
-		return terminal.UsageError("--no-cosigners does not go with --cosigner and --quorum", terminal.HelpHint(cmd))
+		return terminal.UsageError("--no-cosigners cannot be used with --cosigner or --quorum", terminal.HelpHint(cmd))
 	}
 	var err error
 	f.doc.Parties = ledger.Parties{}
@@ -60,7 +60,7 @@ func (a *app) foundNetwork(cmd *cobra.Command, f *networkFlags) error {
 		return err
 	}
 	if len(f.cosigners) == 1 && f.doc.Quorum == 0 {
-		return terminal.UsageError("one cosigner alone confirms everything", "say --quorum 1 if its word is to be enough, or name more with --cosigner")
+		return terminal.UsageError("one cosigner alone confirms everything", "give --quorum 1 to accept that, or name more with --cosigner")
 	}
 	if f.noCosigners {
 		f.doc.Cosigners = []ledger.Origin{}

@@ -48,8 +48,8 @@ func (a *app) joinNetwork(cmd *cobra.Command, j joinFlags) error {
 			err = &records.WrongGenesisError{Where: j.file, Is: g.Network(), Want: *network}
 		}
 	case network == nil && !j.trust:
-		return terminal.UsageError("nothing but its own word says which network the node at --from is in",
-			"give the network's hash with --network, as somebody you trust reads it out from \"pyvnode network show\"; or believe the node, with --trust-peer")
+		return terminal.UsageError("cannot verify which network the node at --from belongs to",
+			"give the network's hash with --network, as somebody you trust reads it out from \"pyvnode network show\"; or trust the node, with --trust-peer")
 	default:
 		g, err = records.FetchGenesis(cmd.Context(), *compare.PeerOf(j.from), network)
 	}
@@ -101,9 +101,9 @@ asks first.`,
 			case j.from == "" && len(args) == 0:
 				return terminal.UsageError("name a genesis document, or a node that has it", terminal.HelpHint(cmd))
 			case j.from == "" && j.trust:
-				return terminal.UsageError("--trust-peer goes with --from only", terminal.HelpHint(cmd))
+				return terminal.UsageError("--trust-peer requires --from", terminal.HelpHint(cmd))
 			case j.network != "" && j.trust:
-				return terminal.UsageError("--trust-peer does not go with --network: the hash says which document is right", terminal.HelpHint(cmd))
+				return terminal.UsageError("--trust-peer cannot be used with --network: the hash already identifies the document", terminal.HelpHint(cmd))
 			case j.from == "":
 				j.file, j.peers = args[0], args[1:]
 			default:

@@ -18,7 +18,7 @@ import (
 func newOpenCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "open",
-		Short: "Open the node's console in a browser, and run the node if it does not run",
+		Short: "Open the console in a browser, starting the node if necessary",
 		Long: `Opens the console in this machine's browser. If no node runs on the data directory, it first runs one, as "pyvnode run"
 does, until it is stopped. As long as nobody administers the node, the browser shows the page on which it is set up.
 

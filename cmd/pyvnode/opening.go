@@ -26,14 +26,14 @@ type ledgerSource struct{ in, genesis string }
 
 func (s *ledgerSource) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&s.in, "in", "", "read this entry file, after checking it, or this data directory")
-	flags.StringVar(&s.genesis, "genesis", "", "with --in: genesis document that it must have")
+	flags.StringVar(&s.genesis, "genesis", "", "with --in: the expected genesis document")
 }
 
 // openSource calls there if a node is running on the source. Otherwise it opens the source and
 // calls here.
 func (a *app) openSource(ctx context.Context, s ledgerSource, there func(*localapi.Client) error, here func(*records.Reader) error) error {
 	if s.in == "" && s.genesis != "" {
-		return terminal.UsageError("--genesis goes with --in", "the ledger of the data directory has its own genesis document")
+		return terminal.UsageError("--genesis requires --in", "the ledger of the data directory has its own genesis document")
 	}
 	options := a.options()
 	if s.in != "" {
@@ -118,7 +118,7 @@ func (a *app) openForActing(ctx context.Context, there func(*localapi.Client) er
 // openForWriting opens the ledger, showing progress if the node must first compute its proof of
 // work.
 func (a *app) openForWriting(ctx context.Context) (*node.Node, error) {
-	p := a.Progress("searching this node's proof of work", "hashes", 0)
+	p := a.Progress("computing this node's proof of work", "hashes", 0)
 	defer p.Stop()
 	return node.OpenForWriting(ctx, a.options(), func(done uint64, expected float64) {
 		p.Expect(uint64(expected))
@@ -168,7 +168,7 @@ func (a *app) readingFile(ctx context.Context, file string, do func(*records.Rea
 
 // counting calls do, showing progress if the reader has to compute confirmation states itself.
 func (a *app) counting(r *records.Reader, do func(*records.Reader) error) error {
-	p := a.Progress("counting who vouches for what", "entries", 0)
+	p := a.Progress("checking confirmations", "entries", 0)
 	defer p.Stop()
 	r.ShowCounting(func(counted, of uint64) {
 		p.Expect(of)
@@ -240,7 +240,7 @@ func (a *app) useNode(n *node.Node, err error, do func(*node.Node) error) error 
 		return err
 	}
 	if r := n.Recovery; r.Unclean && !a.Quiet {
-		a.Log.Warn("the last run did not end in order; the newest entries of every log and their indexes were checked and are sound",
+		a.Log.Warn("the last run did not shut down cleanly; the newest entries of every log and their indexes were checked and are sound",
 			"logs", r.Logs, "entries", r.Entries, "checked", r.Checked)
 	}
 	for _, what := range n.Recovery.Lacks {
@@ -250,7 +250,7 @@ func (a *app) useNode(n *node.Node, err error, do func(*node.Node) error) error 
 		a.Talk("%s is not writable: it is read as it is.", a.cfg.Data())
 	}
 	for _, what := range n.Recovery.Mended {
-		a.Log.Warn("mended after a crash", "what", what)
+		a.Log.Warn("repaired after a crash", "what", what)
 	}
 	err = do(n)
 	if closing := n.Close(); err == nil {

@@ -84,7 +84,7 @@ holders are public for ever.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&n.Unit, "unit", "", "for a new resource: its unit, such as hours; hours/1 counts tenths")
-	flags.StringArrayVar(&n.Holders, "holder", nil, "somebody who can hold part of it; repeat for more")
+	flags.StringArrayVar(&n.Holders, "holder", nil, "name of a holder; repeat for more")
 	flags.StringArrayVar(&n.Trustees, "trustee", nil, "party or peer ID that may agree to a successor of this node; repeat for more")
 	w.addFlags(flags)
 	return cmd
@@ -117,9 +117,9 @@ nothing is booked twice. It uses up nothing: record that with "pyvnode resource 
 		Example: `  pyvnode resource book Lathe "2027-01-12 10:00" 12:00 --holder "Team North"
   pyvnode resource book Rooms "2027-01-12 09:00" "2027-01-14 17:00" --holder "Team South" --what "Room 2"`,
 	}
-	cmd.Flags().StringVar(&n.Holder, "holder", "", "who gets it (default: the only holder)")
-	cmd.Flags().StringVar(&n.What, "what", "", "which one, if there are several")
-	cmd.Flags().StringVar(&n.Purpose, "purpose", "", "what it is for; this is public for ever")
+	cmd.Flags().StringVar(&n.Holder, "holder", "", "holder to reserve it for (default: the only holder)")
+	cmd.Flags().StringVar(&n.What, "what", "", "item to reserve, if there are several")
+	cmd.Flags().StringVar(&n.Purpose, "purpose", "", "purpose, which stays public permanently")
 	return newBookWriting(a, cmd, new(bookFlags), func(args []string) books.BookAct {
 		n.Since, n.Until = args[1], args[2]
 		return books.BookAct{Book: args[0], Booking: &n}

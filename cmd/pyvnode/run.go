@@ -50,7 +50,7 @@ It ends with the terminal in which it was started, unless nohup started it.`,
 func (a *app) runNode(ctx context.Context, load func() (*settings.Config, error), ready func(*node.Running) error) error {
 	collectGarbageOfNode()
 	changed := a.hangups.ofNode()
-	p := a.Progress("searching this node's proof of work", "hashes", 0)
+	p := a.Progress("computing this node's proof of work", "hashes", 0)
 	options := func() (node.RunOptions, error) {
 		if err := node.Settle(ctx, a.cfg.Data(), a.Log); err != nil {
 			return node.RunOptions{}, err
@@ -96,7 +96,7 @@ func (a *app) runNode(ctx context.Context, load func() (*settings.Config, error)
 			if !errors.Is(err, node.ErrDecided) {
 				break
 			}
-			a.Talk("starting again, as was chosen in the console")
+			a.Talk("restarting, as requested in the console")
 			r, err = r.Again(ctx, func() (node.RunOptions, error) {
 				if a.cfg, err = load(); err != nil {
 					return node.RunOptions{}, err

@@ -10,7 +10,7 @@ import (
 func newServiceCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "service",
-		Short: "Run a node with systemd, at boot and again after a failure",
+		Short: "Run a node as a systemd service",
 		Args:  terminal.SubcommandOnly,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}

@@ -30,10 +30,10 @@ password there.`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if (admin || webOnly) && replicator {
-				return terminal.UsageError("--admin and --web-only do not go with --replicator", terminal.HelpHint(cmd))
+				return terminal.UsageError("--admin and --web-only cannot be used with --replicator", terminal.HelpHint(cmd))
 			}
 			if replicator != (len(from) > 0) {
-				return terminal.UsageError("--replicator and --from go together: a replicator, and nobody else, is bound to addresses", terminal.HelpHint(cmd))
+				return terminal.UsageError("--replicator and --from require each other: only replicators are bound to addresses", terminal.HelpHint(cmd))
 			}
 			prefixes, err := parsePrefixes(from)
 			if err != nil {

@@ -18,7 +18,7 @@ func newUserEnrolCmd(a *app) *cobra.Command {
 	var force bool
 	cmd := &cobra.Command{
 		Use:   "enrol NAME",
-		Short: "Create a second factor for a user",
+		Short: "Create a second factor (TOTP) for a user",
 		Long: `Creates the secret of a user's second factor, from which an authenticator app computes a code every 30 seconds. It
 prints the secret as text, as an otpauth URI and, on a terminal, as a QR code to scan. Enrolling again creates a new
 secret, and codes from the old one stop working.`,

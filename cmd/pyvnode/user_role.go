@@ -63,13 +63,13 @@ A user without a role can still store records that carry no authority. The role 
 			return pflag.ErrHelp
 		}
 		if cmd.Flags().NArg() != 1 || len(roles) == 0 {
-			return terminal.UsageError("want a user's name and at least one role", "it is called like this: "+cmd.UseLine())
+			return terminal.UsageError("want a user's name and at least one role", "usage: "+cmd.UseLine())
 		}
 		name = cmd.Flags().Arg(0)
 		for _, word := range roles {
 			role, err := users.ParseRole(word[1:])
 			if err != nil {
-				return terminal.UsageError(err.Error(), "there are: "+strings.Join(users.RoleNames(), ", "))
+				return terminal.UsageError(err.Error(), "the roles are: "+strings.Join(users.RoleNames(), ", "))
 			}
 			if word[0] == '+' {
 				give |= role

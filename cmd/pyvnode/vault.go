@@ -45,7 +45,7 @@ func (k *keySource) addFlags(flags *pflag.FlagSet) {
 func (k *keySource) read(ctx context.Context, a *app) (vault.Key, error) {
 	switch {
 	case k.file != "" && k.passphrase.File != "":
-		return vault.Key{}, terminal.UsageError("--key-file does not go with --passphrase-file", "a vault is opened by one of them")
+		return vault.Key{}, terminal.UsageError("--key-file cannot be used with --passphrase-file", "give one of them")
 	case k.file != "":
 		return vault.ReadKeyFile(k.file, a.cfg.Data())
 	}
@@ -101,7 +101,7 @@ func oneInput(files ...string) error {
 		}
 	}
 	if used > 1 {
-		return terminal.UsageError("standard input can be only one of them", "name a file for the other")
+		return terminal.UsageError("only one input can come from standard input", "name a file for the other")
 	}
 	return nil
 }

@@ -31,7 +31,7 @@ that write elsewhere (SSDs, file system snapshots) may keep the old bytes for a 
   pyvnode vault forget --ballot 2b3c5d…`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if (len(args) > 0) == (ballot != "") || len(args) > maxForgotten {
-				return terminal.UsageError(fmt.Sprintf("want 1 to %d IDs, or --ballot", maxForgotten), "it is called like this: "+cmd.UseLine())
+				return terminal.UsageError(fmt.Sprintf("want 1 to %d IDs, or --ballot", maxForgotten), "usage: "+cmd.UseLine())
 			}
 			var ids []uuid.UUID
 			for _, arg := range args {

@@ -17,7 +17,7 @@ func newVaultImportCmd(a *app) *cobra.Command {
 	var key keySource
 	cmd := &cobra.Command{
 		Use:   "import [FILE]",
-		Short: "Take over the people of the network before this one",
+		Short: "Import the people from the previous network's vault",
 		Long: `Takes over everybody in the vault of the network that this one succeeds. If this node kept that vault, it is there. If
 somebody else did, FILE is a copy of it: the file vault/sealed in their data directory. It is encrypted, and is opened
 with the passphrase that they used.

@@ -22,7 +22,7 @@ and nobody can give you a new one.`,
 		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if file != "" && passphrase.File != "" {
-				return terminal.UsageError("--key-file does not go with --passphrase-file", "a vault is opened by one of them")
+				return terminal.UsageError("--key-file cannot be used with --passphrase-file", "give one of them")
 			}
 			if _, err := records.OwnGenesis(a.cfg.Data()); err != nil { // check before prompting for a passphrase
 				return err

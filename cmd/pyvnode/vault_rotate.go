@@ -22,7 +22,7 @@ the vault has either the old key or the new one.`,
 		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if file != "" && fresh.File != "" {
-				return terminal.UsageError("--new-key-file does not go with --new-passphrase-file", "a vault is opened by one of them")
+				return terminal.UsageError("--new-key-file cannot be used with --new-passphrase-file", "give one of them")
 			}
 			if err := oneInput(key.passphrase.File, fresh.File); err != nil {
 				return err

@@ -20,7 +20,7 @@ func newVaultSearchCmd(a *app) *cobra.Command {
 	var limit int
 	cmd := &cobra.Command{
 		Use:   "search",
-		Short: "Find people by name, telephone, e-mail or number",
+		Short: "Find people by name, phone, e-mail or number",
 		Long: `Finds people in the vault. The search text is asked for on the terminal, or read from a file; it is never an argument,
 which others on the machine could see. For a name, give the beginnings of its words, in any order, with or without
 accents and capitals; for a telephone number, its last digits, with or without a prefix; for an e-mail address, its

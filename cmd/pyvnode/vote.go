@@ -89,15 +89,15 @@ program beforehand that it is checked.`,
 	flags := cmd.Flags()
 	flags.StringArrayVar(&v.nodes, "node", nil, "multiaddr of a node with its peer ID, instead of those on the card; repeat for more, which are tried in turn")
 	flags.StringVar(&v.ballot, "ballot", "", "full ID of the ballot, 64 digits, if it is not in the card's text")
-	flags.StringVar(&v.network, "network", "", "full ID of the network, likewise")
+	flags.StringVar(&v.network, "network", "", "full ID of the network, 64 digits, if it is not in the card's text")
 	flags.StringArrayVar(&v.choices, "choice", nil, "your choice in a question, by IDs or exact labels; repeat for more questions")
 	flags.BoolVar(&v.blank, "blank", false, "choose nothing in any question")
 	flags.BoolVar(&v.uncast, "uncast", false, "take the vote back")
 	flags.BoolVar(&v.withdraw, "withdraw", false, "end the registration and its vote, for good")
-	flags.StringVar(&v.challenge, "challenge", "", "say in public that what was recorded is not what you did, with a text of your own")
+	flags.StringVar(&v.challenge, "challenge", "", "publicly dispute the recorded vote, optionally with your own text")
 	flags.Lookup("challenge").NoOptDefVal = "this is not what I did"
 	flags.BoolVar(&v.status, "status", false, "send nothing; show the state of the card's last vote")
-	flags.StringVar(&v.opened, "check", "", "in a secret ballot: write what is in the vote to this file, and do not send it")
+	flags.StringVar(&v.opened, "check", "", "in a secret ballot: write the vote's contents to this file for an audit, instead of sending it")
 	flags.BoolVar(&v.yes, "yes", false, "do not ask before signing")
 	flags.BoolVar(&v.dryRun, "dry-run", false, "show what would be signed, and sign nothing")
 	flags.StringVar(&v.wait, "wait", string(casting.Recorded), "wait until the vote is recorded, backed, confirmed or safe")
@@ -135,7 +135,7 @@ func (v *voting) check(cmd *cobra.Command) error {
 		return terminal.UsageError(fmt.Sprintf("--timeout %v: want a time such as 30s", v.timeout), "")
 	}
 	if v.JSON() && !v.needsNobody() {
-		return terminal.UsageError("--format json asks nothing", "give --yes, or --dry-run to see what would be signed")
+		return terminal.UsageError("--format json cannot prompt for confirmation", "give --yes, or --dry-run to see what would be signed")
 	}
 	return nil
 }
@@ -237,7 +237,7 @@ func (v *voting) readCard(ctx context.Context, args []string) error {
 		return terminal.UsageError("no node is named", "give the address of one: --node")
 	}
 	if v.asker = v.Asker(); v.asker == nil && !v.needsNobody() {
-		return terminal.UsageError("there is no terminal for questions", "say what is chosen, with --choice or --blank, and --yes")
+		return terminal.UsageError("there is no terminal for questions", "give --choice or --blank, and --yes")
 	}
 	return nil
 }
@@ -290,7 +290,7 @@ func completeCardPart[T comparable](part *T, parse func(string) (T, error), text
 	got, err := parse(text)
 	var none T
 	if err == nil && *part != none && *part != got {
-		err = errors.New("the card says something else")
+		err = errors.New("the card has a different value")
 	}
 	*part = got
 	return err
@@ -469,7 +469,7 @@ type saying struct {
 func (v *voting) statement(ctx context.Context, p *casting.Paper, key ed25519.PrivateKey) (*saying, error) {
 	if v.status {
 		if len(p.Known) == 0 {
-			return nil, &terminal.Failure{Code: terminal.ExitNotFound, Reason: "nothing-said", Message: "the card has said nothing yet, as far as the node knows",
+			return nil, &terminal.Failure{Code: terminal.ExitNotFound, Reason: "nothing-said", Message: "the node has no vote or other statement from this card",
 				Hint: "a vote that was sent to another node may not have reached this one yet"}
 		}
 		return &saying{Statement: &p.Known[0].Statement, again: true}, nil

@@ -68,7 +68,7 @@ func (o *voteResult) print(w io.Writer, p *casting.Paper, s *saying) error {
 	}
 	if o.Tracker != "" {
 		rows = append(rows, [2]string{"tracker", o.Tracker},
-			[2]string{"", "Note the tracker. It tells nobody what you chose. With it you find your vote again, under My vote at every party, and see that nobody has replaced it."})
+			[2]string{"", "Note the tracker. It does not reveal your choice. Use it under My vote, at any party, to find your vote and check that nobody has replaced it."})
 	}
 	return terminal.Pairs(w, rows...)
 }
@@ -115,7 +115,7 @@ func (v *voting) send(ctx context.Context, c *casting.Client, p *casting.Paper, 
 	}
 	if !r.Level.AtLeast(v.want) {
 		return &terminal.Failure{Code: terminal.ExitPending, Reason: "not-" + string(v.want),
-			Message: fmt.Sprintf("what was said is recorded, and after %v not %s: it is %v", v.timeout, v.want, r.Standing),
+			Message: fmt.Sprintf("the statement is recorded, but after %v not %s: it is %v", v.timeout, v.want, r.Standing),
 			Hint:    "it stays recorded; to see its state later, give --status instead of a choice"}
 	}
 	return nil

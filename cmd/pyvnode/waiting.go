@@ -90,8 +90,8 @@ func (a *app) wait(ctx context.Context, c *localapi.Client, w *waitFlags, want r
 		case errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil:
 			return &terminal.Failure{
 				Code: terminal.ExitPending, Reason: "not-" + string(want),
-				Message: fmt.Sprintf("what was put is stored, and after %v not %s: entry %s is %v", w.timeout, want, placeText(at.Origin, at.Seq), s),
-				Hint:    "see who is away: pyvnode status; the record stays stored, and needs no second put",
+				Message: fmt.Sprintf("the record is stored, but after %v not %s: entry %s is %v", w.timeout, want, placeText(at.Origin, at.Seq), s),
+				Hint:    "see who is offline: pyvnode status; the record stays stored, and needs no second put",
 			}
 		case err != nil:
 			return err

@@ -180,7 +180,7 @@ func (a *app) enrolForWeb(ctx context.Context, accounts *users.Accounts, name st
 		if err := accounts.VerifyCode(ctx, name, strings.TrimSpace(code), here); !errors.Is(err, users.ErrBadCode) {
 			return err
 		}
-		a.Talk("That code is wrong. Wait for the next one; the clocks of this machine and of the telephone must be right.")
+		a.Talk("That code is wrong. Wait for the next one, and check the clocks of this machine and of the phone.")
 	}
 }
 
