@@ -38,29 +38,33 @@ import (
 	"pyvnode/p2p"
 )
 
-// Of package [pyvnode/node], and [store.DirOptions].
+// From package [pyvnode/node], and [store.DirOptions].
 type (
 	Node       = node.Node
 	Options    = node.Options
 	DirOptions = store.DirOptions
 )
 
-// OpenForReading is [node.OpenForReading].
+// OpenForReading opens a node read-only, without creating files. If a node is running on the data
+// directory, it reads a snapshot from that node. See [node.OpenForReading].
 func OpenForReading(ctx context.Context, o Options) (*Node, error) {
 	return node.OpenForReading(ctx, o)
 }
 
-// OpenForWriting is [node.OpenForWriting].
+// OpenForWriting opens a node that appends records to its own log. If the network requires proof of
+// work for a new log, it computes that first and reports the hashes tried and expected to progress.
+// See [node.OpenForWriting].
 func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, expected float64)) (*Node, error) {
 	return node.OpenForWriting(ctx, o, progress)
 }
 
-// FoundNetwork is [node.FoundNetwork].
+// FoundNetwork creates a network from doc and initialises dir as its first node. It returns the
+// genesis document and the node's origin. See [node.FoundNetwork].
 func FoundNetwork(ctx context.Context, dir string, doc ledger.GenesisDoc) (*ledger.Genesis, ledger.Origin, error) {
 	return node.FoundNetwork(ctx, dir, doc)
 }
 
-// Of package [pyvnode/node/ballots].
+// From package [pyvnode/node/ballots].
 type (
 	Act                = ballots.Act
 	Acted              = ballots.Acted
@@ -107,7 +111,7 @@ type (
 	VotersQuestion     = ballots.VotersQuestion
 )
 
-// Of package [pyvnode/node/books].
+// From package [pyvnode/node/books].
 type (
 	AssetBalance         = books.AssetBalance
 	BalanceChange        = books.BalanceChange
@@ -176,7 +180,7 @@ type (
 	UnbookedGifts        = books.UnbookedGifts
 )
 
-// Of package [pyvnode/node/records/compare].
+// From package [pyvnode/node/records/compare].
 type (
 	Auditing      = compare.Auditing
 	Comparison    = compare.Comparison
@@ -188,7 +192,7 @@ type (
 	Verdict       = compare.Verdict
 )
 
-// Of package [pyvnode/node/health].
+// From package [pyvnode/node/health].
 type (
 	AuditRun      = health.AuditRun
 	Audited       = health.Audited
@@ -209,7 +213,7 @@ type (
 	WebLogin      = health.WebLogin
 )
 
-// Of package [pyvnode/node/problem].
+// From package [pyvnode/node/problem].
 type (
 	Class            = problem.Class
 	Explained        = problem.Explained
@@ -223,7 +227,7 @@ type (
 	Work             = problem.Work
 )
 
-// Of package [pyvnode/node/web/published].
+// From package [pyvnode/node/web/published].
 type (
 	BookFlow      = published.BookFlow
 	Published     = published.Published
@@ -233,7 +237,7 @@ type (
 	StoryOf       = published.StoryOf
 )
 
-// Of package [pyvnode/node/records].
+// From packages [pyvnode/node/records] and [pyvnode/node/records/intake].
 type (
 	Accusation          = records.Accusation
 	Arrivals            = records.Arrivals
@@ -287,7 +291,7 @@ type (
 	WrongGenesisError   = records.WrongGenesisError
 )
 
-// Of package [pyvnode/node/ballots/registry].
+// From package [pyvnode/node/ballots/registry].
 type (
 	BallotCheck     = registry.BallotCheck
 	CardFiles       = registry.CardFiles
@@ -311,7 +315,7 @@ type (
 	Verified        = registry.Verified
 )
 
-// Of package [pyvnode/node/books/treasury].
+// From package [pyvnode/node/books/treasury].
 type (
 	Acknowledged      = treasury.Acknowledged
 	Claim             = treasury.Claim
@@ -328,7 +332,7 @@ type (
 	Treasury          = treasury.Treasury
 )
 
-// Of package [pyvnode/node/ballots].
+// From package [pyvnode/node/ballots].
 const (
 	EventsTable        = ballots.EventsTable
 	Final              = ballots.Final
@@ -348,7 +352,7 @@ const (
 	UnknownBallot      = ballots.UnknownBallot
 )
 
-// Of package [pyvnode/node/books].
+// From package [pyvnode/node/books].
 const (
 	AccrualBasis     = books.AccrualBasis
 	AllFunds         = books.AllFunds
@@ -382,7 +386,7 @@ const (
 	SpentLine        = books.SpentLine
 )
 
-// Of package [pyvnode/node/records/compare].
+// From package [pyvnode/node/records/compare].
 const (
 	Behind      = compare.Behind
 	Disputed    = compare.Disputed
@@ -391,7 +395,7 @@ const (
 	Same        = compare.Same
 )
 
-// Of package [pyvnode/node/health].
+// From package [pyvnode/node/health].
 const (
 	AuditFile   = health.AuditFile
 	BackupFile  = health.BackupFile
@@ -402,7 +406,7 @@ const (
 	Warn        = health.Warn
 )
 
-// Of package [pyvnode/node/problem].
+// From package [pyvnode/node/problem].
 const (
 	ClassBad         = problem.ClassBad
 	ClassDenied      = problem.ClassDenied
@@ -414,7 +418,7 @@ const (
 	ClassUsage       = problem.ClassUsage
 )
 
-// Of package [pyvnode/node/records].
+// From packages [pyvnode/node/records] and [pyvnode/node/records/intake].
 const (
 	Backed          = records.Backed
 	BadDraft        = records.BadDraft
@@ -452,10 +456,10 @@ const (
 	Stored          = records.Stored
 )
 
-// HintNoLedger says what to do about a data directory without a ledger, to people who type commands.
+// HintNoLedger is the command-line hint for a data directory without a ledger.
 const HintNoLedger = "name the node's directory with --data; a new node has to join a network first"
 
-// Of package [pyvnode/node/ballots/registry].
+// From package [pyvnode/node/ballots/registry].
 const (
 	MaxBallotFile    = registry.MaxBallotFile
 	NamesFile        = registry.NamesFile
@@ -468,7 +472,7 @@ const (
 	VotedTwice       = registry.VotedTwice
 )
 
-// Of package [pyvnode/node/books/treasury].
+// From package [pyvnode/node/books/treasury].
 const (
 	LineAlike  = treasury.LineAlike
 	LineBooked = treasury.LineBooked
@@ -476,17 +480,17 @@ const (
 	LineWrong  = treasury.LineWrong
 )
 
-// Of package [pyvnode/node/records/compare].
+// From package [pyvnode/node/records/compare].
 var (
 	ErrNoNetwork = compare.ErrNoNetwork
 )
 
-// Of package [pyvnode/node/health].
+// From package [pyvnode/node/health].
 var (
 	ErrAuditing = health.ErrAuditing
 )
 
-// Of package [pyvnode/node/problem].
+// From package [pyvnode/node/problem].
 var (
 	ErrBusy           = problem.ErrBusy
 	ErrConnectionLost = problem.ErrConnectionLost
@@ -494,163 +498,188 @@ var (
 	ErrStopping       = problem.ErrStopping
 )
 
-// Of package [pyvnode/node/records].
+// From package [pyvnode/node/records].
 var (
 	ErrSearching = records.ErrSearching
 )
 
-// AccusationOf is [records.AccusationOf].
+// AccusationOf summarises evidence: the accused origin, the offence and the first disputed entry.
+// See [records.AccusationOf].
 func AccusationOf(ev *proof.Evidence) Accusation { return records.AccusationOf(ev) }
 
-// Audit is [compare.Audit].
+// Audit re-verifies everything at a path: a data directory (or the node running on it), an entry
+// file or a JSON lines export. See [compare.Audit].
 func Audit(ctx context.Context, path string, o Auditing) (*audit.Report, error) {
 	return compare.Audit(ctx, path, o)
 }
 
-// AuditError is [compare.AuditError].
+// AuditError returns an error if an audit had findings or nothing to check.
+// See [compare.AuditError].
 func AuditError(path string, r *audit.Report) error { return compare.AuditError(path, r) }
 
-// AwaitedText is [health.AwaitedText].
+// AwaitedText describes the step that a ballot is waiting for, from whom and for how long.
+// See [health.AwaitedText].
 func AwaitedText(a *livetally.Awaited, parties ledger.Parties, now time.Time) string {
 	return health.AwaitedText(a, parties, now)
 }
 
-// CardFilesOf is [registry.CardFilesOf].
+// CardFilesOf returns the location of a ballot's card files in a data directory.
+// See [registry.CardFilesOf].
 func CardFilesOf(data string, ballot record.ContentID) CardFiles {
 	return registry.CardFilesOf(data, ballot)
 }
 
-// CheckAnonymous is [intake.CheckAnonymous].
+// CheckAnonymous returns an [*InputError] if a record from an original server would identify a
+// voter. See [intake.CheckAnonymous].
 func CheckAnonymous(kind string, packed []byte) error { return intake.CheckAnonymous(kind, packed) }
 
-// CheckBallot is [registry.CheckBallot].
+// CheckBallot finds duplicate voters and votes in a ballot. With a vault, it also finds people who
+// are stored twice for that ballot. See [registry.CheckBallot].
 func CheckBallot(ctx context.Context, e Elections, q BallotQuestion, v *vault.Vault, p Progress) (*BallotCheck, error) {
 	return registry.CheckBallot(ctx, e, q, v, p)
 }
 
-// CheckCertificate is [ballots.CheckCertificate].
+// CheckCertificate reads a certificate from a file and verifies it using only the genesis document.
+// See [ballots.CheckCertificate].
 func CheckCertificate(g *ledger.Genesis, file string) (*CheckedCertificate, error) {
 	return ballots.CheckCertificate(g, file)
 }
 
-// CheckForm is [records.CheckForm].
+// CheckForm rejects a file whose first bytes identify an unsupported format.
+// See [records.CheckForm].
 func CheckForm(start []byte) error { return records.CheckForm(start) }
 
-// CheckKept is [records.CheckKept].
+// CheckKept rejects a record whose source stored it under a different header.
+// See [records.CheckKept].
 func CheckKept(keptAs string, header uuid.UUID) error { return records.CheckKept(keptAs, header) }
 
-// CheckReceipt is [records.CheckReceipt].
+// CheckReceipt verifies a receipt using only the genesis document and returns what it proves.
+// See [records.CheckReceipt].
 func CheckReceipt(g *ledger.Genesis, raw []byte) (*Receipt, error) {
 	return records.CheckReceipt(g, raw)
 }
 
-// CheckedNothing is [compare.CheckedNothing].
+// CheckedNothing reports whether an audit was clean only because the ledger was empty.
+// See [compare.CheckedNothing].
 func CheckedNothing(r *audit.Report) bool { return compare.CheckedNothing(r) }
 
-// Compare is [compare.Compare].
+// Compare finds where two ledgers of one network differ, and lists up to limit missing entries.
+// See [compare.Compare].
 func Compare(ctx context.Context, network ledger.Hash, a Side, b Side, limit int) (*Comparison, error) {
 	return compare.Compare(ctx, network, a, b, limit)
 }
 
-// Counting is [records.Counting].
+// Counting returns a Vouching backed by a count that the caller keeps up to date.
+// See [records.Counting].
 func Counting(l *livecount.Ledger) Vouching { return records.Counting(l) }
 
-// CreateVault is [registry.CreateVault].
+// CreateVault creates the vault in a data directory, which must contain a ledger.
+// See [registry.CreateVault].
 func CreateVault(ctx context.Context, data string, key vault.Key) error {
 	return registry.CreateVault(ctx, data, key)
 }
 
-// DefineResource is [books.DefineResource].
+// DefineResource creates a resource's book and accounts, with one record each.
+// See [books.DefineResource].
 func DefineResource(ctx context.Context, b Books, n NewResource, p Progress) (*ResourceDefined, error) {
 	return books.DefineResource(ctx, b, n, p)
 }
 
-// DetectFormat is [intake.DetectFormat].
+// DetectFormat inspects the start of a file without consuming it. See [intake.DetectFormat].
 func DetectFormat(in *bufio.Reader) (InputFormat, error) { return intake.DetectFormat(in) }
 
-// DraftOf is [ballots.DraftOf].
+// DraftOf converts a definition into a draft with every field set. See [ballots.DraftOf].
 func DraftOf(def *election.Definition) *BallotDraft { return ballots.DraftOf(def) }
 
-// Empty is [problem.Empty].
+// Empty returns the problem for an input with nothing to check or import, which must not be
+// reported as success. See [problem.Empty].
 func Empty(class Class, where string, what string) *Problem { return problem.Empty(class, where, what) }
 
-// EntriesOf is [registry.EntriesOf].
+// EntriesOf returns the IDs of a ballot's vault entries. See [registry.EntriesOf].
 func EntriesOf(v *vault.Vault, ballot string) ([]uuid.UUID, error) {
 	return registry.EntriesOf(v, ballot)
 }
 
-// ExampleDraft is [ballots.ExampleDraft].
+// ExampleDraft returns a sample draft for officers to start from. See [ballots.ExampleDraft].
 func ExampleDraft() *BallotDraft { return ballots.ExampleDraft() }
 
-// Explain is [explain.Error].
+// Explain converts any error to a [Problem] with a class, a reason, a message and a hint.
+// See [explain.Error].
 func Explain(err error) *Problem { return explain.Error(err) }
 
-// ExportToOriginal is [registry.ExportToOriginal].
+// ExportToOriginal writes ballots.pydb and voters.pydb for one desk, so that the original server's
+// pyvvote can cast votes there. See [registry.ExportToOriginal].
 func ExportToOriginal(ctx context.Context, e Elections, o ToOriginal, p Progress) (*ForOriginal, error) {
 	return registry.ExportToOriginal(ctx, e, o, p)
 }
 
-// FetchGenesis is [records.FetchGenesis].
+// FetchGenesis fetches the genesis document from a running node and checks that its hash is
+// network. See [records.FetchGenesis].
 func FetchGenesis(ctx context.Context, from peer.AddrInfo, network *ledger.Hash) (*ledger.Genesis, error) {
 	return records.FetchGenesis(ctx, from, network)
 }
 
-// HistoryOfResource is [books.HistoryOfResource].
+// HistoryOfResource returns a resource's transactions in log order. See [books.HistoryOfResource].
 func HistoryOfResource(ctx context.Context, b Books, q BookQuestion, p Progress) (*ResourceHistory, error) {
 	return books.HistoryOfResource(ctx, b, q, p)
 }
 
-// ImportedEntries is [intake.ImportedEntries].
+// ImportedEntries builds the summary for an entry file. See [intake.ImportedEntries].
 func ImportedEntries(sum EntrySummary, err error) Imported { return intake.ImportedEntries(sum, err) }
 
-// IndexChain is [intake.IndexChain].
+// IndexChain reads a chain file up to its end or the first fatal damage, which [ChainIndex.Inputs]
+// reports. See [intake.IndexChain].
 func IndexChain(ctx context.Context, r io.Reader) (*ChainIndex, error) {
 	return intake.IndexChain(ctx, r)
 }
 
-// KeepBackup is [health.KeepBackup].
+// KeepBackup records b in the data directory as the last backup. See [health.KeepBackup].
 func KeepBackup(data string, b *BackedUp) error { return health.KeepBackup(data, b) }
 
-// LastBackup is [health.LastBackup].
+// LastBackup returns the last backup recorded in a data directory, or nil. See [health.LastBackup].
 func LastBackup(data string) (*BackedUp, error) { return health.LastBackup(data) }
 
-// Lasting is [health.Lasting].
+// Lasting describes in words how long a condition has lasted. See [health.Lasting].
 func Lasting(since livecount.Since, now time.Time) string { return health.Lasting(since, now) }
 
-// Lines is [records.Lines].
+// Lines yields each line of r as an input, using bounded memory. See [records.Lines].
 func Lines(r io.Reader, kind string) iter.Seq2[Input, error] { return records.Lines(r, kind) }
 
-// MessageOf is [problem.MessageOf].
+// MessageOf returns an error's message on one line, flattening the result of errors.Join.
+// See [problem.MessageOf].
 func MessageOf(err error) string { return problem.MessageOf(err) }
 
-// MissingLedger is [records.MissingLedger].
+// MissingLedger converts a file-not-found error to a [*NoLedgerError] and returns other errors
+// unchanged. See [records.MissingLedger].
 func MissingLedger(path string, err error) error { return records.MissingLedger(path, err) }
 
-// NameOrigins is [registry.NameOrigins].
+// NameOrigins parses NAME=PEERID pairs into names by origin. See [registry.NameOrigins].
 func NameOrigins(texts []string) (map[ledger.Origin]string, error) {
 	return registry.NameOrigins(texts)
 }
 
-// NewAudits is [health.NewAudits].
+// NewAudits returns the audit history of a data directory. See [health.NewAudits].
 func NewAudits(dir string) *Audits { return health.NewAudits(dir) }
 
-// NewBallotTable is [ballots.NewBallotTable].
+// NewBallotTable builds the named table: [ResultsTable], [EventsTable] or [ParticipationTable].
+// See [ballots.NewBallotTable].
 func NewBallotTable(ctx context.Context, e Elections, q BallotQuestion, name string, p Progress) (*BallotTable, error) {
 	return ballots.NewBallotTable(ctx, e, q, name, p)
 }
 
-// NewBooks is [books.NewBooks].
+// NewBooks returns the [Books] of an open ledger. If w is nil, they are read-only. If follows is
+// nil, the ledger is read on demand. See [books.NewBooks].
 func NewBooks(r *Reader, w *Writer, follows *livebook.Books) Books {
-	if w == nil { // which in an interface would not be nil
+	if w == nil { // a nil *Writer would make a non-nil interface
 		return books.NewBooks(r, nil, follows, nil)
 	}
 	return books.NewBooks(r, w, follows, nil)
 }
 
-// NewDesk is [intake.NewDesk].
+// NewDesk returns the desk for a node. See [intake.NewDesk].
 func NewDesk(s *store.Store, own ledger.Origin) *Desk { return intake.NewDesk(s, own) }
 
-// ElectionOptions is [ballots.ElectionOptions].
+// ElectionOptions configures [NewElections]. See [ballots.ElectionOptions].
 type ElectionOptions struct {
 	Writer    *Writer
 	Follows   *livetally.Elections
@@ -658,7 +687,7 @@ type ElectionOptions struct {
 	Acting    *sync.Mutex
 }
 
-// NewElections is [ballots.NewElections].
+// NewElections returns the [Elections] of an open ledger. See [ballots.NewElections].
 func NewElections(r *Reader, o ElectionOptions) Elections {
 	in := ballots.ElectionOptions{Follows: o.Follows, ViewAfter: o.ViewAfter, Acting: o.Acting}
 	if o.Writer != nil {
@@ -667,186 +696,210 @@ func NewElections(r *Reader, o ElectionOptions) Elections {
 	return ballots.NewElections(r, in)
 }
 
-// NewImporter is [intake.NewImporter].
+// NewImporter returns an importer for a store. See [intake.NewImporter].
 func NewImporter(s *store.Store) *Importer { return intake.NewImporter(s) }
 
-// NewReader is [records.NewReader].
+// NewReader returns a reader for a store. See [records.NewReader].
 func NewReader(s *store.Store, own *ledger.Origin) *Reader { return records.NewReader(s, own) }
 
-// NewSearches is [records.NewSearches].
+// NewSearches returns a Searches that reads from r. See [records.NewSearches].
 func NewSearches(r *Reader) *Searches { return records.NewSearches(r) }
 
-// NewWriter is [intake.NewWriter].
+// NewWriter returns a writer for records submitted by the given author. See [intake.NewWriter].
 func NewWriter(g *ledger.Genesis, submit Submitter, by authority.Author) *Writer {
 	return intake.NewWriter(g, submit, by)
 }
 
-// OfSource is [records.OfSource].
+// OfSource prefixes an [*InputError] with the name of its source and returns other errors
+// unchanged. See [records.OfSource].
 func OfSource(name string, err error) error { return records.OfSource(name, err) }
 
-// OpenEntries is [intake.OpenEntries].
+// OpenEntries opens an entry file for reading. See [intake.OpenEntries].
 func OpenEntries(ctx context.Context, path string, o store.DirOptions, own *ledger.Origin, progress func(ImportProgress)) (*FileReader, error) {
 	return intake.OpenEntries(ctx, path, o, own, progress)
 }
 
-// OpenEntryFile is [intake.OpenEntryFile].
+// OpenEntryFile scans an entry file. See [intake.OpenEntryFile].
 func OpenEntryFile(ctx context.Context, path string) (*EntryFileSide, error) {
 	return intake.OpenEntryFile(ctx, path)
 }
 
-// OpenVault is [registry.OpenVault].
+// OpenVault opens the vault in a data directory, which must contain a ledger.
+// See [registry.OpenVault].
 func OpenVault(ctx context.Context, data string, key vault.Key) (*vault.Vault, error) {
 	return registry.OpenVault(ctx, data, key)
 }
 
-// OwnGenesis is [records.OwnGenesis].
+// OwnGenesis reads the genesis document of a data directory. See [records.OwnGenesis].
 func OwnGenesis(dir string) (*ledger.Genesis, error) { return records.OwnGenesis(dir) }
 
-// ParseMoment is [problem.ParseMoment].
+// ParseMoment parses an RFC 3339 time or a date. See [problem.ParseMoment].
 func ParseMoment(text string, endOfDay bool) (time.Time, error) {
 	return problem.ParseMoment(text, endOfDay)
 }
 
-// ParseReference is [records.ParseReference].
+// ParseReference parses a record header (a UUID), a content ID (64 hex digits) or a position
+// ("origin/seq"). See [records.ParseReference].
 func ParseReference(text string) (Reference, error) { return records.ParseReference(text) }
 
-// Participation is [ballots.Participation].
+// Participation returns every voter's participation, in order of registration.
+// See [ballots.Participation].
 func Participation(ctx context.Context, e Elections, q BallotQuestion, p Progress) ([]Participant, error) {
 	return ballots.Participation(ctx, e, q, p)
 }
 
-// PartiesOf is [health.PartiesOf].
+// PartiesOf returns the status of this node, followed by the other named parties sorted by name.
+// See [health.PartiesOf].
 func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview *p2p.Overview, vouched *Vouched, peers []Peer) []Party {
 	return health.PartiesOf(s, l, own, overview, vouched, peers)
 }
 
-// PeerOf is [compare.PeerOf].
+// PeerOf parses a multiaddr with a peer ID. See [compare.PeerOf].
 func PeerOf(text string) *peer.AddrInfo { return compare.PeerOf(text) }
 
-// Percent is [problem.Percent].
+// Percent formats part/whole as a percentage, such as 66.7 %. See [problem.Percent].
 func Percent(part int64, whole int64) string { return problem.Percent(part, whole) }
 
-// PlaceOf is [records.PlaceOf].
+// PlaceOf returns the place of an entry. See [records.PlaceOf].
 func PlaceOf(e *ledger.Entry) Place { return records.PlaceOf(e) }
 
-// Plural is [problem.Plural].
+// Plural returns n followed by the singular or plural noun. See [problem.Plural].
 func Plural[N int | uint64](n N, one string, many string) string { return problem.Plural(n, one, many) }
 
-// PluralWord is [problem.PluralWord].
+// PluralWord returns the singular or plural noun for n. See [problem.PluralWord].
 func PluralWord[N int | uint64](n N, one string, many string) string {
 	return problem.PluralWord(n, one, many)
 }
 
-// Proposals is [books.Proposals].
+// Proposals lists the unbooked proposals of the named book, or of all books if name is empty.
+// See [books.Proposals].
 func Proposals(ctx context.Context, b Books, name string, p Progress) ([]ProposalOf, error) {
 	return books.Proposals(ctx, b, name, p)
 }
 
-// Publish is [published.Publish].
+// Publish counts a ballot and returns its public view. See [published.Publish].
 func Publish(ctx context.Context, e Elections, ballot string) (*Published, error) {
 	return published.Publish(ctx, e, ballot)
 }
 
-// PublishBook is [published.PublishBook].
+// PublishBook returns the public view of a book. See [published.PublishBook].
 func PublishBook(ctx context.Context, b Books, name string) (*PublishedBook, error) {
 	return published.PublishBook(ctx, b, name)
 }
 
-// PutPeople is [registry.PutPeople].
+// PutPeople atomically stores people in a vault under random IDs, optionally for a ballot. A person
+// already stored with the same data keeps their entry. See [registry.PutPeople].
 func PutPeople(ctx context.Context, v *vault.Vault, ballot string, people []vault.Person) ([]Kept, error) {
 	return registry.PutPeople(ctx, v, ballot, people)
 }
 
-// ReadBallotDraft is [ballots.ReadBallotDraft].
+// ReadBallotDraft parses a draft in JSON, or a ballot of the original server's programs in JSON or
+// packed form. See [ballots.ReadBallotDraft].
 func ReadBallotDraft(text []byte) (*BallotDraft, error) { return ballots.ReadBallotDraft(text) }
 
-// ReadBallotFile is [registry.ReadBallotFile].
+// ReadBallotFile parses a ballot draft, or the ballot with the given name or UUID in the original
+// server's ballots.pydb. which may be empty if the file has only one ballot.
+// See [registry.ReadBallotFile].
 func ReadBallotFile(raw []byte, which string) (*BallotDraft, error) {
 	return registry.ReadBallotFile(raw, which)
 }
 
-// ReadGenesis is [records.ReadGenesis].
+// ReadGenesis reads a genesis document from a file, which is either the document itself or an entry
+// file. See [records.ReadGenesis].
 func ReadGenesis(file string) (*ledger.Genesis, error) { return records.ReadGenesis(file) }
 
-// ReadPeople is [registry.ReadPeople].
+// ReadPeople parses people from JSON lines or from the original server's voters.pydb.
+// See [registry.ReadPeople].
 func ReadPeople(in io.Reader) ([]vault.Person, error) { return registry.ReadPeople(in) }
 
-// Replaceable is [ballots.Replaceable].
+// Replaceable describes a limit on how often a vote can be replaced. See [ballots.Replaceable].
 func Replaceable(limit int) string { return ballots.Replaceable(limit) }
 
-// ResilienceOf is [health.ResilienceOf].
+// ResilienceOf returns how many Byzantine and offline cosigners a network's rules tolerate.
+// See [health.ResilienceOf].
 func ResilienceOf(r *ledger.Rules) Resilience { return health.ResilienceOf(r) }
 
-// SameAccusation is [records.SameAccusation].
+// SameAccusation reports whether a file holds evidence against the same origin as ev.
+// See [records.SameAccusation].
 func SameAccusation(ev *proof.Evidence, file io.Reader) bool { return records.SameAccusation(ev, file) }
 
-// Silent is [health.Silent].
+// Silent returns the cosigners that have been silent long enough to warn the operator.
+// See [health.Silent].
 func Silent(l *livecount.Ledger, now time.Time, witness time.Duration) []livecount.Silent {
 	return health.Silent(l, now, witness)
 }
 
-// SlipOf is [registry.SlipOf].
+// SlipOf returns the slip for a vote just cast at this node's desk, in the ballot's language.
+// See [registry.SlipOf].
 func SlipOf(g *ledger.Genesis, done *Acted, now time.Time) *cards.SlipOf {
 	return registry.SlipOf(g, done, now)
 }
 
-// Span is [ballots.Span].
+// Span formats a duration in the largest unit of which it has at least two. See [ballots.Span].
 func Span(d time.Duration) string { return ballots.Span(d) }
 
-// StatusOfResource is [books.StatusOfResource].
+// StatusOfResource returns the current allocation of a resource. See [books.StatusOfResource].
 func StatusOfResource(ctx context.Context, b Books, q BookQuestion, p Progress) (*ResourceStatus, error) {
 	return books.StatusOfResource(ctx, b, q, p)
 }
 
-// SubmitTo is [intake.SubmitTo].
+// SubmitTo adapts the Submit method of a store or network to a [Submitter]. See [intake.SubmitTo].
 func SubmitTo(submit func(context.Context, ...*ledger.Draft) (store.Pending, error)) Submitter {
 	return intake.SubmitTo(submit)
 }
 
-// SumUnbooked is [books.SumUnbooked].
+// SumUnbooked totals the gifts in an inbox by currency. See [books.SumUnbooked].
 func SumUnbooked(inbox []BookIncoming) []UnbookedGifts { return books.SumUnbooked(inbox) }
 
-// Tenths is [problem.Tenths].
+// Tenths returns part/whole in tenths of a percent, rounding halves up. See [problem.Tenths].
 func Tenths(part int64, whole int64) int64 { return problem.Tenths(part, whole) }
 
-// VaultEntryOf is [registry.VaultEntryOf].
+// VaultEntryOf returns the displayable form of a vault entry, with its commitment.
+// See [registry.VaultEntryOf].
 func VaultEntryOf(v *vault.Vault, e vault.Entry) VaultEntry { return registry.VaultEntryOf(v, e) }
 
-// VerifyEvidence is [records.VerifyEvidence].
+// VerifyEvidence reads binary or base64 evidence and verifies it using only the genesis document.
+// See [records.VerifyEvidence].
 func VerifyEvidence(in io.Reader, file string, g *ledger.Genesis) (*proof.Evidence, error) {
 	return records.VerifyEvidence(in, file, g)
 }
 
-// VerifyRevelation is [registry.VerifyRevelation].
+// VerifyRevelation verifies a revealed vault entry against its published commitment. If published
+// is nil, the caller must compare the commitment. See [registry.VerifyRevelation].
 func VerifyRevelation(in io.Reader, published *ledger.Hash) (Verified, error) {
 	return registry.VerifyRevelation(in, published)
 }
 
-// VouchedIn is [health.VouchedIn].
+// VouchedIn reports how much of a ledger is confirmed, or returns nil if the network has no
+// cosigners. witness is the witness interval. See [health.VouchedIn].
 func VouchedIn(l *livecount.Ledger, now time.Time, witness time.Duration) *Vouched {
 	return health.VouchedIn(l, now, witness)
 }
 
-// WarningsError is [health.WarningsError].
+// WarningsError returns an error if there are any warnings. See [health.WarningsError].
 func WarningsError(all []Warning) error { return health.WarningsError(all) }
 
-// WarningsOf is [health.WarningsOf].
+// WarningsOf returns a running node's warnings, the most serious first. own is nil if the node has
+// no key. See [health.WarningsOf].
 func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *Status, audits *Audits, now time.Time) []Warning {
 	return health.WarningsOf(ctx, held, own, s, audits, now)
 }
 
-// Why is [explain.Why].
+// Why formats an error about one record as "reason: detail", without repeating the reason.
+// See [explain.Why].
 func Why(err error) string { return explain.Why(err) }
 
-// WriteArchive is [ballots.WriteArchive].
+// WriteArchive writes the archive of a secret ballot whose tally is decrypted.
+// See [ballots.WriteArchive].
 func WriteArchive(ctx context.Context, e Elections, q BallotQuestion, p Progress, to io.Writer) error {
 	return ballots.WriteArchive(ctx, e, q, p, to)
 }
 
-// WriteTables is [ballots.WriteTables].
+// WriteTables exports a ballot's result, events and participation to dir as CSV (see package sheet)
+// and JSON, and returns the paths. See [ballots.WriteTables].
 func WriteTables(ctx context.Context, e Elections, q BallotQuestion, dir string, force bool, p Progress) ([]string, error) {
 	return ballots.WriteTables(ctx, e, q, dir, force, p)
 }
 
-// WriteVoters is [registry.WriteVoters].
+// WriteVoters writes a list of voters as CSV. See [registry.WriteVoters].
 func WriteVoters(to io.Writer, voters []NamedVoter) error { return registry.WriteVoters(to, voters) }

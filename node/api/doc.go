@@ -1,7 +1,8 @@
-// Package api is the Go interface for programs that work with a node or a ledger: names that stay,
-// whatever becomes of the packages behind them. Each name here stands for one in the package that its
-// comment names, where the documentation is.
+// Package api is the stable Go interface to a node and its ledger. Its names stay compatible when
+// the internal packages behind them change. Types are aliases: their fields and methods are
+// documented in the package that each group names.
 //
-// To read a ledger, open it with [OpenForReading] or [OpenEntries], and use the [Reader]. To write, use [OpenForWriting]. [Elections]
-// and [Books] are for ballots and books. [Explain] says of any error what went wrong and what to do.
+// To read a ledger, open it with [OpenForReading] or [OpenEntries], and use the [Reader]. To write,
+// use [OpenForWriting]. [Elections] and [Books] work with ballots and books. [Explain] turns any
+// error into a message and a hint.
 package api

@@ -18,7 +18,7 @@ import (
 	"pyvnode/node/problem"
 )
 
-// encrypt writes an archive of files that only recipients can read.
+// encrypt writes parts as a tar archive, encrypted to the recipients.
 func encrypt(ctx context.Context, out io.Writer, parts []Part, to []age.Recipient) error {
 	sealed, err := age.Encrypt(out, to...)
 	if err != nil {
@@ -40,7 +40,7 @@ func encrypt(ctx context.Context, out io.Writer, parts []Part, to []age.Recipien
 	return sealed.Close()
 }
 
-// archive adds a file or a directory with all its files. What vanishes meanwhile is left out.
+// archive adds a file, or a directory recursively. Files that disappear meanwhile are skipped.
 func (p *Part) archive(ctx context.Context, to *tar.Writer) error {
 	return filepath.WalkDir(p.Path, func(file string, e fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
@@ -70,7 +70,7 @@ func archiveFile(ctx context.Context, to *tar.Writer, name, file string) error {
 	if err != nil {
 		return err
 	}
-	// What is appended meanwhile, as to the journal, is for the next backup.
+	// Data appended meanwhile, for example to the journal, is left for the next backup.
 	if err := to.WriteHeader(&tar.Header{Name: name, Size: info.Size(), Mode: 0o600, ModTime: info.ModTime(), Format: tar.FormatPAX}); err != nil {
 		return err
 	}
@@ -82,13 +82,13 @@ func archiveFile(ctx context.Context, to *tar.Writer, name, file string) error {
 }
 
 const (
-	// maxWorkFactor is the scrypt cost with which age encrypts, 256 MiB. By default it would let a file
-	// ask for 4 GiB.
+	// maxWorkFactor is the scrypt cost that age encrypts with (256 MiB). By default, age would let
+	// a file demand 4 GiB.
 	maxWorkFactor = 18
 	maxAgeHeader  = 1 << 20 // bytes; a recipient takes 100 to 1,600
 )
 
-// Passphrase returns the identity that opens a backup made with a passphrase.
+// Passphrase returns the identity that decrypts a backup made with a passphrase.
 func Passphrase(text string) ([]age.Identity, error) {
 	key, err := age.NewScryptIdentity(text)
 	if err != nil {
@@ -98,11 +98,11 @@ func Passphrase(text string) ([]age.Identity, error) {
 	return []age.Identity{key}, nil
 }
 
-// passphraseStanza begins the second line of a file that age encrypted with a passphrase.
+// passphraseStanza starts the second line of a passphrase-encrypted age file.
 const passphraseStanza = "-> scrypt "
 
-// decrypt puts the files of an archive into a directory, if they belong to the parts of these names.
-// Whoever knows a recipient can make such an archive: nothing of it is believed.
+// decrypt extracts an encrypted archive into dir, accepting only files under the given names. The
+// archive is untrusted: anyone who knows a recipient's public key can create one.
 func decrypt(ctx context.Context, file, dir string, names []string, unlock func(passphrase bool) ([]age.Identity, error)) error {
 	f, err := os.Open(file)
 	if err != nil {
@@ -139,7 +139,7 @@ func decrypt(ctx context.Context, file, dir string, names []string, unlock func(
 	}
 	defer func() { _ = root.Close() }()
 	archive := tar.NewReader(opened)
-	for left := info.Size(); ; { // it is not compressed, so all that is in it is smaller
+	for left := info.Size(); ; { // uncompressed, so the contents cannot exceed the file's size
 		h, err := archive.Next()
 		if errors.Is(err, io.EOF) {
 			return nil

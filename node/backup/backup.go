@@ -1,26 +1,25 @@
-// Package backup keeps a copy of a node in a directory, and makes a data directory of it again.
+// Package backup writes incremental backups of a node to a directory, and restores them.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A backup grows with the ledger. Each time there is one file more, a segment: an entry file with
-// what is new. [Write] checks all that is there, writes what is new, reads it back, and then puts the
-// manifest in place, which names all files with their sizes and hashes. Until then the last backup
-// is as it was, whatever happens. A file that has been damaged is no loss as long as the node has its
-// ledger: all of it is written anew.
+// Each run adds a segment: an entry file with the new entries. [Write] verifies the existing files,
+// writes the new ones and reads them back. It then atomically replaces the manifest, which lists
+// all files with their sizes and hashes. Until then the previous backup stays intact. If a segment
+// is damaged, the whole ledger is written again.
 //
-// What nobody else may read is in one file, encrypted for recipients by age (age-encryption.org/v1):
-// without any it is left out. It is a tar archive, and is replaced as a whole.
+// Secrets go into one tar archive, encrypted with age (age-encryption.org/v1) and replaced as a
+// whole. Without recipients they are not backed up.
 //
-// [Restore] checks every file, takes the ledger in by its own rules, and puts the data directory in
-// place when it is whole.
+// [Restore] verifies every file, validates the entries by the ledger's rules, and moves the data
+// directory into place once it is complete.
 //
 // # Files
 //
 //	backup.go    writing a backup
-//	manifest.go  what belongs to it, and whether that is sound
-//	archive.go   secrets: an encrypted archive
-//	restore.go   a backup becomes a data directory
-//	pack.go      a backup as one file
+//	manifest.go  the manifest, and verifying files against it
+//	archive.go   the encrypted archive of secrets
+//	restore.go   restoring a data directory
+//	pack.go      a backup as a single file
 package backup
 
 import (
@@ -45,31 +44,31 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Part is a file or directory of a node.
+// Part is a file or directory to back up.
 type Part struct {
-	Name string   // in a data directory
-	Path string   // where it is; it may be missing
-	Only []string // of a directory: the files that belong to the backup; nil for all
-	// During copies it while nobody changes it; nil if that needs no care.
+	Name string   // name in a data directory
+	Path string   // source path; it may be missing
+	Only []string // for a directory, the files to include; nil means all
+	// During, if not nil, calls copying while it blocks changes to the part.
 	During func(ctx context.Context, copying func() error) error
 }
 
-// Node is what is backed up.
+// Node describes the node to back up.
 type Node struct {
 	Store   *store.Store
 	Data    string         // the data directory
 	Origin  *ledger.Origin // nil without a key
-	Open    []Part         // small files that are no secrets
+	Open    []Part         // small files that are not secret
 	Secrets []Part
 }
 
-// Options say how to back up.
+// Options configures [Write].
 type Options struct {
-	Recipients []age.Recipient // of secrets; without any, none are backed up
-	// Expected says that there was a backup in the directory: if it is gone, perhaps because its disk is
-	// not mounted, that is an error.
+	Recipients []age.Recipient // for the secrets, which are skipped if this is empty
+	// Expected means that the directory held a backup before. A missing one is then an error: its
+	// disk may be unmounted.
 	Expected bool
-	// Least is how many bytes of the ledger's disk stay free, if the backup is on it too.
+	// Least is the free space to keep, in bytes, if the backup shares the ledger's disk.
 	Least    uint64
 	Progress func(done, total uint64) // called for each new entry; may be nil
 	Logger   *slog.Logger             // may be nil
@@ -84,9 +83,9 @@ type writer struct {
 	next Manifest
 }
 
-// Write brings the backup in a directory up to date, which it makes if it is missing, and returns
-// when all is durable and was read back. After an error the last backup is as it was. Only one can go
-// on at a time: it waits half a minute for another one, and then the error wraps [durable.ErrLocked].
+// Write updates the backup in dir, creating the directory if necessary. It returns once all files
+// are durable and verified. On error the previous backup is unchanged. If another backup is
+// running, Write waits up to 30 seconds and then returns an error that wraps [durable.ErrLocked].
 func Write(ctx context.Context, dir string, n Node, o Options) (m *Manifest, err error) {
 	if _, err := os.Lstat(filepath.Join(dir, ManifestFile)); o.Expected && err != nil {
 		return nil, &problem.Problem{Reason: "no-backup", Message: fmt.Sprintf("the backup that was in %s is not there: %v", dir, err),
@@ -96,7 +95,7 @@ func Write(ctx context.Context, dir string, n Node, o Options) (m *Manifest, err
 	if err := durable.MkdirAll(dir); err != nil {
 		return nil, err
 	}
-	if missing != nil && n.Data != "" { // whose node it is, his is the backup
+	if missing != nil && n.Data != "" { // the data directory's owner also owns the backup
 		if err := durable.Give(dir, n.Data); err != nil {
 			return nil, err
 		}
@@ -122,14 +121,14 @@ func Write(ctx context.Context, dir string, n Node, o Options) (m *Manifest, err
 	return &w.next, nil
 }
 
-// write backs up what the ledger held at one moment. It may go on growing meanwhile.
+// write backs up a snapshot of the ledger, which may keep growing meanwhile.
 func (w *writer) write(ctx context.Context, held *store.Held) error {
 	number := 1
 	if w.last != nil {
 		if err := w.goesOn(ctx); err != nil {
 			return err
 		}
-		if err := w.tidy(w.last); err != nil { // a backup that was killed left it, and it takes room
+		if err := w.tidy(w.last); err != nil { // remove leftovers of a killed backup
 			return err
 		}
 		number = w.last.Number + 1
@@ -157,8 +156,8 @@ func (w *writer) write(ctx context.Context, held *store.Held) error {
 	return nil
 }
 
-// goesOn refuses a ledger that does not go on where the last backup ended. It would replace what may
-// be nowhere else.
+// checkExtends returns an error unless the ledger extends the last backup. Otherwise the new backup
+// could overwrite the only copy of some entries.
 func (w *writer) goesOn(ctx context.Context) error {
 	other := func(format string, args ...any) error {
 		return &problem.Problem{Class: problem.ClassDisagree, Reason: "other-backup", Message: fmt.Sprintf("the backup in %s is %s", w.dir, fmt.Sprintf(format, args...)),
@@ -182,7 +181,7 @@ func (w *writer) goesOn(ctx context.Context) error {
 	return nil
 }
 
-// ledger writes a segment with what is new, or with everything if a segment is damaged.
+// ledger writes a segment with the new entries, or with all entries if a segment is damaged.
 func (w *writer) ledger(ctx context.Context, held *store.Held) error {
 	var before ledger.Frontier
 	if w.last != nil {
@@ -205,17 +204,17 @@ func (w *writer) ledger(ctx context.Context, held *store.Held) error {
 	return w.add(ctx, segment, func(out io.Writer) error { return w.segment(ctx, out, before, held) })
 }
 
-// segment writes an entry file with the evidence and entries that were not held before.
+// segment writes an entry file with the evidence and entries added since before.
 func (w *writer) segment(ctx context.Context, out io.Writer, before ledger.Frontier, held *store.Held) error {
 	f, err := ledger.NewEntryFileWriter(out, w.Store.Genesis())
 	if err != nil {
 		return err
 	}
-	same := map[ledger.Origin]bool{} // frozen logs of which the same is disputed as before
+	same := map[ledger.Origin]bool{} // frozen logs whose disputed entries are unchanged
 	for _, now := range w.Store.Evidence() {
 		o := now.Origin()
 		ev := held.Evidence(o)
-		if ev == nil { // it has come since
+		if ev == nil { // arrived after the snapshot
 			continue
 		}
 		was, _ := before.Row(o)
@@ -246,10 +245,10 @@ func (w *writer) segment(ctx context.Context, out io.Writer, before ledger.Front
 	return f.Close()
 }
 
-// maxOpen is how long a file may be that is no secret, in bytes.
+// maxOpen is the maximum size of a non-secret file in bytes.
 const maxOpen = 1 << 20
 
-// open writes the small files that are no secrets, if they are new or have changed.
+// open writes the small non-secret files that are new or changed.
 func (w *writer) open(ctx context.Context, _ *store.Held) error {
 	for _, p := range w.Open {
 		raw, err := durable.ReadFile(p.Path, maxOpen)
@@ -273,8 +272,7 @@ func (w *writer) open(ctx context.Context, _ *store.Held) error {
 	return nil
 }
 
-// secrets writes what nobody else may read, if there is somebody to encrypt it for. Otherwise those of
-// an earlier backup stay.
+// secrets writes the encrypted archive. Without recipients, it keeps the previous backup's archive.
 func (w *writer) secrets(ctx context.Context, _ *store.Held) error {
 	if len(w.Recipients) == 0 {
 		for _, f := range w.last.of(secrets) {
@@ -291,14 +289,14 @@ func (w *writer) secrets(ctx context.Context, _ *store.Held) error {
 	return w.add(ctx, secrets, func(out io.Writer) error { return encrypt(ctx, out, w.Secrets, w.Recipients) })
 }
 
-// add writes a file of the backup and reads it back.
+// add writes one backup file and verifies it by reading it back.
 func (w *writer) add(ctx context.Context, part string, write func(io.Writer) error) error {
 	file := File{Name: nameOf(w.next.Number, part), Time: w.next.Time}
 	f, err := durable.Create(filepath.Join(w.dir, file.Name))
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Abort() }() // does nothing after Commit
+	defer func() { _ = f.Abort() }() // no-op after Commit
 	if err := durable.Give(f.Name(), w.dir); err != nil {
 		return err
 	}
@@ -322,7 +320,7 @@ func (w *writer) add(ctx context.Context, part string, write func(io.Writer) err
 	return file.check(ctx, w.dir)
 }
 
-// undo removes what a backup has written that failed before it had a manifest.
+// undo removes the files of a backup that failed before writing its manifest.
 func (w *writer) undo() (err error) {
 	for _, f := range w.next.Files {
 		if f.Time == w.next.Time && !slices.Contains(w.last.of(f.part()), f) {
@@ -332,18 +330,18 @@ func (w *writer) undo() (err error) {
 	return err
 }
 
-// sameDisk reports whether two directories are on one disk, or on two of the same size.
+// sameDisk guesses whether two directories are on the same disk, by comparing disk sizes.
 func sameDisk(a, b string) bool {
 	_, sizeA, errA := durable.Disk(a)
 	_, sizeB, errB := durable.Disk(b)
 	return errA == nil && errB == nil && sizeA == sizeB
 }
 
-// careful writes as long as enough of the disk stays free.
+// spaceGuard is a writer that fails when free disk space runs low.
 type careful struct {
 	w     *writer
 	to    io.Writer
-	until int // bytes until it looks again
+	until int // bytes until the next check
 }
 
 func (c *careful) Write(p []byte) (int, error) {
@@ -356,7 +354,7 @@ func (c *careful) Write(p []byte) (int, error) {
 	return c.to.Write(p)
 }
 
-// tidy removes files of backups that a manifest does not name: older ones, and what was never finished.
+// tidy removes outdated and unfinished backup files, which m does not list.
 func (w *writer) tidy(m *Manifest) error {
 	there, err := os.ReadDir(w.dir)
 	if err != nil {
@@ -373,7 +371,7 @@ func (w *writer) tidy(m *Manifest) error {
 	return nil
 }
 
-// lockPatience is how long a backup waits for another one, such as that which the node makes by itself.
+// lockTimeout is how long a backup waits for another, such as the node's automatic one.
 const lockPatience = 30 * time.Second
 
 func lock(ctx context.Context, dir string) (unlock func() error, err error) {

@@ -20,27 +20,27 @@ import (
 	"pyvnode/node/problem"
 )
 
-// ManifestFile is the file that says what belongs to a backup. It is written last.
+// ManifestFile is the name of a backup's manifest. It is written last.
 const ManifestFile = "backup.json"
 
 const (
 	manifestFormat = "pyvnode-backup-1"
-	// maxManifest is the greatest length of a manifest in bytes: it has a row for each log.
+	// maxManifest is the maximum size of a manifest in bytes. It has a row for each log.
 	maxManifest = 1 << 30
 )
 
-// Manifest says what belongs to a backup.
+// Manifest lists the contents of a backup.
 type Manifest struct {
 	Format  string         `json:"format"`
-	Time    time.Time      `json:"time"`   // when the backup was begun, in UTC
-	Name    string         `json:"name"`   // of the network
-	Origin  *ledger.Origin `json:"origin"` // whose node it is of; nil if that has no key
+	Time    time.Time      `json:"time"`   // start of the backup, in UTC
+	Name    string         `json:"name"`   // the network's name
+	Origin  *ledger.Origin `json:"origin"` // the node that was backed up; nil if it has no key
 	Entries uint64         `json:"entries"`
-	Number  int            `json:"number"` // of the backup: its new files have it in their names
+	Number  int            `json:"number"` // the backup's sequence number, used in the names of its new files
 	Files   []File         `json:"files"`
-	// Held says how far the ledger had come: who imports all segments comes as far.
+	// Held is the ledger state that importing all segments reproduces.
 	Held *store.Watermark `json:"held"`
-	// Sum is the SHA-256 of the same document with zeros in its place.
+	// Sum is the SHA-256 of this document with Sum set to zero.
 	Sum ledger.Hash `json:"sum"`
 }
 
@@ -52,19 +52,19 @@ type File struct {
 	SHA256 ledger.Hash `json:"sha256"`
 }
 
-// What the files of a backup are: this stands in their names, after the number of the backup that
-// wrote them. Any other is a file of the data directory that is no secret.
+// Part names, which follow the backup number in file names. Any other part is a non-secret file
+// from the data directory.
 const (
-	segment = "ledger.entries"  // an entry file, which goes on where the one before ended
-	secrets = "secrets.tar.age" // what nobody else may read
+	segment = "ledger.entries"  // an entry file that continues the previous segment
+	secrets = "secrets.tar.age" // the encrypted secrets
 )
 
-// fileName is how files of backups are named: nothing else is ever removed from the directory.
+// fileName matches backup files. No other file is ever removed from the directory.
 var fileName = regexp.MustCompile(`^pyvnode-[0-9]{6,}-(.+)$`)
 
 func nameOf(number int, part string) string { return fmt.Sprintf("pyvnode-%06d-%s", number, part) }
 
-// part says what a file is.
+// part returns the part name in the file's name.
 func (f *File) part() string {
 	if found := fileName.FindStringSubmatch(f.Name); found != nil {
 		return found[1]
@@ -72,7 +72,7 @@ func (f *File) part() string {
 	return ""
 }
 
-// of returns the files that are the same part of a backup.
+// of returns the files with the given part name.
 func (m *Manifest) of(part string) (files []File) {
 	if m == nil {
 		return nil
@@ -85,7 +85,7 @@ func (m *Manifest) of(part string) (files []File) {
 	return files
 }
 
-// Secrets returns when secrets were last backed up; zero if there are none in the backup.
+// Secrets returns the time at which secrets were last backed up, or zero if the backup has none.
 func (m *Manifest) Secrets() time.Time {
 	for _, f := range m.of(secrets) {
 		return f.Time
@@ -93,7 +93,7 @@ func (m *Manifest) Secrets() time.Time {
 	return time.Time{}
 }
 
-// Size returns how many bytes the files have together.
+// Size returns the total size of the files in bytes.
 func (m *Manifest) Size() (size int64) {
 	for _, f := range m.Files {
 		size += f.Size
@@ -112,14 +112,13 @@ func (m Manifest) encode() ([]byte, error) {
 	return append(raw, '\n'), err
 }
 
-// damaged is the error of a backup of which a file is not what was written.
+// damaged returns the error for a corrupt backup file.
 func damaged(path, detail string) error {
 	return &problem.Problem{Class: problem.ClassBad, Reason: "damaged-backup", Message: fmt.Sprintf("%s is damaged: %s", path, detail),
 		Hint: "use another copy of the backup; or import its undamaged .entries files one by one, the oldest first", ToDo: problem.Do(problem.ImportFile)}
 }
 
-// Read reads the manifest of a backup and checks that it is as it was written. Without one the error
-// wraps [fs.ErrNotExist].
+// Read reads and verifies a backup's manifest. If there is none, the error wraps [fs.ErrNotExist].
 func Read(dir string) (*Manifest, error) {
 	file := filepath.Join(dir, ManifestFile)
 	raw, err := durable.ReadFile(file, maxManifest)
@@ -151,7 +150,7 @@ func Read(dir string) (*Manifest, error) {
 	return m, nil
 }
 
-// check reads a file of a backup and compares it with what the manifest says.
+// check verifies a file's size and hash against the manifest.
 func (f *File) check(ctx context.Context, dir string) error {
 	path := filepath.Join(dir, f.Name)
 	in, err := os.Open(path)
@@ -175,7 +174,7 @@ func (f *File) check(ctx context.Context, dir string) error {
 	return nil
 }
 
-// reader reads until its context ends.
+// reader is an [io.Reader] that fails once its context is done.
 type reader struct {
 	ctx context.Context
 	io.Reader

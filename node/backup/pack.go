@@ -13,7 +13,7 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Pack writes a backup as one file, to be kept elsewhere. It is a tar archive, which other tools unpack too.
+// Pack writes a backup as a single standard tar archive, for storage elsewhere.
 func Pack(ctx context.Context, dir string, to io.Writer) error {
 	m, err := Read(dir)
 	if err != nil {
@@ -28,7 +28,7 @@ func Pack(ctx context.Context, dir string, to io.Writer) error {
 	return archive.Close()
 }
 
-// Limits of a backup that is one file.
+// Limits on a packed backup.
 const (
 	maxPackedFiles    = 10_000
 	maxPackedManifest = 16 << 20 // bytes, enough for 50,000 logs
@@ -50,7 +50,7 @@ func isPacked(h *tar.Header) bool {
 	return h.Typeflag == tar.TypeReg && fileName.MatchString(h.Name) && filepath.Base(h.Name) == h.Name
 }
 
-// Unpack makes a directory of a backup that is one file. What is in it is checked when it is restored.
+// Unpack extracts a packed backup into dir. [Restore] verifies the contents.
 func Unpack(ctx context.Context, from io.Reader, dir string) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {

@@ -18,25 +18,25 @@ import (
 	"pyvnode/node/records/intake"
 )
 
-// Restoring says how to restore.
+// RestoreOptions configures [Restore].
 type Restoring struct {
-	// Unlock returns what opens the secrets: a passphrase, or the key of a recipient. If it is nil they are
-	// left out.
+	// Unlock returns the identities that decrypt the secrets: a passphrase or a recipient's key. If
+	// it is nil, secrets are not restored.
 	Unlock  func(passphrase bool) ([]age.Identity, error)
 	Open    []string // names of [Node.Open]
 	Secrets []string // names of [Node.Secrets]
 	Ledger  store.DirOptions
-	// Finish is called with the whole directory before it is put in place.
+	// Finish is called with the complete directory before it is moved into place.
 	Finish   func(dir string, m *Manifest) error
-	Progress func(done, total uint64) // called as entries are taken; may be nil
+	Progress func(done, total uint64) // called as entries are imported; may be nil
 }
 
-// unfinished is where a data directory is made, in itself: who restores may not be able to write beside
-// it.
+// unfinished is the staging directory. It is inside the data directory, whose parent may not be
+// writable.
 const unfinished = "restore" + durable.Unfinished + "1"
 
-// Restore makes a data directory of a backup. The directory must be empty or missing. It is whole when
-// Restore returns; after an error it is empty.
+// Restore creates a data directory from a backup. The directory must be empty or missing, and is
+// left empty on error.
 func Restore(ctx context.Context, from, data string, o Restoring) (*Manifest, error) {
 	m, err := Read(from)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -50,7 +50,7 @@ func Restore(ctx context.Context, from, data string, o Restoring) (*Manifest, er
 		return nil, err
 	}
 	making := filepath.Join(data, unfinished)
-	if err := os.RemoveAll(making); err != nil { // of one that was killed
+	if err := os.RemoveAll(making); err != nil { // left by a killed restore
 		return nil, err
 	}
 	if there, err := os.ReadDir(data); err != nil {
@@ -67,13 +67,13 @@ func Restore(ctx context.Context, from, data string, o Restoring) (*Manifest, er
 	if err := restore(ctx, m, from, making, &o); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(making))
 	}
-	if err := durable.GiveAll(making); err != nil { // to whoever has the data directory
+	if err := durable.GiveAll(making); err != nil { // to the data directory's owner
 		return nil, errors.Join(err, os.RemoveAll(making))
 	}
 	return m, PutInPlace(making, data)
 }
 
-// restore makes the data directory.
+// restore fills the staging directory.
 func restore(ctx context.Context, m *Manifest, from, to string, o *Restoring) error {
 	if err := durable.MkdirAll(to); err != nil {
 		return err
@@ -98,13 +98,14 @@ func restore(ctx context.Context, m *Manifest, from, to string, o *Restoring) er
 			return err
 		}
 	}
-	if err := m.takeLedger(ctx, from, to, o); err != nil { // last, since it takes long
+	if err := m.takeLedger(ctx, from, to, o); err != nil { // last, because it is slow
 		return err
 	}
 	return o.Finish(to, m)
 }
 
-// takeLedger takes all segments into a new ledger, by the rules for entries of others.
+// importLedger imports all segments into a new ledger, validating them like entries from other
+// nodes.
 func (m *Manifest) takeLedger(ctx context.Context, from, to string, o *Restoring) (err error) {
 	segments := m.of(segment)
 	g, err := records.ReadGenesis(filepath.Join(from, segments[0].Name))
@@ -114,7 +115,7 @@ func (m *Manifest) takeLedger(ctx context.Context, from, to string, o *Restoring
 	if err := store.CreateDir(ctx, to, g); err != nil {
 		return err
 	}
-	o.Ledger.Frugal = true // the machine may have little more than the node needs
+	o.Ledger.Frugal = true // the machine may have little spare memory
 	d, _, err := store.OpenDir(ctx, to, o.Ledger)
 	if err != nil {
 		return err
@@ -151,8 +152,8 @@ func takeSegment(ctx context.Context, s *store.Store, path string, progress func
 	return uint64(sum.New), nil
 }
 
-// PutInPlace moves all that is in a directory up into the one that it is in, in place of what has the same
-// names there. The genesis document is the last: without it there is no ledger for anybody.
+// PutInPlace moves the contents of the staging directory up into data, replacing files of the same
+// name. The genesis document moves last, because its presence marks a complete ledger.
 func PutInPlace(making, data string) error {
 	all, err := os.ReadDir(making)
 	if err != nil {

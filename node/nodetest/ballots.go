@@ -9,12 +9,12 @@ import (
 
 const Commitment = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
 
-// Elections returns what can be asked and done on a party's ledger.
+// Elections returns the election interface of the party's ledger.
 func (p *Party) Elections() ballots.Elections {
 	return ballots.NewElections(p.Reader, ballots.ElectionOptions{Writer: p.Writer.Serving(intake.NewDesk(p.S, p.Own))})
 }
 
-// Act does something that must not be refused.
+// Act performs an action, and fails the test if it is rejected.
 func Act(t *testing.T, e ballots.Elections, a ballots.Act) *ballots.Acted {
 	t.Helper()
 	done, err := e.Act(t.Context(), a, nil)

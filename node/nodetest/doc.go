@@ -1,4 +1,4 @@
-// Package nodetest makes nodes, ballots and books for tests.
+// Package nodetest creates nodes, ballots and books for tests.
 //
 // This package is internal to pyvnode, and can change with every release.
 package nodetest

@@ -15,7 +15,7 @@ import (
 	"pyvnode/node/records/intake"
 )
 
-// Party is a node with its ledger in a directory, and all that can be done with it.
+// Party is a test node: an on-disk ledger with its reader, importer and writer.
 type Party struct {
 	*records.Reader
 	*intake.Importer
@@ -23,14 +23,14 @@ type Party struct {
 	S     *store.Store
 	Dir   string
 	Own   ledger.Origin
-	Close func() error // once
+	Close func() error // idempotent
 }
 
 func (p *Party) Genesis() *ledger.Genesis { return p.S.Genesis() }
 
 var networks atomic.Uint64
 
-// NewNode founds a network in which only this node may write.
+// NewNode creates a network in which only this node may write.
 func NewNode(t testing.TB) *Party {
 	t.Helper()
 	doc := ledgertest.Doc("alice")
@@ -39,7 +39,7 @@ func NewNode(t testing.TB) *Party {
 	return Opened(t, ledgertest.Genesis(t, doc), store.Options{Key: ledgertest.Key("alice")})
 }
 
-// Opened makes an empty ledger and opens it.
+// Opened creates and opens an empty ledger.
 func Opened(t testing.TB, g *ledger.Genesis, o store.Options) *Party {
 	t.Helper()
 	p := &Party{Dir: t.TempDir(), Own: ledgertest.Origin("alice")}

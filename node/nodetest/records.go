@@ -13,7 +13,7 @@ func Inputs(kind string, packed [][]byte) iter.Seq2[records.Input, error] {
 	return records.Lines(bytes.NewReader(append(bytes.Join(packed, []byte("\n")), '\n')), kind)
 }
 
-// Exported returns a node with records and its entry file.
+// Exported returns a node with count records, and its entry file.
 func Exported(t *testing.T, count int) (*Party, []byte) {
 	t.Helper()
 	n := NewNode(t)

@@ -10,7 +10,8 @@ import (
 	"pyvnode/node/vault"
 )
 
-// TreasuryOf returns a treasury with a book "Relief", whose accounts and fund are the only ones.
+// TreasuryOf returns a treasury with the book "Relief", which has one fund and one holding, income
+// and spending account.
 func TreasuryOf(t *testing.T) *treasury.Treasury {
 	t.Helper()
 	n := NewNode(t)

@@ -1,5 +1,5 @@
-// Package promisetest finds out what a command line prints as JSON, from its source: which fields a
-// command can have in its output. Programs read them, so none may go.
+// Package promisetest finds, by static analysis, the JSON fields that each command can print.
+// Scripts depend on these fields, so tests check that none is removed.
 //
 // This package is internal to pyvnode, and can change with every release.
 package promisetest
@@ -23,10 +23,10 @@ import (
 	"testing"
 )
 
-// Fields are those of a JSON object, with those of what they hold.
+// Fields is the tree of a JSON object's field names.
 type Fields map[string]Fields
 
-// Add adds the fields of another object.
+// Add merges more into f.
 func (f Fields) Add(more Fields) {
 	for name, inside := range more {
 		if f[name] == nil {
@@ -36,7 +36,7 @@ func (f Fields) Add(more Fields) {
 	}
 }
 
-// Lacks returns the paths of the fields that are missing.
+// Lacks returns the paths of the fields in had that are missing from f.
 func (f Fields) Lacks(had Fields) []string { return f.lacks(had, "") }
 
 func (f Fields) lacks(had Fields, at string) (missing []string) {
@@ -51,7 +51,7 @@ func (f Fields) lacks(had Fields, at string) (missing []string) {
 	return missing
 }
 
-// String writes the fields as {a b{c d}}.
+// String formats the fields as {a b{c d}}.
 func (f Fields) String() string {
 	var texts []string
 	for _, name := range slices.Sorted(maps.Keys(f)) {
@@ -64,7 +64,7 @@ func (f Fields) String() string {
 	return "{" + strings.Join(texts, " ") + "}"
 }
 
-// Read reads what [Fields.String] writes, after whatever words. Without any fields it has the words.
+// Read parses the output of [Fields.String]. Words outside braces are read as field names too.
 func Read(text string) Fields {
 	within := []Fields{{}}
 	last := ""
@@ -72,7 +72,7 @@ func Read(text string) Fields {
 		top := within[len(within)-1]
 		switch word {
 		case "{":
-			if last == "" { // the outermost
+			if last == "" { // the outermost brace
 				continue
 			}
 			within = append(within, top[last])
@@ -88,15 +88,15 @@ func Read(text string) Fields {
 	return within[0]
 }
 
-// Source is the program's source, with types.
+// Source is the program's type-checked source.
 type Source struct {
 	info  *types.Info
 	funcs map[*types.Func]*ast.FuncDecl
-	of    map[string][]*types.Func // by name, of the command line
+	of    map[string][]*types.Func // the command line's functions, by name
 	sinks map[*types.Func]int      // functions that print their nth argument as JSON
 }
 
-// ReadSource reads the packages of this module.
+// ReadSource parses and type-checks the packages of this module.
 func ReadSource(t *testing.T) *Source {
 	t.Helper()
 	list := exec.CommandContext(t.Context(), "go", "list", "-export", "-deps", "-json=ImportPath,Export,Dir,GoFiles", ".")
@@ -141,7 +141,7 @@ func ReadSource(t *testing.T) *Source {
 			parsed = append(parsed, f)
 		}
 		command := strings.Contains(p.ImportPath, "/cmd/")
-		if !command { // of others, only how they write themselves as JSON counts
+		if !command { // in other packages, only MarshalJSON methods matter
 			for _, f := range parsed {
 				for _, d := range f.Decls {
 					if d, ok := d.(*ast.FuncDecl); ok && d.Name.Name != "MarshalJSON" {
@@ -150,7 +150,7 @@ func ReadSource(t *testing.T) *Source {
 				}
 			}
 		}
-		config := types.Config{Importer: imports, Error: func(error) {}} // functions without a body leave imports unused
+		config := types.Config{Importer: imports, Error: func(error) {}} // removing bodies leaves imports unused
 		own[p.ImportPath], _ = config.Check(p.ImportPath, files, parsed, s.info)
 		for _, f := range parsed {
 			for _, d := range f.Decls {
@@ -175,7 +175,7 @@ type importing func(path string) (*types.Package, error)
 // Import implements [types.Importer].
 func (i importing) Import(path string) (*types.Package, error) { return i(path) }
 
-// callee returns the function that a call calls, and the identifier that names it.
+// callee returns the called function and the identifier that names it.
 func (s *Source) callee(call *ast.CallExpr) (*types.Func, *ast.Ident) {
 	name := ast.Unparen(call.Fun)
 	switch indexed := name.(type) {
@@ -198,7 +198,7 @@ func (s *Source) callee(call *ast.CallExpr) (*types.Func, *ast.Ident) {
 	return f, id
 }
 
-// printed returns which argument of a call is written as JSON; nil if none is.
+// printed returns the argument that call encodes as JSON, or nil.
 func (s *Source) printed(call *ast.CallExpr) ast.Expr {
 	f, _ := s.callee(call)
 	if f == nil || len(call.Args) == 0 {
@@ -214,7 +214,7 @@ func (s *Source) printed(call *ast.CallExpr) ast.Expr {
 	return nil
 }
 
-// findSinks finds functions of the command line that print what they are given, whatever that is.
+// findSinks finds the functions that print an interface or generic parameter as JSON.
 func (s *Source) findSinks() {
 	for again := true; again; {
 		again = false
@@ -247,7 +247,7 @@ func (s *Source) findSinks() {
 	}
 }
 
-// mentions reports whether a type is another one, or a list of it.
+// mentions reports whether t is the type of, or a slice of it.
 func mentions(t, of types.Type) bool {
 	if list, ok := t.(*types.Slice); ok {
 		t = list.Elem()
@@ -255,8 +255,7 @@ func mentions(t, of types.Type) bool {
 	return types.Identical(t, of)
 }
 
-// PrintedBy returns the fields of all that a command may print: whatever is printed by functions that
-// its constructor leads to.
+// PrintedBy returns the fields printed by every function reachable from a command's constructor.
 func (s *Source) PrintedBy(constructor string) Fields {
 	all, seen := Fields{}, map[*types.Func]bool{}
 	var follow func(f *types.Func)
@@ -285,7 +284,7 @@ func (s *Source) PrintedBy(constructor string) Fields {
 	return all
 }
 
-// fieldsOf returns the fields that a type has as JSON, whatever lists and maps it is in.
+// fieldsOf returns the JSON fields of a type, looking through pointers, slices and maps.
 func (s *Source) fieldsOf(t types.Type, within []types.Type) Fields {
 	if t == nil || slices.ContainsFunc(within, func(w types.Type) bool { return types.Identical(w, t) }) {
 		return nil
@@ -329,7 +328,7 @@ func (s *Source) fieldsOf(t types.Type, within []types.Type) Fields {
 	return nil
 }
 
-// marshalled returns the fields of what a MarshalJSON writes.
+// marshalled returns the fields that a MarshalJSON method writes.
 func (s *Source) marshalled(m *types.Func, within []types.Type) Fields {
 	d := s.funcs[m.Origin()]
 	if d == nil {

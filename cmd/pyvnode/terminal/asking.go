@@ -8,24 +8,24 @@ import (
 	"strings"
 )
 
-// Asker asks a person questions, line by line.
+// Asker prompts the user for lines of input.
 type Asker struct {
 	t     *Terminal
 	lines chan string
-	err   error // after lines is closed
+	err   error // valid once lines is closed
 }
 
-// maxAnswer is the greatest length of an answer in bytes.
+// maxAnswer is the maximum length of an answer in bytes.
 const maxAnswer = 4096
 
-// Asker returns what asks on this terminal; nil if standard input is none. It reads ahead, so
-// nothing else may read standard input afterwards.
+// Asker returns an Asker for this terminal, or nil if standard input is not a terminal. It reads
+// ahead, so nothing else may read standard input afterwards.
 func (t *Terminal) Asker() *Asker {
 	if !IsTerminal(t.Stdin) {
 		return nil
 	}
 	a := &Asker{t: t, lines: make(chan string)}
-	go func() { // reading cannot be interrupted; the process ends without it
+	go func() { // the read cannot be interrupted, so this goroutine may live until exit
 		defer close(a.lines)
 		in := bufio.NewScanner(t.Stdin)
 		in.Buffer(nil, maxAnswer)
@@ -39,7 +39,7 @@ func (t *Terminal) Asker() *Asker {
 	return a
 }
 
-// Line asks for a line. The error says that there is none, or that the context has ended.
+// Line prompts for a line. It returns an error at the end of input or when ctx is done.
 func (a *Asker) Line(ctx context.Context, prompt string) (string, error) {
 	_, _ = io.WriteString(a.t.Stderr, PrintableLines(prompt))
 	select {
@@ -56,7 +56,7 @@ func (a *Asker) Line(ctx context.Context, prompt string) (string, error) {
 	}
 }
 
-// Yes asks whether something is to be done. All but y and yes mean no.
+// Yes asks a yes/no question. Any answer but "y" or "yes" means no.
 func (a *Asker) Yes(ctx context.Context, question string) (bool, error) {
 	line, err := a.Line(ctx, question+" [y/N] ")
 	line = strings.ToLower(line)

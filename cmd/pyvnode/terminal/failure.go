@@ -7,17 +7,17 @@ import (
 	"pyvnode/node/records"
 )
 
-// Exit codes. They are part of the command line's promise; [ExitCodes] explains them.
+// Exit codes. They are a stable interface; [ExitCodes] describes them.
 const (
 	ExitOK          = 0
 	ExitFailure     = 1
 	ExitUsage       = 2
 	ExitNotFound    = 3
-	ExitBad         = 4 // something is not what it claims to be
+	ExitBad         = 4 // invalid data
 	ExitDisagree    = 5 // nodes disagree
 	ExitUnreachable = 6
 	ExitDenied      = 7
-	ExitPending     = 8 // done, and not vouched for in time
+	ExitPending     = 8 // stored, but not confirmed in time
 )
 
 var exitMeanings = [...]string{
@@ -32,15 +32,15 @@ var exitMeanings = [...]string{
 	ExitPending:     "pending: the record is stored, but the cosigners did not vouch for it in time (`put --wait`)",
 }
 
-// ExitCodes says what each exit code means; codes are indexes.
+// ExitCodes returns a description of each exit code, indexed by code.
 func ExitCodes() []string { return exitMeanings[:] }
 
-// NeedPerson returns the exit codes after which nobody but a person should start a node again: it
-// would fail in the same way, or run in place of another node with its key. ExitDenied is none of
-// them, since a command that holds the data directory ends by itself.
+// NeedPerson returns the exit codes after which a node must not be restarted automatically: it
+// would fail again, or compete with another node that has its key. ExitDenied is not among them,
+// because a command that locks the data directory eventually exits.
 func NeedPerson() []int { return []int{ExitUsage, ExitNotFound, ExitBad, ExitDisagree} }
 
-// Failure is an error as the user gets to see it.
+// Failure is an error as shown to the user.
 type Failure struct {
 	Code    int    `json:"code"`
 	Reason  string `json:"reason"`
@@ -50,7 +50,7 @@ type Failure struct {
 
 func (f *Failure) Error() string { return f.Message }
 
-// exitCodes says how the program ends for each class of problems.
+// exitCodes maps each problem class to its exit code.
 var exitCodes = map[problem.Class]int{
 	problem.ClassFailure:     ExitFailure,
 	problem.ClassUsage:       ExitUsage,
@@ -62,26 +62,26 @@ var exitCodes = map[problem.Class]int{
 	problem.ClassPending:     ExitPending,
 }
 
-// FailureOf returns a problem as this program prints it.
+// FailureOf converts a problem to a Failure.
 func FailureOf(p *problem.Problem) *Failure {
 	return &Failure{Code: exitCodes[p.Class], Reason: p.Reason, Message: p.Message, Hint: p.Hint}
 }
 
-// Setter makes the failure that an error becomes.
+// Setter builds the Failure for the error being explained.
 type Setter func(code int, reason, hint string) *Failure
 
-// UsageError is the error of a command that was called in a wrong way; the hint may be empty.
+// UsageError returns an error for invalid command-line usage. The hint may be empty.
 func UsageError(message, hint string) error {
 	return &Failure{Code: ExitUsage, Reason: "usage", Message: message, Hint: hint}
 }
 
-// FileExists is the error of a file that is not overwritten.
+// FileExists returns the error for an output file that already exists.
 func FileExists(path string) error {
 	return &Failure{Code: ExitFailure, Reason: "file-exists", Message: path + " already exists, and was left unchanged",
 		Hint: "name another file, or replace this one with --force"}
 }
 
-// SummaryText says what became of a number of records.
+// SummaryText summarises the outcomes of a batch of records.
 func SummaryText(s records.Summary) string {
 	text := fmt.Sprintf("%d stored, %s", s.Stored, problem.Plural(s.Duplicates, "duplicate", "duplicates"))
 	for _, part := range []struct {

@@ -9,12 +9,12 @@ import (
 	"pyvnode/node/settings"
 )
 
-// Who gets which settings as flags.
+// Filters for [AddSettings] that select which settings a command accepts as flags.
 func OfEveryCommand(s settings.Setting) bool { return !s.Run }
 func OfRun(s settings.Setting) bool          { return s.Run }
 func OfWriting(s settings.Setting) bool      { return s.Name == settings.Alone }
 
-// AddSettings adds a flag for each wanted setting. What is given is read by configure.
+// AddSettings adds a flag for each wanted setting. [GivenSettings] returns their values.
 func AddSettings(flags *pflag.FlagSet, wanted func(settings.Setting) bool) {
 	for _, s := range settings.Table() {
 		if !wanted(s) {
@@ -33,7 +33,7 @@ func AddSettings(flags *pflag.FlagSet, wanted func(settings.Setting) bool) {
 	}
 }
 
-// GivenSettings returns the values of the settings that the command line gives.
+// GivenSettings returns the settings given on the command line.
 func GivenSettings(cmd *cobra.Command) map[string]string {
 	given := map[string]string{}
 	for _, s := range settings.Table() {
@@ -44,7 +44,7 @@ func GivenSettings(cmd *cobra.Command) map[string]string {
 	return given
 }
 
-// settingFlag is the text of a setting on the command line; a list may be given in parts.
+// settingFlag is the flag value of a setting. Repeating a list flag appends to it.
 type settingFlag struct {
 	text string
 	kind string

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// SetHelp makes the help of a command and of those below it fit the screen.
+// SetHelp installs help and usage functions that wrap to the screen width.
 func SetHelp(root *cobra.Command) {
 	root.SetUsageFunc(func(cmd *cobra.Command) error {
 		_, err := fmt.Fprint(cmd.OutOrStderr(), usageText(cmd))
@@ -19,16 +19,16 @@ func SetHelp(root *cobra.Command) {
 		if about == "" {
 			about = cmd.Short
 		}
-		_, _ = fmt.Fprint(cmd.OutOrStdout(), paragraphs(about)+"\n\n"+usageText(cmd)) // there is nobody to tell
+		_, _ = fmt.Fprint(cmd.OutOrStdout(), paragraphs(about)+"\n\n"+usageText(cmd)) // nowhere to report a write error
 	})
 }
 
-// usageText says how a command is called.
+// usageText returns a command's usage, examples, subcommands and flags.
 func usageText(cmd *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString("Usage:\n")
 	if cmd.Runnable() {
-		for line := range strings.SplitSeq(cmd.UseLine(), " | "+cmd.Name()+" ") { // two ways to call it
+		for line := range strings.SplitSeq(cmd.UseLine(), " | "+cmd.Name()+" ") { // alternative forms
 			if !strings.HasPrefix(line, cmd.Root().Name()) {
 				line = cmd.CommandPath() + " " + line
 			}
@@ -45,7 +45,7 @@ func usageText(cmd *cobra.Command) string {
 		for _, group := range cmd.Groups() {
 			b.WriteString(commandList(cmd, group))
 		}
-		b.WriteString(commandList(cmd, &cobra.Group{Title: "Commands"})) // those without a group
+		b.WriteString(commandList(cmd, &cobra.Group{Title: "Commands"})) // ungrouped commands
 	}
 	for _, part := range []struct {
 		title string
@@ -76,7 +76,7 @@ func commandList(cmd *cobra.Command, group *cobra.Group) string {
 	return "\n" + group.Title + ":\n" + b.String()
 }
 
-// hanging is an indented line, with more indentation where it goes on.
+// hanging wraps text with a hanging indent.
 func hanging(text string) string {
 	const indent = 2
 	var b strings.Builder
@@ -86,7 +86,7 @@ func hanging(text string) string {
 	return b.String()
 }
 
-// examples breaks command lines as a shell takes them.
+// examples wraps example commands, using shell line continuations.
 func examples(text string) string {
 	const indent = 2
 	var b strings.Builder
@@ -94,7 +94,7 @@ func examples(text string) string {
 		parts := wrap(strings.TrimSpace(strings.TrimSuffix(line, "\\")), Screen-2*indent-len(` \`))
 		for i, part := range parts {
 			at := indent * min(i+1, 2)
-			if i == 0 && strings.HasPrefix(line, "    ") { // it goes on with the line before
+			if i == 0 && strings.HasPrefix(line, "    ") { // continues the previous line
 				at = 2 * indent
 			}
 			b.WriteString(strings.Repeat(" ", at) + part)
@@ -107,7 +107,7 @@ func examples(text string) string {
 	return b.String()
 }
 
-// entryText is a word and, from a column on, what it means.
+// entryText formats a term, with its description starting at column.
 func entryText(word string, column int, meaning string) string {
 	var l layout
 	l.put(columnGap, word)
@@ -116,7 +116,7 @@ func entryText(word string, column int, meaning string) string {
 	return l.b.String()
 }
 
-// flagText is a flag and what it means.
+// flagText formats a flag and its description.
 func flagText(f *pflag.Flag) string {
 	const column = 24
 	if f.Hidden || f.Deprecated != "" {
@@ -136,11 +136,11 @@ func flagText(f *pflag.Flag) string {
 	return entryText(word, column, meaning)
 }
 
-// paragraphs breaks a text whose paragraphs are separated by empty lines. Lines that are indented
-// stay lines; what such a line says after a gap goes on below itself.
+// paragraphs rewraps paragraphs separated by blank lines. Indented lines are kept apart, and their
+// last column wraps with a hanging indent.
 func paragraphs(text string) string {
 	var out []string
-	var open string // the paragraph that is being read
+	var open string // the current paragraph
 	end := func() {
 		if open != "" {
 			out = append(out, wrap(open, Screen)...)

@@ -8,7 +8,7 @@ import (
 	"log/slog"
 )
 
-// The priorities of lines in systemd's journal, as sd-daemon(3) has them.
+// Priorities of lines in the systemd journal; see sd-daemon(3).
 const (
 	priorityError   = 3
 	priorityWarning = 4
@@ -16,7 +16,7 @@ const (
 	priorityDebug   = 7
 )
 
-// prioritised writes lines to systemd's journal, each with its priority before it.
+// prioritised prefixes each line with a systemd journal priority.
 type prioritised struct {
 	to       io.Writer
 	priority int
@@ -34,10 +34,11 @@ func (p prioritised) Write(lines []byte) (int, error) {
 	return len(lines), nil
 }
 
-// journalHandler hands each record on to the handler of its priority.
+// journalHandler dispatches each record to the handler for its priority.
 type journalHandler map[int]slog.Handler
 
-// JournalHandler returns a handler that writes to systemd's journal, in the form of another one.
+// JournalHandler returns a handler for the systemd journal. form creates the handlers that format
+// the records.
 func JournalHandler(to io.Writer, form func(io.Writer) slog.Handler) slog.Handler {
 	h := journalHandler{}
 	for _, priority := range []int{priorityError, priorityWarning, priorityInfo, priorityDebug} {
@@ -66,7 +67,7 @@ func (h journalHandler) with(change func(slog.Handler) slog.Handler) slog.Handle
 	return next
 }
 
-// Enabled implements [slog.Handler], as do the following.
+// Enabled implements [slog.Handler].
 func (h journalHandler) Enabled(ctx context.Context, level slog.Level) bool {
 	return h.of(level).Enabled(ctx, level)
 }

@@ -9,22 +9,22 @@ import (
 	"time"
 )
 
-// Talk prints a sentence for people to standard error.
+// Talk prints an informational message to standard error, unless Quiet is set.
 func (t *Terminal) Talk(format string, args ...any) {
 	if !t.Quiet {
-		_ = PrintLine(t.Stderr, format, args...) // nobody depends on it
+		_ = PrintLine(t.Stderr, format, args...) // informational only
 	}
 }
 
-// PrintJSON prints one value as one line.
+// PrintJSON prints v as one line of JSON.
 func PrintJSON(w io.Writer, v any) error {
 	enc := json.NewEncoder(PrintableWriter(w))
 	enc.SetEscapeHTML(false)
 	return enc.Encode(v)
 }
 
-// Buffered calls do with a buffered standard output and flushes it, also when do fails: what was
-// found is shown.
+// Buffered calls do with a buffered standard output. It flushes even if do fails, so that partial
+// results are shown.
 func (t *Terminal) Buffered(do func(w io.Writer) error) error {
 	w := bufio.NewWriterSize(t.Stdout, 64<<10)
 	err := do(w)
@@ -34,14 +34,14 @@ func (t *Terminal) Buffered(do func(w io.Writer) error) error {
 	return err
 }
 
-// PrintLine prints a line. What is in it stays on it, whoever chose it.
+// PrintLine prints one line, escaping any control characters in it.
 func PrintLine(w io.Writer, format string, args ...any) error {
 	_, err := io.WriteString(w, Printable(fmt.Sprintf(format, args...))+"\n")
 	return err
 }
 
-// Pairs prints names and values in two columns. A value goes on below itself if it is too long
-// for its line. A name that would take half of the line or more has its value on the next one.
+// Pairs prints labels and values in two columns, wrapping long values. If a label takes half the
+// line or more, its value starts on the next line.
 func Pairs(w io.Writer, rows ...[2]string) error {
 	const half = 40
 	width := 0
@@ -59,8 +59,8 @@ func Pairs(w io.Writer, rows ...[2]string) error {
 	return l.writeTo(w)
 }
 
-// Columns prints cells in columns of given widths without keeping rows back. A cell that is too
-// long for its column pushes the others to the next line, where they begin as they would have.
+// Columns prints one row in columns of fixed widths, so tables can be streamed. After a cell that
+// overflows, the remaining cells continue in their columns on the next line.
 func Columns(w io.Writer, widths []int, cells ...string) error {
 	var l layout
 	at := 0
@@ -72,7 +72,7 @@ func Columns(w io.Writer, widths []int, cells ...string) error {
 	return l.writeTo(w)
 }
 
-// Indented prints a line that belongs to the row above it.
+// Indented prints a detail line below a row.
 func Indented(w io.Writer, text string) error {
 	var l layout
 	l.put(columnGap, Printable(text))
@@ -80,7 +80,7 @@ func Indented(w io.Writer, text string) error {
 	return l.writeTo(w)
 }
 
-// RowsOrNone prints rows under their heads, or says that there are none.
+// RowsOrNone prints a table with headings, or "none" if there are no rows.
 func RowsOrNone(w io.Writer, widths []int, heads []string, rows [][]string) error {
 	if len(rows) == 0 {
 		return PrintLine(w, "none")
@@ -93,7 +93,7 @@ func RowsOrNone(w io.Writer, widths []int, heads []string, rows [][]string) erro
 	return nil
 }
 
-// The layouts of times that people read.
+// Time layouts for text output.
 const (
 	layoutUTC   = "2006-01-02 15:04:05 UTC"
 	layoutLocal = "2006-01-02 15:04:05 -07:00"
@@ -106,7 +106,7 @@ func UTC(t time.Time) string {
 	return t.UTC().Format(layoutUTC)
 }
 
-// ShortUTC is for columns whose head says that times are in UTC.
+// ShortUTC formats t without the zone, for columns whose heading says UTC.
 func ShortUTC(t time.Time) string { return strings.TrimSuffix(UTC(t), " UTC") }
 
 func UTCAndLocal(t time.Time) string {
@@ -116,8 +116,7 @@ func UTCAndLocal(t time.Time) string {
 	return t.UTC().Format(layoutUTC) + " (local " + t.Local().Format(layoutLocal) + ")"
 }
 
-// RawOut returns standard output for what is printed to the byte; on a terminal, which would obey
-// some bytes, for what is like it.
+// RawOut returns standard output for verbatim data. On a terminal, control characters are escaped.
 func (t *Terminal) RawOut() io.Writer {
 	if IsTerminal(t.Stdout) {
 		return PrintableWriter(t.Stdout)

@@ -16,10 +16,10 @@ import (
 	"pyvnode/node/access/users"
 )
 
-// PasswordSource says where a password comes from.
+// PasswordSource reads a password from a file or a prompt.
 type PasswordSource struct {
 	File string
-	Word string // what it is called, such as "passphrase"; "password" if empty
+	Word string // name used in prompts, such as "passphrase"; "password" if empty
 }
 
 func (p *PasswordSource) word() string { return cmp.Or(p.Word, "password") }
@@ -37,7 +37,7 @@ func (p *PasswordSource) Read(ctx context.Context, t *Terminal) (string, error) 
 	return p.read(ctx, t, t.AskTwice)
 }
 
-// ReadOnce is Read of a password that is known already: it is asked for once.
+// ReadOnce is like Read for an existing password: it prompts only once.
 func (p *PasswordSource) ReadOnce(ctx context.Context, t *Terminal) (string, error) {
 	return p.read(ctx, t, func(ctx context.Context, word string) (string, error) { return t.Ask(ctx, word+": ") })
 }
@@ -60,7 +60,7 @@ func (p *PasswordSource) read(ctx context.Context, t *Terminal, ask func(ctx con
 		fmt.Sprintf("give a file that holds it: --%s FILE, or - for standard input", p.Flag()))
 }
 
-// ReadPassword reads a password that is all there is, but for an end of line.
+// ReadPassword reads all of in as a password, ignoring a final newline.
 func ReadPassword(in io.Reader) (string, error) {
 	raw, err := io.ReadAll(io.LimitReader(in, users.MaxPassword+6))
 	if err != nil {
@@ -76,7 +76,7 @@ func ReadPassword(in io.Reader) (string, error) {
 	return text, nil
 }
 
-// AskTwice asks twice for a password that is not shown, by what it is called.
+// AskTwice prompts twice for a password, without echo. word names it in the prompt.
 func (t *Terminal) AskTwice(ctx context.Context, word string) (string, error) {
 	first, err := t.Ask(ctx, word+": ")
 	if err != nil {
@@ -92,7 +92,7 @@ func (t *Terminal) AskTwice(ctx context.Context, word string) (string, error) {
 	return first, nil
 }
 
-// Ask asks for a line that is not shown. An interrupt leaves the terminal as it was.
+// Ask prompts for a line without echo. On an interrupt it restores the terminal's state.
 func (t *Terminal) Ask(ctx context.Context, prompt string) (string, error) {
 	return t.ask(ctx, prompt, func(in *os.File) (string, error) {
 		defer func() { _, _ = io.WriteString(t.Stderr, "\n") }()
@@ -101,15 +101,15 @@ func (t *Terminal) Ask(ctx context.Context, prompt string) (string, error) {
 	})
 }
 
-// AskShown asks for a line that is shown as it is typed.
+// AskShown prompts for a line with echo.
 func (t *Terminal) AskShown(ctx context.Context, prompt string) (string, error) {
 	return t.ask(ctx, prompt, func(in *os.File) (string, error) { return ReadLine(in) })
 }
 
-// maxTyped is how long a line may be that somebody types, in bytes.
+// maxTyped is the maximum length of a typed line in bytes.
 const maxTyped = 64 << 10
 
-// ReadLine reads a line and nothing after it. Its end may be missing.
+// ReadLine reads one line without reading ahead. The final newline is optional.
 func ReadLine(in io.Reader) (string, error) {
 	var line []byte
 	for one := make([]byte, 1); len(line) < maxTyped; {
@@ -125,7 +125,7 @@ func ReadLine(in io.Reader) (string, error) {
 	return "", UsageError(fmt.Sprintf("the line is longer than %d bytes", maxTyped), "")
 }
 
-// ask reads an answer, unless it is interrupted.
+// ask prints prompt and calls read, returning early if ctx is done.
 func (t *Terminal) ask(ctx context.Context, prompt string, read func(*os.File) (string, error)) (string, error) {
 	in, ok := t.Stdin.(*os.File)
 	if !ok {
@@ -142,7 +142,7 @@ func (t *Terminal) ask(ctx context.Context, prompt string, read func(*os.File) (
 		err  error
 	}
 	answers := make(chan answer, 1)
-	go func() { // reading cannot be interrupted; the process ends without it
+	go func() { // the read cannot be interrupted, so this goroutine may live until exit
 		text, err := read(in)
 		answers <- answer{text, err}
 	}()

@@ -7,36 +7,36 @@ import (
 	"github.com/schollz/progressbar/v3"
 )
 
-// logEvery is how often long work without a terminal says how far it is.
+// logEvery is the interval between progress log lines when there is no terminal.
 const logEvery = 5 * time.Second
 
-// Progress shows how far long work is: as a bar on a terminal, otherwise as a line in the log every
-// few seconds. Its methods are for one goroutine.
+// Progress displays the progress of a long operation: as a bar on a terminal, otherwise as a log
+// line every few seconds. It is not safe for concurrent use.
 type Progress struct {
 	t     *Terminal
 	what  string
 	unit  string
-	total uint64                   // 0 when not known
+	total uint64                   // 0 if unknown
 	bar   *progressbar.ProgressBar // nil without a terminal
 	shown bool
 	start time.Time
 	last  time.Time
 }
 
-// Progress begins to show how far work of some kind is, of so many units; 0 is not known.
+// Progress starts a progress display. A total of 0 means unknown.
 func (t *Terminal) Progress(what, unit string, total uint64) *Progress {
 	now := time.Now()
 	p := &Progress{t: t, what: what, unit: unit, total: total, start: now, last: now}
 	if !t.Quiet && IsTerminal(t.Stderr) {
-		p.bar = newBar(t.Stderr, what, unit, total) // measures from here on, and shows nothing yet
+		p.bar = newBar(t.Stderr, what, unit, total) // starts timing, but draws nothing yet
 	}
 	return p
 }
 
-// Expect sets how much there is to do.
+// Expect sets the total.
 func (p *Progress) Expect(total uint64) { p.total = total }
 
-// Set says how much is done. Work that is over at once shows nothing.
+// Set sets the amount done. Operations that finish quickly show nothing.
 func (p *Progress) Set(done uint64) {
 	const patience = 200 * time.Millisecond
 	now := time.Now()
@@ -45,25 +45,25 @@ func (p *Progress) Set(done uint64) {
 	case p.bar != nil:
 		p.shown = true
 		if p.total > 0 {
-			done = min(done, p.total) // an expectation may be exceeded
+			done = min(done, p.total) // the total may be an estimate
 			if most := int64(p.total); most != p.bar.GetMax64() {
 				p.bar.ChangeMax64(most) // this draws the bar
 			}
 		}
-		_ = p.bar.Set64(int64(done)) // a bar that cannot be drawn is no reason to stop
+		_ = p.bar.Set64(int64(done)) // a drawing error must not stop the work
 	case now.Sub(p.last) >= logEvery:
 		p.last = now
 		p.t.Log.Info(p.what, "done", done, "total", p.total, "unit", p.unit, "elapsed", now.Sub(p.start).Round(time.Second))
 	}
 }
 
-// Tell says how much is done of how much.
+// Tell sets the amount done and the total.
 func (p *Progress) Tell(done, total uint64) {
 	p.Expect(total)
 	p.Set(done)
 }
 
-// Stop takes the bar away.
+// Stop clears the bar.
 func (p *Progress) Stop() {
 	if p.shown {
 		_ = p.bar.Clear()
@@ -82,7 +82,7 @@ func newBar(w io.Writer, what, unit string, total uint64) *progressbar.ProgressB
 		progressbar.OptionSetItsString(unit),
 		progressbar.OptionShowIts(),
 		progressbar.OptionShowCount(),
-		progressbar.OptionFullWidth(), // what the rest of the line leaves
+		progressbar.OptionFullWidth(), // fill the rest of the line
 		progressbar.OptionThrottle(100*time.Millisecond),
 		progressbar.OptionClearOnFinish(),
 	)

@@ -1,13 +1,12 @@
-// Package terminal is how the command line speaks with people and programs: it prints, asks, shows
-// progress, and says what is wrong with how a command was called.
+// Package terminal handles the command line's input and output: results, prompts, progress, help
+// and usage errors.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// What others chose, such as names, payloads and what peers say, goes through [Printable] before a
-// terminal gets it. What prints cells and lines here ([Pairs], [Columns], [PrintLine]) does so by
-// itself.
+// Untrusted text, such as names, payloads and messages from peers, must pass through [Printable]
+// before it reaches a terminal. [Pairs], [Columns] and [PrintLine] do that themselves.
 //
-// Results go to standard output, and sentences for people to standard error.
+// Results go to standard output, and informational messages to standard error.
 package terminal
 
 import (
@@ -20,19 +19,19 @@ import (
 	"pyvnode/node/settings"
 )
 
-// Terminal is where a command reads and prints.
+// Terminal holds a command's input and output streams.
 type Terminal struct {
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
 	Journal        bool // standard error is systemd's journal
-	Quiet          bool // no progress and no talk, only results and errors
+	Quiet          bool // print only results and errors
 	Log            *slog.Logger
 
-	// Format is the form of results and errors, one of the values of the setting "format".
+	// Format is the output format of results and errors, from the setting "format".
 	Format string
 }
 
-// JSON reports whether results are for programs.
+// JSON reports whether the output format is JSON.
 func (t *Terminal) JSON() bool { return t.Format == settings.FormatJSON }
 
 // Fail prints an error and returns its exit code.
@@ -42,7 +41,7 @@ func (t *Terminal) Fail(f *Failure, asJSON bool) int {
 		to = prioritised{to, priorityError}
 	}
 	if asJSON {
-		_ = PrintJSON(to, map[string]*Failure{"error": f}) // there is nowhere left to complain
+		_ = PrintJSON(to, map[string]*Failure{"error": f}) // nowhere to report a write error
 		return f.Code
 	}
 	_ = PrintLine(to, "pyvnode: %s", f.Message)
@@ -52,13 +51,13 @@ func (t *Terminal) Fail(f *Failure, asJSON bool) int {
 	return f.Code
 }
 
-// IsTerminal reports whether a stream is a person's terminal.
+// IsTerminal reports whether stream is an interactive terminal.
 func IsTerminal(stream any) bool {
 	f, ok := stream.(*os.File)
 	return ok && term.IsTerminal(int(f.Fd()))
 }
 
-// WithFile opens a file for reading while do runs.
+// WithFile opens a file for reading, calls do and closes the file.
 func WithFile(name string, do func(*os.File) error) error {
 	f, err := os.Open(name)
 	if err != nil {
@@ -68,7 +67,7 @@ func WithFile(name string, do func(*os.File) error) error {
 	return do(f)
 }
 
-// EachJSON prints values, one per line.
+// EachJSON prints each value as one line of JSON.
 func EachJSON[T any](w io.Writer, values []T) error {
 	for _, v := range values {
 		if err := PrintJSON(w, v); err != nil {

@@ -11,17 +11,17 @@ import (
 	"pyvnode/node/text/visible"
 )
 
-// Everything that people see goes through printable: names of networks, kinds, payloads, what peers
-// say, names of files. Others chose such text, and a terminal obeys some of it. What is written
-// here, cell by cell and line by line, calls it itself, so that no caller has to think of it.
+// Network names, kinds, payloads, peer messages and file names are untrusted, and may contain
+// terminal escape sequences. This package's printing functions escape them with Printable, so that
+// callers need not.
 
-// screen is how many columns what is printed takes at most; longer is only what cannot be broken.
+// Screen is the output width in columns. Only text without spaces may exceed it.
 const Screen = 80
 
-// Printable returns a text that stays on its line and shows all there is; see [visible.Text].
+// Printable escapes control and invisible characters; see [visible.Text].
 func Printable(text string) string { return visible.Text(text) }
 
-// PrintableLines is printable for a text whose line breaks are to stay.
+// PrintableLines is like [Printable], but keeps newlines.
 func PrintableLines(text string) string {
 	lines := strings.Split(text, "\n")
 	for i, l := range lines {
@@ -30,8 +30,7 @@ func PrintableLines(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// PrintableWriter makes all that is written through it printable, line breaks apart. Each Write is
-// text by itself.
+// PrintableWriter returns a writer that applies [PrintableLines] to each Write separately.
 func PrintableWriter(w io.Writer) io.Writer { return printableWriter{w} }
 
 type printableWriter struct{ io.Writer }
@@ -43,7 +42,7 @@ func (w printableWriter) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// ColumnsOf returns how many columns of a terminal a printable text takes.
+// ColumnsOf returns the display width of printable text.
 func ColumnsOf(text string) int {
 	n := 0
 	for _, r := range text {
@@ -61,8 +60,7 @@ func ColumnsOf(text string) int {
 	return n
 }
 
-// wrap breaks a text at spaces into lines of at most so many columns. What has no space is not
-// broken.
+// wrap breaks text at spaces into lines of at most columns. Words are never split.
 func wrap(text string, columns int) []string {
 	if ColumnsOf(text) <= columns {
 		return []string{text}
@@ -83,21 +81,20 @@ func wrap(text string, columns int) []string {
 	return append(lines, line)
 }
 
-// layout fills lines of a screen with pieces that each have a column to begin at.
+// layout builds screen lines from pieces of text placed at given columns.
 type layout struct {
 	b    strings.Builder
-	used int // columns of the last line
+	used int // width of the current line
 }
 
-// columnGap is how many spaces are between two columns.
+// columnGap is the number of spaces between columns.
 const columnGap = 2
 
-// minIndent is how far in a line begins at least that goes on with the one before.
+// minIndent is the minimum indentation of a continuation line.
 const minIndent = 2
 
-// put writes a printable text at a column, or on a new line where something stands there already.
-// It is broken at spaces if it is too long; what still is begins further to the left, on a line
-// of its own.
+// put writes printable text at column, starting a new line if that column is taken. Long text wraps
+// at spaces; a word that still does not fit goes on its own line, further left.
 func (l *layout) put(column int, text string) {
 	if text == "" {
 		return
@@ -124,7 +121,7 @@ func (l *layout) put(column int, text string) {
 	}
 }
 
-// end ends a line.
+// end ends the current line.
 func (l *layout) end() {
 	l.b.WriteByte('\n')
 	l.used = 0

@@ -13,10 +13,10 @@ import (
 	"pyvnode/node/settings"
 )
 
-// HelpHint says where the help of a command is.
+// HelpHint returns a hint that points to cmd's help.
 func HelpHint(cmd *cobra.Command) string { return fmt.Sprintf("see: %s --help", cmd.CommandPath()) }
 
-// FlagError says what is wrong with a flag, and not how a library of Go says it.
+// FlagError converts a pflag error to a readable usage error.
 func FlagError(cmd *cobra.Command, err error) error {
 	var unknown *pflag.NotExistError
 	var invalid *pflag.InvalidValueError
@@ -47,7 +47,8 @@ func FlagError(cmd *cobra.Command, err error) error {
 	return UsageError(err.Error(), HelpHint(cmd))
 }
 
-// SubcommandOnly refuses arguments of a command that only has subcommands.
+// SubcommandOnly rejects arguments to a command that only has subcommands, and suggests similar
+// names.
 func SubcommandOnly(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
@@ -63,7 +64,7 @@ func SubcommandOnly(cmd *cobra.Command, args []string) error {
 	return UsageError(fmt.Sprintf("unknown command %q for %s", args[0], cmd.CommandPath()), hint)
 }
 
-// Arguments wraps a cobra check of arguments so that its errors are usage errors.
+// Arguments wraps a cobra argument validator so that it returns usage errors.
 func Arguments(check cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if check(cmd, args) != nil {

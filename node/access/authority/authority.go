@@ -1,35 +1,34 @@
-// Package authority says who may write which record on one node. It is the only place that does.
+// Package authority is a node's authorization policy: it alone decides who may write which record.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A node signs what it is given, and everybody holds its party to account for it. Most records say
-// only what one person says: every user who may log in can put them. Some speak for the party: they
-// found a ballot, register a voter, cast for a voter at a desk, or move money in a book. These
-// carry authority, and are taken from accounts with the right role only, whatever way they come.
-// Some are written by the node itself when its rules say so, and taken from nobody, because
-// what others prove with them rests on the node having followed the rules.
+// A node signs what it is given, and its party is accountable for the result. Most records speak
+// only for one person, and any user who can log in may write them. Some speak for the party: they
+// define a ballot, register a voter, cast a vote at a desk or move money in a book. These carry
+// authority and require a role, whichever interface they arrive through. A few are written only by
+// the node itself, because others' proofs rely on the node having followed its rules.
 //
-//	kind     what                                                    who
+//	kind     record                                                  author
 //	ballot   with Action shut or view, or key-deal, key-ready or
 //	         key-complaint of a trustee                              the node itself
 //	ballot   with another Action, or with questions                  officer
 //	vote     register, if it names a ballot                          officer
 //	vote     withdraw or unregister of a ballot, no card's signature officer or desk; only desk for a served ballot
 //	vote     of a served ballot, no card's signature, no challenge   desk
-//	book     all, and kinds book-rejection and book-note              treasurer
+//	book     all, and kinds book-rejection and book-note             treasurer
 //	witness  all, and kind key-share                                 the node itself
-//	all else                                                         everybody who may log in
+//	other                                                            any user who can log in
 //
-// A record names a ballot when it has a field "ballot", whatever is in it. The programs of the
-// original server write no such field, and their ballots have neither Action nor questions, so what
-// they make carries no authority and stays open to all; at a desk that serves a ballot a vote
-// counts by the desk's word, so there it needs the desk's role.
+// A record names a ballot if it has a "ballot" field, whatever its value. The original server's
+// programs write no such field, and their ballots have neither Action nor questions, so their
+// records carry no authority. The exception is a vote at a desk that serves the ballot: it counts
+// on the desk's word, so it requires the desk role.
 //
-// The way in decides only whose record it is: the operator, who has the node's key and needs no
-// role, on the command line and its socket; a user with his roles, in the original protocol; an
-// original server that is fetched from, with the roles of the account as which it may push; nobody,
-// for what is found in the data directory of such a server, since it cannot be told who put it
-// there.
+// The interface determines only the author. On the command line and its socket, that is the
+// operator, who has the node's key and needs no role. In the original protocol it is the user, with
+// their roles. Records fetched from an original server get the roles of the account that it may
+// push as. Records found in such a server's data directory get no roles, because their author is
+// unknown.
 package authority
 
 import (
@@ -40,35 +39,35 @@ import (
 	"pyvnode/node/access/users"
 )
 
-// Author is who brings a record. The zero Author has no rights but everybody's.
+// Author identifies who submits a record. The zero Author has no special rights.
 type Author struct {
 	Who      string // for logs
-	Operator bool   // the owner of the node's key: has every role
-	Node     bool   // the node itself, which writes what its rules say
+	Operator bool   // the owner of the node's key, who has every role
+	Node     bool   // the node itself, following its rules
 	Roles    users.Roles
 }
 
-// Operator returns the one who works with the node's own key.
+// Operator returns the Author for the holder of the node's key.
 func Operator() Author { return Author{Who: "operator", Operator: true} }
 
-// Node returns the node itself.
+// Node returns the Author for the node itself.
 func Node() Author { return Author{Who: "the node", Node: true} }
 
-// Need says what a record asks of whoever brings it. The zero Need asks nothing.
+// Need is the authorization that a record requires. The zero Need requires none.
 type Need struct {
-	Action   string      // the record's
-	Roles    users.Roles // any of these is enough; none means that everybody may
-	NodeOnly bool        // the node itself, and nobody else
+	Action   string      // the record's Action field
+	Roles    users.Roles // any one of these suffices; zero means no role is required
+	NodeOnly bool        // only the node itself may write it
 }
 
-// None reports whether everybody may.
+// None reports whether anyone may write the record.
 func (n Need) None() bool { return n.Roles == 0 && !n.NodeOnly }
 
-// Served reports whether the node serves a ballot as a desk, by the content ID of its definition
-// or, where that is empty, by the uuid that the original's programs know. A nil Served serves none.
+// Served reports whether the node is a desk for a ballot, identified by its definition's content ID
+// or, if that is empty, by the UUID that the original programs use. A nil Served serves no ballots.
 type Served func(ballot, buuid string) bool
 
-// The kinds of records that can carry authority, but for [ledger.KindWitness].
+// The record kinds that can carry authority, besides [ledger.KindWitness].
 const (
 	kindBallot    = "ballot"
 	kindVote      = "vote"
@@ -81,7 +80,7 @@ const (
 // recovered its key share.
 const KindKeyShare = "key-share"
 
-// Needs says what a record asks, by its kind and what it claims.
+// Needs returns the authorization required for a record with this kind and these claims.
 func Needs(kind string, c *Claims, served Served) Need {
 	switch kind {
 	case kindBallot:
@@ -96,7 +95,8 @@ func Needs(kind string, c *Claims, served Served) Need {
 	return Need{}
 }
 
-// nodeActions are what a node does in a ballot by itself: as a desk, a cosigner or a trustee.
+// nodeActions are the ballot actions that a node takes automatically as a desk, cosigner or
+// trustee.
 var nodeActions = map[string]bool{"shut": true, "view": true, "key-deal": true, "key-ready": true, "key-complaint": true}
 
 func ballotNeeds(c *Claims) Need {
@@ -110,8 +110,8 @@ func ballotNeeds(c *Claims) Need {
 	return need
 }
 
-// voteNeeds takes a claim to carry a card's statement at its word. Such a record says nothing but what is signed, so a
-// false claim gains nothing: the statement is refused in every count.
+// voteNeeds does not verify a claimed card signature. Such a record contains only the signed
+// statement, and every count rejects a forged one, so a false claim gains nothing.
 func voteNeeds(c *Claims, served Served) Need {
 	need := Need{Action: c.Action}
 	switch {
@@ -119,7 +119,7 @@ func voteNeeds(c *Claims, served Served) Need {
 		if c.NamesBallot {
 			need.Roles = users.Officer
 		}
-	case c.Signed, c.Action == "challenge": // a voter's own word; a challenge changes no count
+	case c.Signed, c.Action == "challenge": // the voter's own statement; a challenge changes no count
 	case served != nil && served(c.Ballot, c.BUUID):
 		need.Roles = users.Desk
 	case c.NamesBallot && (c.Action == "withdraw" || c.Action == "unregister"):
@@ -128,7 +128,8 @@ func voteNeeds(c *Claims, served Served) Need {
 	return need
 }
 
-// Check says what a record asks of whoever brings it, with a [*DeniedError] when they may not write it.
+// Check returns the authorization that a record requires, and a [*DeniedError] if the author lacks
+// it.
 func Check(by Author, kind string, c *Claims, served Served) (Need, error) {
 	need := Needs(kind, c, served)
 	if need.None() || by.Node || !need.NodeOnly && (by.Operator || by.Roles.Any(need.Roles)) {
@@ -137,7 +138,7 @@ func Check(by Author, kind string, c *Claims, served Served) (Need, error) {
 	return need, &DeniedError{Kind: kind, Action: clip(need.Action), Roles: need.Roles, NodeOnly: need.NodeOnly}
 }
 
-// Says names, for the journal, what a record of a kind does with authority.
+// Says describes a record's kind and action for the journal.
 func (n Need) Says(kind string) string {
 	if n.Action == "" {
 		return "kind " + kind
@@ -145,11 +146,11 @@ func (n Need) Says(kind string) string {
 	return fmt.Sprintf("kind %s, Action %q", kind, clip(n.Action))
 }
 
-// DeniedError says that a record carries authority that whoever brings it lacks.
+// DeniedError reports that the author lacks the authority for a record.
 type DeniedError struct {
 	Kind     string      `json:"kind"`
-	Action   string      `json:"action,omitempty"` // of at most 32 characters
-	Roles    users.Roles `json:"roles"`            // any of these would be enough
+	Action   string      `json:"action,omitempty"` // truncated to 32 characters
+	Roles    users.Roles `json:"roles"`            // any one of these would suffice
 	NodeOnly bool        `json:"node_only,omitempty"`
 }
 

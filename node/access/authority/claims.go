@@ -8,21 +8,21 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// Claims are what a record says, as far as any rule asks that decides what goes into a node's own log. They are read
-// once, and in one way: text that is written as bytes is text. Whether a claim is true, or the record well formed, the
-// counts find out.
+// Claims holds the record fields that admission to a node's own log depends on. They are parsed
+// once for all rules, and byte strings are treated as text. Counting later determines whether the
+// claims are true and the record is well formed.
 type Claims struct {
 	Action       string
-	HasAction    bool // whatever it is
+	HasAction    bool // with any value
 	HasQuestions bool
-	NamesBallot  bool   // it has a field "ballot", whatever is in it
+	NamesBallot  bool   // has a "ballot" field, with any value
 	Ballot       string // the content ID of a ballot's definition
-	BUUID        string // the ballot's uuid, by which programs of the original name it
-	Signed       bool   // it claims to carry a card's statement
-	Personal     string // the field in which a vote says who its voter is; "" if there is none
+	BUUID        string // the ballot's UUID, as the original programs name it
+	Signed       bool   // claims to carry a statement signed by a card
+	Personal     string // the field of a vote that identifies the voter, or ""
 }
 
-// The fields that decide.
+// Payload fields that admission depends on.
 const (
 	fieldAction    = record.Text("Action")
 	fieldQuestions = record.Text("questions")
@@ -31,12 +31,12 @@ const (
 	fieldSignature = record.Text("sig")
 	fieldVoterID   = record.Text("nuuid")
 
-	// In these, programs of the original say who a voter is.
+	// The original programs put a voter's personal data in these fields.
 	FieldBorn = "ndob"
 	FieldName = "name"
 )
 
-// ReadClaims reads what a payload says; that of a record without one is nil. Most kinds claim nothing.
+// ReadClaims extracts the claims from a payload, which may be nil. Most kinds have no claims.
 func ReadClaims(kind string, payload *record.Dict) Claims {
 	switch kind {
 	case kindBallot, kindVote, kindBook, kindRejection, ledger.KindWitness:
@@ -62,7 +62,7 @@ func has(payload *record.Dict, key record.Text) bool {
 	return found
 }
 
-// text returns a field that is text or bytes; empty for all others.
+// text returns the value of a text or bytes field, and "" for any other type.
 func text(payload *record.Dict, key record.Text) string {
 	switch v, _ := payload.Get(key); v := v.(type) {
 	case record.Text:
@@ -73,8 +73,8 @@ func text(payload *record.Dict, key record.Text) string {
 	return ""
 }
 
-// hasBirthDate reports whether a vote has a birth date: anything in its field but zeros, with which the programs are
-// content.
+// hasBirthDate reports whether a vote contains a birth date. All zeros, which the original programs
+// accept as a placeholder, does not count.
 func hasBirthDate(vote *record.Dict) bool {
 	v, found := vote.Get(record.Text(FieldBorn))
 	if text, ok := v.(record.Text); ok {
@@ -83,8 +83,8 @@ func hasBirthDate(vote *record.Dict) bool {
 	return found
 }
 
-// hasName reports whether a vote in a ballot has a voter ID and a part of a name beside it. What begins with # or a digit
-// is a number.
+// hasName reports whether a vote in a ballot has both a voter ID and part of a name. Words that
+// start with # or a digit are numbers, not names.
 func hasName(vote *record.Dict) bool {
 	voter, _ := vote.Get(fieldVoterID)
 	name, _ := vote.Get(record.Text(FieldName))

@@ -1,20 +1,19 @@
-// Package journal notes what is done in the name of the party that runs a node: who did what when,
-// by which way, to what, and how it ended. It is for the party itself, when it asks later who
-// changed a user's roles or took over an old server. Others see the node and hold it to account,
-// whatever its journal says.
+// Package journal is a node's audit log: who did what in the party's name, when, through which
+// interface, and with what outcome. It serves the party itself, for example to find out who changed
+// a user's roles or imported an old server. Other parties hold the node accountable regardless of
+// its journal.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// The journal is the file [File] in the data directory, for its owner alone: one JSON object a
-// line, only ever appended to, each line durable before [Journal.Append] returns. Any number of
-// processes may append at once, the command line beside a node that runs. A line never holds a
-// password, a code, a key or another secret, and never more than [MaxLine] bytes. Texts that others
-// chose, such as names that somebody asked for, cannot leave their field or move a terminal's
-// cursor: what does not print is escaped.
+// The journal is the append-only file [File] in the data directory, readable only by its owner,
+// with one JSON object per line. Each line is durable before [Journal.Append] returns. Several
+// processes may append concurrently, such as a command and a running node. A line never contains a
+// password, code, key or other secret, and is at most [MaxLine] bytes long. Non-printable
+// characters are escaped, so untrusted text cannot break out of its field or control a terminal.
 //
-// A crash can leave the beginning of a line at the end of the file. Nobody was told that it is
-// noted; it is left out in reading, and ended before the next line. Nothing proves that the file
-// was not edited: a user of the machine who can write it owns the node's key too.
+// A crash can leave a partial line at the end of the file. It was never acknowledged, so readers
+// skip it and the next append terminates it. The file is not tamper-evident: anyone who can write
+// it also has the node's key.
 package journal
 
 import (
@@ -41,28 +40,29 @@ import (
 const (
 	// File is the name of the journal in a data directory.
 	File = "journal.jsonl"
-	// LockFile is the name of the empty file that whoever appends locks.
+	// LockFile is the name of the empty file that is locked while appending.
 	LockFile = "journal.lock"
-	// MaxLine is the greatest length of a line in bytes, with its end. Longer texts are cut.
+	// MaxLine is the maximum length of a line in bytes, including the newline. Long fields are
+	// truncated.
 	MaxLine = 4096
 
-	maxShort = 300  // bytes of a short text, as it stands in the line
-	maxLong  = 1200 // of a long one
+	maxShort = 300  // encoded bytes of a short field
+	maxLong  = 1200 // encoded bytes of a long field
 )
 
-// Way is how somebody came to do something.
+// Way is the interface through which an action was taken.
 type Way string
 
-// The ways.
+// The values of Way.
 const (
-	Command  Way = "command"  // a command of pyvnode on the data directory
-	Socket   Way = "socket"   // a command through the node that runs
+	Command  Way = "command"  // a pyvnode command on the data directory
+	Socket   Way = "socket"   // a command through the running node
 	Original Way = "original" // a client of the original protocol
-	Web      Way = "web"      // a page, or a program by the API of the pages
-	Itself   Way = "node"     // the node
+	Web      Way = "web"      // the console or its API
+	Itself   Way = "node"     // the node itself
 )
 
-// The outcomes.
+// The values of [Entry.Outcome].
 const (
 	Done   = "done"
 	Failed = "failed"
@@ -70,30 +70,30 @@ const (
 
 // Entry is a line of the journal.
 type Entry struct {
-	Time time.Time `json:"time"` // when it ended, in UTC; [Journal.Append] sets it
+	Time time.Time `json:"time"` // when the action ended, in UTC; set by [Journal.Append]
 	Way  Way       `json:"way"`
-	// Who did it: on the command line the user of the operating system, in the original protocol
-	// the user of the node.
+	// Who is the actor: the operating system user on the command line, the node's user in the
+	// original protocol.
 	Who string `json:"who"`
-	// From is the address of who came over a network.
+	// From is the actor's network address, if any.
 	From    string `json:"from,omitempty"`
 	What    string `json:"what"`             // such as "user add"
-	On      string `json:"on,omitempty"`     // to whom or what it was done
-	Detail  string `json:"detail,omitempty"` // such as the roles that were given
+	On      string `json:"on,omitempty"`     // the target of the action
+	Detail  string `json:"detail,omitempty"` // such as the roles granted
 	Outcome string `json:"outcome"`          // [Done] or [Failed]
 	Error   string `json:"error,omitempty"`  // why it failed
 }
 
-// Journal is the journal of a data directory. Its methods may be called concurrently.
+// Journal is the journal of a data directory. It is safe for concurrent use.
 type Journal struct {
 	dir string
 	now func() time.Time
 }
 
-// Open returns the journal of a data directory. It reads and creates nothing. A nil now means
-// time.Now.
+// Open returns the journal of a data directory, without touching any file. A nil now means
+// [time.Now].
 func Open(dir string, now func() time.Time) (*Journal, error) {
-	dir, err := filepath.Abs(dir) // a lock must always be called by the same path
+	dir, err := filepath.Abs(dir) // locks are identified by path
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +105,8 @@ func Open(dir string, now func() time.Time) (*Journal, error) {
 
 func (j *Journal) path() string { return filepath.Join(j.dir, File) }
 
-// NotNotedError says that something could not be noted. Where Done is set it was done all the same.
+// WriteError reports that an action could not be recorded. If Done is set, the action succeeded
+// anyway.
 type NotNotedError struct {
 	Path string
 	What string
@@ -120,12 +121,11 @@ func (e *NotNotedError) Error() string {
 	return fmt.Sprintf("%s was not done, because it cannot be noted in %s: %v", e.What, e.Path, e.Err)
 }
 
-// Unwrap returns why.
+// Unwrap returns the underlying error.
 func (e *NotNotedError) Unwrap() error { return e.Err }
 
-// Do does something and notes how it ended. When nothing can be noted now it is not done; the error
-// is a [*NotNotedError] then, and also where noting failed after all. Every other error is that of
-// do.
+// Do calls do and records the outcome. If the journal is not writable, it does not call do. Journal
+// failures, before or after do, are a [*WriteError]; any other error comes from do.
 func (j *Journal) Do(ctx context.Context, e Entry, do func() error) error {
 	if err := j.Ready(e.What); err != nil {
 		return err
@@ -134,8 +134,8 @@ func (j *Journal) Do(ctx context.Context, e Entry, do func() error) error {
 	return errors.Join(err, j.Note(ctx, e, err))
 }
 
-// Ready returns a [*NotNotedError] when nothing can be noted now, so that something is better not
-// done.
+// Ready returns a [*WriteError] if the journal is not writable, so that the caller can skip the
+// action.
 func (j *Journal) Ready(what string) error {
 	f, _, err := j.open()
 	if err == nil {
@@ -147,23 +147,23 @@ func (j *Journal) Ready(what string) error {
 	return nil
 }
 
-// Note notes how something ended that was done already. The error is a [*NotNotedError].
+// Note records the outcome of a finished action. Any error is a [*WriteError].
 func (j *Journal) Note(ctx context.Context, e Entry, ended error) error {
 	e.Outcome = Done
 	if ended != nil {
 		e.Outcome, e.Error = Failed, ended.Error()
 	}
-	// It is over, so it is noted even where whoever asked for it has gone.
+	// The action has happened, so record it even if the caller has gone away.
 	if err := j.Append(context.WithoutCancel(ctx), e); err != nil {
 		return &NotNotedError{Path: j.path(), What: e.What, Done: ended == nil, Err: err}
 	}
 	return nil
 }
 
-// open opens the file to append, and makes it if it is missing. It must be a regular file of its
-// owner's alone.
+// open opens the file for appending, creating it if necessary. It must be a regular file that only
+// its owner can access.
 func (j *Journal) open() (f *os.File, info fs.FileInfo, err error) {
-	if info, err := os.Lstat(j.path()); err == nil && !info.Mode().IsRegular() { // a pipe would be waited for
+	if info, err := os.Lstat(j.path()); err == nil && !info.Mode().IsRegular() { // opening a pipe would block
 		return nil, nil, errors.New("it is not a regular file")
 	}
 	f, err = os.OpenFile(j.path(), os.O_RDWR|os.O_APPEND|os.O_CREATE, 0o600)
@@ -183,8 +183,8 @@ func (j *Journal) open() (f *os.File, info fs.FileInfo, err error) {
 	return f, info, nil
 }
 
-// Append adds an entry with the time of now, and returns when it is durable. An append that fails
-// leaves the file as it was, or what a crash could leave.
+// Append adds an entry with the current time, and returns once it is durable. A failed append
+// leaves the file unchanged, or with a partial line as after a crash.
 func (j *Journal) Append(ctx context.Context, e Entry) (err error) {
 	unlock, err := durable.Lock(ctx, filepath.Join(j.dir, LockFile))
 	if err != nil {
@@ -207,7 +207,7 @@ func (j *Journal) Append(ctx context.Context, e Entry) (err error) {
 		if _, err := f.ReadAt(last[:], size-1); err != nil {
 			return err
 		}
-		if last[0] != '\n' { // a crash left the beginning of a line
+		if last[0] != '\n' { // a crash left a partial line
 			line = append([]byte{'\n'}, line...)
 		}
 	}
@@ -223,7 +223,7 @@ func (j *Journal) Append(ctx context.Context, e Entry) (err error) {
 	return nil
 }
 
-// encode returns the line of an entry.
+// encode encodes an entry as a line.
 func encode(e Entry) ([]byte, error) {
 	e.Time = e.Time.UTC().Truncate(time.Millisecond)
 	for _, text := range []*string{(*string)(&e.Way), &e.Who, &e.From, &e.What, &e.On, &e.Outcome} {
@@ -243,13 +243,12 @@ func encode(e Entry) ([]byte, error) {
 	return line, nil
 }
 
-// cut makes a text valid UTF-8, and short enough that it takes no more than so many bytes in a
-// line.
+// cut makes text valid UTF-8 and truncates it to at most most bytes once encoded.
 func cut(text string, most int) string {
 	const end = "…"
 	taken, before := 0, 0 // before: where to cut so that end fits
 	long := len(text) > most
-	if long { // before going through all of it
+	if long { // avoid scanning all of a long text
 		at := most
 		for at > most-utf8.UTFMax && !utf8.RuneStart(text[at]) {
 			at--
@@ -284,7 +283,8 @@ func cut(text string, most int) string {
 	return text[:before] + end
 }
 
-// escape writes what does not print in JSON as escapes. Such characters stand in strings only.
+// escape replaces non-printable characters in a JSON line with escapes. They occur only inside
+// strings.
 func escape(line string) []byte {
 	var out []byte
 	for _, r := range strings.TrimSuffix(line, "\n") {
@@ -301,22 +301,22 @@ func escape(line string) []byte {
 	return out
 }
 
-// Query says what to read.
+// Query selects journal entries.
 type Query struct {
-	Since time.Time // only what ended then or later
-	Limit int       // only the newest so many; 0 means all
+	Since time.Time // only entries at or after this time
+	Limit int       // only the newest Limit entries; 0 means all
 }
 
-// LineError says that a line of the journal is not as pyvnode writes it. Reading goes on after it.
+// LineError reports a malformed journal line. Reading continues after it.
 type LineError struct {
-	Line   int // from 1
+	Line   int // 1-based
 	Detail string
 }
 
 func (e *LineError) Error() string { return fmt.Sprintf("line %d of %s: %s", e.Line, File, e.Detail) }
 
-// Read yields entries from the oldest to the newest, in memory for no more than the limit. A
-// [*LineError] is no end; any other error is. A journal that is missing is empty.
+// Read yields entries from oldest to newest, holding at most q.Limit in memory. Iteration continues
+// after a [*LineError] and stops at any other error. A missing journal is empty.
 func (j *Journal) Read(ctx context.Context, q Query) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		f, err := os.Open(j.path())
@@ -328,7 +328,7 @@ func (j *Journal) Read(ctx context.Context, q Query) iter.Seq2[Entry, error] {
 			return
 		}
 		defer func() { _ = f.Close() }() // opened for reading only
-		var newest []Entry               // of a limit, as a ring
+		var newest []Entry               // ring buffer for q.Limit
 		next := 0
 		for e, err := range lines(ctx, f) {
 			switch {
@@ -356,7 +356,7 @@ func (j *Journal) Read(ctx context.Context, q Query) iter.Seq2[Entry, error] {
 	}
 }
 
-// lines reads whole lines. What follows the last end of a line was never said to be noted.
+// lines parses complete lines. It skips a final partial line, which was never acknowledged.
 func lines(ctx context.Context, r io.Reader) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		in := bufio.NewReaderSize(r, MaxLine)

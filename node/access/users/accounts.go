@@ -13,19 +13,21 @@ import (
 
 // Options configure [Open].
 type Options struct {
-	// Issuer is what authenticator applications show beside a user's name; "pyvnode" when empty. It
-	// is cut to 32 characters.
+	// Issuer is the name that authenticator apps show next to the user's name, truncated to 32
+	// characters. The default is "pyvnode".
 	Issuer string
-	// Now is the time that codes and limits go by; nil means time.Now.
+	// Now is the clock for TOTP codes and rate limits; nil means [time.Now].
 	Now func() time.Time
-	// Logger receives what is no caller's business; nil discards it.
+	// Logger receives errors that are not returned to the caller; nil discards them.
 	Logger *slog.Logger
 }
 
-// Accounts are the users in a data directory. Its methods may be called concurrently, also by other
-// processes. What returns without error is durable. Besides the errors that each method names there
-// are those of the disk, [*FileError], [*durable.PermissionError], [durable.ErrLocked] when others
-// hold the file too long, and the context's.
+// Accounts is the user database of a data directory. It is safe for concurrent use, including by
+// other processes. A change that returns no error is durable.
+//
+// Besides the errors that it lists, a method may return an I/O error, a [*FileError], a
+// [*durable.PermissionError], the context's error, or [durable.ErrLocked] if another process holds
+// the lock too long.
 type Accounts struct {
 	opts     Options
 	file     *file
@@ -33,7 +35,7 @@ type Accounts struct {
 	attempts *attempts
 }
 
-// Open returns the users in a data directory; without a file there are none yet.
+// Open opens the user database in a data directory. A missing file means no users.
 func Open(dir string, o Options) (*Accounts, error) {
 	o.Issuer = cmp.Or(o.Issuer, "pyvnode")
 	if o.Now == nil {
@@ -52,10 +54,10 @@ func Open(dir string, o Options) (*Accounts, error) {
 	return &Accounts{opts: o, file: f, turns: newTurns(), attempts: newAttempts()}, nil
 }
 
-// Close lets go of the file.
+// Close releases the file.
 func (a *Accounts) Close() error { return a.file.close() }
 
-// Format implements [fmt.Formatter]: users' secrets are not for printing.
+// Format implements [fmt.Formatter], so that secrets are never printed.
 func (a *Accounts) Format(f fmt.State, _ rune) { _, _ = fmt.Fprintf(f, "accounts in %s", a.file.dir) }
 
 // LogValue implements [slog.LogValuer].
@@ -70,7 +72,7 @@ func (a *Accounts) User(_ context.Context, name string) (User, error) {
 	return u.user(), nil
 }
 
-// Users returns all users in the order of their names.
+// Users returns all users, sorted by name.
 func (a *Accounts) Users(context.Context) ([]User, error) {
 	t, err := a.file.current()
 	if err != nil {
@@ -83,9 +85,9 @@ func (a *Accounts) Users(context.Context) ([]User, error) {
 	return users, nil
 }
 
-// ReplicatorRoles returns the roles of the accounts for replicators that may log in from an address
-// and are not disabled: of the server there, whether it pushes records here or they are fetched
-// from it.
+// ReplicatorRoles returns the combined roles of the enabled replicator accounts that may log in
+// from an address. They apply to that server's records, whether it pushes them or this node fetches
+// them.
 func (a *Accounts) ReplicatorRoles(_ context.Context, at netip.Addr) (Roles, error) {
 	t, err := a.file.current()
 	if err != nil {
@@ -100,7 +102,7 @@ func (a *Accounts) ReplicatorRoles(_ context.Context, at netip.Addr) (Roles, err
 	return roles, nil
 }
 
-// find returns a user as the file has him.
+// find returns the stored account for name.
 func (a *Accounts) find(name string) (*account, error) {
 	t, err := a.file.current()
 	if err != nil {
@@ -116,12 +118,12 @@ func (a *Accounts) find(name string) (*account, error) {
 	return u, nil
 }
 
-// change replaces a user by what do makes of a copy of him.
+// change calls do with a copy of the account, and stores the result.
 func (a *Accounts) change(ctx context.Context, name string, do func(u *account) error) error {
 	return a.changeAmong(ctx, name, func(_ map[string]*account, u *account) error { return do(u) })
 }
 
-// changeAmong is change with a look at all users.
+// changeAmong is like change, but also passes all accounts to do.
 func (a *Accounts) changeAmong(ctx context.Context, name string, do func(users map[string]*account, u *account) error) error {
 	name, err := NormalName(name)
 	if err != nil {
@@ -141,9 +143,9 @@ func (a *Accounts) changeAmong(ctx context.Context, name string, do func(users m
 	})
 }
 
-// Initialise makes the first user, an administrator who cannot be deleted. The errors that are the
-// caller's to handle are [ErrHasInitial], when there is any user, whatever the arguments,
-// [ErrUserName] and [ErrPassword].
+// Initialise creates the initial user, an administrator who cannot be deleted. If any user exists,
+// it returns [ErrHasInitial] regardless of the arguments. It may also return [ErrUserName] or
+// [ErrPassword].
 func (a *Accounts) Initialise(ctx context.Context, name, password string) error {
 	vacant := func(users map[string]*account) error {
 		if len(users) > 0 {
@@ -161,8 +163,8 @@ func (a *Accounts) Initialise(ctx context.Context, name, password string) error 
 	return a.add(ctx, &account{Name: name, Flags: Initial | Administrator}, password, vacant)
 }
 
-// Add makes a user. The errors that are the caller's to handle are [ErrUserExists], [ErrUserName],
-// [ErrPassword], [ErrFlags] and [ErrTooMany].
+// Add creates a user. It may return [ErrUserExists], [ErrUserName], [ErrPassword], [ErrFlags] or
+// [ErrTooMany].
 func (a *Accounts) Add(ctx context.Context, name, password string, flags Flags) error {
 	if flags.Has(Initial) {
 		return fmt.Errorf("%w: the initial user is the first", ErrFlags)
@@ -170,8 +172,8 @@ func (a *Accounts) Add(ctx context.Context, name, password string, flags Flags) 
 	return a.add(ctx, &account{Name: name, Flags: flags}, password, nil)
 }
 
-// AddReplicator makes a restricted account for a server that pushes records here and may log in
-// from addresses with these prefixes only. Errors are as of [Accounts.Add].
+// AddReplicator creates a restricted account for a server that pushes records here. It may log in
+// only from the given prefixes. The errors are those of [Accounts.Add].
 func (a *Accounts) AddReplicator(ctx context.Context, name, password string, from []netip.Prefix) error {
 	return a.add(ctx, &account{Name: name, Flags: Replicator, From: slices.Clone(from)}, password, nil)
 }
@@ -198,7 +200,7 @@ func (a *Accounts) add(ctx context.Context, u *account, password string, allowed
 	if err != nil {
 		return err
 	}
-	if err := free(t.users); err != nil { // before the work of hashing
+	if err := free(t.users); err != nil { // check before the expensive hash
 		return err
 	}
 	if u.Password, err = a.hash(ctx, password); err != nil {
@@ -214,7 +216,7 @@ func (a *Accounts) add(ctx context.Context, u *account, password string, allowed
 	})
 }
 
-// hash hashes a password when it is its turn.
+// hash hashes a password, waiting for a free hashing slot.
 func (a *Accounts) hash(ctx context.Context, password string) (hash, error) {
 	if err := a.turns.take(ctx); err != nil {
 		return "", err
@@ -223,16 +225,15 @@ func (a *Accounts) hash(ctx context.Context, password string) (hash, error) {
 	return newHash(password), nil
 }
 
-// Imported is a user of the original server, as its passwd.secret has him
-// (docs/original-protocol.md §9).
+// Imported is a user from the original server's passwd.secret (docs/original-protocol.md §9).
 type Imported struct {
-	Name  string // with the file's escapes undone
+	Name  string // unescaped
 	Flags Flags  // Initial, Administrator and Disabled
 	Hash  LegacyHash
 }
 
-// LegacyHash is what the original keeps of a password: sha256hex(password + salt) + salt, 72
-// characters. It prints as nothing.
+// LegacyHash is the original server's password hash: sha256hex(password + salt) + salt, 72
+// characters. It is redacted when printed.
 type LegacyHash string
 
 // Format implements [fmt.Formatter].
@@ -244,17 +245,17 @@ func (LegacyHash) LogValue() slog.Value { return slog.StringValue("[redacted]") 
 // MarshalText implements [encoding.TextMarshaler], for JSON.
 func (LegacyHash) MarshalText() ([]byte, error) { return []byte("[redacted]"), nil }
 
-// Import adds users of the original server, all or none. Their passwords are hashed anew when they
-// next log in. The errors that are the caller's to handle are [ErrImported], [ErrUserExists],
-// [ErrHasInitial], [ErrUserName], [ErrFlags] and [ErrTooMany]; each says which user it is about.
+// Import atomically adds users of the original server. Their passwords are rehashed at their next
+// login. It may return [ErrImported], [ErrUserExists], [ErrHasInitial], [ErrUserName], [ErrFlags]
+// or [ErrTooMany], each wrapped with the user's name.
 func (a *Accounts) Import(ctx context.Context, imported []Imported) error {
 	return a.file.change(ctx, func(users map[string]*account) error {
 		return errors.Join(importInto(users, imported)...)
 	})
 }
 
-// ImportEach is Import of those who can be imported. It returns an error for each of the others, in
-// the place of the user, and changes the file once, however many they are.
+// ImportEach is like Import, but skips users who cannot be imported. each[i] is the error for
+// imported[i]. The file is written once.
 func (a *Accounts) ImportEach(ctx context.Context, imported []Imported) (each []error, err error) {
 	err = a.file.change(ctx, func(users map[string]*account) error {
 		before := len(users)
@@ -271,8 +272,7 @@ func (a *Accounts) ImportEach(ctx context.Context, imported []Imported) (each []
 
 var errNothingNew = errors.New("nothing to write")
 
-// importInto adds users who can be added, and returns an error for each of the others, nil in the
-// place of those.
+// importInto adds the valid users to users, and returns an error or nil for each input.
 func importInto(users map[string]*account, imported []Imported) []error {
 	initial := false
 	for _, u := range users {
@@ -306,7 +306,7 @@ func importInto(users map[string]*account, imported []Imported) []error {
 	return each
 }
 
-// account returns a user as the file has him.
+// account converts i to a stored account.
 func (i Imported) account() (*account, error) {
 	name, err := NormalName(i.Name)
 	if err != nil {
@@ -324,8 +324,8 @@ func (i Imported) account() (*account, error) {
 	return u, nil
 }
 
-// Export returns the users whose passwords the original server can check, those that were imported
-// and have not logged in since, and the names of the others.
+// Export returns the users whose password hashes the original server can verify, which are those
+// imported and not logged in since. It also returns the names of all other users.
 func (a *Accounts) Export(context.Context) (users []Imported, others []string, err error) {
 	t, err := a.file.current()
 	if err != nil {
@@ -346,11 +346,11 @@ func (a *Accounts) Export(context.Context) (users []Imported, others []string, e
 	return users, others, nil
 }
 
-// Rule is a condition for taking a user's rights away, which returns why not.
+// Rule is a precondition for removing a user's rights. It returns an error to forbid the change.
 type Rule func(users map[string]*account, u *account) error
 
-// KeepAdministrator is the rule for whoever acts over a network: the last administrator who may log
-// in stays. The operator can always make another, and needs no such rule.
+// KeepAdministrator is a [Rule] that protects the last enabled administrator. It is for changes
+// made over the network; the operator can always create another administrator.
 func KeepAdministrator(users map[string]*account, u *account) error {
 	if !u.administers() {
 		return nil
@@ -363,8 +363,8 @@ func KeepAdministrator(users map[string]*account, u *account) error {
 	return ErrLastAdministrator
 }
 
-// Delete removes a user, unless a rule is against it. The errors that are the caller's to handle
-// are [ErrNoUser], [ErrInitialUser] and those of the rules.
+// Delete removes a user, unless a rule forbids it. It may return [ErrNoUser], [ErrInitialUser] or a
+// rule's error.
 func (a *Accounts) Delete(ctx context.Context, name string, rules ...Rule) error {
 	name, err := NormalName(name)
 	if err != nil {
@@ -392,9 +392,8 @@ func (a *Accounts) Delete(ctx context.Context, name string, rules ...Rule) error
 	return err
 }
 
-// SetDisabled forbids a user to log in, unless a rule is against it, or allows it again. The errors
-// that are the caller's to handle are [ErrNoUser] and those of the rules. It is for whoever serves
-// a user who is logged in to look, with [Accounts.User], whether he still may.
+// SetDisabled enables a user, or disables one unless a rule forbids it. It may return [ErrNoUser]
+// or a rule's error. It does not end sessions: servers must recheck the user with [Accounts.User].
 func (a *Accounts) SetDisabled(ctx context.Context, name string, disabled bool, rules ...Rule) error {
 	return a.changeAmong(ctx, name, func(users map[string]*account, u *account) error {
 		flags := u.Flags &^ Disabled
@@ -414,8 +413,8 @@ func (a *Accounts) SetDisabled(ctx context.Context, name string, disabled bool, 
 	})
 }
 
-// SetWebOnly keeps a user from the original protocol, or lets him use it again. The errors that are
-// the caller's to handle are [ErrNoUser] and, of a replicator, [ErrFlags].
+// SetWebOnly sets whether a user is barred from the original protocol. It may return [ErrNoUser],
+// or [ErrFlags] for a replicator.
 func (a *Accounts) SetWebOnly(ctx context.Context, name string, only bool) error {
 	return a.change(ctx, name, func(u *account) error {
 		flags := u.Flags &^ WebOnly
@@ -431,16 +430,14 @@ func (a *Accounts) SetWebOnly(ctx context.Context, name string, only bool) error
 	})
 }
 
-// SetPassword gives a user another password. The errors that are the caller's to handle are
-// [ErrNoUser] and [ErrPassword].
+// SetPassword changes a user's password. It may return [ErrNoUser] or [ErrPassword].
 func (a *Accounts) SetPassword(ctx context.Context, name, password string) error {
 	_, err := a.setPassword(ctx, name, password, func(*account) bool { return true })
 	return err
 }
 
-// ChangePassword is SetPassword by a user who is logged in, on himself. It returns him as he is
-// then, so that what serves him can go on. Where he was changed since he logged in the error is
-// [ErrNoUser]: it is not he any more.
+// ChangePassword changes a logged-in user's own password. It returns the updated user, so that the
+// session can continue. If the account has changed since the login, it returns [ErrNoUser].
 func (a *Accounts) ChangePassword(ctx context.Context, u User, password string) (User, error) {
 	return a.setPassword(ctx, u.Name, password, func(now *account) bool { return now.Generation == u.Generation })
 }
@@ -449,7 +446,7 @@ func (a *Accounts) setPassword(ctx context.Context, name, password string, same 
 	if err := checkPassword(password); err != nil {
 		return User{}, err
 	}
-	if _, err := a.find(name); err != nil { // before the work of hashing
+	if _, err := a.find(name); err != nil { // check before the expensive hash
 		return User{}, err
 	}
 	fresh, err := a.hash(ctx, password)
@@ -468,9 +465,8 @@ func (a *Accounts) setPassword(ctx context.Context, name, password string, same 
 	return changed, err
 }
 
-// Enrol makes a second factor for a user, in place of the one that he may have, which is worth
-// nothing from then on. The errors that are the caller's to handle are [ErrNoUser] and
-// [ErrNoSecondFactor].
+// Enrol creates a TOTP secret for a user, invalidating any previous one. It may return [ErrNoUser]
+// or [ErrNoSecondFactor].
 func (a *Accounts) Enrol(ctx context.Context, name string) (*Enrolment, error) {
 	var e *Enrolment
 	err := a.change(ctx, name, func(u *account) (err error) {
@@ -488,9 +484,9 @@ func (a *Accounts) Enrol(ctx context.Context, name string) (*Enrolment, error) {
 	return e, nil
 }
 
-// QRImage returns the QR code of a user's second factor as a PNG image: once to a user who has
-// given his password, and after that, or once he has given a code, only to a verified one. The
-// errors that are the caller's to handle are [ErrNoUser], [ErrNotEnrolled] and [ErrAlreadyShown].
+// QRImage returns the QR code of a user's TOTP secret as a PNG image. A user who has given only a
+// password gets it once, and only before using a code; after that, verified must be true. It may
+// return [ErrNoUser], [ErrNotEnrolled] or [ErrAlreadyShown].
 func (a *Accounts) QRImage(ctx context.Context, name string, verified bool) ([]byte, error) {
 	image := func(u *account) ([]byte, error) {
 		if u.Second == nil {
@@ -513,7 +509,7 @@ func (a *Accounts) QRImage(ctx context.Context, name string, verified bool) ([]b
 	if err != nil || verified {
 		return out, err
 	}
-	err = a.change(ctx, name, func(u *account) (err error) { // of several at once, one gets it
+	err = a.change(ctx, name, func(u *account) (err error) { // only one of several concurrent callers gets it
 		if out, err = image(u); err != nil {
 			return err
 		}

@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-// attempts limits failed attempts. What an attempt takes from the limits is given back when it
-// succeeds, so only failures count, also of attempts that are under way at once.
+// attempts rate-limits failed logins. Every attempt takes a token up front and returns it on
+// success, so only failures count, even with concurrent attempts.
 type attempts struct {
-	mu        sync.Mutex // guards what follows
+	mu        sync.Mutex // guards the fields below
 	addresses *limiter[netip.Prefix]
-	users     *limiter[string] // from addresses that are not the user's own
-	pairs     *limiter[pair]   // from the user's own addresses
+	users     *limiter[string] // for attempts from unknown addresses
+	pairs     *limiter[pair]   // for attempts from the user's known addresses
 	codes     *limiter[string]
-	known     map[string][]netip.Prefix // the addresses from which a user logged in last, the latest last
+	known     map[string][]netip.Prefix // each user's recent login addresses, newest last
 }
 
-// pair is a user at one of his own addresses.
+// pair is a user at one of their known addresses.
 type pair struct {
 	user string
 	from netip.Prefix
@@ -35,7 +35,7 @@ func newAttempts() *attempts {
 	}
 }
 
-// addressOf returns what counts as one address: whoever has an IPv6 address has all of its /64.
+// addressOf returns the rate-limiting key for an address. An IPv6 host controls its whole /64.
 func addressOf(from netip.Addr) netip.Prefix {
 	from = from.Unmap()
 	bits := 32
@@ -46,8 +46,8 @@ func addressOf(from netip.Addr) netip.Prefix {
 	return p
 }
 
-// wait returns how long the next attempt to give a password has to wait, 0 when it need not. The
-// user is "" if there is none of that name.
+// wait returns the delay before the next password attempt is allowed, or 0. user is "" for an
+// unknown name.
 func (a *attempts) wait(user string, from netip.Prefix, now time.Time) time.Duration {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -68,8 +68,8 @@ func (a *attempts) own(user string, from netip.Prefix) bool {
 	return slices.Contains(a.known[user], from)
 }
 
-// password takes from the limits for one attempt, unless it has to wait. The returned function
-// gives back.
+// password takes the tokens for one password attempt, or returns how long to wait. giveBack returns
+// the tokens.
 func (a *attempts) password(user string, from netip.Prefix, now time.Time) (giveBack func(), wait time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -95,7 +95,7 @@ func (a *attempts) password(user string, from netip.Prefix, now time.Time) (give
 	}, 0
 }
 
-// code is password for codes. A wrong one counts for its address too.
+// code is like password, for TOTP codes. A wrong code also counts against its address.
 func (a *attempts) code(user string, from netip.Prefix, now time.Time) (giveBack func(), wait time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -112,8 +112,8 @@ func (a *attempts) code(user string, from netip.Prefix, now time.Time) (giveBack
 	}, 0
 }
 
-// remember notes that a user logged in from an address. There are no more than maxKnown for each
-// user, so nobody can make others' be forgotten.
+// remember records a successful login's address. The limit of maxKnown is per user, so one user
+// cannot evict another's addresses.
 func (a *attempts) remember(user string, from netip.Prefix) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -124,23 +124,23 @@ func (a *attempts) remember(user string, from netip.Prefix) {
 	a.known[user] = append(slices.Clip(known), from)
 }
 
-// forget drops what is known of a user's addresses.
+// forget drops a user's known addresses.
 func (a *attempts) forget(user string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.known, user)
 }
 
-// limiter is a table of token buckets. Each is kept as the one moment at which it will be full
-// again (the generic cell rate algorithm of ATM, ITU-T I.371), so one that is full needs no place.
-// If the table is full even so, the bucket that will be full first is dropped: who wants his own
-// forgotten must have failed as often for each place in the table.
+// limiter is a table of token buckets. Each bucket is stored as the time at which it will be full
+// again (the generic cell rate algorithm, ITU-T I.371), so full buckets need no entry. When the
+// table overflows, the bucket closest to full is evicted: to evict their own, attackers must first
+// fail as often for every other slot.
 type limiter[K comparable] struct {
-	burst  time.Duration // how far a bucket's moment may lie ahead
+	burst  time.Duration // how far in the future a bucket's full time may be
 	period time.Duration
 	size   int
 	byKey  map[K]*bucket[K]
-	heap   buckets[K] // by the moment
+	heap   buckets[K] // ordered by full time
 }
 
 type bucket[K comparable] struct {
@@ -153,7 +153,7 @@ func newLimiter[K comparable](burst int, period time.Duration, size int) *limite
 	return &limiter[K]{burst: time.Duration(burst) * period, period: period, size: size, byKey: map[K]*bucket[K]{}}
 }
 
-// wait returns how long it takes until the bucket has a token, 0 when it has one.
+// wait returns the time until the bucket has a token, or 0 if it has one.
 func (l *limiter[K]) wait(key K, now time.Time) time.Duration {
 	b, ok := l.byKey[key]
 	if !ok {

@@ -19,9 +19,9 @@ import (
 )
 
 const (
-	// File is the name of the file that holds the users, in a data directory.
+	// File is the name of the user database in a data directory.
 	File = "accounts.json"
-	// LockFile is the name of the empty file that whoever changes the users locks.
+	// LockFile is the name of the empty file that is locked during changes.
 	LockFile = "accounts.lock"
 
 	fileFormat  = "pyvnode-accounts"
@@ -35,11 +35,11 @@ type document struct {
 	Users   []*account `json:"users"`
 }
 
-// table is all users at one moment. Once made it is never changed.
+// table is an immutable snapshot of all users.
 type table struct {
 	users  map[string]*account
-	names  []string            // in order
-	tokens map[string]*account // who has a token, by its ID
+	names  []string            // sorted
+	tokens map[string]*account // owners by token ID
 }
 
 func newTable(users map[string]*account) *table {
@@ -52,7 +52,7 @@ func newTable(users map[string]*account) *table {
 	return t
 }
 
-// parse reads the content of a file. Its errors do not quote it, names apart.
+// parse parses the file's contents. Its errors quote nothing but user names.
 func parse(raw []byte) (*table, error) {
 	var doc document
 	dec := json.NewDecoder(bytes.NewReader(raw))
@@ -98,7 +98,7 @@ func parse(raw []byte) (*table, error) {
 	return newTable(users), nil
 }
 
-// encode returns the content of the file: one user a line, in order.
+// encode returns the file's contents: one user per line, sorted by name.
 func (t *table) encode() ([]byte, error) {
 	if len(t.users) > MaxUsers {
 		return nil, ErrTooMany
@@ -123,19 +123,19 @@ func (t *table) encode() ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// file is the file with what was last read of it.
+// file is the user file and its cached contents.
 type file struct {
 	dir  string        // absolute
-	turn chan struct{} // holds one element while this process changes the file
-	// write is durable.WriteFile but in tests of failures. Set before use.
+	turn chan struct{} // semaphore, held while this process changes the file
+	// write is durable.WriteFile, except in tests that inject failures.
 	write func(file string, data []byte, mode fs.FileMode) error
 
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the fields below
 	table *table
-	info  fs.FileInfo // of the file that table was read from; nil for no file
-	// held is that file, kept open: as long as it is, no other file can get its inode, so that one
-	// with the same inode, time and size is the same. On Windows an open file could not be
-	// replaced; there the number of a file is its own.
+	info  fs.FileInfo // of the file that table was read from; nil if it is missing
+	// held keeps that file open so that its inode cannot be reused, which makes inode, time and
+	// size a reliable identity. It is nil on Windows, where an open file cannot be replaced and
+	// file IDs are unique.
 	held *os.File
 }
 
@@ -146,14 +146,14 @@ func newFile(dir string) (*file, error) {
 
 func (f *file) path() string { return filepath.Join(f.dir, File) }
 
-// close lets go of the file. It may be used again afterwards.
+// close releases the file. f remains usable.
 func (f *file) close() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.keep(newTable(nil), nil, nil)
 }
 
-// keep takes over what was read. The file that was held before is closed.
+// keep replaces the cache and closes the previously held file.
 func (f *file) keep(t *table, info fs.FileInfo, held *os.File) (err error) {
 	if f.held != nil {
 		err = f.held.Close()
@@ -162,8 +162,7 @@ func (f *file) keep(t *table, info fs.FileInfo, held *os.File) (err error) {
 	return err
 }
 
-// current returns the users as they are in the file now. It reads the file only when it is another
-// one than before.
+// current returns the current users, rereading the file only if it has changed.
 func (f *file) current() (*table, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -222,9 +221,8 @@ func (f *file) read() (err error) {
 	return nil
 }
 
-// change calls do with the users as they are in the file, to change them, and returns when they are
-// in the file, durable. Nobody else changes the file meanwhile. When do returns an error nothing is
-// written.
+// change calls do with the current users under an exclusive lock, and durably writes the result. If
+// do returns an error, nothing is written.
 func (f *file) change(ctx context.Context, do func(users map[string]*account) error) (err error) {
 	select {
 	case f.turn <- struct{}{}:

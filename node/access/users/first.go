@@ -5,18 +5,17 @@ import (
 	"errors"
 )
 
-// ErrAdministered says that somebody administers the node already, so that nobody becomes its first
-// administrator.
+// ErrAdministered means that the node already has an administrator.
 var ErrAdministered = errors.New("this node has an administrator already")
 
-// First is the first administrator of a node while he is made. Nothing of him is in the file until he has shown
-// with a code that he has the second factor.
+// First is a pending first administrator. Nothing is stored until they prove possession of the
+// second factor with a code.
 type First struct {
 	of *Accounts
 	u  *account
 }
 
-// Administered reports whether there is a user who administers.
+// Administered reports whether an enabled administrator exists.
 func (a *Accounts) Administered() (bool, error) {
 	t, err := a.file.current()
 	if err != nil {
@@ -25,7 +24,7 @@ func (a *Accounts) Administered() (bool, error) {
 	return unadministered(t.users) != nil, nil
 }
 
-// unadministered returns [ErrAdministered] if there is a user who administers.
+// unadministered returns [ErrAdministered] if an enabled administrator exists.
 func unadministered(users map[string]*account) error {
 	for _, u := range users {
 		if u.administers() {
@@ -35,9 +34,9 @@ func unadministered(users map[string]*account) error {
 	return nil
 }
 
-// PrepareFirst makes a password's hash and a second factor for a first administrator, who uses the web only. The errors
-// that are the caller's to handle are [ErrAdministered], [ErrUserExists], [ErrUserName], [ErrShortPassword],
-// [ErrPassword] and [ErrBusy].
+// PrepareFirst hashes the password and creates a TOTP secret for a web-only first administrator. It
+// may return [ErrAdministered], [ErrUserExists], [ErrUserName], [ErrShortPassword], [ErrPassword]
+// or [ErrBusy].
 func (a *Accounts) PrepareFirst(ctx context.Context, name, password string) (*First, error) {
 	t, err := a.file.current()
 	if err == nil {
@@ -73,8 +72,8 @@ func (f *First) Enrolment() (*Enrolment, error) {
 	return newEnrolment(f.of.opts.Issuer, f.u.Name, f.u.Second)
 }
 
-// Add makes the user, once a code of the second factor is right. The errors that are the caller's to handle are
-// [ErrBadCode], [ErrAdministered] and [ErrUserExists].
+// Add stores the user if code is valid. It may return [ErrBadCode], [ErrAdministered] or
+// [ErrUserExists].
 func (f *First) Add(ctx context.Context, code string) (User, error) {
 	step, err := f.u.Second.match(code, f.of.opts.Now())
 	if err != nil {

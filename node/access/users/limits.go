@@ -2,50 +2,48 @@ package users
 
 import "time"
 
-// Bounds on what a file may hold and on what may be asked at once.
+// Limits on the file's contents and on concurrent requests.
 const (
-	// MaxUsers is the greatest number of users.
+	// MaxUsers is the maximum number of users.
 	MaxUsers = 100_000
-	// MaxFile is the greatest length of the file in bytes: 640 for each of MaxUsers.
+	// MaxFile is the maximum file size in bytes, about 640 per user.
 	MaxFile = 64 << 20
-	// MaxName is the greatest length of a user's name in characters.
+	// MaxName is the maximum length of a user name in characters.
 	MaxName = 64
-	// MaxPassword is the greatest length of a password in bytes. The least is 1: the original's
-	// users have short ones.
+	// MaxPassword is the maximum length of a password in bytes. The minimum is 1, because users of
+	// the original server have short passwords.
 	MaxPassword = 1024
-	// MinWebPassword is the least length, in characters, of the password of who comes by the web.
+	// MinWebPassword is the minimum length of a password for web logins, in characters.
 	MinWebPassword = 12
-	// MaxTokens is the greatest number of tokens of a user.
+	// MaxTokens is the maximum number of tokens per user.
 	MaxTokens = 64
-	// MaxPrefixes is the greatest number of address prefixes from which a replicator may log in.
+	// MaxPrefixes is the maximum number of address prefixes per replicator.
 	MaxPrefixes = 64
 
-	// MaxHashing is how many passwords are hashed at once. Each takes 19 MiB while it lasts.
+	// MaxHashing is the number of passwords hashed concurrently. Each hash uses 19 MiB.
 	MaxHashing = 2
-	// MaxWaiting is how many more may wait for that; one more is refused with [ErrBusy]. A wait
-	// costs a few KiB.
+	// MaxWaiting is the length of the hashing queue; further requests get [ErrBusy]. A waiting
+	// request costs a few KiB.
 	MaxWaiting = 4096
 )
 
-// Limits of failed attempts. A limit begins after a burst of failures and then allows one more
-// attempt each time that its period has passed.
+// Rate limits on failed attempts. Each allows a burst of failures, and then one attempt per period.
 const (
-	// AddressBurst and AddressPeriod limit what one address may fail in all, whoever it says it is.
+	// AddressBurst and AddressPeriod limit failures from one address, across all user names.
 	AddressBurst  = 20
 	AddressPeriod = 3 * time.Second
-	// AttemptBurst and AttemptPeriod limit wrong passwords for one user: from all addresses from
-	// which he has not logged in together, and from each of those from which he has.
+	// AttemptBurst and AttemptPeriod limit wrong passwords for one user. Each of the user's known
+	// addresses has its own bucket, and all other addresses share one.
 	AttemptBurst  = 15
 	AttemptPeriod = 30 * time.Second
-	// CodeBurst and CodePeriod limit wrong codes for one user. Whoever tries codes knows the
-	// password already, so this limit locks nobody out by a stranger's doing, and can be strict:
-	// three of a million codes are good at a time.
+	// CodeBurst and CodePeriod limit wrong codes for one user. Trying a code requires the password,
+	// so strangers cannot cause a lockout and the limit can be strict. Three in a million codes are
+	// valid at any time.
 	CodeBurst  = 10
 	CodePeriod = 5 * time.Minute
 
-	// maxLimited is how many addresses, users and so on each table of limits remembers; see
-	// [limiter].
+	// maxLimited is the number of buckets in each [limiter].
 	maxLimited = 1 << 14
-	// maxKnown is how many addresses are remembered as a user's own.
+	// maxKnown is the number of known addresses kept per user.
 	maxKnown = 4
 )

@@ -7,18 +7,18 @@ import (
 	"slices"
 )
 
-// Authenticate checks the password of a user who comes by the original protocol. The errors that
-// are the caller's to handle are [ErrNoUser], also of a user with the flag [WebOnly],
-// [ErrBadPassword], [ErrDisabled] if the password is right, [ErrAddress] of a replicator whatever
-// the password, [*LimitedError] and [ErrBusy]. The first three take the same time.
+// Authenticate checks a password for a login over the original protocol. It may return [ErrNoUser]
+// (also for a [WebOnly] user), [ErrBadPassword], [ErrDisabled] (only if the password is right),
+// [ErrAddress] (for a replicator, whatever the password), [*LimitedError] or [ErrBusy]. The first
+// three take the same time.
 func (a *Accounts) Authenticate(ctx context.Context, name, password string, from netip.Addr) (User, error) {
 	return a.authenticate(ctx, name, password, from, byOriginal)
 }
 
-// way is how a user comes, and what that asks of him.
+// loginPolicy holds the rules for logging in through one interface.
 type way struct {
-	knows func(*account) bool  // reports whether there is such a user for those who come this way
-	may   func(*account) error // says why not, of a user whose password is right
+	knows func(*account) bool  // reports whether the account exists for this interface
+	may   func(*account) error // may reject an account whose password is right
 }
 
 var byOriginal = way{
@@ -41,7 +41,7 @@ func (a *Accounts) authenticate(ctx context.Context, name, password string, from
 		switch {
 		case err != nil:
 			return User{}, err
-		case now.Password != compared: // changed meanwhile, or hashed anew by another login
+		case now.Password != compared: // changed concurrently, or rehashed by another login
 			continue
 		}
 		if err := by.may(now); err != nil {
@@ -55,14 +55,14 @@ func (a *Accounts) authenticate(ctx context.Context, name, password string, from
 	}
 }
 
-// compare waits for a turn and compares a password. If it is right, it returns the hash that it was
-// compared with and, if that is outdated, a fresh one.
+// compare waits for a hashing slot and checks a password. On success it returns the stored hash
+// and, if that is outdated, a fresh one.
 func (a *Accounts) compare(ctx context.Context, name, password string, from netip.Addr, by way) (compared, fresh hash, err error) {
 	_, counts, err := a.claimed(name, from, by)
 	if err != nil {
 		return "", "", err
 	}
-	if wait := a.attempts.wait(counts, addressOf(from), a.opts.Now()); wait > 0 { // who is over a limit need not wait for a turn
+	if wait := a.attempts.wait(counts, addressOf(from), a.opts.Now()); wait > 0 { // reject without queueing for a slot
 		return "", "", &LimitedError{wait}
 	}
 	if err := a.turns.take(ctx); err != nil {
@@ -84,8 +84,8 @@ func (a *Accounts) compare(ctx context.Context, name, password string, from neti
 	return u.Password, fresh, nil
 }
 
-// claimed returns the user whom somebody claims to be, nil if there is none of that name, and
-// for whom a failure counts: not for a replicator, when it may not log in from there.
+// claimed returns the named account, or nil, and the user name to charge a failure to. A replicator
+// is not charged for attempts from unlisted addresses.
 func (a *Accounts) claimed(name string, from netip.Addr, by way) (u *account, counts string, err error) {
 	u, err = a.find(name)
 	if err != nil && !errors.Is(err, ErrNoUser) {
@@ -105,9 +105,9 @@ func (u *account) allows(from netip.Addr) bool {
 	return !u.Flags.Has(Replicator) || slices.ContainsFunc(u.From, func(p netip.Prefix) bool { return p.Contains(from.Unmap().WithZone("")) })
 }
 
-// compare checks a password, with as much work if there is no user, or one with the original's
-// cheap hash, as if there is one. If the password is right and its hash outdated it returns a
-// fresh one.
+// compare checks a password. It does the same work for an unknown user or a cheap legacy hash, so
+// timing reveals neither. If the password is right and its hash is outdated, it returns a fresh
+// hash.
 func compare(u *account, password string, from netip.Addr) (fresh hash, err error) {
 	switch {
 	case u == nil && checkPassword(password) != nil:
@@ -136,8 +136,7 @@ func compare(u *account, password string, from netip.Addr) (fresh hash, err erro
 
 var errChanged = errors.New("the password was changed meanwhile")
 
-// rehash puts a fresh hash of the same password in place of an outdated one. The login is good
-// without it.
+// rehash replaces an outdated hash. A failure does not affect the login.
 func (a *Accounts) rehash(ctx context.Context, u *account, fresh hash) {
 	err := a.change(ctx, u.Name, func(now *account) error {
 		if now.Password != u.Password {
@@ -151,10 +150,9 @@ func (a *Accounts) rehash(ctx context.Context, u *account, fresh hash) {
 	}
 }
 
-// VerifyCode checks a code of a user's second factor and uses it up. It is for users whose password
-// is right: nothing but the limit of codes holds up who guesses them. The errors that are the
-// caller's to handle are [ErrNoUser], [ErrDisabled], [ErrNotEnrolled], [ErrBadCode] and
-// [*LimitedError].
+// VerifyCode checks and consumes a TOTP code. Call it only after checking the password: the code
+// limit is its only protection against guessing. It may return [ErrNoUser], [ErrDisabled],
+// [ErrNotEnrolled], [ErrBadCode] or [*LimitedError].
 func (a *Accounts) VerifyCode(ctx context.Context, name, code string, from netip.Addr) error {
 	u, err := a.find(name)
 	if err != nil {
@@ -179,7 +177,7 @@ func (a *Accounts) VerifyCode(ctx context.Context, name, code string, from netip
 		return nil
 	}
 	copied := *u
-	if err = use(&copied); err == nil { // so that a wrong code does not cost a lock
+	if err = use(&copied); err == nil { // try a copy first, so that a wrong code takes no lock
 		err = a.change(ctx, u.Name, use)
 	}
 	if !errors.Is(err, ErrBadCode) {

@@ -16,21 +16,21 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// hash is what is kept of a password, in the PHC string format:
+// hash is a stored password hash in the PHC string format:
 //
 //	$argon2id$v=19$m=19456,t=2,p=1$<salt>$<key>   salt and key in base64 without padding
-//	$pyvserv$<salt>$<sha256hex(password + salt)>  as the original server keeps it
+//	$pyvserv$<salt>$<sha256hex(password + salt)>  imported from the original server
 type hash string
 
 func (hash) Format(f fmt.State, _ rune) { redact(f) }
 
-// importedHash begins the hashes that the original server made.
+// importedHash is the prefix of hashes from the original server.
 const importedHash = "$pyvserv$"
 
-// redact is what is printed of everything secret, whatever the verb.
+// redact prints the placeholder for a secret, whatever the verb.
 func redact(f fmt.State) { _, _ = f.Write([]byte("[redacted]")) }
 
-// work is what computing an argon2id key costs.
+// work holds the argon2id cost parameters.
 type work struct {
 	memory  uint32 // KiB
 	time    uint32 // passes
@@ -38,21 +38,21 @@ type work struct {
 }
 
 // recommendedWork is OWASP's first recommendation for argon2id. RFC 9106's second (64 MiB, 3
-// passes) takes four times as long; the original's clients log in anew for every record that they
+// passes) takes four times as long, and original clients log in again for every record they
 // replicate.
 var recommendedWork = work{memory: 19 << 10, time: 2, threads: 1}
 
-// todaysWork is what new hashes cost.
+// todaysWork is the cost of new hashes.
 var todaysWork = recommendedWork
 
-// CheapInTests makes new hashes cost next to nothing. Tests call it, which would wait for little else.
+// CheapInTests minimises the cost of new hashes, which would otherwise dominate test time.
 func CheapInTests() { todaysWork = work{memory: 64, time: 1, threads: 1} }
 
 const (
 	saltSize = 16
 	keySize  = 32
 
-	// Bounds on what a hash in the file may ask for.
+	// Limits on the parameters of a stored hash.
 	maxMemory  = 64 << 10
 	maxTime    = 16
 	maxThreads = 16
@@ -61,16 +61,16 @@ const (
 	maxKey     = 64
 )
 
-// parsedHash is a hash taken apart.
+// parsedHash is a decoded hash.
 type parsedHash struct {
-	work   // zero of the original's
+	work   // zero for a legacy hash
 	salt   []byte
 	key    []byte
 	legacy bool
 }
 
 var (
-	errHash  = errors.New("its password hash is damaged") // without the hash
+	errHash  = errors.New("its password hash is damaged") // must not include the hash
 	unpadded = base64.RawStdEncoding.Strict()
 )
 
@@ -93,16 +93,16 @@ func parseHash(h hash) (p parsedHash, err error) {
 		p.time < 1 || p.time > maxTime,
 		len(p.salt) < 8 || len(p.salt) > maxSalt,
 		len(p.key) < minKey || len(p.key) > maxKey,
-		p.text() != h: // there is one way to write it
+		p.text() != h: // require the canonical encoding
 		return p, errHash
 	}
 	return p, nil
 }
 
-// legacySalt is the length of the original's salts in hex digits.
+// legacySalt is the length of the original server's salts in hex digits.
 const legacySalt = 8
 
-// parseLegacy reads what the original keeps of a password: sha256hex(password + salt) + salt.
+// parseLegacy parses the original server's hash: sha256hex(password + salt) + salt.
 func parseLegacy(text string) (p parsedHash, err error) {
 	const digits = 2 * sha256.Size
 	if len(text) != digits+legacySalt || strings.Trim(text, "0123456789abcdef") != "" {
@@ -121,12 +121,12 @@ func (p *parsedHash) text() hash {
 		unpadded.EncodeToString(p.salt), unpadded.EncodeToString(p.key)))
 }
 
-// outdated reports whether the password should be hashed anew when it is next seen.
+// outdated reports whether the password should be rehashed at the next login.
 func (p *parsedHash) outdated() bool {
 	return p.legacy || p.work != todaysWork || len(p.salt) != saltSize || len(p.key) != keySize
 }
 
-// matches computes the password's key and compares.
+// matches reports whether password matches the hash, comparing in constant time.
 func (p *parsedHash) matches(password string) bool {
 	var key []byte
 	if p.legacy {
@@ -138,8 +138,8 @@ func (p *parsedHash) matches(password string) bool {
 	return subtle.ConstantTimeCompare(key, p.key) == 1
 }
 
-// key derives a key in a time that depends on the work alone. A password typed in any normalisation
-// form of Unicode is the same password (RFC 8265, §4.2).
+// key derives a key, in a time that depends only on w. The password is normalised to NFC first (RFC
+// 8265, §4.2).
 func (w work) key(password string, salt []byte, size uint32) []byte {
 	return argon2.IDKey([]byte(norm.NFC.String(password)), salt, w.time, w.memory, w.threads, size)
 }
@@ -159,7 +159,7 @@ func checkPassword(password string) error {
 	return nil
 }
 
-// turns lets few hash at once.
+// hashSlots is a semaphore with a bounded queue that limits concurrent hashing.
 type turns struct {
 	slots   chan struct{}
 	waiting atomic.Int64
@@ -167,7 +167,7 @@ type turns struct {
 
 func newTurns() *turns { return &turns{slots: make(chan struct{}, MaxHashing)} }
 
-// take waits for a turn, which must be given back. The error is the context's or [ErrBusy].
+// take acquires a slot, which giveBack releases. It returns the context's error or [ErrBusy].
 func (t *turns) take(ctx context.Context) error {
 	if t.waiting.Add(1) > MaxWaiting {
 		t.waiting.Add(-1)

@@ -7,23 +7,23 @@ import (
 	"strings"
 )
 
-// Roles are the set of what a user may do in the name of the party that runs the node. None of them
-// implies another: whoever keeps the users may not, for that, run elections. A user without any may
-// still write what carries no authority.
+// Roles is a set of permissions to act in the name of the node's party. No role implies another: an
+// admin, for example, cannot run elections. A user without roles can still write records that carry
+// no authority.
 type Roles uint8
 
-// The roles. [Admin] and [Pusher] are the flags [Administrator] and [Replicator], which the
-// original protocol knows; the file says them there, and the others beside them.
+// The roles. [Admin] and [Pusher] are stored as the original protocol's flags [Administrator] and
+// [Replicator]; the others are stored separately.
 const (
-	Admin     Roles = 1 << iota // keeps the users and the server
+	Admin     Roles = 1 << iota // manages users and the server
 	Officer                     // runs elections: ballots, the roll, opening and closing
-	Desk                        // casts for voters who come to a desk
+	Desk                        // casts votes for voters at a desk
 	Treasurer                   // keeps books
 	Pusher                      // "replicator": a server that pushes records here
 
 	noRoles     Roles = 0
 	allRoles          = Admin | Officer | Desk | Treasurer | Pusher
-	grantable         = Officer | Desk | Treasurer // what [User.Granted] may hold
+	grantable         = Officer | Desk | Treasurer // the roles that [User.Granted] may contain
 	flaggedRole       = Admin | Pusher
 )
 
@@ -32,7 +32,7 @@ var roleNames = []string{"admin", "officer", "desk", "treasurer", "replicator"}
 // RoleNames returns the names of all roles.
 func RoleNames() []string { return append([]string(nil), roleNames...) }
 
-// ParseRole returns the role of a name, or an error that wraps [ErrRoles].
+// ParseRole returns the named role, or an error that wraps [ErrRoles].
 func ParseRole(name string) (Roles, error) {
 	for i, known := range roleNames {
 		if name == known {
@@ -42,7 +42,7 @@ func ParseRole(name string) (Roles, error) {
 	return noRoles, fmt.Errorf("%w: there is no role %q", ErrRoles, clipName(name))
 }
 
-// clipName keeps an error short, whatever was asked.
+// clipName truncates a name for use in an error.
 func clipName(name string) string {
 	if r := []rune(name); len(r) > MaxName {
 		return string(r[:MaxName]) + "…"
@@ -50,13 +50,13 @@ func clipName(name string) string {
 	return name
 }
 
-// Has reports whether all of some roles are in the set.
+// Has reports whether r contains all of roles.
 func (r Roles) Has(roles Roles) bool { return r&roles == roles }
 
-// Any reports whether at least one of some roles is in the set.
+// Any reports whether r contains any of roles.
 func (r Roles) Any(roles Roles) bool { return r&roles != 0 }
 
-// Names returns the names of the roles, in a fixed order; none is an empty list.
+// Names returns the role names in a fixed order. The result is never nil.
 func (r Roles) Names() []string {
 	names := []string{}
 	for i, name := range roleNames {
@@ -67,7 +67,7 @@ func (r Roles) Names() []string {
 	return names
 }
 
-// String returns the names with commas between them, "none" for none.
+// String returns the comma-separated role names, or "none".
 func (r Roles) String() string {
 	if r&allRoles == 0 {
 		return "none"
@@ -99,7 +99,7 @@ func (r *Roles) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// Roles returns all roles of the user: those that his flags are, and those that he was granted.
+// Roles returns the user's granted roles, plus those implied by their flags.
 func (u User) Roles() Roles {
 	roles := u.Granted
 	if u.Flags.Has(Administrator) {
@@ -111,10 +111,10 @@ func (u User) Roles() Roles {
 	return roles
 }
 
-// ChangeRoles gives roles to a user and takes others away, and returns him as he is then. What he
-// began ends if he lost one; whoever serves him asks for his roles each time, so a new one needs no
-// new login. The errors that are the caller's to handle are [ErrNoUser] and [ErrRoles]. An account is made as a replicator,
-// bound to addresses, and stays one: that role is neither given nor taken.
+// ChangeRoles grants and revokes roles, and returns the updated user. Losing a role ends the user's
+// sessions. Gaining one needs no new login, because servers check roles on every request. The
+// replicator role is fixed when the account is created. ChangeRoles may return [ErrNoUser] or
+// [ErrRoles].
 func (a *Accounts) ChangeRoles(ctx context.Context, name string, give, take Roles) (changed User, err error) {
 	switch {
 	case give&take != 0:
@@ -149,7 +149,7 @@ func (a *Accounts) ChangeRoles(ctx context.Context, name string, give, take Role
 	return changed, err
 }
 
-// checkRoles refuses roles that do not go together.
+// checkRoles rejects invalid combinations of roles.
 func (u *account) checkRoles() error {
 	if u.Flags.Has(Replicator) && u.Flags.Has(Administrator) {
 		return fmt.Errorf("%w: a replicator cannot be an administrator", ErrRoles)

@@ -25,33 +25,33 @@ import (
 const (
 	stepSeconds    = 30 // RFC 6238, §4.1
 	codeDigits     = otp.DigitsSix
-	codeSkew       = 1  // steps before and after
+	codeSkew       = 1  // steps accepted on either side of the current one
 	secretSize     = 20 // bytes, as RFC 4226, §4 recommends
-	minSecret      = 10 // bytes, what may be in the file
+	minSecret      = 10 // bytes; limits for a stored secret
 	maxSecret      = 64
 	maxIssuer      = 32 // characters
 	pixelsByModule = 8
 )
 
-// secondFactor is what the file has of a user's second factor.
+// secondFactor is a user's stored TOTP state.
 type secondFactor struct {
 	Secret secret `json:"secret"`
-	// Shown is set when the image was handed out to the user, or a code has proved that he has it.
+	// Shown is set once the user has received the QR code or used a valid code.
 	Shown bool `json:"shown,omitempty"`
-	// LastStep is the step of the newest code that was used; it and those before are used up.
+	// LastStep is the time step of the last accepted code. Codes up to that step are rejected.
 	LastStep int64 `json:"last_step,omitempty"`
 }
 
 func (secondFactor) Format(f fmt.State, _ rune) { redact(f) }
 
-// secret is a second factor's secret in base32 without padding.
+// secret is a TOTP secret in unpadded base32.
 type secret string
 
 func (secret) Format(f fmt.State, _ rune) { redact(f) }
 
 var (
 	secretText = base32.StdEncoding.WithPadding(base32.NoPadding)
-	errSecret  = errors.New("its second factor is damaged") // without the secret
+	errSecret  = errors.New("its second factor is damaged") // must not include the secret
 )
 
 func newSecret() secret {
@@ -68,7 +68,7 @@ func (s *secondFactor) bytes() ([]byte, error) {
 	return raw, nil
 }
 
-// stepOf returns the step that a moment lies in (RFC 6238, §4.2).
+// stepOf returns the time step that contains t (RFC 6238, §4.2).
 func stepOf(t time.Time) int64 { return t.Unix() / stepSeconds }
 
 // code returns the code of a step.
@@ -76,10 +76,10 @@ func (s *secondFactor) code(step int64) (string, error) {
 	return hotp.GenerateCodeCustom(string(s.Secret), uint64(step), hotp.ValidateOpts{Digits: codeDigits, Algorithm: otp.AlgorithmSHA1})
 }
 
-// match returns the step of a code that counts now, or [ErrBadCode]. All steps are tried in all
-// cases.
+// match returns the step of a currently valid code, or [ErrBadCode]. It always tries every step, to
+// run in constant time.
 func (s *secondFactor) match(code string, now time.Time) (int64, error) {
-	code = strings.ReplaceAll(code, " ", "") // applications show two groups of three
+	code = strings.ReplaceAll(code, " ", "") // apps show two groups of three digits
 	found := int64(-1)
 	for step := stepOf(now) - codeSkew; step <= stepOf(now)+codeSkew; step++ {
 		want, err := s.code(max(0, step))
@@ -96,8 +96,7 @@ func (s *secondFactor) match(code string, now time.Time) (int64, error) {
 	return found, nil
 }
 
-// Enrolment is a user's second factor, to be shown to that user and nobody else. It prints as
-// nothing.
+// Enrolment is a user's TOTP secret, to be shown only to that user. It is redacted when printed.
 type Enrolment struct {
 	user string
 	key  *otp.Key
@@ -125,20 +124,20 @@ func (Enrolment) Format(f fmt.State, _ rune) { redact(f) }
 // LogValue implements [slog.LogValuer].
 func (Enrolment) LogValue() slog.Value { return slog.StringValue("[redacted]") }
 
-// User returns whose second factor it is.
+// User returns the user's name.
 func (e *Enrolment) User() string { return e.user }
 
-// Secret returns the secret in base32, to be typed where no image can be read.
+// Secret returns the secret in base32, for manual entry.
 func (e *Enrolment) Secret() string { return e.key.Secret() }
 
-// URI returns what the QR code holds: an otpauth URI, as authenticator applications read it.
+// URI returns the otpauth URI that the QR code contains.
 func (e *Enrolment) URI() string { return e.key.URL() }
 
-// QR returns the modules of the QR code, row by row, true for a dark one. The light margin, four
-// modules wide, is left to whoever draws it.
+// QR returns the QR code's modules by row; true is dark. The caller adds the four-module quiet
+// zone.
 func (e *Enrolment) QR() ([][]bool, error) { return qr.Modules(e.URI()) }
 
-// PNG returns the QR code as an image with its margin, of a few kilobytes at most.
+// PNG returns the QR code, with its quiet zone, as an image of a few kilobytes at most.
 func (e *Enrolment) PNG() ([]byte, error) {
 	rows, err := e.QR()
 	if err != nil {
@@ -161,7 +160,7 @@ func (e *Enrolment) PNG() ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// IsPNG reports whether a file is a QR code as [Enrolment.PNG] draws it.
+// IsPNG reports whether file looks like an image from [Enrolment.PNG].
 func IsPNG(file io.Reader) bool {
 	drawn, err := png.DecodeConfig(file)
 	if err != nil || drawn.Width != drawn.Height || drawn.Width%pixelsByModule != 0 {
@@ -169,5 +168,5 @@ func IsPNG(file io.Reader) bool {
 	}
 	colours, ok := drawn.ColorModel.(color.Palette)
 	modules := drawn.Width/pixelsByModule - 2*qr.Quiet
-	return ok && len(colours) == 2 && modules >= 21 && modules%4 == 1 // as every QR code
+	return ok && len(colours) == 2 && modules >= 21 && modules%4 == 1 // a valid QR code size
 }

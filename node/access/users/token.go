@@ -13,18 +13,17 @@ import (
 	"time"
 )
 
-// Token is what a program logs in with as a user, by the API of the pages. It has the user's roles as
-// they are at each request.
+// Token is an API token, with which a program acts as a user. It has the user's roles at the time
+// of each request.
 type Token struct {
-	ID       string    `json:"id"`   // names it; it is no secret
-	User     string    `json:"user"` // whose it is
+	ID       string    `json:"id"`   // public identifier
+	User     string    `json:"user"` // the owner
 	Made     time.Time `json:"made"`
 	Ends     time.Time `json:"ends"`
 	ReadOnly bool      `json:"read_only,omitempty"`
 }
 
-// token is what the file has of a token. Its secret has 130 random bits, so one round of SHA-256
-// keeps it.
+// token is a stored API token. Its secret has 130 random bits, so a plain SHA-256 protects it.
 type token struct {
 	ID       string    `json:"id"`
 	Hash     tokenHash `json:"hash"`
@@ -44,7 +43,7 @@ func hashToken(text string) tokenHash {
 }
 
 const (
-	// tokenPrefix begins the text of tokens, so that those who search for lost secrets know it.
+	// tokenPrefix starts every token, so that secret scanners can recognise it.
 	tokenPrefix = "pyvnode_"
 	tokenID     = 10 // characters of 5 bits
 )
@@ -60,9 +59,9 @@ func (t *token) check() error {
 	return nil
 }
 
-// AddToken makes a token for a user, good for some time, and returns its text, which is kept nowhere.
-// Tokens that have ended are forgotten. The errors that are the caller's to handle are [ErrNoUser],
-// those of [User.MayEnter], and [ErrTooManyTokens].
+// AddToken creates a token that is valid for life, and returns its text, which is not stored. It
+// also deletes the user's expired tokens. It may return [ErrNoUser], [ErrTooManyTokens] or an error
+// from [User.MayEnter].
 func (a *Accounts) AddToken(ctx context.Context, name string, life time.Duration, readOnly bool) (t Token, text string, err error) {
 	id := rand.Text()[:tokenID]
 	text = tokenPrefix + id + "_" + rand.Text()
@@ -86,7 +85,7 @@ func (a *Accounts) AddToken(ctx context.Context, name string, life time.Duration
 	return t, text, nil
 }
 
-// Tokens returns the tokens of all users, in the order of their names.
+// Tokens returns all tokens, sorted by user name.
 func (a *Accounts) Tokens(context.Context) ([]Token, error) {
 	t, err := a.file.current()
 	if err != nil {
@@ -101,8 +100,7 @@ func (a *Accounts) Tokens(context.Context) ([]Token, error) {
 	return all, nil
 }
 
-// RevokeToken makes a token worth nothing, and returns what it was. The error that is the caller's to
-// handle is [ErrNoToken].
+// RevokeToken deletes a token and returns it. It may return [ErrNoToken].
 func (a *Accounts) RevokeToken(ctx context.Context, id string) (revoked Token, err error) {
 	err = a.file.change(ctx, func(users map[string]*account) error {
 		for name, old := range users {
@@ -121,8 +119,8 @@ func (a *Accounts) RevokeToken(ctx context.Context, id string) (revoked Token, e
 	return revoked, err
 }
 
-// ByToken returns the user who has a token, and the token. The errors that are the caller's to handle
-// are [ErrNoToken], also of one that has ended, and those of [User.MayEnter].
+// ByToken authenticates a token's text, and returns its user and the token. It may return
+// [ErrNoToken] (also for an expired token) or an error from [User.MayEnter].
 func (a *Accounts) ByToken(_ context.Context, text string) (User, Token, error) {
 	t, err := a.file.current()
 	if err != nil {

@@ -13,7 +13,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Flags say what a user is. The first three are the original's bits (docs/original-protocol.md §5).
+// Flags describe an account's type and state. The first three bits are the original server's
+// (docs/original-protocol.md §5).
 type Flags uint8
 
 // The flags of a user.
@@ -24,17 +25,16 @@ const (
 	// Replicator is a restricted account for servers that push records here: it logs in from listed
 	// addresses only, and has no second factor.
 	Replicator Flags = 8
-	// WebOnly keeps a user from the original protocol, whose logins can be overheard: to it there is
-	// no such user.
+	// WebOnly hides the user from the original protocol, whose logins can be eavesdropped on.
 	WebOnly Flags = 16
 
 	allFlags = Initial | Administrator | Disabled | Replicator | WebOnly
 )
 
-// Has reports whether all of some flags are set.
+// Has reports whether all of flags are set.
 func (f Flags) Has(flags Flags) bool { return f&flags == flags }
 
-// String returns the names of the flags with commas between them, "user" for none.
+// String returns the comma-separated flag names, or "user" if none is set.
 func (f Flags) String() string {
 	var names []string
 	for i, name := range []string{"initial", "administrator", "disabled", "replicator", "web-only"} {
@@ -51,7 +51,7 @@ func (f Flags) String() string {
 	return strings.Join(names, ",")
 }
 
-// check refuses flags that do not go together.
+// check rejects invalid combinations of flags and address prefixes.
 func (f Flags) check(from []netip.Prefix) error {
 	switch {
 	case f&^allFlags != 0:
@@ -75,28 +75,28 @@ func (f Flags) check(from []netip.Prefix) error {
 	return nil
 }
 
-// User is what others get to know of a user.
+// User is the public view of an account, without secrets.
 type User struct {
 	Name     string
 	Flags    Flags
 	Enrolled bool           // has a second factor
-	Proven   bool           // has used a code of it
-	Imported bool           // has the password of an original server, and has not logged in since
-	From     []netip.Prefix // of a replicator: where it may log in from
+	Proven   bool           // has used a TOTP code
+	Imported bool           // still has the password hash from an original server
+	From     []netip.Prefix // the addresses a replicator may log in from
 	Granted  Roles          // [Officer], [Desk] and [Treasurer]; see [User.Roles] for all
-	// Generation is another number whenever the password, the second factor or the flags were changed,
-	// a role was taken away, or the user was deleted and made anew. Whoever serves a user who logged in
-	// compares it before each thing that is done for him.
+	// Generation changes when the password, second factor or flags change, a role is revoked, or
+	// the user is deleted and recreated. Servers compare it on every request to invalidate old
+	// sessions.
 	Generation uint64
 }
 
-// NormalName returns the one form of a user's name, or an error that wraps [ErrUserName] and says
-// what is wrong with it.
+// NormalName returns the canonical form of a user name, or a descriptive error that wraps
+// [ErrUserName].
 func NormalName(name string) (string, error) {
 	refuse := func(format string, args ...any) (string, error) {
 		return "", fmt.Errorf("%w: %s", ErrUserName, fmt.Sprintf(format, args...))
 	}
-	if len(name) > 4*utf8.UTFMax*MaxName { // before normalising costs anything; longer ones do not get short enough
+	if len(name) > 4*utf8.UTFMax*MaxName { // too long even after normalising, so skip that cost
 		return refuse("longer than %d characters", MaxName)
 	}
 	if !utf8.ValidString(name) || strings.ContainsRune(name, utf8.RuneError) {
@@ -127,16 +127,16 @@ const (
 	zwj  = '\u200d'
 )
 
-// account is a user as the file has him. Once in a table it is never changed, but replaced.
+// account is a stored user. It is immutable once it is in a table.
 type account struct {
 	Name     string         `json:"name"`
 	Flags    Flags          `json:"flags"`
 	Password hash           `json:"password"`
 	From     []netip.Prefix `json:"from,omitempty"`
 	Second   *secondFactor  `json:"second_factor,omitempty"`
-	Granted  Roles          `json:"roles,omitempty"` // those that Flags do not say
+	Granted  Roles          `json:"roles,omitempty"` // roles not implied by Flags
 	Tokens   []token        `json:"tokens,omitempty"`
-	// Generation is that of [User]; 0 of a user whom an earlier version made.
+	// Generation is as in [User]. It is 0 for users created by an earlier version.
 	Generation uint64 `json:"generation,omitempty"`
 }
 
@@ -144,9 +144,9 @@ func (u *account) user() User {
 	return User{Name: u.Name, Flags: u.Flags, Enrolled: u.Second != nil, Proven: u.Second != nil && u.Second.LastStep > 0, Imported: strings.HasPrefix(string(u.Password), importedHash), From: slices.Clone(u.From), Granted: u.Granted, Generation: u.Generation}
 }
 
-// renew ends what a user began as who he was until now. The number is random, so that it is another
-// one also where a user is made anew, or the file is put back from a backup; below 2^53, so that
-// any program that edits the file keeps it exactly.
+// renew invalidates the user's sessions by changing Generation. The value is random, so that it
+// also differs after the user is recreated or the file is restored from a backup. It stays below
+// 2^53, so that any JSON tool preserves it.
 func (u *account) renew() {
 	before := u.Generation
 	for u.Generation == before {
@@ -156,10 +156,10 @@ func (u *account) renew() {
 	}
 }
 
-// administers reports whether the user can log in and administer.
+// administers reports whether the user is an enabled administrator.
 func (u *account) administers() bool { return u.Flags.Has(Administrator) && !u.Flags.Has(Disabled) }
 
-// check refuses an account that no version of this package writes.
+// check validates a stored account.
 func (u *account) check() error {
 	if name, err := NormalName(u.Name); err != nil || name != u.Name {
 		return fmt.Errorf("%q is not a user name in its normal form", u.Name)

@@ -6,15 +6,14 @@ import (
 	"unicode/utf8"
 )
 
-// byWeb asks more of a user than the original protocol does.
+// byWeb is the policy for web logins, which is stricter than the original protocol's.
 var byWeb = way{
 	knows: func(*account) bool { return true },
 	may:   func(u *account) error { return u.user().MayEnter() },
 }
 
-// MayEnter says why a user is not let in by the web, whatever password he gives; nil if he is. The
-// errors are [ErrDisabled], [ErrNoSecondFactor] of a replicator, [ErrImportedPassword] and
-// [ErrNotEnrolled].
+// MayEnter returns an error if the user cannot log in on the web with any password: [ErrDisabled],
+// [ErrNoSecondFactor] for a replicator, [ErrImportedPassword] or [ErrNotEnrolled].
 func (u User) MayEnter() error {
 	switch {
 	case u.Flags.Has(Disabled):
@@ -29,7 +28,7 @@ func (u User) MayEnter() error {
 	return nil
 }
 
-// CheckWebPassword refuses a password that is too short for the web, with [ErrShortPassword].
+// CheckWebPassword returns [ErrShortPassword] if password is too short for web logins.
 func CheckWebPassword(password string) error {
 	if utf8.RuneCountInString(password) < MinWebPassword {
 		return ErrShortPassword
@@ -37,9 +36,9 @@ func CheckWebPassword(password string) error {
 	return nil
 }
 
-// Enter checks the password and the code of a user who comes by the web. The errors that are the
-// caller's to handle are those of [Accounts.Authenticate] and, once the password is right, those of
-// [User.MayEnter], [ErrShortPassword] and [ErrBadCode]. A stranger should not learn which it was.
+// Enter checks the password and TOTP code of a web login. It returns the errors of
+// [Accounts.Authenticate] and, if the password is right, those of [User.MayEnter],
+// [ErrShortPassword] or [ErrBadCode]. Callers should not reveal which one occurred.
 func (a *Accounts) Enter(ctx context.Context, name, password, code string, from netip.Addr) (User, error) {
 	u, err := a.authenticate(ctx, name, password, from, byWeb)
 	if err != nil {

@@ -1,5 +1,5 @@
-// Package garbledtest makes nodes whose ledgers have elections and books, and much that is neither: fields are
-// missing or have the values of others, and texts are made to get out of a page or a terminal.
+// Package garbledtest creates nodes whose ledgers mix valid elections and books with malformed
+// records: fields are missing or swapped, and texts attempt HTML and terminal injection.
 //
 // This package is internal to pyvnode, and can change with every release.
 package garbledtest
@@ -25,13 +25,13 @@ import (
 	"pyvnode/node"
 )
 
-// Texts are what people put wherever they may write something.
+// Texts are hostile values for free-text fields.
 var Texts = []string{
 	`<script>alert(1)</script>`, `"><img src=x onerror=alert(2)>`, `' onmouseover='alert(3)`, `javascript:alert(4)`, `{{.}}</title><svg onload=alert(5)>`,
 	"paid \u202e001\u202c \u2066x", "=1+1", "../../x", "a\tb\nc\x1b[2J", "", "Roof", "%s%d", "Ünïcode, \"quoted\"; and 'so'",
 }
 
-// world is a ledger that is written.
+// world is a ledger under construction.
 type world struct {
 	*rand.Rand
 	tb      testing.TB
@@ -43,8 +43,8 @@ type world struct {
 	entries []*ledger.Entry
 }
 
-// New makes the data directory of a node, with a ledger that follows from a seed: some ballots and books in the
-// logs of four parties, of which this node is the first and has the most to do.
+// New creates a data directory with a ledger generated from seed: ballots and books in the logs of
+// four parties. This node is the first party and writes the most.
 func New(tb testing.TB, dir string, seed uint64) {
 	tb.Helper()
 	names := []string{"alice", "bob", "carol", "dave"}
@@ -74,7 +74,8 @@ func New(tb testing.TB, dir string, seed uint64) {
 	w.must(d.Close())
 }
 
-// write stores a record in somebody's log, mostly as it is. What cannot even be made is left out.
+// write appends a record, occasionally garbled, to the log of party who. If err is not nil, it
+// writes nothing.
 func (w *world) write(who int, kind string, payload *record.Dict, err error) (record.ContentID, ledger.Hash) {
 	w.tb.Helper()
 	if err != nil {
@@ -111,17 +112,17 @@ func (w *world) must(err error) {
 	}
 }
 
-// nothing is the ID of no record.
+// nothing returns an ID that matches no record.
 func (w *world) nothing() record.ContentID { return sha256.Sum256(fmt.Append(nil, w.Uint64())) }
 
 func (w *world) text() string { return Texts[w.IntN(len(Texts))] }
 
-// some returns somebody, mostly the first.
+// some returns a random party, usually the first.
 func (w *world) some() int { return w.IntN(len(w.keys)) * w.IntN(2) }
 
 func (w *world) chance(percent int) bool { return w.IntN(100) < percent }
 
-// ballot holds an election, or a part of one.
+// ballot writes an election, which may be unfinished.
 func (w *world) ballot(registrar int) {
 	d := &election.Definition{Registrar: w.logs[registrar].Origin, Title: w.text(), UUID: fmt.Sprint("u", w.IntN(3)), Overwrite: w.IntN(4) - 1, Contact: w.text(),
 		Voters: []election.Voters{election.ByBoth, election.ByBoth, election.ByCard, election.ByDesk}[w.IntN(4)], Weights: w.chance(50), Late: w.chance(50), Original: w.chance(50)}
@@ -141,7 +142,7 @@ func (w *world) ballot(registrar int) {
 		d.Questions = append(d.Questions, q)
 	}
 	payload, err := d.Payload()
-	if err != nil { // a text that no ballot may have
+	if err != nil { // the text is invalid in a ballot
 		d.Title, d.Contact = "Roof", ""
 		payload, err = d.Payload()
 	}
@@ -169,7 +170,7 @@ func (w *world) ballot(registrar int) {
 
 type voter struct {
 	election.Registration
-	key ed25519.PrivateKey // nil if a desk acts for him
+	key ed25519.PrivateKey // nil for a desk voter
 }
 
 func (w *world) register(registrar int, d *election.Definition, i int) *voter {
@@ -216,7 +217,7 @@ func (w *world) vote(d *election.Definition, v *voter, n uint64) {
 	w.write(w.some(), election.KindVote, payload, err)
 }
 
-// end closes a ballot, and lets all state a result.
+// end closes a ballot, and has every party state a result.
 func (w *world) end(registrar int, d *election.Definition) {
 	payload, err := election.OfficerPayload(election.ActionClosing, d.ID)
 	_, closing := w.write(registrar, election.KindBallot, payload, err)
@@ -234,7 +235,7 @@ func (w *world) end(registrar int, d *election.Definition) {
 	}
 }
 
-// original writes what programs of the original do.
+// original writes records like those of the original programs.
 func (w *world) original() {
 	for range 5 {
 		w.write(w.some(), election.KindVote, ledgertest.Texts("name", w.text(), "buuid", "u1", "nuuid", "v1", "uuid", w.text(), "vprim", w.text()), nil)
@@ -243,7 +244,7 @@ func (w *world) original() {
 	}
 }
 
-// book keeps a book for some days.
+// book writes a book with several days of transactions.
 func (w *world) book(writer int) {
 	const dollars = book.Asset("USD/2")
 	d := &book.Definition{Writer: w.logs[writer].Origin, Title: w.text(), Trustees: []ledger.Origin{w.logs[1].Origin, w.logs[2].Origin}}
@@ -297,7 +298,7 @@ func (w *world) book(writer int) {
 		case book.Opening:
 			t.Moves[0].From = accounts[book.Equity]
 		}
-		if _, err := book.Payload(id, t); err != nil { // only some types and texts may have all this
+		if _, err := book.Payload(id, t); err != nil { // only some types and texts allow all these fields
 			t.Ref, t.Category, t.Purpose, t.Donor, t.Recipient, t.Promise = fmt.Sprint("r", i), "poor", "food", "", "", nil
 		}
 		last = write(writer, t)

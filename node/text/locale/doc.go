@@ -1,12 +1,13 @@
-// Package locale has the languages of voters and donors: their texts, and how each writes dates and
+// Package locale localises pages and letters for voters and donors: translated messages, dates and
 // numbers.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Read] reads catalogues: files texts/NAME.LANGUAGE.json, in which keys begin with NAME. Forms of plurals, and
-// how dates and numbers look, come from the Unicode CLDR by libraries. Digits are always 0 to 9, as in IDs and files.
+// [Read] loads message catalogues from files named texts/NAME.LANGUAGE.json, whose keys start with
+// NAME. Plural rules and date and number formats come from the Unicode CLDR, through libraries.
+// Digits are always 0 to 9, as in IDs and files.
 //
-//	locale.go  the languages
+//	locale.go  the supported languages
 //	format.go  dates and numbers
-//	texts.go   texts, with values in them
+//	texts.go   messages with placeholders
 package locale

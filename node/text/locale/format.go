@@ -14,14 +14,14 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Format writes dates and numbers as one language does.
+// Format formats dates and numbers for one language.
 type Format struct {
 	tag      language.Tag
 	printer  *message.Printer
 	calendar locales.Translator
 }
 
-// FormatOf returns the format of one of the [Languages]; others write dates as the default one does.
+// FormatOf returns the format for tag. Unsupported languages use the default language's dates.
 func FormatOf(tag language.Tag) *Format {
 	latin, err := tag.SetTypeForKey("nu", "latn")
 	if err != nil {
@@ -36,15 +36,15 @@ func FormatOf(tag language.Tag) *Format {
 	return f
 }
 
-// marks of direction would be hidden characters in a page. Digits have theirs by themselves.
+// marks removes bidi marks, which pages would flag as hidden characters. Digits need none.
 var marks = strings.NewReplacer("\u200e", "", "\u200f", "", "\u061c", "")
 
 func (f *Format) write(n number.Formatter) string { return marks.Replace(f.printer.Sprint(n)) }
 
-// Number writes a number.
+// Number formats a number.
 func (f *Format) Number(n any) string { return f.write(number.Decimal(n)) }
 
-// Percent writes a part of a whole in percent, with one decimal, so that shares stand below each other.
+// Percent formats part/whole as a percentage, always with one decimal so that columns align.
 func (f *Format) Percent(part, whole int64) string {
 	if whole == 0 {
 		return "—"
@@ -52,10 +52,11 @@ func (f *Format) Percent(part, whole int64) string {
 	return f.write(number.Percent(float64(problem.Tenths(part, whole))/1000, number.Scale(1)))
 }
 
-// exact are amounts that a float64 holds without loss.
+// exact matches amounts that survive a round trip through float64.
 var exact = regexp.MustCompile(`^-?([0-9]{1,12}(\.[0-9]{1,3})?|[0-9]{1,10}\.[0-9]{4,5})$`)
 
-// Amount writes an amount, which has as many decimals as the text has. Longer ones stay as they are.
+// Amount formats a decimal amount, keeping its number of decimals. Amounts too long for a float64
+// are returned unchanged.
 func (f *Format) Amount(text string) string {
 	value, err := strconv.ParseFloat(text, 64)
 	if err != nil || !exact.MatchString(text) {
@@ -65,24 +66,24 @@ func (f *Format) Amount(text string) string {
 	return f.write(number.Decimal(value, number.Scale(len(decimals))))
 }
 
-// Day writes a date, such as 24 December 2026.
+// Day formats a long date, such as 24 December 2026.
 func (f *Format) Day(at time.Time) string { return f.calendar.FmtDateLong(at) }
 
-// Date writes a date for a table, such as 24 Dec 2026.
+// Date formats a short date for tables, such as 24 Dec 2026.
 func (f *Format) Date(at time.Time) string { return marks.Replace(f.calendar.FmtDateMedium(at)) }
 
-// Month writes a month and its year, such as Dec 2026.
+// Month formats a month and year, such as Dec 2026.
 func (f *Format) Month(at time.Time) string {
 	return f.calendar.MonthAbbreviated(at.Month()) + " " + strconv.Itoa(at.Year())
 }
 
-// Weekday writes the day of the week, such as Thu.
+// Weekday formats the day of the week, such as Thu.
 func (f *Format) Weekday(at time.Time) string { return f.calendar.WeekdayAbbreviated(at.Weekday()) }
 
-// Clock writes a time of the day with its seconds.
+// Clock formats the time of day, with seconds.
 func (f *Format) Clock(at time.Time) string { return f.calendar.FmtTimeMedium(at) }
 
-// Time writes a date and a time in its zone, which may have a name; otherwise the difference to UTC stands there.
+// Time formats a date and time, followed by zone or, if that is empty, the UTC offset.
 func (f *Format) Time(at time.Time, zone string) string {
 	comma := ", "
 	if Direction(f.tag) == "rtl" {
@@ -94,7 +95,7 @@ func (f *Format) Time(at time.Time, zone string) string {
 	return f.Day(at) + comma + f.calendar.FmtTimeShort(at) + " " + zone
 }
 
-// When writes a time of RFC 3339, likewise; what is no time stays as it is.
+// When is like Time for an RFC 3339 string. Invalid input is returned unchanged.
 func (f *Format) When(text, zone string) string {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {

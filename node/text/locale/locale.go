@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/language"
 )
 
-// spoken are the languages, the default one first, with what each calls itself.
+// spoken lists the supported languages with their native names, the default first.
 var spoken = []struct {
 	tag           language.Tag
 	name, english string
@@ -38,7 +38,7 @@ func Languages() []language.Tag {
 	return tags
 }
 
-// Name returns what one of the [Languages] calls itself; empty for others.
+// Name returns the native name of a supported language, or "".
 func Name(tag language.Tag) string {
 	for _, s := range spoken {
 		if s.tag == tag {
@@ -48,7 +48,7 @@ func Name(tag language.Tag) string {
 	return ""
 }
 
-// Find finds one of the [Languages] by its tag, such as de or de-AT, by what it calls itself, or by its English name.
+// Find looks up a supported language by its tag (such as de or de-AT), native name or English name.
 func Find(text string) (language.Tag, bool) {
 	text = strings.TrimSpace(text)
 	base, _, _ := strings.Cut(strings.ReplaceAll(text, "_", "-"), "-")
@@ -60,14 +60,13 @@ func Find(text string) (language.Tag, bool) {
 	return language.Und, false
 }
 
-// Spoken returns one of the [Languages] by its tag; none for a text that names no language, or one that only other
-// releases have.
+// Spoken returns the supported language for tag, or [language.Und] if this release has none.
 func Spoken(tag string) language.Tag {
 	found, _ := Find(tag)
 	return found
 }
 
-// Names returns what the [Languages] call themselves, with their tags, for who may choose one.
+// Names lists the tags and native names of the supported languages, for help texts.
 func Names() string {
 	var all []string
 	for _, s := range spoken {
@@ -76,7 +75,7 @@ func Names() string {
 	return strings.Join(all, ", ")
 }
 
-// Direction returns in which direction a language is written: ltr or rtl.
+// Direction returns a language's writing direction: "ltr" or "rtl".
 func Direction(tag language.Tag) string {
 	if script, _ := tag.Script(); script.String() == "Arab" || script.String() == "Hebr" {
 		return "rtl"

@@ -12,10 +12,10 @@ import (
 	"golang.org/x/text/language"
 )
 
-// Catalogue has texts in all languages.
+// Catalogue holds the messages of all languages.
 type Catalogue struct{ bundle *i18n.Bundle }
 
-// Read reads the catalogues in the directories texts.
+// Read loads texts/*.json from each file system.
 func Read(from ...fs.FS) (*Catalogue, error) {
 	c := &Catalogue{i18n.NewBundle(language.English)}
 	c.bundle.RegisterUnmarshalFunc("json", json.Unmarshal)
@@ -33,24 +33,24 @@ func Read(from ...fs.FS) (*Catalogue, error) {
 	return c, nil
 }
 
-// Add adds an English text.
+// Add adds an English message.
 func (c *Catalogue) Add(key, text string) error {
 	return c.bundle.AddMessages(language.English, &i18n.Message{ID: key, Other: text})
 }
 
-// In returns the texts of one language.
+// In returns the messages of one language.
 func (c *Catalogue) In(tag language.Tag) *Texts {
 	return &Texts{Format: FormatOf(tag), localizer: i18n.NewLocalizer(c.bundle, tag.String())}
 }
 
-// Texts are the texts of one language.
+// Texts holds the messages and formats of one language.
 type Texts struct {
 	*Format
 	localizer *i18n.Localizer
 }
 
-// HTML returns a text as HTML. Values follow the key in pairs of name and value, and fill {{.Name}} as show writes
-// them. Count also selects singular or plural.
+// HTML renders a message as HTML. pairs are alternating names and values; show formats each value
+// for its {{.Name}} placeholder. The value named Count also selects the plural form.
 func (t *Texts) HTML(show func(any) template.HTML, key string, pairs ...any) (template.HTML, error) {
 	var shown []string
 	out, err := t.localize(key, pairs, func(value any) string {
@@ -67,10 +67,12 @@ func (t *Texts) HTML(show func(any) template.HTML, key string, pairs ...any) (te
 	return template.HTML(out), nil
 }
 
-// placeholder marks the place of a value while the text is escaped. No text uses such characters.
+// placeholder stands in for a value while the message is escaped. It uses private-use characters,
+// which no message contains.
 func placeholder(i int) string { return fmt.Sprintf("\ue000%d\ue001", i) }
 
-// Plain returns a text without HTML; the key if there is none, which tests find.
+// Plain renders a message as plain text. For a missing message it returns the key, which tests
+// detect.
 func (t *Texts) Plain(key string, pairs ...any) string {
 	out, err := t.localize(key, pairs, func(value any) string { return fmt.Sprint(value) })
 	if err != nil {

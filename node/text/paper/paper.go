@@ -1,5 +1,5 @@
-// Package paper prints reports: a heading, a table and notes, as HTML for A4 or as a table for
-// spreadsheets (see package sheet). Nothing in the HTML is loaded from elsewhere.
+// Package paper renders reports, made of a heading, a table and notes, as self-contained HTML for
+// A4 paper or as CSV (see package sheet).
 //
 // This package is internal to pyvnode, and can change with every release.
 package paper
@@ -20,22 +20,23 @@ import (
 	"pyvnode/node/text/sheet"
 )
 
-// Page is a report as people get it.
+// Page is a report ready for rendering.
 type Page struct {
 	Title string
-	// Language is that of all texts on it; without one it is English.
+	// Language is the language of the page. The default is English.
 	Language language.Tag
-	About    [][2]string // names and values above the table
+	About    [][2]string // labels and values above the table
 	Heads    []Head
-	Rows     [][]string // a cell for each head
+	Rows     [][]string // one cell per column
 	Notes    []string   // sentences after the table
-	Scan     string     // text of a QR code beside the heading; empty without one
-	Exact    []Exact    // texts as they are, after all else
-	// Sheets are printed in place of the rest, each by itself, such as letters. A spreadsheet gets the table.
+	Scan     string     // optional content of a QR code beside the heading
+	Exact    []Exact    // verbatim blocks at the end
+	// Sheets, such as letters, are printed instead of this page, each on its own sheet. CSV output
+	// still uses the table.
 	Sheets []*Page
 }
 
-// Of returns the page of an answer that can be printed, unless there was an error.
+// Of returns answer.Page(), or err if it is not nil.
 func Of[T interface{ Page() *Page }](answer T, err error) (*Page, error) {
 	if err != nil {
 		return nil, err
@@ -43,16 +44,16 @@ func Of[T interface{ Page() *Page }](answer T, err error) (*Page, error) {
 	return answer.Page(), nil
 }
 
-// Spoken returns the language as HTML has it, and Direction how it is written.
+// Spoken returns the page's language for the HTML lang attribute.
 func (p *Page) Spoken() string { return cmp.Or(p.Language, language.English).String() }
 
-// Direction returns ltr or rtl.
+// Direction returns the page's writing direction: "ltr" or "rtl".
 func (p *Page) Direction() string { return locale.Direction(p.Language) }
 
-// Exact is a text of which every character matters, or every space.
+// Exact is a titled block of preformatted text.
 type Exact struct{ Title, Text string }
 
-// QR returns the image of the code, or nothing if there is none.
+// QR returns the page's QR code as SVG, or "" if it has none.
 func (p *Page) QR() (template.HTML, error) {
 	if p.Scan == "" {
 		return "", nil
@@ -61,14 +62,14 @@ func (p *Page) QR() (template.HTML, error) {
 	return template.HTML(svg), err
 }
 
-// Head is the head of a column.
+// Head is a column heading.
 type Head struct {
 	Name   string
-	Amount bool // its cells are numbers, which stand below each other
-	Spare  bool // only a spreadsheet has it if all its cells are empty
+	Amount bool // the cells are numbers, aligned to the right
+	Spare  bool // omit the column if it is empty, except in CSV
 }
 
-// Heads reads the heads of columns from their names. Those of amounts begin with a #.
+// Heads parses comma-separated column names. A leading # marks an amount column.
 func Heads(names string) (heads []Head) {
 	for name := range strings.SplitSeq(names, ",") {
 		bare, amount := strings.CutPrefix(name, "#")
@@ -82,7 +83,7 @@ var source string
 
 var page = sync.OnceValue(func() *template.Template { return template.Must(template.New("").Parse(source)) })
 
-// Bare returns the page without spare columns that are empty.
+// Bare returns a copy of the page without its empty Spare columns.
 func (p *Page) Bare() *Page {
 	bare := *p
 	bare.Heads, bare.Rows = nil, make([][]string, len(p.Rows))
@@ -98,7 +99,7 @@ func (p *Page) Bare() *Page {
 	return &bare
 }
 
-// HTML writes the page to be printed.
+// HTML writes the page as printable HTML.
 func (p *Page) HTML(to io.Writer) error {
 	whole := *p.Bare()
 	whole.Sheets = make([]*Page, len(p.Sheets))
@@ -111,7 +112,7 @@ func (p *Page) HTML(to io.Writer) error {
 	return page().Execute(to, &whole)
 }
 
-// CSV writes the table; of a page without one what stands above it.
+// CSV writes the table, or the About pairs if the page has no table.
 func (p *Page) CSV(to io.Writer) error {
 	heads, rows := p.Heads, p.Rows
 	if len(heads) == 0 {

@@ -7,20 +7,21 @@ import (
 	"pyvnode/node/text/locale"
 )
 
-// Words write dates and amounts on a page. Without a format they stand there as in files, for spreadsheets and programs.
+// Words formats the dates and amounts on a page. With a nil Format they stay machine-readable, for
+// spreadsheets and programs.
 type Words struct{ Format *locale.Format }
 
-// Day writes a date that has the form 2026-12-24.
+// Day formats a date given as 2026-12-24.
 func (w Words) Day(date fmt.Stringer) string {
 	return w.write(date.String(), time.DateOnly, (*locale.Format).Day)
 }
 
-// Date writes it shorter, for a table.
+// Date is like Day, in a shorter form for tables.
 func (w Words) Date(date fmt.Stringer) string {
 	return w.write(date.String(), time.DateOnly, (*locale.Format).Date)
 }
 
-// Month writes a month that has the form 2026-12.
+// Month formats a month given as 2026-12.
 func (w Words) Month(text string) string { return w.write(text, "2006-01", (*locale.Format).Month) }
 
 func (w Words) write(text, form string, as func(*locale.Format, time.Time) string) string {
@@ -31,7 +32,7 @@ func (w Words) write(text, form string, as func(*locale.Format, time.Time) strin
 	return as(w.Format, at)
 }
 
-// Amount writes an amount such as -1234.50.
+// Amount formats an amount given as -1234.50.
 func (w Words) Amount(text string) string {
 	if w.Format == nil {
 		return text
@@ -39,10 +40,10 @@ func (w Words) Amount(text string) string {
 	return w.Format.Amount(text)
 }
 
-// Written is an answer whose page can have its dates and amounts in any words.
+// Written is a result that can render its page with localised dates and amounts.
 type Written interface{ PageIn(w Words) *Page }
 
-// Of returns the page of an answer in these words, unless there was an error.
+// Of returns answer.PageIn(w), or err if it is not nil.
 func (w Words) Of(answer Written, err error) (*Page, error) {
 	if err != nil {
 		return nil, err

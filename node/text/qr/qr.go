@@ -1,4 +1,4 @@
-// Package qr makes QR codes: as modules, for who draws them otherwise, and as an SVG image for pages.
+// Package qr encodes QR codes as a matrix of modules, a PNG image or inline SVG.
 //
 // This package is internal to pyvnode, and can change with every release.
 package qr
@@ -11,12 +11,11 @@ import (
 	"rsc.io/qr"
 )
 
-// Quiet is how many light modules belong around a code (ISO/IEC 18004).
+// Quiet is the width of the quiet zone around a code, in modules (ISO/IEC 18004).
 const Quiet = 4
 
-// Modules returns the modules of the code that holds a text, row by row, true for a dark one. The
-// light margin is left to whoever draws it. The error, of a text that is too long, does not quote
-// it: it can be a secret.
+// Modules returns the QR code of text by row; true is dark. The caller adds the quiet zone. It
+// fails if text is too long; the error omits text, which may be secret.
 func Modules(text string) ([][]bool, error) {
 	code, err := encode(text)
 	if err != nil {
@@ -50,8 +49,8 @@ func encode(text string) (*qr.Code, error) {
 	return code, nil
 }
 
-// SVG returns the code that holds a text as an element of HTML, of the class "qr": dark on light
-// whatever the page's colours are. Nothing of the text stands in it but the code.
+// SVG returns the QR code of text as an inline SVG element of class "qr", dark on light regardless
+// of the page's colours. The text itself does not appear in the markup.
 func SVG(text string) (string, error) {
 	modules, err := Modules(text)
 	if err != nil {

@@ -7,34 +7,34 @@ import (
 	"time"
 )
 
-// DateOrder says which number of a date such as 3/4/1980 is the day.
+// DateOrder specifies whether the day or the month comes first in a date such as 3/4/1980.
 type DateOrder string
 
-// The orders.
+// The values of DateOrder.
 const (
-	Told       DateOrder = "" // told by other dates of the file
+	Told       DateOrder = "" // inferred from the file's other dates
 	DayFirst   DateOrder = "day-first"
 	MonthFirst DateOrder = "month-first"
 )
 
-// Date is a date as it was written.
+// Date is a parsed date, which may be ambiguous.
 type Date struct {
 	Year, Month, Day int
-	Unclear          bool      // month and day could be the other way round
-	Shows            DateOrder // which order this date has, if it tells
+	Unclear          bool      // month and day could be swapped
+	Shows            DateOrder // the order that this date implies, if any
 }
 
-// BadDate is why a date cannot be read.
+// BadDate is the reason why a date is invalid.
 type BadDate string
 
 const (
 	noDate    BadDate = "this is not a date"
 	noDay     BadDate = "there is no such day"
-	ShortYear BadDate = "the year has two digits" // the date is right but for the century
+	ShortYear BadDate = "the year has two digits" // valid except for the century
 	dayNumber BadDate = "this is a spreadsheet's internal number for a date"
 )
 
-// Hint says what to do about a date that cannot be read.
+// Hint suggests how to fix the date.
 func (b BadDate) Hint() string {
 	switch b {
 	case noDay:
@@ -54,7 +54,7 @@ var (
 	serial    = Pattern(`^\d{5}(?:[.,]0+)?$`)
 )
 
-// months are the names of the months, also as spreadsheets and banks shorten them, in English, German and French.
+// months maps English, German and French month names and their abbreviations to numbers.
 var months = func() map[string]int {
 	all := map[string]int{}
 	for i, names := range []string{
@@ -69,7 +69,8 @@ var months = func() map[string]int {
 	return all
 }()
 
-// numbered returns a date whose month has a name with its number: 3.11.2026 for 3 Nov 2026 and November 3, 2026.
+// numbered converts a date with a month name, such as 3 Nov 2026 or November 3, 2026, to the form
+// 3.11.2026.
 func numbered(text string) string {
 	m := named().FindStringSubmatch(text)
 	if m == nil || (m[1] == "") == (m[3] == "") || months[strings.ToLower(m[2])] == 0 {
@@ -78,9 +79,9 @@ func numbered(text string) string {
 	return fmt.Sprintf("%s.%d.%s", m[1]+m[3], months[strings.ToLower(m[2])], m[4])
 }
 
-// ReadDate reads a date as people and spreadsheets write it; bad says why it cannot be read.
+// ReadDate parses a date in the formats that people and spreadsheets use. bad is empty on success.
 func ReadDate(text string) (d Date, bad BadDate) {
-	number := func(s string) int { n, _ := strconv.Atoi(s); return n } // digits, few
+	number := func(s string) int { n, _ := strconv.Atoi(s); return n } // the patterns match only a few digits
 	if m := yearFirst().FindStringSubmatch(text); m != nil {
 		return checked(Date{Year: number(m[1]), Month: number(m[2] + m[4]), Day: number(m[3] + m[5])})
 	}
@@ -115,7 +116,7 @@ func checked(d Date) (Date, BadDate) {
 	return d, ""
 }
 
-// In returns the date in an order, which matters only if it is unclear.
+// In resolves an ambiguous date using order.
 func (d Date) In(order DateOrder) Date {
 	if d.Unclear && order == MonthFirst {
 		d.Month, d.Day = d.Day, d.Month

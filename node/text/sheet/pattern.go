@@ -5,8 +5,8 @@ import (
 	"sync"
 )
 
-// Pattern returns a regular expression that is compiled when it is first used. Whoever reads tables has
-// dozens of them, and each start of the program would wait for all.
+// Pattern returns a lazily compiled regular expression. The table readers have dozens, and
+// compiling them all would slow down every start of the program.
 func Pattern(text string) func() *regexp.Regexp {
 	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(text) })
 }

@@ -19,13 +19,13 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// What to do about a file that cannot be read.
+// Hints for unreadable files.
 const (
 	saveAsCSV  = "save it as CSV: in Excel \"CSV UTF-8\", in LibreOffice \"Text CSV\" in UTF-8"
 	SaveAsUTF8 = "save it as CSV in UTF-8, or say which encoding it has"
 )
 
-// FileError says that a file cannot be read as a table at all. It never quotes the file.
+// FileError reports that a file cannot be read as a table. It never quotes the file.
 type FileError struct {
 	Message string
 	Hint    string
@@ -36,10 +36,10 @@ func (e *FileError) Error() string { return e.Message }
 // Unreadable returns a [*FileError].
 func Unreadable(message, hint string) *FileError { return &FileError{message, hint} }
 
-// Separators are what may stand between cells.
+// Separators lists the supported cell separators.
 const Separators = ";,\t|"
 
-// ReadAll reads a file of a limited size in bytes.
+// ReadAll reads in, and returns an error if it has more than limit bytes.
 func ReadAll(in io.Reader, limit int64) ([]byte, error) {
 	raw, err := io.ReadAll(io.LimitReader(in, limit+1))
 	if err == nil && int64(len(raw)) > limit {
@@ -48,8 +48,8 @@ func ReadAll(in io.Reader, limit int64) ([]byte, error) {
 	return raw, err
 }
 
-// Separator returns what the first line says that stands between cells, such as "sep=;", by which Excel
-// is told, and the text after that line; 0 and the whole text if it says nothing.
+// Separator parses Excel's optional first line, such as "sep=;", and returns the separator and the
+// remaining text. Without such a line it returns 0 and text.
 func Separator(text string) (rune, string) {
 	line, after, ok := strings.Cut(text, "\n")
 	said, is := strings.CutPrefix(strings.ToLower(line), "sep=")
@@ -59,7 +59,7 @@ func Separator(text string) (rune, string) {
 	return 0, text
 }
 
-// byName are the encodings that can be given. UTF-8 and UTF-16 are told by themselves.
+// byName maps names to the supported encodings. UTF-8 and UTF-16 are also detected automatically.
 var byName = map[string]encoding.Encoding{
 	"utf-8": unicodeenc.UTF8, "utf-16le": unicodeenc.UTF16(unicodeenc.LittleEndian, unicodeenc.UseBOM), "utf-16be": unicodeenc.UTF16(unicodeenc.BigEndian, unicodeenc.UseBOM),
 	"latin-1": charmap.ISO8859_1, "iso-8859-2": charmap.ISO8859_2, "iso-8859-5": charmap.ISO8859_5, "iso-8859-6": charmap.ISO8859_6, "iso-8859-9": charmap.ISO8859_9,
@@ -69,10 +69,10 @@ var byName = map[string]encoding.Encoding{
 	"macintosh": charmap.Macintosh, "cp437": charmap.CodePage437, "cp850": charmap.CodePage850,
 }
 
-// Encodings returns the names of the encodings that can be given, in order.
+// Encodings returns the sorted names of the supported encodings.
 func Encodings() []string { return slices.Sorted(maps.Keys(byName)) }
 
-// foreign says what a file is that is no text.
+// foreign returns an error that names the file type if raw is not a text table.
 func foreign(raw []byte) *FileError {
 	start := raw[:min(len(raw), 512)]
 	html := bytes.ToLower(bytes.TrimSpace(record.TrimMark(start)))
@@ -90,8 +90,9 @@ func foreign(raw []byte) *FileError {
 	return nil
 }
 
-// Text returns the text of a file, and how it was written: one of [Encodings]. The error is a [*FileError]. An encoding that is given is not doubted.
-// Of a workbook it is the only sheet, see [Sheet], and the name is "xlsx" or "ods".
+// Text decodes a file, and returns its text and the name of its encoding, one of [Encodings]. The
+// encoding is detected unless given is set. For a workbook, Text returns its only [Sheet] and the
+// name "xlsx" or "ods". Any error is a [*FileError].
 func Text(raw []byte, given string) (text, name string, err error) {
 	if IsWorkbook(raw) {
 		return oneSheet(raw)
@@ -122,7 +123,7 @@ func Text(raw []byte, given string) (text, name string, err error) {
 	return string(record.TrimMark(out)), name, nil
 }
 
-// detectEncoding finds the encoding of a file by its bytes.
+// detectEncoding detects a file's encoding from its bytes.
 func detectEncoding(raw []byte) (string, error) {
 	switch {
 	case bytes.HasPrefix(raw, []byte("\xff\xfe")):
@@ -136,7 +137,7 @@ func detectEncoding(raw []byte) (string, error) {
 	case utf8.Valid(raw):
 		return "utf-8", nil
 	}
-	good, bad := 0, 0 // characters of UTF-8 beyond ASCII, and bytes that are none
+	good, bad := 0, 0 // valid non-ASCII UTF-8 characters, and invalid bytes
 	windows := false
 	for rest := raw; len(rest) > 0; {
 		r, size := utf8.DecodeRune(rest)
@@ -162,15 +163,16 @@ func detectEncoding(raw []byte) (string, error) {
 	if windows {
 		return "windows-1252", nil
 	}
-	return "latin-1", nil // Windows-1252 is the same then
+	return "latin-1", nil // identical to Windows-1252 for these bytes
 }
 
-// guesses are the encodings that are tried on a text whose letters do not tell it, the more common ones first.
+// guesses lists the encodings to try when detection is inconclusive, most common first.
 var guesses = []string{"windows-1251", "gb18030", "big5", "windows-1250", "windows-1254", "windows-1253", "windows-1256", "windows-1257", "koi8-r", "cp850", "macintosh", "cp437",
 	"iso-8859-2", "iso-8859-5", "iso-8859-6"}
 
-// EncodingByWords tells the encoding of a file by the words that are known in its first lines: known counts them. It is empty if
-// the bytes tell the encoding, or if no other one makes more words of them than the one that they seem to have.
+// EncodingByWords guesses an encoding by decoding the first lines in each candidate and counting
+// the recognised words with known. It returns "" if the bytes already identify the encoding, or if
+// no candidate beats Latin-1.
 func EncodingByWords(raw []byte, known func(text string) int) string {
 	const enough = 16 << 10
 	start := raw[:min(len(raw), enough)]
@@ -194,8 +196,8 @@ func EncodingByWords(raw []byte, known func(text string) int) string {
 	return found
 }
 
-// detectUTF16 finds the order of bytes without a mark: of line ends, separators and digits, which every
-// table has, one is zero.
+// detectUTF16 detects the byte order of UTF-16 without a BOM. Newlines, separators and digits,
+// which every table has, each contain one zero byte.
 func detectUTF16(raw []byte) (string, error) {
 	zeros := [2]int{}
 	for i, b := range raw {
@@ -203,7 +205,7 @@ func detectUTF16(raw []byte) (string, error) {
 			zeros[i%2]++
 		}
 	}
-	const least = 50 // one of so many bytes
+	const least = 50 // at least one byte in this many must be zero
 	switch {
 	case least*(zeros[0]+zeros[1]) < len(raw):
 	case len(raw)%2 == 0 && zeros[1] > 8*zeros[0]:
@@ -226,10 +228,9 @@ func notUTF8(raw []byte) *FileError {
 	return &FileError{fmt.Sprintf("it is text in UTF-8 except for some bytes, the first of them in line %d", 1+bytes.Count(raw[:valid], []byte("\n"))), SaveAsUTF8}
 }
 
-// signInWord reports whether a sign stands between letters that stands in no word, but that letters of another encoding
-// become.
+// signInWord reports whether text has a symbol between two letters, a sign of the wrong encoding.
 func signInWord(text string) bool {
-	var before, last rune // the two characters before
+	var before, last rune // the previous two characters
 	for _, r := range text {
 		if unicode.IsLetter(r) && unicode.IsLetter(before) && strings.ContainsRune("‚ƒ„…†‡ˆ‰‹“”•˜™›¤¦§¨©«¬®¯±²³µ¶¸¹»¼½¾¿×÷", last) {
 			return true
@@ -239,8 +240,8 @@ func signInWord(text string) bool {
 	return false
 }
 
-// Doubtful reports whether a text that was taken for Latin letters of one byte each may be in another
-// encoding of such bytes.
+// Doubtful reports whether text decoded as Latin-1 or Windows-1252 may really be in another
+// single-byte encoding.
 func Doubtful(text string) bool {
 	letters, beyond := 0, 0
 	for _, r := range text {
@@ -251,6 +252,6 @@ func Doubtful(text string) bool {
 			}
 		}
 	}
-	const most = 3 // of 10: no language of Latin letters has so many beyond ASCII
+	const most = 3 // in 10: no Latin-script language has more non-ASCII letters
 	return 10*beyond > most*letters && beyond >= 4 || signInWord(text)
 }

@@ -1,12 +1,12 @@
-// Package sheet reads and writes tables of spreadsheets.
+// Package sheet reads and writes spreadsheet tables.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// It reads CSV in whatever encoding, and workbooks of Excel and OpenDocument as if they had been saved as CSV: [Text]
-// has the text of all. It writes CSV as RFC 4180 has it, in UTF-8 with a byte order mark, without which Excel takes
-// the file for something else and garbles every letter that is not ASCII.
+// [Text] reads CSV in any supported encoding, and converts Excel and OpenDocument workbooks to CSV.
+// [Writer] writes RFC 4180 CSV in UTF-8 with a byte order mark, without which Excel garbles
+// non-ASCII letters.
 //
-// Cells hold text that others wrote, so [Escape] guards them against formula injection. Reading is
+// Cells contain untrusted text, so [Escape] guards them against formula injection. Reading is
 // bounded by the limits in limits.go.
 package sheet
 
@@ -17,7 +17,7 @@ import (
 	"unicode/utf8"
 )
 
-// Mark is the byte order mark with which tables begin.
+// Mark is the byte order mark that starts every written table.
 const Mark = "\ufeff"
 
 // Writer writes a table, row by row.
@@ -26,7 +26,7 @@ type Writer struct {
 	cells []string
 }
 
-// New begins a table with its headings.
+// New returns a Writer, after writing the byte order mark and the headings.
 func New(to io.Writer, headings ...string) (*Writer, error) {
 	if _, err := io.WriteString(to, Mark); err != nil {
 		return nil, err
@@ -45,7 +45,7 @@ func (w *Writer) Row(cells ...string) error {
 	return w.csv.Write(w.cells)
 }
 
-// Flush writes what is buffered, and returns the first error of all.
+// Flush writes buffered rows and returns the first write error, if any.
 func (w *Writer) Flush() error {
 	w.csv.Flush()
 	return w.csv.Error()

@@ -2,8 +2,9 @@ package sheet
 
 import "strings"
 
-// ReadWords reads a table of words by which columns and cells are known: the name of each section in brackets, and after it a line
-// for each language, such as "de: betrag, umsatz". Lines that begin with # are remarks.
+// ReadWords parses the vocabulary used to recognise columns and cells. Each section has a name in
+// brackets, followed by one line per language, such as "de: betrag, umsatz". Lines starting with #
+// are comments.
 func ReadWords(text string) map[string][]string {
 	all, section := map[string][]string{}, ""
 	for line := range strings.Lines(text) {

@@ -1,12 +1,11 @@
-// Package visible shows texts that others chose: names of networks, kinds, payloads, what peers
-// say, names of files. A terminal obeys some of what can be in them, and a page shows some of it in
-// another order or not at all.
+// Package visible escapes untrusted text for display: network names, kinds, payloads, peer messages
+// and file names. Such text can contain terminal control sequences, bidi overrides and invisible
+// characters.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// What would not show, or not where it stands, is written as JSON escapes it, and bytes that are
-// not UTF-8 as \xff. So JSON stays the same JSON, and a text is the same in a terminal and on a
-// page.
+// Those characters are written as JSON escapes, and invalid UTF-8 bytes as \xff. Escaped JSON
+// therefore keeps its meaning, and text looks the same in a terminal and on a page.
 package visible
 
 import (
@@ -17,11 +16,11 @@ import (
 	"unicode/utf8"
 )
 
-// maxMarks is how many marks may stand on one letter. No script needs more, and piles of them reach
-// into other lines.
+// maxMarks is the maximum number of combining marks on one letter. No script needs more, and tall
+// stacks overlap other lines.
 const maxMarks = 6
 
-// Text returns a text that stays on its line and shows all there is.
+// Text escapes control and invisible characters, so that text stays on one line and hides nothing.
 func Text(text string) string {
 	if plain(text) {
 		return text
@@ -33,16 +32,15 @@ func Text(text string) string {
 	return b.String()
 }
 
-// Parts yields a text piece by piece: pieces that are as they were, and, with true, characters that
-// would not show, each escaped.
+// Parts yields text in pieces: unchanged runs with false, and escaped characters with true.
 func Parts(text string) iter.Seq2[string, bool] {
 	return func(yield func(string, bool) bool) {
 		if plain(text) {
 			_ = text == "" || yield(text, false)
 			return
 		}
-		marks := maxMarks // a mark with nothing before it would stand on what is not of this text
-		from := 0         // of the piece that is as it was
+		marks := maxMarks // a leading mark would combine with the surrounding text
+		from := 0         // start of the current unchanged run
 		for i := 0; i < len(text); {
 			r, size := utf8.DecodeRuneInString(text[i:])
 			bad := r == utf8.RuneError && size == 1
@@ -71,8 +69,7 @@ func plain(text string) bool {
 	return true
 }
 
-// odd reports whether a character would not show, or not where it stands. Marks counts those that
-// stand on the letter before.
+// odd reports whether r must be escaped. marks counts the combining marks on the preceding letter.
 func odd(r rune, marks *int) bool {
 	switch {
 	case unicode.In(r, unicode.Mn, unicode.Me):
@@ -106,7 +103,7 @@ func escape(r rune, bad bool, first byte) string {
 	return fmt.Sprintf(`\u%04x`, r)
 }
 
-// hidden reports whether a character that counts as printable shows nothing.
+// hidden reports whether r is invisible although [unicode.IsPrint] accepts it.
 func hidden(r rune) bool {
 	const brailleBlank = '\u2800'
 	return r == brailleBlank || unicode.In(r, unicode.Other_Default_Ignorable_Code_Point, unicode.Variation_Selector)

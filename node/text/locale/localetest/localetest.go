@@ -1,4 +1,4 @@
-// Package localetest finds texts that a language lacks.
+// Package localetest checks message catalogues for missing translations.
 //
 // This package is internal to pyvnode, and can change with every release.
 package localetest
@@ -17,7 +17,7 @@ import (
 	"pyvnode/node/text/locale"
 )
 
-// Messages reads catalogues by a pattern, such as texts/*.en.json. The messages are by their keys.
+// Messages returns, by key, the messages in the files that match a pattern such as texts/*.en.json.
 func Messages(t testing.TB, files fs.FS, pattern string) map[string]*i18n.Message {
 	t.Helper()
 	names, err := fs.Glob(files, pattern)
@@ -43,8 +43,8 @@ func Messages(t testing.TB, files fs.FS, pattern string) map[string]*i18n.Messag
 
 var holes = regexp.MustCompile(`{{\.\w+}}`)
 
-// Complete holds the catalogues of every language against the English texts: the same keys, with the same values in
-// them, and all forms that a number takes.
+// Complete checks every language's catalogue against the English one: it must have the same keys,
+// the same placeholders and all plural forms.
 func Complete(t testing.TB, english map[string]*i18n.Message, from ...fs.FS) {
 	t.Helper()
 	texts, err := locale.Read(from...)
@@ -66,7 +66,7 @@ func Complete(t testing.TB, english map[string]*i18n.Message, from ...fs.FS) {
 			if !slices.Equal(values(said), values(m)) {
 				t.Errorf("%s: %q has the values %v, and in English %v", tag, key, values(said), values(m))
 			}
-			for _, n := range []int{0, 1, 2, 3, 11, 100, 1_000_000} { // each form of each language is among them
+			for _, n := range []int{0, 1, 2, 3, 11, 100, 1_000_000} { // covers every plural form of every language
 				if _, err := in.HTML(func(any) template.HTML { return "" }, key, "Count", n); err != nil && m.One != "" {
 					t.Errorf("%s: %q with %d: %v", tag, key, n, err)
 				}
