@@ -22,7 +22,7 @@ import (
 func encrypt(ctx context.Context, out io.Writer, parts []Part, to []age.Recipient) error {
 	sealed, err := age.Encrypt(out, to...)
 	if err != nil {
-		return &problem.Problem{Class: problem.ClassUsage, Reason: "bad-recipient", Message: err.Error(), Hint: "a passphrase does not go with recipients"}
+		return &problem.Problem{Class: problem.ClassUsage, Reason: "bad-recipient", Message: err.Error(), Hint: "a passphrase cannot be combined with recipients"}
 	}
 	archive := tar.NewWriter(sealed)
 	for _, p := range parts {

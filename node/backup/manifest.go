@@ -134,7 +134,7 @@ func Read(dir string) (*Manifest, error) {
 		return nil, damaged(file, fmt.Sprintf("its format is %q; this version of pyvnode reads %q", m.Format, manifestFormat))
 	}
 	if again, err := m.encode(); err != nil || !bytes.Equal(again, raw) {
-		return nil, damaged(file, "it is not as it was written")
+		return nil, damaged(file, "its checksum or encoding is wrong")
 	}
 	if m.Held == nil || m.Number < 1 || len(m.of(segment)) == 0 {
 		return nil, damaged(file, "it names no ledger")
@@ -169,7 +169,7 @@ func (f *File) check(ctx context.Context, dir string) error {
 	case n != f.Size:
 		return damaged(path, fmt.Sprintf("it has %d bytes, and had %d when it was written", n, f.Size))
 	case ledger.Hash(sum.Sum(nil)) != f.SHA256:
-		return damaged(path, "its bytes are not those that were written")
+		return damaged(path, "its SHA-256 does not match the manifest")
 	}
 	return nil
 }

@@ -68,7 +68,7 @@ func SubcommandOnly(cmd *cobra.Command, args []string) error {
 func Arguments(check cobra.PositionalArgs) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if check(cmd, args) != nil {
-			return UsageError(fmt.Sprintf("wrong number of arguments: %d", len(args)), "it is called like this: "+cmd.UseLine())
+			return UsageError(fmt.Sprintf("wrong number of arguments: %d", len(args)), "usage: "+cmd.UseLine())
 		}
 		return nil
 	}

@@ -116,9 +116,9 @@ type NotNotedError struct {
 
 func (e *NotNotedError) Error() string {
 	if e.Done {
-		return fmt.Sprintf("%s was done, but could not be noted in %s: %v", e.What, e.Path, e.Err)
+		return fmt.Sprintf("%s was done, but could not be recorded in %s: %v", e.What, e.Path, e.Err)
 	}
-	return fmt.Sprintf("%s was not done, because it cannot be noted in %s: %v", e.What, e.Path, e.Err)
+	return fmt.Sprintf("%s was not done, because it cannot be recorded in %s: %v", e.What, e.Path, e.Err)
 }
 
 // Unwrap returns the underlying error.
@@ -238,7 +238,7 @@ func encode(e Entry) ([]byte, error) {
 	}
 	line := append(escape(out.String()), '\n')
 	if len(line) > MaxLine {
-		return nil, fmt.Errorf("a line of %d bytes", len(line))
+		return nil, fmt.Errorf("journal line too long: %d bytes", len(line))
 	}
 	return line, nil
 }
@@ -382,7 +382,7 @@ func lines(ctx context.Context, r io.Reader) iter.Seq2[Entry, error] {
 			case tooLong:
 				err = &LineError{n, fmt.Sprintf("it is longer than %d bytes", MaxLine)}
 			case json.Unmarshal(line, &e) != nil, e.Time.IsZero(), e.What == "", e.Outcome == "":
-				e, err = Entry{}, &LineError{n, "it is not as pyvnode writes it; perhaps a crash cut it off"}
+				e, err = Entry{}, &LineError{n, "malformed entry; perhaps a crash cut it off"}
 			}
 			if !yield(e, err) {
 				return

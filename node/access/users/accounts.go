@@ -314,7 +314,7 @@ func (i Imported) account() (*account, error) {
 	}
 	p, err := parseLegacy(string(i.Hash))
 	if err == nil && i.Flags.Has(Replicator) {
-		err = fmt.Errorf("%w: the original has no replicators", ErrFlags)
+		err = fmt.Errorf("%w: the original server has no replicators", ErrFlags)
 	}
 	if err := cmp.Or(err, i.Flags.check(nil)); err != nil {
 		return nil, fmt.Errorf("user %q: %w", name, err)

@@ -31,13 +31,13 @@ var (
 	// ErrPassword means that a password is empty or too long.
 	ErrPassword = fmt.Errorf("a password has 1 to %d bytes", MaxPassword)
 	// ErrFlags means that a combination of flags or address prefixes is invalid.
-	ErrFlags = errors.New("no such kind of user")
+	ErrFlags = errors.New("invalid account type")
 	// ErrRoles means that a role is unknown or a combination of roles is invalid.
-	ErrRoles = errors.New("no such set of roles")
+	ErrRoles = errors.New("invalid roles")
 	// ErrTooMany means that the user database is full.
 	ErrTooMany = errors.New("there are too many users")
 	// ErrBadCode means that a TOTP code is wrong, expired or already used.
-	ErrBadCode = errors.New("wrong code, or used before")
+	ErrBadCode = errors.New("wrong or already used code")
 	// ErrNotEnrolled means that the user has no second factor.
 	ErrNotEnrolled = errors.New("this user has no second factor")
 	// ErrNoSecondFactor is returned for a replicator, which cannot have a second factor.

@@ -68,10 +68,10 @@ func parse(raw []byte) (*table, error) {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return nil, errors.New("it is cut off")
 	case err != nil || doc.Format != fileFormat || doc.Version != fileVersion:
-		return nil, errors.New("it is not as pyvnode writes it")
+		return nil, errors.New("it is not a valid user database")
 	}
 	if _, err := dec.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("there is more after its end")
+		return nil, errors.New("it has trailing data")
 	}
 	if len(doc.Users) > MaxUsers {
 		return nil, ErrTooMany
@@ -80,7 +80,7 @@ func parse(raw []byte) (*table, error) {
 	initial := 0
 	for _, u := range doc.Users {
 		if u == nil {
-			return nil, errors.New("it is not as pyvnode writes it")
+			return nil, errors.New("it is not a valid user database")
 		}
 		if err := u.check(); err != nil {
 			return nil, err

@@ -43,7 +43,7 @@ const Separators = ";,\t|"
 func ReadAll(in io.Reader, limit int64) ([]byte, error) {
 	raw, err := io.ReadAll(io.LimitReader(in, limit+1))
 	if err == nil && int64(len(raw)) > limit {
-		err = &FileError{fmt.Sprintf("the file is larger than %d bytes", limit), "take it apart"}
+		err = &FileError{fmt.Sprintf("the file is larger than %d bytes", limit), "split it into smaller files"}
 	}
 	return raw, err
 }
@@ -108,7 +108,7 @@ func Text(raw []byte, given string) (text, name string, err error) {
 	}
 	enc := byName[name]
 	if enc == nil {
-		return "", "", &FileError{"there is no such encoding", "there are: " + strings.Join(Encodings(), ", ")}
+		return "", "", &FileError{"there is no such encoding", "the encodings are: " + strings.Join(Encodings(), ", ")}
 	}
 	if name == "utf-8" {
 		if !utf8.Valid(raw) {
