@@ -107,7 +107,7 @@ func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Manifest, er
 // RestoreOptions say how to restore.
 type RestoreOptions struct {
 	Options
-	Unlock   func(passphrase bool) ([]age.Identity, error) // see [backup.Restoring]
+	Unlock   func(passphrase bool) ([]age.Identity, error) // see [backup.RestoreOptions]
 	Progress func(done, total uint64)
 }
 
@@ -115,7 +115,7 @@ type RestoreOptions struct {
 // node signs nothing before others have said how far its own log goes.
 func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Manifest, error) {
 	every := BackupOptions{Config: SettingsFile}
-	return backup.Restore(ctx, from, o.Data, backup.Restoring{
+	return backup.Restore(ctx, from, o.Data, backup.RestoreOptions{
 		Unlock: o.Unlock, Open: names(every.openParts()), Secrets: names(every.secretParts()), Ledger: o.store(store.Options{}), Progress: o.Progress,
 		Finish: func(dir string, m *backup.Manifest) error {
 			if key, err := ReadIdentity(dir); err == nil && m.Origin != nil && ledger.OriginOf(key) != *m.Origin {

@@ -110,7 +110,7 @@ func TestJournalUnwritable(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.Mkdir(filepath.Join(dir, journal.File), 0o700))
 	w := n.Noting(journalOf(t, dir), journal.Entry{})
-	if _, err := w.WriteOne(t.Context(), records.Input{Kind: "book", Text: ledgertest.Fresh(t, ledgertest.Texts("n", "1"))}); !errors.As(err, new(*journal.NotNotedError)) {
+	if _, err := w.WriteOne(t.Context(), records.Input{Kind: "book", Text: ledgertest.Fresh(t, ledgertest.Texts("n", "1"))}); !errors.As(err, new(*journal.WriteError)) {
 		t.Errorf("error %v", err)
 	}
 	if _, err := w.WriteOne(t.Context(), records.Input{Kind: "ballot", Text: ledgertest.Fresh(t, ledgertest.Texts("n", "1"))}); err != nil {

@@ -20,7 +20,7 @@ import (
 )
 
 // statementFlags holds the arguments and flags of "book import".
-type statementOf struct {
+type statementFlags struct {
 	treasury.Importing
 	bank.Mapping
 	key     keySource
@@ -33,7 +33,7 @@ type statementOf struct {
 }
 
 func newBookImportCmd(a *app) *cobra.Command {
-	s := statementOf{to: reportFlags{private: true}}
+	s := statementFlags{to: reportFlags{private: true}}
 	cmd := &cobra.Command{
 		Use:   "import BOOK FILE --account ACCOUNT",
 		Short: "Import a bank statement",
@@ -116,7 +116,7 @@ func flagOfStatement(o problem.Option, values ...string) string {
 
 // importStatement opens the statement, the plan and the vault, loads the key that references are
 // derived from, and runs the import.
-func (a *app) importStatement(ctx context.Context, s *statementOf) error {
+func (a *app) importStatement(ctx context.Context, s *statementFlags) error {
 	if !vault.Exists(a.cfg.Data()) { // check before prompting for a passphrase
 		return vault.ErrNoVault
 	}
@@ -151,7 +151,7 @@ func (a *app) withInput(file string, do func(io.Reader) error) error {
 	return terminal.WithFile(file, func(f *os.File) error { return do(f) })
 }
 
-func (a *app) takeStatement(ctx context.Context, s *statementOf, t *treasury.Treasury, in io.Reader, d *vault.Deriver) error {
+func (a *app) takeStatement(ctx context.Context, s *statementFlags, t *treasury.Treasury, in io.Reader, d *vault.Deriver) error {
 	p := a.showProgress()
 	defer p.stop()
 	of, err := t.Books.Statement(ctx, books.StatementQuestion{BookQuestion: s.BookQuestion, Of: s.Account}, p.show)
@@ -181,7 +181,7 @@ func (a *app) takeStatement(ctx context.Context, s *statementOf, t *treasury.Tre
 }
 
 // writePlan writes the statement's lines, with any open questions, as a spreadsheet.
-func (a *app) writePlan(s *statementOf, out *treasury.ImportedStatement, err error) error {
+func (a *app) writePlan(s *statementFlags, out *treasury.ImportedStatement, err error) error {
 	if len(out.Lines) > 0 && !out.Planned() {
 		return err
 	}

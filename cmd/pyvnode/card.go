@@ -39,7 +39,7 @@ text of a card that you have. Its code is not used. You need neither a data dire
 			if output == "" {
 				return terminal.UsageError("name the file for the card with --output", terminal.HelpHint(cmd))
 			}
-			v := &voting{app: a, ballot: ballot, network: network, nodes: nodes, card: new(election.Card)}
+			v := &voteCommand{app: a, ballot: ballot, network: network, nodes: nodes, card: new(election.Card)}
 			if len(args) == 1 {
 				if err := v.parseCard(cmd.Context(), args); err != nil {
 					return err

@@ -14,7 +14,7 @@ import (
 )
 
 // completionTimeout limits how long tab completion may take.
-const completionPatience = 2 * time.Second
+const completionTimeout = 2 * time.Second
 
 // addCompletions registers shell completion for ballots, books and setting values.
 func addCompletions(a *app, root *cobra.Command) {
@@ -74,7 +74,7 @@ func (a *app) completeFirst(names func(*app, context.Context) ([]string, error))
 // error message would garble the command line.
 func (a *app) complete(names func(*app, context.Context) ([]string, error)) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, _ []string, begun string) (offered []string, _ cobra.ShellCompDirective) {
-		ctx, cancel := context.WithTimeout(cmd.Context(), completionPatience)
+		ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)
 		defer cancel()
 		a.Quiet = true
 		if err := a.configure(cmd); err != nil {

@@ -72,7 +72,7 @@ func (a *app) printStory(w io.Writer, s *ballots.Story) error {
 		return err
 	}
 	for i := range s.Events {
-		if err := errors.Join(terminal.PrintLine(w, ""), printTold(w, &s.Events[i])); err != nil {
+		if err := errors.Join(terminal.PrintLine(w, ""), printEventReport(w, &s.Events[i])); err != nil {
 			return err
 		}
 	}
@@ -102,7 +102,7 @@ func registrationText(r *ballots.ToldRegistration, parties ledger.Parties) strin
 }
 
 // printEventReport prints an event's content and its verdict.
-func printTold(w io.Writer, e *ballots.ToldEvent) error {
+func printEventReport(w io.Writer, e *ballots.ToldEvent) error {
 	what := string(e.Action)
 	switch {
 	case e.Reason == election.ReasonCarrier:

@@ -39,7 +39,7 @@ the ledger also has records of the same kind with the same header and different 
 				if err != nil {
 					return err
 				}
-				a.sayKinds(ref, kindsOf(found))
+				a.noteKinds(ref, kindsOf(found))
 				return a.Buffered(func(w io.Writer) error {
 					for i, f := range found {
 						if err := a.printFound(w, i, f, packed); err != nil {
@@ -130,7 +130,7 @@ func kindsOf(found []records.Found) []string {
 }
 
 // noteKinds prints a note if ref matches distinct records of several kinds.
-func (a *app) sayKinds(ref records.Reference, kinds []string) {
+func (a *app) noteKinds(ref records.Reference, kinds []string) {
 	if len(kinds) > 1 {
 		a.Talk("%s names records of %d kinds, which are different records: %s; --kind shows one of them", ref, len(kinds), strings.Join(kinds, ", "))
 	}

@@ -21,9 +21,9 @@ type hangups struct {
 
 const (
 	// terminalCloseDelay is how long a terminal may take to close after SIGHUP.
-	terminalGoes = 300 * time.Millisecond
+	terminalCloseDelay = 300 * time.Millisecond
 	// terminalPollInterval is how often a command checks whether it has outlived its terminal.
-	terminalLooked = 10 * time.Second
+	terminalPollInterval = 10 * time.Second
 )
 
 // followHangUps starts handling SIGHUP.
@@ -50,7 +50,7 @@ func (h *hangups) ofNode() <-chan struct{} {
 }
 
 func (h *hangups) follow() {
-	looking := time.NewTicker(terminalLooked)
+	looking := time.NewTicker(terminalPollInterval)
 	defer looking.Stop()
 	for gone := 0; ; {
 		select {
@@ -74,7 +74,7 @@ func (h *hangups) follow() {
 
 // terminalIsGone reports whether the terminal closes within terminalCloseDelay.
 func terminalIsGone() bool {
-	for deadline := time.Now().Add(terminalGoes); time.Now().Before(deadline); time.Sleep(terminalGoes / 10) {
+	for deadline := time.Now().Add(terminalCloseDelay); time.Now().Before(deadline); time.Sleep(terminalCloseDelay / 10) {
 		if !hasTerminal() {
 			return true
 		}

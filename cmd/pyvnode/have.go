@@ -39,7 +39,7 @@ func newHaveCmd(a *app) *cobra.Command {
 						if !p.Held {
 							missing++
 						}
-						a.sayKinds(ref, p.Kinds)
+						a.noteKinds(ref, p.Kinds)
 						if err := a.printPresence(w, p); err != nil {
 							return err
 						}

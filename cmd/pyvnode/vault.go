@@ -124,7 +124,7 @@ func (a *app) printVault(status vaultStatus, text string) error {
 }
 
 // warnOfOldCopies warns about the copies that rewriting a vault cannot erase.
-func (a *app) sayWhatStays(overwritten bool) {
+func (a *app) warnOfOldCopies(overwritten bool) {
 	if overwritten {
 		a.Talk("The old file was overwritten. Backups keep theirs, and so may a disk that writes elsewhere.")
 	} else {

@@ -79,6 +79,6 @@ func (a *app) forget(ctx context.Context, v *vault.Vault, ballot string, ids []u
 		return err
 	}
 	n := len(ids)
-	a.sayWhatStays(overwritten)
+	a.warnOfOldCopies(overwritten)
 	return a.printVault(vaultStatus{Status: "forgotten", Entries: &n, Overwritten: &overwritten}, "forgot "+problem.Plural(n, "entry", "entries"))
 }

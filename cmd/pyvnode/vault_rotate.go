@@ -40,7 +40,7 @@ the vault has either the old key or the new one.`,
 				if err != nil {
 					return err
 				}
-				a.sayWhatStays(overwritten)
+				a.warnOfOldCopies(overwritten)
 				return a.printVault(vaultStatus{Status: "rotated", Overwritten: &overwritten}, "the vault has another key")
 			})
 		},

@@ -27,7 +27,7 @@ import (
 )
 
 // voteCommand holds the state of one run of "vote", from the flags to the receipt.
-type voting struct {
+type voteCommand struct {
 	*app
 	ballot, network         string
 	nodes, choices          []string
@@ -48,7 +48,7 @@ type voting struct {
 }
 
 func newVoteCmd(a *app) *cobra.Command {
-	v := &voting{app: a}
+	v := &voteCommand{app: a}
 	cmd := &cobra.Command{
 		Use:   "vote [CARD] [--choice QUESTION=OPTION[,OPTION …] … | --blank | --uncast | --withdraw | --challenge[=TEXT] | --status]",
 		Short: "Vote by card at any node",
@@ -106,7 +106,7 @@ program beforehand that it is checked.`,
 }
 
 // check validates the flags before any prompt is shown.
-func (v *voting) check(cmd *cobra.Command) error {
+func (v *voteCommand) check(cmd *cobra.Command) error {
 	v.action = election.ActionCast
 	given := 0
 	for _, one := range []struct {
@@ -141,9 +141,9 @@ func (v *voting) check(cmd *cobra.Command) error {
 }
 
 // needsNobody reports whether the command can run without asking for confirmation.
-func (v *voting) needsNobody() bool { return v.yes || v.dryRun || v.status || v.opened != "" }
+func (v *voteCommand) needsNobody() bool { return v.yes || v.dryRun || v.status || v.opened != "" }
 
-func (v *voting) run(ctx context.Context, args []string) error {
+func (v *voteCommand) run(ctx context.Context, args []string) error {
 	if err := v.readCard(ctx, args); err != nil {
 		return err
 	}
@@ -203,7 +203,7 @@ func (v *voting) run(ctx context.Context, args []string) error {
 
 // confirms asks whether to sign and send. For a secret vote, whose tracker is already shown, the
 // voter can audit it instead (a Benaloh challenge).
-func (v *voting) confirms(ctx context.Context, said *saying) (bool, error) {
+func (v *voteCommand) confirms(ctx context.Context, said *pendingStatement) (bool, error) {
 	if said.opening == nil {
 		return v.asker.Yes(ctx, "Sign this and send it?")
 	}
@@ -221,7 +221,7 @@ func (v *voting) confirms(ctx context.Context, said *saying) (bool, error) {
 }
 
 // readCard reads the card and fills in missing parts from flags.
-func (v *voting) readCard(ctx context.Context, args []string) error {
+func (v *voteCommand) readCard(ctx context.Context, args []string) error {
 	if err := v.parseCard(ctx, args); err != nil {
 		return err
 	}
@@ -243,7 +243,7 @@ func (v *voting) readCard(ctx context.Context, args []string) error {
 }
 
 // parseCard reads the card from a file, from standard input, or from the terminal.
-func (v *voting) parseCard(ctx context.Context, args []string) error {
+func (v *voteCommand) parseCard(ctx context.Context, args []string) error {
 	text, err := v.cardText(ctx, args)
 	if err != nil {
 		return err
@@ -258,7 +258,7 @@ func (v *voting) parseCard(ctx context.Context, args []string) error {
 }
 
 // completeCard fills in the card's missing parts from flags.
-func (v *voting) completeCard() error {
+func (v *voteCommand) completeCard() error {
 	for _, flag := range []struct {
 		name, text string
 		set        func(string) error
@@ -297,7 +297,7 @@ func completeCardPart[T comparable](part *T, parse func(string) (T, error), text
 }
 
 // cardText returns the card's text from a file, standard input or a prompt.
-func (v *voting) cardText(ctx context.Context, args []string) (string, error) {
+func (v *voteCommand) cardText(ctx context.Context, args []string) (string, error) {
 	var raw []byte
 	read := func(in io.Reader) (err error) {
 		raw, err = io.ReadAll(io.LimitReader(in, election.MaxCardText+1))
@@ -322,7 +322,7 @@ func (v *voting) cardText(ctx context.Context, args []string) (string, error) {
 }
 
 // connect tries the card's nodes in order until one knows the ballot and the card.
-func (v *voting) connect(ctx context.Context) (*casting.Client, *casting.Paper, ed25519.PrivateKey, error) {
+func (v *voteCommand) connect(ctx context.Context) (*casting.Client, *casting.Paper, ed25519.PrivateKey, error) {
 	var failed error
 	for v.next < len(v.card.Nodes) {
 		c, err := v.dialNext(ctx)
@@ -342,7 +342,7 @@ func (v *voting) connect(ctx context.Context) (*casting.Client, *casting.Paper, 
 }
 
 // dialNext connects to the next of the card's nodes.
-func (v *voting) dialNext(ctx context.Context) (*casting.Client, error) {
+func (v *voteCommand) dialNext(ctx context.Context) (*casting.Client, error) {
 	peers, err := settings.ParsePeers(v.card.Nodes[v.next : v.next+1])
 	v.next++
 	if err != nil {
@@ -356,14 +356,14 @@ func (v *voting) dialNext(ctx context.Context) (*casting.Client, error) {
 }
 
 // hangUp closes all connections.
-func (v *voting) hangUp() {
+func (v *voteCommand) hangUp() {
 	for _, c := range v.dialled {
 		_ = c.Close()
 	}
 }
 
 // askNode fetches the ballot and the card's registration from a node.
-func (v *voting) askNode(ctx context.Context, c *casting.Client) (*casting.Paper, ed25519.PrivateKey, error) {
+func (v *voteCommand) askNode(ctx context.Context, c *casting.Client) (*casting.Paper, ed25519.PrivateKey, error) {
 	if v.card.Network.IsZero() {
 		if err := v.learnNetwork(ctx, c); err != nil {
 			return nil, nil, err
@@ -378,7 +378,7 @@ func (v *voting) askNode(ctx context.Context, c *casting.Client) (*casting.Paper
 }
 
 // learnNetwork accepts the network that the node reports, once the voter has confirmed it.
-func (v *voting) learnNetwork(ctx context.Context, c *casting.Client) error {
+func (v *voteCommand) learnNetwork(ctx context.Context, c *casting.Client) error {
 	p, err := c.Ballot(ctx, ledger.Hash{}, v.card.Ballot)
 	if err != nil {
 		return err
@@ -399,7 +399,7 @@ func (v *voting) learnNetwork(ctx context.Context, c *casting.Client) error {
 }
 
 // showBallot prints the ballot and the card's last statement.
-func (v *voting) showBallot(p *casting.Paper) error {
+func (v *voteCommand) showBallot(p *casting.Paper) error {
 	d := p.Definition
 	rows := [][2]string{
 		{"ballot", d.Title}, {"ballot ID", d.ID.String()},
@@ -458,7 +458,7 @@ func statementText(p *casting.Paper, s *election.Statement) string {
 }
 
 // pendingStatement is the statement that the card is about to send.
-type saying struct {
+type pendingStatement struct {
 	*election.Statement
 	again   bool             // Statement is an identical one that was already signed and sent
 	choices election.Choices // plaintext of a new vote; a secret vote's Statement has only the ciphertext
@@ -466,18 +466,18 @@ type saying struct {
 }
 
 // statement builds the statement to sign.
-func (v *voting) statement(ctx context.Context, p *casting.Paper, key ed25519.PrivateKey) (*saying, error) {
+func (v *voteCommand) statement(ctx context.Context, p *casting.Paper, key ed25519.PrivateKey) (*pendingStatement, error) {
 	if v.status {
 		if len(p.Known) == 0 {
 			return nil, &terminal.Failure{Code: terminal.ExitNotFound, Reason: "nothing-said", Message: "the node has no vote or other statement from this card",
 				Hint: "a vote that was sent to another node may not have reached this one yet"}
 		}
-		return &saying{Statement: &p.Known[0].Statement, again: true}, nil
+		return &pendingStatement{Statement: &p.Known[0].Statement, again: true}, nil
 	}
 	if p.Ended != "" && v.action != election.ActionChallenge && len(p.Known) == 0 {
 		return nil, &casting.RefusedError{Refusal: casting.Refusal{Reason: p.Ended, Message: "votes of this card have ended"}}
 	}
-	out := new(saying)
+	out := new(pendingStatement)
 	var err error
 	if v.action == election.ActionCast {
 		if out.choices, err = v.chosen(ctx, p.Definition); err != nil {
@@ -501,7 +501,7 @@ func (v *voting) statement(ctx context.Context, p *casting.Paper, key ed25519.Pr
 
 // warnOfLimit warns if this vote may exceed the ballot's limit on replacements. Only a count can
 // tell which votes count towards the limit.
-func (v *voting) warnOfLimit(p *casting.Paper) {
+func (v *voteCommand) warnOfLimit(p *casting.Paper) {
 	limit, before := p.Definition.Overwrite, p.Votes()
 	if limit >= 0 && before > limit && (v.action == election.ActionCast || v.action == election.ActionUncast) {
 		v.Talk("In this ballot %s, and the card has voted %s: this vote may not count.",
@@ -510,7 +510,7 @@ func (v *voting) warnOfLimit(p *casting.Paper) {
 }
 
 // chosen returns the choices from the command line, or prompts for them.
-func (v *voting) chosen(ctx context.Context, d *election.Definition) (election.Choices, error) {
+func (v *voteCommand) chosen(ctx context.Context, d *election.Definition) (election.Choices, error) {
 	if v.blank {
 		return election.Choices{}, nil
 	}
@@ -538,7 +538,7 @@ func (v *voting) chosen(ctx context.Context, d *election.Definition) (election.C
 }
 
 // askQuestion prompts until the answer is valid.
-func (v *voting) askQuestion(ctx context.Context, d *election.Definition, i int) ([]string, error) {
+func (v *voteCommand) askQuestion(ctx context.Context, d *election.Definition, i int) ([]string, error) {
 	q := &d.Questions[i]
 	if err := terminal.Pairs(v.Stdout, secrecyRow(d), [2]string{fmt.Sprintf("%d of %d:", i+1, len(d.Questions)), q.Text}); err != nil {
 		return nil, err

@@ -125,7 +125,7 @@ func Write(ctx context.Context, dir string, n Node, o Options) (m *Manifest, err
 func (w *writer) write(ctx context.Context, held *store.Held) error {
 	number := 1
 	if w.last != nil {
-		if err := w.goesOn(ctx); err != nil {
+		if err := w.checkExtends(ctx); err != nil {
 			return err
 		}
 		if err := w.tidy(w.last); err != nil { // remove leftovers of a killed backup
@@ -158,7 +158,7 @@ func (w *writer) write(ctx context.Context, held *store.Held) error {
 
 // checkExtends returns an error unless the ledger extends the last backup. Otherwise the new backup
 // could overwrite the only copy of some entries.
-func (w *writer) goesOn(ctx context.Context) error {
+func (w *writer) checkExtends(ctx context.Context) error {
 	other := func(format string, args ...any) error {
 		return &problem.Problem{Class: problem.ClassDisagree, Reason: "other-backup", Message: fmt.Sprintf("the backup in %s is %s", w.dir, fmt.Sprintf(format, args...)),
 			Hint: "name another directory"}
@@ -302,7 +302,7 @@ func (w *writer) add(ctx context.Context, part string, write func(io.Writer) err
 	}
 	f.Mode = 0
 	sum := sha256.New()
-	out := bufio.NewWriterSize(&careful{w: w, to: io.MultiWriter(f, sum)}, 256<<10)
+	out := bufio.NewWriterSize(&spaceGuard{w: w, to: io.MultiWriter(f, sum)}, 256<<10)
 	if err := write(out); err != nil {
 		return err
 	}
@@ -338,13 +338,13 @@ func sameDisk(a, b string) bool {
 }
 
 // spaceGuard is a writer that fails when free disk space runs low.
-type careful struct {
+type spaceGuard struct {
 	w     *writer
 	to    io.Writer
 	until int // bytes until the next check
 }
 
-func (c *careful) Write(p []byte) (int, error) {
+func (c *spaceGuard) Write(p []byte) (int, error) {
 	if c.until -= len(p); c.until <= 0 && c.w.Least > 0 {
 		c.until = 4 << 20
 		if free, _, err := durable.Disk(c.w.dir); err == nil && free < c.w.Least {
@@ -372,10 +372,10 @@ func (w *writer) tidy(m *Manifest) error {
 }
 
 // lockTimeout is how long a backup waits for another, such as the node's automatic one.
-const lockPatience = 30 * time.Second
+const lockTimeout = 30 * time.Second
 
 func lock(ctx context.Context, dir string) (unlock func() error, err error) {
-	ctx, cancel := context.WithTimeout(ctx, lockPatience)
+	ctx, cancel := context.WithTimeout(ctx, lockTimeout)
 	defer cancel()
 	for {
 		unlock, err := durable.LockDir(dir, false)
@@ -383,7 +383,7 @@ func lock(ctx context.Context, dir string) (unlock func() error, err error) {
 			return unlock, err
 		}
 		select {
-		case <-time.After(lockPatience / 300):
+		case <-time.After(lockTimeout / 300):
 		case <-ctx.Done():
 			return nil, err
 		}

@@ -62,8 +62,8 @@ func write(t *testing.T, dir string, n Node, to ...age.Recipient) *Manifest {
 	return m
 }
 
-func restoring(keys ...age.Identity) Restoring {
-	return Restoring{Open: []string{"settings"}, Secrets: []string{"key", "box", "none"}, Finish: func(string, *Manifest) error { return nil },
+func restoring(keys ...age.Identity) RestoreOptions {
+	return RestoreOptions{Open: []string{"settings"}, Secrets: []string{"key", "box", "none"}, Finish: func(string, *Manifest) error { return nil },
 		Unlock: func(bool) ([]age.Identity, error) { return keys, nil }}
 }
 
@@ -115,7 +115,7 @@ func TestLiars(t *testing.T) {
 				restored, _, err := store.Open(t.Context(), store.NewMemory(), n.Store.Genesis(), store.Options{})
 				must(t, err)
 				for _, f := range w.next.of(segment) {
-					_, err := takeSegment(t.Context(), restored, filepath.Join(dir, f.Name), func(uint64) {})
+					_, err := importSegment(t.Context(), restored, filepath.Join(dir, f.Name), func(uint64) {})
 					must(t, err)
 				}
 				if is := restored.Held().Digest; is != held.Digest {

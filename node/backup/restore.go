@@ -19,7 +19,7 @@ import (
 )
 
 // RestoreOptions configures [Restore].
-type Restoring struct {
+type RestoreOptions struct {
 	// Unlock returns the identities that decrypt the secrets: a passphrase or a recipient's key. If
 	// it is nil, secrets are not restored.
 	Unlock  func(passphrase bool) ([]age.Identity, error)
@@ -37,7 +37,7 @@ const unfinished = "restore" + durable.Unfinished + "1"
 
 // Restore creates a data directory from a backup. The directory must be empty or missing, and is
 // left empty on error.
-func Restore(ctx context.Context, from, data string, o Restoring) (*Manifest, error) {
+func Restore(ctx context.Context, from, data string, o RestoreOptions) (*Manifest, error) {
 	m, err := Read(from)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, &problem.Problem{Class: problem.ClassNotFound, Reason: "no-backup", Message: fmt.Sprintf("there is no backup in %s: it has no %s", from, ManifestFile),
@@ -74,7 +74,7 @@ func Restore(ctx context.Context, from, data string, o Restoring) (*Manifest, er
 }
 
 // restore fills the staging directory.
-func restore(ctx context.Context, m *Manifest, from, to string, o *Restoring) error {
+func restore(ctx context.Context, m *Manifest, from, to string, o *RestoreOptions) error {
 	if err := durable.MkdirAll(to); err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func restore(ctx context.Context, m *Manifest, from, to string, o *Restoring) er
 			return err
 		}
 	}
-	if err := m.takeLedger(ctx, from, to, o); err != nil { // last, because it is slow
+	if err := m.importLedger(ctx, from, to, o); err != nil { // last, because it is slow
 		return err
 	}
 	return o.Finish(to, m)
@@ -106,7 +106,7 @@ func restore(ctx context.Context, m *Manifest, from, to string, o *Restoring) er
 
 // importLedger imports all segments into a new ledger, validating them like entries from other
 // nodes.
-func (m *Manifest) takeLedger(ctx context.Context, from, to string, o *Restoring) (err error) {
+func (m *Manifest) importLedger(ctx context.Context, from, to string, o *RestoreOptions) (err error) {
 	segments := m.of(segment)
 	g, err := records.ReadGenesis(filepath.Join(from, segments[0].Name))
 	if err != nil {
@@ -123,7 +123,7 @@ func (m *Manifest) takeLedger(ctx context.Context, from, to string, o *Restoring
 	defer func() { err = errors.Join(err, d.Close()) }()
 	var before uint64
 	for _, s := range segments {
-		taken, err := takeSegment(ctx, d.Store, filepath.Join(from, s.Name), func(done uint64) {
+		taken, err := importSegment(ctx, d.Store, filepath.Join(from, s.Name), func(done uint64) {
 			if o.Progress != nil {
 				o.Progress(before+done, m.Entries)
 			}
@@ -139,7 +139,7 @@ func (m *Manifest) takeLedger(ctx context.Context, from, to string, o *Restoring
 	return nil
 }
 
-func takeSegment(ctx context.Context, s *store.Store, path string, progress func(done uint64)) (uint64, error) {
+func importSegment(ctx context.Context, s *store.Store, path string, progress func(done uint64)) (uint64, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return 0, err

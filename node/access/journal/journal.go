@@ -107,14 +107,14 @@ func (j *Journal) path() string { return filepath.Join(j.dir, File) }
 
 // WriteError reports that an action could not be recorded. If Done is set, the action succeeded
 // anyway.
-type NotNotedError struct {
+type WriteError struct {
 	Path string
 	What string
 	Done bool
 	Err  error
 }
 
-func (e *NotNotedError) Error() string {
+func (e *WriteError) Error() string {
 	if e.Done {
 		return fmt.Sprintf("%s was done, but could not be recorded in %s: %v", e.What, e.Path, e.Err)
 	}
@@ -122,7 +122,7 @@ func (e *NotNotedError) Error() string {
 }
 
 // Unwrap returns the underlying error.
-func (e *NotNotedError) Unwrap() error { return e.Err }
+func (e *WriteError) Unwrap() error { return e.Err }
 
 // Do calls do and records the outcome. If the journal is not writable, it does not call do. Journal
 // failures, before or after do, are a [*WriteError]; any other error comes from do.
@@ -142,7 +142,7 @@ func (j *Journal) Ready(what string) error {
 		err = f.Close()
 	}
 	if err != nil {
-		return &NotNotedError{Path: j.path(), What: what, Err: err}
+		return &WriteError{Path: j.path(), What: what, Err: err}
 	}
 	return nil
 }
@@ -155,7 +155,7 @@ func (j *Journal) Note(ctx context.Context, e Entry, ended error) error {
 	}
 	// The action has happened, so record it even if the caller has gone away.
 	if err := j.Append(context.WithoutCancel(ctx), e); err != nil {
-		return &NotNotedError{Path: j.path(), What: e.What, Done: ended == nil, Err: err}
+		return &WriteError{Path: j.path(), What: e.What, Done: ended == nil, Err: err}
 	}
 	return nil
 }

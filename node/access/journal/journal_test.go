@@ -223,7 +223,7 @@ func TestRefused(t *testing.T) {
 		}
 		did := false
 		err := j.Do(t.Context(), Entry{Way: Command, Who: "a", What: "user add"}, func() error { did = true; return nil })
-		var not *NotNotedError
+		var not *WriteError
 		if !errors.As(err, &not) || not.Done || did {
 			t.Errorf("%s: %v, done %v", name, err, did)
 		}
@@ -233,7 +233,7 @@ func TestRefused(t *testing.T) {
 	must(t, os.Mkdir(dir, 0o700))
 	j := newJournal(t, dir)
 	err := j.Do(t.Context(), Entry{Way: Command, Who: "a", What: "user add"}, func() error { return os.RemoveAll(dir) })
-	var not *NotNotedError
+	var not *WriteError
 	if !errors.As(err, &not) || !not.Done {
 		t.Errorf("error %v", err)
 	}

@@ -29,10 +29,10 @@ type Options struct {
 // [*durable.PermissionError], the context's error, or [durable.ErrLocked] if another process holds
 // the lock too long.
 type Accounts struct {
-	opts     Options
-	file     *file
-	turns    *turns
-	attempts *attempts
+	opts      Options
+	file      *file
+	hashSlots *hashSlots
+	attempts  *attempts
 }
 
 // Open opens the user database in a data directory. A missing file means no users.
@@ -51,7 +51,7 @@ func Open(dir string, o Options) (*Accounts, error) {
 	if _, err := f.current(); err != nil {
 		return nil, err
 	}
-	return &Accounts{opts: o, file: f, turns: newTurns(), attempts: newAttempts()}, nil
+	return &Accounts{opts: o, file: f, hashSlots: newHashSlots(), attempts: newAttempts()}, nil
 }
 
 // Close releases the file.
@@ -218,10 +218,10 @@ func (a *Accounts) add(ctx context.Context, u *account, password string, allowed
 
 // hash hashes a password, waiting for a free hashing slot.
 func (a *Accounts) hash(ctx context.Context, password string) (hash, error) {
-	if err := a.turns.take(ctx); err != nil {
+	if err := a.hashSlots.take(ctx); err != nil {
 		return "", err
 	}
-	defer a.turns.giveBack()
+	defer a.hashSlots.giveBack()
 	return newHash(password), nil
 }
 

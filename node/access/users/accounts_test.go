@@ -572,7 +572,7 @@ func TestTurns(t *testing.T) {
 	t.Parallel()
 	a, _ := open(t, t.TempDir())
 	for range MaxHashing {
-		must(t, a.turns.take(t.Context()))
+		must(t, a.hashSlots.take(t.Context()))
 	}
 	ctx, cancel := context.WithCancelCause(t.Context())
 	gone := errors.New("gone")
@@ -583,7 +583,7 @@ func TestTurns(t *testing.T) {
 			errs <- err
 		}()
 	}
-	for a.turns.waiting.Load() < MaxWaiting {
+	for a.hashSlots.waiting.Load() < MaxWaiting {
 		select {
 		case err := <-errs:
 			t.Fatalf("did not wait: %v", err)
@@ -600,7 +600,7 @@ func TestTurns(t *testing.T) {
 		}
 	}
 	for range MaxHashing {
-		a.turns.giveBack()
+		a.hashSlots.giveBack()
 	}
 	want(t, "afterwards", login(t, a, "bob", "pw"), ErrNoUser)
 }

@@ -16,12 +16,12 @@ func (a *Accounts) Authenticate(ctx context.Context, name, password string, from
 }
 
 // loginPolicy holds the rules for logging in through one interface.
-type way struct {
+type loginPolicy struct {
 	knows func(*account) bool  // reports whether the account exists for this interface
 	may   func(*account) error // may reject an account whose password is right
 }
 
-var byOriginal = way{
+var byOriginal = loginPolicy{
 	knows: func(u *account) bool { return !u.Flags.Has(WebOnly) },
 	may: func(u *account) error {
 		if u.Flags.Has(Disabled) {
@@ -31,7 +31,7 @@ var byOriginal = way{
 	},
 }
 
-func (a *Accounts) authenticate(ctx context.Context, name, password string, from netip.Addr, by way) (User, error) {
+func (a *Accounts) authenticate(ctx context.Context, name, password string, from netip.Addr, by loginPolicy) (User, error) {
 	for {
 		compared, fresh, err := a.compare(ctx, name, password, from, by)
 		if err != nil {
@@ -57,7 +57,7 @@ func (a *Accounts) authenticate(ctx context.Context, name, password string, from
 
 // compare waits for a hashing slot and checks a password. On success it returns the stored hash
 // and, if that is outdated, a fresh one.
-func (a *Accounts) compare(ctx context.Context, name, password string, from netip.Addr, by way) (compared, fresh hash, err error) {
+func (a *Accounts) compare(ctx context.Context, name, password string, from netip.Addr, by loginPolicy) (compared, fresh hash, err error) {
 	_, counts, err := a.claimed(name, from, by)
 	if err != nil {
 		return "", "", err
@@ -65,10 +65,10 @@ func (a *Accounts) compare(ctx context.Context, name, password string, from neti
 	if wait := a.attempts.wait(counts, addressOf(from), a.opts.Now()); wait > 0 { // reject without queueing for a slot
 		return "", "", &LimitedError{wait}
 	}
-	if err := a.turns.take(ctx); err != nil {
+	if err := a.hashSlots.take(ctx); err != nil {
 		return "", "", err
 	}
-	defer a.turns.giveBack()
+	defer a.hashSlots.giveBack()
 	u, counts, err := a.claimed(name, from, by)
 	if err != nil {
 		return "", "", err
@@ -86,7 +86,7 @@ func (a *Accounts) compare(ctx context.Context, name, password string, from neti
 
 // claimed returns the named account, or nil, and the user name to charge a failure to. A replicator
 // is not charged for attempts from unlisted addresses.
-func (a *Accounts) claimed(name string, from netip.Addr, by way) (u *account, counts string, err error) {
+func (a *Accounts) claimed(name string, from netip.Addr, by loginPolicy) (u *account, counts string, err error) {
 	u, err = a.find(name)
 	if err != nil && !errors.Is(err, ErrNoUser) {
 		return nil, "", err

@@ -160,15 +160,15 @@ func checkPassword(password string) error {
 }
 
 // hashSlots is a semaphore with a bounded queue that limits concurrent hashing.
-type turns struct {
+type hashSlots struct {
 	slots   chan struct{}
 	waiting atomic.Int64
 }
 
-func newTurns() *turns { return &turns{slots: make(chan struct{}, MaxHashing)} }
+func newHashSlots() *hashSlots { return &hashSlots{slots: make(chan struct{}, MaxHashing)} }
 
 // take acquires a slot, which giveBack releases. It returns the context's error or [ErrBusy].
-func (t *turns) take(ctx context.Context) error {
+func (t *hashSlots) take(ctx context.Context) error {
 	if t.waiting.Add(1) > MaxWaiting {
 		t.waiting.Add(-1)
 		return ErrBusy
@@ -182,4 +182,4 @@ func (t *turns) take(ctx context.Context) error {
 	}
 }
 
-func (t *turns) giveBack() { <-t.slots }
+func (t *hashSlots) giveBack() { <-t.slots }

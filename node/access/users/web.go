@@ -7,7 +7,7 @@ import (
 )
 
 // byWeb is the policy for web logins, which is stricter than the original protocol's.
-var byWeb = way{
+var byWeb = loginPolicy{
 	knows: func(*account) bool { return true },
 	may:   func(u *account) error { return u.user().MayEnter() },
 }

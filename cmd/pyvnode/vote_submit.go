@@ -35,7 +35,7 @@ type voteResult struct {
 	Standing  *records.Standing  `json:"standing,omitempty"`
 }
 
-func newVoted(p *casting.Paper, s *saying, dryRun bool) *voteResult {
+func newVoted(p *casting.Paper, s *pendingStatement, dryRun bool) *voteResult {
 	out := &voteResult{Title: p.Definition.Title, Statement: *s.Statement, Event: s.ID(), DryRun: dryRun}
 	out.Secret, out.Risks = p.Definition.Sealed != nil, p.Risks()
 	if s.Sealed == nil {
@@ -47,7 +47,7 @@ func newVoted(p *casting.Paper, s *saying, dryRun bool) *voteResult {
 }
 
 // print shows the statement to sign, both in words and verbatim.
-func (o *voteResult) print(w io.Writer, p *casting.Paper, s *saying) error {
+func (o *voteResult) print(w io.Writer, p *casting.Paper, s *pendingStatement) error {
 	rows := [][2]string{secrecyRow(p.Definition), {"action", string(s.Action)}}
 	choices := s.choices
 	if s.Sealed == nil {
@@ -74,7 +74,7 @@ func (o *voteResult) print(w io.Writer, p *casting.Paper, s *saying) error {
 }
 
 // send submits the statement and waits for the level given by --wait.
-func (v *voting) send(ctx context.Context, c *casting.Client, p *casting.Paper, s *election.Statement, card election.CardKey, out *voteResult) error {
+func (v *voteCommand) send(ctx context.Context, c *casting.Client, p *casting.Paper, s *election.Statement, card election.CardKey, out *voteResult) error {
 	limited, cancel := context.WithTimeout(ctx, v.timeout)
 	defer cancel()
 	defer v.waitOutNumber(ctx, s.N)
@@ -122,12 +122,12 @@ func (v *voting) send(ctx context.Context, c *casting.Client, p *casting.Paper, 
 }
 
 // maxStoreRetries limits the retries at the last node when it cannot store a statement.
-const mostRetries = 3
+const maxStoreRetries = 3
 
 // store submits a statement, failing over to the card's other nodes. Every node gets the same
 // bytes, so it is one vote wherever it arrives. store returns the client of the node that stored
 // it.
-func (v *voting) store(ctx context.Context, c *casting.Client, p *casting.Paper, s *election.Statement, card election.CardKey) (*casting.Client, *casting.Receipt, error) {
+func (v *voteCommand) store(ctx context.Context, c *casting.Client, p *casting.Paper, s *election.Statement, card election.CardKey) (*casting.Client, *casting.Receipt, error) {
 	r, err := c.Send(ctx, p.Genesis, s, card, casting.Recorded)
 	for retries := 0; casting.ElsewhereMay(err) && ctx.Err() == nil; {
 		if v.next < len(v.card.Nodes) {
@@ -137,7 +137,7 @@ func (v *voting) store(ctx context.Context, c *casting.Client, p *casting.Paper,
 				continue
 			}
 			c = other
-		} else if retries++; retries > mostRetries {
+		} else if retries++; retries > maxStoreRetries {
 			break
 		} else {
 			pause(ctx)
@@ -148,7 +148,7 @@ func (v *voting) store(ctx context.Context, c *casting.Client, p *casting.Paper,
 }
 
 // openVote writes a secret vote and its opening to a file for an audit, instead of sending it.
-func (v *voting) openVote(ctx context.Context, p *casting.Paper, s *saying, out *voteResult) error {
+func (v *voteCommand) openVote(ctx context.Context, p *casting.Paper, s *pendingStatement, out *voteResult) error {
 	if s.N > uint64(time.Now().Unix()) { // the next vote could reuse the number that this one was encrypted with
 		return &terminal.Failure{Code: terminal.ExitFailure, Reason: "clock-behind", Message: "the last vote of the card is ahead of the clock of this machine, so no vote can be opened; nothing was sent",
 			Hint: "set the clock right, or try again a little later"}
@@ -175,7 +175,7 @@ func (v *voting) openVote(ctx context.Context, p *casting.Paper, s *saying, out 
 
 // waitOutNumber waits until the Unix second n has passed, so that the next run picks a higher
 // number even at a node that has not seen this vote.
-func (v *voting) waitOutNumber(ctx context.Context, n uint64) {
+func (v *voteCommand) waitOutNumber(ctx context.Context, n uint64) {
 	if left := time.Until(time.Unix(int64(n)+1, 0)); left > 0 && left <= time.Second {
 		select {
 		case <-time.After(left):
@@ -199,7 +199,7 @@ func (o *voteResult) setReceipt(r *casting.Receipt) {
 }
 
 // printLevel prints the statement's current confirmation level.
-func (v *voting) printLevel(out *voteResult, r *casting.Receipt) error {
+func (v *voteCommand) printLevel(out *voteResult, r *casting.Receipt) error {
 	out.setReceipt(r)
 	if v.JSON() {
 		return nil // printed at the end, as one JSON value
@@ -207,7 +207,7 @@ func (v *voting) printLevel(out *voteResult, r *casting.Receipt) error {
 	return terminal.PrintLine(v.Stdout, "%s %s", r.Level, placeText(r.Entry.Header.Origin, r.Entry.Header.Seq))
 }
 
-func (v *voting) sayWhenSafe(p *casting.Paper, r *casting.Receipt) {
+func (v *voteCommand) sayWhenSafe(p *casting.Paper, r *casting.Receipt) {
 	switch {
 	case p.Genesis.Quorum == 0:
 		v.Talk("Nobody cosigns in this network: only the word of the parties ensures that the vote is counted.")
