@@ -21,34 +21,35 @@ import (
 	"pyvnode/node/records"
 )
 
-// office is [Elections] in this process.
+// office is the in-process implementation of [Elections].
 type office struct {
 	r      *records.Reader
-	w      records.Writer // nil if nothing is written
+	w      records.Writer // nil if read-only
 	b      *livetally.Elections
 	o      ElectionOptions
-	acting *sync.Mutex // what is checked stays so until it is written
+	acting *sync.Mutex // held from validation until the write
 }
 
-// ElectionOptions say how elections are answered.
+// ElectionOptions configures [NewElections].
 type ElectionOptions struct {
-	// Writer writes into the node's own log; nil if there is nothing to write.
+	// Writer appends to the node's own log. It is nil for read-only use.
 	Writer records.Writer
-	// Follows is kept up to date by a node that runs. Without it the ledger is counted when
-	// somebody asks, and nothing comes in meanwhile.
+	// Follows is the live tally of a running node. If it is nil, the ledger is counted on demand
+	// and no new entries arrive.
 	Follows *livetally.Elections
 	// ViewAfter is how long cosigners wait for desks to shut; 0 means the default.
 	ViewAfter time.Duration
-	// Acting is held while something is checked and written. Those who act on one ledger for different
-	// people share it; nil makes one.
+	// Acting is held from validation until the write. Instances that act on the same ledger for
+	// different users must share it. If nil, a new mutex is used.
 	Acting *sync.Mutex
-	// Secrets are those that this node keeps as a trustee; nil if it keeps none.
+	// Secrets holds this node's trustee secrets; it may be nil.
 	Secrets *trustee.Secrets
-	// Rules says which parties' nodes count ballots by the newest rules; nil if this node is connected to none.
+	// Rules reports which parties support the newest counting rules. It is nil if this node has no
+	// connections.
 	Rules records.Counts
 }
 
-// NewElections answers from a ledger that is open.
+// NewElections returns the [Elections] of an open ledger.
 func NewElections(r *records.Reader, o ElectionOptions) Elections { return newOffice(r, o) }
 
 func newOffice(r *records.Reader, o ElectionOptions) *office {
@@ -66,7 +67,7 @@ func newOffice(r *records.Reader, o ElectionOptions) *office {
 	return &office{r: r, w: o.Writer, b: b, o: o, acting: o.Acting}
 }
 
-// countHeld counts what is held now, which takes long the first time.
+// countHeld brings the tally up to date with the stored entries. The first call can be slow.
 func (o *office) countHeld(ctx context.Context, p problem.Progress) error {
 	counted := make(chan error, 1)
 	go func() { counted <- o.b.Update(ctx) }()
@@ -83,15 +84,15 @@ func (o *office) countHeld(ctx context.Context, p problem.Progress) error {
 	}
 }
 
-// Short returns the beginning of a content ID that names a ballot to people.
+// Short returns the abbreviated content ID by which people refer to the ballot.
 func (n BallotName) Short() string { return n.ID.String()[:records.ShortBallot] }
 
 func nameOf(d *election.Definition) BallotName {
 	return BallotName{ID: d.ID, Title: d.Title, UUID: d.UUID, Test: d.Test, Language: d.Language, Amends: d.Amends}
 }
 
-// find finds the official ballot that somebody names. Another one may have taken its place: then it is that one, and former is the
-// one that was named.
+// find looks up an official ballot by name. If that ballot was superseded, find returns the current
+// version, and the named one as former.
 func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ballot, err error) {
 	all, err := o.b.Ballots(ctx)
 	if err != nil {
@@ -115,11 +116,11 @@ func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ba
 	current := func(b livetally.Ballot) bool { return b.Newest == b.ID }
 	if len(official) == 0 {
 		official = titled
-		if slices.ContainsFunc(titled, current) { // others had the title before they were amended
+		if slices.ContainsFunc(titled, current) { // superseded ballots may have had the same title
 			official = slices.DeleteFunc(titled, func(b livetally.Ballot) bool { return !current(b) })
 		}
 	}
-	var names []string // of those that took the places of what is named
+	var names []string // IDs of the current versions of the matches
 	for _, n := range official {
 		if name := n.Newest.String()[:records.ShortVoter]; !slices.Contains(names, name) {
 			names = append(names, name)
@@ -143,23 +144,23 @@ func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ba
 	return nil, nil, problem.Refuse(problem.ClassNotFound, "no-such-ballot", "see which ballots there are", "there is no ballot %q here", record.Shorten(name)).Try(problem.ListBallots)
 }
 
-// ballotState says how far a ballot is, for somebody who acts in it.
+// ballotState is the state of a ballot against which actions are validated.
 type ballotState struct {
 	*election.Definition
-	former  *livetally.Ballot // that was named, if another one took its place
-	at      election.Place    // of the definition
+	former  *livetally.Ballot // the ballot that the caller named, if it was superseded
+	at      election.Place    // the definition's entry
 	own     ledger.Origin
 	parties ledger.Parties
-	word    *election.Result // in brief, taking all that is held at its word; of a closed ballot its result
+	word    *election.Result // a brief count that trusts every stored entry; for a closed ballot, its result
 	find    func(name string) ([]election.RegState, error)
 	course  *livetally.Course
-	// closed is the result of the close, of which worth says what it is worth; nil without a valid
-	// one. It may be one that nobody vouches for yet.
+	// closed is the result as of the close, or nil without a valid close. The close may not be
+	// vouched for yet; worth is its finality.
 	closed *election.Result
 	worth  Finality
 }
 
-// loadState finds the ballot that somebody names, and how far it is.
+// loadState looks up a ballot by name and loads its state.
 func (o *office) loadState(ctx context.Context, name string, p problem.Progress) (*ballotState, error) {
 	b, former, err := o.find(ctx, name)
 	if err != nil {
@@ -182,7 +183,8 @@ func (o *office) loadState(ctx context.Context, name string, p problem.Progress)
 	return s, nil
 }
 
-// status says how far the ballot is, by what its registrar has said, vouched for or not.
+// phase returns the ballot's phase according to the registrar's records, whether vouched for or
+// not.
 func (s *ballotState) phase() election.Phase {
 	switch {
 	case s.closed != nil:
@@ -195,7 +197,7 @@ func (s *ballotState) phase() election.Phase {
 	return election.PhaseDefined
 }
 
-// findClose finds out whether the ballot is closed. It is not if its registrar has not said so.
+// findClose sets s.closed and s.worth. Only a valid close by the registrar closes a ballot.
 func (o *office) findClose(ctx context.Context, ballot record.ContentID, s *ballotState, p problem.Progress) error {
 	s.worth = Provisional
 	if s.course.Quorum == 0 {
@@ -229,16 +231,17 @@ func (o *office) findClose(ctx context.Context, ballot record.ContentID, s *ball
 	return nil
 }
 
-// planned is a record that is about to be written.
+// recordPlan is a record that is about to be written.
 type planned struct {
 	*Acted
 	payload  *record.Dict
 	blocked  error                       // prevents writing but not a dry run; usually nil
 	admitted func(context.Context) error // runs once the record is authorised, before it is stored; may be nil
-	written  func(context.Context) error // what follows once it is; nil for nothing
+	written  func(context.Context) error // runs after the record is stored; may be nil
 }
 
-// cites says that the record has to have an entry in its past. What is in its own log is.
+// cites requires an entry to be in the record's causal past. Entries of the node's own log always
+// are.
 func (p *planned) cites(own ledger.Origin, of election.Place) {
 	at := records.Place(of)
 	if at.Origin == own {
@@ -255,22 +258,22 @@ func (p *planned) cites(own ledger.Origin, of election.Place) {
 	p.MustCite = append(p.MustCite, at)
 }
 
-// changes says what the record changes.
+// changes adds a description of one of the record's effects.
 func (p *planned) changes(format string, args ...any) {
 	p.Changes = append(p.Changes, fmt.Sprintf(format, args...))
 }
 
-// warns says what speaks against writing the record now.
+// warns adds a reason not to write the record now.
 func (p *planned) warns(format string, args ...any) {
 	p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...))
 }
 
-// next says what to do when it is written.
+// next sets the step to suggest after the record is written.
 func (p *planned) next(what string, by problem.Task) {
 	p.Next, p.ToDo = what, problem.Do(by, p.Ballot.Short())
 }
 
-// comesEarly warns of what is done before the time that people were told.
+// comesEarly warns if an action comes before its announced time.
 func (p *planned) comesEarly(what, told, zone string) {
 	at, err := time.Parse(time.RFC3339, told)
 	left := time.Until(at)
@@ -280,7 +283,7 @@ func (p *planned) comesEarly(what, told, zone string) {
 	p.warns("people were told that %s on %s, which is %s from now", what, problem.TimeInZone(told, zone), Span(left))
 }
 
-// Span says how long something is, in the largest unit of which it has at least two.
+// Span formats a duration in the largest unit that yields at least two.
 func Span(d time.Duration) string {
 	switch {
 	case d >= 48*time.Hour:
@@ -323,7 +326,7 @@ func (o *office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, er
 		return nil, err
 	}
 	if a.DryRun {
-		plan.Code, plan.CardText, plan.Slip = "", "", "" // they are made when it is written
+		plan.Code, plan.CardText, plan.Slip = "", "", "" // only a real write generates these
 		return plan.Acted, nil
 	}
 	if plan.blocked != nil {
@@ -335,7 +338,7 @@ func (o *office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, er
 	return plan.Acted, o.write(ctx, plan, a.Header)
 }
 
-// writtenBefore returns what was written under the header of an act before; nil if nothing was.
+// writtenBefore returns the record already written with the act's header, or nil if there is none.
 func (o *office) writtenBefore(ctx context.Context, a *Act) (*Acted, error) {
 	kind := kindOf(a.Action)
 	put, r, err := o.r.WrittenUnder(ctx, kind, a.Header)
@@ -390,7 +393,7 @@ func (o *office) write(ctx context.Context, plan *planned, header *uuid.UUID) er
 	return o.countHeld(ctx, nil)
 }
 
-// plan checks what somebody wants to do, and says what would be written.
+// plan validates an act and returns the record that it would write.
 func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*planned, error) {
 	if a.Action == election.ActionDefine {
 		p, _, err := o.newBallot(ctx, a.Draft, nil)
@@ -439,7 +442,7 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 	return p, err
 }
 
-// newBallot plans a new ballot: in the place of another one, unless that is nil.
+// newBallot plans a new ballot. It supersedes former, unless that is nil.
 func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotState) (*planned, *election.Definition, error) {
 	own, _ := o.r.Own()
 	if !o.r.Genesis().Names(own) {
@@ -492,7 +495,7 @@ func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 	return p, def, nil
 }
 
-// asRegistrar refuses what only the ballot's registrar may do.
+// asRegistrar returns a refusal unless this node is the ballot's registrar.
 func (s *ballotState) asRegistrar(what string) error {
 	if s.own == s.Registrar {
 		return nil
@@ -500,7 +503,7 @@ func (s *ballotState) asRegistrar(what string) error {
 	return problem.Refuse(problem.ClassDenied, "not-registrar", "do it on the registrar's node", "only the ballot's registrar, %s, can %s; this node is %s", s.parties.Of(s.Registrar), what, s.parties.Of(s.own))
 }
 
-// notClosed refuses what comes too late.
+// notClosed returns a refusal if the ballot is closed.
 func (s *ballotState) notClosed() error {
 	if s.closed != nil {
 		return problem.Refuse(problem.ClassFailure, "closed", "see the result", "the ballot is closed, with entry %s", placeText(*s.closed.Close)).Try(problem.CountBallot, nameOf(s.Definition).Short())
@@ -511,7 +514,7 @@ func (s *ballotState) notClosed() error {
 // placeText names an entry in a sentence.
 func placeText(p election.Place) string { return fmt.Sprintf("%v/%d", p.Origin, p.Seq) }
 
-// serve plans that this node becomes a desk.
+// serve plans the record that makes this node a desk.
 func (o *office) serve(ctx context.Context, p *planned, s *ballotState) error {
 	if !slices.Contains(s.Desks, s.own) {
 		return problem.Refuse(problem.ClassDenied, "not-a-desk", "see which desks it has", "this node, %s, is not a desk of the ballot", s.parties.Of(s.own)).Try(problem.ShowBallot, p.Ballot.Short())
@@ -552,7 +555,7 @@ func (o *office) open(ctx context.Context, p *planned, s *ballotState) (err erro
 	if err := s.asRegistrar("open it"); err != nil {
 		return err
 	}
-	if s.former != nil { // whoever opens a ballot has to know what it asks
+	if s.former != nil { // the officer must know which version is being opened
 		return problem.Refuse(problem.ClassFailure, "amended", "look at what it asks now, and open that one", "ballot %s was amended, and %s took its place: %q",
 			s.former.ID.String()[:records.ShortBallot], p.Ballot.Short(), s.Title).Try(problem.OpenBallot, p.Ballot.Short())
 	}
@@ -572,14 +575,14 @@ func (o *office) open(ctx context.Context, p *planned, s *ballotState) (err erro
 	if err := o.checkReleases(p, s.Definition); err != nil {
 		return err
 	}
-	if s.Sealed != nil { // the key comes before the roll, and its voters' cards
+	if s.Sealed != nil { // key generation precedes the roll and the cards
 		if err := o.refuseWithoutKey(ctx, s); err != nil {
 			return err
 		}
 	}
 	on := rollOf(s.word).Registered
 	roll := election.Open{Registered: on.Number, Weight: on.Weight}
-	if roll.Registered == 0 && !s.Late { // it would be over before it began, for good
+	if roll.Registered == 0 && !s.Late { // nobody could ever vote, and opening is irreversible
 		return problem.Refuse(problem.ClassFailure, "no-voters", "register the voters first",
 			"nobody is registered, and nobody could be after the opening").Try(problem.EnterRoll, p.Ballot.Short())
 	}
@@ -607,7 +610,7 @@ func (o *office) open(ctx context.Context, p *planned, s *ballotState) (err erro
 // isActive reports whether a registration is active, by the registrar's log alone.
 func isActive(r *election.RegState) bool { return r.Class != election.OffRoll && r.Replaced == nil }
 
-// closing plans that the end is announced.
+// closing plans the announcement that voting ends.
 func (o *office) closing(p *planned, s *ballotState) (err error) {
 	if err := errors.Join(s.asRegistrar("announce its end"), s.notClosed()); err != nil {
 		return err
