@@ -15,28 +15,83 @@ func (d *Definition) Holder(r *Registration) string {
 	return r.Proxy
 }
 
-// mayHold decides whether a registration can name the holder that it names. Old is the one that it replaces; -1 if it
-// replaces none. Votes are not passed on: who holds some has a vote of his own, and casts it.
+// ProxyGrant holds the facts that decide whether a voter, the grantor, may give their vote to another
+// voter, the holder.
+type ProxyGrant struct {
+	Limit             int  // [Definition.Proxies]
+	Opened            bool // the ballot has been opened
+	Self              bool // the holder is the grantor
+	GrantorHolds      int  // proxies that the grantor holds
+	HolderUnknown     bool // the holder is not on the roll
+	HolderRepresented bool // the holder has given their own vote to a proxy
+	HolderHolds       int  // proxies that the holder has without this one
+}
+
+// ProxyFault is a reason why a proxy cannot be granted.
+type ProxyFault int
+
+// The faults of a proxy, in order of precedence.
+const (
+	ProxyNotAllowed         ProxyFault = iota // the ballot has no proxies
+	ProxyTooLate                              // the ballot has been opened
+	ProxyToSelf                               // the holder is the grantor
+	ProxyFromHolder                           // the grantor holds proxies, which cannot be passed on
+	ProxyToUnknownVoter                       // the holder is not on the roll
+	ProxyToRepresentedVoter                   // the holder does not vote in person
+	ProxyOverLimit                            // the holder has as many proxies as the ballot allows
+)
+
+// Faults applies the proxy rule. It returns every fault of the grant in order of precedence, or nil
+// if the grant is valid. The count refuses a registration for the first fault.
+func (g ProxyGrant) Faults() (faults []ProxyFault) {
+	for fault, found := range [...]bool{
+		ProxyNotAllowed:         g.Limit == 0,
+		ProxyTooLate:            g.Opened,
+		ProxyToSelf:             g.Self,
+		ProxyFromHolder:         g.GrantorHolds > 0,
+		ProxyToUnknownVoter:     g.HolderUnknown,
+		ProxyToRepresentedVoter: g.HolderRepresented,
+		ProxyOverLimit:          g.HolderHolds >= g.Limit,
+	} {
+		if found {
+			faults = append(faults, ProxyFault(fault))
+		}
+	}
+	return faults
+}
+
+// proxyFates maps faults to verdicts. ProxyNotAllowed has none: in a ballot without proxies, the
+// count ignores the holder that a registration names.
+var proxyFates = [...]fate{
+	ProxyTooLate:            proxyLate,
+	ProxyToSelf:             proxyChain,
+	ProxyFromHolder:         proxyChain,
+	ProxyToUnknownVoter:     proxyUnknown,
+	ProxyToRepresentedVoter: proxyChain,
+	ProxyOverLimit:          proxyLimit,
+}
+
+// mayHold decides whether a registration may name its proxy holder. old is the index of the
+// registration that it replaces, or -1. Keeping the same holder is always allowed.
 func (t *tally) mayHold(r *Registration, old int32) fate {
 	holder := t.def.Holder(r)
 	if holder == "" || old >= 0 && t.def.Holder(t.regs[old].Registration) == holder {
 		return undecided
 	}
-	if t.opened != nil {
-		return proxyLate
-	}
 	n := t.active(holder)
-	switch {
-	case holder == r.VoterID || t.holds[r.VoterID] > 0:
-		return proxyChain
-	case n < 0:
-		return proxyUnknown
-	case t.def.Holder(t.regs[n].Registration) != "":
-		return proxyChain
-	case t.holds[holder] >= t.def.Proxies:
-		return proxyLimit
+	faults := ProxyGrant{
+		Limit:             t.def.Proxies,
+		Opened:            t.opened != nil,
+		Self:              holder == r.VoterID,
+		GrantorHolds:      t.holds[r.VoterID],
+		HolderUnknown:     n < 0,
+		HolderRepresented: n >= 0 && t.def.Holder(t.regs[n].Registration) != "",
+		HolderHolds:       t.holds[holder],
+	}.Faults()
+	if len(faults) == 0 {
+		return undecided
 	}
-	return undecided
+	return proxyFates[faults[0]]
 }
 
 // hold notes that somebody holds the vote of a registration, or with a sign of -1 no longer does.

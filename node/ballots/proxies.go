@@ -39,24 +39,38 @@ func (a *activeRoll) put(r *election.RegState) {
 // mayHold rejects a proxy that the count would refuse.
 func (a *activeRoll) mayHold(r *election.Registration) error {
 	old, holder := a.voters[r.VoterID], a.voters[r.Proxy]
+	if r.Proxy == "" || old != nil && old.Proxy == r.Proxy {
+		return nil
+	}
+	faults := election.ProxyGrant{
+		Limit:             a.Proxies,
+		Opened:            a.word.Opened != nil,
+		Self:              r.Proxy == r.VoterID,
+		GrantorHolds:      a.holds[r.VoterID],
+		HolderUnknown:     holder == nil,
+		HolderRepresented: holder != nil && a.Holder(holder.Registration) != "",
+		HolderHolds:       a.holds[r.Proxy],
+	}.Faults()
+	if len(faults) == 0 {
+		return nil
+	}
 	ballot := nameOf(a.Definition).Short()
-	switch {
-	case r.Proxy == "" || old != nil && old.Proxy == r.Proxy:
-	case a.Proxies == 0:
+	switch faults[0] {
+	case election.ProxyNotAllowed:
 		return problem.Refuse(problem.ClassFailure, "no-proxies", "how many votes one voter may hold for others is part of the ballot's definition", "the ballot has no proxies")
-	case a.word.Opened != nil:
+	case election.ProxyTooLate:
 		return problem.Refuse(problem.ClassFailure, "proxy-late", "the voter can vote in person", "the ballot is open, and votes can be given to somebody else only before that")
-	case r.Proxy == r.VoterID:
+	case election.ProxyToSelf:
 		return problem.Refuse(problem.ClassUsage, "proxy-chain", "name another voter", "voter %s cannot hold their own vote for themselves", r.VoterID)
-	case a.holds[r.VoterID] > 0:
+	case election.ProxyFromHolder:
 		return problem.Refuse(problem.ClassFailure, "proxy-chain", "take those back first, or give them to somebody else",
 			"voter %s holds %s for others, and votes cannot be passed on", r.VoterID, problem.Plural(a.holds[r.VoterID], "vote", "votes")).Try(problem.ListVoters, ballot)
-	case holder == nil:
+	case election.ProxyToUnknownVoter:
 		return problem.Refuse(problem.ClassNotFound, "proxy-unknown", "register that voter first; see who is registered", "no voter %s is on the roll, who is to hold the vote of voter %s",
 			record.Shorten(r.Proxy), r.VoterID).Try(problem.ListVoters, ballot)
-	case a.Holder(holder.Registration) != "":
+	case election.ProxyToRepresentedVoter:
 		return problem.Refuse(problem.ClassFailure, "proxy-chain", "name another voter", "voter %s has given their own vote to somebody else, and votes cannot be passed on", r.Proxy)
-	case a.holds[r.Proxy] >= a.Proxies:
+	case election.ProxyOverLimit:
 		return problem.Refuse(problem.ClassFailure, "proxy-limit", "name another voter", "voter %s holds %s for others already, and the ballot allows no more",
 			r.Proxy, problem.Plural(a.holds[r.Proxy], "vote", "votes"))
 	}
