@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
@@ -101,15 +100,15 @@ func (o *office) checkReleases(p *planned, d *election.Definition) error {
 	return nil
 }
 
-// yes is what the first option of a motion is called in some languages.
-var yes = []string{"yes", "for", "in favour", "in favor", "ja", "oui", "pour", "sí", "si", "sì", "sim", "tak", "ano", "да", "evet", "نعم"}
-
 // asksMotions warns about elections that look like motions. In an election, "No" can be elected and
 // "Abstain" is an ordinary option.
 func (p *planned) asksMotions(d *election.Definition) {
 	for i := range d.Questions {
 		q := &d.Questions[i]
-		if q.Motion || q.Seats > 1 || q.Max > 1 || len(q.Options) < 2 || len(q.Options) > 3 || !slices.Contains(yes, strings.ToLower(q.Options[0].Label)) {
+		if q.Motion || q.Seats > 1 || q.Max > 1 || len(q.Options) < 2 || len(q.Options) > 3 {
+			continue
+		}
+		if role, match := recogniseAnswer(q.Options[0].Label); role != roleFor || match != certain {
 			continue
 		}
 		text := fmt.Sprintf("question %s is an election, in which %q can be elected", q.ID, q.Options[1].Label)
