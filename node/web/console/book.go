@@ -129,7 +129,7 @@ const dailyForms = "daily"
 var formGroups = []string{"book.money", "book.owing", "book.promising", "book.bookings", "book.accounts", "book.periods"}
 
 func (f *entryForm) group() string {
-	if f.given["debt"] != nil {
+	if f.debt {
 		return "book.owing"
 	}
 	switch f.Name {
@@ -189,7 +189,7 @@ func (b bookData) canUse(f *entryForm) bool {
 	case "cancel":
 		return len(b.Bookings) > 0
 	}
-	return f.given["debt"] == nil || b.canOwe(f)
+	return !f.debt || b.canOwe(f)
 }
 
 // CanContinue reports whether this party could continue the book if its writer is lost.
@@ -211,7 +211,7 @@ func (b bookData) earns() bool {
 func (b bookData) canOwe(f *entryForm) bool {
 	return slices.ContainsFunc(f.Fields, func(field entryField) bool {
 		return slices.ContainsFunc(b.Accounts, func(a books.BookAccount) bool {
-			return a.Class.Owed() && !a.Retired && slices.Contains(strings.Fields(field.Kind), string(a.Class))
+			return a.Class.Owed() && !a.Retired && slices.Contains(field.accounts, accountSetOf(&a))
 		})
 	})
 }

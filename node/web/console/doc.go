@@ -89,7 +89,10 @@
 //	vault.go           makes, opens and locks the vault
 //	books.go           the list of books
 //	book.go            what a book holds
-//	entry.go           the forms that write into a book
+//	entry.go           the handlers of the forms that write to a book
+//	entryforms.go      the table of those forms
+//	entryfields.go     their kinds of fields, and the options of each
+//	entryact.go        converting a submitted form into a request
 //	entryparts.go      a table of amounts in them
 //	inbox.go           what waits for the treasurer
 //	report.go          reports; flow.go draws where money went

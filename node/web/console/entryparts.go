@@ -91,11 +91,11 @@ func (d *entryData) Parts() (all []partRow) {
 func (d *entryData) MoreParts() bool { return d.Typed[rowsField] != strconv.Itoa(book.MaxMoves) }
 
 // parts returns the rows that have an amount, as the book takes them.
-func (d *entryData) parts() []map[string]string {
-	all := []map[string]string{}
+func (d *entryData) parts() []books.NewPart {
+	all := []books.NewPart{}
 	for _, row := range d.Parts() {
 		if row.Amount != "" {
-			all = append(all, map[string]string{"amount": row.Amount, "from": row.From, "to": row.To, "fund": row.Fund})
+			all = append(all, books.NewPart{Amount: validUTF8(row.Amount), From: validUTF8(row.From), To: validUTF8(row.To), Fund: validUTF8(row.Fund)})
 		}
 	}
 	return all
@@ -103,7 +103,7 @@ func (d *entryData) parts() []map[string]string {
 
 // AccountChoices returns the accounts in use, and FundChoices the funds, of which one is chosen.
 func (d *entryData) AccountChoices(chosen string) []fieldChoice {
-	all := []fieldChoice{{Text: "—"}}
+	all := []fieldChoice{emptyChoice}
 	for _, a := range d.Book.Accounts {
 		if !a.Retired && a.Class != book.Equity {
 			all = append(all, fieldChoice{Value: a.ID.String(), Text: a.Label + " (" + a.Asset.Name() + ")", Chosen: a.ID.String() == chosen})

@@ -1,0 +1,199 @@
+package console
+
+import (
+	"cmp"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/vault"
+)
+
+// act converts the form into a request to the book. A person's name is returned as private data,
+// unless the user chose to publish it.
+func (d *entryData) act() (a books.BookAct, private *treasury.Private) {
+	in := entryInput{values: map[string]string{}}
+	for _, f := range d.Fields {
+		switch text := d.Typed[f.Name]; {
+		case f.Kind == kindParts:
+			in.parts = d.parts()
+		case text == "":
+		case f.Kind == kindOpenItem && len(text) > 2*idDigits:
+			in.values["fund"], in.values[f.accountName], in.values[f.Name] = text[:idDigits], text[idDigits:2*idDigits], text[2*idDigits:]
+		case f.Kind == kindPerson && d.Typed["named"] == "":
+			who := &vault.Person{Name: vault.Clean(text)}
+			if private = new(treasury.Private); f.Name == donorField.Name {
+				private.Donor = who
+			} else {
+				private.Recipient = who
+			}
+		case f.Kind == kindPerson:
+			in.values[f.Name] = vault.Clean(text)
+		default:
+			in.values[f.Name] = text
+		}
+	}
+	a = d.build(in)
+	if d.Book != nil {
+		a.Book = d.Book.ID.String()
+	}
+	return a, private
+}
+
+// entryInput holds the public values of a submitted form. Fields that the form lacks read as empty.
+type entryInput struct {
+	values map[string]string
+	parts  []books.NewPart
+}
+
+func (in entryInput) text(name string) string { return validUTF8(in.values[name]) }
+
+func (in entryInput) checked(name string) bool { return in.values[name] != "" }
+
+// lines returns the lines of a field that are not blank.
+func (in entryInput) lines(name string) (lines []string) {
+	for line := range strings.FieldsFuncSeq(in.text(name), func(r rune) bool { return r == '\n' || r == '\r' }) {
+		if strings.TrimSpace(line) != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// validUTF8 replaces each invalid byte with U+FFFD, as the API's JSON decoder does.
+func validUTF8(text string) string { return string([]rune(text)) }
+
+// transaction returns the transaction that the form describes. A type chosen in the form overrides t.
+func (in entryInput) transaction(t book.Type) *books.NewTransaction {
+	return &books.NewTransaction{
+		Type: cmp.Or(in.text("type"), string(t)), Parts: in.parts,
+		Amount: in.text("amount"), Gets: in.text("gets"), Date: in.text("date"), Ref: in.text("ref"),
+		From: in.text("from"), To: in.text("to"), Fund: in.text("fund"), ToFund: in.text("to_fund"),
+		Category: in.text("category"), Purpose: in.text("purpose"),
+		Donor: in.text("donor"), Recipient: in.text("recipient"),
+		Target: in.text("target"), Promise: in.text("promise"), Proposal: in.text("proposal"),
+		Settles: in.text("settles"), Source: in.text("source"),
+	}
+}
+
+func (in entryInput) promise() *books.NewPromise {
+	return &books.NewPromise{
+		Amount: in.text("amount"), Account: in.text("account"), Fund: in.text("fund"),
+		Due: in.text("due"), Donor: in.text("donor"),
+	}
+}
+
+func (in entryInput) book() books.NewBook {
+	return books.NewBook{Title: in.text("title"), Trustees: in.lines("trustees"), Approver: in.text("approver"), Above: in.lines("above")}
+}
+
+// actBuilder constructs a form's request from its input.
+type actBuilder func(entryInput) books.BookAct
+
+// buildPost returns a builder of transactions of a type. If t is empty, the type comes from the form,
+// or from the promise or proposal that it names.
+func buildPost(t book.Type) actBuilder {
+	return func(in entryInput) books.BookAct { return books.BookAct{Post: in.transaction(t)} }
+}
+
+// buildDebt returns a builder of a debt operation such as [books.DebtBill].
+func buildDebt(operation string) actBuilder {
+	return func(in entryInput) books.BookAct {
+		t := in.transaction("")
+		t.Debt = operation
+		return books.BookAct{Post: t}
+	}
+}
+
+func buildEarnedIncome(in entryInput) books.BookAct {
+	t := in.transaction(book.Donation)
+	t.Earned = true
+	return books.BookAct{Post: t}
+}
+
+func buildProposal(in entryInput) books.BookAct {
+	return books.BookAct{Propose: in.transaction(book.Payment)}
+}
+
+func buildPledge(in entryInput) books.BookAct { return books.BookAct{Pledge: in.promise()} }
+
+func buildCommit(in entryInput) books.BookAct { return books.BookAct{Commit: in.promise()} }
+
+func buildCreate(in entryInput) books.BookAct { return books.BookAct{Create: new(in.book())} }
+
+func buildContinue(in entryInput) books.BookAct {
+	return books.BookAct{Continue: &books.Continuing{After: in.text("after"), NewBook: in.book()}}
+}
+
+func buildUpgrade(entryInput) books.BookAct { return books.BookAct{Upgrade: true} }
+
+func buildApprove(in entryInput) books.BookAct { return books.BookAct{Approve: in.text("approve")} }
+
+func buildCancel(in entryInput) books.BookAct { return books.BookAct{Cancel: in.text("cancel")} }
+
+func buildClose(in entryInput) books.BookAct { return books.BookAct{Close: in.text("close")} }
+
+func buildRelease(in entryInput) books.BookAct { return books.BookAct{Release: in.text("release")} }
+
+func buildRetire(in entryInput) books.BookAct { return books.BookAct{Retire: in.text("retire")} }
+
+func buildAccount(in entryInput) books.BookAct {
+	return books.BookAct{Account: &books.NewAccount{
+		Label: in.text("label"), Class: in.text("class"), Income: in.text("income"),
+		Asset: in.text("asset"), Refuse: in.checked("refuse"),
+	}}
+}
+
+func buildFund(in entryInput) books.BookAct {
+	return books.BookAct{Fund: &books.NewFund{
+		Label: in.text("label"), Purpose: in.text("purpose"), Restricted: in.checked("restricted"),
+		Categories: in.lines("categories"), Budget: in.lines("budget"),
+		Administration: in.text("administration"), Cap: in.text("cap"),
+	}}
+}
+
+func buildTemplate(in entryInput) books.BookAct {
+	return books.BookAct{Template: &books.NewTemplate{
+		Label: in.text("label"), Type: in.text("type"), Parts: in.parts,
+		Purpose: in.text("purpose"), Category: in.text("category"),
+	}}
+}
+
+func buildPlan(in entryInput) books.BookAct {
+	return books.BookAct{Plan: &books.NewPlan{
+		Amount: in.text("amount"), For: in.text("for"), Fund: in.text("fund"),
+		Category: in.text("category"), Income: in.text("income"),
+	}}
+}
+
+func buildRate(in entryInput) books.BookAct {
+	return books.BookAct{Rate: &books.NewRate{
+		Of: in.text("of"), Worth: in.text("worth"), In: in.text("in"), Date: in.text("date"), Source: in.text("source"),
+	}}
+}
+
+func buildBooking(in entryInput) books.BookAct {
+	return books.BookAct{Booking: &books.NewBooking{
+		Holder: in.text("holder"), Since: in.text("since"), Until: in.text("until"),
+		What: in.text("what"), Purpose: in.text("purpose"),
+	}}
+}
+
+func buildRename(in entryInput) books.BookAct {
+	return books.BookAct{Rename: &books.NewLabel{
+		Of: in.text("of"), Label: in.text("label"),
+	}}
+}
+
+func buildAssert(in entryInput) books.BookAct {
+	return books.BookAct{Assert: &books.NewAssertion{
+		Account: in.text("account"), Date: in.text("date"), Amount: in.text("amount"),
+	}}
+}
+
+func buildReject(in entryInput) books.BookAct {
+	return books.BookAct{Reject: &books.NewRejection{
+		Proposal: in.text("proposal"), Reason: in.text("reason"),
+	}}
+}
