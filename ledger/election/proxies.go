@@ -1,13 +1,14 @@
 package election
 
-// proxies are the votes that voters hold for others, by the registrar's log. A voter who holds some casts each with
-// that person's own card, or at that person's desk, so nothing else in the rules knows of them.
+// proxies tracks proxy votes according to the registrar's log. A holder casts each such vote with
+// the represented voter's own card or at that voter's desk, so no other rule is affected.
 type proxies struct {
-	given Amount         // voters whose vote another one holds
-	holds map[string]int // by voter ID: how many votes a voter holds for others
+	given Amount         // voters represented by a proxy
+	holds map[string]int // number of proxy votes by the holder's voter ID
 }
 
-// Holder returns the voter ID of who holds a voter's vote; empty if the voter has it, or the ballot has no proxies.
+// Holder returns the voter ID of a voter's proxy holder. It returns "" if there is none or the
+// ballot does not allow proxies.
 func (d *Definition) Holder(r *Registration) string {
 	if d.Proxies == 0 {
 		return ""
@@ -94,7 +95,7 @@ func (t *tally) mayHold(r *Registration, old int32) fate {
 	return proxyFates[faults[0]]
 }
 
-// hold notes that somebody holds the vote of a registration, or with a sign of -1 no longer does.
+// hold records a registration's proxy, or removes it if sign is -1.
 func (p *proxies) hold(d *Definition, r *Registration, sign int) {
 	if holder := d.Holder(r); holder != "" {
 		p.holds[holder] += sign
