@@ -18,8 +18,8 @@ import (
 //go:embed assets
 var AssetFiles embed.FS
 
-// assets are the stylesheet and the scripts that pages load. Their paths contain a hash of all of them, so browsers may
-// keep them for ever, and modules can import each other by name.
+// assets holds the stylesheet and scripts. Their paths contain a hash of all of them, so browsers
+// can cache them forever and modules can import each other by name.
 type assets struct {
 	version string
 	byName  map[string]file
@@ -28,10 +28,10 @@ type assets struct {
 type file struct {
 	mediaType string
 	plain     []byte
-	gzipped   func() []byte // made when it is first wanted
+	gzipped   func() []byte // compressed on first use
 }
 
-// mediaTypes are the types of the assets. The operating system may know wrong ones.
+// mediaTypes lists the assets' media types, because the operating system's table may be wrong.
 var mediaTypes = map[string]string{
 	".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8", ".svg": "image/svg+xml",
 }
@@ -49,26 +49,26 @@ func readAssets() (*assets, error) {
 		if err != nil {
 			return nil, err
 		}
-		_, _ = fmt.Fprintf(sum, "%s %d\n%s", name, len(raw), raw) // a hash takes everything
+		_, _ = fmt.Fprintf(sum, "%s %d\n%s", name, len(raw), raw) // writing to a hash cannot fail
 		all.byName[name] = file{mediaType: mediaTypes[path.Ext(name)], plain: raw, gzipped: sync.OnceValue(func() []byte { return Gzip(raw) })}
 	}
 	all.version = hex.EncodeToString(sum.Sum(nil)[:6])
 	return all, nil
 }
 
-// Gzip compresses what is sent often.
+// Gzip compresses raw at the highest level, for content that is sent many times.
 func Gzip(raw []byte) []byte {
 	var b bytes.Buffer
-	z, _ := gzip.NewWriterLevel(&b, gzip.BestCompression) // the level exists
-	_, _ = z.Write(raw)                                   // a buffer takes everything
+	z, _ := gzip.NewWriterLevel(&b, gzip.BestCompression) // the level is valid
+	_, _ = z.Write(raw)                                   // writing to a buffer cannot fail
 	_ = z.Close()
 	return b.Bytes()
 }
 
-// AssetsRoute serves them on every site.
+// AssetsRoute serves the assets. Every site includes it.
 var AssetsRoute = Route{Pattern: "GET /assets/{version}/{file}", Open: true, Quiet: true, Handle: (*Exchange).sendAsset}
 
-// Forever lets browsers keep an answer that never changes at its path.
+// Forever is the Cache-Control value for immutable responses.
 const Forever = "public, max-age=31536000, immutable"
 
 // path returns the path of a file by its name, such as style.css.
@@ -92,7 +92,7 @@ func (x *Exchange) sendAsset() error {
 	return nil
 }
 
-// takesGzip reports whether the browser takes compressed answers.
+// takesGzip reports whether the client accepts gzip.
 func (x *Exchange) takesGzip() bool {
 	return strings.Contains(x.Header.Get("Accept-Encoding"), "gzip")
 }

@@ -6,33 +6,33 @@ import (
 	"time"
 )
 
-// Chart is what happened in equal parts of a time, such as the hours of a day. The template "chart" draws it as columns,
-// and has the same numbers as a table.
+// Chart is a time series in equal intervals, such as the hours of a day. The template "chart"
+// renders it as a column chart and a table.
 type Chart struct {
-	Zone    string   // in which times are written
-	Name    string   // key of the text that says what is counted
-	Unit    string   // of the values; empty if the name says it
-	Time    string   // key of the heading over the times
-	Seconds bool     // times have seconds, and the date only if it is another one
-	Series  []string // keys of the names of the values, if a column has several
+	Zone    string   // time zone for display
+	Name    string   // text key of the title
+	Unit    string   // unit of the values; empty if the title implies it
+	Time    string   // text key of the time column's heading
+	Seconds bool     // show seconds, and the date only if it is not recent
+	Series  []string // text keys of the series, if there are several
 	Columns []ChartColumn
 }
 
-// ChartColumn is one part of the time.
+// ChartColumn is one interval of a chart.
 type ChartColumn struct {
-	At     time.Time // when it began
-	Month  string    // in the place of that, such as 2026-12
-	Values []string  // decimal numbers, none below zero
+	At     time.Time // start of the interval
+	Month  string    // replaces At for monthly charts, such as 2026-12
+	Values []string  // non-negative decimal numbers
 }
 
-// The drawing is as high as this, and a column as wide. On the page columns are not wider than chartPixels.
+// The chart's height and column width in SVG units, and the maximum column width in pixels.
 const (
 	chartHeight = 100
 	chartColumn = 10
 	chartPixels = 16
 )
 
-// Most returns the highest value; nothing if all are zero.
+// Most returns the highest value, or "" if all are zero.
 func (c *Chart) Most() string {
 	text, most := "", 0.0
 	for _, column := range c.Columns {
@@ -56,15 +56,15 @@ func chartNumber(value string) float64 {
 // Ends returns the first and the last column.
 func (c *Chart) Ends() []ChartColumn { return []ChartColumn{c.Columns[0], c.Columns[len(c.Columns)-1]} }
 
-// ViewBox returns that of the drawing.
+// ViewBox returns the SVG viewBox attribute.
 func (c *Chart) ViewBox() string {
 	return "0 0 " + strconv.Itoa(chartColumn*len(c.Columns)) + " " + strconv.Itoa(chartHeight)
 }
 
-// Width returns how wide the drawing is where there is room, in pixels.
+// Width returns the chart's maximum width in pixels.
 func (c *Chart) Width() int { return chartPixels * len(c.Columns) }
 
-// Path draws all columns of one series.
+// Path returns the SVG path data for the columns of one series.
 func (c *Chart) Path(series int) string {
 	most := chartNumber(c.Most())
 	width := float64(chartColumn-1) / float64(max(1, len(c.Series)))
@@ -74,7 +74,7 @@ func (c *Chart) Path(series int) string {
 		if series >= len(column.Values) || chartNumber(column.Values[series]) <= 0 {
 			continue
 		}
-		height := max(1, chartHeight*chartNumber(column.Values[series])/most) // whatever happened is seen
+		height := max(1, chartHeight*chartNumber(column.Values[series])/most) // keep small values visible
 		write("M", float64(chartColumn*i)+width*float64(series))
 		write(" ", chartHeight)
 		write("v", -height)

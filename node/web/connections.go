@@ -7,8 +7,8 @@ import (
 	"sync"
 )
 
-// connections is a listener with at most maxConnections connections. Beyond that, it closes the oldest connection on
-// which no request is being answered. So clients that open many slow connections only lose their own.
+// connections is a listener limited to maxConnections. At the limit it closes the oldest connection
+// that has no request in progress, so a client that opens many slow connections loses only its own.
 type connections struct {
 	net.Listener
 
@@ -70,7 +70,8 @@ func (c *connection) Close() error {
 	return c.Conn.Close()
 }
 
-// CloseWrite ends the answer, so that a client that is still sending can read why it was cut off.
+// CloseWrite half-closes the connection, so that a client that is still sending can read the error
+// response.
 func (c *connection) CloseWrite() error {
 	if tcp, ok := c.Conn.(*net.TCPConn); ok {
 		return tcp.CloseWrite()
@@ -88,7 +89,7 @@ func withConnection(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, connectionKey{}, c)
 }
 
-// keepConnection protects the connection of a request until done is called.
+// keepConnection protects a request's connection from eviction until done is called.
 func keepConnection(ctx context.Context) (done func()) {
 	c, ok := ctx.Value(connectionKey{}).(*connection)
 	if !ok {

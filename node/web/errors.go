@@ -12,23 +12,22 @@ import (
 	"pyvnode/node/problem/explain"
 )
 
-// Refusal is an error of a site itself, such as a page that does not exist. Its message is in the texts.
+// Refusal is an error raised by a site itself, such as a missing page. Its message is translated.
 type Refusal struct {
 	Status int
-	Reason string       // for programs
+	Reason string       // machine-readable code
 	Text   string       // key of the message; Text + "-hint" is the key of the hint
 	On     string       // fills {{.On}} in the message
-	Task   problem.Task // what to do, for programs; may be empty
+	Task   problem.Task // machine-readable next step; may be empty
 }
 
 func (r *Refusal) Error() string { return r.Reason }
 
-// MovedError says that a page in several languages has another path now.
+// MovedError redirects a localized page to its new path.
 type MovedError struct{ Path string }
 
 func (e *MovedError) Error() string { return "moved to " + e.Path }
 
-// errLoginNeeded says that this needs a login.
 var errLoginNeeded = &Refusal{Status: http.StatusUnauthorized, Reason: "login-needed", Text: "error.nobody", Task: problem.CreateToken}
 
 // ErrNoPage says that a page does not exist.
@@ -57,7 +56,7 @@ func statusOf(err error, p *problem.Problem) int {
 		return http.StatusTooManyRequests
 	case errors.As(err, &body):
 		return http.StatusRequestEntityTooLarge
-	case p.Class == problem.ClassFailure && errors.As(err, new(*problem.RefusedError)): // nothing failed, it is only too early or too late
+	case p.Class == problem.ClassFailure && errors.As(err, new(*problem.RefusedError)): // a refusal, not a server failure
 		return http.StatusConflict
 	}
 	switch p.Reason {
@@ -67,8 +66,8 @@ func statusOf(err error, p *problem.Problem) int {
 	return statuses[p.Class]
 }
 
-// sendError answers with the problem and a hint: a page for people, JSON for programs. Users who are not logged in are
-// sent to the login page, and return after it.
+// sendError responds with the problem and a hint, as a page or as JSON. A user who is not logged in
+// is redirected to the login page and returns afterwards.
 func (x *Exchange) sendError(err error) {
 	if moved := (*MovedError)(nil); errors.As(err, &moved) {
 		_ = x.Redirect("/" + x.Language + moved.Path)
@@ -104,7 +103,7 @@ func (x *Exchange) sendError(err error) {
 	}
 	x.server.o.Log.Debug("a request was refused", x.LogAttr(), "status", status, "reason", p.Reason)
 	if x.isAPI() {
-		_ = x.SendJSONAs(status, map[string]*problem.Problem{"error": p.With(x.server.o.Commands)}) // a problem can be marshalled
+		_ = x.SendJSONAs(status, map[string]*problem.Problem{"error": p.With(x.server.o.Commands)}) // marshalling a problem cannot fail
 		return
 	}
 	if status == http.StatusUnauthorized && x.Method == http.MethodGet {
@@ -128,7 +127,8 @@ func (x *Exchange) sendError(err error) {
 // RoleNeeded is the reason if a user lacks the role that a route needs.
 const RoleNeeded = "role-needed"
 
-// roleData is what the page "role" shows: administrators can give themselves the role, and continue.
+// roleData is the data of the page "role", where administrators can grant themselves a missing role
+// and continue.
 type roleData struct {
 	Roles []offeredRole // any of which is enough
 	Next  string

@@ -18,66 +18,66 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Route is a page, a file or a request of the API that a site answers.
+// Route is an endpoint of a site: a page, a file or an API call.
 type Route struct {
-	// Pattern is a method and a path, as [http.ServeMux] takes them: "GET /records/{place}". The path
-	// below a proxy is not in it.
+	// Pattern is an [http.ServeMux] pattern, such as "GET /records/{place}". It excludes a proxy's
+	// base path.
 	Pattern string
-	// Needs are roles of which a user must have one; 0 lets in everybody who is logged in.
+	// Needs lists roles of which the user must have one; 0 admits any logged-in user.
 	Needs users.Roles
-	// Open lets in everybody.
+	// Open routes need no login.
 	Open bool
-	// Quiet requests are made by pages themselves: they do not keep a session alive.
+	// Quiet marks background requests by scripts, which do not extend the session.
 	Quiet bool
-	// Localized pages are in all languages of the site: the path begins with the language, and a browser that
-	// asks without one is sent there.
+	// Localized pages exist in all of the site's languages. Their path begins with the language,
+	// and a request without one is redirected.
 	Localized bool
-	// Spoken returns the language of what a localized page is about, for browsers that want none of the site's;
-	// nil if it has none.
+	// Spoken, if not nil, returns the language of the page's subject. It is used if the browser
+	// accepts none of the site's languages.
 	Spoken func(*Exchange) language.Tag
-	// Shared answers are the same for everybody, and made once in two seconds.
+	// Shared responses are the same for everyone, and are cached for two seconds.
 	Shared bool
-	// Query are the names of the parameters that a request of the API may have, with spaces between.
+	// Query lists the API call's query parameters, separated by spaces.
 	Query string
 	// MaxBody is how many bytes a request's body may have; 0 means 64 KiB.
 	MaxBody int64
 	// Streamed routes take a file too large for memory. Their handler calls [Exchange.ReceiveFile].
 	Streamed bool
-	// Reauth forms need a recent code besides the session.
+	// Reauth forms need a recent TOTP code in addition to the session.
 	Reauth bool
-	// Camera lets the page scan.
+	// Camera allows the page to use the camera, for scanning QR codes.
 	Camera bool
 	Handle func(*Exchange) error
 }
 
-// Exchange is a request and its answer. A handler answers with one of the methods Show…, Send… and Redirect, or
-// returns an error, which becomes a page or JSON that says what went wrong.
+// Exchange is a request and its response. A handler responds with a Show or Send method or with
+// Redirect, or returns an error, which is rendered as a page or JSON.
 type Exchange struct {
 	*http.Request
 	Answer   http.ResponseWriter
 	From     netip.Addr // the client's address, also behind a trusted proxy
 	Language string
 	User     users.User // zero if nobody is logged in
-	// SessionID names the session, or the token, that the user came with. It is no secret.
+	// SessionID identifies the user's session or token. It is not secret.
 	SessionID string
 
 	server *Server
 	route  *Route
-	tls    bool // the browser came by TLS, to here or to a trusted proxy
+	tls    bool // the client used TLS, to this server or a trusted proxy
 }
 
-// LoggedIn reports whether somebody is logged in.
+// LoggedIn reports whether the request is authenticated.
 func (x *Exchange) LoggedIn() bool { return x.User.Name != "" }
 
-// HasRole reports whether the user has one of some roles.
+// HasRole reports whether the user has any of the roles.
 func (x *Exchange) HasRole(roles users.Roles) bool { return x.User.Roles()&roles != 0 }
 
-// ShowPage answers with a page: templates/NAME.html, for some data.
+// ShowPage renders templates/NAME.html with the given data.
 func (x *Exchange) ShowPage(name string, data any) error {
 	return x.ShowPageAs(http.StatusOK, name, data)
 }
 
-// ShowPageAs answers with a page and another status than 200.
+// ShowPageAs is like [Exchange.ShowPage] with a given status code.
 func (x *Exchange) ShowPageAs(status int, name string, data any) error {
 	var out bytes.Buffer
 	if err := x.server.templates[x.Language].render(&out, name, layoutName, x.layout(name, data)); err != nil {
@@ -91,10 +91,10 @@ func (x *Exchange) ShowPageAs(status int, name string, data any) error {
 	return nil
 }
 
-// SendJSON answers with a value.
+// SendJSON responds with a value as JSON.
 func (x *Exchange) SendJSON(value any) error { return x.SendJSONAs(http.StatusOK, value) }
 
-// SendJSONAs answers with a value and another status than 200.
+// SendJSONAs is like [Exchange.SendJSON] with a given status code.
 func (x *Exchange) SendJSONAs(status int, value any) error {
 	raw, err := json.Marshal(value)
 	if err != nil {
@@ -106,30 +106,31 @@ func (x *Exchange) SendJSONAs(status int, value any) error {
 	return nil
 }
 
-// Redirect sends the browser to another page: after a form was handled, so that reloading does not send it
-// again.
+// Redirect responds with 303 See Other. Use it after a form, so that reloading does not submit the
+// form again.
 func (x *Exchange) Redirect(path string) error {
 	x.Answer.Header().Set("Location", x.server.Href(path))
 	x.Answer.WriteHeader(http.StatusSeeOther)
 	return nil
 }
 
-// SendFile answers with a file to be saved. What others wrote is sent in no other way, so that no browser
-// shows it.
+// SendFile responds with a download. Untrusted content is sent only this way, so that browsers
+// never render it.
 func (x *Exchange) SendFile(name, mediaType string, content []byte) error {
 	x.SetFileHeaders(name, mediaType)
 	_, _ = x.Answer.Write(content) // the client may be gone
 	return nil
 }
 
-// SetFileHeaders makes the answer a file to be saved.
+// SetFileHeaders marks the response as a download.
 func (x *Exchange) SetFileHeaders(name, mediaType string) {
 	h := x.Answer.Header()
 	h.Set("Content-Type", mediaType)
 	h.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
 }
 
-// LongAnswer returns the answer for a file of any size: its time is up only when the client stops reading.
+// LongAnswer returns a writer for a response of any size. It times out only if the client stops
+// reading.
 func (x *Exchange) LongAnswer() http.ResponseWriter {
 	return longAnswer{x.Answer, http.NewResponseController(x.Answer)}
 }
@@ -146,17 +147,17 @@ func (a longAnswer) Write(part []byte) (int, error) {
 	return a.ResponseWriter.Write(part)
 }
 
-// AllowMoreTime gives a request more time for its answer: the first count of a large ledger takes some.
+// AllowMoreTime extends the write deadline, because the first count of a large ledger is slow.
 func (x *Exchange) AllowMoreTime() {
-	_ = http.NewResponseController(x.Answer).SetWriteDeadline(time.Now().Add(countTimeout)) // it stays as it was
+	_ = http.NewResponseController(x.Answer).SetWriteDeadline(time.Now().Add(countTimeout)) // on failure the old deadline stays
 }
 
-// BadRequest says what is wrong with a request, and what to do about it.
+// BadRequest returns a usage error with a hint.
 func BadRequest(hint, format string, args ...any) error {
 	return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: fmt.Sprintf(format, args...), Hint: hint}
 }
 
-// ReadJSON reads the JSON object that a request brings.
+// ReadJSON decodes the request body as one JSON value, rejecting unknown fields.
 func (x *Exchange) ReadJSON(into any) error {
 	dec := json.NewDecoder(x.Body)
 	dec.DisallowUnknownFields()
@@ -170,14 +171,13 @@ func (x *Exchange) ReadJSON(into any) error {
 	return err
 }
 
-// Paging is which rows of a list are asked for: those after a row with which the page before ended
-// (?after=…), and how many (&rows=…).
+// Paging selects a page of a list by a cursor (?after=…) and a size (&rows=…).
 type Paging struct {
 	After string
 	Rows  int
 }
 
-// ReadPaging reads which rows are asked for. After is whatever the list before gave as next: check it.
+// ReadPaging parses the paging parameters. The caller must validate After.
 func (x *Exchange) ReadPaging() (Paging, error) {
 	q := x.URL.Query()
 	p := Paging{After: q.Get("after"), Rows: DefaultRows}
@@ -191,16 +191,17 @@ func (x *Exchange) ReadPaging() (Paging, error) {
 	return p, nil
 }
 
-// Rows are some rows of a list. Next is what to ask for to get those after them, empty at the end.
+// Rows is a page of a list. Next is the cursor of the following page, and is empty at the end.
 type Rows[T any] struct {
 	Rows []T    `json:"rows"`
 	Next string `json:"next,omitempty"`
 }
 
-// SendRows answers with a whole list that is short.
+// SendRows responds with a short list in a single page.
 func (x *Exchange) SendRows(all any) error { return x.SendJSON(map[string]any{"rows": all}) }
 
-// untilStop returns a context that also ends when the node stops, for answers that go on.
+// untilStop returns a request context that is also cancelled when the node stops, for long-lived
+// responses.
 func (x *Exchange) untilStop() (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(x.Context())
 	unlink := context.AfterFunc(x.server.stopping, cancel)

@@ -11,18 +11,18 @@ import (
 	"pyvnode/node/text/visible"
 )
 
-// Longer texts of others are cut, in bytes.
+// Lengths in bytes at which untrusted text is truncated.
 const (
 	MaxText  = 2 << 10 // a click shows the rest
 	cutShort = 80      // in a table
 )
 
-// functions are those functions of templates that depend on nothing but the language.
+// functions returns the template functions that depend only on the language.
 func (w *texts) functions() template.FuncMap {
 	return template.FuncMap{
 		"t": w.html,
 		"n": w.Number,
-		"share": func(part, whole int64) template.HTML { // after Arabic letters the sign would change sides by itself
+		"share": func(part, whole int64) template.HTML { // isolated, or the sign would change sides after Arabic text
 			return template.HTML("<bdi>" + w.Percent(part, whole) + "</bdi>")
 		},
 		"text": func(value any) template.HTML {
@@ -37,7 +37,7 @@ func (w *texts) functions() template.FuncMap {
 
 		"moment": w.moment,
 		"in":     w.in,
-		"when":   func(text, zone string) string { return visible.Text(w.When(text, zone)) }, // others may have written no time
+		"when":   func(text, zone string) string { return visible.Text(w.When(text, zone)) }, // the text may not be a valid time
 		"day":    func(value any) template.HTML { return w.written(value, time.DateOnly, w.Day) },
 		"date":   func(value any) template.HTML { return w.written(value, time.DateOnly, w.Date) },
 		"month":  func(value any) template.HTML { return w.written(value, "2006-01", w.Month) },
@@ -63,7 +63,7 @@ func (w *texts) htmlOrKey(key string, pairs ...any) template.HTML {
 	return text
 }
 
-// format writes a value that stands inside a text.
+// format renders a value for substitution into a text.
 func (w *texts) format(value any) template.HTML {
 	switch value := value.(type) {
 	case template.HTML:
@@ -76,8 +76,8 @@ func (w *texts) format(value any) template.HTML {
 	return shortText(fmt.Sprint(value))
 }
 
-// escapeVisibly returns a text of others as HTML. Characters that would be invisible, or would reorder the text, are
-// written as in JSON and marked.
+// escapeVisibly converts untrusted text to HTML. Invisible and bidirectional control characters are
+// shown as highlighted JSON escapes.
 func escapeVisibly(text string) string {
 	var b strings.Builder
 	for part, odd := range visible.Parts(text) {
@@ -101,7 +101,7 @@ func cutText(text string, size int) (beginning, rest string) {
 	return text[:size], text[size:]
 }
 
-// longText shows a text of others. The part after MaxText is shown on a click.
+// longText renders untrusted text. Anything beyond MaxText is folded behind a click.
 func longText(text, showAll string) template.HTML {
 	beginning, rest := cutText(text, MaxText)
 	if rest == "" {
@@ -110,7 +110,7 @@ func longText(text, showAll string) template.HTML {
 	return template.HTML(`<bdi>` + escapeVisibly(beginning) + `…</bdi><details><summary>` + showAll + `</summary><bdi>` + escapeVisibly(text) + `</bdi></details>`)
 }
 
-// shortText shows the beginning of a text of others.
+// shortText renders the beginning of untrusted text.
 func shortText(text string) template.HTML {
 	beginning, rest := cutText(text, cutShort)
 	if rest != "" {
@@ -124,7 +124,7 @@ func idText(text string) template.HTML {
 	return template.HTML(`<code class="id">` + escapeVisibly(text) + `</code>`)
 }
 
-// moment shows a time as readers write it, in the time zone of this machine. The title has it in UTC.
+// moment renders a localized time in this machine's time zone, with UTC in the tooltip.
 func (w *texts) moment(at time.Time) template.HTML {
 	if at.IsZero() {
 		return "—"
@@ -133,8 +133,8 @@ func (w *texts) moment(at time.Time) template.HTML {
 	return template.HTML(`<time datetime="` + utc.Format(time.RFC3339) + `" title="` + html.EscapeString(w.Date(utc)+" "+w.Clock(utc)) + ` UTC">` + html.EscapeString(w.Time(local, local.Format("MST"))) + `</time>`)
 }
 
-// clock shows a time in a table, to the second and in the time zone of this machine: without the date if it is recent. The title
-// has all of it in UTC.
+// clock renders a time for a table, to the second and in this machine's time zone. Recent times
+// omit the date. The tooltip has the full time in UTC.
 func (w *texts) clock(at time.Time) template.HTML {
 	if at.IsZero() {
 		return "—"
@@ -147,7 +147,7 @@ func (w *texts) clock(at time.Time) template.HTML {
 	return template.HTML(`<time datetime="` + utc.Format(time.RFC3339) + `" title="` + html.EscapeString(w.Date(utc)+" "+w.Clock(utc)) + ` UTC">` + html.EscapeString(text) + `</time>`)
 }
 
-// in shows a time as readers write it, in a zone that has a name; without one, or if nobody knows it, in UTC.
+// in renders a localized time in the named zone, or in UTC if the zone is empty or unknown.
 func (w *texts) in(zone string, at time.Time) template.HTML {
 	if at.IsZero() {
 		return "—"
@@ -159,7 +159,7 @@ func (w *texts) in(zone string, at time.Time) template.HTML {
 	return template.HTML(`<time datetime="` + at.UTC().Format(time.RFC3339) + `">` + html.EscapeString(w.Time(at.In(where), zone)) + `</time>`)
 }
 
-// written shows a date of a form such as 2026-12-24 as readers write it; what is none stays as it is.
+// written parses a date in the given layout and localizes it. Other text is shown unchanged.
 func (w *texts) written(value any, form string, as func(time.Time) string) template.HTML {
 	text := fmt.Sprint(value)
 	at, err := time.Parse(form, text)
@@ -169,19 +169,19 @@ func (w *texts) written(value any, form string, as func(time.Time) string) templ
 	return template.HTML(`<time datetime="` + text + `">` + html.EscapeString(as(at)) + `</time>`)
 }
 
-// amount shows an amount as readers write it, and what it is an amount of.
+// amount renders a localized amount with its unit.
 func (w *texts) amount(value any, unit ...string) template.HTML {
-	text := html.EscapeString(w.Amount(visible.Text(fmt.Sprint(value)))) // some languages group digits with spaces that others' texts may not have
+	text := html.EscapeString(w.Amount(visible.Text(fmt.Sprint(value)))) // localize after escaping, because some languages group digits with special spaces
 	for _, of := range unit {
 		text += " " + escapeVisibly(of)
 	}
 	return template.HTML("<bdi>" + text + "</bdi>")
 }
 
-// signs stand before the word of a state, so that colour is not the only difference.
+// signs are the symbols of the states, so that colour is not the only cue.
 var signs = map[string]string{"good": "✓", "warn": "!", "bad": "✗", "none": "·", "todo": "○"}
 
-// state shows a state as a sign and a word: one of good, warn, bad, none and todo, and the key of the word.
+// state renders a state's symbol and the text for key. how is good, warn, bad, none or todo.
 func (w *texts) state(how, key string, pairs ...any) (template.HTML, error) {
 	sign, ok := signs[how]
 	if !ok {

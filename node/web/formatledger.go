@@ -15,7 +15,7 @@ import (
 	"pyvnode/node/text/qr"
 )
 
-// partyText shows who runs a node: the name of the party, or the end of the peer ID, where IDs differ.
+// partyText renders a party's name or, without one, the distinctive end of its peer ID.
 func partyText(parties ledger.Parties, id string) template.HTML {
 	if o, err := ledger.ParseOrigin(id); err == nil && parties[o] != "" {
 		return template.HTML(`<span title="` + html.EscapeString(id) + `">` + string(shortText(parties[o])) + `</span>`)
@@ -27,7 +27,7 @@ func partyText(parties ledger.Parties, id string) template.HTML {
 	return template.HTML(`<code class="id" title="` + html.EscapeString(id) + `">…` + html.EscapeString(id[len(id)-end:]) + `</code>`)
 }
 
-// StateText shows a state whose words come from another package, with the sign of its mood.
+// StateText renders a state's symbol with text from another package.
 func StateText(mood, words any) (template.HTML, error) {
 	how := fmt.Sprint(mood)
 	sign, ok := signs[how]
@@ -53,7 +53,7 @@ func Sentence(text string) string {
 // digestText shows a digest in groups that are easy to read aloud. Copied, it has no spaces.
 func digestText(value any) template.HTML { return groupedText(value, "") }
 
-// paperDigest shows the same with spaces, because word processors know no other groups, and could not divide it.
+// paperDigest is like digestText with real spaces, which word processors need to group and wrap it.
 func paperDigest(value any) template.HTML { return groupedText(value, " ") }
 
 func groupedText(value any, between string) template.HTML {

@@ -20,7 +20,7 @@ import (
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; " +
 	"frame-ancestors 'none'; base-uri 'none'; require-trusted-types-for 'script'"
 
-// ServeHTTP answers a request.
+// ServeHTTP implements [http.Handler].
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if m, inside := s.mountedAt(r); m != nil {
 		m.ServeHTTP(w, inside)
@@ -88,7 +88,8 @@ func (s *Server) serve(x *Exchange) error {
 	return x.route.Handle(x)
 }
 
-// redirectToLanguage sends the browser to the page in the language that it wants: otherwise in that of what the page is about.
+// redirectToLanguage redirects to the page in the browser's language or, failing that, in the
+// language of its subject.
 func (x *Exchange) redirectToLanguage(spoken func(*Exchange) language.Tag) error {
 	if _, wanted := x.server.language(x.Header.Get("Accept-Language")); !wanted && spoken != nil {
 		if tag := spoken(x).String(); x.server.templates[tag] != nil {
@@ -105,7 +106,7 @@ func (s *Server) findRoute(x *Exchange) error {
 	if first, _, _ := strings.Cut(strings.TrimPrefix(x.URL.Path, "/"), "/"); s.severalLanguages() {
 		if inLanguage = s.templates[first] != nil; inLanguage {
 			x.Language = first
-		} else if len(first) == 2 { // other members, with another release, may have more languages, and link to pages in them
+		} else if len(first) == 2 { // nodes of other releases may link to languages that we lack
 			_, err := language.ParseBase(first)
 			unknown = err == nil
 		}
@@ -132,7 +133,7 @@ func (s *Server) findRoute(x *Exchange) error {
 	if unknown && !x.route.Localized {
 		return notFound
 	}
-	s.mux.ServeHTTP(x.Answer, x.Request) // sets the values of the path
+	s.mux.ServeHTTP(x.Answer, x.Request) // sets the path values
 	if s.severalLanguages() && x.route.Localized != inLanguage {
 		if inLanguage {
 			return notFound
@@ -226,7 +227,7 @@ func (s *Server) clientAddress(r *http.Request) (from netip.Addr, tls bool) {
 
 // remoteAddress returns the other end of the connection, which can be a proxy.
 func remoteAddress(r *http.Request) netip.Addr {
-	at, _ := netip.ParseAddrPort(r.RemoteAddr) // the zero address is nobody's
+	at, _ := netip.ParseAddrPort(r.RemoteAddr) // the zero address is never trusted
 	return at.Addr().Unmap()
 }
 

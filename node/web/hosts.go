@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// answersToHost reports whether a Host header names this server. With DNS rebinding another site points its own name
-// here, and that name is refused.
+// answersToHost reports whether a Host header names this server. This prevents DNS rebinding, in
+// which another site points its own name at this address.
 func (s *Server) answersToHost(host string) bool {
 	name := host
 	if h, _, err := net.SplitHostPort(host); err == nil {
@@ -22,7 +22,7 @@ func (s *Server) answersToHost(host string) bool {
 		if addr.IsLoopback() {
 			return true
 		}
-		// Rebinding needs a name: an address always means itself.
+		// Rebinding needs a name, so IP addresses are safe.
 		bound, err := netip.ParseAddrPort(s.listener.Addr().String())
 		if err == nil && (bound.Addr().Unmap() == addr || bound.Addr().IsUnspecified() && isLocal(addr)) {
 			return true

@@ -10,20 +10,20 @@ import (
 	"time"
 )
 
-// Kept is what outlives a server when its node starts again: browsers find the next one at the same address, wait for it
-// instead of failing, and whoever is logged in stays so.
+// Handover carries a server's listener and sessions across a restart of its node. Browsers wait at
+// the same address instead of failing, and users stay logged in.
 type Kept struct {
 	listener *net.TCPListener
 	sessions *sessionStore
 }
 
-// Keep returns what is to outlive the server. It is called before [Server.Shutdown].
+// Keep returns the state to pass to the next server. Call it before [Server.Shutdown].
 func (s *Server) Keep() *Kept {
 	s.lasting.kept.Store(true)
 	return &Kept{s.lasting.TCPListener, s.sessions.store}
 }
 
-// Close gives up what no server has taken over. A nil one has nothing.
+// Close releases a listener that no server has taken over. It does nothing if k is nil.
 func (k *Kept) Close() error {
 	if k == nil {
 		return nil
@@ -31,17 +31,18 @@ func (k *Kept) Close() error {
 	return closeIgnoringClosed(k.listener)
 }
 
-// take hands over to the next server.
+// take passes the listener and sessions to the next server.
 func (k *Kept) take(to *sessions) (*lastingListener, error) {
 	to.store = k.sessions
 	to.plain.Store, to.tls.Store = k.sessions, k.sessions
 	return &lastingListener{TCPListener: k.listener}, k.listener.SetDeadline(time.Time{})
 }
 
-// lastingListener is a listener that can be closed for one server, and go on for the next one. Meanwhile connections wait.
+// lastingListener is a listener that can be closed for one server and reused by the next.
+// Connections wait in the backlog meanwhile.
 type lastingListener struct {
 	*net.TCPListener
-	kept   atomic.Bool // it is to go on
+	kept   atomic.Bool // it will be reused
 	closed atomic.Bool // for this server
 }
 
@@ -74,5 +75,5 @@ func (l *lastingListener) Close() error {
 	if l.closed.Swap(true) {
 		return net.ErrClosed
 	}
-	return l.SetDeadline(time.Unix(1, 0)) // ends Accept
+	return l.SetDeadline(time.Unix(1, 0)) // interrupts Accept
 }

@@ -2,54 +2,55 @@ package web
 
 import "time"
 
-// Bounds on what clients may send and hold.
+// Limits on clients' requests and resources.
 const (
 	maxHeader = 32 << 10 // bytes of a request's headers
 	maxBody   = 64 << 10 // bytes of a request's body, unless its route says otherwise
-	drained   = 4 << 20  // bytes beyond its limit that are read of one that is too long
+	drained   = 4 << 20  // extra bytes discarded from an oversized body
 
 	maxConnections = 512 // at once
-	maxQueries     = 128 // at once on one connection of HTTP/2
+	maxQueries     = 128 // concurrent streams per HTTP/2 connection
 
 	headerTimeout = 10 * time.Second
 	readTimeout   = 30 * time.Second
 	writeTimeout  = time.Minute
 	uploadTimeout = 5 * time.Minute // for the body of an upload
 	idleTimeout   = 2 * time.Minute
-	countTimeout  = 5 * time.Minute  // for an answer about ballots and books, which may have to be counted first
+	countTimeout  = 5 * time.Minute  // for responses that may need a ballot or book to be counted first
 	readerTimeout = 10 * time.Second // for a client that stops reading a stream or a long file
 
-	// Sessions end after this time without a request, and after that time in any case.
+	// The idle timeout and the maximum lifetime of a session.
 	sessionIdle = 30 * time.Minute
 	sessionLife = 12 * time.Hour
 	// reauthLife is how long a reauthentication lasts.
 	reauthLife = 5 * time.Minute
-	// maxSessions is how many sessions a user has at most; one more ends the oldest.
+	// maxSessions limits the sessions per user. Starting another ends the oldest.
 	maxSessions = 16
 
-	// Streams of events, for one session or token and in all.
+	// Event streams per session or token, and in total.
 	sessionStreams = 4
 	maxStreams     = 64
 
 	// One-time codes.
 	codeLife = 5 * time.Minute
-	maxCodes = 64 // that are not used yet
+	maxCodes = 64 // unused codes
 
-	// Links for the first administrator. Whoever reads the log or the file finds one that is valid for a while.
+	// Links for the first administrator. They are renewed early, so that the one in the file is
+	// always valid for a while.
 	welcomeLife  = 2 * time.Hour
 	welcomeRenew = time.Hour
-	welcomeCheck = time.Minute // whether somebody administers the node by now
+	welcomeCheck = time.Minute // how often to check whether an administrator exists
 
-	// Answers that everybody gets alike are made anew after this time, when somebody asks.
+	// sharedLife is how long a shared response is cached.
 	sharedLife = 2 * time.Second
-	maxShared  = 512 // that are remembered
+	maxShared  = 512 // cached responses
 )
 
 const (
-	// Heartbeat is how often a stream on which nothing happens shows that it lives.
+	// Heartbeat is the keep-alive interval of an idle event stream.
 	Heartbeat = 15 * time.Second
 
-	// DefaultRows is how many rows of a list an answer has, and MaxRows how many can be asked for.
+	// DefaultRows and MaxRows are the default and maximum page sizes of a list.
 	DefaultRows = 50
 	MaxRows     = 200
 

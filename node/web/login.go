@@ -74,7 +74,7 @@ func (x *Exchange) logIn() error {
 	return x.startSession(u)
 }
 
-// isLoginRefusal reports whether the user is to blame for an error, and not the node.
+// isLoginRefusal reports whether an error is a rejected login rather than a failure of the node.
 func isLoginRefusal(err error) bool {
 	for _, why := range []error{
 		users.ErrNoUser, users.ErrBadPassword, users.ErrDisabled, users.ErrAddress, users.ErrBadCode, users.ErrNotEnrolled,
@@ -124,8 +124,8 @@ func (x *Exchange) logInByCode() error {
 	return x.startSession(now)
 }
 
-// loginCodes are one-time codes that the operator makes for users. They have 60 random bits and expire after a few
-// minutes, so nobody can guess one.
+// loginCodes holds the one-time codes that the operator issues to users. Each has 60 random bits
+// and expires after a few minutes, so it cannot be guessed.
 type loginCodes struct {
 	mu   sync.Mutex
 	open map[[sha256.Size]byte]loginCode
@@ -152,7 +152,7 @@ func (c *loginCodes) create(u users.User) (code string, ends time.Time, err erro
 	defer c.mu.Unlock()
 	now := time.Now()
 	for h, one := range c.open {
-		if !now.Before(one.ends) || one.user.Name == u.Name { // the newest counts
+		if !now.Before(one.ends) || one.user.Name == u.Name { // only the newest is valid
 			delete(c.open, h)
 		}
 	}
@@ -164,10 +164,10 @@ func (c *loginCodes) create(u users.User) (code string, ends time.Time, err erro
 	return groupCode(code), ends, nil
 }
 
-// groupCode writes a code as people read it.
+// groupCode inserts hyphens for readability.
 func groupCode(code string) string { return code[:4] + "-" + code[4:8] + "-" + code[8:] }
 
-// redeem returns the user of a code, which then no longer works.
+// redeem consumes a code and returns its user.
 func (c *loginCodes) redeem(code string) (users.User, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -14,8 +14,8 @@ type mounted struct {
 	*Server
 }
 
-// Mount serves another site, about the ledger of another network, below a path of this one, such as /earlier/3f2a. It has to be
-// called before [Server.Serve]. The other site ends with this one.
+// Mount serves the site of another network's ledger below a path such as /earlier/3f2a. It must be
+// called before [Server.Serve]. The mounted site shuts down with this one.
 func (s *Server) Mount(path string, g *ledger.Genesis, site Site) (*Server, error) {
 	o := s.o
 	o.Base, o.Genesis = s.o.Base+path, g
@@ -23,12 +23,13 @@ func (s *Server) Mount(path string, g *ledger.Genesis, site Site) (*Server, erro
 	if err != nil {
 		return nil, err
 	}
-	m.listener = s.listener // it answers to the same names
+	m.listener = s.listener // for the host check
 	s.mounted = append(s.mounted, mounted{path, m})
 	return m, nil
 }
 
-// mountedAt returns the mounted site to which a request belongs, and the request as that one has it; nil if there is none.
+// mountedAt returns the mounted site that a request belongs to, or nil, and the request with the
+// mount path removed.
 func (s *Server) mountedAt(r *http.Request) (*Server, *http.Request) {
 	for _, m := range s.mounted {
 		path := r.URL.Path
@@ -51,7 +52,7 @@ func (s *Server) mountedAt(r *http.Request) (*Server, *http.Request) {
 	return nil, nil
 }
 
-// closeMounted ends what goes on in mounted sites, which nobody asks any more.
+// closeMounted stops the mounted sites once no more requests can reach them.
 func (s *Server) closeMounted() (err error) {
 	for _, m := range s.mounted {
 		m.stop()

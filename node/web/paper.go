@@ -12,11 +12,11 @@ import (
 	"pyvnode/node/text/locale"
 )
 
-// paperLayout is the layout of a page that is a file.
+// paperLayout is the layout of a standalone page.
 const paperLayout = "paper.html"
 
-// Paper returns a page of a public site as a file that stands alone: to be saved, printed, or opened in a word
-// processor. No server is needed for it, and it has no links, so it is the same wherever it is made.
+// Paper renders a public page as a standalone file, to save, print or open in a word processor. It
+// needs no server and has no links, so it is identical wherever it is generated.
 func Paper(site Site, g *ledger.Genesis, tag language.Tag, page string, data any) ([]byte, error) {
 	s := &Server{o: Options{Genesis: g}, site: site, assets: new(assets)}
 	all, err := readTexts(site.Files)

@@ -26,11 +26,11 @@ import (
 	"pyvnode/node/settings"
 )
 
-// Options say where a server listens, and for which node.
+// Options configures a server.
 type Options struct {
 	Listen  string         // HOST:PORT; port 0 is any free one
-	URL     *url.URL       // its address for browsers; nil if they use Listen
-	Hosts   []string       // more host names, besides those of this machine and of URL
+	URL     *url.URL       // the external URL; nil if browsers use Listen
+	Hosts   []string       // host names to accept besides this machine's and URL's
 	Base    string         // path under which a proxy serves it, such as /north; may be empty
 	Proxies []netip.Prefix // trusted proxies
 
@@ -39,17 +39,18 @@ type Options struct {
 
 	// Set by the node.
 	Genesis *ledger.Genesis // names the network and its parties
-	// Commands are for what no page does, and for the hints of the API.
+	// Commands supplies command lines for tasks that have no page, and for the API's hints.
 	Commands problem.Commands
 	Own      ledger.Origin   // of the node
 	Users    *users.Accounts // who can log in; not used by public sites
-	// WelcomeFile gets a link for the first administrator, as long as there is none; empty for no such link.
+	// WelcomeFile, if set, receives the setup link while the node has no administrator.
 	WelcomeFile string
-	// Unnamed is set while nobody has chosen a network for the node.
+	// Unnamed is set until a network has been chosen for the node.
 	Unnamed bool
-	// Kept is what is left of the server before, if the node has started again.
+	// Kept is the previous server's state after a restart, or nil.
 	Kept *Kept
-	// NoteFirst makes the first administrator, and notes in the journal who came from where.
+	// NoteFirst runs do, which creates the first administrator, and records the name and address in
+	// the journal.
 	NoteFirst func(ctx context.Context, name, from string, do func() error) error
 	Log       *slog.Logger
 }
@@ -80,23 +81,23 @@ func OptionsOf(c *settings.Config, listen, outside string) (*Options, error) {
 // Site is what a server serves: the console, the public pages or the casting page.
 type Site struct {
 	Name      string         // in the log
-	Languages []language.Tag // in which all its pages are, the default one first
-	// Public sites are for everybody: there are no users, sessions and cookies. They can be reached from
-	// other machines without TLS, since nothing that they are sent is a secret.
+	Languages []language.Tag // the languages of its pages, default first
+	// Public sites have no users, sessions or cookies. They may be reached from other machines
+	// without TLS, because they receive no secrets.
 	Public bool
 
 	Routes []Route
 	Menu   []MenuEntry // at the head of every page
-	Find   string      // path to which the search at the head of every page is sent; empty if there is none
-	// Sections names the page of the menu to which another page belongs.
+	Find   string      // path of the search form in the page header; empty for none
+	// Sections maps a page to the menu entry that it belongs to.
 	Sections map[string]string
 
-	// TaskPages are where tasks are done: the paths of its pages, with what a task is done to in braces.
+	// TaskPages maps each task to its page's path, with the task's arguments in braces.
 	TaskPages map[problem.Task]string
 
 	// Files has the site's templates and texts: templates/PAGE.html and texts/PAGE.LANGUAGE.json.
 	Files fs.FS
-	// Functions are what its templates can call besides those of every site.
+	// Functions adds site-specific template functions.
 	Functions template.FuncMap
 
 	// Close is called when the last request has ended; it may be nil.
@@ -105,9 +106,9 @@ type Site struct {
 
 // MenuEntry is a page in the menu.
 type MenuEntry struct {
-	Page  string // its name: of its template, and of its texts
+	Page  string // the name of its template and texts
 	Path  string
-	Needs users.Roles // of which a user must have one to see it, or be an administrator; 0 for all
+	Needs users.Roles // shown only to administrators and users with one of these roles; 0 for all
 }
 
 // Server serves the pages and the API of one site.
@@ -115,7 +116,7 @@ type Server struct {
 	o          Options
 	site       Site
 	listener   net.Listener
-	lasting    *lastingListener // below it
+	lasting    *lastingListener // the listener underneath
 	cert       *certificate     // nil without TLS
 	http       *http.Server
 	mux        *http.ServeMux
@@ -123,7 +124,7 @@ type Server struct {
 	templates  map[string]*templates // by language
 	assets     *assets
 	origins    *http.CrossOriginProtection
-	sessions   *sessions // nil where nobody logs in
+	sessions   *sessions // nil for a public site
 	loginCodes *loginCodes
 	welcome    welcome
 	languages  language.Matcher
@@ -132,8 +133,8 @@ type Server struct {
 	uploading  chan struct{} // holds a value while an upload is handled
 	mounted    []mounted     // sites below this one
 
-	serving    chan struct{}   // closed when it begins to answer
-	stopping   context.Context // ends what goes on when the node stops
+	serving    chan struct{}   // closed when Serve is called
+	stopping   context.Context // cancelled when the node stops
 	stop       context.CancelFunc
 	background sync.WaitGroup
 }
@@ -166,7 +167,7 @@ func newServer(o Options, site Site) (*Server, error) {
 	return s, nil
 }
 
-// Listen starts to listen. [Server.Serve] then answers.
+// Listen opens the listener. Call [Server.Serve] to handle requests.
 func Listen(ctx context.Context, o Options, site Site) (*Server, error) {
 	s, err := newServer(o, site)
 	if err != nil {
@@ -241,7 +242,7 @@ func (s *Server) readEmbedded() (err error) {
 	return nil
 }
 
-// URL returns the address at which browsers find the pages, without a slash at its end.
+// URL returns the site's external URL, without a trailing slash.
 func (s *Server) URL() string {
 	u := url.URL{Scheme: "http", Host: s.listener.Addr().String(), Path: s.o.Base}
 	if s.o.Cert != "" {
@@ -263,7 +264,7 @@ func (s *Server) RenewCertificate() {
 	}
 }
 
-// Href returns the path of a page as links have it, also from other sites.
+// Href returns a page's path with the base path prepended.
 func (s *Server) Href(path string) string { return s.o.Base + path }
 
 // Serve answers requests until shutdown, and then returns nil.
@@ -279,7 +280,8 @@ func (s *Server) Serve() error {
 	return nil
 }
 
-// Serving returns a channel that is closed when the server begins to answer. Before that, the node is not ready to be asked.
+// Serving returns a channel that is closed when the server starts serving. The node is not ready
+// for queries until then.
 func (s *Server) Serving() <-chan struct{} { return s.serving }
 
 // Stopping returns a context that ends when the node stops.
@@ -295,12 +297,12 @@ func (s *Server) Shutdown() error {
 	defer cancel()
 	err := s.http.Shutdown(ctx)
 	if err != nil {
-		err = s.http.Close() // browsers can ask again
+		err = s.http.Close() // browsers can retry
 	}
 	err = errors.Join(err, s.closeMounted())
 	s.background.Wait()
 	if s.o.WelcomeFile != "" {
-		err = errors.Join(err, s.endWelcome()) // a link to a node that does not run helps nobody
+		err = errors.Join(err, s.endWelcome()) // the link is useless once the node stops
 	}
 	if s.site.Close != nil {
 		err = errors.Join(err, s.site.Close())
@@ -308,7 +310,7 @@ func (s *Server) Shutdown() error {
 	return errors.Join(err, closeIgnoringClosed(s.listener))
 }
 
-// closeIgnoringClosed closes a listener that was perhaps never served, and perhaps was.
+// closeIgnoringClosed closes a listener that Serve may have closed already.
 func closeIgnoringClosed(l net.Listener) error {
 	if err := l.Close(); !errors.Is(err, net.ErrClosed) {
 		return err

@@ -26,10 +26,10 @@ type sessions struct {
 	entering   sync.Mutex // held while a session starts, so that the limit holds
 }
 
-// What a session holds.
+// The keys of a session's values.
 const (
 	keyUser       = "user"
-	keyGeneration = "generation" // of the user when he logged in
+	keyGeneration = "generation" // the account's generation at login
 	keyBegun      = "begun"      // Unix time
 	keyFrom       = "from"       // address
 	keyReauth     = "reauth"     // Unix time of the last reauthentication
@@ -97,7 +97,7 @@ func (s *sessions) user(x *Exchange) (u users.User, id string, err error) {
 	return u, id, nil
 }
 
-// start logs a user in, with a new token. If he has too many sessions, the oldest ends.
+// start logs a user in with a new token. If they have too many sessions, the oldest ends.
 func (s *sessions) start(x *Exchange, u users.User) error {
 	s.entering.Lock()
 	defer s.entering.Unlock()
@@ -182,15 +182,15 @@ func (x *Exchange) setCookie(ctx context.Context, m *scs.SessionManager, token s
 	x.Answer.Header().Set("Cache-Control", "no-store")
 }
 
-// Session is one of those who are logged in.
+// Session is an active login.
 type Session struct {
-	ID    string // names it; it is not its token
+	ID    string // an identifier, not the secret token
 	User  string
 	Begun time.Time
 	From  string
 }
 
-// list returns who is logged in, the oldest session first.
+// list returns the active sessions, oldest first.
 func (s *sessions) list() ([]Session, error) {
 	var all []Session
 	err := s.store.each(func(id string, data []byte) error {
@@ -247,7 +247,7 @@ func (s *sessionStore) Find(token string) ([]byte, bool, error) {
 	return one.data, ok && time.Now().Before(one.expiry), nil
 }
 
-// Commit implements [scs.Store]. Only who has logged in has a session, so there are few.
+// Commit implements [scs.Store]. Only logged-in users have sessions, so the map stays small.
 func (s *sessionStore) Commit(token string, data []byte, expiry time.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -295,11 +295,12 @@ func (s *sessionStore) each(do func(id string, data []byte) error) error {
 	return nil
 }
 
-// Sessions returns who is logged in, the oldest session first.
+// Sessions returns the active sessions, oldest first.
 func (s *Server) Sessions() ([]Session, error) { return s.sessions.list() }
 
 // EndSession ends a session, by its ID.
 func (s *Server) EndSession(id string) { s.sessions.store.end(id) }
 
-// KeepSession keeps the user logged in after he changed his own account. His other sessions end.
+// KeepSession keeps the user logged in after they change their own account. Their other sessions
+// end.
 func (x *Exchange) KeepSession(u users.User) error { return x.server.sessions.keep(x, u) }

@@ -10,22 +10,23 @@ import (
 	"time"
 )
 
-// sharedAnswers are answers that are the same for everybody. Each is made at most once in sharedLife, however many
-// people ask, and browsers that have it already are told so (ETag).
+// sharedAnswers caches responses that are the same for everyone. Each is rendered at most once per
+// sharedLife and supports conditional requests (ETag).
 type sharedAnswers struct {
 	mu     sync.Mutex
 	byPath map[string]*sharedAnswer // by language and path
 }
 
-// sharedAnswer is one answer. It exists before it is made, so that others can wait for it.
+// sharedAnswer is a cached response. It is created before rendering, so that concurrent requests
+// can wait for it.
 type sharedAnswer struct {
-	mu     sync.Mutex // held while it is made
+	mu     sync.Mutex // held while rendering
 	at     time.Time
 	status int
 	header http.Header
 	tag    string
 	plain  []byte
-	zipped []byte // nil until somebody takes it
+	zipped []byte // nil until a client accepts gzip
 }
 
 // answerRecorder stores an answer instead of sending it.
@@ -64,7 +65,7 @@ func (s *sharedAnswers) find(path string) *sharedAnswer {
 	return k
 }
 
-// sendShared answers with the shared answer, and makes it first if it is too old.
+// sendShared sends the cached response, rendering it first if it is stale.
 func (x *Exchange) sendShared() error {
 	k := x.server.shared.find(x.Language + x.URL.Path)
 	k.mu.Lock()

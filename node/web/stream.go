@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// EventStream is an answer of server-sent events. Only one goroutine may use it.
+// EventStream is a response of server-sent events. It is not safe for concurrent use.
 type EventStream struct {
-	context.Context // ends with the client, and when the node stops
+	context.Context // done when the client disconnects or the node stops
 	x               *Exchange
 	rc              *http.ResponseController
 	stop            func()
@@ -21,8 +21,8 @@ type EventStream struct {
 // errStreams says that too many streams are open. Pages then poll instead.
 var errStreams = &Refusal{Status: http.StatusServiceUnavailable, Reason: "too-many-streams", Text: "error.streams"}
 
-// OpenStream begins a stream; Close must be called. There is room for maxStreams in all, and for
-// sessionStreams of one session or token.
+// OpenStream starts a stream, which the caller must close. Streams are limited to maxStreams in
+// total and sessionStreams per session or token.
 func (x *Exchange) OpenStream() (*EventStream, error) {
 	free, ok := x.server.streams.Take(x.SessionID)
 	if !ok {
@@ -79,9 +79,9 @@ func (s *EventStream) write(raw []byte) error {
 	return s.rc.Flush()
 }
 
-// Slots limits how much happens at once: in total, and for each session, token or address.
+// Slots limits concurrency, in total and per session, token or address.
 type Slots struct {
-	most, mostOf int // in all, and of one
+	most, mostOf int // in total, and per key
 	mu           sync.Mutex
 	all          int
 	by           map[string]int // by session, token or address

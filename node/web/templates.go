@@ -36,7 +36,7 @@ const (
 	layoutName = "layout.html"
 	layoutFile = "templates/" + layoutName
 	paperFile  = "templates/" + paperLayout
-	partsFile  = "templates/parts.html" // of several pages; a site has one of its own
+	partsFile  = "templates/parts.html" // shared by several pages; each site can add its own
 )
 
 // readTemplates finds all templates, for one language.
@@ -70,7 +70,7 @@ func (s *Server) readTemplates(w *texts) (*templates, error) {
 	return all, nil
 }
 
-// parseLayout parses what all pages have in common.
+// parseLayout parses the templates that all pages share.
 func (s *Server) parseLayout(w *texts) (*template.Template, error) {
 	layout, err := template.New(layoutName).Funcs(s.functions(w)).Funcs(s.site.Functions).Option("missingkey=error").ParseFS(commonFiles, layoutFile, paperFile, partsFile)
 	if err != nil {
@@ -105,7 +105,7 @@ func (s *Server) RenderPart(out io.Writer, lang, page, part string, data any) er
 	return s.templates[lang].render(out, page, part, data)
 }
 
-// HasPart reports whether a page defines a template of a name.
+// HasPart reports whether a page defines the named template.
 func (s *Server) HasPart(page, part string) bool {
 	t, err := s.templates[s.site.Languages[0].String()].page(page)
 	return err == nil && t.Lookup(part) != nil
@@ -120,7 +120,7 @@ type layout struct {
 	Party     string // that runs the node; empty if it has no name
 	User      string // empty if nobody is logged in
 	Menu      []menuLink
-	Find      string         // path for what is typed into the search; empty without one
+	Find      string         // path of the search form; empty for none
 	Languages []languageLink // of the same page, if there are several
 	Data      any            // of the page
 }
@@ -149,7 +149,7 @@ func (x *Exchange) layout(page string, data any) layout {
 		l.Find = s.site.Find
 	}
 	section := cmp.Or(s.site.Sections[page], page)
-	if !slices.ContainsFunc(s.site.Menu, func(m MenuEntry) bool { return m.Page == section }) { // such as a question before something final
+	if !slices.ContainsFunc(s.site.Menu, func(m MenuEntry) bool { return m.Page == section }) { // such as a confirmation page
 		for _, m := range s.site.Menu {
 			if m.Path != "/" && strings.HasPrefix(x.URL.Path, m.Path) {
 				section = m.Page
@@ -188,7 +188,7 @@ func (x *Exchange) languageLinks() (all []languageLink) {
 	return all
 }
 
-// functions are what templates of every site can call, besides Go's own.
+// functions returns the template functions of every site.
 func (s *Server) functions(w *texts) template.FuncMap {
 	all := w.functions()
 	maps.Copy(all, template.FuncMap{
@@ -214,8 +214,7 @@ func (s *Server) hint(text string, do *problem.ToDo, showAll string) template.HT
 	return out
 }
 
-// taskPage returns the path of the page on which a task is done; empty if there is none, or if it is not
-// known what is to be done to what.
+// taskPage returns the path of a task's page, or "" if it has none or an argument is missing.
 func (s *Server) taskPage(do *problem.ToDo) string {
 	if do == nil {
 		return ""

@@ -27,11 +27,11 @@ func readTexts(site fs.FS) (*locale.Catalogue, error) {
 	return c, nil
 }
 
-// language returns the language for a browser, by its Accept-Language, and whether it wants that one: otherwise it is
-// the default.
+// language picks the site's best language for an Accept-Language header. If none matches, it
+// returns the default and false.
 func (s *Server) language(accept string) (tag string, wanted bool) {
-	const maxAccept = 256                                                              // bytes; more is no wish, and parsing takes time
-	wishes, _, _ := language.ParseAcceptLanguage(accept[:min(len(accept), maxAccept)]) // without sense there is no wish
+	const maxAccept = 256                                                              // bytes; bounds the parsing time
+	wishes, _, _ := language.ParseAcceptLanguage(accept[:min(len(accept), maxAccept)]) // an invalid header means no preference
 	_, i, sure := s.languages.Match(wishes...)
 	return s.site.Languages[i].String(), sure > language.No
 }
@@ -41,7 +41,7 @@ func VerdictText(class count.Class, reason count.Reason) string {
 	return fmt.Sprintf("verdict.%s-%s", class, reason)
 }
 
-// texts are the texts of one language, as pages show them.
+// texts renders the texts of one language.
 type texts struct{ *locale.Texts }
 
 // html returns a text with values in it. Those that are not template.HTML are escaped.
@@ -52,7 +52,7 @@ func (w *texts) html(key string, pairs ...any) (template.HTML, error) {
 // Format returns how dates and numbers are written in the language of the Exchange.
 func (x *Exchange) Format() *locale.Format { return x.server.templates[x.Language].texts.Format }
 
-// Text returns the text of a key for programs, in the language of the Exchange.
+// Text returns the plain text for a key in the request's language.
 func (x *Exchange) Text(key string, pairs ...any) string {
 	return x.server.templates[x.Language].texts.Plain(key, pairs...)
 }

@@ -31,7 +31,7 @@ func readCertificate(cert, key string, log *slog.Logger) (*certificate, error) {
 	return c, nil
 }
 
-// read reads the files if they are others than before.
+// read loads the files if they have changed.
 func (c *certificate) read() error {
 	var infos [2]fs.FileInfo
 	same := true

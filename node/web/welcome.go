@@ -18,8 +18,8 @@ import (
 	"pyvnode/node/problem/explain"
 )
 
-// WelcomeRoutes are the pages on which a node gets its first administrator. Whoever has a code from the node's own
-// output or files gets in, as long as nobody administers the node.
+// WelcomeRoutes returns the pages that create a node's first administrator. They need a code from
+// the node's output or files, and work only while there is no administrator.
 func WelcomeRoutes() []Route {
 	return []Route{
 		{Pattern: "GET /welcome", Open: true, Handle: (*Exchange).showWelcome},
@@ -28,22 +28,23 @@ func WelcomeRoutes() []Route {
 	}
 }
 
-// welcome lets the first administrator in.
+// welcome holds the state of creating the first administrator.
 type welcome struct {
 	mu    sync.Mutex
-	codes map[[sha256.Size]byte]time.Time // until when each is valid
+	codes map[[sha256.Size]byte]time.Time // expiry times
 	link  string                          // with the newest code
-	first *users.First                    // who has a name and a password, and has not shown a code of the second factor
+	first *users.First                    // the pending user, who has yet to confirm a TOTP code
 }
 
-// WelcomeLink returns the link by which the first administrator comes in; empty once there is one.
+// WelcomeLink returns the setup link for the first administrator, or "" once there is one.
 func (s *Server) WelcomeLink() string {
 	s.welcome.mu.Lock()
 	defer s.welcome.mu.Unlock()
 	return s.welcome.link
 }
 
-// welcomeFirst keeps a valid link in the node's log and in a file, until somebody administers the node.
+// welcomeFirst logs a setup link and keeps a valid one in a file until the node has an
+// administrator.
 func (s *Server) welcomeFirst() error {
 	if s.o.WelcomeFile == "" {
 		return nil
@@ -85,7 +86,8 @@ var welcomeFile string
 
 var welcomeTemplate = template.Must(template.New("file").Parse(welcomeFile))
 
-// renewWelcome makes a new code, and writes the file with its link. It reports whether anybody is welcome.
+// renewWelcome generates a new code and writes its link to the file. It reports whether setup is
+// still open.
 func (s *Server) renewWelcome(now time.Time) (open bool, err error) {
 	if done, err := s.o.Users.Administered(); err != nil || done {
 		return false, err
@@ -132,9 +134,9 @@ type welcomeForm struct {
 	Code    string // of the link
 	Name    string
 	Factor  *users.Enrolment // once name and password are chosen
-	Done    bool             // somebody administers the node
+	Done    bool             // the node has an administrator
 	Refused bool             // the code is not valid
-	Problem *problem.Problem // with what was typed
+	Problem *problem.Problem // a problem with the input
 }
 
 func (x *Exchange) showWelcome() error {
@@ -145,7 +147,7 @@ func (x *Exchange) showWelcome() error {
 	return x.ShowPage("welcome", welcomeForm{Done: done})
 }
 
-// refuseWelcome answers where a code is not valid.
+// refuseWelcome responds to an invalid code.
 func (x *Exchange) refuseWelcome() error {
 	done, err := x.server.o.Users.Administered()
 	if err != nil {
@@ -155,7 +157,7 @@ func (x *Exchange) refuseWelcome() error {
 	return x.ShowPageAs(http.StatusForbidden, "welcome", welcomeForm{Done: done, Refused: !done})
 }
 
-// prepareFirst takes a name and a password, and shows the second factor.
+// prepareFirst accepts a name and a password, and shows the TOTP enrolment.
 func (x *Exchange) prepareFirst() error {
 	form, w := welcomeForm{Code: x.PostFormValue("code"), Name: x.PostFormValue("name")}, &x.server.welcome
 	if !w.admits(form.Code) {
@@ -174,7 +176,7 @@ func (x *Exchange) prepareFirst() error {
 	return x.ShowPage("welcome", form)
 }
 
-// addFirst makes the administrator if a code of the second factor is right, and logs him in.
+// addFirst creates the administrator if the TOTP code is right, and logs them in.
 func (x *Exchange) addFirst() error {
 	form, w := welcomeForm{Code: x.PostFormValue("code")}, &x.server.welcome
 	if !w.admits(form.Code) {
@@ -183,7 +185,7 @@ func (x *Exchange) addFirst() error {
 	w.mu.Lock()
 	first := w.first
 	w.mu.Unlock()
-	if first == nil { // the node was started anew meanwhile
+	if first == nil { // the node restarted meanwhile
 		return x.ShowPage("welcome", form)
 	}
 	var u users.User

@@ -5,27 +5,27 @@ import (
 	"unicode/utf8"
 )
 
-// Question is what a ballot asks, and what can be chosen.
+// Question is a ballot question and its options.
 type Question struct {
 	Text    string
 	Options []string
 }
 
-// asked is a question as a sheet has room for it.
+// sheetQuestion is a question, shortened to fit on a sheet.
 type asked struct {
-	Text    string // empty if the title says it
-	Options string // all of them, or none: a sheet that names some candidates and not others would be unfair
+	Text    string // empty if it equals the title
+	Options string // all or none: listing only some candidates would be unfair
 	Count   int
 }
 
 const (
-	// freeLines is how many lines a sheet has for the ballot if nothing else needs more than usual.
+	// freeLines is the number of lines available for the ballot on a typical sheet.
 	freeLines = 9
-	// lineLength is how many characters go on one, even wide ones.
+	// lineLength is the number of characters that fit on a line, even if they are wide.
 	lineLength = 85
-	// longTitle takes two lines, which are twice as high.
+	// A title longer than longTitle wraps, and title lines are twice as high.
 	longTitle = 50
-	usualRows = 2 // of parties, in two columns
+	usualRows = 2 // rows of parties, in two columns
 )
 
 // room returns how many lines a sheet has for the ballot.
@@ -42,7 +42,7 @@ func (s *printed) room() int {
 	return lines
 }
 
-// Asked returns the questions that there is room for, the first ones first.
+// Asked returns the leading questions that fit on the sheet.
 func (s *printed) Asked() (all []asked) {
 	const between = " · "
 	room := s.room()
@@ -53,7 +53,7 @@ func (s *printed) Asked() (all []asked) {
 			a.Text = ""
 		}
 		needs := func(text string) int { return 1 + utf8.RuneCountInString(text)/lineLength }
-		left := 0 // each of the others needs one, too
+		left := 0 // reserve a line for the remaining questions
 		if i+1 < len(s.Questions) {
 			left = 1
 		}
@@ -68,5 +68,5 @@ func (s *printed) Asked() (all []asked) {
 	return all
 }
 
-// Unasked returns how many questions there is no room for.
+// Unasked returns the number of questions that do not fit.
 func (s *printed) Unasked() int { return len(s.Questions) - len(s.Asked()) }

@@ -1,31 +1,31 @@
-// Package cards makes what voters get on paper: cards with a code, letters to those who vote at a
-// desk or with a key of their own, and the slips of votes at a desk.
+// Package cards renders the papers that voters receive: cards with a code (the voting credential),
+// letters for voters who use a desk or their own key, and slips for desk votes.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// # The file of cards
+// # The cards file
 //
-// [Write] writes one line for each voter as CSV, for a spreadsheet or a mail merge, and [Read] reads
-// back what binds a code to its voter. A roll that is entered writes this file before it registers
-// anybody, so that no registered card is ever without its code. It is the only place that has the
-// codes: whoever reads it can vote for all.
+// [Write] writes one CSV row per voter, for a spreadsheet or mail merge, and [Read] reads back the
+// link between each code and its voter. An import writes this file before it registers anyone, so
+// the code of a registered card is never lost. The codes are stored nowhere else, and anyone who
+// can read the file can vote as every voter in it.
 //
 // # Sheets
 //
-// [Sheets] writes HTML that prints one voter on each page of A4, with the address where the window of
-// an envelope is. Nothing in it is loaded from elsewhere. [Slip] writes a slip for a printer of
-// receipts, or for A4. Both are in the language of the voter: see package locale, and the directory texts.
+// [Sheets] writes self-contained HTML with one A4 page per voter and the address placed for a
+// window envelope. [Slip] writes a slip for a receipt printer or A4. Both use the voter's language;
+// see package locale and the texts directory.
 //
-// Everything here is private, or a secret, and is written only where somebody asked for it.
+// All output is private or secret, and is written only where the user asks.
 //
 // # Files
 //
-//	file.go      the file of cards
-//	sheets.go    sheets, from sheets.html; qr.go draws their codes
-//	refresh.go   updating sheets and the file of cards after an amendment
-//	asked.go     as much of the ballot as a sheet has room for
-//	reminder.go  the text that reminds voters
-//	slip.go      slips, from slip.html
+//	file.go       the cards file
+//	sheets.go     sheets, from sheets.html; qr.go draws their QR codes
+//	refresh.go    updating sheets and the cards file after an amendment
+//	questions.go  fitting the ballot's questions on a sheet
+//	reminder.go   reminders to vote
+//	slip.go       slips, from slip.html
 package cards
 
 import (
@@ -42,62 +42,62 @@ import (
 	"pyvnode/node/vault"
 )
 
-// About is what all sheets of a ballot have in common.
+// About holds the data shared by all sheets of a ballot.
 type About struct {
 	ID             record.ContentID // of the ballot
-	First          record.ContentID // that the ballot had before it was amended; the same if it never was
+	First          record.ContentID // the ballot's ID before any amendment
 	Title          string
 	Questions      []Question
-	Language       language.Tag // of voters who have none of their own
-	BallotLanguage language.Tag // applies without Language; without either it is English, and pages ask the browser
-	Opens, Closes  string       // RFC 3339; may be empty, as the rest may
-	Zone           string       // name of the time zone of both
+	Language       language.Tag // for voters who have no language of their own
+	BallotLanguage language.Tag // the fallback for Language; without either, sheets use English and pages follow the browser
+	Opens, Closes  string       // RFC 3339; this and the following fields are optional
+	Zone           string       // time zone name for Opens and Closes
 	Contact        string
 	Weights        bool // votes count by weight
 	Secret         bool // votes are encrypted
 	Test           bool // this is a rehearsal
-	Overwrite      int  // how often a vote may be replaced; -1 without limit
+	Overwrite      int  // how often a vote may be replaced; -1 means unlimited
 
 	Network     ledger.Hash
 	NetworkName string
-	// Parties are those who vouch for votes, and Quorum how many of them it takes; 0 if nobody does.
+	// Parties are the cosigners, and Quorum is how many must vouch for a vote; 0 without cosigners.
 	Parties []Party
 	Quorum  int
-	// Nodes are multiaddrs at which cards can vote.
+	// Nodes are the multiaddrs of nodes that accept card votes.
 	Nodes []string
-	// Page is the address of a page on which cards can vote; empty if there is none. The QR code
-	// leads there, with the card after a #, which browsers keep to themselves.
+	// Page is the URL of a casting page, if any. The QR code links to it with the card in the
+	// fragment, which browsers do not send to the server.
 	Page string
-	// Vote is the command with which voters vote who have no such page, and Needs are its options. MakeCard is how they make a
-	// card of their own: a page, or a command. All may be empty.
+	// Vote is the command for voting without a page, and Needs are its options. MakeCard is the
+	// page or command with which voters generate their own card. All are optional.
 	Vote, MakeCard string
 	Needs          []string
 }
 
-// Party is one who vouches for votes.
+// Party is a cosigner.
 type Party struct {
 	Name   string // may be empty
 	Origin ledger.Origin
 }
 
-// Voter is who gets a sheet. One of Code, Key and Desk says by what he votes.
+// Voter is the recipient of a sheet. One of Code, Key and Desk is set, depending on how they vote.
 type Voter struct {
 	Person vault.Person
-	// Language goes before that of the person, and that before the one of all.
+	// Language overrides the person's language, which overrides [About.Language].
 	Language language.Tag
 	Entry    uuid.UUID // in the vault
 	VoterID  string
 	Weight   int64
 	Code     election.Code    // of the card
-	Ballot   record.ContentID // for which the card was made, if that was amended since; zero for the ballot itself
-	Key      election.CardKey // that the voter made
-	Desk     string           // what the desk is called
-	Holder   string           // name of who votes for the voter; empty if nobody does
-	Holds    []string         // names of those for whom the voter votes too
+	Ballot   record.ContentID // the ballot that the card was issued for, if it has since been amended; otherwise zero
+	Key      election.CardKey // a key that the voter generated
+	Desk     string           // the desk's name
+	Holder   string           // name of the voter's proxy holder, if any
+	Holds    []string         // names of the voters whom this voter represents
 }
 
-// Text returns the card of a voter as text, after the address of the page if there is one; for a
-// voter with a key of his own without a code, and empty for the voters of desks.
+// Text returns a voter's card as text, prefixed with the page's URL if there is one. It contains no
+// code for a voter with their own key, and is empty for a desk voter.
 func (a *About) Text(v *Voter) string {
 	if v.Desk != "" {
 		return ""
@@ -109,20 +109,21 @@ func (a *About) Text(v *Voter) string {
 	return text
 }
 
-// spokenBy returns the language of a voter; none if nothing says it.
+// spokenBy returns a voter's language, or the zero tag if none is set.
 func (a *About) spokenBy(v *Voter) language.Tag {
 	return cmp.Or(v.Language, locale.Spoken(v.Person.Language), a.Language, a.BallotLanguage)
 }
 
-// ballotOf returns the ballot for which the card of a voter was made. Its key depends on that.
+// ballotOf returns the ballot that a voter's card was issued for. The card's key is derived from
+// it.
 func (a *About) ballotOf(v *Voter) record.ContentID { return cmp.Or(v.Ballot, a.ID) }
 
-// CardKey returns the key of a voter's card, which has a code.
+// CardKey derives the public key from the code of a voter's card.
 func (a *About) CardKey(v *Voter) election.CardKey {
 	return election.CardKeyOf(v.Code.CardKey(a.Network, a.ballotOf(v)))
 }
 
-// pageFor returns the address of the page on which a voter votes, in his language; empty without one.
+// pageFor returns the URL of the casting page in a voter's language, or "" if there is no page.
 func (a *About) pageFor(v *Voter) string {
 	spoken := a.spokenBy(v)
 	if a.Page == "" || spoken == language.Und {
@@ -131,8 +132,8 @@ func (a *About) pageFor(v *Voter) string {
 	return strings.TrimSuffix(a.Page, "/") + "/" + spoken.String()
 }
 
-// short is how many hex digits name a ballot to people.
+// short is the number of hex digits in an abbreviated ballot ID.
 const short = 8
 
-// Short returns the beginning of the ballot's ID, which names it to people.
+// Short returns the abbreviated ballot ID.
 func (a *About) Short() string { return a.ID.String()[:short] }

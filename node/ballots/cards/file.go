@@ -27,7 +27,7 @@ var columns = []string{
 	"votes", "code", "card", "voter", "weight", "title", "ballot", "entry", "language", "proxy", "votes for",
 }
 
-// Write writes the file of cards.
+// Write writes the cards file.
 func Write(to io.Writer, about *About, voters []Voter) error {
 	t, err := sheet.New(to, columns...)
 	if err != nil {
@@ -49,7 +49,7 @@ func Write(to io.Writer, about *About, voters []Voter) error {
 	return t.Flush()
 }
 
-// spokenIn writes a language as it stands in the file; empty for none.
+// spokenIn formats a language for the file. An undetermined language is empty.
 func spokenIn(tag language.Tag) string {
 	if tag == language.Und {
 		return ""
@@ -57,7 +57,7 @@ func spokenIn(tag language.Tag) string {
 	return tag.String()
 }
 
-// by says in a word by what a voter votes.
+// by returns the voter's voting method: a desk's name, "own key" or "card".
 func (v *Voter) by() string {
 	switch {
 	case v.Desk != "":
@@ -68,23 +68,23 @@ func (v *Voter) by() string {
 	return "card"
 }
 
-// Held is what a file of cards binds together.
+// Held is a row of the cards file, which links a code to its voter.
 type Held struct {
 	Entry   uuid.UUID // in the vault
 	Ballot  record.ContentID
 	VoterID string
-	Code    election.Code // zero if the voter has no card of the office's
-	// Language is [language.Und] if the voter has none of his own.
+	Code    election.Code // zero if the office issued no card to the voter
+	// Language is [language.Und] if the voter has no language of their own.
 	Language language.Tag
 }
 
-// errNoCards says that a file is no file of cards. It never quotes the file.
+// errNoCards reports that a file is not a cards file. It never quotes the content.
 var errNoCards = errors.New("it is not a file of cards as pyvnode writes it")
 
-// Read reads a file of cards, also one that a spreadsheet has saved since as CSV or text. Errors say the
-// line, and never quote it.
+// Read parses a cards file, even after a spreadsheet has saved it again as CSV or text. Errors give
+// the line number but never quote the line.
 func Read(raw []byte) ([]Held, error) {
-	raw, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), raw) // all that counts is ASCII, in whatever other encoding
+	raw, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), raw) // the columns we need are ASCII in any other encoding
 	if err != nil {
 		return nil, errNoCards
 	}

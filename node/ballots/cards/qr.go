@@ -7,11 +7,11 @@ import (
 	"pyvnode/node/text/qr"
 )
 
-// dots is how many pixels a module of a QR code has on a side: printers that smooth images blur only
-// the edges.
+// dots is the size of a QR module in pixels. It is large enough that printers that smooth images
+// blur only the edges.
 const dots = 4
 
-// qrImage returns a QR code as the address of an image, with the light margin that readers need.
+// qrImage returns a QR code, including its quiet zone, as a data URL.
 func qrImage(text string) (template.URL, error) {
 	image, err := qr.PNG(text, dots)
 	if err != nil {

@@ -9,22 +9,24 @@ import (
 	"pyvnode/node/text/sheet"
 )
 
-// reminderColumns are the headings of the file of reminders: what programs for letters and e-mail call such fields, so
-// that most of them know by themselves which is which.
+// reminderColumns are the headings of the reminders file. They use the names that most mail merge
+// programs recognise automatically.
 var reminderColumns = []string{
 	"Name", "E-mail Address", "Subject", "Greeting", "Text", "Address 1", "Address 2", "Postal Code", "City", "State", "Country", "Telephone", "Telephone 2", "Number", "Language",
 }
 
-// Reminder reminds somebody who has not voted yet. There is no code in it: whoever lost his card gets another one.
+// Reminder is a message to a voter who has not voted yet. It contains no code: a voter who lost
+// their card gets a new one.
 type Reminder struct {
 	Subject, Greeting string
 	Sentences         []string
 }
 
-// Text returns all sentences in one line: not every program for letters takes several.
+// Text joins the sentences on one line, because some mail merge programs cannot handle line breaks.
 func (r *Reminder) Text() string { return strings.Join(r.Sentences, " ") }
 
-// Remind returns the reminder of a voter, in his language. One who holds the votes of others is reminded of those.
+// Remind returns a voter's reminder in their language. A proxy holder is reminded of the votes they
+// hold.
 func (a *About) Remind(v *Voter) *Reminder { return a.remind(speak(a.spokenBy(v)), v) }
 
 func (a *About) remind(in spoken, v *Voter) *Reminder {
@@ -66,7 +68,7 @@ func WriteReminders(to io.Writer, about *About, voters []Voter) error {
 	return t.Flush()
 }
 
-// ReminderSheets writes a letter for each voter, with the address where the window of an envelope is.
+// ReminderSheets writes a letter for each voter, with the address placed for a window envelope.
 func ReminderSheets(to io.Writer, about *About, voters []Voter) error {
 	if err := templates().ExecuteTemplate(to, "head", about); err != nil {
 		return err
@@ -81,7 +83,7 @@ func ReminderSheets(to io.Writer, about *About, voters []Voter) error {
 	return templates().ExecuteTemplate(to, "foot", nil)
 }
 
-// printedReminder is what the template of a letter gets.
+// printedReminder is the data for the letter template.
 type printedReminder struct {
 	spoken
 	*About
@@ -89,7 +91,7 @@ type printedReminder struct {
 	*Reminder
 }
 
-// speakers are the languages of some voters: to look one up takes longer than to use it.
+// localizers caches a localizer per language, because lookups are slow.
 type speakers map[language.Tag]spoken
 
 func (s speakers) of(tag language.Tag) spoken {

@@ -24,12 +24,12 @@ var templates = sync.OnceValue(func() *template.Template {
 var texts = sync.OnceValue(func() *locale.Catalogue {
 	all, err := locale.Read(files)
 	if err != nil {
-		panic(err) // they are part of the program
+		panic(err) // the texts are embedded
 	}
 	return all
 })
 
-// spoken are the texts of a sheet or slip, as its template calls them.
+// localizer gives templates the texts of one language.
 type spoken struct {
 	*locale.Texts
 	Lang, Direction string
@@ -42,7 +42,7 @@ func speak(tag language.Tag) spoken {
 	return spoken{texts().In(tag), tag.String(), locale.Direction(tag)}
 }
 
-// T returns a text with values in it.
+// T returns a translated text with the given values substituted.
 func (s spoken) T(key string, pairs ...any) (template.HTML, error) {
 	return s.HTML(func(value any) template.HTML {
 		switch value := value.(type) {
@@ -58,7 +58,7 @@ func (s spoken) T(key string, pairs ...any) (template.HTML, error) {
 // mostParties is how many parties a sheet has room for.
 const mostParties = 10
 
-// printed is what a template gets.
+// sheetData is the data for the sheet template.
 type printed struct {
 	spoken
 	*About
@@ -69,7 +69,7 @@ type printed struct {
 	More   int // parties that are not listed
 }
 
-// Sheets writes a page of A4 for each voter.
+// Sheets writes an A4 page for each voter.
 func Sheets(to io.Writer, about *About, voters []Voter) error {
 	if err := templates().ExecuteTemplate(to, "head", about); err != nil {
 		return err
@@ -94,7 +94,7 @@ func Sheets(to io.Writer, about *About, voters []Voter) error {
 	return templates().ExecuteTemplate(to, "foot", nil)
 }
 
-// scanned is what the QR code says: the card, or for a desk's scanner the voter ID.
+// scanned returns the QR code's content: the card, or the voter ID for a desk's scanner.
 func (s *printed) scanned() string {
 	switch {
 	case s.Desk != "":
@@ -108,7 +108,7 @@ func (s *printed) scanned() string {
 // mostRepresented is how many names of represented voters fit on a sheet.
 const mostRepresented = 12
 
-// Represented names those for whom the voter votes too, as far as there is room for them.
+// Represented lists the voters whom this voter represents, truncated to fit.
 func (s *printed) Represented() string {
 	if len(s.Holds) > mostRepresented {
 		return strings.Join(s.Holds[:mostRepresented], ", ") + ", …"
@@ -119,10 +119,10 @@ func (s *printed) Represented() string {
 // VotingPage returns the address that is printed.
 func (s *printed) VotingPage() string { return s.pageFor(s.Voter) }
 
-// Print returns the code as it is written for people.
+// Print returns the code in its human-readable form.
 func (s *printed) Print() string { return s.Code.Print() }
 
-// End returns the last characters of a peer ID, by which people compare it.
+// End returns the last characters of the peer ID, which people use to compare it.
 func (p Party) End() string {
 	const shown = 8
 	text := p.Origin.String()

@@ -14,31 +14,31 @@ import (
 	"pyvnode/node/text/qr"
 )
 
-// Paper is what a slip is printed on.
+// Paper is the output format of a slip.
 type Paper string
 
-// The papers.
+// The output formats.
 const (
-	Receipt Paper = "80mm" // HTML for a printer of receipts
+	Receipt Paper = "80mm" // HTML for a receipt printer
 	A4      Paper = "a4"   // HTML
-	Plain   Paper = "text" // lines of at most 42 characters, as printers of receipts take them
+	Plain   Paper = "text" // lines of at most 42 characters, for a receipt printer
 )
 
-// Papers are all of them.
+// Papers returns all output formats.
 func Papers() []Paper { return []Paper{Receipt, A4, Plain} }
 
-// SlipOf is what a voter takes home from a desk.
+// SlipOf is the content of the slip that a voter takes home from a desk.
 type SlipOf struct {
-	Ballot string // the beginning of its ID
+	Ballot string // the abbreviated ID
 	Title  string
 	Test   bool
-	Code   string // as it is written for people
-	Desk   string // what it is called; may be empty
-	At     string // when, in words; Time goes before
+	Code   string // in human-readable form
+	Desk   string // the desk's name; may be empty
+	At     string // the time as text, used if Time is zero
 	Time   time.Time
-	// Language is English without one.
+	// Language defaults to English.
 	Language language.Tag
-	// Challenge is the command with which the voter says that something else was chosen; it may be empty.
+	// Challenge is the command with which the voter disputes the recorded vote. It may be empty.
 	Challenge string
 }
 
@@ -54,8 +54,8 @@ func Slip(to io.Writer, s *SlipOf, paper Paper) error {
 	return s.write(to, "slip", paper)
 }
 
-// SlipText writes the text of a slip as HTML, for a page that has its own looks: see the classes "code", "id"
-// and "qr" in slip.html.
+// SlipText writes a slip as an unstyled HTML fragment. See the classes "code", "id" and "qr" in
+// slip.html.
 func SlipText(to io.Writer, s *SlipOf) error { return s.write(to, "slip-text", Receipt) }
 
 func (s *SlipOf) write(to io.Writer, name string, paper Paper) error {
@@ -66,7 +66,7 @@ func (s *SlipOf) write(to io.Writer, name string, paper Paper) error {
 	return templates().ExecuteTemplate(to, name, printedSlip{speak(s.Language), s, paper, template.HTML(code)})
 }
 
-// printedSlip is what the template of a slip gets.
+// printedSlip is the data for the slip template.
 type printedSlip struct {
 	spoken
 	*SlipOf
@@ -82,7 +82,7 @@ func (s printedSlip) Moment() string {
 	return s.spoken.Time(s.SlipOf.Time, "")
 }
 
-// plainColumns is how many characters a printer of receipts puts on 80 mm.
+// plainColumns is the line width of an 80 mm receipt printer.
 const plainColumns = 42
 
 func (s *SlipOf) plain() string {

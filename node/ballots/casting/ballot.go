@@ -10,17 +10,18 @@ import (
 	"pyvnode/node/records"
 )
 
-// ballot is what entries say of a ballot and of a card in it.
+// ballot holds the decoded entries of a ballot and of one card in it.
 type ballot struct {
 	definition   *election.Definition
 	registration *election.Registration // nil without one
 	open         *election.Open         // nil if it is not open
 
-	registered, opened *ledger.Entry // of the two above
+	registered, opened *ledger.Entry // the entries of registration and open
 }
 
-// readBallot reads what entries say. The last two may be missing. It checks that all three say of
-// one ballot what they were given for, and nothing that their logs and signatures decide.
+// readBallot decodes a ballot's entries; open and registration may be nil. It checks that each
+// entry has the expected type and belongs to the same ballot and registrar. It does not verify
+// signatures or logs.
 func readBallot(definition, open, registration *ledger.Entry, decode func(*ledger.Entry) (election.Event, error)) (*ballot, error) {
 	b := new(ballot)
 	ev, err := decode(definition)
@@ -68,17 +69,17 @@ func readBallot(definition, open, registration *ledger.Entry, decode func(*ledge
 	return b, nil
 }
 
-// decodedBallots keeps what the records of kind ballot say that were asked for last: all voters of a ballot ask for the same
-// definition and opening. Nobody may change them.
+// decodedBallots caches decoded ballot records, because all voters of a ballot request the same
+// definition and opening. The cached events must not be modified.
 type decodedBallots struct {
 	mu     sync.Mutex
 	events map[ledger.Hash]election.Event
 }
 
-// mostDecoded is how many of them are kept.
+// mostDecoded is the capacity of the cache.
 const mostDecoded = 32
 
-// eventOf decodes the record of an entry, or knows it already.
+// eventOf decodes an entry's record, using the cache.
 func (d *decodedBallots) eventOf(e *ledger.Entry) (election.Event, error) {
 	if e.Header.Kind != election.KindBallot {
 		return eventOf(e)
@@ -115,7 +116,7 @@ func eventOf(e *ledger.Entry) (election.Event, error) {
 	return ev, nil
 }
 
-// entries returns the entries that a vote rests on: what registered the card and opened the ballot.
+// entries returns the entries that a vote depends on: the registration and the opening.
 func (b *ballot) entries() (all []*ledger.Entry) {
 	for _, e := range []*ledger.Entry{b.registered, b.opened} {
 		if e != nil {
@@ -125,7 +126,7 @@ func (b *ballot) entries() (all []*ledger.Entry) {
 	return all
 }
 
-// cite returns what a carrier has to cite: the registrar's log, as far as the vote rests on it.
+// cite returns the position in the registrar's log that a carrier must cite.
 func (b *ballot) cite() map[ledger.Origin]uint64 {
 	to := uint64(0)
 	for _, e := range b.entries() {
@@ -134,7 +135,7 @@ func (b *ballot) cite() map[ledger.Origin]uint64 {
 	return map[ledger.Origin]uint64{b.definition.Registrar: to}
 }
 
-// places returns the places of the entries that a vote rests on.
+// places returns the positions of the entries that a vote depends on.
 func (b *ballot) places() (all []records.Place) {
 	for _, e := range b.entries() {
 		all = append(all, records.PlaceOf(e))

@@ -23,23 +23,23 @@ import (
 	"pyvnode/p2p"
 )
 
-// dialTime is how long a node may take to be reached, and patience is how long it may take to
-// answer: longer than it works on a request and waits.
+// dialTime is the timeout for connecting to a node. patience is the timeout for its answer, and
+// exceeds the sum of the server's own timeouts for working and waiting.
 const (
 	dialTime = 15 * time.Second
 	patience = requestTime + workTime + waitTime + answerTime
 )
 
-// Client is a voter's program at a node. It is no member of the network and holds nothing.
+// Client is a voter's connection to a node. It is not a member of the network and stores nothing.
 type Client struct {
 	host host.Host
 	to   peer.AddrInfo
-	// here answers in this process; nil if the node is reached over the network.
+	// here handles requests in this process. It is nil for a remote node.
 	here func(raw []byte) *Answer
 }
 
-// Client returns the client of somebody at an address who reaches the node in another way than by
-// [ProtocolID], such as by a page. What he may ask is bounded likewise. It need not be closed.
+// Client returns an in-process client for a voter who reaches the node other than by [ProtocolID],
+// for example through a web page. The same limits apply to their address. It need not be closed.
 func (s *Server) Client(from netip.Addr) *Client {
 	return &Client{here: func(raw []byte) (a *Answer) {
 		_ = s.exchange(p2p.AddressIn(from), func() (*Request, *Refusal) { return readRequest(bytes.NewReader(raw)) },
@@ -48,8 +48,8 @@ func (s *Server) Client(from netip.Addr) *Client {
 	}}
 }
 
-// Dial connects to a node, with an identity that is made for this one connection. So neither the node
-// nor others learn from it who votes. The error is a [*p2p.UnreachableError].
+// Dial connects to a node with an ephemeral identity, so that the peer ID does not identify the
+// voter. The error is a [*p2p.UnreachableError].
 func Dial(ctx context.Context, to peer.AddrInfo) (*Client, error) {
 	h, err := p2p.NewClientHost()
 	if err != nil {
@@ -96,7 +96,7 @@ func (c *Client) exchange(ctx context.Context, raw []byte) (*Answer, error) {
 	if c.here != nil {
 		return c.here(raw), nil
 	}
-	if err := c.host.Connect(ctx, c.to); err != nil { // the node may have needed the place while the voter thought
+	if err := c.host.Connect(ctx, c.to); err != nil { // the node may have dropped the idle connection
 		return nil, err
 	}
 	s, err := c.host.NewStream(network.WithNoDial(ctx, "connected"), c.to.ID, ProtocolID)
@@ -105,36 +105,37 @@ func (c *Client) exchange(ctx context.Context, raw []byte) (*Answer, error) {
 	}
 	stop := context.AfterFunc(ctx, func() { _ = s.Reset() })
 	defer stop()
-	defer func() { _ = s.Reset() }() // the answer is here by then
+	defer func() { _ = s.Reset() }() // the answer has been read by then
 	if _, err = s.Write(raw); err == nil {
 		err = s.CloseWrite()
 	}
 	a, reading := readAnswer(s)
 	if reading == nil {
-		return a, nil // a node that refuses need not read the request
+		return a, nil // a node may refuse without reading the request
 	}
 	return nil, errors.Join(err, reading)
 }
 
-// Paper is a node's answer about a ballot and a card in it. The client has checked what can be checked.
+// Paper is a node's answer about a ballot and a card, verified by the client as far as possible.
 type Paper struct {
 	Genesis    *ledger.Genesis
 	Definition *election.Definition
 	Open       bool
 	Voters     int64         // on the roll at the opening; 0 before it
-	Defined    *ledger.Entry // which has the definition
-	Former     *ledger.Entry // which has that of the ballot that was asked for, if this one took its place; otherwise nil
-	Key        *Key          // what votes are encrypted to, in a secret ballot that is open; otherwise nil
-	// Registration is the card's; nil if no card was asked for, or the node knows of none.
+	Defined    *ledger.Entry // the entry of the definition
+	Former     *ledger.Entry // the entry defining the requested ballot, if it was superseded; otherwise nil
+	Key        *Key          // the encryption key of a secret ballot that has opened; otherwise nil
+	// Registration is the card's registration. It is nil if no card was given or the node knows of
+	// none.
 	Registration *election.Registration
-	Ended        RefusalReason // why no more votes of the card count, as the node says
+	Ended        RefusalReason // why the card can no longer vote, according to the node
 	// Known are statements that the card signed, highest number first. The node may know others.
 	Known []Known
 }
 
-// Ballot asks for a ballot, or for the one that took its place before it was opened: then the definition says so, and its registrar is
-// the same. Unless the network is zero, the node's must be that one. The error is a
-// [*RefusedError], a [*LieError] or a [*p2p.UnreachableError].
+// Ballot requests a ballot. If it was superseded before opening, Ballot returns the successor,
+// after checking that this names the original and has the same registrar. A non-zero network must
+// match the node's. The error is a [*RefusedError], a [*LieError] or a [*p2p.UnreachableError].
 func (c *Client) Ballot(ctx context.Context, network ledger.Hash, id record.ContentID) (*Paper, error) {
 	return c.paper(ctx, network, id, nil)
 }
@@ -144,8 +145,9 @@ func (c *Client) Card(ctx context.Context, network ledger.Hash, id record.Conten
 	return c.paper(ctx, network, id, &card)
 }
 
-// CardOf asks for a ballot and the card with a code, and returns its key. What was printed for a ballot of which this one took the place
-// is good here, and a code does not say for which it was.
+// CardOf requests a ballot and the card with the given code, and returns the card's key. Cards
+// printed for a superseded ballot stay valid, and a code does not identify its ballot, so CardOf
+// tries each version.
 func (c *Client) CardOf(ctx context.Context, network ledger.Hash, id record.ContentID, code election.Code) (*Paper, ed25519.PrivateKey, error) {
 	key := code.CardKey(network, id)
 	p, err := c.Card(ctx, network, id, election.CardKeyOf(key))
@@ -186,14 +188,14 @@ func (c *Client) paper(ctx context.Context, network ledger.Hash, id record.Conte
 			}
 			p.Former = first.Defined
 		}
-		if a.AmendedBy == nil || first != nil { // it was amended once more just now: its voters are asked for again then
+		if a.AmendedBy == nil || first != nil { // follow only one amendment; a newer one is found by the next request
 			return p, nil
 		}
 		first, asked = p, *a.AmendedBy
 	}
 }
 
-// readPaper checks an answer as far as that is possible. The error says what is wrong with it.
+// readPaper verifies an answer as far as possible.
 func readPaper(a *Answer, network ledger.Hash, id record.ContentID, card *election.CardKey) (*Paper, error) {
 	g, err := ledger.ParseGenesis(a.Genesis)
 	if err != nil {
@@ -254,14 +256,15 @@ func readPaper(a *Answer, network ledger.Hash, id record.ContentID, card *electi
 	return p, nil
 }
 
-// Next makes the card's next statement, unsigned. Its number is greater than all that are known of the
-// card, and not less than the time. So as long as the clock goes forward, a node that lies or is
-// behind cannot make the card use a number twice. Nor can it use the numbers up. Choices are brought
-// into canonical form. The error says what is wrong with them.
+// Next returns the card's next statement, unsigned, with its choices in canonical form. Its number
+// exceeds every known number of the card and is at least the current Unix time. As long as the
+// clock advances, a dishonest or lagging node therefore cannot make the card reuse a number or
+// exhaust them. The error describes invalid choices.
 //
-// In a secret ballot the choices of a cast are encrypted, each time in another way: to send the vote again, send
-// the same statement. The opening shows what is in it. Nobody may see it but a voter who wants the device checked,
-// and a statement whose opening was shown must not be sent. Otherwise it is nil.
+// In a secret ballot, a cast is encrypted with fresh randomness each time, so a retry must resend
+// the same statement. The returned opening reveals the vote. It may be shown only to a voter
+// performing a cast-or-audit (Benaloh) challenge, and that statement must then not be sent. For
+// other statements the opening is nil.
 func (p *Paper) Next(
 	key ed25519.PrivateKey, action election.Action, choices election.Choices, text string, now time.Time,
 ) (*election.Statement, *sealed.Opening, error) {
@@ -306,8 +309,8 @@ func (p *Paper) next(
 	return s, opening, refused
 }
 
-// Votes returns how many votes of the card are known, including those that took one back. The limit
-// of a ballot counts them all, except the first and those that a count refuses.
+// Votes returns the number of the card's known votes, including retractions. All count towards the
+// ballot's limit, except the first and any that the count refuses.
 func (p *Paper) Votes() (votes int) {
 	for i := range p.Known {
 		if a := p.Known[i].Statement.Action; a == election.ActionCast || a == election.ActionUncast {
@@ -317,17 +320,16 @@ func (p *Paper) Votes() (votes int) {
 	return votes
 }
 
-// Receipt shows that a node took a statement: it is an entry that some origin's key signed.
+// Receipt proves that a node accepted a statement: it holds a signed entry that carries it.
 type Receipt struct {
 	Entry    *ledger.Entry
-	Standing records.Standing // as the node says
-	Level    Level            // likewise
-	New      bool             // the node stored it now; otherwise it was stored already
+	Standing records.Standing // as reported by the node
+	Level    Level            // as reported by the node
+	New      bool             // this request stored it
 }
 
-// Send gives a statement to the node, which waits for a while until others vouch for it as far as is
-// wanted. The statement may be sent again, to this node and to others: it stays one event. The error
-// is as of [Client.Ballot].
+// Send submits a statement. The node waits a limited time for it to reach the given level. Sending
+// it again, to any node, is idempotent. The errors are those of [Client.Ballot].
 func (c *Client) Send(ctx context.Context, g *ledger.Genesis, s *election.Statement, card election.CardKey, wait Level) (*Receipt, error) {
 	a, err := c.request(ctx, &Request{Ballot: s.Ballot, Card: &card, Statement: s, Wait: wait})
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"pyvnode/node/records"
 )
 
-// Counted answers from the count of a node's ballots.
+// Counted returns a [Counts] backed by a node's live tally.
 func Counted(e *livetally.Elections, s *store.Store) Counts { return &counted{e, s} }
 
 type counted struct {
@@ -80,7 +80,8 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 	return h, nil
 }
 
-// amended returns what is held of a ballot whose cards vote in an amendment; nil if they do not.
+// amended returns the state of a superseded ballot whose cards now vote in its successor, and nil
+// for any other ballot.
 func (c *counted) amended(ctx context.Context, def *election.Definition) (*Held, error) {
 	newest, err := c.elections.Newest(ctx, def.ID)
 	if err != nil || newest == def.ID {
@@ -102,7 +103,7 @@ func (c *counted) amended(ctx context.Context, def *election.Definition) (*Held,
 	return nil, nil
 }
 
-// ProofsHold implements [Counts]. The counts need not check them again.
+// ProofsHold implements [Counts]. The tally reuses the result.
 func (c *counted) ProofsHold(in *sealed.Election, s *election.Statement, card election.CardKey) bool {
 	return c.elections.ProofsHold(in, s, card)
 }
@@ -126,7 +127,7 @@ func (c *counted) known(ctx context.Context, carrier election.Carrier) (k Known,
 	if err != nil {
 		return k, err
 	}
-	k.Statement = *ev.Statement // or it would be no carrier
+	k.Statement = *ev.Statement // a carrier always has one
 	k.Statement.Network = c.store.Genesis().Network()
 	if carrier.Opened || k.Statement.Action != election.ActionCast {
 		at := records.PlaceOf(e)
@@ -135,7 +136,7 @@ func (c *counted) known(ctx context.Context, carrier election.Carrier) (k Known,
 	return k, nil
 }
 
-// ended says why no more votes of a card count; empty if they may.
+// ended returns the reason why a card can no longer vote, or "" if it can.
 func (c *counted) ended(ctx context.Context, def *election.Definition, card election.CardKey, s *election.CardState) (RefusalReason, error) {
 	switch {
 	case s.Closed:

@@ -1,20 +1,20 @@
-// Package casting is how a card votes at a node: /pyvnode/cast/1, both sides of it.
+// Package casting implements the client and server of /pyvnode/cast/1, the protocol by which a card
+// votes at a node.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A voter's program opens a stream, sends one [Request], and gets one [Answer]. Asked with a ballot
-// and a card's public key, a node answers with what it holds of them. Given a statement that the
-// card signed, it stores it in its own log and answers with the entry. The same statement again
-// changes nothing, and says how far others vouch for that entry by now.
+// A client opens a stream, sends one [Request] and receives one [Answer]. Given a ballot and a
+// card's public key, the node returns the entries that it stores about them. Given a statement
+// signed by the card, it stores the statement in its own log and returns the entry. Repeating a
+// statement changes nothing and returns the entry's current confirmation level.
 //
-// The [Server] takes statements from everybody, so it checks what is cheap to check first, and what
-// it does for one address or one registration is bounded. What costs most is to find the proof of
-// work of a record: that is done for one statement at a time, and only for what a registered card
-// signed.
+// The [Server] accepts statements from anyone, so it runs cheap checks first and limits the work
+// per address and per registration. The most expensive step is a record's proof of work. It is
+// computed for one statement at a time, and only for statements signed by a registered card.
 //
-// In a secret ballot the voter's program encrypts the vote, to a key that all trustees confirm ([Key]), and
-// the server checks its proofs before it stores it.
+// In a secret ballot, the client encrypts the vote to a [Key] that all trustees have confirmed. The
+// server verifies the vote's zero-knowledge proofs before storing it.
 //
-// The [Client] believes nothing that it can check. What it cannot check is whether a node withholds
-// something, and how far others vouch for an entry.
+// The [Client] verifies everything it can. It cannot detect withheld data or verify the
+// confirmation level that a node reports.
 package casting

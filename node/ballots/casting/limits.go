@@ -11,58 +11,57 @@ import (
 	"pyvnode/p2p"
 )
 
-// Every bound on what voters and others can make a node hold or do is in this file.
+// This file holds all limits on the memory and work that clients can demand of a node.
 //
-// Many voters can share one address: those in a hall, or the customers of a provider that translates
-// addresses. So an address may ask much more than one voter does. What bounds the work in the end is
-// the search for proofs of work: for one statement at a time, with half of the processors. The proofs of
-// secret votes are checked on the other half. Only somebody with a registered card can make a node do
-// either, and with one card not often.
+// Many voters can share one address, in a meeting hall or behind carrier-grade NAT, so an address
+// may send far more than one voter would. The final bound on work is the proof-of-work search,
+// which runs for one statement at a time on half of the processors. The proofs of secret votes are
+// verified on the other half. Both require a registered card, and each card is rate limited.
 //
-// Memory: an answer is at most 1 MiB ([MaxAnswer] is what a client takes), so all streams together
-// hold 128 MiB, and 256 that wait 48 KiB each. In networks with short documents it is a hundredth of
-// that.
+// Memory: an answer is at most 1 MiB (a client accepts up to [MaxAnswer]), so open streams hold at
+// most 128 MiB, and each of the 256 waiting streams holds 48 KiB. Networks with short documents
+// need about a hundredth of that.
 const (
-	// allStreams is how many streams are answered at once, addressStreams how many of one address.
+	// allStreams limits the streams being answered, and addressStreams those from one address.
 	allStreams, addressStreams = 128, 96
-	// allWaiting is how many streams wait for cosigners at once, addressWaiting how many of one
+	// allWaiting limits the streams waiting for cosigners, and addressWaiting those from one
 	// address.
 	allWaiting, addressWaiting = 256, 192
-	// queue is how many statements are checked or wait for their proof of work at once.
+	// queue limits the statements being verified or waiting for their proof of work.
 	queue = 64
-	// maxKnown is how many bytes of secret votes an answer has of a card. There is always the newest.
+	// maxKnown limits the bytes of a card's encrypted votes in an answer. The newest vote always
+	// fits.
 	maxKnown = 256 << 10
-	// recent is how many statements are remembered for recentTime after they were stored: until the
-	// count has come to them.
+	// recent limits the stored statements that are remembered for recentTime, until the tally
+	// catches up.
 	recent = 1024
-	// Token buckets: questions and statements a second from one address, and how many at once.
+	// The token bucket of an address: requests per second, and the burst.
 	addressRate, addressBurst = 16, 1024
-	// Statements that are stored, of one registration: a vote now and then, and some at once.
+	// The token bucket of a registration: stored statements per second, and the burst.
 	registrationRate, registrationBurst = 1.0 / 60, 8
-	// limitedNames is how many addresses and registrations have token buckets at once.
+	// limitedNames is the maximum number of token buckets of each kind.
 	limitedNames = 1 << 14
 )
 
-// Visits bounds the connections of voters' programs. A program stays connected while its voter thinks,
-// and comes again if the node has ended the connection meanwhile.
+// Visits limits voters' connections. A client stays connected while the voter decides, and
+// reconnects if the node has dropped it.
 var Visits = p2p.Visits{All: 2 * (allStreams + allWaiting), Address: 2 * (addressStreams + addressWaiting), Rate: addressRate, Burst: addressBurst}
 
 const (
 	recentTime = time.Minute
-	// requestTime is how long a request may take to arrive, answerTime how long an answer may take to
-	// be sent.
+	// requestTime is the timeout for reading a request, and answerTime for writing the answer.
 	requestTime, answerTime = 10 * time.Second, 20 * time.Second
-	// workTime is how long it may take to store a statement, the wait in the queue included.
+	// workTime is the timeout for storing a statement, including the time in the queue.
 	workTime = 40 * time.Second
 	// waitTime is how long a stream waits for cosigners.
 	waitTime = 30 * time.Second
 )
 
-// atOnce returns how many secret votes are checked at once.
+// atOnce returns the number of secret votes that are verified concurrently.
 func atOnce() int { return max(1, runtime.GOMAXPROCS(0)/2) }
 
-// limiter bounds what is done for one address and one registration. Whoever has many addresses gets
-// more, and all together no more than the bounds of all.
+// limiter enforces the limits per address and per registration. A client with many addresses is
+// still bounded by the global limits.
 type limiter struct {
 	mu            sync.Mutex
 	open, waiting counter
@@ -79,21 +78,22 @@ func newLimiter() *limiter {
 	}
 }
 
-// asks reports whether an address may ask something now.
+// asks takes a token for a request from an address, and reports whether one was available.
 func (l *limiter) asks(a p2p.Address) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return p2p.Bucket(l.addresses, limitedNames, a, addressRate, addressBurst).AllowN(time.Now(), 1)
 }
 
-// stores reports whether a statement of a registration may be stored now.
+// stores takes a token for storing a registration's statement, and reports whether one was
+// available.
 func (l *limiter) stores(reg record.ContentID) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return p2p.Bucket(l.registrations, limitedNames, reg, registrationRate, registrationBurst).AllowN(time.Now(), 1)
 }
 
-// enter counts a stream among those that are open, or among those that wait. Leave ends that.
+// enter reserves a slot in c for a stream from a. Calling leave releases it.
 func (l *limiter) enter(c *counter, a p2p.Address) (leave func(), ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -112,7 +112,7 @@ func (l *limiter) enter(c *counter, a p2p.Address) (leave func(), ok bool) {
 	}, true
 }
 
-// counter counts streams, in all and of each address.
+// counter counts streams, in total and per address.
 type counter struct {
 	all, most, mostOf int
 	of                map[p2p.Address]int

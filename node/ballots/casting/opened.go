@@ -10,11 +10,11 @@ import (
 	"pyvnode/ledger/sealed"
 )
 
-// MaxOpened is how many bytes an opened vote has at most.
+// MaxOpened is the maximum size of an opened vote in bytes.
 const MaxOpened = 9 << 20
 
-// OpenedVote is a secret vote as a device shows it to a voter who wants to know whether the device encrypts what it
-// says. It is never sent. See docs/formats.md.
+// OpenedVote is an encrypted vote with its opening, as a device reveals it in a cast-or-audit
+// (Benaloh) challenge. It is never cast. See docs/formats.md.
 type OpenedVote struct {
 	Election string           `json:"election"` // the document that it was encrypted to
 	Card     election.CardKey `json:"card"`
@@ -22,8 +22,8 @@ type OpenedVote struct {
 	Opening  *sealed.Opening  `json:"opening"`
 }
 
-// ReadOpened reads an opened vote, with what it was encrypted to. Whether that is the key of a ballot's trustees, its
-// hash tells.
+// ReadOpened parses an opened vote and the election document that it was encrypted to. The caller
+// must compare the document's hash with the ballot's.
 func ReadOpened(raw []byte) (*OpenedVote, *sealed.Election, error) {
 	o := new(OpenedVote)
 	if err := json.Unmarshal(raw, o); err != nil {
@@ -36,8 +36,8 @@ func ReadOpened(raw []byte) (*OpenedVote, *sealed.Election, error) {
 	return o, e, err
 }
 
-// Check says whether the vote is valid and has the choices that its opening shows, and returns its tracker. The voter
-// compares that with what the device showed before it knew that it was checked.
+// Check verifies that the vote is valid and encrypts the choices in its opening, and returns its
+// tracker. The voter compares that with the tracker that the device showed before the challenge.
 func (o *OpenedVote) Check(e *sealed.Election) (tracker string, err error) {
 	if tracker, err = e.Tracker(sealed.Point(o.Card), o.Sealed); err != nil {
 		return "", fmt.Errorf("it is not a vote in this ballot: %w", err)
@@ -45,8 +45,8 @@ func (o *OpenedVote) Check(e *sealed.Election) (tracker string, err error) {
 	return tracker, e.CheckOpening(sealed.Point(o.Card), o.Sealed, o.Opening)
 }
 
-// Chosen returns the labels of the options that the opening shows as chosen, for each question. None are a blank vote.
-// It has to be of a vote that was checked.
+// Chosen returns the labels chosen in each question; a blank vote has none. [OpenedVote.Check] must
+// have succeeded.
 func (o *OpenedVote) Chosen(e *sealed.Election) [][]string {
 	all := make([][]string, len(e.Questions))
 	for i := range e.Questions {

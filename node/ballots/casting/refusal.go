@@ -10,7 +10,8 @@ import (
 	"pyvnode/p2p"
 )
 
-// RefusalReason says for programs why a node refuses something, or why votes of a card have ended.
+// RefusalReason is a machine-readable reason why a node refuses a request, or why a card can no
+// longer vote.
 type RefusalReason string
 
 // The reasons.
@@ -24,7 +25,7 @@ const (
 	RefusedSignature     RefusalReason = "bad-signature"
 	RefusedBeforeOpen    RefusalReason = "before-open"
 	RefusedBadChoice     RefusalReason = "bad-choice"
-	RefusedForm          RefusalReason = "other-form" // open where votes are secret, or the other way round
+	RefusedForm          RefusalReason = "other-form" // a plaintext vote in a secret ballot, or the reverse
 	RefusedProof         RefusalReason = "bad-proof"
 	RefusedNumber        RefusalReason = "number-used"
 	RefusedLimit         RefusalReason = "overwrite-limit"
@@ -36,10 +37,10 @@ const (
 	RefusedCannot        RefusalReason = "cannot-store"
 	RefusedCounting      RefusalReason = "count-started"    // enough trustees have named the sum to decrypt
 	RefusedSecrecy       RefusalReason = "secrecy-weakened" // by an amendment of the card's ballot
-	RefusedRules         RefusalReason = "old-program"      // which cannot vote in such ballots
+	RefusedRules         RefusalReason = "old-program"      // the client does not support the ballot's rules
 )
 
-// Refusal is the reason why a node does not do what a voter asked for.
+// Refusal explains why a node rejected a request.
 type Refusal struct {
 	Reason  RefusalReason `json:"reason"`
 	Message string        `json:"message"`
@@ -82,8 +83,8 @@ var refusals = map[RefusalReason]struct {
 // Reasons returns all reasons, in the order of their names.
 func Reasons() []RefusalReason { return slices.Sorted(maps.Keys(refusals)) }
 
-// RefusedError is the error of a client that a node refused. Its text comes from the node, and
-// deserves no more trust than the node.
+// RefusedError is returned by a client when a node refuses a request. Its text comes from the node
+// and is untrusted.
 type RefusedError struct{ Refusal Refusal }
 
 func (e *RefusedError) Error() string { return "the node refuses: " + e.Refusal.Message }
@@ -98,7 +99,7 @@ func (e *RefusedError) Explain() *problem.Problem {
 	return p
 }
 
-// ElsewhereMay reports whether another node may store what one did not, with this error.
+// ElsewhereMay reports whether a request that failed with err might succeed at another node.
 func ElsewhereMay(err error) bool {
 	var refused *RefusedError
 	if !errors.As(err, &refused) {
@@ -111,7 +112,7 @@ func ElsewhereMay(err error) bool {
 	return false
 }
 
-// LieError says that no honest node would give such an answer.
+// LieError reports an answer that no honest node would give.
 type LieError struct{ Detail string }
 
 func (e *LieError) Error() string { return "the node is not honest, or damaged: " + e.Detail }

@@ -12,14 +12,14 @@ import (
 	"pyvnode/node/ballots/trustee"
 )
 
-// Key is what votes of a secret ballot are encrypted to, with what proves that it is the trustees' key: neither
-// the registrar's word nor the node's is enough. With a key of their own they could read the vote.
+// Key is a secret ballot's encryption key, with proof that it belongs to the trustees. Neither the
+// registrar nor the node is trusted for this: with a key of their own they could read the vote.
 type Key struct {
 	Election *sealed.Election
-	Ready    []*ledger.Entry // in which the trustees confirm it, in their order
+	Ready    []*ledger.Entry // the trustees' confirmations, in trustee order
 }
 
-// answer puts a key into an answer.
+// answer adds the key to an answer.
 func (k *Key) answer(a *Answer) {
 	if k == nil {
 		return
@@ -30,8 +30,8 @@ func (k *Key) answer(a *Answer) {
 	}
 }
 
-// readKey checks what an answer says that votes are encrypted to: that it is this ballot, and that every trustee
-// whom the definition names confirms it.
+// readKey verifies the encryption key in an answer: it must belong to this ballot and be confirmed
+// by every trustee in the definition.
 func readKey(a *Answer, b *ballot, checker *ledger.Checker) (*Key, error) {
 	e, err := b.definition.Election(checker.Genesis.Network(), []byte(a.Election))
 	if err != nil {
@@ -52,7 +52,7 @@ func readKey(a *Answer, b *ballot, checker *ledger.Checker) (*Key, error) {
 	return k, nil
 }
 
-// readReady reads an entry in which a trustee confirms what votes are encrypted to.
+// readReady verifies the entry in which a trustee confirms the encryption key.
 func readReady(raw []byte, trustee ledger.Origin, e *sealed.Election, checker *ledger.Checker) (*ledger.Entry, error) {
 	entry, err := decodeEntry(checker, raw, election.KindBallot)
 	if err != nil {
@@ -76,7 +76,7 @@ func readReady(raw []byte, trustee ledger.Origin, e *sealed.Election, checker *l
 	return entry, err
 }
 
-// seal encrypts choices into a statement, which has its number already.
+// seal encrypts choices into a statement whose number is already set.
 func (p *Paper) seal(s *election.Statement, card ed25519.PrivateKey, choices election.Choices) (*sealed.Opening, *Refusal) {
 	chosen, err := p.Definition.Plain(choices)
 	switch {
@@ -115,19 +115,20 @@ func (p *Paper) Risks() (risks []Risk) {
 	return risks
 }
 
-// Tracker returns by what a voter finds a secret vote again; empty if a statement is none.
+// Tracker returns the code by which a voter finds their encrypted vote, or "" if the statement has
+// no such vote.
 func (p *Paper) Tracker(s *election.Statement, card election.CardKey) string {
 	if s.Sealed == nil || p.Key == nil {
 		return ""
 	}
 	tracker, err := p.Key.Election.Tracker(sealed.Point(card), s.Sealed)
 	if err != nil {
-		return "" // it is no vote of this ballot, whoever stored it
+		return "" // not a vote for this ballot
 	}
 	return tracker
 }
 
-// refuseForm refuses a vote in the open where votes are secret, and the other way round.
+// refuseForm refuses a plaintext vote in a secret ballot, and an encrypted vote in an open one.
 func (b *ballot) refuseForm(s *election.Statement) *Refusal {
 	switch secret := b.definition.Sealed != nil; {
 	case s.Action != election.ActionCast || secret == (s.Sealed != nil):

@@ -23,24 +23,24 @@ import (
 	"pyvnode/p2p"
 )
 
-// Options say what a [Server] works with.
+// Options configures a [Server].
 type Options struct {
 	Host     host.Host
 	Genesis  *ledger.Genesis
 	Counts   Counts
 	Vouching records.Vouching
 	Entry    func(context.Context, store.Ref) (*ledger.Entry, error)
-	Writer   records.Writer // into the node's own log
+	Writer   records.Writer // appends to the node's own log
 	Log      *slog.Logger
-	// Count is called for each statement that was sent, with the reason if it was refused and
-	// whether it was stored by this request; nil is not.
+	// Count, if not nil, is called for each submitted statement, with the reason for any refusal
+	// and whether this request stored it.
 	Count func(refused RefusalReason, stored bool)
 }
 
-// Counts says what a node holds of a ballot and of a card in it.
+// Counts looks up a node's state of a ballot and a card.
 type Counts interface {
-	// Held returns nil if no named registrar defined the ballot. A nil card is none. What is
-	// returned must not be changed.
+	// Held returns nil unless a registrar named in the genesis document defined the ballot. The
+	// card may be nil. The result must not be modified.
 	Held(ctx context.Context, ballot record.ContentID, card *election.CardKey) (*Held, error)
 	// ProofsHold checks the proofs of a sealed vote, which takes milliseconds.
 	ProofsHold(in *sealed.Election, s *election.Statement, card election.CardKey) bool
@@ -48,21 +48,22 @@ type Counts interface {
 	Outlook(ctx context.Context, ballot record.ContentID, at election.Place) (livetally.Outlook, error)
 }
 
-// Held is what a node holds of a ballot and of a card in it. All entries are of the registrar's log.
+// Held is a node's state of a ballot and a card. All entries are from the registrar's log.
 type Held struct {
 	Definition   *ledger.Entry
-	Open         *ledger.Entry // what opened the ballot; nil if nothing has
+	Open         *ledger.Entry // nil until the ballot is opened
 	Registration *ledger.Entry // the newest that names the card; nil if none does
-	Key          *Key          // of a secret ballot that is open; otherwise nil
-	// AmendedBy is the ballot that took the place of this one, of which only the definition is looked up then; nil if none did.
+	Key          *Key          // set once a secret ballot has opened
+	// AmendedBy is the ballot that superseded this one, if any. Only Definition is set in that
+	// case.
 	AmendedBy *record.ContentID
-	// Ended says why no more votes of the card can count; empty if they may.
+	// Ended is the reason why the card can no longer vote, or empty if it can.
 	Ended RefusalReason
 	// Spent is whether the card's vote was replaced as often as the ballot allows.
 	Spent bool
-	// Statements are those that the card signed, highest number first, at most [MaxStatements] of
-	// them. Their signatures were checked. The place is nil if no entry that carries it counts,
-	// because none has the opening in its past: then the statement can be stored again.
+	// Statements holds up to [MaxStatements] of the card's statements, highest number first, with
+	// verified signatures. Place is nil if no carrier of a statement has the opening in its causal
+	// past. Such a statement does not count yet and can be stored again.
 	Statements []Known
 }
 
@@ -75,7 +76,7 @@ type Server struct {
 	storing *statementQueue
 	ballots decodedBallots
 
-	mu      sync.Mutex // held while something is started, so that nothing is once the server closes
+	mu      sync.Mutex // prevents starting work after Close
 	running sync.WaitGroup
 }
 
@@ -88,7 +89,7 @@ func Serve(o Options) *Server {
 	return s
 }
 
-// Close ends all streams and returns when nothing of the server runs any more.
+// Close resets all streams and waits for the server's goroutines to exit.
 func (s *Server) Close() {
 	s.o.Host.RemoveStreamHandler(ProtocolID)
 	s.mu.Lock()
@@ -97,7 +98,7 @@ func (s *Server) Close() {
 	s.running.Wait()
 }
 
-// start makes Close wait for something, unless the server is closing already.
+// start registers work for Close to wait for. It returns false if the server is closing.
 func (s *Server) start() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -135,7 +136,7 @@ func (s *Server) serveStream(stream network.Stream) error {
 	return s.exchange(p2p.AddressOf(stream.Conn()), read, func(a *Answer) error { return s.send(stream, a) })
 }
 
-// exchange reads a request from an address and sends the answer, as long as there is room for that.
+// exchange reads a request and sends the answer, subject to the limits on concurrent streams.
 func (s *Server) exchange(from p2p.Address, read func() (*Request, *Refusal), send func(*Answer) error) error {
 	leave, ok := s.limits.enter(&s.limits.open, from)
 	if !ok {
@@ -146,8 +147,8 @@ func (s *Server) exchange(from p2p.Address, read func() (*Request, *Refusal), se
 	if refused != nil {
 		return send(&Answer{Refused: refused})
 	}
-	// A stream that waits for cosigners takes one of the places of those that wait. Without one it is
-	// answered at once: the voter's program asks again.
+	// A stream needs a waiting slot to wait for cosigners. Without one it is answered at once, and
+	// the client asks again.
 	waits := func() bool {
 		done, ok := s.limits.enter(&s.limits.waiting, from)
 		if ok {
@@ -171,7 +172,7 @@ func (s *Server) send(stream network.Stream, a *Answer) error {
 	return err
 }
 
-// answer answers a request. Waits is called before it waits for cosigners.
+// answer handles a request. It calls waits to reserve a slot before waiting for cosigners.
 func (s *Server) answer(q *Request, from p2p.Address, waits func() bool) *Answer {
 	if !s.limits.asks(from) {
 		return s.statementAnswer(q, nil, refuse(RefusedTooMany, "this address has sent too many requests in a short time"))
@@ -198,7 +199,7 @@ func (s *Server) answer(q *Request, from p2p.Address, waits func() bool) *Answer
 	return s.statementAnswer(q, stored, refused)
 }
 
-// statementAnswer makes the answer to a statement, or a refusal, and counts it.
+// statementAnswer builds the answer to a statement, or a refusal, and updates the metrics.
 func (s *Server) statementAnswer(q *Request, stored *stored, refused *Refusal) *Answer {
 	a := &Answer{Refused: refused}
 	if refused == nil {
@@ -215,12 +216,12 @@ func (s *Server) statementAnswer(q *Request, stored *stored, refused *Refusal) *
 	return a
 }
 
-// ballotAnswer makes the answer to a question about a ballot.
+// ballotAnswer builds the answer to a query about a ballot.
 func (s *Server) ballotAnswer(q *Request, h *Held) *Answer {
 	if ev, err := s.ballots.eventOf(h.Definition); err == nil && ev.Definition != nil && ev.Definition.Rules() > max(q.Rules, election.RulesVersion) {
 		return &Answer{Refused: refuse(RefusedRules, "your program is too old to vote in this ballot: get the newest one, or vote in a browser")}
 	}
-	if h.AmendedBy != nil && q.Rules < election.StatutesRulesVersion { // the program would say that the ballot is not open
+	if h.AmendedBy != nil && q.Rules < election.StatutesRulesVersion { // such a client would report that the ballot is not open
 		return &Answer{Refused: refuse(RefusedRules, "the ballot was amended, and your program is too old to find what took its place: get the newest one, or vote in a browser")}
 	}
 	a := &Answer{Genesis: s.o.Genesis.Bytes(), AmendedBy: h.AmendedBy, Ended: h.Ended, Statements: h.Statements}
@@ -236,7 +237,7 @@ func (s *Server) ballotAnswer(q *Request, h *Held) *Answer {
 	return a
 }
 
-// stored is a statement in the ledger, with what its standing depends on.
+// stored is a stored statement, with the entries that its confirmation level depends on.
 type stored struct {
 	Stored
 	at     records.Place
@@ -244,7 +245,7 @@ type stored struct {
 	action election.Action
 }
 
-// storeStatement stores a statement, unless it is held already or cannot count.
+// storeStatement stores a statement, unless it is already stored or cannot count.
 func (s *Server) storeStatement(ctx context.Context, q *Request, h *Held) (*stored, *Refusal) {
 	b, refused := s.check(q, h)
 	if refused != nil {
@@ -265,12 +266,13 @@ func (s *Server) storeStatement(ctx context.Context, q *Request, h *Held) (*stor
 	return out, s.addStandings(ctx, out)
 }
 
-// cannotDescribe is the refusal to say more about a statement that is stored.
+// cannotDescribe returns the refusal for a statement that was stored but whose status cannot be
+// read.
 func (st *stored) cannotDescribe(err error) *Refusal {
 	return refuse(RefusedCannot, "the statement is stored as entry %v/%d, and the node cannot say more of it: %s", st.at.Origin, st.at.Seq, problem.MessageOf(err))
 }
 
-// check says whether a statement is for this network, for a registration that is held, and signed
+// check verifies that a statement is for this network, refers to a known registration and is signed
 // by its card.
 func (s *Server) check(q *Request, h *Held) (*ballot, *Refusal) {
 	st := q.Statement
@@ -291,8 +293,8 @@ func (s *Server) check(q *Request, h *Held) (*ballot, *Refusal) {
 	return b, nil
 }
 
-// addStandings adds how far a stored statement is vouched for. Cosigners confirm entries whether
-// or not they count, so the count is asked too before a statement is called safe.
+// addStandings adds a stored statement's confirmation level. Cosigners confirm entries whether or
+// not they count, so the tally is consulted too before a statement is reported as safe.
 func (s *Server) addStandings(ctx context.Context, st *stored) *Refusal {
 	standings, err := s.o.Vouching.Standings(ctx, append(st.ballot.places(), st.at))
 	if err != nil {
@@ -313,7 +315,7 @@ func (s *Server) addStandings(ctx context.Context, st *stored) *Refusal {
 	return st.ballot.refuseUncounted(outlook)
 }
 
-// wait waits until a statement is vouched for as far as is wanted, or for [waitTime].
+// wait blocks until a statement reaches the wanted level, or for [waitTime].
 func (s *Server) wait(st *stored, want Level) *Refusal {
 	ctx, cancel := context.WithTimeout(s.ctx, waitTime)
 	defer cancel()
@@ -323,7 +325,7 @@ func (s *Server) wait(st *stored, want Level) *Refusal {
 	}
 	for _, p := range places {
 		if _, err := s.o.Vouching.Wait(ctx, p, state); err != nil {
-			break // it takes longer: the answer says how far it has come
+			break // timed out; the answer reports the level reached
 		}
 	}
 	return s.addStandings(s.ctx, st)

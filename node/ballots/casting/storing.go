@@ -15,7 +15,7 @@ import (
 	"pyvnode/node/records"
 )
 
-// ended says in words why votes of a card have ended.
+// ended holds the messages for cards that can no longer vote.
 var ended = map[RefusalReason]string{
 	RefusedClosed:    "the ballot is closed",
 	RefusedWithdrawn: "the registration was withdrawn",
@@ -24,13 +24,13 @@ var ended = map[RefusalReason]string{
 	RefusedSecrecy:   "the card is for a secret ballot, and an amendment has made the votes less secret",
 }
 
-// refuseUseless refuses a new statement that would count for nothing: its record would only fill the
-// ledger. Two votes with one number would annul each other.
+// refuseUseless refuses a new statement that could not count and would only fill the ledger. This
+// includes a reused number, because two votes with one number annul each other.
 func (b *ballot) refuseUseless(st *election.Statement, h *Held) *Refusal {
 	votes := st.Action == election.ActionCast || st.Action == election.ActionUncast
 	switch {
 	case st.Action == election.ActionChallenge:
-		return nil // at any time, also of a card that was replaced
+		return nil // always allowed, even for a replaced card
 	case h.Ended != "":
 		return refuse(h.Ended, "%s", cmp.Or(ended[h.Ended], string(h.Ended)))
 	case votes && b.open == nil:
@@ -78,18 +78,18 @@ func (b *ballot) refuseUncounted(o livetally.Outlook) *Refusal {
 // statementQueue puts statements into the node's log, one at a time.
 type statementQueue struct {
 	s     *Server
-	prove chan struct{} // has room for those whose proofs are checked
-	mint  chan struct{} // has room for those whose proof of work is sought
+	prove chan struct{} // semaphore for verifying proofs
+	mint  chan struct{} // semaphore for the proof-of-work search
 
 	mu      sync.Mutex
-	flights map[ledger.Hash]*flight // by event ID: those under way, and those stored lately
-	done    []ledger.Hash           // that were stored, oldest first
-	waiting int                     // flights under way
+	flights map[ledger.Hash]*flight // by event ID: in progress or recently stored
+	done    []ledger.Hash           // stored statements, oldest first
+	waiting int                     // the number of flights in progress
 }
 
-// flight is a statement on its way.
+// flight is a statement that is being stored.
 type flight struct {
-	landed  chan struct{} // closed when the rest is set
+	landed  chan struct{} // closed once the other fields are set
 	at      time.Time
 	place   records.Place
 	refused *Refusal
@@ -99,8 +99,8 @@ func newStatementQueue(s *Server) *statementQueue {
 	return &statementQueue{s: s, prove: make(chan struct{}, atOnce()), mint: make(chan struct{}, 1), flights: map[ledger.Hash]*flight{}}
 }
 
-// store puts a statement into the node's log. If it is on its way already, or was stored lately, it
-// becomes no second record: a voter's program that got no answer asks again.
+// store appends a statement to the node's log. Clients retry when they get no answer, so a
+// statement that is in progress or was recently stored is deduplicated.
 func (w *statementQueue) store(ctx context.Context, st *election.Statement, b *ballot, h *Held) (at records.Place, isNew bool, refused *Refusal) {
 	id := st.ID()
 	f, mine, refused := w.begin(id, st, b, h)
@@ -122,7 +122,7 @@ func (w *statementQueue) store(ctx context.Context, st *election.Statement, b *b
 	}
 }
 
-// begin returns the flight of a statement, and whether the caller has to make it.
+// begin returns a statement's flight and reports whether the caller must carry it out.
 func (w *statementQueue) begin(id ledger.Hash, st *election.Statement, b *ballot, h *Held) (f *flight, mine bool, refused *Refusal) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -145,7 +145,7 @@ func (w *statementQueue) begin(id ledger.Hash, st *election.Statement, b *ballot
 	return f, true, nil
 }
 
-// forgetOld forgets what was stored a while ago: the counts have it by now.
+// forgetOld drops old flights, which the tally has seen by now.
 func (w *statementQueue) forgetOld() {
 	for len(w.done) > 0 && (len(w.done) > recent || time.Since(w.flights[w.done[0]].at) > recentTime) {
 		delete(w.flights, w.done[0])
@@ -166,8 +166,9 @@ func (w *statementQueue) finish(id ledger.Hash, f *flight) {
 	close(f.landed)
 }
 
-// checkProofs refuses a sealed vote whose proofs do not hold. That takes longer than all other checks, so it comes
-// after them. The refusal does not say which proof it is, because that could tell something of the vote.
+// checkProofs refuses an encrypted vote with invalid zero-knowledge proofs. It is the slowest
+// check, so it runs last. The refusal does not say which proof failed, because that could leak the
+// vote.
 func (w *statementQueue) checkProofs(ctx context.Context, st *election.Statement, b *ballot, key *Key) *Refusal {
 	if st.Sealed == nil {
 		return nil
@@ -184,7 +185,7 @@ func (w *statementQueue) checkProofs(ctx context.Context, st *election.Statement
 	return nil
 }
 
-// storeCarrier makes the carrier of a statement and stores it.
+// storeCarrier builds the record that carries a statement and stores it.
 func (w *statementQueue) storeCarrier(ctx context.Context, st *election.Statement, b *ballot) (records.Place, *Refusal) {
 	select {
 	case w.mint <- struct{}{}:

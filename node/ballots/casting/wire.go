@@ -15,36 +15,35 @@ import (
 	"pyvnode/p2p"
 )
 
-// ProtocolID is the protocol. Each stream has one request, which is a JSON object to the end of
-// what the voter's program sends, and one answer, a JSON object to the end of the stream. Members
-// that a reader does not know are passed over.
+// ProtocolID identifies the protocol. Each stream carries one request and one answer. Each is a
+// JSON object that ends when its sender closes its side of the stream. Unknown members are ignored.
 const ProtocolID = p2p.CastProtocolID
 
-// Bounds of messages, in bytes.
+// Message size limits, in bytes.
 const (
-	MaxRequest = election.MaxSealedCast // with a sealed vote; others have [election.MaxCast]
-	MaxAnswer  = 2 << 20                // of which a genesis document and the entries can take half, in base64
+	MaxRequest = election.MaxSealedCast // with an encrypted vote; otherwise [election.MaxCast]
+	MaxAnswer  = 2 << 20                // the genesis document and entries can take half of this in base64
 )
 
-// MaxStatements is how many statements of a card an answer has: those with the highest numbers.
+// MaxStatements limits the statements in an answer to those with the highest numbers.
 const MaxStatements = 32
 
-// Request is what a voter's program asks.
+// Request is a client's request.
 type Request struct {
 	Ballot record.ContentID `json:"ballot"`
-	// Card is whose registration and statements are asked for; nil asks for the ballot only.
+	// Card selects the registration and statements to return. If nil, only the ballot is returned.
 	Card *election.CardKey `json:"card,omitempty"`
-	// Statement is to be stored, unless it is already.
+	// Statement is a statement to store, unless it is stored already.
 	Statement *election.Statement `json:"statement,omitempty"`
-	// Wait is how far the statement is to be vouched for before the answer comes. After a while, or
-	// if too many wait, it comes anyhow.
+	// Wait is the level that the statement should reach before the node answers. The node answers
+	// earlier after a timeout, or if too many streams are waiting.
 	Wait Level `json:"wait,omitempty"`
-	// Rules are the newest rules of ballots by which the program can vote. Those of releases that did not say
-	// are [election.RulesVersion].
+	// Rules is the newest version of the ballot rules that the client supports. If omitted, it is
+	// [election.RulesVersion].
 	Rules int `json:"rules,omitempty"`
 }
 
-// mostBytes returns how long a request may be.
+// mostBytes returns the request's size limit.
 func (q *Request) mostBytes() int {
 	if q.Statement != nil && q.Statement.Sealed != nil {
 		return election.MaxSealedCast
@@ -52,45 +51,47 @@ func (q *Request) mostBytes() int {
 	return election.MaxCast
 }
 
-// Answer is what a node answers: Refused, or Stored to a statement, or else the rest.
+// Answer is a node's response. It holds Refused for a refusal, Stored for a statement, and the
+// other fields for a query.
 type Answer struct {
 	Refused *Refusal `json:"refused,omitempty"`
 	Stored  *Stored  `json:"stored,omitempty"`
 
 	Genesis []byte `json:"genesis,omitempty"` // the document that founds the network
-	// Entries in their encoding: the definition, the newest registration of the card, and what
-	// opened the ballot. Missing is what the node does not hold.
+	// The encoded entries of the definition, the card's newest registration and the opening.
+	// Entries that the node lacks are omitted.
 	Definition   []byte `json:"definition,omitempty"`
 	Registration []byte `json:"registration,omitempty"`
 	Open         []byte `json:"open,omitempty"`
-	// Of a secret ballot that is open: the document that votes are encrypted to, and for each trustee, in the
-	// definition's order, the entry in which it confirms that.
+	// For a secret ballot that has opened: the document that votes are encrypted to, and each
+	// trustee's entry confirming it, in the order of the definition.
 	Election string   `json:"election,omitempty"`
 	Ready    [][]byte `json:"ready,omitempty"`
-	// AmendedBy is the ballot that took the place of the one that was asked for, of which there is only the definition then.
+	// AmendedBy is the ballot that superseded the requested one. Of the entries, only Definition is
+	// then set.
 	AmendedBy *record.ContentID `json:"amended_by,omitempty"`
-	// Ended says why no more votes of this card count; empty if they may.
+	// Ended is the reason why this card can no longer vote, or empty if it can.
 	Ended RefusalReason `json:"ended,omitempty"`
 	// Statements are those of the card, highest number first.
 	Statements []Known `json:"statements,omitempty"`
 }
 
-// Known is a statement that a node holds.
+// Known is a statement that a node stores.
 type Known struct {
 	Statement election.Statement `json:"statement"`
-	// Place is that of an entry that carries it; nil if none counts.
+	// Place is the position of an entry that carries it, or nil if no such entry counts.
 	Place *records.Place `json:"place,omitempty"`
 }
 
-// Stored says where a statement stands.
+// Stored describes a stored statement.
 type Stored struct {
-	Entry    []byte           `json:"entry"` // that carries it, in its encoding
+	Entry    []byte           `json:"entry"` // the encoded entry that carries it
 	Standing records.Standing `json:"standing"`
 	Safe     bool             `json:"safe"` // see [Safe]
 	New      bool             `json:"new"`  // it was stored by this request
 }
 
-// Level returns how far a statement is vouched for.
+// Level returns the statement's confirmation level.
 func (s *Stored) Level() Level {
 	if s.Safe {
 		return Safe
@@ -98,12 +99,12 @@ func (s *Stored) Level() Level {
 	return Level(s.Standing.State)
 }
 
-// Level is how far the cosigners of a network vouch for a statement.
+// Level is a statement's confirmation level.
 type Level string
 
-// The levels, from the least on: those of an entry, and one more. A vote is safe when it, its
-// registration and what opened the ballot are confirmed, and the count accepts it: then no close can
-// leave it out.
+// The levels in ascending order: the states of an entry, then Safe. A vote is safe when it, its
+// registration and the opening are confirmed and the count accepts it. No close can then exclude
+// it.
 const (
 	Recorded  = Level(records.Recorded)
 	Backed    = Level(records.Backed)
@@ -129,7 +130,7 @@ func (l Level) rank() int {
 	return -1
 }
 
-// AtLeast reports whether a level is another one or more.
+// AtLeast reports whether l is at least other.
 func (l Level) AtLeast(other Level) bool { return l.rank() >= other.rank() }
 
 // UnmarshalText implements [encoding.TextUnmarshaler].
@@ -169,7 +170,7 @@ func readRequest(in io.Reader) (*Request, *Refusal) {
 	return q, nil
 }
 
-// readAnswer reads an answer. It checks nothing but the form.
+// readAnswer parses an answer without verifying its content.
 func readAnswer(in io.Reader) (*Answer, error) {
 	raw, err := io.ReadAll(io.LimitReader(in, MaxAnswer+1))
 	switch {
@@ -187,7 +188,7 @@ func readAnswer(in io.Reader) (*Answer, error) {
 	return a, nil
 }
 
-// decodeEntry reads an entry of an answer, and checks all that bytes and the genesis document decide.
+// decodeEntry decodes an entry and runs every check that needs only the genesis document.
 func decodeEntry(c *ledger.Checker, raw []byte, kind string) (*ledger.Entry, error) {
 	e, err := ledger.DecodeEntry(raw)
 	if err != nil {

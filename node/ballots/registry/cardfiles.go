@@ -16,19 +16,19 @@ import (
 	"pyvnode/node/problem"
 )
 
-// cardsDir is the directory in a data directory for cards that were made on the node's pages. It has one
-// for each ballot.
+// cardsDir is the subdirectory of the data directory for cards generated in the console. It has one
+// directory per ballot.
 const cardsDir = "cards"
 
-// ownSheet is how the names of files begin that have the card of one voter.
+// ownSheet is the name prefix of files that hold a single voter's card.
 const ownSheet = "card-"
 
-// CardFiles are the cards and letters of a ballot that were made on the pages of a node. They stay in its
-// data directory until they are removed, which is when the voters have them: whoever reads them can
-// vote for all.
+// CardFiles are a ballot's cards and letters that were generated in the console. They should be
+// removed from the data directory once the voters have them, because anyone who reads them can vote
+// as those voters.
 type CardFiles struct{ Dir string }
 
-// CardFilesOf returns those of a ballot.
+// CardFilesOf returns a ballot's card files.
 func CardFilesOf(data string, ballot record.ContentID) CardFiles {
 	return CardFiles{filepath.Join(data, cardsDir, ballot.String())}
 }
@@ -55,7 +55,7 @@ func (c CardFiles) List() (names []string, err error) {
 	return names, nil
 }
 
-// Read returns a file of the list.
+// Read returns the content of a file that [CardFiles.List] names.
 func (c CardFiles) Read(name string) ([]byte, error) {
 	names, err := c.List()
 	if err != nil {
@@ -69,7 +69,8 @@ func (c CardFiles) Read(name string) ([]byte, error) {
 	return nil, problem.Refuse(problem.ClassNotFound, "not-found", "they were removed when the voters had them; anybody who needs a card gets a new one", "there is no such file of cards")
 }
 
-// Keep writes the card or letter of one voter, who is registered by himself, into a file of its own, and returns its name.
+// Keep writes the card or letter of an individually registered voter to its own file, and returns
+// the name.
 func (c CardFiles) Keep(about *cards.About, card *cards.Voter) (name string, err error) {
 	if err := durable.MkdirAll(c.Dir); err != nil {
 		return "", err
@@ -78,7 +79,7 @@ func (c CardFiles) Keep(about *cards.About, card *cards.Voter) (name string, err
 	if err := cards.Sheets(&out, about, []cards.Voter{*card}); err != nil {
 		return "", err
 	}
-	name = ownSheet + uuid.NewString()[:8] + ".html" // which tells nobody whose it is
+	name = ownSheet + uuid.NewString()[:8] + ".html" // a random name does not reveal the voter
 	return name, durable.WriteFile(filepath.Join(c.Dir, name), out.Bytes(), 0o600)
 }
 
@@ -104,5 +105,5 @@ func (c CardFiles) Count() (n int, err error) {
 	return n, err
 }
 
-// Remove removes all of them.
+// Remove deletes all the files.
 func (c CardFiles) Remove() error { return os.RemoveAll(c.Dir) }

@@ -13,31 +13,32 @@ import (
 	"pyvnode/node/vault"
 )
 
-// BallotCheck is what somebody should look at in a ballot: people or votes that are there twice.
+// BallotCheck reports duplicate people and votes in a ballot.
 type BallotCheck struct {
 	ballots.BallotName
 	Voters   int          `json:"voters"`
-	Votes    int          `json:"votes"`            // of all voters, whatever became of them
-	People   *int         `json:"people,omitempty"` // looked at in the vault
-	Findings []CheckFound `json:"findings"`         // what is wrong first
+	Votes    int          `json:"votes"`            // all votes cast, whatever their verdict
+	People   *int         `json:"people,omitempty"` // vault entries examined
+	Findings []CheckFound `json:"findings"`         // errors first
 }
 
-// CheckFound is one thing that was found.
+// CheckFound is one finding of a [BallotCheck].
 type CheckFound struct {
 	What CheckWhat `json:"what"`
-	// Wrong says that somebody has to decide. Otherwise the rules did, and it is good to know.
+	// Wrong is set if an officer has to decide. Otherwise the rules have resolved it and the
+	// finding is informational.
 	Wrong   bool                `json:"wrong"`
-	Text    string              `json:"text"` // in a sentence
+	Text    string              `json:"text"` // a description
 	Hint    string              `json:"hint,omitempty"`
-	ToDo    *problem.ToDo       `json:"-"` // the same for pages; see [BallotCheck.With]
+	ToDo    *problem.ToDo       `json:"-"` // Hint in machine-readable form; see [BallotCheck.With]
 	Records []ballots.ToldEvent `json:"records,omitempty"`
 	Entries []VaultEntry        `json:"people,omitempty"`
 }
 
-// CheckWhat says what is there twice.
+// CheckWhat is a kind of duplicate.
 type CheckWhat string
 
-// What can be there twice.
+// The kinds of duplicates.
 const (
 	TwiceRegistered  CheckWhat = "registered-twice"
 	TwoElectronicIDs CheckWhat = "voter-id"      // one voter ID with two electronic IDs
@@ -48,8 +49,8 @@ const (
 	SamePerson       CheckWhat = "same-person" // two people in the vault with one name and birth date
 )
 
-// CheckBallot looks for what is twice in a ballot. With a vault it also looks for people who are twice
-// there, among those who are entered for the ballot.
+// CheckBallot looks for duplicates in a ballot. Given a vault, it also looks for duplicates among
+// the ballot's people.
 func CheckBallot(ctx context.Context, e ballots.Elections, q ballots.BallotQuestion, v *vault.Vault, p problem.Progress) (*BallotCheck, error) {
 	status, err := e.Status(ctx, ballots.BallotQuestion{Ballot: q.Ballot}, p)
 	if err != nil {
@@ -67,7 +68,7 @@ func CheckBallot(ctx context.Context, e ballots.Elections, q ballots.BallotQuest
 			return nil, err
 		}
 	}
-	slices.SortStableFunc(c.Findings, func(a, b CheckFound) int { // what is wrong comes first
+	slices.SortStableFunc(c.Findings, func(a, b CheckFound) int { // errors first
 		switch {
 		case a.Wrong == b.Wrong:
 			return 0
@@ -79,7 +80,7 @@ func CheckBallot(ctx context.Context, e ballots.Elections, q ballots.BallotQuest
 	return c, nil
 }
 
-// With returns what was found with the commands in its hints.
+// With returns a copy of c whose hints include the commands to run.
 func (c BallotCheck) With(commands problem.Commands) *BallotCheck {
 	c.Findings = slices.Clone(c.Findings)
 	for i := range c.Findings {
@@ -98,7 +99,7 @@ func (c *BallotCheck) add(what CheckWhat, wrong bool, records []*ballots.ToldEve
 	return &c.Findings[len(c.Findings)-1]
 }
 
-// registrations looks for voters who are registered twice, and for IDs and cards that two have.
+// registrations looks for duplicate registrations, and for IDs and cards shared by two voters.
 func (c *BallotCheck) registrations(events []*ballots.ToldEvent) {
 	type seen map[string]*ballots.ToldEvent
 	voters, electronic, cards, entries := seen{}, seen{}, seen{}, seen{}
@@ -153,7 +154,7 @@ func (c *BallotCheck) registrations(events []*ballots.ToldEvent) {
 	}
 }
 
-// votes looks for voters of whom there is more than one vote.
+// votes looks for voters who voted more than once.
 func (c *BallotCheck) votes(events []*ballots.ToldEvent) {
 	casts := map[string][]*ballots.ToldEvent{}
 	var order []string
@@ -188,8 +189,8 @@ func (c *BallotCheck) votes(events []*ballots.ToldEvent) {
 	}
 }
 
-// people looks for those who are twice in the vault, among the entries for the ballot and those that
-// its registrations commit to.
+// people looks for duplicates among the vault entries that belong to the ballot or that its
+// registrations commit to.
 func (c *BallotCheck) people(v *vault.Vault, events []*ballots.ToldEvent) error {
 	committed := map[string]string{}
 	for _, e := range events {
@@ -216,7 +217,7 @@ func (c *BallotCheck) people(v *vault.Vault, events []*ballots.ToldEvent) error 
 			continue
 		}
 		if one.Person.Born == "" {
-			continue // a name alone is no sign
+			continue // a name alone is not evidence
 		}
 		f := CheckFound{What: SamePerson, Wrong: true, Entries: []VaultEntry{other, entry},
 			Text: "Two people in the vault have the same name and birth date. They may be one person, who could vote twice.",
@@ -230,7 +231,7 @@ func (c *BallotCheck) people(v *vault.Vault, events []*ballots.ToldEvent) error 
 	return nil
 }
 
-// Facts is a record as it stands beside another: names and values, the same names in both.
+// Facts is a record as name-value pairs, for comparison with another that has the same names.
 type Facts [][2]string
 
 // Sides returns the records or people of a finding, to be compared.

@@ -1,18 +1,19 @@
-// Package registry is the electoral roll: who the voters of a ballot are, and the cards that they get.
-// Names stay in the vault, and the ledger has registrations without them.
+// Package registry manages the electoral roll: a ballot's voters and their cards. Names stay in the
+// vault; the ledger holds only pseudonymous registrations.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
 // # Files
 //
-//	registry.go, entering.go  voters with their names; a roll becomes registrations and cards
-//	recognising.go            finding a voter by what people know of him
-//	moving.go, proxy.go       another desk or card for voters; who holds the vote of another
-//	cardfiles.go              the files with cards
-//	refresh.go                updating those files after an amendment
-//	reminding.go              reminders to those who have not voted
-//	check.go                  people and votes that are there twice
-//	vault.go                  private data, and what is revealed of it
-//	fromoriginal.go           ballots of the original server's desktop programs
-//	tooriginal.go             voters and results for them
+//	registry.go        listing, registering and looking up named voters
+//	import.go          turning a voter list into registrations and cards
+//	match.go           matching a list's rows to registered voters
+//	move.go, proxy.go  moving voters to another desk or to cards; proxies
+//	cardfiles.go       the files that hold cards
+//	refresh.go         updating those files after an amendment
+//	reminders.go       reminders for voters who have not voted
+//	check.go           duplicate people and votes
+//	vault.go           private data and its disclosure
+//	fromoriginal.go    importing from the original server's desktop programs
+//	tooriginal.go      exporting to those programs
 package registry

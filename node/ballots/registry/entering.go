@@ -34,11 +34,11 @@ import (
 const (
 	cardsFile  = "cards.csv"
 	sheetsFile = "sheets-%03d.html"
-	perFile    = 500 // sheets; more are too much for browsers
+	perFile    = 500 // sheets per file; browsers struggle with more
 	maxCards   = 1 << 30
 )
 
-// cardFiles returns the names of all files that there may be in such a directory.
+// cardFiles returns every file name that a cards directory can contain.
 func cardFiles() []string {
 	names := []string{cardsFile}
 	for i := range roll.MaxRows / perFile {
@@ -47,68 +47,69 @@ func cardFiles() []string {
 	return names
 }
 
-// EnterRoll is a list of voters that is to be entered.
+// EnterRoll holds the options for importing a voter list.
 type EnterRoll struct {
 	Ballot string
-	// Read says how the list is read. Desks are those of the ballot.
+	// Read configures the parser. Its Desks are taken from the ballot.
 	Read roll.Options
-	// Cards is the directory for cards and letters. It may be missing, and only its owner may be able
-	// to read it. Without one nobody can get a card.
+	// Cards is the directory for cards and letters. It is created if missing, and should be
+	// readable only by its owner. It is required if any voter gets a card.
 	Cards  string
 	DryRun bool
-	Shown  int // rows that a dry run shows as they were understood; 0 means 10
-	// BesideOthers enters the list although people are on the roll who are not in the vault: nobody
-	// can tell whether they stand on the list too.
+	Shown  int // the number of rows that a dry run previews; 0 means 10
+	// BesideOthers allows the import although some registered voters are not in the vault, and so
+	// cannot be checked against the list for duplicates.
 	BesideOthers bool
-	// Agreed is the yes to all that waits for one: [Entered.Agree] of a dry run with the same questions.
+	// Agreed confirms all findings that need confirmation. It is the [Entered.Agree] of a dry run
+	// with the same findings.
 	Agreed string
 }
 
-// Entered says what became of a list of voters, or would.
+// Entered is the outcome of importing a voter list, or of a dry run.
 type Entered struct {
-	Status   string             `json:"status"` // "checked": nothing was written; "begun": not all of it; "entered"
+	Status   string             `json:"status"` // "checked" (nothing written), "begun" (partly written) or "entered"
 	Ballot   ballots.BallotName `json:"ballot"`
 	Rows     int                `json:"rows"`
 	New      int                `json:"new"`  // voters who were not registered before
-	Held     int                `json:"held"` // those who were
+	Held     int                `json:"held"` // voters who were already registered
 	Places   []Placed           `json:"places"`
-	Proxies  int                `json:"proxies,omitempty"` // voters of the list for whom another one votes
+	Proxies  int                `json:"proxies,omitempty"` // listed voters who are represented by a proxy
 	Wrong    int                `json:"wrong"`
 	Doubtful int                `json:"doubtful"`
-	Asked    int                `json:"asked,omitempty"` // doubtful places that wait for a yes
-	Agree    string             `json:"agree,omitempty"` // the yes to them, of a dry run: who has not seen them cannot give it
+	Asked    int                `json:"asked,omitempty"` // doubtful findings that need confirmation
+	Agree    string             `json:"agree,omitempty"` // the token that confirms them; only a dry run, which shows them, returns it
 	Findings []roll.Finding     `json:"findings"`        // they quote the list only in a dry run
 	Columns  []roll.Column      `json:"columns"`
 	Encoding string             `json:"encoding"`
-	Preview  []Previewed        `json:"preview,omitempty"` // the first rows, of a dry run
-	Cards    string             `json:"cards,omitempty"`   // the file of cards
-	Sheets   []string           `json:"sheets,omitempty"`  // to be printed
+	Preview  []Previewed        `json:"preview,omitempty"` // the first rows, in a dry run
+	Cards    string             `json:"cards,omitempty"`   // path of the cards file
+	Sheets   []string           `json:"sheets,omitempty"`  // paths of the files to print
 	Missing  int                `json:"missing,omitempty"` // voters of the list whose cards are not in that file
-	Last     *records.Place     `json:"last,omitempty"`    // of the registrations; all are confirmed with it
+	Last     *records.Place     `json:"last,omitempty"`    // the last registration; confirming it confirms them all
 	Open     bool               `json:"open,omitempty"`    // the ballot is open already
-	Early    string             `json:"early,omitempty"`   // why it is too early to print cards, in words
+	Early    string             `json:"early,omitempty"`   // why it is too early to print cards
 }
 
-// Placed says how many voters vote in one way.
+// Placed counts the voters who use one voting method.
 type Placed struct {
-	By     string          `json:"by"` // "card", "own key", or what the desk is called
+	By     string          `json:"by"` // "card", "own key" or a desk's name
 	Voters election.Amount `json:"voters"`
 }
 
-// Previewed is a row as it was understood.
+// Previewed is a parsed row.
 type Previewed struct {
 	Line   int          `json:"line"`
 	Person vault.Person `json:"person"`
 	Weight int64        `json:"weight"`
 	By     string       `json:"by"`
-	Holder string       `json:"holder,omitempty"` // name of who votes for the voter
-	Held   bool         `json:"held,omitempty"`   // is registered already
+	Holder string       `json:"holder,omitempty"` // name of the proxy holder
+	Held   bool         `json:"held,omitempty"`   // already registered
 }
 
-// ownKey is by what somebody votes who made a card at home.
+// ownKey is the voting method of voters who generated their own card.
 const ownKey = "own key"
 
-// entering is a list on its way into the vault, onto cards and into the ledger.
+// importer holds the state of importing a list into the vault, the cards file and the ledger.
 type entering struct {
 	*Registry
 	ask    EnterRoll
@@ -118,32 +119,32 @@ type entering struct {
 	desks  map[string]ledger.Origin // by label
 
 	voters map[string]*ballots.Voter // active ones, by commitment
-	gone   map[string]bool           // commitments of those who were taken off the roll
+	gone   map[string]bool           // commitments of voters removed from the roll
 	ids    map[string]bool           // voter IDs that were ever used
 	vault  map[string]*vault.Entry   // for this ballot, by commitment
 
-	asked []roll.Finding             // what waits for a yes
-	kept  map[roll.FindingReason]int // findings about voters who stay as they are, see askToKeep
+	asked []roll.Finding             // findings that need confirmation
+	kept  map[roll.FindingReason]int // index of each finding about unchanged voters; see askToKeep
 	rows  []enteringRow
-	cards []cards.Voter // all that stand in the file of cards
+	cards []cards.Voter // the content of the cards file
 	out   *Entered
 }
 
-// enteringRow is a row, and who it is.
+// importRow pairs a row with the voter it describes.
 type enteringRow struct {
 	*roll.Row
-	voter   *ballots.Voter // nil if he is not registered yet
-	as      string         // commitment of the entry under which he is registered
-	changed bool           // which has other particulars
+	voter   *ballots.Voter // nil if not registered yet
+	as      string         // commitment of the vault entry under which the voter is registered
+	changed bool           // that entry's details differ from the row
 	card    cards.Voter
 	entry   vault.Entry
 }
 
-// EnterRoll reads a list of voters and registers them. Every row is checked before anything is
-// written; if one is wrong the answer lists it, beside a [*problem.RefusedError]. People go into the vault,
-// cards into a file, and only when both are durable the registrations into the ledger. What was
-// interrupted, at whatever moment, is done again with the same list: it goes on, and registers nobody
-// twice.
+// EnterRoll reads a voter list and registers its voters. Every row is validated before anything is
+// written; invalid rows are listed in the result, alongside a [*problem.RefusedError]. People are
+// written to the vault and cards to a file, and the registrations follow only once both are
+// durable. An import interrupted at any point can be repeated with the same list, and registers
+// nobody twice.
 func (r *Registry) EnterRoll(ctx context.Context, in io.Reader, ask EnterRoll, p problem.Progress) (*Entered, error) {
 	e := &entering{Registry: r, ask: ask, p: p}
 	if err := e.readBallot(ctx); err != nil {
@@ -175,7 +176,8 @@ func (r *Registry) EnterRoll(ctx context.Context, in io.Reader, ask EnterRoll, p
 	return e.out, withCards(ask.Cards, func() error { return e.enter(ctx) })
 }
 
-// withCards does something with a directory of cards. Two at once would take each other's cards away.
+// withCards runs do with the cards directory locked. Concurrent imports would overwrite each
+// other's cards.
 func withCards(dir string, do func() error) error {
 	if err := durable.MkdirAll(dir); err != nil {
 		return err
@@ -193,7 +195,7 @@ func withCards(dir string, do func() error) error {
 	return errors.Join(err, unlock())
 }
 
-// readBallot finds out how far the ballot is, and who is registered.
+// readBallot loads the ballot's status and its registered voters.
 func (e *entering) readBallot(ctx context.Context) (err error) {
 	if e.ballot, err = e.Elections.Status(ctx, ballots.BallotQuestion{Ballot: e.ask.Ballot}, e.p); err != nil {
 		return err
@@ -228,7 +230,7 @@ func (e *entering) readBallot(ctx context.Context) (err error) {
 	return nil
 }
 
-// registered finds out who is registered now.
+// registered loads the currently registered voters.
 func (e *entering) registered(ctx context.Context) error {
 	e.voters, e.gone, e.ids = map[string]*ballots.Voter{}, map[string]bool{}, map[string]bool{}
 	return e.Elections.Voters(ctx, ballots.VotersQuestion{Ballot: e.ballot.ID.String()}, e.p, func(v *ballots.Voter) error {
@@ -242,7 +244,7 @@ func (e *entering) registered(ctx context.Context) error {
 	})
 }
 
-// read reads the list, and looks for each row who it is.
+// read parses the list and matches its rows to registered voters.
 func (e *entering) read(in io.Reader) error {
 	o := e.ask.Read
 	o.Desks = nil
@@ -252,7 +254,7 @@ func (e *entering) read(in io.Reader) error {
 	slices.Sort(o.Desks)
 	if o.Otherwise == "" {
 		o.Otherwise = e.defaultDesk(o.Desks)
-	} else if desk, err := e.ballot.DeskOf(o.Otherwise); err == nil { // "this" or a peer ID, as wherever a desk is named
+	} else if desk, err := e.ballot.DeskOf(o.Otherwise); err == nil { // "this" or a peer ID
 		o.Otherwise = e.label(desk)
 	}
 	o.Proxies = e.ballot.Definition.Proxies
@@ -294,13 +296,14 @@ func (e *entering) read(in io.Reader) error {
 		}
 		return nil
 	}
-	for i, f := range e.out.Findings { // what a run prints may end in a log or a mail
+	for i, f := range e.out.Findings { // the output of a real run may end up in a log or an e-mail
 		e.out.Findings[i] = f.Unquoted()
 	}
 	return nil
 }
 
-// agreement returns the word that agrees to all that is asked. It fits these questions alone, so a changed list asks again.
+// agreement returns the confirmation token. It is a hash of the findings, so a changed list must be
+// confirmed again.
 func (e *entering) agreement() string {
 	sum := sha256.New()
 	for _, f := range e.asked {
@@ -309,7 +312,7 @@ func (e *entering) agreement() string {
 	return hex.EncodeToString(sum.Sum(nil)[:4])
 }
 
-// defaultDesk is where voters vote if the list does not say so, and there is only one way.
+// defaultDesk returns the voting method for rows that give none, if the ballot offers only one.
 func (e *entering) defaultDesk(desks []string) string {
 	switch {
 	case len(desks) == 0:
@@ -320,7 +323,7 @@ func (e *entering) defaultDesk(desks []string) string {
 	return ""
 }
 
-// voteWay says in a word how somebody will vote.
+// voteWay returns a row's voting method.
 func voteWay(row *roll.Row) string {
 	switch {
 	case row.Desk != "":
@@ -340,7 +343,7 @@ func (e *entering) fillDesk(row *enteringRow) {
 	e.out.Places[at].Voters.Add(election.Amount{Number: 1, Weight: row.Weight})
 }
 
-// mayEnter refuses new voters if it is too late for them, before anything is written.
+// mayEnter checks, before anything is written, that the new voters can be registered.
 func (e *entering) mayEnter() error {
 	strangers := 0
 	for commit := range e.voters {
@@ -373,7 +376,7 @@ func (e *entering) mayEnter() error {
 	return nil
 }
 
-// preview shows how the first rows are understood, also those of a list that cannot be taken.
+// preview adds the first parsed rows to the result, even for an invalid list.
 func (e *entering) preview(list *roll.Roll) {
 	for i := range list.Seen[:min(cmp.Or(e.ask.Shown, 10), len(list.Seen))] {
 		row := &list.Seen[i]
@@ -385,7 +388,7 @@ func (e *entering) preview(list *roll.Roll) {
 	}
 }
 
-// enter writes what was checked.
+// enter writes the validated list.
 func (e *entering) enter(ctx context.Context) error {
 	e.out.Status = "begun"
 	if err := e.enterPeople(ctx); err != nil {
@@ -410,7 +413,7 @@ func (e *entering) enter(ctx context.Context) error {
 	return e.writeSheets(ctx)
 }
 
-// commitmentOf returns the commitment under which somebody is registered, or will be.
+// commitmentOf returns the commitment under which a row's voter is or will be registered.
 func (e *entering) commitmentOf(row *enteringRow) string {
 	if row.as == "" {
 		row.as = row.entry.Commitment(e.Vault.Network()).String()
@@ -418,7 +421,7 @@ func (e *entering) commitmentOf(row *enteringRow) string {
 	return row.as
 }
 
-// enterPeople puts those into the vault who are not in there.
+// enterPeople adds the missing people to the vault.
 func (e *entering) enterPeople(ctx context.Context) error {
 	e.p.Tell(problem.Work{What: "putting people into the vault", Unit: "people", Total: uint64(len(e.rows))})
 	var people []vault.Person
@@ -431,7 +434,7 @@ func (e *entering) enterPeople(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	free := map[vault.Person][]vault.Entry{} // of people who are alike each gets another one
+	free := map[vault.Person][]vault.Entry{} // identical people each get their own entry
 	for _, one := range entered {
 		commit := one.Commitment(e.Vault.Network()).String()
 		e.vault[commit] = &one.Entry
@@ -454,7 +457,7 @@ func (e *entering) enterPeople(ctx context.Context) error {
 	return nil
 }
 
-// isRegisteredAs reports whether a voter is registered as a card or letter says.
+// isRegisteredAs reports whether a voter's registration matches a card or letter.
 func isRegisteredAs(v *ballots.Voter, card *cards.Voter, about *cards.About) bool {
 	if v.VoterID != card.VoterID {
 		return false
@@ -468,8 +471,8 @@ func isRegisteredAs(v *ballots.Voter, card *cards.Voter, about *cards.About) boo
 	return about.CardKey(card) == *v.Card
 }
 
-// makeCards gives each new voter a voter ID and perhaps a card, and writes all that down before
-// anybody is registered. What an earlier run wrote down is kept: whoever it has registered has those.
+// makeCards gives each new voter a voter ID and, if needed, a card, and saves them before anyone is
+// registered. It keeps those from an earlier run, which may already be registered.
 func (e *entering) makeCards(ctx context.Context) error {
 	file, err := e.readCards()
 	if err != nil {
@@ -490,7 +493,7 @@ func (e *entering) makeCards(ctx context.Context) error {
 			}
 			continue
 		}
-		if !written || e.ids[h.VoterID] { // whoever comes onto the roll again is another voter
+		if !written || e.ids[h.VoterID] { // a voter who rejoins the roll gets a new ID
 			h = cards.Held{Ballot: e.ballot.ID, VoterID: uuid.NewString(), Code: election.NewCode()}
 		}
 		row.card = cards.Voter{Person: row.Person, Language: cmp.Or(row.Language, h.Language), Entry: row.entry.ID, Ballot: h.Ballot, VoterID: h.VoterID, Weight: row.Weight, Key: row.Key, Desk: row.Desk}
@@ -504,14 +507,14 @@ func (e *entering) makeCards(ctx context.Context) error {
 		}
 		all = append(all, row.card)
 	}
-	all = append(all, e.othersIn(file, held)...) // who are not on this list
+	all = append(all, e.othersIn(file, held)...) // voters who are not on this list
 	if err := e.sayProxies(ctx, e.ballot, all, e.holders(), e.p); err != nil {
 		return err
 	}
 	return e.writeCards(all)
 }
 
-// holders returns who votes for those who are not registered yet, by voter ID.
+// holders returns the proxy holders of the new voters, by voter ID.
 func (e *entering) holders() map[string]string {
 	all := map[string]string{}
 	for i := range e.rows {
@@ -522,7 +525,7 @@ func (e *entering) holders() map[string]string {
 	return all
 }
 
-// voterID returns the voter ID under which somebody is registered, or will be.
+// voterID returns the ID under which the row's voter is or will be registered.
 func (row *enteringRow) voterID() string {
 	if row.voter != nil {
 		return row.voter.VoterID
@@ -530,7 +533,7 @@ func (row *enteringRow) voterID() string {
 	return row.card.VoterID
 }
 
-// heldCards returns what a file of cards has, by the entries in the vault.
+// heldCards indexes the rows of a cards file by vault entry.
 func heldCards(file []cards.Held) map[uuid.UUID]cards.Held {
 	held := make(map[uuid.UUID]cards.Held, len(file))
 	for _, h := range file {
@@ -539,7 +542,7 @@ func heldCards(file []cards.Held) map[uuid.UUID]cards.Held {
 	return held
 }
 
-// othersIn returns the cards and letters of a file that are left and still hold, in its order.
+// othersIn returns the file's cards and letters that are in left and still valid, in file order.
 func (e *entering) othersIn(file []cards.Held, left map[uuid.UUID]cards.Held) (all []cards.Voter) {
 	commits := make(map[uuid.UUID]string, len(e.vault))
 	for commit, entry := range e.vault {
@@ -557,7 +560,7 @@ func (e *entering) othersIn(file []cards.Held, left map[uuid.UUID]cards.Held) (a
 	return all
 }
 
-// readCards returns what the file of cards has; nothing if there is none.
+// readCards returns the rows of the cards file, or nil if there is no file.
 func (e *entering) readCards() ([]cards.Held, error) {
 	path := filepath.Join(e.ask.Cards, cardsFile)
 	if e.ask.Cards == "" {
@@ -582,7 +585,7 @@ func (e *entering) readCards() ([]cards.Held, error) {
 	return all, nil
 }
 
-// writeCards writes the file of cards.
+// writeCards writes the cards file.
 func (e *entering) writeCards(all []cards.Voter) error {
 	if e.ask.Cards == "" || len(all) == 0 {
 		return nil
@@ -597,7 +600,8 @@ func (e *entering) writeCards(all []cards.Voter) error {
 	return durable.WriteFile(path, out.Bytes(), 0o600)
 }
 
-// cardOf returns the card or letter of somebody who is registered, if he is as the file says.
+// cardOf returns a registered voter's card or letter, and reports whether it matches their
+// registration.
 func (e *entering) cardOf(v *ballots.Voter, h cards.Held, entry *vault.Entry) (cards.Voter, bool) {
 	card := cards.Voter{Person: entry.Person, Language: h.Language, Entry: entry.ID, Ballot: h.Ballot, VoterID: h.VoterID, Weight: v.Weight, Code: h.Code}
 	if v.Desk != nil {
@@ -608,7 +612,7 @@ func (e *entering) cardOf(v *ballots.Voter, h cards.Held, entry *vault.Entry) (c
 	return card, isRegisteredAs(v, &card, e.about)
 }
 
-// register registers those who are not.
+// register registers the new voters.
 func (e *entering) register(ctx context.Context) error {
 	var voters []ballots.Registering
 	for i := range e.rows {
@@ -635,7 +639,7 @@ func (e *entering) register(ctx context.Context) error {
 	return err
 }
 
-// enroll registers voters, a part of them after the other. It returns the last entry that was written; nil if there is none.
+// enroll registers voters in batches. It returns the last entry written, or nil.
 func (e *entering) enroll(ctx context.Context, voters []ballots.Registering) (last *records.Place, err error) {
 	ballots.SortRegistrations(voters)
 	done := 0
@@ -655,8 +659,7 @@ func (e *entering) enroll(ctx context.Context, voters []ballots.Registering) (la
 	return last, nil
 }
 
-// writeSheets writes what is printed. Codes on them are in the file of cards, so these files can be
-// made again.
+// writeSheets writes the printable sheets. They can be regenerated from the cards file.
 func (e *entering) writeSheets(ctx context.Context) error {
 	old, err := durable.Glob(e.ask.Cards, "sheets-*.html")
 	if err != nil || len(e.cards) == 0 {

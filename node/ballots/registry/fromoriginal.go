@@ -14,14 +14,15 @@ import (
 	"pyvnode/node/vault"
 )
 
-// chainStart is as long as what tells a chain file.
+// chainStart has the length of the prefix that identifies a chain file.
 var chainStart [32]byte
 
 // MaxBallotFile bounds a file with ballots, in bytes.
 const MaxBallotFile = desktop.MaxFile
 
-// ReadBallotFile reads a draft, as [ballots.ReadBallotDraft] does, or one ballot of the original server's ballots.pydb:
-// the one with this name or uuid; empty is the only one. The error is an [*records.InputError].
+// ReadBallotFile parses a draft like [ballots.ReadBallotDraft], or one ballot from the original
+// server's ballots.pydb. which selects that ballot by name or uuid, and may be empty if there is
+// only one. The error is an [*records.InputError].
 func ReadBallotFile(raw []byte, which string) (*ballots.BallotDraft, error) {
 	if !desktop.Is(raw) {
 		if which != "" {

@@ -17,46 +17,47 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Moving says which voters are to vote in another way: by card, or at another desk.
+// Moving is a request to move voters to cards or to another desk.
 type Moving struct {
 	Ballot string
-	// Voters are those who are meant, named as in [Reissue]; none means all of them.
+	// Voters selects voters, named as in [Reissue]. If empty, From alone selects them.
 	Voters []string
-	From   string // "card", or what a desk is called: only those who vote there; empty for any
-	To     string // likewise, where they vote from now on
-	// Cards is the directory for the cards and letters of those who are moved. Only moves to a desk do without.
+	From   string // only voters who use "card" or the named desk; empty for any
+	To     string // "card" or the name of the new desk
+	// Cards is the directory for the moved voters' cards and letters. It is optional for moves to a
+	// desk.
 	Cards  string
 	DryRun bool
 }
 
-// Moved says what became of voters who were to be moved, or would.
+// Moved is the outcome of moving voters, or of a dry run.
 type Moved struct {
-	Status    string             `json:"status"` // "checked": nothing was written; "begun": not all of it; "moved"
+	Status    string             `json:"status"` // "checked" (nothing written), "begun" (partly written) or "moved"
 	Ballot    ballots.BallotName `json:"ballot"`
 	To        string             `json:"to"`
-	Voters    election.Amount    `json:"voters"`    // who are moved
-	Voted     int                `json:"voted"`     // of them: their votes count until they vote in the new way
-	Held      int                `json:"held"`      // who voted in that way already
-	Withdrawn int                `json:"withdrawn"` // who withdrew from the ballot, and stay as they are
+	Voters    election.Amount    `json:"voters"`    // the voters being moved
+	Voted     int                `json:"voted"`     // those who have voted; their votes count until they vote again
+	Held      int                `json:"held"`      // voters who already use that method
+	Withdrawn int                `json:"withdrawn"` // withdrawn voters, who are not moved
 	Warnings  []string           `json:"warnings,omitempty"`
-	Cards     string             `json:"cards,omitempty"`  // the file of cards
-	Sheets    []string           `json:"sheets,omitempty"` // to be printed
-	Last      *records.Place     `json:"last,omitempty"`   // of the registrations; all are confirmed with it
+	Cards     string             `json:"cards,omitempty"`  // path of the cards file
+	Sheets    []string           `json:"sheets,omitempty"` // paths of the files to print
+	Last      *records.Place     `json:"last,omitempty"`   // the last registration; confirming it confirms them all
 }
 
-// moving are voters on their way to another desk, or to cards.
+// mover holds the state of moving voters to another desk or to cards.
 type moving struct {
 	entering
 	asked  Moving
 	desk   ledger.Origin // zero for cards
-	chosen []NamedVoter  // who are to be moved
+	chosen []NamedVoter  // the voters to move
 	done   *Moved
 }
 
-// Move lets voters vote in another way. Cards go into a file before anybody is registered with them. What was
-// interrupted, at whatever moment, is done again in the same way: it goes on, and nobody gets two cards.
+// Move changes how voters vote. Cards are saved to a file before they are registered. A move
+// interrupted at any point can be repeated, and gives nobody two cards.
 //
-// Once a ballot is open, a vote that was cast before stands until the voter casts another one.
+// Once a ballot is open, an earlier vote counts until the voter casts a new one.
 func (r *Registry) Move(ctx context.Context, ask Moving, p problem.Progress) (*Moved, error) {
 	m := &moving{entering: entering{Registry: r, ask: EnterRoll{Ballot: ask.Ballot, Cards: ask.Cards}, p: p, out: new(Entered)}, asked: ask}
 	if len(ask.Voters) == 0 && ask.From == "" {
@@ -77,7 +78,7 @@ func (r *Registry) Move(ctx context.Context, ask Moving, p problem.Progress) (*M
 	return m.done, withCards(ask.Cards, func() error { return m.moveWithCards(ctx) })
 }
 
-// choose finds those who are to be moved.
+// choose selects the voters to move.
 func (m *moving) choose(ctx context.Context) error {
 	m.done = &Moved{Status: "checked", Ballot: m.ballot.BallotName, To: byCard}
 	if !strings.EqualFold(m.asked.To, byCard) {
@@ -113,7 +114,7 @@ func (m *moving) choose(ctx context.Context) error {
 	return wanted.check(m.asked.Ballot)
 }
 
-// check refuses what cannot be, before a card is made in vain, and says what to look at.
+// check refuses an impossible move before any card is generated, and collects warnings.
 func (m *moving) check(ctx context.Context) error {
 	if len(m.chosen) == 0 {
 		return nil
@@ -156,7 +157,7 @@ func (m *moving) check(ctx context.Context) error {
 	return nil
 }
 
-// moveWithCards writes down who gets which card or letter, moves the voters, and makes what is printed.
+// moveWithCards saves the new cards and letters, moves the voters and writes the printable sheets.
 func (m *moving) moveWithCards(ctx context.Context) error {
 	file, err := m.readCards()
 	if err != nil {
@@ -164,7 +165,7 @@ func (m *moving) moveWithCards(ctx context.Context) error {
 	}
 	held, place := heldCards(file), map[uuid.UUID]int{}
 	for i, h := range file {
-		place[h.Entry] = i - len(file) // before those who are new
+		place[h.Entry] = i - len(file) // before the new ones
 	}
 	made := map[string]cards.Voter{} // by voter ID
 	all := make([]cards.Voter, 0, len(m.chosen)+len(held))
@@ -179,14 +180,14 @@ func (m *moving) moveWithCards(ctx context.Context) error {
 		switch {
 		case m.desk != ledger.Origin{}:
 			card.Desk, card.Code = m.done.To, election.Code{}
-		case h.VoterID != v.VoterID || h.Code.IsZero() || h.Ballot != m.ballot.ID || slices.Contains(v.FormerCards, m.about.CardKey(&card)): // which may be lost
+		case h.VoterID != v.VoterID || h.Code.IsZero() || h.Ballot != m.ballot.ID || slices.Contains(v.FormerCards, m.about.CardKey(&card)): // a former card may have been lost
 			card.Code = election.NewCode()
 		}
 		delete(held, card.Entry)
 		all = append(all, card)
 		made[v.VoterID] = card
 	}
-	all = append(all, m.othersIn(file, held)...) // whom an earlier run has moved
+	all = append(all, m.othersIn(file, held)...) // voters moved by an earlier run
 	slices.SortStableFunc(all, func(a, b cards.Voter) int { return cmp.Compare(place[a.Entry], place[b.Entry]) })
 	if err := m.sayProxies(ctx, m.ballot, all, nil, m.p); err != nil {
 		return err
@@ -202,7 +203,7 @@ func (m *moving) moveWithCards(ctx context.Context) error {
 	return err
 }
 
-// move registers the voters anew.
+// move replaces the voters' registrations.
 func (m *moving) move(ctx context.Context, made map[string]cards.Voter) error {
 	m.done.Status = "begun"
 	voters := make([]ballots.Registering, 0, len(m.chosen))

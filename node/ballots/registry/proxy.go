@@ -13,16 +13,16 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Proxy says who holds a voter's vote from now on.
+// Proxy is a request to grant or revoke a proxy.
 type Proxy struct {
 	Ballot   string
 	Voter    string // named as in [Reissue]
-	Holder   string // likewise
-	InPerson bool   // nobody does: the voter votes. With a card that somebody else has this takes a new one, see [Reissue]
+	Holder   string // named as in [Reissue]
+	InPerson bool   // revoke the proxy; if the holder has the card, a new one is needed, see [Reissue]
 	DryRun   bool
 }
 
-// GiveProxy lets a voter hold the vote of another one, or of nobody any more. Cards and desks stay as they are.
+// GiveProxy grants or revokes a proxy. Cards and desks are unchanged.
 func (r *Registry) GiveProxy(ctx context.Context, of Proxy, p problem.Progress) (*ballots.Acted, error) {
 	voter, err := r.voterNamed(ctx, of.Ballot, of.Voter, p)
 	if err != nil {
@@ -39,13 +39,14 @@ func (r *Registry) GiveProxy(ctx context.Context, of Proxy, p problem.Progress) 
 	return r.Elections.Act(ctx, ballots.Act{Action: election.ActionRegister, Ballot: of.Ballot, DryRun: of.DryRun, Register: in}, p)
 }
 
-// Proxies say who votes for whom.
+// Proxies describes a voter's proxy relationships.
 type Proxies struct {
-	Holder *NamedVoter  // who votes for a voter; nil if nobody does
-	Holds  []NamedVoter // for whom that voter votes too
+	Holder *NamedVoter  // the voter's proxy holder, or nil
+	Holds  []NamedVoter // the voters whom they represent
 }
 
-// ProxiesOf finds out for whom a voter votes, and who the voter is that holds his vote. Both are given by voter ID.
+// ProxiesOf looks up the voters whom voter represents, and their proxy holder. Both arguments are
+// voter IDs.
 func (r *Registry) ProxiesOf(ctx context.Context, b *ballots.BallotStatus, voter, holder string) (found Proxies, err error) {
 	if b.Definition.Proxies == 0 {
 		return found, nil
@@ -69,7 +70,7 @@ func (r *Registry) ProxiesOf(ctx context.Context, b *ballots.BallotStatus, voter
 	return found, err
 }
 
-// FindVoter finds the voter of a ballot whom somebody names: by an ID, as in [Reissue], or by name or number if the vault is open.
+// FindVoter looks up a voter by an ID as in [Reissue] or, if the vault is open, by name or number.
 func (r *Registry) FindVoter(ctx context.Context, ballot, text string, p problem.Progress) (*NamedVoter, error) {
 	found, err := r.voterNamed(ctx, ballot, text, p)
 	if err == nil || r.Vault == nil {
@@ -87,8 +88,8 @@ func (r *Registry) FindVoter(ctx context.Context, ballot, text string, p problem
 	return nil, err
 }
 
-// sayProxies writes on cards and letters who votes for whom. Given are the holders of votes that are not registered yet, by
-// voter ID.
+// sayProxies fills in the proxy names on cards and letters. given maps voter IDs to the holders of
+// proxies that are not registered yet.
 func (r *Registry) sayProxies(ctx context.Context, b *ballots.BallotStatus, all []cards.Voter, given map[string]string, p problem.Progress) error {
 	if b.Definition.Proxies == 0 {
 		return nil

@@ -9,16 +9,16 @@ import (
 	"pyvnode/node/vault"
 )
 
-// recognise finds out which rows are voters who are registered already: by what is in the vault for
-// the ballot. What it finds is about the roll, as package roll's is about the list.
+// recognise matches rows to registered voters through the ballot's vault entries. Its findings
+// concern the existing roll, whereas package roll checks the list itself.
 func (e *entering) recognise() {
-	entries := map[string][]string{} // commitments of those who are registered, by canonical bytes
+	entries := map[string][]string{} // commitments of registered people, by canonical bytes
 	for _, commit := range e.sortedCommitments() {
 		person := besidesLanguage(e.vault[commit].Person)
 		entries[person] = append(entries[person], commit)
 	}
 	claimed := map[string]bool{}
-	for _, exactly := range []bool{true, false} { // of people who are alike each is who votes as the list says
+	for _, exactly := range []bool{true, false} { // among identical people, prefer the one whose registration matches the row
 		for i := range e.rows {
 			row := &e.rows[i]
 			person := besidesLanguage(row.Person)
@@ -55,15 +55,15 @@ func (e *entering) recognise() {
 	}
 }
 
-// besidesLanguage returns what people are compared by: in which language somebody gets letters tells nobody from others,
-// and older entries do not say it.
+// besidesLanguage returns the key by which people are compared. It omits the language, which
+// identifies nobody and is missing from older entries.
 func besidesLanguage(p vault.Person) string {
 	p.Language = ""
 	return string(p.Canonical())
 }
 
-// sortedCommitments returns the commitments of those entries that are registered or were, in the order of
-// their IDs, so that two runs see them alike.
+// sortedCommitments returns the commitments of current and former voters, sorted so that matching
+// is deterministic.
 func (e *entering) sortedCommitments() []string {
 	var commits []string
 	for commit := range e.vault {
@@ -75,8 +75,8 @@ func (e *entering) sortedCommitments() []string {
 	return commits
 }
 
-// recogniseChanged finds rows of people who are on the roll with other particulars, such as an old
-// address. They are not entered anew, or they would vote twice.
+// recogniseChanged matches rows to voters who are registered with different details, such as an old
+// address. Registering them again would let them vote twice.
 func (e *entering) recogniseChanged(claimed map[string]bool) {
 	names, numbers := map[string][]string{}, map[string]string{}
 	for _, commit := range e.sortedCommitments() {
@@ -122,12 +122,12 @@ func (e *entering) recogniseChanged(claimed map[string]bool) {
 	}
 }
 
-// isAsListed reports whether a voter is registered as the list says.
+// isAsListed reports whether a voter's registration matches the row.
 func (e *entering) isAsListed(row *enteringRow, v *ballots.Voter) bool {
 	return v != nil && (v.Weight == row.Weight || !e.about.Weights) && e.desk(v) == row.Desk
 }
 
-// desk returns what the desk of a voter is called; empty for one with a card.
+// desk returns the name of a voter's desk, or "" for a card voter.
 func (e *entering) desk(v *ballots.Voter) string {
 	if v.Desk == nil {
 		return ""
@@ -135,7 +135,7 @@ func (e *entering) desk(v *ballots.Voter) string {
 	return e.label(*v.Desk)
 }
 
-// compare finds what the list says otherwise of a voter who is registered.
+// compare reports differences between a row and its voter's registration.
 func (e *entering) compare(row *enteringRow) {
 	v := row.voter
 	const hint = "to change it, withdraw the voter from the ballot, and enter the list again"
@@ -150,7 +150,7 @@ func (e *entering) compare(row *enteringRow) {
 	}
 }
 
-// heldAs returns the voter ID of who votes for a voter by the list; empty if nobody does.
+// heldAs returns the voter ID of the row's proxy holder, or "" if it has none.
 func (e *entering) heldAs(row *enteringRow) string {
 	if row.Holder == 0 {
 		return ""
@@ -161,7 +161,8 @@ func (e *entering) heldAs(row *enteringRow) string {
 	return "not registered yet"
 }
 
-// askToKeep asks whether voters who are registered stay as they are, and not as the list says. That is one finding for all of them.
+// askToKeep asks the user to confirm that registered voters stay unchanged although the list
+// differs. All rows with the same reason share one finding.
 func (e *entering) askToKeep(row *enteringRow, field roll.Column, reason roll.FindingReason, message, hint string) {
 	e.out.Asked++
 	e.out.Doubtful++

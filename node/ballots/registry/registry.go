@@ -27,27 +27,27 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Registry is the election office of a ballot's registrar: it knows who the voters are, and gives them
-// their cards. Nothing private leaves it but into files and answers that somebody asked for: errors,
-// the journal and the ledger know voters by their IDs.
+// Registry is the registrar's election office: it knows the voters' identities and issues their
+// cards. Private data appears only in files and responses that a user requested. Errors, the
+// journal and the ledger refer to voters by ID.
 type Registry struct {
 	Elections ballots.Elections
 	Genesis   *ledger.Genesis
-	// Vault may be nil where nobody needs a name.
+	// Vault may be nil if no names are needed.
 	Vault *vault.Vault
-	// Names are what desks and parties are called whom the genesis document does not name, or who are
-	// called otherwise in this ballot.
+	// Names adds or overrides the genesis document's names for desks and parties.
 	Names map[ledger.Origin]string
 	// Nodes and Page are where cards can vote, see [cards.About].
 	Nodes []string
 	Page  string
-	// Language is that of cards and letters of voters who have none of their own; without one it is that of the ballot.
+	// Language is the default language of cards and letters. If unset, the ballot's language is
+	// used.
 	Language language.Tag
-	// Commands are for the cards, too: voters may have a computer with this program.
+	// Commands also supplies the commands printed on cards, for voters who use this program.
 	Commands problem.Commands
 }
 
-// Check refuses what cannot stand on a card.
+// Check validates the addresses that are printed on cards.
 func (r *Registry) Check() error {
 	card := election.Card{Nodes: r.Nodes}
 	if _, err := election.ParseCard(card.Print()); len(r.Nodes) > 0 && err != nil {
@@ -59,8 +59,7 @@ func (r *Registry) Check() error {
 	return nil
 }
 
-// Doubt says what voters will have trouble with who want to vote where their cards tell them to; empty if it is
-// nothing.
+// Doubt returns a warning if voters will have trouble voting at the address on their cards, or "".
 func (r *Registry) Doubt() string {
 	page, err := url.Parse(r.Page)
 	if r.Page == "" || err != nil {
@@ -72,12 +71,12 @@ func (r *Registry) Doubt() string {
 	return ""
 }
 
-// label returns what an origin is called.
+// label returns an origin's display name.
 func (r *Registry) label(of ledger.Origin) string {
 	return cmp.Or(r.Names[of], r.Genesis.Parties.Of(of))
 }
 
-// about says what all cards of a ballot say.
+// about returns the data shared by all cards of a ballot.
 func (r *Registry) about(b *ballots.BallotStatus) *cards.About {
 	a := &cards.About{
 		Language: r.Language,
@@ -97,15 +96,15 @@ func (r *Registry) about(b *ballots.BallotStatus) *cards.About {
 	return a
 }
 
-// NamedVoter is a voter with who he is; the person is nil if the vault does not say.
+// NamedVoter is a voter with their identity. Person is nil if the vault does not have it.
 type NamedVoter struct {
 	ballots.Voter
-	By     string        `json:"by"` // "card", or what the desk is called
+	By     string        `json:"by"` // "card" or the desk's name
 	Entry  *uuid.UUID    `json:"entry,omitempty"`
 	Person *vault.Person `json:"person,omitempty"`
 }
 
-// Name returns the name of a voter, or the voter ID where the vault does not say it.
+// Name returns the voter's name, or their voter ID if the name is unknown.
 func (n *NamedVoter) Name() string {
 	if n.Person == nil || n.Person.Name == "" {
 		return n.VoterID
@@ -113,12 +112,12 @@ func (n *NamedVoter) Name() string {
 	return n.Person.Name
 }
 
-// OfVoters says of which voters somebody wants a list.
+// OfVoters filters a ballot's voters.
 type OfVoters struct {
 	Ballot   string
-	Voter    string // who has this voter ID; empty for all
-	NotVoted bool   // no vote of theirs stands, and they can still vote
-	Desk     string // what it is called, or its peer ID; "card" for those without one; empty for all
+	Voter    string // only this voter ID; empty for all
+	NotVoted bool   // only voters who have no effective vote and can still cast one
+	Desk     string // a desk's name or peer ID, or "card"; empty for all
 	Find     string // a name, telephone number, e-mail address or number, see [vault.Vault.Search]; empty for all
 }
 
@@ -189,7 +188,7 @@ func (r *Registry) EachVoter(ctx context.Context, of OfVoters, p problem.Progres
 	return r.isDesk(ctx, of, p)
 }
 
-// isDesk refuses a name of which a ballot has no desk.
+// isDesk returns a refusal unless of.Desk names one of the ballot's desks.
 func (r *Registry) isDesk(ctx context.Context, of OfVoters, p problem.Progress) error {
 	b, err := r.Elections.Status(ctx, ballots.BallotQuestion{Ballot: of.Ballot}, p)
 	if err != nil {
@@ -226,10 +225,10 @@ func WriteVoters(to io.Writer, voters []NamedVoter) error {
 	return t.Flush()
 }
 
-// byCard is by what somebody votes who has no desk.
+// byCard is the voting method of voters without a desk.
 const byCard = "card"
 
-// byCommitment returns the entries of the vault by what was published of them.
+// byCommitment indexes the vault's entries by commitment.
 func (r *Registry) byCommitment() (map[string]*vault.Entry, error) {
 	entries := map[string]*vault.Entry{}
 	if r.Vault == nil {
@@ -244,8 +243,7 @@ func (r *Registry) byCommitment() (map[string]*vault.Entry, error) {
 	return entries, nil
 }
 
-// searchVault returns the entries of the vault of whom somebody looks for, by what was published of them; all
-// if he looks for nobody.
+// searchVault returns the vault entries that match text, by commitment. An empty text matches all.
 func (r *Registry) searchVault(text string) (map[string]*vault.Entry, error) {
 	if text == "" {
 		return r.byCommitment()
@@ -261,7 +259,7 @@ func (r *Registry) searchVault(text string) (map[string]*vault.Entry, error) {
 	return entries, err
 }
 
-// NameOf returns the name of the voter for whom something is done; empty if nobody here knows it.
+// NameOf returns the name of the voter that an act concerns, or "" if it is unknown.
 func (r *Registry) NameOf(a *ballots.Acted) string {
 	if e := r.entryOf(a.Commit); e != nil {
 		return e.Person.Name
@@ -269,7 +267,7 @@ func (r *Registry) NameOf(a *ballots.Acted) string {
 	return ""
 }
 
-// entryOf returns the entry of the vault of which a commitment was published; nil if there is none, or no
+// entryOf returns the vault entry with the given commitment, or nil if there is no such entry or no
 // vault.
 func (r *Registry) entryOf(commit string) *vault.Entry {
 	of, err := ledger.ParseHash(commit)
@@ -283,19 +281,19 @@ func (r *Registry) entryOf(commit string) *vault.Entry {
 	return &e
 }
 
-// Reissue gives a voter another card.
+// Reissue is a request to replace a voter's card.
 type Reissue struct {
 	Ballot string
 	Voter  string // a voter ID, a prefix of a registration's content ID, or the ID of an entry in the vault
-	Key    string // public key that the voter made; otherwise a card is made
-	// InPerson takes the vote back from whoever holds it for the voter.
+	Key    string // a public key that the voter generated; if empty, a new card is generated
+	// InPerson revokes the voter's proxy.
 	InPerson bool
 	DryRun   bool
 }
 
-// Reissue gives a voter another card in place of the one that he has. Keep gets the new one before
-// it is registered, and has to make it durable: so there is no registered card that nobody has. If the
-// registration fails after that, the card is good for nothing. Keep is not called in a dry run.
+// Reissue replaces a voter's card. It calls keep with the new card before registering it; keep must
+// store it durably, so that a registered card is never lost. If registration then fails, the card
+// is useless. A dry run does not call keep.
 func (r *Registry) Reissue(ctx context.Context, of Reissue, p problem.Progress, keep func(*cards.About, *cards.Voter) error) (*ballots.Acted, error) {
 	b, err := r.Elections.Status(ctx, ballots.BallotQuestion{Ballot: of.Ballot}, p)
 	if err != nil {
@@ -318,7 +316,7 @@ func (r *Registry) Reissue(ctx context.Context, of Reissue, p problem.Progress, 
 		return nil, problem.Refuse(problem.ClassUsage, "bad-card", "the voter's computer shows it when the card is made", "%v", err).Try(problem.MakeCard)
 	}
 	act := ballots.Act{Action: election.ActionRegister, Ballot: about.ID.String(), DryRun: true, Register: &ballots.Registering{Card: key, Replaces: voter.Reg.String(), InPerson: of.InPerson}}
-	plan, err := r.Elections.Act(ctx, act, p) // so that no card is made in vain
+	plan, err := r.Elections.Act(ctx, act, p) // validate before saving a card
 	if err != nil || of.DryRun {
 		return plan, err
 	}
@@ -342,8 +340,8 @@ func (r *Registry) Reissue(ctx context.Context, of Reissue, p problem.Progress, 
 	return done, err
 }
 
-// Register registers somebody who is in the vault for a ballot: by "card", or at the desk of a name. Keep
-// gets the card or letter before that, as in [Registry.Reissue]; without it this is a dry run.
+// Register registers a person from the vault, to vote by "card" or at the named desk. It first
+// calls keep with the card or letter, as in [Registry.Reissue]. A nil keep makes it a dry run.
 func (r *Registry) Register(ctx context.Context, e *vault.Entry, by string, p problem.Progress, keep func(*cards.About, *cards.Voter) error) (*ballots.Acted, error) {
 	b, err := r.Elections.Status(ctx, ballots.BallotQuestion{Ballot: e.Ballot}, p)
 	if err != nil {
@@ -363,7 +361,7 @@ func (r *Registry) Register(ctx context.Context, e *vault.Entry, by string, p pr
 		card.Desk, in.Desk = by, b.Desks[at].Origin.String()
 	}
 	act := ballots.Act{Action: election.ActionRegister, Ballot: about.ID.String(), DryRun: true, Register: in}
-	if plan, err := r.Elections.Act(ctx, act, p); err != nil || keep == nil { // so that no card is made in vain
+	if plan, err := r.Elections.Act(ctx, act, p); err != nil || keep == nil { // validate before saving a card
 		return plan, err
 	}
 	if err := keep(about, &card); err != nil {
@@ -373,7 +371,7 @@ func (r *Registry) Register(ctx context.Context, e *vault.Entry, by string, p pr
 	return r.Elections.Act(ctx, act, p)
 }
 
-// voterNamed finds a voter whom somebody names.
+// voterNamed looks up a voter as in [Reissue].
 func (r *Registry) voterNamed(ctx context.Context, ballot, voter string, p problem.Progress) (found *NamedVoter, err error) {
 	wanted := newNames([]string{voter})
 	err = r.EachVoter(ctx, OfVoters{Ballot: ballot}, p, func(v *NamedVoter) {
@@ -384,10 +382,10 @@ func (r *Registry) voterNamed(ctx context.Context, ballot, voter string, p probl
 	return found, errors.Join(err, wanted.check(ballot))
 }
 
-// names are those by which somebody names voters.
+// names matches user-supplied identifiers against voters.
 type names struct {
 	wanted []string
-	found  map[string]int // how many voters each means
+	found  map[string]int // the number of voters that each one matched
 }
 
 func newNames(wanted []string) *names {
@@ -400,8 +398,8 @@ func newNames(wanted []string) *names {
 	return n
 }
 
-// mean reports whether one of the names is that of a voter: the voter ID, the ID of the entry in the vault, or the beginning
-// of the registration's ID.
+// matches reports whether any name is the voter's ID, their vault entry's ID, or a prefix of their
+// registration's ID.
 func (n *names) mean(v *NamedVoter) (yes bool) {
 	reg := v.Reg.String()
 	for _, name := range n.wanted {
@@ -415,7 +413,7 @@ func (n *names) mean(v *NamedVoter) (yes bool) {
 	return yes
 }
 
-// check refuses names that mean nobody, or several voters.
+// check returns a refusal unless every name matched exactly one voter.
 func (n *names) check(ballot string) error {
 	for _, name := range n.wanted {
 		switch n.found[name] {
@@ -429,7 +427,7 @@ func (n *names) check(ballot string) error {
 	return nil
 }
 
-// SlipOf returns what a voter takes home who has just voted at this node's desk, in the language of the ballot.
+// SlipOf returns the slip for a vote just cast at this node's desk, in the ballot's language.
 func SlipOf(g *ledger.Genesis, done *ballots.Acted, now time.Time) *cards.SlipOf {
 	s := &cards.SlipOf{Ballot: done.Ballot.Short(), Title: done.Ballot.Title, Test: done.Ballot.Test, Code: done.Slip, At: now.Format("2 January 2006, 15:04 -07:00"), Time: now,
 		Language: locale.Spoken(done.Ballot.Language)}
@@ -439,7 +437,7 @@ func SlipOf(g *ledger.Genesis, done *ballots.Acted, now time.Time) *cards.SlipOf
 	return s
 }
 
-// NameOrigins reads what origins are called, as NAME=PEERID.
+// NameOrigins parses arguments of the form NAME=PEERID.
 func NameOrigins(texts []string) (map[ledger.Origin]string, error) {
 	names := map[ledger.Origin]string{}
 	for _, text := range texts {

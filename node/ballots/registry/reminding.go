@@ -14,12 +14,13 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Reminders are for those who can still vote, and have not. Whoever votes after they were made is reminded for nothing.
+// Reminders are for the voters who can still vote but had not done so when the reminders were
+// generated.
 type Reminders struct {
 	Ballot  ballots.BallotName `json:"ballot"`
-	Voters  int                `json:"voters"`  // who get one
-	Email   int                `json:"email"`   // of them, who have an e-mail address
-	Unknown int                `json:"unknown"` // who should have one, and are not in the vault
+	Voters  int                `json:"voters"`  // the number of recipients
+	Email   int                `json:"email"`   // recipients with an e-mail address
+	Unknown int                `json:"unknown"` // voters who need a reminder but are not in the vault
 	Files   []string           `json:"files,omitempty"`
 
 	about  *cards.About
@@ -32,7 +33,7 @@ const (
 	lettersFile   = "letters.html"
 )
 
-// Remind finds those who are to be reminded.
+// Remind finds the voters who need a reminder.
 func (r *Registry) Remind(ctx context.Context, ballot string, p problem.Progress) (*Reminders, error) {
 	if r.Vault == nil {
 		return nil, vault.ErrLocked
@@ -45,7 +46,7 @@ func (r *Registry) Remind(ctx context.Context, ballot string, p problem.Progress
 		return nil, problem.Refuse(problem.ClassFailure, "not-open", "see how far it is", "the ballot is %s: nobody can vote now, so nobody is reminded", b.Phase).Try(problem.ShowBallot, b.Short())
 	}
 	out := &Reminders{Ballot: b.BallotName, about: r.about(b)}
-	holders := map[string]*vault.Person{} // of others' votes, by voter ID
+	holders := map[string]*vault.Person{} // possible proxy holders, by voter ID
 	if b.Definition.Proxies > 0 {
 		if err := r.EachVoter(ctx, OfVoters{Ballot: b.ID.String()}, p, func(v *NamedVoter) { holders[v.VoterID] = v.Person }); err != nil {
 			return nil, err
@@ -97,7 +98,8 @@ func (r *Reminders) Letters() ([]byte, error) {
 	return out.Bytes(), err
 }
 
-// Write writes both into a directory, for its owner alone. Older ones are replaced: they name people who have voted since.
+// Write saves the table and the letters in dir, readable only by the owner. It replaces older
+// files, which may name people who have voted since.
 func (r *Reminders) Write(dir string) error {
 	table, err := r.Table()
 	if err != nil {

@@ -19,34 +19,34 @@ import (
 	"pyvnode/node/vault"
 )
 
-// ToOriginal says what to write for the original server's desktop programs at one desk.
+// ToOriginal holds the options for exporting one desk to the original server's desktop programs.
 type ToOriginal struct {
 	Ballot string
 	Desk   string // a peer ID; empty or "this" for this node
 	Dir    string
-	Force  bool // replace files that are there
-	// Vault, unless nil, tells names: into a list for whoever sits at the desk, and into voters.pydb if
-	// the ballot allows that votes publish them.
+	Force  bool // overwrite existing files
+	// Vault, if not nil, supplies names for the desk clerk's list, and for voters.pydb if the
+	// ballot allows votes to publish them.
 	Vault *vault.Vault
 }
 
-// NamesFile is the list of those whom the numbers stand for.
+// NamesFile is the file that maps voters' numbers to names.
 const NamesFile = "names.csv"
 
-// ForOriginal says what was written for the original server's desktop programs.
+// ForOriginal describes an export for the original server's desktop programs.
 type ForOriginal struct {
 	ballots.BallotName
 	Desk   ledger.Origin `json:"desk"`
 	Voters int           `json:"voters"`
-	Named  int           `json:"named"` // of whom the vault knew who they are
-	// NoUUID are voters whose IDs are no UUIDs, for whom pyvvote takes no vote.
+	Named  int           `json:"named"` // voters found in the vault
+	// NoUUID lists the voter IDs that are not UUIDs. pyvvote rejects those voters.
 	NoUUID []string `json:"no_uuid"`
 	Files  []string `json:"files"`
 }
 
-// ExportToOriginal writes the ballots.pydb and the voters.pydb of one desk, with which the original server's
-// pyvvote makes votes that the desk's node takes, and that say nothing of the voters unless the ballot
-// allows it.
+// ExportToOriginal writes ballots.pydb and voters.pydb for one desk. With them, the original
+// server's pyvvote creates votes that the desk's node accepts. The votes contain no personal data
+// unless the ballot allows it.
 func ExportToOriginal(ctx context.Context, e ballots.Elections, o ToOriginal, p problem.Progress) (*ForOriginal, error) {
 	if err := ballots.Vacant(o.Force, o.Dir, desktop.BallotsFile, desktop.VotersFile, NamesFile); err != nil {
 		return nil, err
@@ -101,14 +101,14 @@ func ExportToOriginal(ctx context.Context, e ballots.Elections, o ToOriginal, p 
 	return out, ballots.WritePrivate(path, o.Force, func(to io.Writer) error { return writeNames(to, names) })
 }
 
-// personAtDesk is a voter with who he is.
+// personAtDesk is a voter with their identity.
 type personAtDesk struct {
 	number string
 	voter  string
 	vault.Person
 }
 
-// ofDesk returns the voters of the desk, and who they are as far as a vault tells.
+// ofDesk returns the desk's voters, and the identities of those found in the vault.
 func (out *ForOriginal) ofDesk(all []ballots.Participant, v *vault.Vault, personal bool) (voters []desktop.Voter, names []personAtDesk, err error) {
 	for i := range all {
 		p := &all[i]
@@ -142,7 +142,7 @@ func (out *ForOriginal) ofDesk(all []ballots.Participant, v *vault.Vault, person
 	return voters, names, nil
 }
 
-// writeNames writes the list by which somebody at the desk finds a voter's number.
+// writeNames writes the list in which the desk clerk looks up a voter's number.
 func writeNames(to io.Writer, names []personAtDesk) error {
 	w, err := sheet.New(to, "name", "date of birth", "number of the voter", "address", "city", "member", "voter id")
 	if err != nil {

@@ -19,8 +19,8 @@ import (
 	"pyvnode/node/vault"
 )
 
-// VaultEntry is an entry of the vault as whoever may see it gets it. Its salt stays in the vault
-// until it is revealed.
+// VaultEntry is a vault entry as shown to authorised users. It omits the salt, which stays in the
+// vault until the entry is revealed.
 type VaultEntry struct {
 	ID     uuid.UUID    `json:"id"`
 	Ballot string       `json:"ballot,omitempty"`
@@ -28,8 +28,8 @@ type VaultEntry struct {
 	Person vault.Person `json:"person"`
 }
 
-// Kept says that an entry is in the vault: what may be published of it, and its ID. The status is
-// "stored", or "held" if it was there before.
+// Kept holds a stored vault entry's ID and its publishable commitment. Status is "stored", or
+// "held" if the entry already existed.
 type Kept struct {
 	Status string      `json:"status"`
 	ID     uuid.UUID   `json:"id"`
@@ -62,8 +62,8 @@ func VaultEntryOf(v *vault.Vault, e vault.Entry) VaultEntry {
 // maxPersonLine is how long a line with a person may be, in bytes.
 const maxPersonLine = 64 << 10
 
-// ReadPeople reads people, one JSON object a line, or the original server's voters.pydb, for one write to a
-// vault. Errors say the line or the place, and do not quote it.
+// ReadPeople parses one batch of people for a vault, from JSON Lines or the original server's
+// voters.pydb. Errors give the position but never quote the input.
 func ReadPeople(in io.Reader) ([]vault.Person, error) {
 	buffered := bufio.NewReader(in)
 	if start, _ := buffered.Peek(len(chainStart)); desktop.Is(start) {
@@ -99,7 +99,7 @@ func ReadPeople(in io.Reader) ([]vault.Person, error) {
 	return people, lines.Err()
 }
 
-// PersonError says which line of a file is no person.
+// PersonError reports a line that is not a valid person.
 type PersonError struct {
 	Line int
 	Err  error
@@ -107,7 +107,7 @@ type PersonError struct {
 
 func (e *PersonError) Error() string { return fmt.Sprintf("line %d: %v", e.Line, e.Err) }
 
-// Unwrap returns what is wrong with it.
+// Unwrap returns the underlying error.
 func (e *PersonError) Unwrap() error { return e.Err }
 
 // Explain implements [problem.Explained].
@@ -115,8 +115,8 @@ func (e *PersonError) Explain() *problem.Problem {
 	return problem.Because(problem.ClassUsage, "bad-person", "")
 }
 
-// PutPeople puts people into a vault, all or none, each under a random ID, for one ballot or for
-// none. Who is in there already with the same data keeps that entry.
+// PutPeople atomically adds people to a vault under random IDs, optionally for a ballot. A person
+// already stored with the same data keeps their entry.
 func PutPeople(ctx context.Context, v *vault.Vault, ballot string, people []vault.Person) ([]Kept, error) {
 	entered, err := v.Enter(ctx, ballot, people...)
 	kept := make([]Kept, len(entered))
@@ -129,8 +129,8 @@ func PutPeople(ctx context.Context, v *vault.Vault, ballot string, people []vaul
 	return kept, err
 }
 
-// KeptUnder returns the ID under which the vault keeps people for a ballot, or a book: that which the ballot had before it was amended.
-// What no ballot is, as far as somebody can tell, stays as it is.
+// KeptUnder returns the ID under which the vault stores a ballot's people: its ID before any
+// amendment. Any other argument, such as a book's ID, is returned unchanged.
 func KeptUnder(ctx context.Context, e ballots.Elections, ballot string) string {
 	if s, err := e.Status(ctx, ballots.BallotQuestion{Ballot: ballot}, nil); err == nil {
 		return s.First().String()
@@ -151,7 +151,7 @@ func EntriesOf(v *vault.Vault, ballot string) (ids []uuid.UUID, err error) {
 	return ids, nil
 }
 
-// Verified is what a revelation shows.
+// Verified is the content of a verified revelation.
 type Verified struct {
 	Status  string       `json:"status"`
 	Network ledger.Hash  `json:"network"`
@@ -160,12 +160,12 @@ type Verified struct {
 	Person  vault.Person `json:"person"`
 }
 
-// RevelationError says that a file does not reveal what it should.
+// RevelationError reports an invalid or mismatched revelation.
 type RevelationError struct{ Err error }
 
 func (e *RevelationError) Error() string { return e.Err.Error() }
 
-// Unwrap returns what is wrong with it.
+// Unwrap returns the underlying error.
 func (e *RevelationError) Unwrap() error { return e.Err }
 
 // Explain implements [problem.Explained].
@@ -176,8 +176,8 @@ func (e *RevelationError) Explain() *problem.Problem {
 	return problem.Because(problem.ClassBad, "bad-revelation", "ask whoever sent it to make the file again").Try(problem.RevealPerson)
 }
 
-// VerifyRevelation reads a revelation, and checks that it is of a published commitment. Without one
-// whoever reads it has to compare.
+// VerifyRevelation parses a revelation and checks it against the published commitment. If published
+// is nil, the caller must compare the commitment.
 func VerifyRevelation(in io.Reader, published *ledger.Hash) (Verified, error) {
 	raw, err := io.ReadAll(io.LimitReader(in, vault.MaxRevelation+1))
 	if err != nil {
@@ -193,8 +193,8 @@ func VerifyRevelation(in io.Reader, published *ledger.Hash) (Verified, error) {
 	return Verified{"verified", r.Network, r.ID, r.Commit, r.Person}, nil
 }
 
-// AdoptVault takes the people of an earlier network's vault over into this one's, and returns how many were not here. Both are opened by
-// the same key; without a vault here, one is made with it. Earlier is the data directory of the earlier network.
+// AdoptVault copies the people from the vault in an earlier network's data directory, and returns
+// how many were new. The same key must open both vaults. A missing vault is created with that key.
 func AdoptVault(ctx context.Context, data, earlier string, key vault.Key) (added int, err error) {
 	old, err := OpenVault(ctx, earlier, key)
 	if err != nil {

@@ -11,64 +11,64 @@ import (
 	"pyvnode/node/vault"
 )
 
-// FindingReason is why something of a file is wrong or doubtful.
+// FindingReason classifies a [Finding].
 type FindingReason string
 
 // The reasons of findings.
 const (
-	SamePerson   FindingReason = "same-person"   // name and birth date are another row's
-	SameName     FindingReason = "same-name"     // the name is another row's, and one of them has no birth date
-	SameNumber   FindingReason = "same-number"   // the member's number is another row's
-	SameVoter    FindingReason = "same-voter"    // the voter ID is another row's
-	NoName       FindingReason = "no-name"       // it is empty, or has no letter
-	BadDate      FindingReason = "bad-date"      // there is no such day, or it cannot be a birth date
+	SamePerson   FindingReason = "same-person"   // another row has the same name and birth date
+	SameName     FindingReason = "same-name"     // another row has the same name, and one of the two has no birth date
+	SameNumber   FindingReason = "same-number"   // another row has the same membership number
+	SameVoter    FindingReason = "same-voter"    // another row has the same voter ID
+	NoName       FindingReason = "no-name"       // the name is empty or has no letters
+	BadDate      FindingReason = "bad-date"      // an invalid or implausible birth date
 	UnclearDate  FindingReason = "unclear-date"  // day and month could be either way round
-	BadWeight    FindingReason = "bad-weight"    // it is no whole number from 1 to 1,000,000
-	UnknownDesk  FindingReason = "unknown-desk"  // it is neither the word for card nor the label of a desk
-	NoDesk       FindingReason = "no-desk"       // nothing says whether it is a card or a desk
-	BadEmail     FindingReason = "bad-email"     // it is no e-mail address
-	BadPhone     FindingReason = "bad-phone"     // it is no telephone number
-	BadKey       FindingReason = "bad-key"       // it is no public key of a card, or beside a desk
-	SameKey      FindingReason = "same-key"      // the public key is another row's
-	BadLanguage  FindingReason = "bad-language"  // there are no letters in it
-	BadVoter     FindingReason = "bad-voter"     // it cannot be a voter ID
+	BadWeight    FindingReason = "bad-weight"    // not a whole number from 1 to 1,000,000
+	UnknownDesk  FindingReason = "unknown-desk"  // neither a word for card nor a desk's label
+	NoDesk       FindingReason = "no-desk"       // the voting method is missing
+	BadEmail     FindingReason = "bad-email"     // not an e-mail address
+	BadPhone     FindingReason = "bad-phone"     // not a phone number
+	BadKey       FindingReason = "bad-key"       // not a card's public key, or given for a desk voter
+	SameKey      FindingReason = "same-key"      // another row has the same public key
+	BadLanguage  FindingReason = "bad-language"  // letters are not available in that language
+	BadVoter     FindingReason = "bad-voter"     // not a valid voter ID
 	BadText      FindingReason = "bad-text"      // too long, or with characters that do not print
 	Garbled      FindingReason = "garbled"       // characters were lost, or read in the wrong encoding
-	Formula      FindingReason = "formula"       // a formula, or what a spreadsheet shows of one that fails
+	Formula      FindingReason = "formula"       // a formula, or a formula's error value
 	Shortened    FindingReason = "shortened"     // the spreadsheet shows a long number as 4.9E+11
 	WrongCells   FindingReason = "wrong-cells"   // more or fewer cells than headings
-	BadQuotes    FindingReason = "bad-quotes"    // quotation marks where CSV does not have them
+	BadQuotes    FindingReason = "bad-quotes"    // misplaced quotation marks
 	LeftOut      FindingReason = "left-out"      // a column or line that is not read
-	TwiceHeading FindingReason = "twice-heading" // two columns are the same
-	Published    FindingReason = "published"     // it would stand in the ledger, for everybody
-	NoWeight     FindingReason = "no-weight"     // votes count by weight, and there is none
-	BadTotal     FindingReason = "bad-total"     // it is not the sum of the weights
-	NoPerson     FindingReason = "no-person"     // a total, a heading, a page number; it is left out
-	SeveralNames FindingReason = "several-names" // two people seem to stand in one row
+	TwiceHeading FindingReason = "twice-heading" // two columns have the same meaning
+	Published    FindingReason = "published"     // the value would be published in the ledger
+	NoWeight     FindingReason = "no-weight"     // votes are weighted, but the weight is missing
+	BadTotal     FindingReason = "bad-total"     // a total does not match the sum of the weights
+	NoPerson     FindingReason = "no-person"     // a total, heading or page number, which is skipped
+	SeveralNames FindingReason = "several-names" // the row seems to name two people
 	Gone         FindingReason = "gone"          // somebody who died or left
-	Hidden       FindingReason = "hidden"        // the spreadsheet does not show it
-	Alone        FindingReason = "alone"         // a name with nothing beside it, as headings of groups have
-	BadProxy     FindingReason = "bad-proxy"     // who is to hold the vote cannot
+	Hidden       FindingReason = "hidden"        // the row is hidden in the spreadsheet
+	Alone        FindingReason = "alone"         // a name with no other data, perhaps a group heading
+	BadProxy     FindingReason = "bad-proxy"     // the proxy holder is invalid
 )
 
-// Finding is something that is wrong or doubtful. What it quotes of the file stands in Cell and Examples
-// alone, see [Finding.Unquoted].
+// Finding is an error or a doubt about the file. Only Cell and Examples quote the file; see
+// [Finding.Unquoted].
 type Finding struct {
-	Line     int           `json:"line"`             // of the file, from 1; the first, if there are more
+	Line     int           `json:"line"`             // 1-based; the first line, if there are several
 	Column   string        `json:"column,omitempty"` // its letter; empty for the whole line
-	Field    Column        `json:"field,omitempty"`  // what the column is
-	Wrong    bool          `json:"wrong"`            // otherwise it is doubtful, and the row can be taken
+	Field    Column        `json:"field,omitempty"`  // the column's meaning
+	Wrong    bool          `json:"wrong"`            // an error; otherwise a doubt, and the row can be imported
 	Reason   FindingReason `json:"reason"`
 	Message  string        `json:"message"`
 	Hint     string        `json:"hint"`
-	Asks     bool          `json:"asks,omitempty"`     // it is doubtful, and waits for a yes
-	Cell     string        `json:"cell,omitempty"`     // what stands there, shortened
-	Examples []string      `json:"examples,omitempty"` // of what stands in the column
-	Lines    []int         `json:"lines,omitempty"`    // where the same was found, if that is more than one line; the first [MaxLines]
-	Rows     int           `json:"rows,omitempty"`     // how many lines those are in all
+	Asks     bool          `json:"asks,omitempty"`     // a doubt that needs confirmation
+	Cell     string        `json:"cell,omitempty"`     // the cell's content, truncated
+	Examples []string      `json:"examples,omitempty"` // sample cells from the column
+	Lines    []int         `json:"lines,omitempty"`    // the first [MaxLines] affected lines, if there are several
+	Rows     int           `json:"rows,omitempty"`     // the total number of affected lines
 }
 
-// Bounds of what a finding lists.
+// Limits on the content of a finding.
 const (
 	MaxLines  = 1000
 	shownCell = 60 // characters
@@ -97,13 +97,13 @@ func (f Finding) String() string {
 	return where
 }
 
-// Unquoted returns a finding without what it quotes, for whatever is not shown to the officer alone.
+// Unquoted returns the finding without quotations, for output that others than the officer may see.
 func (f Finding) Unquoted() Finding {
 	f.Cell, f.Examples = "", nil
 	return f
 }
 
-// In reports whether something was found in a line.
+// In reports whether the finding applies to a line.
 func (f Finding) In(line int) bool { return f.Line == line || slices.Contains(f.Lines, line) }
 
 // quoted returns a cell as findings show it.
@@ -120,13 +120,13 @@ func quoted(cell string) string {
 	return string(text)
 }
 
-// MaxFindings is how many findings are listed; the others are counted.
+// MaxFindings limits the findings that are listed. Further ones are only counted.
 const MaxFindings = 10_000
 
-// findings collects what is found. The same cause in several lines is one finding.
+// findings collects findings, merging those with the same cause.
 type findings struct {
 	list                   []Finding
-	at                     map[cause]int // in the list
+	at                     map[cause]int // index in list
 	wrong, doubtful, asked int
 }
 
@@ -174,7 +174,7 @@ func (f *findings) sorted() []Finding {
 	return f.list
 }
 
-// Letter returns the name of a column, from 0, as spreadsheets call it: A to Z, AA and so on.
+// Letter returns the spreadsheet name of a 0-based column: A to Z, AA and so on.
 func Letter(column int) string {
 	name := ""
 	for n := column + 1; n > 0; n = (n - 1) / 26 {

@@ -9,7 +9,7 @@ import (
 	"pyvnode/node/vault"
 )
 
-// ofOriginal makes a table of the voters of the original server's voters.pydb. The first voter stands on line 2.
+// ofOriginal converts the original server's voters.pydb to CSV. The first voter is on line 2.
 func ofOriginal(raw []byte) ([]byte, error) {
 	voters, err := desktop.Voters(raw)
 	if err != nil {

@@ -7,14 +7,13 @@ import (
 	"pyvnode/node/vault"
 )
 
-// givenVote is a cell that says who holds the vote of a row.
+// givenVote is a cell that names a row's proxy holder.
 type givenVote struct {
 	row  int
 	cell *cell
 }
 
-// findHolders finds out who votes for whom. Whoever holds a vote for somebody else has to be on the list too, and casts
-// their own.
+// findHolders resolves and validates the proxy holders, who must be on the list too.
 func (t *table) findHolders() {
 	if len(t.given) == 0 {
 		return

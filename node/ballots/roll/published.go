@@ -9,9 +9,10 @@ import (
 // maxExamples is how many cells a finding shows of a column.
 const maxExamples = 3
 
-// askVoterIDs asks before a column is published that was taken for voter IDs by its heading: members' numbers and
-// login names stand under such headings too, and would tell for ever who voted what. Nobody has to be asked about a
-// column that was said to be one, or about random IDs under the column's own name.
+// askVoterIDs asks for confirmation before publishing a column whose heading suggests voter IDs.
+// Such columns may hold membership numbers or login names, which would permanently link people to
+// their votes. It does not ask if the caller named the column, or if it holds UUIDs under the
+// heading uuid or nuuid.
 func (t *table) askVoterIDs() {
 	h := t.heading
 	at := slices.Index(h.columns, Voter)
@@ -39,7 +40,7 @@ func (t *table) askVoterIDs() {
 		Hint:    "agree only if it tells nobody who the voters are; otherwise leave the column out, and each voter gets a random number"})
 }
 
-// askWeights asks about voters without a weight where votes count by weight.
+// askWeights queries missing weights if votes are weighted.
 func (t *table) askWeights() {
 	if t.o.Weighing != ByWeight || !t.heading.has(Weight) {
 		return

@@ -15,22 +15,22 @@ import (
 	"pyvnode/node/vault"
 )
 
-// unclearDate is a birth date of which another row has to tell the order.
+// unclearDate is an ambiguous birth date, to be resolved by the other rows.
 type unclearDate struct {
-	row    int // among the rows
+	row    int // index in rows
 	column int
 	date   sheet.Date
 	text   string
 }
 
-// cell is a cell of a row, where it stands and what it is.
+// cell is a cell with its position and meaning.
 type cell struct {
 	t      *table
 	line   int
 	at     int
 	column Column
 	text   string
-	wrong  bool // something was found to be
+	wrong  bool // an error was reported for it
 }
 
 func (c *cell) report(wrong bool, reason FindingReason, message, hint string) {
@@ -83,7 +83,7 @@ func (t *table) readRow(line int, cells []string) {
 				c.reportQuestion(SeveralNames, "the name has several lines, and perhaps there are several people", "give each voter a line; agree only if it is one voter")
 			}
 			c.checkField()
-			texts[column] = strings.TrimSpace(texts[column] + " " + c.text) // a house number may stand in two
+			texts[column] = strings.TrimSpace(texts[column] + " " + c.text) // a house number may span two columns
 			named = named && !(c.wrong && column.ofName())
 		}
 	}
@@ -109,7 +109,7 @@ func (t *table) readRow(line int, cells []string) {
 			row.Person.Address = vault.Clean(row.Person.Address + " " + house)
 		}
 	}
-	if named { // otherwise it is said already what is wrong with it
+	if named { // otherwise an error was already reported
 		t.checkName(&row)
 	}
 	t.rows = append(t.rows, row)
@@ -118,7 +118,7 @@ func (t *table) readRow(line int, cells []string) {
 // rightCells reports whether a row has a cell for each heading, and nothing after them.
 func (t *table) rightCells(line int, cells []string) bool {
 	headings := len(t.heading.columns)
-	what := "a separator" // stands in a cell, or a line break
+	what := "a separator" // probably inside an unquoted cell
 	switch {
 	case len(cells) < headings:
 		what = "a line break"
@@ -135,8 +135,8 @@ func (c Column) ofName() bool {
 	return c == Name || c == First || c == Middle || c == Last || c == Last2
 }
 
-// fullName puts a name together that stands in several columns. Some lists have the whole name in one of
-// them, and the last name again in another.
+// fullName joins a name that is split over several columns. Some lists have the full name in one
+// column and repeat the last name in another.
 func fullName(texts map[Column]string) string {
 	first, last := texts[First], texts[Last]
 	if n := len(first) - len(last); n > 1 && first[n-1] == ' ' && strings.EqualFold(first[n:], last) {
@@ -145,7 +145,7 @@ func fullName(texts map[Column]string) string {
 	return vault.Clean(strings.Join([]string{first, texts[Middle], last, texts[Last2]}, " "))
 }
 
-// fillDesk sets where somebody votes if the row does not say so.
+// fillDesk normalises a row's voting method, and reports an error if it has none.
 func (t *table) fillDesk(row *Row, placed bool) {
 	if !placed && t.o.Otherwise == "" && t.heading.has(At) {
 		t.add(Finding{Line: row.Line, Column: Letter(slices.Index(t.heading.columns, At)), Field: At, Wrong: true, Reason: NoDesk,
@@ -173,26 +173,27 @@ func (t *table) checkName(row *Row) {
 }
 
 var (
-	// fails is what spreadsheets show of a formula that fails, or of a column that is too narrow.
+	// fails matches a formula's error value, or the hashes shown in a column that is too narrow.
 	fails = sheet.Pattern(`^#(?:[A-ZÀ-Ü/0-9]+[!?]|N/A|NV|#+)$`)
-	// noCents are decimals that a spreadsheet shows of a whole number.
+	// noCents matches zero decimals after a whole number.
 	noCents = sheet.Pattern(`[.,]00?$`)
-	// grouped is a number whose thousands are parted by what parts no decimals; thousands can be read in two ways.
+	// grouped matches a number with unambiguous thousands separators, and thousands one whose
+	// separators could be decimal marks.
 	grouped   = sheet.Pattern(`^\d{1,3}(?:[ '’]\d{3})+$`)
 	thousands = sheet.Pattern(`^\d{1,3}(?:[.,]\d{3})+$`)
-	// pointed is a whole number as programs write it that take it for another.
+	// pointed matches a whole number written as a float.
 	pointed = sheet.Pattern(`^\d+\.0$`)
-	// short is how they show long numbers.
+	// short matches a long number in scientific notation.
 	short = sheet.Pattern(`^\d(?:[.,]\d+)?E\+?\d+$`)
-	// twice is what UTF-8 becomes that was read as Windows-1252 or Latin-1.
+	// twice matches UTF-8 that was misread as Windows-1252 or Latin-1.
 	twice = sheet.Pattern("[ÂÃ][\u0080-\u00bf]|â€|[ØÙ][\u0080-\u00bf\u0152-\u0192\u2013-\u203a\u20ac]")
 )
 
-// unseen are characters that spreadsheets and keyboards leave in cells, and that say nothing.
+// unseen removes invisible characters that spreadsheets and keyboards leave in cells.
 var unseen = strings.NewReplacer("\ufeff", "", "\u200e", "", "\u200f", "", "\u061c", "", "\u00ad", "", "\u200b", "", "\u202a", "", "\u202b", "", "\u202c", "",
 	"\u2066", "", "\u2067", "", "\u2068", "", "\u2069", "")
 
-// setText takes the text of a cell, and reports whether there is any that can be used.
+// setText cleans and stores a cell's text, and reports whether it is usable.
 func (c *cell) setText(text string) bool {
 	if len(text) > MaxCell {
 		c.report(true, BadText, fmt.Sprintf("the cell is longer than %d bytes", MaxCell), "perhaps a quotation mark before it is not closed")
@@ -260,7 +261,7 @@ func (c *cell) checkField() {
 // maxVoter is how long a voter ID may be, in bytes.
 const maxVoter = 64
 
-// born reads a birth date; it is empty if the date cannot be read, or not yet.
+// born parses a birth date. It returns "" if the date is invalid or still ambiguous.
 func (c *cell) born(row int) string {
 	d, bad := sheet.ReadDate(vault.ASCIIDigits(c.text))
 	if bad != "" {
@@ -290,7 +291,7 @@ func (c *cell) checkBorn(d sheet.Date) {
 	}
 }
 
-// settleDates gives dates that could be read in two ways the order of those that cannot.
+// settleDates resolves ambiguous dates using the order of the unambiguous ones.
 func (t *table) settleDates() {
 	day, month := t.told[DayFirst], t.told[MonthFirst]
 	order := DayFirst
@@ -300,7 +301,7 @@ func (t *table) settleDates() {
 	for n, u := range t.unclear {
 		row := &t.rows[u.row]
 		c := &cell{t: t, line: row.Line, at: u.column, column: Born}
-		if (day == 0) == (month == 0) { // none tells, or they contradict each other
+		if (day == 0) == (month == 0) { // no date shows the order, or they conflict
 			t.add(Finding{Line: row.Line, Column: Letter(u.column), Field: Born, Wrong: true, Reason: UnclearDate, Examples: []string{u.text},
 				Message: "day and month of this date could be either way round", Hint: "write the dates as YYYY-MM-DD, or say whether the day or the month is first"})
 			continue
@@ -315,7 +316,7 @@ func (t *table) settleDates() {
 	}
 }
 
-// weight reads a weight; 1 if it is none.
+// weight parses a weight. It returns 1 if the weight is invalid.
 func (c *cell) weight() int64 {
 	text := vault.ASCIIDigits(c.text)
 	switch {
@@ -333,7 +334,7 @@ func (c *cell) weight() int64 {
 	return n
 }
 
-// language reads in which language somebody gets a letter.
+// language parses the language of a voter's letter.
 func (c *cell) language() language.Tag {
 	tag, ok := locale.Find(c.text)
 	if !ok {
@@ -351,10 +352,11 @@ func (c *cell) key() election.CardKey {
 	return key
 }
 
-// ownKey is what pyvnode writes of voters who made a card themselves. That card is of one ballot.
+// ownKey is how pyvnode's own files mark voters who generated their card. Such a card is valid for
+// one ballot only.
 const ownKey = "own key"
 
-// desk reads where somebody votes.
+// desk parses a voting method.
 func (c *cell) desk() string {
 	key := headingKey(c.text)
 	label, ok := c.t.desks[key]
@@ -364,7 +366,7 @@ func (c *cell) desk() string {
 	return label
 }
 
-// deskChoices lists what can be in the column that says how somebody votes.
+// deskChoices returns a hint that lists the valid voting methods.
 func (t *table) deskChoices() string {
 	const shown = 20
 	switch n := len(t.o.Desks); {
@@ -376,7 +378,7 @@ func (t *table) deskChoices() string {
 	return "write " + Card + " or the label of a desk: " + strings.Join(t.o.Desks, ", ")
 }
 
-// findSame looks for people, numbers and voter IDs that stand there twice.
+// findSame looks for duplicate people, numbers, keys and voter IDs.
 func (t *table) findSame() {
 	people, dated, undated := map[string]int{}, map[string]int{}, map[string]int{}
 	numbers, voters, keys := map[string]int{}, map[string]int{}, map[string]int{}
@@ -439,7 +441,8 @@ func (t *table) findSame() {
 	}
 }
 
-// firstLine notes a line for a key, and returns the one that was noted before, or 0.
+// firstLine returns the line on which key first appeared. For a new key, it records line and
+// returns 0.
 func firstLine(lines map[string]int, key string, line int) int {
 	if other := lines[key]; other > 0 {
 		return other

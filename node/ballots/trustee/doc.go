@@ -1,24 +1,25 @@
-// Package trustee lets a node do what its party owes a secret ballot as one of its trustees: make the
-// ballot's key together with the others, and open the count. Package ledger/sealed/ceremony has the rules.
+// Package trustee performs a node's duties as a trustee of a secret ballot: distributed key
+// generation (DKG) and threshold decryption of the tally. The rules are in package
+// ledger/sealed/ceremony.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// The trustee's officer accepts once. That makes a [Secret], from which all follows that the trustee says.
-// The node then goes on by itself ([Run]): it deals, says that it is ready or complains, names the sum of the
-// votes once the close is confirmed, and gives its share of that sum once enough trustees have named it.
-// [Next] decides what comes next. It asks the ledger alone, so it does not matter where a node stopped, and
-// nothing is said twice.
+// The trustee's officer accepts once. That creates a [Secret], from which all the trustee's
+// messages are derived. The node then continues automatically ([Run]): it deals, declares itself
+// ready or complains, names the encrypted sum once the close is confirmed, and publishes its
+// partial decryption once enough trustees have named that sum. [Next] chooses the next step from
+// the ledger alone, so a node can stop at any point and never repeats a message.
 //
-// # One sum, ever
+// # Only one sum is decrypted
 //
-// Two sums that differ by one vote show that vote. So a trustee gives a share of one sum only. The secret's
-// file says which one, durably, before the share is made; and what the trustee's log says counts as well,
-// because the file may come from an older copy.
+// Two sums that differ by one vote reveal that vote, so a trustee partially decrypts only one sum.
+// The sum is recorded durably in the secret's file before the partial decryption is computed. The
+// trustee's log is checked too, because the file may have been restored from an older copy.
 //
 // # Files
 //
-//	secrets.go   what a trustee keeps of each ballot
-//	next.go      what it says next
+//	secrets.go   a trustee's secret for each ballot
+//	next.go      choosing and building its next message
 //	exposure.go  when the totals could reveal votes, so that its officer decides
-//	run.go       saying it
+//	run.go       the loop that publishes the messages
 package trustee

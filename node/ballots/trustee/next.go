@@ -14,25 +14,26 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// Seen is how far the trustees of a ballot are, as far as a node has seen.
+// Seen is a node's view of the trustees' progress in a ballot.
 type Seen struct {
 	Key    *ceremony.KeyState
-	Said   *ceremony.Held // all that is said for trustees
-	Counts []Count        // of what could be opened
+	Said   *ceremony.Held // all trustee messages
+	Counts []Count        // the sums that could be decrypted
 }
 
-// Count is a sum that could be opened, and how far that is.
+// Count is an encrypted sum and the progress of its decryption.
 type Count struct {
 	Sum       ledger.Hash
 	Votes     int
-	Confirmed bool // the close whose sum it is
+	Confirmed bool // the close that defines the sum is confirmed
 	Exposure  Exposure
 	Opening   *ceremony.CountState
 
 	sum *sealed.Sum
 }
 
-// CountOf returns the count of a result; nil before a sealed ballot was opened, or if it is none.
+// CountOf returns the encrypted sum of a result. It returns nil unless the ballot is secret and has
+// been opened for voting.
 func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, confirmed bool) (*Count, error) {
 	if r.Sealed == nil || r.Sealed.Opening == nil {
 		return nil, nil
@@ -62,14 +63,14 @@ func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, co
 // ByNodes reports whether trustees' nodes name the sum by themselves. Otherwise their officers decide.
 func (c *Count) ByNodes() bool { return c.Confirmed && !c.Exposure.Any() }
 
-// Step is what a trustee says next. Of a sum it names which one.
+// Step is a trustee's next message. Count is set if the message concerns a sum.
 type Step struct {
-	Action election.Action // empty if it says nothing now
+	Action election.Action // empty if nothing is due
 	Count  *Count
 }
 
-// Next returns what a trustee says next by itself. What its officer has to decide is not among it: whether it
-// is a trustee at all, and whether a sum with an [Exposure] is opened, or one without a confirmed close.
+// Next returns the step that a trustee's node takes automatically. It excludes the officer's
+// decisions: accepting the role, and decrypting a sum that has an [Exposure] or no confirmed close.
 func Next(seen *Seen, secret *Secret) Step {
 	key, own := seen.Key, said{seen.Said.Records, secret.Trustee}
 	switch key.Stage {
@@ -87,7 +88,7 @@ func Next(seen *Seen, secret *Secret) Step {
 	return Step{}
 }
 
-// opens returns what the trustee says for the count.
+// opens returns the trustee's next step in decryption.
 func (own said) opens(counts []Count, secret *Secret) Step {
 	for i := range counts {
 		c := &counts[i]
@@ -104,8 +105,8 @@ func (own said) opens(counts []Count, secret *Secret) Step {
 	return Step{}
 }
 
-// said is what stands in a trustee's own log, whatever it is worth. What was said once in answer to the same is
-// not said again, even if it does not count: it would not count the next time either.
+// sentMessages are the messages in a trustee's own log, valid or not. A response to the same input
+// is never repeated: if it was invalid, it would be invalid again.
 type said struct {
 	records []ceremony.Record
 	trustee int
@@ -145,8 +146,8 @@ func (own said) named() bool {
 	})
 }
 
-// mayGive reports whether the trustee may give a share of a sum: it has given none. One that was interrupted
-// before it was written is given again.
+// mayGive reports whether the trustee may publish a partial decryption of sum: it must not have
+// published any. An attempt that was interrupted before the write can be repeated.
 func (own said) mayGive(sum ledger.Hash, secret *Secret) bool {
 	return (secret.Sum.IsZero() || secret.Sum == sum) && !own.any(func(says ceremony.Statement) bool {
 		_, ok := says.(ceremony.Share)
@@ -154,7 +155,8 @@ func (own said) mayGive(sum ledger.Hash, secret *Secret) bool {
 	})
 }
 
-// Gave returns the sum of which a trustee gave a share, as its secret and its log say; zero if it gave none.
+// Gave returns the sum that the trustee has partially decrypted according to its secret or its log,
+// or zero.
 func (s *Secret) Gave(held *ceremony.Held) ledger.Hash {
 	if !s.Sum.IsZero() {
 		return s.Sum
@@ -178,7 +180,7 @@ func (s *Secret) Named(held *ceremony.Held) (sum ledger.Hash) {
 	return sum
 }
 
-// ErrOtherSecret says that a secret does not belong to what its trustee offered.
+// ErrOtherSecret reports that a secret does not match its trustee's offer.
 var ErrOtherSecret = errors.New("the secret kept here is not the one from which this trustee's offer was made")
 
 // Offer makes the offer of a trustee.
@@ -203,7 +205,8 @@ func (s *Secret) Fits(in *ceremony.Ballot, offered *sealed.Offer) error {
 	return err
 }
 
-// Say makes what a step says. For a share the secret must note its sum before; see [Secrets.Give].
+// Say builds the message for a step. Before a partial decryption, the sum must be recorded with
+// [Secrets.Give].
 func (s *Secret) Say(step Step, in *ceremony.Ballot, key *ceremony.KeyState) (ceremony.Statement, error) {
 	if step.Action == election.ActionCountSum {
 		return ceremony.NamedSum{Sum: step.Count.Sum}, nil

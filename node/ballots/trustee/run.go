@@ -16,28 +16,28 @@ import (
 	"pyvnode/ledger/sealed/ceremony"
 )
 
-// Options are the options of [Run].
+// Options configures [Run].
 type Options struct {
 	Secrets   *Secrets
 	Elections *livetally.Elections
 	Own       ledger.Origin
-	// Write writes a record of a kind into this node's log. The entry cites some logs, each at a sequence
-	// number or a later one.
+	// Write appends a record to this node's log. The entry cites each log in cite at the given
+	// sequence number or later.
 	Write func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error
-	// MaySign says why this node may not sign, and nil if it may. Before it knows its own log to the end, it does
-	// not know what it has said.
+	// MaySign returns an error if this node may not sign yet, for example because it has not
+	// recovered the end of its own log.
 	MaySign func() error
-	// Again is how long it takes until something is tried again, and until a secret is noticed that another process
-	// put here; 0 means [DefaultAgain].
+	// Again is the interval for retrying, and for noticing secrets added by another process; 0
+	// means [DefaultAgain].
 	Again  time.Duration
 	Logger *slog.Logger
 }
 
-// DefaultAgain is how long a trustee's node waits before it tries something again.
+// DefaultAgain is the default retry interval.
 const DefaultAgain = 10 * time.Second
 
-// Run says what this node owes as a trustee, until ctx ends. As long as it keeps no secret of a ballot, it
-// does nothing but look for one.
+// Run performs this node's trustee duties until ctx is done. While it has no secrets, it only
+// watches for one.
 func Run(ctx context.Context, o Options) {
 	if o.Again == 0 {
 		o.Again = DefaultAgain
@@ -48,7 +48,7 @@ func Run(ctx context.Context, o Options) {
 	for {
 		kept, changed := o.Secrets.Changed(), o.Elections.Changed()
 		if waits := r.turn(ctx); !waits {
-			changed = nil // which costs something with every entry
+			changed = nil // avoid waking for every entry
 		}
 		select {
 		case <-kept:
@@ -60,14 +60,14 @@ func Run(ctx context.Context, o Options) {
 	}
 }
 
-// running is what [Run] remembers from turn to turn.
+// runner holds the state of [Run] between turns.
 type running struct {
 	Options
-	over map[record.ContentID]bool   // ballots in which nothing will be owed any more
-	told map[record.ContentID]string // what was said in the log last
+	over map[record.ContentID]bool   // ballots that need no more work
+	told map[record.ContentID]string // the last error logged for each ballot
 }
 
-// turn says what is due, and reports whether there is a ballot in which something can become due.
+// turn publishes the messages that are due, and reports whether any ballot may need more later.
 func (r *running) turn(ctx context.Context) (waits bool) {
 	ballots, err := r.Secrets.Ballots()
 	if err != nil {
@@ -88,7 +88,7 @@ func (r *running) turn(ctx context.Context) (waits bool) {
 	return waits
 }
 
-// logFailure writes into the log why something could not be done, once as long as that stays so.
+// logFailure logs an error, unless it repeats the ballot's previous one.
 func (r *running) logFailure(id record.ContentID, err error) {
 	var text string
 	if err != nil {
@@ -100,7 +100,7 @@ func (r *running) logFailure(id record.ContentID, err error) {
 	r.told[id] = text
 }
 
-// ballot says what is due in one ballot.
+// ballot publishes the messages that are due in one ballot.
 func (r *running) ballot(ctx context.Context, id record.ContentID) error {
 	for {
 		secret, err := r.Secrets.Of(id)
@@ -110,8 +110,8 @@ func (r *running) ballot(ctx context.Context, id record.ContentID) error {
 		if _, step, _, err := r.nextStep(ctx, secret); err != nil || step.Action == "" {
 			return err
 		}
-		// What is owed is found out once more, from all that the store holds. If this node may sign before that, its
-		// own log is there to the end: then it says nothing twice, also if it was put back from an old copy.
+		// Recompute the step from everything in the store. Once MaySign succeeds, the node's own
+		// log is complete, so it repeats no message even after being restored from an old backup.
 		if err := r.MaySign(); err != nil {
 			return err
 		}
@@ -141,10 +141,10 @@ func (r *running) ballot(ctx context.Context, id record.ContentID) error {
 	}
 }
 
-// nextStep finds out what this node says next in a ballot.
+// nextStep determines this node's next step in a ballot.
 func (r *running) nextStep(ctx context.Context, secret *Secret) (*election.Definition, Step, *Seen, error) {
 	def, err := r.Elections.Definition(ctx, secret.Ballot)
-	if errors.As(err, new(*election.UnknownBallotError)) { // its definition is on its way
+	if errors.As(err, new(*election.UnknownBallotError)) { // the definition has not arrived yet
 		return nil, Step{}, nil, nil
 	}
 	if err != nil {
@@ -164,7 +164,7 @@ func (r *running) nextStep(ctx context.Context, secret *Secret) (*election.Defin
 	return def, Next(seen, secret), seen, nil
 }
 
-// Look finds out how far the trustees of a ballot are.
+// Look loads the trustees' progress in a ballot.
 func Look(ctx context.Context, e *livetally.Elections, secret *Secret) (*Seen, error) {
 	seen := new(Seen)
 	var err error
@@ -184,7 +184,7 @@ func Look(ctx context.Context, e *livetally.Elections, secret *Secret) (*Seen, e
 	}
 	for _, at := range places {
 		r, err := e.CountAt(ctx, secret.Ballot, at, nil)
-		if errors.As(err, new(*livetally.NotFoundError)) { // a fork of the registrar's log took it away
+		if errors.As(err, new(*livetally.NotFoundError)) { // removed by a fork of the registrar's log
 			continue
 		}
 		if err != nil {

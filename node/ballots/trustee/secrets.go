@@ -21,7 +21,8 @@ import (
 	"pyvnode/ledger/sealed"
 )
 
-// Dir is where a data directory has the secrets: a file for each ballot. No backup has them.
+// Dir is the subdirectory of the data directory that holds one secret per ballot. Backups exclude
+// it.
 const Dir = "trustees"
 
 const (
@@ -31,27 +32,29 @@ const (
 	version  = 1
 )
 
-// Secret is what a trustee keeps of a ballot. Whoever has those of enough trustees can read every vote.
+// Secret is a trustee's private state for a ballot. Anyone with a threshold of secrets can decrypt
+// every vote.
 type Secret struct {
 	Network ledger.Hash
 	Ballot  record.ContentID
 	Trustee int // its number in the ballot's definition, from 1
 	Seed    sealed.TrusteeSeed
-	// Sum is the one of which a share was given, or is about to be; zero before.
+	// Sum is the sum that the trustee has partially decrypted, or is about to. It is zero until
+	// then.
 	Sum ledger.Hash
-	// Counted is the entry whose past has the votes that the trustee's officer decided to open, if that is no
-	// close; nil without such a decision.
+	// Counted is the entry as of which the officer approved decryption, if that is not a close.
+	// Otherwise it is nil.
 	Counted *election.Place
 }
 
-// New draws a secret.
+// New generates a random secret.
 func New(network ledger.Hash, ballot record.ContentID, number int) *Secret {
 	s := &Secret{Network: network, Ballot: ballot, Trustee: number}
 	_, _ = rand.Read(s.Seed[:]) // never fails
 	return s
 }
 
-// secretFile is a secret as its file has it.
+// secretFile is the file format of a secret.
 type secretFile struct {
 	Version int              `json:"version"`
 	About   string           `json:"about"` // for whoever finds the file
@@ -71,13 +74,13 @@ type countedPlace struct {
 
 const about = "A trustee's secret of a ballot. Show it to nobody. With it a lost node of the trustee is replaced; destroy it when the count is final."
 
-// Bytes returns the secret as its file has it.
+// Bytes encodes the secret in its file format.
 func (s *Secret) Bytes() ([]byte, error) {
 	raw, err := json.MarshalIndent(&secretFile{version, about, s.Network, s.Ballot, s.Trustee, hex.EncodeToString(s.Seed[:]), s.Sum, (*countedPlace)(s.Counted)}, "", "  ")
 	return append(raw, '\n'), err
 }
 
-// Parse reads what [Secret.Bytes] returns. Its errors show nothing of it.
+// Parse decodes the output of [Secret.Bytes]. Its errors never quote the input.
 func Parse(raw []byte) (*Secret, error) {
 	f := new(secretFile)
 	if err := json.Unmarshal(raw, f); err != nil {
@@ -106,7 +109,7 @@ func ReadFile(path string) (*Secret, error) {
 	return s, nil
 }
 
-// Secrets are those that a node keeps. Several processes may use them at a time.
+// Secrets is a node's store of trustee secrets. It is safe for use by several processes.
 type Secrets struct {
 	dir string
 
@@ -119,7 +122,7 @@ func In(data string) *Secrets {
 	return &Secrets{dir: filepath.Join(data, Dir), changed: make(chan struct{})}
 }
 
-// Changed returns a channel that is closed when this process keeps another secret.
+// Changed returns a channel that is closed when this process next writes a secret.
 func (s *Secrets) Changed() <-chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -130,7 +133,7 @@ func (s *Secrets) file(ballot record.ContentID) string {
 	return filepath.Join(s.dir, ballot.String()+suffix)
 }
 
-// Ballots returns the ballots of which there is a secret, in the order of their IDs.
+// Ballots returns the sorted IDs of the ballots that have a secret.
 func (s *Secrets) Ballots() (ballots []record.ContentID, err error) {
 	there, err := os.ReadDir(s.dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -163,7 +166,7 @@ func (s *Secrets) Of(ballot record.ContentID) (*Secret, error) {
 	return secret, nil
 }
 
-// locked does something while nobody else changes a secret.
+// locked runs do while holding the directory's lock.
 func (s *Secrets) locked(ctx context.Context, do func() error) (err error) {
 	if err := durable.MkdirAll(s.dir); err != nil {
 		return err
@@ -176,7 +179,7 @@ func (s *Secrets) locked(ctx context.Context, do func() error) (err error) {
 	return do()
 }
 
-// Keep keeps a new secret durably. If there is one of the ballot already the error wraps [fs.ErrExist].
+// Keep stores a new secret durably. If the ballot already has one, the error wraps [fs.ErrExist].
 func (s *Secrets) Keep(ctx context.Context, secret *Secret) error {
 	return s.locked(ctx, func() error {
 		if _, err := os.Lstat(s.file(secret.Ballot)); !errors.Is(err, fs.ErrNotExist) {
@@ -204,15 +207,15 @@ func (s *Secrets) write(secret *Secret) error {
 	return nil
 }
 
-// OtherSumError says that a trustee gave a share of one sum, and was asked for one of another.
+// OtherSumError reports an attempt to partially decrypt a second sum.
 type OtherSumError struct{ Gave, Asked ledger.Hash }
 
 func (e *OtherSumError) Error() string {
 	return fmt.Sprintf("this trustee gave its share of the sum %s, and gives none of %s: two sums could show how one person voted", e.Gave.Beside(e.Asked), e.Asked.Beside(e.Gave))
 }
 
-// Give notes durably that a share of a sum is given, and returns the secret for it. Of another sum than the
-// first the error is an [*OtherSumError].
+// Give durably records that sum is being partially decrypted, and returns the secret. If a
+// different sum was recorded, the error is an [*OtherSumError].
 func (s *Secrets) Give(ctx context.Context, ballot record.ContentID, sum ledger.Hash) (secret *Secret, err error) {
 	err = s.locked(ctx, func() error {
 		if secret, err = s.Of(ballot); err != nil {
@@ -233,8 +236,7 @@ func (s *Secrets) Give(ctx context.Context, ballot record.ContentID, sum ledger.
 	return secret, nil
 }
 
-// Decide notes up to which entry the officer had the votes counted that are to be opened, if that is no close;
-// nil if it is.
+// Decide records the entry as of which the officer approved decryption; nil means the close.
 func (s *Secrets) Decide(ctx context.Context, ballot record.ContentID, counted *election.Place) error {
 	return s.locked(ctx, func() error {
 		secret, err := s.Of(ballot)
@@ -249,8 +251,8 @@ func (s *Secrets) Decide(ctx context.Context, ballot record.ContentID, counted *
 	})
 }
 
-// Forget destroys the secret of a ballot, after it was overwritten. A disk that writes elsewhere, or a copy of
-// the file, may still have it.
+// Forget overwrites and deletes a ballot's secret. It may survive in copies of the file, or on
+// storage that relocates writes.
 func (s *Secrets) Forget(ctx context.Context, ballot record.ContentID) error {
 	return s.locked(ctx, func() error {
 		f, err := os.OpenFile(s.file(ballot), os.O_WRONLY, 0)

@@ -36,7 +36,7 @@ func (c *console) administrationRoutes() []web.Route {
 	}
 	for i := range routes {
 		routes[i].Needs = users.Admin
-		// Each of these can give somebody an account with which to take the node's key.
+		// Each of these can create an account that could then take the node's key.
 		routes[i].Reauth = strings.HasPrefix(routes[i].Pattern, "POST /administration/users")
 	}
 	return routes
@@ -48,12 +48,12 @@ type administrationData struct {
 	Sessions []shownSession
 	Roles    []string
 	Journal  []journal.Entry // the newest first
-	Damaged  int             // lines of the journal that cannot be read
+	Damaged  int             // unreadable journal lines
 	Settings []settings.Value
-	Files    bool   // original clients can keep files here
-	Public   string // address of the pages for everybody; empty if there are none
-	Fixed    bool   // whoever runs this machine has decided on them
-	// Casting is the address of the page on which cards vote, or one that it could have; CastingOn says which.
+	Files    bool   // the node stores files for original clients
+	Public   string // URL of the public pages; empty if they are off
+	Fixed    bool   // the operator configured them outside the console
+	// Casting is the casting page's URL if CastingOn is set, and a suggested URL otherwise.
 	Casting                 string
 	CastingOn, CastingFixed bool
 }
@@ -126,7 +126,7 @@ func grantableRoles() []string {
 	return slices.DeleteFunc(users.RoleNames(), func(name string) bool { return name == users.Pusher.String() })
 }
 
-// addUser adds a user, who then still needs a second factor.
+// addUser adds a user, who still has to enrol in TOTP.
 func (c *console) addUser(x *web.Exchange) error {
 	name, password := x.PostFormValue("name"), x.PostFormValue("password")
 	if err := users.CheckWebPassword(password); err != nil {
@@ -215,7 +215,7 @@ func (c *console) changeUser(x *web.Exchange, what, name, detail string, change 
 	}
 	now, err := c.users.User(x.Context(), name)
 	switch {
-	case errors.Is(err, users.ErrNoUser): // he was deleted
+	case errors.Is(err, users.ErrNoUser): // the user was deleted
 		return nil
 	case err != nil || now.Name != x.User.Name:
 		return err

@@ -218,9 +218,9 @@ func (c *console) apiSearch(x *web.Exchange) error {
 	return x.SendJSON(is)
 }
 
-// searchFor says what to search for.
+// searchFor is a search request.
 type searchFor struct {
-	Text string `json:"text"`           // in any part of a record's payload; capital letters do not matter
+	Text string `json:"text"`           // matched anywhere in a record's payload, ignoring case
 	Kind string `json:"kind,omitempty"` // only records of this kind
 }
 
@@ -241,10 +241,10 @@ func (c *console) apiStopSearch(x *web.Exchange) error {
 	return c.apiSearch(x)
 }
 
-// auditing is the last audit, and the one that is under way.
+// auditState holds the last audit and the one in progress.
 type auditing struct {
 	Last *health.Audited  `json:"last"` // null if there was none
-	Run  *health.AuditRun `json:"run"`  // likewise
+	Run  *health.AuditRun `json:"run"`  // null if none is running
 }
 
 func (c *console) apiAudit(x *web.Exchange) error { return c.sendAuditState(x, http.StatusOK) }
@@ -283,7 +283,7 @@ func (c *console) apiStopAudit(x *web.Exchange) error {
 type apiUser struct {
 	Name     string   `json:"name"`
 	Roles    []string `json:"roles"`
-	Enrolled bool     `json:"enrolled"` // has a second factor
+	Enrolled bool     `json:"enrolled"` // enrolled in TOTP
 	Disabled bool     `json:"disabled"`
 }
 
@@ -299,7 +299,7 @@ func (c *console) apiUsers(x *web.Exchange) error {
 	return x.SendRows(all)
 }
 
-// elections answers about ballots, and acts in them for the user.
+// elections returns the elections service, acting as the request's user.
 func (c *console) elections(x *web.Exchange) ballots.Elections {
 	x.AllowMoreTime()
 	return c.Node.Elections(c.writer(x))
@@ -392,10 +392,10 @@ func (c *console) apiBallotEvents(x *web.Exchange) error {
 // journalRows are lines of the journal, the newest first.
 type journalRows struct {
 	web.Rows[journal.Entry]
-	Damaged int `json:"damaged,omitempty"` // lines among them that cannot be read
+	Damaged int `json:"damaged,omitempty"` // unreadable lines on this page
 }
 
-// apiJournal pages by the numbers of lines, which never change.
+// apiJournal uses line numbers as cursors, because they never change.
 func (c *console) apiJournal(x *web.Exchange) error {
 	p, err := x.ReadPaging()
 	if err != nil {

@@ -13,7 +13,7 @@ type auditData struct {
 	Status *health.Status
 	Last   *health.Audited // nil if there was none
 	Broken string          // why the last result cannot be read
-	Saves  bool            // the user may save all records
+	Saves  bool            // the user may download all records
 }
 
 func (c *console) showAudit(x *web.Exchange) error {

@@ -38,12 +38,12 @@ func (c *console) backupRoutes() []web.Route {
 }
 
 const (
-	// backupDir and uploadDir are directories below the node's: of a backup that is taken away, and of one that is brought.
-	// Nobody can read the secrets in them without the passphrase.
+	// backupDir and uploadDir are subdirectories of the data directory, for a backup to download
+	// and an uploaded one. The secrets in them are encrypted with the passphrase.
 	backupDir, uploadDir = "backup-to-save", "backup-to-restore"
 	// backupJob and restoreJob name the jobs.
 	backupJob, restoreJob = "backup", "restore"
-	// minPassphrase is how many characters the passphrase of a backup has at least.
+	// minPassphrase is the minimum length of a backup's passphrase.
 	minPassphrase = users.MinWebPassword
 )
 
@@ -51,10 +51,10 @@ const (
 type backupData struct {
 	Backups *health.Backups // nil if there never was one
 	Job     *job
-	Ready   time.Time // when the backup was made that can be saved; zero if there is none
-	Daily   string    // directory of the node's own backups
-	Fixed   bool      // that is in the settings of whoever runs this machine
-	Key     string    // opens the daily backups: shown once
+	Ready   time.Time // creation time of the backup that is ready to download; zero if there is none
+	Daily   string    // directory of the automatic backups
+	Fixed   bool      // the operator configured that outside the console
+	Key     string    // the key that decrypts the daily backups; shown once
 	Problem *problem.Problem
 }
 
@@ -88,13 +88,13 @@ func (c *console) followBackup(x *web.Exchange) error {
 	return c.followParts(x, "backup", c.readBackup, "progress")
 }
 
-// proveFactor asks for a code of the second factor. Whoever can open a backup has the node's key, for which a session that
-// somebody left open is not enough.
+// proveFactor verifies a TOTP code. A backup contains the node's key, so an unattended session must
+// not be enough to get one.
 func (c *console) proveFactor(x *web.Exchange) error {
 	return c.users.VerifyCode(x.Context(), x.User.Name, strings.TrimSpace(x.PostFormValue("code")), x.From)
 }
 
-// makeBackup makes a backup to be saved on the user's own machine.
+// makeBackup creates a backup for the user to download.
 func (c *console) makeBackup(x *web.Exchange) error {
 	passphrase := x.PostFormValue("passphrase")
 	switch {
@@ -141,7 +141,8 @@ func (c *console) sendBackup(x *web.Exchange) error {
 	return os.RemoveAll(dir)
 }
 
-// backUpDaily has the node back itself up to another disk. The key that opens these backups is made here, and shown once.
+// backUpDaily enables daily backups to another disk. It generates their decryption key and shows it
+// once.
 func (c *console) backUpDaily(x *web.Exchange) error {
 	dir := strings.TrimSpace(x.PostFormValue("dir"))
 	if !filepath.IsAbs(dir) {
@@ -171,7 +172,7 @@ func (c *console) backUpDaily(x *web.Exchange) error {
 	return c.showBackupWith(x, nil, key.String())
 }
 
-// restoreBackup puts a backup in the place of this node, which must be new.
+// restoreBackup replaces this node, which must be new, with a backup.
 func (c *console) restoreBackup(x *web.Exchange) error {
 	if j := c.job(restoreJob); j != nil && !j.Over { // it may be reading an upload
 		return errJobRunning

@@ -15,11 +15,11 @@ import (
 	"pyvnode/node/web"
 )
 
-// ballotData is what all pages about a ballot need.
+// ballotData is the data shared by all pages about a ballot.
 type ballotData struct {
 	*ballots.BallotStatus
 	Here          string // name of the page
-	Officer, Desk bool   // what the user may do here
+	Officer, Desk bool   // the user's roles in this ballot
 	Node          ledger.Origin
 	names         map[ledger.Origin]string // see deskNames
 }
@@ -50,7 +50,7 @@ func (c *console) ballotNamed(x *web.Exchange, page, name string) (ballotData, e
 // Registers reports whether the user can register voters on this node.
 func (b ballotData) Registers() bool { return b.Officer && b.Is("registrar") }
 
-// VotingWays returns the ways in which people can vote: by card, and at each desk.
+// VotingWays returns the voting methods: card, and each desk.
 func (b ballotData) VotingWays() (all []string) {
 	if b.Definition.Voters != string(election.ByDesk) {
 		all = append(all, roll.Card)
@@ -63,7 +63,7 @@ func (b ballotData) VotingWays() (all []string) {
 	return all
 }
 
-// trusteeTexts are the moods and texts about trustees.
+// trusteeTexts maps a trustee's state to its mood and text key.
 var trusteeTexts = map[ballots.TrusteeState][2]string{
 	ballots.TrusteeAccepts:  {"todo", "ballot.trustee-accepts"},
 	ballots.TrusteeAccepted: {"good", "ballot.trustee-accepted"},
@@ -75,12 +75,12 @@ var trusteeTexts = map[ballots.TrusteeState][2]string{
 	ballots.TrusteeGuilty:   {"bad", "ballot.trustee-guilty"},
 }
 
-// TrusteeText returns the mood and the text about a trustee.
+// TrusteeText returns the mood and text key for a trustee.
 func (b ballotData) TrusteeText(t ballots.TrusteeStatus) [2]string {
 	return trusteeTexts[b.Sealed.StateOf(&t)]
 }
 
-// HasKeyPart reports whether this node has a part in the key of a secret ballot, or has lost it.
+// HasKeyPart reports whether this node has, or has lost, a key share of a secret ballot.
 func (b ballotData) HasKeyPart() bool {
 	return b.Officer && b.Sealed != nil && b.Sealed.Own() > 0 && b.Sealed.StateOf(&b.Sealed.Trustees[b.Sealed.Own()-1]) != ballots.TrusteeAccepts
 }
@@ -88,8 +88,8 @@ func (b ballotData) HasKeyPart() bool {
 // ballotPageData is what the page "ballot" shows.
 type ballotPageData struct {
 	ballotData
-	Job   *job   // that closes it
-	Entry string // up to which officers count if the registrar cannot close it: the one that somebody named, or the newest one here
+	Job   *job   // the job that closes the ballot
+	Entry string // the entry as of which to count without the registrar: one already named, or this node's newest
 }
 
 // WithoutRegistrar reports whether this party's officer can state a result that does not need the registrar.
@@ -102,7 +102,7 @@ func (b ballotData) Reschedules() bool {
 	return b.Registers() && (b.Phase == election.PhaseDefined || b.Phase == election.PhaseOpen)
 }
 
-// LocalEnd returns the planned end as browsers want it in a form, in the ballot's time zone or in UTC.
+// LocalEnd formats the planned end for a datetime-local input, in the ballot's time zone or UTC.
 func (b ballotData) LocalEnd() string {
 	if end := b.PlannedEnd(); b.Definition.Zone == "" && !end.IsZero() {
 		return localTime(end.UTC().Format(time.RFC3339))
@@ -143,12 +143,12 @@ func (c *console) followBallot(x *web.Exchange) error {
 
 // nextStep is a step that a ballot needs.
 type nextStep struct {
-	Text string // key
+	Text string // text key
 	Done bool
-	Path string // page of the step, below that of the ballot; empty if the user cannot do it now
+	Path string // the step's page, relative to the ballot's; empty if the user cannot do it now
 }
 
-// Steps returns what to do for a ballot on this node, in order.
+// Steps returns this node's checklist for the ballot.
 func (b ballotPageData) Steps() (steps []nextStep) {
 	add := func(text string, done, now bool, path string) {
 		if done || !now {

@@ -10,7 +10,7 @@ import (
 	"pyvnode/node/web"
 )
 
-// bookData is what all pages about a book need.
+// bookData is the data shared by all pages about a book.
 type bookData struct {
 	*books.BookBalance
 	Here string // name of the page
@@ -30,7 +30,7 @@ func (c *console) bookOf(x *web.Exchange, page string) (bookData, error) {
 type bookPageData struct {
 	bookData
 	Newest  []books.BookTransaction // the newest first
-	Waiting int                     // in the inbox
+	Waiting int                     // the number of items in the inbox
 }
 
 func (c *console) readBookPage(x *web.Exchange) (any, error) {
@@ -75,12 +75,12 @@ func (b bookData) BalancesOf(classes ...string) (some []books.FundBalance) {
 	return some
 }
 
-// Owed returns what is owed now, by account and fund.
+// Owed returns the non-zero liabilities and receivables, by account and fund.
 func (b bookData) Owed() []books.FundBalance {
 	return slices.DeleteFunc(b.BalancesOf("liability", "payable", "receivable"), func(f books.FundBalance) bool { return strings.Trim(f.Balance, "-0.") == "" })
 }
 
-// Steps returns what a new book still needs before anything can be booked.
+// Steps returns the setup checklist of a new book, or nil once it is complete.
 func (b bookData) Steps() []nextStep {
 	has := func(class book.Class) bool {
 		return slices.ContainsFunc(b.Accounts, func(a books.BookAccount) bool { return a.Class == class && !a.Retired })
@@ -97,7 +97,7 @@ func (b bookData) Steps() []nextStep {
 	return steps
 }
 
-// sendBookJournal answers with a book for another program: hledger unless the request says which.
+// sendBookJournal exports a book, by default in hledger's format.
 func (c *console) sendBookJournal(x *web.Exchange) error {
 	var all bytes.Buffer
 	q := x.URL.Query()
@@ -122,10 +122,10 @@ func (c *console) sendBookJournal(x *web.Exchange) error {
 	return x.SendFile("book.journal", "text/plain; charset=utf-8", all.Bytes())
 }
 
-// dailyForms is the group of forms whose buttons stand at the top of a book's page.
+// dailyForms is the group of forms shown at the top of a book's page.
 const dailyForms = "daily"
 
-// formGroups are the other groups, in the order in which they stand on the page. Each is named by the key of its title.
+// formGroups lists the other groups in display order, by the text keys of their titles.
 var formGroups = []string{"book.money", "book.owing", "book.promising", "book.bookings", "book.accounts", "book.periods"}
 
 func (f *entryForm) group() string {
@@ -149,10 +149,10 @@ func (f *entryForm) group() string {
 	return "book.money"
 }
 
-// Daily returns the forms of every day.
+// Daily returns the most frequently used forms.
 func (b bookData) Daily() []entryForm { return b.forms(dailyForms) }
 
-// formGroup is some forms under a title.
+// formGroup is a titled group of forms.
 type formGroup struct {
 	Title string // key of its text
 	Forms []entryForm
@@ -177,7 +177,7 @@ func (b bookData) forms(group string) (some []entryForm) {
 	return some
 }
 
-// canUse reports whether the book has what a form needs.
+// canUse reports whether a form applies to the book.
 func (b bookData) canUse(f *entryForm) bool {
 	switch f.Name {
 	case "upgrade":
@@ -202,12 +202,12 @@ func (b bookData) IsResource() bool {
 	return slices.ContainsFunc(b.Accounts, func(a books.BookAccount) bool { return a.Label == books.ResourceIssued && a.Class == book.Equity })
 }
 
-// earns reports whether the book has an account for income that is no gift.
+// earns reports whether the book has an account for income other than gifts.
 func (b bookData) earns() bool {
 	return slices.ContainsFunc(b.Accounts, func(a books.BookAccount) bool { return a.Income != "" && !a.Retired })
 }
 
-// canOwe reports whether the book has an account for what a form changes.
+// canOwe reports whether the book has a debt account that the form can use.
 func (b bookData) canOwe(f *entryForm) bool {
 	return slices.ContainsFunc(f.Fields, func(field entryField) bool {
 		return slices.ContainsFunc(b.Accounts, func(a books.BookAccount) bool {

@@ -14,7 +14,7 @@ import (
 	"pyvnode/node/web"
 )
 
-// storing returns what stores a card until it is printed, and notes the name of its file.
+// cardSaver returns a function that saves a card for printing and sets *file to its file name.
 func (c *console) storing(file *string) func(*cards.About, *cards.Voter) error {
 	return func(about *cards.About, card *cards.Voter) (err error) {
 		*file, err = c.cardFiles(about.First).Keep(about, card)
@@ -22,8 +22,8 @@ func (c *console) storing(file *string) func(*cards.About, *cards.Voter) error {
 	}
 }
 
-// setVotingPage sets the address that is printed on cards: the one from the form, or the casting page of this node. The
-// form has their language, too.
+// setVotingPage sets the addresses and language that are printed on cards. The page comes from the
+// form, and defaults to this node's casting page.
 func (c *console) setVotingPage(x *web.Exchange, r *registry.Registry) error {
 	if i := c.status().Invite(); i.Address != "" {
 		r.Nodes = []string{i.Address}
@@ -42,7 +42,7 @@ func (c *console) votingPage() string {
 	return page + "/"
 }
 
-// cardFiles returns the cards of a ballot, by the ID that it had first.
+// cardFiles returns a ballot's card files, given its ID before any amendment.
 func (c *console) cardFiles(ballot record.ContentID) registry.CardFiles {
 	return registry.CardFilesOf(c.Data, ballot)
 }
@@ -72,7 +72,7 @@ func (c *console) sendCards(x *web.Exchange) error {
 	return c.sendPrintable(x, raw)
 }
 
-// sendPrintable answers with a document for printing. It has its own styles, and the browser runs nothing in it.
+// sendPrintable responds with a printable document. Its policy allows inline styles but no scripts.
 func (c *console) sendPrintable(x *web.Exchange, document []byte) error {
 	h := x.Answer.Header()
 	h.Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; img-src data:; form-action 'none'; frame-ancestors 'none'; base-uri 'none'; sandbox")
@@ -100,7 +100,7 @@ func (c *console) removeCards(x *web.Exchange) error {
 	return x.Redirect("/elections/" + x.PathValue("ballot") + "/voters")
 }
 
-// confirmCardRemoval says what will be lost, and asks.
+// confirmCardRemoval describes what will be lost and asks for confirmation.
 func (c *console) confirmCardRemoval(x *web.Exchange, b *ballotData) error {
 	files := c.cardFiles(b.First())
 	names, err := files.List()

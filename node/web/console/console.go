@@ -36,9 +36,9 @@ import (
 	"pyvnode/p2p"
 )
 
-// Node is what the console needs of the node that runs.
+// Node is the console's interface to the running node.
 type Node interface {
-	// Reader reads what the node holds now.
+	// Reader reads the node's ledger.
 	Reader() *records.Reader
 	Status() health.Status
 	Peers() []health.Peer
@@ -46,25 +46,25 @@ type Node interface {
 	Replication(context.Context) ([]replicate.HostInfo, error)
 	// Vouchers returns the cosigners that vouch for an entry.
 	Vouchers(o ledger.Origin, seq uint64) map[ledger.Origin]bool
-	// Originals changes to which original servers records are sent; nil if the node speaks no original
-	// protocol.
+	// Originals manages the original protocol's servers and files. It is nil if that protocol is
+	// off.
 	Originals() Originals
-	// Audits are those of the node's directory. BeginAudit begins one of what the node holds.
+	// Audits returns the data directory's audits. BeginAudit starts an audit of the ledger.
 	Audits() *health.Audits
 	BeginAudit() error
-	// Levels are those of what the node logs.
+	// Levels returns the node's log levels.
 	Levels() *settings.Levels
-	// Import takes entries of others from a file into their logs.
+	// Import adds other parties' entries from a file to their logs.
 	Import(context.Context, io.Reader) (intake.EntrySummary, error)
 	// Writer puts records into the node's own log, as the operator: see [intake.Writer.By].
 	Writer() *intake.Writer
-	// Elections answers about ballots, and acts in them with a writer.
+	// Elections returns the elections service, acting through the given writer.
 	Elections(*intake.Writer) ballots.Elections
 	// Books does the same for books.
 	Books(*intake.Writer) books.Books
-	// Earlier are the networks that this one succeeds, the newest first, as far as their ledgers are here.
+	// Earlier returns the predecessor networks whose ledgers are stored here, newest first.
 	Earlier() []Earlier
-	// Tiles make receipts.
+	// Tiles provides receipts.
 	Tiles() *tiles.Logs
 	// CastingPage is the address of the page on which cards vote; empty without it.
 	CastingPage() string
@@ -72,7 +72,7 @@ type Node interface {
 	Founding() *founding.Service
 	// RelayCode lets a founder use this node as its relay. It is empty unless the node is vacant.
 	RelayCode() string
-	// Vacant reports whether nobody has chosen the node's network, nor written in it.
+	// Vacant reports whether the node is unused: it has no chosen network and no records.
 	Vacant() bool
 	// Found founds the network that was planned, and FoundAlone one of this node only. Both have the node start again.
 	// With force, Found abandons the unfinished ballots of the network that ends.
@@ -80,16 +80,16 @@ type Node interface {
 	FoundAlone(network, party string) error
 	// FoundingWarnings lists what would be lost by founding the planned network.
 	FoundingWarnings(context.Context) ([]string, error)
-	// BackUp makes a backup in a directory, whose secrets are for some recipients. Restore has a backup take the place of a
-	// node that is vacant; alone says that nobody else has its ledger.
+	// BackUp writes a backup to dir, with its secrets encrypted to the recipients. Restore replaces
+	// a vacant node with a backup; alone declares that no other node has its ledger.
 	BackUp(ctx context.Context, dir string, to []age.Recipient, p problem.Progress) (*backup.Manifest, error)
 	Restore(ctx context.Context, from string, alone bool, unlock func(passphrase bool) ([]age.Identity, error), p problem.Progress) error
-	// Restart has the node start again, with settings that were chosen here.
+	// Restart restarts the node with the settings chosen in the console.
 	Restart()
 }
 
-// Originals are the original servers to which records are sent on, and the files that users of
-// original clients keep here.
+// Originals manages the original servers that records are forwarded to, and the files that original
+// clients store here.
 type Originals interface {
 	AddHost(host string) error // as HOST:PORT
 	RemoveHost(host string) error
@@ -99,14 +99,14 @@ type Originals interface {
 	DeleteFile(user, name string) error
 }
 
-// Options are what the console shows and changes.
+// Options configures the console.
 type Options struct {
 	Node     Node
 	Data     string           // the node's directory, which has the vault
 	Settings []settings.Value // of the node
 	Journal  *journal.Journal
 	Tail     *LogTail // of the node's log
-	// Deriver makes private IDs again of what is imported again.
+	// Deriver derives private IDs, so that a repeated import gets the same ones.
 	Deriver func() (vault.Deriver, error)
 }
 
@@ -129,7 +129,7 @@ type console struct {
 //go:embed templates/*.html texts/*.json
 var files embed.FS
 
-// Listen listens for operators and officers. The server does not answer yet: see [web.Server.Serve].
+// Listen opens the console's listener. Call [web.Server.Serve] to handle requests.
 func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) {
 	c := &console{Options: o, users: w.Users, log: w.Log, commands: w.Commands, searches: records.NewSearches(o.Node.Reader())}
 	c.feed = newFeed(c)
@@ -162,7 +162,7 @@ var menu = []web.MenuEntry{
 	{Page: "administration", Path: "/administration", Needs: users.Admin},
 }
 
-// sections names the page of the menu to which another page belongs.
+// sections maps a page to the menu entry that it belongs to.
 var sections = map[string]string{
 	"record": "records", "search": "records", "invite": "network", "setup": "overview", "invited": "overview", "invitation": "overview", "enrolment": "administration", "onetime": "administration", "backup": "administration", "recount": "audit", "userfiles": "administration", "person": "voters",
 	"ballot": "elections", "define": "elections", "count": "elections", "checks": "elections", "roll": "elections", "voter": "elections",
@@ -215,19 +215,18 @@ func (c *console) routes() []web.Route {
 	)
 }
 
-// status says how the node is.
 func (c *console) status() *health.Status {
 	s := c.Node.Status()
 	return &s
 }
 
-// withJournal does something in the party's name and notes it in the journal. What cannot be noted is not
-// done.
+// withJournal runs an action on the party's behalf and records it in the journal. An action that
+// cannot be recorded does not run.
 func (c *console) withJournal(x *web.Exchange, what, on, detail string, do func() error) error {
 	return c.Journal.Do(x.Context(), journal.Entry{Way: journal.Web, Who: x.User.Name, From: x.From.String(), What: what, On: on, Detail: detail}, do)
 }
 
-// templateFunctions are what the console's templates can call besides those of every site.
+// templateFunctions are the console's additional template functions.
 var templateFunctions = template.FuncMap{
 	"languages":    locale.Languages, // of voters
 	"languageName": locale.Name,
@@ -247,7 +246,7 @@ func uncountedQuestion(q ballots.DraftQuestion, weights bool) published.Question
 	return published.Question{DraftQuestion: q, Weights: weights}
 }
 
-// replaceableText says how often a vote may be replaced; nothing if there is no limit.
+// replaceableText describes how often a vote may be replaced. It is empty if there is no limit.
 func replaceableText(limit *int) string {
 	if limit == nil || *limit < 0 {
 		return ""
@@ -255,7 +254,7 @@ func replaceableText(limit *int) string {
 	return ballots.Replaceable(*limit)
 }
 
-// standingText says how far an entry is vouched for, in a cell.
+// standingText renders an entry's confirmation state for a table cell.
 func standingText(s *records.Standing) (template.HTML, error) {
 	switch {
 	case s.State == records.Confirmed:

@@ -20,7 +20,7 @@ type countData struct {
 	Tally *ballots.Tally
 }
 
-// Archive returns the name of the file with the count of a secret ballot.
+// Archive returns the file name of a secret ballot's archive.
 func (d countData) Archive() string { return sealed.ArchiveName(d.ID) }
 
 func (c *console) readCountPage(x *web.Exchange) (any, error) {

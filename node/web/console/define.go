@@ -24,15 +24,15 @@ import (
 // defineData is what the page "define" shows: the form, and a preview of the ballot.
 type defineData struct {
 	Draft   *ballots.BallotDraft // as it was typed
-	Shown   *ballots.BallotDraft // that the form began with; empty for a new ballot
+	Shown   *ballots.BallotDraft // the form's initial values; empty for a new ballot
 	Edited  bool                 // the form was changed after its last preview
 	Problem *problem.Problem
 	Preview *ballots.Acted // nil until there is one
 	Text    string         // the draft that is previewed, as JSON
 	Header  uuid.UUID
-	Amends  *ballots.BallotName // that is to be changed; nil if the ballot is new
+	Amends  *ballots.BallotName // the ballot being amended; nil for a new one
 	Parties []health.Party
-	CanSeal bool // there are parties enough for a secret ballot
+	CanSeal bool // there are enough parties for a secret ballot
 }
 
 // maxQuestions is how many questions the form takes; a draft in a file can have more.
@@ -49,7 +49,7 @@ func (c *console) showDefine(x *web.Exchange) error {
 	return c.showDefineForm(x, defineData{Draft: draft, Shown: new(ballots.BallotDraft)})
 }
 
-// showAmend shows the form with a ballot as it is.
+// showAmend shows the form filled in with an existing ballot.
 func (c *console) showAmend(x *web.Exchange) error {
 	s, err := c.elections(x).Status(x.Context(), ballots.BallotQuestion{Ballot: x.PathValue("ballot")}, nil)
 	if err != nil {
@@ -67,7 +67,7 @@ func (c *console) showDefineForm(x *web.Exchange, data defineData) error {
 	return x.ShowPage("define", data)
 }
 
-// canSeal reports whether there are cosigners enough to be the trustees of a secret ballot.
+// canSeal reports whether there are enough cosigners to act as trustees of a secret ballot.
 func (c *console) canSeal() bool {
 	return len(c.Node.Reader().Genesis().Cosigners) >= sealed.MinTrustees
 }
@@ -89,7 +89,7 @@ func (c *console) readDefineForm(x *web.Exchange, ballot string) (data defineDat
 	}
 	act.Draft = restoreUnedited(data.Draft, stored)
 	raw, err := json.Marshal(act.Draft)
-	data.Text = visible.Text(string(raw)) // its escapes are those of JSON
+	data.Text = visible.Text(string(raw)) // this uses JSON escapes, so the result is still JSON
 	return data, act, err
 }
 
@@ -150,7 +150,7 @@ func (c *console) defineBallot(x *web.Exchange) (err error) {
 		return err
 	}
 	if act.Action == ballots.ActionAmend {
-		x.AllowMoreTime() // its whole roll is registered anew
+		x.AllowMoreTime() // the whole roll is registered again
 	}
 	done, err := c.elections(x).Act(x.Context(), act, nil)
 	switch {
@@ -222,13 +222,14 @@ func (defineData) Share(t *ballots.DraftThreshold) string {
 	return ""
 }
 
-// leastField is a field of the form that says whether a share is enough to reach.
+// leastField is the form field that selects "at least" instead of "more than".
 type leastField struct {
 	Name  string
 	Least bool
 }
 
-// Least returns the field of a threshold. Usually votes have to exceed it; a turnout has to be reached.
+// Least returns that field for a threshold. By default, votes must exceed a threshold and turnout
+// must reach it.
 func (defineData) Least(name string, t *ballots.DraftThreshold, usual bool) leastField {
 	if t == nil {
 		return leastField{name, usual}
@@ -236,7 +237,7 @@ func (defineData) Least(name string, t *ballots.DraftThreshold, usual bool) leas
 	return leastField{name, t.Least[1] != 0}
 }
 
-// ThresholdIs reports whether the threshold of a question is a share of this.
+// ThresholdIs reports whether a question's threshold has the given base.
 func (defineData) ThresholdIs(q ballots.DraftQuestion, of string) bool {
 	return q.Threshold != nil && string(q.Threshold.Of) == of
 }
@@ -249,7 +250,7 @@ func (d defineData) MaxReplacements() string {
 	return ""
 }
 
-// NamesTrustees reports whether the draft says who keeps the key: otherwise all cosigners do.
+// NamesTrustees reports whether the draft names its trustees instead of using all cosigners.
 func (d defineData) NamesTrustees() bool {
 	cosigners := 0
 	for _, p := range d.Parties {
@@ -260,7 +261,7 @@ func (d defineData) NamesTrustees() bool {
 	return d.Draft.Sealed != nil && len(d.Draft.Sealed.Trustees) > 0 && len(d.Draft.Sealed.Trustees) < cosigners
 }
 
-// IsTrustee reports whether a party keeps the key.
+// IsTrustee reports whether a party is selected as a trustee.
 func (d defineData) IsTrustee(o ledger.Origin) bool {
 	return d.Draft.Sealed == nil || len(d.Draft.Sealed.Trustees) == 0 || slices.Contains(d.Draft.Sealed.Trustees, o.String())
 }

@@ -157,7 +157,7 @@ func formText(text string) string {
 	return strings.TrimSpace(visible.Text(strings.ReplaceAll(text, "\n", " ")))
 }
 
-// localTime returns an RFC 3339 time as browsers want it in a form.
+// localTime formats an RFC 3339 time for a datetime-local input.
 func localTime(text string) string {
 	if at, err := time.Parse(time.RFC3339, text); err == nil {
 		return at.Format("2006-01-02T15:04")

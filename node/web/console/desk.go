@@ -38,26 +38,26 @@ func (c *console) deskRoutes() []web.Route {
 	return routes
 }
 
-// deskData is what the page "desk" shows, in three steps: find a voter, choose, and check what will be saved. Then the
-// page shows the slip, and the search for the next voter. In a secret ballot nobody else may see the choices, so the page
-// only says where voters vote themselves.
+// deskData is the data of the page "desk", which has three steps: find the voter, choose, and
+// review. It then shows the slip and the search for the next voter. In a secret ballot nobody else
+// may see the choices, so the page only says where voters can vote by themselves.
 type deskData struct {
 	ballotData
-	Tablet  string // where voters of a secret ballot vote with their cards; empty without a casting page
-	Paper   string // of the slip
-	Spoken  string // its language: a tag, or empty for that of the ballot
+	Tablet  string // URL of the desk tablet page for secret ballots; empty without a casting page
+	Paper   string // the slip's paper format
+	Spoken  string // the slip's language tag; empty for the ballot's
 	Problem *problem.Problem
 	Found   []registry.NamedVoter // several matches, at this desk or elsewhere
 	Code    string                // of a slip, for an objection
 	Text    string                // of the objection
-	Told    *ballots.ToldEvent    // what stands in the ledger of the vote with that slip
+	Told    *ballots.ToldEvent    // the ledger's record of the vote with that slip
 
-	Plan             *ballots.Acted // what would be saved
+	Plan             *ballots.Acted // the dry run of the act
 	Name             string         // of the voter, if the vault is open
 	registry.Proxies                // of that voter
 	Questions        []ballots.DraftQuestion
-	Review           bool     // of the choice, before it is saved
-	Chosen           []string // as [ballots.Act] has it
+	Review           bool     // show the review step
+	Chosen           []string // in the format of [ballots.Act]
 	Said             []ballots.ChosenIn
 	Header           uuid.UUID
 
@@ -139,7 +139,7 @@ func (d *deskData) Serves(n *registry.NamedVoter) bool {
 	return n.Voter.Desk != nil && *n.Voter.Desk == d.Node
 }
 
-// votesElsewhere says where a voter votes.
+// votesElsewhere explains where a voter has to vote instead.
 func (c *console) votesElsewhere(x *web.Exchange, n *registry.NamedVoter) *problem.Problem {
 	if n.Voter.Desk == nil {
 		return &problem.Problem{Message: x.Text("desk.by-card", "Name", n.Name()), Hint: x.Text("desk.by-card-hint")}
@@ -147,7 +147,7 @@ func (c *console) votesElsewhere(x *web.Exchange, n *registry.NamedVoter) *probl
 	return &problem.Problem{Message: x.Text("desk.at-other", "Name", n.Name(), "Desk", n.By), Hint: x.Text("desk.at-other-hint")}
 }
 
-// startObjection shows what stands in the ledger of the vote with the code of a slip, and offers to object to it.
+// startObjection shows the recorded vote for a slip's code and offers to challenge it.
 func (c *console) startObjection(x *web.Exchange, data *deskData, code string) error {
 	a := ballots.Act{Action: election.ActionChallenge, Ballot: data.ID.String(), Code: code, Text: data.Text, DryRun: true}
 	plan, err := c.elections(x).Act(x.Context(), a, nil)
@@ -163,7 +163,7 @@ func (c *console) startObjection(x *web.Exchange, data *deskData, code string) e
 	if err != nil {
 		return err
 	}
-	read, _ := election.ParseCode(code) // or there would be no plan
+	read, _ := election.ParseCode(code) // the dry run has validated it
 	slip := read.SlipHash()
 	if i := slices.IndexFunc(story.Events, func(e ballots.ToldEvent) bool { return e.Slip != nil && *e.Slip == slip }); i >= 0 {
 		data.Told = &story.Events[i]
@@ -209,7 +209,7 @@ func (c *console) offerChoices(x *web.Exchange, data *deskData, voter string) (e
 	return c.nameDeskVoter(x, data, data.Plan)
 }
 
-// nameDeskVoter says who the voter is, and who votes for whom.
+// nameDeskVoter fills in the voter's name and proxies.
 func (c *console) nameDeskVoter(x *web.Exchange, data *deskData, of *ballots.Acted) error {
 	return c.withRegistry(x, func(r *registry.Registry) (err error) {
 		data.Name = r.NameOf(of)
@@ -218,10 +218,10 @@ func (c *console) nameDeskVoter(x *web.Exchange, data *deskData, of *ballots.Act
 	})
 }
 
-// deskActions are what a desk does for a voter.
+// deskActions are the actions that a desk can take for a voter.
 var deskActions = []election.Action{election.ActionCast, election.ActionUncast, election.ActionWithdraw, election.ActionChallenge}
 
-// readDeskAct reads what to do from the form.
+// readDeskAct reads the requested act from the form.
 func (c *console) readDeskAct(x *web.Exchange, data *deskData) (ballots.Act, error) {
 	a := ballots.Act{Action: election.Action(x.PostFormValue("action")), Ballot: data.ID.String(), Voter: x.PostFormValue("reg")}
 	if a.Action == election.ActionChallenge { // the slip identifies the vote, not the voter
@@ -239,7 +239,7 @@ func (c *console) readDeskAct(x *web.Exchange, data *deskData) (ballots.Act, err
 // blankChoice is the value of a blank vote in the form.
 const blankChoice = ""
 
-// Places returns the places that options of a question can be ranked at.
+// Places returns the ranks available in a question.
 func (deskData) Places(q ballots.DraftQuestion) []int {
 	places := make([]int, q.Max)
 	for i := range places {
@@ -248,8 +248,8 @@ func (deskData) Places(q ballots.DraftQuestion) []int {
 	return places
 }
 
-// readRanking returns options in the order of their places; nil if it is unclear, because there is none, or two have one
-// place, or some are ranked in a vote that is to be blank.
+// readRanking returns option IDs in rank order. It returns nil if nothing is ranked, two options
+// share a rank, or a blank vote also ranks options.
 func readRanking(chosen []string, blank bool) (ids []string) {
 	at := map[int]string{}
 	ranked := 0
@@ -322,7 +322,7 @@ func (c *console) reviewDeskAct(x *web.Exchange) error {
 	return x.ShowPage("desk", data)
 }
 
-// saveDeskAct saves it, and shows the slip once, with the search for the next voter.
+// saveDeskAct writes the act, and shows the slip once along with the search for the next voter.
 func (c *console) saveDeskAct(x *web.Exchange) error {
 	data, err := c.newDeskPage(x)
 	if err != nil {

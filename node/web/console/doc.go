@@ -1,43 +1,48 @@
-// Package console is the web console of a node: pages for its operators, election officers and treasurers, and the JSON
-// API for their programs. Package web serves it.
+// Package console implements a node's web console: the pages for its operators, election officers
+// and treasurers, and the JSON API. Package web serves it.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Pages decide nothing. They call the same packages as the command line does, and show the same words.
+// Pages contain no business rules. They call the same packages as the command line and show the
+// same messages.
 //
-// # Add a page
+// # Adding a page
 //
-// A page called "records" is three files and two lines:
+// A page called "records" needs three files and two lines:
 //
 //	records.go               recordsData, and showRecords, which fills it and calls x.ShowPage("records", data)
-//	templates/records.html   the HTML; the doc of package web lists the functions
+//	templates/records.html   the HTML; package web documents the functions
 //	texts/records.en.json    the texts: {"records": {"title": "Records", …}}
 //	console.go               in menu: {Page: "records", Path: "/records"}
 //	                         in routes: {Pattern: "GET /records", Handle: c.showRecords}
 //
-// Without Needs in its route, every user may open it. A page that is not in the menu has a line in sections instead.
-// Two tests need a line for it: scripts/browser.d/narrow.test.mjs opens every page on a small screen, and fails if one is
-// missing. TestGarbled finds new routes itself and calls them on a ledger full of nonsense.
+// A route without Needs is open to every user. A page that is not in the menu is listed in sections
+// instead. Add it to scripts/browser.d/narrow.test.mjs too, which opens every page on a small
+// screen and fails if one is missing. TestGarbled discovers new routes and calls them on a ledger
+// full of malformed records.
 //
-// # Add a form
+// # Adding a form
 //
-// A form posts to a route of its own. The handler reads x.PostFormValue, does the work inside c.withJournal, which writes it to the
-// journal, and ends with x.Redirect, so that reloading the page does not repeat it.
+// A form posts to its own route. The handler reads x.PostFormValue, does the work inside
+// c.withJournal, and ends with x.Redirect, so that reloading the page does not repeat it.
 //
-//   - If something cannot be undone, ask first: return c.showStep(x, stepData{…}) until c.isConfirmed(x).
-//   - If it takes long, start a job with c.startJob. It goes on when the user leaves the page.
-//   - Records are written with c.writer(x), which knows the user's roles.
-//   - Who the voters and donors are is in the vault. Read it inside c.vault.Use, or c.withRegistry for voters.
+//   - For an irreversible action, return c.showStep(x, stepData{…}) until c.isConfirmed(x).
+//   - For slow work, start a job with c.startJob. It continues if the user leaves the page.
+//   - Write records with c.writer(x), which applies the user's roles.
+//   - The identities of voters and donors are in the vault. Read it inside c.vault.Use, or
+//     c.withRegistry for voters.
 //
-// # Add an API route
+// # Adding an API route
 //
-// Add a line to apiRoutes in api.go with the names of its query parameters, and describe it in openapi_test.go. Then run
-// make docs, which writes openapi.json. Answer with x.SendJSON. A list takes x.ReadPaging and answers with [web.Rows].
+// Add the route and its query parameters to apiRoutes in api.go, and describe it in
+// openapi_test.go. Then run make docs, which writes openapi.json. Respond with x.SendJSON. A list
+// uses x.ReadPaging and responds with [web.Rows].
 //
-// # Update a page live
+// # Live updates
 //
-// Scripts keep parts of a page up to date. An element with data-live names the stream, and an element with data-topic inside
-// it shows one topic. The page defines a template for each topic, which draws the first view and every update:
+// Scripts keep parts of a page up to date. An element with data-live names the stream, and each
+// element with data-topic inside it shows one topic. The page defines a template for each topic,
+// which renders the initial view and every update:
 //
 //	<div data-live="{{href "/api/v1/events"}}?page=live&topics=records,status&after={{.Now}}">
 //	<button data-pause aria-pressed="false">…</button>
@@ -45,64 +50,65 @@
 //	<div data-topic="status">{{template "status" .Status}}</div>
 //	</div>
 //
-// Now is c.feed.currentID(), taken before anything else is read, so that no update is missed. The topics, and the dot of each
-// template:
+// Now is c.feed.currentID(), taken before reading anything else so that no update is missed. The
+// topics and their templates' data are:
 //
 //	records      *newRows[records.Listed]: new records
 //	log          *newRows[LogLine]: new lines of the node's log, for administrators
-//	replication  *replication: how far other nodes are
+//	replication  *replication: the replication state of other nodes
 //	status       *health.Status
 //	search       *searchProgress
-//	standings    *newRows[records.Listed]: the newest records again, as others vouch for them now
+//	standings    *newRows[records.Listed]: the newest records with their current confirmation states
 //
-// New records and log lines are added at the top; the other topics replace what was there. A page about one ballot or book uses
-// c.followParts in place of topics. Without JavaScript, users reload the page to see what is new.
+// New records and log lines are prepended; other topics replace their content. A page about one
+// ballot or book uses c.followParts instead of topics. Without JavaScript, users reload the page.
 //
 // # Files
 //
-//	console.go         the menu, the routes, and what the console needs of the node
+//	console.go         the menu, the routes, and the interface to the node
 //	api.go             the API; openapi.json describes it
-//	overview.go        how the node is, and the first steps
-//	live.go            both logs and new records as they happen
-//	replicator.go      what the replicator's log tells
-//	pace.go            how many records come in
-//	setup.go           a network for a new node
-//	backup.go          backups to take away or on another disk, and restoring one
-//	waiting.go         what waits for the user
-//	find.go            finds ballots, books, voters and gifts from anywhere
+//	overview.go        the node's status, and the first steps
+//	live.go            live view of both logs and new records
+//	replicator.go      the replicator's log
+//	pace.go            the rate of new records
+//	setup.go           founding or joining a network
+//	addresses.go       the node's addresses and relay
+//	backup.go          downloading, scheduling and restoring backups
+//	pending.go         the user's pending tasks
+//	find.go            the search for ballots, books, voters and gifts
 //	records.go         lists of records; record.go shows one, search.go searches all
-//	network.go         neighbours, evidence and original servers; invite.go
-//	audit.go           checks the whole ledger; recount.go checks and counts a copy
+//	network.go         peers, evidence and original servers; invite.go
+//	audit.go           auditing the ledger; recount.go audits and counts a copy
 //	administration.go  users, sessions, journal and settings; enrolment.go, userfiles.go
 //	elections.go       the list of ballots
 //	define.go          a new or amended ballot; defineform.go reads its form
-//	ballot.go          how far a ballot is, and what to do next
-//	step.go            asks before something that cannot be undone
-//	keypart.go         what this party has of the key of a secret ballot
-//	count.go           the count of a ballot, and its files
-//	checks.go          voters who may be in a ballot twice
+//	ballot.go          a ballot's status and next steps
+//	step.go            confirmation of irreversible actions
+//	keypart.go         this party's key share of a secret ballot
+//	count.go           a ballot's tally and its files
+//	checks.go          possible duplicates in a ballot
 //	desk.go            voting at a desk
 //	roll.go            the voters of a ballot; voter.go shows one
-//	list.go            registers a list of voters from a file; moving.go moves voters to another desk, or to cards
-//	cards.go           voting cards to be printed
+//	list.go            importing a voter list; move.go moves voters to another desk or to cards
+//	cards.go           printing voting cards
 //	voters.go          people in the vault; person.go shows one
-//	vault.go           makes, opens and locks the vault
+//	vault.go           creating, unlocking and locking the vault
 //	books.go           the list of books
-//	book.go            what a book holds
+//	book.go            a book's overview
 //	entry.go           the handlers of the forms that write to a book
 //	entryforms.go      the table of those forms
 //	entryfields.go     their kinds of fields, and the options of each
 //	entryact.go        converting a submitted form into a request
-//	entryparts.go      a table of amounts in them
-//	inbox.go           what waits for the treasurer
-//	report.go          reports; flow.go draws where money went
-//	donors.go          letters to donors, their names, and lists for tax offices
-//	bank.go            imports a bank's statement
-//	earlier.go         what is taken over from the network before this one
-//	tasks.go           the pages to which hints lead
-//	jobs.go            work that goes on after its request
-//	events.go          the stream of news
-//	feed.go            finds out what is new, once for all who follow
+//	entryparts.go      their table of amounts
+//	inbox.go           the treasurer's inbox
+//	report.go          reports; flow.go draws the flow of money
+//	donors.go          donors' letters and names, and tax claims
+//	bank.go            importing a bank statement
+//	earlier.go         carrying data over from the predecessor network
+//	tasks.go           the pages that hints link to
+//	jobs.go            background jobs
+//	events.go          the event stream
+//	feed.go            collecting updates for all clients
 //	tail.go            the newest lines of the log
 //	pageparts.go       updates of a page about one ballot or book
 //	limits.go          limits of uploads and of the stream

@@ -18,7 +18,8 @@ import (
 	"pyvnode/node/web"
 )
 
-// donorRoutes are the forms of the reports that name donors. Names are only in the bodies of requests and answers.
+// donorRoutes returns the routes of reports that name donors. Names appear only in request and
+// response bodies.
 func (c *console) donorRoutes() []web.Route {
 	routes := []web.Route{
 		{Pattern: "POST /books/{book}/report/{report}/vault", Handle: c.unlockVaultForReport},
@@ -35,24 +36,25 @@ func (c *console) donorRoutes() []web.Route {
 
 // Reports about donors.
 const (
-	statementsReport = "donors"    // what each donor gave, as letters or for a mail merge
-	giftsReport      = "gifts"     // who gave each gift, as a table to be corrected
+	statementsReport = "donors"    // each donor's gifts, as letters or for a mail merge
+	giftsReport      = "gifts"     // each gift's donor, as an editable table
 	claimReport      = "tax-claim" // for a tax office
 )
 
-// lastYear returns the year for which donors get letters now: this one from summer on.
+// lastYear returns the default year for donors' letters: the previous one until the end of June,
+// then the current one.
 func lastYear(now time.Time) books.Period {
 	year := now.AddDate(0, -6, 0).Format("2006")
 	return books.Period{Since: year + "-01-01", Until: year + "-12-31"}
 }
 
-// spokenIn returns the language of what is printed.
+// spokenIn parses a language tag, defaulting to English.
 func spokenIn(tag string) language.Tag {
 	found, _ := locale.Find(tag)
 	return cmp.Or(found, language.English)
 }
 
-// donors lists who gave how much, for letters to them or for a tax office. The vault has to be open.
+// donors builds a report that names donors. It needs the vault to be unlocked.
 func (c *console) donors(x *web.Exchange, d *reportData, of books.BookQuestion) (sheet *printed.Page, err error) {
 	if d.Locked = c.vault.Locked(); d.Locked {
 		return &printed.Page{Title: "Donors"}, nil
@@ -80,7 +82,7 @@ func (c *console) donors(x *web.Exchange, d *reportData, of books.BookQuestion) 
 	return sheet, err
 }
 
-// unlockVaultForReport opens the vault, or makes it, and returns to the report that has names.
+// unlockVaultForReport unlocks or creates the vault, and returns to the report.
 func (c *console) unlockVaultForReport(x *web.Exchange) error {
 	if err := c.unlock(x); err != nil {
 		return err
@@ -88,12 +90,12 @@ func (c *console) unlockVaultForReport(x *web.Exchange) error {
 	return x.Redirect("/books/" + x.PathValue("book") + "/report/" + x.PathValue("report"))
 }
 
-// withTreasury calls do with the treasury. It has names: the vault is open, or it is refused.
+// withTreasury calls do with the treasury. It fails if the vault is locked.
 func (c *console) withTreasury(x *web.Exchange, do func(*treasury.Treasury) error) error {
 	return c.vault.Use(func(open *vault.Vault) error { return do(&treasury.Treasury{Books: c.books(x), Vault: open}) })
 }
 
-// sendDonorLetter answers with what one donor gave, as a letter to be printed.
+// sendDonorLetter responds with a printable letter that lists one donor's gifts.
 func (c *console) sendDonorLetter(x *web.Exchange) error {
 	of := books.Period{Since: x.PostFormValue("since"), Until: x.PostFormValue("until")}
 	var out bytes.Buffer
@@ -111,7 +113,7 @@ func (c *console) sendDonorLetter(x *web.Exchange) error {
 	return c.sendPrintable(x, out.Bytes())
 }
 
-// nameDonors takes the table of gifts back, in which donors were named or corrected.
+// nameDonors imports an edited table of gifts, to add or correct donors.
 func (c *console) nameDonors(x *web.Exchange) error {
 	b, err := c.bookOf(x, "report")
 	if err != nil {
@@ -142,7 +144,7 @@ func (c *console) nameDonors(x *web.Exchange) error {
 	return x.ShowPage("report", data)
 }
 
-// sendOtherClaim answers with a list for a tax office that only the user's own file knows.
+// sendOtherClaim responds with a tax claim in a scheme that the user uploads.
 func (c *console) sendOtherClaim(x *web.Exchange) error {
 	raw, err := c.readUpload(x, "scheme")
 	if err != nil {
@@ -167,7 +169,7 @@ func (c *console) sendOtherClaim(x *web.Exchange) error {
 	return x.SendFile(claimReport+".csv", "text/csv; charset=utf-8", out.Bytes())
 }
 
-// sendScheme answers with the file of a known tax scheme, as an example for another.
+// sendScheme responds with a built-in tax scheme's file, as a template for custom ones.
 func (c *console) sendScheme(x *web.Exchange) error {
 	raw, err := treasury.SchemeFile(x.PathValue("scheme"))
 	if err != nil {

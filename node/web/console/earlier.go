@@ -15,12 +15,12 @@ import (
 	"pyvnode/node/web"
 )
 
-// Earlier is a network that the node's network succeeds. Its ledger only is read.
+// Earlier is a predecessor of the node's network. Its ledger is read-only.
 type Earlier struct {
 	Genesis *ledger.Genesis
 	Data    string // its data directory
 	Ballots ballots.Reader
-	Books   books.Books // that write nothing
+	Books   books.Books // read-only
 }
 
 func (c *console) earlierRoutes() []web.Route {
@@ -35,17 +35,18 @@ func (c *console) earlierRoutes() []web.Route {
 	}
 }
 
-// earlierData is what the page "earlier" shows: the network before this one, and what can be taken over from it.
+// earlierData is the data of the page "earlier": the predecessor network and what can be carried
+// over from it.
 type earlierData struct {
 	Problem   *problem.Problem
-	Genesis   *ledger.Genesis // nil while other parties are asked for the ledger
+	Genesis   *ledger.Genesis // nil while the ledger is being fetched from other parties
 	Digest    ledger.Hash
 	Public    string // its public pages; empty without any
 	Ballots   []ballots.ListedBallot
 	Books     []books.ListedBook
 	Treasurer bool
-	Kept      bool // its vault is here
-	Adopted   int  // people that were taken over just now
+	Kept      bool // its vault is on this node
+	Adopted   int  // the number of people just imported
 	Done      bool
 }
 
@@ -95,7 +96,7 @@ func (c *console) showEarlierWith(x *web.Exchange, change func(*earlierData)) er
 	return x.ShowPage("earlier", data)
 }
 
-// forwarding goes on with books of the network before this one.
+// forwarding returns the service that carries books forward from the predecessor network.
 func (c *console) forwarding(x *web.Exchange) (*books.Forwarding, error) {
 	all := c.Node.Earlier()
 	if len(all) == 0 {
@@ -107,7 +108,7 @@ func (c *console) forwarding(x *web.Exchange) (*books.Forwarding, error) {
 	return &books.Forwarding{Now: c.Node.Books(c.writer(x)), Before: all[0].Books, Here: r.Genesis(), Own: own}, nil
 }
 
-// bringForward goes on with a book. It shows first what the new one opens with.
+// bringForward carries a book forward, after showing its opening balances for confirmation.
 func (c *console) bringForward(x *web.Exchange) error {
 	f, err := c.forwarding(x)
 	if err != nil {
@@ -131,7 +132,8 @@ func (c *console) bringForward(x *web.Exchange) error {
 	return c.showStep(x, step)
 }
 
-// adoptVault takes over the people of the earlier network's vault, which somebody else may have kept.
+// adoptVault imports the people from the predecessor network's vault, or from an uploaded copy of
+// it.
 func (c *console) adoptVault(x *web.Exchange) error {
 	all := c.Node.Earlier()
 	if len(all) == 0 {
@@ -173,7 +175,7 @@ func (c *console) sendEarlierVault(x *web.Exchange) error {
 	return c.sendVault(x, all[0].Data)
 }
 
-// sendVault sends the vault of a data directory as it is kept, encrypted, for a party that goes on with its books.
+// sendVault sends a data directory's encrypted vault, for a party that continues its books.
 func (c *console) sendVault(x *web.Exchange, data string) error {
 	var raw []byte
 	err := c.withJournal(x, "vault copied", "", "", func() (err error) {
@@ -209,7 +211,7 @@ func (c *console) showOpening(x *web.Exchange) error {
 	return x.ShowPage("opening", data)
 }
 
-// confirmOpening says in the ledger that the opening is right, if it is.
+// confirmOpening verifies the opening balances and, if they match, records that in the ledger.
 func (c *console) confirmOpening(x *web.Exchange) error {
 	f, err := c.forwarding(x)
 	if err != nil {

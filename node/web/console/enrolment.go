@@ -6,7 +6,7 @@ import (
 	"pyvnode/node/web"
 )
 
-// enrolUser makes a second factor, and shows it once. It asks first if it would replace another one.
+// enrolUser generates a TOTP secret and shows it once. It asks before replacing an existing one.
 func (c *console) enrolUser(x *web.Exchange) error {
 	name := x.PostFormValue("name")
 	if u, err := c.users.User(x.Context(), name); err == nil && u.Enrolled && !c.isConfirmed(x) {

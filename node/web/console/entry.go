@@ -21,17 +21,17 @@ type entryData struct {
 	entryForm
 	Book      *bookData // nil for a new one
 	Typed     map[string]string
-	Vault     bool // is open, so that the form can name people
-	VaultMade bool // there is one
+	Vault     bool // the vault is unlocked, so the form can name people
+	VaultMade bool // a vault exists
 	Problem   *problem.Problem
-	Waiting   []books.BookProposal // if the form asks for one
-	Open      []books.ReportLine   // what is owed, likewise
+	Waiting   []books.BookProposal // loaded if the form offers proposals
+	Open      []books.ReportLine   // loaded if the form offers open items
 	Preview   *books.BookActed     // nil until there is one
 	Header    uuid.UUID
-	words     printed.Words // of dates and amounts
+	words     printed.Words // formats dates and amounts
 }
 
-// readEntryForm returns the form that the path names, with what was typed into it.
+// readEntryForm returns the form that the path names, with the submitted values.
 func (c *console) readEntryForm(x *web.Exchange) (*entryData, error) {
 	name, ofBook := x.PathValue("entry"), x.PathValue("book") != ""
 	if !ofBook {

@@ -11,20 +11,20 @@ import (
 	"pyvnode/node/web"
 )
 
-// partsField is a table of amounts, each with its accounts and fund.
+// partsField names the table of amounts, each with its accounts and fund.
 const partsField = "parts"
 
 const (
-	rowsField = "rows" // of the form: how many rows the table has
-	moreRows  = 4      // that are added at once, and stand there first
+	rowsField = "rows" // the form field with the number of rows
+	moreRows  = 4      // the initial number of rows, and the number added at a time
 )
 
-// partCells are the cells of a row, as the JSON of [books.NewPart] names them.
+// partCells are the input names of a row's cells.
 var partCells = []string{"amount", "from", "to", "fund"}
 
 func partCell(cell string, row int) string { return fmt.Sprintf("%s-%d", cell, row) }
 
-// partRow is a row of the table as it is typed.
+// partRow is a row of the table, as typed.
 type partRow struct {
 	Row                    int
 	Amount, From, To, Fund string
@@ -90,7 +90,7 @@ func (d *entryData) Parts() (all []partRow) {
 // MoreParts reports whether the table can have more rows.
 func (d *entryData) MoreParts() bool { return d.Typed[rowsField] != strconv.Itoa(book.MaxMoves) }
 
-// parts returns the rows that have an amount, as the book takes them.
+// parts returns the rows that have an amount.
 func (d *entryData) parts() []books.NewPart {
 	all := []books.NewPart{}
 	for _, row := range d.Parts() {
@@ -101,7 +101,7 @@ func (d *entryData) parts() []books.NewPart {
 	return all
 }
 
-// AccountChoices returns the accounts in use, and FundChoices the funds, of which one is chosen.
+// AccountChoices returns the active accounts as options, with chosen selected.
 func (d *entryData) AccountChoices(chosen string) []fieldChoice {
 	all := []fieldChoice{emptyChoice}
 	for _, a := range d.Book.Accounts {
@@ -112,7 +112,7 @@ func (d *entryData) AccountChoices(chosen string) []fieldChoice {
 	return all
 }
 
-// FundChoices returns the funds in use.
+// FundChoices returns the active funds as options, with chosen selected.
 func (d *entryData) FundChoices(chosen string) (all []fieldChoice) {
 	for _, f := range d.Book.Funds {
 		if !f.Retired {

@@ -11,9 +11,10 @@ import (
 	"pyvnode/node/web"
 )
 
-// sendEvents streams what is new as server-sent events. If the client accepts JSON instead, it answers once. The query
-// ?topics=records,status selects the topics. ?after=ID, or the header Last-Event-ID, says where to start. With
-// ?page=live the answer has HTML for that page: for each topic the template of its name.
+// sendEvents streams updates as server-sent events, or responds once if the client accepts JSON.
+// The query ?topics=records,status selects the topics, and ?after=ID or the Last-Event-ID header
+// sets the starting point. With ?page=live, each topic is rendered by that page's template of the
+// same name.
 func (c *console) sendEvents(x *web.Exchange) error {
 	w, err := c.readSubscription(x)
 	if err != nil {
@@ -38,7 +39,7 @@ func (c *console) sendEvents(x *web.Exchange) error {
 		return err
 	}
 	defer stream.Close()
-	if err := c.followFeed(x, stream, w); err != nil { // the answer has begun, so only the log can say it
+	if err := c.followFeed(x, stream, w); err != nil { // the response has started, so the error can only be logged
 		c.log.Debug("a stream ended", x.LogAttr(), "reason", err)
 	}
 	return nil
@@ -67,7 +68,8 @@ func (c *console) readSubscription(x *web.Exchange) (*subscription, error) {
 	return w, nil
 }
 
-// followFeed sends what is new until the client leaves, reads too slowly or is logged out, or the node stops.
+// followFeed sends updates until the client leaves, reads too slowly or is logged out, or the node
+// stops.
 func (c *console) followFeed(x *web.Exchange, to *web.EventStream, w *subscription) error {
 	beat := time.NewTimer(web.Heartbeat)
 	defer beat.Stop()

@@ -22,15 +22,16 @@ import (
 // topic is a subject of live updates.
 type topic string
 
-// The topics. Records and lines of logs are sequences: each one counts. Of the others only the newest state counts.
+// The topics. Records and log lines are sequences, in which every item matters. For the others,
+// only the latest state does.
 const (
 	topicRecords     topic = "records"
 	topicLog         topic = "log"
-	topicReplicator  topic = "replicator" // its log
+	topicReplicator  topic = "replicator" // the replicator's log
 	topicReplication topic = "replication"
-	topicPace        topic = "pace" // records a second
+	topicPace        topic = "pace" // records per second
 	topicStatus      topic = "status"
-	topicStandings   topic = "standings" // the newest records, as they stand now
+	topicStandings   topic = "standings" // the newest records with their current confirmation states
 	topicSearch      topic = "search"
 )
 
@@ -39,32 +40,32 @@ var topics = map[topic]users.Roles{
 	topicRecords: 0, topicLog: users.Admin, topicReplicator: 0, topicReplication: 0, topicPace: 0, topicStatus: 0, topicStandings: 0, topicSearch: 0,
 }
 
-// news is what is new since some moment.
+// news holds the updates since a cursor.
 type news struct {
-	ID string `json:"id"` // of the moment of these news, to ask from next time
-	// Resync says that nobody knows any more what is new since then. Whoever gets it loads everything
-	// again, and asks from this ID on.
+	ID string `json:"id"` // the cursor for the next request
+	// Resync means that the updates since the cursor are no longer available. The client must
+	// reload everything and continue from this ID.
 	Resync bool             `json:"resync,omitempty"`
-	News   map[topic]any    `json:"news,omitempty"` // by topic, as far as there are any
-	HTML   map[topic]string `json:"html,omitempty"` // the same as parts of a page, if one asks
+	News   map[topic]any    `json:"news,omitempty"` // the updates by topic, if any
+	HTML   map[topic]string `json:"html,omitempty"` // the updates as HTML, if a page was requested
 }
 
 // newRows are the newest records or log lines, the newest first.
 type newRows[T any] struct {
 	Rows []T    `json:"rows"` // at most feedRows
-	More uint64 `json:"more"` // others that came too
+	More uint64 `json:"more"` // the number of rows omitted
 }
 
-// replication says how far other nodes are.
+// replication is the replication state of other nodes.
 type replication struct {
 	Peers []health.Peer        `json:"peers"`
 	Links []p2p.LinkInfo       `json:"links"`
 	Hosts []replicate.HostInfo `json:"hosts"` // original servers
-	// Received counts what came from neighbours.
+	// Received counts the entries received from peers.
 	Received p2p.Received `json:"received"`
 }
 
-// replicationOf returns how far others are. s is how the node is.
+// replicationOf returns the replication state, given the node's status s.
 func replicationOf(ctx context.Context, n Node, s *health.Status) (*replication, error) {
 	hosts, err := n.Replication(ctx)
 	return &replication{
@@ -73,25 +74,25 @@ func replicationOf(ctx context.Context, n Node, s *health.Status) (*replication,
 	}, err
 }
 
-// feed finds out what is new on a node, once for all clients. It never blocks the ledger: if much arrives at once, it
-// reads only a part. Without clients it sleeps.
+// feed collects a node's updates once for all clients. It never blocks the ledger: it skips rows
+// during a burst. It stops while there are no clients.
 type feed struct {
 	c    *console
-	boot string // random, for each start of the node
+	boot string // random for each start of the node
 
 	mu     sync.Mutex
 	runs   bool          // run is running
 	used   time.Time     // when the last client asked
-	next   chan struct{} // closed when there is something new
-	n      uint64        // how many events there were; the first has the number 1
+	next   chan struct{} // closed at the next update
+	n      uint64        // the number of the latest event, counting from 1
 	ring   [maxEvents]feedEvent
-	lost   map[topic]uint64 // the newest event of each that is not in the ring any more
+	lost   map[topic]uint64 // each topic's newest event that was evicted from the ring
 	states map[topic]topicState
-	parts  map[renderedKey]string // HTML since the newest event, for all who want the same
+	parts  map[renderedKey]string // HTML cached until the next event
 }
 
-// feedEvent is a new row, and the number of rows that came with it and were not read. A new state is an event without a
-// row.
+// feedEvent is a new row and the number of rows skipped with it. A state change is an event without
+// a row.
 type feedEvent struct {
 	topic  topic
 	row    any
@@ -105,7 +106,7 @@ type topicState struct {
 	json  []byte
 }
 
-// renderedKey identifies rendered HTML: a part of a page with what is new since an event.
+// renderedKey identifies the cached HTML of a topic's updates since an event.
 type renderedKey struct {
 	page, lang string
 	topic      topic
@@ -119,8 +120,8 @@ func newFeed(c *console) *feed {
 	}
 }
 
-// currentID returns the ID of this moment. A page asks for it before it reads its data, and starts its live updates
-// there, so that it misses nothing.
+// currentID returns the current cursor. A page takes it before reading its data and starts live
+// updates from it, so that it misses nothing.
 func (f *feed) currentID() string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -137,7 +138,7 @@ func (f *feed) wake() {
 		return
 	}
 	f.runs = true
-	if f.n > 0 { // the feed slept, and may have missed something
+	if f.n > 0 { // the feed was stopped and may have missed updates
 		f.add(feedEvent{})
 		f.lost[topicRecords], f.lost[topicLog], f.lost[topicReplicator] = f.n, f.n, f.n
 	}
@@ -156,7 +157,8 @@ func (f *feed) add(e feedEvent) {
 	*at = e
 }
 
-// run looks for news at most once in rowsInterval, until there have been no clients for a while.
+// run polls for updates at most once per rowsInterval, until there have been no clients for a
+// while.
 func (f *feed) run(arrivals *records.Arrivals, lines uint64) {
 	ctx, node, tail := f.c.Stopping(), f.c.Node, f.c.Tail
 	changed, stop := node.Reader().Watch()
@@ -170,7 +172,7 @@ func (f *feed) run(arrivals *records.Arrivals, lines uint64) {
 		f.c.log.Warn("pages do not show how some records stand", "error", err)
 	}
 	readStates := true
-	var exchanged *replication // as the replicator's log last saw it
+	var exchanged *replication // the state at the last replicator log update
 	for {
 		records, others, err := arrivals.Next(ctx, feedRows)
 		if err != nil && ctx.Err() == nil {
@@ -211,7 +213,7 @@ func (f *feed) run(arrivals *records.Arrivals, lines uint64) {
 	}
 }
 
-// eventsOf makes events of rows, the newest last.
+// eventsOf converts rows to events, newest last.
 func eventsOf[T any](t topic, rows []T, others uint64) []feedEvent {
 	events := make([]feedEvent, len(rows))
 	for i, row := range rows {
@@ -240,7 +242,8 @@ func (c *console) readStates(ctx context.Context, newest []records.Listed) map[t
 	return states
 }
 
-// publish stores what is new and wakes the clients. It returns false if there have been no clients for a while.
+// publish stores updates and wakes the clients. It returns false if there have been no clients for
+// a while.
 func (f *feed) publish(events []feedEvent, states map[topic]any) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -264,10 +267,10 @@ func (f *feed) publish(events []feedEvent, states map[topic]any) bool {
 	return f.runs
 }
 
-// subscription is what a client follows, and how far it is.
+// subscription is a client's topics and cursor.
 type subscription struct {
 	topics []topic
-	page   string // to get HTML for; empty for JSON
+	page   string // the page to render HTML for; empty for JSON
 	lang   string // of the page
 
 	after uint64 // the newest event that the client has
@@ -298,7 +301,7 @@ func (f *feed) start(id string, w *subscription) error {
 	return nil
 }
 
-// newsFor returns what is new for a client, and a channel that is closed when there is more.
+// newsFor returns a client's updates, and a channel that is closed when there are more.
 func (f *feed) newsFor(w *subscription) (n *news, more <-chan struct{}, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -338,7 +341,7 @@ func (f *feed) newsFor(w *subscription) (n *news, more <-chan struct{}, err erro
 // empty reports whether nothing is new.
 func (n *news) empty() bool { return !n.Resync && n.News == nil && n.HTML == nil }
 
-// topicNews returns what is new on a topic, or nil. The caller holds mu.
+// topicNews returns a topic's updates, or nil. The caller holds mu.
 func (f *feed) topicNews(t topic, w *subscription) any {
 	switch t {
 	case topicRecords:
@@ -374,7 +377,8 @@ func rowsAfter[T any](f *feed, t topic, after uint64) any {
 	return &rows
 }
 
-// renderTopic renders what is new on a topic, once for all who want the same. The caller holds mu.
+// renderTopic renders a topic's updates and caches the result for other clients. The caller holds
+// mu.
 func (f *feed) renderTopic(key renderedKey, value any) (string, error) {
 	text, ok := f.parts[key]
 	if ok {

@@ -17,17 +17,17 @@ import (
 	"pyvnode/node/web"
 )
 
-// findData is what the page "find" shows: everything that the text at the head of each page has found.
+// findData is the data of the page "find": the results of the search in the page header.
 type findData struct {
 	What   string
 	Found  []foundThing
 	Locked bool // voters' names were not searched
-	Hasty  bool // something took too long
+	Hasty  bool // the search timed out
 }
 
-// foundThing is something with a page of its own.
+// findResult is a search result.
 type foundThing struct {
-	Is   string // key of the word for it
+	Is   string // text key of its type
 	Name string
 	Of   string // ballot or book that it belongs to
 	Path string
@@ -39,8 +39,8 @@ const (
 	findVoters = 20
 )
 
-// find finds ballots, books, voters, votes, gifts and records, as far as the user may see them. What is looked for can be a
-// voter's name, so it comes in the body of the request.
+// find searches the ballots, books, voters, votes, gifts and records that the user may see. The
+// query may be a voter's name, so it is sent in the request body.
 func (c *console) find(x *web.Exchange) error {
 	data := findData{What: strings.TrimSpace(x.PostFormValue("q"))}
 	if data.What == "" || len(data.What) > findLength {
@@ -71,7 +71,7 @@ func (c *console) find(x *web.Exchange) error {
 	return x.ShowPage("find", data)
 }
 
-// has reports whether a title has the text that is looked for, or an ID begins with it.
+// has reports whether the query occurs in title or is a prefix of id.
 func (d *findData) has(title, id string) bool {
 	what := strings.ToLower(d.What)
 	return strings.Contains(strings.ToLower(title), what) || len(what) >= records.MinPrefix && strings.HasPrefix(id, what)
@@ -119,7 +119,8 @@ func (c *console) findRegistered(ctx context.Context, x *web.Exchange, d *findDa
 	})
 }
 
-// findStory finds a voter by what only the ledger has: the voter ID, a registration, or the tracker of a secret vote.
+// findStory finds a voter by ledger data: a voter ID, a registration, or the tracker of a secret
+// vote.
 func (c *console) findStory(ctx context.Context, x *web.Exchange, d *findData) error {
 	if len(d.Found) > 0 || len(d.What) < records.MinPrefix || strings.Contains(d.What, " ") {
 		return nil
@@ -136,7 +137,7 @@ func (c *console) findStory(ctx context.Context, x *web.Exchange, d *findData) e
 		if ctx.Err() != nil {
 			return err
 		}
-		if err == nil && story.Voter != "" { // else nobody there is called so
+		if err == nil && story.Voter != "" { // an error means no match in this ballot
 			d.Found = append(d.Found, foundThing{"find.voter", story.Voter, b.Title, "/elections/" + b.ID.String() + "/voter/" + url.PathEscape(d.What)})
 		}
 	}

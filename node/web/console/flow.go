@@ -9,7 +9,7 @@ import (
 	"pyvnode/node/text/paper"
 )
 
-// Measures of the drawing, which fits a telephone.
+// Dimensions of the diagram, which fits a phone screen.
 const (
 	flowRow  = 30 // height of a part
 	flowWide = 24 // width of the widest stream
@@ -18,7 +18,7 @@ const (
 	flowMost = 12 // parts that are drawn; the table has them all
 )
 
-// moneyFlow is a drawing of where the money of a transaction came from or went.
+// moneyFlow is a Sankey diagram of a transaction's sources or uses.
 type moneyFlow struct {
 	Height  int
 	Streams []flowStream
@@ -28,10 +28,10 @@ type moneyFlow struct {
 // flowStream is one stream of the drawing.
 type flowStream struct {
 	Path   string
-	Y      int // of its words
+	Y      int // position of its label
 	What   string
 	Amount string
-	Left   bool // it was not used
+	Left   bool // the unspent remainder
 }
 
 // drawFlow draws a trace. It returns nil if the trace has several currencies, which cannot be compared.

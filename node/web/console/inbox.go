@@ -8,12 +8,12 @@ import (
 	"pyvnode/node/web"
 )
 
-// inboxData is what the page "inbox" shows: what waits for the treasurer, and what needs attention.
+// inboxData is the data of the page "inbox": the treasurer's pending items and warnings.
 type inboxData struct {
 	bookData
 	Waiting []books.BookIncoming
 	Found   *books.BookCheck
-	words   printed.Words // of amounts
+	words   printed.Words // formats amounts
 }
 
 // Proposals returns the proposals that are not booked yet.

@@ -13,7 +13,7 @@ type inviteData struct {
 }
 
 func (c *console) showInvitation(x *web.Exchange) error {
-	if x.HasRole(users.Admin) && c.settingUp() { // nobody wants to read this network
+	if x.HasRole(users.Admin) && c.settingUp() { // the node is not in a real network yet
 		return x.Redirect("/setup")
 	}
 	s := c.Node.Status()

@@ -10,8 +10,8 @@ import (
 	"pyvnode/node/web"
 )
 
-// jobs is work that takes long, by name. A job continues when the user leaves the page, and ends with the node. The last
-// job of each name is remembered.
+// jobs tracks long-running work by name. A job outlives its request and is cancelled when the node
+// stops. The last job of each name is kept.
 type jobs struct {
 	mu     sync.Mutex
 	byName map[string]*job
@@ -58,7 +58,7 @@ func (c *console) startJob(name string, do func(context.Context, problem.Progres
 	return nil
 }
 
-// job returns how far the last job of a name is; nil if there was none.
+// job returns a snapshot of the last job with the given name, or nil.
 func (c *console) job(name string) *job {
 	c.jobs.mu.Lock()
 	defer c.jobs.mu.Unlock()
@@ -70,7 +70,7 @@ func (c *console) job(name string) *job {
 	return &now
 }
 
-// jobWithJournal writes a job to the journal.
+// jobWithJournal wraps a job so that it is recorded in the journal.
 func (c *console) jobWithJournal(x *web.Exchange, what, on string, do func(context.Context, problem.Progress) (any, error)) func(context.Context, problem.Progress) (any, error) {
 	as := journal.Entry{Way: journal.Web, Who: x.User.Name, From: x.From.String(), What: what, On: on}
 	return func(ctx context.Context, p problem.Progress) (made any, err error) {

@@ -22,7 +22,7 @@ func (c *console) keyPartRoutes() []web.Route {
 	return routes
 }
 
-// keyPartData is what the page "keypart" shows: what this party has of the key of a secret ballot.
+// keyPartData is the data of the page "keypart": this party's key share of a secret ballot.
 type keyPartData struct {
 	ballotData
 	*ballots.KeyPart
@@ -57,8 +57,8 @@ func (c *console) showKeyPartProblem(x *web.Exchange, data *keyPartData, err err
 	return x.ShowPage("keypart", data)
 }
 
-// saveKeyPart answers with the file that an officer keeps. With those of enough parties every vote could be read, so it takes
-// more than a session that somebody left open.
+// saveKeyPart responds with a copy of the trustee's secret. A threshold of such files decrypts
+// every vote, so it requires a TOTP code besides the session.
 func (c *console) saveKeyPart(x *web.Exchange) error {
 	data, err := c.keyPartOf(x)
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	// maxRecord is how many bytes a program may send with a record: as JSON it can take six times as
-	// many as it has.
+	// maxRecord limits the body of a request with a record. JSON escaping can make a record six
+	// times as long.
 	maxRecord = 6*record.MaxRecord + 4096
 
 	// maxBackupUpload is the size limit of an uploaded backup or copy, which is streamed to disk.
@@ -18,13 +18,13 @@ const (
 	// maxListRows is how many voters an uploaded list may have. Commands take more.
 	maxListRows = 200_000
 
-	// What pages and programs follow live.
+	// Limits of live updates.
 	feedRows      = 40                     // rows of a topic that are sent at once
-	rowsInterval  = 250 * time.Millisecond // at least, between rows
-	stateInterval = time.Second            // at least, between states
-	maxEvents     = 4096                   // that are remembered for those who were away
-	feedIdle      = time.Minute            // without anybody who follows, before the feed stops
-	logTailLines  = 512                    // of the node's log that are remembered
-	paceInterval  = 10 * time.Second       // between measurements of how many records come in
-	paceColumns   = 60                     // of these that are remembered
+	rowsInterval  = 250 * time.Millisecond // minimum time between updates of rows
+	stateInterval = time.Second            // minimum time between updates of states
+	maxEvents     = 4096                   // events kept for clients that reconnect
+	feedIdle      = time.Minute            // time without clients before the feed stops
+	logTailLines  = 512                    // log lines kept
+	paceInterval  = 10 * time.Second       // time between measurements of the record rate
+	paceColumns   = 60                     // measurements kept
 )

@@ -21,13 +21,13 @@ import (
 // listData is what the page "list" shows: a list of voters that is being registered.
 type listData struct {
 	ballotData
-	Open    bool // the vault is
-	Job     *job // that enters one
+	Open    bool // the vault is unlocked
+	Job     *job // the import job
 	Read    listOptions
 	Problem *problem.Problem
-	Doubt   string            // about the address on the cards
-	Entered *registry.Entered // what was found in the list; nil if there is none
-	List    string            // the file in base64: the form returns it, so that it is stored nowhere
+	Doubt   string            // a warning about the address on the cards
+	Entered *registry.Entered // the result of the dry run; nil without a list
+	List    string            // the file in base64; the form returns it, so it is never stored
 }
 
 // listOptions says how to read a list.
@@ -67,7 +67,7 @@ func (c *console) followList(x *web.Exchange) error {
 	return c.followParts(x, "list", c.readListPage, "progress")
 }
 
-// readEnterRoll reads from the form what to do with a list.
+// readEnterRoll reads the import options from the form.
 func (c *console) readEnterRoll(x *web.Exchange, b *ballotData) (registry.EnterRoll, listOptions) {
 	o := listOptions{
 		Otherwise: x.PostFormValue("otherwise"), Dates: x.PostFormValue("dates"), Page: x.PostFormValue("page"), Language: x.PostFormValue("language"),
@@ -79,7 +79,7 @@ func (c *console) readEnterRoll(x *web.Exchange, b *ballotData) (registry.EnterR
 	}, o
 }
 
-// checkList shows how a list was understood, row by row, and its problems.
+// checkList previews a list row by row, with its findings.
 func (c *console) checkList(x *web.Exchange) error {
 	read, err := c.readListPage(x)
 	if err != nil {

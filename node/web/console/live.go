@@ -20,7 +20,7 @@ type liveData struct {
 	Replicator *newRows[replicatorLine]
 	Pace       []paceOf
 	Levels     []string
-	Level      string // of all parts of the log; empty if they differ
+	Level      string // the log level of all parts; empty if they differ
 }
 
 func (c *console) showLive(x *web.Exchange) error {

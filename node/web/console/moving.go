@@ -13,13 +13,13 @@ import (
 	"pyvnode/node/web"
 )
 
-// moveData is what the page "move" shows: voters who are to vote at another desk, or by card.
+// moveData is the data of the page "move", which moves voters to another desk or to cards.
 type moveData struct {
 	ballotData
-	Chosen  []string // registrations of those who were chosen; none means all who vote at From
+	Chosen  []string // the selected registrations; none means all voters at From
 	From    string
-	Page    string // on which cards vote
-	Job     *job   // that moves some
+	Page    string // the casting page's URL
+	Job     *job   // the move job
 	Problem *problem.Problem
 }
 
@@ -31,7 +31,7 @@ func (c *console) readMovePage(x *web.Exchange) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	from := x.FormValue("from") // which reads the form
+	from := x.FormValue("from") // also parses x.Form
 	return moveData{ballotData: b, Chosen: x.Form["voter"], From: from, Page: c.votingPage(), Job: c.job(moveJobName(b.ID))}, nil
 }
 
@@ -47,7 +47,8 @@ func (c *console) followMove(x *web.Exchange) error {
 	return c.followParts(x, "move", c.readMovePage, "progress")
 }
 
-// moveVoters shows what it means to move voters, and moves them as a job once that is confirmed. Without a new desk it shows the form.
+// moveVoters asks for confirmation and then moves voters in a background job. Without a destination
+// it shows the form.
 func (c *console) moveVoters(x *web.Exchange) error {
 	to := x.PostFormValue("to")
 	read, err := c.readMovePage(x)
@@ -88,7 +89,7 @@ func (c *console) moveVoters(x *web.Exchange) error {
 		return err
 	}
 	err = c.startJob(moveJobName(data.ID), c.jobWithJournal(x, "election move", ask.Ballot, func(ctx context.Context, p problem.Progress) (any, error) {
-		if ask.Cards == "" { // and nobody needs a name
+		if ask.Cards == "" { // no names are needed
 			return r.Move(ctx, ask, p)
 		}
 		var done *registry.Moved

@@ -17,7 +17,7 @@ type networkData struct {
 	Originals   bool // the user can change the original servers
 	Admin       bool
 	Reach       reachData
-	Earlier     bool // there is a network before this one
+	Earlier     bool // the network has a predecessor
 }
 
 func (c *console) showNetwork(x *web.Exchange) error {
@@ -34,13 +34,13 @@ func (c *console) showNetwork(x *web.Exchange) error {
 	return x.ShowPage("network", data)
 }
 
-// heldPart is how much of this node's ledger another party has.
+// heldPart is the share of this node's ledger that another party has.
 type heldPart struct {
-	Width int    // in percent, of its bar
+	Width int    // width of its bar, in percent
 	Lacks uint64 // entries
 }
 
-// heldBy says how much of all entries a party has, as its node last said; nil if it has not.
+// heldBy returns a party's share of all entries as its node last reported, or nil if it has not.
 func heldBy(p health.Party, all uint64) *heldPart {
 	switch {
 	case p.Own:
@@ -52,7 +52,7 @@ func heldBy(p health.Party, all uint64) *heldPart {
 	return &heldPart{Width: int(held * 100 / all), Lacks: all - held}
 }
 
-// sendEvidence answers with the proof that a node cheated, as a file that anybody can check.
+// sendEvidence responds with the proof of a node's misbehaviour, as a file that anyone can verify.
 func (c *console) sendEvidence(x *web.Exchange) error {
 	ev, err := c.Node.Reader().FindEvidence(x.PathValue("id"))
 	if err != nil {

@@ -16,13 +16,13 @@ type overviewData struct {
 	First  []firstStep // empty when all is done
 	// Vacant is set while the user can still choose a network for the node.
 	Vacant  bool
-	Waiting []waiting // for the user
+	Waiting []waiting // the user's pending tasks
 }
 
 // firstStep is something to do before the first election.
 type firstStep struct {
 	Done   bool
-	Text   string // key
+	Text   string // text key
 	On     string // name of the user, if it is about one
 	Action string // path to mark it as done
 	Path   string // of the page where it is done; empty if the user cannot do it
@@ -43,7 +43,7 @@ func (c *console) showOverview(x *web.Exchange) error {
 	return x.ShowPage("overview", data)
 }
 
-// keySavedNote is the line in the journal when an operator has backed up the key.
+// keySavedNote is the journal entry for an operator's confirmation that the key is backed up.
 const keySavedNote = "key saved elsewhere"
 
 func (c *console) firstSteps(x *web.Exchange, s *health.Status) (steps []firstStep, err error) {

@@ -8,14 +8,14 @@ import (
 	"pyvnode/node/web"
 )
 
-// pace is how many records came in lately.
+// pace tracks the recent rate of new records.
 type pace struct {
 	mu    sync.Mutex
 	held  uint64 // records at the last measurement
 	since []paceOf
 }
 
-// paceOf is how many records came in the time before a moment.
+// paceOf is the number of records that arrived in the interval ending at Until.
 type paceOf struct {
 	Until   time.Time `json:"until"`
 	Records uint64    `json:"records"`
@@ -41,12 +41,12 @@ func (c *console) measurePace() {
 	}
 }
 
-// measure takes how many records there are now. A first measurement has no time.
+// measure records the current number of records. The first call passes a zero time.
 func (p *pace) measure(held uint64, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !now.IsZero() {
-		p.since = append(p.since, paceOf{now.UTC(), held - min(held, p.held)}) // fewer are left if some were disputed
+		p.since = append(p.since, paceOf{now.UTC(), held - min(held, p.held)}) // the total can drop when records are disputed
 		p.since = p.since[max(0, len(p.since)-paceColumns):]
 	}
 	p.held = held
@@ -59,7 +59,7 @@ func (p *pace) columns() []paceOf {
 	return append([]paceOf{}, p.since...)
 }
 
-// paceChart draws how many records a second came in.
+// paceChart returns a chart of records per second.
 func paceChart(of []paceOf) *web.Chart {
 	chart := &web.Chart{Name: "live.pace", Time: "live.until", Seconds: true}
 	for _, p := range of {

@@ -8,8 +8,8 @@ import (
 	"pyvnode/node/web"
 )
 
-// refreshInterval is how often a page is refreshed when nothing arrives, because it may say how long something has
-// lasted.
+// refreshInterval is how often a page is refreshed while the ledger is idle, because it may show
+// elapsed times.
 const refreshInterval = 5 * time.Second
 
 // followParts keeps parts of a page about one ballot, book or list up to date. Each part is a template of the page, and
@@ -71,7 +71,7 @@ func (c *console) followParts(x *web.Exchange, page string, read func(*web.Excha
 			}
 			n, err = differ()
 		}
-		if err != nil { // the answer has begun, so only the log can say it
+		if err != nil { // the response has started, so the error can only be logged
 			c.log.Debug("a stream ended", x.LogAttr(), "reason", err)
 			return nil
 		}

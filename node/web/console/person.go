@@ -45,7 +45,7 @@ type personData struct {
 	Of    *ballotData // the ballot that the person was entered for; nil without one
 	Voter string      // voter ID; empty if the person is not registered
 	Reg   string
-	Page  string // on which cards vote
+	Page  string // the casting page's URL
 }
 
 func (c *console) showPerson(x *web.Exchange) error {
@@ -72,7 +72,7 @@ func (c *console) showPerson(x *web.Exchange) error {
 	})
 }
 
-// revealPerson answers with a file that proves whose registration it is.
+// revealPerson responds with a file that opens the commitment, proving whose registration it is.
 func (c *console) revealPerson(x *web.Exchange) error {
 	return c.withVaultEntry(x, func(open *vault.Vault, e vault.Entry) error {
 		var raw []byte

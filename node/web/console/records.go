@@ -16,7 +16,7 @@ import (
 type recordsData struct {
 	Ref     string // as it was typed
 	Problem *problem.Problem
-	Kind    string // of which records are shown; empty for all
+	Kind    string // the kind to show; empty for all
 	Kinds   []health.KindInfo
 	Found   *newRows[records.Listed]
 	Next    uint64 // where the next page begins; 0 at the end

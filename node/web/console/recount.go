@@ -37,39 +37,40 @@ func (c *console) recountRoutes() []web.Route {
 
 const (
 	recountJob  = "recount"
-	recountFile = "copy-to-check" // in the data directory, while it is checked
-	// recounted is how many elections and books of a copy are counted.
+	recountFile = "copy-to-check" // the upload's temporary name in the data directory
+	// recounted limits the elections and books of a copy that are counted.
 	recounted = 32
 )
 
-// recountData is what the page "recount" shows: a copy of the records that somebody brought, checked and counted anew.
+// recountData is the data of the page "recount", which audits and recounts an uploaded copy of the
+// ledger.
 type recountData struct{ Job *job }
 
-// recount is what was found in a copy.
+// recount is the result of checking a copy.
 type recount struct {
 	Report       *audit.Report
-	OtherNetwork bool // it is of another network than this node's
+	OtherNetwork bool // the copy belongs to a different network
 	Ballots      []recountedBallot
 	Books        []recountedBook
-	Took         bool // what this node did not have was taken over
+	Took         bool // entries missing here were imported
 	Taken        int  // entries
 }
 
-// recountedBallot is an election as the copy has it.
+// recountedBallot is an election as counted from the copy.
 type recountedBallot struct {
 	*ballots.Tally
 	Known bool // this node holds it too
 	Same  bool // and has the same result
 }
 
-// recountedBook is a book as the copy has it.
+// recountedBook is a book as computed from the copy.
 type recountedBook struct {
 	*books.BookBalance
 	Known bool // this node holds it too
 	Same  bool // and has the same balances
 }
 
-// Copy returns what was found; nil before that.
+// Copy returns the result, or nil if there is none yet.
 func (d recountData) Copy() *recount {
 	if d.Job == nil {
 		return nil
@@ -128,7 +129,7 @@ func (c *console) startRecount(x *web.Exchange) (err error) {
 	return x.Redirect("/audit/copy")
 }
 
-// removing returns a job that removes an upload when it ends, whatever the outcome.
+// removing wraps a job so that it removes an upload when it ends, whatever the outcome.
 func removing(path string, do func(context.Context, problem.Progress) (any, error)) func(context.Context, problem.Progress) (any, error) {
 	return func(ctx context.Context, p problem.Progress) (any, error) {
 		made, err := do(ctx, p)
@@ -211,7 +212,7 @@ func (c *console) recountBooks(ctx context.Context, r *records.Reader, found *re
 	return err
 }
 
-// sendRecords answers with all that this node holds, as a file that anybody can check and count.
+// sendRecords responds with the whole ledger as a file that anyone can audit and count.
 func (c *console) sendRecords(x *web.Exchange) error {
 	r := c.Node.Reader()
 	x.SetFileHeaders("records "+fileName(r.Genesis().Name)+" "+time.Now().Format(time.DateOnly)+".entries", "application/octet-stream")

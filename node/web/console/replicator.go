@@ -12,7 +12,8 @@ import (
 	"pyvnode/p2p"
 )
 
-// replicatorLine is a line of the replicator's log: what happened between this node and another, or all others.
+// replicatorLine is a line of the replicator's log: an event between this node and one peer, or all
+// peers.
 type replicatorLine struct {
 	Time    time.Time    `json:"time"`
 	With    string       `json:"with,omitempty"` // a node's ID, or the address of an original server; empty for all neighbours together
@@ -21,10 +22,10 @@ type replicatorLine struct {
 	Details string       `json:"details,omitempty"`
 }
 
-// replicatedAs is what happened to records, or to the connection on which they travel.
+// replicatedAs is the type of a replication event.
 type replicatedAs string
 
-// What the replicator's log tells.
+// The types of replication events.
 const (
 	replicatorConnected replicatedAs = "connected"
 	replicatorLeft      replicatedAs = "disconnected"
@@ -34,13 +35,13 @@ const (
 	replicatorRefused   replicatedAs = "refused"
 )
 
-// Warns reports whether somebody should look at the line.
+// Warns reports whether the line needs attention.
 func (l replicatorLine) Warns() bool {
 	return l.What == replicatorLeft || l.What == replicatorFailed || l.What == replicatorRefused
 }
 
-// replicatorLog returns what happened between two states of replication, the newest first. Without a first state it
-// says who is connected, and since when.
+// replicatorLog returns the events between two replication states, newest first. If before is nil,
+// it lists the current connections and when they began.
 func replicatorLog(before, after *replication, now time.Time) (lines []replicatorLine) {
 	tell := func(with string, what replicatedAs, count uint64, details string) {
 		lines = append(lines, replicatorLine{Time: now, With: with, What: what, Count: count, Details: details})

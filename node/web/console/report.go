@@ -18,7 +18,7 @@ var reports = []report{
 	{"balances", "report.balances"}, {books.ReceiptsReport, "report.receipts"}, {books.IncomeReport, "report.income"}, {books.SpendingReport, "report.spending"}, {books.BudgetReport, "report.budget"}, {books.OwedReport, "report.owed"}, {statementsReport, "report.donors"}, {giftsReport, "report.gifts"}, {claimReport, "report.tax-claim"}, {calendarReport, "report.calendar"}, {"statement", ""}, {"trace", ""}, {"acknowledgement", ""},
 }
 
-// calendarReport is the one that resources have.
+// calendarReport is the report for books that manage a resource.
 const calendarReport = "calendar"
 
 type report struct{ Name, Text string }
@@ -29,11 +29,11 @@ type reportData struct {
 	books.Period
 	Kind     string
 	Of       string // account or fund of a statement
-	Ref      string // of a trace
-	Currency string // in which all is summed up; empty for each by itself
-	Scheme   string // of a list for a tax office
+	Ref      string // the transaction to trace
+	Currency string // the currency to convert totals to; empty to keep them separate
+	Scheme   string // the scheme of a tax claim
 	Locked   bool   // the vault has to be opened first
-	By       string // of what was planned: month, year, or neither
+	By       string // the budget's interval: month, year or empty
 	In       string // language of a letter to a donor; empty for English
 	Sheet    *printed.Page
 	More     int // rows that are only in the files
@@ -41,10 +41,10 @@ type reportData struct {
 	Gift     bool // it traces a gift, not a payment
 
 	VaultMade bool // there is a vault
-	Renamed   bool // a table with donors came back
-	Changed   int  // gifts whose donor is another one since
+	Renamed   bool // an edited table of donors was uploaded
+	Changed   int  // the number of gifts whose donor changed
 	Problem   *problem.Problem
-	words     printed.Words // of dates and amounts
+	words     printed.Words // formats dates and amounts
 }
 
 // showReport shows a report, or answers with a file: ?as=csv, or ?as=html to print.
@@ -121,7 +121,7 @@ func (c *console) readReport(x *web.Exchange, d *reportData) error {
 	return err
 }
 
-// owed lists what is owed, with names if the vault is open.
+// owed lists the open items, with names if the vault is unlocked.
 func (c *console) owed(x *web.Exchange, of books.ReportQuestion) (out *books.BookReport, err error) {
 	t := &treasury.Treasury{Books: c.books(x)}
 	ask := func(open *vault.Vault) error {
@@ -135,7 +135,7 @@ func (c *console) owed(x *web.Exchange, of books.ReportQuestion) (out *books.Boo
 	return out, c.vault.Use(ask)
 }
 
-// Schemes returns the tax schemes that there are.
+// Schemes returns the built-in tax schemes.
 func (reportData) Schemes() []string { return treasury.Schemes() }
 
 // acknowledgement is the letter to a donor. It has the name if the vault is open.
@@ -163,7 +163,7 @@ func (d reportData) Reports() []report {
 	return slices.DeleteFunc(slices.Clone(reports), func(r report) bool { return r.Text == "" || r.Name == calendarReport && !d.IsResource() })
 }
 
-// Facts returns the facts above the table that the head of the page does not show.
+// Facts returns the facts to show above the table, without those in the page header.
 func (d reportData) Facts() [][2]string {
 	if len(d.Sheet.Heads) == 0 {
 		return d.Sheet.About
@@ -173,7 +173,7 @@ func (d reportData) Facts() [][2]string {
 	})
 }
 
-// Currencies returns what amounts of the book are in, if there are several.
+// Currencies returns the book's currencies if there are several and the report can convert them.
 func (d reportData) Currencies() (all []string) {
 	for _, a := range d.Accounts {
 		all = append(all, a.Asset.Name())

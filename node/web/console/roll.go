@@ -85,7 +85,7 @@ func (c *console) showRoll(x *web.Exchange) error {
 	})
 }
 
-// sendRollTable answers with a table of voters and telephone numbers, to remind them.
+// sendRollTable responds with a table of voters and their phone numbers, for reminding them.
 func (c *console) sendRollTable(x *web.Exchange) error {
 	of := registry.OfVoters{Ballot: x.PathValue("ballot"), NotVoted: x.PostFormValue("show") == "not-voted"}
 	var out bytes.Buffer

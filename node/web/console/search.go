@@ -12,10 +12,11 @@ import (
 type searchProgress struct {
 	records.Search
 	Found int `json:"found"`          // so far
-	Next  int `json:"next,omitempty"` // how many are before the hits after these; 0 at the end
+	Next  int `json:"next,omitempty"` // offset of the next page; 0 at the end
 }
 
-// newestSearch returns the newest search with the results after some; nil if nobody has searched.
+// newestSearch returns the latest search with its results from offset after, or nil if there has
+// been none.
 func (c *console) newestSearch(ctx context.Context, after int) (*searchProgress, error) {
 	newest, ok := c.searches.Newest()
 	if !ok {

@@ -39,33 +39,33 @@ func (c *console) setupRoutes() []web.Route {
 	return routes
 }
 
-// setupData is what the page "setup" shows: how an administrator finds a network for this node.
+// setupData is the data of the page "setup", where an administrator founds or joins a network.
 type setupData struct {
 	Problem  *problem.Problem
 	Form     setupForm
 	Plan     *founding.Plan
 	Joining  *founding.Joining
-	Job      *job // that restores a backup
+	Job      *job // the restore job
 	Reach    reachData
-	PublicAt string // where everybody sees the public pages; empty if nowhere
-	Now      string // network that the new one goes on with; empty if the node is in none that counts
+	PublicAt string // URL of the public pages; empty if they are off
+	Now      string // the network that the new one succeeds; empty if the node is vacant
 }
 
 // Restoring reports whether a backup is being restored.
 func (d setupData) Restoring() bool { return d.Job != nil && !d.Job.Over }
 
-// setupForm is what was typed.
+// setupForm holds the submitted values.
 type setupForm struct {
 	Network, Party, Others string
 	Public                 bool
 }
 
-// settingUp reports whether the node has to be put into a network first.
+// settingUp reports whether the node still needs a network.
 func (c *console) settingUp() bool {
 	return c.Node.Vacant() && c.Node.Founding().State().Decided == nil
 }
 
-// next is the query by which an administrator begins to found or join the successor of the node's network.
+// next is the query parameter that starts founding or joining a successor network.
 const next = "next"
 
 func (c *console) readSetup(*web.Exchange) (any, error) { return c.setupData(), nil }
@@ -76,14 +76,15 @@ func (c *console) setupData() setupData {
 	if !c.Node.Vacant() {
 		data.Now = s.Name
 		if !c.Node.Founding().Active() {
-			data.Plan, data.Joining = nil, nil // of the network that the node is in
+			data.Plan, data.Joining = nil, nil // they describe the current network
 			data.Form = c.partiesNow(s)
 		}
 	}
 	return data
 }
 
-// partiesNow fills in the parties of the node's network, most of which are in its successor too.
+// partiesNow prefills the form with the current network's parties, most of which will be in its
+// successor.
 func (c *console) partiesNow(s health.Status) (form setupForm) {
 	var others []string
 	for _, p := range s.Named {
@@ -121,13 +122,14 @@ func (c *console) followSetup(x *web.Exchange) error {
 	return nil
 }
 
-// insisted reports whether the operator has set something by other means than the console, which come first.
+// insisted reports whether the operator configured a setting outside the console, which takes
+// precedence.
 func (c *console) insisted(name string) bool {
 	i := slices.IndexFunc(c.Settings, func(v settings.Value) bool { return v.Name == name })
 	return i >= 0 && c.Settings[i].Source != settings.FromDefault && c.Settings[i].Source != settings.FromConsole
 }
 
-// Where a node listens once its administrator wants others to reach it.
+// The listen addresses used once the administrator makes the node reachable.
 const (
 	openListen   = settings.ListenEverywhere
 	openPublic   = "0.0.0.0:4781"
@@ -135,8 +137,8 @@ const (
 	nearbyPublic = "127.0.0.1:4781"
 )
 
-// choose keeps what an administrator wants others to reach: this node, and the public pages. It reports whether the node
-// has to start again for others to reach it.
+// choose saves the settings that expose this node, the public pages or both. It reports whether the
+// node must restart to become reachable.
 func (c *console) choose(x *web.Exchange, reach, public bool) (again bool, err error) {
 	chosen, what := map[string]string{}, []string{}
 	if reach && !c.insisted(settings.Listen) && c.setting(settings.Listen) != openListen {
@@ -195,7 +197,7 @@ func (c *console) foundAlone(x *web.Exchange) error {
 	return x.Redirect("/")
 }
 
-// planNetwork begins to invite others.
+// planNetwork starts founding a network with other parties.
 func (c *console) planNetwork(x *web.Exchange) error {
 	form := formOf(x)
 	err := c.withJournal(x, "network planned", form.Network, "", func() error {
@@ -224,7 +226,7 @@ func (c *console) abandonSetup(x *web.Exchange) error {
 	return x.Redirect("/setup")
 }
 
-// changeGuests changes the list of those who are invited.
+// changeGuests changes the list of invited parties.
 func (c *console) changeGuests(x *web.Exchange) error {
 	f, id := c.Node.Founding(), x.PostFormValue("id")
 	var err error
@@ -274,7 +276,7 @@ func (c *console) sendGuestFile(x *web.Exchange) error {
 	return x.SendFile("invitation "+fileName(i.To)+".txt", "text/plain; charset=utf-8", []byte(i.String()+"\n"))
 }
 
-// fileName leaves out what some systems do not take in the name of a file.
+// fileName replaces characters that some systems forbid in file names.
 func fileName(text string) string {
 	return strings.Map(func(r rune) rune {
 		if strings.ContainsRune(`/\:*?"<>|`, r) {
@@ -284,7 +286,7 @@ func fileName(text string) string {
 	}, text)
 }
 
-// foundPlanned founds the network. It asks first: who is in it cannot be changed later.
+// foundPlanned founds the network after confirmation, because its parties cannot be changed later.
 func (c *console) foundPlanned(x *web.Exchange) error {
 	plan := c.Node.Founding().State().Plan
 	if plan == nil || !plan.Ready() {
@@ -321,13 +323,14 @@ func (c *console) foundPlanned(x *web.Exchange) error {
 	return x.Redirect("/")
 }
 
-// invitedData is what the page "invited" shows: who invites, before this node answers.
+// invitedData is the data of the page "invited", which shows an invitation before the node answers
+// it.
 type invitedData struct {
 	*founding.Invitation
 	Text    string // of the invitation
 	Party   string
 	Public  bool
-	Now     string // network in which the node is, and with which the new one goes on
+	Now     string // the node's current network, if the new one succeeds it
 	Problem *problem.Problem
 	// RelayCode lets a founder that cannot be reached connect to this node instead.
 	RelayCode string
@@ -352,7 +355,7 @@ func (c *console) readInvitation(x *web.Exchange) error {
 	}
 	if again, err := c.choose(x, true, false); err != nil {
 		return err
-	} else if again { // so that the founder hears where this node is reached
+	} else if again { // so that the founder learns this node's addresses
 		c.Node.Restart()
 	}
 	return x.ShowPage("invited", invitedData{Invitation: i, Text: i.String(), Party: i.To, Now: c.endsBy(i)})
@@ -366,7 +369,7 @@ func (c *console) endsBy(i *founding.Invitation) string {
 	return ""
 }
 
-// answerInvitation answers it.
+// answerInvitation accepts an invitation.
 func (c *console) answerInvitation(x *web.Exchange) error {
 	i, err := founding.Parse(x.PostFormValue("invitation"))
 	if err != nil {
@@ -402,7 +405,7 @@ func (c *console) comparePhrase(x *web.Exchange) error {
 	return x.Redirect("/setup")
 }
 
-// choosePublic turns the pages for everybody on or off.
+// choosePublic turns the public pages on or off.
 func (c *console) choosePublic(x *web.Exchange) error {
 	if c.insisted(settings.WebPublicListen) {
 		return x.Redirect("/administration#public")
@@ -423,7 +426,7 @@ func (c *console) choosePublic(x *web.Exchange) error {
 	return x.Redirect("/administration#public")
 }
 
-// chooseCasting turns the page on which voters with cards vote on or off. The address is where voters find it.
+// chooseCasting turns the casting page on or off and sets its external URL.
 func (c *console) chooseCasting(x *web.Exchange) error {
 	if c.insisted(settings.WebCastListen) {
 		return x.Redirect("/administration#public")
@@ -443,7 +446,7 @@ func (c *console) chooseCasting(x *web.Exchange) error {
 	return x.Redirect("/administration#public")
 }
 
-// castingAddress proposes an address of the casting page: where other machines reach this one.
+// castingAddress suggests a URL for the casting page, based on this node's external address.
 func (c *console) castingAddress() string {
 	addrs, _ := reachedAt(c.Node.Status().Listen)
 	for _, at := range addrs {

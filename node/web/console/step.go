@@ -17,18 +17,18 @@ import (
 	"pyvnode/node/web"
 )
 
-// stepData is what the page "step" shows. It asks before something that cannot be undone, and says what it changes.
-// Sending its form does it.
+// stepData is the data of the confirmation page "step". It lists the effects of an irreversible
+// action, and submitting its form performs it.
 type stepData struct {
 	Do       string // key of the heading and the button
 	Who      string // the person concerned; empty if there is none, or the name is unknown
 	Of       string // title of the ballot or page that it belongs to
-	Back     string // path of that
-	Path     string // of the form; the same path if it is empty
-	Kept     bool   // it writes a record, which is public for ever
+	Back     string // path of that ballot or page
+	Path     string // the form's target; defaults to the current path
+	Kept     bool   // the action writes a permanent public record
 	Changes  []string
 	Warnings []string // reasons not to do it now, which the user has to confirm
-	Fields   []field  // of the form
+	Fields   []field  // the form's hidden fields
 }
 
 // isConfirmed reports whether the user has confirmed the page "step".
@@ -105,7 +105,8 @@ func (c *console) confirmStep(x *web.Exchange) error {
 	return c.showStep(x, q)
 }
 
-// performStep does what was confirmed. Ending a ballot also starts to close it, which has to wait for other nodes.
+// performStep performs a confirmed action. Ending a ballot also starts the close, which waits for
+// other nodes.
 func (c *console) performStep(x *web.Exchange) error {
 	a, err := c.readAct(x)
 	if err == nil {

@@ -17,7 +17,7 @@ import (
 type LogLine struct {
 	Time    time.Time `json:"time"`
 	Level   string    `json:"level"` // debug, info, warn or error
-	Part    string    `json:"part"`  // of the node, as in its log levels
+	Part    string    `json:"part"`  // the part of the node, as named in its log levels
 	Message string    `json:"message"`
 	Details string    `json:"details,omitempty"` // NAME=VALUE …
 }
@@ -54,8 +54,8 @@ func (t *LogTail) watch() (changed <-chan struct{}, stop func()) {
 	}
 }
 
-// linesAfter returns up to most lines after the first n, the newest first. others is how many more there are, and now
-// how many lines there have been in all.
+// linesAfter returns up to most lines after the first n, newest first. others is the number
+// omitted, and now is the total number of lines so far.
 func (t *LogTail) linesAfter(n uint64, most int) (lines []LogLine, others, now uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -82,7 +82,7 @@ type tailHandler struct {
 	slog.Handler
 	tail    *LogTail
 	part    string
-	group   string // of the names that follow, with a dot at its end
+	group   string // prefix for attribute names, ending in a dot
 	details string
 }
 

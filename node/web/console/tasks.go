@@ -2,7 +2,7 @@ package console
 
 import "pyvnode/node/problem"
 
-// taskPages says on which page a task is done. What it is done to is in braces, in the order of
+// taskPages maps each task to its page. The task's arguments are in braces, in the order of
 // [problem.ToDo].
 var taskPages = map[problem.Task]string{
 	problem.Audit:            "/audit",

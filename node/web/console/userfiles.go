@@ -16,7 +16,7 @@ import (
 type userFilesData struct {
 	User  string
 	Files []legacy.File
-	More  int // that are not shown
+	More  int // the number of files not shown
 }
 
 // maxFilesShown is how many files of a user a page shows.

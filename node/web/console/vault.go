@@ -42,7 +42,7 @@ func (c *console) unlockVault(x *web.Exchange) error {
 	return x.Redirect("/voters")
 }
 
-// unlock opens the vault with the passphrase from the form. If there is none yet, it gets that passphrase.
+// unlock opens the vault with the form's passphrase, creating the vault if necessary.
 func (c *console) unlock(x *web.Exchange) error {
 	key, err := vault.Passphrase(x.PostFormValue("passphrase"))
 	if !vault.Exists(c.Data) {
@@ -67,7 +67,7 @@ func (c *console) unlock(x *web.Exchange) error {
 	})
 }
 
-// typedTwice refuses a new passphrase that the form has in two spellings.
+// typedTwice checks that a new passphrase matches its confirmation.
 func typedTwice(x *web.Exchange, name string) error {
 	if x.PostFormValue(name) != x.PostFormValue("again") {
 		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: x.Text("voters.differ"), Hint: x.Text("voters.differ-hint")}
@@ -81,7 +81,8 @@ type passphraseData struct {
 	Done    bool
 }
 
-// changePassphrase gives the vault another passphrase. An open vault is not enough for that: it takes the old one.
+// changePassphrase changes the vault's passphrase. It requires the old one even if the vault is
+// unlocked.
 func (c *console) changePassphrase(x *web.Exchange) error {
 	err := typedTwice(x, "new")
 	var next vault.Key
@@ -116,7 +117,7 @@ func (c *console) lockVault(x *web.Exchange) error {
 	return x.Redirect("/voters")
 }
 
-// destroyVault destroys the vault with everybody in it. Whoever has opened it may do that.
+// destroyVault destroys the vault and everything in it. The vault must be unlocked.
 func (c *console) destroyVault(x *web.Exchange) error {
 	held := 0
 	err := c.vault.Use(func(open *vault.Vault) (err error) {

@@ -25,7 +25,7 @@ type voterData struct {
 	Story *ballots.Story
 	Reg   string
 	Voter *registry.NamedVoter // nil if the voter was taken off the roll
-	Page  string               // on which cards vote
+	Page  string               // the casting page's URL
 	Sheet string               // file with the card that was just made; empty without one
 	registry.Proxies
 }
@@ -66,8 +66,8 @@ func (c *console) showVoter(x *web.Exchange) error {
 	})
 }
 
-// giveProxy lets another voter hold the vote of one, or nobody any more. Who votes in person after the opening gets a new card, because
-// somebody else has the old one.
+// giveProxy grants or revokes a proxy. A card voter who revokes one after the opening gets a new
+// card, because the holder has the old one.
 func (c *console) giveProxy(x *web.Exchange) error {
 	b, err := c.ballotOf(x, "voter")
 	if err != nil {
@@ -110,7 +110,7 @@ func (c *console) reissueCard(x *web.Exchange) error {
 	})
 }
 
-// reissue makes the card once that is confirmed. Do is the key of what it is called.
+// reissue issues the card after confirmation. do is the text key of the action.
 func (c *console) reissue(x *web.Exchange, r *registry.Registry, of registry.Reissue, do string) error {
 	of.DryRun = !c.isConfirmed(x)
 	if err := c.setVotingPage(x, r); err != nil {

@@ -11,8 +11,8 @@ import (
 	"pyvnode/node/web"
 )
 
-// vaultRoutes are the pages of the vault. Private data is only in the bodies of requests and answers, never in an
-// address.
+// vaultRoutes returns the vault's routes. Private data appears only in request and response bodies,
+// never in a URL.
 func (c *console) vaultRoutes() []web.Route {
 	routes := []web.Route{
 		{Pattern: "GET /voters", Handle: c.showVoters},
@@ -33,7 +33,7 @@ func (c *console) vaultRoutes() []web.Route {
 	return routes
 }
 
-// passphraseRoutes are for treasurers too: the vault has voters and donors.
+// passphraseRoutes are open to treasurers too, because the vault also holds donors.
 func (c *console) passphraseRoutes() []web.Route {
 	const needs = users.Officer | users.Treasurer
 	return []web.Route{
@@ -49,7 +49,7 @@ type peopleData struct {
 	Held       int // people in it
 	Find       string
 	Found      []vault.Entry
-	More       int          // more results
+	More       int          // the number of results not shown
 	Typed      vault.Person // a person that could not be saved
 	Ballot     string       // that the person is entered for
 	Ballots    []ballots.ListedBallot

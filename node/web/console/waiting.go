@@ -18,22 +18,22 @@ import (
 	"pyvnode/node/web"
 )
 
-// waiting is something that waits for the user: a button, and beside it what it is about.
+// pendingTask is a task that awaits the user, shown as a button with a description.
 type waiting struct {
-	Do   string // words of the button
-	Path string // of the page where it is done, which asks before anything is final
-	What string // people and purposes
+	Do   string // the button's label
+	Path string // the task's page, which asks for confirmation
+	What string // a description
 	Of   string // title of the ballot or book; may be empty
 	Bad  bool   // something is wrong until it is done
 }
 
 const (
-	waitingTime    = time.Second // for finding out what waits
-	waitingBallots = 16          // newest ones that are looked at
+	waitingTime    = time.Second // time limit for collecting tasks
+	waitingBallots = 16          // the number of recent ballots examined
 )
 
-// waitingFor returns what waits for the user on this node, the most urgent first. What takes too long to find out is left
-// out; its own page shows it.
+// waitingFor returns the user's pending tasks, most urgent first. Tasks that take too long to find
+// are omitted; their own pages show them.
 func (c *console) waitingFor(x *web.Exchange, s *health.Status) (all []waiting, err error) {
 	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
 	defer cancel()
@@ -98,8 +98,8 @@ func (c *console) waitingApprovals(ctx context.Context, x *web.Exchange, _ *heal
 	return all, err
 }
 
-// allProposals returns the proposals of all books. After a start, reading the books can take longer than a page waits. They are
-// then read to their end in the background, or each visit would begin again.
+// allProposals returns the proposals of all books. After a restart, reading the books can exceed
+// the page's time limit. A background job then finishes it, or every visit would start over.
 func (c *console) allProposals(ctx context.Context, b books.Books) ([]books.ProposalOf, error) {
 	proposals, err := books.Proposals(ctx, b, "", nil)
 	if ctx.Err() != nil {
@@ -110,10 +110,11 @@ func (c *console) allProposals(ctx context.Context, b books.Books) ([]books.Prop
 	return proposals, err
 }
 
-// urgent are the steps of a ballot that others wait for. Opening and ending it wait for their time.
+// urgent lists the steps of a ballot that block other parties. Opening and ending become due only
+// at their planned times.
 var urgent = []string{"ballot.accept", "ballot.serve", "ballot.decide", "ballot.sign", "ballot.close"}
 
-// waitingBallots returns the steps of ballots that wait for this node, and desks that are away from open ones.
+// waitingBallots returns this node's pending ballot steps, and the offline desks of open ballots.
 func (c *console) waitingBallots(ctx context.Context, x *web.Exchange, s *health.Status) (all []waiting, err error) {
 	e := c.elections(x)
 	listed, err := e.List(ctx, ballots.ListBallots{}, nil)
@@ -149,7 +150,7 @@ func (c *console) waitingBallots(ctx context.Context, x *web.Exchange, s *health
 	return all, nil
 }
 
-// passed reports whether a time that a ballot names is over.
+// passed reports whether an RFC 3339 time is in the past.
 func passed(text string) bool {
 	at, err := time.Parse(time.RFC3339, text)
 	return err == nil && time.Now().After(at)

@@ -22,8 +22,8 @@ import (
 	"pyvnode/node/web"
 )
 
-// BallotBox is all that the casting page can do: ask what is known about a card, and hand in a vote that the card has
-// signed.
+// BallotBox is the casting page's only access to voting: it looks up ballots and cards, and submits
+// signed votes.
 type BallotBox interface {
 	Ballot(ctx context.Context, from netip.Addr, ballot record.ContentID) (*casting.Paper, error)
 	Card(ctx context.Context, from netip.Addr, ballot record.ContentID, card election.CardKey) (*casting.Paper, error)
@@ -64,10 +64,10 @@ type castData struct {
 	Network ledger.Hash
 	Quorum  int
 	Ballots []ballots.ListedBallot  // that are open
-	Refused []casting.RefusalReason // reasons that the script may have to explain
+	Refused []casting.RefusalReason // refusal reasons that the script may have to explain
 	Public  string                  // address of the public pages; empty without them
-	Others  []string                // those of other members
-	Desk    bool                    // many voters use this screen, one after the other
+	Others  []string                // public pages of other members
+	Desk    bool                    // the screen is shared by many voters
 }
 
 // DeskTablet is the path of the casting page on a screen that many voters use.
@@ -93,7 +93,7 @@ func (s *castingServer) openBallots(x *web.Exchange) ([]ballots.ListedBallot, er
 	return slices.DeleteFunc(all, func(b ballots.ListedBallot) bool { return !b.Official || b.Phase != election.PhaseOpen }), err
 }
 
-// languageOfVoters returns the language of the newest ballot that is open.
+// languageOfVoters returns the language of the newest open ballot.
 func (s *castingServer) languageOfVoters(x *web.Exchange) language.Tag {
 	open, err := s.openBallots(x)
 	if err != nil || len(open) == 0 {
@@ -102,23 +102,23 @@ func (s *castingServer) languageOfVoters(x *web.Exchange) language.Tag {
 	return locale.Spoken(open[len(open)-1].Language)
 }
 
-// ballotPaper is what a browser needs to show a ballot, and to check that a vote in it can be encrypted; see
+// ballotPaper is the data that a browser needs to show a ballot and verify its encryption key; see
 // [casting.Paper].
 type ballotPaper struct {
-	Ballot     record.ContentID     `json:"ballot"`            // in which the card votes: the one that was asked for, or what took its place
-	Amended    bool                 `json:"amended,omitempty"` // it is not the one that was asked for
+	Ballot     record.ContentID     `json:"ballot"`            // the requested ballot, or its successor
+	Amended    bool                 `json:"amended,omitempty"` // the requested ballot was superseded
 	Definition *ballots.BallotDraft `json:"definition"`
 	Open       bool                 `json:"open"`
-	// The entry that defines the ballot, and that of the ballot that was asked for, if this one took
-	// its place. From them the browser learns whether the vote is secret.
+	// The entries that define this ballot and, if it was superseded, the requested one. The browser
+	// uses them to verify whether the vote is secret.
 	DefinitionEntry []byte         `json:"definition_entry,omitempty"`
 	Former          []byte         `json:"former,omitempty"`
 	Risks           []casting.Risk `json:"risks,omitempty"`
-	// Of a secret ballot that is open: the document that votes are encrypted to, and the entries in
-	// which its trustees confirm that, in the definition's order.
+	// For a secret ballot that has opened: the document that votes are encrypted to, and each
+	// trustee's entry confirming it, in the order of the definition.
 	Election string   `json:"election,omitempty"`
 	Ready    [][]byte `json:"ready,omitempty"`
-	Trustees []string `json:"trustees,omitempty"` // what they are called
+	Trustees []string `json:"trustees,omitempty"` // the trustees' names
 }
 
 func paperOf(p *casting.Paper) ballotPaper {
@@ -142,7 +142,7 @@ func paperOf(p *casting.Paper) ballotPaper {
 	return out
 }
 
-// cardPaper is what a browser needs to vote.
+// cardPaper is the data that a browser needs to vote.
 type cardPaper struct {
 	ballotPaper
 	Ended  casting.RefusalReason `json:"ended,omitempty"`
@@ -152,7 +152,7 @@ type cardPaper struct {
 	Known  []knownStatement      `json:"known"` // the newest first
 }
 
-// knownStatement is what a card has said.
+// knownStatement is a statement that a card has signed.
 type knownStatement struct {
 	election.Statement
 	Tracker string `json:"tracker,omitempty"` // of a secret vote
@@ -166,7 +166,7 @@ func cardPaperOf(p *casting.Paper) cardPaper {
 	return out
 }
 
-// sendBallot answers with what is known about a ballot.
+// sendBallot responds with a [ballotPaper].
 func (s *castingServer) sendBallot(x *web.Exchange) error {
 	ballot, err := record.ParseContentID(x.PathValue("ballot"))
 	if err != nil {
@@ -180,7 +180,7 @@ func (s *castingServer) sendBallot(x *web.Exchange) error {
 	return x.SendJSON(paperOf(p))
 }
 
-// sendCard answers with what is known about a card in a ballot.
+// sendCard responds with a [cardPaper].
 func (s *castingServer) sendCard(x *web.Exchange) error {
 	ballot, err := record.ParseContentID(x.PathValue("ballot"))
 	if err != nil {
@@ -214,19 +214,19 @@ func escapeBallotTexts(d *ballots.BallotDraft) {
 	}
 }
 
-// voteReceipt says where a vote is recorded, and how far others have confirmed it.
+// voteReceipt gives a stored vote's position and confirmation level.
 type voteReceipt struct {
 	Header   string           `json:"header"`
 	Content  record.ContentID `json:"content_id"`
 	Place    records.Place    `json:"place"`
-	Party    string           `json:"party"` // in whose log it is
+	Party    string           `json:"party"` // the owner of the log
 	Time     problem.Moment   `json:"time"`
 	Level    casting.Level    `json:"level"`
 	Standing records.Standing `json:"standing"`
 	New      bool             `json:"new"`
 }
 
-// takeVote stores a signed vote. If it is sent again, the answer says how far it is confirmed by now.
+// takeVote stores a signed vote. Repeating the request returns its current confirmation level.
 func (s *castingServer) takeVote(x *web.Exchange) error {
 	raw, err := io.ReadAll(http.MaxBytesReader(x.Answer, x.Body, casting.MaxRequest))
 	if err != nil {

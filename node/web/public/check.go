@@ -13,15 +13,15 @@ import (
 type checkData struct {
 	*health.Status
 	Others    []string // public pages of other members
-	Addresses []string // at which this node's neighbours are reached
+	Addresses []string // addresses of this node's peers
 	Logs      []shownLog
-	Verifier  ledger.Hash // of the page that checks receipts
+	Verifier  ledger.Hash // hash of verify.html
 }
 
 // shownLog is the log of a member, for tools that read transparency logs.
 type shownLog struct {
 	Origin ledger.Origin
-	Path   string // of its newest checkpoint
+	Path   string // path of its newest checkpoint
 }
 
 func (s *server) showCheck(x *web.Exchange) error {

@@ -11,19 +11,20 @@ import (
 	"pyvnode/node/web/published"
 )
 
-// countCache keeps counted ballots or books for the public. Visitors wait only for the first count or a quick one.
-// Slower counts are repeated in the background, and take a small part of the time.
+// countCache caches counted ballots or books for the public pages. Visitors wait only for the first
+// count, or for a fast one. Slower counts are refreshed in the background and use a bounded share
+// of the time.
 type countCache[T any] struct {
 	s      *server
 	count  func(ctx context.Context, id string) (*T, error)
-	making chan struct{} // lets one count at a time, in all caches
+	making chan struct{} // allows one count at a time across all caches
 	mu     sync.Mutex
 	all    map[string]*cachedCount[T] // by content ID
 }
 
 // cachedCount is a counted ballot or book.
 type cachedCount[T any] struct {
-	now    *T // nil until the first count is there
+	now    *T // nil until the first count finishes
 	at     time.Time
 	took   time.Duration
 	digest ledger.Hash // of the ledger when the count began
@@ -43,7 +44,7 @@ func (s *server) openCaches() {
 	}}
 }
 
-// errCounting says that the first count still runs, so the browser has to come back later.
+// errCounting tells the browser to retry because the first count is still running.
 var errCounting = &web.Refusal{Status: http.StatusServiceUnavailable, Reason: "counting", Text: "error.counting"}
 
 // get returns a ballot or a book by its content ID.
@@ -85,7 +86,7 @@ func (b *countCache[T]) get(ctx context.Context, id string) (*T, error) {
 	return nil, errCounting
 }
 
-// recount counts a ballot or a book, after those that wait already.
+// recount waits for its turn and then counts a ballot or book.
 func (b *countCache[T]) recount(id string, p *cachedCount[T], digest ledger.Hash) {
 	var now *T
 	var err error

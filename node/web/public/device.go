@@ -5,9 +5,10 @@ import (
 	"pyvnode/node/web"
 )
 
-// deviceData is what the page "device" shows. device.js checks an opened vote in the browser, and sends nothing.
+// deviceData is the data of the page "device", the cast-or-audit (Benaloh) challenge. device.js
+// verifies an opened vote in the browser and sends nothing.
 type deviceData struct {
-	Ballots []ballots.ListedBallot // secret ones whose key is made
+	Ballots []ballots.ListedBallot // secret ballots that have a key
 }
 
 func (s *server) showDevice(x *web.Exchange) error {

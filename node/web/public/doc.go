@@ -1,56 +1,60 @@
-// Package public has the pages that everybody sees without an account: elections, books, and how to check them. It also has
-// the page on which voters vote with a card. Package web serves them.
+// Package public implements the pages that need no account: elections, books and how to verify
+// them, and the casting page on which voters vote with a card. Package web serves them.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// These pages cannot write. [Node] and [Ledger] only read, and the package may not import the vault or anything that writes
-// records; TestLayers checks it. The only exception is [BallotBox]: it takes votes that a voter's browser has signed.
+// These pages cannot write. [Node] and [Ledger] are read-only, and TestLayers checks that the
+// package imports neither the vault nor anything that writes records. The only exception is
+// [BallotBox], which accepts votes signed by a voter's browser.
 //
-// # Add a page
+// # Adding a page
 //
-// A page called "check" is three files and one line:
+// A page called "check" needs three files and one route:
 //
 //	check.go                 checkData, and showCheck, which fills it and calls x.ShowPage("check", data)
-//	templates/check.html     the HTML; the doc of package web lists the functions
+//	templates/check.html     the HTML; package web documents the functions
 //	texts/check.en.json      the texts, with a file for each language
 //	public.go                in routes: {Pattern: "GET /check", Open: true, Localized: true, Shared: true, Handle: s.showCheck}
 //
-// Localized pages have a path for each language, such as /ar/check. A link to one is {{href (print "/" (t "layout.tag") "/check")}}.
-// Shared pages are the same for everybody, and made at most once in two seconds, however many people ask.
+// A localized page has a path for each language, such as /ar/check. Link to it with {{href (print
+// "/" (t "layout.tag") "/check")}}. A shared page is the same for everyone and is rendered at most
+// once every two seconds.
 //
-// A script gets its texts from the template, as data-text (assets/words.js). An element with data-poll is kept up to date by
-// assets/poll.js.
+// A script gets its texts from the template's data-text attributes (assets/words.js).
+// assets/poll.js refreshes elements that have data-poll.
 //
-// # Nobody has to say who he is
+// # Anonymous lookup
 //
-// To find his own vote or gift, a visitor's browser asks for a bucket of many that look alike, and picks his own. So the node
-// does not learn whom he looked for. Package published makes the buckets.
+// To find a vote or gift, the visitor's browser requests a bucket of many entries and picks the
+// right one locally (k-anonymity). The node therefore does not learn which one was wanted. Package
+// published builds the buckets.
 //
-// # The page that checks receipts
+// # The receipt verifier
 //
-// verify.html is a file to save and open without a network. verifier.go puts it together from verify/ and some modules of
-// assets/. They become one script, so no name may be in two of them. Any change gives the file another hash.
+// verify.html is a file to save and open offline. verifier.go assembles it from verify/ and some
+// modules of assets/. They are joined into one script, so their top-level names must be distinct.
+// Any change alters the file's hash.
 //
 // # Files
 //
-//	public.go     the routes, and what the pages need of the node
-//	home.go       the first page: all elections and books
-//	earlier.go    the sites of networks that this one succeeds
-//	check.go      how to check the ledger yourself
-//	election.go   the result of an election
-//	papers.go     the minutes and the certificate of an election, to be printed
-//	myvote.go     finds a voter's own vote
+//	public.go     the routes, and the interface to the node
+//	home.go       the home page: all elections and books
+//	earlier.go    the sites of predecessor networks
+//	check.go      how to verify the ledger yourself
+//	election.go   an election's result
+//	papers.go     an election's printable minutes and certificate
+//	myvote.go     looking up one's own vote
 //	votes.go      the list of voters
-//	openbook.go   what a book holds
-//	mygift.go     finds a donor's own gift
+//	openbook.go   a book's overview
+//	mygift.go     looking up one's own gift
 //	gifts.go      the list of gifts
-//	cast.go       the page on which cards vote
-//	owncard.go    makes a card that nobody else has seen
-//	device.go     checks a device that encrypts votes
-//	files.go      files of elections, books and the whole ledger
-//	tiles.go      receipts, and the logs for tools that read transparency logs
+//	cast.go       the casting page
+//	owncard.go    generating a card in the voter's browser
+//	device.go     auditing a device that encrypts votes
+//	files.go      downloads of elections, books and the whole ledger
+//	tiles.go      receipts, and the logs in transparency log format
 //	verifier.go   verify.html, which checks receipts
-//	countcache.go keeps ballots and books that were counted for the public
-//	download.go   keeps large files that are made to be downloaded
-//	limits.go     how often things are counted, and how many downloads there are
+//	countcache.go the cache of counted ballots and books
+//	download.go   the cache of large generated files
+//	limits.go     limits on recounts and downloads
 package public

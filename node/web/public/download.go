@@ -14,25 +14,25 @@ import (
 	"pyvnode/node/web"
 )
 
-// downloads are large files for everybody. A file is made when somebody first asks for it, and kept for a while. An
-// interrupted download can be resumed.
+// downloads caches large public files on disk. A file is generated on first request and kept for a
+// while. An interrupted download can be resumed.
 type downloads struct {
 	dir string
 	background
 	mu     sync.Mutex
 	files  map[string]*download // by name
-	making chan struct{}        // lets one file be made at a time
+	making chan struct{}        // allows one file to be generated at a time
 }
 
-// background is the part of a server that runs work besides requests.
+// background is the part of a server that runs background work.
 type background interface {
 	Stopping() context.Context
 	Go(func())
 }
 
-// download is a file, or one that is being made.
+// download is a cached file, possibly still being generated.
 type download struct {
-	path string // empty until it is there
+	path string // empty until the file is ready
 	at   time.Time
 	took time.Duration
 	done chan struct{} // closed when it is ready; nil if it is not being made
@@ -43,13 +43,13 @@ func newDownloads(b background, dir string) *downloads {
 	return &downloads{background: b, dir: dir, files: map[string]*download{}, making: make(chan struct{}, 1)}
 }
 
-// errMaking says that a file takes longer, so the browser has to come back later.
+// errMaking tells the browser to retry because the file is still being generated.
 var errMaking = &web.Refusal{Status: http.StatusServiceUnavailable, Reason: "being-made", Text: "error.making"}
 
 // errDownloads says that too many downloads are running.
 var errDownloads = &web.Refusal{Status: http.StatusServiceUnavailable, Reason: "too-many-downloads", Text: "error.downloads"}
 
-// open returns a file by its name. If there is none, or it is old, write makes it.
+// open opens a cached file. It calls write to generate a missing or stale one.
 func (d *downloads) open(ctx context.Context, name string, write func(context.Context, io.Writer) error) (*os.File, time.Time, error) {
 	d.mu.Lock()
 	m := d.files[name]
@@ -148,7 +148,8 @@ func (d *downloads) write(write func(context.Context, io.Writer) error) (path st
 	return f.Name(), nil
 }
 
-// sendDownload answers with a file that write makes. Only few downloads run at once, and fewer for one address.
+// sendDownload responds with a file that write generates. Concurrent downloads are limited in total
+// and per address.
 func (s *server) sendDownload(x *web.Exchange, name, mediaType string, write func(context.Context, io.Writer) error) error {
 	free, ok := s.downloadSlots.Take(x.From.String())
 	if !ok {

@@ -6,10 +6,11 @@ import (
 	"pyvnode/ledger"
 )
 
-// earlierPath is where the sites of earlier networks are, each below the beginning of its hash.
+// earlierPath is the path prefix of predecessor networks' sites. It is followed by the network's
+// abbreviated hash.
 const earlierPath = "/earlier/"
 
-// mount serves the site of a network that this one succeeds.
+// mount serves the site of a predecessor network.
 func (s *server) mount(n Node, dir string) error {
 	g := n.Ledger().Genesis()
 	path := earlierPath + g.Network().Short()
@@ -27,10 +28,10 @@ func (s *server) mount(n Node, dir string) error {
 // networkLink leads to the site of another network.
 type networkLink struct {
 	Name string
-	Path string // of its first page, with that of its site
+	Path string // path of its home page, including the site's base
 }
 
-// linkTo returns a link to the site of another network; nil if there is none.
+// linkTo returns a link to this site, or nil if s is nil.
 func (s *server) linkTo(language string) *networkLink {
 	if s == nil {
 		return nil

@@ -35,7 +35,7 @@ func (s *server) ballotOf(x *web.Exchange) (*published.Published, error) {
 	return p, err
 }
 
-// languageOfBallot returns the language of the ballot that the path names; none if it says none.
+// languageOfBallot returns the language of the ballot in the path, or [language.Und].
 func (s *server) languageOfBallot(x *web.Exchange) language.Tag {
 	p, err := s.ballotOf(x)
 	if err != nil {
@@ -44,7 +44,8 @@ func (s *server) languageOfBallot(x *web.Exchange) language.Tag {
 	return locale.Spoken(p.Status.Language)
 }
 
-// pageOf returns the ballot whose page the path names. That of a ballot that was amended is the page of the one that took its place.
+// pageOf returns the ballot in the path. It redirects a superseded ballot's page to its
+// successor's.
 func (s *server) pageOf(x *web.Exchange) (*published.Published, error) {
 	p, err := s.ballotOf(x)
 	if err != nil {
@@ -56,7 +57,7 @@ func (s *server) pageOf(x *web.Exchange) (*published.Published, error) {
 	return p, nil
 }
 
-// ChangedText returns the key of what was changed in a ballot.
+// ChangedText returns the text key for a changed part of a ballot.
 func (electionData) ChangedText(what ballots.Changed) string { return changedTexts[what] }
 
 var changedTexts = map[ballots.Changed]string{
@@ -72,11 +73,11 @@ type electionData struct {
 	*published.Published
 	Questions []shownQuestion
 	Refused   []refusedEvents
-	Frozen    []ledger.Origin // parties of this ballot that were caught cheating
-	Later     int             // challenges that came after what was counted
+	Frozen    []ledger.Origin // this ballot's parties against which there is evidence
+	Later     int             // challenges made after the counted entry
 	Cast      string          // address of the page on which cards vote; empty without it
 	Certified bool            // enough parties signed the result
-	Archive   string          // file with the count of a secret ballot, once it is open
+	Archive   string          // name of a secret ballot's archive, once its tally is decrypted
 }
 
 // shownQuestion is a question with its result.
@@ -86,7 +87,7 @@ type shownQuestion struct {
 }
 
 type votersApart struct {
-	Text string // key
+	Text string // text key
 	*election.DocumentTotals
 }
 
@@ -112,7 +113,7 @@ func (s *server) showElection(x *web.Exchange) error {
 	return x.ShowPage("election", data)
 }
 
-// refusedOf says how much was refused, by the reason.
+// refusedOf counts the refused events by reason.
 func refusedOf(t *ballots.Tally) (all []refusedEvents) {
 	for reason, n := range t.Document.Counts[election.Refused] {
 		all = append(all, refusedEvents{reason, n})
@@ -121,7 +122,7 @@ func refusedOf(t *ballots.Tally) (all []refusedEvents) {
 	return all
 }
 
-// Came shows when people came to vote, if that was not all at once.
+// Came returns a chart of turnout over time, or nil if all votes fall in one interval.
 func (d electionData) Came() *web.Chart {
 	parts := d.Turnout()
 	if len(parts) < 2 {

@@ -30,7 +30,7 @@ func (s *server) sendChain(x *web.Exchange) error {
 	})
 }
 
-// errCountHidden says that there is no file yet that says what people chose.
+// errCountHidden reports that a file is unavailable until the tally is decrypted.
 var errCountHidden = &web.Refusal{Status: http.StatusNotFound, Reason: "count-not-open", Text: "error.secret"}
 
 // errNoCertificate says that too few parties have signed the result.
@@ -58,7 +58,7 @@ func (s *server) sendElectionFile(x *web.Exchange) error {
 		return s.sendDownload(x, name, "application/x-tar", func(ctx context.Context, w io.Writer) error {
 			return ballots.WriteArchive(ctx, e, ballots.BallotQuestion{Ballot: id}, nil, w)
 		})
-	case "ballot.receipt": // proves what the options are called that a certificate names by their IDs
+	case "ballot.receipt": // proves the labels of the option IDs in a certificate
 		at := p.Status.Defined.Place
 		raw, err := s.node.Tiles().ReceiptOf(x.Context(), at.Origin.String(), strconv.FormatUint(at.Seq, 10))
 		if err != nil {

@@ -12,14 +12,14 @@ type giftsData struct {
 	Some  []*published.PublishedGift
 }
 
-// giftsPart is a part of the list of gifts, with the numbers of the first and the last in it, and their days.
+// giftsPart is a range of the list of gifts, with its first and last gift.
 type giftsPart struct {
 	From, To    int
 	First, Last *published.PublishedGift
 }
 
-// showGifts shows a part of the list of gifts, FROM-TO, with what happened to each. So donors without JavaScript do not
-// reveal their gift either.
+// showGifts shows the range FROM-TO of the list of gifts, with each gift's history. It lets donors
+// without JavaScript find their gift without revealing which it is.
 func (s *server) showGifts(x *web.Exchange) error {
 	b, err := s.bookOf(x)
 	if err != nil {

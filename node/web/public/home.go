@@ -13,14 +13,14 @@ import (
 // homeData is what the page "home" shows.
 type homeData struct {
 	Ballots []ballots.ListedBallot // official ones, the newest first
-	Secret  bool                   // votes of some are encrypted
-	Books   []books.ListedBook     // likewise
+	Secret  bool                   // some ballot is secret
+	Books   []books.ListedBook     // official ones, the newest first
 	Parties []health.Party
-	Agree   int // how many others have the same records
-	Heard   int // of how many that are connected
+	Agree   int // connected parties that have the same records
+	Heard   int // connected parties
 	Digest  ledger.Hash
 	Before  []*networkLink // earlier networks
-	After   *networkLink   // the one that goes on with this one; nil if this one runs
+	After   *networkLink   // the successor network; nil for the current one
 }
 
 func (s *server) showHome(x *web.Exchange) error {

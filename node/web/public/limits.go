@@ -3,14 +3,14 @@ package public
 import "time"
 
 const (
-	// Ballots and books are counted for the public, and files made to be downloaded, in at most one part of the
-	// time in so many. Whoever asks waits for countPatience, and comes again if it takes longer.
+	// Recounting takes at most 1/countShare of the time, and regenerating a download
+	// 1/downloadShare. A request waits up to countPatience and is then told to retry.
 	countShare    = 20
 	downloadShare = 1000
 	countPatience = 3 * time.Second
-	maxKept       = 64              // ballots and books that are remembered, and files that are kept
-	downloadLife  = 2 * time.Second // of a file at least, before it is made anew
+	maxKept       = 64              // capacity of each cache of ballots, books and files
+	downloadLife  = 2 * time.Second // minimum time before a file is regenerated
 
-	// Downloads, in all and for one address.
+	// Concurrent downloads, in total and per address.
 	maxDownloads, addressDownloads = 16, 4
 )

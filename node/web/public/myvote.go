@@ -32,7 +32,7 @@ func (s *server) showMyVote(x *web.Exchange) error {
 	return x.ShowPage("myvote", data)
 }
 
-// standingStory is what happened to a voter, and how far others have confirmed it.
+// standingStory is a voter's history with its confirmation level.
 type standingStory struct {
 	published.StoryOf
 	Safe    bool `json:"safe,omitempty"`     // the vote, the registration and the opening are confirmed, and the count accepts it
@@ -57,7 +57,7 @@ func (s *server) sendVoterBucket(x *web.Exchange) error {
 	return x.SendJSON(web.Rows[standingStory]{Rows: stories})
 }
 
-// storiesWithStandings adds how far others have confirmed the votes.
+// storiesWithStandings adds the confirmation levels to voters' histories.
 func (s *server) storiesWithStandings(x *web.Exchange, p *published.Published, found []published.StoryOf) ([]standingStory, error) {
 	all := make([]standingStory, len(found))
 	outlookOf := s.outlooks(x, p.Status)

@@ -42,11 +42,11 @@ func (s *server) bookOf(x *web.Exchange) (*published.PublishedBook, error) {
 // openBookData is what the page "openbook" shows.
 type openBookData struct {
 	*published.PublishedBook
-	Standing *records.Standing // of its newest entry; nil where nobody cosigns
+	Standing *records.Standing // of its newest entry; nil without cosigners
 	Frozen   []ledger.Origin   // the writer and cosigners, if there is evidence against them
 }
 
-// Charts shows what came in and was spent in each month, for each asset.
+// Charts returns a chart of monthly income and spending for each asset.
 func (d openBookData) Charts() (all []*web.Chart) {
 	for _, of := range d.Months {
 		chart := &web.Chart{Name: "openbook.by-month", Unit: of.Asset.Name(), Time: "openbook.month", Series: []string{"openbook.income", "openbook.paid"}}
@@ -74,7 +74,7 @@ func (s *server) showOpenBook(x *web.Exchange) error {
 	return x.ShowPage("openbook", data)
 }
 
-// Earns reports whether the book has income that is no gift.
+// Earns reports whether the book has income other than gifts.
 func (d openBookData) Earns() bool {
 	return slices.ContainsFunc(d.Flows, func(f published.BookFlow) bool { return f.Earned != "" })
 }

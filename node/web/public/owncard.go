@@ -12,7 +12,7 @@ import (
 // ownCardData is what the page "owncard" shows. owncard.js makes the card in the browser, and sends nothing.
 type ownCardData struct {
 	Network ledger.Hash
-	Ballots []ballots.ListedBallot // in which people vote by card, and can still be registered or get another card
+	Ballots []ballots.ListedBallot // official ballots that are not closing or closed
 }
 
 func (s *castingServer) showOwnCard(x *web.Exchange) error {

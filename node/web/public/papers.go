@@ -17,22 +17,23 @@ import (
 	"pyvnode/node/web/published"
 )
 
-// Papers about an election that is over: pages to be printed, and files.
+// The printable documents of a finished election.
 const (
-	Minutes     = "minutes"     // to be signed by the people who held it
-	Certificate = "certificate" // who is elected, which parties vouch for it, and how anybody can check that
+	Minutes     = "minutes"     // to be signed by the election's officers
+	Certificate = "certificate" // the result, the parties that vouch for it, and how to verify it
 )
 
-// paperData is what both show. All of it comes from the result document and the status of the ballot, so every party makes the same.
+// paperData is the data of both documents. It comes only from the result document and the ballot's
+// status, so every party produces the same output.
 type paperData struct {
-	Page      string // its name; empty in a file, which has no links
+	Page      string // the page's name; empty in a standalone file, which has no links
 	Network   *ledger.Genesis
 	Status    *ballots.BallotStatus
 	Tally     *ballots.Tally
 	Roll      ballots.Roll
 	Questions []shownQuestion
 	Refused   []refusedEvents
-	Frozen    []ledger.Origin // nobody: it is no part of the document
+	Frozen    []ledger.Origin // always empty: it is not part of the result document
 	Later     int
 	Signers   []signer
 	Certified bool
@@ -62,7 +63,7 @@ func (p *paperData) Definition() *ballots.BallotDraft { return p.Status.Definiti
 // errNoPaper says that there is no result to print yet.
 var errNoPaper = &web.Refusal{Status: http.StatusNotFound, Reason: "not-closed", Text: "error.unfinished"}
 
-// paperOf returns the paper of the ballot that a path names.
+// paperOf returns the data for one of a ballot's documents.
 func (s *server) paperOf(p *published.Published, name string) (*paperData, error) {
 	if p.Status.Phase != election.PhaseClosed || p.Tally.Sealed.Hides() {
 		return nil, errNoPaper
@@ -91,7 +92,8 @@ func (s *server) showPaper(x *web.Exchange, name string) error {
 	return x.ShowPage(name, paper)
 }
 
-// sendPaper answers with a paper as a file: minutes-de is the minutes in German.
+// sendPaper responds with a document as a download. For example, minutes-de is the minutes in
+// German.
 func (s *server) sendPaper(x *web.Exchange, p *published.Published, file string) error {
 	name, spoken, _ := strings.Cut(file, "-")
 	tag := locale.Spoken(spoken)
@@ -113,7 +115,8 @@ func printPaper(p *paperData, name string, tag language.Tag) ([]byte, error) {
 	return web.Paper(web.Site{Files: files}, p.Network, tag, name, p)
 }
 
-// Paper returns the [Minutes] or the [Certificate] of a ballot as a file, in a language: that of the ballot if none is given.
+// Paper returns a ballot's [Minutes] or [Certificate] as a standalone file. The language defaults
+// to the ballot's.
 func Paper(ctx context.Context, e ballots.Reader, g *ledger.Genesis, q ballots.BallotQuestion, name string, tag language.Tag, p problem.Progress) ([]byte, error) {
 	t, err := e.Tally(ctx, ballots.TallyQuestion{BallotQuestion: q}, p)
 	if err != nil {

@@ -20,22 +20,22 @@ import (
 	"pyvnode/node/web/published"
 )
 
-// Node is what the public pages ask of the node that runs. Nothing in it writes.
+// Node is the public pages' read-only interface to the running node.
 type Node interface {
 	Ledger() Ledger
 	Status() health.Status
 	Elections() ballots.Reader
 	Books() books.Reader
-	// Standings says how far others vouch for entries; see [records.Vouching].
+	// Standings returns the confirmation states of entries; see [records.Vouching].
 	Standings(context.Context, []records.Place) ([]records.Standing, error)
-	// Tiles are the logs as transparency logs, and their receipts.
+	// Tiles serves the logs in transparency log format, and their receipts.
 	Tiles() *tiles.Logs
-	// PublicPages and CastingPage are addresses; empty without them.
+	// PublicPages and CastingPage return those sites' URLs, or "" if they are disabled.
 	PublicPages() string
 	CastingPage() string
 }
 
-// Ledger is what the public pages read of the ledger itself.
+// Ledger is the public pages' read-only interface to the ledger.
 type Ledger interface {
 	Genesis() *ledger.Genesis
 	Holding() records.Holding
@@ -44,12 +44,12 @@ type Ledger interface {
 	ExportEntries(ctx context.Context, w io.Writer, progress func(done uint64)) (uint64, error)
 }
 
-// Options are what the public pages show.
+// Options configures the public pages.
 type Options struct {
 	Node   Node
 	Others []string // public pages of other members
-	Dir    string   // for files that are made to be downloaded; nothing else is there
-	// Earlier are the networks that this one succeeds, the newest first. Each has a site of its own below this one.
+	Dir    string   // a directory used only for generated downloads
+	// Earlier lists the predecessor networks, newest first. Each gets its own site below this one.
 	Earlier []Node
 }
 
@@ -62,7 +62,7 @@ type server struct {
 	node   Node
 	others []string
 	before []*server // sites of earlier networks
-	after  *server   // of the network that goes on with this one; nil if this one runs
+	after  *server   // the successor network's site; nil for the current one
 
 	ballots       *countCache[published.Published]
 	books         *countCache[published.PublishedBook]
@@ -70,8 +70,8 @@ type server struct {
 	downloadSlots *web.Slots
 }
 
-// Listen listens for everybody who wants to see elections and books, and what became of a vote or a gift.
-// Nothing can be changed there, and nobody logs in.
+// Listen starts the public site, where anyone can see elections and books and trace a vote or a
+// gift. It is read-only and has no login.
 func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) {
 	if err := os.RemoveAll(o.Dir); err != nil { // left by a node that was killed
 		return nil, err
@@ -105,7 +105,7 @@ func (s *server) site(dir string) web.Site {
 	}
 }
 
-// Routes returns all pages and files for everybody.
+// Routes returns the public site's routes.
 func Routes() []web.Route { return new(server).routes() }
 
 func (s *server) routes() []web.Route {
@@ -131,13 +131,13 @@ func (s *server) routes() []web.Route {
 	})
 }
 
-// status says how the node is.
 func (s *server) status() *health.Status {
 	now := s.node.Status()
 	return &now
 }
 
-// frozenLogs returns who was caught cheating, among the cosigners and those who matter.
+// frozenLogs returns the origins against which there is evidence, limited to cosigners and those
+// that matters selects.
 func (s *server) frozenLogs(matters func(ledger.Origin) bool) (all []ledger.Origin) {
 	for _, e := range s.node.Ledger().Evidence() {
 		if o := e.Origin(); matters(o) || slices.Contains(s.node.Ledger().Genesis().Cosigners, o) {
@@ -147,7 +147,7 @@ func (s *server) frozenLogs(matters func(ledger.Origin) bool) (all []ledger.Orig
 	return all
 }
 
-// standings says how far others have confirmed entries, any number of them.
+// standings returns the confirmation states of any number of entries.
 func (s *server) standings(x *web.Exchange, places []records.Place) (all []records.Standing, err error) {
 	for some := range slices.Chunk(places, records.MaxPlaces) {
 		standings, err := s.node.Standings(x.Context(), some)

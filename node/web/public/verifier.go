@@ -69,8 +69,8 @@ var (
 	exports = regexp.MustCompile(`(?m)^export `)
 )
 
-// verifierScript joins the modules that check receipts into one script, because a page from disk cannot load modules. So
-// no name may be in two of them.
+// verifierScript joins the verifier's modules into one script, because a page opened from disk
+// cannot load modules. Their top-level names must therefore be distinct.
 func verifierScript(more ...string) string {
 	var b strings.Builder
 	b.WriteString("\n" + verifierTables())

@@ -22,8 +22,8 @@ type listPart struct {
 	First, Last string
 }
 
-// showVotes shows a part of the list of voters, FROM-TO. A long part is a list of smaller ones. So voters without
-// JavaScript do not reveal their ID either.
+// showVotes shows the range FROM-TO of the list of voters, splitting a long range into links to
+// shorter ones. It lets voters without JavaScript find their vote without revealing their ID.
 func (s *server) showVotes(x *web.Exchange) error {
 	p, err := s.pageOf(x)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 	"pyvnode/node/records"
 )
 
-// Published is what everybody may see of a ballot, as it was at one time. It is kept for many who
-// ask, so it takes little memory for each vote.
+// Published is a snapshot of a ballot's public data. It is cached for many visitors, so it uses
+// little memory per vote.
 type Published struct {
 	At     time.Time // when it was counted
 	Status *ballots.BallotStatus
@@ -25,10 +25,10 @@ type Published struct {
 	names  publishedNames
 }
 
-// publishedVoter is a voter, and which events are his.
+// publishedVoter is a voter and their events.
 type publishedVoter struct {
 	id     string
-	events []publishedEvent // in the order of their times
+	events []publishedEvent // in chronological order
 }
 
 type publishedEvent struct {
@@ -41,10 +41,10 @@ type publishedEvent struct {
 	text    string
 }
 
-// StoryOf is what became of a voter: what the voter asks for who looks for his vote.
+// StoryOf is a voter's history, as shown when they look up their vote.
 type StoryOf struct {
 	Voter  string       `json:"voter"`
-	Name   string       `json:"name,omitempty"` // how it was found: see [Published.Bucket]
+	Name   string       `json:"name,omitempty"` // the hash by which it was found; see [Published.Bucket]
 	Events []StoryEvent `json:"events"`
 }
 
@@ -55,13 +55,13 @@ type StoryEvent struct {
 	Reason   count.Reason       `json:"reason"`
 	Time     problem.Moment     `json:"time"`
 	Chosen   []ballots.ChosenIn `json:"chosen,omitempty"`
-	Tracker  string             `json:"tracker,omitempty"` // of a secret vote, in the place of what was chosen
+	Tracker  string             `json:"tracker,omitempty"` // replaces the choices of a secret vote
 	Text     string             `json:"text,omitempty"`
 	At       records.Place      `json:"at"`
-	Standing *records.Standing  `json:"standing,omitempty"` // of what counts, where somebody cosigns
+	Standing *records.Standing  `json:"standing,omitempty"` // set for events that count, if the network has cosigners
 }
 
-// Publish counts a ballot for everybody.
+// Publish counts a ballot and returns its public data.
 func Publish(ctx context.Context, e ballots.Reader, ballot string) (*Published, error) {
 	q := ballots.BallotQuestion{Ballot: ballot}
 	p := &Published{At: time.Now()}
@@ -72,9 +72,9 @@ func Publish(ctx context.Context, e ballots.Reader, ballot string) (*Published, 
 	if p.Tally, err = e.Tally(ctx, ballots.TallyQuestion{BallotQuestion: q}, nil); err != nil {
 		return nil, err
 	}
-	at := map[string]int{} // of voters, by ID
+	at := map[string]int{} // index in p.voters, by voter ID
 	names := map[publishedName]bool{}
-	same := map[string][]ballots.ChosenIn{"": nil} // what many chose stands once in memory
+	same := map[string][]ballots.ChosenIn{"": nil} // interns identical choices
 	err = e.Events(ctx, ballots.EventsQuestion{BallotQuestion: q}, nil, func(t *ballots.ToldEvent) error {
 		if t.Voter == "" || t.At == nil || t.Reason == election.ReasonCarrier || t.Class == election.Copy {
 			return nil
@@ -104,8 +104,8 @@ func Publish(ctx context.Context, e ballots.Reader, ballot string) (*Published, 
 	return p, nil
 }
 
-// namesOf returns the IDs by which a voter finds an event that is his: the voter ID, the electronic ID,
-// the card's key, the hash of a slip's code, and the tracker of a secret vote.
+// namesOf returns the IDs by which a voter can find an event: the voter ID, the electronic ID, the
+// card's key, the hash of a slip's code, and the tracker of a secret vote.
 func namesOf(t *ballots.ToldEvent) []string {
 	names := []string{strings.ToLower(t.Voter)}
 	if r := t.Registers; r != nil {
@@ -123,8 +123,7 @@ func namesOf(t *ballots.ToldEvent) []string {
 	return names
 }
 
-// sort brings voters into the order of their IDs, their events into that of their times, and names into
-// their own.
+// sort orders voters by ID, their events by time, and names by hash.
 func (p *Published) sort(names map[publishedName]bool) {
 	order := make([]int32, len(p.voters))
 	for i := range order {
@@ -143,12 +142,12 @@ func (p *Published) sort(names map[publishedName]bool) {
 	slices.SortFunc(p.names, publishedName.compare)
 }
 
-// Bits returns how many bits of a name's hash say where it is looked for.
+// Bits returns the length of the hash prefix that selects a bucket.
 func (p *Published) Bits() int { return bucketBits(len(p.voters)) }
 
-// Bucket returns the voters with an ID whose SHA-256 begins with some bits: [Published.Bits] of them,
-// as digits 0 and 1. So whoever asks does not say which ID he has. The name of each is the beginning
-// of that hash, 16 hex digits. Without that many bits ok is false.
+// Bucket returns the voters who have an ID whose SHA-256 starts with prefix, so that the client
+// need not reveal the ID. The prefix must be [Published.Bits] binary digits; otherwise ok is false.
+// Each result's Name is the first 16 hex digits of that hash.
 func (p *Published) Bucket(prefix string) (found []StoryOf, ok bool) {
 	names, ok := p.names.bucket(prefix, p.Bits())
 	for _, n := range names {
@@ -165,7 +164,7 @@ func (p *Published) Len() int { return len(p.voters) }
 // ID returns the voter ID at a position of their list.
 func (p *Published) ID(i int) string { return p.voters[i].id }
 
-// Stories returns the voters from one position of their list up to another.
+// Stories returns the histories of the voters in the index range [from, to).
 func (p *Published) Stories(from, to int) (some []StoryOf) {
 	for i := range p.voters[from:to] {
 		some = append(some, p.voters[from+i].story())
@@ -182,8 +181,8 @@ func (v *publishedVoter) story() StoryOf {
 	return s
 }
 
-// Counts returns the event that decides for the voter: the vote that counts, what took it back, or the
-// withdrawal; nil if there is none.
+// Counts returns the voter's deciding event: the counted vote, its retraction or the withdrawal. It
+// returns nil if there is none.
 func (s *StoryOf) Counts() *StoryEvent {
 	for i := range s.Events {
 		switch s.Events[i].Class {

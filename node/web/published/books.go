@@ -14,8 +14,8 @@ import (
 	"pyvnode/node/records"
 )
 
-// PublishedBook is what everybody may see of a book, as it was at one time. All of it is in the ledger;
-// nothing comes from a vault.
+// PublishedBook is a snapshot of a book's public data. All of it comes from the ledger, and none
+// from a vault.
 type PublishedBook struct {
 	At time.Time // when it was computed
 	*books.BookBalance
@@ -25,45 +25,45 @@ type PublishedBook struct {
 	Months []BookMonths
 	Found  *books.BookCheck
 	Newest []books.BookTransaction // the newest first
-	Cut    bool                    // lists were longer than a page should be
+	Cut    bool                    // some lists were truncated
 
 	gifts []PublishedGift // in the order of the log
 	names publishedNames
 }
 
-// BookFlow is what came into a fund and what left it since the book began.
+// BookFlow is a fund's inflow and outflow since the book began.
 type BookFlow struct {
-	Fund     *books.BookFund // without ID of all together
+	Fund     *books.BookFund // has no ID for the total of all funds
 	Asset    book.Asset
-	Received string // gifts, less what was given back
+	Received string // gifts, less refunds
 	Earned   string // sales, fees, interest and other income; empty if there is none
-	Other    string // what was there before the book, was borrowed or lent, and what was moved from or to other funds and assets
+	Other    string // opening balances, loans, and transfers between funds and assets
 	Paid     string
 	Left     string
-	Owes     string // what is owed to others; empty if nothing is
-	Owed     string // by others
+	Owes     string // liabilities; empty if there are none
+	Owed     string // receivables
 }
 
-// PublishedGift is a gift with what became of it.
+// PublishedGift is a gift and how it was used.
 type PublishedGift struct {
 	books.BookTransaction
-	Name   string               `json:"name,omitempty"` // how it was found: see [PublishedBook.Bucket]
-	Number int                  `json:"number"`         // that of its acknowledgement
-	Spent  []books.AssetBalance `json:"spent"`          // all that was used of it
-	Unused []books.AssetBalance `json:"unused"`         // all that is still there
-	More   int                  `json:"more,omitempty"` // parts that are left out
-	// Standing is how far others vouch for it, where somebody cosigns.
+	Name   string               `json:"name,omitempty"` // the hash by which it was found; see [PublishedBook.Bucket]
+	Number int                  `json:"number"`         // the number on its acknowledgement
+	Spent  []books.AssetBalance `json:"spent"`          // the total spent
+	Unused []books.AssetBalance `json:"unused"`         // the total remaining
+	More   int                  `json:"more,omitempty"` // the number of uses that are not listed
+	// Standing is its confirmation state, if the network has cosigners.
 	Standing *records.Standing `json:"standing,omitempty"`
 }
 
 const (
 	publishedNewest = 50  // transactions that a page of a book shows
-	publishedLines  = 200 // of other lists
-	publishedParts  = 50  // parts of a gift that are told: a large one can be used by thousands of payments
-	sameDonor       = 16  // gifts that are found by one private ID, such as those that settle a pledge
+	publishedLines  = 200 // lines of other lists
+	publishedParts  = 50  // uses listed per gift; a large gift can fund thousands of payments
+	sameDonor       = 16  // gifts indexed under one private ID, such as those that settle a pledge
 )
 
-// PublishBook puts together what everybody may see of a book.
+// PublishBook returns a book's public data.
 func PublishBook(ctx context.Context, b books.Reader, name string) (*PublishedBook, error) {
 	p, q := &PublishedBook{At: time.Now()}, books.BookQuestion{Book: name}
 	var err error
@@ -107,7 +107,7 @@ func PublishBook(ctx context.Context, b books.Reader, name string) (*PublishedBo
 	return p, err
 }
 
-// cut leaves out what would make a page too long. Of what was found the newest is kept.
+// cut truncates lists that would make the page too long. Of the findings, it keeps the newest.
 func (p *PublishedBook) cut() {
 	f := p.Found
 	p.Cut = slices.Max([]int{len(p.Funds), len(p.Flows), len(p.Spent), len(p.Promises), len(f.Breaches), len(f.Assertions), len(f.Doubtful), len(f.Successors)}) > publishedLines
@@ -118,7 +118,7 @@ func (p *PublishedBook) cut() {
 func first[T any](all []T) []T { return all[:min(len(all), publishedLines)] }
 func last[T any](all []T) []T  { return all[max(0, len(all)-publishedLines):] }
 
-// inAll takes the funds out of lines.
+// inAll returns a copy of lines without their funds.
 func inAll(lines []books.ReportLine) []books.ReportLine {
 	all := slices.Clone(lines)
 	for i := range all {
@@ -127,8 +127,8 @@ func inAll(lines []books.ReportLine) []books.ReportLine {
 	return all
 }
 
-// flowsOf sums up receipts by fund and asset. A fund in use in which nothing ever was has one line without
-// asset.
+// flowsOf totals receipts by fund and asset. An active fund without any activity gets one line
+// without an asset.
 func flowsOf(funds []books.BookFund, lines []books.ReportLine) (flows []BookFlow) {
 	for i := range funds {
 		f := &funds[i]
@@ -170,7 +170,7 @@ func flowsOf(funds []books.BookFund, lines []books.ReportLine) (flows []BookFlow
 func giftOf(t *books.BookTransaction, number int) PublishedGift {
 	g := PublishedGift{BookTransaction: *t, Number: number, Spent: []books.AssetBalance{}, Unused: []books.AssetBalance{}}
 	for _, part := range t.Used {
-		if !part.Moved && part.Type != book.Refund { // that is the gift's still, or its donor's
+		if !part.Moved && part.Type != book.Refund { // transfers and refunds are not spending
 			g.Spent = addAmount(g.Spent, part.Asset, part.Units)
 		}
 	}
@@ -192,8 +192,8 @@ func addAmount(sums []books.AssetBalance, a book.Asset, units int64) []books.Ass
 	return sums
 }
 
-// nameGifts says by what donors find their gifts: what stands on the acknowledgement, which is its number,
-// the reference and the ID, and the private ID.
+// nameGifts indexes gifts by the values on their acknowledgements (number, reference and ID) and by
+// the donor's private ID.
 func (p *PublishedBook) nameGifts() {
 	known, donors := map[publishedName]bool{}, map[string]int{}
 	for i := range p.gifts {
@@ -214,12 +214,11 @@ func (p *PublishedBook) nameGifts() {
 	slices.SortFunc(p.names, publishedName.compare)
 }
 
-// Bits returns how many bits of a name's hash say where a gift is looked for. It goes by the names, of which
-// a gift has several: each stands in a bucket of its own with the whole gift.
+// Bits returns the length of the hash prefix that selects a bucket. It depends on the number of
+// names rather than gifts, because each of a gift's names puts the whole gift in a bucket.
 func (p *PublishedBook) Bits() int { return bucketBits(len(p.names)) }
 
-// Bucket returns the gifts with a name whose SHA-256 begins with some bits, as [Published.Bucket] does for
-// voters.
+// Bucket is like [Published.Bucket] for gifts.
 func (p *PublishedBook) Bucket(prefix string) (found []PublishedGift, ok bool) {
 	names, ok := p.names.bucket(prefix, p.Bits())
 	for _, n := range names {

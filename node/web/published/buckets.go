@@ -9,16 +9,16 @@ import (
 	"slices"
 )
 
-// bucketSize is how many look alike to the server, at least, when somebody looks for what is his.
+// bucketSize is the minimum average size of a bucket, which is the anonymity set of a lookup.
 const bucketSize = 256
 
-// publishedNames are the names by which people find what is theirs in a list, in their order. Each is the
-// beginning of the SHA-256 of an ID. Whoever asks for all that begin alike does not say which ID he has.
+// publishedNames is a sorted index for anonymous lookup. Each name is a prefix of the SHA-256 of an
+// ID. A client requests all names with a shorter prefix, and so does not reveal its ID.
 type publishedNames []publishedName
 
 type publishedName struct {
 	name uint64
-	of   int32 // its place in the list
+	of   int32 // index of the item
 }
 
 func (n publishedName) compare(other publishedName) int {
@@ -32,10 +32,10 @@ func nameOfID(id string) uint64 {
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-// bucketBits returns how many bits of a name say in which bucket it is, if there are so many to hide among.
+// bucketBits returns the length of the prefix that selects a bucket among n items.
 func bucketBits(n int) int { return max(0, bits.Len(uint(n/bucketSize))-1) }
 
-// bucket returns the names that begin with some bits, given as digits 0 and 1. There have to be so many.
+// bucket returns the names that start with prefix, which must be exactly size binary digits.
 func (names publishedNames) bucket(prefix string, size int) (some publishedNames, ok bool) {
 	if len(prefix) != size {
 		return nil, false

@@ -1,14 +1,14 @@
-// Package published is what everybody may see of ballots and books, without an account. What is not in its
-// types is on no public page.
+// Package published builds the public data of ballots and books. Public pages show only what its
+// types contain.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
 // # Files
 //
 //	ballots.go    a ballot
-//	questions.go  what each option of a question got
+//	questions.go  the result of each question
 //	books.go      a book
-//	months.go     what came in and was spent in each month
-//	buckets.go    looking oneself up without saying who one is
-//	turnout.go    when people came to vote
+//	months.go     monthly income and spending
+//	buckets.go    anonymous lookup
+//	turnout.go    turnout over time
 package published

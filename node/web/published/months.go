@@ -9,7 +9,7 @@ import (
 	"pyvnode/node/books"
 )
 
-// BookMonth is what came in and was spent in a month.
+// BookMonth is one month's income and spending.
 type BookMonth struct {
 	Month           string // such as 2026-12
 	Received, Spent string
@@ -21,7 +21,7 @@ type BookMonths struct {
 	Months []BookMonth
 }
 
-// publishedMonths is how many months a page shows, the newest.
+// publishedMonths is the number of recent months that a page shows.
 const publishedMonths = 36
 
 // monthSums adds up income and spending by month, from a book's transactions.
@@ -38,7 +38,7 @@ func newMonthSums(accounts []books.BookAccount) *monthSums {
 	return s
 }
 
-// add takes a transaction. What is given back takes from income, and a refund takes from spending.
+// add adds a transaction. Refunds reduce income or spending.
 func (s *monthSums) add(t *books.BookTransaction) {
 	if t.Reversed {
 		return
@@ -69,7 +69,7 @@ func (s *monthSums) add(t *books.BookTransaction) {
 	}
 }
 
-// months returns all assets of which something came in or was spent in more than one month.
+// months returns the assets that have income or spending in more than one month.
 func (s *monthSums) months() (all []BookMonths) {
 	for asset, sums := range s.sums {
 		of, months := BookMonths{Asset: asset}, slices.Sorted(maps.Keys(sums))

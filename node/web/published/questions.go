@@ -9,15 +9,15 @@ import (
 	"pyvnode/node/ballots"
 )
 
-// Question is a question of a ballot with what each option got, the most first.
+// Question is a ballot question with its options, sorted by votes in descending order.
 type Question struct {
 	ballots.DraftQuestion
 	Result  *election.QuestionResult
 	Options []Option
 	Weights bool
 	Closed  bool
-	Rounds  []Round // of a question whose options were ranked
-	Valid   int64   // valid votes, or their weight, by what counts
+	Rounds  []Round // for a ranked question
+	Valid   int64   // valid votes, or their weight in a weighted ballot
 	Figures ballots.Figures
 }
 
@@ -34,20 +34,20 @@ func (q Question) Doubtful() (labels []string) {
 	return labels
 }
 
-// Option is an option of a question, and what it got.
+// Option is an option and its result.
 type Option struct {
 	Label                string
 	Got                  election.Amount
 	Base                 int64 // total that Share refers to; 0 if the option has no share
 	Share                string
 	Width                string // of its bar, in percent
-	Outcome              string // in words; mostly nothing
-	Votes                int64  // or their weight, by what counts
+	Outcome              string // a description; usually empty
+	Votes                int64  // votes, or their weight in a weighted ballot
 	Doubtful             bool   // late, replaced or contested voters could have changed its outcome
 	Elected, Tied, Fails bool   // Fails: it did not pass the threshold
 }
 
-// Round is a round of a count of rankings, with labels for people.
+// Round is a round of a ranked count, with labels instead of IDs.
 type Round struct {
 	election.RankedRound
 	From    string
@@ -55,7 +55,7 @@ type Round struct {
 	Elected []string
 }
 
-// Votes are what an option has in a round.
+// Votes is an option's total in a round.
 type Votes struct{ Label, Votes string }
 
 // roundsOf returns the rounds in which rankings were counted; nil if there were none.
@@ -80,7 +80,8 @@ func roundsOf(q *ballots.DraftQuestion, r *election.RankedResult) (all []Round) 
 	return all
 }
 
-// Questions returns the questions of a count. Those of a secret ballot have no options before its count is open.
+// Questions returns the questions of a tally. In a secret ballot they have no options until the
+// tally is decrypted.
 func Questions(t *ballots.Tally) (all []Question) {
 	for i := range t.Document.Questions {
 		r, q := &t.Document.Questions[i], t.Definition.Questions[i]

@@ -7,20 +7,20 @@ import (
 	"pyvnode/ledger/election"
 )
 
-// TurnoutPart is how many voters voted for the first time in a part of the voting.
+// TurnoutPart is the number of voters who first voted in an interval.
 type TurnoutPart struct {
 	From   time.Time
 	Voters int
 }
 
-// turnoutSteps are the lengths that such a part can have.
+// turnoutSteps are the possible interval lengths.
 var turnoutSteps = []time.Duration{10 * time.Minute, time.Hour, 6 * time.Hour, 24 * time.Hour, 7 * 24 * time.Hour}
 
 // maxTurnoutParts is how many parts are shown at most, unless the voting took years.
 const maxTurnoutParts = 48
 
-// Turnout tells when people came to vote, in parts of equal length from the first vote to the last. Only voters whose
-// vote counts are in it. The times are those of the nodes that stored the votes.
+// Turnout returns the turnout in equal intervals from the first vote to the last. It includes only
+// voters whose vote counts, and uses the clocks of the nodes that stored the votes.
 func (p *Published) Turnout() []TurnoutPart {
 	var came []int64
 	for _, v := range p.voters {
@@ -49,7 +49,7 @@ func (p *Published) Turnout() []TurnoutPart {
 	return parts
 }
 
-// firstVote returns when a voter voted first, if a vote of his counts now.
+// firstVote returns the time of a voter's first vote, or 0 if none of their votes counts now.
 func (v *publishedVoter) firstVote() int64 {
 	cast := func(e publishedEvent) bool { return e.action == election.ActionCast }
 	if !slices.ContainsFunc(v.events, func(e publishedEvent) bool { return cast(e) && e.verdict.Class == election.Counted }) {

@@ -1,4 +1,5 @@
-// Package scripttest runs the modules that pages load without a page, and parses the templates of pages without a node.
+// Package scripttest tests the pages' JavaScript modules without a browser, and their templates
+// without a node.
 //
 // This package is internal to pyvnode, and can change with every release.
 package scripttest
@@ -14,8 +15,8 @@ import (
 	"pyvnode/node/web"
 )
 
-// Run runs a module in Node.js. It stands beside the modules of [web.AssetFiles], finds what it is given in the constant
-// input, and prints its output as JSON.
+// Run runs a module in Node.js next to the modules of [web.AssetFiles]. The module reads the
+// constant input and prints its output as JSON.
 func Run(t testing.TB, module string, input, output any) {
 	t.Helper()
 	if _, err := exec.LookPath("node"); err != nil && os.Getenv("CI") == "" {

@@ -12,8 +12,8 @@ import (
 	"pyvnode/node/web"
 )
 
-// Templates parses every page of a site. A server does that when it first shows the page, so nobody would notice a mistake
-// before that.
+// Templates parses every page of a site. Servers parse pages lazily, so an error would otherwise go
+// unnoticed until the page is shown.
 func Templates(t testing.TB, site web.Site) {
 	t.Helper()
 	site.Public = true // so it needs no users

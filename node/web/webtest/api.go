@@ -20,14 +20,14 @@ import (
 	"pyvnode/node/web/webtest/apidoc"
 )
 
-// described compares answers with openapi.json, which the first site that is asked has.
+// described validates responses against openapi.json, which is fetched from the first site used.
 var (
 	once      sync.Once
 	described func(*http.Request, *http.Response) []error
 	failed    error
 )
 
-// readAPI reads openapi.json from the site to which an address belongs.
+// readAPI fetches openapi.json from a URL's site.
 func readAPI(site *url.URL) (func(*http.Request, *http.Response) []error, error) {
 	res, err := http.Get(site.Scheme + "://" + site.Host + "/api/v1/openapi.json")
 	if err != nil {
@@ -55,7 +55,7 @@ func Decode[T any](t testing.TB, a Answer) (v T) {
 	return v
 }
 
-// As adds a user with some roles, and returns his program.
+// As adds a user with the given roles and returns an API client for them.
 func (s *Site) As(name string, roles users.Roles) Program {
 	s.T.Helper()
 	s.AddUser(name, 0)
@@ -72,7 +72,7 @@ type Program struct {
 	token string
 }
 
-// Program makes a token for a user who is there.
+// Program returns an API client with a new token for an existing user.
 func (s *Site) Program(name string, readOnly bool) Program {
 	s.T.Helper()
 	_, text, err := s.Users.AddToken(s.T.Context(), name, time.Hour, readOnly)
@@ -80,7 +80,7 @@ func (s *Site) Program(name string, readOnly bool) Program {
 	return Program{s, text}
 }
 
-// Ask sends a request; headers come in pairs.
+// Ask builds a request. The headers are name-value pairs.
 func (p Program) Ask(method, path, body string, headers ...string) *http.Request {
 	p.T.Helper()
 	r, err := http.NewRequestWithContext(p.T.Context(), method, p.URL+"/api/v1/"+path, strings.NewReader(body))
@@ -97,7 +97,7 @@ func (p Program) Get(path string) Answer {
 	return p.Do(http.DefaultClient, p.Ask(http.MethodGet, path, ""))
 }
 
-// News is an event that a stream brought.
+// News is an event received from a stream.
 type News struct {
 	ID     string
 	Event  string
@@ -112,8 +112,8 @@ type News struct {
 	HTML map[string]string
 }
 
-// Hear opens a stream, and returns what waits for its next event, and what ends it. A stream that
-// has ended keeps its place until the node notices, so hear asks until there is room.
+// Hear opens a stream and returns functions to read its next event and to close it. A closed stream
+// keeps its slot until the node notices, so Hear retries until one is free.
 func (p Program) Hear(path string, headers ...string) (next func() News, end func()) {
 	p.T.Helper()
 	res, err := http.DefaultClient.Do(p.Ask(http.MethodGet, path, "", headers...))
@@ -152,7 +152,7 @@ func (p Program) Hear(path string, headers ...string) (next func() News, end fun
 	}, func() { _ = res.Body.Close() }
 }
 
-// Fill stores records as the operator does: those with numbers from the first to before the last.
+// Fill stores the test records numbered [from, to) as the operator.
 func (s *Site) Fill(kind string, from, to int) {
 	s.T.Helper()
 	c, err := localapi.Dial(s.T.Context(), s.Dir)

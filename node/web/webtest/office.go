@@ -26,8 +26,7 @@ import (
 	"pyvnode/node/records"
 )
 
-// EnterForm fills in a form of a book, looks at what would change, and writes it. It returns where the
-// browser is sent.
+// EnterForm previews and submits a book's form. It returns the redirect target.
 func (s *Site) EnterForm(c *http.Client, path string, wants []string, pairs ...string) string {
 	s.T.Helper()
 	a := s.Post(c, path, append(pairs, "do", "preview")...).Want(s.T, http.StatusOK, append(wants, "Nothing is written yet.")...)
@@ -41,11 +40,11 @@ func (s *Site) EnterForm(c *http.Client, path string, wants []string, pairs ...s
 		form = append(form, m[1], html.UnescapeString(m[2]))
 	}
 	to := s.Post(c, path, form...).Want(s.T, http.StatusSeeOther).Header.Get("Location")
-	s.Post(c, path, form...).Want(s.T, http.StatusSeeOther) // sent twice it is one record
+	s.Post(c, path, form...).Want(s.T, http.StatusSeeOther) // submitting twice writes one record
 	return to
 }
 
-// Officer returns a browser of somebody with roles.
+// Officer returns a browser logged in as a new user with the given roles.
 func (s *Site) Officer(name string, roles users.Roles) *http.Client {
 	s.T.Helper()
 	code := s.AddUser(name, 0)
@@ -91,7 +90,7 @@ func (a Answer) Value(t testing.TB, name string) string {
 	return html.UnescapeString(m[1])
 }
 
-// Step asks for a step of a ballot, and takes it.
+// Step opens the page of a ballot's step and confirms it.
 func (s *Site) Step(c *http.Client, path string, wants ...string) {
 	s.T.Helper()
 	a := s.Get(c, path).Want(s.T, http.StatusOK, append(wants, "This cannot be undone.")...)
@@ -105,7 +104,7 @@ func (s *Site) Step(c *http.Client, path string, wants ...string) {
 	s.Post(c, path, pairs...).Want(s.T, http.StatusSeeOther)
 }
 
-// Confirm sends a form that asks first, reads what it means, and sends it again from there.
+// Confirm submits a form, checks its confirmation page and confirms it.
 func (s *Site) Confirm(c *http.Client, path string, wants ...string) {
 	s.T.Helper()
 	a := s.Post(c, path).Want(s.T, http.StatusOK, append(wants, "This cannot be undone.", `action="`+path+`"`)...)
@@ -119,7 +118,7 @@ const (
 	PlantedName   = "Zephyrine <b>Plantagenet"
 )
 
-// Vote votes at the desk: once for each way in which a voter is found, and not twice for one form.
+// Vote exercises the desk: each way of finding a voter, and duplicate submissions.
 func (s *Site) Vote(c *http.Client, ballot string) {
 	s.T.Helper()
 	t, desk := s.T, ballot+"/desk"
@@ -213,7 +212,7 @@ func (s *Site) WaitFor(c *http.Client, path, text string) {
 	}
 }
 
-// Accuse gives the node evidence that the owner of a key signed two entries for one place.
+// Accuse gives the node evidence that the key's owner equivocated.
 func (s *Site) Accuse(g *ledger.Genesis, key ed25519.PrivateKey) {
 	s.T.Helper()
 	entry := func(kind string) *ledger.Entry {

@@ -36,7 +36,7 @@ func (s *Site) CookieOf(c *http.Client) *http.Cookie {
 	return nil
 }
 
-// Listens returns where the console listens, whatever its outside address.
+// Listens returns the console's listen address, regardless of its external URL.
 func (s *Site) Listens() string {
 	s.T.Helper()
 	_, rest, ok := strings.Cut(s.Log.String(), "console listens")
@@ -47,13 +47,13 @@ func (s *Site) Listens() string {
 	return strings.Fields(rest)[0]
 }
 
-// WaysAround are paths that no listener has.
+// WaysAround are path traversal attempts and near misses that no site may serve.
 var WaysAround = []string{
 	"//", "//evil.example.org/", "/./", "/assets/../login", "/assets/%2e%2e/login", "/assets/..%2flogin", "/assets/..%2f..%2f..%2fetc%2fpasswd",
 	"/assets/", "/assets/style.css", "/login/", "/login%00", "/LOGIN", "/api/v1/../v1/status", "/api/", "/%2Fapi/v1/status", "/templates/layout.html",
 }
 
-// FindsNoWay asks for paths as they are written, and wants to be told that there is nothing.
+// FindsNoWay requests each path verbatim and expects 404.
 func (s *Site) FindsNoWay(c *http.Client, paths []string) {
 	t := s.T
 	t.Helper()
@@ -70,13 +70,13 @@ func (s *Site) FindsNoWay(c *http.Client, paths []string) {
 	}
 }
 
-// Hostile are texts that others put wherever they may.
+// Hostile are injection attempts for any field that others can write.
 var Hostile = []string{
 	`<script>alert(1)</script>`, `"><img src=x onerror=alert(2)>`, `' onmouseover='alert(3)`, `javascript:alert(4)`, `{{.}}</title><svg onload=alert(5)>`,
 	"paid \u202e001\u202c \u2066x", "zero\u200bwidth\ufeff", "line\nbreak\x00\x1b[2J", "=1+1", strings.Repeat("long <b>", 1000),
 }
 
-// PutHostile puts records into the ledger with hostile texts in every field that is free.
+// PutHostile stores records with hostile text in every free-form field.
 func (s *Site) PutHostile() {
 	s.T.Helper()
 	var lines bytes.Buffer
@@ -102,7 +102,7 @@ func (s *Site) PutHostile() {
 	}
 }
 
-// CheckHeaders checks what browsers are told with an answer, and whether they may keep it.
+// CheckHeaders checks a response's security and caching headers.
 func CheckHeaders(t testing.TB, a Answer, cache string) {
 	t.Helper()
 	for name, want := range map[string]string{
@@ -117,8 +117,8 @@ func CheckHeaders(t testing.TB, a Answer, cache string) {
 	}
 }
 
-// CheckPage checks that a page holds nothing that a browser would run or obey, and returns the pages
-// that it links to.
+// CheckPage checks that a page has no injected scripts, styles or external links, and returns its
+// links.
 func CheckPage(t testing.TB, path, text string) (links []string) {
 	t.Helper()
 	for _, r := range text {
@@ -146,7 +146,7 @@ func CheckPage(t testing.TB, path, text string) (links []string) {
 		if n.Data == "script" && (attributes["src"] == "" || n.FirstChild != nil) || allowed[n.Data] && attributes["src"] == "x" {
 			t.Errorf("%s: <%s> is not ours", path, n.Data)
 		}
-		if n.Data == "title" && n.FirstChild != nil && strings.Contains(n.FirstChild.Data, "<bdi") { // no element can be there
+		if n.Data == "title" && n.FirstChild != nil && strings.Contains(n.FirstChild.Data, "<bdi") { // a title cannot contain elements
 			t.Errorf("%s is called %q", path, n.FirstChild.Data)
 		}
 		if link, _, _ := strings.Cut(attributes["href"], "#"); n.Data == "a" && link != "" {
@@ -156,11 +156,11 @@ func CheckPage(t testing.TB, path, text string) (links []string) {
 	return links
 }
 
-// OtherHosts are names that point to a node and are not its own.
+// OtherHosts are Host headers that a node must reject.
 var OtherHosts = []string{"evil.example.org", "evil.example.org:4780", "127.0.0.1.evil.example.org", "localhost.evil.example.org", "192.0.2.1", "[2001:db8::1]:80", "xnorth.example.org"}
 
-// CheckWritten fails if a page shows a date or an amount as files have it, and not as readers write it. Nothing that users wrote
-// may look like one.
+// CheckWritten fails if a page shows an unlocalized date or amount. The page's user-written text
+// must not resemble one.
 func CheckWritten(t testing.TB, path, page string) {
 	t.Helper()
 	doc, err := html.Parse(strings.NewReader(page))

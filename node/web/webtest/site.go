@@ -41,7 +41,7 @@ func init() {
 	vault.CheapInTests()
 }
 
-// Check holds an answer of the API against what openapi.json says of it.
+// Check validates an API response against openapi.json.
 func (a Answer) Check(t testing.TB) {
 	t.Helper()
 	once.Do(func() { described, failed = readAPI(a.Request.URL) })
@@ -128,13 +128,13 @@ func (b *Log) String() string {
 
 const Password = "correct horse battery"
 
-// AddUser adds a user who may enter, and returns what tells his codes: each call another one.
+// AddUser adds a user who can log in, and returns a function that yields their next TOTP code.
 func (s *Site) AddUser(name string, flags users.Flags) func() string {
 	s.T.Helper()
 	nodetest.Must(s.T, s.Users.Add(context.Background(), name, Password, flags))
 	e, err := s.Users.Enrol(context.Background(), name)
 	nodetest.Must(s.T, err)
-	step := 0 // a code counts in its step, the one before and the one after, each once; time goes on meanwhile
+	step := 0 // a code is valid once, within one step of the current time
 	return func() string {
 		code, err := totp.GenerateCode(e.Secret(), time.Now().Add(time.Duration(step)*30*time.Second))
 		nodetest.Must(s.T, err)
@@ -143,14 +143,14 @@ func (s *Site) AddUser(name string, flags users.Flags) func() string {
 	}
 }
 
-// Browser is somebody who comes with cookies of his own, and follows no redirect.
+// Browser returns a client that has its own cookie jar and follows no redirects.
 func (s *Site) Browser() *http.Client {
 	jar, err := cookiejar.New(nil)
 	nodetest.Must(s.T, err)
 	return &http.Client{Jar: jar, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 }
 
-// Answer is an answer that was read.
+// Answer is a response with its body.
 type Answer struct {
 	*http.Response
 	Text string

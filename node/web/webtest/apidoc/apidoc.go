@@ -1,8 +1,9 @@
-// Package apidoc compares what the API answers with its description, openapi.json.
+// Package apidoc validates API responses against openapi.json.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// It is a package of its own, and names no type of the library that it uses: whatever does takes 20 seconds to compile.
+// It is a separate package and exposes none of the validation library's types, because any package
+// that uses them takes 20 seconds to compile.
 package apidoc
 
 import (
@@ -14,7 +15,7 @@ import (
 	validator "github.com/pb33f/libopenapi-validator"
 )
 
-// Read reads a description, and returns what compares answers with it.
+// Read parses an OpenAPI description and returns a function that validates responses against it.
 func Read(description []byte) (compare func(*http.Request, *http.Response) []error, err error) {
 	doc, err := libopenapi.NewDocument(description)
 	if err != nil {
@@ -27,7 +28,7 @@ func Read(description []byte) (compare func(*http.Request, *http.Response) []err
 	if ok, problems := v.ValidateDocument(); !ok {
 		return nil, problems[0]
 	}
-	var one sync.Mutex // a validator serves one at a time
+	var one sync.Mutex // the validator is not safe for concurrent use
 	return func(r *http.Request, answer *http.Response) (all []error) {
 		one.Lock()
 		defer one.Unlock()
