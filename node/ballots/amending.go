@@ -25,9 +25,9 @@ func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, prog
 	switch {
 	case s.word.Opened != nil:
 		return nil, problem.Refuse(problem.ClassFailure, "open", "its planned end can be moved; for anything else, end it and hold another vote",
-			"the ballot was opened with entry %s, so people may have voted, and what they voted on does not change", placeText(*s.word.Opened)).Try(problem.MoveEnd, ballot)
+			"the ballot was opened with entry %s, so people may have voted, and it can no longer be changed", placeText(*s.word.Opened)).Try(problem.MoveEnd, ballot)
 	case len(s.Amends) == election.MaxAmends:
-		return nil, problem.Refuse(problem.ClassFailure, "amended-often", "define another ballot", "the ballot was amended %d times, and cannot be again", election.MaxAmends)
+		return nil, problem.Refuse(problem.ClassFailure, "amended-often", "define another ballot", "the ballot was amended %d times, which is the limit", election.MaxAmends)
 	}
 	draft, err := o.inherited(ctx, s, d)
 	if err != nil {
@@ -310,7 +310,7 @@ func (o *office) refusePartOfRoll(ctx context.Context, s *ballotState) error {
 	if err != nil || len(left) == 0 {
 		return err
 	}
-	return problem.Refuse(problem.ClassFailure, "roll-not-whole", "this node goes on with it by itself while it runs; or do it now",
+	return problem.Refuse(problem.ClassFailure, "roll-not-whole", "a running node finishes this automatically; or do it now",
 		"the ballot was amended, and a part of its roll is not registered again yet: %s", problem.Plural(len(left), "voter", "voters")).Try(problem.FinishAmending, nameOf(s.Definition).Short())
 }
 

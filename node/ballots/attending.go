@@ -245,12 +245,12 @@ func (a *attending) logOutcome(ctx context.Context, ballot record.ContentID, wha
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err == nil {
-		a.Logger.Info("this node did by itself what an officer had decided", "ballot", ballot, "action", what)
+		a.Logger.Info("performed a scheduled ballot action", "ballot", ballot, "action", what)
 		delete(a.told, ballot)
 		return
 	}
 	if text := problem.MessageOf(err); text != a.told[ballot] {
 		a.told[ballot] = text
-		a.Logger.Warn("what an officer decided could not be done; it is tried again", "ballot", ballot, "action", what, "error", err)
+		a.Logger.Warn("scheduled ballot action failed; will retry", "ballot", ballot, "action", what, "error", err)
 	}
 }

@@ -121,7 +121,7 @@ func (o *office) refuseEarlyClose(ctx context.Context, p *planned, s *ballotStat
 		return nil
 	}
 	parties := o.r.Genesis().Parties
-	const hint = "close it again when they have done so; see who is away"
+	const hint = "try again once they have; see who is offline"
 	if have := len(s.course.Views); have < k {
 		text := fmt.Sprintf("the ballot cannot be closed yet: %d of the %d cosigners that it takes have said what they had seen. Missing: %s", have, k, parties.List(s.course.Unviewed()))
 		if desks := s.course.Unshut(); len(desks) > 0 {

@@ -236,7 +236,7 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 		return nil, bad("an option is called None, which is a blank vote to the original server's programs: give it another label, such as None of them")
 	}
 	if d.Personal && !d.Original {
-		return nil, bad("personal is about votes of the original server's programs, which it does not take: set original too")
+		return nil, bad("personal applies only to votes from the original server's programs: set original too")
 	}
 	if def.Opens, _, err = parseTime(d.Opens, d.Zone); err != nil {
 		return nil, bad("opens: %v", err)
@@ -256,7 +256,7 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 	if _, err := def.Payload(); err != nil {
 		var large *record.Error
 		if errors.As(err, &large) && large.Reason == record.TooLarge {
-			return nil, bad("%s. Say it in fewer words, or divide the questions among several ballots", large.Detail)
+			return nil, bad("%s. Shorten the texts, or divide the questions among several ballots", large.Detail)
 		}
 		return nil, bad("%v", err)
 	}

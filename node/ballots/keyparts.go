@@ -85,7 +85,7 @@ func (k *KeyPart) Forget(ctx context.Context, anyway bool) error {
 		return k.missing(err)
 	}
 	if k.Needed() && !anyway {
-		return problem.Refuse(problem.ClassFailure, "count-not-final", "wait until the count is open and the close is confirmed; or destroy it all the same",
+		return problem.Refuse(problem.ClassFailure, "count-not-final", "wait until the count is open and the close is confirmed; or destroy it anyway",
 			"the secret is still needed: without it this trustee can never help to open the count").Try(problem.GiveOption, "unopened")
 	}
 	// The definition's own list of amended ballots is only its registrar's claim, and could name a

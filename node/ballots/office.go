@@ -138,7 +138,7 @@ func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ba
 	case len(names) > 1:
 		return nil, nil, problem.Refuse(problem.ClassUsage, "ambiguous", "name the ballot by its ID; see which is which", "%q names several ballots: %s", record.Shorten(name), strings.Join(names, ", ")).Try(problem.ListBallots)
 	case len(others) > 0:
-		return nil, nil, problem.Refuse(problem.ClassNotFound, "no-official-ballot", "the official one is in the log of the origin that it calls its registrar, which the genesis document names",
+		return nil, nil, problem.Refuse(problem.ClassNotFound, "no-official-ballot", "an official ballot is in the log of its registrar, who must be named in the genesis document",
 			"%q names no official ballot: this copy of it is in the log of %v, and its registrar is %v", record.Shorten(name), others[0].At.Origin, others[0].Registrar)
 	}
 	return nil, nil, problem.Refuse(problem.ClassNotFound, "no-such-ballot", "see which ballots there are", "there is no ballot %q here", record.Shorten(name)).Try(problem.ListBallots)
@@ -346,7 +346,7 @@ func (o *office) writtenBefore(ctx context.Context, a *Act) (*Acted, error) {
 		return nil, err
 	}
 	if action := election.Action(records.TextField(r, "Action")); action != a.Action && (a.Action != ActionAmend || action != election.ActionDefine) {
-		return nil, problem.Refuse(problem.ClassFailure, "header-conflict", "make a header for each record", "%v is the header of another record", *a.Header)
+		return nil, problem.Refuse(problem.ClassFailure, "header-conflict", "use a new header for each record", "%v is the header of another record", *a.Header)
 	}
 	acted := &Acted{Action: a.Action, Kind: kind, MustCite: []records.Place{}, Changes: []string{"nothing: it was done before"}, Put: put}
 	acted.Payload, err = record.AppendJSON(nil, r.Payload())
@@ -437,7 +437,7 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 	case election.ActionCountSum:
 		err = o.decideCount(ctx, p, s, a, progress)
 	default:
-		err = problem.Refuse(problem.ClassUsage, "usage", "", "nobody can do %q", record.Shorten(string(a.Action)))
+		err = problem.Refuse(problem.ClassUsage, "usage", "", "unknown action %q", record.Shorten(string(a.Action)))
 	}
 	return p, err
 }
@@ -560,7 +560,7 @@ func (o *office) open(ctx context.Context, p *planned, s *ballotState) (err erro
 			s.former.ID.String()[:records.ShortBallot], p.Ballot.Short(), s.Title).Try(problem.OpenBallot, p.Ballot.Short())
 	}
 	if s.word.Opened != nil {
-		return problem.Refuse(problem.ClassFailure, "already", "see how far it is", "the ballot was opened already, with entry %s", placeText(*s.word.Opened)).Try(problem.ShowBallot, p.Ballot.Short())
+		return problem.Refuse(problem.ClassFailure, "already", "check its status", "the ballot was opened already, with entry %s", placeText(*s.word.Opened)).Try(problem.ShowBallot, p.Ballot.Short())
 	}
 	if err := p.checkEndAtOpening(s); err != nil {
 		return err
@@ -595,13 +595,13 @@ func (o *office) open(ctx context.Context, p *planned, s *ballotState) (err erro
 		return err
 	}
 	p.changes("the roll is fixed: %s with the weight %d", problem.Plural(uint64(roll.Registered), "voter", "voters"), roll.Weight)
-	p.changes("votes count from then on; the registrar can take nothing away any more")
+	p.changes("votes count from then on; the registrar can no longer remove voters or votes")
 	p.comesEarly("voting begins", s.Opens, s.Zone)
 	if err := o.warnOfOpening(ctx, p, s); err != nil {
 		return err
 	}
 	if !s.Late {
-		p.changes("nobody can be registered any more, but for lost cards")
+		p.changes("no more voters can be added; lost cards can still be replaced")
 	}
 	p.next("voters can vote; when time is up, announce the end", problem.AnnounceClosing)
 	return err
@@ -631,7 +631,7 @@ func (o *office) closing(p *planned, s *ballotState) (err error) {
 	p.comesEarly("voting ends", s.plan().Closes, s.Zone)
 	p.checkTurnout(s.Definition, on)
 	if s.course.Quorum == 0 {
-		p.changes("desks shut for it")
+		p.changes("desks stop taking votes")
 		return err
 	}
 	p.changes("desks shut for it, and cosigners say what they have seen; votes that they have not seen by then do not count")

@@ -57,7 +57,7 @@ func (a *activeRoll) mayHold(r *election.Registration) error {
 	ballot := nameOf(a.Definition).Short()
 	switch faults[0] {
 	case election.ProxyNotAllowed:
-		return problem.Refuse(problem.ClassFailure, "no-proxies", "how many votes one voter may hold for others is part of the ballot's definition", "the ballot has no proxies")
+		return problem.Refuse(problem.ClassFailure, "no-proxies", "the number of proxies per voter is set in the ballot's definition", "the ballot has no proxies")
 	case election.ProxyTooLate:
 		return problem.Refuse(problem.ClassFailure, "proxy-late", "the voter can vote in person", "the ballot is open, and votes can be given to somebody else only before that")
 	case election.ProxyToSelf:
@@ -66,7 +66,7 @@ func (a *activeRoll) mayHold(r *election.Registration) error {
 		return problem.Refuse(problem.ClassFailure, "proxy-chain", "take those back first, or give them to somebody else",
 			"voter %s holds %s for others, and votes cannot be passed on", r.VoterID, problem.Plural(a.holds[r.VoterID], "vote", "votes")).Try(problem.ListVoters, ballot)
 	case election.ProxyToUnknownVoter:
-		return problem.Refuse(problem.ClassNotFound, "proxy-unknown", "register that voter first; see who is registered", "no voter %s is on the roll, who is to hold the vote of voter %s",
+		return problem.Refuse(problem.ClassNotFound, "proxy-unknown", "register that voter first; see who is registered", "no voter %s is on the roll to hold the vote of voter %s",
 			record.Shorten(r.Proxy), r.VoterID).Try(problem.ListVoters, ballot)
 	case election.ProxyToRepresentedVoter:
 		return problem.Refuse(problem.ClassFailure, "proxy-chain", "name another voter", "voter %s has given their own vote to somebody else, and votes cannot be passed on", r.Proxy)

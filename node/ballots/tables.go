@@ -101,7 +101,7 @@ func Vacant(force bool, dir string, names ...string) error {
 	for _, name := range names {
 		path := filepath.Join(dir, name)
 		if _, err := os.Lstat(path); err == nil && !force {
-			return problem.Refuse(problem.ClassFailure, "file-exists", "take another directory, or replace it", "%s exists", path).Try(problem.GiveOption, "force")
+			return problem.Refuse(problem.ClassFailure, "file-exists", "choose another directory, or replace it", "%s exists", path).Try(problem.GiveOption, "force")
 		}
 	}
 	return nil

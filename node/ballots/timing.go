@@ -85,10 +85,10 @@ func (o *office) reschedule(p *planned, s *ballotState, a *Act) (err error) {
 	case s.closed != nil || s.word.Closing != nil:
 		return problem.Refuse(problem.ClassFailure, "closing", "see how far it is", "the end of the ballot was announced, for good").Try(problem.ShowBallot, ballot)
 	case s.Rules() < election.StatutesRulesVersion && s.word.Opened == nil:
-		return problem.Refuse(problem.ClassFailure, "older-rules", "amend the ballot: that changes its times too", "the ballot is counted by older rules, by which a planned end is not moved").Try(problem.AmendBallot, ballot)
+		return problem.Refuse(problem.ClassFailure, "older-rules", "amend the ballot: that changes its times too", "the ballot is counted by older rules, which do not allow moving the planned end").Try(problem.AmendBallot, ballot)
 	case s.Rules() < election.StatutesRulesVersion:
 		return problem.Refuse(problem.ClassFailure, "older-rules", "tell the voters in another way; voting goes on until you end it, whatever time was planned",
-			"the ballot is counted by older rules, by which a planned end is not moved")
+			"the ballot is counted by older rules, which do not allow moving the planned end")
 	}
 	now := before
 	if a.Closes != "" {

@@ -294,7 +294,7 @@ func ShareElsewhere(ctx context.Context, r *records.Reader, secrets *trustee.Sec
 		}
 	}
 	if c == nil || c.Opening.Stage != ceremony.AwaitsShares || c.Opening.Sum != c.Sum {
-		return nil, problem.Refuse(problem.ClassFailure, "too-early", "see how far the count is", "no count waits for parts of trustees: it is open, or too few of them are ready to open it").
+		return nil, problem.Refuse(problem.ClassFailure, "too-early", "see how far the count is", "no count is waiting for the trustees: it is already open, or too few of them are ready to open it").
 			Try(problem.ShowBallot, nameOf(s.Definition).Short())
 	}
 	if secret, err = secrets.Give(ctx, s.ID, c.Sum); err != nil {

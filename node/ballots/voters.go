@@ -179,7 +179,7 @@ func (o *office) newRegistrations(ctx context.Context, s *ballotState, voters []
 		return nil, err
 	}
 	if i := slices.IndexFunc(voters, func(in Registering) bool { return in.VoterID == "" || in.NewCard }); i >= 0 {
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "", "voter %d has no voter ID, or is to get a card, which is made one by one", i+1)
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "", "voter %d has no voter ID or asks for a new card, which a batch does not support", i+1)
 	}
 	voters = slices.Clone(voters)
 	SortRegistrations(voters)

@@ -396,7 +396,7 @@ func (o *office) challenge(ctx context.Context, p *planned, s *ballotState, a *A
 	}
 	text := strings.TrimSpace(a.Text)
 	if text == "" || len(text) > election.MaxChallengeText {
-		return problem.Refuse(problem.ClassUsage, "bad-text", "", "the text of a challenge has to have 1 to %d bytes", election.MaxChallengeText)
+		return problem.Refuse(problem.ClassUsage, "bad-text", "", "the text of a challenge must be 1 to %d bytes long", election.MaxChallengeText)
 	}
 	v := &election.Vote{Reg: reg.ID, HasReg: true, Code: code, Text: text}
 	o.citeFor(p, s, reg)

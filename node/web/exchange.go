@@ -166,7 +166,7 @@ func (x *Exchange) ReadJSON(into any) error {
 		err = BadRequest("", "there is more than one JSON object")
 	}
 	if err != nil && !errors.As(err, new(*http.MaxBytesError)) {
-		return BadRequest("see /api/v1/openapi.json", "the body is not what is wanted here: %v", err)
+		return BadRequest("see /api/v1/openapi.json", "invalid request body: %v", err)
 	}
 	return err
 }

@@ -220,7 +220,7 @@ func (s *Server) checkReach() error {
 		return nil
 	}
 	return &settings.Error{Where: settings.WebListen, Detail: fmt.Sprintf("%s can be reached from other machines, and there is neither TLS nor a trusted proxy", s.o.Listen),
-		Hint: fmt.Sprintf("give a certificate (%s, %s), or name the proxy that does TLS (%s); or listen on 127.0.0.1, and come through an SSH tunnel",
+		Hint: fmt.Sprintf("give a certificate (%s, %s), or name the proxy that does TLS (%s); or listen on 127.0.0.1 and use an SSH tunnel",
 			settings.WebCert, settings.WebKey, settings.WebProxies)}
 }
 

@@ -70,12 +70,12 @@ func (s *Server) welcomeFirst() error {
 					_, err = s.renewWelcome(now)
 				}
 				if err != nil {
-					s.o.Log.Warn("the link for the first administrator is not renewed", "error", err)
+					s.o.Log.Warn("cannot renew the link for the first administrator", "error", err)
 				}
 			}
 		}
 		if err := s.endWelcome(); err != nil {
-			s.o.Log.Warn("the link for the first administrator, which no longer works, is still there", "file", s.o.WelcomeFile, "error", err)
+			s.o.Log.Warn("cannot remove the expired link for the first administrator", "file", s.o.WelcomeFile, "error", err)
 		}
 	})
 	return nil
@@ -153,7 +153,7 @@ func (x *Exchange) refuseWelcome() error {
 	if err != nil {
 		return err
 	}
-	x.server.o.Log.Warn("somebody has no valid link to set up this node", "from", x.From)
+	x.server.o.Log.Warn("setup attempt without a valid link", "from", x.From)
 	return x.ShowPageAs(http.StatusForbidden, "welcome", welcomeForm{Done: done, Refused: !done})
 }
 
@@ -203,7 +203,7 @@ func (x *Exchange) addFirst() error {
 		return x.showWelcomeProblem(form, err)
 	}
 	if err := x.server.endWelcome(); err != nil {
-		x.server.o.Log.Warn("the link for the first administrator, which no longer works, is still there", "file", x.server.o.WelcomeFile, "error", err)
+		x.server.o.Log.Warn("cannot remove the expired link for the first administrator", "file", x.server.o.WelcomeFile, "error", err)
 	}
 	return x.startSession(u)
 }

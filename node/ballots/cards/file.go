@@ -127,7 +127,7 @@ func Read(raw []byte) ([]Held, error) {
 		}
 		if code := cell("code"); code != "" {
 			if h.Code, err = election.ParseCode(code); err != nil {
-				wrong = errors.New("the code is none")
+				wrong = errors.New("the code is invalid")
 			}
 		}
 		if spoken >= 0 {

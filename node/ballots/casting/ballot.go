@@ -39,7 +39,7 @@ func readBallot(definition, open, registration *ledger.Entry, decode func(*ledge
 		case e.Header.Origin != b.definition.Registrar:
 			err = fmt.Errorf("it is in the log of %v, not in that of the registrar %v", e.Header.Origin, b.definition.Registrar)
 		case ev.Ballot != b.definition.ID:
-			err = fmt.Errorf("it is of ballot %v", ev.Ballot)
+			err = fmt.Errorf("it belongs to ballot %v", ev.Ballot)
 		}
 		if err != nil {
 			err = fmt.Errorf("%s: %w", what, err)

@@ -347,7 +347,7 @@ func TestLyingNode(t *testing.T) {
 		"a registration of its own": {"not in that of the registrar", func(a *Answer) { a.Registration = registered.Append(nil) }},
 		"another's registration":    {"which was not asked for", func(a *Answer) { a.Registration = ask(other).Registration }},
 		"no registration":           {"registers nobody", func(a *Answer) { a.Registration = vote.Append(nil) }},
-		"a registration elsewhere":  {"it is of ballot", func(a *Answer) { a.Registration = elsewhere.Append(nil) }},
+		"a registration elsewhere":  {"it belongs to ballot", func(a *Answer) { a.Registration = elsewhere.Append(nil) }},
 		"an opening of its own":     {"not in that of the registrar", func(a *Answer) { a.Open = opened.Append(nil) }},
 		"an opening that is none":   {"the opening", func(a *Answer) { a.Open = a.Definition }},
 		"another's vote":            {"not one that the card signed", func(a *Answer) { a.Statements = ask(other).Statements }},

@@ -229,7 +229,7 @@ func readPaper(a *Answer, network ledger.Hash, id record.ContentID, card *electi
 	p := &Paper{Genesis: g, Definition: b.definition, Defined: definition, Open: b.open != nil, Registration: b.registration, Ended: a.Ended}
 	switch registrar := b.definition.Registrar; {
 	case b.definition.ID != id:
-		return nil, fmt.Errorf("it was asked for ballot %v, and defines %v", id, b.definition.ID)
+		return nil, fmt.Errorf("it was asked for ballot %v, but sent the definition of %v", id, b.definition.ID)
 	case definition.Header.Origin != registrar:
 		return nil, fmt.Errorf("the definition is in the log of %v, not in that of its registrar %v", definition.Header.Origin, registrar)
 	case !g.Names(registrar):

@@ -35,17 +35,17 @@ func (k *Key) answer(a *Answer) {
 func readKey(a *Answer, b *ballot, checker *ledger.Checker) (*Key, error) {
 	e, err := b.definition.Election(checker.Genesis.Network(), []byte(a.Election))
 	if err != nil {
-		return nil, fmt.Errorf("what votes are encrypted to: %w", err)
+		return nil, fmt.Errorf("the encryption key: %w", err)
 	}
 	trustees := b.definition.Sealed.Trustees
 	if len(a.Ready) != len(trustees) {
-		return nil, fmt.Errorf("of %d trustees it shows the word of %d", len(trustees), len(a.Ready))
+		return nil, fmt.Errorf("there are %d trustees, but it sent %d confirmations", len(trustees), len(a.Ready))
 	}
 	k := &Key{Election: e}
 	for i, raw := range a.Ready {
 		entry, err := readReady(raw, trustees[i], e, checker)
 		if err != nil {
-			return nil, fmt.Errorf("the word of trustee %v: %w", trustees[i], err)
+			return nil, fmt.Errorf("the confirmation of trustee %v: %w", trustees[i], err)
 		}
 		k.Ready = append(k.Ready, entry)
 	}
@@ -69,7 +69,7 @@ func readReady(raw []byte, trustee ledger.Origin, e *sealed.Election, checker *l
 	case !ok:
 		err = fmt.Errorf("its record confirms no key")
 	case ev.Ballot != e.Ballot:
-		err = fmt.Errorf("it is of ballot %v", ev.Ballot)
+		err = fmt.Errorf("it belongs to ballot %v", ev.Ballot)
 	case says.Election != e.Hash():
 		err = fmt.Errorf("it confirms another key, or other questions")
 	}

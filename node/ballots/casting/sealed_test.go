@@ -183,18 +183,18 @@ func TestLyingAboutKey(t *testing.T) {
 		why    string
 		change func(a *Answer)
 	}{
-		"no document":           {"what votes are encrypted to", func(a *Answer) { a.Election = "" }},
-		"no document of one":    {"what votes are encrypted to", func(a *Answer) { a.Election += " " }},
+		"no document":           {"the encryption key", func(a *Answer) { a.Election = "" }},
+		"no document of one":    {"the encryption key", func(a *Answer) { a.Election += " " }},
 		"a key of its own":      {"confirms another key", func(a *Answer) { a.Election = string(own.Document()) }},
 		"its own word for that": {"confirms another key", func(a *Answer) { a.Election, a.Ready[0] = string(own.Document()), forOwn }},
 		"its word for all": {"it is in the log of", func(a *Answer) {
 			a.Election, a.Ready = string(own.Document()), [][]byte{forOwn, forOwn}
 		}},
 		"its word for another's":  {"it is in the log of", func(a *Answer) { a.Ready[1] = inOther }},
-		"fewer trustees":          {"of 2 trustees it shows the word of 1", func(a *Answer) { a.Ready = a.Ready[:1] }},
+		"fewer trustees":          {"there are 2 trustees, but it sent 1 confirmations", func(a *Answer) { a.Ready = a.Ready[:1] }},
 		"trustees in other order": {"it is in the log of", func(a *Answer) { slices.Reverse(a.Ready) }},
-		"no trustees":             {"of 2 trustees it shows the word of 0", func(a *Answer) { a.Ready = nil }},
-		"word for another ballot": {"it is of ballot", func(a *Answer) { a.Ready[1] = elsewhere }},
+		"no trustees":             {"there are 2 trustees, but it sent 0 confirmations", func(a *Answer) { a.Ready = nil }},
+		"word for another ballot": {"it belongs to ballot", func(a *Answer) { a.Ready[1] = elsewhere }},
 		"no word at all":          {"confirms no key", func(a *Answer) { a.Ready[0] = a.Definition }},
 		"a forged word": {"signature", func(a *Answer) {
 			e, err := ledger.DecodeEntry(a.Ready[1])
@@ -204,7 +204,7 @@ func TestLyingAboutKey(t *testing.T) {
 			e.Signature[3] ^= 1
 			a.Ready[1] = e.Append(nil)
 		}},
-		"garbage":         {"the word of trustee", func(a *Answer) { a.Ready[1] = []byte("garbage") }},
+		"garbage":         {"the confirmation of trustee", func(a *Answer) { a.Ready[1] = []byte("garbage") }},
 		"another network": {"its network, ballot", func(a *Answer) { a.Election = document(func(e *sealed.Election) { e.Network[0] ^= 1 }) }},
 		"another ballot":  {"its network, ballot", func(a *Answer) { a.Election = document(func(e *sealed.Election) { e.Ballot[0] ^= 1 }) }},
 		"another question": {"title or questions", func(a *Answer) {

@@ -222,7 +222,7 @@ func (s *Server) ballotAnswer(q *Request, h *Held) *Answer {
 		return &Answer{Refused: refuse(RefusedRules, "your program is too old to vote in this ballot: get the newest one, or vote in a browser")}
 	}
 	if h.AmendedBy != nil && q.Rules < election.StatutesRulesVersion { // such a client would report that the ballot is not open
-		return &Answer{Refused: refuse(RefusedRules, "the ballot was amended, and your program is too old to find what took its place: get the newest one, or vote in a browser")}
+		return &Answer{Refused: refuse(RefusedRules, "the ballot was amended, and your program is too old to find the new version: get the newest one, or vote in a browser")}
 	}
 	a := &Answer{Genesis: s.o.Genesis.Bytes(), AmendedBy: h.AmendedBy, Ended: h.Ended, Statements: h.Statements}
 	for _, e := range []struct {
@@ -269,7 +269,7 @@ func (s *Server) storeStatement(ctx context.Context, q *Request, h *Held) (*stor
 // cannotDescribe returns the refusal for a statement that was stored but whose status cannot be
 // read.
 func (st *stored) cannotDescribe(err error) *Refusal {
-	return refuse(RefusedCannot, "the statement is stored as entry %v/%d, and the node cannot say more of it: %s", st.at.Origin, st.at.Seq, problem.MessageOf(err))
+	return refuse(RefusedCannot, "the statement is stored as entry %v/%d, but the node cannot read its status: %s", st.at.Origin, st.at.Seq, problem.MessageOf(err))
 }
 
 // check verifies that a statement is for this network, refers to a known registration and is signed
@@ -288,7 +288,7 @@ func (s *Server) check(q *Request, h *Held) (*ballot, *Refusal) {
 	case b.registration.ID != st.Reg:
 		return nil, refuse(RefusedOtherReg, "the statement is for registration %v, and the card's newest is %v", st.Reg, b.registration.ID)
 	case !st.Check(*q.Card):
-		return nil, refuse(RefusedSignature, "the signature is not the card's over this statement")
+		return nil, refuse(RefusedSignature, "the statement's signature does not match the card")
 	}
 	return b, nil
 }

@@ -118,7 +118,7 @@ func (w *statementQueue) store(ctx context.Context, st *election.Statement, b *b
 	case <-f.landed:
 		return f.place, false, f.refused
 	case <-ctx.Done():
-		return at, false, refuse(RefusedBusy, "the statement is still on its way")
+		return at, false, refuse(RefusedBusy, "the statement is still being stored")
 	}
 }
 

@@ -128,7 +128,7 @@ func (c *BallotCheck) registrations(events []*ballots.ToldEvent) {
 		}
 		if other := electronic[r.ElectronicID]; other != nil && other.Voter != e.Voter {
 			c.add(TwoVoterIDs, true, []*ballots.ToldEvent{other, e}, "take one of them off the roll before the opening",
-				"Voters %s and %s have the same electronic ID. No program of ours makes that; they may be one person.", other.Voter, e.Voter).
+				"Voters %s and %s have the same electronic ID. pyvnode never generates that; they may be one person.", other.Voter, e.Voter).
 				ToDo = problem.Do(problem.WithdrawVoter, short)
 		} else if other == nil {
 			electronic[r.ElectronicID] = e

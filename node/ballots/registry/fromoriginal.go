@@ -26,7 +26,7 @@ const MaxBallotFile = desktop.MaxFile
 func ReadBallotFile(raw []byte, which string) (*ballots.BallotDraft, error) {
 	if !desktop.Is(raw) {
 		if which != "" {
-			return nil, &records.InputError{Reason: records.BadDraft, Detail: "this is a single draft, and not the original server's " + desktop.BallotsFile, Hint: "name no ballot of it"}
+			return nil, &records.InputError{Reason: records.BadDraft, Detail: "this is a single draft, and not the original server's " + desktop.BallotsFile, Hint: "do not select a ballot"}
 		}
 		return ballots.ReadBallotDraft(raw)
 	}
@@ -75,7 +75,7 @@ func readOriginalVoters(in io.Reader) ([]vault.Person, error) {
 		}
 	}
 	if len(people) > vault.MaxBatch {
-		return nil, &PersonError{vault.MaxBatch, errors.New("there are more people than can be kept at once")}
+		return nil, &PersonError{vault.MaxBatch, errors.New("there are too many people to store at once")}
 	}
 	return people, nil
 }

@@ -83,7 +83,7 @@ func (r *Registry) FindVoter(ctx context.Context, ballot, text string, p problem
 	case len(some) == 1:
 		return &some[0], nil
 	case len(some) > 1:
-		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the member's number, or the voter ID", "%s are called so", problem.Plural(len(some), "voter", "voters"))
+		return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the member's number, or the voter ID", "%s have that name", problem.Plural(len(some), "voter", "voters"))
 	}
 	return nil, err
 }

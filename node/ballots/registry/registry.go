@@ -66,7 +66,7 @@ func (r *Registry) Doubt() string {
 		return "the cards name no page for voting, so voters need a computer with the program pyvnode"
 	}
 	if at := net.ParseIP(page.Hostname()); page.Hostname() == "localhost" || at.IsLoopback() {
-		return "the cards lead to " + r.Page + ", which only this machine can open. Give an address that voters' telephones can reach"
+		return "the cards lead to " + r.Page + ", which only this machine can open. Give an address that voters' phones can reach"
 	}
 	return ""
 }
@@ -452,7 +452,7 @@ func NameOrigins(texts []string) (map[ledger.Origin]string, error) {
 		}
 		for other, is := range names {
 			if strings.EqualFold(is, name) && other != of {
-				return nil, problem.Refuse(problem.ClassUsage, "bad-name", "rename one of them", "two are called %q", record.Shorten(name))
+				return nil, problem.Refuse(problem.ClassUsage, "bad-name", "rename one of them", "the name %q is used twice", record.Shorten(name))
 			}
 		}
 		names[of] = name

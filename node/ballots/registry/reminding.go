@@ -43,7 +43,7 @@ func (r *Registry) Remind(ctx context.Context, ballot string, p problem.Progress
 		return nil, err
 	}
 	if b.Phase != election.PhaseOpen {
-		return nil, problem.Refuse(problem.ClassFailure, "not-open", "see how far it is", "the ballot is %s: nobody can vote now, so nobody is reminded", b.Phase).Try(problem.ShowBallot, b.Short())
+		return nil, problem.Refuse(problem.ClassFailure, "not-open", "check its status", "the ballot is %s: nobody can vote now, so nobody is reminded", b.Phase).Try(problem.ShowBallot, b.Short())
 	}
 	out := &Reminders{Ballot: b.BallotName, about: r.about(b)}
 	holders := map[string]*vault.Person{} // possible proxy holders, by voter ID

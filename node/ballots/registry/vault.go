@@ -94,7 +94,7 @@ func ReadPeople(in io.Reader) ([]vault.Person, error) {
 		return nil, &PersonError{n, fmt.Errorf("it is longer than %d bytes", maxPersonLine)}
 	}
 	if lines.Err() == nil && len(people) == 0 {
-		return nil, &PersonError{n, errors.New("there is nobody in it")}
+		return nil, &PersonError{n, errors.New("it lists no people")}
 	}
 	return people, lines.Err()
 }
@@ -171,7 +171,7 @@ func (e *RevelationError) Unwrap() error { return e.Err }
 // Explain implements [problem.Explained].
 func (e *RevelationError) Explain() *problem.Problem {
 	if errors.Is(e.Err, vault.ErrMismatch) {
-		return problem.Because(problem.ClassBad, "commitment-mismatch", "it was changed, or is of somebody else; ask for it again")
+		return problem.Because(problem.ClassBad, "commitment-mismatch", "it was changed, or belongs to somebody else; ask for it again")
 	}
 	return problem.Because(problem.ClassBad, "bad-revelation", "ask whoever sent it to make the file again").Try(problem.RevealPerson)
 }

@@ -425,7 +425,7 @@ func (t *table) findSame() {
 		}
 		if key := headingKey(p.Number); key != "" {
 			if other := firstLine(numbers, key, row.Line); other > 0 {
-				find(row, Number, true, SameNumber, other, "the same number stands", "correct one of them, or remove a line")
+				find(row, Number, true, SameNumber, other, "the same number appears", "correct one of them, or remove a line")
 			}
 		}
 		if row.Key != (election.CardKey{}) {

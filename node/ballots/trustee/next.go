@@ -244,5 +244,5 @@ func (s *Secret) Say(step Step, in *ceremony.Ballot, key *ceremony.KeyState) (ce
 		}
 		return ceremony.Share{Sum: step.Count.Sum, Share: *share}, nil
 	}
-	return nil, errors.New("a trustee does not " + string(step.Action))
+	return nil, errors.New("unknown trustee action " + string(step.Action))
 }

@@ -95,7 +95,7 @@ func (r *running) logFailure(id record.ContentID, err error) {
 		text = err.Error()
 	}
 	if text != "" && text != r.told[id] {
-		r.Logger.Warn("what this node owes as a trustee could not be done; it is tried again", "ballot", id, "error", err)
+		r.Logger.Warn("trustee step failed; will retry", "ballot", id, "error", err)
 	}
 	r.told[id] = text
 }

@@ -158,7 +158,7 @@ func (s *Secrets) Of(ballot record.ContentID) (*Secret, error) {
 	}
 	secret, err := Parse(raw)
 	if err == nil && secret.Ballot != ballot {
-		err = fmt.Errorf("it is of ballot %v", secret.Ballot)
+		err = fmt.Errorf("it belongs to ballot %v", secret.Ballot)
 	}
 	if err != nil {
 		return nil, &durable.DamageError{Path: file, Detail: err.Error()}

@@ -77,7 +77,7 @@ func (c *console) apiRoutes() []web.Route {
 func (c *console) checkQuery(x *web.Exchange, known string) error {
 	hint := "there are no parameters here"
 	if known != "" {
-		hint = "known are: " + strings.ReplaceAll(known, " ", ", ")
+		hint = "the parameters are: " + strings.ReplaceAll(known, " ", ", ")
 	}
 	for name, values := range x.URL.Query() {
 		if !slices.Contains(strings.Fields(known), name) {
@@ -213,7 +213,7 @@ func (c *console) apiPutRecord(x *web.Exchange) error {
 func (c *console) apiSearch(x *web.Exchange) error {
 	is, ok := c.searches.Newest()
 	if !ok {
-		return &problem.Problem{Class: problem.ClassNotFound, Reason: "not-found", Message: "nobody has searched yet", Hint: "begin with POST"}
+		return &problem.Problem{Class: problem.ClassNotFound, Reason: "not-found", Message: "nobody has searched yet", Hint: "start a search with POST"}
 	}
 	return x.SendJSON(is)
 }
@@ -241,7 +241,7 @@ func (c *console) apiStopSearch(x *web.Exchange) error {
 	return c.apiSearch(x)
 }
 
-// auditState holds the last audit and the one in progress.
+// auditing holds the last audit and the one in progress.
 type auditing struct {
 	Last *health.Audited  `json:"last"` // null if there was none
 	Run  *health.AuditRun `json:"run"`  // null if none is running
@@ -370,7 +370,7 @@ func (c *console) apiBallotEvents(x *web.Exchange) error {
 	var after ledger.Hash
 	if p.After != "" {
 		if after, err = ledger.ParseHash(p.After); err != nil {
-			return web.BadRequest("give what the page before had as next, or leave it out", "after is not an event of this list")
+			return web.BadRequest("use the next value of the previous page, or omit it", "after is not an event of this list")
 		}
 	}
 	q := ballots.EventsQuestion{BallotQuestion: c.ballotQuestion(x), Class: count.Class(x.URL.Query().Get("class")), Reason: count.Reason(x.URL.Query().Get("reason")), After: after, Rows: p.Rows + 1}
@@ -404,7 +404,7 @@ func (c *console) apiJournal(x *web.Exchange) error {
 	before := math.MaxInt
 	if p.After != "" {
 		if before, err = strconv.Atoi(p.After); err != nil || before < 1 {
-			return web.BadRequest("give what the page before had as next, or leave it out", "after is not a place in the journal")
+			return web.BadRequest("use the next value of the previous page, or omit it", "after is not a place in the journal")
 		}
 	}
 	type line struct {

@@ -169,14 +169,14 @@ func (f *feed) run(arrivals *records.Arrivals, lines uint64) {
 	defer second.Stop()
 	newest, _, err := node.Reader().Newest(ctx, feedRows) // some of them are sent again below, which does no harm
 	if err != nil && ctx.Err() == nil {
-		f.c.log.Warn("pages do not show how some records stand", "error", err)
+		f.c.log.Warn("cannot read the newest records for live pages", "error", err)
 	}
 	readStates := true
 	var exchanged *replication // the state at the last replicator log update
 	for {
 		records, others, err := arrivals.Next(ctx, feedRows)
 		if err != nil && ctx.Err() == nil {
-			f.c.log.Warn("pages do not show some of what arrived", "error", err)
+			f.c.log.Warn("cannot read new records for live pages", "error", err)
 		}
 		newest = append(records[:len(records):len(records)], newest...)
 		newest = newest[:min(len(newest), feedRows)]
@@ -280,7 +280,7 @@ type subscription struct {
 
 // errCursor says that the ID in the query is invalid.
 var errCursor = &problem.Problem{
-	Class: problem.ClassUsage, Reason: "usage", Message: "after is not the id of news", Hint: "give the id that came with the last news, or none to begin now",
+	Class: problem.ClassUsage, Reason: "usage", Message: "after is not a valid event id", Hint: "use the id of the last event, or omit it to start now",
 }
 
 // start sets where a subscription starts: at an ID, or now if it is empty.

@@ -53,7 +53,7 @@ func (c *console) showRecords(x *web.Exchange) error {
 		var before uint64
 		if p.After != "" {
 			if before, err = strconv.ParseUint(p.After, 10, 64); err != nil {
-				return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "after is not a place in this list", Hint: "begin at its first page"}
+				return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "after is not a place in this list", Hint: "start from its first page"}
 			}
 		}
 		data.Found.Rows, data.Next, err = r.Arrived(x.Context(), data.Kind, before, p.Rows)

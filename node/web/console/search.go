@@ -47,7 +47,7 @@ func (c *console) showSearch(x *web.Exchange) error {
 	if text := x.URL.Query().Get("after"); text != "" {
 		var err error
 		if after, err = strconv.Atoi(text); err != nil || after < 0 {
-			return web.BadRequest("begin at its first page", "after is not a place in this list")
+			return web.BadRequest("start from its first page", "after is not a place in this list")
 		}
 	} else {
 		data.Now = c.feed.currentID()
