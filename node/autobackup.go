@@ -13,15 +13,15 @@ import (
 	"pyvnode/node/problem"
 )
 
-// backups are those of a node that runs.
+// backups manages a running node's scheduled backups.
 type backups struct {
 	r *Running
 
 	mu     sync.Mutex
-	failed error // why there was none the last time
+	failed error // error of the last attempt
 }
 
-// last returns the last backup, if it is where this node backs up.
+// last returns the last backup if it is in the configured backup directory, and nil otherwise.
 func (b *backups) last() *health.BackedUp {
 	last, err := health.LastBackup(b.r.o.Data)
 	if dir, failed := filepath.Abs(b.r.o.Backup.Dir); err != nil || failed != nil || last == nil || last.Dir != dir {
@@ -30,7 +30,7 @@ func (b *backups) last() *health.BackedUp {
 	return last
 }
 
-// once backs the node up.
+// once runs one backup.
 func (b *backups) once(ctx context.Context) error {
 	o, began := b.r.o.Backup, time.Now()
 	o.Expected = b.last() != nil
@@ -49,7 +49,7 @@ func (b *backups) once(ctx context.Context) error {
 	return nil
 }
 
-// state says how the node is backed up; nil if it never was and is not to be.
+// state returns the backup status, or nil if the node has no backup and none is scheduled.
 func (b *backups) state() *health.Backups {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -70,7 +70,7 @@ func (b *backups) state() *health.Backups {
 	return s
 }
 
-// backupAge tells Prometheus how old the last backup is.
+// backupAge exports the age of the last backup to Prometheus.
 type backupAge struct{ data string }
 
 var descBackupAge = prometheus.NewDesc("pyvnode_backup_age_seconds", "Time since the last good backup was begun. Left out if there was none.", nil, nil)

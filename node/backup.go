@@ -25,17 +25,17 @@ import (
 )
 
 const (
-	// RestoredFile is the file that a data directory has from when it was restored until others have said
-	// how far the log of its key goes: meanwhile nothing is signed, not even where nobody else may write.
+	// RestoredFile marks a restored data directory until peers have reported the head of the node's
+	// log. While it exists the node signs nothing, even if it is the network's only writer.
 	RestoredFile = "restored"
-	// SettingsFile is the name of the node's configuration file in a backup, and where it is restored
-	// in the data directory, in which no node looks for it.
+	// SettingsFile is the name of the configuration file in a backup. It is restored into the data
+	// directory, where no node reads it.
 	SettingsFile = "config.json"
 )
 
-// BackupOptions say what is backed up, and where to.
+// BackupOptions configures [Backup].
 type BackupOptions struct {
-	Dir       string // of the backup
+	Dir       string // the backup directory
 	Data      string // the data directory
 	Config    string // the configuration file; empty if there is none
 	LegacyDir string // see [settings.Config.LegacyDir]
@@ -43,13 +43,13 @@ type BackupOptions struct {
 	backup.Options
 }
 
-// BackupOptionsOf returns the options that a configuration makes.
+// BackupOptionsOf returns the backup options for a configuration.
 func BackupOptionsOf(c *settings.Config, logger *slog.Logger) BackupOptions {
 	return BackupOptions{Dir: c.Text(settings.BackupDir), Data: c.Data(), Config: c.File, LegacyDir: c.LegacyDir(), MinFree: minFree(c),
 		Options: backup.Options{Recipients: c.Recipients(), Logger: logger}}
 }
 
-// openParts are what a backup has besides the ledger that is no secret.
+// openParts returns the non-secret files to back up besides the ledger.
 func (o *BackupOptions) openParts() []backup.Part {
 	parts := []backup.Part{{Name: settings.BootstrapFile, Path: filepath.Join(o.Data, settings.BootstrapFile)}}
 	if o.Config != "" {
@@ -58,8 +58,8 @@ func (o *BackupOptions) openParts() []backup.Part {
 	return parts
 }
 
-// secretParts are what nobody else may read. Cards that were made are none of them: whoever reads one
-// can vote with it.
+// secretParts returns the secret files to back up. Voting cards are never included, because anyone
+// who reads one can vote with it.
 func (o *BackupOptions) secretParts() []backup.Part {
 	parts := []backup.Part{{Name: settings.LegacyDirName, Path: o.LegacyDir}}
 	for _, name := range []string{IdentityFile, users.File, journal.File, bank.MappingsFile} {
@@ -72,7 +72,8 @@ func (o *BackupOptions) secretParts() []backup.Part {
 		}})
 }
 
-// earlierVaults returns the files of the vaults of earlier networks, which nobody else has. Their ledgers the other parties have too.
+// earlierVaults returns the vault files of earlier networks. Only this node has them, whereas other
+// parties have the ledgers.
 func (o *BackupOptions) earlierVaults() []string {
 	all := []string{}
 	for _, name := range []string{vault.Sealed, vault.Mark} {
@@ -85,15 +86,15 @@ func (o *BackupOptions) earlierVaults() []string {
 	return all
 }
 
-// Backup brings a backup of a node up to date; see [backup.Write]. The data directory remembers it, if
-// it can be written to.
+// Backup updates a node's backup; see [backup.Write]. It records the backup in the data directory,
+// if that is writable.
 func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Manifest, error) {
 	dir, err := filepath.Abs(o.Dir)
 	if err != nil {
 		return nil, err
 	}
 	o.Logger = part(o.Logger, settings.PartNode)
-	o.Least = 2 * o.MinFree // the ledger goes on, and nobody is even warned
+	o.Least = 2 * o.MinFree // stay above the threshold of the low-disk warning
 	m, err := backup.Write(ctx, dir, backup.Node{Store: n.store, Data: o.Data, Origin: n.own, Open: o.openParts(), Secrets: o.secretParts()}, o.Options)
 	if err != nil {
 		return nil, err
@@ -104,15 +105,15 @@ func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Manifest, er
 	return m, nil
 }
 
-// RestoreOptions say how to restore.
+// RestoreOptions configures [Restore].
 type RestoreOptions struct {
 	Options
 	Unlock   func(passphrase bool) ([]age.Identity, error) // see [backup.RestoreOptions]
 	Progress func(done, total uint64)
 }
 
-// Restore makes the data directory of a backup; see [backup.Restore]. Unless the options say Alone, the
-// node signs nothing before others have said how far its own log goes.
+// Restore creates a data directory from a backup; see [backup.Restore]. Unless o.Alone is set, the
+// node signs nothing until peers have reported the head of its log.
 func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Manifest, error) {
 	every := BackupOptions{Config: SettingsFile}
 	return backup.Restore(ctx, from, o.Data, backup.RestoreOptions{
@@ -140,14 +141,15 @@ func names(parts []backup.Part) (names []string) {
 	return names
 }
 
-// restored reports whether a data directory was restored and nobody was asked since.
+// restored reports whether a data directory was restored and has not yet checked its log with
+// peers.
 func restored(data string) bool {
 	_, err := os.Lstat(filepath.Join(data, RestoredFile))
 	return err == nil
 }
 
-// forgetRestored is called when others have said how far the log goes, or an operator that nobody holds
-// more of it.
+// forgetRestored removes [RestoredFile], once peers have reported the log's head or the operator
+// has declared that nobody has more of it.
 func forgetRestored(data string) error {
 	if err := os.Remove(filepath.Join(data, RestoredFile)); !errors.Is(err, fs.ErrNotExist) {
 		return err

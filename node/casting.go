@@ -12,8 +12,8 @@ import (
 	"pyvnode/node/settings"
 )
 
-// serveCards begins to take votes by card from anybody who reaches this node, if that is wanted.
-// Statements are in no need of a role: the card signed them.
+// serveCards starts accepting card votes from any client, if enabled. Statements need no role,
+// because the card signed them.
 func (r *Running) serveCards(registry *prometheus.Registry) {
 	var counted func(casting.RefusalReason, bool)
 	if registry != nil {
@@ -36,14 +36,14 @@ func (r *Running) serveCards(registry *prometheus.Registry) {
 	r.casting = casting.Serve(o)
 }
 
-// countStatements returns what counts the statements that voters' programs send.
+// countStatements registers a counter of card statements, and returns the function that updates it.
 func countStatements(registry *prometheus.Registry) func(refused casting.RefusalReason, stored bool) {
 	statements := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "pyvnode_cast_statements_total", Help: "Statements of cards that were sent to this node, by outcome: stored, held already, or the reason of the refusal.",
 	}, []string{"outcome"})
 	registry.MustRegister(statements)
 	for _, outcome := range []string{"stored", "held"} {
-		statements.WithLabelValues(outcome) // so that it is there before the first one comes
+		statements.WithLabelValues(outcome) // export the series before the first statement
 	}
 	return func(refused casting.RefusalReason, stored bool) {
 		outcome := "held"

@@ -8,13 +8,13 @@ import (
 )
 
 const (
-	// choreRetry is how long a node waits after a chore that failed, at most.
+	// choreRetry is the maximum delay before a failed chore is retried.
 	choreRetry = time.Hour
-	// auditAfter is how long a node that was started leaves the disk to others, at most, before it audits.
+	// auditAfter delays the first audit after startup, to leave the disk to other work.
 	auditAfter = 10 * time.Minute
 )
 
-// chores are what a node that runs does by itself every now and then, at the least priority.
+// chores runs a node's periodic background tasks at the lowest priority.
 type chores struct {
 	ctx       context.Context
 	stop      context.CancelFunc
@@ -46,11 +46,10 @@ func newChores() *chores {
 	return c
 }
 
-// begin does something first after a while, and then each time when so long has passed. What fails is
-// tried again sooner.
+// begin calls do after the initial delay, and then periodically. A failure is retried sooner.
 func (c *chores) begin(after, every time.Duration, do func(context.Context) error) {
 	c.running.Go(func() {
-		runtime.LockOSThread() // for ever: the thread ends with this
+		runtime.LockOSThread() // never unlocked, so the low-priority thread exits with this goroutine
 		beNice()
 		for wait := after; ; {
 			if !c.sleepUntil(c.wallClock().Add(wait), every) {
@@ -64,19 +63,19 @@ func (c *chores) begin(after, every time.Duration, do func(context.Context) erro
 	})
 }
 
-// end ends all, and waits until they have.
+// end stops all chores and waits for them.
 func (c *chores) end() {
 	c.stop()
 	c.running.Wait()
 }
 
-// due returns how long there is time until something is to be done that was done last at some time.
-// Whatever the clock says, it is no longer than usual.
+// due returns the time until a task that last ran at last is due. It is at most every, even if the
+// clock was set back.
 func due(last time.Time, every time.Duration) time.Duration {
 	return min(every, time.Until(last.Add(every)))
 }
 
-// beginChores begins what the node is to do by itself.
+// beginChores schedules backups and audits.
 func (r *Running) beginChores() {
 	if every := r.o.BackupEvery; r.o.Backup.Dir != "" && every > 0 {
 		var last time.Time

@@ -1,51 +1,51 @@
-// Package node puts the parts of a node together: its key, the ledger in its data directory, and
-// its life while it runs. What can be asked of it and done with it is in the packages below, by subject.
+// Package node assembles a node from its parts: the key, the ledger in its data directory, and the
+// services that it runs. Queries and actions are in the subpackages, by subject.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A [Node] is a ledger that is open. A [Running] node is part of its network besides. Another
-// process works with it through package localapi.
+// A [Node] is an open ledger. A [Running] node also takes part in its network. Other processes
+// reach it through package localapi.
 //
-// A data directory holds
+// A data directory contains
 //
 //	identity.pem    the node's Ed25519 key, which signs its entries; see [CreateIdentity]
-//	genesis.json    the genesis document of its network
-//	ledger/         the ledger itself, see package store
-//	watermark.json  how far the ledger had come when it was last closed
-//	bootstrap.json  nodes to connect to; see package settings
-//	peers.json      nodes that were met, see package p2p
-//	cosigned.json   which checkpoints the node signed, see package cosigning
-//	accounts.json   who may log in; see package accounts
-//	journal.jsonl   what was done in the party's name; see package journal
-//	last-backup.json, restored, config.json  about backups; see [Backup] and [Restore]
-//	vault/          private data, encrypted; see package vault
-//	trustees/       the secrets of this node as a trustee of secret ballots; see package trustee
-//	earlier/        networks before this one, each with a data directory of its own; see [EarlierData]
-//	legacy/         what the original's clients have on the server; see package legacy
+//	genesis.json    the network's genesis document
+//	ledger/         the ledger; see package store
+//	watermark.json  the ledger's state at the last close, to detect a rollback
+//	bootstrap.json  peers to connect to; see package settings
+//	peers.json      peers seen in earlier runs; see package p2p
+//	cosigned.json   the checkpoints that the node signed; see package cosign
+//	accounts.json   user accounts; see package users
+//	journal.jsonl   the audit log of actions in the party's name; see package journal
+//	last-backup.json, restored, config.json  backup state; see [Backup] and [Restore]
+//	vault/          encrypted private data; see package vault
+//	trustees/       this node's key shares for secret ballots; see package trustee
+//	earlier/        a data directory for each predecessor network; see [EarlierData]
+//	legacy/         the files of original clients; see package legacy
 //	relay/          the key and members of "pyvnode relay"; see [StartRelay]
-//	api.sock        while a node runs: how other processes reach it; see package localapi
+//	api.sock        the local API of a running node; see package localapi
 //
 // # The life of a vote
 //
-// A voter's card signs a statement (ledger/election/statement.go). The node checks it against the
-// ballot and the registration (ballots/casting/server.go), and makes a record of it with its proof of
-// work (ballots/casting/storing.go). A desk writes a record itself (ballots/voting.go), and an
-// original client sends one (adapter/ledger.go). All of them share one write path (intake/admit.go), which
-// reads the record once and checks form, proof of work, roles (authority) and personal data.
+// A voter's card signs a statement (ledger/election). The node checks it against the ballot and the
+// registration, and wraps it in a record with a proof of work (ballots/casting). A desk writes a
+// record itself (ballots), and an original client sends one (original). All three share one write
+// path (records/intake), which parses the record once and checks its format, proof of work, roles
+// (access/authority) and personal data.
 //
-// The store signs an entry around the record and syncs it to disk (ledger/store/builder.go). Gossip
-// carries the entry to the others (p2p/gossip.go), who check and store it (p2p/intake.go); whoever
-// missed it fetches it (p2p/pull.go). Cosigners vouch for it by citing it ([Running], vouching.go), and
-// when enough have, it is confirmed (ledger/count). Whether it counts is decided by ledger/election
-// alone, on every node alike, and ballots/reading.go shows the result.
+// The store signs an entry around the record and syncs it to disk (ledger/store). Gossip carries
+// the entry to the other nodes, which validate and store it; a node that missed it fetches it later
+// (p2p). Cosigners vouch for it by citing it (witness.go), and a quorum of them confirms it
+// (ledger/count). Only ledger/election decides whether the vote counts, identically on every node,
+// and package ballots presents the result.
 //
 // # One process at a time
 //
-// The ledger belongs to the process that has locked it. While a node runs ([Run]), that is the
-// node. Others read through a snapshot that it holds for them ([OpenForReading] does so by itself).
-// So all that reads a ledger works in the same way on a directory and beside a node, and sees one
-// moment of it. What they store goes through the node (package localapi), by way of its part in the
-// network, which knows whether it may sign.
+// The process that locks the ledger owns it. While a node runs ([Run]), that is the node. Other
+// processes read a snapshot that it serves, which [OpenForReading] does automatically. Readers
+// therefore work the same way with or without a running node, and always see a consistent state.
+// Writes go through the node (package localapi), whose network layer knows whether it is safe to
+// sign.
 //
 // # Files
 //

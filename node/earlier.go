@@ -26,7 +26,7 @@ import (
 	"pyvnode/p2p"
 )
 
-// earlierNetwork is a network that the node's network succeeds. Its ledger is only read.
+// earlierNetwork is the read-only ledger of a predecessor network.
 type earlierNetwork struct {
 	*Node
 	own   ledger.Origin
@@ -34,14 +34,14 @@ type earlierNetwork struct {
 	tiles *tiles.Logs
 
 	elections ballots.Reader
-	books     books.Books // that write nothing
+	books     books.Books // read-only
 }
 
-// earlierCache is how much memory the database of each takes.
+// earlierCache is the database cache size for each earlier ledger, in bytes.
 const earlierCache = 8 << 20
 
-// openEarlier opens the ledgers of all networks before this one, the newest first, and gives them to others. One that is not here is
-// fetched, and then the node starts again.
+// openEarlier opens the ledgers of all predecessor networks, newest first, and serves them to
+// peers. If one is missing, the node fetches it and restarts.
 func (r *Running) openEarlier(ctx context.Context) {
 	o := earlier.Options{Host: r.net.Host(), Ledgers: map[ledger.Hash]earlier.Ledger{}, Log: r.log}
 	for before := r.node.Genesis().Predecessor; before != nil; {
@@ -70,7 +70,8 @@ func (r *Running) openEarlier(ctx context.Context) {
 	}
 }
 
-// openPredecessor opens a ledger, if it is all that its successor names.
+// openPredecessor opens an earlier ledger and checks it against the digest that its successor
+// names.
 func openPredecessor(ctx context.Context, data string, before *ledger.Predecessor, own ledger.Origin) (*earlierNetwork, error) {
 	n, err := OpenForReading(ctx, Options{Data: EarlierData(data, before.Network), CacheBytes: earlierCache, frugal: true})
 	if err != nil {
@@ -86,7 +87,7 @@ func openPredecessor(ctx context.Context, data string, before *ledger.Predecesso
 
 var errEnded = problem.New(problem.ClassFailure, "network-ended", "this network has ended, so nobody signs new receipts in it", "export the ledger: whoever has it can check every record")
 
-// endedNode is an earlier network for the pages that everybody sees.
+// endedNode adapts an earlier network for the public pages.
 type endedNode struct{ e *earlierNetwork }
 
 func (n endedNode) Ledger() public.Ledger     { return n.e.Reader }
@@ -114,7 +115,8 @@ func (n endedNode) Standings(ctx context.Context, places []records.Place) ([]rec
 	return some, err
 }
 
-// takeEarlier reads an entry file, and keeps its ledger if it is what the successor names.
+// importEarlier imports an entry file from a peer, and keeps the ledger if it matches the digest
+// that the successor names.
 func (r *Running) takeEarlier(ctx context.Context, in io.Reader, before *ledger.Predecessor) (err error) {
 	fresh := EarlierData(r.o.Data, before.Network) + ".new"
 	if err := errors.Join(os.RemoveAll(fresh), durable.MkdirAll(fresh)); err != nil {
@@ -139,7 +141,7 @@ func (r *Running) takeEarlier(ctx context.Context, in io.Reader, before *ledger.
 		return err
 	}
 	e, err := openPredecessor(ctx, r.o.Data, before, *r.node.own)
-	if err == nil { // somebody else was quicker
+	if err == nil { // the ledger arrived by other means meanwhile
 		return e.Close()
 	}
 	if err := r.checkFetched(ctx, fresh, before); err != nil {
@@ -148,7 +150,7 @@ func (r *Running) takeEarlier(ctx context.Context, in io.Reader, before *ledger.
 	return replaceLedger(fresh, EarlierData(r.o.Data, before.Network))
 }
 
-// download writes what others send into a file, as long as the disk has room.
+// download copies in to a new file, and fails if disk space runs low.
 func (r *Running) download(file string, in io.Reader) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
@@ -195,8 +197,8 @@ func (r *Running) checkFetched(ctx context.Context, data string, before *ledger.
 	return nil
 }
 
-// replaceLedger puts a ledger into a data directory. One that is there stays beside it: it may hold what was written too late to be
-// taken over.
+// replaceLedger moves a ledger into a data directory. An existing ledger is renamed, not deleted:
+// it may have entries written too late for the successor.
 func replaceLedger(from, to string) error {
 	if err := durable.MkdirAll(to); err != nil {
 		return err

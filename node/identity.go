@@ -18,8 +18,8 @@ import (
 )
 
 // IdentityFile is the name of the node's key in its data directory: an Ed25519 key in PKCS #8 and
-// PEM (RFC 8410, RFC 7468), as openssl makes and reads it. Who has the file can write in the node's
-// name.
+// PEM (RFC 8410, RFC 7468), compatible with openssl. Anyone who has the file can write in the
+// node's name.
 const IdentityFile = "identity.pem"
 
 const (
@@ -27,7 +27,7 @@ const (
 	maxIdentity   = 16 << 10
 )
 
-// ErrNoIdentity says that a data directory holds no key.
+// ErrNoIdentity means that a data directory has no key.
 var ErrNoIdentity error = noIdentity{}
 
 type noIdentity struct{}
@@ -40,7 +40,7 @@ func (noIdentity) Explain() *problem.Problem {
 		Hint: "put the node's key back from a backup, or make a new one", ToDo: problem.Do(problem.CreateIdentity)}
 }
 
-// IdentityError says that a file is not the key it should be.
+// IdentityError reports an invalid key file.
 type IdentityError struct {
 	Path   string
 	Detail string
@@ -55,8 +55,8 @@ func (e *IdentityError) Explain() *problem.Problem {
 	return &problem.Problem{Class: problem.ClassBad, Reason: "bad-identity", Hint: "put the node's own key back from a backup; reading needs no key"}
 }
 
-// ReadIdentity reads the node's key. The errors that are the caller's to handle are
-// [ErrNoIdentity], [*durable.PermissionError] and [*IdentityError].
+// ReadIdentity reads the node's key. It may return [ErrNoIdentity], a [*durable.PermissionError] or
+// an [*IdentityError].
 func ReadIdentity(dir string) (ed25519.PrivateKey, error) {
 	file := filepath.Join(dir, IdentityFile)
 	f, err := os.Open(file)
@@ -104,7 +104,7 @@ func parseIdentity(raw []byte) (ed25519.PrivateKey, error) {
 	}
 	parsed, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if err != nil {
-		return nil, errors.New("damaged, or not PKCS #8") // what x509 says is about ASN.1
+		return nil, errors.New("damaged, or not PKCS #8") // x509's own error is about ASN.1 details
 	}
 	key, ok := parsed.(ed25519.PrivateKey)
 	if !ok {
@@ -113,8 +113,8 @@ func parseIdentity(raw []byte) (ed25519.PrivateKey, error) {
 	return key, nil
 }
 
-// CreateIdentity makes the node's key in a data directory, which it makes if it is missing. A
-// key that is there already is returned as it is and never overwritten; created tells which.
+// CreateIdentity generates the node's key in dir, creating the directory if necessary. An existing
+// key is never overwritten: it is returned with created set to false.
 func CreateIdentity(dir string, rand io.Reader) (key ed25519.PrivateKey, created bool, err error) {
 	if err := durable.MkdirAll(dir); err != nil {
 		return nil, false, err
@@ -130,7 +130,7 @@ func CreateIdentity(dir string, rand io.Reader) (key ed25519.PrivateKey, created
 	if err != nil {
 		return nil, false, err
 	}
-	// A link, unlike renaming, never replaces a key that another process made meanwhile.
+	// Unlike a rename, a hard link never replaces a key that another process created meanwhile.
 	file := filepath.Join(dir, IdentityFile)
 	fresh := file + ".new"
 	if err := durable.WriteFile(fresh, pem.EncodeToMemory(&pem.Block{Type: identityBlock, Bytes: der}), 0o600); err != nil {
@@ -140,7 +140,7 @@ func CreateIdentity(dir string, rand io.Reader) (key ed25519.PrivateKey, created
 	if err == nil || errors.Is(err, fs.ErrExist) {
 		created = err == nil
 		err = os.Remove(fresh)
-	} else if _, missing := os.Lstat(file); errors.Is(missing, fs.ErrNotExist) { // a file system without links
+	} else if _, missing := os.Lstat(file); errors.Is(missing, fs.ErrNotExist) { // a file system without hard links
 		created, err = true, os.Rename(fresh, file)
 	}
 	if err != nil {
@@ -149,12 +149,12 @@ func CreateIdentity(dir string, rand io.Reader) (key ed25519.PrivateKey, created
 	if err := durable.SyncDir(dir); err != nil {
 		return nil, false, err
 	}
-	key, err = ReadIdentity(dir) // the file says which key it is, also when two processes raced
+	key, err = ReadIdentity(dir) // reread it, in case two processes raced
 	return key, created, err
 }
 
-// DeriverOf returns what makes the private IDs of a node's directory again, of what is imported again. It comes
-// from the node's key, which a backup has too.
+// DeriverOf returns the deriver that gives re-imported data the same private IDs. It is seeded from
+// the node's key, so it survives a restore.
 func DeriverOf(dir string) (d vault.Deriver, err error) {
 	key, err := ReadIdentity(dir)
 	if err != nil {

@@ -17,19 +17,19 @@ import (
 	"pyvnode/node/settings"
 )
 
-// ListenError says that a node cannot listen where a setting says.
+// ListenError reports that a node cannot listen on a configured address.
 type ListenError struct {
-	Setting string // its name
+	Setting string // the setting's name
 	Err     error
 }
 
 func (e *ListenError) Error() string { return e.Err.Error() }
 
-// Unwrap returns why.
+// Unwrap returns the underlying error.
 func (e *ListenError) Unwrap() error { return e.Err }
 
-// listening makes an error that says why nothing listens one that names the setting; others it
-// leaves as they are.
+// wrapListenError wraps a listen failure in a [*ListenError] for setting. It returns other errors
+// unchanged.
 func listening(setting string, err error) error {
 	var op *net.OpError
 	if errors.As(err, &op) && op.Op == "listen" || addressInUse(err) {
@@ -38,8 +38,8 @@ func listening(setting string, err error) error {
 	return err
 }
 
-// givingWay calls listen, which listens where a setting says, and names the setting if that fails.
-// Where nobody asked for the address and another program has it, it moves away and listens again.
+// listenWithFallback calls listen. If the address is a default and is in use, it calls move to pick
+// a free port and tries again.
 func (r *Running) givingWay(setting string, listen func() error, move func()) error {
 	err := listening(setting, listen())
 	if !slices.Contains(r.o.GiveWay, setting) || !addressInUse(err) {
@@ -51,16 +51,16 @@ func (r *Running) givingWay(setting string, listen func() error, move func()) er
 }
 
 func addressInUse(err error) bool {
-	return errors.Is(err, syscall.EADDRINUSE) || err != nil && strings.Contains(err.Error(), "address already in use") // libp2p does not wrap it
+	return errors.Is(err, syscall.EADDRINUSE) || err != nil && strings.Contains(err.Error(), "address already in use") // libp2p does not wrap the errno
 }
 
-// anyPort returns HOST:PORT with any free port.
+// anyPort replaces the port in HOST:PORT with 0.
 func anyPort(address string) string {
-	host, _, _ := net.SplitHostPort(address) // a default
+	host, _, _ := net.SplitHostPort(address) // a default address, known to be valid
 	return net.JoinHostPort(host, "0")
 }
 
-// anyPorts returns multiaddrs with any free ports.
+// anyPorts replaces the ports in multiaddrs with 0.
 func anyPorts(addrs []string) []string {
 	moved := slices.Clone(addrs)
 	for i, text := range moved {

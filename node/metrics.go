@@ -30,13 +30,13 @@ func newRegistry(version string) *prometheus.Registry {
 	return registry
 }
 
-// ledgerCollector tells Prometheus what a ledger holds.
+// ledgerCollector exports ledger metrics to Prometheus.
 type ledgerCollector struct {
 	store *store.Store
 
 	mu      sync.Mutex
-	digest  ledger.Hash // when it was last looked at
-	changed time.Time   // when it was first seen
+	digest  ledger.Hash // as of the last scrape
+	changed time.Time   // when digest was first seen
 }
 
 var (
@@ -94,7 +94,7 @@ func (c *ledgerCollector) age(digest ledger.Hash) time.Duration {
 	return time.Since(c.changed)
 }
 
-// networkCollector tells Prometheus how the node's part in its network is.
+// networkCollector exports network metrics to Prometheus.
 type networkCollector struct{ overview func() p2p.Overview }
 
 var networkMetrics = []struct {
@@ -140,7 +140,7 @@ func (c networkCollector) Collect(to chan<- prometheus.Metric) {
 	}
 }
 
-// warningsCollector tells Prometheus what the operator should know.
+// warningsCollector exports the node's warnings and party connections to Prometheus.
 type warningsCollector struct{ status func() health.Status }
 
 var descParty = prometheus.NewDesc("pyvnode_network_party_connection",
@@ -181,7 +181,7 @@ func (c warningsCollector) Collect(to chan<- prometheus.Metric) {
 	}
 }
 
-// diskCollector tells Prometheus how the database does.
+// diskCollector exports database metrics to Prometheus.
 type diskCollector struct{ store *store.Store }
 
 var diskMetrics = []struct {
@@ -221,15 +221,16 @@ func (c diskCollector) Collect(to chan<- prometheus.Metric) {
 	}
 }
 
-// countCommits returns what counts the batches that the store makes durable.
+// countCommits registers histograms of committed batches, and returns the function that updates
+// them.
 func countCommits(registry *prometheus.Registry) func(store.Commit) {
 	entries := prometheus.NewHistogram(prometheus.HistogramOpts{
 		Name: "pyvnode_store_batch_entries", Help: "New entries of a batch, which one sync makes durable.",
-		Buckets: prometheus.ExponentialBuckets(1, 4, 7), // to 4,096, which is a full one
+		Buckets: prometheus.ExponentialBuckets(1, 4, 7), // up to 4,096, a full batch
 	})
 	seconds := prometheus.NewHistogram(prometheus.HistogramOpts{
 		Name: "pyvnode_store_batch_seconds", Help: "Time to write a batch and to sync it to disk.",
-		Buckets: prometheus.ExponentialBuckets(0.00025, 2, 14), // to two seconds
+		Buckets: prometheus.ExponentialBuckets(0.00025, 2, 14), // up to two seconds
 	})
 	registry.MustRegister(entries, seconds)
 	return func(c store.Commit) {
@@ -238,7 +239,8 @@ func countCommits(registry *prometheus.Registry) func(store.Commit) {
 	}
 }
 
-// countRequests returns what counts the requests of the local API.
+// countRequests registers a counter of local API requests, and returns the function that updates
+// it.
 func countRequests(registry *prometheus.Registry) func(route string, status int) {
 	requests := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "pyvnode_api_requests_total", Help: "Requests of the local API that are done, by route and status.",
@@ -247,20 +249,20 @@ func countRequests(registry *prometheus.Registry) func(route string, status int)
 	return func(route string, status int) { requests.WithLabelValues(route, strconv.Itoa(status)).Inc() }
 }
 
-// metricsServer serves metrics, and whether the node lives, on a listener of its own.
+// metricsServer serves metrics and health checks on its own listener.
 type metricsServer struct {
 	l      net.Listener
 	server *http.Server
 }
 
-// Bounds of a scrape.
+// Limits on a scrape request.
 const (
 	scrapeTimeout   = 30 * time.Second
 	maxScrapeHeader = 32 << 10 // bytes
 )
 
-// listenMetrics listens for Prometheus, and for those who ask whether the process answers (/healthz)
-// and whether the node is ready: what ready returns is why not.
+// listenMetrics listens for /metrics, the liveness probe /healthz and the readiness probe /readyz,
+// which fails while ready returns an error.
 func listenMetrics(address string, registry *prometheus.Registry, ready func() error) (*metricsServer, error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
@@ -298,7 +300,7 @@ func (m *metricsServer) shutdown() error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	if err := m.server.Shutdown(ctx); err != nil {
-		return m.server.Close() // a scrape can be repeated
+		return m.server.Close() // an aborted scrape is harmless
 	}
 	return nil
 }

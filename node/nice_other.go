@@ -2,5 +2,5 @@
 
 package node
 
-// beNice does nothing: here priorities belong to processes.
+// beNice does nothing: on these systems priorities apply to whole processes.
 func beNice() {}

@@ -32,24 +32,24 @@ import (
 	"pyvnode/p2p"
 )
 
-// Options say how to open a node.
+// Options configures how a node is opened.
 type Options struct {
 	Data       string // the data directory
-	CacheBytes int64  // of the database; 0 means store.DefaultCacheBytes
-	MinFree    uint64 // bytes of the disk that stay free; see store.Options
-	Alone      bool   // sign without asking others how far its own log goes
+	CacheBytes int64  // database cache size; 0 means store.DefaultCacheBytes
+	MinFree    uint64 // disk space to keep free, in bytes; see store.Options
+	Alone      bool   // sign without first asking peers for the head of the node's log
 	Logger     *slog.Logger
 
 	committed func(store.Commit) // called after each batch
 	frugal    bool               // see store.PebbleOptions
 }
 
-// OptionsOf returns the options that a configuration makes.
+// OptionsOf returns the options for a configuration.
 func OptionsOf(c *settings.Config, logger *slog.Logger) Options {
 	return Options{Data: c.Data(), CacheBytes: c.CacheBytes(), MinFree: minFree(c), Alone: c.Bool(settings.Alone), Logger: logger}
 }
 
-// minFree returns how much of the ledger's disk stays free. The data directory need not be there yet.
+// minFree returns the disk space to keep free. The data directory need not exist yet.
 func minFree(c *settings.Config) uint64 {
 	for dir := filepath.Join(c.Data(), store.LedgerDir); ; dir = filepath.Dir(dir) {
 		if _, all, err := durable.Disk(dir); err == nil {
@@ -61,7 +61,7 @@ func minFree(c *settings.Config) uint64 {
 	}
 }
 
-// Node is an open ledger with what can be done with it.
+// Node is an open ledger with its reader, importer and writer.
 type Node struct {
 	*records.Reader
 	*intake.Importer
@@ -69,20 +69,20 @@ type Node struct {
 	Recovery *store.Recovery
 	store    *store.Store
 	own      *ledger.Origin
-	desk     *intake.Desk // that it is; nil without a key
+	desk     *intake.Desk // this node as a voting desk; nil without a key
 	secrets  *trustee.Secrets
-	rules    records.Counts // of other parties, as a running node last saw them; nil if unknown
+	rules    records.Counts // rules that other parties supported when last seen; nil if unknown
 	close    func() error
 }
 
-// Genesis returns the document that founds the node's network.
+// Genesis returns the network's genesis document.
 func (n *Node) Genesis() *ledger.Genesis { return n.store.Genesis() }
 
 // Close closes the ledger and unlocks its directory.
 func (n *Node) Close() error { return n.close() }
 
-// OpenForReading opens a node that changes nothing and creates no files. Where a node runs on the
-// data directory, it reads a snapshot of what that node holds now.
+// OpenForReading opens a node read-only, without creating files. If a node is running on the data
+// directory, it reads a snapshot from that node.
 func OpenForReading(ctx context.Context, o Options) (*Node, error) {
 	n, err := openForReading(ctx, o)
 	if errors.Is(err, durable.ErrLocked) {
@@ -92,20 +92,21 @@ func OpenForReading(ctx context.Context, o Options) (*Node, error) {
 }
 
 func openForReading(ctx context.Context, o Options) (*Node, error) {
-	key, _ := ReadIdentity(o.Data) // only says which log is its own: those who read need no key
+	key, _ := ReadIdentity(o.Data) // optional; only identifies the node's own log
 	return open(ctx, o, key, store.Options{ReadOnly: true})
 }
 
-// OpenForImport opens a node that takes entries of others, for which it needs no key.
+// OpenForImport opens a node for importing other nodes' entries, which needs no key.
 func OpenForImport(ctx context.Context, o Options) (*Node, error) {
-	o.frugal = true // an import may be large, and the machine small
+	o.frugal = true // imports can be large and machines small
 	return open(ctx, o, nil, store.Options{})
 }
 
-// OpenForWriting opens a node that adds records to its own log. Where the network asks a new log
-// for proof of work, it is found first, with progress in hashes tried and hashes expected. The
-// errors that are the caller's to handle are those of [ReadIdentity], [*NotMemberError] and, where
-// somebody else may write and the options do not say Alone, [*NeedsNodeError].
+// OpenForWriting opens a node that appends records to its own log. If the network requires proof of
+// work for a new log, it computes that first and reports the hashes tried and expected to progress.
+//
+// It may return an error from [ReadIdentity], a [*problem.NotMemberError] or, if the network has
+// other writers or the directory was restored, a [*problem.NeedsNodeError] unless o.Alone is set.
 func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, expected float64)) (*Node, error) {
 	g, err := records.OwnGenesis(o.Data)
 	if err != nil {
@@ -136,7 +137,7 @@ func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, e
 	return n, err
 }
 
-// openOwn opens a node with its key, which may or may not write.
+// openOwn opens a node with its key, whether or not the network lets it write.
 func openOwn(ctx context.Context, o Options, g *ledger.Genesis, key ed25519.PrivateKey, progress func(done uint64, expected float64)) (*Node, error) {
 	opts := store.Options{Key: key}
 	if g.Open && g.OriginBits > 0 {
@@ -171,7 +172,7 @@ func KnownBallotRules(data string) records.Counts {
 	return func(party ledger.Origin) (bool, bool) { return known.Counts(party, p2p.BallotsProtocolID) }
 }
 
-// store returns how to open the ledger.
+// store returns the options for opening the ledger's directory.
 func (o *Options) store(opts store.Options) store.DirOptions {
 	opts.Logger, opts.Committed, opts.MinFree = part(o.Logger, settings.PartStore), o.committed, o.MinFree
 	return store.DirOptions{Options: opts, CacheBytes: o.CacheBytes, Frugal: o.frugal}
@@ -187,12 +188,12 @@ func assemble(s *store.Store, key ed25519.PrivateKey, recovery *store.Recovery, 
 	return n
 }
 
-// submitTo says by what way records go into the node's own log.
+// submitTo sets the function through which records reach the node's own log.
 func (n *Node) submitTo(submit func(context.Context, ...*ledger.Draft) (store.Pending, error)) {
 	n.Writer = intake.NewWriter(n.store.Genesis(), intake.SubmitTo(submit), authority.Operator()).Serving(n.desk)
 }
 
-// originOf returns the origin of a key, nil of none.
+// originOf returns the origin of key, or nil if key is nil.
 func originOf(key ed25519.PrivateKey) *ledger.Origin {
 	if key == nil {
 		return nil
@@ -201,22 +202,21 @@ func originOf(key ed25519.PrivateKey) *ledger.Origin {
 	return &own
 }
 
-// Elections answers about the ballots of the ledger, and writes in them with a writer; nil if
-// there is nothing to write.
+// Elections returns the ledger's ballots. If w is nil, they are read-only.
 func (n *Node) Elections(w records.Writer) ballots.Elections {
 	return ballots.NewElections(n.Reader, ballots.ElectionOptions{Writer: w, Secrets: n.secrets, Rules: n.rules})
 }
 
-// OpenEntries opens what an entry file holds, for reading; see [intake.OpenEntries].
+// OpenEntries opens an entry file for reading; see [intake.OpenEntries].
 func OpenEntries(ctx context.Context, path string, o Options, progress func(intake.ImportProgress)) (*intake.FileReader, error) {
 	var key ed25519.PrivateKey
 	if o.Data != "" {
-		key, _ = ReadIdentity(o.Data) // only says which log is its own
+		key, _ = ReadIdentity(o.Data) // optional; only identifies the node's own log
 	}
 	return intake.OpenEntries(ctx, path, o.store(store.Options{}), originOf(key), progress)
 }
 
-// part returns the logger of a part of the node.
+// part returns the logger for a component of the node.
 func part(l *slog.Logger, name string) *slog.Logger {
 	if l == nil {
 		l = slog.New(slog.DiscardHandler)
@@ -224,7 +224,7 @@ func part(l *slog.Logger, name string) *slog.Logger {
 	return l.With(settings.PartKey, name)
 }
 
-// originProof returns the proof of work for a log that has no entry yet; nil for one that has.
+// originProof computes the proof of work for a new log. It returns nil if the log has entries.
 func originProof(ctx context.Context, o Options, g *ledger.Genesis, own ledger.Origin, progress func(uint64, float64)) (*ledger.OriginProof, error) {
 	n, err := openForReading(ctx, o)
 	if err != nil {
@@ -244,9 +244,10 @@ func originProof(ctx context.Context, o Options, g *ledger.Genesis, own ledger.O
 	return &proof, nil
 }
 
-// FindOriginProof searches on all cores for the proof of work that a network asks of a new origin.
+// FindOriginProof computes, on all cores, the proof of work that a network requires of a new
+// origin.
 func FindOriginProof(ctx context.Context, g *ledger.Genesis, own ledger.Origin, progress func(done uint64, expected float64)) (ledger.OriginProof, error) {
-	const claim = 1 << 14 // hashes at a time: a few milliseconds
+	const claim = 1 << 14 // hashes per batch: a few milliseconds
 	expected := math.Pow(2, float64(g.OriginBits))
 	var next atomic.Uint64
 	var wg sync.WaitGroup
@@ -284,12 +285,13 @@ func FindOriginProof(ctx context.Context, g *ledger.Genesis, own ledger.Origin, 
 	}
 }
 
-// FoundNetwork starts a network: the document gets its format and a nonce, and, unless the network
-// is open, this node as a member. In a closed network all members cosign, if there are several;
-// Cosigners that are empty and not nil say that nobody does. With cosigners, a Quorum of 0 is the
-// default one, and kind "witness" asks for no proof of work unless the document says so. The data
-// directory gets a key where it has none, and an empty ledger. The zero origin stands for this node in
-// Parties.
+// FoundNetwork creates a network from doc and initialises dir with an empty ledger and, if it has
+// none, a key.
+//
+// It sets the format and a nonce and, unless the network is open, adds this node as a member. If
+// doc.Cosigners is nil and there are several members, all of them cosign; an empty non-nil slice
+// means no cosigners. With cosigners, a Quorum of 0 selects the default, and witness entries need
+// no proof of work unless doc says otherwise. In doc.Parties, the zero origin stands for this node.
 func FoundNetwork(ctx context.Context, dir string, doc ledger.GenesisDoc) (*ledger.Genesis, ledger.Origin, error) {
 	if key, err := ReadIdentity(dir); err == nil && doc.Predecessor != nil {
 		// Validate first: an invalid successor must not set the old ledger aside.
@@ -300,7 +302,7 @@ func FoundNetwork(ctx context.Context, dir string, doc ledger.GenesisDoc) (*ledg
 	return initialise(ctx, dir, doc.Predecessor, func(own ledger.Origin) (*ledger.Genesis, error) { return newGenesis(own, doc) })
 }
 
-// newGenesis completes the document of a network that a node founds.
+// newGenesis fills in the defaults of a network that own founds.
 func newGenesis(own ledger.Origin, doc ledger.GenesisDoc) (*ledger.Genesis, error) {
 	doc.Format = ledger.GenesisFormat
 	doc.Nonce = make([]byte, 16)
@@ -332,7 +334,8 @@ func newGenesis(own ledger.Origin, doc ledger.GenesisDoc) (*ledger.Genesis, erro
 	return g, nil
 }
 
-// addCosigners adds what a document with all its members leaves to the default of cosigners.
+// addCosigners fills in the default cosigners, quorum and witness strength. doc.Members must be
+// complete.
 func addCosigners(doc *ledger.GenesisDoc) {
 	if doc.Cosigners == nil && len(doc.Members) > 1 {
 		doc.Cosigners = doc.Members
@@ -348,14 +351,14 @@ func addCosigners(doc *ledger.GenesisDoc) {
 	doc.KindStrength = strength
 }
 
-// JoinNetwork makes an empty ledger for a network that exists, and sets the one aside that the network succeeds. Addresses of its
-// nodes are added to the list of peers.
+// JoinNetwork creates an empty ledger for an existing network, and adds peers to the list of peers.
+// If dir contains the network's predecessor, that ledger is set aside.
 func JoinNetwork(ctx context.Context, dir string, g *ledger.Genesis, peers ...string) (ledger.Origin, error) {
 	_, own, err := initialise(ctx, dir, g.Predecessor, func(ledger.Origin) (*ledger.Genesis, error) {
 		if len(peers) == 0 {
 			return g, nil
 		}
-		return g, settings.AddPeers(dir, peers...) // before the genesis document, which makes the directory a whole one
+		return g, settings.AddPeers(dir, peers...) // before the genesis document, which marks the directory as complete
 	})
 	return own, err
 }
@@ -383,8 +386,8 @@ func initialise(ctx context.Context, dir string, before *ledger.Predecessor, gen
 	return g, own, nil
 }
 
-// openSnapshot opens a snapshot of the node that runs on a data directory; locked is the error to
-// return when none does.
+// openSnapshot opens a snapshot from the node running on the data directory. If there is none, it
+// returns the error locked.
 func openSnapshot(ctx context.Context, o Options, locked error) (*Node, error) {
 	c, err := localapi.Dial(ctx, o.Data)
 	if errors.As(err, new(*localapi.NotAnsweringError)) {
@@ -411,11 +414,11 @@ func openSnapshot(ctx context.Context, o Options, locked error) (*Node, error) {
 	}
 	key, _ := ReadIdentity(o.Data)
 	n := assemble(s, key, recovery, func() error { return errors.Join(s.Close(), closing()) })
-	n.VouchedBy(c) // it has counted already
+	n.VouchedBy(c) // reuse the running node's confirmation states
 	return n, nil
 }
 
-// ExportOriginal writes a data directory of the original server; see [original.Export].
+// ExportOriginal writes a data directory for the original server; see [original.Export].
 func (n *Node) ExportOriginal(ctx context.Context, b *dataroot.Builder, o original.ExportOptions) (*original.Exported, error) {
 	return original.Export(ctx, n.store, b, o)
 }

@@ -7,12 +7,11 @@ import (
 	"pyvnode/node/settings"
 )
 
-// reloaded are the settings that a node that runs takes up when they change.
+// reloaded lists the settings that take effect without a restart.
 var reloaded = []string{settings.LogLevel, settings.LogLevels, settings.Peers}
 
-// Reload takes up what has changed in a configuration since an older one, as far as a node can that
-// runs: levels of the log, peers that are new in their list, and TLS certificates. It logs which other
-// settings have to wait for the next start. After an error all is as it was.
+// Reload applies the configuration changes that need no restart: log levels, new peers and TLS
+// certificates. It logs which other changed settings require one. On error nothing changes.
 func (r *Running) Reload(old, c *settings.Config) error {
 	peers, err := readPeerSetting(c)
 	if err != nil {

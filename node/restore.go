@@ -17,10 +17,10 @@ import (
 	"pyvnode/node/problem"
 )
 
-// restoringDir is the directory, in a data directory, in which a backup is restored while the node runs.
+// restoringDir is the subdirectory in which a running node stages a restore.
 const restoringDir = "restoring"
 
-// backUp makes a backup for somebody who takes it away.
+// backUp writes a one-off backup for download from the console.
 func (r *Running) backUp(ctx context.Context, dir string, to []age.Recipient, p problem.Progress) (*backup.Manifest, error) {
 	o := r.o.Backup
 	o.Dir, o.Data, o.Recipients = dir, r.o.Data, to
@@ -32,14 +32,14 @@ func (r *Running) backUp(ctx context.Context, dir string, to []age.Recipient, p 
 		return nil, err
 	}
 	m, err := Backup(ctx, r.node, o)
-	if err == nil && r.o.Backup.Dir != "" && before != nil { // the node's own backups go on from where they are
+	if err == nil && r.o.Backup.Dir != "" && before != nil { // do not disturb the scheduled backups
 		err = health.KeepBackup(r.o.Data, before)
 	}
 	return m, err
 }
 
-// restore restores a backup beside this node, which must not have been used, and has it take the node's place. Alone says
-// that nobody else has the ledger: otherwise others are asked how far the node's log goes before it writes.
+// restore stages a backup and restarts the node to switch to it. The node must be unused. Unless
+// alone is set, the restored node asks peers for the head of its log before it writes.
 func (r *Running) restore(ctx context.Context, from string, alone bool, unlock func(passphrase bool) ([]age.Identity, error), p problem.Progress) error {
 	if !r.vacant() {
 		return founding.ErrInUse
@@ -61,14 +61,14 @@ func (r *Running) restore(ctx context.Context, from string, alone bool, unlock f
 	return nil
 }
 
-// settleRestored puts a node that was restored into its data directory. If it is interrupted, it goes on where it was.
+// settleRestored moves a staged restore into the data directory. It resumes after an interruption.
 func settleRestored(ctx context.Context, dir string, log *slog.Logger) error {
 	making := filepath.Join(dir, restoringDir)
 	if _, err := os.Lstat(filepath.Join(making, store.GenesisFile)); errors.Is(err, fs.ErrNotExist) {
-		return os.RemoveAll(making) // all of it is in place
+		return os.RemoveAll(making) // everything is already in place
 	}
 	if now, err := store.ReadGenesisFile(dir); err == nil {
-		if err := checkUnused(ctx, dir, now); err != nil { // something was written while it was restored
+		if err := checkUnused(ctx, dir, now); err != nil { // the node wrote something during the restore
 			log.Warn("the node stays as it is; the backup that was restored is not put in its place", "reason", err)
 			return os.RemoveAll(making)
 		}

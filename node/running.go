@@ -38,19 +38,16 @@ import (
 	"pyvnode/p2p"
 )
 
-// RememberedFile is the file of a data directory in which addresses of peers are remembered between
-// runs.
+// RememberedFile is the file in which a node keeps peer addresses between runs.
 const RememberedFile = "peers.json"
 
-// CosignedFile is the file of a data directory in which it is remembered which checkpoints this node
-// signed for others.
+// CosignedFile is the file in which a node records the checkpoints that it cosigned.
 const CosignedFile = "cosigned.json"
 
-// CheckedFile is the file of a data directory in which it is remembered which signatures of cards were
-// right.
+// CheckedFile is the file in which a node caches verified card signatures.
 const CheckedFile = "checked-cards"
 
-// network is what a running node needs of [p2p.Network].
+// network is the part of [p2p.Network] that a running node uses.
 type network interface {
 	Submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error)
 	MaySign() error
@@ -66,13 +63,13 @@ type network interface {
 func join(ctx context.Context, o p2p.Options) (network, error) {
 	n, err := p2p.New(ctx, o)
 	if err != nil {
-		return nil, err // not a nil *p2p.Network, which would not be a nil network
+		return nil, err // a nil *p2p.Network would make a non-nil interface
 	}
 	return n, nil
 }
 
-// Running is a node at work: its ledger is open and locked, it is part of its network, and serves
-// the local API.
+// Running is a running node: its ledger is open and locked, it is connected to its network, and it
+// serves the local API.
 type Running struct {
 	o          RunOptions
 	node       *Node
@@ -82,7 +79,7 @@ type Running struct {
 	metrics    *metricsServer
 	originals  *original.Server
 	pages      pages
-	tail       *console.LogTail // of the log; nil without a console
+	tail       *console.LogTail // recent log lines; nil without a console
 	casting    *casting.Server
 	cosigning  *cosign.Service
 	tiles      *tiles.Logs
@@ -91,14 +88,14 @@ type Running struct {
 	live       *livecount.Ledger
 	elections  *livetally.Elections
 	books      *livebook.Books
-	acting     sync.Mutex                          // while somebody acts in an election
+	acting     sync.Mutex                          // serialises election actions
 	lostShares atomic.Pointer[[]ballots.ShareLoss] // as of the scheduler's last check
 	founding   *founding.Service
-	earlier    []*earlierNetwork // that this one succeeds, the newest first
-	handing    *earlier.Service  // gives them to others; nil if there are none
-	listened   []string          // where the host was told to listen
-	wanted     []string          // where the options said so, before the node started again
-	again      chan struct{}     // has room for one: the node is to start again
+	earlier    []*earlierNetwork // predecessors, newest first
+	handing    *earlier.Service  // serves their ledgers; nil if there are none
+	listened   []string          // the listen addresses given to the host
+	wanted     []string          // the configured listen addresses, before ports were pinned for a restart
+	again      chan struct{}     // restart request; capacity 1
 	audits     *health.Audits
 	backups    *backups
 	chores     *chores
@@ -106,25 +103,27 @@ type Running struct {
 	log        *slog.Logger
 
 	serving sync.WaitGroup
-	failed  chan error // what ended a listener before its time
+	failed  chan error // errors of listeners that failed
 	close   sync.Once
 	closed  error
 
 	stopVouching func()
-	runs         bool // was started as a whole
+	runs         bool // startup completed
 	listens      atomic.Bool
 }
 
-// note notes something of the node itself. A node on a full disk starts and stops all the same.
+// note records a node event in the journal. Failure is only logged, so that a node can start and
+// stop on a full disk.
 func (r *Running) note(what string, ended error) {
 	if err := r.journal.Note(context.Background(), journal.Entry{Way: journal.Itself, Who: "node", What: what}, ended); err != nil {
 		r.log.Warn("not noted in the journal", "what", what, "error", err)
 	}
 }
 
-// Run starts a node and returns when it listens everywhere. The node runs until [Running.Close],
-// whatever becomes of the context. The errors that are the caller's to handle are [*NoLedgerError],
-// those of [ReadIdentity] and [durable.ErrLocked]. A node that may not write serves what it holds.
+// Run starts a node and returns once all its listeners are up. The node runs until [Running.Close],
+// even if ctx is cancelled. A node that is not allowed to write still serves its ledger.
+//
+// Run may return a [*records.NoLedgerError], an error from [ReadIdentity], or [durable.ErrLocked].
 func Run(ctx context.Context, o RunOptions) (*Running, error) {
 	if o.join == nil {
 		o.join = join
@@ -215,7 +214,7 @@ func (r *Running) start(ctx context.Context) error {
 	}
 	r.beginChores()
 	if registry != nil {
-		registry.MustRegister(warningsCollector{r.Status}) // which says where all is served
+		registry.MustRegister(warningsCollector{r.Status}) // last, because Status reads the listeners' addresses
 	}
 	r.runs = true
 	r.listens.Store(true)
@@ -224,8 +223,8 @@ func (r *Running) start(ctx context.Context) error {
 	return nil
 }
 
-// Wait returns when the context ends, with [ErrDecided] when the node has to start again, or with the error of a listener
-// that failed.
+// Wait blocks until ctx is done. It returns early with [ErrDecided] if the node must restart, or
+// with the error of a failed listener.
 func (r *Running) Wait(ctx context.Context) error {
 	select {
 	case err := <-r.failed:
@@ -239,8 +238,8 @@ func (r *Running) Wait(ctx context.Context) error {
 	}
 }
 
-// Close stops the node in order: requests under way are finished, the network is left, and the
-// ledger is closed and unlocked. When it returns, nothing of the node runs any more.
+// Close shuts the node down gracefully: it finishes requests in flight, leaves the network, and
+// closes and unlocks the ledger. It returns once all the node's goroutines have ended.
 func (r *Running) Close() error {
 	r.close.Do(func() {
 		var errs []error

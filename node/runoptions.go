@@ -22,50 +22,51 @@ import (
 	"pyvnode/p2p/relay"
 )
 
-// RunOptions say how to run a node.
+// RunOptions configures [Run].
 type RunOptions struct {
 	Options
-	Version string // of the program, for status
-	// Network is what the node's part in its network is to be. Run sets Store, Key, Alone,
-	// PeersFile, Logger and Metrics.
+	Version string // program version, for the status
+	// Network configures the peer-to-peer layer. Run sets Store, Key, Alone, PeersFile, Logger and
+	// Metrics.
 	Network p2p.Options
-	// Legacy says how to serve the original protocol; nil does not. Run sets Logger.
+	// Legacy configures the server for the original protocol; nil disables it. Run sets Logger.
 	Legacy *legacy.Options
-	// Web says how to serve the operator's console, Public the pages for everybody, and CastPage that
-	// on which cards vote; nil does not. Run sets what the node has.
+	// Web, Public and CastPage configure the console, the public pages and the voting page; nil
+	// disables each. Run fills in the fields that come from the node.
 	Web, Public, CastPage *web.Options
-	Settings              []settings.Value // which the console shows
-	PublicPages           []string         // of other members, which the public pages link to
-	// Replication is how the node logs in to original servers that it sends records to.
+	Settings              []settings.Value // shown in the console
+	PublicPages           []string         // URLs of other members' public pages, to link to
+	// Replication is the login for the original servers that the node replicates to.
 	Replication original.Login
-	Cast        bool             // take votes by card
-	Metrics     string           // address on which Prometheus finds metrics; empty for none
-	Levels      *settings.Levels // of the logger; nil if they cannot be changed
-	Commands    problem.Commands // for hints of the console's API, and what no page does; nil if there are none
-	// WitnessAfter is how long something waits before a witness entry vouches for it; 0 means the
+	Cast        bool             // accept votes by card
+	Metrics     string           // listen address for Prometheus; empty disables metrics
+	Levels      *settings.Levels // log levels; nil if they cannot be changed
+	Commands    problem.Commands // command lines for hints in the console and its API; may be nil
+	// WitnessAfter is the delay before a witness entry vouches for a new entry; 0 means the
 	// default.
 	WitnessAfter time.Duration
-	// ViewAfter is how long this node waits for desks to shut before it says what it has seen of a
+	// ViewAfter is how long this node waits for desks to shut before it publishes its view of a
 	// ballot; 0 means the default.
 	ViewAfter time.Duration
-	// Backup says where to the node backs itself up, and BackupEvery how often; it does not if either is
-	// left out.
+	// Backup and BackupEvery configure scheduled backups, which need both a directory and an
+	// interval.
 	Backup      BackupOptions
 	BackupEvery time.Duration
-	AuditEvery  time.Duration // how often the node audits its ledger by itself; 0 never
-	// GiveWay names the settings whose addresses nobody asked for: where another program listens
-	// there, any free port does.
+	AuditEvery  time.Duration // interval of scheduled audits; 0 disables them
+	// FallbackPorts lists the listen settings left at their defaults. If the port is taken, a free
+	// one is used.
 	GiveWay []string
-	// Progress is called while the proof of work of a new log is searched.
+	// Progress is called while the proof of work for a new log is computed.
 	Progress func(done uint64, expected float64)
 
-	// Patience is how long after its start the node makes writers wait until it may write, instead of refusing them.
+	// Patience is the period after startup in which writes wait for the node to become ready,
+	// instead of failing.
 	Patience time.Duration
 
-	join func(context.Context, p2p.Options) (network, error) // in place of p2p.New, in tests
+	join func(context.Context, p2p.Options) (network, error) // replaces p2p.New in tests
 }
 
-// RunOptionsOf returns the options that a configuration makes. It reads the list of peers.
+// RunOptionsOf returns the options for a configuration. It reads the list of peers.
 func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Levels) (RunOptions, error) {
 	o := RunOptions{
 		Options:      OptionsOf(c, logger),
@@ -79,7 +80,7 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		BackupEvery:  time.Duration(c.Int(settings.BackupEvery)) * time.Hour,
 		AuditEvery:   time.Duration(c.Int(settings.AuditEvery)) * 24 * time.Hour,
 		Settings:     c.Values(),
-		Patience:     20 * time.Second, // several times as long as others need to answer
+		Patience:     20 * time.Second, // several times the usual response time of peers
 		PublicPages:  c.List(settings.WebOthers),
 		Replication:  original.Login{User: c.Text(settings.LegacyUser), PasswordFile: c.Text(settings.LegacyPassword)},
 		Network: p2p.Options{
@@ -133,7 +134,7 @@ func readPeerSetting(c *settings.Config) ([]peer.AddrInfo, error) {
 	return peers, err
 }
 
-// networkOptions returns what the node's part in its network is to be.
+// networkOptions returns the options for the peer-to-peer layer.
 func (r *Running) networkOptions(key ed25519.PrivateKey, own peer.ID) p2p.Options {
 	o := r.o.Network
 	o.Store, o.Key, o.Logger = r.node.store, key, part(r.o.Logger, settings.PartP2P)
@@ -151,7 +152,7 @@ func (r *Running) networkOptions(key ed25519.PrivateKey, own peer.ID) p2p.Option
 	if o.Visits = (p2p.Visits{}); r.o.Cast {
 		o.Visits = casting.Visits
 	}
-	notOwn := func(p peer.AddrInfo) bool { return p.ID == own } // one list of peers serves every node
+	notOwn := func(p peer.AddrInfo) bool { return p.ID == own } // all nodes may share one list of peers
 	o.Peers, o.Links = slices.DeleteFunc(slices.Clone(o.Peers), notOwn), slices.DeleteFunc(slices.Clone(o.Links), notOwn)
 	return o
 }

@@ -11,7 +11,7 @@ import (
 	"pyvnode/p2p"
 )
 
-// SameKeyError says that another node runs with this node's key.
+// SameKeyError reports that another node is running with this node's key.
 type SameKeyError struct{ At peer.AddrInfo }
 
 func (e *SameKeyError) Error() string {
@@ -25,13 +25,13 @@ func (e *SameKeyError) Explain() *problem.Problem {
 		ToDo: problem.Do(problem.CreateIdentity)}
 }
 
-// ownPatience is how long it is waited for an answer at this node's own addresses.
+// ownProbeTimeout limits the probe of this node's own addresses.
 const ownPatience = 3 * time.Second
 
-// checkAlone refuses to run beside another node with the same key: each would sign a history of its
-// own. Before this node listens, whoever answers at one of its own addresses and proves to hold the
-// key is another one. The addresses are those in the lists of peers, which serve every node; where
-// this node is not in them, its peers notice when both have signed.
+// checkAlone returns an error if another node is running with the same key, because two signers
+// would fork the log. It dials this node's own addresses from the peer lists before listening, so
+// any node that authenticates with the key is a duplicate. If this node is not in the lists, its
+// peers detect the fork once both have signed.
 func checkAlone(ctx context.Context, own peer.ID, configured []peer.AddrInfo) error {
 	ctx, cancel := context.WithTimeout(ctx, ownPatience)
 	defer cancel()

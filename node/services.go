@@ -21,8 +21,8 @@ import (
 	"pyvnode/p2p"
 )
 
-// serveAll begins to serve metrics, if there is a registry of them, the local API and original
-// clients.
+// serveAll starts the servers for pages, the local API, original clients and, if registry is not
+// nil, metrics.
 func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) error {
 	if err := r.listenPages(ctx); err != nil {
 		return err
@@ -61,14 +61,13 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 		return err
 	}
 	r.serve(func() error { return r.api.Serve(l) })
-	for _, s := range r.pages.all() { // they show all that was set until now
+	for _, s := range r.pages.all() { // last, because the pages read the fields set above
 		r.serve(s.Serve)
 	}
 	return nil
 }
 
-// ready returns why the node is not ready: it does not listen everywhere yet, or the ledger takes
-// nothing now.
+// ready returns an error while the node is starting or the ledger rejects writes.
 func (r *Running) ready() error {
 	if !r.listens.Load() {
 		return errors.New("the node is starting")
@@ -76,20 +75,21 @@ func (r *Running) ready() error {
 	return r.node.store.Taking()
 }
 
-// Answers reads from the ledger. While the store hangs it does not return.
+// Answers is a liveness check that reads from the ledger. It blocks while the store hangs.
 func (r *Running) Answers(ctx context.Context) error { return r.node.store.Answers(ctx) }
 
-// office answers about ballots, and acts in them with a writer.
+// office returns the running node's ballots. If w is nil, they are read-only.
 func (r *Running) office(w records.Writer) ballots.Elections {
 	return ballots.NewElections(r.node.Reader, ballots.ElectionOptions{Writer: w, Follows: r.elections, ViewAfter: r.o.ViewAfter, Acting: &r.acting, Secrets: r.node.secrets, Rules: r.counts(p2p.BallotsProtocolID)})
 }
 
-// counts says of each party whether its node speaks a protocol that stands for the newest rules of ballots or books.
+// counts reports, for each party, whether its node advertises the protocol for the newest ballot or
+// book rules.
 func (r *Running) counts(rules protocol.ID) records.Counts {
 	return func(party ledger.Origin) (counts, known bool) { return r.net.Counts(party, rules) }
 }
 
-// serveOriginals begins to serve the original protocol, if that is wanted.
+// serveOriginals starts the server for the original protocol, if enabled.
 func (r *Running) serveOriginals(ctx context.Context) error {
 	if r.o.Legacy == nil {
 		return nil
@@ -102,7 +102,7 @@ func (r *Running) serveOriginals(ctx context.Context) error {
 	return err
 }
 
-// replication says how the original servers that administrators named get records.
+// replication returns the replication status of the configured original servers.
 func (r *Running) replication(ctx context.Context) ([]replicate.HostInfo, error) {
 	if r.originals == nil {
 		return []replicate.HostInfo{}, nil

@@ -16,8 +16,8 @@ import (
 	"pyvnode/p2p"
 )
 
-// overview returns how the node stands in its network. Who could sign cannot if nothing can be
-// stored.
+// overview returns the node's network status. A store that rejects writes overrides the signing
+// state.
 func (r *Running) overview() p2p.Overview {
 	s := r.net.Overview()
 	if err := r.node.store.Taking(); err != nil && s.Signing != p2p.SigningNever && s.Signing != p2p.SigningStopped {
@@ -29,7 +29,7 @@ func (r *Running) overview() p2p.Overview {
 	return s
 }
 
-// peers returns the neighbours, and says of cosigners among them whether they are silent.
+// peers returns the node's peers, with their party names and cosigner states.
 func (r *Running) peers() (all []health.Peer) {
 	rules := r.live.Rules()
 	cosigners, parties, silent := map[peer.ID]bool{}, map[peer.ID]string{}, map[peer.ID]*livecount.Since{}
@@ -48,13 +48,13 @@ func (r *Running) peers() (all []health.Peer) {
 	return all
 }
 
-// restartHint says what to do about a ledger that stopped writing.
+// restartHint is the hint for a ledger that has stopped writing.
 const restartHint = "check the disk, then start the node again"
 
-// kindsShown is of how many kinds a status says how many records there are.
+// kindsShown is the maximum number of record kinds in a status.
 const kindsShown = 20
 
-// Status returns a snapshot.
+// Status returns a snapshot of the node's state.
 func (r *Running) Status() health.Status {
 	g := r.node.Genesis()
 	data, err := filepath.Abs(r.o.Data)

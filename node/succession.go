@@ -23,24 +23,25 @@ import (
 	"pyvnode/node/vault"
 )
 
-// A network never changes its parties. When they change, all of them found another one, whose genesis document names this one and
-// all that it held. Each node sets the ledger of the earlier network aside: nothing is written there any more, and its elections
-// and books can be counted as before.
+// A network's parties are fixed. To change them, the parties found a successor network, whose
+// genesis document names the old network and its final digest. Each node sets the old ledger aside
+// read-only, and its elections and books can still be counted.
 
-// EarlierDir is the directory, in a data directory, of the networks that the node's network succeeds. Each has a data directory of
-// its own there, named after the beginning of its hash.
+// EarlierDir is the subdirectory that holds a data directory for each predecessor network, named by
+// a prefix of its hash.
 const EarlierDir = "earlier"
 
-// EarlierData returns the data directory of a network that the node's network succeeds.
+// EarlierData returns the data directory of a predecessor network.
 func EarlierData(data string, network ledger.Hash) string {
 	return filepath.Join(data, EarlierDir, network.Short())
 }
 
-// boundDirs are the directories of a data directory that belong to its network, besides the ledger.
+// boundDirs are the subdirectories, besides the ledger, that belong to the network rather than the
+// node.
 var boundDirs = []string{vault.Dir, trustee.Dir}
 
-// setAside makes room in a data directory for the successor of the network that is there. Without a predecessor, or with another
-// one, nothing happens. If it is interrupted, the next call goes on: the genesis document is moved last.
+// setAside moves the current network to [EarlierDir] if it is the predecessor before, and otherwise
+// does nothing. The genesis document moves last, so the next call resumes an interrupted move.
 func setAside(dir string, before *ledger.Predecessor) error {
 	now, err := store.ReadGenesisFile(dir)
 	if before == nil || err != nil || now.Network() != before.Network {
@@ -48,7 +49,7 @@ func setAside(dir string, before *ledger.Predecessor) error {
 	}
 	unlock, err := durable.LockDir(filepath.Join(dir, store.LedgerDir), false)
 	if err == nil {
-		err = unlock() // open files cannot be moved everywhere
+		err = unlock() // some systems cannot move open files
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("the ledger of %q cannot be set aside for its successor: %w", now.Name, err)
@@ -65,12 +66,13 @@ func setAside(dir string, before *ledger.Predecessor) error {
 	return errors.Join(durable.SyncDir(to), durable.SyncDir(dir))
 }
 
-// succeeds reports whether a network goes on with another one.
+// succeeds reports whether next is the successor of now.
 func succeeds(next, now *ledger.Genesis) bool {
 	return next.Predecessor != nil && next.Predecessor.Network == now.Network()
 }
 
-// seal names in the genesis document of a successor, which nobody else has seen yet, all that the ledger holds now that it is closed.
+// seal updates the predecessor's digest in a successor's unpublished genesis document, now that the
+// old ledger is closed.
 func seal(ctx context.Context, dir string, state *founding.State, next *ledger.Genesis) (*ledger.Genesis, error) {
 	n, err := OpenForReading(ctx, Options{Data: dir})
 	if err != nil {

@@ -10,7 +10,8 @@ import (
 	"pyvnode/node/problem"
 )
 
-// beTrustee does what this node owes secret ballots as one of their trustees, until ctx ends.
+// beTrustee performs this node's trustee duties in secret ballots (DKG and partial decryption)
+// until ctx is done.
 func (r *Running) beTrustee(ctx context.Context) {
 	trustee.Run(ctx, trustee.Options{Secrets: r.node.secrets, Elections: r.elections, Own: *r.node.own, Write: r.write, MaySign: r.mayWrite, Logger: r.log})
 }

@@ -35,14 +35,15 @@ import (
 	"pyvnode/p2p"
 )
 
-// DownloadsDir is the directory, in a data directory, of files that the public pages offer. It can be
-// deleted while the node does not run.
+// DownloadsDir is the subdirectory that caches the public pages' downloads. It can be deleted while
+// the node is stopped.
 const DownloadsDir = "downloads"
 
-// WelcomeFile is the file of a data directory that opens the page on which the node gets its first administrator.
+// WelcomeFile is the file in a data directory that opens the setup page for the first
+// administrator.
 const WelcomeFile = "setup.html"
 
-// consoleNode is a running node for its console.
+// consoleNode adapts a running node for the console.
 type consoleNode struct{ r *Running }
 
 func (n consoleNode) Reader() *records.Reader { return n.r.node.Reader }
@@ -63,7 +64,7 @@ func (n consoleNode) Levels() *settings.Levels { return n.r.o.Levels }
 
 func (n consoleNode) Originals() console.Originals {
 	if n.r.originals == nil {
-		return nil // and not an adapter that is nil
+		return nil // avoid a non-nil interface that holds a nil pointer
 	}
 	return n.r.originals
 }
@@ -72,10 +73,10 @@ func (n consoleNode) Vouchers(o ledger.Origin, seq uint64) map[ledger.Origin]boo
 	return n.r.live.Vouchers(o, seq)
 }
 
-// BeginAudit audits what the node holds on half of the processors, so that it goes on serving.
+// BeginAudit starts an audit on half of the processors, so that the node keeps serving.
 func (n consoleNode) BeginAudit() error { return n.r.beginAudit(max(1, runtime.GOMAXPROCS(0)/2)) }
 
-// beginAudit audits what the node holds on so many processors.
+// beginAudit starts a background audit with the given number of workers.
 func (r *Running) beginAudit(workers int) error {
 	return r.audits.Begin(r.node.store.Snapshot, r.node.Genesis(), workers, func(report *audit.Report, err error) {
 		if err == nil {
@@ -124,7 +125,7 @@ func (n consoleNode) CastingPage() string {
 	return cast
 }
 
-// publicNode is a running node for the pages that everybody sees. It writes nothing.
+// publicNode adapts a running node, read-only, for the public pages.
 type publicNode struct{ r *Running }
 
 func (n publicNode) Ledger() public.Ledger     { return n.r.node.Reader }
@@ -144,7 +145,7 @@ func (n publicNode) PublicPages() string {
 
 func (n publicNode) CastingPage() string { return consoleNode(n).CastingPage() }
 
-// ballotBox takes the votes of cards from the casting page.
+// ballotBox accepts card votes from the voting page.
 type ballotBox struct{ r *Running }
 
 func (b ballotBox) Ballot(ctx context.Context, from netip.Addr, ballot record.ContentID) (*casting.Paper, error) {
@@ -159,14 +160,14 @@ func (b ballotBox) Cast(ctx context.Context, from netip.Addr, vote *election.Sta
 	return b.r.casting.Client(from).Send(ctx, b.r.node.Genesis(), vote, card, wait)
 }
 
-// pages are the listeners for browsers; nil those that are not wanted.
+// pages holds the web servers. Disabled ones are nil.
 type pages struct{ console, public, cast *web.Server }
 
 func (p *pages) all() []*web.Server {
 	return slices.DeleteFunc([]*web.Server{p.console, p.public, p.cast}, func(s *web.Server) bool { return s == nil })
 }
 
-// addresses returns where browsers find each; empty where there is nothing.
+// addresses returns each server's URL, or "" if it is disabled.
 func (p *pages) addresses() (console, public, cast string) {
 	for _, one := range []struct {
 		s  *web.Server
@@ -179,7 +180,7 @@ func (p *pages) addresses() (console, public, cast string) {
 	return console, public, cast
 }
 
-// listenPages listens for browsers, where that is wanted.
+// listenPages opens the listeners of the enabled web servers.
 func (r *Running) listenPages(ctx context.Context) error {
 	for _, one := range []struct {
 		o       *web.Options
@@ -227,7 +228,8 @@ func (r *Running) listenPublic(ctx context.Context, o web.Options) (*web.Server,
 	return public.Listen(ctx, o, site)
 }
 
-// WelcomeLink returns the link by which the node's first administrator comes in; empty if there is one, or no console.
+// WelcomeLink returns the setup link for the first administrator, or "" if there is an
+// administrator or no console.
 func (r *Running) WelcomeLink() string {
 	if r.pages.console == nil {
 		return ""

@@ -20,8 +20,8 @@ import (
 	"pyvnode/node/tlog/tiles"
 )
 
-// vouch lets the node write what it owes the others by itself, witness entries and its part in
-// elections, and keeps count of who vouches for what and of ballots, until the node is closed.
+// vouch starts the background tasks that track confirmations, ballots and books, and that write
+// witness entries and the node's election records. They run until the node is closed.
 func (r *Running) vouch() {
 	r.live = livecount.New(r.node.store, *r.node.own)
 	r.books = livebook.New(r.node.store, r.live)
@@ -32,7 +32,7 @@ func (r *Running) vouch() {
 	r.stopVouching = stop
 	log := r.log
 	r.serving.Go(func() {
-		// A node that cannot count serves on.
+		// If this fails, the node keeps serving.
 		if err := r.live.Run(ctx, livecount.Options{WitnessAfter: r.witnessAfter(), Vouch: r.witness, Logger: log}); err != nil {
 			log.Error("who vouches for what is not up to date any more", "error", err)
 		}
@@ -47,7 +47,7 @@ func (r *Running) vouch() {
 	r.serving.Go(func() { r.attend(ctx) })
 }
 
-// cosign lets the node sign checkpoints, its own and, if it cosigns, those of others.
+// cosign starts signing checkpoints: the node's own and, if it is a cosigner, those of others.
 func (r *Running) cosign(key crypto.Signer) {
 	r.cosigning = cosign.Serve(cosign.Options{
 		Host: r.net.Host(), Genesis: r.node.Genesis(), Own: *r.node.own, Key: key, Store: r.node.store, Live: r.live,
@@ -63,12 +63,12 @@ func (r *Running) witnessAfter() time.Duration {
 	return livecount.DefaultWitnessAfter
 }
 
-// witness writes a witness entry into the node's own log.
+// witness appends a witness entry to the node's own log.
 func (r *Running) witness(ctx context.Context, cite map[ledger.Origin]uint64) error {
 	return r.write(ctx, ledger.KindWitness, new(record.Dict), cite)
 }
 
-// vouchingCollector tells Prometheus how far others vouch for what is held.
+// vouchingCollector exports confirmation metrics to Prometheus.
 type vouchingCollector struct {
 	live  *livecount.Ledger
 	after time.Duration

@@ -14,11 +14,11 @@ import (
 	"pyvnode/p2p"
 )
 
-// mayWrite says why the node writes nothing by itself now; nil if it may.
+// mayWrite returns an error if the node cannot write its own records now.
 func (r *Running) mayWrite() error { return cmp.Or(r.net.MaySign(), r.node.store.Taking()) }
 
-// submit writes into the node's own log. A node that has just started first asks others how far that log goes. Whoever writes
-// meanwhile waits for the answer, so that nobody has to try again in a moment.
+// submit appends to the node's own log. After startup the node first asks its peers for the head of
+// that log; writes wait for the answer, so that callers need not retry.
 func (r *Running) submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error) {
 	returned := r.node.store.OwnLog().Returned
 	for time.Since(r.started) < r.o.Patience {
@@ -32,13 +32,13 @@ func (r *Running) submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pe
 			return store.Pending{}, ctx.Err()
 		}
 		if r.node.store.OwnLog().Returned != returned {
-			return store.Pending{}, notYet // the records may contradict what has come back
+			return store.Pending{}, notYet // the drafts may conflict with entries just recovered from peers
 		}
 	}
 	return r.net.Submit(ctx, drafts...)
 }
 
-// write writes what the node says by itself into its own log.
+// write appends a record authored by the node itself.
 func (r *Running) write(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error {
 	_, err := r.node.By(authority.Node()).WriteOne(ctx, records.Make(ctx, r.node.Genesis(), records.ToMake{Kind: kind, Payload: payload, MustCite: cite}))
 	return err

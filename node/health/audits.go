@@ -18,60 +18,61 @@ import (
 	"pyvnode/node/problem"
 )
 
-// AuditFile is the file of a data directory that holds the result of its last audit.
+// AuditFile is the file in a data directory that holds the result of the last audit.
 const AuditFile = "audit.json"
 
-// maxAuditFile is how many bytes that file may have; [audit.MaxFindings] findings are far fewer.
+// maxAuditFile is the size limit of that file, far above what [audit.MaxFindings] findings need.
 const maxAuditFile = 16 << 20
 
-// Audited is an audit that ended.
+// Audited is a completed audit.
 type Audited struct {
 	Time   time.Time     `json:"time"`   // when it ended, in UTC
-	Report *audit.Report `json:"report"` // without its frontier and the count of single logs
+	Report *audit.Report `json:"report"` // without the frontier and the per-log counts
 }
 
-// Audits are those of one data directory: the last one, which is kept there, and, in a node that
-// runs, the one that is under way. Methods may be called concurrently.
+// Audits tracks a data directory's last audit and, in a running node, the one in progress. It is
+// safe for concurrent use.
 type Audits struct {
 	dir     string
-	founded time.Time // when the directory was made for its network
+	founded time.Time // when the directory was initialised
 
 	mu   sync.Mutex
-	last *Audited // as the file had it when it was of this time
+	last *Audited // cached; valid while the file's modification time is read
 	read time.Time
-	run  *auditRun // under way, or the newest that ended
+	run  *auditRun // in progress, or the most recent
 
 	running sync.WaitGroup
 }
 
-// auditRun is an audit in the background.
+// auditRun is a background audit.
 type auditRun struct {
 	AuditRun
 	stop context.CancelFunc
 }
 
-// AuditRun says how far an audit is that a node does in the background.
+// AuditRun is the progress of a background audit.
 type AuditRun struct {
 	Begun   time.Time `json:"begun"`
 	Done    uint64    `json:"done"` // entries
 	Total   uint64    `json:"total"`
 	Under   bool      `json:"under_way"`
-	Stopped bool      `json:"stopped,omitempty"` // somebody stopped it
-	Error   string    `json:"error,omitempty"`   // why it did not end
+	Stopped bool      `json:"stopped,omitempty"` // cancelled by the user
+	Error   string    `json:"error,omitempty"`   // why it failed
 }
 
-// NewAudits returns the audits of a data directory. It reads nothing but a time.
+// NewAudits returns the Audits of a data directory. It reads only the genesis file's modification
+// time.
 func NewAudits(dir string) *Audits {
 	a := &Audits{dir: dir, founded: time.Now()}
 	if info, err := os.Stat(filepath.Join(dir, store.GenesisFile)); err == nil {
-		a.founded = info.ModTime() // nothing writes it again
+		a.founded = info.ModTime() // the file is never rewritten
 	}
 	return a
 }
 
 func (a *Audits) path() string { return filepath.Join(a.dir, AuditFile) }
 
-// Last returns the last audit that ended; nil if there is none.
+// Last returns the last completed audit, or nil.
 func (a *Audits) Last() (*Audited, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -97,7 +98,7 @@ func (a *Audits) Last() (*Audited, error) {
 	return last, nil
 }
 
-// Since returns when the last audit ended, or when the directory was made if there was none.
+// Since returns when the last audit ended or, without one, when the directory was initialised.
 func (a *Audits) Since() time.Time {
 	if last, err := a.Last(); err == nil && last != nil {
 		return last.Time
@@ -105,7 +106,7 @@ func (a *Audits) Since() time.Time {
 	return a.founded
 }
 
-// Keep keeps the report of an audit that ended as the last one.
+// Keep stores r as the last audit.
 func (a *Audits) Keep(r *audit.Report) error {
 	short := *r
 	short.Frontier = nil
@@ -121,11 +122,11 @@ func (a *Audits) Keep(r *audit.Report) error {
 	return durable.WriteFile(a.path(), raw, 0o600)
 }
 
-// ErrAuditing says that an audit is under way already.
+// ErrAuditing means that an audit is already in progress.
 var ErrAuditing = problem.New(problem.ClassFailure, "auditing", "an audit is under way already", "wait until it has ended, or stop it")
 
-// Begin audits a snapshot of what a node holds, in the background, and keeps the report. It leaves
-// half of the processor to others. Ended is called with how it ended. Only one goes on at a time.
+// Begin audits a snapshot in the background, stores the report, and calls ended with the result.
+// Only one audit runs at a time.
 func (a *Audits) Begin(open func() (store.Snapshot, error), g *ledger.Genesis, workers int, ended func(*audit.Report, error)) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -162,8 +163,8 @@ func (a *Audits) Begin(open func() (store.Snapshot, error), g *ledger.Genesis, w
 	return nil
 }
 
-// Run returns the audit that is under way, or the newest that ended since the node was started; ok
-// is false if there was none.
+// Run returns the audit in progress, or the most recent one since startup. ok is false if there is
+// none.
 func (a *Audits) Run() (run AuditRun, ok bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -173,7 +174,7 @@ func (a *Audits) Run() (run AuditRun, ok bool) {
 	return a.run.AuditRun, true
 }
 
-// Stop stops the audit that is under way, if there is one, and waits until it has ended.
+// Stop cancels any audit in progress and waits for it.
 func (a *Audits) Stop() {
 	a.mu.Lock()
 	if a.run != nil {

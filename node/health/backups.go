@@ -10,24 +10,24 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// BackupFile is the file of a data directory that says when it was last backed up.
+// BackupFile is the file in a data directory that records the last backup.
 const BackupFile = "last-backup.json"
 
-// BackedUp is a backup that is whole.
+// BackedUp describes a completed backup.
 type BackedUp struct {
-	Time    time.Time `json:"time"` // when it was begun, in UTC
+	Time    time.Time `json:"time"` // when it started, in UTC
 	Dir     string    `json:"dir"`
-	Secrets time.Time `json:"secrets,omitzero"` // when those in it were backed up
+	Secrets time.Time `json:"secrets,omitzero"` // when its secrets were backed up
 }
 
-// Backups is how a node that runs is backed up.
+// Backups is a running node's backup status.
 type Backups struct {
 	Last  *BackedUp     `json:"last,omitempty"`
-	Every time.Duration `json:"every,omitempty"` // that the node does it by itself
-	Error string        `json:"error,omitempty"` // why it could not the last time
+	Every time.Duration `json:"every,omitempty"` // interval of scheduled backups
+	Error string        `json:"error,omitempty"` // why the last one failed
 }
 
-// KeepBackup remembers the last backup in the data directory.
+// KeepBackup records b in the data directory as the last backup.
 func KeepBackup(data string, b *BackedUp) error {
 	raw, err := json.Marshal(b)
 	if err != nil {
@@ -36,7 +36,7 @@ func KeepBackup(data string, b *BackedUp) error {
 	return durable.WriteFile(filepath.Join(data, BackupFile), append(raw, '\n'), 0o600)
 }
 
-// LastBackup returns the last backup of a data directory; nil if there is none.
+// LastBackup returns the last backup recorded in a data directory, or nil.
 func LastBackup(data string) (*BackedUp, error) {
 	file := filepath.Join(data, BackupFile)
 	raw, err := durable.ReadFile(file, 64<<10)

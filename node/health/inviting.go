@@ -7,19 +7,19 @@ import (
 	"pyvnode/ledger"
 )
 
-// Invitation is what somebody needs to join a network by a node that runs. It holds no secret: the
-// genesis document says who may write.
+// Invitation has the details needed to join a network through a running node. It contains no
+// secret: the genesis document determines who may write.
 type Invitation struct {
-	Name    string      `json:"name"`    // of the network
-	Network ledger.Hash `json:"network"` // to be read out, so that the document is the right one
-	Address string      `json:"address"` // of the node
-	// Nearby says that only this machine can reach the address.
+	Name    string      `json:"name"`    // the network's name
+	Network ledger.Hash `json:"network"` // hash of the genesis document, to verify out of band
+	Address string      `json:"address"` // the node's multiaddr
+	// Nearby means that only this machine can reach the address.
 	Nearby bool `json:"nearby,omitempty"`
-	// Command joins the network, on the other's machine. A QR code holds it.
+	// Command is the command line that joins the network, also shown as a QR code.
 	Command string `json:"command"`
 }
 
-// Invite returns an invitation with the node's best address, which is its first.
+// Invite returns an invitation with the node's first address, which is its best.
 func (s *Status) Invite() Invitation {
 	i := Invitation{Name: s.Name, Network: s.Network}
 	if len(s.Listen) > 0 {

@@ -13,41 +13,40 @@ import (
 	"pyvnode/p2p"
 )
 
-// Party is this node, or an origin that the genesis document names, and how it stands to what is
-// held here.
+// Party is the state of this node or of an origin named in the genesis document.
 type Party struct {
 	Origin   ledger.Origin    `json:"origin"`
 	Name     string           `json:"name,omitempty"`
 	Own      bool             `json:"own,omitempty"`
 	Cosigner bool             `json:"cosigner,omitempty"`
-	Entries  uint64           `json:"wrote"`              // of its log that are held here and not disputed
-	Disputed *uint64          `json:"disputed,omitempty"` // from which entry on its log is, because it lied
-	Silent   *livecount.Since `json:"silent,omitempty"`   // of a cosigner: see [Vouched]
-	// Away is since when it is connected neither to this node nor to one that this node sees.
+	Entries  uint64           `json:"wrote"`              // undisputed entries of its log that are stored here
+	Disputed *uint64          `json:"disputed,omitempty"` // first disputed entry, if its log is frozen
+	Silent   *livecount.Since `json:"silent,omitempty"`   // set for an overdue cosigner; see [Vouched]
+	// Away is when the party went offline: connected neither to this node nor to any that it sees.
 	Away *time.Time `json:"away,omitempty"`
-	// Unvouched is how many of this node's entries a cosigner does not vouch for yet.
+	// Unvouched is the number of this node's entries that a cosigner has not vouched for yet.
 	Unvouched  uint64     `json:"unvouched,omitempty"`
-	Peer       *Peer      `json:"-"`                    // as a neighbour; nil if it is not connected
+	Peer       *Peer      `json:"-"`                    // nil if it is not connected
 	Connection Connection `json:"connection,omitempty"` // empty for this node
 	Via        string     `json:"via,omitempty"`        // name of the party or relay through which it is connected
 	Mood       Mood       `json:"mood"`
 	State      string     `json:"state"`           // in words
-	Heard      *time.Time `json:"heard,omitempty"` // when it last said what it holds
+	Heard      *time.Time `json:"heard,omitempty"` // when it last reported its state
 }
 
-// Mood says how good a state is.
+// Mood is the severity of a state.
 type Mood string
 
-// The moods.
+// The values of Mood.
 const (
 	Good Mood = "good"
-	Warn Mood = "warn" // look at it
-	Bad  Mood = "bad"  // do something
-	None Mood = "none" // neither
+	Warn Mood = "warn" // needs attention
+	Bad  Mood = "bad"  // needs action
+	None Mood = "none" // neutral
 )
 
-// PartiesOf returns this node and the named origins, in the order of their names: this node first.
-// The count is that of the live ledger; vouched is nil if nobody cosigns; peers are the neighbours.
+// PartiesOf returns the state of this node, followed by the other named origins sorted by name.
+// vouched is nil if the network has no cosigners.
 func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview *p2p.Overview, vouched *Vouched, peers []Peer) []Party {
 	rules := l.Rules()
 	all := []Party{{Origin: own}}
@@ -97,7 +96,7 @@ func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview 
 	return all
 }
 
-// cmpNames puts parties without a name last.
+// cmpNames orders names alphabetically, with empty ones last.
 func cmpNames(a, b string) int {
 	switch {
 	case a == "":
@@ -108,7 +107,7 @@ func cmpNames(a, b string) int {
 	return cmp.Compare(a, b)
 }
 
-// setState sets in words how a party is.
+// describe returns the party's severity and its state in words.
 func (p *Party) setState(s *p2p.Overview) (Mood, string) {
 	switch {
 	case p.Disputed != nil:

@@ -7,28 +7,28 @@ import (
 	"pyvnode/node/problem"
 )
 
-// NotTaken are the records that original servers sent here, or showed, and that this node refused.
+// NotTaken lists the records from original servers that this node rejected.
 type NotTaken struct {
-	Total uint64 `json:"total"` // since the node was made, less those that were taken later
-	// Last are the newest ones, the last refusal first; at most [MaxNotTaken].
+	Total uint64 `json:"total"` // all rejections so far, less records accepted later
+	// Last holds up to [MaxNotTaken] rejected records, newest first.
 	Last []RefusedRecord `json:"last"`
 }
 
-// MaxNotTaken is how many refused records a node remembers.
+// MaxNotTaken is the number of rejected records that a node remembers.
 const MaxNotTaken = 200
 
-// RefusedRecord is a record that an original server brought, and that was refused.
+// RefusedRecord is a rejected record from an original server.
 type RefusedRecord struct {
 	Kind   string    `json:"kind"`
-	Header string    `json:"header,omitempty"` // as it was given; empty if it has none
+	Header string    `json:"header,omitempty"` // as received; empty if it has none
 	From   string    `json:"from"`             // address of the server
 	Why    string    `json:"why"`
-	First  time.Time `json:"first"` // when it was refused first
+	First  time.Time `json:"first"` // time of the first rejection
 	Last   time.Time `json:"last"`
 	Times  int       `json:"times"`
 }
 
-// Lines says in words what was refused: one line for each reason.
+// Lines summarises the rejections, with one line per server, reason and kind.
 func (n *NotTaken) Lines() (lines []string) {
 	type why struct{ from, why, kind string }
 	count := map[why]int{}

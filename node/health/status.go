@@ -14,57 +14,56 @@ import (
 	"pyvnode/p2p"
 )
 
-// KindInfo says what is held of a kind.
+// KindInfo summarises the stored records of one kind.
 type KindInfo struct {
 	Kind    string         `json:"kind"`
 	Records uint64         `json:"count"`
-	Newest  problem.Moment `json:"newest,omitzero"` // when the entry was made that arrived last
+	Newest  problem.Moment `json:"newest,omitzero"` // creation time of the most recently received entry
 }
 
-// Peer is a neighbour of a running node, or a configured peer.
+// Peer is a connected or configured peer of a running node.
 type Peer struct {
 	p2p.PeerInfo
 	Party    string           `json:"party,omitempty"`
 	Cosigner bool             `json:"cosigner,omitempty"`
-	Silent   *livecount.Since `json:"silent,omitempty"` // of a cosigner: see [Vouched]
+	Silent   *livecount.Since `json:"silent,omitempty"` // set for an overdue cosigner; see [Vouched]
 }
 
-// Status is a snapshot of a node that runs.
+// Status is a snapshot of a running node's state.
 type Status struct {
 	p2p.Overview
-	Name     string          `json:"name"` // of the network
+	Name     string          `json:"name"` // the network's name
 	Parties  ledger.Parties  `json:"parties,omitempty"`
 	Network  ledger.Hash     `json:"network"`
 	Version  string          `json:"version"`
 	Process  int             `json:"process"`
 	Data     string          `json:"data"`
 	API      string          `json:"api"`
-	Web      string          `json:"web,omitempty"`        // address of the operator's console
-	Public   string          `json:"web_public,omitempty"` // of the pages for everybody
-	CastPage string          `json:"web_cast,omitempty"`   // of the page on which cards vote
+	Web      string          `json:"web,omitempty"`        // URL of the console
+	Public   string          `json:"web_public,omitempty"` // URL of the public pages
+	CastPage string          `json:"web_cast,omitempty"`   // URL of the voting page
 	Metrics  string          `json:"metrics,omitempty"`
-	Legacy   string          `json:"legacy,omitempty"` // where original clients connect
+	Legacy   string          `json:"legacy,omitempty"` // listen address for original clients
 	Started  time.Time       `json:"started"`
-	Stopped  string          `json:"stopped,omitempty"` // why the ledger takes no writes any more, not even those of others
-	Space    *store.Space    `json:"space,omitempty"`   // on the ledger's disk; left out if it cannot be measured
+	Stopped  string          `json:"stopped,omitempty"` // why the ledger rejects all writes, including entries from peers
+	Space    *store.Space    `json:"space,omitempty"`   // free space on the ledger's disk; omitted if unknown
 	Recovery *store.Recovery `json:"recovery"`
 	Records  uint64          `json:"records"`           // undisputed entries that are not witness entries
-	Vouched  *Vouched        `json:"vouched,omitempty"` // left out if nobody cosigns
-	// Awaited are the ballots whose end is announced and that are not closed, with those from whom
-	// something is awaited.
+	Vouched  *Vouched        `json:"vouched,omitempty"` // omitted if the network has no cosigners
+	// Awaited lists the ballots that are closing, and the parties that each is waiting for.
 	Awaited []livetally.Awaited `json:"awaited,omitempty"`
-	// NotTaken is left out if nothing of original servers was refused.
+	// NotTaken is omitted if no record from an original server was rejected.
 	NotTaken *NotTaken  `json:"not_taken,omitempty"`
-	Named    []Party    `json:"named"`             // this node, and those whom the genesis document names
-	Kinds    []KindInfo `json:"kinds"`             // what is held: the most numerous kinds
-	KindsAll int        `json:"kinds_all"`         // how many kinds there are
-	Audit    *AuditRun  `json:"audit,omitempty"`   // under way, or the last since the start
-	Backups  *Backups   `json:"backups,omitempty"` // left out if the node never was backed up and does not do it by itself
-	// Warnings are what an operator should know and do, the grave first; see [records.Reader.Warnings].
+	Named    []Party    `json:"named"`             // this node and the parties in the genesis document
+	Kinds    []KindInfo `json:"kinds"`             // the most numerous record kinds
+	KindsAll int        `json:"kinds_all"`         // total number of kinds
+	Audit    *AuditRun  `json:"audit,omitempty"`   // in progress, or the last since startup
+	Backups  *Backups   `json:"backups,omitempty"` // omitted if the node has no backup and none is scheduled
+	// Warnings lists the problems that need the operator, grave ones first; see [WarningsOf].
 	Warnings []Warning `json:"warnings"`
 }
 
-// With returns the status with the commands in the hints of its warnings.
+// With returns a copy of the status with command lines added to the hints of its warnings.
 func (s Status) With(c problem.Commands) Status {
 	s.Warnings = slices.Clone(s.Warnings)
 	for i := range s.Warnings {
@@ -74,21 +73,21 @@ func (s Status) With(c problem.Commands) Status {
 	return s
 }
 
-// WebLogin lets a user into the console, once.
+// WebLogin is a one-time login code for the console.
 type WebLogin struct {
 	User string    `json:"user"`
 	Code string    `json:"code"`
-	Link string    `json:"link"` // to a page that has the code already
+	Link string    `json:"link"` // URL with the code filled in
 	Ends time.Time `json:"ends"`
 }
 
-// Page returns the address of the page on which the code is entered.
+// Page returns the URL of the page where the code is entered.
 func (l *WebLogin) Page() string {
 	page, _, _ := strings.Cut(l.Link, "#")
 	return page
 }
 
-// AwaitedText says what is awaited for a ballot, from whom and for how long.
+// AwaitedText describes the steps that a ballot is waiting for, from whom and for how long.
 func AwaitedText(a *livetally.Awaited, parties ledger.Parties, now time.Time) string {
 	var parts []string
 	if len(a.Shuts) > 0 {
@@ -105,7 +104,7 @@ func AwaitedText(a *livetally.Awaited, parties ledger.Parties, now time.Time) st
 	return text
 }
 
-// Sentence says how a node is, in words that can be repeated on the telephone.
+// Sentence summarises the node's health in words that can be read out over the phone.
 func (s *Status) Sentence() (Mood, string) {
 	agrees := "It is not connected to others."
 	switch {

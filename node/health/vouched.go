@@ -11,28 +11,28 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Vouched says how far a running node's ledger is vouched for.
+// Vouched reports how much of a running node's ledger is confirmed.
 type Vouched struct {
 	Cosigners int                `json:"cosigners"`
 	Quorum    int                `json:"quorum"`
-	Words     string             `json:"words"`  // what they are good for; see [Resilience]
-	Events    count.Reach        `json:"events"` // of undisputed entries; all but witness entries are events
-	Silent    []livecount.Silent `json:"silent"` // cosigners that have had something to vouch for, for a while
+	Words     string             `json:"words"`  // the fault tolerance in words; see [Resilience]
+	Events    count.Reach        `json:"events"` // counts of undisputed entries, except witness entries
+	Silent    []livecount.Silent `json:"silent"` // cosigners that are overdue in vouching
 	Alarms    []livecount.Alarm  `json:"alarms"`
-	CutOff    *livecount.Since   `json:"cut_off,omitempty"` // nobody else has vouched for this node's entries, for a while
+	CutOff    *livecount.Since   `json:"cut_off,omitempty"` // set if no other party has vouched for this node's entries for a while
 }
 
-// silentAfter is how many times as long as something waits for a witness entry a cosigner is silent
-// before that is said. With k cosigners connected everything is confirmed by then.
+// A cosigner is reported as silent after this many witness intervals. With a quorum of cosigners
+// connected, everything is confirmed by then.
 const silentAfter = 4
 
-// Silent returns the cosigners that are silent for so long that an operator should know.
+// Silent returns the cosigners that have been silent long enough to warn the operator.
 func Silent(l *livecount.Ledger, now time.Time, witness time.Duration) []livecount.Silent {
 	return l.Silent(now, silentAfter*witness)
 }
 
-// VouchedIn returns how far a ledger is vouched for, nil if nobody cosigns. Witness is how long
-// something waits for a witness entry.
+// VouchedIn reports how much of a ledger is confirmed, or returns nil if the network has no
+// cosigners. witness is the witness interval.
 func VouchedIn(l *livecount.Ledger, now time.Time, witness time.Duration) *Vouched {
 	r := l.Rules()
 	if r.Quorum == 0 {
@@ -48,7 +48,7 @@ func VouchedIn(l *livecount.Ledger, now time.Time, witness time.Duration) *Vouch
 	return v
 }
 
-// Lasting says in words for how long something has been so.
+// Lasting describes in words how long a condition has lasted.
 func Lasting(since livecount.Since, now time.Time) string {
 	d := now.Sub(since.At).Round(time.Second)
 	if since.AtStart {
@@ -57,17 +57,17 @@ func Lasting(since livecount.Since, now time.Time) string {
 	return fmt.Sprintf("for %v", d)
 }
 
-// Resilience says what the cosigners of a network are good for.
+// Resilience is the fault tolerance of a network's cosigners.
 type Resilience struct {
-	Withstands int    `json:"withstands"`  // so many lying cosigners
-	MayBeAway  int    `json:"may_be_away"` // so many, and entries are still confirmed
+	Withstands int    `json:"withstands"`  // number of Byzantine cosigners tolerated
+	MayBeAway  int    `json:"may_be_away"` // number that may be offline while entries are still confirmed
 	Words      string `json:"words"`
 	Advice     string `json:"advice,omitempty"`
 }
 
-// ResilienceOf returns what the cosigners are good for that a genesis document names.
+// ResilienceOf returns how many Byzantine and offline cosigners a network's rules tolerate.
 func ResilienceOf(r *ledger.Rules) Resilience {
-	const enough = 4 // the fewest that withstand a liar while one is away
+	const enough = 4 // the fewest that tolerate one Byzantine and one offline cosigner
 	var v Resilience
 	v.Withstands, v.MayBeAway = r.Liars()
 	if len(r.Cosigners) < enough {

@@ -17,39 +17,39 @@ import (
 	"pyvnode/p2p"
 )
 
-// Warning is something that the operator of a node should know, and what to do about it.
+// Warning is a problem that needs the operator's attention, with a hint.
 type Warning struct {
-	Reason  string `json:"reason"`  // for programs
-	Message string `json:"message"` // what is so
-	Hint    string `json:"hint"`    // what to do
-	// ToDo is the same for programs and pages, see [Status.With].
+	Reason  string `json:"reason"`  // machine-readable code
+	Message string `json:"message"` // the problem
+	Hint    string `json:"hint"`    // how to fix it
+	// ToDo is the hint as a task for programs and pages; see [Status.With].
 	ToDo *problem.ToDo `json:"to_do,omitempty"`
-	// Grave says that until it is mended something does not work: nothing is written or confirmed, or
-	// what is here cannot be relied on.
+	// Grave means that something does not work until this is fixed: nothing is written or
+	// confirmed, or the ledger cannot be trusted.
 	Grave bool `json:"grave,omitempty"`
 }
 
-// onDay is how messages write a day.
+// onDay is the date layout in messages.
 const onDay = "2 January 2006"
 
-// What the warnings go by.
+// Thresholds for warnings.
 const (
-	// auditAge is how old the last audit may be.
+	// auditAge is the maximum age of the last audit.
 	auditAge = 30 * 24 * time.Hour
-	// backupAge is how old the last backup may be of a node that does not back itself up.
+	// backupAge is the maximum age of the last backup, if none are scheduled.
 	backupAge = 30 * 24 * time.Hour
-	// clockSlack is by how much clocks may differ.
+	// clockSlack is the tolerated clock skew.
 	clockSlack = time.Minute
-	// clockPast is how old an entry may be that says something of a clock.
+	// clockPast is the maximum age of an entry used to estimate skew.
 	clockPast = 24 * time.Hour
-	// clocksLooked is at how many clocks is looked.
+	// maxClocks is the maximum number of clocks compared.
 	clocksLooked = 64
-	// fetchingMuch is how many entries a node lacks that is behind. Nodes always fetch a few.
+	// behindEntries is the backlog at which a node counts as behind. A small one is normal.
 	fetchingMuch = 100
 )
 
-// WarningsOf returns what is wrong with a node that runs, or will be, the grave first. It is the one
-// list: commands and pages show it. Own is the origin of the node's key, nil if it has none.
+// WarningsOf returns a running node's warnings, grave ones first. Commands and pages both show this
+// list. own is the origin of the node's key, or nil if it has none.
 func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *Status, audits *Audits, now time.Time) []Warning {
 	w := &warnings{parties: held.Genesis().Parties, now: now, all: []Warning{}}
 	w.ofWriting(s)
@@ -107,7 +107,7 @@ func (w *warnings) ofWriting(s *Status) {
 	case s.Signing == p2p.SigningStopped:
 		w.grave("own-log-forked", "find out who else has this node's key: a copied or restored directory, or a thief",
 			"this node does not write any more: %s", s.SigningWhy)
-	case s.Space.Short(): // which has a warning of its own
+	case s.Space.Short(): // reported by ofSpace
 	case s.Signing == p2p.SigningBehind:
 		w.grave("not-writing", "wait: what is missing is being fetched, and then the node writes", "this node does not write yet: %s", s.SigningWhy)
 	case s.Signing == p2p.SigningWaiting:
@@ -129,7 +129,7 @@ func (w *warnings) ofSpace(s *store.Space) {
 	}
 }
 
-// partyName returns the party of a peer.
+// partyName returns the party name for a peer ID.
 func (w *warnings) partyName(id string) string {
 	o, err := ledger.ParseOrigin(id)
 	if err != nil {
@@ -138,14 +138,14 @@ func (w *warnings) partyName(id string) string {
 	return w.parties.Of(o)
 }
 
-// ofAway tells of parties that have gone and do not cosign, and returns those that do: what that means
-// depends on how many they are.
+// ofAway warns of offline parties that do not cosign. It returns the offline cosigners, whose
+// effect depends on their number.
 func (w *warnings) ofAway(away []p2p.Away, rules *ledger.Rules) (cosigners []ledger.Origin) {
 	var others []ledger.Origin
 	for _, a := range away {
 		o, err := ledger.ParseOrigin(a.ID.String())
 		switch {
-		case err != nil: // no party
+		case err != nil: // not a party
 		case slices.Contains(rules.Cosigners, o):
 			cosigners = append(cosigners, o)
 		default:
@@ -160,8 +160,8 @@ func (w *warnings) ofAway(away []p2p.Away, rules *ledger.Rules) (cosigners []led
 
 const awayHint = "call them: is their node running, and connected?"
 
-// ofVouching tells how it stands with cosigners. Those that have gone do not vouch, whether there is
-// something to vouch for yet or not.
+// ofVouching warns of forks and of silent or offline cosigners. Those in gone count as missing even
+// if there is nothing to vouch for yet.
 func (w *warnings) ofVouching(v *Vouched, gone []ledger.Origin) {
 	if v == nil {
 		return
@@ -209,7 +209,7 @@ func (w *warnings) ofPeers(s *Status, g *ledger.Genesis) {
 	}
 }
 
-// ofReleases tells of nodes that no longer understand each other.
+// ofReleases warns of peers whose release is incompatible with this one.
 func (w *warnings) ofReleases(s *Status) {
 	if len(s.TooNew) > 0 {
 		w.grave("upgrade", "upgrade this node: docs/operations.md says how",
@@ -221,7 +221,7 @@ func (w *warnings) ofReleases(s *Status) {
 	}
 }
 
-// partyNames names the parties of peers.
+// partyNames returns the sorted party names for peer IDs.
 func (w *warnings) partyNames(ids []peer.ID) string {
 	names := make([]string, len(ids))
 	for i, id := range ids {
@@ -233,7 +233,7 @@ func (w *warnings) partyNames(ids []peer.ID) string {
 
 func (w *warnings) ofEvidence(held []*proof.Evidence, own string) {
 	for _, ev := range held {
-		if o := ev.Origin(); o.String() != own { // its own log has a warning of its own
+		if o := ev.Origin(); o.String() != own { // ofWriting reports a fork of the node's own log
 			w.warn("frozen-log", "ask them what happened, and show others the evidence",
 				"%s signed contradictory statements: its log is frozen, and its entries from %d on are disputed", w.parties.Of(o), ev.Seq()).
 				try(problem.ShowEvidence, ev.ID().Short())
@@ -241,16 +241,15 @@ func (w *warnings) ofEvidence(held []*proof.Evidence, own string) {
 	}
 }
 
-// clock says by how much another party's clock is ahead of this machine's, at least; less than zero
-// if it is behind.
+// clock is a lower bound on another party's clock skew. ahead is negative if that clock is behind.
 type clock struct {
 	of    ledger.Origin
 	ahead time.Duration
 }
 
-// clocks compares this machine's clock with those of named origins. An entry is made after those
-// that it cites, whatever clocks say; so when one seems older than this node's entry that it cites,
-// or than now, clocks differ.
+// clocks estimates the clock skew of named origins from their newest entries. An entry is always
+// made after those it cites, so a timestamp earlier than a cited entry of this node, or in the
+// future, reveals skew.
 func clocks(ctx context.Context, held *store.Store, own *ledger.Origin, now time.Time) (all []clock) {
 	if own == nil {
 		return nil
@@ -263,7 +262,7 @@ func clocks(ctx context.Context, held *store.Store, own *ledger.Origin, now time
 		}
 		head, err := held.Get(ctx, store.Ref{Origin: o, Seq: row.Seq})
 		if err != nil {
-			continue // an audit says what is wrong
+			continue // an audit will report this
 		}
 		made := ledger.EntryTime(&head.Header)
 		if now.Sub(made) > clockPast {
@@ -283,8 +282,8 @@ func clocks(ctx context.Context, held *store.Store, own *ledger.Origin, now time
 	return all
 }
 
-// measured puts what connected parties' nodes say of their clocks in place of what entries tell, which is
-// less, and nothing of a clock that is a day off.
+// measured replaces estimates with the skew measured on live connections. Estimates are only lower
+// bounds, and miss a clock that is a day or more behind.
 func measured(parties []Party, all []clock) []clock {
 	for _, p := range parties {
 		if p.Own || p.Peer == nil || p.Peer.Ahead == nil {
@@ -334,7 +333,8 @@ func (w *warnings) ofAudit(audits *Audits) {
 	}
 }
 
-// ofBackups says nothing of a node that nobody has ever backed up: others may hold all that it has.
+// ofBackups warns of failed or old backups. It ignores a node that was never backed up, because
+// peers may have all its data.
 func (w *warnings) ofBackups(b *Backups) {
 	most := backupAge
 	if b != nil && b.Every > 0 {
@@ -344,13 +344,13 @@ func (w *warnings) ofBackups(b *Backups) {
 	case b == nil:
 	case b.Error != "":
 		w.warn("backup-failed", "fix that, then back up again", "the last backup failed: %s", b.Error).try(problem.BackUp)
-	case b.Last == nil: // the first is being made
+	case b.Last == nil: // the first backup is in progress
 	case w.now.Sub(b.Last.Time) > most:
 		w.warn("old-backup", "back this node up", "the last good backup is old: it is from %s", b.Last.Time.UTC().Format(onDay)).try(problem.BackUp, b.Last.Dir)
 	}
 }
 
-// WarningsError is the error of a node of which something is wrong; nil if nothing is.
+// WarningsError returns an error if there are any warnings.
 func WarningsError(all []Warning) error {
 	if len(all) == 0 {
 		return nil

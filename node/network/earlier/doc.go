@@ -1,8 +1,8 @@
-// Package earlier hands on the ledgers of networks that have ended. A party that joins the successor of a network needs the
-// ledger of before, to count its elections and go on with its books, and the other parties have it.
+// Package earlier transfers the ledgers of predecessor networks between nodes. A party that joins a
+// successor network needs the old ledger to count its elections and continue its books.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Who asks sends the hash of a network, and gets an entry file. It believes nothing of it: the genesis document of its own network
-// names the digest that the ledger must have.
+// The client sends a network's hash and receives an entry file. The server is not trusted: the
+// client's own genesis document names the digest that the ledger must have.
 package earlier

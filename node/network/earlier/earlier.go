@@ -18,29 +18,30 @@ import (
 )
 
 const (
-	maxStreams = 2               // that are served at once
-	idleTime   = 2 * time.Minute // without a byte
-	askSoon    = 2 * time.Second // between two rounds of questions, at first
+	maxStreams = 2               // served concurrently
+	idleTime   = 2 * time.Minute // idle timeout of a stream
+	askSoon    = 2 * time.Second // initial retry interval
 	askLater   = 10 * time.Minute
 )
 
-// Ledger is one that others can have.
+// Ledger is a ledger that can be served to peers.
 type Ledger interface {
 	ExportEntries(ctx context.Context, w io.Writer, progress func(done uint64)) (uint64, error)
 }
 
-// Options say what a [Service] has, and what it lacks.
+// Options configures a [Service].
 type Options struct {
 	Host    host.Host
-	Ledgers map[ledger.Hash]Ledger // of earlier networks, which others can have
-	// Missing is the network whose ledger is not here; nil if none is missing. Parties are asked for it, and Take keeps it if it is the right one.
+	Ledgers map[ledger.Hash]Ledger // the earlier ledgers to serve
+	// Missing is the network whose ledger to fetch from Parties, or nil. Take validates and stores
+	// it.
 	Missing *ledger.Hash
 	Parties []peer.ID
 	Take    func(context.Context, io.Reader) error
 	Log     *slog.Logger
 }
 
-// Service gives others what this node has, and gets what it lacks.
+// Service serves earlier ledgers and fetches a missing one.
 type Service struct {
 	o       Options
 	ctx     context.Context
@@ -51,7 +52,7 @@ type Service struct {
 	streams int
 }
 
-// Start begins to serve, and to ask for what is missing.
+// Start starts the service.
 func Start(o Options) *Service {
 	s := &Service{o: o}
 	s.ctx, s.stop = context.WithCancel(context.Background())
@@ -62,7 +63,7 @@ func Start(o Options) *Service {
 	return s
 }
 
-// Close returns when nothing of the service runs any more.
+// Close stops the service and waits for its goroutines.
 func (s *Service) Close() {
 	s.o.Host.RemoveStreamHandler(p2p.EarlierProtocolID)
 	s.mu.Lock()
@@ -71,7 +72,7 @@ func (s *Service) Close() {
 	s.running.Wait()
 }
 
-// enter finds a place for a stream.
+// enter reserves a stream slot, and reports whether one was free.
 func (s *Service) enter() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -107,7 +108,7 @@ func (s *Service) serve(stream network.Stream) {
 	}
 }
 
-// send sends the ledger that is asked for; nothing if it is not here.
+// send sends the requested ledger, or nothing if this node lacks it.
 func (s *Service) send(stream patient) error {
 	var wanted ledger.Hash
 	if _, err := io.ReadFull(stream, wanted[:]); err != nil {
@@ -121,7 +122,7 @@ func (s *Service) send(stream patient) error {
 	return stream.Close()
 }
 
-// patient gives a stream time as long as bytes go through it.
+// idleStream extends a stream's deadline on every read and write.
 type patient struct{ network.Stream }
 
 func (p patient) Write(b []byte) (int, error) {
@@ -138,7 +139,7 @@ func (p patient) Read(b []byte) (int, error) {
 	return p.Stream.Read(b)
 }
 
-// fetch asks the parties again and again until one of them has the ledger.
+// fetch polls the parties, with backoff, until one sends the ledger.
 func (s *Service) fetch() {
 	for pause := askSoon; ; pause = min(2*pause, askLater) {
 		select {
@@ -166,7 +167,7 @@ func (s *Service) ask(party peer.ID) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = stream.Reset() }() // all that counts has come
+	defer func() { _ = stream.Reset() }() // the response has been read by then
 	defer context.AfterFunc(s.ctx, func() { _ = stream.Reset() })()
 	in := patient{stream}
 	if _, err := in.Write(s.o.Missing[:]); err != nil {

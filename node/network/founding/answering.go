@@ -17,12 +17,12 @@ import (
 	"pyvnode/p2p"
 )
 
-// ErrInUse says that a node stays in its network, or goes on in a successor of it.
+// ErrInUse means that the node cannot switch networks, except to a successor of its own.
 var ErrInUse = problem.New(problem.ClassDenied, "network-chosen", "this node has a network already, or has written records",
 	"a node stays in its network or joins the one that succeeds it; for another one, run another node")
 
-// ask opens a stream to the node that has invited this one. It comes as a visitor, not as a node, since the two are
-// in different networks.
+// ask opens a stream to the inviting node. It connects as a client, not as a peer, because the two
+// are in different networks.
 func (s *Service) ask(ctx context.Context, i *Invitation, exchange func(network.Stream) error) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, exchangeTime)
 	defer cancel()
@@ -42,11 +42,11 @@ func (s *Service) ask(ctx context.Context, i *Invitation, exchange func(network.
 		return &p2p.UnreachableError{Peer: to, Err: err}
 	}
 	defer context.AfterFunc(ctx, func() { _ = stream.Reset() })()
-	defer func() { _ = stream.Reset() }() // all that counts has come
+	defer func() { _ = stream.Reset() }() // the response has been read by then
 	return exchange(stream)
 }
 
-// hear reads an answer; a refusal is an error.
+// readAnswer reads an answer, and returns a refusal as an error.
 func hear(in *lines) (*answer, error) {
 	a := new(answer)
 	if err := in.read(a); err != nil {
@@ -58,7 +58,7 @@ func hear(in *lines) (*answer, error) {
 	return a, nil
 }
 
-// Answer answers an invitation under a party's name. After that, the phrase can be compared.
+// Answer answers an invitation under a party's name. The phrase can then be compared.
 func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error {
 	party = strings.TrimSpace(party)
 	if err := checkName(party, []string{i.From}); err != nil {
@@ -102,7 +102,7 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 	})
 }
 
-// explain says to people why an invitation could not be answered.
+// explain converts a failure to answer an invitation into a problem for the user.
 func (s *Service) explain(i *Invitation, err error) error {
 	var refused refusedError
 	if !errors.As(err, &refused) {
@@ -127,7 +127,7 @@ func (s *Service) explain(i *Invitation, err error) error {
 	return p
 }
 
-// Compared notes whether the phrase is the same on both sides. If it is not, the answer is forgotten.
+// Compared records whether both sides saw the same phrase. If not, it discards the answer.
 func (s *Service) Compared(same bool) error {
 	return s.change(func(now *State) error {
 		if now.Joining == nil || now.Decided != nil {
@@ -140,7 +140,7 @@ func (s *Service) Compared(same bool) error {
 	})
 }
 
-// follow asks the founder again and again whether the network is founded, once the phrase was compared.
+// follow polls the founder for the genesis document, once the phrase has been compared.
 func (s *Service) follow() {
 	pause, failed := askSoon, 0
 	for {
@@ -166,7 +166,7 @@ func (s *Service) follow() {
 	}
 }
 
-// fetch asks for the genesis document, and decides on it if it is what the party was invited to.
+// fetch requests the genesis document, and commits to it if it matches the invitation.
 func (s *Service) fetch(j *Joining) error {
 	var a *answer
 	err := s.ask(s.ctx, j.Invitation, func(stream network.Stream) error {
@@ -196,7 +196,7 @@ func (s *Service) fetch(j *Joining) error {
 	return s.Decide(g, slices.Concat(j.Invitation.Addrs, peersOf(g, a.Peers))...)
 }
 
-// check refuses a genesis document that is not of the network to which this party was invited.
+// check parses a genesis document and verifies that it matches the invitation.
 func (j *Joining) check(own ledger.Origin, raw []byte) (*ledger.Genesis, error) {
 	g, err := ledger.ParseGenesis(raw)
 	if err != nil {
@@ -214,7 +214,7 @@ func (j *Joining) check(own ledger.Origin, raw []byte) (*ledger.Genesis, error) 
 	return g, nil
 }
 
-// peersOf returns the addresses that are of nodes which a genesis document names.
+// peersOf returns the addresses in texts that belong to nodes named in g.
 func peersOf(g *ledger.Genesis, texts []string) (all []string) {
 	named := map[peer.ID]bool{}
 	for _, o := range g.Named() {
@@ -228,7 +228,7 @@ func peersOf(g *ledger.Genesis, texts []string) (all []string) {
 	return all
 }
 
-// JoinFounded decides on a network that exists, whose genesis document the inviting node sends.
+// JoinFounded commits to an existing network, fetching its genesis document from the inviting node.
 func (s *Service) JoinFounded(ctx context.Context, i *Invitation) error {
 	raw, err := p2p.FetchGenesis(ctx, i.info())
 	if err != nil {

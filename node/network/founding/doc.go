@@ -1,30 +1,32 @@
-// Package founding lets parties found a network together, before there is a ledger in which they could meet. The genesis
-// document names all of them and never changes, so each party's key has to reach the founder first.
+// Package founding lets parties found a network together, before they share a ledger. The genesis
+// document names every party and never changes, so each party's key must reach the founder first.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// The founder names the parties and gives each an invitation: a text that says which node founds, where it is, and as
-// whom the other party is invited. The other node answers it over libp2p, so each knows the other's key. Somebody who
-// changed the invitation on its way could sit between them. So both show a [Phrase], which two people compare on the
-// telephone. When the founder has seen all parties, it founds, and the others fetch the genesis document from it,
-// together with the addresses of everybody.
+// The founder names the parties and gives each an invitation: a text with the founding node's ID
+// and addresses and the invited party's name. The guest's node answers over libp2p, so each side
+// learns the other's key. An attacker who altered the invitation in transit could act as a man in
+// the middle, so both sides show a [Phrase], a short authentication string that two people compare
+// by phone. Once all parties are verified, the founder creates the network, and the guests fetch
+// the genesis document and everyone's addresses from it.
 //
 // # The phrase
 //
-// Four words have 32 bits. That is enough only because nobody can try keys until two phrases agree. The node that answers
-// first commits itself to a random number; then the founder says one; then the first is opened. The phrase comes from
-// both numbers and both keys. Whoever sits between the two must settle at least one of the numbers before knowing the
-// phrase on the other side, so each try succeeds once in four thousand million. The founder's node lets an invitation be
-// tried [maxTries] times, and the other node tries only when somebody tells it to.
+// Four words carry 32 bits. That suffices only because an attacker cannot search for keys that give
+// matching phrases. The guest first commits to a nonce, the founder then sends its own, and the
+// guest opens its commitment. The phrase is derived from both nonces and both keys. A man in the
+// middle must fix at least one nonce before learning the phrase on the other side, so each attempt
+// succeeds with probability 2^-32. The founder allows [maxTries] attempts per invitation, and the
+// guest tries only when its user asks.
 //
 // # Files
 //
-//	invitation.go  the text that invites a party
-//	phrase.go      the numbers, the commitment and the words
-//	state.go       what is remembered between starts: who is invited, who has answered
-//	service.go     the node's part in it, for pages and for its start
-//	answering.go   asks the founder's node
-//	serving.go     answers others
+//	invitation.go  the invitation text
+//	phrase.go      nonces, the commitment and the words
+//	state.go       persistent state: invitations and answers
+//	service.go     the operations used by the console and at startup
+//	guest.go       the guest's side of the protocol
+//	founder.go     the founder's side of the protocol
 //	wire.go        the messages
-//	limits.go      bounds on what others can send
+//	limits.go      limits on untrusted input
 package founding

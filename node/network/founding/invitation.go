@@ -15,28 +15,30 @@ import (
 	"pyvnode/node/problem"
 )
 
-// Invitation is what a party gives another one, as a text, a file or a QR code. Whoever has it can answer it, once.
+// Invitation invites a party to a network, as a text, a file or a QR code. Anyone who has it can
+// answer it, once.
 type Invitation struct {
 	Network string   `json:"network"`         // name of the network
-	From    string   `json:"from,omitempty"`  // name of the party that invites
-	To      string   `json:"to,omitempty"`    // as whom somebody is invited
-	Node    peer.ID  `json:"node"`            // of the party that invites
-	Addrs   []string `json:"addrs"`           // where that is reached
-	Token   []byte   `json:"token,omitempty"` // tells the founder which invitation this is
-	// Founded is the number of a network that exists: whoever joins it can read and check, not write.
+	From    string   `json:"from,omitempty"`  // name of the inviting party
+	To      string   `json:"to,omitempty"`    // name of the invited party
+	Node    peer.ID  `json:"node"`            // the inviting node
+	Addrs   []string `json:"addrs"`           // its addresses
+	Token   []byte   `json:"token,omitempty"` // identifies the invitation to the founder
+	// Founded is the hash of an existing network, which the guest may read and verify but not write
+	// to.
 	Founded *ledger.Hash `json:"founded,omitempty"`
-	// Succeeds is the number of the network that a new one goes on with, in which other guests can be already.
+	// Succeeds is the hash of the new network's predecessor, to which guests may already belong.
 	Succeeds *ledger.Hash `json:"succeeds,omitempty"`
 }
 
-// scheme begins every invitation, and end ends it. Between them is JSON in base64.
+// An invitation is JSON in base64 between scheme and end.
 const scheme, end = "pyvnode:invitation/1?", "."
 
 // String returns the text of the invitation.
 func (i *Invitation) String() string {
 	raw, err := json.Marshal(i)
 	if err != nil {
-		return "" // all its fields can be marshalled
+		return "" // unreachable: every field can be marshalled
 	}
 	return scheme + base64.RawURLEncoding.EncodeToString(raw) + end
 }
@@ -45,7 +47,8 @@ func badInvitation(message, hint string) error {
 	return &problem.Problem{Class: problem.ClassUsage, Reason: "invitation", Message: message, Hint: hint}
 }
 
-// Parse finds the invitation in a text, such as a letter. Mail programs break long lines, and put marks before them.
+// Parse extracts an invitation from a text such as an e-mail, tolerating wrapped lines and quote
+// marks.
 func Parse(text string) (*Invitation, error) {
 	if len(text) > MaxInvitation {
 		return nil, badInvitation("the text is too long for an invitation", "paste only the invitation")
@@ -89,13 +92,13 @@ func (i *Invitation) check() error {
 	return err
 }
 
-// info returns the node for libp2p.
+// info returns the inviting node's libp2p address information.
 func (i *Invitation) info() peer.AddrInfo {
-	all, _ := checkAddrs(i.Node, i.Addrs) // checked
+	all, _ := checkAddrs(i.Node, i.Addrs) // validated by Parse
 	return all
 }
 
-// checkAddrs reads the addresses that a node says it has. Each ends with the node's ID.
+// checkAddrs parses the addresses that a node claims. Each must end with that node's ID.
 func checkAddrs(of peer.ID, texts []string) (peer.AddrInfo, error) {
 	info := peer.AddrInfo{ID: of}
 	if len(texts) == 0 || len(texts) > maxAddrs {
@@ -121,7 +124,7 @@ func checkAddrs(of peer.ID, texts []string) (peer.AddrInfo, error) {
 	return info, nil
 }
 
-// someAddrs returns as many addresses as others take.
+// someAddrs trims a list of addresses to the limits that peers accept.
 func someAddrs(all []string) []string {
 	all = slices.DeleteFunc(slices.Clone(all), func(a string) bool { return len(a) > maxAddr })
 	return all[:min(len(all), maxAddrs)]

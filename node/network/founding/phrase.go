@@ -8,10 +8,10 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 )
 
-// nonce is the random number that each side adds to a phrase.
+// nonce is each side's random contribution to a phrase.
 type nonce [32]byte
 
-// digest hashes texts so that no two lists of texts have the same bytes.
+// digest hashes texts with length prefixes, so that the encoding is unambiguous.
 func digest(texts ...string) [sha256.Size]byte {
 	h := sha256.New()
 	for _, text := range texts {
@@ -23,18 +23,19 @@ func digest(texts ...string) [sha256.Size]byte {
 	return [sha256.Size]byte(h.Sum(nil))
 }
 
-// commit returns what binds a guest to its number and its name before it knows the founder's number.
+// commit returns the commitment that binds a guest to its nonce and name before it sees the
+// founder's nonce.
 func commit(founder, guest peer.ID, party string, n nonce) [sha256.Size]byte {
 	return digest("pyvnode invitation/1 commitment", string(founder), string(guest), party, string(n[:]))
 }
 
-// Phrase is what two people compare on the telephone: four words.
+// Phrase is a short authentication string of four words, which two people compare by phone.
 type Phrase string
 
-// Words returns the words one by one.
+// Words splits the phrase into its words.
 func (p Phrase) Words() []string { return strings.Fields(string(p)) }
 
-// phraseOf returns the phrase of an answer. Both sides must have seen the same keys, names and numbers.
+// phraseOf derives the phrase. It matches only if both sides saw the same keys, names and nonces.
 func phraseOf(i *Invitation, guest peer.ID, party string, guests, founders nonce) Phrase {
 	sum := digest("pyvnode invitation/1 phrase", i.Network, i.From, string(i.Node), string(guest), party, string(guests[:]), string(founders[:]))
 	const count = 4
@@ -45,7 +46,7 @@ func phraseOf(i *Invitation, guest peer.ID, party string, guests, founders nonce
 	return Phrase(strings.Join(chosen, " "))
 }
 
-// words are 256 words that are easy to say, each told from the others by its first four letters.
+// words lists 256 words that are easy to say and differ in their first four letters.
 var words = strings.Fields(`
 acorn actor album amber anchor angel animal ankle apple april arrow artist atlas autumn award bacon badge
 baker balcony bamboo banana barrel basket beaver bedroom bicycle biscuit blanket blossom bottle bridge bronze

@@ -19,38 +19,40 @@ import (
 	"pyvnode/p2p"
 )
 
-// Options say what a [Service] works with.
+// Options configures a [Service].
 type Options struct {
-	Dir   string // the data directory, which has [File]
+	Dir   string // the data directory, which contains [File]
 	Key   ed25519.PrivateKey
 	Host  host.Host
-	Addrs func() []string // where others reach this node
-	// Network is the one that the node is in. Guests get a genesis document only once that is it.
+	Addrs func() []string // returns this node's addresses
+	// Network is the node's current network. Guests receive a genesis document only once the node
+	// runs in it.
 	Network ledger.Hash
-	// Vacant reports whether any other network can take its place. Otherwise only its successor can.
+	// Vacant reports whether any network can replace the current one. Otherwise only its successor
+	// can.
 	Vacant func() bool
 	Log    *slog.Logger
 }
 
-// Service is a node's part in founding a network.
+// Service runs the founding protocol for a node, as founder or guest.
 type Service struct {
 	o       Options
 	ctx     context.Context
 	stop    context.CancelFunc
 	running sync.WaitGroup
-	wake    chan struct{} // when there may be something to ask the founder
-	decided chan struct{} // closed once a network is decided on
+	wake    chan struct{} // signals follow that the state has changed
+	decided chan struct{} // closed once a network is chosen
 
 	mu      sync.Mutex
 	state   *State
-	served  map[p2p.Address]int // streams
+	served  map[p2p.Address]int // open streams by address
 	streams int
 }
 
-// Start reads the state, and takes part from where the node left off.
+// Start loads the state and resumes the protocol.
 func Start(o Options) *Service {
 	state, err := Read(o.Dir)
-	if err != nil { // no reason for a node not to run
+	if err != nil { // must not stop the node from running
 		o.Log.Error("the list of parties invited to a new network cannot be read; continuing without it", "error", err)
 		state = new(State)
 	}
@@ -61,7 +63,7 @@ func Start(o Options) *Service {
 	return s
 }
 
-// Close returns when nothing of the service runs any more.
+// Close stops the service and waits for its goroutines.
 func (s *Service) Close() {
 	s.o.Host.RemoveStreamHandler(ProtocolID)
 	s.mu.Lock()
@@ -70,17 +72,17 @@ func (s *Service) Close() {
 	s.running.Wait()
 }
 
-// State returns how far this node is.
+// State returns a copy of the current state.
 func (s *Service) State() *State {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.state.clone()
 }
 
-// Decided is closed when the node has to start again, in another network.
+// Decided returns a channel that is closed when the node must restart in another network.
 func (s *Service) Decided() <-chan struct{} { return s.decided }
 
-// change changes a copy of the state, and keeps it.
+// change applies do to a copy of the state, and persists the result.
 func (s *Service) change(do func(*State) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -107,21 +109,22 @@ func usage(hint, format string, args ...any) error {
 	return &problem.Problem{Class: problem.ClassUsage, Reason: "founding", Message: fmt.Sprintf(format, args...), Hint: hint}
 }
 
-// errDecided says that it is too late for a change.
+// errDecided means that the network is already chosen, so the plan cannot change.
 var errDecided = usage("load the page again", "this node has its network already")
 
-// Active reports whether this node founds or joins a network that is not decided on yet.
+// Active reports whether this node is in the process of founding or joining a network.
 func (s *Service) Active() bool {
 	state := s.State()
 	return !s.settled(state) && state.Decided == nil && (state.Plan != nil || state.Joining != nil)
 }
 
-// settled reports whether the network that was decided on is the one that the node is in, so that it can be the next one's turn.
+// settled reports whether the node already runs in the chosen network, so that a new plan can
+// begin.
 func (s *Service) settled(state *State) bool {
 	return state.Decided != nil && sha256.Sum256(state.Decided) == s.o.Network
 }
 
-// begin replaces what was planned or joined before.
+// begin replaces any earlier plan or answer.
 func (s *Service) begin(now *State, plan *Plan, joining *Joining) error {
 	if s.settled(now) {
 		*now = State{}
@@ -133,7 +136,8 @@ func (s *Service) begin(now *State, plan *Plan, joining *Joining) error {
 	return nil
 }
 
-// Begin plans a network of this party and others. It succeeds the one that the node is in, unless any other can take its place.
+// Begin plans a network of this party and others. Unless the current network is vacant, the new one
+// succeeds it.
 func (s *Service) Begin(network, party string, others []string) error {
 	p := &Plan{Network: strings.TrimSpace(network), Party: strings.TrimSpace(party)}
 	if !s.o.Vacant() {
@@ -193,7 +197,7 @@ func (g *Guest) ID() string {
 	return hex.EncodeToString(sum[:6])
 }
 
-// changeGuest changes the guest of an ID while the network is not founded.
+// changeGuest applies do to the guest with the given ID. It fails once the network is founded.
 func (s *Service) changeGuest(id string, do func(*Plan, *Guest) error) error {
 	return s.change(func(now *State) error {
 		if now.Plan == nil || now.Decided != nil {
@@ -218,7 +222,7 @@ func (s *Service) Invite(name string) error {
 	})
 }
 
-// Uninvite takes a party out of the plan.
+// Uninvite removes a party from the plan.
 func (s *Service) Uninvite(id string) error {
 	return s.changeGuest(id, func(p *Plan, g *Guest) error {
 		p.Guests = slices.DeleteFunc(p.Guests, func(one *Guest) bool { return one == g })
@@ -226,7 +230,7 @@ func (s *Service) Uninvite(id string) error {
 	})
 }
 
-// Renew takes an answer back, and makes the invitation worthless: the guest gets another one.
+// Renew discards a guest's answer, and replaces its invitation with a new one.
 func (s *Service) Renew(id string) error {
 	return s.changeGuest(id, func(_ *Plan, g *Guest) error {
 		*g = Guest{Name: g.Name, Token: newToken()}
@@ -234,7 +238,7 @@ func (s *Service) Renew(id string) error {
 	})
 }
 
-// Confirm notes that the phrase of an answer was compared, and is the same on both sides.
+// Confirm records that both sides saw the same phrase.
 func (s *Service) Confirm(id string, phrase Phrase) error {
 	return s.changeGuest(id, func(_ *Plan, g *Guest) error {
 		if g.Answer == nil || g.Answer.Phrase != phrase {
@@ -245,7 +249,7 @@ func (s *Service) Confirm(id string, phrase Phrase) error {
 	})
 }
 
-// Invitation returns the invitation of an ID; nil if there is none.
+// Invitation returns the invitation with the given ID, or nil.
 func (s *Service) Invitation(id string) *Invitation {
 	state := s.State()
 	if state.Plan == nil {
@@ -259,13 +263,14 @@ func (s *Service) Invitation(id string) *Invitation {
 	return nil
 }
 
-// ToRead returns an invitation to read and check the records of this node's network.
+// ToRead returns an invitation to join this node's network read-only.
 func (s *Service) ToRead(g *ledger.Genesis) *Invitation {
 	network := g.Network()
 	return &Invitation{Network: g.Name, From: g.Parties[ledger.OriginOf(s.o.Key)], Node: s.o.Host.ID(), Addrs: someAddrs(s.o.Addrs()), Founded: &network}
 }
 
-// Decide has the node be in a network from its next start on. Peers are others of it.
+// Decide commits the node to a network, from its next start on. peers are addresses of that
+// network's nodes.
 func (s *Service) Decide(g *ledger.Genesis, peers ...string) error {
 	return s.change(func(now *State) error {
 		if now.Decided != nil {
@@ -276,7 +281,7 @@ func (s *Service) Decide(g *ledger.Genesis, peers ...string) error {
 	})
 }
 
-// Restored notes that a backup was restored, which takes this node's place at its next start.
+// Restored records that a restored backup replaces this node at its next start.
 func (s *Service) Restored() error {
 	return s.change(func(now *State) error {
 		if now.Decided != nil {
@@ -287,7 +292,7 @@ func (s *Service) Restored() error {
 	})
 }
 
-// Members returns the guests' keys with the names of their parties, and where they are reached, once the plan is ready.
+// Members returns the guests' origins, names and addresses. It fails until the plan is ready.
 func (p *Plan) Members() (parties ledger.Parties, peers []string, err error) {
 	if !p.Ready() {
 		return nil, nil, usage("wait for them, or take them off the list", "not all parties have answered, or some words are not compared yet")
@@ -304,7 +309,7 @@ func (p *Plan) Members() (parties ledger.Parties, peers []string, err error) {
 	return parties, peers, nil
 }
 
-// Abandon forgets what was planned or answered.
+// Abandon discards any plan or answer.
 func (s *Service) Abandon() error {
 	return s.change(func(now *State) error {
 		if now.Decided != nil {

@@ -15,7 +15,7 @@ import (
 	"pyvnode/p2p"
 )
 
-// enter finds a place for a stream; few come from one address.
+// enter reserves a stream slot. One address may use at most half of them.
 func (s *Service) enter(from p2p.Address) (leave func(), ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -36,12 +36,12 @@ func (s *Service) enter(from p2p.Address) (leave func(), ok bool) {
 	}, true
 }
 
-// serve answers one stream.
+// serve handles one stream.
 func (s *Service) serve(stream network.Stream) {
 	leave, ok := s.enter(p2p.AddressOf(stream.Conn()))
 	if !ok {
 		_ = stream.SetWriteDeadline(time.Now().Add(time.Second))
-		_ = send(stream, &answer{Refused: RefusedBusy}) // or it hears nothing
+		_ = send(stream, &answer{Refused: RefusedBusy}) // best effort
 		_ = stream.Close()
 		return
 	}
@@ -63,15 +63,15 @@ func (s *Service) serve(stream network.Stream) {
 	}
 }
 
-// refusedError says why an answer is not taken.
+// refusedError is the founder's rejection of a request.
 type refusedError struct{ why Refusal }
 
 func (e refusedError) Error() string { return string(e.why) }
 
-// exchange hears a guest.
+// exchange runs the founder's side of one exchange.
 func (s *Service) exchange(stream network.Stream) error {
 	from, in := stream.Conn().RemotePeer(), readLines(stream, maxRequest)
-	_ = stream.SetReadDeadline(time.Now().Add(exchangeTime / 4)) // who has no token holds no place for long
+	_ = stream.SetReadDeadline(time.Now().Add(exchangeTime / 4)) // a client without a token must not hold a slot for long
 	first := new(request)
 	if err := in.read(first); err != nil {
 		return errors.Join(refusedError{RefusedMessage}, err)
@@ -102,7 +102,7 @@ func (s *Service) exchange(stream network.Stream) error {
 	return send(stream, new(answer))
 }
 
-// guest returns the guest of a token.
+// guest returns the guest with the given token, or nil.
 func (s *State) guest(token []byte) *Guest {
 	if s.Plan == nil || len(token) != tokenSize {
 		return nil
@@ -115,16 +115,17 @@ func (s *State) guest(token []byte) *Guest {
 	return nil
 }
 
-// knows reports whether there is an invitation with a token, without a change.
+// knows reports whether token belongs to an invitation, without writing the state.
 func (s *Service) knows(token []byte) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.state.guest(token) != nil
 }
 
-// try counts a try before it is known how it ends: a guest who has heard this node's number knows the phrase.
+// try counts an attempt before it completes, because the guest knows the phrase as soon as it has
+// this node's nonce.
 func (s *Service) try(from peer.ID, token []byte) error {
-	if !s.knows(token) { // strangers cost no write
+	if !s.knows(token) { // unknown tokens must not cause a disk write
 		return refusedError{RefusedUnknown}
 	}
 	refused := Refusal("")
@@ -151,7 +152,7 @@ func (s *Service) try(from peer.ID, token []byte) error {
 	return err
 }
 
-// take keeps an answer.
+// take verifies a guest's commitment and stores its answer.
 func (s *Service) take(from peer.ID, first, second *request, own nonce) error {
 	if len(second.Nonce) != len(own) {
 		return refusedError{RefusedMessage}
@@ -182,7 +183,7 @@ func (s *Service) take(from peer.ID, first, second *request, own nonce) error {
 	})
 }
 
-// progress tells a guest how far this node is.
+// progress answers a guest's poll, with the genesis document once the network is founded.
 func (s *Service) progress(from peer.ID, token []byte) (*answer, error) {
 	s.mu.Lock()
 	g := s.state.guest(token)

@@ -15,8 +15,8 @@ import (
 	"pyvnode/ledger/durable"
 )
 
-// File is the file of a data directory that remembers how far a network is that is being founded. Whoever reads it can
-// answer the invitations that are open.
+// File is the file in a data directory that holds the founding state. It contains the tokens, so
+// anyone who reads it can answer open invitations.
 const File = "founding.json"
 
 const (
@@ -24,47 +24,47 @@ const (
 	tokenSize = 16
 )
 
-// State is how far this node is with a network that it founds or joins.
+// State is this node's progress in founding or joining a network.
 type State struct {
-	Plan    *Plan    `json:"plan,omitempty"`    // of a network that this node founds
-	Joining *Joining `json:"joining,omitempty"` // that it was invited to
-	// MadeUp is the network that the node founded by itself when it first ran, so that it was of use at once.
+	Plan    *Plan    `json:"plan,omitempty"`    // set for the founder
+	Joining *Joining `json:"joining,omitempty"` // set for a guest
+	// MadeUp is the provisional network that the node created at its first run.
 	MadeUp *ledger.Hash `json:"made_up,omitempty"`
-	// Restored says that a backup was restored beside the node, and takes its place when it starts next.
+	// Restored means that a staged backup replaces the node at its next start.
 	Restored bool `json:"restored,omitempty"`
-	// Decided is the genesis document of the network that the node is to be in from its next start on. Peers are other
-	// nodes of it.
+	// Decided is the genesis document of the network that the node joins at its next start. Peers
+	// are addresses of that network's nodes.
 	Decided []byte   `json:"decided,omitempty"`
 	Peers   []string `json:"peers,omitempty"`
 }
 
 // Plan is a network that this node will found.
 type Plan struct {
-	Network string   `json:"network"` // its name
-	Party   string   `json:"party"`   // this one's name
+	Network string   `json:"network"` // the network's name
+	Party   string   `json:"party"`   // the founder's party name
 	Guests  []*Guest `json:"guests"`
-	// Succeeds is the network that this one goes on with; nil if it goes on with none.
+	// Succeeds is the predecessor network, or nil.
 	Succeeds *ledger.Hash `json:"succeeds,omitempty"`
 }
 
-// Guest is a party that is invited.
+// Guest is an invited party.
 type Guest struct {
-	Name  string `json:"name"` // as it was invited
+	Name  string `json:"name"` // as written in the invitation
 	Token []byte `json:"token"`
 	Tries int    `json:"tries,omitempty"`
-	// Others is whether another node has tried to answer the same invitation.
+	// Others is set if a second node tried to answer the same invitation.
 	Others bool    `json:"others,omitempty"`
 	Answer *Answer `json:"answer,omitempty"`
 }
 
-// Answer is what a guest has answered.
+// Answer is a guest's answer to its invitation.
 type Answer struct {
 	Node   peer.ID   `json:"node"`
-	Party  string    `json:"party"` // its own name for itself
+	Party  string    `json:"party"` // the name that the guest chose
 	Addrs  []string  `json:"addrs"`
 	Phrase Phrase    `json:"phrase"`
 	At     time.Time `json:"at"`
-	Same   bool      `json:"same,omitempty"` // somebody has compared the phrase
+	Same   bool      `json:"same,omitempty"` // the phrases were compared and match
 	Joined bool      `json:"joined,omitempty"`
 }
 
@@ -74,15 +74,15 @@ type Joining struct {
 	Party      string      `json:"party"`
 	Phrase     Phrase      `json:"phrase"`
 	Same       bool        `json:"same,omitempty"`
-	Withdrawn  bool        `json:"withdrawn,omitempty"` // the founder does not know the invitation any more
+	Withdrawn  bool        `json:"withdrawn,omitempty"` // the founder has revoked the invitation
 }
 
-// Ready reports whether all guests have answered, and their phrases were compared.
+// Ready reports whether all guests have answered and their phrases match.
 func (p *Plan) Ready() bool {
 	return len(p.Guests) > 0 && !slices.ContainsFunc(p.Guests, func(g *Guest) bool { return g.Answer == nil || !g.Answer.Same })
 }
 
-// Named returns the names of all parties but one guest.
+// named returns the names of all parties except without.
 func (p *Plan) named(without *Guest) []string {
 	all := []string{p.Party}
 	for _, g := range p.Guests {
@@ -98,7 +98,7 @@ func (p *Plan) named(without *Guest) []string {
 	return all
 }
 
-// Read returns the state of a data directory; an empty one if it has none.
+// Read returns the state in a data directory, or an empty state if the file is missing.
 func Read(dir string) (*State, error) {
 	s := new(State)
 	raw, err := durable.ReadFile(filepath.Join(dir, File), maxFile)
@@ -114,7 +114,7 @@ func Read(dir string) (*State, error) {
 	return s, nil
 }
 
-// Write keeps the state in a data directory.
+// Write stores the state in a data directory.
 func (s *State) Write(dir string) error {
 	raw, err := json.MarshalIndent(s, "", " ")
 	if err != nil {
@@ -123,20 +123,20 @@ func (s *State) Write(dir string) error {
 	return durable.WriteFile(filepath.Join(dir, File), append(raw, '\n'), 0o600)
 }
 
-// clone returns a copy that shares nothing.
+// clone returns a deep copy.
 func (s *State) clone() *State {
 	raw, err := json.Marshal(s)
 	c := new(State)
 	if err == nil {
 		err = json.Unmarshal(raw, c)
 	}
-	if err != nil { // it was read and written the same way
+	if err != nil { // unreachable: the state always round-trips through JSON
 		panic(err)
 	}
 	return c
 }
 
-// Genesis returns the document of the network that was decided on; nil if none was.
+// Genesis returns the chosen network's genesis document, or nil.
 func (s *State) Genesis() (*ledger.Genesis, error) {
 	if s.Decided == nil {
 		return nil, nil

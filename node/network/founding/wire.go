@@ -11,11 +11,12 @@ import (
 	"pyvnode/p2p"
 )
 
-// ProtocolID is the protocol by which invitations are answered. Both sides send JSON objects, one a line.
+// ProtocolID is the invitation protocol. Both sides send one JSON object per line.
 const ProtocolID = p2p.InviteProtocolID
 
-// request is what a guest sends: first its token with a commitment, or with nothing else to ask how far the founder is.
-// After the founder's number it opens the commitment, with its name and its addresses.
+// request is a guest's message. The first has the token and a commitment, or only the token to poll
+// for the genesis document. After the founder's nonce, the second opens the commitment and gives
+// the guest's name and addresses.
 type request struct {
 	Token  []byte   `json:"token,omitempty"`
 	Commit []byte   `json:"commit,omitempty"`
@@ -24,29 +25,30 @@ type request struct {
 	Addrs  []string `json:"addrs,omitempty"`
 }
 
-// answer is what the founder's node sends.
+// answer is a founder's message.
 type answer struct {
 	Refused Refusal `json:"refused,omitempty"`
 	Nonce   []byte  `json:"nonce,omitempty"`
-	// Genesis is the document of the network once it is founded, and Peers are where the other parties are reached.
+	// Genesis and Peers are the genesis document and the other parties' addresses, once the network
+	// is founded.
 	Genesis []byte   `json:"genesis,omitempty"`
 	Peers   []string `json:"peers,omitempty"`
 }
 
-// Refusal is why an answer to an invitation is not taken.
+// Refusal is the reason why the founder rejects a request.
 type Refusal string
 
-// The reasons for refusals.
+// The values of Refusal.
 const (
-	RefusedUnknown  Refusal = "unknown"  // no such invitation, or not any more
-	RefusedAnswered Refusal = "answered" // by another node
-	RefusedTries    Refusal = "tries"    // too often
-	RefusedName     Refusal = "name"     // another party has it, or it is none
+	RefusedUnknown  Refusal = "unknown"  // unknown or revoked invitation
+	RefusedAnswered Refusal = "answered" // already answered by another node
+	RefusedTries    Refusal = "tries"    // too many attempts
+	RefusedName     Refusal = "name"     // the name is taken or invalid
 	RefusedBusy     Refusal = "busy"
-	RefusedMessage  Refusal = "message" // not understood
+	RefusedMessage  Refusal = "message" // malformed message
 )
 
-// lines reads messages, each of at most so many bytes.
+// lines reads newline-delimited messages of a limited size.
 type lines struct {
 	r    *bufio.Reader
 	most int
