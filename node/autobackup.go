@@ -73,7 +73,7 @@ func (b *backups) state() *health.Backups {
 // backupAge exports the age of the last backup to Prometheus.
 type backupAge struct{ data string }
 
-var descBackupAge = prometheus.NewDesc("pyvnode_backup_age_seconds", "Time since the last good backup was begun. Left out if there was none.", nil, nil)
+var descBackupAge = prometheus.NewDesc("pyvnode_backup_age_seconds", "Time since the start of the last successful backup. Absent if there was none.", nil, nil)
 
 // Describe implements [prometheus.Collector].
 func (backupAge) Describe(to chan<- *prometheus.Desc) { to <- descBackupAge }

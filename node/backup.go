@@ -120,7 +120,7 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Manife
 		Unlock: o.Unlock, Open: names(every.openParts()), Secrets: names(every.secretParts()), Ledger: o.store(store.Options{}), Progress: o.Progress,
 		Finish: func(dir string, m *backup.Manifest) error {
 			if key, err := ReadIdentity(dir); err == nil && m.Origin != nil && ledger.OriginOf(key) != *m.Origin {
-				return &IdentityError{Path: from, Detail: fmt.Sprintf("it is that of %v, and the backup is of %v", ledger.OriginOf(key), m.Origin)}
+				return &IdentityError{Path: from, Detail: fmt.Sprintf("it belongs to %v, but the backup is of %v", ledger.OriginOf(key), m.Origin)}
 			} else if err != nil && !errors.Is(err, ErrNoIdentity) {
 				return err
 			}

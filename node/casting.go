@@ -39,7 +39,7 @@ func (r *Running) serveCards(registry *prometheus.Registry) {
 // countStatements registers a counter of card statements, and returns the function that updates it.
 func countStatements(registry *prometheus.Registry) func(refused casting.RefusalReason, stored bool) {
 	statements := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "pyvnode_cast_statements_total", Help: "Statements of cards that were sent to this node, by outcome: stored, held already, or the reason of the refusal.",
+		Name: "pyvnode_cast_statements_total", Help: "Card statements sent to this node, by outcome: stored, held (a duplicate), or the reason for rejection.",
 	}, []string{"outcome"})
 	registry.MustRegister(statements)
 	for _, outcome := range []string{"stored", "held"} {

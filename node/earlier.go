@@ -47,11 +47,11 @@ func (r *Running) openEarlier(ctx context.Context) {
 	for before := r.node.Genesis().Predecessor; before != nil; {
 		e, err := openPredecessor(ctx, r.o.Data, before, *r.node.own)
 		if err != nil {
-			r.log.Info("the ledger of the network before this one is not here; other parties are asked for it", "network", before.Network.Short(), "reason", err)
+			r.log.Info("the previous network's ledger is missing; requesting it from other parties", "network", before.Network.Short(), "reason", err)
 			o.Missing, o.Take = &before.Network, func(ctx context.Context, in io.Reader) error {
 				err := r.takeEarlier(ctx, in, before)
 				if err == nil {
-					r.log.Info("the ledger of the network before this one is here now", "network", before.Network.Short())
+					r.log.Info("received the previous network's ledger", "network", before.Network.Short())
 					r.restart()
 				}
 				return err
@@ -132,7 +132,7 @@ func (r *Running) takeEarlier(ctx context.Context, in io.Reader, before *ledger.
 		return err
 	}
 	if g.Network() != before.Network {
-		return errors.New("it sends the ledger of another network")
+		return errors.New("the peer sent another network's ledger")
 	}
 	if err := store.CreateDir(ctx, fresh, g); err != nil {
 		return err
@@ -192,7 +192,7 @@ func (r *Running) checkFetched(ctx context.Context, data string, before *ledger.
 		return err
 	}
 	if digest != before.Digest {
-		return fmt.Errorf("it has another digest, %s", digest.Short())
+		return fmt.Errorf("the peer's ledger has the wrong digest, %s", digest.Short())
 	}
 	return nil
 }

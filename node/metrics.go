@@ -40,13 +40,13 @@ type ledgerCollector struct {
 }
 
 var (
-	descRecords = prometheus.NewDesc("pyvnode_ledger_records", "Records that are held, by kind.", []string{"kind"}, nil)
-	descEntries = prometheus.NewDesc("pyvnode_ledger_entries", "Entries that are held and not disputed.", nil, nil)
-	descLogs    = prometheus.NewDesc("pyvnode_ledger_logs", "Logs that are held.", nil, nil)
-	descFrozen  = prometheus.NewDesc("pyvnode_ledger_frozen_logs", "Logs that are frozen, because evidence against their origin is held.", nil, nil)
+	descRecords = prometheus.NewDesc("pyvnode_ledger_records", "Stored records, by kind.", []string{"kind"}, nil)
+	descEntries = prometheus.NewDesc("pyvnode_ledger_entries", "Stored entries that are not disputed.", nil, nil)
+	descLogs    = prometheus.NewDesc("pyvnode_ledger_logs", "Stored logs.", nil, nil)
+	descFrozen  = prometheus.NewDesc("pyvnode_ledger_frozen_logs", "Logs frozen by evidence against their origin.", nil, nil)
 	descStopped = prometheus.NewDesc("pyvnode_ledger_stopped", "1 when the ledger stopped writing, because the disk is full or damaged: status says why. Otherwise 0.", nil, nil)
-	descFree    = prometheus.NewDesc("pyvnode_ledger_free_bytes", "Room on the ledger's disk. With less than the setting min_free_mib nothing more is stored.", nil, nil)
-	descAge     = prometheus.NewDesc("pyvnode_ledger_digest_age_seconds", "Time since the digest was first seen as it is, at the precision of scrapes.", nil, nil)
+	descFree    = prometheus.NewDesc("pyvnode_ledger_free_bytes", "Free space on the ledger's disk. Below the setting min_free_mib, nothing more is stored.", nil, nil)
+	descAge     = prometheus.NewDesc("pyvnode_ledger_digest_age_seconds", "Time since the digest last changed, at the precision of scrapes.", nil, nil)
 )
 
 // Describe implements [prometheus.Collector].
@@ -101,11 +101,11 @@ var networkMetrics = []struct {
 	desc  *prometheus.Desc
 	value func(*p2p.Overview) float64
 }{
-	{networkDesc("peers", "Nodes that are connected."), func(s *p2p.Overview) float64 { return float64(s.Peers) }},
-	{networkDesc("agreeing_peers", "Those of them that hold the same."), func(s *p2p.Overview) float64 { return float64(s.Agreeing) }},
-	{networkDesc("parked_entries", "Entries that wait for others which they name."), func(s *p2p.Overview) float64 { return float64(s.Parked) }},
+	{networkDesc("peers", "Connected peers."), func(s *p2p.Overview) float64 { return float64(s.Peers) }},
+	{networkDesc("agreeing_peers", "Connected peers with the same digest."), func(s *p2p.Overview) float64 { return float64(s.Agreeing) }},
+	{networkDesc("parked_entries", "Entries waiting for other entries that they cite."), func(s *p2p.Overview) float64 { return float64(s.Parked) }},
 	{networkDesc("unverified_entries", "Entries whose signatures are still to be checked."), func(s *p2p.Overview) float64 { return float64(s.Unverified) }},
-	{networkDesc("may_sign", "1 while the node takes records, otherwise 0: status says why."), func(s *p2p.Overview) float64 {
+	{networkDesc("may_sign", "1 while the node accepts records, otherwise 0: status says why."), func(s *p2p.Overview) float64 {
 		if s.Signing == p2p.SigningReady {
 			return 1
 		}
@@ -114,7 +114,7 @@ var networkMetrics = []struct {
 }
 
 var descReceived = prometheus.NewDesc("pyvnode_network_received_entries_total",
-	"Entries that came from other nodes, by the way they came and whether they were held already.", []string{"way", "held"}, nil)
+	"Entries received from peers, by channel and by whether they were already stored.", []string{"way", "held"}, nil)
 
 func networkDesc(name, help string) *prometheus.Desc {
 	return prometheus.NewDesc("pyvnode_network_"+name, help, nil, nil)
@@ -147,7 +147,7 @@ var descParty = prometheus.NewDesc("pyvnode_network_party_connection",
 	"1 for each other party, by how it is connected (direct, relayed or none) and through which peer ID.", []string{"origin", "connection", "via"}, nil)
 
 var descWarnings = prometheus.NewDesc("pyvnode_warnings",
-	"What is wrong now, as doctor lists it, by reason; grave is yes when something does not work until it is mended.", []string{"reason", "grave"}, nil)
+	"Current warnings, as doctor lists them, by reason; grave is yes if something does not work until it is fixed.", []string{"reason", "grave"}, nil)
 
 // Describe implements [prometheus.Collector].
 func (c warningsCollector) Describe(to chan<- *prometheus.Desc) {
@@ -190,13 +190,13 @@ var diskMetrics = []struct {
 	value func(*store.DiskStats) float64
 }{
 	{diskDesc("disk_bytes", "Size of the database on disk."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.Size) }},
-	{diskDesc("wal_bytes", "Size of its write log, which is part of that."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.WALSize) }},
-	{diskDesc("compactions_total", "Merges of tables that are done."), prometheus.CounterValue, func(s *store.DiskStats) float64 { return float64(s.Compactions) }},
-	{diskDesc("compaction_debt_bytes", "What merges still have to rewrite, estimated."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.CompactionDebt) }},
-	{diskDesc("read_amplification", "In how many places the reading of a key may have to look."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.ReadAmplification) }},
-	{diskDesc("cache_bytes", "Size of the blocks in memory."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.CacheSize) }},
-	{diskDesc("cache_hits_total", "Blocks that were found in memory."), prometheus.CounterValue, func(s *store.DiskStats) float64 { return float64(s.CacheHits) }},
-	{diskDesc("cache_misses_total", "Blocks that had to be read from files."), prometheus.CounterValue, func(s *store.DiskStats) float64 { return float64(s.CacheMisses) }},
+	{diskDesc("wal_bytes", "Size of the write-ahead log, included in the size on disk."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.WALSize) }},
+	{diskDesc("compactions_total", "Completed compactions."), prometheus.CounterValue, func(s *store.DiskStats) float64 { return float64(s.Compactions) }},
+	{diskDesc("compaction_debt_bytes", "Estimated bytes that compactions still have to rewrite."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.CompactionDebt) }},
+	{diskDesc("read_amplification", "Number of places that a key lookup may have to search."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.ReadAmplification) }},
+	{diskDesc("cache_bytes", "Size of the block cache."), prometheus.GaugeValue, func(s *store.DiskStats) float64 { return float64(s.CacheSize) }},
+	{diskDesc("cache_hits_total", "Block cache hits."), prometheus.CounterValue, func(s *store.DiskStats) float64 { return float64(s.CacheHits) }},
+	{diskDesc("cache_misses_total", "Block cache misses."), prometheus.CounterValue, func(s *store.DiskStats) float64 { return float64(s.CacheMisses) }},
 }
 
 func diskDesc(name, help string) *prometheus.Desc {
@@ -225,7 +225,7 @@ func (c diskCollector) Collect(to chan<- prometheus.Metric) {
 // them.
 func countCommits(registry *prometheus.Registry) func(store.Commit) {
 	entries := prometheus.NewHistogram(prometheus.HistogramOpts{
-		Name: "pyvnode_store_batch_entries", Help: "New entries of a batch, which one sync makes durable.",
+		Name: "pyvnode_store_batch_entries", Help: "New entries per committed batch.",
 		Buckets: prometheus.ExponentialBuckets(1, 4, 7), // up to 4,096, a full batch
 	})
 	seconds := prometheus.NewHistogram(prometheus.HistogramOpts{
@@ -243,7 +243,7 @@ func countCommits(registry *prometheus.Registry) func(store.Commit) {
 // it.
 func countRequests(registry *prometheus.Registry) func(route string, status int) {
 	requests := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "pyvnode_api_requests_total", Help: "Requests of the local API that are done, by route and status.",
+		Name: "pyvnode_api_requests_total", Help: "Completed local API requests, by route and status.",
 	}, []string{"route", "status"})
 	registry.MustRegister(requests)
 	return func(route string, status int) { requests.WithLabelValues(route, strconv.Itoa(status)).Inc() }

@@ -276,7 +276,7 @@ func FindOriginProof(ctx context.Context, g *ledger.Genesis, own ledger.Origin, 
 		case proof := <-found:
 			return proof, nil
 		case <-ctx.Done():
-			return ledger.OriginProof{}, fmt.Errorf("searching the proof of work for a new log: %w", context.Cause(ctx))
+			return ledger.OriginProof{}, fmt.Errorf("computing the proof of work for a new log: %w", context.Cause(ctx))
 		case <-tick.C:
 			if progress != nil {
 				progress(next.Load()*claim, expected)

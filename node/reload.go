@@ -25,7 +25,7 @@ func (r *Running) Reload(old, c *settings.Config) error {
 	for _, s := range r.pages.all() {
 		s.RenewCertificate()
 	}
-	r.log.Info("settings were read anew")
+	r.log.Info("settings were reloaded")
 	waiting := slices.DeleteFunc(c.ChangedSince(old), func(name string) bool { return slices.Contains(reloaded, name) })
 	if len(waiting) > 0 {
 		r.log.Warn("some changed settings take effect only at the next start", "settings", strings.Join(waiting, ", "))

@@ -116,7 +116,7 @@ type Running struct {
 // stop on a full disk.
 func (r *Running) note(what string, ended error) {
 	if err := r.journal.Note(context.Background(), journal.Entry{Way: journal.Itself, Who: "node", What: what}, ended); err != nil {
-		r.log.Warn("not noted in the journal", "what", what, "error", err)
+		r.log.Warn("not recorded in the journal", "what", what, "error", err)
 	}
 }
 
@@ -171,13 +171,13 @@ func (r *Running) start(ctx context.Context) error {
 		return err
 	}
 	if err := durable.RemoveUnfinished(data, RememberedFile, CosignedFile, settings.StartedFile); err != nil {
-		r.log.Warn("what a process that was killed left cannot be removed", "error", err)
+		r.log.Warn("cannot remove the temporary files of a killed process", "error", err)
 	}
 	if r.node.Recovery.Unclean {
-		r.log.Warn("the last run did not end in order; the newest entries were checked and are sound", "checked", r.node.Recovery.Checked)
+		r.log.Warn("the last run did not shut down cleanly; the newest entries were checked and are sound", "checked", r.node.Recovery.Checked)
 	}
 	for _, what := range r.node.Recovery.Mended {
-		r.log.Warn("mended after a crash", "what", what)
+		r.log.Warn("repaired after a crash", "what", what)
 	}
 
 	own := r.node.own.PeerID()

@@ -86,7 +86,7 @@ func (r *Running) Status() health.Status {
 	s.Web, s.Public, s.CastPage = r.pages.addresses()
 	s.Named = health.PartiesOf(r.node.store, r.live, *r.node.own, &s.Overview, s.Vouched, r.peers())
 	if s.Kinds, s.KindsAll, err = r.node.Kinds(context.Background(), kindsShown); err != nil {
-		r.log.Warn("what is here of each kind cannot be read", "error", err)
+		r.log.Warn("cannot count the records of each kind", "error", err)
 	}
 	if run, ok := r.audits.Run(); ok {
 		s.Audit = &run

@@ -34,13 +34,13 @@ func (r *Running) vouch() {
 	r.serving.Go(func() {
 		// If this fails, the node keeps serving.
 		if err := r.live.Run(ctx, livecount.Options{WitnessAfter: r.witnessAfter(), Vouch: r.witness, Logger: log}); err != nil {
-			log.Error("who vouches for what is not up to date any more", "error", err)
+			log.Error("confirmation tracking has stopped", "error", err)
 		}
 	})
 	r.serving.Go(func() {
 		err := r.elections.Run(ctx, livetally.Options{ViewAfter: r.o.ViewAfter, WitnessAfter: r.witnessAfter(), Write: r.write, MaySign: r.mayWrite, Logger: log})
 		if err != nil {
-			log.Error("elections are not up to date any more", "error", err)
+			log.Error("election tracking has stopped", "error", err)
 		}
 	})
 	r.serving.Go(func() { r.beTrustee(ctx) })
@@ -77,10 +77,10 @@ type vouchingCollector struct {
 var (
 	descBacked     = prometheus.NewDesc("pyvnode_ledger_backed_entries", "Undisputed entries that are backed, except witness entries.", nil, nil)
 	descConfirmed  = prometheus.NewDesc("pyvnode_ledger_confirmed_entries", "Undisputed entries that are confirmed, except witness entries.", nil, nil)
-	descSilent     = prometheus.NewDesc("pyvnode_ledger_silent_cosigners", "Cosigners that have had something to vouch for, for a while.", nil, nil)
-	descAlarms     = prometheus.NewDesc("pyvnode_ledger_alarms", "Logs of which two branches are backed: more cosigners lied than the network withstands.", nil, nil)
+	descSilent     = prometheus.NewDesc("pyvnode_ledger_silent_cosigners", "Cosigners that are overdue in vouching for entries.", nil, nil)
+	descAlarms     = prometheus.NewDesc("pyvnode_ledger_alarms", "Forked logs with both branches backed: more cosigners are Byzantine than the network tolerates.", nil, nil)
 	descConfirmAge = prometheus.NewDesc("pyvnode_ledger_confirmed_age_seconds",
-		"Time since more of the log of a named origin was last found to be confirmed; since the node was started if nothing more was, perhaps longer.", []string{"origin"}, nil)
+		"Time since the confirmed part of a named origin's log last grew, or since the node started if it has not.", []string{"origin"}, nil)
 )
 
 // Describe implements [prometheus.Collector].

@@ -48,7 +48,7 @@ func LastBackup(data string) (*BackedUp, error) {
 	}
 	b := new(BackedUp)
 	if err := json.Unmarshal(raw, b); err != nil {
-		return nil, &durable.DamageError{Path: file, Detail: "it does not say when there was a backup"}
+		return nil, &durable.DamageError{Path: file, Detail: "it is not a valid backup record"}
 	}
 	return b, nil
 }

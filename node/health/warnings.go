@@ -322,14 +322,14 @@ func (w *warnings) ofAudit(audits *Audits) {
 	last, err := audits.Last()
 	switch {
 	case err != nil:
-		w.warn("old-audit", "check everything anew", "the result of the last audit cannot be read: %v", err).try(problem.Audit)
+		w.warn("old-audit", "run an audit", "the result of the last audit cannot be read: %v", err).try(problem.Audit)
 	case last != nil && !last.Report.Clean():
 		w.grave("audit-findings", "keep a copy as it is; import the entries from another node or an export into a new data directory",
 			"the audit of %s found damage: %s", last.Time.UTC().Format(onDay), problem.Plural(last.Report.FindingsAll, "finding", "findings"))
 	case last != nil && w.now.Sub(last.Time) > auditAge:
-		w.warn("old-audit", "check everything anew", "the last audit was %d days ago", int(w.now.Sub(last.Time).Hours()/24)).try(problem.Audit)
+		w.warn("old-audit", "run an audit", "the last audit was %d days ago", int(w.now.Sub(last.Time).Hours()/24)).try(problem.Audit)
 	case last == nil && w.now.Sub(audits.founded) > auditAge:
-		w.warn("old-audit", "check everything", "nothing was ever audited here").try(problem.Audit)
+		w.warn("old-audit", "run an audit", "nothing was ever audited here").try(problem.Audit)
 	}
 }
 

@@ -103,7 +103,7 @@ func (s *Service) serve(stream network.Stream) {
 		err = s.send(patient{stream})
 	}
 	if err != nil {
-		s.o.Log.Debug("an earlier ledger was not taken", "peer", stream.Conn().RemotePeer(), "error", err)
+		s.o.Log.Debug("sending an earlier ledger failed", "peer", stream.Conn().RemotePeer(), "error", err)
 		_ = stream.Reset()
 	}
 }
@@ -156,7 +156,7 @@ func (s *Service) fetch() {
 				return
 			}
 			if s.ctx.Err() == nil {
-				s.o.Log.Info("another party does not give the ledger of the earlier network", "peer", party, "error", err)
+				s.o.Log.Info("fetching the earlier network's ledger failed", "peer", party, "error", err)
 			}
 		}
 	}
@@ -175,7 +175,7 @@ func (s *Service) ask(party peer.ID) error {
 	}
 	var first [1]byte
 	if _, err := io.ReadFull(in, first[:]); err != nil {
-		return errors.New("it has none")
+		return errors.New("the peer does not have it")
 	}
 	return s.o.Take(s.ctx, io.MultiReader(bytes.NewReader(first[:]), in))
 }

@@ -85,7 +85,7 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 			return err
 		}
 		if len(a.Nonce) != len(own) {
-			return errors.New("the node does not answer as it should")
+			return errors.New("invalid nonce in the founder's answer")
 		}
 		phrase = phraseOf(i, self, party, own, nonce(a.Nonce))
 		if err := send(stream, &request{Nonce: own[:], Party: party, Addrs: someAddrs(s.o.Addrs())}); err != nil {
@@ -236,7 +236,7 @@ func (s *Service) JoinFounded(ctx context.Context, i *Invitation) error {
 	}
 	g, err := ledger.ParseGenesis(raw)
 	if err == nil && g.Network() != *i.Founded {
-		err = errors.New("it sends the document of another network")
+		err = errors.New("the genesis document is of another network")
 	}
 	if err != nil {
 		return badInvitation("the inviting node sends a different network from the one in the invitation", "ask for a new invitation")

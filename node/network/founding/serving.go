@@ -58,7 +58,7 @@ func (s *Service) serve(stream network.Stream) {
 		err = send(stream, &answer{Refused: refused.why})
 	}
 	if err != nil || stream.Close() != nil {
-		s.o.Log.Debug("an answer to an invitation broke off", "peer", stream.Conn().RemotePeer(), "error", err)
+		s.o.Log.Debug("an invitation exchange failed", "peer", stream.Conn().RemotePeer(), "error", err)
 		_ = stream.Reset()
 	}
 }

@@ -63,7 +63,7 @@ func (l *lines) read(into any) error {
 	for {
 		part, err := l.r.ReadSlice('\n')
 		if raw = append(raw, part...); len(raw) > l.most {
-			return fmt.Errorf("a message of more than %d bytes", l.most)
+			return fmt.Errorf("message longer than %d bytes", l.most)
 		}
 		if errors.Is(err, bufio.ErrBufferFull) {
 			continue
@@ -72,7 +72,7 @@ func (l *lines) read(into any) error {
 			return err
 		}
 		if err := json.Unmarshal(raw, into); err != nil {
-			return fmt.Errorf("a message: %s", record.ExplainJSON(raw, err))
+			return fmt.Errorf("invalid message: %s", record.ExplainJSON(raw, err))
 		}
 		return nil
 	}
