@@ -49,7 +49,7 @@ func (r *Running) openEarlier(ctx context.Context) {
 		if err != nil {
 			r.log.Info("the previous network's ledger is missing; requesting it from other parties", "network", before.Network.Short(), "reason", err)
 			o.Missing, o.Take = &before.Network, func(ctx context.Context, in io.Reader) error {
-				err := r.takeEarlier(ctx, in, before)
+				err := r.importEarlier(ctx, in, before)
 				if err == nil {
 					r.log.Info("received the previous network's ledger", "network", before.Network.Short())
 					r.restart()
@@ -117,7 +117,7 @@ func (n endedNode) Standings(ctx context.Context, places []records.Place) ([]rec
 
 // importEarlier imports an entry file from a peer, and keeps the ledger if it matches the digest
 // that the successor names.
-func (r *Running) takeEarlier(ctx context.Context, in io.Reader, before *ledger.Predecessor) (err error) {
+func (r *Running) importEarlier(ctx context.Context, in io.Reader, before *ledger.Predecessor) (err error) {
 	fresh := EarlierData(r.o.Data, before.Network) + ".new"
 	if err := errors.Join(os.RemoveAll(fresh), durable.MkdirAll(fresh)); err != nil {
 		return err

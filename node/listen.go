@@ -30,7 +30,7 @@ func (e *ListenError) Unwrap() error { return e.Err }
 
 // wrapListenError wraps a listen failure in a [*ListenError] for setting. It returns other errors
 // unchanged.
-func listening(setting string, err error) error {
+func wrapListenError(setting string, err error) error {
 	var op *net.OpError
 	if errors.As(err, &op) && op.Op == "listen" || addressInUse(err) {
 		return &ListenError{setting, err}
@@ -40,14 +40,14 @@ func listening(setting string, err error) error {
 
 // listenWithFallback calls listen. If the address is a default and is in use, it calls move to pick
 // a free port and tries again.
-func (r *Running) givingWay(setting string, listen func() error, move func()) error {
-	err := listening(setting, listen())
-	if !slices.Contains(r.o.GiveWay, setting) || !addressInUse(err) {
+func (r *Running) listenWithFallback(setting string, listen func() error, move func()) error {
+	err := wrapListenError(setting, listen())
+	if !slices.Contains(r.o.FallbackPorts, setting) || !addressInUse(err) {
 		return err
 	}
 	r.log.Warn("another program listens on the default port; this node takes any free one", "setting", setting, "error", err)
 	move()
-	return listening(setting, listen())
+	return wrapListenError(setting, listen())
 }
 
 func addressInUse(err error) bool {

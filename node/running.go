@@ -186,7 +186,7 @@ func (r *Running) start(ctx context.Context) error {
 		registry.MustRegister(&ledgerCollector{store: r.node.store, changed: time.Now()}, diskCollector{r.node.store}, backupAge{data})
 		o.Metrics = registry
 	}
-	err = r.givingWay(settings.Listen, func() error { return checkFree(ctx, o.Listen, r.log) }, func() { o.Listen = anyPorts(o.Listen) })
+	err = r.listenWithFallback(settings.Listen, func() error { return checkFree(ctx, o.Listen, r.log) }, func() { o.Listen = anyPorts(o.Listen) })
 	if err != nil {
 		return err
 	}
@@ -195,7 +195,7 @@ func (r *Running) start(ctx context.Context) error {
 	}
 	r.listened = o.Listen
 	if r.net, err = r.o.join(ctx, o); err != nil {
-		return listening(settings.Listen, fmt.Errorf("join the network: %w", err))
+		return wrapListenError(settings.Listen, fmt.Errorf("join the network: %w", err))
 	}
 	r.node.submitTo(r.submit)
 	r.vouch()

@@ -285,7 +285,7 @@ func TestGivingWay(t *testing.T) {
 	all := []string{settings.Listen, settings.LegacyListen, settings.WebListen}
 	dir := founded(t)
 	o := func(giveWay []string) RunOptions {
-		return RunOptions{Options: Options{Data: dir}, GiveWay: giveWay, Network: p2p.Options{Listen: []string{p2pAt}},
+		return RunOptions{Options: Options{Data: dir}, FallbackPorts: giveWay, Network: p2p.Options{Listen: []string{p2pAt}},
 			Legacy: &legacy.Options{Address: at, Dir: filepath.Join(dir, "legacy")}, Web: &web.Options{Listen: at},
 			join: func(_ context.Context, o p2p.Options) (network, error) { return newStub(o) }}
 	}

@@ -55,7 +55,7 @@ type RunOptions struct {
 	AuditEvery  time.Duration // interval of scheduled audits; 0 disables them
 	// FallbackPorts lists the listen settings left at their defaults. If the port is taken, a free
 	// one is used.
-	GiveWay []string
+	FallbackPorts []string
 	// Progress is called while the proof of work for a new log is computed.
 	Progress func(done uint64, expected float64)
 
@@ -94,7 +94,7 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 	}
 	for _, name := range []string{settings.Listen, settings.LegacyListen, settings.WebListen, settings.WebPublicListen, settings.WebCastListen} {
 		if !c.Explicit(name) {
-			o.GiveWay = append(o.GiveWay, name)
+			o.FallbackPorts = append(o.FallbackPorts, name)
 		}
 	}
 	var err error

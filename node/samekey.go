@@ -26,14 +26,14 @@ func (e *SameKeyError) Explain() *problem.Problem {
 }
 
 // ownProbeTimeout limits the probe of this node's own addresses.
-const ownPatience = 3 * time.Second
+const ownProbeTimeout = 3 * time.Second
 
 // checkAlone returns an error if another node is running with the same key, because two signers
 // would fork the log. It dials this node's own addresses from the peer lists before listening, so
 // any node that authenticates with the key is a duplicate. If this node is not in the lists, its
 // peers detect the fork once both have signed.
 func checkAlone(ctx context.Context, own peer.ID, configured []peer.AddrInfo) error {
-	ctx, cancel := context.WithTimeout(ctx, ownPatience)
+	ctx, cancel := context.WithTimeout(ctx, ownProbeTimeout)
 	defer cancel()
 	for _, p := range configured {
 		if p.ID == own && p2p.Answers(ctx, p) {

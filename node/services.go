@@ -45,7 +45,7 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 	var err error
 	if registry != nil {
 		if r.metrics, err = listenMetrics(r.o.Metrics, registry, r.ready); err != nil {
-			return listening(settings.Metrics, err)
+			return wrapListenError(settings.Metrics, err)
 		}
 		o.Count = countRequests(registry)
 		r.serve(r.metrics.serve)
@@ -55,7 +55,7 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 	if l, r.where, err = localapi.Listen(r.o.Data); err != nil {
 		return fmt.Errorf("local API: %w", err)
 	}
-	err = r.givingWay(settings.LegacyListen, func() error { return r.serveOriginals(ctx) }, func() { r.o.Legacy.Address = anyPort(r.o.Legacy.Address) })
+	err = r.listenWithFallback(settings.LegacyListen, func() error { return r.serveOriginals(ctx) }, func() { r.o.Legacy.Address = anyPort(r.o.Legacy.Address) })
 	if err != nil {
 		_ = l.Close()
 		return err

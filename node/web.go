@@ -201,7 +201,7 @@ func (r *Running) listenPages(ctx context.Context) error {
 		o.Genesis, o.Users, o.Log, o.Commands = r.node.Genesis(), r.users, part(r.o.Logger, settings.PartWeb), r.o.Commands
 		o.Own, _ = r.node.Reader.Own()
 		o.Unnamed = provisional(o.Genesis)
-		err := r.givingWay(one.setting, func() (err error) { *one.to, err = one.listen(ctx, o); return err }, func() { o.Listen = anyPort(o.Listen) })
+		err := r.listenWithFallback(one.setting, func() (err error) { *one.to, err = one.listen(ctx, o); return err }, func() { o.Listen = anyPort(o.Listen) })
 		if err != nil {
 			return err
 		}

@@ -85,7 +85,7 @@ func PartiesOf(s *store.Store, l *livecount.Ledger, own ledger.Origin, overview 
 			p.Unvouched = ownRow.Size() - ref.Seq
 		}
 		p.setConnection(rules.Parties)
-		p.Mood, p.State = p.setState(overview)
+		p.Mood, p.State = p.describe(overview)
 	}
 	slices.SortFunc(all[1:], func(a, b Party) int {
 		if a.Name != b.Name {
@@ -108,7 +108,7 @@ func cmpNames(a, b string) int {
 }
 
 // describe returns the party's severity and its state in words.
-func (p *Party) setState(s *p2p.Overview) (Mood, string) {
+func (p *Party) describe(s *p2p.Overview) (Mood, string) {
 	switch {
 	case p.Disputed != nil:
 		return Bad, fmt.Sprintf("signed two histories; disputed from entry %d on", *p.Disputed)

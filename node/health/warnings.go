@@ -43,9 +43,9 @@ const (
 	// clockPast is the maximum age of an entry used to estimate skew.
 	clockPast = 24 * time.Hour
 	// maxClocks is the maximum number of clocks compared.
-	clocksLooked = 64
+	maxClocks = 64
 	// behindEntries is the backlog at which a node counts as behind. A small one is normal.
-	fetchingMuch = 100
+	behindEntries = 100
 )
 
 // WarningsOf returns a running node's warnings, grave ones first. Commands and pages both show this
@@ -204,7 +204,7 @@ func (w *warnings) ofPeers(s *Status, g *ledger.Genesis) {
 	default:
 		w.warn("alone", "invite somebody else to run a node that holds it too", "alone: nobody else holds what is here").try(problem.Invite)
 	}
-	if p := s.Syncing; p != nil && p.Done+fetchingMuch <= p.Total {
+	if p := s.Syncing; p != nil && p.Done+behindEntries <= p.Total {
 		w.warn("behind", "wait: it catches up by itself", "behind: %s still to be fetched, from %s", problem.Plural(p.Total-p.Done, "entry", "entries"), w.partyName(p.Peer.String()))
 	}
 }
@@ -257,7 +257,7 @@ func clocks(ctx context.Context, held *store.Store, own *ledger.Origin, now time
 	f := held.Frontier()
 	for _, o := range slices.SortedFunc(slices.Values(held.Genesis().Named()), ledger.Origin.Compare) {
 		row, ok := f.Row(o)
-		if !ok || o == *own || len(all) == clocksLooked {
+		if !ok || o == *own || len(all) == maxClocks {
 			continue
 		}
 		head, err := held.Get(ctx, store.Ref{Origin: o, Seq: row.Seq})

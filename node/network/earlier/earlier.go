@@ -100,7 +100,7 @@ func (s *Service) serve(stream network.Stream) {
 	defer context.AfterFunc(s.ctx, func() { _ = stream.Reset() })()
 	err := stream.Scope().SetService("earlier")
 	if err == nil {
-		err = s.send(patient{stream})
+		err = s.send(idleStream{stream})
 	}
 	if err != nil {
 		s.o.Log.Debug("sending an earlier ledger failed", "peer", stream.Conn().RemotePeer(), "error", err)
@@ -109,7 +109,7 @@ func (s *Service) serve(stream network.Stream) {
 }
 
 // send sends the requested ledger, or nothing if this node lacks it.
-func (s *Service) send(stream patient) error {
+func (s *Service) send(stream idleStream) error {
 	var wanted ledger.Hash
 	if _, err := io.ReadFull(stream, wanted[:]); err != nil {
 		return err
@@ -123,16 +123,16 @@ func (s *Service) send(stream patient) error {
 }
 
 // idleStream extends a stream's deadline on every read and write.
-type patient struct{ network.Stream }
+type idleStream struct{ network.Stream }
 
-func (p patient) Write(b []byte) (int, error) {
+func (p idleStream) Write(b []byte) (int, error) {
 	if err := p.SetDeadline(time.Now().Add(idleTime)); err != nil {
 		return 0, err
 	}
 	return p.Stream.Write(b)
 }
 
-func (p patient) Read(b []byte) (int, error) {
+func (p idleStream) Read(b []byte) (int, error) {
 	if err := p.SetDeadline(time.Now().Add(idleTime)); err != nil {
 		return 0, err
 	}
@@ -169,7 +169,7 @@ func (s *Service) ask(party peer.ID) error {
 	}
 	defer func() { _ = stream.Reset() }() // the response has been read by then
 	defer context.AfterFunc(s.ctx, func() { _ = stream.Reset() })()
-	in := patient{stream}
+	in := idleStream{stream}
 	if _, err := in.Write(s.o.Missing[:]); err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ func (s *Service) ask(ctx context.Context, i *Invitation, exchange func(network.
 }
 
 // readAnswer reads an answer, and returns a refusal as an error.
-func hear(in *lines) (*answer, error) {
+func readAnswer(in *lines) (*answer, error) {
 	a := new(answer)
 	if err := in.read(a); err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 		if err := send(stream, &request{Token: i.Token, Commit: sealed[:]}); err != nil {
 			return err
 		}
-		a, err := hear(in)
+		a, err := readAnswer(in)
 		if err != nil {
 			return err
 		}
@@ -91,7 +91,7 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 		if err := send(stream, &request{Nonce: own[:], Party: party, Addrs: someAddrs(s.o.Addrs())}); err != nil {
 			return err
 		}
-		_, err = hear(in)
+		_, err = readAnswer(in)
 		return err
 	})
 	if err != nil {
@@ -172,7 +172,7 @@ func (s *Service) fetch(j *Joining) error {
 	err := s.ask(s.ctx, j.Invitation, func(stream network.Stream) error {
 		err := send(stream, &request{Token: j.Invitation.Token})
 		if err == nil {
-			a, err = hear(readLines(stream, maxMessage))
+			a, err = readAnswer(readLines(stream, maxMessage))
 		}
 		return err
 	})
