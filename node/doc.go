@@ -22,7 +22,7 @@
 //	trustees/       this node's key shares for secret ballots; see package trustee
 //	earlier/        a data directory for each predecessor network; see [EarlierData]
 //	legacy/         the files of original clients; see package legacy
-//	relay/          the key and members of "pyvnode relay"; see [StartRelay]
+//	relay/          the key and members of a standalone relay; see [StartRelay]
 //	api.sock        the local API of a running node; see package localapi
 //
 // # The life of a vote

@@ -9,7 +9,7 @@ import (
 	"pyvnode/p2p/relay"
 )
 
-// RelayDir is the directory, in a data directory, of the relay that "pyvnode relay" runs. The relay has
+// RelayDir is the directory, in a data directory, of a standalone relay. The relay has
 // its own key, so that it can never be mistaken for the node.
 const RelayDir = "relay"
 

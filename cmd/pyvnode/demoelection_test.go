@@ -225,10 +225,10 @@ func alterEvents(t *testing.T, x *exported, kinds []string, outcome []byte, reco
 		altered.Record[len(altered.Record)/2] ^= 1
 		refused("with one bit of its record flipped", i, &altered, "record")
 
-		refused("with another sound record", i, x.forged(t, e), "signature", "names") // whichever is looked at first
+		refused("with another sound record", i, x.forged(t, e), "signature", "depends on") // whichever is looked at first
 		if x.named(e.Hash) {
 			linked++
-			refused("left out", i, nil, "names")
+			refused("left out", i, nil, "depends on")
 		} else { // nobody misses it, and only a comparison with the others tells
 			refused("left out", i, nil, "outcome", "digest")
 		}

@@ -182,10 +182,11 @@ func TestSourcePaths(t *testing.T) {
 	if err != nil || len(documents) == 0 {
 		t.Fatalf("no documents: %v", err)
 	}
+	inDataDir := map[string]bool{"ledger/acknowledged": true, "legacy/keys/": true, "legacy/private/": true}
 	sourcePath := regexp.MustCompile("`((?:cmd|ledger|legacy|node|p2p|scripts)/[a-z][a-z0-9_/]*(?:\\.go)?)`")
 	for _, document := range append(documents, "../../README.md", "../../CONTRIBUTING.md") {
 		for _, match := range sourcePath.FindAllStringSubmatch(readText(t, document), -1) {
-			if _, err := os.Stat(filepath.Join("../..", match[1])); err != nil {
+			if _, err := os.Stat(filepath.Join("../..", match[1])); err != nil && !inDataDir[match[1]] {
 				t.Errorf("%s names %s, which does not exist", document, match[1])
 			}
 		}

@@ -21,6 +21,7 @@ var commands = map[problem.Task]string{
 	problem.JoinNetwork:      "network join FILE",
 	problem.PrintService:     "service print",
 	problem.RunNode:          "run --data DIR",
+	problem.RunRelay:         "relay",
 	problem.SaveGenesis:      "network show --document",
 	problem.ShowEvidence:     "evidence show ID",
 	problem.ShowEvidenceList: "evidence list",

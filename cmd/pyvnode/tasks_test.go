@@ -102,6 +102,8 @@ func TestNoCommandsBelow(t *testing.T) {
 		"inviting.go",     // an invitation has a command for somebody else's machine, see [health.Invitation]
 		"pyvnode.service", // systemd runs it
 		"bench.go",        // "pyvnode bench " is what keys are made from
+		"relay/code.go",   // "pyvnode relay token" separates the domain of a MAC
+		"setup.en.json",   // a relay runs on another machine, which has no console
 		"node/api/api.go", // it keeps a constant of releases
 	}
 	flags := flagsOf(newRootCmd(new(app)))

@@ -55,8 +55,8 @@ func machineName(id peer.ID, parties ledger.Parties) string {
 	return "relay " + o.Short()
 }
 
-const secondMachineHint = `make a second machine reachable: forward port 4711 (TCP and UDP) at another party's router, or add a relay ` +
-	`("pyvnode relay"). A node that listens only on 127.0.0.1 is always relayed: change its listen setting`
+const secondMachineHint = "make a second machine reachable: forward port 4711 (TCP and UDP) to a party's node that does not " +
+	"listen on 127.0.0.1 only, or run a relay on a public server"
 
 // ofRoutes warns of relays that do not work, and of machines that the network cannot do without.
 func (w *warnings) ofRoutes(s *Status) {
@@ -81,7 +81,7 @@ func (w *warnings) ofRoutes(s *Status) {
 		if len(relayed) > 0 {
 			who = w.parties.List(relayed) + problem.PluralWord(len(relayed), " is", " are") + " reachable"
 		}
-		w.warn("single-point", secondMachineHint, "%s only through %s: if it stops, nothing is confirmed", who, name)
+		w.warn("single-point", secondMachineHint, "%s only through %s: if it stops, nothing is confirmed", who, name).try(problem.RunRelay)
 	}
 }
 

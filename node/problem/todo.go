@@ -24,6 +24,7 @@ const (
 	JoinNetwork      Task = "join-network"
 	PrintService     Task = "print-service"
 	RunNode          Task = "run-node"      // the data directory
+	RunRelay         Task = "run-relay"     // on a server with a public address
 	SaveGenesis      Task = "save-genesis"  // extracts the genesis document from the ledger
 	ShowEvidence     Task = "show-evidence" // the ID
 	ShowEvidenceList Task = "show-evidence-list"

@@ -172,7 +172,7 @@ var Table = sync.OnceValue(func() []Setting {
 			Help:    "where other nodes reach this one; port 0 picks a free port"},
 		{Name: Announce, Kind: KindList, Run: true, Unset: "only where it listens", parse: checkAnnounce, Want: "multiaddrs such as /ip4/203.0.113.5/tcp/4711 or /dns4/node.example.org/tcp/4711",
 			Help: "other addresses where this node can be reached, such as that of a router that forwards a port"},
-		{Name: Relays, Kind: KindList, Run: true, Unset: "none", parse: checkRelay, Want: "codes as \"pyvnode relay\" prints them",
+		{Name: Relays, Kind: KindList, Run: true, Unset: "none", parse: checkRelay, Want: "codes as relays print them",
 			Help: "relays through which this node is reached; parties learn them from each other"},
 		{Name: PortMapping, Kind: KindBool, Run: true, Default: "true",
 			Help: "ask the router to forward the ports, by UPnP or NAT-PMP; off if the node listens only on loopback"},

@@ -24,7 +24,7 @@ func ParseCode(text string) (Code, error) {
 	address, token, _ := strings.Cut(strings.TrimSpace(text), "#")
 	info, err := peer.AddrInfoFromString(address)
 	if err != nil || len(info.Addrs) == 0 || IsCircuit(info.Addrs[0]) {
-		return Code{}, errors.New(`not a relay code: copy the whole line that "pyvnode relay" prints`)
+		return Code{}, errors.New("not a relay code: copy the whole line that the relay prints")
 	}
 	return Code{*info, token}, nil
 }

@@ -1,5 +1,5 @@
 // Package relay forwards connections between the members of one network, so that nodes behind NAT
-// can reach each other. Every node runs a [Service], and so does "pyvnode relay".
+// can reach each other. Every node runs a [Service], and so does a standalone relay.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
