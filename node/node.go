@@ -132,7 +132,7 @@ func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, e
 		}
 	}
 	if err == nil && asks {
-		part(o.Logger, settings.PartNode).Warn("signing without asking others for its own head: if this directory is a copy or from a backup, this forks the log")
+		part(o.Logger, settings.PartNode).Warn("signing without checking peers for newer entries of this node's log: if this directory is a copy or a restored backup, this forks the log")
 	}
 	return n, err
 }

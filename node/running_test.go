@@ -681,7 +681,8 @@ func TestRunLongPath(t *testing.T) {
 
 func TestMetrics(t *testing.T) {
 	t.Parallel()
-	dir := founded(t)
+	bob := ledgertest.Origin("bob")
+	dir := foundedFor(t, bob)
 	r, stub := running(t, RunOptions{Options: Options{Data: dir}, Metrics: "127.0.0.1:0"})
 	if stub.o.Metrics == nil {
 		t.Error("the network has nobody to count for")
@@ -713,7 +714,7 @@ func TestMetrics(t *testing.T) {
 		`pyvnode_ledger_records{kind="ballot"} 7`, `pyvnode_ledger_entries 7`, `pyvnode_ledger_logs 1`, `pyvnode_ledger_frozen_logs 0`,
 		`pyvnode_api_requests_total{route="/v1/status",status="200"} 1`, `pyvnode_ledger_digest_age_seconds`, "go_goroutines", "process_",
 		"pyvnode_store_batch_entries_sum 7\n", `pyvnode_build_info{version="`, "pyvnode_network_peers 0\n", "pyvnode_network_may_sign 1\n",
-		"pyvnode_warnings{grave=\"no\",reason=\"alone\"} 1\n",
+		`pyvnode_network_party_connection{connection="none",origin="` + bob.String() + `",via=""} 1`, `reason="alone"} 1`,
 		"pyvnode_network_received_entries_total{held=\"no\",way=\"gossip\"} 0\n",
 	} {
 		if !strings.Contains(string(text), want) {

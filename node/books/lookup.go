@@ -83,7 +83,7 @@ func (v *bookView) findOne(what, option, name string, all []record.ContentID) (i
 		if what == "proposal" {
 			see, where = "proposals", problem.ListProposals
 		}
-		return id, problem.Refuse(problem.ClassNotFound, "no-such-"+what, v.See(see), "the book has no matching %s %q", what, record.Shorten(name)).Try(where, v.Short())
+		return id, problem.Refuse(problem.ClassNotFound, "no-such-"+what, v.See(see), "the book has no %s %q", what, record.Shorten(name)).Try(where, v.Short())
 	case name == "":
 		return id, problem.Refuse(problem.ClassUsage, "usage", "name one", "there are several to choose from: %s", strings.Join(labels, ", ")).Try(problem.GiveOption, option)
 	}

@@ -193,7 +193,9 @@ func (s *Service) fetch(j *Joining) error {
 		return err
 	}
 	// The founder has just restarted, and may not list the address at which it was reached yet.
-	return s.Decide(g, slices.Concat(j.Invitation.Addrs, peersOf(g, a.Peers))...)
+	peers := slices.Concat(j.Invitation.Addrs, peersOf(g, a.Peers))
+	slices.Sort(peers)
+	return s.Decide(g, slices.Compact(peers)...)
 }
 
 // check parses a genesis document and verifies that it matches the invitation.

@@ -45,9 +45,9 @@ func TestForbiddenAcceptHasNoEffect(t *testing.T) {
 	nodetest.Must(t, err)
 	s := webtest.RunSite(t, dir, web.Options{}, webtest.Alone)
 	const define = `{"action":"define","draft":{"title":"Board","sealed":{},"questions":[{"text":"Who?","options":[{"label":"Ana"},{"label":"Ben"}]}]}}`
-	s.As("olga", users.Officer).Send(http.MethodPost, "/api/v1/elections", define).Want(t, http.StatusOK)
+	s.As("olga", users.Officer).Send(http.MethodPost, "elections", define).Want(t, http.StatusOK)
 
-	s.As("guest", 0).Send(http.MethodPost, "/api/v1/elections", `{"action":"key-offer","ballot":"Board"}`).Want(t, http.StatusForbidden)
+	s.As("guest", 0).Send(http.MethodPost, "elections", `{"action":"key-offer","ballot":"Board"}`).Want(t, http.StatusForbidden)
 	if shares, err := trustee.In(dir).Ballots(); err != nil || len(shares) > 0 {
 		t.Errorf("a forbidden request left key shares %v (%v)", shares, err)
 	}

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -70,8 +71,9 @@ func TestOffice(t *testing.T) {
 	s.Upload(c, ballot+"/list/enter", "", "list", page.Value(t, "list")).Want(t, http.StatusSeeOther)
 	s.WaitFor(c, ballot+"/list", "The list was entered.")
 	webtest.CheckHeaders(t, s.Get(c, ballot+"/voters").Want(t, http.StatusOK, "Cards to print", "sheets-001.html", "Zephyrine &lt;b&gt;"), "no-store")
-	if last := s.Get(c, ballot+"/voters?after=3").Want(t, http.StatusOK, "4 voters", "Dana"); strings.Contains(last.Text, "Carla") {
-		t.Error("the voters after the third are more than one")
+	last := s.Get(c, ballot+"/voters?after=3").Want(t, http.StatusOK, "4 voters")
+	if names := regexp.MustCompile(`\b(Zephyrine|Ben|Carla|Dana)\b`).FindAllString(last.Text, -1); len(slices.Compact(names)) != 1 {
+		t.Errorf("voters after the third: %q, want one", names)
 	}
 	sheet := s.Post(c, ballot+"/cards", "file", "sheets-001.html").Want(t, http.StatusOK, "Zephyrine &lt;b&gt;", votingPage+"/</b>")
 	if policy := sheet.Header.Get("Content-Security-Policy"); !strings.Contains(policy, "sandbox") || strings.Contains(policy, "script") {
@@ -144,7 +146,7 @@ func TestLists(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("olga", users.Officer)
-	s.Upload(c, "/elections/nothing/list", strings.Repeat("a", 9<<20)).Want(t, http.StatusRequestEntityTooLarge)
+	s.Upload(c, "/elections/nothing/list", strings.Repeat("a", web.MaxUpload+1)).Want(t, http.StatusRequestEntityTooLarge)
 	s.Upload(c, "/elections/nothing/list", "name\nAna").Want(t, http.StatusNotFound)
 	s.Get(c, "/elections/nothing").Want(t, http.StatusNotFound)
 	s.Get(c, "/voters/person/nobody").Want(t, http.StatusNotFound)
