@@ -157,7 +157,7 @@ func (r *Running) vacant() bool {
 // Again closes the node, and runs it with new options, which are read when it is closed. Browsers, and the nodes of others,
 // find it where they found it before.
 func (r *Running) Again(ctx context.Context, options func() (RunOptions, error)) (*Running, error) {
-	var kept *web.Kept
+	var kept *web.Handover
 	if r.pages.console != nil {
 		kept = r.pages.console.Keep()
 	}

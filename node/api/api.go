@@ -104,7 +104,7 @@ type (
 	TallyQuestion      = ballots.TallyQuestion
 	ToldEvent          = ballots.ToldEvent
 	ToldRegistration   = ballots.ToldRegistration
-	Took               = ballots.Took
+	Took               = ballots.ParticipationStatus
 	TrusteeStatus      = ballots.TrusteeStatus
 	ViewStatus         = ballots.ViewStatus
 	Voter              = ballots.Voter

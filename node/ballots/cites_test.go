@@ -11,7 +11,7 @@ import (
 func TestMustCite(t *testing.T) {
 	t.Parallel()
 	own, alice, bob := ledgertest.Origin("own"), ledgertest.Origin("alice"), ledgertest.Origin("bob")
-	p := &planned{Acted: &Acted{}}
+	p := &recordPlan{Acted: &Acted{}}
 	for _, at := range []election.Place{{Origin: alice, Seq: 4}, {Origin: own, Seq: 9}, {Origin: bob, Seq: 1}, {Origin: alice, Seq: 7}, {Origin: alice, Seq: 2}} {
 		p.cites(own, at)
 	}

@@ -270,7 +270,7 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 func isNone(o election.Option) bool { return o.Label == "None" }
 
 // checkDraft adds the warnings about a draft, given the definition that was made from it.
-func (p *planned) checkDraft(d *BallotDraft, def *election.Definition) error {
+func (p *recordPlan) checkDraft(d *BallotDraft, def *election.Definition) error {
 	if refusal := p.checkEnd(election.Schedule{Closes: def.Closes, Autoclose: def.Autoclose}, def.Zone); refusal != nil {
 		return refusal
 	}

@@ -62,18 +62,18 @@ func boolToInt(b bool) int {
 // Participant is a voter and whether they took part. It does not reveal their choices.
 type Participant struct {
 	Voter
-	Took Took `json:"took_part"`
+	Took ParticipationStatus `json:"took_part"`
 }
 
 // ParticipationStatus says whether a voter took part.
-type Took string
+type ParticipationStatus string
 
 // The participation statuses. A blank vote counts as taking part.
 const (
-	TookPart      Took = "yes"
-	TookNone      Took = "no"
-	TookBack      Took = "taken back"
-	TookWithdrawn Took = "withdrawn"
+	TookPart      ParticipationStatus = "yes"
+	TookNone      ParticipationStatus = "no"
+	TookBack      ParticipationStatus = "taken back"
+	TookWithdrawn ParticipationStatus = "withdrawn"
 )
 
 // Participation returns every voter's participation, in order of registration.
@@ -83,7 +83,7 @@ func Participation(ctx context.Context, e Reader, q BallotQuestion, p problem.Pr
 		if v.Class == election.OffRoll {
 			return nil
 		}
-		took := map[election.Action]Took{election.ActionCast: TookPart, election.ActionUncast: TookBack, election.ActionWithdraw: TookWithdrawn}[v.Stands]
+		took := map[election.Action]ParticipationStatus{election.ActionCast: TookPart, election.ActionUncast: TookBack, election.ActionWithdraw: TookWithdrawn}[v.Stands]
 		all = append(all, Participant{*v, cmp.Or(took, TookNone)})
 		return nil
 	})

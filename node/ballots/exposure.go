@@ -12,7 +12,7 @@ import (
 )
 
 // warnOfOpening warns of rare weights on the roll of a secret ballot.
-func (o *office) warnOfOpening(ctx context.Context, p *planned, s *ballotState) error {
+func (o *office) warnOfOpening(ctx context.Context, p *recordPlan, s *ballotState) error {
 	if s.Sealed == nil || !s.Weights {
 		return nil
 	}
@@ -25,7 +25,7 @@ func (o *office) warnOfOpening(ctx context.Context, p *planned, s *ballotState) 
 }
 
 // warnOfClosing warns if ending a secret ballot now could reveal votes.
-func (o *office) warnOfClosing(ctx context.Context, p *planned, s *ballotState) error {
+func (o *office) warnOfClosing(ctx context.Context, p *recordPlan, s *ballotState) error {
 	if s.Sealed == nil {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (o *office) warnOfClosing(ctx context.Context, p *planned, s *ballotState) 
 }
 
 // warnOfExposure warns of the ways in which the totals could reveal individual votes.
-func (p *planned) warnOfExposure(e trustee.Exposure, votes int) {
+func (p *recordPlan) warnOfExposure(e trustee.Exposure, votes int) {
 	if e.FewVotes {
 		p.warns("%s only: the totals can show how single people voted", problem.Plural(votes, "vote", "votes"))
 	}

@@ -132,7 +132,7 @@ func (t *Tally) isDoubtful(question, option string) bool {
 
 // checkTurnout warns before the end of voting if half of the voters have not voted, or if a
 // question lacks its minimum turnout.
-func (p *planned) checkTurnout(d *election.Definition, on Roll) {
+func (p *recordPlan) checkTurnout(d *election.Definition, on Roll) {
 	turnout := on.Turnout(d.Weights)
 	if d.Weights {
 		p.changes("the turnout is %v", turnout)

@@ -232,7 +232,7 @@ func (o *office) findClose(ctx context.Context, ballot record.ContentID, s *ball
 }
 
 // recordPlan is a record that is about to be written.
-type planned struct {
+type recordPlan struct {
 	*Acted
 	payload  *record.Dict
 	blocked  error                       // prevents writing but not a dry run; usually nil
@@ -242,7 +242,7 @@ type planned struct {
 
 // cites requires an entry to be in the record's causal past. Entries of the node's own log always
 // are.
-func (p *planned) cites(own ledger.Origin, of election.Place) {
+func (p *recordPlan) cites(own ledger.Origin, of election.Place) {
 	at := records.Place(of)
 	if at.Origin == own {
 		return
@@ -259,22 +259,22 @@ func (p *planned) cites(own ledger.Origin, of election.Place) {
 }
 
 // changes adds a description of one of the record's effects.
-func (p *planned) changes(format string, args ...any) {
+func (p *recordPlan) changes(format string, args ...any) {
 	p.Changes = append(p.Changes, fmt.Sprintf(format, args...))
 }
 
 // warns adds a reason not to write the record now.
-func (p *planned) warns(format string, args ...any) {
+func (p *recordPlan) warns(format string, args ...any) {
 	p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...))
 }
 
 // next sets the step to suggest after the record is written.
-func (p *planned) next(what string, by problem.Task) {
+func (p *recordPlan) next(what string, by problem.Task) {
 	p.Next, p.ToDo = what, problem.Do(by, p.Ballot.Short())
 }
 
 // comesEarly warns if an action comes before its announced time.
-func (p *planned) comesEarly(what, told, zone string) {
+func (p *recordPlan) comesEarly(what, told, zone string) {
 	at, err := time.Parse(time.RFC3339, told)
 	left := time.Until(at)
 	if err != nil || left <= 0 {
@@ -363,7 +363,7 @@ func kindOf(a election.Action) string {
 }
 
 // write makes the record and stores it.
-func (o *office) write(ctx context.Context, plan *planned, header *uuid.UUID) error {
+func (o *office) write(ctx context.Context, plan *recordPlan, header *uuid.UUID) error {
 	cite := map[ledger.Origin]uint64{}
 	for _, at := range plan.MustCite {
 		cite[at.Origin] = at.Seq
@@ -394,7 +394,7 @@ func (o *office) write(ctx context.Context, plan *planned, header *uuid.UUID) er
 }
 
 // plan validates an act and returns the record that it would write.
-func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*planned, error) {
+func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*recordPlan, error) {
 	if a.Action == election.ActionDefine {
 		p, _, err := o.newBallot(ctx, a.Draft, nil)
 		return p, err
@@ -406,7 +406,7 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 	if a.Action == ActionAmend {
 		return o.amend(ctx, s, a.Draft, progress)
 	}
-	p := &planned{Acted: &Acted{Ballot: nameOf(s.Definition), Kind: kindOf(a.Action), MustCite: []records.Place{}, Changes: []string{}}}
+	p := &recordPlan{Acted: &Acted{Ballot: nameOf(s.Definition), Kind: kindOf(a.Action), MustCite: []records.Place{}, Changes: []string{}}}
 	switch a.Action {
 	case election.ActionReschedule:
 		err = o.reschedule(p, s, a)
@@ -416,7 +416,7 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 		err = o.open(ctx, p, s)
 	case election.ActionRegister:
 		if err = o.register(ctx, p, s, a.Register); err == nil {
-			err = o.doubtKey(ctx, p, s)
+			err = o.checkKey(ctx, p, s)
 		}
 	case election.ActionCast, election.ActionUncast:
 		err = o.vote(p, s, a)
@@ -443,7 +443,7 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 }
 
 // newBallot plans a new ballot. It supersedes former, unless that is nil.
-func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotState) (*planned, *election.Definition, error) {
+func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotState) (*recordPlan, *election.Definition, error) {
 	own, _ := o.r.Own()
 	if !o.r.Genesis().Names(own) {
 		return nil, nil, problem.Refuse(problem.ClassDenied, "not-named", "define it on the node of a member or a cosigner; see who they are",
@@ -459,7 +459,7 @@ func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 	if former != nil {
 		def.Amends = append(slices.Clone(former.Amends), former.ID)
 	}
-	p := &planned{Acted: &Acted{Ballot: nameOf(def), Kind: election.KindBallot, MustCite: []records.Place{}, Changes: []string{}}}
+	p := &recordPlan{Acted: &Acted{Ballot: nameOf(def), Kind: election.KindBallot, MustCite: []records.Place{}, Changes: []string{}}}
 	if err := p.checkDraft(d, def); err != nil {
 		return nil, nil, err
 	}
@@ -515,7 +515,7 @@ func (s *ballotState) notClosed() error {
 func placeText(p election.Place) string { return fmt.Sprintf("%v/%d", p.Origin, p.Seq) }
 
 // serve plans the record that makes this node a desk.
-func (o *office) serve(ctx context.Context, p *planned, s *ballotState) error {
+func (o *office) serve(ctx context.Context, p *recordPlan, s *ballotState) error {
 	if !slices.Contains(s.Desks, s.own) {
 		return problem.Refuse(problem.ClassDenied, "not-a-desk", "see which desks it has", "this node, %s, is not a desk of the ballot", s.parties.Of(s.own)).Try(problem.ShowBallot, p.Ballot.Short())
 	}
@@ -551,7 +551,7 @@ func (o *office) serve(ctx context.Context, p *planned, s *ballotState) error {
 func (s *ballotState) serves(desk ledger.Origin) bool { return s.course.Serves(desk) }
 
 // open plans the opening.
-func (o *office) open(ctx context.Context, p *planned, s *ballotState) (err error) {
+func (o *office) open(ctx context.Context, p *recordPlan, s *ballotState) (err error) {
 	if err := s.asRegistrar("open it"); err != nil {
 		return err
 	}
@@ -611,7 +611,7 @@ func (o *office) open(ctx context.Context, p *planned, s *ballotState) (err erro
 func isActive(r *election.RegState) bool { return r.Class != election.OffRoll && r.Replaced == nil }
 
 // closing plans the announcement that voting ends.
-func (o *office) closing(p *planned, s *ballotState) (err error) {
+func (o *office) closing(p *recordPlan, s *ballotState) (err error) {
 	if err := errors.Join(s.asRegistrar("announce its end"), s.notClosed()); err != nil {
 		return err
 	}

@@ -91,7 +91,7 @@ func (o *office) refuseHolder(ctx context.Context, s *ballotState, voter string)
 }
 
 // holdsVote describes a change of the voter's proxy holder.
-func (p *planned) holdsVote(s *ballotState, r *election.Registration, old *election.RegState) {
+func (p *recordPlan) holdsVote(s *ballotState, r *election.Registration, old *election.RegState) {
 	before := ""
 	if old != nil {
 		before = s.Holder(old.Registration)
@@ -112,6 +112,6 @@ func (p *planned) holdsVote(s *ballotState, r *election.Registration, old *elect
 
 // sameRegistration reports whether two registrations agree in commitment, weight, card, desk and
 // proxy.
-func isAs(a, b *election.Registration) bool {
+func sameRegistration(a, b *election.Registration) bool {
 	return a.Commit == b.Commit && a.Weight == b.Weight && a.Card == b.Card && a.Desk == b.Desk && a.Proxy == b.Proxy
 }

@@ -50,7 +50,7 @@ func needsNewestRules(d *election.Definition) string {
 
 // chooseRules gives a new ballot the newest rules if all its parties support them. Otherwise it falls
 // back to the oldest rules that cover the ballot, or refuses a ballot that might never close.
-func (o *office) chooseRules(p *planned, d *election.Definition) error {
+func (o *office) chooseRules(p *recordPlan, d *election.Definition) error {
 	s, parties, needs := o.ruleSupport(d), o.r.Genesis().Parties, needsNewestRules(d)
 	switch {
 	case len(s.older) > 0 && (needs != "" || d.Sealed != nil):
@@ -89,7 +89,7 @@ func (o *office) outdatedParties(d *election.Definition) (warning string, closab
 }
 
 // checkReleases refuses to open a ballot that too few cosigners could close.
-func (o *office) checkReleases(p *planned, d *election.Definition) error {
+func (o *office) checkReleases(p *recordPlan, d *election.Definition) error {
 	warning, closable := o.outdatedParties(d)
 	if !closable {
 		return problem.Refuse(problem.ClassFailure, "older-nodes", "open it after the upgrade", "too few cosigners could close the ballot: %s", warning)
@@ -102,7 +102,7 @@ func (o *office) checkReleases(p *planned, d *election.Definition) error {
 
 // asksMotions warns about elections that look like motions. In an election, "No" can be elected and
 // "Abstain" is an ordinary option.
-func (p *planned) asksMotions(d *election.Definition) {
+func (p *recordPlan) asksMotions(d *election.Definition) {
 	for i := range d.Questions {
 		q := &d.Questions[i]
 		if q.Motion || q.Seats > 1 || q.Max > 1 || len(q.Options) < 2 || len(q.Options) > 3 {

@@ -75,7 +75,7 @@ const shortVoting = 10 * time.Minute
 // checkEnd validates a planned end against the clock. Defining, amending, opening and rescheduling
 // all call it. An automatic end in the past is refused, because the node would close the ballot for
 // good at once. Any other end is only an announcement, and gets a warning.
-func (p *planned) checkEnd(plan election.Schedule, zone string) *problem.RefusedError {
+func (p *recordPlan) checkEnd(plan election.Schedule, zone string) *problem.RefusedError {
 	end, err := time.Parse(time.RFC3339, plan.Closes)
 	if err != nil {
 		return nil
@@ -94,7 +94,7 @@ func (p *planned) checkEnd(plan election.Schedule, zone string) *problem.Refused
 }
 
 // checkEndAtOpening is checkEnd with the command that corrects the end.
-func (p *planned) checkEndAtOpening(s *ballotState) error {
+func (p *recordPlan) checkEndAtOpening(s *ballotState) error {
 	refusal := p.checkEnd(s.plan(), s.Zone)
 	switch {
 	case refusal == nil:

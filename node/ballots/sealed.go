@@ -298,7 +298,7 @@ func (b *BallotStatus) warnOfTrustees(add func(format string, args ...any)) {
 
 // openSealed plans the opening of a secret ballot. The record names the generated key and has all
 // key generation messages in its causal past.
-func (o *office) openSealed(ctx context.Context, p *planned, s *ballotState, roll election.Open) (*record.Dict, error) {
+func (o *office) openSealed(ctx context.Context, p *recordPlan, s *ballotState, roll election.Open) (*record.Dict, error) {
 	key, err := o.b.Key(ctx, s.ID)
 	if err != nil {
 		return nil, err

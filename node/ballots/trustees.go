@@ -47,7 +47,7 @@ func (s *ballotState) noSecret() error {
 
 // accept plans that this node becomes a trustee. Its secret is saved after the request is
 // authorised, and before the offer is written.
-func (o *office) accept(ctx context.Context, p *planned, s *ballotState) error {
+func (o *office) accept(ctx context.Context, p *recordPlan, s *ballotState) error {
 	number, err := s.asTrustee()
 	if err != nil {
 		return err
@@ -93,7 +93,7 @@ func (o *office) accept(ctx context.Context, p *planned, s *ballotState) error {
 
 // decideCount plans an officer's approval to decrypt a tally: the one as of the close or, without
 // the registrar, as of an entry on which officers agree.
-func (o *office) decideCount(ctx context.Context, p *planned, s *ballotState, a *Act, progress problem.Progress) error {
+func (o *office) decideCount(ctx context.Context, p *recordPlan, s *ballotState, a *Act, progress problem.Progress) error {
 	if _, err := s.asTrustee(); err != nil {
 		return err
 	}
@@ -243,7 +243,7 @@ func (s *SealedStatus) decides() election.Action {
 
 // checkKey warns against registering voters before key generation is complete, and refuses if it
 // has failed.
-func (o *office) doubtKey(ctx context.Context, p *planned, s *ballotState) error {
+func (o *office) checkKey(ctx context.Context, p *recordPlan, s *ballotState) error {
 	if s.Sealed == nil {
 		return nil
 	}

@@ -197,8 +197,8 @@ func (o *office) newRegistrations(ctx context.Context, s *ballotState, voters []
 				return nil, err
 			}
 		}
-		if in.says() || in.Replaces == "" {
-			if err := s.actingFor(&planned{Acted: &Acted{}}, r, in, o.r.Genesis().Network()); err != nil {
+		if in.hasMethod() || in.Replaces == "" {
+			if err := s.actingFor(&recordPlan{Acted: &Acted{}}, r, in, o.r.Genesis().Network()); err != nil {
 				return nil, err
 			}
 		}
@@ -210,7 +210,7 @@ func (o *office) newRegistrations(ctx context.Context, s *ballotState, voters []
 			return nil, problem.Refuse(problem.ClassUsage, "bad-registration", "", "voter %s cannot be registered this way: %v", r.VoterID, err)
 		}
 		switch {
-		case other != nil && isAs(other.Registration, r):
+		case other != nil && sameRegistration(other.Registration, r):
 			continue
 		case in.Replaces != "":
 		case other != nil:

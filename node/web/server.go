@@ -48,7 +48,7 @@ type Options struct {
 	// Unnamed is set until a network has been chosen for the node.
 	Unnamed bool
 	// Kept is the previous server's state after a restart, or nil.
-	Kept *Kept
+	Kept *Handover
 	// NoteFirst runs do, which creates the first administrator, and records the name and address in
 	// the journal.
 	NoteFirst func(ctx context.Context, name, from string, do func() error) error

@@ -142,7 +142,7 @@ func TestAsked(t *testing.T) {
 		more   int
 	}{{[]Question{short}, "Ana · Ben", 0}, {[]Question{long, short}, "60 options|Ana · Ben", 0}, {slices.Repeat([]Question{short}, 30), "", 22}} {
 		about.Questions = c.asks
-		s := &printed{About: about, Voter: &voters[0]}
+		s := &sheetData{About: about, Voter: &voters[0]}
 		asked := s.Asked()
 		if len(asked)+c.more != len(c.asks) || s.Unasked() != c.more {
 			t.Errorf("%d questions are asked, and %d are not", len(asked), s.Unasked())
@@ -160,7 +160,7 @@ func TestAsked(t *testing.T) {
 func TestScanned(t *testing.T) {
 	t.Parallel()
 	about, voters := sample()
-	s := &printed{About: about, Voter: &voters[0]}
+	s := &sheetData{About: about, Voter: &voters[0]}
 	page, text, _ := strings.Cut(s.scanned(), "#")
 	if c, err := election.ParseCard(text); err != nil || page != about.Page || c.Code != voters[0].Code || c.Ballot != about.ID || c.Network != about.Network || len(c.Nodes) != 1 {
 		t.Errorf("%s is read as %v, %v", s.scanned(), c, err)

@@ -47,7 +47,7 @@ type sheetSource struct {
 func (a *About) Source() (string, error) { return encodeSource(a) }
 
 // VoterSource returns the data of one sheet, for an HTML attribute.
-func (s *printed) VoterSource() (string, error) {
+func (s *sheetData) VoterSource() (string, error) {
 	v, p := s.Voter, &s.Person
 	source := sheetSource{
 		Person: vault.Person{

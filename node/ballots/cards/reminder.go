@@ -29,7 +29,7 @@ func (r *Reminder) Text() string { return strings.Join(r.Sentences, " ") }
 // hold.
 func (a *About) Remind(v *Voter) *Reminder { return a.remind(speak(a.spokenBy(v)), v) }
 
-func (a *About) remind(in spoken, v *Voter) *Reminder {
+func (a *About) remind(in localizer, v *Voter) *Reminder {
 	r := &Reminder{Subject: in.Plain("reminder.subject", "Title", a.Title), Greeting: in.Plain("reminder.greeting", "Name", v.Person.Name)}
 	say := func(said bool, key string, pairs ...any) {
 		if said {
@@ -56,7 +56,7 @@ func WriteReminders(to io.Writer, about *About, voters []Voter) error {
 	if err != nil {
 		return err
 	}
-	languages := speakers{}
+	languages := localizers{}
 	for i := range voters {
 		v := &voters[i]
 		p, in := &v.Person, languages.of(about.spokenBy(v))
@@ -73,7 +73,7 @@ func ReminderSheets(to io.Writer, about *About, voters []Voter) error {
 	if err := templates().ExecuteTemplate(to, "head", about); err != nil {
 		return err
 	}
-	languages := speakers{}
+	languages := localizers{}
 	for i := range voters {
 		in := languages.of(about.spokenBy(&voters[i]))
 		if err := templates().ExecuteTemplate(to, "reminder", printedReminder{in, about, &voters[i], about.remind(in, &voters[i])}); err != nil {
@@ -85,16 +85,16 @@ func ReminderSheets(to io.Writer, about *About, voters []Voter) error {
 
 // printedReminder is the data for the letter template.
 type printedReminder struct {
-	spoken
+	localizer
 	*About
 	*Voter
 	*Reminder
 }
 
 // localizers caches a localizer per language, because lookups are slow.
-type speakers map[language.Tag]spoken
+type localizers map[language.Tag]localizer
 
-func (s speakers) of(tag language.Tag) spoken {
+func (s localizers) of(tag language.Tag) localizer {
 	if _, ok := s[tag]; !ok {
 		s[tag] = speak(tag)
 	}

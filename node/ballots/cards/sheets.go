@@ -30,20 +30,20 @@ var texts = sync.OnceValue(func() *locale.Catalogue {
 })
 
 // localizer gives templates the texts of one language.
-type spoken struct {
+type localizer struct {
 	*locale.Texts
 	Lang, Direction string
 }
 
-func speak(tag language.Tag) spoken {
+func speak(tag language.Tag) localizer {
 	if tag == language.Und {
 		tag = language.English
 	}
-	return spoken{texts().In(tag), tag.String(), locale.Direction(tag)}
+	return localizer{texts().In(tag), tag.String(), locale.Direction(tag)}
 }
 
 // T returns a translated text with the given values substituted.
-func (s spoken) T(key string, pairs ...any) (template.HTML, error) {
+func (s localizer) T(key string, pairs ...any) (template.HTML, error) {
 	return s.HTML(func(value any) template.HTML {
 		switch value := value.(type) {
 		case template.HTML:
@@ -59,8 +59,8 @@ func (s spoken) T(key string, pairs ...any) (template.HTML, error) {
 const mostParties = 10
 
 // sheetData is the data for the sheet template.
-type printed struct {
-	spoken
+type sheetData struct {
+	localizer
 	*About
 	*Voter
 	QR     template.URL // empty if there is nothing to scan
@@ -74,9 +74,9 @@ func Sheets(to io.Writer, about *About, voters []Voter) error {
 	if err := templates().ExecuteTemplate(to, "head", about); err != nil {
 		return err
 	}
-	languages := speakers{}
+	languages := localizers{}
 	for i := range voters {
-		s := &printed{spoken: languages.of(about.spokenBy(&voters[i])), About: about, Voter: &voters[i], Listed: about.Parties[:min(mostParties, len(about.Parties))]}
+		s := &sheetData{localizer: languages.of(about.spokenBy(&voters[i])), About: about, Voter: &voters[i], Listed: about.Parties[:min(mostParties, len(about.Parties))]}
 		s.More = len(about.Parties) - len(s.Listed)
 		if s.Key != (election.CardKey{}) {
 			s.OwnKey = s.Key.String()
@@ -95,7 +95,7 @@ func Sheets(to io.Writer, about *About, voters []Voter) error {
 }
 
 // scanned returns the QR code's content: the card, or the voter ID for a desk's scanner.
-func (s *printed) scanned() string {
+func (s *sheetData) scanned() string {
 	switch {
 	case s.Desk != "":
 		return s.VoterID
@@ -109,7 +109,7 @@ func (s *printed) scanned() string {
 const mostRepresented = 12
 
 // Represented lists the voters whom this voter represents, truncated to fit.
-func (s *printed) Represented() string {
+func (s *sheetData) Represented() string {
 	if len(s.Holds) > mostRepresented {
 		return strings.Join(s.Holds[:mostRepresented], ", ") + ", …"
 	}
@@ -117,10 +117,10 @@ func (s *printed) Represented() string {
 }
 
 // VotingPage returns the address that is printed.
-func (s *printed) VotingPage() string { return s.pageFor(s.Voter) }
+func (s *sheetData) VotingPage() string { return s.pageFor(s.Voter) }
 
 // Print returns the code in its human-readable form.
-func (s *printed) Print() string { return s.Code.Print() }
+func (s *sheetData) Print() string { return s.Code.Print() }
 
 // End returns the last characters of the peer ID, which people use to compare it.
 func (p Party) End() string {

@@ -68,7 +68,7 @@ func (s *SlipOf) write(to io.Writer, name string, paper Paper) error {
 
 // printedSlip is the data for the slip template.
 type printedSlip struct {
-	spoken
+	localizer
 	*SlipOf
 	Paper Paper
 	QR    template.HTML
@@ -79,7 +79,7 @@ func (s printedSlip) Moment() string {
 	if s.SlipOf.Time.IsZero() {
 		return s.At
 	}
-	return s.spoken.Time(s.SlipOf.Time, "")
+	return s.localizer.Time(s.SlipOf.Time, "")
 }
 
 // plainColumns is the line width of an 80 mm receipt printer.
@@ -104,7 +104,7 @@ func (s *SlipOf) plain() string {
 		}
 		out.WriteByte('\n')
 	}
-	in := printedSlip{spoken: speak(s.Language), SlipOf: s}
+	in := printedSlip{localizer: speak(s.Language), SlipOf: s}
 	if s.Test {
 		say(in.Plain("slip.test"))
 	}

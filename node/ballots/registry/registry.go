@@ -375,7 +375,7 @@ func (r *Registry) Register(ctx context.Context, e *vault.Entry, by string, p pr
 func (r *Registry) voterNamed(ctx context.Context, ballot, voter string, p problem.Progress) (found *NamedVoter, err error) {
 	wanted := newNames([]string{voter})
 	err = r.EachVoter(ctx, OfVoters{Ballot: ballot}, p, func(v *NamedVoter) {
-		if wanted.mean(v) {
+		if wanted.matches(v) {
 			found = new(*v)
 		}
 	})
@@ -400,7 +400,7 @@ func newNames(wanted []string) *names {
 
 // matches reports whether any name is the voter's ID, their vault entry's ID, or a prefix of their
 // registration's ID.
-func (n *names) mean(v *NamedVoter) (yes bool) {
+func (n *names) matches(v *NamedVoter) (yes bool) {
 	reg := v.Reg.String()
 	for _, name := range n.wanted {
 		lower := strings.ToLower(name)

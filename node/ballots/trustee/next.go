@@ -72,7 +72,7 @@ type Step struct {
 // Next returns the step that a trustee's node takes automatically. It excludes the officer's
 // decisions: accepting the role, and decrypting a sum that has an [Exposure] or no confirmed close.
 func Next(seen *Seen, secret *Secret) Step {
-	key, own := seen.Key, said{seen.Said.Records, secret.Trustee}
+	key, own := seen.Key, sentMessages{seen.Said.Records, secret.Trustee}
 	switch key.Stage {
 	case ceremony.AwaitsDeals:
 		if slices.Contains(key.Waits, secret.Trustee) && !own.dealt(key.OfferIDs) {
@@ -89,7 +89,7 @@ func Next(seen *Seen, secret *Secret) Step {
 }
 
 // opens returns the trustee's next step in decryption.
-func (own said) opens(counts []Count, secret *Secret) Step {
+func (own sentMessages) opens(counts []Count, secret *Secret) Step {
 	for i := range counts {
 		c := &counts[i]
 		if c.Opening.Stage == ceremony.AwaitsShares && c.Opening.Sum == c.Sum && slices.Contains(c.Opening.Waits, secret.Trustee) && own.mayGive(c.Sum, secret) {
@@ -107,23 +107,23 @@ func (own said) opens(counts []Count, secret *Secret) Step {
 
 // sentMessages are the messages in a trustee's own log, valid or not. A response to the same input
 // is never repeated: if it was invalid, it would be invalid again.
-type said struct {
+type sentMessages struct {
 	records []ceremony.Record
 	trustee int
 }
 
-func (own said) any(is func(says ceremony.Statement) bool) bool {
+func (own sentMessages) any(is func(says ceremony.Statement) bool) bool {
 	return slices.ContainsFunc(own.records, func(at ceremony.Record) bool { return at.Trustee == own.trustee && is(at.Says) })
 }
 
-func (own said) dealt(offers []record.ContentID) bool {
+func (own sentMessages) dealt(offers []record.ContentID) bool {
 	return own.any(func(says ceremony.Statement) bool {
 		d, ok := says.(ceremony.Deal)
 		return ok && slices.Equal(d.Offers, offers)
 	})
 }
 
-func (own said) answered(deals []record.ContentID) bool {
+func (own sentMessages) answered(deals []record.ContentID) bool {
 	return own.any(func(says ceremony.Statement) bool {
 		switch says := says.(type) {
 		case ceremony.Ready:
@@ -136,7 +136,7 @@ func (own said) answered(deals []record.ContentID) bool {
 }
 
 // named reports whether the trustee has named any sum.
-func (own said) named() bool {
+func (own sentMessages) named() bool {
 	return own.any(func(says ceremony.Statement) bool {
 		switch says.(type) {
 		case ceremony.NamedSum, ceremony.Share:
@@ -148,7 +148,7 @@ func (own said) named() bool {
 
 // mayGive reports whether the trustee may publish a partial decryption of sum: it must not have
 // published any. An attempt that was interrupted before the write can be repeated.
-func (own said) mayGive(sum ledger.Hash, secret *Secret) bool {
+func (own sentMessages) mayGive(sum ledger.Hash, secret *Secret) bool {
 	return (secret.Sum.IsZero() || secret.Sum == sum) && !own.any(func(says ceremony.Statement) bool {
 		_, ok := says.(ceremony.Share)
 		return ok

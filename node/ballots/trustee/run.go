@@ -42,7 +42,7 @@ func Run(ctx context.Context, o Options) {
 	if o.Again == 0 {
 		o.Again = DefaultAgain
 	}
-	r := &running{Options: o, over: map[record.ContentID]bool{}, told: map[record.ContentID]string{}}
+	r := &runner{Options: o, over: map[record.ContentID]bool{}, told: map[record.ContentID]string{}}
 	again := time.NewTicker(o.Again)
 	defer again.Stop()
 	for {
@@ -61,14 +61,14 @@ func Run(ctx context.Context, o Options) {
 }
 
 // runner holds the state of [Run] between turns.
-type running struct {
+type runner struct {
 	Options
 	over map[record.ContentID]bool   // ballots that need no more work
 	told map[record.ContentID]string // the last error logged for each ballot
 }
 
 // turn publishes the messages that are due, and reports whether any ballot may need more later.
-func (r *running) turn(ctx context.Context) (waits bool) {
+func (r *runner) turn(ctx context.Context) (waits bool) {
 	ballots, err := r.Secrets.Ballots()
 	if err != nil {
 		r.Logger.Error("the secrets of this trustee cannot be read", "error", err)
@@ -89,7 +89,7 @@ func (r *running) turn(ctx context.Context) (waits bool) {
 }
 
 // logFailure logs an error, unless it repeats the ballot's previous one.
-func (r *running) logFailure(id record.ContentID, err error) {
+func (r *runner) logFailure(id record.ContentID, err error) {
 	var text string
 	if err != nil {
 		text = err.Error()
@@ -101,7 +101,7 @@ func (r *running) logFailure(id record.ContentID, err error) {
 }
 
 // ballot publishes the messages that are due in one ballot.
-func (r *running) ballot(ctx context.Context, id record.ContentID) error {
+func (r *runner) ballot(ctx context.Context, id record.ContentID) error {
 	for {
 		secret, err := r.Secrets.Of(id)
 		if err != nil {
@@ -142,7 +142,7 @@ func (r *running) ballot(ctx context.Context, id record.ContentID) error {
 }
 
 // nextStep determines this node's next step in a ballot.
-func (r *running) nextStep(ctx context.Context, secret *Secret) (*election.Definition, Step, *Seen, error) {
+func (r *runner) nextStep(ctx context.Context, secret *Secret) (*election.Definition, Step, *Seen, error) {
 	def, err := r.Elections.Definition(ctx, secret.Ballot)
 	if errors.As(err, new(*election.UnknownBallotError)) { // the definition has not arrived yet
 		return nil, Step{}, nil, nil

@@ -15,7 +15,7 @@ import (
 )
 
 // cardSaver returns a function that saves a card for printing and sets *file to its file name.
-func (c *console) storing(file *string) func(*cards.About, *cards.Voter) error {
+func (c *console) cardSaver(file *string) func(*cards.About, *cards.Voter) error {
 	return func(about *cards.About, card *cards.Voter) (err error) {
 		*file, err = c.cardFiles(about.First).Keep(about, card)
 		return err

@@ -20,13 +20,13 @@ import (
 // findData is the data of the page "find": the results of the search in the page header.
 type findData struct {
 	What   string
-	Found  []foundThing
+	Found  []findResult
 	Locked bool // voters' names were not searched
 	Hasty  bool // the search timed out
 }
 
 // findResult is a search result.
-type foundThing struct {
+type findResult struct {
 	Is   string // text key of its type
 	Name string
 	Of   string // ballot or book that it belongs to
@@ -61,7 +61,7 @@ func (c *console) find(x *web.Exchange) error {
 	}
 	if ref, err := records.ParseReference(data.What); err == nil {
 		if found, err := c.Node.Reader().Find(ctx, ref, ""); err == nil && len(found) > 0 {
-			data.Found = append(data.Found, foundThing{"find.record", found[0].Kind, "", "/record?ref=" + url.QueryEscape(data.What)})
+			data.Found = append(data.Found, findResult{"find.record", found[0].Kind, "", "/record?ref=" + url.QueryEscape(data.What)})
 		}
 	}
 	data.Hasty = ctx.Err() != nil
@@ -81,7 +81,7 @@ func (c *console) findBallots(ctx context.Context, x *web.Exchange, d *findData)
 	all, err := c.elections(x).List(ctx, ballots.ListBallots{}, nil)
 	for _, b := range all {
 		if b.Official && d.has(b.Title, b.ID.String()) {
-			d.Found = append(d.Found, foundThing{"find.ballot", b.Title, "", "/elections/" + b.ID.String()})
+			d.Found = append(d.Found, findResult{"find.ballot", b.Title, "", "/elections/" + b.ID.String()})
 		}
 	}
 	return err
@@ -109,7 +109,7 @@ func (c *console) findRegistered(ctx context.Context, x *web.Exchange, d *findDa
 				if count++; count > findVoters {
 					return
 				}
-				d.Found = append(d.Found, foundThing{"find.voter", v.Name(), b.Title, "/elections/" + b.ID.String() + "/voter/" + v.Reg.String()})
+				d.Found = append(d.Found, findResult{"find.voter", v.Name(), b.Title, "/elections/" + b.ID.String() + "/voter/" + v.Reg.String()})
 			})
 			if err != nil {
 				return err
@@ -138,7 +138,7 @@ func (c *console) findStory(ctx context.Context, x *web.Exchange, d *findData) e
 			return err
 		}
 		if err == nil && story.Voter != "" { // an error means no match in this ballot
-			d.Found = append(d.Found, foundThing{"find.voter", story.Voter, b.Title, "/elections/" + b.ID.String() + "/voter/" + url.PathEscape(d.What)})
+			d.Found = append(d.Found, findResult{"find.voter", story.Voter, b.Title, "/elections/" + b.ID.String() + "/voter/" + url.PathEscape(d.What)})
 		}
 	}
 	return nil
@@ -154,11 +154,11 @@ func (c *console) findBooks(ctx context.Context, x *web.Exchange, d *findData) e
 	for _, one := range all {
 		path := "/books/" + one.ID.String()
 		if d.has(one.Title, one.ID.String()) {
-			d.Found = append(d.Found, foundThing{"find.book", one.Title, "", path})
+			d.Found = append(d.Found, findResult{"find.book", one.Title, "", path})
 		}
 		_, err := b.Trace(ctx, books.TraceQuestion{BookQuestion: books.BookQuestion{Book: one.ID.String()}, Ref: d.What}, nil)
 		if err == nil {
-			d.Found = append(d.Found, foundThing{"find.transaction", d.What, one.Title, path + "/report/trace?ref=" + url.QueryEscape(d.What)})
+			d.Found = append(d.Found, findResult{"find.transaction", d.What, one.Title, path + "/report/trace?ref=" + url.QueryEscape(d.What)})
 		} else if errors.Is(err, context.DeadlineExceeded) {
 			return err
 		}

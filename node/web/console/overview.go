@@ -16,7 +16,7 @@ type overviewData struct {
 	First  []firstStep // empty when all is done
 	// Vacant is set while the user can still choose a network for the node.
 	Vacant  bool
-	Waiting []waiting // the user's pending tasks
+	Waiting []pendingTask // the user's pending tasks
 }
 
 // firstStep is something to do before the first election.

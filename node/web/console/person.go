@@ -124,7 +124,7 @@ func (c *console) registerPerson(x *web.Exchange) error {
 			return c.showStep(x, c.describeNewCard(x, r, plan, stepData{Do: "person.register", Back: "/voters/person/" + e.ID.String()}))
 		}
 		var sheet string
-		done, err := r.Register(x.Context(), &e, by, nil, c.storing(&sheet))
+		done, err := r.Register(x.Context(), &e, by, nil, c.cardSaver(&sheet))
 		if err != nil {
 			return err
 		}

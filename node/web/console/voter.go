@@ -117,7 +117,7 @@ func (c *console) reissue(x *web.Exchange, r *registry.Registry, of registry.Rei
 		return err
 	}
 	var sheet string
-	done, err := r.Reissue(x.Context(), of, nil, c.storing(&sheet))
+	done, err := r.Reissue(x.Context(), of, nil, c.cardSaver(&sheet))
 	if err != nil {
 		return err
 	}

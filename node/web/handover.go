@@ -12,19 +12,19 @@ import (
 
 // Handover carries a server's listener and sessions across a restart of its node. Browsers wait at
 // the same address instead of failing, and users stay logged in.
-type Kept struct {
+type Handover struct {
 	listener *net.TCPListener
 	sessions *sessionStore
 }
 
 // Keep returns the state to pass to the next server. Call it before [Server.Shutdown].
-func (s *Server) Keep() *Kept {
+func (s *Server) Keep() *Handover {
 	s.lasting.kept.Store(true)
-	return &Kept{s.lasting.TCPListener, s.sessions.store}
+	return &Handover{s.lasting.TCPListener, s.sessions.store}
 }
 
 // Close releases a listener that no server has taken over. It does nothing if k is nil.
-func (k *Kept) Close() error {
+func (k *Handover) Close() error {
 	if k == nil {
 		return nil
 	}
@@ -32,7 +32,7 @@ func (k *Kept) Close() error {
 }
 
 // take passes the listener and sessions to the next server.
-func (k *Kept) take(to *sessions) (*lastingListener, error) {
+func (k *Handover) take(to *sessions) (*lastingListener, error) {
 	to.store = k.sessions
 	to.plain.Store, to.tls.Store = k.sessions, k.sessions
 	return &lastingListener{TCPListener: k.listener}, k.listener.SetDeadline(time.Time{})

@@ -81,7 +81,7 @@ func (s *ballotState) awaitedWords(left time.Duration) (words []string) {
 }
 
 // close plans the close.
-func (o *office) close(ctx context.Context, p *planned, s *ballotState) (err error) {
+func (o *office) close(ctx context.Context, p *recordPlan, s *ballotState) (err error) {
 	if err := s.asRegistrar("close it"); err != nil {
 		return err
 	}
@@ -115,7 +115,7 @@ func (o *office) close(ctx context.Context, p *planned, s *ballotState) (err err
 
 // refuseEarlyClose refuses a close that would be invalid because it is too early, and names the
 // missing parties.
-func (o *office) refuseEarlyClose(ctx context.Context, p *planned, s *ballotState) error {
+func (o *office) refuseEarlyClose(ctx context.Context, p *recordPlan, s *ballotState) error {
 	k := s.course.Quorum
 	if k == 0 {
 		return nil
@@ -141,7 +141,7 @@ func (o *office) refuseEarlyClose(ctx context.Context, p *planned, s *ballotStat
 }
 
 // stateResult plans a cosigner's statement of the result.
-func (o *office) stateResult(ctx context.Context, p *planned, s *ballotState, at string) error {
+func (o *office) stateResult(ctx context.Context, p *recordPlan, s *ballotState, at string) error {
 	rules := &o.r.Genesis().Rules
 	cosigns := false
 	for _, c := range rules.Cosigners {

@@ -46,8 +46,8 @@ type Moved struct {
 }
 
 // mover holds the state of moving voters to another desk or to cards.
-type moving struct {
-	entering
+type mover struct {
+	importer
 	asked  Moving
 	desk   ledger.Origin // zero for cards
 	chosen []NamedVoter  // the voters to move
@@ -59,7 +59,7 @@ type moving struct {
 //
 // Once a ballot is open, an earlier vote counts until the voter casts a new one.
 func (r *Registry) Move(ctx context.Context, ask Moving, p problem.Progress) (*Moved, error) {
-	m := &moving{entering: entering{Registry: r, ask: EnterRoll{Ballot: ask.Ballot, Cards: ask.Cards}, p: p, out: new(Entered)}, asked: ask}
+	m := &mover{importer: importer{Registry: r, ask: EnterRoll{Ballot: ask.Ballot, Cards: ask.Cards}, p: p, out: new(Entered)}, asked: ask}
 	if len(ask.Voters) == 0 && ask.From == "" {
 		return nil, problem.Refuse(problem.ClassUsage, "usage", "name voters, or the desk at which they vote", "no voters were given")
 	}
@@ -79,7 +79,7 @@ func (r *Registry) Move(ctx context.Context, ask Moving, p problem.Progress) (*M
 }
 
 // choose selects the voters to move.
-func (m *moving) choose(ctx context.Context) error {
+func (m *mover) choose(ctx context.Context) error {
 	m.done = &Moved{Status: "checked", Ballot: m.ballot.BallotName, To: byCard}
 	if !strings.EqualFold(m.asked.To, byCard) {
 		at := slices.IndexFunc(m.ballot.Desks, func(d ballots.DeskStatus) bool {
@@ -94,7 +94,7 @@ func (m *moving) choose(ctx context.Context) error {
 	wanted := newNames(m.asked.Voters)
 	err := m.EachVoter(ctx, OfVoters{Ballot: m.asked.Ballot, Desk: m.asked.From}, m.p, func(v *NamedVoter) {
 		switch {
-		case len(m.asked.Voters) > 0 && !wanted.mean(v):
+		case len(m.asked.Voters) > 0 && !wanted.matches(v):
 		case v.Stands == election.ActionWithdraw:
 			m.done.Withdrawn++
 		case v.Desk == nil && m.desk == ledger.Origin{}, v.Desk != nil && *v.Desk == m.desk:
@@ -115,7 +115,7 @@ func (m *moving) choose(ctx context.Context) error {
 }
 
 // check refuses an impossible move before any card is generated, and collects warnings.
-func (m *moving) check(ctx context.Context) error {
+func (m *mover) check(ctx context.Context) error {
 	if len(m.chosen) == 0 {
 		return nil
 	}
@@ -158,7 +158,7 @@ func (m *moving) check(ctx context.Context) error {
 }
 
 // moveWithCards saves the new cards and letters, moves the voters and writes the printable sheets.
-func (m *moving) moveWithCards(ctx context.Context) error {
+func (m *mover) moveWithCards(ctx context.Context) error {
 	file, err := m.readCards()
 	if err != nil {
 		return err
@@ -204,7 +204,7 @@ func (m *moving) moveWithCards(ctx context.Context) error {
 }
 
 // move replaces the voters' registrations.
-func (m *moving) move(ctx context.Context, made map[string]cards.Voter) error {
+func (m *mover) move(ctx context.Context, made map[string]cards.Voter) error {
 	m.done.Status = "begun"
 	voters := make([]ballots.Registering, 0, len(m.chosen))
 	for i := range m.chosen {

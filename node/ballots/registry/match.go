@@ -11,7 +11,7 @@ import (
 
 // recognise matches rows to registered voters through the ballot's vault entries. Its findings
 // concern the existing roll, whereas package roll checks the list itself.
-func (e *entering) recognise() {
+func (e *importer) recognise() {
 	entries := map[string][]string{} // commitments of registered people, by canonical bytes
 	for _, commit := range e.sortedCommitments() {
 		person := besidesLanguage(e.vault[commit].Person)
@@ -36,7 +36,7 @@ func (e *entering) recognise() {
 		}
 	}
 	e.recogniseChanged(claimed)
-	if at := slices.IndexFunc(e.rows, func(row enteringRow) bool { return row.Weight != 1 }); at >= 0 && !e.about.Weights {
+	if at := slices.IndexFunc(e.rows, func(row importRow) bool { return row.Weight != 1 }); at >= 0 && !e.about.Weights {
 		e.report(&e.rows[at], roll.Weight, false, roll.BadWeight, "votes of this ballot do not count by weight, and the list has weights, which are published", "leave the column out, unless everybody may know them")
 	}
 	byID := map[string]bool{}
@@ -64,7 +64,7 @@ func besidesLanguage(p vault.Person) string {
 
 // sortedCommitments returns the commitments of current and former voters, sorted so that matching
 // is deterministic.
-func (e *entering) sortedCommitments() []string {
+func (e *importer) sortedCommitments() []string {
 	var commits []string
 	for commit := range e.vault {
 		if e.voters[commit] != nil || e.gone[commit] {
@@ -77,7 +77,7 @@ func (e *entering) sortedCommitments() []string {
 
 // recogniseChanged matches rows to voters who are registered with different details, such as an old
 // address. Registering them again would let them vote twice.
-func (e *entering) recogniseChanged(claimed map[string]bool) {
+func (e *importer) recogniseChanged(claimed map[string]bool) {
 	names, numbers := map[string][]string{}, map[string]string{}
 	for _, commit := range e.sortedCommitments() {
 		if p := &e.vault[commit].Person; !claimed[commit] && e.voters[commit] != nil {
@@ -123,12 +123,12 @@ func (e *entering) recogniseChanged(claimed map[string]bool) {
 }
 
 // isAsListed reports whether a voter's registration matches the row.
-func (e *entering) isAsListed(row *enteringRow, v *ballots.Voter) bool {
+func (e *importer) isAsListed(row *importRow, v *ballots.Voter) bool {
 	return v != nil && (v.Weight == row.Weight || !e.about.Weights) && e.desk(v) == row.Desk
 }
 
 // desk returns the name of a voter's desk, or "" for a card voter.
-func (e *entering) desk(v *ballots.Voter) string {
+func (e *importer) desk(v *ballots.Voter) string {
 	if v.Desk == nil {
 		return ""
 	}
@@ -136,7 +136,7 @@ func (e *entering) desk(v *ballots.Voter) string {
 }
 
 // compare reports differences between a row and its voter's registration.
-func (e *entering) compare(row *enteringRow) {
+func (e *importer) compare(row *importRow) {
 	v := row.voter
 	const hint = "to change it, withdraw the voter from the ballot, and enter the list again"
 	if holder := e.heldAs(row); slices.Contains(e.out.Columns, roll.Proxy) && holder != v.Proxy {
@@ -151,7 +151,7 @@ func (e *entering) compare(row *enteringRow) {
 }
 
 // heldAs returns the voter ID of the row's proxy holder, or "" if it has none.
-func (e *entering) heldAs(row *enteringRow) string {
+func (e *importer) heldAs(row *importRow) string {
 	if row.Holder == 0 {
 		return ""
 	}
@@ -163,7 +163,7 @@ func (e *entering) heldAs(row *enteringRow) string {
 
 // askToKeep asks the user to confirm that registered voters stay unchanged although the list
 // differs. All rows with the same reason share one finding.
-func (e *entering) askToKeep(row *enteringRow, field roll.Column, reason roll.FindingReason, message, hint string) {
+func (e *importer) askToKeep(row *importRow, field roll.Column, reason roll.FindingReason, message, hint string) {
 	e.out.Asked++
 	e.out.Doubtful++
 	if at, ok := e.kept[reason]; ok {
@@ -184,7 +184,7 @@ func (e *entering) askToKeep(row *enteringRow, field roll.Column, reason roll.Fi
 }
 
 // report adds a finding about a row.
-func (e *entering) report(row *enteringRow, field roll.Column, wrong bool, reason roll.FindingReason, message, hint string) {
+func (e *importer) report(row *importRow, field roll.Column, wrong bool, reason roll.FindingReason, message, hint string) {
 	if wrong {
 		e.out.Wrong++
 	} else {

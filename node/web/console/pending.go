@@ -19,7 +19,7 @@ import (
 )
 
 // pendingTask is a task that awaits the user, shown as a button with a description.
-type waiting struct {
+type pendingTask struct {
 	Do   string // the button's label
 	Path string // the task's page, which asks for confirmation
 	What string // a description
@@ -34,7 +34,7 @@ const (
 
 // waitingFor returns the user's pending tasks, most urgent first. Tasks that take too long to find
 // are omitted; their own pages show them.
-func (c *console) waitingFor(x *web.Exchange, s *health.Status) (all []waiting, err error) {
+func (c *console) waitingFor(x *web.Exchange, s *health.Status) (all []pendingTask, err error) {
 	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
 	defer cancel()
 	holds := func(kind string) bool {
@@ -43,7 +43,7 @@ func (c *console) waitingFor(x *web.Exchange, s *health.Status) (all []waiting, 
 	for _, find := range []struct {
 		role users.Roles
 		kind string
-		find func(context.Context, *web.Exchange, *health.Status) ([]waiting, error)
+		find func(context.Context, *web.Exchange, *health.Status) ([]pendingTask, error)
 	}{{users.Officer, election.KindBallot, c.waitingBallots}, {users.Treasurer, book.Kind, c.waitingApprovals}} {
 		if !x.HasRole(find.role) || !holds(find.kind) {
 			continue
@@ -55,14 +55,14 @@ func (c *console) waitingFor(x *web.Exchange, s *health.Status) (all []waiting, 
 		all = append(all, some...)
 	}
 	if c.Node.Founding().Active() && !c.Node.Vacant() && x.HasRole(users.Admin) {
-		all = append(all, waiting{Do: x.Text("overview.next"), Path: "/setup", What: x.Text("setup.next")})
+		all = append(all, pendingTask{Do: x.Text("overview.next"), Path: "/setup", What: x.Text("setup.next")})
 	}
 	for _, w := range s.Warnings {
 		if w.ToDo != nil && w.ToDo.Task == problem.BackUp && x.HasRole(users.Admin) {
-			all = append(all, waiting{Do: x.Text("overview.back-up"), Path: "/backup", What: web.Sentence(w.Message)})
+			all = append(all, pendingTask{Do: x.Text("overview.back-up"), Path: "/backup", What: web.Sentence(w.Message)})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b waiting) int {
+	slices.SortStableFunc(all, func(a, b pendingTask) int {
 		first := map[bool]int{true: -1}
 		return first[a.Bad] - first[b.Bad]
 	})
@@ -70,18 +70,18 @@ func (c *console) waitingFor(x *web.Exchange, s *health.Status) (all []waiting, 
 }
 
 // waitingApprovals returns payments and new writers that wait for this node's approval.
-func (c *console) waitingApprovals(ctx context.Context, x *web.Exchange, _ *health.Status) (all []waiting, err error) {
+func (c *console) waitingApprovals(ctx context.Context, x *web.Exchange, _ *health.Status) (all []pendingTask, err error) {
 	proposals, err := c.allProposals(ctx, c.books(x))
 	for _, p := range proposals {
 		path := "/books/" + p.BookName.ID.String()
 		if p.Type == "" && p.State == books.ProposalApproved {
-			all = append(all, waiting{Do: x.Text("entry.take-over"), What: p.What, Of: p.Title, Path: path + "/do/take-over"})
+			all = append(all, pendingTask{Do: x.Text("entry.take-over"), What: p.What, Of: p.Title, Path: path + "/do/take-over"})
 		}
 		if !p.Yours {
 			continue
 		}
 		shown := shownProposal{ProposalOf: p, words: printed.Words{Format: x.Format()}}
-		w := waiting{Do: x.Text("proposal.approve-writer"), What: p.What, Of: p.Title, Path: path + "/do/approve?approve=" + p.BookProposal.ID.String()}
+		w := pendingTask{Do: x.Text("proposal.approve-writer"), What: p.What, Of: p.Title, Path: path + "/do/approve?approve=" + p.BookProposal.ID.String()}
 		if p.Opening {
 			w.Do, w.Path = x.Text("opening.title"), path+"/opening"
 		}
@@ -115,7 +115,7 @@ func (c *console) allProposals(ctx context.Context, b books.Books) ([]books.Prop
 var urgent = []string{"ballot.accept", "ballot.serve", "ballot.decide", "ballot.sign", "ballot.close"}
 
 // waitingBallots returns this node's pending ballot steps, and the offline desks of open ballots.
-func (c *console) waitingBallots(ctx context.Context, x *web.Exchange, s *health.Status) (all []waiting, err error) {
+func (c *console) waitingBallots(ctx context.Context, x *web.Exchange, s *health.Status) (all []pendingTask, err error) {
 	e := c.elections(x)
 	listed, err := e.List(ctx, ballots.ListBallots{}, nil)
 	if err != nil {
@@ -134,7 +134,7 @@ func (c *console) waitingBallots(ctx context.Context, x *web.Exchange, s *health
 		for _, step := range page.Steps() {
 			due := slices.Contains(urgent, step.Text) || step.Text == "ballot.open" && passed(b.Definition.Opens) || step.Text == "ballot.end" && passed(b.Definition.Closes)
 			if step.Path != "" && due {
-				all = append(all, waiting{Do: x.Text(step.Text), Path: path + step.Path, What: kept, Of: b.Title})
+				all = append(all, pendingTask{Do: x.Text(step.Text), Path: path + step.Path, What: kept, Of: b.Title})
 			}
 		}
 		if b.Phase != election.PhaseOpen {
@@ -143,7 +143,7 @@ func (c *console) waitingBallots(ctx context.Context, x *web.Exchange, s *health
 		for _, desk := range b.Desks {
 			i := slices.IndexFunc(s.Named, func(p health.Party) bool { return p.Origin == desk.Origin && (p.Away != nil || p.Silent != nil) })
 			if i >= 0 && !desk.Own && !desk.Shut {
-				all = append(all, waiting{Do: x.Text("overview.see-away"), Path: "/network", What: x.Text("overview.desk-away", "Party", b.Parties.Of(desk.Origin)), Of: b.Title, Bad: true})
+				all = append(all, pendingTask{Do: x.Text("overview.see-away"), Path: "/network", What: x.Text("overview.desk-away", "Party", b.Parties.Of(desk.Origin)), Of: b.Title, Bad: true})
 			}
 		}
 	}

@@ -110,7 +110,7 @@ type Previewed struct {
 const ownKey = "own key"
 
 // importer holds the state of importing a list into the vault, the cards file and the ledger.
-type entering struct {
+type importer struct {
 	*Registry
 	ask    EnterRoll
 	ballot *ballots.BallotStatus
@@ -125,13 +125,13 @@ type entering struct {
 
 	asked []roll.Finding             // findings that need confirmation
 	kept  map[roll.FindingReason]int // index of each finding about unchanged voters; see askToKeep
-	rows  []enteringRow
+	rows  []importRow
 	cards []cards.Voter // the content of the cards file
 	out   *Entered
 }
 
 // importRow pairs a row with the voter it describes.
-type enteringRow struct {
+type importRow struct {
 	*roll.Row
 	voter   *ballots.Voter // nil if not registered yet
 	as      string         // commitment of the vault entry under which the voter is registered
@@ -146,7 +146,7 @@ type enteringRow struct {
 // durable. An import interrupted at any point can be repeated with the same list, and registers
 // nobody twice.
 func (r *Registry) EnterRoll(ctx context.Context, in io.Reader, ask EnterRoll, p problem.Progress) (*Entered, error) {
-	e := &entering{Registry: r, ask: ask, p: p}
+	e := &importer{Registry: r, ask: ask, p: p}
 	if err := e.readBallot(ctx); err != nil {
 		return nil, err
 	}
@@ -196,7 +196,7 @@ func withCards(dir string, do func() error) error {
 }
 
 // readBallot loads the ballot's status and its registered voters.
-func (e *entering) readBallot(ctx context.Context) (err error) {
+func (e *importer) readBallot(ctx context.Context) (err error) {
 	if e.ballot, err = e.Elections.Status(ctx, ballots.BallotQuestion{Ballot: e.ask.Ballot}, e.p); err != nil {
 		return err
 	}
@@ -231,7 +231,7 @@ func (e *entering) readBallot(ctx context.Context) (err error) {
 }
 
 // registered loads the currently registered voters.
-func (e *entering) registered(ctx context.Context) error {
+func (e *importer) registered(ctx context.Context) error {
 	e.voters, e.gone, e.ids = map[string]*ballots.Voter{}, map[string]bool{}, map[string]bool{}
 	return e.Elections.Voters(ctx, ballots.VotersQuestion{Ballot: e.ballot.ID.String()}, e.p, func(v *ballots.Voter) error {
 		one := *v
@@ -245,7 +245,7 @@ func (e *entering) registered(ctx context.Context) error {
 }
 
 // read parses the list and matches its rows to registered voters.
-func (e *entering) read(in io.Reader) error {
+func (e *importer) read(in io.Reader) error {
 	o := e.ask.Read
 	o.Desks = nil
 	for label := range e.desks {
@@ -271,7 +271,7 @@ func (e *entering) read(in io.Reader) error {
 	}
 	e.out = &Entered{Status: "checked", Ballot: e.ballot.BallotName, Rows: list.Read, Places: []Placed{}, Columns: list.Columns, Encoding: list.Encoding, Open: e.ballot.Opened != nil, Early: e.ballot.KeyDoubt()}
 	e.out.Findings, e.out.Wrong, e.out.Doubtful, e.out.Asked = append([]roll.Finding{}, list.Findings...), list.Wrong, list.Doubtful, list.Asked
-	e.rows = make([]enteringRow, len(list.Rows))
+	e.rows = make([]importRow, len(list.Rows))
 	for i := range list.Rows {
 		e.rows[i].Row = &list.Rows[i]
 	}
@@ -304,7 +304,7 @@ func (e *entering) read(in io.Reader) error {
 
 // agreement returns the confirmation token. It is a hash of the findings, so a changed list must be
 // confirmed again.
-func (e *entering) agreement() string {
+func (e *importer) agreement() string {
 	sum := sha256.New()
 	for _, f := range e.asked {
 		fmt.Fprintf(sum, "%q %d %d\n", f.String(), f.Lines, f.Rows)
@@ -313,7 +313,7 @@ func (e *entering) agreement() string {
 }
 
 // defaultDesk returns the voting method for rows that give none, if the ballot offers only one.
-func (e *entering) defaultDesk(desks []string) string {
+func (e *importer) defaultDesk(desks []string) string {
 	switch {
 	case len(desks) == 0:
 		return roll.Card
@@ -334,7 +334,7 @@ func voteWay(row *roll.Row) string {
 	return byCard
 }
 
-func (e *entering) fillDesk(row *enteringRow) {
+func (e *importer) fillDesk(row *importRow) {
 	at := slices.IndexFunc(e.out.Places, func(p Placed) bool { return p.By == voteWay(row.Row) })
 	if at < 0 {
 		at = len(e.out.Places)
@@ -344,7 +344,7 @@ func (e *entering) fillDesk(row *enteringRow) {
 }
 
 // mayEnter checks, before anything is written, that the new voters can be registered.
-func (e *entering) mayEnter() error {
+func (e *importer) mayEnter() error {
 	strangers := 0
 	for commit := range e.voters {
 		if e.vault[commit] == nil {
@@ -362,7 +362,7 @@ func (e *entering) mayEnter() error {
 	case e.ballot.Closing != nil:
 		return problem.Refuse(problem.ClassFailure, "closing", "", "the end of the ballot was announced: nobody can be registered any more")
 	case e.ballot.Opened != nil && !e.ballot.Definition.Late:
-		first := slices.IndexFunc(e.rows, func(r enteringRow) bool { return r.voter == nil })
+		first := slices.IndexFunc(e.rows, func(r importRow) bool { return r.voter == nil })
 		return problem.Refuse(problem.ClassFailure, "late", "leave them out of the list; if one is on the roll by another name or birth date, write it as before",
 			"the ballot is open and takes no late registrations, and the list has %s not on the roll, the first in line %d",
 			problem.Plural(e.out.New, "voter who is", "voters who are"), e.rows[first].Line)
@@ -377,7 +377,7 @@ func (e *entering) mayEnter() error {
 }
 
 // preview adds the first parsed rows to the result, even for an invalid list.
-func (e *entering) preview(list *roll.Roll) {
+func (e *importer) preview(list *roll.Roll) {
 	for i := range list.Seen[:min(cmp.Or(e.ask.Shown, 10), len(list.Seen))] {
 		row := &list.Seen[i]
 		shown := Previewed{Line: row.Line, Person: row.Person, Weight: row.Weight, By: voteWay(row), Held: i < len(e.rows) && e.rows[i].voter != nil}
@@ -389,7 +389,7 @@ func (e *entering) preview(list *roll.Roll) {
 }
 
 // enter writes the validated list.
-func (e *entering) enter(ctx context.Context) error {
+func (e *importer) enter(ctx context.Context) error {
 	e.out.Status = "begun"
 	if err := e.enterPeople(ctx); err != nil {
 		return err
@@ -414,7 +414,7 @@ func (e *entering) enter(ctx context.Context) error {
 }
 
 // commitmentOf returns the commitment under which a row's voter is or will be registered.
-func (e *entering) commitmentOf(row *enteringRow) string {
+func (e *importer) commitmentOf(row *importRow) string {
 	if row.as == "" {
 		row.as = row.entry.Commitment(e.Vault.Network()).String()
 	}
@@ -422,7 +422,7 @@ func (e *entering) commitmentOf(row *enteringRow) string {
 }
 
 // enterPeople adds the missing people to the vault.
-func (e *entering) enterPeople(ctx context.Context) error {
+func (e *importer) enterPeople(ctx context.Context) error {
 	e.p.Tell(problem.Work{What: "putting people into the vault", Unit: "people", Total: uint64(len(e.rows))})
 	var people []vault.Person
 	for i := range e.rows {
@@ -473,7 +473,7 @@ func isRegisteredAs(v *ballots.Voter, card *cards.Voter, about *cards.About) boo
 
 // makeCards gives each new voter a voter ID and, if needed, a card, and saves them before anyone is
 // registered. It keeps those from an earlier run, which may already be registered.
-func (e *entering) makeCards(ctx context.Context) error {
+func (e *importer) makeCards(ctx context.Context) error {
 	file, err := e.readCards()
 	if err != nil {
 		return err
@@ -515,7 +515,7 @@ func (e *entering) makeCards(ctx context.Context) error {
 }
 
 // holders returns the proxy holders of the new voters, by voter ID.
-func (e *entering) holders() map[string]string {
+func (e *importer) holders() map[string]string {
 	all := map[string]string{}
 	for i := range e.rows {
 		if row := &e.rows[i]; row.voter == nil && row.Holder > 0 {
@@ -526,7 +526,7 @@ func (e *entering) holders() map[string]string {
 }
 
 // voterID returns the ID under which the row's voter is or will be registered.
-func (row *enteringRow) voterID() string {
+func (row *importRow) voterID() string {
 	if row.voter != nil {
 		return row.voter.VoterID
 	}
@@ -543,7 +543,7 @@ func heldCards(file []cards.Held) map[uuid.UUID]cards.Held {
 }
 
 // othersIn returns the file's cards and letters that are in left and still valid, in file order.
-func (e *entering) othersIn(file []cards.Held, left map[uuid.UUID]cards.Held) (all []cards.Voter) {
+func (e *importer) othersIn(file []cards.Held, left map[uuid.UUID]cards.Held) (all []cards.Voter) {
 	commits := make(map[uuid.UUID]string, len(e.vault))
 	for commit, entry := range e.vault {
 		commits[entry.ID] = commit
@@ -561,7 +561,7 @@ func (e *entering) othersIn(file []cards.Held, left map[uuid.UUID]cards.Held) (a
 }
 
 // readCards returns the rows of the cards file, or nil if there is no file.
-func (e *entering) readCards() ([]cards.Held, error) {
+func (e *importer) readCards() ([]cards.Held, error) {
 	path := filepath.Join(e.ask.Cards, cardsFile)
 	if e.ask.Cards == "" {
 		return nil, nil
@@ -586,7 +586,7 @@ func (e *entering) readCards() ([]cards.Held, error) {
 }
 
 // writeCards writes the cards file.
-func (e *entering) writeCards(all []cards.Voter) error {
+func (e *importer) writeCards(all []cards.Voter) error {
 	if e.ask.Cards == "" || len(all) == 0 {
 		return nil
 	}
@@ -602,7 +602,7 @@ func (e *entering) writeCards(all []cards.Voter) error {
 
 // cardOf returns a registered voter's card or letter, and reports whether it matches their
 // registration.
-func (e *entering) cardOf(v *ballots.Voter, h cards.Held, entry *vault.Entry) (cards.Voter, bool) {
+func (e *importer) cardOf(v *ballots.Voter, h cards.Held, entry *vault.Entry) (cards.Voter, bool) {
 	card := cards.Voter{Person: entry.Person, Language: h.Language, Entry: entry.ID, Ballot: h.Ballot, VoterID: h.VoterID, Weight: v.Weight, Code: h.Code}
 	if v.Desk != nil {
 		card.Desk = e.label(*v.Desk)
@@ -613,7 +613,7 @@ func (e *entering) cardOf(v *ballots.Voter, h cards.Held, entry *vault.Entry) (c
 }
 
 // register registers the new voters.
-func (e *entering) register(ctx context.Context) error {
+func (e *importer) register(ctx context.Context) error {
 	var voters []ballots.Registering
 	for i := range e.rows {
 		row := &e.rows[i]
@@ -640,7 +640,7 @@ func (e *entering) register(ctx context.Context) error {
 }
 
 // enroll registers voters in batches. It returns the last entry written, or nil.
-func (e *entering) enroll(ctx context.Context, voters []ballots.Registering) (last *records.Place, err error) {
+func (e *importer) enroll(ctx context.Context, voters []ballots.Registering) (last *records.Place, err error) {
 	ballots.SortRegistrations(voters)
 	done := 0
 	for some := range slices.Chunk(voters, ballots.MaxEnrolled) {
@@ -660,7 +660,7 @@ func (e *entering) enroll(ctx context.Context, voters []ballots.Registering) (la
 }
 
 // writeSheets writes the printable sheets. They can be regenerated from the cards file.
-func (e *entering) writeSheets(ctx context.Context) error {
+func (e *importer) writeSheets(ctx context.Context) error {
 	old, err := durable.Glob(e.ask.Cards, "sheets-*.html")
 	if err != nil || len(e.cards) == 0 {
 		return err

@@ -18,7 +18,7 @@ import (
 )
 
 // SchedulerOptions configures [RunScheduler].
-type AttendOptions struct {
+type SchedulerOptions struct {
 	Elections Elections // from [NewElections]; writes the records that are due
 	// MaySign returns an error if this node may not sign yet, for example because it has not
 	// recovered the end of its own log.
@@ -28,15 +28,15 @@ type AttendOptions struct {
 	// LostShares receives the current list of lost key shares after every check; it may be nil.
 	LostShares func([]ShareLoss)
 	// Interval is the time between checks; 0 means [DefaultInterval].
-	Again  time.Duration
-	Logger *slog.Logger
+	Interval time.Duration
+	Logger   *slog.Logger
 }
 
 // DefaultInterval is the time between the scheduler's checks while the ledger is idle. pause is the
 // minimum time between two checks.
 const (
-	DefaultAgain = 10 * time.Second
-	pause        = time.Second
+	DefaultInterval = 10 * time.Second
+	pause           = time.Second
 )
 
 // RunScheduler carries out earlier decisions of this node's officers until ctx is done. As the
@@ -44,12 +44,12 @@ const (
 // amended ballot. If the node accepted a ballot as a desk or trustee, it also accepts the amended
 // version, provided that the trustees are unchanged. Due work is derived from the ledger alone, so
 // a node catches up after being offline.
-func Attend(ctx context.Context, o AttendOptions) {
-	if o.Again == 0 {
-		o.Again = DefaultAgain
+func RunScheduler(ctx context.Context, o SchedulerOptions) {
+	if o.Interval == 0 {
+		o.Interval = DefaultInterval
 	}
 	of, _ := o.Elections.(*office) // the type that NewElections returns
-	a := &attending{AttendOptions: o, office: of, whole: map[record.ContentID]bool{}, told: map[record.ContentID]string{}, closing: map[record.ContentID]bool{}}
+	a := &scheduler{SchedulerOptions: o, office: of, whole: map[record.ContentID]bool{}, told: map[record.ContentID]string{}, closing: map[record.ContentID]bool{}}
 	a.shares = shareWatcher{office: of, report: a.reportShare}
 	defer a.running.Wait()
 	for {
@@ -58,7 +58,7 @@ func Attend(ctx context.Context, o AttendOptions) {
 		for _, ring := range []<-chan struct{}{nil, changed} { // pause first, so that a busy ledger does not cause constant checks
 			wait := pause
 			if ring != nil {
-				wait = min(o.Again, time.Until(next))
+				wait = min(o.Interval, time.Until(next))
 			}
 			timer := time.NewTimer(wait)
 			select {
@@ -74,8 +74,8 @@ func Attend(ctx context.Context, o AttendOptions) {
 }
 
 // scheduler holds the state of [RunScheduler] between checks.
-type attending struct {
-	AttendOptions
+type scheduler struct {
+	SchedulerOptions
 	*office
 	whole  map[record.ContentID]bool // amended ballots that need no more work before they open
 	shares shareWatcher
@@ -87,8 +87,8 @@ type attending struct {
 }
 
 // turn performs the actions that are due and returns the time of the next check.
-func (a *attending) turn(ctx context.Context) (next time.Time) {
-	next = time.Now().Add(a.Again)
+func (a *scheduler) turn(ctx context.Context) (next time.Time) {
+	next = time.Now().Add(a.Interval)
 	if a.r.Store().Count(election.KindBallot) == 0 {
 		return next
 	}
@@ -123,7 +123,7 @@ func (a *attending) turn(ctx context.Context) (next time.Time) {
 }
 
 // due returns the action that is due in a ballot or, if there is none, the time when one will be.
-func (a *attending) due(ctx context.Context, b *livetally.Ballot) (act election.Action, at time.Time, err error) {
+func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.Action, at time.Time, err error) {
 	def, err := a.b.Definition(ctx, b.ID)
 	if err != nil {
 		return "", at, err
@@ -157,7 +157,7 @@ func (a *attending) due(ctx context.Context, b *livetally.Ballot) (act election.
 }
 
 // dueAmended returns the action that is due in a ballot that replaced an earlier one.
-func (a *attending) dueAmended(ctx context.Context, def *election.Definition) (election.Action, error) {
+func (a *scheduler) dueAmended(ctx context.Context, def *election.Definition) (election.Action, error) {
 	own, _ := a.r.Own()
 	if def.Registrar == own {
 		if left, err := a.leftBehind(ctx, def); err != nil || len(left) > 0 {
@@ -197,7 +197,7 @@ func (a *attending) dueAmended(ctx context.Context, def *election.Definition) (e
 }
 
 // reportShare writes a report on this node's key share.
-func (a *attending) reportShare(ctx context.Context, ballot record.ContentID, payload *record.Dict) {
+func (a *scheduler) reportShare(ctx context.Context, ballot record.ContentID, payload *record.Dict) {
 	err := a.MaySign()
 	if err == nil {
 		err = a.Write(ctx, authority.KindKeyShare, payload, nil)
@@ -207,7 +207,7 @@ func (a *attending) reportShare(ctx context.Context, ballot record.ContentID, pa
 
 // act performs an action in a ballot. A close waits for other parties, so it runs in the
 // background.
-func (a *attending) act(ctx context.Context, ballot record.ContentID, what election.Action) {
+func (a *scheduler) act(ctx context.Context, ballot record.ContentID, what election.Action) {
 	if err := a.MaySign(); err != nil {
 		a.logOutcome(ctx, ballot, what, err)
 		return
@@ -238,7 +238,7 @@ func (a *attending) act(ctx context.Context, ballot record.ContentID, what elect
 }
 
 // logOutcome logs the outcome of an action. A repeated error is logged only once.
-func (a *attending) logOutcome(ctx context.Context, ballot record.ContentID, what election.Action, err error) {
+func (a *scheduler) logOutcome(ctx context.Context, ballot record.ContentID, what election.Action, err error) {
 	if ctx.Err() != nil {
 		return
 	}

@@ -17,7 +17,7 @@ import (
 const ActionAmend election.Action = "amend"
 
 // amend plans the replacement of a ballot that is not open yet.
-func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, progress problem.Progress) (*planned, error) {
+func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, progress problem.Progress) (*recordPlan, error) {
 	if err := s.asRegistrar("amend it"); err != nil {
 		return nil, err
 	}
@@ -58,8 +58,8 @@ func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, prog
 	if err := o.refuseVoters(s, def, roll); err != nil {
 		return nil, err
 	}
-	p.says(s, def, roll)
-	o.doubtOlderNodes(p, def, roll)
+	p.describeAmendment(s, def, roll)
+	o.warnOfOlderNodes(p, def, roll)
 	p.written = func(ctx context.Context) (err error) {
 		if err := o.countHeld(ctx, nil); err != nil {
 			return err
@@ -73,7 +73,7 @@ func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, prog
 }
 
 // describeAmendment describes the consequences of an amendment for voters, desks and trustees.
-func (p *planned) says(s *ballotState, def *election.Definition, roll []*election.Registration) {
+func (p *recordPlan) describeAmendment(s *ballotState, def *election.Definition, roll []*election.Registration) {
 	if len(roll) > 0 {
 		p.changes("the roll stays, with %s and their IDs; cards that are printed already stay valid", problem.Plural(len(roll), "voter", "voters"))
 		p.changes("letters that are not printed yet need the new wording: the console updates its own, and \"election amend --cards\" those in a directory")
@@ -192,7 +192,7 @@ func (o *office) refuseVoters(s *ballotState, def *election.Definition, roll []*
 
 // warnOfOlderNodes warns about older nodes, which would tell voters with printed cards that their
 // ballot is not open.
-func (o *office) doubtOlderNodes(p *planned, def *election.Definition, roll []*election.Registration) {
+func (o *office) warnOfOlderNodes(p *recordPlan, def *election.Definition, roll []*election.Registration) {
 	if !slices.ContainsFunc(roll, func(r *election.Registration) bool { return r.Card != election.CardKey{} }) {
 		return
 	}

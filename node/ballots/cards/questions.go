@@ -12,7 +12,7 @@ type Question struct {
 }
 
 // sheetQuestion is a question, shortened to fit on a sheet.
-type asked struct {
+type sheetQuestion struct {
 	Text    string // empty if it equals the title
 	Options string // all or none: listing only some candidates would be unfair
 	Count   int
@@ -29,7 +29,7 @@ const (
 )
 
 // room returns how many lines a sheet has for the ballot.
-func (s *printed) room() int {
+func (s *sheetData) room() int {
 	lines := freeLines - max(0, (len(s.Listed)+1)/2-usualRows)
 	for _, more := range []struct {
 		needed bool
@@ -43,12 +43,12 @@ func (s *printed) room() int {
 }
 
 // Asked returns the leading questions that fit on the sheet.
-func (s *printed) Asked() (all []asked) {
+func (s *sheetData) Asked() (all []sheetQuestion) {
 	const between = " · "
 	room := s.room()
 	for i := range s.Questions {
 		q := &s.Questions[i]
-		a := asked{Text: q.Text, Options: strings.Join(q.Options, between), Count: len(q.Options)}
+		a := sheetQuestion{Text: q.Text, Options: strings.Join(q.Options, between), Count: len(q.Options)}
 		if q.Text == s.Title {
 			a.Text = ""
 		}
@@ -69,4 +69,4 @@ func (s *printed) Asked() (all []asked) {
 }
 
 // Unasked returns the number of questions that do not fit.
-func (s *printed) Unasked() int { return len(s.Questions) - len(s.Asked()) }
+func (s *sheetData) Unasked() int { return len(s.Questions) - len(s.Asked()) }

@@ -76,7 +76,7 @@ func (b *BallotStatus) Unheard() (all []ledger.Origin) {
 }
 
 // reschedule plans a change to the planned end or to automatic closing.
-func (o *office) reschedule(p *planned, s *ballotState, a *Act) (err error) {
+func (o *office) reschedule(p *recordPlan, s *ballotState, a *Act) (err error) {
 	if err := s.asRegistrar("move its planned end"); err != nil {
 		return err
 	}

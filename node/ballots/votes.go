@@ -33,7 +33,7 @@ func (s *ballotState) voter(name string) (*election.RegState, error) {
 }
 
 // register plans a registration.
-func (o *office) register(ctx context.Context, p *planned, s *ballotState, in *Registering) error {
+func (o *office) register(ctx context.Context, p *recordPlan, s *ballotState, in *Registering) error {
 	if err := s.takesVoters(); err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func (o *office) register(ctx context.Context, p *planned, s *ballotState, in *R
 	if err != nil {
 		return err
 	}
-	if in.says() || old == nil {
+	if in.hasMethod() || old == nil {
 		if err := s.actingFor(p, r, in, o.r.Genesis().Network()); err != nil {
 			return err
 		}
@@ -62,7 +62,7 @@ func (o *office) register(ctx context.Context, p *planned, s *ballotState, in *R
 		if err := s.mayRegister(r); err != nil {
 			return err
 		}
-	} else if isAs(old.Registration, r) {
+	} else if sameRegistration(old.Registration, r) {
 		return problem.Refuse(problem.ClassFailure, "unchanged", "", "voter %s already votes that way", r.VoterID)
 	} else if s.word.Opened != nil && s.Holder(old.Registration) != "" && r.Proxy == "" && r.Card == old.Card && r.Desk == old.Desk && r.Desk == (ledger.Origin{}) {
 		return problem.Refuse(problem.ClassUsage, "same-card", "give the voter a new card", "voter %s holds the card of voter %s, and could go on voting with it", old.Proxy, r.VoterID).
@@ -104,7 +104,7 @@ func (s *ballotState) notLate() error {
 }
 
 // registers describes the effects of a registration.
-func (p *planned) registers(s *ballotState, r *election.Registration, old *election.RegState, in *Registering) {
+func (p *recordPlan) registers(s *ballotState, r *election.Registration, old *election.RegState, in *Registering) {
 	p.Voter, p.Commit, p.Proxy = r.VoterID, r.Commit, s.Holder(r)
 	if r.Replaces == nil {
 		p.Drawn = append(p.Drawn, "uuid")
@@ -162,7 +162,7 @@ func (in *Registering) takeOver(r *election.Registration, old *election.RegState
 	if r.Commit == "" {
 		r.Commit = old.Commit
 	}
-	if !in.says() {
+	if !in.hasMethod() {
 		r.Card, r.Desk = old.Card, old.Desk
 	}
 	if r.Proxy = in.Proxy; in.Proxy == "" && !in.InPerson {
@@ -176,10 +176,10 @@ func (in *Registering) takeOver(r *election.Registration, old *election.RegState
 const OwnCardPage = "card"
 
 // hasMethod reports whether the request specifies a card or a desk.
-func (in *Registering) says() bool { return in.Card != "" || in.NewCard || in.Desk != "" }
+func (in *Registering) hasMethod() bool { return in.Card != "" || in.NewCard || in.Desk != "" }
 
 // actingFor sets the registration's card or desk from the request.
-func (s *ballotState) actingFor(p *planned, r *election.Registration, in *Registering, network ledger.Hash) error {
+func (s *ballotState) actingFor(p *recordPlan, r *election.Registration, in *Registering, network ledger.Hash) error {
 	if in.Desk == "" && s.Voters == election.ByDesk {
 		return problem.Refuse(problem.ClassFailure, "desks-only", "name the voter's desk", "the ballot takes votes at desks only").Try(problem.GiveOption, "desk")
 	}
@@ -269,7 +269,7 @@ func (o *office) atDesk(s *ballotState, name string) (*election.RegState, error)
 }
 
 // vote plans a cast or an uncast at this desk.
-func (o *office) vote(p *planned, s *ballotState, a *Act) error {
+func (o *office) vote(p *recordPlan, s *ballotState, a *Act) error {
 	r, err := o.atDesk(s, a.Voter)
 	if err != nil {
 		return err
@@ -316,7 +316,7 @@ func (o *office) vote(p *planned, s *ballotState, a *Act) error {
 
 // citeFor sets the entries that a voter's record must cite, and those that must be confirmed for it
 // to be safe.
-func (o *office) citeFor(p *planned, s *ballotState, r *election.RegState) {
+func (o *office) citeFor(p *recordPlan, s *ballotState, r *election.RegState) {
 	p.Voter, p.Stood, p.Reg, p.Commit, p.Proxy = r.VoterID, r.Stands, r.ID.String(), r.Commit, s.Holder(r.Registration)
 	p.cites(s.own, r.At)
 	p.Safe = append(p.Safe, records.Place(r.At))
@@ -343,7 +343,7 @@ func Replaceable(limit int) string {
 }
 
 // withdraw plans the end of a registration, either at the voter's desk or by the registrar.
-func (o *office) withdraw(ctx context.Context, p *planned, s *ballotState, a *Act) error {
+func (o *office) withdraw(ctx context.Context, p *recordPlan, s *ballotState, a *Act) error {
 	r, err := s.voter(a.Voter)
 	if err != nil {
 		return err
@@ -381,7 +381,7 @@ func (o *office) withdraw(ctx context.Context, p *planned, s *ballotState, a *Ac
 }
 
 // challenge plans the publication of a voter's objection to a desk vote.
-func (o *office) challenge(ctx context.Context, p *planned, s *ballotState, a *Act) error {
+func (o *office) challenge(ctx context.Context, p *recordPlan, s *ballotState, a *Act) error {
 	code, err := election.ParseCode(a.Code)
 	if err != nil {
 		return problem.Refuse(problem.ClassUsage, "bad-code", "the code is on the slip that the voter got at the desk", "%v", err)
