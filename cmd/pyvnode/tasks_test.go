@@ -99,7 +99,7 @@ func TestNoCommandsBelow(t *testing.T) {
 		known[cmd.Name()] = true
 	}
 	allowed := []string{
-		"inviting.go",     // an invitation has a command for somebody else's machine, see [health.Invitation]
+		"invitation.go",   // an invitation has a command for somebody else's machine, see [health.Invitation]
 		"pyvnode.service", // systemd runs it
 		"bench.go",        // "pyvnode bench " is what keys are made from
 		"relay/code.go",   // "pyvnode relay token" separates the domain of a MAC
