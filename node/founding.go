@@ -24,31 +24,32 @@ import (
 	"pyvnode/node/web"
 )
 
-// A node that finds no ledger founds a network of its own, so that it is of use at once. Nobody has chosen that network.
-// As long as nothing was written in it, an administrator can found or join another one in its place: the choice is put
-// into [founding.File], and [Settle] carries it out before the node starts again.
+// A node that finds no ledger creates a provisional network, so that it is usable at once. Until
+// something is written there, an administrator can found or join another network instead. The
+// choice is stored in [founding.File], and [Settle] applies it before the node restarts.
 
-// provisional reports whether nobody chose a network: it has the name that a node makes up, no parties, and one member.
+// provisional reports whether g has a generated name, no named parties and a single member.
 func provisional(g *ledger.Genesis) bool {
 	return len(g.Members) == 1 && len(g.Parties) == 0 && g.Name == madeUpName(g.Members[0])
 }
 
-// madeUpName is the name of a network that nobody has named.
+// defaultNetworkName returns the generated name of an unnamed network.
 func madeUpName(own ledger.Origin) string { return "network-" + own.Short() }
 
-// ErrDecided says that the node has to start again, with [Running.Again], in the network that an administrator has decided
-// on or with the settings that he has chosen.
+// ErrDecided means that the node must restart with [Running.Again], to apply the network or the
+// settings that an administrator chose.
 var ErrDecided = errors.New("the node starts again")
 
-// boundFiles are the files of a data directory that are about its network and not about the node.
+// boundFiles are the files in a data directory that belong to the network rather than the node.
 var boundFiles = []string{store.WatermarkFile, RememberedFile, CosignedFile, CheckedFile, health.AuditFile, health.BackupFile}
 
-// Settle puts the node of a data directory into the network that was decided on, if it is not there yet. It changes nothing
-// if the node is in another network that somebody chose, or has written something.
+// Settle moves the node into the network chosen in the console, if it is not there yet. Unless the
+// choice is a successor, it does nothing if the current network was chosen deliberately or has
+// entries.
 func Settle(ctx context.Context, dir string, log *slog.Logger) error {
 	state, err := founding.Read(dir)
 	if err != nil {
-		return nil // as if nothing was decided; who starts the node's part in founding says it
+		return nil // treat as undecided; founding.Start logs the error
 	}
 	if state.Restored {
 		if err := settleRestored(ctx, dir, log); err != nil {
@@ -68,7 +69,7 @@ func Settle(ctx context.Context, dir string, log *slog.Logger) error {
 	case now.Network() == decided.Network():
 		return nil
 	case succeeds(decided, now):
-		if state.Plan != nil { // this node founds it
+		if state.Plan != nil { // this node is the founder
 			if decided, err = seal(ctx, dir, state, decided); err != nil {
 				return err
 			}
@@ -86,9 +87,9 @@ func Settle(ctx context.Context, dir string, log *slog.Logger) error {
 	return err
 }
 
-// discard takes a network in which nothing was written out of a data directory. The key stays.
+// discard removes an unused network from a data directory, keeping the key.
 func discard(dir string) error {
-	for _, file := range append(slices.Clone(boundFiles), store.GenesisFile) { // without its document, an empty ledger is none
+	for _, file := range append(slices.Clone(boundFiles), store.GenesisFile) { // an empty ledger without a genesis document counts as none
 		if err := os.Remove(filepath.Join(dir, file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -96,8 +97,8 @@ func discard(dir string) error {
 	return nil
 }
 
-// FoundMadeUp founds a network for a node that has none, so that it is of use at once. Until something is written in it,
-// any other network can take its place.
+// FoundMadeUp creates a provisional network for a node that has none. Any other network can replace
+// it until something is written.
 func FoundMadeUp(ctx context.Context, dir string) (*ledger.Genesis, error) {
 	g, _, err := FoundNetwork(ctx, dir, DefaultGenesis())
 	if err != nil {
@@ -112,12 +113,12 @@ func FoundMadeUp(ctx context.Context, dir string) (*ledger.Genesis, error) {
 	return g, err
 }
 
-// discardMadeUp makes room for another network if the one in a data directory was made up when the node first ran, and
-// nothing was written in it.
+// discardProvisional removes the network created at the node's first run, if nothing was written in
+// it.
 func discardMadeUp(ctx context.Context, dir string) error {
 	now, err := store.ReadGenesisFile(dir)
 	if err != nil {
-		return nil // there is none, or who creates a ledger will say what is wrong
+		return nil // no network, or an error that creating the ledger will report
 	}
 	state, err := founding.Read(dir)
 	if err != nil || state.MadeUp == nil || *state.MadeUp != now.Network() || checkUnused(ctx, dir, now) != nil {
@@ -125,12 +126,12 @@ func discardMadeUp(ctx context.Context, dir string) error {
 	}
 	unlock, err := durable.LockDir(filepath.Join(dir, store.LedgerDir), false)
 	if err != nil {
-		return nil // a node runs in it
+		return nil // a node is running in it
 	}
 	return errors.Join(discard(dir), unlock())
 }
 
-// checkUnused returns nil if a network is provisional and nothing was written in it.
+// checkUnused returns an error unless the network is provisional and empty.
 func checkUnused(ctx context.Context, dir string, g *ledger.Genesis) error {
 	if !provisional(g) {
 		return founding.ErrInUse
@@ -149,13 +150,13 @@ func checkUnused(ctx context.Context, dir string, g *ledger.Genesis) error {
 	return nil
 }
 
-// vacant reports whether the node can still be put into another network.
+// vacant reports whether the node can still switch to another network.
 func (r *Running) vacant() bool {
 	return provisional(r.node.Genesis()) && len(r.node.store.Frontier()) == 0
 }
 
-// Again closes the node, and runs it with new options, which are read when it is closed. Browsers, and the nodes of others,
-// find it where they found it before.
+// Again restarts the node with new options, which it loads after closing. It keeps its listen
+// addresses, so that browsers and peers can reconnect.
 func (r *Running) Again(ctx context.Context, options func() (RunOptions, error)) (*Running, error) {
 	var kept *web.Handover
 	if r.pages.console != nil {
@@ -186,11 +187,11 @@ func (r *Running) Again(ctx context.Context, options func() (RunOptions, error))
 	return next, nil
 }
 
-// lockRetry is how often a node that starts again tries to get its data directory back.
+// lockRetry is the interval at which a restarting node tries to lock its data directory.
 const lockRetry = 50 * time.Millisecond
 
-// retryWhileLocked repeats a step for as long as the data directory is locked. A command that finds no node running opens the
-// ledger itself, and nobody would be there to start the node again if it gave up.
+// retryWhileLocked repeats step while the data directory is locked. A command may open the ledger
+// during a restart, and if the node gave up, nothing would start it again.
 func retryWhileLocked[T any](ctx context.Context, log *slog.Logger, step func() (T, error)) (T, error) {
 	for first := true; ; first = false {
 		result, err := step()
@@ -208,7 +209,7 @@ func retryWhileLocked[T any](ctx context.Context, log *slog.Logger, step func() 
 	}
 }
 
-// samePorts returns where a host listens, if it was told to choose ports itself.
+// samePorts replaces port 0 in listen with the ports that h actually uses.
 func samePorts(listen []string, h host.Host) []string {
 	fixed := slices.Clone(listen)
 	for i, text := range anyPorts(listen) {
@@ -255,7 +256,7 @@ func (r *Running) foundingWarnings(ctx context.Context) ([]string, error) {
 	return s.Warnings(&doc), nil
 }
 
-// found decides on the planned network. With force, it abandons unfinished ballots.
+// found commits to the planned network. With force, it abandons unfinished ballots.
 func (r *Running) found(ctx context.Context, force bool) error {
 	doc, peers, s, err := r.plannedGenesis(ctx)
 	if s != nil && !force {
@@ -267,7 +268,7 @@ func (r *Running) found(ctx context.Context, force bool) error {
 	return r.decide(doc, peers...)
 }
 
-// foundAlone decides on a network of this node alone.
+// foundAlone commits to a network with this node as its only member.
 func (r *Running) foundAlone(network, party string) error {
 	if !r.vacant() {
 		return founding.ErrInUse
@@ -285,12 +286,12 @@ func (r *Running) decide(doc ledger.GenesisDoc, peers ...string) error {
 	return r.founding.Decide(g, peers...)
 }
 
-// DefaultGenesis is what a network is like unless more is said.
+// DefaultGenesis returns the default parameters of a new network.
 func DefaultGenesis() ledger.GenesisDoc {
 	return ledger.GenesisDoc{Strength: ledger.DefaultStrength, PrivateKinds: []string{"voter"}, MaxHops: 1}
 }
 
-// startFounding begins to take part in founding a network, and to answer those who were invited.
+// startFounding starts the service that sends and answers invitations.
 func (r *Running) startFounding() error {
 	key, err := ReadIdentity(r.o.Data)
 	if err == nil {
@@ -302,7 +303,7 @@ func (r *Running) startFounding() error {
 	return err
 }
 
-// forOthers leaves out addresses that only this machine can reach, unless there are no others.
+// withoutLoopback removes loopback addresses, unless there are no others.
 func forOthers(addrs []string) []string {
 	others := slices.DeleteFunc(slices.Clone(addrs), func(text string) bool {
 		addr, err := multiaddr.NewMultiaddr(text)
@@ -314,10 +315,10 @@ func forOthers(addrs []string) []string {
 	return others
 }
 
-// restart has [Running.Wait] say that the node is to start again.
+// restart makes [Running.Wait] return [ErrDecided].
 func (r *Running) restart() {
 	select {
 	case r.again <- struct{}{}:
-	default: // it is going to
+	default: // a restart is already pending
 	}
 }

@@ -7,7 +7,8 @@ import (
 	"pyvnode/node/ballots"
 )
 
-// attend does what officers of this node have decided before, such as to end a ballot at its planned end, until ctx ends.
+// attend runs the actions that officers scheduled, such as closing a ballot at its planned end,
+// until ctx is done.
 func (r *Running) attend(ctx context.Context) {
 	writer := r.node.Noting(r.journal, journal.Entry{Way: journal.Itself, Who: "node"})
 	ballots.RunScheduler(ctx, ballots.SchedulerOptions{
