@@ -30,15 +30,15 @@ import (
 
 // provisional reports whether g has a generated name, no named parties and a single member.
 func provisional(g *ledger.Genesis) bool {
-	return len(g.Members) == 1 && len(g.Parties) == 0 && g.Name == madeUpName(g.Members[0])
+	return len(g.Members) == 1 && len(g.Parties) == 0 && g.Name == defaultNetworkName(g.Members[0])
 }
 
 // defaultNetworkName returns the generated name of an unnamed network.
-func madeUpName(own ledger.Origin) string { return "network-" + own.Short() }
+func defaultNetworkName(own ledger.Origin) string { return "network-" + own.Short() }
 
 // ErrDecided means that the node must restart with [Running.Again], to apply the network or the
 // settings that an administrator chose.
-var ErrDecided = errors.New("the node starts again")
+var ErrDecided = errors.New("the node must restart")
 
 // boundFiles are the files in a data directory that belong to the network rather than the node.
 var boundFiles = []string{store.WatermarkFile, RememberedFile, CosignedFile, CheckedFile, health.AuditFile, health.BackupFile}
@@ -76,7 +76,7 @@ func Settle(ctx context.Context, dir string, log *slog.Logger) error {
 		}
 	default:
 		if err := checkUnused(ctx, dir, now); err != nil {
-			log.Warn("the node stays in the network that it is in; what was decided in the console is forgotten", "decided", decided.Name, "reason", err)
+			log.Warn("the node stays in its current network; the choice made in the console is discarded", "decided", decided.Name, "reason", err)
 			return (&founding.State{}).Write(dir)
 		}
 		if err := discard(dir); err != nil {
@@ -115,7 +115,7 @@ func FoundMadeUp(ctx context.Context, dir string) (*ledger.Genesis, error) {
 
 // discardProvisional removes the network created at the node's first run, if nothing was written in
 // it.
-func discardMadeUp(ctx context.Context, dir string) error {
+func discardProvisional(ctx context.Context, dir string) error {
 	now, err := store.ReadGenesisFile(dir)
 	if err != nil {
 		return nil // no network, or an error that creating the ledger will report
@@ -164,7 +164,7 @@ func (r *Running) Again(ctx context.Context, options func() (RunOptions, error))
 	}
 	listened := samePorts(r.listened, r.net.Host())
 	if err := r.Close(); err != nil {
-		r.log.Error("the node did not stop in order", "error", err)
+		r.log.Error("the node did not shut down cleanly", "error", err)
 	}
 	o, err := retryWhileLocked(ctx, r.log, options)
 	if err != nil {
@@ -297,14 +297,14 @@ func (r *Running) startFounding() error {
 	if err == nil {
 		r.founding = founding.Start(founding.Options{
 			Dir: r.o.Data, Key: key, Host: r.net.Host(), Network: r.node.Genesis().Network(), Vacant: r.vacant, Log: part(r.o.Logger, settings.PartNode),
-			Addrs: func() []string { return forOthers(r.net.Overview().Listen) },
+			Addrs: func() []string { return withoutLoopback(r.net.Overview().Listen) },
 		})
 	}
 	return err
 }
 
 // withoutLoopback removes loopback addresses, unless there are no others.
-func forOthers(addrs []string) []string {
+func withoutLoopback(addrs []string) []string {
 	others := slices.DeleteFunc(slices.Clone(addrs), func(text string) bool {
 		addr, err := multiaddr.NewMultiaddr(text)
 		return err != nil || manet.IsIPLoopback(addr)

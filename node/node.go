@@ -310,7 +310,7 @@ func newGenesis(own ledger.Origin, doc ledger.GenesisDoc) (*ledger.Genesis, erro
 		return nil, err
 	}
 	if doc.Name == "" {
-		doc.Name = madeUpName(own)
+		doc.Name = defaultNetworkName(own)
 	}
 	if !doc.Open {
 		members := []ledger.Origin{own}
@@ -365,7 +365,7 @@ func JoinNetwork(ctx context.Context, dir string, g *ledger.Genesis, peers ...st
 
 func initialise(ctx context.Context, dir string, before *ledger.Predecessor, genesis func(ledger.Origin) (*ledger.Genesis, error)) (*ledger.Genesis, ledger.Origin, error) {
 	var own ledger.Origin
-	if err := errors.Join(discardMadeUp(ctx, dir), setAside(dir, before)); err != nil {
+	if err := errors.Join(discardProvisional(ctx, dir), setAside(dir, before)); err != nil {
 		return nil, own, err
 	}
 	if err := store.CheckVacant(ctx, dir); err != nil {
