@@ -97,8 +97,14 @@ func TestMove(t *testing.T) {
 	r.Elections = whole
 	first, err := os.ReadFile(filepath.Join(moved, "cards.csv"))
 	nodetest.Must(t, err)
+	voted := 0 // voters are moved in the order of their random IDs
+	for _, name := range []string{"Ben", "Cem"} {
+		if voters()[name].By != "card" {
+			voted++
+		}
+	}
 	got := move(all)
-	if got.Voters.Number != 2 || got.Voted != 1 || got.Withdrawn != 1 || got.Status != "moved" || len(got.Sheets) != 1 {
+	if got.Voters.Number != 2 || got.Voted != voted || got.Withdrawn != 1 || got.Status != "moved" || len(got.Sheets) != 1 {
 		t.Errorf("%+v", got)
 	}
 	second, err := os.ReadFile(got.Cards)
