@@ -35,8 +35,13 @@ two minutes and 16 MiB at a time. Up to 128 such visitors share 1 MiB a second.`
 					return err
 				}
 			}
-			if len(o.Listen) == 0 {
-				o.Listen = strings.Split(settings.ListenEverywhere, ",")
+			// Only the flags count: a node on the same server needs the configured addresses for itself.
+			o.Listen = strings.Split(settings.ListenEverywhere, ",")
+			if cmd.Flags().Changed(settings.Listen) {
+				o.Listen = a.cfg.List(settings.Listen)
+			}
+			if cmd.Flags().Changed(settings.Announce) {
+				o.Announce = a.cfg.List(settings.Announce)
 			}
 			o.Logger = a.Log
 			r, err := node.StartRelay(cmd.Context(), a.cfg.Data(), o)
@@ -49,8 +54,14 @@ two minutes and 16 MiB at a time. Up to 128 such visitors share 1 MiB a second.`
 			return errors.Join(err, r.Close())
 		},
 	}
-	cmd.Flags().StringSliceVar(&o.Listen, "listen", nil, "multiaddrs to listen on (default: port 4711 of all addresses)")
-	cmd.Flags().StringSliceVar(&o.Announce, "announce", nil, "the server's public multiaddr, if it is not one of its own addresses")
+	usage := map[string]string{
+		settings.Listen:   "multiaddrs to listen on (default: port 4711 of all addresses)",
+		settings.Announce: "the server's public multiaddr, if it is not one of its own addresses",
+	}
+	terminal.AddSettings(cmd.Flags(), func(s settings.Setting) bool { return usage[s.Name] != "" })
+	for name, text := range usage {
+		cmd.Flags().Lookup(name).Usage = text
+	}
 	return cmd
 }
 
@@ -61,6 +72,6 @@ func (a *app) printRelay(r *p2p.Relay) error {
 			Listen []string `json:"listen"`
 		}{r.Code(), r.Addrs()})
 	}
-	a.Talk("The relay is running. Open port 4711 in the firewall, for TCP and UDP. If the code does not begin with the server's public address, use --announce. The relay code is:")
+	a.Talk("The relay is running. Open its port in the firewall, for TCP and UDP. If the code does not begin with the server's public address, use --announce. The relay code is:")
 	return terminal.PrintLine(a.Stdout, "%s", r.Code())
 }
