@@ -49,7 +49,7 @@ type party struct {
 
 	held  *store.Held // what was looked at
 	known []place     // all that was held at some time
-	stood map[place]livecount.Standing
+	stood map[place]livecount.EntryStatus
 }
 
 // place names an entry.
@@ -59,7 +59,7 @@ type place struct {
 	event bool // others should vouch for it
 }
 
-func (p *party) standing(at place) livecount.Standing {
+func (p *party) standing(at place) livecount.EntryStatus {
 	return p.live.Standing(at.Origin, at.Seq, at.hash)
 }
 
@@ -115,7 +115,7 @@ func found(t *testing.T, seed uint64, cosigners, members, liars []string) *town 
 
 // add starts a party's node, with other options than usual if some are given.
 func (w *town) add(name string, o ...p2p.Options) *party {
-	p := &party{town: w, data: store.NewMemory(), Node: &p2ptest.Node{Name: name}, stood: map[place]livecount.Standing{}}
+	p := &party{town: w, data: store.NewMemory(), Node: &p2ptest.Node{Name: name}, stood: map[place]livecount.EntryStatus{}}
 	p.start(append(o, p2p.Options{Alone: true})[0])
 	w.t.Cleanup(func() { p.leave() })
 	return p
@@ -212,7 +212,7 @@ func (p *party) look() {
 		must(w.t, err)
 		at := place{store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq}, e.Hash, e.Header.Kind != ledger.KindWitness}
 		if _, known := p.stood[at]; !known {
-			p.known, p.stood[at] = append(p.known, at), livecount.Standing{}
+			p.known, p.stood[at] = append(p.known, at), livecount.EntryStatus{}
 		}
 	}
 	p.held = now

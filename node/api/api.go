@@ -286,7 +286,7 @@ type (
 	UnconfirmedError    = records.UnconfirmedError
 	Vouching            = records.Vouching
 	Waiter              = records.Waiter
-	Wanted              = intake.Wanted
+	Wanted              = intake.PutRequest
 	Writer              = intake.Writer
 	WrongGenesisError   = records.WrongGenesisError
 )

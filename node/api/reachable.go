@@ -45,7 +45,7 @@ type (
 
 // From package [pyvnode/ledger/count/livecount].
 type (
-	EntryStatus     = livecount.Standing
+	EntryStatus     = livecount.EntryStatus
 	LiveLedger      = livecount.Ledger
 	SilentCosigner  = livecount.Silent
 	VouchingAhead   = livecount.Ahead
@@ -57,7 +57,7 @@ type (
 // From package [pyvnode/ledger/election/livetally].
 type (
 	AwaitedStep         = livetally.Awaited
-	BallotAuthenticity  = livetally.Standing
+	BallotAuthenticity  = livetally.Authenticity
 	BallotProgress      = livetally.Course
 	DeskProgress        = livetally.DeskCourse
 	LiveBallot          = livetally.Ballot

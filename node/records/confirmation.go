@@ -105,16 +105,16 @@ func (c *localVouching) Standings(ctx context.Context, places []Place) ([]Standi
 
 // Wait implements [Vouching].
 func (c *localVouching) Wait(ctx context.Context, at Place, want State) (Standing, error) {
-	s, err := c.l.Wait(ctx, at.Origin, at.Seq, at.Hash, func(s livecount.Standing) bool { return stateOf(s).AtLeast(want) })
+	s, err := c.l.Wait(ctx, at.Origin, at.Seq, at.Hash, func(s livecount.EntryStatus) bool { return stateOf(s).AtLeast(want) })
 	return c.standing(s), err
 }
 
-func (c *localVouching) standing(s livecount.Standing) Standing {
+func (c *localVouching) standing(s livecount.EntryStatus) Standing {
 	r := c.l.Rules()
 	return Standing{State: stateOf(s), Lapsed: s.Lapsed, Backers: s.Backers, Quorum: r.Quorum, Cosigners: len(r.Cosigners)}
 }
 
-func stateOf(s livecount.Standing) State {
+func stateOf(s livecount.EntryStatus) State {
 	switch {
 	case s.Confirmed:
 		return Confirmed

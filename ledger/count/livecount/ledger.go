@@ -290,8 +290,8 @@ func (l *Ledger) Changed() <-chan struct{} {
 	return l.changed
 }
 
-// Standing is an entry's confirmation status in the live domain.
-type Standing struct {
+// EntryStatus is an entry's confirmation status in the live domain.
+type EntryStatus struct {
 	count.Standing
 	Counted bool // false if the entry is outside the live domain or not counted yet
 	// Lapsed reports that the entry was confirmed until one of its confirmers was frozen. Other
@@ -300,25 +300,25 @@ type Standing struct {
 }
 
 // Standing returns an entry's confirmation status.
-func (l *Ledger) Standing(o ledger.Origin, seq uint64, hash ledger.Hash) Standing {
+func (l *Ledger) Standing(o ledger.Origin, seq uint64, hash ledger.Hash) EntryStatus {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	return l.standing(o, seq, hash)
 }
 
-func (l *Ledger) standing(o ledger.Origin, seq uint64, hash ledger.Hash) Standing {
+func (l *Ledger) standing(o ledger.Origin, seq uint64, hash ledger.Hash) EntryStatus {
 	id, ok := l.graph.Find(o, seq, hash)
 	if !ok || !l.counter.Has(id) {
-		return Standing{}
+		return EntryStatus{}
 	}
-	s := Standing{Standing: l.counter.Standing(id), Counted: true}
+	s := EntryStatus{Standing: l.counter.Standing(id), Counted: true}
 	s.Lapsed = !s.Confirmed && l.wider != nil && l.wider.Standing(id).Confirmed
 	return s
 }
 
 // Wait blocks until wanted accepts the entry's status, and returns that status. If ctx is done
 // first, it returns the latest status with the error.
-func (l *Ledger) Wait(ctx context.Context, o ledger.Origin, seq uint64, hash ledger.Hash, wanted func(Standing) bool) (Standing, error) {
+func (l *Ledger) Wait(ctx context.Context, o ledger.Origin, seq uint64, hash ledger.Hash, wanted func(EntryStatus) bool) (EntryStatus, error) {
 	for {
 		l.mu.RLock()
 		s, changed := l.standing(o, seq, hash), l.changed

@@ -46,7 +46,7 @@ func TestLive(t *testing.T) {
 	for seed := uint64(0); seed < 24; seed += ledgertest.SeedStride {
 		g := cosigned(t, 3, "alice", "bob", "mallory", "trudy")
 		entries := ledgertest.Forks(t, g, rand.New(rand.NewPCG(seed, 1)), 60)
-		var first map[ledger.Hash]livecount.Standing
+		var first map[ledger.Hash]livecount.EntryStatus
 		for run := range uint64(2) {
 			d := store.NewMemory()
 			r := rand.New(rand.NewPCG(seed, 2+run))
@@ -167,12 +167,12 @@ func TestUnsoundDoesNotVouch(t *testing.T) {
 
 // compare wants a ledger that was followed to say the same as one that is counted from the
 // beginning.
-func compare(t *testing.T, entries []*ledger.Entry, l *livecount.Ledger, s *store.Store) map[ledger.Hash]livecount.Standing {
+func compare(t *testing.T, entries []*ledger.Entry, l *livecount.Ledger, s *store.Store) map[ledger.Hash]livecount.EntryStatus {
 	t.Helper()
 	fresh := livecount.New(s, ledgertest.Origin("bob"))
 	_, err := fresh.Update(t.Context(), ledgertest.Start)
 	must(t, err)
-	is := map[ledger.Hash]livecount.Standing{}
+	is := map[ledger.Hash]livecount.EntryStatus{}
 	for _, e := range entries {
 		h := &e.Header
 		got, want := l.Standing(h.Origin, h.Seq, e.Hash), fresh.Standing(h.Origin, h.Seq, e.Hash)

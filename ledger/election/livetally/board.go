@@ -90,7 +90,7 @@ func (b *board) add(g *count.Graph, f fact) {
 }
 
 // standing classifies a definition found in the given log.
-func (b *board) standing(d *election.Definition, in ledger.Origin) Standing {
+func (b *board) standing(d *election.Definition, in ledger.Origin) Authenticity {
 	switch {
 	case d.Registrar != in:
 		return Copied

@@ -631,14 +631,14 @@ func (e *Elections) Certainty(close election.Place) Certainty {
 	return Provisional
 }
 
-// Standing classifies a ballot's definition by the log that contains it.
-type Standing string
+// Authenticity classifies a ballot's definition by the log that contains it.
+type Authenticity string
 
 // The kinds of definitions.
 const (
-	Official Standing = "official" // in the log of its registrar, who is named in the genesis document
-	Copied   Standing = "copy"     // in a log other than its registrar's
-	Other    Standing = "other"    // in the log of a registrar who is not named in the genesis document
+	Official Authenticity = "official" // in the log of its registrar, who is named in the genesis document
+	Copied   Authenticity = "copy"     // in a log other than its registrar's
+	Other    Authenticity = "other"    // in the log of a registrar who is not named in the genesis document
 )
 
 // Ballot describes a ballot defined in the live domain.
@@ -649,7 +649,7 @@ type Ballot struct {
 	Registrar ledger.Origin
 	Test      bool
 	At        election.Place
-	Standing  Standing
+	Standing  Authenticity
 	// Phase is an official ballot's phase according to its registrar's entries. Only the count is
 	// authoritative.
 	Phase election.Phase
@@ -672,14 +672,14 @@ func (e *Elections) Ballots(ctx context.Context) ([]Ballot, error) {
 			b.Phase, b.Newest = e.board.phase(e.graph, b.ID), e.board.newest(b.ID)
 		}
 	}
-	rank := func(b Ballot) int { return slices.Index([]Standing{Official, Copied, Other}, b.Standing) }
+	rank := func(b Ballot) int { return slices.Index([]Authenticity{Official, Copied, Other}, b.Standing) }
 	slices.SortStableFunc(all, func(a, b Ballot) int { return rank(a) - rank(b) })
 	return all, nil
 }
 
 // Safety holds the confirmation status of a vote and of the entries it relies on.
 type Safety struct {
-	Vote, Registration, Open livecount.Standing
+	Vote, Registration, Open livecount.EntryStatus
 }
 
 // Safe reports whether the vote, its registration and the opening are all confirmed, so that the

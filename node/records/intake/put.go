@@ -13,8 +13,8 @@ import (
 	"pyvnode/node/records"
 )
 
-// Wanted asks to store a record, either an existing one or one minted from a payload.
-type Wanted struct {
+// PutRequest asks to store a record, either an existing one or one minted from a payload.
+type PutRequest struct {
 	Kind string `json:"kind"`
 	// Record is a complete record, including its proof of work.
 	Record json.RawMessage `json:"record,omitempty"`
@@ -29,19 +29,19 @@ type Wanted struct {
 const mintTimeout = 20 * time.Second
 
 // Put stores the requested record, minting it first if necessary. A duplicate is not an error.
-func (w *Writer) Put(ctx context.Context, wanted Wanted) (records.Outcome, error) {
-	in := records.Input{Kind: wanted.Kind, Text: wanted.Record}
-	if wanted.Payload != nil || wanted.Record == nil {
-		if wanted.Record != nil {
+func (w *Writer) Put(ctx context.Context, req PutRequest) (records.Outcome, error) {
+	in := records.Input{Kind: req.Kind, Text: req.Record}
+	if req.Payload != nil || req.Record == nil {
+		if req.Record != nil {
 			return records.Outcome{}, &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "the request has both a record and a payload", Hint: "give one of them"}
 		}
-		if err := w.CheckWritable(wanted.Kind); err != nil {
+		if err := w.CheckWritable(req.Kind); err != nil {
 			return records.Outcome{}, err
 		}
-		if in = w.mint(ctx, &wanted); in.Err != nil {
+		if in = w.mint(ctx, &req); in.Err != nil {
 			return records.Outcome{}, in.Err
 		}
-	} else if wanted.Header != nil {
+	} else if req.Header != nil {
 		return records.Outcome{}, &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "the record has a header already", Hint: "leave header out"}
 	}
 	out, err := w.WriteOne(ctx, in)
@@ -52,8 +52,8 @@ func (w *Writer) Put(ctx context.Context, wanted Wanted) (records.Outcome, error
 }
 
 // mint builds a record from a JSON payload.
-func (w *Writer) mint(ctx context.Context, wanted *Wanted) records.Input {
-	value, err := record.ParseJSONValue(wanted.Payload)
+func (w *Writer) mint(ctx context.Context, req *PutRequest) records.Input {
+	value, err := record.ParseJSONValue(req.Payload)
 	if err != nil {
 		return records.Input{Err: err}
 	}
@@ -63,7 +63,7 @@ func (w *Writer) mint(ctx context.Context, wanted *Wanted) records.Input {
 	}
 	ctx, cancel := context.WithTimeout(ctx, mintTimeout)
 	defer cancel()
-	in := records.Make(ctx, w.genesis, records.ToMake{Kind: wanted.Kind, Payload: payload, Header: wanted.Header})
+	in := records.Make(ctx, w.genesis, records.ToMake{Kind: req.Kind, Payload: payload, Header: req.Header})
 	if errors.Is(in.Err, context.DeadlineExceeded) {
 		in.Err = &problem.Problem{Class: problem.ClassFailure, Reason: "proof-too-long", Message: "the proof of work that this network requires takes too long on this node",
 			Hint: "make the record on your own computer, and send it as \"record\"", ToDo: problem.Do(problem.MakeRecord)}

@@ -191,7 +191,7 @@ func (c *console) apiRawRecord(x *web.Exchange) error {
 }
 
 func (c *console) apiPutRecord(x *web.Exchange) error {
-	var in intake.Wanted
+	var in intake.PutRequest
 	if err := x.ReadJSON(&in); err != nil {
 		return err
 	}

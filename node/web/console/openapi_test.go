@@ -56,7 +56,7 @@ var described = map[string]struct {
 	"GET /api/v1/records": {summary: "Records: the newest first, or, with from or to, the earliest first by the times in their headers.",
 		answer: web.Rows[records.Listed]{}},
 	"POST /api/v1/records": {summary: "Store a record, or make one of a payload and store it. It answers 201 once the record is durable, and 200 if it was held before.",
-		takes: intake.Wanted{}, answer: records.PutResult{}, status: "201"},
+		takes: intake.PutRequest{}, answer: records.PutResult{}, status: "201"},
 	"GET /api/v1/records/{ref}":                  {summary: "All entries of the records with a header or a content ID.", answer: listed[records.Found]{}},
 	"GET /api/v1/records/{origin}/{seq}":         {summary: "The entry at a place.", answer: listed[records.Found]{}},
 	"GET /api/v1/records/{origin}/{seq}/raw":     {summary: "The record at a place, as the original protocol has it.", media: "application/octet-stream"},
@@ -256,7 +256,10 @@ func (s *schemas) of(t reflect.Type) object {
 }
 
 // subjects are the packages whose types have schemas of the same name. Names of releases stay.
-var subjects = []string{"problem", "health", "records", "intake", "comparing", "ballots", "registry", "books", "treasury", "published", "web", "console"}
+var subjects = []string{"problem", "health", "records", "intake", "compare", "ballots", "registry", "books", "treasury", "published", "web", "console"}
+
+// releasedNames keeps the schema names of types and packages that were renamed after a release.
+var releasedNames = strings.NewReplacer("Livecount", "Live", "Livetally", "Live", "PutRequest", "Wanted")
 
 func (s *schemas) ofStruct(t reflect.Type) object {
 	name := t.Name()
@@ -267,6 +270,7 @@ func (s *schemas) ofStruct(t reflect.Type) object {
 	if pkg := filepath.Base(t.PkgPath()); !slices.Contains(subjects, pkg) {
 		name = strings.ToUpper(pkg[:1]) + pkg[1:] + name
 	}
+	name = releasedNames.Replace(name)
 	if s.all[name] == nil {
 		s.all[name] = object{} // it may hold itself
 		s.all[name] = s.object(t)
