@@ -169,6 +169,7 @@ test("the new network holds an election, and the others sign its result", async 
   const theirs = pages.get(oak);
   await theirs.getByRole("link", { name: "Elections", exact: true }).click();
   await theirs.getByRole("button", { name: "Give me the role officer" }).click();
+  await reauthenticate(theirs, codes.get(oak));
   await theirs.getByRole("link", { name: "Overview", exact: true }).click();
   await theirs.getByRole("link", { name: "Sign the result" }).click();
   await theirs.getByRole("button", { name: "Sign the result" }).click();
@@ -193,6 +194,7 @@ test("it keeps a book for a month, and another party sees the books closed", asy
   };
   await choose("Books");
   await page.getByRole("button", { name: "Give me the role treasurer" }).click();
+  await reauthenticate(page, codes.get(office));
   await choose("Start a book");
   await write({ Title: "Campaign" });
   for (const name of ["Cash", "Gifts", "Costs"]) {
@@ -216,6 +218,7 @@ test("it keeps a book for a month, and another party sees the books closed", asy
   const theirs = pages.get(elm);
   await theirs.goto(new URL("books", elm.ready.web).href);
   await theirs.getByRole("button", { name: "Give me the role treasurer" }).click();
+  await reauthenticate(theirs, codes.get(elm));
   await theirs.getByRole("link", { name: "Campaign" }).click();
   await theirs.getByText("160.00 EUR in all").waitFor();
 });
