@@ -194,7 +194,7 @@ test("it keeps a book for a month, and another party sees the books closed", asy
   };
   await choose("Books");
   await page.getByRole("button", { name: "Give me the role treasurer" }).click();
-  await reauthenticate(page, codes.get(office));
+  await reauthenticate(page, codes.get(oak));
   await choose("Start a book");
   await write({ Title: "Campaign" });
   for (const name of ["Cash", "Gifts", "Costs"]) {
