@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -29,6 +30,7 @@ type statementOf struct {
 	to      reportFlags // of the plan that is written
 	columns []string
 	own     []string
+	marked  []string
 	dates   string
 }
 
@@ -52,10 +54,12 @@ command continues an interrupted import. A line that cannot be booked is listed,
 If the file has balances, its lines must lead from one to the next; otherwise nothing is booked, and the first line that
 does not fit is named. Lines that the bank calls pending or failed are skipped, since no money has moved.
 
-Columns are identified by their headings, or else by their contents; --map names them as ` + bank.ColumnNames() + `. Other
-columns are not stored. The sign of an amount says whether it is outgoing; without signs, a word beside it does, such as
-debit or Af. --left names another such word, or + for a card whose purchases have no minus. What you give once
-is remembered for the account.`,
+Amounts, signs and dates are read from the file's format, its balances, known headings, or a profile for its source,
+such as Stripe or PayPal. If a file has two readings, nothing is booked: the command asks about one line, and gives the
+flags for each answer. When you book with them, they are remembered for the account. Your own profiles go into
+` + bank.ProfilesDir + ` in the data directory.
+
+--map names a column as one of: ` + bank.ColumnNames() + `. Other columns are not stored.`,
 		Example: `  pyvnode book import "Relief fund" december.csv --account Bank --fund General --dry-run --output plan.csv
   pyvnode book import "Relief fund" december.csv --account Bank --plan plan.csv
   pyvnode book import "Relief fund" december.csv --account Bank --fund General --map "Wert=amount" --dates day-first`,
@@ -79,6 +83,10 @@ is remembered for the account.`,
 			if s.Transfers, ok = bank.ReadPairs(s.own); !ok {
 				return terminal.UsageError("--transfer: want WORDS=ACCOUNT", terminal.HelpHint(cmd))
 			}
+			if s.Marks, ok = bank.ReadPairs(s.marked); !ok {
+				return terminal.UsageError("--marked: want WORD=booked or WORD=skipped", terminal.HelpHint(cmd))
+			}
+			s.Profiles = filepath.Join(a.cfg.Data(), bank.ProfilesDir)
 			return a.importStatement(cmd.Context(), &s)
 		},
 	}
@@ -98,6 +106,9 @@ is remembered for the account.`,
 	flags.StringVar(&s.plan, "plan", "", "book only the lines of this plan, as it says")
 	flags.StringArrayVar(&s.columns, "map", nil, "meaning of a column, as HEADING=COLUMN; without headings, give its number; repeat for more")
 	flags.StringVar(&s.Out, "left", "", "what marks outgoing amounts, if not detected: a word beside them; + if they have no minus, or - if only they have one")
+	flags.StringArrayVar(&s.marked, "marked", nil, "whether lines with a status or label moved money, as WORD=booked or WORD=skipped; repeat for more")
+	flags.StringVar(&s.Sheet, "sheet", "", "sheet to read, if the workbook has several tables")
+	flags.BoolVar(&s.AnyDate, "any-date", false, "also book lines whose dates are in the future or implausibly old")
 	flags.StringVar(&s.dates, "dates", "", "day-first or month-first, if the dates are ambiguous")
 	flags.StringVar(&s.Decimal, "decimal", "", "decimal mark, a comma or a point, if the amounts are ambiguous")
 	flags.StringVar(&s.Encoding, "encoding", "", "encoding of the file, if it is detected wrongly: "+strings.Join(sheet.Encodings(), ", "))

@@ -1,6 +1,8 @@
 package bank
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -15,18 +17,14 @@ var (
 	ownName   = onceKeys("product,account name,wallet")
 )
 
-// ownAccount returns the holder's account that a table row belongs to, or "" if the row does not
-// say.
-func (r *parser) ownAccount(written []string) string {
-	for i, heading := range r.headings {
-		if i >= len(written) || r.columns[i] != "" || strings.TrimSpace(written[i]) == "" {
-			continue
-		}
-		if name := key(heading); ownName()[name] || ownNumber()[name] && isAccount(written[i]) {
-			return written[i]
-		}
+// accountColumns returns the columns that may say which of the holder's accounts a row belongs to.
+func (r *parser) accountColumns() []int {
+	if r.profile.Name != "" && !r.profile.Accounts {
+		return nil
 	}
-	return ""
+	return slices.DeleteFunc(r.indexes(""), func(i int) bool {
+		return !ownName()[key(r.headings[i])] && !ownNumber()[key(r.headings[i])]
+	})
 }
 
 // ofAccount sets the account that the following rows belong to.
@@ -49,43 +47,143 @@ func ending(account string) string {
 	return account
 }
 
-// choose marks the rows of other accounts and currencies. If the file has several accounts, the
-// mapping must select one.
-func (r *parser) choose() error {
-	accounts, inOther := map[string]string{}, 0
+// chooseAccount marks the rows of other accounts and currencies. If the file has several accounts,
+// the mapping must select one.
+func (r *parser) chooseAccount() error {
+	if err := r.markForeign(); err != nil {
+		return err
+	}
+	accounts, ignore := map[string]string{}, map[string]Column{}
+	for _, column := range r.accountColumns() {
+		named := ownName()[key(r.headings[column])]
+		for i := range r.rows {
+			of := &r.rows[i]
+			if cell := shown(of.at(column)); of.account == "" && of.state != summary && (named && cell != "" || isAccount(cell)) {
+				of.account, ignore[r.name(column)] = cell, Ignore
+			}
+		}
+	}
 	for i := range r.rows {
-		of := &r.rows[i]
-		if of.other = r.foreign(of.cells[Currency]); of.other {
-			inOther++
-		} else if of.account != "" {
+		if of := &r.rows[i]; !of.other && of.account != "" {
 			accounts[key(of.account)] = of.account
 		}
 	}
-	if inOther > 0 && inOther == len(r.rows) {
-		return sheet.Unreadable("all lines are in a different currency from the account, which is in "+r.asset.Name(), "choose the account in their currency")
-	}
 	for _, p := range r.parts {
-		if p.account != "" && !slices.ContainsFunc(r.rows, func(of row) bool { return of.other && of.account == p.account }) {
+		if !p.other && p.account != "" {
 			accounts[key(p.account)] = p.account
 		}
 	}
 	if len(accounts) < 2 {
 		return nil
 	}
-	names := make([]string, 0, len(accounts))
-	for _, account := range slices.Sorted(maps.Keys(accounts)) {
-		names = append(names, ending(accounts[account]))
-	}
 	is := func(account string) bool { return account == "" || strings.HasSuffix(key(account), key(r.Number)) }
-	if r.Number == "" || !slices.ContainsFunc(slices.Collect(maps.Values(accounts)), is) {
-		return sheet.Unreadable("the file has lines of several accounts: "+strings.Join(names, ", "),
-			"say which of them this is, such as: "+r.Say(SayNumber, names[0])+"; or save the statement of each account by itself")
+	if _, exact := accounts[key(r.Number)]; exact {
+		is = func(account string) bool { return account == "" || key(account) == key(r.Number) }
+	}
+	selected := slices.DeleteFunc(slices.Collect(maps.Values(accounts)), func(account string) bool { return !is(account) })
+	if len(selected) != 1 {
+		return r.askAccount(accounts, ignore)
 	}
 	for i := range r.rows {
 		r.rows[i].other = r.rows[i].other || !is(r.rows[i].account)
 	}
 	for i := range r.parts {
-		r.parts[i].other = !is(r.parts[i].account)
+		r.parts[i].other = r.parts[i].other || !is(r.parts[i].account)
 	}
 	return nil
+}
+
+func (r *parser) askAccount(accounts map[string]string, ignore map[string]Column) error {
+	var choices []Choice
+	endings := map[string]int{}
+	for _, account := range accounts {
+		endings[ending(account)]++
+	}
+	for _, k := range slices.Sorted(maps.Keys(accounts)) {
+		name := ending(accounts[k])
+		if endings[name] > 1 {
+			name = shorten(accounts[k])
+		}
+		choices = append(choices, Choice{name, Mapping{Number: name}})
+	}
+	if len(ignore) > 0 {
+		all := Choice{"all of them, because the column means something else", Mapping{Columns: ignore}}
+		choices = slices.Insert(choices, min(len(choices), maxChoices-1), all)
+	}
+	return r.ask("the file has lines of several accounts; which is this one?", choices...)
+}
+
+// markForeign marks the statements and rows in other currencies.
+func (r *parser) markForeign() error {
+	var foreign []*row
+	own, code := false, ""
+	for i := range r.parts {
+		p := &r.parts[i]
+		p.other = r.foreign(p.currency)
+		rows := r.rowsOf(i)
+		for n := range rows {
+			of := &rows[n]
+			in := cmp.Or(r.currencyOf(of), p.currency)
+			if of.other = p.other || r.foreign(in); of.other {
+				foreign, code = append(foreign, of), strings.ToUpper(cmp.Or(p.currency, in))
+			} else if of.state != summary {
+				own = true
+			}
+		}
+	}
+	if len(foreign) == 0 {
+		return nil
+	}
+	if err := r.askSettled(foreign); err != nil || own {
+		return err
+	}
+	return sheet.Unreadable(fmt.Sprintf("the lines are in %s, but the account is in %s", code, r.asset.Name()),
+		"choose the account in their currency")
+}
+
+// currencyOf returns the currency in which a row changed its account, or "" if it does not say.
+func (r *parser) currencyOf(of *row) string {
+	if r.has(InCurrency) && r.has(OutCurrency) {
+		switch left, came := r.sidesOf(of); {
+		case left || came:
+			return ""
+		case sides()[word(r.cell(of, Direction))] > 0:
+			return r.cell(of, InCurrency)
+		}
+		return r.cell(of, OutCurrency)
+	}
+	if !isZero(r.cell(of, Settled)) {
+		return r.cell(of, SettledCurrency)
+	}
+	return r.cell(of, Currency)
+}
+
+// sidesOf reports which sides of a row are in the account's currency. Exports of multi-currency
+// wallets give both the source and the target of every payment.
+func (r *parser) sidesOf(of *row) (left, came bool) {
+	side := sides()[word(r.cell(of, Direction))]
+	return side <= 0 && !r.foreign(r.cell(of, OutCurrency)), side >= 0 && !r.foreign(r.cell(of, InCurrency))
+}
+
+// askSettled asks whether rows in another currency were paid from this account, if an unread
+// column could hold their amounts in its currency.
+func (r *parser) askSettled(foreign []*row) error {
+	if r.format != formatTable || !r.has(Amount) || r.has(Settled) || r.confirmed(Currency) || r.profile.Name != "" {
+		return nil
+	}
+	example, isAmount := foreign[0], isMoney
+	if r.sheet != nil { // stored numbers have no trailing zeros
+		isAmount = isNumber
+	}
+	var choices []Choice
+	for _, i := range r.indexes("") {
+		if !slices.ContainsFunc(foreign, func(of *row) bool { return !isAmount(r.value(of, i)) }) {
+			choices = append(choices, r.columnChoice(example, i, Settled))
+		}
+	}
+	if len(choices) == 0 {
+		return nil
+	}
+	choices = append(choices, Choice{"nothing, because it belongs to another account", r.mapped(slices.Index(r.columns, Currency), Currency)})
+	return r.ask(fmt.Sprintf("line %d is in %s; what did it move in this account?", example.line, strings.ToUpper(r.currencyOf(example))), choices...)
 }

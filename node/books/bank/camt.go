@@ -1,6 +1,7 @@
 package bank
 
 import (
+	"cmp"
 	"encoding/xml"
 	"errors"
 	"fmt"
@@ -36,6 +37,7 @@ type (
 			IBAN  string `xml:"IBAN"`
 			Other string `xml:"Othr>Id"`
 		} `xml:"Id"`
+		Currency string `xml:"Ccy"`
 	}
 	camtBalance struct {
 		Type   string     `xml:"Tp>CdOrPrtry>Cd"`
@@ -48,6 +50,7 @@ type (
 		Side     string     `xml:"CdtDbtInd"`
 		Debtor   camtParty  `xml:"RltdPties>Dbtr"`
 		Creditor camtParty  `xml:"RltdPties>Cdtr"`
+		Return   *struct{}  `xml:"RtrInf"`
 		Texts    []string   `xml:"RmtInf>Ustrd"`
 		Refs     []string   `xml:"RmtInf>Strd>CdtrRefInf>Ref"`
 	}
@@ -111,8 +114,10 @@ func (r *parser) camt(text string) error {
 		switch of := into.(type) {
 		case *camtAccount:
 			r.ofAccount(of.ID.IBAN + of.ID.Other)
+			p.currency = strings.TrimSpace(of.Currency)
 		case *camtBalance:
 			at := &rawBalance{line, camtSign(of.Side) + of.Amount.Value}
+			p.currency = cmp.Or(p.currency, of.Amount.Currency)
 			switch of.Type {
 			case "OPBD", "PRCD":
 				p.opening = at
@@ -161,16 +166,23 @@ func (r *parser) camtEntry(line int, e *camtEntry) error {
 	}
 	for i := range amounts {
 		p := &payments[i]
+		// A returned payment keeps the parties of the original one. UPDD is an unpaid direct debit,
+		// and RRTN a returned transfer.
+		reversal := strings.TrimSpace(e.Reversal)
+		back := reversal == "true" || reversal == "1" || p.Return != nil || e.Kind == "UPDD" || e.Kind == "RRTN"
 		who := p.Debtor
-		if (strings.TrimSpace(e.Side) == "DBIT") != (strings.TrimSpace(e.Reversal) == "true") {
+		if (strings.TrimSpace(e.Side) == "DBIT") != back {
 			who = p.Creditor
 		}
 		texts := append(p.Texts, p.Refs...)
 		if len(texts) == 0 && e.Text != "" {
 			texts = []string{e.Text}
 		}
+		if back {
+			texts = append(texts, noteReturned)
+		}
 		if e.Kind == "CHRG" || e.Kind == "FEES" {
-			texts = append(texts, "fee")
+			texts = append(texts, noteFee)
 		}
 		if err := r.add(line, s, map[Column]string{Date: day, Amount: amounts[i], Who: who.Name + who.Party.Name, Text: strings.Join(texts, "; "), Currency: e.Amount.Currency}); err != nil {
 			return err

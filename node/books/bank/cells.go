@@ -15,17 +15,6 @@ import (
 	"pyvnode/node/vault"
 )
 
-var clock = sheet.Pattern(`[T ]+\d{1,2}:\d{2}(:\d{2}(\.\d+)?)?( ?[AP]M)?( ?Z| ?[+-]\d{2}:?\d{2}| ?UTC| ?GMT)?$`)
-
-// readDate parses a line's date. It accepts two-digit years and ignores a time of day.
-func readDate(text string) (sheet.Date, sheet.BadDate) {
-	d, bad := sheet.ReadDate(strings.TrimRight(clock().ReplaceAllString(strings.TrimSpace(vault.ASCIIDigits(text)), ""), ". "))
-	if bad == sheet.ShortYear {
-		d.Year, bad = 2000+d.Year, ""
-	}
-	return d, bad
-}
-
 // written matches an amount: a number with optional signs and currency on either side.
 var written = sync.OnceValue(func() *regexp.Regexp {
 	const signs, word = `[-+() ]`, `(?:\pL\.?){0,4}\p{Sc}?`
@@ -45,6 +34,9 @@ type amount struct {
 // parse splits an amount into its parts. The result ok reports whether text is an amount or a
 // placeholder for none.
 func parse(text string) (a amount, ok bool) {
+	if digits, minus := strings.CutPrefix(text, "-"); strings.Trim(digits, "0123456789.,") == "" {
+		return amount{number: digits, negative: minus}, true // the usual case, without the pattern
+	}
 	m := written().FindStringSubmatch(marks.Replace(vault.ASCIIDigits(text)))
 	if m == nil {
 		return a, false
@@ -58,6 +50,9 @@ func parse(text string) (a amount, ok bool) {
 
 // foreign reports whether word is the code of a currency other than the account's.
 func (r *parser) foreign(word string) bool {
+	if word == "" {
+		return false
+	}
 	held, unknown := currency.ParseISO(r.asset.Name())
 	code, none := currency.ParseISO(cmp.Or(renamed[strings.ToUpper(word)], word))
 	return unknown == nil && none == nil && code != held
@@ -65,6 +60,8 @@ func (r *parser) foreign(word string) bool {
 
 // renamed maps obsolete or unofficial currency codes that banks use to ISO codes.
 var renamed = map[string]string{"RUR": "RUB", "CNH": "CNY"}
+
+const twoReadings = "its amount could be read in two ways"
 
 const isForeign = "it is in another currency than the account; remove the line, and book it in an account of that currency"
 
@@ -106,10 +103,14 @@ func (r *parser) units(text string) (int64, string) {
 	}
 	whole, decimals := number, ""
 	if at := strings.LastIndexAny(number, ",."); at >= 0 {
-		switch {
-		case r.Decimal == "" && markOf(text) == "":
-			return 0, "its amount could be read in two ways; say " + r.Say(SayDecimal, ",") + " or " + r.Say(SayDecimal, ".")
-		case number[at:at+1] == r.Decimal, r.Decimal == "" && number[at:at+1] == markOf(text):
+		mark := cmp.Or(r.Decimal, markOf(text))
+		if r.sheet != nil { // stored numbers have a point, whatever the text cells have
+			mark = cmp.Or(markOf(text), mark)
+		}
+		switch mark {
+		case "":
+			return 0, twoReadings
+		case number[at : at+1]:
 			whole, decimals = number[:at], number[at+1:]
 		}
 	}
@@ -135,6 +136,15 @@ func (r *parser) units(text string) (int64, string) {
 // grouped matches an integer with optional separators between groups of three digits, or of two as
 // in India.
 var grouped = sheet.Pattern(`^(\d*|\d{1,3}(,\d{3})+|\d{1,2}(,\d{2})+,\d{3}|\d{1,3}(\.\d{3})+|\d{1,3}( \d{3})+|\d{1,3}('\d{3})+)$`)
+
+// abs returns the magnitude of an amount.
+func abs(units int64) int64 { return max(units, -units) }
+
+// isZero reports whether a cell is empty, a placeholder or zero.
+func isZero(cell string) bool {
+	a, ok := parse(cell)
+	return ok && strings.Trim(a.number, "0.,") == ""
+}
 
 // shorten removes unprintable characters from text and truncates it to maxText bytes.
 func shorten(text string) string {

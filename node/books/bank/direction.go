@@ -2,33 +2,29 @@ package bank
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
-
-	"pyvnode/node/text/sheet"
-	"pyvnode/node/vault"
 )
 
-// direction describes how a table tells credits from debits: by sign, by a word in a column, or as
-// on card statements, where purchases have no minus.
+// direction is one way to tell credits from debits. The zero value takes the signs as written.
 type direction struct {
-	signed bool   // some amount has a sign
-	turned bool   // amounts without a minus are debits
-	marked bool   // credits have a plus or CR, and debits are unmarked
-	column int    // the column of direction words; -1 if there is none
-	in     string // an unknown word in that column that must mean credit, since the only other one means debit
+	turned bool           // amounts without a minus are debits
+	marked bool           // amounts without a plus or CR are debits
+	column int            // the column that words refers to
+	words  map[string]int // -1 or 1 for each word that gives the sign; nil if no column does
 }
 
 // sides maps the words with which banks mark debits to -1, and credits to 1. "Lastschrift" (direct
 // debit) is omitted, because the account holder may be the one collecting it.
 var sides = sync.OnceValue(func() map[string]int {
 	all := map[string]int{"-": -1, "+": 1}
-	for text := range keys("debit,dr,db,d,dbit,soll,s,withdrawal,out,af,afschrijving,debet,débito,cargo,debe,dare,addebito,uit,sortie,ausgang,belastung,ausgabe,outgoing,expense,sent,money out,paid out," +
+	for text := range keys("debit,outflow,dr,db,d,dbit,soll,s,withdrawal,out,af,afschrijving,debet,débito,cargo,debe,dare,addebito,uit,sortie,ausgang,belastung,ausgabe,outgoing,expense,expenses,sent,money out,paid out," +
 		"uscita,gasto,obciążenie,ud,uttag,borç,расход,списание,дебет,支出,借,付,مدين,سحب") {
 		all[text] = -1
 	}
-	for text := range keys("credit,cr,c,crdt,haben,h,deposit,in,bij,bijschrijving,crédito,abono,haber,avere,accredito,entrée,eingang,gutschrift,einnahme,incoming,income,received,money in,paid in," +
+	for text := range keys("credit,inflow,cr,c,crdt,haben,h,deposit,in,bij,bijschrijving,crédito,abono,haber,avere,accredito,entrée,eingang,gutschrift,einnahme,incoming,income,received,money in,paid in," +
 		"entrata,ingreso,uznanie,ind,insättning,alacak,приход,зачисление,пополнение,кредит,收入,贷,收,دائن,إيداع") {
 		all[text] = 1
 	}
@@ -43,245 +39,251 @@ func word(cell string) string {
 	return key(cell)
 }
 
-func wordsOf(cells []string) []string {
-	words := make([]string, len(cells))
-	for i, cell := range cells {
-		words[i] = word(cell)
+// apply returns a row's amount with its sign.
+func (d *direction) apply(of *row) int64 {
+	switch {
+	case d.turned, d.marked && !of.plus:
+		return -of.amount
+	case d.words != nil:
+		if side := d.words[word(shown(of.at(d.column)))]; side != 0 {
+			return int64(side) * abs(of.amount)
+		}
 	}
-	return words
+	return of.amount
 }
 
-// Words that identify a card statement: purchases, and payments of the bill.
-var (
-	purchases = onceKeys("purchase,purchases,sale,card purchase,kauf,achat,aankoop,compra,acquisto")
-	paidOff   = []string{"payment received", "payment thank you", "thank you for your payment", "autopay payment", "automatic payment thank", "internet payment thank", "zahlung erhalten", "ihre zahlung dankend", "paiement recu", "betaling ontvangen", "bedankt voor uw betaling", "prelevement automatique enregistre", "pagamento recebido", "pago recibido"}
-	cards     = onceKeys("card member,cardmember,member name,cardholder,card holder,cardholder name,karteninhaber,titulaire de la carte,kaarthouder")
-)
-
-// detectDirection determines how the file marks credits and debits. If that is ambiguous, the error
-// asks the user.
-func (r *parser) detectDirection() error {
-	r.way.column = -1
-	if !slices.Contains(r.columns, Amount) {
-		return r.findOther()
+// directions lists the ways in which the file may mark debits. If sure, the first one stands unless
+// the balances refute it. Otherwise only the balances or the user can choose.
+func (r *parser) directions() (all []direction, sure bool) {
+	written := []direction{{}}
+	rows := r.moving(func(of *row) bool { return of.amount != 0 && of.in == 0 && of.out == 0 })
+	some := func(is func(*row) bool) bool { return slices.ContainsFunc(rows, is) }
+	minus := some(func(of *row) bool { return of.amount < 0 })
+	plus := some(func(of *row) bool { return of.plus })
+	bare := some(func(of *row) bool { return of.amount > 0 && !of.plus })
+	out := r.Out
+	if (out == "-" || out == "+") && !minus && !plus && r.hasBothDirections(rows) {
+		out = "" // the answer was about a file in which all money went one way
 	}
-	plus, minus, bare := 0, 0, 0
-	for i := range r.rows {
-		switch a, _ := parse(r.rows[i].cells[Amount]); {
-		case strings.Trim(a.number, "0.,") == "" || r.rows[i].other:
-		case a.negative:
-			minus++
-		case a.positive || slices.Contains(r.rows[i].words, "cr"): // CR may be in a separate cell
-			plus++
-		default:
-			bare++
+	if out == "" {
+		out = r.profile.Out
+	}
+	switch {
+	case r.format == signedByCode:
+		return written, true
+	case len(rows) == 0 && r.hasMixedDebits():
+		if r.Out == "" {
+			return []direction{{}, {turned: true}}, false
+		}
+		return []direction{{turned: r.Out == "+"}}, true
+	case len(rows) == 0, out == "-":
+		return written, true
+	case r.format == formatOFX:
+		return r.ofxDirections(rows, minus)
+	case out == "+":
+		return []direction{{turned: true}}, true
+	case out != "":
+		if d, ok := r.byAnswer(rows, out, minus); ok {
+			return []direction{d}, true
 		}
 	}
-	r.way.signed = plus+minus > 0
-	switch said := r.Out; said {
-	case "+", "-":
-		r.way.turned, r.way.signed = said == "+", true
-		return nil
-	case "":
-	default:
-		r.way.signed = false
-		return nil
-	}
-	out, in := r.wordsIn()
-	most := 0
-	for i := range out {
-		if said := out[i] + in[i]; said > most && out[i] > 0 && (!r.way.signed || in[i] > 0) { // the same word in every row means something else
-			r.way.column, most = i, said
+	if d, ok := r.byHeading(rows); ok {
+		// A sign that contradicts its word leaves two readings. So does a missing one among signs.
+		if !some(func(of *row) bool { return (minus || of.plus) && d.apply(of) != of.amount }) {
+			return []direction{d}, true
 		}
+		return []direction{{}, d}, false
 	}
-	if r.way.column >= 0 {
-		r.way.in = r.otherLetter(r.way.column)
-		return nil
+	card := r.format == formatTable && (r.Card || !r.has(Balance) && (r.has(Cardholder) || r.hasUnsignedPurchases(rows)))
+	switch {
+	case plus && bare && !minus:
+		return []direction{{marked: true}}, true
+	case minus && bare && card:
+		return []direction{{}, {turned: true}}, false
+	case minus || plus:
+		return written, true
 	}
-	if slices.Contains(r.columns, In) || slices.Contains(r.columns, Out) {
-		return nil
+	suggested := r.suggestions(rows)
+	if len(suggested) == 0 && r.Card {
+		return []direction{{turned: true}}, true
 	}
-	if r.way.marked = minus == 0 && plus > 0 && bare > 0; r.way.marked {
-		return nil
-	}
-	if r.way.signed {
-		return r.findCard()
-	}
-	for i, heading := range r.headings {
-		if r.columns[i] == Direction && r.countFilled(i) > out[i]+in[i] || r.columns[i] == "" && r.halves(i) {
-			return sheet.Unreadable(fmt.Sprintf("no amount has a sign, and the column %q may say which of them left the account", shorten(heading)),
-				"say which of its two words means that: "+r.Say(SayOut, "WORD")+". If all came in, say "+r.Say(SayOut, "-"))
-		}
-	}
-	r.way.turned = r.Card
-	return nil
+	sure = len(suggested) == 0 && !card && !r.inferred && !r.has(Direction)
+	return append([]direction{{}, {turned: true}}, suggested...), sure
 }
 
-// otherLetter returns the unknown letter in a column of two letters, one of which is known to mean
-// debit. Some banks write D and K.
-func (r *parser) otherLetter(column int) string {
-	all := map[string]bool{}
-	for i := range r.rows {
-		if words := r.rows[i].words; column < len(words) && words[column] != "" {
-			all[words[column]] = true
-		}
-	}
-	other := ""
-	for word := range all {
-		switch {
-		case len(word) != 1 || len(all) != 2:
-			return ""
-		case sides()[word] == 0:
-			other = word
-		}
-	}
-	return other
+// hasBothDirections reports whether the direction column has more than one word.
+func (r *parser) hasBothDirections(rows []*row) bool {
+	return r.has(Direction) && len(wordsIn(rows, slices.Index(r.columns, Direction))) != 1
 }
 
-// findOther returns an error asking for the second amount column if only one of In and Out is known
-// and it is empty in some rows.
-func (r *parser) findOther() error {
-	one, other, what := In, Out, "left"
-	if slices.Contains(r.columns, Out) {
-		one, other, what = Out, In, "came in"
-	}
-	if slices.Contains(r.columns, other) || !slices.ContainsFunc(r.rows, func(of row) bool {
-		return of.state != unmoved && !of.held && of.cells[Date] != "" && of.cells[one] == ""
-	}) {
-		return nil
-	}
-	return sheet.Unreadable("no column is known to have what "+what+", and some lines have no amount without it", "say which it is, such as: "+r.Say(SayColumns, "HEADING="+string(other)))
+// hasMixedDebits reports whether the debit column has amounts both with and without a minus. Those
+// with one may be reversals.
+func (r *parser) hasMixedDebits() bool {
+	return !r.has(Amount) && len(r.moving(func(of *row) bool { return of.out < 0 })) > 0 &&
+		len(r.moving(func(of *row) bool { return of.out > 0 })) > 0
 }
 
-// wordsIn counts the debit and credit words in each column.
-func (r *parser) wordsIn() (out, in []int) {
-	out, in = make([]int, len(r.columns)), make([]int, len(r.columns))
-	for i := range r.rows {
-		for c, word := range r.rows[i].words {
-			if c >= len(r.columns) || slices.Contains([]Column{Ignore, Who, Payer, Payee}, r.columns[c]) {
-				continue
-			}
-			switch side := sides()[word]; {
-			case side < 0:
-				out[c]++
-			case side > 0:
-				in[c]++
+var purchases = onceKeys("purchase,purchases,card purchase,kauf,achat,aankoop,compra,acquisto")
+
+// hasUnsignedPurchases reports whether the type column calls an amount without a minus a purchase.
+func (r *parser) hasUnsignedPurchases(rows []*row) bool {
+	is := func(negative bool) bool {
+		return slices.ContainsFunc(rows, func(of *row) bool {
+			return of.amount < 0 == negative && purchases()[word(r.cell(of, Kind))]
+		})
+	}
+	return r.has(Kind) && is(false) && !is(true)
+}
+
+// maxDirectionWords is the number of distinct words above which a column is not about direction.
+const maxDirectionWords = 6
+
+// wordsIn returns the distinct words in a column with their sides, 0 for unknown ones. It returns
+// nil if there are too many.
+func wordsIn(rows []*row, column int) map[string]int {
+	all, seen := map[string]int{}, map[string]bool{}
+	for _, of := range rows {
+		if cell := shown(of.at(column)); !seen[cell] {
+			seen[cell], all[word(cell)] = true, sides()[word(cell)]
+			if len(all) > maxDirectionWords {
+				return nil
 			}
 		}
 	}
-	return out, in
+	return all
 }
 
-// countFilled counts the lines in which a column has a value.
-func (r *parser) countFilled(column int) (n int) {
-	for i := range r.rows {
-		if cells := r.rows[i].written; column < len(cells) && strings.TrimSpace(cells[column]) != "" {
-			n++
-		}
+// countSides counts the debit, unknown and credit words.
+func countSides(words map[string]int) (debits, unknown, credits int) {
+	var n [3]int
+	for _, side := range words {
+		n[side+1]++
 	}
-	return n
+	return n[0], n[1], n[2]
 }
 
-// halves reports whether a column has one of two words in every row with an amount, and there are
-// more than two rows.
-func (r *parser) halves(column int) bool {
-	count := map[string]int{}
-	for i := range r.rows {
-		if cells := r.rows[i].written; r.rows[i].cells[Amount] != "" {
-			if column >= len(cells) || strings.TrimSpace(cells[column]) == "" || strings.ContainsAny(cells[column], "0123456789") {
-				return false
+// byHeading returns the direction that a direction or type column gives for every row.
+func (r *parser) byHeading(rows []*row) (direction, bool) {
+	for _, i := range slices.Concat(r.indexes(Direction), r.indexes(Kind)) {
+		words := wordsIn(rows, i)
+		debits, unknown, credits := countSides(words)
+		for w, side := range words {
+			// In a direction column, a blank or a letter is the opposite of the only other word.
+			if r.columns[i] == Direction && side == 0 && len(w) <= 1 && unknown == 1 && len(words) == 2 {
+				words[w], unknown = debits-credits, 0
 			}
-			count[r.rows[i].words[column]]++
+			if r.columns[i] == Kind && len(w) <= 2 && len(words) == 1 { // a code of the bank's own
+				unknown = 1
+			}
 		}
-		if len(count) > 2 {
-			return false
+		if words != nil && unknown == 0 {
+			return direction{column: i, words: words}, true
 		}
 	}
-	return len(count) == 2 && len(r.rows) > 2
+	return direction{}, false
 }
 
-// findCard determines whether the file is a card statement in which purchases have no minus.
-func (r *parser) findCard() error {
-	turned, straight := false, false
-	for i := range r.rows {
-		of := &r.rows[i]
-		a, _ := parse(of.cells[Amount])
-		if strings.Trim(a.number, "0.,") == "" {
+// byAnswer returns the direction in which the given comma-separated words mark debits. They are
+// looked up in the direction column, or else in the column that has them most often.
+func (r *parser) byAnswer(rows []*row, answer string, signed bool) (direction, bool) {
+	debits := map[string]bool{word(answer): true}
+	for w := range strings.SplitSeq(answer, ",") {
+		debits[word(w)] = true
+	}
+	reversed := sides()[word(answer)] > 0 // the answer reverses the usual meaning of a word
+	candidates := r.indexes(Direction)
+	if len(candidates) == 0 {
+		candidates = slices.Concat(r.indexes(Kind), r.indexes(""), r.indexes(Text), r.indexes(Status))
+	}
+	best, most := direction{}, 0
+	for _, i := range candidates {
+		d, n := direction{column: i, words: map[string]int{}}, 0
+		for _, of := range rows {
+			if w := word(shown(of.at(i))); debits[w] || r.columns[i] == Direction && sides()[w] < 0 && !reversed {
+				d.words[w] = -1
+				n++
+			} else if sides()[w] > 0 || !signed {
+				d.words[w] = 1
+			}
+		}
+		if n > most || r.columns[i] == Direction {
+			best, most = d, n
+		}
+	}
+	return best, best.words != nil
+}
+
+// suggestions returns the directions that columns of a few short words would give, if they were
+// about direction. Only the balances or the user can confirm one.
+func (r *parser) suggestions(rows []*row) (all []direction) {
+	const longest, most = 16, 8
+	for _, i := range slices.Concat(r.indexes(Direction), r.indexes(Kind), r.indexes("")) {
+		words := wordsIn(rows, i)
+		debits, _, credits := countSides(words)
+		names := slices.Sorted(maps.Keys(words))
+		if slices.ContainsFunc(names, func(w string) bool { return len([]rune(w)) > longest || strings.ContainsAny(w, "0123456789") }) {
 			continue
 		}
-		said := vault.Fold(of.cells[Who] + " " + of.cells[Text])
-		bought := slices.ContainsFunc(of.words, func(word string) bool { return purchases()[word] })
-		paid := slices.ContainsFunc(paidOff, func(words string) bool { return strings.Contains(said, words) })
-		if bought != paid {
-			turned = turned || bought != a.negative
-			straight = straight || bought == a.negative
+		with := func(isDebit func(string) bool) {
+			d := direction{column: i, words: map[string]int{}}
+			for _, w := range names {
+				if d.words[w] = 1; isDebit(w) {
+					d.words[w] = -1
+				}
+			}
+			all = append(all, d)
+		}
+		switch _, blank := words[""]; {
+		case debits > 0:
+			with(func(w string) bool { return words[w] < 0 })
+		case credits > 0 && len(words) > credits:
+			with(func(w string) bool { return words[w] == 0 })
+		case credits > 0, len(words) < 2, blank && len(words) == 2:
+		case r.columns[i] != "", len(rows) > len(words), len(words) == 2 && !slices.Contains(r.describing, i):
+			for _, debit := range names {
+				if debit != "" {
+					with(func(w string) bool { return w == debit })
+				}
+			}
 		}
 	}
-	card := slices.ContainsFunc(r.headings, func(heading string) bool { return cards()[key(heading)] })
-	if turned && straight || card && !turned && !straight && !slices.Contains(r.columns, Balance) {
-		return sheet.Unreadable("this is a card's statement, and it is unclear whether purchases are the amounts with a minus or those without",
-			"look at one that you know: say "+r.Say(SayOut, "-")+" if it has a minus, or "+r.Say(SayOut, "+")+" if it has none")
-	}
-	r.way.turned = turned
-	return nil
+	return all[:min(len(all), most)]
 }
 
-// moved returns a row's signed amount, or why it cannot be determined.
-func (r *parser) moved(of *row) (units int64, why string) {
-	var all [3]int64
-	for i, c := range []Column{Amount, In, Out} {
-		if all[i], why = r.units(of.cells[c]); why != "" {
-			return 0, why
+// askDirection asks which of the directions is right, by a line on which they differ.
+func (r *parser) askDirection(all []direction) error {
+	rows := r.moving(func(of *row) bool { return of.amount != 0 || of.out != 0 })
+	example, last := rows[0], &all[len(all)-1]
+	if i := slices.IndexFunc(rows, func(of *row) bool { return of.moved(&all[0]) > 0 && of.moved(last) < 0 || of.out < 0 }); i >= 0 {
+		example = rows[i]
+	}
+	var choices []Choice
+	for i := range all {
+		d := &all[i]
+		c := Choice{Label: "money in", Answer: Mapping{Out: "-"}}
+		if example.moved(d) < 0 {
+			c.Label = "money out"
 		}
-	}
-	amount, in, out := all[0], all[1], all[2]
-	if out > 0 { // debits may be written with or without a minus
-		out = -out
-	}
-	switch beside := in + out; {
-	case in != 0 && out != 0 || amount != 0 && beside != 0 && amount != beside && (amount != -beside || amount < 0):
-		return 0, "it has two amounts, which differ; say which column is which, such as: " + r.Say(SayColumns, "HEADING=ignore")
-	case beside != 0:
-		return beside, ""
-	case amount == 0:
-		return 0, ""
-	}
-	return r.signed(of, amount)
-}
-
-// signed applies the direction to a row's amount. An explicit sign takes precedence over any word
-// beside it.
-func (r *parser) signed(of *row, amount int64) (units int64, why string) {
-	said := 0
-	switch {
-	case r.way.turned:
-		return -amount, ""
-	case r.Out != "" && !r.way.signed:
-		if slices.Contains(of.words, word(r.Out)) {
-			return -amount, ""
+		switch {
+		case d.turned:
+			c.Label, c.Answer.Out = c.Label+", and every amount without a minus went out", "+"
+		case d.words == nil && r.has(Amount):
+			c.Label += ", and every amount without a minus came in"
+		case d.words != nil:
+			debits := slices.DeleteFunc(slices.Sorted(maps.Keys(d.words)), func(w string) bool { return d.words[w] > 0 })
+			c.Answer = Mapping{Out: strings.Join(debits, ",")}
+			if r.format == formatTable {
+				c.Answer.Columns = map[string]Column{r.name(d.column): Direction}
+			}
+			c.Label += fmt.Sprintf(", and %q under %q marks money out", c.Answer.Out, r.name(d.column))
+			if len(debits) == 0 { // the words contradict a minus, so any debit word will do
+				c.Label, c.Answer.Out = fmt.Sprintf("money in, as %q says", r.name(d.column)), "debit"
+			}
 		}
-		return amount, ""
-	case r.way.marked:
-		if a, _ := parse(of.cells[Amount]); a.positive || slices.Contains(of.words, "cr") {
-			return amount, ""
+		if d.words == nil && r.hasBothDirections(rows) {
+			c.Answer.Columns = map[string]Column{r.heading(Direction): Ignore}
 		}
-		return -amount, ""
-	case r.way.column < 0:
-		return amount, ""
-	case r.way.column < len(of.written):
-		word := of.words[r.way.column]
-		if said = sides()[word]; word != "" && word == r.way.in {
-			said = 1
-		}
+		choices = append(choices, c)
 	}
-	a, _ := parse(of.cells[Amount])
-	switch {
-	case a.negative || a.positive || said > 0 || r.way.signed && said == 0:
-		return amount, ""
-	case r.way.signed:
-		return 0, "its amount has no minus, and a word beside it says that it left; write the minus, or say " + r.Say(SayOut, "-") + " if the word means something else"
-	case said < 0:
-		return -amount, ""
-	}
-	return 0, "nothing says whether its amount came in or left; write credit or debit beside it, as in other lines"
+	return r.ask(fmt.Sprintf("is line %d, %s, money in or out?", example.line, r.asset.Text(example.amount+example.out)), choices...)
 }

@@ -13,7 +13,6 @@ import (
 	"golang.org/x/text/encoding/htmlindex"
 
 	"pyvnode/node/text/sheet"
-	"pyvnode/node/vault"
 )
 
 // Formats lists the supported formats under the names that banks use.
@@ -21,13 +20,24 @@ const Formats = "CSV, CAMT.053, MT940, OFX or QIF"
 
 const askFor = "download the statement from your bank's website as " + Formats
 
+// format tells apart the formats whose signs follow different rules.
+type format int
+
+const (
+	formatTable format = iota
+	formatOFX
+	formatQIF
+	signedByCode // CAMT and MT940 mark every entry as a credit or a debit
+)
+
 // part is one statement in a file. A file can contain several.
 type part struct {
-	from    int // index of its first row in parser.rows
-	account string
-	other   bool // it belongs to a different account
-	opening *rawBalance
-	closing *rawBalance
+	from     int // index of its first row in parser.rows
+	account  string
+	currency string // if the format gives one for the whole statement
+	other    bool   // it belongs to a different account or currency
+	opening  *rawBalance
+	closing  *rawBalance
 }
 
 // begin starts a part. It stops adding parts once there are too many, which [Read] then refuses.
@@ -46,17 +56,16 @@ func (r *parser) add(line int, s state, cells map[Column]string) error {
 	if len(r.rows) == MaxLines || r.size > MaxBytes {
 		return tooLong()
 	}
-	written := make([]string, len(fixed))
+	of := row{line: line, cells: make([]string, len(fixed)), account: r.account, state: s}
 	for i, c := range fixed {
-		cells[c] = vault.Clean(cells[c])
-		written[i] = cells[c]
+		of.cells[i] = cells[c]
 	}
-	r.rows = append(r.rows, row{line: line, written: written, words: wordsOf(written), cells: cells, account: r.account, state: s})
+	r.rows = append(r.rows, of)
 	return nil
 }
 
 // fixed lists the columns of the formats with named fields.
-var fixed = []Column{Date, Amount, Who, Text, Currency, Direction}
+var fixed = []Column{Date, Amount, Who, Text, Currency, Kind}
 
 // joined joins the non-empty texts with semicolons.
 func joined(texts ...string) string {
@@ -68,7 +77,7 @@ func textOf(raw []byte, given string) (string, error) {
 	start := bytes.TrimLeft(bytes.TrimPrefix(raw, []byte(sheet.Mark)), " \t\r\n")
 	if !bytes.HasPrefix(start, []byte("<")) {
 		text, _, err := sheet.Text(raw, cmp.Or(given, sheet.EncodingByWords(raw, knownWords)))
-		if bad := new(sheet.FileError); errors.As(err, &bad) && given == "" {
+		if bad := new(sheet.FileError); errors.As(err, &bad) && given == "" && !errors.Is(err, sheet.ErrUnknownEncoding) {
 			return "", explainBinary(raw, bad)
 		}
 		return text, err
@@ -94,7 +103,7 @@ var declared = sheet.Pattern(`(?i)encoding=["']([\w.-]+)["']`)
 // explainBinary returns an error that identifies a binary file and says what to ask the bank for
 // instead.
 func explainBinary(raw []byte, bad *sheet.FileError) error {
-	if bytes.HasPrefix(raw, []byte("PK\x03\x04")) && !sheet.IsWorkbook(raw) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("xl/")) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("[Content_Types]")) &&
+	if bytes.HasPrefix(raw, []byte("PK\x03\x04")) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("xl/")) && !bytes.Contains(raw[:min(len(raw), 4096)], []byte("[Content_Types]")) &&
 		!bytes.Contains(raw[:min(len(raw), 200)], []byte("mimetype")) {
 		return sheet.Unreadable("this is a zip archive", "unpack it, and give the statements in it one by one")
 	}
@@ -124,39 +133,60 @@ var unsupportedFormats = []struct {
 }
 
 // file detects a file's format and parses its rows.
-func (r *parser) file(text string) error {
+func (r *parser) file(raw []byte) error {
+	profiles, err := loadProfiles(r.Profiles)
+	if err != nil {
+		return err
+	}
+	if sheet.IsWorkbook(raw) {
+		return r.workbook(raw, profiles)
+	}
+	text, err := textOf(raw, r.Encoding)
+	if errors.Is(err, sheet.ErrUnknownEncoding) {
+		return r.ask("its letters are in an encoding that cannot be detected; where is the file from?",
+			Choice{"Central Europe (DOS)", Mapping{Encoding: "cp852"}},
+			Choice{"Central Europe (Windows)", Mapping{Encoding: "windows-1250"}},
+			Choice{"Western Europe (DOS)", Mapping{Encoding: "cp850"}},
+			Choice{"an old Macintosh", Mapping{Encoding: "macintosh"}},
+			Choice{"China", Mapping{Encoding: "gb18030"}})
+	}
+	if err != nil {
+		return err
+	}
+	text = sheet.UnixLines(text)
 	start := strings.TrimLeft(text[:min(len(text), 4096)], " \t\r\n")
 	switch {
 	case start == "":
 		return sheet.Unreadable("the file is empty", "save the statement from your bank's website once more")
 	case strings.Contains(strings.ToUpper(start), "<OFX>") || strings.HasPrefix(start, "OFXHEADER"):
-		return r.finishParts(r.ofx(text))
+		return r.finishParts(formatOFX, r.ofx(text))
 	case strings.HasPrefix(start, "<") && !unsupportedFormats[len(unsupportedFormats)-1].begins.MatchString(start):
-		return r.finishParts(r.camt(text))
+		return r.finishParts(signedByCode, r.camt(text))
 	case mt940Begins().MatchString(start), mt940Within().MatchString(start):
-		return r.finishParts(r.mt940(text))
+		return r.finishParts(signedByCode, r.mt940(text))
 	case strings.HasPrefix(strings.ToLower(start), "!type:"), strings.HasPrefix(strings.ToLower(start), "!account"), strings.HasPrefix(strings.ToLower(start), "!option:"):
-		return r.finishParts(r.qif(text))
+		return r.finishParts(formatQIF, r.qif(text))
 	}
 	for _, other := range unsupportedFormats {
 		if other.begins.MatchString(start) {
 			return sheet.Unreadable("this is "+other.name+", which is not supported", askFor)
 		}
 	}
-	r.begin()
-	return r.table(text)
+	return r.table(text, profiles)
 }
 
 // finishParts checks the statements that a format with named fields has yielded.
-func (r *parser) finishParts(err error) error {
+func (r *parser) finishParts(f format, err error) error {
 	if err != nil {
 		return err
 	}
 	if len(r.parts) == 0 {
 		return sheet.Unreadable("there is no statement in the file", askFor)
 	}
-	r.columns = fixed
-	r.headings = make([]string, len(fixed))
+	r.format, r.columns = f, fixed
+	for _, c := range fixed {
+		r.headings = append(r.headings, string(c))
+	}
 	if slices.ContainsFunc(r.rows, func(of row) bool { return of.line != r.rows[0].line }) || len(r.rows) < 2 {
 		return nil
 	}

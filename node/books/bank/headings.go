@@ -3,8 +3,8 @@ package bank
 import (
 	"cmp"
 	_ "embed" // for the words
-	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -35,10 +35,28 @@ const (
 	Balance   Column = "balance"   // the running balance
 	Currency  Column = "currency"
 	Ignore    Column = "ignore"
+
+	Settled         Column = "settled" // the amount in the account's currency, if Amount can be in another
+	SettledCurrency Column = "settled-currency"
+	InCurrency      Column = "in-currency" // the currencies of In and Out, if each row has both
+	OutCurrency     Column = "out-currency"
+	FeeDirection    Column = "fee-direction" // a credit word here means that the fee was returned
+	Refunded        Column = "refunded"      // the part of the amount that was paid back
+	RefundDate      Column = "refund-date"
+	Match           Column = "match"    // an employer's matching gift, in addition to the amount
+	Employer        Column = "employer" // the donor of the matching gift
+	FirstName       Column = "first-name"
+	LastName        Column = "last-name"
+	Kind            Column = "type"       // the kind of transaction
+	Cardholder      Column = "cardholder" // shows that the file may have a credit card's signs
 )
 
 // Columns lists all column meanings.
-var Columns = []Column{Date, Amount, In, Out, Who, Payer, Payee, Text, Direction, Status, Fee, Net, Balance, Currency, Ignore}
+var Columns = []Column{
+	Date, Amount, In, Out, Who, Payer, Payee, Text, Direction, Status, Fee, Net, Balance, Currency, Ignore,
+	Settled, SettledCurrency, InCurrency, OutCurrency, FeeDirection, Refunded, RefundDate, Match, Employer,
+	FirstName, LastName, Kind, Cardholder,
+}
 
 // ColumnNames returns all column meanings as a comma-separated list.
 func ColumnNames() string {
@@ -126,38 +144,86 @@ func onceKeys(texts string) func() map[string]bool {
 	return sync.OnceValue(func() map[string]bool { return keys(texts) })
 }
 
-// columnsOf interprets a row as headings and returns the meaning of each. The mapping takes
-// precedence over the built-in headings. If two columns have the same meaning the first wins,
-// except for Text, Who and Ignore, which can repeat.
-func (r *parser) columnsOf(cells []string) (columns []Column, found map[Column]bool) {
-	said := map[string]Column{}
-	for heading, column := range r.Columns {
-		said[key(heading)] = column
+// columnsOf interprets a row as headings and returns the meaning of each. The user's answers take
+// precedence over the profile, and both over the known headings. A meaning can occur repeatedly.
+func (r *parser) columnsOf(cells []string, p *profile) []Column {
+	columns := make([]Column, len(cells))
+	taken := map[Column]bool{}
+	for i, cell := range cells {
+		if c := r.given[key(cell)]; c != "" {
+			columns[i], taken[c] = c, !repeats(c)
+		}
 	}
-	given := maps.Clone(known())
-	if _, _, ok := sidesOf(cells); ok {
-		maps.Copy(given, sided)
+	p.assign(cells, columns, taken)
+	for i, cell := range cells {
+		if c := r.meaning(cell); columns[i] == "" && !taken[c] {
+			columns[i] = c
+		}
 	}
-	maps.Copy(given, said)
-	columns, found = make([]Column, len(cells)), map[Column]bool{}
-	take := func(first bool) {
-		for i, cell := range cells {
-			if columns[i] != "" || first && said[key(cell)] == "" {
-				continue
-			}
-			if c := r.meaning(cell, given); c == Text || c == Who || c == Ignore || !found[c] {
-				columns[i], found[c] = c, true
+	r.ownName(cells, columns)
+	plain := func(i int) bool { return known()[key(cells[i])] == Amount }
+	for i, c := range columns { // "Amount (EUR)" beside "Amount" is the amount in the account's currency
+		for other := range columns {
+			if c == Amount && !taken[Amount] && !plain(i) && columns[other] == Amount && plain(other) {
+				columns[i] = Settled
 			}
 		}
 	}
-	take(true)
-	take(false)
-	r.ownName(cells, columns)
-	delete(found, "")
-	if i := slices.IndexFunc(cells, func(cell string) bool { return slices.Contains([]string{"value", "valor"}, key(cell)) }); i >= 0 && columns[i] == "" && !found[Amount] && !found[In] && !found[Out] {
-		columns[i], found[Amount] = Amount, true // beside an amount column, this heading means the value date
+	if !hasAmounts(columns) {
+		// These name the amount only if nothing else does: "Value" can also be the value date.
+		for i, cell := range cells {
+			if columns[i] == Settled || columns[i] == Net && !slices.Contains(columns, Fee) ||
+				columns[i] == "" && (key(cell) == "value" || key(cell) == "valor") {
+				columns[i] = Amount
+				break
+			}
+		}
 	}
-	return columns, found
+	return columns
+}
+
+// repeats reports whether several columns of a meaning complement each other instead of competing.
+func repeats(c Column) bool { return c == Text || c == Who || c == Ignore }
+
+// hasAmounts reports whether any of the columns holds the amounts.
+func hasAmounts(columns []Column) bool {
+	return slices.ContainsFunc(columns, func(c Column) bool { return c == Amount || c == In || c == Out })
+}
+
+// has reports whether the table has a column of the given meaning.
+func (r *parser) has(c Column) bool { return slices.Contains(r.columns, c) }
+
+// indexes returns the columns of a meaning. Those of "" are the unread ones.
+func (r *parser) indexes(c Column) (all []int) {
+	for i := range r.columns {
+		if r.columns[i] == c {
+			all = append(all, i)
+		}
+	}
+	return all
+}
+
+// name returns the name by which the user refers to a column: its heading, or its number if the
+// heading is empty or repeats an earlier one.
+func (r *parser) name(column int) string {
+	heading := key(r.headings[column])
+	if heading == "" || slices.ContainsFunc(r.headings[:column], func(h string) bool { return key(h) == heading }) {
+		return strconv.Itoa(column + 1)
+	}
+	return shorten(r.headings[column])
+}
+
+// heading returns the name of the first column of a meaning, or "" if there is none.
+func (r *parser) heading(of Column) string {
+	if i := slices.Index(r.columns, of); i >= 0 {
+		return r.name(i)
+	}
+	return ""
+}
+
+// confirmed reports whether the user or the profile has named a column of the given meaning.
+func (r *parser) confirmed(c Column) bool {
+	return r.has(c) && (r.given[key(r.heading(c))] == c || len(r.profile.Columns[c]) > 0)
 }
 
 // ownName ignores the column with the account holder's name, such as "Naam" beside "Naam
@@ -175,14 +241,15 @@ func (r *parser) ownName(cells []string, columns []Column) {
 
 // meaning returns the meaning of a heading. A heading that names a currency other than the
 // account's has none.
-func (r *parser) meaning(heading string, given map[string]Column) Column {
-	if c := given[key(heading)]; c != "" {
+func (r *parser) meaning(heading string) Column {
+	lookUp := func(name string) Column { return cmp.Or(r.given[name], known()[name]) }
+	if c := lookUp(key(heading)); c != "" {
 		return c
 	}
 	words := strings.Fields(vault.Fold(heading))
 	n := len(words) - 1
 	if n > 0 && (words[n] == "utc" || words[n] == "gmt") {
-		return given[strings.Join(words[:n], "")]
+		return lookUp(strings.Join(words[:n], ""))
 	}
 	if n < 1 || r.foreign(words[n]) {
 		return ""
@@ -191,5 +258,5 @@ func (r *parser) meaning(heading string, given map[string]Column) Column {
 		return ""
 	}
 	bare := strings.Join(words[:n], "")
-	return cmp.Or(given[bare], given[strings.TrimSuffix(bare, "in")])
+	return cmp.Or(lookUp(bare), lookUp(strings.TrimSuffix(bare, "in")))
 }

@@ -1,19 +1,23 @@
 package bank
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"pyvnode/node/text/sheet"
 )
 
 var (
 	mt940Within = sheet.Pattern(`(?s)\n:20:.*\n:25:.*\n:6[01]`)
-	mt940Begins = sheet.Pattern(`^(\{1:|:20:|:25:|:940:|[A-Z0-9]{8,16}\s+940\s|940\s*\n:20:)`)
+	mt940Begins = sheet.Pattern(`^(\{1:|:\d{2}[A-Z]?:|:940:|[A-Z0-9]{8,16}\s+940\s|940\s*\n:20:)`)
 	mt940Field  = sheet.Pattern(`^:(\d{2}[A-Z]?):(.*)$`)
 	// value date, entry date, mark, third letter of the currency, amount, kind, references (SWIFT MT 940, field 61)
-	mt940Entry   = sheet.Pattern(`^(\d{6})(\d{4})?(R?[CD]|E[CD])([A-Z])?(\d[\d,]*)([SNF][A-Z0-9]{3})?`)
+	mt940Entry = sheet.Pattern(`^(\d{6})(\d{4})?(R?[CD]|E[CD])([A-Z])?(\d[\d,]*)([SNF][A-Z0-9]{3})?`)
+	// German transaction codes for returned direct debits and transfers, or the Dutch tag for a return
+	mt940Return  = sheet.Pattern(`^(108|109|159)\?|/RTRN/`)
 	mt940Balance = sheet.Pattern(`^([CD])(\d{6})([A-Z]{3})([\d,]+)`)
 )
 
@@ -77,6 +81,7 @@ func (r *parser) mt940(text string) error {
 				break
 			}
 			currency = m[3]
+			p.currency = cmp.Or(p.currency, currency)
 			at := &rawBalance{f.line, map[string]string{"C": "+", "D": "-"}[m[1]] + m[4]}
 			if f.name[:2] == "60" {
 				p.opening = at
@@ -112,25 +117,32 @@ func (r *parser) mt940Entry(line int, said, info, currency string) error {
 		what = more
 	}
 	if kind := m[6]; strings.HasSuffix(kind, "CHG") || strings.HasSuffix(kind, "BRF") {
-		what = joined(what, "fee")
+		what = joined(what, noteFee)
+	}
+	if m[3][0] == 'R' || strings.HasSuffix(m[6], "RTI") || mt940Return().MatchString(info) {
+		what = joined(what, noteReturned)
 	}
 	return r.add(line, s, map[Column]string{Date: mt940Day(m[1], m[2]), Amount: sign + m[5], Who: who, Text: what, Currency: currency})
 }
 
-// mt940Day returns the booking date. MT940 omits its year, so that is inferred from the value date.
+// mt940Day returns the booking date. MT940 omits its year, so it is the one nearest the value date.
 func mt940Day(value, booked string) string {
-	year, _ := strconv.Atoi(value[:2])
-	month, day := value[2:4], value[4:]
-	if booked != "" {
-		switch {
-		case month == "01" && booked[:2] == "12":
-			year--
-		case month == "12" && booked[:2] == "01":
-			year++
-		}
-		month, day = booked[:2], booked[2:]
+	number := func(digits string) int { n, _ := strconv.Atoi(digits); return n } // the pattern has matched
+	year := fullYear(number(value[:2]))
+	if booked == "" {
+		return fmt.Sprintf("%d-%s-%s", year, value[2:4], value[4:])
 	}
-	return fmt.Sprintf("20%02d-%s-%s", year, month, day)
+	const halfYear = 183 * 24 * time.Hour
+	day := func(monthDay string) time.Time {
+		return time.Date(year, time.Month(number(monthDay[:2])), number(monthDay[2:]), 0, 0, 0, 0, time.UTC)
+	}
+	switch apart := day(booked).Sub(day(value[2:])); {
+	case apart > halfYear:
+		year--
+	case apart < -halfYear:
+		year++
+	}
+	return fmt.Sprintf("%d-%s-%s", year, booked[:2], booked[2:])
 }
 
 var (

@@ -1,7 +1,9 @@
 package bank
 
 import (
+	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -45,3 +47,75 @@ func nameIn(text string, units int64) string {
 	}
 	return ""
 }
+
+// who returns the counterparty: the payer of a credit or the payee of a debit. If a file has both
+// columns, the other one is the account holder.
+func (r *parser) who(of *row, units int64) string {
+	one, other := r.cell(of, Payer), r.cell(of, Payee)
+	if units < 0 {
+		one, other = other, one
+	}
+	if r.has(Payer) && r.has(Payee) {
+		other = ""
+	}
+	all := []string{one}
+	for _, i := range r.indexes(Who) {
+		all = append(all, vault.Clean(shown(of.at(i))))
+	}
+	all = append(all, strings.TrimSpace(r.cell(of, FirstName)+" "+r.cell(of, LastName)), other)
+	if i := slices.IndexFunc(all, func(who string) bool { return who != "" && !isAccount(who) }); i >= 0 {
+		return all[i]
+	}
+	return cmp.Or(all...)
+}
+
+// description joins a row's text columns. It continues beyond the last heading if that is one.
+func (r *parser) description(of *row) string {
+	var texts []string
+	for i, cell := range of.cells {
+		if at := min(i, len(r.columns)-1); r.columns[at] == Text || slices.Contains(r.describing, at) {
+			texts = append(texts, vault.Clean(shown(cell)))
+		}
+	}
+	if kind := r.cell(of, Kind); kind != "" {
+		texts = append(texts, r.profile.Notes[key(kind)])
+	}
+	return joined(append(texts, of.note)...)
+}
+
+// findDescriptions uses columns of free text as the description, if the known columns leave most
+// rows without one. It has no effect on amounts or dates.
+func (r *parser) findDescriptions(sample []*row) {
+	described := 0
+	for _, of := range sample {
+		if cmp.Or(r.description(of), r.who(of, 1), r.who(of, -1)) != "" {
+			described++
+		}
+	}
+	if 2*described >= len(sample) {
+		return
+	}
+	for i, c := range r.columns {
+		if c != "" && c != Kind && c != Cardholder {
+			continue
+		}
+		phrases, distinct, long := 0, map[string]bool{}, false
+		for _, of := range sample {
+			cell := shown(of.at(i))
+			spaced, size := strings.Contains(cell, " "), len([]rune(cell))
+			distinct[cell], long = true, long || spaced || size > 12
+			if strings.ContainsFunc(cell, unicode.IsLetter) && !isAccount(cell) && (size > 3 || spaced) {
+				phrases++
+			}
+		}
+		// One value throughout, or two short words, are codes rather than descriptions.
+		if 2*phrases >= len(sample) && (len(distinct) > 2 || long) && (len(distinct) > 1 || len(sample) <= 2) {
+			r.describing, r.Told = append(r.describing, i), append(r.Told, r.name(i)+"="+string(Text))
+		}
+	}
+}
+
+var account = sheet.Pattern(`^([A-Z]{2}\d{2}[A-Z0-9]{8,30}|[\d-]{5,})$`)
+
+// isAccount reports whether text is an account number rather than a name.
+func isAccount(text string) bool { return account().MatchString(strings.ReplaceAll(text, " ", "")) }

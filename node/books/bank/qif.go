@@ -14,9 +14,11 @@ func (r *parser) qif(text string) error {
 	kind := ""
 	end := func() (err error) {
 		if len(cells) > 0 && kind == "transactions" {
+			first := r.parts[len(r.parts)-1].from == len(r.rows)
 			err = r.add(begun, moves, cells)
-			if of := &r.rows[max(0, len(r.rows)-1)]; err == nil {
-				of.held = slices.ContainsFunc(of.words, func(word string) bool { return heldWord(word) != 0 })
+			if err == nil && first && heldWord(cells[Who]) == opens { // Quicken's record of the opening balance
+				of := &r.rows[len(r.rows)-1]
+				of.state, of.label = summary, cells[Who]
 			}
 		}
 		cells, begun = map[Column]string{}, 0
@@ -60,8 +62,8 @@ func (r *parser) qif(text string) error {
 			begun = line
 		}
 		switch field {
-		case "D": // years after 1999 follow an apostrophe; single digits are padded with a space
-			cells[Date] = strings.NewReplacer("'", "/", " ", "").Replace(value)
+		case "D":
+			cells[Date] = qifDate(value)
 		case "T":
 			cells[Amount] = value
 		case "U":
@@ -75,4 +77,17 @@ func (r *parser) qif(text string) error {
 		}
 	}
 	return end()
+}
+
+// qifDate normalises a date. Years after 1999 follow an apostrophe, and single digits are padded
+// with a space.
+func qifDate(text string) string {
+	day, year, ok := strings.Cut(strings.ReplaceAll(text, " ", ""), "'")
+	if !ok {
+		return day
+	}
+	if len(year) <= 2 {
+		year = "2000"[:4-len(year)] + year
+	}
+	return day + "/" + year
 }

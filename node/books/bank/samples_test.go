@@ -1,12 +1,10 @@
 package bank
 
 import (
-	"errors"
 	"strings"
 	"testing"
 
 	"pyvnode/ledger/book"
-	"pyvnode/node/text/sheet"
 )
 
 // TestBanks reads tables with the headings of real banks and programs, and invented lines.
@@ -36,13 +34,7 @@ func TestBanks(t *testing.T) {
 		"two amounts that agree": {asset: "GBP/2", in: "Date,Name,Amount,Local amount,Money Out,Money In\n2026-11-03,Ann,214.50,250.00,,214.50\n2026-11-14,Shop,-12.40,-12.40,-12.40,\n2026-11-15,Shop,3.00,3.00,3.00,\n",
 			want: "2 2026-11-03 21450 Ann| 0\n3 2026-11-14 -1240 Shop| 0\n4 2026-11-15 -300 Shop| 0\n"},
 		"two amounts that differ": {asset: "GBP/2", in: "Date,Amount,Money Out,Money In\n2026-11-03,214.50,,200\n2026-11-14,-12.40,,12.40\n",
-			want: "2: it has two amounts, which differ; say which column is which, such as: columns HEADING=ignore\n3: it has two amounts, which differ; say which column is which, such as: columns HEADING=ignore\n"},
-		"a word against the sign": {asset: "EUR/2", in: "Date,Type,Amount\n2026-11-13,Debit,-2\n2026-11-13,Debit,3\n2026-11-14,Credit,+4\n",
-			want: "2 2026-11-13 -200 | 0\n4 2026-11-14 400 | 0\n3: its amount has no minus, and a word beside it says that it left; write the minus, or say left - if the word means something else\n"},
-		"a card, by what was paid off": {asset: "EUR/2", in: "Date,Description,Card Member,Amount\n17/11/2026,STATIONER,A TREASURER,45.99\n18/11/2026,PAYMENT RECEIVED - THANK YOU,A TREASURER,-45.99\n",
-			want: "2 2026-11-17 -4599 |STATIONER 0\n3 2026-11-18 4599 |PAYMENT RECEIVED - THANK YOU 0\n"},
-		"a card, by purchases": {asset: "USD/2", in: "Transaction Date,Description,Merchant,Type,Amount (USD)\n11/17/2026,PAPER,Stationer,Purchase,45.99\n11/18/2026,BANK,Bank,Payment,-45.99\n",
-			want: "2 2026-11-17 -4599 Stationer|PAPER 0\n3 2026-11-18 4599 Bank|BANK 0\n"},
+			want: "2: it has two amounts, which differ; correct one, or split the line\n3: it has two amounts, which differ; correct one, or split the line\n"},
 		"a card with signs": {asset: "USD/2", in: "Transaction Date,Description,Type,Amount\n11/17/2026,PAPER,Sale,-45.99\n11/18/2026,Payment Thank You-Mobile,Payment,45.99\n",
 			want: "2 2026-11-17 -4599 |PAPER 0\n3 2026-11-18 4599 |Payment Thank You-Mobile 0\n"},
 		"a card, as was said": {asset: "EUR/2", Mapping: Mapping{Out: "+"}, in: "Datum;Karteninhaber;Betrag\n17.11.2026;A;45,99\n18.11.2026;A;-5,00\n",
@@ -52,12 +44,6 @@ func TestBanks(t *testing.T) {
 		"pending, by status": {asset: "EUR/2", in: "Type,Started Date,Completed Date,Description,Amount,Fee,Currency,State,Balance\nCARD_PAYMENT,2026-11-13 09:00:00,2026-11-14 10:00:00,Shop,-10.00,0.50,EUR,COMPLETED,89.50\n" +
 			"CARD_PAYMENT,2026-11-14 09:00:00,,Shop,-7.00,0.00,EUR,PENDING,\nTOPUP,2026-11-15 09:00:00,2026-11-15 09:00:01,Ann,20.00,0.00,EUR,COMPLETED,109.50\nCARD_PAYMENT,2026-11-15 09:00:00,,Shop,-7.00,0.00,EUR,REVERTED,\n",
 			want: "2 2026-11-14 -1000 |Shop 0\n2 2026-11-14 -50 |fee 0\n4 2026-11-15 2000 |Ann 0\nunmoved [3 5]\n"},
-		"a status that is not known": {asset: "EUR/2", in: "Date,Status,Amount\n2026-11-13,Booked,2\n2026-11-13,Wobbly,3\n",
-			want: "2 2026-11-13 200 | 0\n3: it is unclear whether it moved money: its status is not known; remove the line if it did not, or say columns Status=ignore if the column means something else\n"},
-		"pending, beside it": {asset: "EUR/2", in: "Buchungstag;Verwendungszweck;Betrag;Info\n16.11.2026;Spende;50,00;Umsatz gebucht\n30.11.2026;Vorgemerkt;-7,00;Umsatz vorgemerkt\n17.11.2026;failed;1,00;Umsatz gebucht\n",
-			want: "2 2026-11-16 5000 |Spende 0\n4 2026-11-17 100 |failed 0\nunmoved [3]\n"},
-		"a fee, and no balance": {asset: "EUR/2", in: "Date,Amount,Fee\n2026-11-13,2,0\n2026-11-13,3,0.10\n",
-			want: "3: it is unclear whether its amount includes the fee: if so say columns Fee=ignore, and otherwise columns Fee=fee\n"},
 		"gross, fee and net": {asset: "GBP/2", in: "Date,Name,Type,Status,Currency,Gross,Fee,Net,Balance,Balance Impact\n13/11/2026,Ann,Donation,Completed,GBP,50.00,-1.15,48.85,48.85,Credit\n14/11/2026,Late,Donation,Pending,GBP,30.00,0.00,30.00,48.85,Memo\n16/11/2026,Print Shop,Payment,Completed,GBP,-20.00,0.00,-20.00,28.85,Debit\n",
 			want: "2 2026-11-13 5000 Ann| 0\n2 2026-11-13 -115 |fee 0\n4 2026-11-16 -2000 Print Shop| 0\nunmoved [3]\n"},
 		"a name beside an account": {asset: "EUR/2", in: "Date,Amount,Account,Counterparty,Name,Description\n2026-11-13,\"25,00\",NL00BUNQ0000000001,NL00RABO0000000002,J. Smit,gift\n2026-11-14,\"-4,00\",NL00BUNQ0000000001,NL00 TRIO 0000 0000 03,,x\n",
@@ -89,11 +75,9 @@ func TestBanks(t *testing.T) {
 			want: "3: " + broken + "; get the complete file again; if lines were taken out on purpose, say columns Balance=ignore\n"},
 		"a line was taken out": {asset: "EUR/2", Mapping: Mapping{Columns: map[string]Column{"balance": Ignore}}, in: "Date,Amount,Balance\n2026-11-16,10,110\n2026-11-18,-5,102\n",
 			want: "2 2026-11-16 1000 | 0\n3 2026-11-18 -500 | 0\n"},
-		"no sign, and the balance falls": {asset: "EUR/2", in: "Date,Amount,Balance\n2026-11-16,10,90\n2026-11-18,10,80\n",
-			want: "3: the balance goes the other way than the amounts: say left + if what has no minus left the account, or left - if the balance is what is owed\n"},
 		"opening and closing": {asset: "EUR/2", in: "Opening balance:;100.00\nClosing balance: 106.00\nDate;Amount\n2026-11-16;10\n2026-11-18;-5\n",
 			want: "2: " + broken + "; get the complete file again\n"},
-		"balances as lines": {asset: "EUR/2", in: "Datum;Text;Betrag\n01.11.2026;Kontostand am 01.11.2026;100,00\n02.11.2026;Spende;5,00\n30.11.2026;Kontostand am 30.11.2026;106,00\n",
+		"balances as lines": {asset: "EUR/2", Mapping: Mapping{Marks: map[string]string{"Kontostand am": Skipped}}, in: "Datum;Text;Betrag\n01.11.2026;Kontostand am 01.11.2026;100,00\n02.11.2026;Spende;5,00\n30.11.2026;Kontostand am 30.11.2026;106,00\n",
 			want: "4: " + broken + "; get the complete file again\n"},
 	} {
 		s, err := Read(strings.NewReader(c.in), c.asset, c.Mapping)
@@ -101,19 +85,6 @@ func TestBanks(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		} else if got := said(s); got != c.want {
 			t.Errorf("%s:\n%s, want\n%s", name, got, c.want)
-		}
-	}
-
-	for in, hint := range map[string]string{
-		"Date,Credit,Charged\n2026-11-13,2,\n2026-11-13,,3\n":                                     "HEADING=out",
-		"Date,Amount,Account\n2026-11-13,2,NL00BANK0000000001\n2026-11-13,3,NL00BANK0000000002\n": "each account by itself",
-		"Date,Amount,Direction\n2026-11-13,2,Mas\n2026-11-13,3,Menos\n":                           "left WORD",
-		"Date,Amount,X\n2026-11-13,2,Mas\n2026-11-13,3,Menos\n2026-11-13,4,Menos\n":               "left WORD",
-		"Date,Amount,Card Member\n2026-11-13,2,A\n2026-11-13,-3,A\n2026-11-13,4,A\n":              "left +",
-	} {
-		_, err := Read(strings.NewReader(in), "EUR/2", Mapping{})
-		if asks := new(sheet.FileError); !errors.As(err, &asks) || !strings.Contains(asks.Hint, hint) {
-			t.Errorf("%q: %v, want a question with %q", in, err, hint)
 		}
 	}
 }

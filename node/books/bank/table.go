@@ -6,47 +6,53 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode"
 
-	"pyvnode/ledger/book"
 	"pyvnode/node/text/sheet"
-	"pyvnode/node/vault"
 )
 
-// parser holds the state of parsing one file.
-type parser struct {
-	Mapping
-	asset    book.Asset
-	headings []string
-	columns  []Column
-	rows     []row
-	size     int // bytes of text in rows from formats other than CSV
-	parts    []part
-	account  string // the account that the following rows belong to
-	way      direction
-	broken   bool // the file is inconsistent
-	sided    bool // each row has a source and a target
-	source   int  // column of the source currency
-	target   int
-	Statement
+// header says where a table begins and how its columns are called.
+type header struct {
+	line      int // the rows after this line are the table's
+	separator rune
+	headings  []string // empty strings if the table has none
+	profile   *profile
 }
 
-// row is one line of a file, with its cells both by position and by meaning.
-type row struct {
-	line    int
-	written []string
-	words   []string // written, normalised by [word]
-	cells   map[Column]string
-	held    bool   // it states a balance, not a movement
-	account string // its account, if the file names one
-	other   bool   // it belongs to a different account or currency
-	state   state
+// workbook parses the sheet of a workbook that holds the statement.
+func (r *parser) workbook(raw []byte, profiles []*profile) error {
+	sheets, err := sheet.StoredSheets(raw)
+	if err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(sheets, func(s sheet.Sheet) bool { return strings.EqualFold(s.Name, r.Sheet) }); i >= 0 {
+		sheets = sheets[i : i+1]
+	}
+	var choices []Choice
+	for i := range sheets {
+		if _, ok := r.findHeader(sheets[i].Text, ",", profiles); ok {
+			r.sheet = &sheets[i]
+			choices = append(choices, Choice{fmt.Sprintf("%q", shorten(r.sheet.Name)), Mapping{Sheet: r.sheet.Name}})
+		}
+	}
+	switch len(choices) {
+	case 0:
+		return noTable()
+	case 1:
+		return r.table(r.sheet.Text, profiles)
+	}
+	return r.ask("which sheet of the workbook is this account's statement?", choices...)
 }
 
-// table parses CSV. It identifies the columns by their headings, or else by their contents.
-func (r *parser) table(text string) error {
+func noTable() error {
+	return sheet.Unreadable(fmt.Sprintf("none of the first %d lines has both a date and an amount, or their headings", headingWithin), askFor)
+}
+
+// table parses CSV.
+func (r *parser) table(text string, profiles []*profile) error {
 	for line := range strings.Lines(text) {
 		if len(line) > maxColumns && slices.ContainsFunc([]string{";", ",", "\t", "|"}, func(separator string) bool { return strings.Count(line, separator) > maxColumns }) {
 			return sheet.Unreadable(fmt.Sprintf("a line has more than %d cells", maxColumns), askFor)
@@ -54,69 +60,148 @@ func (r *parser) table(text string) error {
 	}
 	said, rest := sheet.Separator(text)
 	separators, skipped := sheet.Separators, 0
-	if said != 0 {
+	if r.sheet != nil {
+		separators = ","
+	} else if said != 0 {
 		separators, skipped = string(said), 1
 	}
-	from, comma := r.headed(rest, separators)
+	h, ok := r.findHeader(rest, separators, profiles)
+	if !ok {
+		return noTable()
+	}
+	r.begin()
+	r.useHeader(h)
 	var err error
-	if from > 0 {
-		err = r.detectRemaining(rest, comma, from)
-	} else {
-		from, comma, err = r.detectColumns(rest, separators)
-	}
-	if err != nil {
-		return err
-	}
-	r.source, r.target, r.sided = sidesOf(r.headings)
-	for i, heading := range r.headings {
-		if heading = shorten(heading); r.columns[i] == "" && heading != "" {
-			r.Unread = append(r.Unread, heading)
-		}
-	}
 	bad := func(line int, why error) {
 		if errors.As(why, new(*sheet.FileError)) {
 			err = why
-		} else if line > from {
+		} else if line > h.line {
 			r.wrong(line+skipped, "its quotation marks are not valid CSV")
 		}
 	}
 	kept := 0
-	for line, cells := range rows(rest, comma, bad) {
-		if line < from {
+	for line, cells := range rows(rest, h.separator, bad) {
+		if line <= h.line {
 			r.above(line+skipped, cells)
+			continue
 		}
-		if line <= from || strings.TrimSpace(strings.Join(cells, "")) == "" {
+		if strings.TrimSpace(strings.Join(cells, "")) == "" {
 			continue
 		}
 		cells = cells[:min(len(cells), len(r.columns)+moreCells)]
 		if kept += len(cells); len(r.rows) == MaxLines || kept > maxCells {
 			return tooLong()
 		}
-		r.rows = append(r.rows, r.row(line+skipped, slices.Clone(cells)))
+		of := row{line: line + skipped, cells: slices.Clone(cells)}
+		if r.profile.isFrame(&of) || slices.Equal(cells, h.headings) {
+			of.state = summary
+		}
+		r.rows = append(r.rows, of)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	if len(r.rows) == 0 && len(r.Findings) > 0 {
+		return nil
+	}
+	if err := r.completeLayout(); err != nil {
+		return err
+	}
+	r.markRows()
+	return nil
+}
+
+// useHeader gives the columns their meanings.
+func (r *parser) useHeader(h header) {
+	r.headings, r.profile = h.headings, cmp.Or(h.profile, r.profile)
+	r.columns = r.columnsOf(h.headings, r.profile)
+	r.Profile, r.Dates = r.profile.Name, cmp.Or(r.profile.Dates, r.Dates)
+	for i := range r.columns {
+		if c := r.given[strconv.Itoa(i+1)]; c != "" && r.name(i) == strconv.Itoa(i+1) {
+			r.columns[i] = c
+		}
+	}
 }
 
 // moreCells is the number of cells kept beyond the last heading. Descriptions may contain unquoted
 // separators or continue there.
 const moreCells = 8
 
-// headed tries each separator to find the heading row, which must name a date and an amount. It
-// returns 0 if there is none.
-func (r *parser) headed(text, separators string) (from int, comma rune) {
-	best := 0
+// findHeader finds the row of headings that names a date and an amount, or else the first rows that
+// have both.
+func (r *parser) findHeader(text, separators string, profiles []*profile) (best header, ok bool) {
+	most := 0
 	for _, separator := range separators {
 		for line, cells := range rows(text, separator, nil) {
 			if line > headingWithin {
 				break
 			}
-			columns, found := r.columnsOf(cells)
-			if score := len(found); score > best && found[Date] && (found[Amount] || found[In] || found[Out]) {
-				best, from, comma, r.columns, r.headings = score, line, separator, columns, slices.Clone(cells)
+			if len(cells) < 2 || slices.ContainsFunc(cells, func(cell string) bool { return isDay(shown(cell)) }) {
+				continue
+			}
+			p := matchProfile(profiles, cells)
+			columns := r.columnsOf(cells, p)
+			meanings := len(slices.Compact(slices.Sorted(slices.Values(append(columns, "")))))
+			if meanings > most && slices.Contains(columns, Date) && hasAmounts(columns) {
+				most, best = meanings, header{line, separator, slices.Clone(cells), p}
 			}
 		}
 	}
-	return from, comma
+	if most > 0 {
+		return best, true
+	}
+	for _, isAmount := range []func(string) bool{isMoney, isNumber} {
+		for _, separator := range separators {
+			if h, n := r.findRows(text, separator, isAmount); n > most {
+				most, best = n, h
+			}
+		}
+		if most > 0 {
+			break
+		}
+	}
+	return best, most > 0
+}
+
+// findRows finds a table by its rows with a date and an amount, and counts their cells.
+func (r *parser) findRows(text string, separator rune, isAmount func(string) bool) (h header, found int) {
+	type sampled struct {
+		line  int
+		cells []string
+		data  bool
+	}
+	var all []sampled
+	widths, usual, seen := map[int]int{}, 0, 0
+	for line, cells := range rows(text, separator, nil) {
+		if seen += len(cells); len(all) == maxSampleRows || seen > maxSampleCells || found == 0 && line > headingWithin {
+			break
+		}
+		data := slices.ContainsFunc(cells, func(cell string) bool { return isDay(shown(cell)) || waiting()[word(cell)] }) &&
+			slices.ContainsFunc(cells, func(cell string) bool { return !isDay(shown(cell)) && isAmount(stored(cell)) })
+		if all = append(all, sampled{line, slices.Clone(cells), data}); data {
+			found += len(cells)
+			if widths[len(cells)]++; widths[len(cells)] >= widths[usual] {
+				usual = len(cells)
+			}
+		}
+	}
+	if found == 0 {
+		return h, 0
+	}
+	h = header{line: all[slices.IndexFunc(all, func(s sampled) bool { return s.data })].line - 1, separator: separator}
+	isWord := func(cell string) bool { return strings.ContainsFunc(cell, unicode.IsLetter) }
+	for _, s := range all {
+		if s.data && len(s.cells) == usual {
+			break
+		}
+		if len(s.cells) >= max(2, usual-1) && slices.ContainsFunc(s.cells[1:], isWord) && !s.data && !slices.ContainsFunc(s.cells, isMoney) {
+			h.line, h.headings = s.line, s.cells
+		}
+	}
+	for width := range widths {
+		h.headings = append(h.headings, make([]string, max(0, width-len(h.headings)))...)
+	}
+	return h, found
 }
 
 func tooLong() error {
@@ -146,156 +231,4 @@ func rows(text string, separator rune, bad func(line int, err error)) func(yield
 			}
 		}
 	}
-}
-
-func (r *parser) row(line int, cells []string) row {
-	one := row{line: line, written: cells, words: wordsOf(cells), cells: map[Column]string{}, account: r.ownAccount(cells)}
-	for i, cell := range cells {
-		c := Column("")
-		switch {
-		case i < len(r.columns):
-			c = r.columns[i]
-		case len(r.columns) > 0 && r.columns[len(r.columns)-1] == Text:
-			c = Text
-		}
-		if c == Ignore {
-			continue
-		}
-		one.held = one.held || heldWord(one.words[i]) != 0
-		one.state = max(one.state, stateOf(c, one.words[i]))
-		cell = vault.Clean(cell)
-		switch before := one.cells[c]; {
-		case c == "" || cell == "":
-		case before == "" || c == Who && isAccount(before) && !isAccount(cell):
-			one.cells[c] = cell
-		case c == Text:
-			one.cells[c] = before + "; " + cell
-		}
-	}
-	r.side(&one)
-	return one
-}
-
-// Words that mark summary rows: totals appear in the date column, and turnovers anywhere.
-var (
-	totals    = onceKeys("total,totals,grand total,summe,gesamt,gesamtsumme,totaal,totale,suma,summa,somme,toplam,yhteensä,i alt,sum")
-	turnovers = onceKeys("turnover,total turnover,total debits,total credits,apyvarta,apgrozījums,käive")
-)
-
-func isTotal(of *row) bool {
-	return totals()[word(of.cells[Date])] || slices.ContainsFunc(of.words, func(word string) bool { return turnovers()[word] })
-}
-
-// resolveAmbiguities uses all rows to determine the date order, the decimal mark and the direction
-// of amounts. If the rows contradict each other, the question stays open.
-func (r *parser) resolveAmbiguities() error {
-	orders := map[sheet.DateOrder]bool{}
-	mark := func(columns ...Column) string {
-		marks := map[string]bool{}
-		for i := range r.rows {
-			for _, c := range columns {
-				if mark := markOf(r.rows[i].cells[c]); mark != "" {
-					marks[mark] = true
-				}
-			}
-		}
-		return only(marks)
-	}
-	for i := range r.rows {
-		if d, bad := readDate(r.rows[i].cells[Date]); bad == "" && d.Shows != sheet.Told {
-			orders[d.Shows] = true
-		}
-	}
-	r.Dates = cmp.Or(only(orders), r.Dates)
-	r.Decimal = cmp.Or(mark(Amount, In, Out), mark(Balance), r.Decimal)
-	return r.detectDirection()
-}
-
-// only returns the set's single element, or "" unless it has exactly one.
-func only[T ~string](set map[T]bool) T {
-	if len(set) != 1 {
-		return ""
-	}
-	return slices.Collect(maps.Keys(set))[0]
-}
-
-// read converts a row to an entry.
-func (r *parser) read(of *row) (e entry, moved bool) {
-	if of.held && !of.other {
-		r.LeftOut = append(r.LeftOut, of.line)
-		held, known := r.heldIn(of)
-		return entry{Line: Line{Line: of.line}, balance: held, hasBalance: known}, true
-	}
-	switch {
-	case of.other:
-		r.Others = append(r.Others, of.line)
-		return e, false
-	case isTotal(of):
-		r.LeftOut = append(r.LeftOut, of.line)
-		return e, false
-	case of.state == unmoved:
-		r.LeftOut, r.Unmoved = append(r.LeftOut, of.line), append(r.Unmoved, of.line)
-		return e, false
-	}
-	before := len(r.Findings)
-	units, why := r.moved(of)
-	if text := of.cells[Balance]; text != "" {
-		held, why := r.units(text)
-		e.balance, e.hasBalance = held, why == ""
-	}
-	if why == "" && units == 0 { // a changed balance would reveal a missing amount
-		r.LeftOut = append(r.LeftOut, of.line)
-		e.Line.Line = of.line
-		return e, e.hasBalance
-	}
-	e.gap = why != "" || of.cells[Date] == ""
-	if why != "" {
-		r.wrong(of.line, "%s", why)
-	}
-	if of.state == unclear {
-		r.wrong(of.line, "it is unclear whether it moved money: its status is not known; remove the line if it did not, or say %s if the column means something else", r.Say(SayColumns, r.heading(Status)+"=ignore"))
-	}
-	date := of.cells[Date]
-	d, bad := readDate(date)
-	switch {
-	case date == "":
-		r.wrong(of.line, "it has an amount and no date; write it, or remove the line if it is a total or pending")
-	case bad != "":
-		r.wrong(of.line, "its date cannot be read: %s; %s, or remove the line if it is a total or pending", bad, bad.Hint())
-	case d.Unclear && r.Dates == sheet.Told:
-		r.wrong(of.line, "day and month of its date could be either way round; say %s or %s", r.Say(SayDates, string(sheet.DayFirst)), r.Say(SayDates, string(sheet.MonthFirst)))
-	}
-	e.Line = Line{Line: of.line, Date: book.DateOf(d.In(r.Dates).Time()), Units: units, Who: shorten(cmp.Or(r.who(of, units), nameIn(of.cells[Text], units))), Text: shorten(of.cells[Text])}
-	e.fee, e.unread = r.fee(of, units), len(r.Findings) > before
-	return e, true
-}
-
-// who returns the counterparty: the payer of a credit or the payee of a debit. If a file has both
-// columns, the other one is the account holder.
-func (r *parser) who(of *row, units int64) string {
-	one, other := of.cells[Payer], of.cells[Payee]
-	if units < 0 {
-		one, other = other, one
-	}
-	if slices.Contains(r.columns, Payer) && slices.Contains(r.columns, Payee) {
-		other = ""
-	}
-	all := []string{one, of.cells[Who], other}
-	if i := slices.IndexFunc(all, func(who string) bool { return who != "" && !isAccount(who) }); i >= 0 {
-		return all[i]
-	}
-	return cmp.Or(all...)
-}
-
-var account = sheet.Pattern(`^([A-Z]{2}\d{2}[A-Z0-9]{8,30}|[\d-]{5,})$`)
-
-// isAccount reports whether text is an account number rather than a name.
-func isAccount(text string) bool { return account().MatchString(strings.ReplaceAll(text, " ", "")) }
-
-// heading returns the heading of a column.
-func (r *parser) heading(of Column) string {
-	if i := slices.Index(r.columns, of); i >= 0 {
-		return shorten(r.headings[i])
-	}
-	return ""
 }

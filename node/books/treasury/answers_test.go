@@ -33,7 +33,7 @@ func TestAnswers(t *testing.T) {
 	take := func(in treasury.Importing, text string) (*treasury.ImportedStatement, string) {
 		t.Helper()
 		in.BookQuestion = q
-		out, err := y.Import(t.Context(), in, strings.NewReader("date,payee,description,amount\n"+text), bank.Mapping{}, &d, nil)
+		out, err := y.Import(t.Context(), in, strings.NewReader("date,payee,description,amount\n"+text), bank.Mapping{Out: "-"}, &d, nil)
 		if out == nil {
 			t.Fatal(err)
 		}

@@ -195,7 +195,7 @@ func TestImportAccounts(t *testing.T) {
 
 	add("Card", "payable", "EUR/2") // what comes in there is no gift, which is said of the line
 	in.Account = "Card"
-	out, err := y.Import(t.Context(), in, strings.NewReader("date,amount\n2026-12-02,30.00\n2026-12-03,-5.00\n"), bank.Mapping{}, &d, nil)
+	out, err := y.Import(t.Context(), in, strings.NewReader("date,amount\n2026-12-02,30.00\n2026-12-03,-5.00\n"), bank.Mapping{Out: "-"}, &d, nil)
 	if out == nil || out.Wrong != 1 || out.Lines[0].State != treasury.LineWrong {
 		t.Errorf("a card's statement: %+v, %v", out, err)
 	}

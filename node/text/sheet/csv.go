@@ -20,11 +20,62 @@ type Reader struct {
 
 // NewReader returns a reader of rows, which may differ in their number of cells.
 func NewReader(text string, separator rune) *Reader {
-	r := &Reader{text: strings.NewReader(text)}
+	r := &Reader{text: strings.NewReader(trimAroundQuotes(text, separator))}
 	r.in = &io.LimitedReader{R: r.text}
 	r.csv = csv.NewReader(r.in)
 	r.csv.Comma, r.csv.FieldsPerRecord, r.csv.ReuseRecord = separator, -1, true
 	return r
+}
+
+// trimAroundQuotes removes the spaces and tabs between a quoted cell and its separators, which some
+// banks write and [csv.Reader] rejects. It does not copy a text that has none.
+func trimAroundQuotes(text string, separator rune) string {
+	blanks := strings.ReplaceAll(" \t", string(separator), "")
+	isBoundary := func(b byte) bool { return rune(b) == separator || b == '\n' || b == '\r' }
+	var out strings.Builder
+	copied := 0
+	drop := func(from, to int) {
+		if from < to {
+			out.WriteString(text[copied:from])
+			copied = to
+		}
+	}
+	for at := 0; ; {
+		n := strings.IndexByte(text[at:], '"')
+		if n < 0 {
+			break
+		}
+		open := at + n
+		start := len(strings.TrimRight(text[:open], blanks))
+		if at = open + 1; start > 0 && !isBoundary(text[start-1]) {
+			continue // inside an unquoted cell
+		}
+		drop(start, open)
+		at = closingQuote(text, at)
+		if end := len(text) - len(strings.TrimLeft(text[at:], blanks)); end == len(text) || isBoundary(text[end]) {
+			drop(at, end)
+		}
+	}
+	if copied == 0 {
+		return text
+	}
+	out.WriteString(text[copied:])
+	return out.String()
+}
+
+// closingQuote returns the index after the quotation mark that ends the cell whose contents begin
+// at the given index, or the length of the text if there is none.
+func closingQuote(text string, at int) int {
+	for {
+		n := strings.IndexByte(text[at:], '"')
+		if n < 0 {
+			return len(text)
+		}
+		if at += n + 1; at == len(text) || text[at] != '"' {
+			return at
+		}
+		at++
+	}
 }
 
 // Read returns the next row in a slice that the next call reuses. Reading can continue after a

@@ -31,6 +31,7 @@ type odsReader struct {
 	columns    int // repeat count of the current cell
 	text       cellText
 	date       string
+	number     string // the stored value of a numeric cell
 	paragraphs int
 }
 
@@ -81,6 +82,7 @@ func (o *odsReader) begin(in *XMLScanner, e *xml.StartElement) (err error) {
 	case "table-cell", "covered-table-cell":
 		o.inCell, o.text, o.paragraphs, o.date = true, o.text[:0], 0, ""
 		o.columns = repeatCount(e, "number-columns-repeated")
+		o.number = attr(e, "value")
 		if attr(e, "value-type") == "date" {
 			o.date, _, _ = strings.Cut(attr(e, "date-value"), "T")
 		}
@@ -127,6 +129,8 @@ func (o *odsReader) endCell() error {
 	text, first := o.text.take(), o.column
 	if o.date != "" {
 		text = o.date
+	} else {
+		text = o.book.numberCell(text, o.number)
 	}
 	o.inCell, o.column = false, min(first+o.columns, maxColumns)
 	if text == "" {

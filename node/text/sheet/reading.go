@@ -36,6 +36,9 @@ func (e *FileError) Error() string { return e.Message }
 // Unreadable returns a [*FileError].
 func Unreadable(message, hint string) *FileError { return &FileError{message, hint} }
 
+// ErrUnknownEncoding is the error for a text whose encoding cannot be detected.
+var ErrUnknownEncoding = &FileError{"its characters beyond ASCII are in none of the encodings that can be detected: UTF-8, UTF-16, Windows-1252, Latin-1", SaveAsUTF8}
+
 // Separators are what may stand between cells.
 const Separators = ";,\t|"
 
@@ -66,7 +69,7 @@ var byName = map[string]encoding.Encoding{
 	"iso-8859-15": charmap.ISO8859_15, "windows-1250": charmap.Windows1250, "windows-1251": charmap.Windows1251, "windows-1252": charmap.Windows1252,
 	"windows-1253": charmap.Windows1253, "windows-1254": charmap.Windows1254, "windows-1256": charmap.Windows1256, "windows-1257": charmap.Windows1257,
 	"koi8-r": charmap.KOI8R, "gb18030": simplifiedchinese.GB18030, "big5": traditionalchinese.Big5,
-	"macintosh": charmap.Macintosh, "cp437": charmap.CodePage437, "cp850": charmap.CodePage850,
+	"macintosh": charmap.Macintosh, "cp437": charmap.CodePage437, "cp850": charmap.CodePage850, "cp852": charmap.CodePage852,
 }
 
 // Encodings returns the names of the encodings that can be given, in order.
@@ -154,7 +157,7 @@ func detectEncoding(raw []byte) (string, error) {
 	for _, b := range raw {
 		switch {
 		case b == 0x81 || b == 0x8d || b == 0x8f || b == 0x90 || b == 0x9d:
-			return "", &FileError{"its characters beyond ASCII are in none of the encodings that can be detected: UTF-8, UTF-16, Windows-1252, Latin-1", SaveAsUTF8}
+			return "", ErrUnknownEncoding
 		case 0x80 <= b && b < 0xa0:
 			windows = true
 		}
@@ -166,7 +169,7 @@ func detectEncoding(raw []byte) (string, error) {
 }
 
 // guesses are the encodings that are tried on a text whose letters do not tell it, the more common ones first.
-var guesses = []string{"windows-1251", "gb18030", "big5", "windows-1250", "windows-1254", "windows-1253", "windows-1256", "windows-1257", "koi8-r", "cp850", "macintosh", "cp437",
+var guesses = []string{"windows-1251", "gb18030", "big5", "windows-1250", "windows-1254", "windows-1253", "windows-1256", "windows-1257", "koi8-r", "cp850", "cp852", "macintosh", "cp437",
 	"iso-8859-2", "iso-8859-5", "iso-8859-6"}
 
 // EncodingByWords tells the encoding of a file by the words that are known in its first lines: known counts them. It is empty if

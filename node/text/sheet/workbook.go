@@ -18,6 +18,8 @@ type Sheet struct {
 	Name   string
 	Text   string
 	Hidden []int // lines that the spreadsheet does not show, such as those that a filter leaves out
+
+	from1904 bool // the epoch of its dates
 }
 
 // IsWorkbook reports whether a file is an Excel (XLSX) or OpenDocument (ODS) workbook.
@@ -34,6 +36,7 @@ type workbook struct {
 	kind   string
 	parts  map[string]*zip.File // by lower-case name
 	sheets []Sheet
+	stored bool // cells also hold their stored numbers
 
 	unpacked    uint64
 	text, cells int
@@ -66,19 +69,21 @@ func openWorkbook(raw []byte) *workbook {
 
 // Sheets returns the visible, non-empty sheets of a workbook, and the kind of file. The error is a
 // [*FileError].
-func Sheets(raw []byte) (sheets []Sheet, kind string, err error) {
+func Sheets(raw []byte) (sheets []Sheet, kind string, err error) { return readSheets(raw, false) }
+
+func readSheets(raw []byte, stored bool) (sheets []Sheet, kind string, err error) {
 	defer func() {
 		if recover() != nil { // a number format that crashes the library must not stop the node
 			sheets, err = nil, brokenWorkbook()
 		}
 	}()
 	w := openWorkbook(raw)
-	switch {
-	case w == nil:
+	if w == nil {
 		return nil, "", brokenWorkbook()
-	case w.kind == ods:
+	}
+	if w.stored = stored; w.kind == ods {
 		err = w.readODS()
-	default:
+	} else {
 		err = w.readXLSX()
 	}
 	switch {

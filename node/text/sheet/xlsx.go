@@ -163,6 +163,7 @@ func (x *xlsxReader) readSheet(name, part string) error {
 	if err != nil {
 		return err
 	}
+	sheet.sheet.from1904 = x.formats.from1904
 	var (
 		line, column int // from 1; a row or cell without a reference follows the one before
 		hidden       bool
@@ -218,5 +219,6 @@ func (x *xlsxReader) display(cell *xml.StartElement, value string) (string, erro
 		return day, nil
 	}
 	style, _ := strconv.Atoi(attr(cell, "s")) // the default is 0
-	return x.formats.format(value, style)
+	shown, err := x.formats.format(value, style)
+	return x.book.numberCell(shown, value), err
 }

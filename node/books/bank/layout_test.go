@@ -9,8 +9,8 @@ import (
 	"pyvnode/node/text/sheet"
 )
 
-// TestTold reads tables whose headings are not known, or missing: what columns are is told by what is in them, or asked for.
-func TestTold(t *testing.T) {
+// TestLayout reads tables with unknown or missing headings.
+func TestLayout(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		asset    book.Asset
@@ -21,7 +21,7 @@ func TestTold(t *testing.T) {
 			want: "1 2026-11-13 -3699 |LAMP OIL 0\n2 2026-11-16 5000 |ANNA 0\n3 2026-11-17 -301 |ROPE 0\n"},
 		"by the balance before": {asset: "EUR/2", in: "NL00BANK0000000001,EUR,100.00,EUR,-20.00,13-11-2026,paper for letters\nNL00BANK0000000001,EUR,80.00,EUR,5.00,14-11-2026,a gift of Eve\nNL00BANK0000000001,EUR,85.00,EUR,-1.00,15-11-2026,stamps and more\n",
 			want: "1 2026-11-13 -2000 |paper for letters 0\n2 2026-11-14 500 |a gift of Eve 0\n3 2026-11-15 -100 |stamps and more 0\n"},
-		"by signs": {asset: "EUR/2", in: "13.11.2026;Brot vom Markt;12.11.2026;-33,87;EUR;;\n14.11.2026;Spende von Eva;14.11.2026;24,00;EUR;;\nnothing moved here\n",
+		"by signs": {asset: "EUR/2", in: "13.11.2026;Brot vom Markt;13.11.2026;-33,87;EUR;;\n14.11.2026;Spende von Eva;14.11.2026;24,00;EUR;;\nnothing moved here\n",
 			want: "1 2026-11-13 -3387 |Brot vom Markt 0\n2 2026-11-14 2400 |Spende von Eva 0\n"},
 		"in another script": {asset: "JPY/0", in: "取引日,入出金,残高,内容\n20261113,-6499,393501,電気料金 十一月分\n20261114,10000,403501,振込 山田花子\n",
 			want: "2 2026-11-13 -6499 |電気料金 十一月分 0\n3 2026-11-14 10000 |振込 山田花子 0\n"},
@@ -49,7 +49,7 @@ func TestTold(t *testing.T) {
 			"COMPLETED,NEUTRAL,2026-11-04 10:00:00,,Shelter,20.00,EUR,Shelter,22.00,USD,\nCOMPLETED,IN,2026-11-05 10:00:00,,Al,9.00,USD,Shelter,9.00,USD,gift\nCOMPLETED,NEUTRAL,2026-11-06 10:00:00,,Shelter,5.00,EUR,Shelter,5.00,EUR,\n",
 			want: "2 2026-11-02 5000 Eva Lind|gift 0\n3 2026-11-03 -50000 Roofers|roof 0\n3 2026-11-03 -120 |fee 0\n4 2026-11-04 -2000 Shelter|exchanged to 22.00 USD 0\nothers [5]\n"},
 		"one of several accounts in OFX": {asset: "EUR/2", Mapping: Mapping{Number: "22"}, in: "<OFX><STMTRS><CURDEF>EUR<ACCTID>11\n<STMTTRN><TRNTYPE>CREDIT<DTPOSTED>20261116<TRNAMT>5.00</STMTTRN>\n</STMTRS><STMTRS><CURDEF>EUR<ACCTID>22\n<STMTTRN><TRNTYPE>CREDIT<DTPOSTED>20261116<TRNAMT>6.00</STMTTRN>\n</OFX>",
-			want: "4 2026-11-16 600 | 0\n"},
+			want: "4 2026-11-16 600 | 0\nothers [2]\n"},
 	} {
 		s, err := Read(strings.NewReader(c.in), c.asset, c.Mapping)
 		if err != nil {
@@ -61,7 +61,7 @@ func TestTold(t *testing.T) {
 	for in, hint := range map[string]string{
 		"13 Nov 2026,UMC,7.80,,TEA\n14 Nov 2026,ICT,,100.00,MARY\n":                                                     `columns 3=out, 4=in`,
 		"10 Nov 26,SHOP,20.59\n":                                                                                        `columns 3=out`,
-		"Tag,Eins,Zwei\n2026-11-13,-5.00,-6.00\n2026-11-14,-7.00,-9.00\n":                                               `columns Eins=amount, Zwei=ignore`,
+		"Tag,Eins,Zwei\n2026-11-13,-5.00,-6.00\n2026-11-14,-7.00,-9.00\n":                                               `columns Eins=amount`,
 		"Date,Amount,Currency\n2026-11-13,5,USD\n":                                                                      "account in their currency",
 		"Date,Amount,Product\n2026-11-13,2,Current\n2026-11-13,3,Savings\n":                                             `number Current`,
 		"Dear members,\nour account holds more than it did.\n":                                                          "download the statement",

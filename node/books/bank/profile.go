@@ -1,0 +1,152 @@
+package bank
+
+import (
+	"bytes"
+	"embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/text/sheet"
+)
+
+// ProfilesDir is the directory in a data directory that holds the user's own profiles.
+const ProfilesDir = "statement-profiles"
+
+const maxProfile = 1 << 20 // bytes
+
+// profile describes the export of one payment service or bank. docs/statements.md explains the
+// fields to users.
+type profile struct {
+	Name string `json:"name"`
+	// Match lists the headings that a file must have. "|" separates alternatives.
+	Match []string `json:"match"`
+	// Columns lists the headings of each meaning. Those of a meaning that cannot repeat are
+	// alternatives, in order of preference. Meanings that are missing here use the known headings.
+	Columns  map[Column][]string `json:"columns"`
+	Out      string              `json:"out"` // as in [Mapping]
+	Dates    sheet.DateOrder     `json:"dates"`
+	Cents    bool                `json:"cents"`    // amounts are in hundredths
+	Accounts bool                `json:"accounts"` // a file can hold several accounts
+	Booked   []string            `json:"booked"`   // statuses of rows that moved money
+	Skipped  []string            `json:"skipped"`  // statuses of rows that did not
+	Frame    []string            `json:"frame"`    // first cells of the rows that are not transactions
+	Notes    map[string]string   `json:"notes"`    // by type, a word to add to the description
+
+	// Sample is an invented file with the lines that it must yield. The tests check both.
+	Sample struct {
+		Asset book.Asset `json:"asset"`
+		File  []string   `json:"file"`
+		Lines []string   `json:"lines"`
+	} `json:"sample"`
+
+	own bool // from the user's directory
+}
+
+//go:embed profiles/*.json
+var profileFiles embed.FS
+
+var builtInProfiles = sync.OnceValues(func() ([]*profile, error) { return readProfiles(profileFiles, "profiles") })
+
+// loadProfiles returns the user's profiles in dir, followed by the built-in ones.
+func loadProfiles(dir string) ([]*profile, error) {
+	all, err := builtInProfiles()
+	if err != nil || dir == "" {
+		return all, err
+	}
+	own, err := readProfiles(os.DirFS(dir), ".")
+	for _, p := range own {
+		p.own = true
+	}
+	return append(own, all...), err
+}
+
+func readProfiles(files fs.FS, dir string) ([]*profile, error) {
+	names, err := fs.Glob(files, path.Join(dir, "*.json"))
+	if err != nil {
+		return nil, err
+	}
+	var all []*profile
+	for _, name := range names {
+		p, err := readProfile(files, name)
+		if err != nil {
+			return nil, sheet.Unreadable(fmt.Sprintf("the profile %s is invalid: %v", name, err), "correct it, or remove it from "+ProfilesDir)
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}
+
+func readProfile(files fs.FS, name string) (*profile, error) {
+	f, err := files.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	raw, err := sheet.ReadAll(f, maxProfile)
+	if err = errors.Join(err, f.Close()); err != nil {
+		return nil, err
+	}
+	p := new(profile)
+	d := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(raw, []byte(sheet.Mark))))
+	d.DisallowUnknownFields()
+	if err := d.Decode(p); err != nil {
+		return nil, err
+	}
+	if p.Name = shorten(p.Name); p.Name == "" || len(p.Match) == 0 {
+		return nil, errors.New(`"name" and "match" are required`)
+	}
+	for c := range p.Columns {
+		if !slices.Contains(Columns, c) {
+			return nil, fmt.Errorf("unknown column %q; there are: %s", c, ColumnNames())
+		}
+	}
+	p.Notes = byKey(p.Notes)
+	return p, (&Mapping{Dates: p.Dates}).Check()
+}
+
+// matchProfile returns the profile for a row of headings, or the zero profile. The user's profiles
+// take precedence, and then the one that requires the most headings.
+func matchProfile(profiles []*profile, headings []string) *profile {
+	present := map[string]bool{}
+	for _, heading := range headings {
+		present[key(heading)] = true
+	}
+	isMissing := func(wanted string) bool {
+		return !slices.ContainsFunc(strings.Split(wanted, "|"), func(heading string) bool { return present[key(heading)] })
+	}
+	best := new(profile)
+	for _, p := range profiles {
+		if len(p.Match) > len(best.Match) && (p.own || !best.own) && !slices.ContainsFunc(p.Match, isMissing) {
+			best = p
+		}
+	}
+	return best
+}
+
+// assign gives the profile's meanings to the columns that have none, and marks them as taken.
+func (p *profile) assign(headings []string, columns []Column, taken map[Column]bool) {
+	for _, c := range slices.Sorted(maps.Keys(p.Columns)) {
+		adds := repeats(c) || c == Fee
+		for _, heading := range p.Columns[c] {
+			wanted := key(heading)
+			i := slices.IndexFunc(headings, func(h string) bool { return key(h) == wanted })
+			if i >= 0 && columns[i] == "" && (adds || !taken[c]) {
+				columns[i], taken[c] = c, true
+			}
+		}
+		taken[c] = true
+	}
+}
+
+// isFrame reports whether a row belongs to the report around the transactions.
+func (p *profile) isFrame(of *row) bool {
+	return slices.ContainsFunc(p.Frame, func(first string) bool { return strings.EqualFold(first, shown(of.at(0))) })
+}

@@ -1,0 +1,273 @@
+package bank
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/book"
+	"pyvnode/node/text/sheet"
+	"pyvnode/node/vault"
+)
+
+// row is one record of a file.
+type row struct {
+	line    int
+	cells   []string
+	account string // its account, if the file names one
+	label   string // words that call it a balance or a turnover
+	note    string // added to its description
+	other   bool   // it belongs to a different account or currency
+	state   state
+
+	// The parsed cells. Amounts have their signs as written, except that a charged fee is negative.
+	amount, in, out, fee, net, refund, match, balance int64
+
+	plus, hasNet, hasBalance bool // plus means that the amount is explicitly positive
+	date                     book.Date
+	badAmount, badDate       string // findings
+}
+
+// Words added to descriptions, by which proposals recognise the kind of a line.
+const (
+	noteFee      = "fee"
+	noteRefund   = "refund"
+	noteReturned = "returned"
+	noteMatch    = "matching gift"
+)
+
+// at returns a row's raw cell in a column.
+func (of *row) at(column int) string {
+	if column < 0 || column >= len(of.cells) {
+		return ""
+	}
+	return of.cells[column]
+}
+
+// shown returns the text that a cell displays.
+func shown(cell string) string {
+	text, _ := sheet.SplitCell(cell)
+	return strings.TrimSpace(text)
+}
+
+// stored returns the number that a workbook's cell stores, or else the cell's text.
+func stored(cell string) string {
+	text, number := sheet.SplitCell(cell)
+	return cmp.Or(number, strings.TrimSpace(text))
+}
+
+// value returns a cell as its column's meaning requires: amounts and dates by their stored values.
+// In an unread column, only the number format tells a date from an amount.
+func (r *parser) value(of *row, column int) string {
+	text, number := sheet.SplitCell(of.at(column))
+	if number == "" || r.sheet == nil {
+		return vault.Clean(text)
+	}
+	switch r.columns[column] {
+	case Date, RefundDate:
+		return r.sheet.Day(number)
+	case Amount, In, Out, Fee, Net, Balance, Settled, Refunded, Match:
+		return number
+	case "":
+		if isDay(text) {
+			return r.sheet.Day(number)
+		}
+		return number
+	}
+	return vault.Clean(text)
+}
+
+// cell returns a row's value in the first column of a meaning, or "" if there is none.
+func (r *parser) cell(of *row, c Column) string { return r.value(of, slices.Index(r.columns, c)) }
+
+// isMoving reports whether a row is this account's, and is neither pending nor a summary.
+func (of *row) isMoving() bool { return !of.other && of.state <= unclear }
+
+func (of *row) hasAmount() bool {
+	return of.amount != 0 || of.in != 0 || of.out != 0 || of.fee != 0 || of.match != 0 || of.badAmount != ""
+}
+
+// moving returns the moving rows that meet a condition.
+func (r *parser) moving(is func(*row) bool) (all []*row) {
+	for i := range r.rows {
+		if of := &r.rows[i]; of.isMoving() && is(of) {
+			all = append(all, of)
+		}
+	}
+	return all
+}
+
+// rowsOf returns the rows of a part.
+func (r *parser) rowsOf(part int) []row {
+	if part+1 < len(r.parts) {
+		return r.rows[r.parts[part].from:r.parts[part+1].from]
+	}
+	return r.rows[r.parts[part].from:]
+}
+
+// only returns the set's single element, or "" unless it has exactly one.
+func only[T ~string](set map[T]bool) T {
+	if len(set) != 1 {
+		return ""
+	}
+	return slices.Collect(maps.Keys(set))[0]
+}
+
+// decimalMark returns the mark that the amounts in the given columns prove, if they agree on one.
+func (r *parser) decimalMark(columns ...int) string {
+	marks := map[string]bool{}
+	for i := range r.rows {
+		for _, column := range columns {
+			if mark := markOf(r.value(&r.rows[i], column)); mark != "" {
+				marks[mark] = true
+			}
+		}
+	}
+	return only(marks)
+}
+
+// parseAmounts parses the amounts of all rows, and asks if the decimal mark is ambiguous.
+func (r *parser) parseAmounts() error {
+	if r.format != signedByCode {
+		r.Decimal = cmp.Or(r.decimalMark(slices.Concat(r.indexes(Amount), r.indexes(In), r.indexes(Out))...),
+			r.decimalMark(slices.Concat(r.indexes(Balance), r.indexes(Fee), r.indexes(Net))...), r.Decimal)
+	}
+	for i := range r.rows {
+		of := &r.rows[i]
+		if of.other {
+			continue
+		}
+		if text := r.parseRow(of); of.badAmount == twoReadings && of.isMoving() {
+			a, _ := parse(text)
+			mark := a.number[strings.LastIndexAny(a.number, ".,"):][:1]
+			return r.ask(fmt.Sprintf("how much is line %d, %s?", of.line, a.number),
+				Choice{groups.Replace(a.number), Mapping{Decimal: strings.Trim(".,", mark)}},
+				Choice{"less than a thousand, with decimals", Mapping{Decimal: mark}})
+		}
+	}
+	return nil
+}
+
+// parseRow parses a row's amounts. It returns the first cell that it cannot parse, if any.
+func (r *parser) parseRow(of *row) (bad string) {
+	units := func(text string) int64 {
+		n, why := r.units(text)
+		if why == "" && r.profile.Cents && strings.ContainsAny(text, ".,") {
+			why = "its amount has decimals, but the profile expects cents"
+		}
+		if why != "" && of.badAmount == "" {
+			of.badAmount, bad = why, text
+		}
+		for i := 0; r.profile.Cents && i < min(2, r.asset.Places()); i++ {
+			n /= 10
+		}
+		return n
+	}
+	of.in, of.out = units(r.cell(of, In)), units(r.cell(of, Out))
+	of.refund, of.match = abs(units(r.cell(of, Refunded))), units(r.cell(of, Match))
+	for _, i := range r.indexes(Fee) {
+		of.fee -= abs(units(r.value(of, i)))
+	}
+	if sides()[word(r.cell(of, FeeDirection))] > 0 {
+		of.fee = -of.fee
+	}
+	if net, why := r.units(r.cell(of, Net)); why == "" && net != 0 {
+		of.net, of.hasNet = units(r.cell(of, Net)), true
+	}
+	if text := r.cell(of, Balance); strings.ContainsAny(vault.ASCIIDigits(text), "0123456789") {
+		_, why := r.units(text)
+		if of.hasBalance = why == ""; of.hasBalance {
+			of.balance = units(text)
+		}
+	}
+	text := r.cell(of, Amount)
+	a, _ := parse(text)
+	of.plus = a.positive
+	if settled := r.cell(of, Settled); isZero(settled) {
+		of.amount = units(text)
+	} else if of.amount = units(settled); r.foreign(r.cell(of, Currency)) {
+		of.in, of.out, of.hasNet = 0, 0, false
+		if of.refund != 0 || of.fee != 0 {
+			of.badAmount = cmp.Or(of.badAmount, "the currency of its fee or refund is unknown; remove the line, and book it by hand")
+		}
+	}
+	if a.negative {
+		of.amount = -abs(of.amount)
+	}
+	if r.has(InCurrency) && r.has(OutCurrency) {
+		r.keepOwnSide(of)
+	}
+	if both := of.in - abs(of.out); of.in != 0 && of.out != 0 || of.amount != 0 && both != 0 && of.amount != both && of.amount != abs(both) {
+		of.badAmount = cmp.Or(of.badAmount, "it has two amounts, which differ; correct one, or split the line")
+	}
+	return bad
+}
+
+// keepOwnSide reduces a row with a source and a target to the side that affects the account.
+func (r *parser) keepOwnSide(of *row) {
+	left, came := r.sidesOf(of)
+	if exchange := sides()[word(r.cell(of, Direction))] == 0 && left != came; exchange && left {
+		of.note = "exchanged to " + r.cell(of, In) + " " + r.cell(of, InCurrency)
+	} else if exchange {
+		of.note = "exchanged from " + r.cell(of, Out) + " " + r.cell(of, OutCurrency)
+	}
+	if !left {
+		of.fee = 0
+	}
+	if !left || came {
+		of.out = 0
+	}
+	if !came || left {
+		of.in = 0
+	}
+}
+
+// moved returns a row's signed amount, without fees and refunds.
+func (of *row) moved(d *direction) int64 {
+	switch {
+	case of.out < 0 && of.amount == 0 && d.turned: // a reversal among debits without a minus
+		return -of.out
+	case of.in != 0 || of.out != 0:
+		return of.in - abs(of.out)
+	}
+	return d.apply(of)
+}
+
+// charged returns the fee that a row charges in addition to its amount, as a negative number.
+func (of *row) charged(how *reading) int64 {
+	switch units := of.moved(&how.direction); {
+	case of.hasNet && of.refund == 0 && units < 0:
+		return -abs(of.net) - units
+	case of.hasNet && of.refund == 0:
+		return of.net - units
+	case how.feeIncluded:
+		return 0
+	}
+	return of.fee
+}
+
+// refunded returns the signed amount that a row says was paid back.
+func (of *row) refunded(how *reading) int64 {
+	if of.moved(&how.direction) <= 0 { // the row is the refund itself
+		return 0
+	}
+	return -of.refund
+}
+
+// linesOf converts a row to lines. A fee, a refund and a matching gift each become their own.
+func (r *parser) linesOf(of *row, how *reading) []Line {
+	units, text := of.moved(&how.direction), r.description(of)
+	who := shorten(cmp.Or(r.who(of, units), nameIn(text, units)))
+	refunded := of.date
+	if d, bad := readDate(r.cell(of, RefundDate)); of.refund != 0 && bad == "" {
+		refunded = book.DateOf(d.In(r.Dates).Time())
+	}
+	return slices.DeleteFunc([]Line{
+		{Line: of.line, Date: of.date, Units: units, Who: who, Text: shorten(text)},
+		{Line: of.line, Date: of.date, Units: of.match, Who: shorten(r.cell(of, Employer)), Text: noteMatch},
+		{Line: of.line, Date: of.date, Units: of.charged(how), Text: noteFee},
+		{Line: of.line, Date: refunded, Units: of.refunded(how), Who: who, Text: noteRefund},
+	}, func(l Line) bool { return l.Units == 0 })
+}

@@ -1,0 +1,108 @@
+package bank
+
+import (
+	"slices"
+	"strings"
+)
+
+// state says whether a row moved money. Banks also list pending and failed payments.
+type state uint8
+
+const (
+	moves   state = iota
+	unclear       // its status word is unknown
+	unmoved       // pending or failed
+	summary       // a total or a balance
+)
+
+// Words in a status column.
+var (
+	returned = onceKeys("refunded,partially refunded")
+	settled  = onceKeys("completed,complete,booked,book,posted,cleared,settled,success,successful,succeeded,processed,executed,paid,ok,done,reconciled,gebucht,verbucht,umsatz gebucht,ausgeführt," +
+		"abgeschlossen,erledigt,comptabilisé,effectué,exécuté,terminé,traité,validé,uitgevoerd,verwerkt,geboekt,voltooid,completado,completada,realizado,contabilizado,ejecutado,contabilizzato,eseguito,completato," +
+		"concluído,efetuado,bokförd,genomförd,bogført,udført,bokført,utført,zaksięgowana,zaksięgowano,zrealizowana,wykonana,tamamlandı,исполнено,исполнен,проведено,выполнено,交易成功,支付成功,成功,已入账,已完成,对方已收钱,已存入零钱,已转账,已全额退款,退款成功,مكتملة,مكتمل,ناجحة,منفذة")
+	waiting = onceKeys("pending,pdng,not yet posted,umsatz vorgemerkt,vorgemerkt,vorgemerkter umsatz,en attente,gereserveerd,in behandeling,pendiente,pendente,in attesa,non contabilizzato,reserverad,reserverat,ausstehend,reserveret,reservert," +
+		"oczekująca,oczekujące,beklemede,в обработке,ожидает,等待付款,处理中,待入账,معلقة,قيد الانتظار,قيد المعالجة")
+	failed = onceKeys("failed,offen,declined,rejected,cancelled,canceled,void,voided,expired,denied,reverted,unsuccessful,authorised,authorized,authorisation,authorization,processing,in progress,in process,scheduled,on hold," +
+		"unclaimed,fehlgeschlagen,abgelehnt,abgebrochen,in bearbeitung,échoué,refusé,annulé,rejeté,en cours,mislukt,geweigerd,geannuleerd,fallido,fallida,rechazado,rechazada,cancelado,cancelada,fallita,rifiutato,annullato,falhou," +
+		"odrzucona,anulowana,отклонено,отменено,не исполнено,交易关闭,已关闭,支付失败,失败,已撤销,مرفوضة,ملغاة,فاشلة")
+)
+
+// Labels of rows that sum up others.
+var (
+	totals    = onceKeys("total,totals,grand total,summe,gesamt,gesamtsumme,totaal,totale,suma,summa,somme,toplam,yhteensä,i alt,sum")
+	turnovers = onceKeys("turnover,total turnover,total debits,total credits,apyvarta,apgrozījums,käive")
+)
+
+// markRows sets the state and the label of a table's rows.
+func (r *parser) markRows() {
+	balances := false
+	for i := range r.rows {
+		of := &r.rows[i]
+		if of.state != summary {
+			of.state, of.label = r.stateOf(of), r.labelOf(of)
+		}
+		balances = balances || heldWord(of.label) != 0
+	}
+	for i := range r.rows {
+		of := &r.rows[i]
+		date, mark := r.cell(of, Date), r.Marks[key(of.label)]
+		switch {
+		case of.state == unmoved:
+			of.label = ""
+		case !isDay(date) && (of.label != "" || r.isTotal(of)), of.label != "" && mark == Skipped:
+			of.state = summary
+		case mark == Booked, !balances:
+			of.label = ""
+		}
+	}
+}
+
+// stateOf returns the state that a row's status implies. Some banks write it in place of the date.
+func (r *parser) stateOf(of *row) state {
+	if date := r.cell(of, Date); !strings.ContainsAny(date, "0123456789") && (waiting()[word(date)] || failed()[word(date)]) {
+		return unmoved
+	}
+	status := word(r.cell(of, Status))
+	is := func(listed string) bool { return key(listed) == status }
+	switch {
+	case status == "", r.Marks[status] == Booked:
+		return moves
+	case r.Marks[status] == Skipped, slices.ContainsFunc(r.profile.Skipped, is):
+		return unmoved
+	case slices.ContainsFunc(r.profile.Booked, is), settled()[status]:
+		return moves
+	case waiting()[status], failed()[status]:
+		return unmoved
+	case returned()[status]: // the gift stands only if the file also has its refund
+		if a, _ := parse(r.cell(of, Amount)); a.negative || r.has(Balance) || !isZero(r.cell(of, Refunded)) {
+			return moves
+		}
+	case len(status) == 2 && key(r.heading(Status)) == "state": // part of an address
+		return moves
+	}
+	return unclear
+}
+
+// labelOf returns the cell that calls a row a balance or a turnover, if any. A label is free text,
+// so it only proposes a reading of a dated row: see [parser.chooseReading].
+func (r *parser) labelOf(of *row) string {
+	const longest = 60
+	dated := isDay(r.cell(of, Date))
+	for i, c := range r.columns {
+		if dated && !slices.Contains([]Column{Text, Who, Payer, Payee, Kind}, c) && !slices.Contains(r.describing, i) {
+			continue
+		}
+		if cell := shown(of.at(i)); cell != "" && len(cell) <= longest {
+			if label := undated(cell); heldWords()[word(label)] != 0 || turnovers()[word(label)] {
+				return label
+			}
+		}
+	}
+	return ""
+}
+
+// isTotal reports whether a row without a date calls itself a total.
+func (r *parser) isTotal(of *row) bool {
+	return slices.ContainsFunc(of.cells, func(cell string) bool { return totals()[word(shown(cell))] })
+}
