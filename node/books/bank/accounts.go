@@ -22,9 +22,7 @@ func (r *parser) accountColumns() []int {
 	if r.profile.Name != "" && !r.profile.Accounts {
 		return nil
 	}
-	return slices.DeleteFunc(r.indexes(""), func(i int) bool {
-		return !ownName()[key(r.headings[i])] && !ownNumber()[key(r.headings[i])]
-	})
+	return r.unread(func(i int) bool { return ownName()[key(r.headings[i])] || ownNumber()[key(r.headings[i])] })
 }
 
 // ofAccount sets the account that the following rows belong to.
@@ -55,11 +53,11 @@ func (r *parser) chooseAccount() error {
 	}
 	accounts, ignore := map[string]string{}, map[string]Column{}
 	for _, column := range r.accountColumns() {
-		named := ownName()[key(r.headings[column])]
+		name, named := r.name(column), ownName()[key(r.headings[column])]
 		for i := range r.rows {
 			of := &r.rows[i]
 			if cell := shown(of.at(column)); of.account == "" && of.state != summary && (named && cell != "" || isAccount(cell)) {
-				of.account, ignore[r.name(column)] = cell, Ignore
+				of.account, ignore[name] = cell, Ignore
 			}
 		}
 	}
@@ -184,6 +182,6 @@ func (r *parser) askSettled(foreign []*row) error {
 	if len(choices) == 0 {
 		return nil
 	}
-	choices = append(choices, Choice{"nothing, because it belongs to another account", r.mapped(slices.Index(r.columns, Currency), Currency)})
+	choices = append(choices, Choice{"nothing, because it belongs to another account", r.mapped(r.first(Currency), Currency)})
 	return r.ask(fmt.Sprintf("line %d is in %s; what did it move in this account?", example.line, strings.ToUpper(r.currencyOf(example))), choices...)
 }

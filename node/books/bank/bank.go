@@ -111,6 +111,7 @@ type parser struct {
 
 	headings   []string
 	columns    []Column          // the meaning of each column; "" if it is not read
+	byMeaning  map[Column][]int  // cache for [parser.indexes]
 	given      map[string]Column // Mapping.Columns, by normalised heading
 	describing []int             // unread columns that serve as the description
 	inferred   bool              // no heading or answer names the amount column

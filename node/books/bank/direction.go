@@ -113,7 +113,7 @@ func (r *parser) directions() (all []direction, sure bool) {
 
 // hasBothDirections reports whether the direction column has more than one word.
 func (r *parser) hasBothDirections(rows []*row) bool {
-	return r.has(Direction) && len(wordsIn(rows, slices.Index(r.columns, Direction))) != 1
+	return r.has(Direction) && len(wordsIn(rows, r.first(Direction))) != 1
 }
 
 // hasMixedDebits reports whether the debit column has amounts both with and without a minus. Those

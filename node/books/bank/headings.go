@@ -161,10 +161,10 @@ func (r *parser) columnsOf(cells []string, p *profile) []Column {
 		}
 	}
 	r.ownName(cells, columns)
-	plain := func(i int) bool { return known()[key(cells[i])] == Amount }
-	for i, c := range columns { // "Amount (EUR)" beside "Amount" is the amount in the account's currency
-		for other := range columns {
-			if c == Amount && !taken[Amount] && !plain(i) && columns[other] == Amount && plain(other) {
+	isPlain := func(cell string) bool { return known()[key(cell)] == Amount }
+	if !taken[Amount] && slices.ContainsFunc(cells, isPlain) {
+		for i, c := range columns { // "Amount (EUR)" beside "Amount" is the amount in the account's currency
+			if c == Amount && !isPlain(cells[i]) {
 				columns[i] = Settled
 			}
 		}
@@ -190,18 +190,36 @@ func hasAmounts(columns []Column) bool {
 	return slices.ContainsFunc(columns, func(c Column) bool { return c == Amount || c == In || c == Out })
 }
 
-// has reports whether the table has a column of the given meaning.
-func (r *parser) has(c Column) bool { return slices.Contains(r.columns, c) }
+// setColumn gives a column a meaning.
+func (r *parser) setColumn(column int, c Column) { r.columns[column], r.byMeaning = c, nil }
 
-// indexes returns the columns of a meaning. Those of "" are the unread ones.
-func (r *parser) indexes(c Column) (all []int) {
-	for i := range r.columns {
-		if r.columns[i] == c {
-			all = append(all, i)
+// indexes returns the columns of a meaning. Those of "" are the unread ones. The caller must not
+// modify the result.
+func (r *parser) indexes(c Column) []int {
+	if r.byMeaning == nil {
+		r.byMeaning = map[Column][]int{}
+		for i, meaning := range r.columns {
+			r.byMeaning[meaning] = append(r.byMeaning[meaning], i)
 		}
 	}
-	return all
+	return r.byMeaning[c]
 }
+
+// unread returns the unread columns that meet a condition.
+func (r *parser) unread(is func(column int) bool) []int {
+	return slices.DeleteFunc(slices.Clone(r.indexes("")), func(i int) bool { return !is(i) })
+}
+
+// first returns the first column of a meaning, or -1 if there is none.
+func (r *parser) first(c Column) int {
+	if all := r.indexes(c); len(all) > 0 {
+		return all[0]
+	}
+	return -1
+}
+
+// has reports whether the table has a column of the given meaning.
+func (r *parser) has(c Column) bool { return r.first(c) >= 0 }
 
 // name returns the name by which the user refers to a column: its heading, or its number if the
 // heading is empty or repeats an earlier one.
@@ -215,7 +233,7 @@ func (r *parser) name(column int) string {
 
 // heading returns the name of the first column of a meaning, or "" if there is none.
 func (r *parser) heading(of Column) string {
-	if i := slices.Index(r.columns, of); i >= 0 {
+	if i := r.first(of); i >= 0 {
 		return r.name(i)
 	}
 	return ""

@@ -45,7 +45,12 @@ func (r *parser) completeLayout() error {
 
 // isDated reports whether a row has a date in a column that may be the date column.
 func (r *parser) isDated(of *row) bool {
-	return slices.ContainsFunc(slices.Concat(r.indexes(Date), r.indexes("")), func(i int) bool { return isDay(r.value(of, i)) })
+	for i, c := range r.columns[:min(len(r.columns), len(of.cells))] {
+		if (c == Date || c == "") && isDay(r.value(of, i)) {
+			return true
+		}
+	}
+	return false
 }
 
 // isMoney reports whether a cell is clearly an amount, because it has decimals or a sign.
@@ -85,7 +90,8 @@ func (r *parser) differing(rows []*row, columns []int, normalise func(string) st
 // take reads a column that has no known heading, and reports that to the user.
 func (r *parser) take(column int, c Column) {
 	if r.columns[column] == "" {
-		r.columns[column], r.Told = c, append(r.Told, r.name(column)+"="+string(c))
+		r.setColumn(column, c)
+		r.Told = append(r.Told, r.name(column)+"="+string(c))
 	}
 }
 
@@ -93,7 +99,7 @@ func (r *parser) take(column int, c Column) {
 func (r *parser) keepOnly(column int) {
 	for _, i := range r.indexes(r.columns[column]) {
 		if i != column {
-			r.columns[i] = ""
+			r.setColumn(i, "")
 		}
 	}
 }
@@ -107,7 +113,7 @@ func (r *parser) dropRefutedHeadings(sample []*row) {
 	}
 	if len(sample) > 1 && slices.ContainsFunc(columns, func(i int) bool { return r.count(sample, i, isWord) == len(sample) }) {
 		for _, i := range columns {
-			r.columns[i] = ""
+			r.setColumn(i, "")
 		}
 	}
 }
@@ -122,7 +128,7 @@ func (r *parser) chooseDates(sample []*row) error {
 		r.keepOnly(named[i])
 		return nil
 	}
-	candidates := slices.DeleteFunc(r.indexes(""), func(i int) bool { return !isFilled(i) })
+	candidates := r.unread(isFilled)
 	switch {
 	case len(named) > 0 && (len(candidates) == 0 || r.confirmed(Date)):
 		r.keepOnly(named[0])
@@ -170,9 +176,9 @@ func (r *parser) chooseAmounts(sample []*row) error {
 	if r.has(Amount) && len(empty) < len(sample) || r.has(In) && r.has(Out) || hasAmounts(r.columns) && len(empty) == 0 {
 		return nil
 	}
-	numeric := slices.DeleteFunc(r.indexes(""), func(i int) bool {
-		return r.count(sample, i, func(cell string) bool { return !isZero(cell) && !isNumber(cell) }) > 0 ||
-			r.count(empty, i, isZero) == len(empty)
+	numeric := r.unread(func(i int) bool {
+		return r.count(sample, i, func(cell string) bool { return isZero(cell) || isNumber(cell) }) == len(sample) &&
+			r.count(empty, i, isZero) < len(empty)
 	})
 	money := slices.DeleteFunc(slices.Clone(numeric), func(i int) bool { return r.count(sample, i, isMoney) == 0 })
 	switch {
@@ -221,9 +227,12 @@ func (r *parser) chooseAmong(sample []*row, c Column) error {
 		r.keepOnly(filled[0])
 		return nil
 	}
+	if len(columns) > maxChoices {
+		return sheet.Unreadable(fmt.Sprintf("%d columns have the heading of an amount", len(columns)), "remove all but one")
+	}
 	var choices []Choice
 	for _, i := range filled {
-		if c == Amount && r.has(Balance) && r.proveByBalance(sample, []int{i, slices.Index(r.columns, Balance)}) {
+		if c == Amount && r.has(Balance) && r.proveByBalance(sample, []int{i, r.first(Balance)}) {
 			r.keepOnly(i)
 			return nil
 		}

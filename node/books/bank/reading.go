@@ -139,7 +139,7 @@ func (r *parser) verify(how *reading) (checks, mismatch int) {
 func stateUnder(rows []row, i int, how *reading) state {
 	of := &rows[i]
 	switch {
-	case of.state == unmoved && how.pending != 0 && of.hasBalance:
+	case of.state == unmoved && how.pending != 0 && of.hasBalance && !of.other:
 		for n := i - how.pending; n >= 0 && n < len(rows); n -= how.pending {
 			if before := &rows[n]; before.hasBalance && before.account == of.account {
 				if change := of.balance - before.balance; change != 0 && change == of.total(how) {
@@ -224,7 +224,7 @@ func (r *parser) askLabel(labelled []*row) error {
 }
 
 func (r *parser) askFee(of *row) error {
-	column := slices.Index(r.columns, Fee)
+	column := r.first(Fee)
 	return r.ask(fmt.Sprintf("does line %d, %s, already include its fee of %s?", of.line, r.asset.Text(of.moved(new(direction))), r.asset.Text(abs(of.fee))),
 		Choice{"the fee was charged in addition", r.mapped(column, Fee)}, Choice{"it is included", r.mapped(column, Ignore)})
 }
@@ -239,7 +239,7 @@ func (r *parser) askStatus(checked bool) error {
 	marked := func(mark string) Mapping { return Mapping{Marks: map[string]string{status: mark}} }
 	return r.ask(fmt.Sprintf("did line %d, %s, with the status %q, move money?", rows[0].line, r.asset.Text(rows[0].moved(new(direction))), status),
 		Choice{"it did", marked(Booked)}, Choice{"it did not, or all of it was paid back", marked(Skipped)},
-		Choice{"the column means something else", r.mapped(slices.Index(r.columns, Status), Ignore)})
+		Choice{"the column means something else", r.mapped(r.first(Status), Ignore)})
 }
 
 // collect assigns each row its outcome under a reading. If the balances contradict the reading, no

@@ -80,7 +80,7 @@ func (r *parser) value(of *row, column int) string {
 }
 
 // cell returns a row's value in the first column of a meaning, or "" if there is none.
-func (r *parser) cell(of *row, c Column) string { return r.value(of, slices.Index(r.columns, c)) }
+func (r *parser) cell(of *row, c Column) string { return r.value(of, r.first(c)) }
 
 // isMoving reports whether a row is this account's, and is neither pending nor a summary.
 func (of *row) isMoving() bool { return !of.other && of.state <= unclear }

@@ -89,7 +89,7 @@ func (r *parser) stateOf(of *row) state {
 func (r *parser) labelOf(of *row) string {
 	const longest = 60
 	dated := isDay(r.cell(of, Date))
-	for i, c := range r.columns {
+	for i, c := range r.columns[:min(len(r.columns), len(of.cells))] {
 		if dated && !slices.Contains([]Column{Text, Who, Payer, Payee, Kind}, c) && !slices.Contains(r.describing, i) {
 			continue
 		}

@@ -118,7 +118,7 @@ func (r *parser) useHeader(h header) {
 	r.Profile, r.Dates = r.profile.Name, cmp.Or(r.profile.Dates, r.Dates)
 	for i := range r.columns {
 		if c := r.given[strconv.Itoa(i+1)]; c != "" && r.name(i) == strconv.Itoa(i+1) {
-			r.columns[i] = c
+			r.setColumn(i, c)
 		}
 	}
 }
