@@ -165,6 +165,7 @@ func (of *row) total(how *reading) int64 {
 // entries returns a part's movements and balances under a reading.
 func (r *parser) entries(part int, how *reading) (opening *entry, entries []entry, closing *entry) {
 	rows := r.rowsOf(part)
+	opening, closing = r.beside(r.parts[part].opening), r.beside(r.parts[part].closing)
 	for i := range rows {
 		of := &rows[i]
 		e := entry{Line: of.line, balance: of.balance, hasBalance: of.hasBalance}
@@ -175,6 +176,10 @@ func (r *parser) entries(part int, how *reading) (opening *entry, entries []entr
 			if !e.hasBalance {
 				e.balance, e.hasBalance = r.statedBalance(of, how)
 			}
+			if e.hasBalance && of.date == 0 && i == len(rows)-1 && opening == nil && heldWord(of.label) == opens {
+				opening = new(e) // some banks put it in the footer, whatever the order of the rows
+				continue
+			}
 		case of.hasAmount():
 			e.Date, e.Units, e.gap = of.date, of.total(how), of.badAmount != "" || of.date == 0
 		case !e.hasBalance: // with one, a change would reveal a missing amount
@@ -183,7 +188,6 @@ func (r *parser) entries(part int, how *reading) (opening *entry, entries []entr
 		entries = append(entries, e)
 	}
 	constant := heldAll(entries) // every line shows the current balance
-	opening, closing = r.beside(r.parts[part].opening), r.beside(r.parts[part].closing)
 	for i := range entries {
 		if entries[i].hasBalance = entries[i].hasBalance && !constant; how.owed {
 			entries[i].balance = -entries[i].balance

@@ -62,6 +62,8 @@ func TestBanks(t *testing.T) {
 			want: "2 2026-11-16 1000 Ann|gift 0\n3 2026-11-17 -500 Winkel|brood 0\n"},
 		"summary above": {asset: "USD/2", in: "Description,,Summary Amt.\nBeginning balance as of 11/15/2026,,\"1,000.00\"\nEnding balance as of 11/17/2026,,\"1,005.00\"\n\nDate,Description,Amount,Running Bal.\n11/15/2026,Beginning balance as of 11/15/2026,,\"1,000.00\"\n11/16/2026,gift,10.00,\"1,010.00\"\n11/17/2026,bread,-5.00,\"1,005.00\"\n",
 			want: "7 2026-11-16 1000 |gift 0\n8 2026-11-17 -500 |bread 0\n"},
+		"opening balance in the footer": {asset: "EUR/2", in: "Closing balance,105.00\nDate,Amount\n2026-11-16,10\n2026-11-17,-5\nOpening balance,100.00\n",
+			want: "3 2026-11-16 1000 | 0\n4 2026-11-17 -500 | 0\n"},
 		"value as an amount": {asset: "GBP/2", in: "Date,Type,Description,Value,Balance\n16/11/2026,BAC,gift,10.00,110.00\n17/11/2026,POS,bread,-5.00,105.00\n",
 			want: "2 2026-11-16 1000 |gift 0\n3 2026-11-17 -500 |bread 0\n"},
 		"value as a day": {asset: "USD/2", in: "Date,Value,Description,State,Amount\n2026-11-16,2026-11-17,gift,CA,10.00\n", want: "2 2026-11-16 1000 |gift 0\n"},
