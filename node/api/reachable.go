@@ -253,6 +253,7 @@ type (
 	TreasuryGiftOf       = treasury.GiftOf
 	TreasuryHeldOff      = treasury.HeldOff
 	TreasuryLineSum      = treasury.LineSum
+	TreasuryPastImport   = treasury.PastImport
 	TreasuryRule         = treasury.Rule
 	TreasuryRules        = treasury.Rules
 )

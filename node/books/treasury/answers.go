@@ -92,6 +92,8 @@ func (a *Answer) check(units int64) string {
 		return "it left the account, so it is not a gift; a gift that goes back is a refund"
 	case (a.What == AsPayment || a.What == AsFee) && units > 0:
 		return "it came into the account, so it is not a " + a.What + "; one that comes back is a refund"
+	case a.What == AsIncome && a.Account == "":
+		return "the book has no account for income other than gifts; add one"
 	case a.What == AsOwed && a.Account == "":
 		return "name the account that holds the debt"
 	case a.What == AsTransfer && a.Account == "":
@@ -116,7 +118,7 @@ const (
 )
 
 // Plan writes the lines that are not yet in the book as a table, with their proposed
-// classifications. The user edits it in a spreadsheet, and [ReadPlan] reads it back. The table
+// classifications, and the unreadable lines with their causes. The user edits it in a spreadsheet, and [ReadPlan] reads it back. The table
 // contains personal data from the bank.
 func (s *ImportedStatement) Plan(to io.Writer) error {
 	w, err := sheet.New(to, slices.Concat([]string{"line", "date", "amount", saysHeading}, answerHeadings, []string{"note", refHeading})...)
@@ -125,7 +127,7 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 	}
 	for i := range s.Lines {
 		l := &s.Lines[i]
-		if l.State == LineKnown || l.Ref == "" {
+		if l.State == LineKnown {
 			continue
 		}
 		notes := l.notes()
@@ -133,6 +135,9 @@ func (s *ImportedStatement) Plan(to io.Writer) error {
 			notes = append(notes, "looks like "+l.Ref+", which is in the book")
 		}
 		row := slices.Concat([]string{lineNumber(l.Line), l.Date.String(), l.Amount, l.Said}, l.Answer.cells(), []string{strings.Join(notes, "; "), l.bankRef + "/" + l.mark})
+		if l.bankRef == "" { // unreadable: without a reference, ReadPlan skips the row
+			row[1], row[len(row)-1] = "", ""
+		}
 		if err := w.Row(row...); err != nil {
 			return err
 		}
@@ -162,6 +167,16 @@ func ReadPlan(in io.Reader) (map[string]Answer, error) {
 // Planned reports whether the statement has any line that a plan could list.
 func (s *ImportedStatement) Planned() bool {
 	return slices.ContainsFunc(s.Lines, func(l ImportedLine) bool { return l.bankRef != "" })
+}
+
+// Unreadable returns the lines that could not be read. No answer can book them.
+func (s *ImportedStatement) Unreadable() (lines []ImportedLine) {
+	for i := range s.Lines {
+		if l := &s.Lines[i]; l.State == LineWrong && l.bankRef == "" {
+			lines = append(lines, *l)
+		}
+	}
+	return lines
 }
 
 // LineSum counts a statement's lines by outcome.

@@ -11,6 +11,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/problem"
 	"pyvnode/node/text/paper"
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 
@@ -140,6 +141,7 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 	for i := range now.Gifts {
 		byRef[now.Gifts[i].Ref] = &now.Gifts[i]
 	}
+	order := dateOrder(rows, byRef)
 	changed = &Donors{BookName: now.BookName, Days: now.Days, Gifts: []GiftOf{}}
 	var entries []vault.Entry
 	renamed := map[string]map[string]bool{} // old name → set of new names
@@ -158,11 +160,9 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 			}
 			renamed[gift.Donor.Name][donor.Name] = true
 		}
-		said := row[declaredHeading]
-		if said != "" {
-			if _, err := book.ParseDate(said); err != nil {
-				return nil, problem.Refuse(problem.ClassBad, "bad-table", "nothing was changed", "row %d of the table, declaration: %v", i+2, err)
-			}
+		said, bad := editedDate(row[declaredHeading], gift.Declared, order)
+		if bad != "" {
+			return nil, problem.Refuse(problem.ClassBad, "bad-table", "write it as YYYY-MM-DD; nothing was changed", "row %d of the table, declaration: %s", i+2, bad)
 		}
 		if donor == gift.Donor {
 			if said != gift.Declared && gift.Donor.Name != "" {
@@ -195,6 +195,32 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 		}
 	}
 	return changed, t.renameByRule(ctx, q, renamed, p)
+}
+
+// dateOrder works out whether a spreadsheet wrote the day or the month first. The gifts' dates are
+// known, so they usually tell even if every date in the table is ambiguous. It returns [sheet.Told]
+// if there is no evidence, or evidence for both.
+func dateOrder(rows []map[string]string, gifts map[string]*GiftOf) sheet.DateOrder {
+	seen := map[sheet.DateOrder]bool{}
+	for _, row := range rows {
+		if d, ok := cellDate(row[declaredHeading]); ok {
+			seen[d.Shows] = true
+		}
+		if d, ok := cellDate(row["date"]); ok && gifts[row[refHeading]] != nil && (d.Unclear || d.Shows != sheet.Told) {
+			for _, order := range []sheet.DateOrder{sheet.DayFirst, sheet.MonthFirst} {
+				if d.In(order).String() == gifts[row[refHeading]].Date.String() && (d.Unclear || d.Shows == order) {
+					seen[order] = true
+				}
+			}
+		}
+	}
+	switch {
+	case seen[sheet.DayFirst] == seen[sheet.MonthFirst]:
+		return sheet.Told
+	case seen[sheet.DayFirst]:
+		return sheet.DayFirst
+	}
+	return sheet.MonthFirst
 }
 
 // renameByRule adds a rule for each name that was consistently replaced by another.

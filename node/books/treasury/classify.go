@@ -17,48 +17,61 @@ import (
 // proposed answer.
 func (s *statement) classify(l *bank.Line) {
 	ref := s.ref(l)
-	told := ImportedLine{Line: l.Line, Date: l.Date, Amount: s.out.Asset.Text(l.Units), Units: l.Units, State: LineBooked, Ref: ref, Said: strings.TrimSpace(l.Who + " " + l.Text), bankRef: ref}
+	told := ImportedLine{Line: l.Line, Date: l.Date, Amount: s.out.Asset.Text(l.Units), Units: l.Units, State: LineBooked, Ref: s.postingRef(ref), Said: strings.TrimSpace(l.Who + " " + l.Text), bankRef: ref}
 	defer func() { s.out.Lines = append(s.out.Lines, told) }()
 	answer, answered := s.in.Answers[ref]
-	if s.known[ref] {
+	if s.known[told.Ref] {
 		told.State = LineKnown
 		return
 	}
+	rule := ruleFor(s.rules, l, ref)
+	var twin match
 	if !s.in.Alike && (!answered || answer.What == AsSkipped) {
-		if refs := s.alike(l); refs != "" {
-			told.State, told.Ref, told.Answer = LineAlike, refs, Answer{What: AsSkipped, Who: l.Who}
+		if twin = s.alike(l, rule); twin.verdict == sameParty {
+			told.State, told.Ref, told.Answer = LineAlike, twin.refs, Answer{What: AsSkipped, Who: l.Who}
 			told.mark = cmp.Or(answer.since, told.Answer.mark())
 			return
 		}
 	}
-	taken := answered && answer.isUnchanged()
-	if taken && s.isIncomplete(answer, l) {
-		if same := ruleFor(s.answered, l, ref); same != nil {
-			answer = same.answer(answer.Who).Since(answer.since)
-		}
-	}
-	rule := ruleFor(s.rules, l, ref)
-	proposed, why := s.propose(l, rule, answered)
-	s.complete(&proposed)
+	mentions := s.mentions(l)
+	proposed, why := s.propose(l, rule, mentions, answered)
+	askFund := mentions.proposeFund(&proposed, rule)
 	if !answered {
-		answer, told.Rule = proposed, rule != nil
+		answer, told.Rule = proposed, rule != nil && proposed.What == cmp.Or(rule.What, proposed.What) && proposed.Fund == cmp.Or(rule.Fund, proposed.Fund)
 		if s.in.LeaveRest {
 			answer = Answer{What: AsSkipped, Who: l.Who}
 		}
-	} else {
-		why = ""
 	}
-	if option, fit := s.complete(&answer); option != "" && why == "" {
+	taken := answered && answer.isUnchanged()
+	if answered || answer.What == AsSkipped {
+		why = ""
+	} else if why == "" {
+		why, told.remark = twin.doubt()
+	}
+	if (taken || !answered && why == "") && len(s.answered) > 0 && s.isIncomplete(answer, l) {
+		s.borrow(&answer, l, ref, mentions)
+	}
+	if answer.needsFund() && answer.Fund == "" && (askFund || mentions.restricted()) { // the default fund must not answer this
+		why = cmp.Or(why, mentions.question())
+		s.complete(&answer)
+		answer.Fund = ""
+	} else if option, fit := s.complete(&answer); option != "" && why == "" {
 		why = "several fit, so say which: " + strings.Join(fit, ", ")
-		if !answered && s.unnamed == nil {
+		if !answered && !s.in.AskPerLine && s.unnamed == nil {
 			s.unnamed = problem.Refuse(problem.ClassUsage, "usage", "name one", "there are several to choose from: %s", strings.Join(fit, ", ")).Try(problem.GiveOption, option)
 		}
+	}
+	if mentions.certain && mentions.only(answer.Fund) && mentions.restricted() {
+		told.remark = cmp.Or(told.remark, "its text names the fund "+answer.Fund)
 	}
 	told.mark, answer.since = cmp.Or(answer.since, answer.mark()), ""
 	told.Answer = answer
 	var learned *Rule
 	if answered && !taken {
-		learned = learn(l, ref, answer, proposed)
+		if s.complete(&proposed); askFund {
+			proposed.Fund = ""
+		}
+		learned = learn(l, ref, answer, proposed, mentions)
 	}
 	switch why = cmp.Or(why, answer.check(l.Units)); {
 	case why != "":
@@ -68,12 +81,12 @@ func (s *statement) classify(l *bank.Line) {
 			s.learned = append(s.learned, *learned)
 		}
 	default:
-		post := s.transaction(l, &answer)
+		post := s.transaction(l, &answer, told.Ref)
 		told.Fee, told.Promise = answer.What == AsFee, settledBy(post)
 		if answer.What == AsTransfer {
 			told.Transfer = answer.Account
 		}
-		a := bankAct{at: len(s.out.Lines), act: books.BookAct{Book: s.book.ID.String(), Post: post}, entries: s.private(l, &answer, ref), learned: learned}
+		a := bankAct{at: len(s.out.Lines), act: books.BookAct{Book: s.book.ID.String(), Post: post}, entries: s.private(l, &answer, told.Ref), learned: learned}
 		publish(&a.act, a.entries, s.Vault.Network())
 		s.acts = append(s.acts, a)
 	}
@@ -86,25 +99,45 @@ func (s *statement) takeAnswers(lines []bank.Line) {
 		ref := s.ref(&lines[i])
 		if a, ok := s.in.Answers[ref]; ok && !a.isUnchanged() && !s.isIncomplete(a, &lines[i]) && a.What != AsSkipped {
 			a.since = ""
-			if r := learn(&lines[i], ref, a, Answer{}); r != nil {
+			if r := learn(&lines[i], ref, a, Answer{}, s.mentions(&lines[i])); r != nil {
 				s.answered = append(s.answered, *r)
 			}
 		}
 	}
 }
 
+// borrow completes an answer from the user's answer to a similar line of the same statement.
+func (s *statement) borrow(a *Answer, l *bank.Line, ref string, mentions fundMentions) {
+	same := ruleFor(s.answered, l, ref)
+	if same == nil {
+		return
+	}
+	borrowed := same.answer(a.Who).Since(a.since)
+	if borrowed.Fund == "" || !mentions.coveredBy(same) {
+		borrowed.Fund = a.Fund
+	}
+	*a = borrowed
+}
+
 // isIncomplete reports whether an answer lacks required information.
 func (s *statement) isIncomplete(a Answer, l *bank.Line) bool {
+	if a.needsFund() && a.Fund == "" && s.mentions(l).restricted() {
+		return true
+	}
 	option, _ := s.complete(&a)
 	return option != "" || a.check(l.Units) != ""
 }
 
 // propose classifies a line by a rule or by the bank's description. If the user must decide, why
 // holds the question.
-func (s *statement) propose(l *bank.Line, rule *Rule, answered bool) (a Answer, why string) {
+func (s *statement) propose(l *bank.Line, rule *Rule, mentions fundMentions, answered bool) (a Answer, why string) {
 	a.Who = l.Who
 	if rule != nil {
 		a = rule.answer(l.Who)
+	}
+	isInterest := l.Units > 0 && l.Says(interest...)
+	if isInterest && a.What == AsGift && !(&bank.Line{Text: rule.Says}).Says(interest...) { // the rule was learned from another kind of line
+		a = Answer{Who: a.Who}
 	}
 	if a.What == "" {
 		for _, tell := range []func(*bank.Line) (Answer, string){s.refund, s.exchange, s.transfer, s.owed} {
@@ -114,7 +147,9 @@ func (s *statement) propose(l *bank.Line, rule *Rule, answered bool) (a Answer, 
 			}
 		}
 		switch {
-		case l.Units > 0 && l.Says(interest...) && len(s.income(book.Interest)) > 0:
+		case isInterest && len(s.income(book.Interest)) == 0:
+			return a, "it looks like interest, which is not a gift. Add an account for income from interest, or say what the line is"
+		case isInterest:
 			a.What, a.Account = AsIncome, s.income(book.Interest)[0]
 		case l.Units > 0:
 			a.What = AsGift
@@ -125,7 +160,7 @@ func (s *statement) propose(l *bank.Line, rule *Rule, answered bool) (a Answer, 
 		}
 	}
 	if (a.What == AsGift || a.What == AsPayment) && !answered {
-		if settles := s.promise(l.Units < 0, strings.TrimPrefix(s.out.Asset.Text(l.Units), "-"), s.out.Asset); settles != nil {
+		if settles := s.promise(l.Units < 0, strings.TrimPrefix(s.out.Asset.Text(l.Units), "-"), s.out.Asset, mentions); settles != nil {
 			a.Fund, a.Settles = settles.Fund, settles.ID.String()[:records.ShortBallot]
 		}
 	}
@@ -133,14 +168,14 @@ func (s *statement) propose(l *bank.Line, rule *Rule, answered bool) (a Answer, 
 }
 
 // promise removes and returns the single open pledge, or commitment in this account, with the given
-// amount. It returns nil unless there is exactly one.
-func (s *statement) promise(commits bool, amount string, asset book.Asset) *books.OpenPromise {
+// amount. It returns nil unless there is exactly one, or if the line mentions another fund.
+func (s *statement) promise(commits bool, amount string, asset book.Asset, mentions fundMentions) *books.OpenPromise {
 	fits := func(p books.OpenPromise) bool {
 		account := ""
 		if commits {
 			account = s.book.Of
 		}
-		return p.Account == account && p.Asset == asset && p.Open == amount
+		return p.Account == account && p.Asset == asset && p.Open == amount && (!mentions.restricted() || mentions.only(p.Fund))
 	}
 	i := slices.IndexFunc(s.promises, fits)
 	if i < 0 || slices.ContainsFunc(s.promises[i+1:], fits) {
@@ -190,7 +225,9 @@ func (s *statement) complete(a *Answer) (option string, fit []string) {
 }
 
 // interest lists the words with which banks describe interest.
-var interest = []string{"interest", "interests", "zinsen", "habenzinsen", "intérêts", "intereses", "rente", "interessi", "faiz"}
+var interest = []string{"interest", "interests", "zinsen", "habenzinsen", "intérêts", "intereses", "rente", "interessi", "faiz",
+	"intérêt", "gross int", "net int", "credit int", "int paid", "int earned", "dividend", "dividends", "zins", "zinsgutschrift", "zinsertrag", "zinszahlung",
+	"guthabenzinsen", "habenzins", "creditrente", "spaarrente", "renter", "ränta", "korko", "odsetki", "juros", "úrok", "kamat"}
 
 // income returns the labels of the active income accounts of the given types. The type "" means
 // gifts.
@@ -231,8 +268,8 @@ func (s *statement) label(name string) string {
 }
 
 // transaction builds the transaction for a line.
-func (s *statement) transaction(l *bank.Line, a *Answer) *books.NewTransaction {
-	t := &books.NewTransaction{Ref: s.ref(l), Date: l.Date.String(), Units: max(l.Units, -l.Units), Fund: a.Fund, Category: a.Category, From: s.book.Of, To: a.Account}
+func (s *statement) transaction(l *bank.Line, a *Answer, ref string) *books.NewTransaction {
+	t := &books.NewTransaction{Ref: ref, Date: l.Date.String(), Units: max(l.Units, -l.Units), Fund: a.Fund, Category: a.Category, From: s.book.Of, To: a.Account}
 	if l.Units > 0 {
 		t.From, t.To = t.To, t.From
 	}

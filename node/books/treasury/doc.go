@@ -11,8 +11,10 @@
 //
 //	treasury.go      a book together with the vault
 //	statement.go     importing a bank statement
+//	imports.go       recording and reversing whole imports
 //	order.go         the order in which its lines are published
 //	classify.go      classifying each line
+//	funds.go         recognising the funds that a line mentions
 //	reconcile.go     detecting duplicates and transfers between own accounts
 //	balancecheck.go  comparing the statement's balance with the book's
 //	owed.go          debts: their counterparties, and the lines that settle them

@@ -50,6 +50,9 @@ func (l *ImportedLine) notes() (notes []string) {
 	if l.Why != "" {
 		notes = append(notes, l.Why)
 	}
+	if l.remark != "" {
+		notes = append(notes, l.remark)
+	}
 	if l.Promise != "" {
 		notes = append(notes, "settles "+l.Promise)
 	}

@@ -1,13 +1,16 @@
 package treasury
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"pyvnode/ledger/book"
+	"pyvnode/node/ballots/roll"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/problem"
@@ -45,37 +48,144 @@ func (s *statement) near(l *books.BookLine, of *bank.Line) bool {
 	return -daysApart <= late && late <= daysApart
 }
 
-// alike finds unmatched book entries that look like duplicates of a line, marks them as matched,
-// and returns their references. It prefers the nearest transaction with the same amount, and
-// otherwise looks for several on one day that add up to it.
-func (s *statement) alike(of *bank.Line) string {
-	best, byDay := -1, map[book.Date][]int{}
+// partyVerdict says whether a line and a book entry of the same amount have the same counterparty.
+// Higher values are closer matches.
+type partyVerdict int
+
+const (
+	noEntry      partyVerdict = iota
+	otherParty                // two different donors
+	unclearParty              // the names differ, but may mean the same party
+	unknownParty              // one side has no name
+	sameParty
+)
+
+// match is the result of looking for a line in the book.
+type match struct {
+	refs    string
+	verdict partyVerdict
+}
+
+// doubt returns the question to ask about a line that resembles an entry, or else a remark.
+func (m match) doubt() (question, remark string) {
+	switch m.verdict {
+	case unclearParty:
+		return "the book has this amount as " + m.refs + ", but under another name. Skip the line if it is the same money; otherwise confirm it", ""
+	case otherParty:
+		return "", m.refs + " has the same amount, from another donor"
+	}
+	return "", ""
+}
+
+// loadParties loads the names of the donors and recipients of the entries that the lines could
+// duplicate.
+func (s *statement) loadParties(ctx context.Context, lines []bank.Line, p problem.Progress) error {
+	if len(lines) == 0 || !slices.ContainsFunc(s.others, func(l books.BookLine) bool { return days(lines[0].Date, l.Date) <= daysToClear }) {
+		return nil
+	}
+	s.parties = map[string]string{}
+	return s.withParties(ctx, p, func(one *books.BookTransaction, who string) {
+		if who != "" && !books.IsPrivateID(who) {
+			s.parties[one.Ref] = who
+		}
+	})
+}
+
+// withParties calls each for every transaction with its donor or recipient: a name if the vault or
+// the book has one, and otherwise a private ID or "".
+func (s *statement) withParties(ctx context.Context, p problem.Progress, each func(one *books.BookTransaction, who string)) error {
+	names, err := s.names(ctx, s.in.BookQuestion, p)
+	if err != nil {
+		return err
+	}
+	corrected, err := s.attributions(s.balance)
+	if err != nil {
+		return err
+	}
+	return s.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: s.in.BookQuestion}, p, func(one *books.BookTransaction) error {
+		who := cmp.Or(one.Donor, one.Recipient)
+		if id, ok := corrected[one.Ref]; ok {
+			who = id.String()
+		}
+		each(one, cmp.Or(names[who], who))
+		return nil
+	})
+}
+
+// compareParties compares a line's counterparty with that of a book entry.
+func (s *statement) compareParties(entry *books.BookLine, l *bank.Line, rule *Rule) partyVerdict {
+	booked, imported := strings.Fields(roll.PersonKey(s.parties[entry.Ref])), strings.HasPrefix(entry.Ref, "b-")
+	if len(booked) == 0 || s.earlier[entry.Ref] || l.Who == "" && (l.Text == "" || l.Units < 0 || imported) {
+		return unknownParty
+	}
+	who, said := strings.Fields(roll.PersonKey(l.Who)), foldedWords(l.Who+" "+l.Text)
+	switch {
+	case abbreviates(who, booked), abbreviates(booked, who), !slices.ContainsFunc(booked, func(word string) bool { return !slices.Contains(said, word) }),
+		rule != nil && roll.PersonKey(rule.Who) == strings.Join(booked, " "):
+		return sameParty
+	case l.Who == "", l.Units < 0, imported, // a shop has several names, and so has a line in two exports
+		slices.ContainsFunc(booked, func(word string) bool { return len(word) > 1 && slices.Contains(said, word) }):
+		return unclearParty
+	}
+	return otherParty
+}
+
+// abbreviates reports whether each word of short is a word of full or its initial, and one is
+// written out, as in "A Haddad" for "Amina Haddad".
+func abbreviates(short, full []string) bool {
+	whole := false
+	for _, word := range short {
+		if !slices.ContainsFunc(full, func(other string) bool {
+			return other == word || utf8.RuneCountInString(word) == 1 && strings.HasPrefix(other, word)
+		}) {
+			return false
+		}
+		whole = whole || utf8.RuneCountInString(word) > 1
+	}
+	return whole
+}
+
+// alike finds unmatched book entries that look like duplicates of a line. It prefers a transaction
+// with the same amount, by counterparty and then by date, and otherwise looks for several on one
+// day that add up to it. Unless the names differ, it marks the entries as matched and returns the
+// verdict sameParty.
+func (s *statement) alike(of *bank.Line, rule *Rule) match {
+	best, verdict, byDay := -1, noEntry, map[book.Date][]int{}
 	for i := range s.others {
 		l := &s.others[i]
-		if l.Units == 0 || (l.Units < 0) != (of.Units < 0) || !s.near(l, of) {
+		if l.Units == 0 || (l.Units < 0) != (of.Units < 0) || l.Units != of.Units && strings.HasPrefix(l.Ref, "b-") || !s.near(l, of) {
 			continue
 		}
-		switch {
-		case l.Units != of.Units:
-			if !strings.HasPrefix(l.Ref, "b-") {
-				byDay[l.Date] = append(byDay[l.Date], i)
-			}
-		case best < 0 || abs(days(l.Date, of.Date)) < abs(days(s.others[best].Date, of.Date)):
-			best = i
+		if l.Units != of.Units {
+			byDay[l.Date] = append(byDay[l.Date], i)
+			continue
+		}
+		v := s.compareParties(l, of, rule)
+		if v > verdict || v == verdict && abs(days(l.Date, of.Date)) < abs(days(s.others[best].Date, of.Date)) {
+			best, verdict = i, v
 		}
 	}
 	found := []int{best}
 	if best < 0 {
-		found = s.parts(byDay, of.Units)
+		if found = s.parts(byDay, of.Units); found == nil {
+			return match{}
+		}
+		verdict = unclearParty // a deposit of several people's gifts names none of them
+		if of.Who == "" || slices.ContainsFunc(found, func(at int) bool { return s.compareParties(&s.others[at], of, rule) >= unknownParty }) {
+			verdict = sameParty
+		}
 	}
 	refs := make([]string, len(found))
 	for i, at := range found {
 		refs[i] = s.others[at].Ref
 	}
-	for _, at := range slices.Backward(found) {
-		s.others = slices.Delete(s.others, at, at+1)
+	if verdict >= unknownParty {
+		verdict = sameParty
+		for _, at := range slices.Backward(found) {
+			s.others = slices.Delete(s.others, at, at+1)
+		}
 	}
-	return strings.Join(refs, ", ")
+	return match{strings.Join(refs, ", "), verdict}
 }
 
 func abs(n int) int { return max(n, -n) }

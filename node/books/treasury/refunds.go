@@ -29,31 +29,17 @@ func (s *statement) listSettled(ctx context.Context, lines []bank.Line, p proble
 	if !slices.ContainsFunc(lines, func(l bank.Line) bool { return l.Says(refundWords...) }) {
 		return nil
 	}
-	names := map[string]string{}
-	for e, err := range s.entriesOf(s.balance) {
-		if err != nil {
-			return err
-		}
-		names[e.ID.String()] = e.Person.Name
-	}
-	return s.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: s.in.BookQuestion}, p, func(one *books.BookTransaction) error {
+	return s.withParties(ctx, p, func(one *books.BookTransaction, who string) {
 		if one.Reversed || one.Type != book.Donation && one.Type != book.Payment || len(one.Moves) != 1 || one.Moves[0].Asset != s.out.Asset {
-			return nil
+			return
 		}
-		was, who := refundable{ref: one.Ref, gift: one.Type == book.Donation, units: one.Moves[0].Units}, one.Recipient
-		if was.gift {
-			who = one.Donor
-		}
-		if names[who] != "" {
-			who = names[who]
-		}
+		was := refundable{ref: one.Ref, gift: one.Type == book.Donation, units: one.Moves[0].Units}
 		for _, back := range one.Refunded {
 			was.units -= back.Units
 		}
 		if was.who = vault.Fold(who); was.who != "" {
 			s.settled = append(s.settled, was)
 		}
-		return nil
 	})
 }
 

@@ -124,13 +124,16 @@ func ruleFor(rules []Rule, l *bank.Line, ref string) *Rule {
 
 // learn returns the rule to store for an answer that differs from the proposed one, or nil if there
 // is none.
-func learn(l *bank.Line, ref string, given, proposed Answer) *Rule {
+func learn(l *bank.Line, ref string, given, proposed Answer, mentions fundMentions) *Rule {
 	r := &Rule{Says: subject(l), Way: wayOf(l), Answer: given}
 	r.Answer.Who, r.Settles = "", ""
 	if given.Who != l.Who {
 		r.Who = given.Who
 	}
 	proposed.Settles, given.Settles = "", ""
+	if !mentions.coveredBy(r) { // the fund follows from this line's text, not from its counterparty
+		r.Fund, given.Fund, proposed.Fund = "", "", ""
+	}
 	switch {
 	case given == proposed || given.What == AsRefund || given.What == AsExchange:
 		return nil

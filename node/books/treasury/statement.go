@@ -2,6 +2,7 @@ package treasury
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"io"
 	"slices"
@@ -32,6 +33,9 @@ type Importing struct {
 	// skipped if LeaveRest is set.
 	Answers   map[string]Answer `json:"-"`
 	LeaveRest bool              `json:"-"`
+	// AskPerLine reports a missing From, To or Fund on each line that needs it, and books the other
+	// lines. Otherwise the whole import is refused.
+	AskPerLine bool `json:"-"`
 }
 
 // Outcomes of a statement line.
@@ -84,6 +88,7 @@ type ImportedLine struct {
 
 	bankRef string // its own reference, even if it is a likely duplicate
 	mark    string // hash of the proposed answer
+	remark  string // explains the proposal
 }
 
 // statement holds the state of one import.
@@ -96,7 +101,11 @@ type statement struct {
 	book      *books.BookStatement // the account's existing postings
 	rules     []Rule
 	promises  []books.OpenPromise
+	id        string // see importID
+	funds     []fundName
 	known     map[string]bool
+	earlier   map[string]bool          // references of the lines that were booked from this file before
+	parties   map[string]string        // the donors and recipients of others, by reference
 	others    []books.BookLine         // book entries not yet matched to a line
 	own       []string                 // labels of the party's other holding and card accounts
 	between   map[string]bool          // references of all transactions in those accounts
@@ -142,7 +151,8 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	}
 	account := b.Accounts[slices.IndexFunc(b.Accounts, func(a books.BookAccount) bool { return a.ID == of.OfID })]
 	m.Card = account.Class == book.Payable
-	read, err := bank.Read(file, of.Totals[0].Asset, m)
+	digest := sha256.New()
+	read, err := bank.Read(io.TeeReader(file, digest), of.Totals[0].Asset, m)
 	if bad := new(sheet.FileError); errors.As(err, &bad) {
 		return nil, problem.Refuse(problem.ClassBad, "bad-statement", bad.Hint, "the statement cannot be read: %s", bad.Message)
 	}
@@ -151,13 +161,20 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	}
 	s := &statement{Treasury: t, in: in, deriver: d, mapping: m, balance: b, book: of, promises: b.Promises, known: map[string]bool{}, account: account, between: map[string]bool{}, elsewhere: map[int64][]otherPosting{},
 		out: &ImportedStatement{BookName: of.BookName, Account: of.Of, Asset: of.Totals[0].Asset, DryRun: in.DryRun, LeftOut: read.LeftOut, Unmoved: read.Unmoved, Others: read.Others, Told: read.Told, Unread: read.Unread, Lines: []ImportedLine{}, options: m.Options}}
+	s.id, s.funds, s.earlier = importID(d, of, digest.Sum(nil)), fundNames(b.Funds), map[string]bool{}
 	if s.rules, _, err = t.rulesOf(b); err != nil {
+		return nil, err
+	}
+	if err := s.loadEarlier(); err != nil {
 		return nil, err
 	}
 	for _, f := range read.Findings {
 		s.out.Lines = append(s.out.Lines, ImportedLine{Line: f.Line, State: LineWrong, Why: f.Message})
 	}
 	if err := s.takeBook(read.Lines); err != nil {
+		return nil, err
+	}
+	if err := s.loadParties(ctx, read.Lines, p); err != nil {
 		return nil, err
 	}
 	if err := s.ownAccounts(ctx, in.BookQuestion, b.Accounts, p); err != nil {
@@ -172,6 +189,9 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	s.takeAnswers(read.Lines)
 	for i := range read.Lines {
 		s.classify(&read.Lines[i])
+	}
+	if err := s.checkReading(); err != nil {
+		return nil, err
 	}
 	s.sortActs()
 	if err := s.try(ctx, p); err != nil {
@@ -192,11 +212,14 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 // takeBook collects the book entries that the lines could duplicate. It rejects answers that match
 // none of the lines, since they belong to another statement.
 func (s *statement) takeBook(lines []bank.Line) error {
+	for i := range s.book.Lines {
+		s.known[s.book.Lines[i].Ref] = true
+	}
 	refs, answered := map[string]bool{}, len(s.in.Answers) == 0
 	for i := range lines {
 		ref := s.ref(&lines[i])
 		_, of := s.in.Answers[ref]
-		refs[ref], answered = true, answered || of
+		refs[s.postingRef(ref)], answered = true, answered || of
 	}
 	if !answered && len(lines) > 0 {
 		return problem.Refuse(problem.ClassBad, "bad-table", "create a plan for this statement", "the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
@@ -205,7 +228,7 @@ func (s *statement) takeBook(lines []bank.Line) error {
 		if s.isCard() { // the bank uses the opposite sign
 			l.Units = -l.Units
 		}
-		if s.known[l.Ref] = true; !l.Reversed && !refs[l.Ref] && l.Type != book.Correction {
+		if !l.Reversed && !refs[l.Ref] && l.Type != book.Correction {
 			s.others = append(s.others, l)
 		}
 	}
@@ -250,9 +273,9 @@ func (s *statement) try(ctx context.Context, p problem.Progress) error {
 		for _, b := range one.Breaches {
 			line.Breaches = append(line.Breaches, b.Text)
 		}
-		_, answered := s.in.Answers[a.act.Post.Ref]
+		_, answered := s.in.Answers[line.bankRef]
 		switch refused := one.Refused; {
-		case refused != nil && refused.Class == problem.ClassUsage && !answered && !line.Rule:
+		case refused != nil && refused.Class == problem.ClassUsage && !answered && !line.Rule && !s.in.AskPerLine:
 			return refused
 		case refused != nil:
 			line.State, line.Why = LineWrong, refused.Error()
@@ -280,7 +303,10 @@ func (s *statement) moves(changes []books.BalanceChange, units int64) bool {
 // vault first, and removes it again for lines that fail to be written.
 func (s *statement) write(ctx context.Context, p problem.Progress) error {
 	if len(s.acts) > 0 {
-		var private []privateEntry
+		private, err := s.record()
+		if err != nil {
+			return err
+		}
 		for i := range s.acts {
 			private = append(private, s.acts[i].entries...)
 		}

@@ -4,8 +4,11 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/problem"
 	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
@@ -60,6 +63,45 @@ func readTable(in io.Reader, needed ...string) ([]map[string]string, error) {
 		return rows, nil
 	}
 	return nil, refuse("this table does not have the columns "+strings.Join(needed, " and "), "leave the first line and its headings as they were written")
+}
+
+// cellDate parses a date in any form that a spreadsheet saves, including a two-digit year, which
+// is taken to be at most a year ahead, and the serial number of a cell that lost its format.
+func cellDate(text string) (d sheet.Date, ok bool) {
+	text = vault.ASCIIDigits(text)
+	if n, err := strconv.Atoi(text); err == nil && len(text) == 5 && n > 0 {
+		day := time.Date(1899, time.December, 30+n, 0, 0, 0, 0, time.UTC)
+		return sheet.Date{Year: day.Year(), Month: int(day.Month()), Day: day.Day()}, day.Year() <= time.Now().Year()+1
+	}
+	d, bad := sheet.ReadDate(text)
+	if bad == sheet.ShortYear {
+		if d.Year += 2000; d.Year > time.Now().Year()+1 {
+			d.Year -= 100
+		}
+	}
+	return d, bad == "" || bad == sheet.ShortYear
+}
+
+// editedDate returns a date cell as YYYY-MM-DD, or why it cannot be read. An empty cell stays empty.
+// The argument was is the date that the cell had when the table was written.
+func editedDate(text, was string, order sheet.DateOrder) (date, bad string) {
+	if text == "" {
+		return "", ""
+	}
+	d, ok := cellDate(text)
+	switch {
+	case !ok:
+		return "", "this is not a date"
+	case d.Unclear && order == sheet.Told && (d.String() == was || d.In(sheet.MonthFirst).String() == was):
+		return was, ""
+	case d.Unclear && order == sheet.Told:
+		return "", "the date can be " + d.String() + " or " + d.In(sheet.MonthFirst).String()
+	}
+	date = d.In(order).String()
+	if _, err := book.ParseDate(date); err != nil {
+		return "", err.Error()
+	}
+	return date, ""
 }
 
 func rowsBy(headings []string, c *sheet.Reader) (rows []map[string]string, err error) {

@@ -1,0 +1,84 @@
+package treasury_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"pyvnode/node/books"
+	"pyvnode/node/books/bank"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/nodetest"
+	"pyvnode/node/problem"
+	"pyvnode/node/text/sheet"
+)
+
+func (y *importer) reverse(lines string, dryRun bool) (*treasury.PastImport, error) {
+	y.t.Helper()
+	id, err := y.ImportOf(y.t.Context(), treasury.Importing{BookQuestion: relief, Account: "Cash"}, strings.NewReader(statementHeadings+lines), &y.deriver, nil)
+	nodetest.Must(y.t, err)
+	return y.ReverseImport(y.t.Context(), relief, id, dryRun, nil)
+}
+
+func (y *importer) expectBalance(want string) {
+	y.t.Helper()
+	s, err := y.Books.Statement(y.t.Context(), books.StatementQuestion{BookQuestion: relief, Of: "Cash"}, nil)
+	nodetest.Must(y.t, err)
+	if got := s.Totals[0].Closing; got != want {
+		y.t.Errorf("the account has %s, want %s", got, want)
+	}
+}
+
+func TestImportWithAnotherReading(t *testing.T) {
+	t.Parallel()
+	y := newImporter(t)
+	const lines = "03/04/2026,Ann,gift,50\n03/05/2026,Shop,bread,-20\n03/06/2026,Shop,refund,5\n"
+	read := func(order sheet.DateOrder) error {
+		_, err := y.try(treasury.Importing{}, bank.Mapping{Dates: order}, lines)
+		return err
+	}
+	nodetest.Must(t, read(sheet.MonthFirst))
+	if refused := new(problem.RefusedError); !errors.As(read(sheet.DayFirst), &refused) || refused.Reason != "read-differently" {
+		t.Errorf("another reading: %v", refused)
+	}
+	if done, err := y.reverse(lines, true); err != nil || done.Lines != 3 || done.Net != "35.00" {
+		t.Errorf("dry run: %+v, %v", done, err)
+	}
+	y.expectBalance("35.00")
+	for _, order := range []sheet.DateOrder{sheet.DayFirst, sheet.DayFirst, sheet.MonthFirst} {
+		_, err := y.reverse(lines, false)
+		nodetest.Must(t, err)
+		y.expectBalance("0.00")
+		if _, err := y.reverse(lines, false); err == nil {
+			t.Error("an import was reversed twice")
+		}
+		nodetest.Must(t, read(order))
+		nodetest.Must(t, read(order))
+		y.expectBalance("35.00")
+	}
+}
+
+func TestReverseImport(t *testing.T) {
+	t.Parallel()
+	y := newImporter(t)
+	const first = "2026-11-01,Ann,gift,50\n2026-11-02,Ben,gift,7\n"
+	const second = first + "2026-11-03,Shop,bread,-20\n"
+	out := y.expect(treasury.Importing{}, first, "booked gift General; booked gift General")
+	y.expect(treasury.Importing{}, second, "known; known; booked payment General")
+	if all, err := y.Imports(t.Context(), relief, nil); err != nil || len(all) != 2 || all[0].Net != "-20.00" || all[1].Lines != 2 {
+		t.Errorf("imports: %+v, %v", all, err)
+	}
+	if _, err := y.reverse(first, false); err == nil {
+		t.Error("gifts that were spent were taken out of an account that refuses overdrafts")
+	}
+	y.expectBalance("37.00")
+	_, err := y.reverse(second, false)
+	nodetest.Must(t, err)
+	y.expectBalance("57.00") // the overlapping lines belong to the first import
+
+	// A line that was corrected by hand does not come back.
+	y.act(books.BookAct{Post: &books.NewTransaction{Type: "correction", Target: out.Lines[1].Ref}})
+	_, err = y.reverse(first, false)
+	nodetest.Must(t, err)
+	y.expect(treasury.Importing{}, first, "booked gift General; known")
+}
