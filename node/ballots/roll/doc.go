@@ -27,6 +27,7 @@
 //	lexicon.go   the words for it, and for what stands in cells, in all languages: words.txt
 //	proxies.go   who votes for whom
 //	people.go    rows that are nobody, or somebody twice, or two people
+//	standing.go  members who may have lost their vote
 //	published.go what would stand in the ledger
 //	findings.go  what is wrong or doubtful
 //	original.go  the voters of the original server's programs

@@ -1,9 +1,11 @@
 package roll
 
 import (
+	"iter"
 	"slices"
 	"strings"
 
+	"pyvnode/node/text/sheet"
 	"pyvnode/node/vault"
 )
 
@@ -70,12 +72,13 @@ func isOwn(cells []string) bool {
 
 // heading is the row that says which column is what.
 type heading struct {
-	line    int
-	columns []Column // "" for what is not known
-	cells   []string
-	said    []bool // the column was given, not guessed
-	own     bool   // of a file that pyvnode writes
-	found   []Finding
+	line     int
+	columns  []Column // "" for what is not known
+	cells    []string
+	said     []bool // the column was given, not guessed
+	own      bool   // of a file that pyvnode writes
+	found    []Finding
+	standing map[int]standingColumn // the unread columns that show a member's standing
 }
 
 // has reports whether there is a column.
@@ -111,6 +114,7 @@ func readHeading(line int, cells []string, given map[string]Column) *heading {
 	find := func(i int, wrong bool, reason FindingReason, c Column, message, hint string) {
 		h.found = append(h.found, Finding{Line: line, Column: Letter(i), Field: c, Wrong: wrong, Reason: reason, Message: message, Hint: hint, Cell: quoted(cells[i])})
 	}
+	var unknown []int
 	for i, cell := range cells {
 		key := headingKey(cell)
 		c, ok := given[key]
@@ -126,10 +130,10 @@ func readHeading(line int, cells []string, given map[string]Column) *heading {
 		if next := again[c]; next != "" && h.has(c) {
 			c = next
 		}
-		switch {
-		case c == "" && key != "":
-			find(i, false, LeftOut, "", "this heading is not known, and the column is left out", "call it by one of the known headings, or say which column it is, if it is needed")
-		case c != "" && c != Ignore && c != House && h.has(c):
+		if c == "" && key != "" {
+			unknown = append(unknown, i)
+		}
+		if c != "" && c != Ignore && c != House && h.has(c) {
 			message, wrong := "an earlier column has the same meaning", c.ofName() || slices.Contains(telling, c)
 			if !wrong {
 				message += ", and this one is left out"
@@ -139,6 +143,7 @@ func readHeading(line int, cells []string, given map[string]Column) *heading {
 		}
 		h.columns[i] = c
 	}
+	h.reportUnknown(h.readQualified(unknown))
 	// "Name" beside a part of it is the other part: "Name" and "Vorname", "Name" and "Surname".
 	if at := slices.Index(h.columns, Name); at >= 0 && !h.said[at] {
 		switch first, last := h.has(First), h.has(Last); {
@@ -149,4 +154,97 @@ func readHeading(line int, cells []string, given map[string]Column) *heading {
 		}
 	}
 	return h
+}
+
+// headingCore is what remains of a heading without some of its qualifiers.
+type headingCore struct {
+	key      string // see headingKey
+	contact  string // the removed words that say which address is meant, such as "home"
+	ofMember bool   // no such word was removed
+}
+
+var camelCase = sheet.Pattern(`(\p{Ll})(\p{Lu})`)
+
+// headingCores yields a heading with more and more qualifiers removed from both ends.
+func headingCores(heading string) iter.Seq[headingCore] {
+	const maxWords, maxBytes = 6, 100
+	return func(yield func(headingCore) bool) {
+		if len(heading) > maxBytes {
+			return
+		}
+		words := strings.Fields(vault.Fold(camelCase().ReplaceAllString(heading, "$1 $2")))
+		for n := len(words); n > 0 && len(words) <= maxWords; n-- {
+			for from := 0; from+n <= len(words); from++ {
+				rest := slices.DeleteFunc(slices.Concat(words[:from], words[from+n:]), func(word string) bool { return known().ofMember[word] })
+				if slices.ContainsFunc(rest, func(word string) bool { return !known().ofContact[word] }) {
+					continue
+				}
+				core := headingCore{key: strings.Join(words[from:from+n], ""), ofMember: len(rest) == 0}
+				if len(rest) > 0 && rest[0] != "address" {
+					core.contact = rest[0]
+				}
+				if !yield(core) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// addressColumns are the parts of a postal address.
+var addressColumns = []Column{"addr1", "addr2", House, "city", "terr", Zip, "country"}
+
+// readQualified recognises headings that consist of a known one and qualifiers, such as "Home
+// Street", and returns the columns that remain unknown. Such a column never displaces one with a
+// plain heading, never decides how somebody votes, and never mixes two addresses.
+func (h *heading) readQualified(unknown []int) []int {
+	named, address := h.has(Name), ""
+	h.standing = map[int]standingColumn{}
+	return slices.DeleteFunc(unknown, func(i int) bool {
+		if h.standing[i] = standingOf(h.cells[i]); h.standing[i] != "" {
+			return false
+		}
+		for core := range headingCores(h.cells[i]) {
+			c := known().columns[core.key]
+			if c == "" {
+				continue
+			}
+			if (c == Phone || c == Email) && h.has(c) {
+				c = again[c]
+			}
+			ofAddress := slices.Contains(addressColumns, c) && core.contact != ""
+			switch {
+			case h.has(c), ofAddress && address != "" && address != core.contact,
+				slices.Contains([]Column{Voter, Weight, At, Key, Proxy}, c),
+				!core.ofMember && (c == Number || c.ofName() && named):
+				return false
+			case ofAddress:
+				address = core.contact
+			}
+			h.columns[i] = c
+			return true
+		}
+		return false
+	})
+}
+
+// reportUnknown reports all columns with unknown headings in one finding.
+func (h *heading) reportUnknown(unknown []int) {
+	if len(unknown) == 0 {
+		return
+	}
+	f := Finding{Line: h.line, Reason: LeftOut, Hint: "call it by one of the known headings, or say which column it is, if it is needed"}
+	if len(unknown) == 1 {
+		f.Column, f.Cell, f.Message = Letter(unknown[0]), quoted(h.cells[unknown[0]]), "this heading is not known, and the column is left out"
+	} else {
+		letters := make([]string, len(unknown))
+		for n, i := range unknown {
+			if letters[n] = Letter(i); n < shownRows {
+				f.Examples = append(f.Examples, quoted(h.cells[i]))
+			}
+		}
+		f.Message = "columns " + strings.Join(letters, ", ") + " are left out because their headings are not known"
+		f.Hint = "if one is needed, say which column it is"
+	}
+	h.found = append(h.found, f)
 }

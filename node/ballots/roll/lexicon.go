@@ -19,6 +19,11 @@ type lexicon struct {
 	anyNumber map[string]bool // headings of numbers that do not say of what
 	card      map[string]bool // what stands in a cell for a card
 
+	ofMember, ofContact map[string]bool           // qualifiers of headings, by vault.Fold
+	standing            map[string]standingColumn // by headingKey
+	lapsed, active      map[string]bool           // by vault.Fold
+	yes, no             map[string]bool           // by headingKey
+
 	totals, sums                                                      map[string]bool // by headingKey
 	pages, remarks, vacant, gone, ands, maybeAnds, households, titles map[string]bool // by vault.Fold
 	beginsTotal, beginsVacant                                         map[rune]bool   // first letters: most cells need no closer look, which is slow
@@ -49,7 +54,14 @@ var known = sync.OnceValue(func() *lexicon {
 		totals: set("*total", headingKey), sums: set("*sum", headingKey),
 		pages: set("*page", vault.Fold), remarks: set("*remark", vault.Fold), vacant: set("*vacant", vault.Fold), gone: set("*gone", vault.Fold),
 		ands: set("*and", vault.Fold), maybeAnds: set("*and-or-name", vault.Fold), households: set("*household", vault.Fold), titles: set("*title", vault.Fold),
+		ofMember: set("*of-member", vault.Fold), ofContact: set("*of-contact", vault.Fold), standing: map[string]standingColumn{},
+		lapsed: set("*lapsed", vault.Fold), active: set("*active", vault.Fold), yes: set("*yes", headingKey), no: set("*no", headingKey),
 		beginsTotal: beginnings("*total", "*sum"), beginsVacant: beginnings("*vacant"),
+	}
+	for section, kind := range map[Column]standingColumn{"*status": statusColumn, "*active": activeColumn, "*lapsed": lapsedColumn, "*gone": lapsedColumn, "*expires": expiryColumn} {
+		for key := range set(section, headingKey) {
+			l.standing[key] = kind
+		}
 	}
 	for column, list := range sections {
 		if column[0] == '*' {

@@ -181,6 +181,8 @@ func (c *cell) doubtName() {
 		c.reportQuestion(Garbled, "this name contains a question mark: perhaps a letter was lost when the list was saved", "write the letter; agree only if the name is correct")
 	case strings.ContainsAny(c.text, crosses) || len(words) > 1 && (words[0] == "late" || isGone(words)):
 		c.reportQuestion(Gone, hasGone, removeGone)
+	case len(words) > 2 && hasPhrase(words[2:], known().lapsed):
+		c.reportQuestion(Gone, hasLapsed, removeGone)
 	case severalNames(c.text, words):
 		c.reportQuestion(SeveralNames, "this row seems to name two people, who would share one card and one vote", "give each voter a line; agree only if it is one voter")
 	case unicode.IsDigit([]rune(c.text)[0]), strings.ContainsAny(c.text, "@{}|=\\"):
@@ -189,14 +191,7 @@ func (c *cell) doubtName() {
 }
 
 // isGone reports whether words say of somebody that he died or left.
-func isGone(words []string) bool {
-	for i := range words {
-		if known().gone[words[i]] || i > 0 && known().gone[words[i-1]+" "+words[i]] {
-			return true
-		}
-	}
-	return false
-}
+func isGone(words []string) bool { return hasPhrase(words, known().gone) }
 
 // severalNames reports whether a name seems to be that of several people.
 func severalNames(name string, words []string) bool {
@@ -224,12 +219,8 @@ func (t *table) doubtRow(line int, cells []string) {
 			t.unnamed = append(t.unnamed, i)
 			t.add(Finding{Line: line, Column: Letter(i), Reason: LeftOut, Cell: quoted(text), Message: "this column has no heading, and is left out", Hint: "give it one, if it is needed"})
 		}
-		const few = 4 // words; a longer remark may speak of others
-		if column := t.heading.column(i); column == "" || column == "notes" {
-			words := strings.Fields(vault.Fold(text[:min(len(text), MaxCell)]))
-			if strings.ContainsAny(text, crosses) || 0 < len(words) && len(words) <= few && isGone(words[:min(len(words), 2)]) {
-				(&cell{t: t, line: line, at: i, column: column, text: text}).reportQuestion(Gone, hasGone, removeGone)
-			}
+		if column := t.heading.column(i); column == "" || column == "notes" || column == "terr" { // "State" may be a status
+			t.doubtStanding(&cell{t: t, line: line, at: i, column: column, text: text})
 		}
 	}
 	if full == 1 {
