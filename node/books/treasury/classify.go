@@ -46,7 +46,7 @@ func (s *statement) classify(l *bank.Line) {
 	if answered || answer.What == AsSkipped {
 		why = ""
 	} else if why == "" {
-		why, told.remark = twin.doubt()
+		why, told.Remark = twin.doubt()
 	}
 	if (taken || !answered && why == "") && len(s.answered) > 0 && s.isIncomplete(answer, l) {
 		s.borrow(&answer, l, ref, mentions)
@@ -62,7 +62,7 @@ func (s *statement) classify(l *bank.Line) {
 		}
 	}
 	if mentions.certain && mentions.only(answer.Fund) && mentions.restricted() {
-		told.remark = cmp.Or(told.remark, "its text names the fund "+answer.Fund)
+		told.Remark = cmp.Or(told.Remark, "its text names the fund "+answer.Fund)
 	}
 	told.mark, answer.since = cmp.Or(answer.since, answer.mark()), ""
 	told.Answer = answer

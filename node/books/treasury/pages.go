@@ -50,8 +50,8 @@ func (l *ImportedLine) notes() (notes []string) {
 	if l.Why != "" {
 		notes = append(notes, l.Why)
 	}
-	if l.remark != "" {
-		notes = append(notes, l.remark)
+	if l.Remark != "" {
+		notes = append(notes, l.Remark)
 	}
 	if l.Promise != "" {
 		notes = append(notes, "settles "+l.Promise)

@@ -83,12 +83,12 @@ type ImportedLine struct {
 	Answer   Answer    `json:"answer"`             // its classification
 	Rule     bool      `json:"rule,omitempty"`     // the answer comes from a rule
 	Why      string    `json:"why,omitempty"`      // why it cannot be booked
+	Remark   string    `json:"remark,omitempty"`   // explains the proposal
 	Breaches []string  `json:"breaches,omitempty"` // breaches that booking it causes, given the preceding lines
 	Said     string    `json:"-"`                  // the bank's counterparty and description
 
 	bankRef string // its own reference, even if it is a likely duplicate
 	mark    string // hash of the proposed answer
-	remark  string // explains the proposal
 }
 
 // statement holds the state of one import.

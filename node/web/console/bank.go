@@ -36,6 +36,7 @@ type bankData struct {
 	List      string                      // the statement itself, in base64: it comes back with the form, and is kept nowhere
 	Waiting   int                         // lines that are not booked without another answer
 	Asks      bool                        // whether the others are to be
+	Imports   []treasury.PastImport       // the latest ones that can be reversed
 	Rules     []shownRule                 // what is remembered
 }
 
@@ -66,8 +67,10 @@ func textOf(what string) string {
 	return ""
 }
 
-// linesShown is how many lines can be answered at once. Those after them come when these are booked.
-const linesShown = 200
+const (
+	linesShown   = 200 // lines that can be edited at once; the others are booked as proposed
+	importsShown = 12
+)
 
 // importing names the job that books a statement.
 func importing(book record.ContentID) string { return "statement " + book.String() }
@@ -91,10 +94,16 @@ func (c *console) showBank(x *web.Exchange) error {
 	data, _ := read.(*bankData)
 	if data.Open {
 		err = c.vault.Use(func(open *vault.Vault) error {
-			rules, err := (&treasury.Treasury{Books: c.books(x), Vault: open}).Rules(x.Context(), books.BookQuestion{Book: data.ID.String()}, nil)
+			t, q := &treasury.Treasury{Books: c.books(x), Vault: open}, books.BookQuestion{Book: data.ID.String()}
+			rules, err := t.Rules(x.Context(), q, nil)
 			if err != nil {
 				return err
 			}
+			imports, err := t.Imports(x.Context(), q, nil)
+			if err != nil {
+				return err
+			}
+			data.Imports = imports[:min(len(imports), importsShown)]
 			for _, r := range rules.Rules {
 				data.Rules = append(data.Rules, shownRule{r, textOf(r.What), map[string]string{treasury.CameIn: "bank.came-in", treasury.Left: "bank.went-out"}[r.Way]})
 			}
@@ -136,7 +145,7 @@ func (c *console) readStatementForm(x *web.Exchange) (*bankData, error) {
 	}
 	data, _ := read.(*bankData)
 	data.Typed = treasury.Importing{BookQuestion: books.BookQuestion{Book: data.ID.String()}, Account: x.PostFormValue("account"), Fund: x.PostFormValue("fund"),
-		From: x.PostFormValue("from"), To: x.PostFormValue("to"), Category: x.PostFormValue("category"), Alike: x.PostFormValue("alike") != ""}
+		From: x.PostFormValue("from"), To: x.PostFormValue("to"), Category: x.PostFormValue("category"), Alike: x.PostFormValue("alike") != "", AskPerLine: true}
 	data.Read = bank.Mapping{Dates: sheet.DateOrder(x.PostFormValue("dates")), Decimal: x.PostFormValue("decimal"), Out: strings.TrimSpace(x.PostFormValue("left")), Number: strings.TrimSpace(x.PostFormValue("number"))}
 	data.Read.Options = func(o problem.Option, values ...string) string { return fieldFor(x, o, values) }
 	data.Map, data.Transfers = strings.TrimSpace(x.PostFormValue("map")), strings.TrimSpace(x.PostFormValue("transfer"))
@@ -160,7 +169,7 @@ func (c *console) readStatementForm(x *web.Exchange) (*bankData, error) {
 // fieldFor says in which field of the page people say what a statement does not.
 func fieldFor(x *web.Exchange, o problem.Option, values []string) string {
 	label, value := map[problem.Option]string{bank.SayColumns: "bank.map", bank.SayOut: "bank.left", bank.SayDecimal: "bank.decimal", bank.SayDates: "list.dates", bank.SayNumber: "bank.number", bank.SayTransfer: "bank.transfer",
-		treasury.SayAlike: "bank.also-alike"}[o], strings.Join(values, "; ")
+		treasury.SayAlike: "bank.also-alike", treasury.SayReverse: "bank.reverse"}[o], strings.Join(values, "; ")
 	switch value {
 	case string(sheet.DayFirst):
 		value = x.Text("list.day")
@@ -254,9 +263,9 @@ func (c *console) bookStatement(x *web.Exchange) error {
 		return vault.ErrLocked
 	}
 	if len(data.Typed.Answers) > 0 {
-		data.Typed.LeaveRest, data.Typed.DryRun = true, true
+		data.Typed.DryRun = true
 		if found, err := c.importStatement(x.Context(), data, c.books(x), raw, nil); err != nil && (found == nil || x.PostFormValue("do") != "others") {
-			data.Asks, data.Typed.LeaveRest = found != nil, false
+			data.Asks = found != nil
 			return c.tryStatement(x, data, raw)
 		}
 		data.Typed.DryRun = false
@@ -269,6 +278,29 @@ func (c *console) bookStatement(x *web.Exchange) error {
 		return err
 	}
 	return x.Redirect("/books/" + data.ID.String() + "/import")
+}
+
+// reverseImport reverses a whole import. It continues when the user leaves the page.
+func (c *console) reverseImport(x *web.Exchange) error {
+	b, err := c.bookOf(x, "bank")
+	if err != nil {
+		return err
+	}
+	if c.vault.Locked() {
+		return vault.ErrLocked
+	}
+	id, writing := x.PostFormValue("import"), c.Node.Books(c.writer(x))
+	err = c.startJob(importing(b.ID), c.jobWithJournal(x, "book import", b.ID.String(), func(ctx context.Context, p problem.Progress) (done any, err error) {
+		err = c.vault.Use(func(open *vault.Vault) (err error) {
+			done, err = (&treasury.Treasury{Books: writing, Vault: open}).ReverseImport(ctx, books.BookQuestion{Book: b.ID.String()}, id, false, p)
+			return err
+		})
+		return done, err
+	}))
+	if err != nil {
+		return err
+	}
+	return x.Redirect("/books/" + b.ID.String() + "/import")
 }
 
 // unlockVaultForStatement opens the vault, where what the bank says of people goes.
@@ -312,19 +344,32 @@ func (c *console) changeRules(x *web.Exchange) error {
 // Booked returns how many lines of a statement would be booked, or were.
 func (*bankData) Booked(s *treasury.ImportedStatement) int { return s.Sum().Booked }
 
-// Shown returns the lines that the page shows: those that are already in the book come last.
+// Shown returns the lines that the page lists, in the statement's order. If not all fit, it prefers
+// those that the form has answers for, which would otherwise be lost, and then those that need one.
 func (d *bankData) Shown() (lines []shownLine) {
-	for _, known := range []bool{false, true} {
-		for _, l := range d.Found.Lines {
-			if (l.State == treasury.LineKnown) == known && len(lines) < linesShown {
-				lines = append(lines, shownLine{l, textOf(l.Answer.What)})
-			}
+	var ranks [4][]int
+	for i := range d.Found.Lines {
+		l, rank := &d.Found.Lines[i], 2
+		switch _, answered := d.Typed.Answers[l.BankRef()]; {
+		case l.State == treasury.LineKnown:
+			rank = 3
+		case answered:
+			rank = 0
+		case l.State != treasury.LineBooked:
+			rank = 1
 		}
+		ranks[rank] = append(ranks[rank], i)
+	}
+	shown := slices.Concat(ranks[:]...)
+	shown = shown[:min(len(shown), linesShown)]
+	slices.Sort(shown)
+	for _, i := range shown {
+		lines = append(lines, shownLine{d.Found.Lines[i], textOf(d.Found.Lines[i].Answer.What)})
 	}
 	return lines
 }
 
-// More returns how many lines come after those that are shown.
+// More returns the number of lines that are not listed.
 func (d *bankData) More() int { return max(0, len(d.Found.Lines)-linesShown) }
 
 // Kinds returns what a line can be.
@@ -390,4 +435,13 @@ func (d *bankData) Made() *treasury.ImportedStatement {
 	}
 	made, _ := d.Job.Made.(*treasury.ImportedStatement)
 	return made
+}
+
+// Reversed returns the import that the last job reversed, or nil.
+func (d *bankData) Reversed() *treasury.PastImport {
+	if d.Job == nil || !d.Job.Over || d.Job.Problem != nil {
+		return nil
+	}
+	reversed, _ := d.Job.Made.(*treasury.PastImport)
+	return reversed
 }

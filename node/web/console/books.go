@@ -27,6 +27,7 @@ func (c *console) bookRoutes() []web.Route {
 		{Pattern: "POST /books/{book}/import", MaxBody: 2 * web.MaxUpload, Handle: c.checkStatement},
 		{Pattern: "POST /books/{book}/import/write", MaxBody: 2 * web.MaxUpload, Handle: c.bookStatement},
 		{Pattern: "POST /books/{book}/import/rules", MaxBody: web.MaxUpload, Handle: c.changeRules},
+		{Pattern: "POST /books/{book}/import/reverse", Handle: c.reverseImport},
 		{Pattern: "POST /books/{book}/import/vault", Handle: c.unlockVaultForStatement},
 		{Pattern: "GET /api/parts/books/{book}/import", Quiet: true, Handle: c.followBank},
 		{Pattern: "GET /books/{book}/do/{entry}", Handle: c.showEntry},
