@@ -224,6 +224,7 @@ func rollOptions(o *roll.Options, columns []string, separator, dates string) err
 }
 
 func (a *app) enterRoll(ctx context.Context, r *rollRegistry, file string, ask registry.EnterRoll) error {
+	limitBulkMemory()
 	in := io.NopCloser(a.Stdin)
 	if file != "-" {
 		f, err := os.Open(file)

@@ -77,8 +77,9 @@ func (k *localBooks) simulateBatch(ctx context.Context, a *BookAct, out *BookAct
 				} else if err != nil {
 					return
 				}
-				made.Line = i + 1
-				toMake = append(toMake, made)
+				if made.Line = i + 1; !a.DryRun { // payloads are the largest part of a batch
+					toMake = append(toMake, made)
+				}
 				out.Batch[i].ID, out.Batch[i].Ref = plan.ID, plan.Ref
 				out.Batch[i].Balances, out.Batch[i].Warnings, out.Batch[i].Breaches = plan.Balances, plan.Warnings, plan.Breaches
 			}

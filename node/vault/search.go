@@ -19,10 +19,18 @@ const MaxFound = 1000
 func Fold(text string) string {
 	var out strings.Builder
 	gap := false
-	text = strings.ToValidUTF8(text, " ") // normalisation would skip the character after an invalid byte
-	text = norm.NFKD.String(text)         // before folding, since it turns some characters, such as ™, into capitals
-	for _, r := range norm.NFKD.String(cases.Fold().String(text)) {
+	if strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII }) { // ASCII only needs lower-casing
+		text = strings.ToValidUTF8(text, " ") // normalisation would skip the character after an invalid byte
+		text = norm.NFKD.String(text)         // before folding, since it turns some characters, such as ™, into capitals
+		text = norm.NFKD.String(cases.Fold().String(text))
+	}
+	out.Grow(len(text))
+	for _, r := range text {
 		r = unicode.ToLower(r) // folding swaps the cases of Cherokee
+		if !gap && 'a' <= r && r <= 'z' {
+			out.WriteRune(r)
+			continue
+		}
 		if unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf) || r == tatweel || r == '\'' || r == '’' {
 			continue
 		}

@@ -86,9 +86,9 @@ func (s *statement) classify(l *bank.Line) {
 		if answer.What == AsTransfer {
 			told.Transfer = answer.Account
 		}
-		a := bankAct{at: len(s.out.Lines), act: books.BookAct{Book: s.book.ID.String(), Post: post}, entries: s.private(l, &answer, told.Ref), learned: learned}
-		publish(&a.act, a.entries, s.Vault.Network())
-		s.acts = append(s.acts, a)
+		act, entries := books.BookAct{Post: post}, s.private(l, &answer, told.Ref)
+		publish(&act, entries, s.Vault.Network())
+		s.acts = append(s.acts, bankAct{at: len(s.out.Lines), post: act.Post, entries: entries, learned: learned})
 	}
 }
 

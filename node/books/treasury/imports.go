@@ -96,11 +96,11 @@ func (s *statement) checkReading() error {
 }
 
 // record returns the vault entries that list the lines about to be booked.
-func (s *statement) record() (entries []privateEntry, err error) {
-	for some := range slices.Chunk(s.acts, refsPerRecord) {
+func (s *statement) record(lines []bankAct) (entries []privateEntry, err error) {
+	for some := range slices.Chunk(lines, refsPerRecord) {
 		r := importRecord{Account: s.book.OfID.String(), Number: s.mapping.Number}
 		for i := range some {
-			r.Refs = append(r.Refs, some[i].act.Post.Ref)
+			r.Refs = append(r.Refs, some[i].post.Ref)
 		}
 		notes, err := json.Marshal(r)
 		if err != nil {
@@ -236,8 +236,11 @@ func (t *Treasury) ReverseImport(ctx context.Context, q books.BookQuestion, id s
 			return nil, &refused
 		}
 	}
-	if act.DryRun = dryRun; !dryRun {
-		_, err = t.Books.Act(ctx, act, p)
+	for done := 0; !dryRun && done < len(act.Batch); done += linesPerWrite {
+		part := books.BookAct{Book: act.Book, Batch: act.Batch[done:min(done+linesPerWrite, len(act.Batch))]}
+		if _, err := t.Books.Act(ctx, part, partProgress(p, done, len(act.Batch))); err != nil {
+			return nil, err
+		}
 	}
-	return found, err
+	return found, nil
 }

@@ -26,7 +26,7 @@ func (s *statement) sortActs() {
 }
 
 func (s *statement) compareActs(a, b bankAct) int {
-	x, y := a.act.Post, b.act.Post
+	x, y := a.post, b.post
 	return cmp.Or(
 		cmp.Compare(s.out.Lines[b.at].Units, s.out.Lines[a.at].Units),
 		strings.Compare(x.Type, y.Type),

@@ -59,7 +59,7 @@ func (s *statement) refund(l *bank.Line) (a Answer, why string) {
 	for _, one := range slices.Backward(s.acts) { // earlier lines of this statement
 		line := &s.out.Lines[one.at]
 		if was := line.Units; who != "" && vault.Fold(line.Answer.Who) == who && (was < 0) == (l.Units > 0) && max(was, -was) >= units {
-			return Answer{What: AsRefund, Settles: one.act.Post.Ref}, ""
+			return Answer{What: AsRefund, Settles: one.post.Ref}, ""
 		}
 	}
 	return a, "this looks like a refund. If it is, name the refunded entry by its reference in the book; otherwise say what it is"

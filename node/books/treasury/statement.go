@@ -123,7 +123,7 @@ type statement struct {
 // bankAct is a line that is to be booked.
 type bankAct struct {
 	at      int // index in ImportedStatement.Lines
-	act     books.BookAct
+	post    *books.NewTransaction
 	entries []privateEntry
 	learned *Rule
 }
@@ -186,9 +186,12 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := s.listOwed(ctx, p); err != nil {
 		return nil, err
 	}
-	s.takeAnswers(read.Lines)
-	for i := range read.Lines {
-		s.classify(&read.Lines[i])
+	// Not using read below lets the parser's memory be collected.
+	lines, held, broken := read.Lines, read.Held, len(read.Findings) > 0 && len(read.Lines) == 0
+	s.out.Lines, s.acts = slices.Grow(s.out.Lines, len(lines)), make([]bankAct, 0, len(lines))
+	s.takeAnswers(lines)
+	for i := range lines {
+		s.classify(&lines[i])
 	}
 	if err := s.checkReading(); err != nil {
 		return nil, err
@@ -197,7 +200,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := s.try(ctx, p); err != nil {
 		return nil, err
 	}
-	s.compareHeld(read.Held)
+	s.compareHeld(held)
 	if s.unnamed != nil {
 		return s.out, s.unnamed
 	}
@@ -206,7 +209,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 			return nil, err
 		}
 	}
-	return s.out, s.unbooked(len(read.Findings) > 0 && len(read.Lines) == 0)
+	return s.out, s.unbooked(broken)
 }
 
 // takeBook collects the book entries that the lines could duplicate. It rejects answers that match
@@ -248,11 +251,11 @@ func (s *statement) ref(l *bank.Line) string {
 	return s.deriver.Ref(s.book.OfID.String(), l.Date.String(), s.out.Asset.Text(l.Units), l.Who, l.Text, strconv.Itoa(l.Alike))
 }
 
-// batch returns the lines to book as a dry-run batch.
-func (s *statement) batch() books.BookAct {
-	act := books.BookAct{Book: s.book.ID.String(), DryRun: true}
-	for i := range s.acts {
-		act.Batch = append(act.Batch, s.acts[i].act)
+// batch returns lines as one act.
+func (s *statement) batch(lines []bankAct, dryRun bool) books.BookAct {
+	act := books.BookAct{Book: s.book.ID.String(), DryRun: dryRun, Batch: make([]books.BookAct, len(lines))}
+	for i := range lines {
+		act.Batch[i] = books.BookAct{Book: act.Book, Post: lines[i].post}
 	}
 	return act
 }
@@ -263,11 +266,11 @@ func (s *statement) try(ctx context.Context, p problem.Progress) error {
 	if len(s.acts) == 0 {
 		return nil
 	}
-	would, err := s.Books.Act(ctx, s.batch(), p)
+	would, err := s.Books.Act(ctx, s.batch(s.acts, true), p)
 	if err != nil {
 		return err
 	}
-	var good []bankAct
+	good := s.acts[:0]
 	for i, a := range s.acts {
 		line, one := &s.out.Lines[a.at], &would.Batch[i]
 		for _, b := range one.Breaches {
@@ -299,26 +302,51 @@ func (s *statement) moves(changes []books.BalanceChange, units int64) bool {
 	return units == 0
 }
 
-// write books the accepted lines and stores the learned rules. It writes the private data to the
-// vault first, and removes it again for lines that fail to be written.
+// linesPerWrite bounds the memory for records on their way into the ledger. Every write replays the
+// book, so much smaller parts would be slow.
+const linesPerWrite = 5000
+
+// partProgress reports the progress of one part of a write as that of the whole.
+func partProgress(p problem.Progress, before, total int) problem.Progress {
+	return func(w problem.Work) {
+		if w.What == books.Booking {
+			w.Done, w.Total = w.Done+uint64(before), uint64(total)
+			p.Tell(w)
+		}
+	}
+}
+
+// writePart books some lines. It writes their private data to the vault first, and removes it again
+// for lines that fail to be written.
+func (s *statement) writePart(ctx context.Context, part []bankAct, p problem.Progress) error {
+	private, err := s.record(part)
+	if err != nil {
+		return err
+	}
+	for i := range part {
+		private = append(private, part[i].entries...)
+	}
+	fresh, err := s.put(ctx, private)
+	if err != nil {
+		return err
+	}
+	if _, err := s.Books.Act(ctx, s.batch(part, false), p); err != nil {
+		return errors.Join(err, s.forgetUnwritten(context.WithoutCancel(ctx), part, fresh))
+	}
+	return nil
+}
+
+// write books the accepted lines and stores the learned rules.
 func (s *statement) write(ctx context.Context, p problem.Progress) error {
-	if len(s.acts) > 0 {
-		private, err := s.record()
-		if err != nil {
+	done := 0
+	for part := range slices.Chunk(s.acts, linesPerWrite) {
+		if err := s.writePart(ctx, part, partProgress(p, done, len(s.acts))); err != nil {
 			return err
 		}
-		for i := range s.acts {
-			private = append(private, s.acts[i].entries...)
+		for i := range part { // the book and the vault hold their own copies now
+			part[i].post, part[i].entries = nil, nil
 		}
-		fresh, err := s.put(ctx, private)
-		if err != nil {
-			return err
-		}
-		act := s.batch()
-		act.DryRun = false
-		if _, err := s.Books.Act(ctx, act, p); err != nil {
-			return errors.Join(err, s.forgetUnwritten(context.WithoutCancel(ctx), fresh))
-		}
+		done += len(part)
 	}
 	slices.SortFunc(s.acts, func(a, b bankAct) int { return a.at - b.at }) // the answer to the last line wins
 	for i := range s.acts {
@@ -331,7 +359,7 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 
 // forgetUnwritten removes the new vault entries of lines that did not reach the book, for example
 // because of a concurrent write.
-func (s *statement) forgetUnwritten(ctx context.Context, fresh []uuid.UUID) error {
+func (s *statement) forgetUnwritten(ctx context.Context, part []bankAct, fresh []uuid.UUID) error {
 	now, err := s.Books.Statement(ctx, books.StatementQuestion{BookQuestion: s.in.BookQuestion, Of: s.book.OfID.String()}, nil)
 	if err != nil {
 		return err // keep the entries: the lines may be in the book
@@ -341,9 +369,9 @@ func (s *statement) forgetUnwritten(ctx context.Context, fresh []uuid.UUID) erro
 		written[l.Ref] = true
 	}
 	var gone []uuid.UUID
-	for i := range s.acts {
-		for _, e := range s.acts[i].entries {
-			if !written[s.acts[i].act.Post.Ref] && slices.Contains(fresh, e.ID) {
+	for i := range part {
+		for _, e := range part[i].entries {
+			if !written[part[i].post.Ref] && slices.Contains(fresh, e.ID) {
 				gone = append(gone, e.ID)
 			}
 		}

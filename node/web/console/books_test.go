@@ -160,3 +160,31 @@ func TestBankStatement(t *testing.T) {
 	s.Post(c, page+"/vault", "passphrase", "a boat for every member").Want(t, http.StatusSeeOther)
 	s.KeepsSecret("Plantagenet", url.QueryEscape("Plantagenet"))
 }
+
+// TestLongStatement books more lines than the page lists, and reverses them in one step.
+func TestLongStatement(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	c := s.Officer("tina", users.Treasurer|users.Officer)
+	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
+	book := s.EnterForm(c, "/books/new", nil, "title", "Relief")
+	for label, class := range map[string]string{"Bank": "holding", "Gifts": "income", "Aid": "spending", "Office": "spending"} {
+		s.EnterForm(c, book+"/do/account", nil, "label", label, "class", class, "asset", "USD/2")
+	}
+	s.EnterForm(c, book+"/do/fund", nil, "label", "General")
+	page := book + "/import"
+	account := regexp.MustCompile(`<option value="([0-9a-f]{64})">Bank<`).FindStringSubmatch(s.Get(c, page).Want(t, http.StatusOK).Text)[1]
+	field := func(text, name string) string {
+		return html.UnescapeString(regexp.MustCompile(`name="` + name + `" value="([^"]+)"`).FindStringSubmatch(text)[1])
+	}
+	file := "date,payee,amount\n" + strings.Repeat("2026-11-02,Ann,1.00\n", 230) + "2026-11-03,Corner Shop,-5.00\n"
+	checked := s.Upload(c, page, file, "account", account).Want(t, http.StatusOK, "1 line needs your answer", "230 others", "Corner Shop").Text
+	s.Post(c, page+"/write", "account", account, "list", field(checked, "list"), "do", "others",
+		"line-ref", field(checked, "line-ref"), "line-what", "gift").Want(t, http.StatusSeeOther)
+	s.WaitFor(c, page, "230 lines were booked.")
+	done := s.Get(c, page).Want(t, http.StatusOK, "1 line is not booked yet", "Reverse this import").Text
+	webtest.CheckPage(t, page, done)
+	s.Post(c, page+"/reverse", "import", field(done, "import")).Want(t, http.StatusSeeOther)
+	s.WaitFor(c, page, "230 lines were reversed.")
+	s.Upload(c, page, file, "account", account).Want(t, http.StatusOK, "230 others")
+}

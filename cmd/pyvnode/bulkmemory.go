@@ -1,0 +1,28 @@
+package main
+
+import (
+	"os"
+	"runtime/debug"
+	"runtime/metrics"
+)
+
+// bulkMemory is the soft memory limit of commands that import a large file.
+const bulkMemory = 320 << 20
+
+// limitBulkMemory keeps a bulk import within bulkMemory, unless the user tunes the collector. Such a
+// command holds the whole file, so garbagePercent would triple a heap that is already large.
+func limitBulkMemory() {
+	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
+		return
+	}
+	debug.SetMemoryLimit(bulkMemory)
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	afterEachCollection(func() {
+		metrics.Read(live)
+		debug.SetMemoryLimit(bulkLimit(int64(live[0].Value.Uint64())))
+	})
+}
+
+// bulkLimit raises the limit for a heap that does not fit, which would otherwise be collected
+// continuously.
+func bulkLimit(live int64) int64 { return max(bulkMemory, live+live/3) }
