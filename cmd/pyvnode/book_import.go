@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -32,6 +33,7 @@ type statementOf struct {
 	own     []string
 	marked  []string
 	dates   string
+	reverse bool
 }
 
 func newBookImportCmd(a *app) *cobra.Command {
@@ -72,6 +74,9 @@ flags for each answer. When you book with them, they are remembered for the acco
 			if s.to.output != "" && !s.DryRun {
 				return terminal.UsageError("--output writes a plan, which goes with --dry-run", "use --left for the mark of outgoing amounts")
 			}
+			if s.reverse && (s.plan != "" || s.to.output != "") {
+				return terminal.UsageError("--reverse cannot be combined with --plan or --output", terminal.HelpHint(cmd))
+			}
 			if err := oneInput(s.file, s.plan, s.key.passphrase.File); err != nil {
 				return err
 			}
@@ -100,6 +105,7 @@ flags for each answer. When you book with them, they are remembered for the acco
 	flags.StringArrayVar(&s.Fees, "fee", nil, "words that mark the bank's own fees, if they are not detected; repeat for more")
 	flags.StringArrayVar(&s.own, "transfer", nil, "words that mark money to or from another account of yours, as WORDS=ACCOUNT; repeat for more")
 	flags.BoolVar(&s.Alike, "alike", false, "also book lines that seem to be in the book already")
+	flags.BoolVar(&s.reverse, "reverse", false, "reverse all lines that were booked from this file, so that it can be imported again")
 	flags.BoolVar(&s.DryRun, "dry-run", false, "write nothing; show how each line would be booked")
 	flags.StringVarP(&s.to.output, "output", "o", "", "with --dry-run: write a plan to this file, with all that the bank says")
 	flags.BoolVar(&s.to.force, "force", false, "replace an existing plan")
@@ -130,6 +136,7 @@ func (a *app) importStatement(ctx context.Context, s *statementOf) error {
 	if !vault.Exists(a.cfg.Data()) { // before asking for a passphrase
 		return vault.ErrNoVault
 	}
+	limitBulkMemory()
 	d, err := node.DeriverOf(a.cfg.Data())
 	if err != nil {
 		return err
@@ -147,7 +154,11 @@ func (a *app) importStatement(ctx context.Context, s *statementOf) error {
 	return a.withInput(s.file, func(in io.Reader) error {
 		return a.openVault(ctx, &s.key, func(v *vault.Vault) error {
 			return a.writingBooks(ctx, &actionFlags{dryRun: s.DryRun}, func(b books.Books) error {
-				return a.takeStatement(ctx, s, &treasury.Treasury{Books: b, Vault: v}, in, &d)
+				t := &treasury.Treasury{Books: b, Vault: v}
+				if s.reverse {
+					return a.reverseImport(ctx, s, t, in, &d)
+				}
+				return a.takeStatement(ctx, s, t, in, &d)
 			})
 		})
 	})
@@ -190,20 +201,46 @@ func (a *app) takeStatement(ctx context.Context, s *statementOf, t *treasury.Tre
 	return errors.Join(a.printBook(&reportFlags{as: "text"}, out), err)
 }
 
+// reverseImport reverses the lines that were booked from a file.
+func (a *app) reverseImport(ctx context.Context, s *statementOf, t *treasury.Treasury, in io.Reader, d *vault.Deriver) error {
+	p := a.showProgress()
+	defer p.stop()
+	id, err := t.ImportOf(ctx, s.Importing, in, d, p.show)
+	if err != nil {
+		return err
+	}
+	done, err := t.ReverseImport(ctx, s.BookQuestion, id, s.DryRun, p.show)
+	p.stop()
+	if err != nil {
+		return err
+	}
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, done)
+	}
+	lines := fmt.Sprintf("%s from %v to %v, %s %s in all", problem.Plural(done.Lines, "line", "lines"), done.Since, done.Until, done.Net, done.Asset.Name())
+	if s.DryRun {
+		return terminal.Pairs(a.Stdout, [2]string{"dry run", "nothing was written"}, [2]string{"would reverse", lines})
+	}
+	return terminal.Pairs(a.Stdout, [2]string{"account", done.Account}, [2]string{"reversed", lines})
+}
+
 // writePlan writes the lines for a spreadsheet. What was to be asked stands in it.
 func (a *app) writePlan(s *statementOf, out *treasury.ImportedStatement, err error) error {
-	if len(out.Lines) > 0 && !out.Planned() {
-		return err
+	if len(out.Lines) > 0 && !out.Planned() { // no line is readable, so list the causes instead
+		return errors.Join(a.printBook(&reportFlags{as: "text"}, out), err)
 	}
 	if err := a.writeWhole(&s.to, out.Plan); err != nil {
 		return err
 	}
-	sum := out.Sum()
+	sum, unreadable := out.Sum(), out.Unreadable()
 	told := [][2]string{
 		{"dry run", "nothing was written into the book"},
 		{"proposed", problem.Plural(sum.Booked, "line", "lines")},
-		{"to answer", problem.Plural(sum.Wrong, "line", "lines")},
+		{"to answer", problem.Plural(sum.Wrong-len(unreadable), "line", "lines")},
 		{"in the book", problem.Plural(sum.Known, "line", "lines")},
+	}
+	for i := range unreadable {
+		told = append(told, [2]string{"unreadable", fmt.Sprintf("line %d: %s", unreadable[i].Line, unreadable[i].Why)})
 	}
 	if refused := new(problem.RefusedError); errors.As(err, &refused) && refused.Class == problem.ClassUsage {
 		told = append(told, [2]string{"hint", refused.Detail + "; " + refused.Hint + " for all lines"})

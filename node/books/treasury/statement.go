@@ -186,7 +186,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := s.listOwed(ctx, p); err != nil {
 		return nil, err
 	}
-	// Not using read below lets the parser's memory be collected.
+	// Not using read below lets its lines be freed once they are classified.
 	lines, held, broken := read.Lines, read.Held, len(read.Findings) > 0 && len(read.Lines) == 0
 	s.out.Lines, s.acts = slices.Grow(s.out.Lines, len(lines)), make([]bankAct, 0, len(lines))
 	s.takeAnswers(lines)
