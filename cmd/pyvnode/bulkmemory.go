@@ -25,4 +25,4 @@ func limitBulkMemory() {
 
 // bulkLimit raises the limit for a heap that does not fit, which would otherwise be collected
 // continuously.
-func bulkLimit(live int64) int64 { return max(bulkMemory, live+live/3) }
+func bulkLimit(live int64) int64 { return max(bulkMemory, live+live/4) }

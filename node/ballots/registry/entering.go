@@ -135,8 +135,8 @@ type enteringRow struct {
 	voter   *ballots.Voter // nil if he is not registered yet
 	as      string         // commitment of the entry under which he is registered
 	changed bool           // which has other particulars
-	card    cards.Voter
-	entry   vault.Entry
+	card    *cards.Voter   // of a new voter
+	entry   *vault.Entry
 }
 
 // EnterRoll reads a list of voters and registers them. Every row is checked before anything is
@@ -402,8 +402,8 @@ func (e *entering) enter(ctx context.Context) error {
 	}
 	for i := range e.rows {
 		row := &e.rows[i]
-		if v := e.voters[e.commitmentOf(row)]; v == nil || row.voter == nil && !isRegisteredAs(v, &row.card, e.about) {
-			return problem.Refuse(problem.ClassFailure, "changed", "run it again", "the roll was changed by somebody else meanwhile: voter %s is not registered as the cards say", row.card.VoterID)
+		if v := e.voters[e.commitmentOf(row)]; v == nil || row.voter == nil && !isRegisteredAs(v, row.card, e.about) {
+			return problem.Refuse(problem.ClassFailure, "changed", "run it again", "the roll was changed by somebody else meanwhile: voter %s is not registered as the cards say", row.voterID())
 		}
 	}
 	e.out.Status = "entered"
@@ -421,7 +421,7 @@ func (e *entering) commitmentOf(row *enteringRow) string {
 // enterPeople puts those into the vault who are not in there.
 func (e *entering) enterPeople(ctx context.Context) error {
 	e.p.Tell(problem.Work{What: "putting people into the vault", Unit: "people", Total: uint64(len(e.rows))})
-	var people []vault.Person
+	people := make([]vault.Person, 0, len(e.rows))
 	for i := range e.rows {
 		if !e.rows[i].changed {
 			people = append(people, e.rows[i].Person)
@@ -431,18 +431,19 @@ func (e *entering) enterPeople(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	free := map[vault.Person][]vault.Entry{} // of people who are alike each gets another one
-	for _, one := range entered {
+	free := map[vault.Person][]*vault.Entry{} // of people who are alike each gets another one
+	for i := range entered {
+		one := &entered[i]
 		commit := one.Commitment(e.Vault.Network()).String()
 		e.vault[commit] = &one.Entry
 		if e.voters[commit] == nil {
-			free[one.Person] = append(free[one.Person], one.Entry)
+			free[one.Person] = append(free[one.Person], &one.Entry)
 		}
 	}
 	for i := range e.rows {
 		row := &e.rows[i]
 		if row.voter != nil {
-			row.entry = *e.vault[row.as]
+			row.entry = e.vault[row.as]
 			continue
 		}
 		left := free[row.Person]
@@ -476,14 +477,14 @@ func (e *entering) makeCards(ctx context.Context) error {
 		return err
 	}
 	held := heldCards(file)
-	var all []cards.Voter
+	all := make([]cards.Voter, 0, len(e.rows))
 	for i := range e.rows {
 		row := &e.rows[i]
 		h, written := held[row.entry.ID]
 		delete(held, row.entry.ID)
 		if row.voter != nil {
 			h.Language = cmp.Or(row.Language, h.Language)
-			if card, ok := e.cardOf(row.voter, h, &row.entry); written && ok {
+			if card, ok := e.cardOf(row.voter, h, row.entry); written && ok {
 				all = append(all, card)
 			} else if row.voter.Card != nil && row.Key == (election.CardKey{}) {
 				e.out.Missing++
@@ -493,7 +494,7 @@ func (e *entering) makeCards(ctx context.Context) error {
 		if !written || e.ids[h.VoterID] { // whoever comes onto the roll again is another voter
 			h = cards.Held{Ballot: e.ballot.ID, VoterID: uuid.NewString(), Code: election.NewCode()}
 		}
-		row.card = cards.Voter{Person: row.Person, Language: cmp.Or(row.Language, h.Language), Entry: row.entry.ID, Ballot: h.Ballot, VoterID: h.VoterID, Weight: row.Weight, Key: row.Key, Desk: row.Desk}
+		row.card = &cards.Voter{Person: row.Person, Language: cmp.Or(row.Language, h.Language), Entry: row.entry.ID, Ballot: h.Ballot, VoterID: h.VoterID, Weight: row.Weight, Key: row.Key, Desk: row.Desk}
 		if row.Person.Voter != "" {
 			row.card.VoterID = row.Person.Voter
 		}
@@ -502,13 +503,32 @@ func (e *entering) makeCards(ctx context.Context) error {
 				row.card.Code = election.NewCode()
 			}
 		}
-		all = append(all, row.card)
+		all = append(all, *row.card)
 	}
 	all = append(all, e.othersIn(file, held)...) // who are not on this list
 	if err := e.sayProxies(ctx, e.ballot, all, e.holders(), e.p); err != nil {
 		return err
 	}
-	return e.writeCards(all)
+	if err := e.writeCards(all); err != nil {
+		return err
+	}
+	e.releaseCopies(all)
+	return nil
+}
+
+// releaseCopies frees the copies of the voters' details that registration does not need. A large
+// list would otherwise be in memory four times.
+func (e *entering) releaseCopies(all []cards.Voter) {
+	byEntry := make(map[uuid.UUID]*cards.Voter, len(all))
+	for i := range all {
+		byEntry[all[i].Entry] = &all[i]
+	}
+	for i := range e.rows {
+		row := &e.rows[i]
+		row.as = e.commitmentOf(row)
+		row.card, row.entry = byEntry[row.entry.ID], nil
+	}
+	e.vault = nil
 }
 
 // holders returns who votes for those who are not registered yet, by voter ID.
@@ -623,7 +643,7 @@ func (e *entering) register(ctx context.Context) error {
 		case row.Key != election.CardKey{}:
 			in.Card = row.Key.String()
 		default:
-			in.Card = e.about.CardKey(&row.card).String()
+			in.Card = e.about.CardKey(row.card).String()
 		}
 		if row.Holder > 0 {
 			in.Proxy = e.rows[row.Holder-1].voterID()

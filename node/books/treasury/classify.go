@@ -135,8 +135,8 @@ func (s *statement) propose(l *bank.Line, rule *Rule, mentions fundMentions, ans
 	if rule != nil {
 		a = rule.answer(l.Who)
 	}
-	isInterest := l.Units > 0 && l.Says(interest...)
-	if isInterest && a.What == AsGift && !(&bank.Line{Text: rule.Says}).Says(interest...) { // the rule was learned from another kind of line
+	isInterest := l.Units > 0 && interest.in(l)
+	if isInterest && a.What == AsGift && !interest.in(&bank.Line{Text: rule.Says}) { // the rule was learned from another kind of line
 		a = Answer{Who: a.Who}
 	}
 	if a.What == "" {
@@ -225,9 +225,9 @@ func (s *statement) complete(a *Answer) (option string, fit []string) {
 }
 
 // interest lists the words with which banks describe interest.
-var interest = []string{"interest", "interests", "zinsen", "habenzinsen", "intérêts", "intereses", "rente", "interessi", "faiz",
+var interest = newPhraseSet([]string{"interest", "interests", "zinsen", "habenzinsen", "intérêts", "intereses", "rente", "interessi", "faiz",
 	"intérêt", "gross int", "net int", "credit int", "int paid", "int earned", "dividend", "dividends", "zins", "zinsgutschrift", "zinsertrag", "zinszahlung",
-	"guthabenzinsen", "habenzins", "creditrente", "spaarrente", "renter", "ränta", "korko", "odsetki", "juros", "úrok", "kamat"}
+	"guthabenzinsen", "habenzins", "creditrente", "spaarrente", "renter", "ränta", "korko", "odsetki", "juros", "úrok", "kamat"})
 
 // income returns the labels of the active income accounts of the given types. The type "" means
 // gifts.

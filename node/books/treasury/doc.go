@@ -14,6 +14,7 @@
 //	imports.go       recording and reversing whole imports
 //	order.go         the order in which its lines are published
 //	classify.go      classifying each line
+//	phrases.go       recognising fixed phrases in a line
 //	funds.go         recognising the funds that a line mentions
 //	reconcile.go     detecting duplicates and transfers between own accounts
 //	balancecheck.go  comparing the statement's balance with the book's

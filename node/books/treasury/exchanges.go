@@ -10,7 +10,7 @@ import (
 )
 
 // exchangeWords are the phrases with which banks describe a currency exchange.
-var exchangeWords = []string{"converted", "exchanged to", "exchanged from", "currency exchange"}
+var exchangeWords = newPhraseSet([]string{"converted", "exchanged to", "exchanged from", "currency exchange"})
 
 var otherAmount = sheet.Pattern(`(\d[\d.,]*) ?([A-Z]{3})\b`)
 
@@ -18,7 +18,7 @@ var otherAmount = sheet.Pattern(`(\d[\d.,]*) ?([A-Z]{3})\b`)
 // has exactly one account in that currency. If the line only looks like an exchange, why asks the
 // user to decide.
 func (s *statement) exchange(l *bank.Line) (a Answer, why string) {
-	if !l.Says(exchangeWords...) || s.account.Class != book.Holding {
+	if !exchangeWords.in(l) || s.account.Class != book.Holding {
 		return a, ""
 	}
 	for _, m := range otherAmount().FindAllStringSubmatch(l.Text, -1) {

@@ -225,9 +225,9 @@ type otherPosting struct {
 // for other payments, those in within are unambiguous, and those in bill describe the payment of a
 // card bill.
 var (
-	moving = []string{"transfer", "transfers", "savings", "übertrag", "virement", "overboeking", "traspaso", "transferencia", "giroconto", "przelew", "överföring", "overførsel", "overføring"}
-	within = []string{"own account", "own accounts", "internal transfer", "to savings", "from savings", "umbuchung", "sparkonto", "tagesgeld", "tagesgeldkonto", "virement interne", "livret", "spaarrekening", "betaalrekening", "girofondi"}
-	bill   = []string{"payment thank you", "payment received thank you", "thank you for your payment", "autopay payment", "automatic payment thank you", "zahlung erhalten besten dank", "bedankt voor uw betaling", "prélèvement automatique enregistré"}
+	moving = newPhraseSet([]string{"transfer", "transfers", "savings", "übertrag", "virement", "overboeking", "traspaso", "transferencia", "giroconto", "przelew", "överföring", "overførsel", "overføring"})
+	within = newPhraseSet([]string{"own account", "own accounts", "internal transfer", "to savings", "from savings", "umbuchung", "sparkonto", "tagesgeld", "tagesgeldkonto", "virement interne", "livret", "spaarrekening", "betaalrekening", "girofondi"})
+	bill   = newPhraseSet([]string{"payment thank you", "payment received thank you", "thank you for your payment", "autopay payment", "automatic payment thank you", "zahlung erhalten besten dank", "bedankt voor uw betaling", "prélèvement automatique enregistré"})
 )
 
 // ownAccounts loads the postings of the party's other accounts in the same currency.
@@ -265,19 +265,19 @@ func (s *statement) transfer(l *bank.Line) (a Answer, why string) {
 	say := func(account string) string {
 		return "say what it is beside the line, or say " + s.mapping.Say(bank.SayTransfer, "WORDS="+account) + " with words of the line, and no account if it is none"
 	}
-	strong := l.Says(within...)
+	strong := within.in(l)
 	switch banks := s.accounts(book.Holding); {
 	case s.isCard() && l.Units < 0:
 		return a, ""
-	case s.isCard() && len(banks) == 1 && l.Says(bill...):
+	case s.isCard() && len(banks) == 1 && bill.in(l):
 		return with(banks[0]), ""
 	case s.isCard():
 		return a, "it came into a card's account. Money that a shop gave back is booked by hand. If it paid the card's bill it is a transfer: " + say("ACCOUNT")
 	case s.mapping.IsFee(l):
 		return a, ""
-	case l.Units > 0 && l.Says(bill...):
+	case l.Units > 0 && bill.in(l):
 		return a, "it looks like a card's bill that was paid from another account of yours, which is a transfer; " + say("ACCOUNT")
-	case !strong && !l.Says(moving...):
+	case !strong && !moving.in(l):
 		return a, ""
 	}
 	for _, other := range s.elsewhere[l.Units] {

@@ -12,8 +12,8 @@ import (
 )
 
 // refundWords are the words with which banks and shops describe a refund.
-var refundWords = []string{"refund", "refunded", "reversal", "returned", "chargeback", "retoure", "rückzahlung", "rückerstattung", "erstattung", "remboursement", "terugbetaling", "teruggave", "devolución", "reembolso",
-	"estorno", "rimborso", "zwrot", "återbetalning", "tilbakebetaling", "tilbagebetaling", "iade"}
+var refundWords = newPhraseSet([]string{"refund", "refunded", "reversal", "returned", "chargeback", "retoure", "rückzahlung", "rückerstattung", "erstattung", "remboursement", "terugbetaling", "teruggave", "devolución", "reembolso",
+	"estorno", "rimborso", "zwrot", "återbetalning", "tilbakebetaling", "tilbagebetaling", "iade"})
 
 // refundable is a gift or a payment that can be refunded.
 type refundable struct {
@@ -26,7 +26,7 @@ type refundable struct {
 // listSettled loads the refundable gifts and payments with their counterparties, if any line looks
 // like a refund.
 func (s *statement) listSettled(ctx context.Context, lines []bank.Line, p problem.Progress) error {
-	if !slices.ContainsFunc(lines, func(l bank.Line) bool { return l.Says(refundWords...) }) {
+	if !slices.ContainsFunc(lines, func(l bank.Line) bool { return refundWords.in(&l) }) {
 		return nil
 	}
 	return s.withParties(ctx, p, func(one *books.BookTransaction, who string) {
@@ -46,7 +46,7 @@ func (s *statement) listSettled(ctx context.Context, lines []bank.Line, p proble
 // refund classifies a line as a refund of the latest transaction with the same counterparty and at
 // least that amount. If there is none, why asks the user to decide.
 func (s *statement) refund(l *bank.Line) (a Answer, why string) {
-	if !l.Says(refundWords...) || s.isCard() {
+	if !refundWords.in(l) || s.isCard() {
 		return a, ""
 	}
 	who, gift, units := vault.Fold(l.Who), l.Units < 0, max(l.Units, -l.Units)
