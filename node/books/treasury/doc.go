@@ -31,4 +31,5 @@
 //	attribution.go   naming or correcting a gift's donor afterwards
 //	letters.go       localised letters to donors; see the texts directory
 //	pages.go         other printable pages
+//	outcomes.go      the reader's questions, and the totals of an import
 package treasury

@@ -17,6 +17,10 @@ func (s *ImportedStatement) Page() *paper.Page {
 	if s.DryRun {
 		p.About = append(p.About, [2]string{"dry run", "nothing was written"})
 	}
+	if s.Profile != "" {
+		p.About = append(p.About, [2]string{"read as", s.Profile})
+	}
+	p.About = append(p.About, [2]string{"rows", s.Totals()})
 	if len(s.Unmoved) > 0 {
 		p.About = append(p.About, [2]string{"not moved", s.Pending() + ": pending or failed, as the bank says"})
 	}

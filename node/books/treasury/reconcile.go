@@ -226,7 +226,7 @@ type otherPosting struct {
 // card bill.
 var (
 	moving = newPhraseSet([]string{"transfer", "transfers", "savings", "übertrag", "virement", "overboeking", "traspaso", "transferencia", "giroconto", "przelew", "överföring", "overførsel", "overføring"})
-	within = newPhraseSet([]string{"own account", "own accounts", "internal transfer", "to savings", "from savings", "umbuchung", "sparkonto", "tagesgeld", "tagesgeldkonto", "virement interne", "livret", "spaarrekening", "betaalrekening", "girofondi"})
+	within = newPhraseSet([]string{"payout", "own account", "own accounts", "internal transfer", "to savings", "from savings", "umbuchung", "sparkonto", "tagesgeld", "tagesgeldkonto", "virement interne", "livret", "spaarrekening", "betaalrekening", "girofondi"})
 	bill   = newPhraseSet([]string{"payment thank you", "payment received thank you", "thank you for your payment", "autopay payment", "automatic payment thank you", "zahlung erhalten besten dank", "bedankt voor uw betaling", "prélèvement automatique enregistré"})
 )
 

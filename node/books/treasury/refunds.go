@@ -12,7 +12,7 @@ import (
 )
 
 // refundWords are the words with which banks and shops describe a refund.
-var refundWords = newPhraseSet([]string{"refund", "refunded", "reversal", "returned", "chargeback", "retoure", "rückzahlung", "rückerstattung", "erstattung", "remboursement", "terugbetaling", "teruggave", "devolución", "reembolso",
+var refundWords = newPhraseSet([]string{"refund", "refunded", "reversal", "returned", "chargeback", "retoure", "rücklastschrift", "ruecklastschrift", "rückbuchung", "storno", "stornering", "impayé", "rückzahlung", "rückerstattung", "erstattung", "remboursement", "terugbetaling", "teruggave", "devolución", "reembolso",
 	"estorno", "rimborso", "zwrot", "återbetalning", "tilbakebetaling", "tilbagebetaling", "iade"})
 
 // refundable is a gift or a payment that can be refunded.

@@ -50,17 +50,19 @@ const (
 // ImportedStatement is the result of importing a statement.
 type ImportedStatement struct {
 	books.BookName
-	Account string         `json:"account"`
-	Asset   book.Asset     `json:"asset"`
-	DryRun  bool           `json:"dry_run,omitempty"`
-	LeftOut []int          `json:"left_out"`          // numbers of the lines that moved no money
-	Unmoved []int          `json:"unmoved,omitempty"` // the subset that the bank marks as pending or failed
-	Others  []int          `json:"others,omitempty"`  // lines for other accounts or currencies
-	Told    []string       `json:"told,omitempty"`    // columns detected from their contents, as HEADING=COLUMN
-	Unread  []string       `json:"unread,omitempty"`  // headings of unrecognised columns, which are not stored
-	Lines   []ImportedLine `json:"lines"`             // by date
-	Wrong   int            `json:"wrong"`             // number of lines in the state [LineWrong]
-	Held    *ComparedHeld  `json:"held,omitempty"`    // nil if the file has no balances
+	Account  string         `json:"account"`
+	Asset    book.Asset     `json:"asset"`
+	DryRun   bool           `json:"dry_run,omitempty"`
+	LeftOut  []int          `json:"left_out"`           // numbers of the lines that moved no money
+	Unmoved  []int          `json:"unmoved,omitempty"`  // the subset that the bank marks as pending or failed
+	Others   []int          `json:"others,omitempty"`   // lines for other accounts or currencies
+	Withheld []int          `json:"withheld,omitempty"` // valid lines that wait because the file is inconsistent
+	Profile  string         `json:"profile,omitempty"`  // the profile by which the file was read
+	Told     []string       `json:"told,omitempty"`     // columns read without a known heading, as HEADING=COLUMN
+	Unread   []string       `json:"unread,omitempty"`   // headings of unrecognised columns, which are not stored
+	Lines    []ImportedLine `json:"lines"`              // by date
+	Wrong    int            `json:"wrong"`              // number of lines in the state [LineWrong]
+	Held     *ComparedHeld  `json:"held,omitempty"`     // nil if the file has no balances
 
 	options problem.Options // how hints spell options for this caller
 }
@@ -154,13 +156,13 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	digest := sha256.New()
 	read, err := bank.Read(io.TeeReader(file, digest), of.Totals[0].Asset, m)
 	if bad := new(sheet.FileError); errors.As(err, &bad) {
-		return nil, problem.Refuse(problem.ClassBad, "bad-statement", bad.Hint, "the statement cannot be read: %s", bad.Message)
+		return nil, refuseStatement(bad, err)
 	}
 	if err != nil {
 		return nil, err
 	}
 	s := &statement{Treasury: t, in: in, deriver: d, mapping: m, balance: b, book: of, promises: b.Promises, known: map[string]bool{}, account: account, between: map[string]bool{}, elsewhere: map[int64][]otherPosting{},
-		out: &ImportedStatement{BookName: of.BookName, Account: of.Of, Asset: of.Totals[0].Asset, DryRun: in.DryRun, LeftOut: read.LeftOut, Unmoved: read.Unmoved, Others: read.Others, Told: read.Told, Unread: read.Unread, Lines: []ImportedLine{}, options: m.Options}}
+		out: &ImportedStatement{BookName: of.BookName, Account: of.Of, Asset: of.Totals[0].Asset, DryRun: in.DryRun, Profile: read.Profile, Withheld: read.Withheld, LeftOut: read.LeftOut, Unmoved: read.Unmoved, Others: read.Others, Told: read.Told, Unread: read.Unread, Lines: []ImportedLine{}, options: m.Options}}
 	s.id, s.funds, s.earlier = importID(d, of, digest.Sum(nil)), fundNames(b.Funds), map[string]bool{}
 	if s.rules, _, err = t.rulesOf(b); err != nil {
 		return nil, err

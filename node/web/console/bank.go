@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"context"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -32,6 +34,8 @@ type bankData struct {
 	Map       string // what columns are, as it was typed
 	Transfers string // what lines are transfers to which account, likewise
 	Problem   *problem.Problem
+	Question  *bank.Question              // how to read the statement, if that is open
+	answered  bank.Mapping                // the answers to earlier questions about this statement
 	Found     *treasury.ImportedStatement // what would become of each line; nil without a statement
 	List      string                      // the statement itself, in base64: it comes back with the form, and is kept nowhere
 	Waiting   int                         // lines that are not booked without another answer
@@ -157,6 +161,10 @@ func (c *console) readStatementForm(x *web.Exchange) (*bankData, error) {
 	if data.Read.Transfers, ok = bank.ReadPairs(each(data.Transfers)); !ok {
 		return nil, web.BadRequest("write each as Words=Account, with semicolons between them", "the list of transfers cannot be read")
 	}
+	if answers := x.PostFormValue("answered"); answers != "" && json.Unmarshal([]byte(answers), &data.answered) != nil {
+		return nil, web.BadRequest("choose the file again", "the answers came back incomplete")
+	}
+	data.Read.AnyDate, data.Read.Profiles = x.PostFormValue("any-date") != "", filepath.Join(c.Data, bank.ProfilesDir)
 	for _, row := range rowsTyped(x, "line-", "ref", "mark", "what", "who", "account", "fund", "category", "settles") {
 		if data.Typed.Answers == nil {
 			data.Typed.Answers = map[string]treasury.Answer{}
@@ -169,7 +177,10 @@ func (c *console) readStatementForm(x *web.Exchange) (*bankData, error) {
 // fieldFor says in which field of the page people say what a statement does not.
 func fieldFor(x *web.Exchange, o problem.Option, values []string) string {
 	label, value := map[problem.Option]string{bank.SayColumns: "bank.map", bank.SayOut: "bank.left", bank.SayDecimal: "bank.decimal", bank.SayDates: "list.dates", bank.SayNumber: "bank.number", bank.SayTransfer: "bank.transfer",
-		treasury.SayAlike: "bank.also-alike", treasury.SayReverse: "bank.reverse"}[o], strings.Join(values, "; ")
+		bank.SayAnyDate: "bank.any-date", treasury.SayAlike: "bank.also-alike", treasury.SayReverse: "bank.reverse"}[o], strings.Join(values, "; ")
+	if label == "" { // only a question's buttons give this option
+		return value
+	}
 	switch value {
 	case string(sheet.DayFirst):
 		value = x.Text("list.day")
@@ -195,7 +206,8 @@ func (c *console) importStatement(ctx context.Context, d *bankData, books books.
 	if err != nil {
 		return nil, err
 	}
-	m := kept[d.Typed.Account].With(d.Read)
+	m := kept[d.Typed.Account].With(d.Read).With(d.answered)
+	m.Options = d.Read.Options
 	err = c.vault.Use(func(open *vault.Vault) error {
 		out, err = (&treasury.Treasury{Books: books, Vault: open}).Import(ctx, d.Typed, bytes.NewReader(raw), m, &derive, p)
 		return err
@@ -239,6 +251,9 @@ func (c *console) tryStatement(x *web.Exchange, data *bankData, raw []byte) (err
 		if data.Problem = explain.Error(err); data.Problem.Class == problem.ClassFailure && !errors.As(err, new(*problem.RefusedError)) && !errors.Is(err, vault.ErrLocked) {
 			return err
 		}
+	}
+	if errors.As(err, &data.Question) {
+		data.Problem = nil
 	}
 	if data.Found != nil && data.Found.Planned() {
 		if data.Waiting = data.Found.Sum().Wrong; data.Waiting > 0 {
@@ -371,6 +386,16 @@ func (d *bankData) Shown() (lines []shownLine) {
 
 // More returns the number of lines that are not listed.
 func (d *bankData) More() int { return max(0, len(d.Found.Lines)-linesShown) }
+
+// Answered returns the answers so far and any further ones, encoded for a form.
+func (d *bankData) Answered(more ...bank.Mapping) (string, error) {
+	all := d.answered
+	for _, m := range more {
+		all = all.With(m)
+	}
+	raw, err := json.Marshal(all)
+	return string(raw), err
+}
 
 // Kinds returns what a line can be.
 func (*bankData) Kinds() []kind { return kinds }
