@@ -3,8 +3,10 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -29,7 +31,9 @@ type statementFlags struct {
 	to      reportFlags // plan file to write
 	columns []string
 	own     []string
+	marked  []string
 	dates   string
+	reverse bool
 }
 
 func newBookImportCmd(a *app) *cobra.Command {
@@ -52,10 +56,12 @@ command continues an interrupted import. A line that cannot be booked is listed,
 If the file has balances, its lines must lead from one to the next; otherwise nothing is booked, and the first line that
 does not fit is named. Lines that the bank calls pending or failed are skipped, since no money has moved.
 
-Columns are identified by their headings, or else by their contents; --map names them as ` + bank.ColumnNames() + `. Other
-columns are not stored. The sign of an amount says whether it is outgoing; without signs, a word beside it does, such as
-debit or Af. --left names another such word, or + for a card whose purchases have no minus. What you give once
-is remembered for the account.`,
+Amounts, signs and dates are read from the file's format, its balances, known headings, or a profile for its source,
+such as Stripe or PayPal. If a file has two readings, nothing is booked: the command asks about one line, and gives the
+flags for each answer. When you book with them, they are remembered for the account. Your own profiles go into
+` + bank.ProfilesDir + ` in the data directory.
+
+--map names a column as one of: ` + bank.ColumnNames() + `. Other columns are not stored.`,
 		Example: `  pyvnode book import "Relief fund" december.csv --account Bank --fund General --dry-run --output plan.csv
   pyvnode book import "Relief fund" december.csv --account Bank --plan plan.csv
   pyvnode book import "Relief fund" december.csv --account Bank --fund General --map "Wert=amount" --dates day-first`,
@@ -68,6 +74,9 @@ is remembered for the account.`,
 			if s.to.output != "" && !s.DryRun {
 				return terminal.UsageError("--output writes a plan and requires --dry-run", "use --left for the mark of outgoing amounts")
 			}
+			if s.reverse && (s.plan != "" || s.to.output != "") {
+				return terminal.UsageError("--reverse cannot be combined with --plan or --output", terminal.HelpHint(cmd))
+			}
 			if err := oneInput(s.file, s.plan, s.key.passphrase.File); err != nil {
 				return err
 			}
@@ -79,6 +88,10 @@ is remembered for the account.`,
 			if s.Transfers, ok = bank.ReadPairs(s.own); !ok {
 				return terminal.UsageError("--transfer: want WORDS=ACCOUNT", terminal.HelpHint(cmd))
 			}
+			if s.Marks, ok = bank.ReadPairs(s.marked); !ok {
+				return terminal.UsageError("--marked: want WORD=booked or WORD=skipped", terminal.HelpHint(cmd))
+			}
+			s.Profiles = filepath.Join(a.cfg.Data(), bank.ProfilesDir)
 			return a.importStatement(cmd.Context(), &s)
 		},
 	}
@@ -92,12 +105,16 @@ is remembered for the account.`,
 	flags.StringArrayVar(&s.Fees, "fee", nil, "words that mark the bank's own fees, if they are not detected; repeat for more")
 	flags.StringArrayVar(&s.own, "transfer", nil, "words that mark money to or from another account of yours, as WORDS=ACCOUNT; repeat for more")
 	flags.BoolVar(&s.Alike, "alike", false, "also book lines that seem to be in the book already")
+	flags.BoolVar(&s.reverse, "reverse", false, "reverse all lines that were booked from this file, so that it can be imported again")
 	flags.BoolVar(&s.DryRun, "dry-run", false, "write nothing; show how each line would be booked")
 	flags.StringVarP(&s.to.output, "output", "o", "", "with --dry-run: write a plan to this file, with all of the bank's details")
 	flags.BoolVar(&s.to.force, "force", false, "replace an existing plan")
 	flags.StringVar(&s.plan, "plan", "", "book only the lines in this plan, as specified there")
 	flags.StringArrayVar(&s.columns, "map", nil, "meaning of a column, as HEADING=COLUMN; without headings, give its number; repeat for more")
 	flags.StringVar(&s.Out, "left", "", "what marks outgoing amounts, if not detected: a word beside them; + if they have no minus, or - if only they have one")
+	flags.StringArrayVar(&s.marked, "marked", nil, "whether lines with a status or label moved money, as WORD=booked or WORD=skipped; repeat for more")
+	flags.StringVar(&s.Sheet, "sheet", "", "sheet to read, if the workbook has several tables")
+	flags.BoolVar(&s.AnyDate, "any-date", false, "also book lines whose dates are in the future or implausibly old")
 	flags.StringVar(&s.dates, "dates", "", "day-first or month-first, if the dates are ambiguous")
 	flags.StringVar(&s.Decimal, "decimal", "", "decimal mark, a comma or a point, if the amounts are ambiguous")
 	flags.StringVar(&s.Encoding, "encoding", "", "encoding of the file, if it is detected wrongly: "+strings.Join(sheet.Encodings(), ", "))
@@ -120,6 +137,7 @@ func (a *app) importStatement(ctx context.Context, s *statementFlags) error {
 	if !vault.Exists(a.cfg.Data()) { // check before prompting for a passphrase
 		return vault.ErrNoVault
 	}
+	limitBulkMemory()
 	d, err := node.DeriverOf(a.cfg.Data())
 	if err != nil {
 		return err
@@ -137,7 +155,11 @@ func (a *app) importStatement(ctx context.Context, s *statementFlags) error {
 	return a.withInput(s.file, func(in io.Reader) error {
 		return a.openVault(ctx, &s.key, func(v *vault.Vault) error {
 			return a.writingBooks(ctx, &actionFlags{dryRun: s.DryRun}, func(b books.Books) error {
-				return a.takeStatement(ctx, s, &treasury.Treasury{Books: b, Vault: v}, in, &d)
+				t := &treasury.Treasury{Books: b, Vault: v}
+				if s.reverse {
+					return a.reverseImport(ctx, s, t, in, &d)
+				}
+				return a.takeStatement(ctx, s, t, in, &d)
 			})
 		})
 	})
@@ -180,20 +202,46 @@ func (a *app) takeStatement(ctx context.Context, s *statementFlags, t *treasury.
 	return errors.Join(a.printBook(&reportFlags{as: "text"}, out), err)
 }
 
+// reverseImport reverses the lines that were booked from a file.
+func (a *app) reverseImport(ctx context.Context, s *statementFlags, t *treasury.Treasury, in io.Reader, d *vault.Deriver) error {
+	p := a.showProgress()
+	defer p.stop()
+	id, err := t.ImportOf(ctx, s.Importing, in, d, p.show)
+	if err != nil {
+		return err
+	}
+	done, err := t.ReverseImport(ctx, s.BookQuestion, id, s.DryRun, p.show)
+	p.stop()
+	if err != nil {
+		return err
+	}
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, done)
+	}
+	lines := fmt.Sprintf("%s from %v to %v, %s %s in all", problem.Plural(done.Lines, "line", "lines"), done.Since, done.Until, done.Net, done.Asset.Name())
+	if s.DryRun {
+		return terminal.Pairs(a.Stdout, [2]string{"dry run", "nothing was written"}, [2]string{"would reverse", lines})
+	}
+	return terminal.Pairs(a.Stdout, [2]string{"account", done.Account}, [2]string{"reversed", lines})
+}
+
 // writePlan writes the statement's lines, with any open questions, as a spreadsheet.
 func (a *app) writePlan(s *statementFlags, out *treasury.ImportedStatement, err error) error {
-	if len(out.Lines) > 0 && !out.Planned() {
-		return err
+	if len(out.Lines) > 0 && !out.Planned() { // no line is readable, so list the causes instead
+		return errors.Join(a.printBook(&reportFlags{as: "text"}, out), err)
 	}
 	if err := a.writeWhole(&s.to, out.Plan); err != nil {
 		return err
 	}
-	sum := out.Sum()
+	sum, unreadable := out.Sum(), out.Unreadable()
 	told := [][2]string{
 		{"dry run", "nothing was written into the book"},
 		{"proposed", problem.Plural(sum.Booked, "line", "lines")},
-		{"to answer", problem.Plural(sum.Wrong, "line", "lines")},
+		{"to answer", problem.Plural(sum.Wrong-len(unreadable), "line", "lines")},
 		{"in the book", problem.Plural(sum.Known, "line", "lines")},
+	}
+	for i := range unreadable {
+		told = append(told, [2]string{"unreadable", fmt.Sprintf("line %d: %s", unreadable[i].Line, unreadable[i].Why)})
 	}
 	if refused := new(problem.RefusedError); errors.As(err, &refused) && refused.Class == problem.ClassUsage {
 		told = append(told, [2]string{"hint", refused.Detail + "; " + refused.Hint + " for all lines"})

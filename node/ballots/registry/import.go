@@ -136,8 +136,8 @@ type importRow struct {
 	voter   *ballots.Voter // nil if not registered yet
 	as      string         // commitment of the vault entry under which the voter is registered
 	changed bool           // that entry's details differ from the row
-	card    cards.Voter
-	entry   vault.Entry
+	card    *cards.Voter   // of a new voter
+	entry   *vault.Entry
 }
 
 // EnterRoll reads a voter list and registers its voters. Every row is validated before anything is
@@ -405,8 +405,8 @@ func (e *importer) enter(ctx context.Context) error {
 	}
 	for i := range e.rows {
 		row := &e.rows[i]
-		if v := e.voters[e.commitmentOf(row)]; v == nil || row.voter == nil && !isRegisteredAs(v, &row.card, e.about) {
-			return problem.Refuse(problem.ClassFailure, "changed", "run it again", "the roll was changed by somebody else meanwhile: voter %s is not registered as the cards say", row.card.VoterID)
+		if v := e.voters[e.commitmentOf(row)]; v == nil || row.voter == nil && !isRegisteredAs(v, row.card, e.about) {
+			return problem.Refuse(problem.ClassFailure, "changed", "run it again", "the roll was changed by somebody else meanwhile: voter %s is not registered as the cards say", row.voterID())
 		}
 	}
 	e.out.Status = "entered"
@@ -424,7 +424,7 @@ func (e *importer) commitmentOf(row *importRow) string {
 // enterPeople adds the missing people to the vault.
 func (e *importer) enterPeople(ctx context.Context) error {
 	e.p.Tell(problem.Work{What: "putting people into the vault", Unit: "people", Total: uint64(len(e.rows))})
-	var people []vault.Person
+	people := make([]vault.Person, 0, len(e.rows))
 	for i := range e.rows {
 		if !e.rows[i].changed {
 			people = append(people, e.rows[i].Person)
@@ -434,18 +434,19 @@ func (e *importer) enterPeople(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	free := map[vault.Person][]vault.Entry{} // identical people each get their own entry
-	for _, one := range entered {
+	free := map[vault.Person][]*vault.Entry{} // identical people each get their own entry
+	for i := range entered {
+		one := &entered[i]
 		commit := one.Commitment(e.Vault.Network()).String()
 		e.vault[commit] = &one.Entry
 		if e.voters[commit] == nil {
-			free[one.Person] = append(free[one.Person], one.Entry)
+			free[one.Person] = append(free[one.Person], &one.Entry)
 		}
 	}
 	for i := range e.rows {
 		row := &e.rows[i]
 		if row.voter != nil {
-			row.entry = *e.vault[row.as]
+			row.entry = e.vault[row.as]
 			continue
 		}
 		left := free[row.Person]
@@ -479,14 +480,14 @@ func (e *importer) makeCards(ctx context.Context) error {
 		return err
 	}
 	held := heldCards(file)
-	var all []cards.Voter
+	all := make([]cards.Voter, 0, len(e.rows))
 	for i := range e.rows {
 		row := &e.rows[i]
 		h, written := held[row.entry.ID]
 		delete(held, row.entry.ID)
 		if row.voter != nil {
 			h.Language = cmp.Or(row.Language, h.Language)
-			if card, ok := e.cardOf(row.voter, h, &row.entry); written && ok {
+			if card, ok := e.cardOf(row.voter, h, row.entry); written && ok {
 				all = append(all, card)
 			} else if row.voter.Card != nil && row.Key == (election.CardKey{}) {
 				e.out.Missing++
@@ -496,7 +497,7 @@ func (e *importer) makeCards(ctx context.Context) error {
 		if !written || e.ids[h.VoterID] { // a voter who rejoins the roll gets a new ID
 			h = cards.Held{Ballot: e.ballot.ID, VoterID: uuid.NewString(), Code: election.NewCode()}
 		}
-		row.card = cards.Voter{Person: row.Person, Language: cmp.Or(row.Language, h.Language), Entry: row.entry.ID, Ballot: h.Ballot, VoterID: h.VoterID, Weight: row.Weight, Key: row.Key, Desk: row.Desk}
+		row.card = &cards.Voter{Person: row.Person, Language: cmp.Or(row.Language, h.Language), Entry: row.entry.ID, Ballot: h.Ballot, VoterID: h.VoterID, Weight: row.Weight, Key: row.Key, Desk: row.Desk}
 		if row.Person.Voter != "" {
 			row.card.VoterID = row.Person.Voter
 		}
@@ -505,13 +506,32 @@ func (e *importer) makeCards(ctx context.Context) error {
 				row.card.Code = election.NewCode()
 			}
 		}
-		all = append(all, row.card)
+		all = append(all, *row.card)
 	}
 	all = append(all, e.othersIn(file, held)...) // voters who are not on this list
 	if err := e.sayProxies(ctx, e.ballot, all, e.holders(), e.p); err != nil {
 		return err
 	}
-	return e.writeCards(all)
+	if err := e.writeCards(all); err != nil {
+		return err
+	}
+	e.releaseCopies(all)
+	return nil
+}
+
+// releaseCopies frees the copies of the voters' details that registration does not need. A large
+// list would otherwise be in memory four times.
+func (e *importer) releaseCopies(all []cards.Voter) {
+	byEntry := make(map[uuid.UUID]*cards.Voter, len(all))
+	for i := range all {
+		byEntry[all[i].Entry] = &all[i]
+	}
+	for i := range e.rows {
+		row := &e.rows[i]
+		row.as = e.commitmentOf(row)
+		row.card, row.entry = byEntry[row.entry.ID], nil
+	}
+	e.vault = nil
 }
 
 // holders returns the proxy holders of the new voters, by voter ID.
@@ -627,7 +647,7 @@ func (e *importer) register(ctx context.Context) error {
 		case row.Key != election.CardKey{}:
 			in.Card = row.Key.String()
 		default:
-			in.Card = e.about.CardKey(&row.card).String()
+			in.Card = e.about.CardKey(row.card).String()
 		}
 		if row.Holder > 0 {
 			in.Proxy = e.rows[row.Holder-1].voterID()

@@ -11,8 +11,11 @@
 //
 //	treasury.go      a book together with the vault
 //	statement.go     importing a bank statement
+//	imports.go       recording and reversing whole imports
 //	order.go         the order in which its lines are published
 //	classify.go      classifying each line
+//	phrases.go       recognising fixed phrases in a line
+//	funds.go         recognising the funds that a line mentions
 //	reconcile.go     detecting duplicates and transfers between own accounts
 //	balancecheck.go  comparing the statement's balance with the book's
 //	owed.go          debts: their counterparties, and the lines that settle them
@@ -28,4 +31,5 @@
 //	attribution.go   naming or correcting a gift's donor afterwards
 //	letters.go       localised letters to donors; see the texts directory
 //	pages.go         other printable pages
+//	outcomes.go      the reader's questions, and the totals of an import
 package treasury

@@ -12,8 +12,8 @@ import (
 )
 
 // refundWords are the words with which banks and shops describe a refund.
-var refundWords = []string{"refund", "refunded", "reversal", "returned", "chargeback", "retoure", "rückzahlung", "rückerstattung", "erstattung", "remboursement", "terugbetaling", "teruggave", "devolución", "reembolso",
-	"estorno", "rimborso", "zwrot", "återbetalning", "tilbakebetaling", "tilbagebetaling", "iade"}
+var refundWords = newPhraseSet([]string{"refund", "refunded", "reversal", "returned", "chargeback", "retoure", "rücklastschrift", "ruecklastschrift", "rückbuchung", "storno", "stornering", "impayé", "rückzahlung", "rückerstattung", "erstattung", "remboursement", "terugbetaling", "teruggave", "devolución", "reembolso",
+	"estorno", "rimborso", "zwrot", "återbetalning", "tilbakebetaling", "tilbagebetaling", "iade"})
 
 // refundable is a gift or a payment that can be refunded.
 type refundable struct {
@@ -26,41 +26,27 @@ type refundable struct {
 // listSettled loads the refundable gifts and payments with their counterparties, if any line looks
 // like a refund.
 func (s *statement) listSettled(ctx context.Context, lines []bank.Line, p problem.Progress) error {
-	if !slices.ContainsFunc(lines, func(l bank.Line) bool { return l.Says(refundWords...) }) {
+	if !slices.ContainsFunc(lines, func(l bank.Line) bool { return refundWords.in(&l) }) {
 		return nil
 	}
-	names := map[string]string{}
-	for e, err := range s.entriesOf(s.balance) {
-		if err != nil {
-			return err
-		}
-		names[e.ID.String()] = e.Person.Name
-	}
-	return s.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: s.in.BookQuestion}, p, func(one *books.BookTransaction) error {
+	return s.withParties(ctx, p, func(one *books.BookTransaction, who string) {
 		if one.Reversed || one.Type != book.Donation && one.Type != book.Payment || len(one.Moves) != 1 || one.Moves[0].Asset != s.out.Asset {
-			return nil
+			return
 		}
-		was, who := refundable{ref: one.Ref, gift: one.Type == book.Donation, units: one.Moves[0].Units}, one.Recipient
-		if was.gift {
-			who = one.Donor
-		}
-		if names[who] != "" {
-			who = names[who]
-		}
+		was := refundable{ref: one.Ref, gift: one.Type == book.Donation, units: one.Moves[0].Units}
 		for _, back := range one.Refunded {
 			was.units -= back.Units
 		}
 		if was.who = vault.Fold(who); was.who != "" {
 			s.settled = append(s.settled, was)
 		}
-		return nil
 	})
 }
 
 // refund classifies a line as a refund of the latest transaction with the same counterparty and at
 // least that amount. If there is none, why asks the user to decide.
 func (s *statement) refund(l *bank.Line) (a Answer, why string) {
-	if !l.Says(refundWords...) || s.isCard() {
+	if !refundWords.in(l) || s.isCard() {
 		return a, ""
 	}
 	who, gift, units := vault.Fold(l.Who), l.Units < 0, max(l.Units, -l.Units)
@@ -73,7 +59,7 @@ func (s *statement) refund(l *bank.Line) (a Answer, why string) {
 	for _, one := range slices.Backward(s.acts) { // earlier lines of this statement
 		line := &s.out.Lines[one.at]
 		if was := line.Units; who != "" && vault.Fold(line.Answer.Who) == who && (was < 0) == (l.Units > 0) && max(was, -was) >= units {
-			return Answer{What: AsRefund, Settles: one.act.Post.Ref}, ""
+			return Answer{What: AsRefund, Settles: one.post.Ref}, ""
 		}
 	}
 	return a, "this looks like a refund. If it is, name the refunded entry by its reference in the book; otherwise say what it is"

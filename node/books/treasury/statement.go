@@ -2,6 +2,7 @@ package treasury
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"io"
 	"slices"
@@ -32,6 +33,9 @@ type Importing struct {
 	// skipped if LeaveRest is set.
 	Answers   map[string]Answer `json:"-"`
 	LeaveRest bool              `json:"-"`
+	// AskPerLine reports a missing From, To or Fund on each line that needs it, and books the other
+	// lines. Otherwise the whole import is refused.
+	AskPerLine bool `json:"-"`
 }
 
 // Outcomes of a statement line.
@@ -46,17 +50,19 @@ const (
 // ImportedStatement is the result of importing a statement.
 type ImportedStatement struct {
 	books.BookName
-	Account string         `json:"account"`
-	Asset   book.Asset     `json:"asset"`
-	DryRun  bool           `json:"dry_run,omitempty"`
-	LeftOut []int          `json:"left_out"`          // numbers of the lines that moved no money
-	Unmoved []int          `json:"unmoved,omitempty"` // the subset that the bank marks as pending or failed
-	Others  []int          `json:"others,omitempty"`  // lines for other accounts or currencies
-	Told    []string       `json:"told,omitempty"`    // columns detected from their contents, as HEADING=COLUMN
-	Unread  []string       `json:"unread,omitempty"`  // headings of unrecognised columns, which are not stored
-	Lines   []ImportedLine `json:"lines"`             // by date
-	Wrong   int            `json:"wrong"`             // number of lines in the state [LineWrong]
-	Held    *ComparedHeld  `json:"held,omitempty"`    // nil if the file has no balances
+	Account  string         `json:"account"`
+	Asset    book.Asset     `json:"asset"`
+	DryRun   bool           `json:"dry_run,omitempty"`
+	LeftOut  []int          `json:"left_out"`           // numbers of the lines that moved no money
+	Unmoved  []int          `json:"unmoved,omitempty"`  // the subset that the bank marks as pending or failed
+	Others   []int          `json:"others,omitempty"`   // lines for other accounts or currencies
+	Withheld []int          `json:"withheld,omitempty"` // valid lines that wait because the file is inconsistent
+	Profile  string         `json:"profile,omitempty"`  // the profile by which the file was read
+	Told     []string       `json:"told,omitempty"`     // columns read without a known heading, as HEADING=COLUMN
+	Unread   []string       `json:"unread,omitempty"`   // headings of unrecognised columns, which are not stored
+	Lines    []ImportedLine `json:"lines"`              // by date
+	Wrong    int            `json:"wrong"`              // number of lines in the state [LineWrong]
+	Held     *ComparedHeld  `json:"held,omitempty"`     // nil if the file has no balances
 
 	options problem.Options // how hints spell options for this caller
 }
@@ -79,6 +85,7 @@ type ImportedLine struct {
 	Answer   Answer    `json:"answer"`             // its classification
 	Rule     bool      `json:"rule,omitempty"`     // the answer comes from a rule
 	Why      string    `json:"why,omitempty"`      // why it cannot be booked
+	Remark   string    `json:"remark,omitempty"`   // explains the proposal
 	Breaches []string  `json:"breaches,omitempty"` // breaches that booking it causes, given the preceding lines
 	Said     string    `json:"-"`                  // the bank's counterparty and description
 
@@ -96,7 +103,11 @@ type statement struct {
 	book      *books.BookStatement // the account's existing postings
 	rules     []Rule
 	promises  []books.OpenPromise
+	id        string // see importID
+	funds     []fundName
 	known     map[string]bool
+	earlier   map[string]bool          // references of the lines that were booked from this file before
+	parties   map[string]string        // the donors and recipients of others, by reference
 	others    []books.BookLine         // book entries not yet matched to a line
 	own       []string                 // labels of the party's other holding and card accounts
 	between   map[string]bool          // references of all transactions in those accounts
@@ -114,7 +125,7 @@ type statement struct {
 // bankAct is a line that is to be booked.
 type bankAct struct {
 	at      int // index in ImportedStatement.Lines
-	act     books.BookAct
+	post    *books.NewTransaction
 	entries []privateEntry
 	learned *Rule
 }
@@ -142,22 +153,30 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	}
 	account := b.Accounts[slices.IndexFunc(b.Accounts, func(a books.BookAccount) bool { return a.ID == of.OfID })]
 	m.Card = account.Class == book.Payable
-	read, err := bank.Read(file, of.Totals[0].Asset, m)
+	digest := sha256.New()
+	read, err := bank.Read(io.TeeReader(file, digest), of.Totals[0].Asset, m)
 	if bad := new(sheet.FileError); errors.As(err, &bad) {
-		return nil, problem.Refuse(problem.ClassBad, "bad-statement", bad.Hint, "the statement cannot be read: %s", bad.Message)
+		return nil, refuseStatement(bad, err)
 	}
 	if err != nil {
 		return nil, err
 	}
 	s := &statement{Treasury: t, in: in, deriver: d, mapping: m, balance: b, book: of, promises: b.Promises, known: map[string]bool{}, account: account, between: map[string]bool{}, elsewhere: map[int64][]otherPosting{},
-		out: &ImportedStatement{BookName: of.BookName, Account: of.Of, Asset: of.Totals[0].Asset, DryRun: in.DryRun, LeftOut: read.LeftOut, Unmoved: read.Unmoved, Others: read.Others, Told: read.Told, Unread: read.Unread, Lines: []ImportedLine{}, options: m.Options}}
+		out: &ImportedStatement{BookName: of.BookName, Account: of.Of, Asset: of.Totals[0].Asset, DryRun: in.DryRun, Profile: read.Profile, Withheld: read.Withheld, LeftOut: read.LeftOut, Unmoved: read.Unmoved, Others: read.Others, Told: read.Told, Unread: read.Unread, Lines: []ImportedLine{}, options: m.Options}}
+	s.id, s.funds, s.earlier = importID(d, of, digest.Sum(nil)), fundNames(b.Funds), map[string]bool{}
 	if s.rules, _, err = t.rulesOf(b); err != nil {
+		return nil, err
+	}
+	if err := s.loadEarlier(); err != nil {
 		return nil, err
 	}
 	for _, f := range read.Findings {
 		s.out.Lines = append(s.out.Lines, ImportedLine{Line: f.Line, State: LineWrong, Why: f.Message})
 	}
 	if err := s.takeBook(read.Lines); err != nil {
+		return nil, err
+	}
+	if err := s.loadParties(ctx, read.Lines, p); err != nil {
 		return nil, err
 	}
 	if err := s.ownAccounts(ctx, in.BookQuestion, b.Accounts, p); err != nil {
@@ -169,15 +188,21 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	if err := s.listOwed(ctx, p); err != nil {
 		return nil, err
 	}
-	s.takeAnswers(read.Lines)
-	for i := range read.Lines {
-		s.classify(&read.Lines[i])
+	// Not using read below lets its lines be freed once they are classified.
+	lines, held, broken := read.Lines, read.Held, len(read.Findings) > 0 && len(read.Lines) == 0
+	s.out.Lines, s.acts = slices.Grow(s.out.Lines, len(lines)), make([]bankAct, 0, len(lines))
+	s.takeAnswers(lines)
+	for i := range lines {
+		s.classify(&lines[i])
+	}
+	if err := s.checkReading(); err != nil {
+		return nil, err
 	}
 	s.sortActs()
 	if err := s.try(ctx, p); err != nil {
 		return nil, err
 	}
-	s.compareHeld(read.Held)
+	s.compareHeld(held)
 	if s.unnamed != nil {
 		return s.out, s.unnamed
 	}
@@ -186,17 +211,20 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 			return nil, err
 		}
 	}
-	return s.out, s.unbooked(len(read.Findings) > 0 && len(read.Lines) == 0)
+	return s.out, s.unbooked(broken)
 }
 
 // takeBook collects the book entries that the lines could duplicate. It rejects answers that match
 // none of the lines, since they belong to another statement.
 func (s *statement) takeBook(lines []bank.Line) error {
+	for i := range s.book.Lines {
+		s.known[s.book.Lines[i].Ref] = true
+	}
 	refs, answered := map[string]bool{}, len(s.in.Answers) == 0
 	for i := range lines {
 		ref := s.ref(&lines[i])
 		_, of := s.in.Answers[ref]
-		refs[ref], answered = true, answered || of
+		refs[s.postingRef(ref)], answered = true, answered || of
 	}
 	if !answered && len(lines) > 0 {
 		return problem.Refuse(problem.ClassBad, "bad-table", "create a plan for this statement", "the plan is of another statement or account: it has none of these lines").Try(problem.GiveOption, "dry-run")
@@ -205,7 +233,7 @@ func (s *statement) takeBook(lines []bank.Line) error {
 		if s.isCard() { // the bank uses the opposite sign
 			l.Units = -l.Units
 		}
-		if s.known[l.Ref] = true; !l.Reversed && !refs[l.Ref] && l.Type != book.Correction {
+		if !l.Reversed && !refs[l.Ref] && l.Type != book.Correction {
 			s.others = append(s.others, l)
 		}
 	}
@@ -225,11 +253,11 @@ func (s *statement) ref(l *bank.Line) string {
 	return s.deriver.Ref(s.book.OfID.String(), l.Date.String(), s.out.Asset.Text(l.Units), l.Who, l.Text, strconv.Itoa(l.Alike))
 }
 
-// batch returns the lines to book as a dry-run batch.
-func (s *statement) batch() books.BookAct {
-	act := books.BookAct{Book: s.book.ID.String(), DryRun: true}
-	for i := range s.acts {
-		act.Batch = append(act.Batch, s.acts[i].act)
+// batch returns lines as one act.
+func (s *statement) batch(lines []bankAct, dryRun bool) books.BookAct {
+	act := books.BookAct{Book: s.book.ID.String(), DryRun: dryRun, Batch: make([]books.BookAct, len(lines))}
+	for i := range lines {
+		act.Batch[i] = books.BookAct{Book: act.Book, Post: lines[i].post}
 	}
 	return act
 }
@@ -240,19 +268,19 @@ func (s *statement) try(ctx context.Context, p problem.Progress) error {
 	if len(s.acts) == 0 {
 		return nil
 	}
-	would, err := s.Books.Act(ctx, s.batch(), p)
+	would, err := s.Books.Act(ctx, s.batch(s.acts, true), p)
 	if err != nil {
 		return err
 	}
-	var good []bankAct
+	good := s.acts[:0]
 	for i, a := range s.acts {
 		line, one := &s.out.Lines[a.at], &would.Batch[i]
 		for _, b := range one.Breaches {
 			line.Breaches = append(line.Breaches, b.Text)
 		}
-		_, answered := s.in.Answers[a.act.Post.Ref]
+		_, answered := s.in.Answers[line.bankRef]
 		switch refused := one.Refused; {
-		case refused != nil && refused.Class == problem.ClassUsage && !answered && !line.Rule:
+		case refused != nil && refused.Class == problem.ClassUsage && !answered && !line.Rule && !s.in.AskPerLine:
 			return refused
 		case refused != nil:
 			line.State, line.Why = LineWrong, refused.Error()
@@ -276,23 +304,51 @@ func (s *statement) moves(changes []books.BalanceChange, units int64) bool {
 	return units == 0
 }
 
-// write books the accepted lines and stores the learned rules. It writes the private data to the
-// vault first, and removes it again for lines that fail to be written.
-func (s *statement) write(ctx context.Context, p problem.Progress) error {
-	if len(s.acts) > 0 {
-		var private []privateEntry
-		for i := range s.acts {
-			private = append(private, s.acts[i].entries...)
+// linesPerWrite bounds the memory for records on their way into the ledger. Every write replays the
+// book, so much smaller parts would be slow.
+const linesPerWrite = 5000
+
+// partProgress reports the progress of one part of a write as that of the whole.
+func partProgress(p problem.Progress, before, total int) problem.Progress {
+	return func(w problem.Work) {
+		if w.What == books.Booking {
+			w.Done, w.Total = w.Done+uint64(before), uint64(total)
+			p.Tell(w)
 		}
-		fresh, err := s.put(ctx, private)
-		if err != nil {
+	}
+}
+
+// writePart books some lines. It writes their private data to the vault first, and removes it again
+// for lines that fail to be written.
+func (s *statement) writePart(ctx context.Context, part []bankAct, p problem.Progress) error {
+	private, err := s.record(part)
+	if err != nil {
+		return err
+	}
+	for i := range part {
+		private = append(private, part[i].entries...)
+	}
+	fresh, err := s.put(ctx, private)
+	if err != nil {
+		return err
+	}
+	if _, err := s.Books.Act(ctx, s.batch(part, false), p); err != nil {
+		return errors.Join(err, s.forgetUnwritten(context.WithoutCancel(ctx), part, fresh))
+	}
+	return nil
+}
+
+// write books the accepted lines and stores the learned rules.
+func (s *statement) write(ctx context.Context, p problem.Progress) error {
+	done := 0
+	for part := range slices.Chunk(s.acts, linesPerWrite) {
+		if err := s.writePart(ctx, part, partProgress(p, done, len(s.acts))); err != nil {
 			return err
 		}
-		act := s.batch()
-		act.DryRun = false
-		if _, err := s.Books.Act(ctx, act, p); err != nil {
-			return errors.Join(err, s.forgetUnwritten(context.WithoutCancel(ctx), fresh))
+		for i := range part { // the book and the vault hold their own copies now
+			part[i].post, part[i].entries = nil, nil
 		}
+		done += len(part)
 	}
 	slices.SortFunc(s.acts, func(a, b bankAct) int { return a.at - b.at }) // the answer to the last line wins
 	for i := range s.acts {
@@ -305,7 +361,7 @@ func (s *statement) write(ctx context.Context, p problem.Progress) error {
 
 // forgetUnwritten removes the new vault entries of lines that did not reach the book, for example
 // because of a concurrent write.
-func (s *statement) forgetUnwritten(ctx context.Context, fresh []uuid.UUID) error {
+func (s *statement) forgetUnwritten(ctx context.Context, part []bankAct, fresh []uuid.UUID) error {
 	now, err := s.Books.Statement(ctx, books.StatementQuestion{BookQuestion: s.in.BookQuestion, Of: s.book.OfID.String()}, nil)
 	if err != nil {
 		return err // keep the entries: the lines may be in the book
@@ -315,9 +371,9 @@ func (s *statement) forgetUnwritten(ctx context.Context, fresh []uuid.UUID) erro
 		written[l.Ref] = true
 	}
 	var gone []uuid.UUID
-	for i := range s.acts {
-		for _, e := range s.acts[i].entries {
-			if !written[s.acts[i].act.Post.Ref] && slices.Contains(fresh, e.ID) {
+	for i := range part {
+		for _, e := range part[i].entries {
+			if !written[part[i].post.Ref] && slices.Contains(fresh, e.ID) {
 				gone = append(gone, e.ID)
 			}
 		}
