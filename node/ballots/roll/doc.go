@@ -1,34 +1,36 @@
-// Package roll reads lists of voters as spreadsheets save them.
+// Package roll parses voter lists saved from spreadsheets.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// [Read] takes a workbook (XLSX or ODS) or a whole CSV file: with or without a byte order mark, in UTF-8, UTF-16 or
-// the encoding in which its headings are words that are known, with semicolons, commas or tabs, with line breaks in quotes and whatever ends of lines.
-// Headings are known in many languages, by words.txt, and others can be given. Every row is checked
-// before any is returned. What is wrong or doubtful is a [Finding]: line, column, what is wrong, and
-// what to do. If anything is wrong there are no rows, so that nobody writes half a roll. Some findings
-// ask: their rows are taken only after a yes of whoever enters the list.
+// [Read] accepts a workbook (XLSX or ODS) or a CSV file. CSV may be UTF-8 or UTF-16, with or
+// without a byte order mark, or a legacy encoding, which is detected by trying to recognise the
+// headings. It may use semicolons, commas or tabs, any line ending, and line breaks in quoted
+// cells. words.txt lists the known headings in many languages, and the caller can add others.
 //
-// Errors never quote the file, and findings only where [Finding.Unquoted] can take it away: who finds
-// them in a log must not learn from them who is on the roll. A column is named by its letter, as
-// spreadsheets do.
+// Every row is validated before any is returned. Each error or doubt is a [Finding] with a line, a
+// column, a message and a hint. If there is any error, no rows are returned, so a partial roll is
+// never written. Some findings need the user's confirmation before their rows are imported.
+//
+// Errors never quote the file, and findings quote it only in fields that [Finding.Unquoted]
+// removes, so that logs do not reveal who is on the roll. Columns are identified by their
+// spreadsheet letters.
 //
 // # Dates
 //
-// 1980-02-29 and 29.2.1980 say which number is the day. 3/4/1980 does not: if other dates of the
-// file do (29/2/1980), they decide for all, and that is a finding to look at; otherwise whoever reads
-// the file has to say so ([Options.Dates]).
+// 1980-02-29 and 29.2.1980 are unambiguous, but 3/4/1980 is not. If other dates in the file show
+// the order (29/2/1980), it applies to all of them and a finding says so. Otherwise the caller must
+// set [Options.Dates].
 //
 // # Files
 //
-//	read.go      the whole file
-//	row.go       one row, and rows that are the same
-//	headings.go  which column is what
-//	lexicon.go   the words for it, and for what stands in cells, in all languages: words.txt
-//	proxies.go   who votes for whom
-//	people.go    rows that are nobody, or somebody twice, or two people
-//	standing.go  members who may have lost their vote
-//	published.go what would stand in the ledger
-//	findings.go  what is wrong or doubtful
-//	original.go  the voters of the original server's programs
+//	read.go       reading the whole file
+//	row.go        validating a row, and finding duplicates
+//	headings.go   identifying the columns
+//	lexicon.go    the words for headings and cells in all languages, from words.txt
+//	proxies.go    resolving proxy holders
+//	people.go     rows that are not exactly one person
+//	standing.go   lapsed, suspended and other inactive members
+//	published.go  confirming data that would be published in the ledger
+//	findings.go   errors and doubts
+//	original.go   the original server's voters.pydb
 package roll

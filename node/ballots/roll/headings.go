@@ -9,15 +9,15 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Column is what a column of the table holds: a field of a [vault.Person] by its name, or one of the
-// following.
+// Column is the meaning of a column: the name of a [vault.Person] field, or one of the constants
+// below.
 type Column string
 
-// Columns that are no fields of a person, and fields that are looked at more closely.
+// Columns that are not person fields, and person fields that get special handling.
 const (
 	Name   Column = "name"
 	First  Column = "first-name"
-	Middle Column = "middle-name" // or what stands before the last name, such as "van der"
+	Middle Column = "middle-name" // or a particle such as "van der"
 	Last   Column = "last-name"
 	Last2  Column = "last-name-2"
 	House  Column = "house-number" // without the street
@@ -32,9 +32,9 @@ const (
 	Weight Column = "weight"
 	At     Column = "card"  // the word for card, or the label of a desk
 	Key    Column = "key"   // public key of a card that the voter made
-	Proxy  Column = "proxy" // name or number of who votes for the voter
+	Proxy  Column = "proxy" // name or number of the proxy holder
 	Ignore Column = "ignore"
-	// Language is in which language the voter gets a letter.
+	// Language is the language of the voter's letter.
 	Language Column = "language"
 )
 
@@ -45,21 +45,22 @@ func Columns() []string {
 	return names
 }
 
-// headingKey is how headings are compared: as names, without spaces.
+// headingKey normalises a heading for comparison: it is folded like a name, and spaces are removed.
 func headingKey(heading string) string { return strings.ReplaceAll(vault.Fold(heading), " ", "") }
 
-// again is what a second column of the same name is.
-var again = map[Column]Column{Phone: Phone2, Email: Email2, "addr1": "addr2"}
+// secondColumn gives the meaning of a repeated heading.
+var secondColumn = map[Column]Column{Phone: Phone2, Email: Email2, "addr1": "addr2"}
 
-// telling are columns besides the name that say who somebody is or how he votes: which of two is meant is never guessed.
-var telling = []Column{Born, Number, Voter, Weight, At, Key, Proxy}
+// keyColumns identify a voter or determine how they vote. Like a repeated name column, a duplicate
+// of one is an error.
+var keyColumns = []Column{Born, Number, Voter, Weight, At, Key, Proxy}
 
-// ownFiles are headings by which files are known that pyvnode writes itself, see package cards and
-// [pyvnode/node/ballots/registry.WriteVoters]. Next year's roll is often made of them.
+// ownFiles lists the headings that identify files written by pyvnode (see package cards and
+// [pyvnode/node/ballots/registry.WriteVoters]). Next year's roll often starts from one.
 var ownFiles = [][]string{{"name", "votes", "code", "card", "voter", "entry"}, {"name", "votes", "stands", "voter", "registration"}}
 
-// ownColumns are the columns of such files that mean something else there. Voter IDs are not taken over: they would tell
-// everybody that two votes are of one voter. Who votes for somebody else is settled anew for each ballot.
+// ownColumns overrides the meaning of columns in those files. Voter IDs are not reused, because
+// that would publicly link a voter's votes across ballots. Proxies are granted per ballot.
 var ownColumns = map[string]Column{"votes": At, "code": Ignore, "card": Ignore, "voter": Ignore, "entry": Ignore, "stands": Ignore, "registration": Ignore, "title": Ignore, "ballot": Ignore,
 	"proxy": Ignore, "votes for": Ignore}
 
@@ -70,24 +71,24 @@ func isOwn(cells []string) bool {
 	})
 }
 
-// heading is the row that says which column is what.
+// heading is the header row.
 type heading struct {
 	line     int
-	columns  []Column // "" for what is not known
+	columns  []Column // "" for an unknown heading
 	cells    []string
 	said     []bool // the column was given, not guessed
-	own      bool   // of a file that pyvnode writes
+	own      bool   // the file was written by pyvnode
 	found    []Finding
 	standing map[int]standingColumn // the unread columns that show a member's standing
 }
 
-// has reports whether there is a column.
+// has reports whether the column is present.
 func (h *heading) has(c Column) bool { return slices.Contains(h.columns, c) }
 
 // named reports whether there is a name among the columns.
 func (h *heading) named() bool { return slices.ContainsFunc(h.columns, Column.ofName) }
 
-// score is how many columns are known.
+// score returns the number of recognised columns.
 func (h *heading) score() (n int) {
 	for _, c := range h.columns {
 		if c != "" && c != Ignore {
@@ -97,7 +98,7 @@ func (h *heading) score() (n int) {
 	return n
 }
 
-// knownWords is how many columns are known, and how many of them are spelled as they should be.
+// knownWords returns the number of recognised columns plus the number spelled exactly right.
 func (h *heading) knownWords() int {
 	n := h.score()
 	for _, cell := range h.cells {
@@ -108,7 +109,7 @@ func (h *heading) knownWords() int {
 	return n
 }
 
-// readHeading reads a row as the headings.
+// readHeading interprets a row as the header row.
 func readHeading(line int, cells []string, given map[string]Column) *heading {
 	h := &heading{line: line, columns: make([]Column, len(cells)), cells: slices.Clone(cells), said: make([]bool, len(cells)), own: isOwn(cells)}
 	find := func(i int, wrong bool, reason FindingReason, c Column, message, hint string) {
@@ -127,14 +128,14 @@ func readHeading(line int, cells []string, given map[string]Column) *heading {
 		if c == Number && !ok && i > 0 && h.columns[i-1] == "addr1" && known().anyNumber[key] {
 			c = House // "Street", "No."
 		}
-		if next := again[c]; next != "" && h.has(c) {
+		if next := secondColumn[c]; next != "" && h.has(c) {
 			c = next
 		}
 		if c == "" && key != "" {
 			unknown = append(unknown, i)
 		}
 		if c != "" && c != Ignore && c != House && h.has(c) {
-			message, wrong := "an earlier column has the same meaning", c.ofName() || slices.Contains(telling, c)
+			message, wrong := "an earlier column has the same meaning", c.ofName() || slices.Contains(keyColumns, c)
 			if !wrong {
 				message += ", and this one is left out"
 			}
@@ -144,7 +145,8 @@ func readHeading(line int, cells []string, given map[string]Column) *heading {
 		h.columns[i] = c
 	}
 	h.reportUnknown(h.readQualified(unknown))
-	// "Name" beside a part of it is the other part: "Name" and "Vorname", "Name" and "Surname".
+	// Next to a first or last name, "Name" means the other part: "Name" and "Vorname", or "Name"
+	// and "Surname".
 	if at := slices.Index(h.columns, Name); at >= 0 && !h.said[at] {
 		switch first, last := h.has(First), h.has(Last); {
 		case first && !last:
@@ -210,7 +212,7 @@ func (h *heading) readQualified(unknown []int) []int {
 				continue
 			}
 			if (c == Phone || c == Email) && h.has(c) {
-				c = again[c]
+				c = secondColumn[c]
 			}
 			ofAddress := slices.Contains(addressColumns, c) && core.contact != ""
 			switch {

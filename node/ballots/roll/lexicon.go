@@ -11,13 +11,13 @@ import (
 //go:embed words.txt
 var wordsText string
 
-// lexicon has the words of words.txt as they are compared, in every language.
+// lexicon holds the normalised words of words.txt, in all languages.
 type lexicon struct {
 	columns map[string]Column // by [headingKey]
-	spelled map[string]bool   // the same with their accents, by which encodings are told
+	spelled map[string]bool   // headings with their accents, for detecting the encoding
 
-	anyNumber map[string]bool // headings of numbers that do not say of what
-	card      map[string]bool // what stands in a cell for a card
+	anyNumber map[string]bool // generic headings such as "No."
+	card      map[string]bool // words for card
 
 	ofMember, ofContact map[string]bool           // qualifiers of headings, by vault.Fold
 	standing            map[string]standingColumn // by headingKey
@@ -26,10 +26,10 @@ type lexicon struct {
 
 	totals, sums                                                      map[string]bool // by headingKey
 	pages, remarks, vacant, gone, ands, maybeAnds, households, titles map[string]bool // by vault.Fold
-	beginsTotal, beginsVacant                                         map[rune]bool   // first letters: most cells need no closer look, which is slow
+	beginsTotal, beginsVacant                                         map[rune]bool   // first letters, to skip the slow check for most cells
 }
 
-// known returns the words, which are read when the first list is: most runs of the program read none.
+// known returns the lexicon. It is loaded lazily, because most runs never read a list.
 var known = sync.OnceValue(func() *lexicon {
 	sections := wordsBySection()
 	set := func(section Column, key func(string) string) map[string]bool {

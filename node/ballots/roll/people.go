@@ -12,7 +12,7 @@ import (
 	"pyvnode/node/vault"
 )
 
-// leaveOut leaves a row out that is nobody, and says so.
+// leaveOut reports whether a row is not a person, and adds a finding if so.
 func (t *table) leaveOut(line int, cells []string) bool {
 	at, what := t.whyNoPerson(cells)
 	if what == "" {
@@ -35,13 +35,14 @@ type total struct {
 	line int
 	cell string
 	sum  int64
-	rows int // before it
+	rows int // the number of rows before it
 }
 
-// unmarked takes away what parts thousands.
+// unmarked removes thousands separators.
 var unmarked = strings.NewReplacer(".", "", ",", "", "'", "", "’", "", " ", "", "\u00a0", "", "\u202f", "")
 
-// checkTotals asks about totals that are neither the sum of all weights above them nor of those since the total before.
+// checkTotals queries each total that equals neither the running sum of weights nor the sum since
+// the previous total.
 func (t *table) checkTotals() {
 	all, group, read := int64(0), int64(0), 0
 	for _, total := range t.totals {
@@ -57,10 +58,10 @@ func (t *table) checkTotals() {
 	}
 }
 
-// whyNoPerson says what a row is that is about no person, and which cell shows it.
+// whyNoPerson describes a row that is not a person, and returns the cell that shows it.
 func (t *table) whyNoPerson(cells []string) (at int, what string) {
-	var full []int // cells with something in them
-	same := true   // as the headings
+	var full []int // non-empty cells
+	same := true   // the row repeats the headings
 	for i, cell := range cells {
 		if strings.TrimSpace(cell) != "" {
 			full = append(full, i)
@@ -92,7 +93,7 @@ func (t *table) whyNoPerson(cells []string) (at int, what string) {
 	return 0, ""
 }
 
-// mayBegin reports whether the first letter of a text is one of some.
+// mayBegin reports whether the first letter of text is in letters.
 func mayBegin(text string, letters map[rune]bool) bool {
 	at := strings.IndexFunc(text, unicode.IsLetter)
 	if at < 0 {
@@ -102,7 +103,7 @@ func mayBegin(text string, letters map[rune]bool) bool {
 	return letters[unicode.ToLower(r)]
 }
 
-// column returns what a column is, also after the last heading.
+// column returns a column's meaning, or "" past the last heading.
 func (h *heading) column(at int) Column {
 	if at < len(h.columns) {
 		return h.columns[at]
@@ -110,7 +111,7 @@ func (h *heading) column(at int) Column {
 	return ""
 }
 
-// nameIn returns the name in a row, without one of its cells.
+// nameIn returns the name in a row, ignoring the cell at index without.
 func (t *table) nameIn(cells []string, without int) string {
 	var parts []string
 	for i, c := range t.heading.columns {
@@ -144,7 +145,7 @@ func (t *table) isTotal(cells []string, at int) bool {
 
 var digitsOnly = sheet.Pattern(`^\d+( \pL+)?( \d+)?( ?页)?$`)
 
-// pageNumber reports whether a text is such as "Page 2 of 5" or "第2页".
+// pageNumber reports whether text looks like "Page 2 of 5" or "第2页".
 func pageNumber(text string) bool {
 	for word := range known().pages {
 		if rest, ok := strings.CutPrefix(text, word); ok && digitsOnly().MatchString(strings.TrimSpace(rest)) {
@@ -170,10 +171,11 @@ const (
 
 const orRemove = "agree if it really is one voter; otherwise correct the line, or remove it"
 
-// crosses stand beside the names of the dead.
+// crosses are the symbols that mark a deceased person.
 const crosses = "†✝✞⚰"
 
-// doubtName asks about a name that may be nobody's, or two people's.
+// doubtName queries a name that may be garbled, belong to a former member, or not be exactly one
+// person.
 func (c *cell) doubtName() {
 	words := strings.Fields(vault.Fold(c.text))
 	switch {
@@ -190,7 +192,7 @@ func (c *cell) doubtName() {
 	}
 }
 
-// isGone reports whether words say of somebody that he died or left.
+// isGone reports whether words say that a person has died or left.
 func isGone(words []string) bool { return hasPhrase(words, known().gone) }
 
 // severalNames reports whether a name seems to be that of several people.
@@ -207,7 +209,7 @@ func severalNames(name string, words []string) bool {
 	return false
 }
 
-// doubtRow notes a row with a single cell, and asks if a remark says that somebody is gone.
+// doubtRow notes rows with a single cell, and queries remarks that say a person has died or left.
 func (t *table) doubtRow(line int, cells []string) {
 	full := 0
 	for i, text := range cells {
@@ -228,7 +230,7 @@ func (t *table) doubtRow(line int, cells []string) {
 	}
 }
 
-// findAlone asks about rows with a name and nothing else, where most others have more.
+// findAlone queries rows that have only a name, if most other rows have more.
 func (t *table) findAlone() {
 	if 2*len(t.alone) > len(t.rows) {
 		return
@@ -241,14 +243,15 @@ func (t *table) findAlone() {
 	}
 }
 
-// nameCell returns where the name of a row stands.
+// nameCell returns the cell that holds a row's name.
 func (t *table) nameCell(row *Row) *cell {
 	at := slices.IndexFunc(t.heading.columns, Column.ofName)
 	return &cell{t: t, line: row.Line, at: at, column: t.heading.columns[at], text: row.Person.Name}
 }
 
-// areTwoPeople reports whether a row and one before it, of the same name, are plainly two people: each has a number,
-// and neither a title that the other lacks, by which one person often stands in a list twice.
+// areTwoPeople reports whether a row and an earlier one with the same name are clearly different
+// people. Both must have a number, and the names must not differ by a title, which often marks a
+// duplicate.
 func (t *table) areTwoPeople(row *Row, line int) bool {
 	at, ok := slices.BinarySearchFunc(t.rows, line, func(r Row, line int) int { return r.Line - line })
 	if !ok {
@@ -258,8 +261,8 @@ func (t *table) areTwoPeople(row *Row, line int) bool {
 	return a.Number != "" && b.Number != "" && sortedWords(a.Name) == sortedWords(b.Name)
 }
 
-// PersonKey is how names are compared to find somebody twice: as [vault.Fold] has it, without titles, in
-// whatever order first and last name stand.
+// PersonKey normalises a name for duplicate detection. It applies [vault.Fold], drops titles and
+// ignores word order.
 func PersonKey(name string) string {
 	words := strings.Fields(sortedWords(name))
 	if rest := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return known().titles[word] }); len(rest) > 0 {

@@ -18,20 +18,20 @@ import (
 	"pyvnode/node/vault"
 )
 
-// Bounds of a file.
+// Limits on a file.
 const (
 	MaxBytes = 256 << 20
 	MaxRows  = 1_000_000
-	MaxCells = 200      // of a row
-	MaxCell  = 64 << 10 // bytes of a cell, as it stands in the file
+	MaxCells = 200      // per row
+	MaxCell  = 64 << 10 // bytes per cell, before cleaning
 
 	// MaxWeight is the greatest weight of a vote.
 	MaxWeight = 1_000_000
 
-	headingWithin = 10 // rows in which the headings are looked for
+	headingWithin = 10 // the number of rows searched for headings
 )
 
-// Card is what [Options.Otherwise] is for voters with cards.
+// Card is the value of [Options.Otherwise] for card voters.
 const Card = "card"
 
 // Encodings returns the names of the encodings that can be given, in order.
@@ -47,44 +47,45 @@ const (
 	MonthFirst = sheet.MonthFirst
 )
 
-// Options say what a file does not.
+// Options supplies information that the file lacks.
 type Options struct {
-	// Columns say which column a heading is, for headings that are not known or mean something else
-	// here. Headings are compared as names are, see [vault.Fold].
+	// Columns maps unknown or misleading headings to their meaning. Headings are compared after
+	// [vault.Fold].
 	Columns map[string]Column
-	// Encoding is one of [Encodings]; empty to tell it by the bytes and the headings.
+	// Encoding is one of [Encodings]. If empty, it is detected from the bytes and the headings.
 	Encoding string
-	// Sheet is the name of the sheet of a workbook; empty if only one has the headings of a list of people.
+	// Sheet names the workbook's sheet. It may be empty if only one sheet looks like a list of
+	// people.
 	Sheet string
-	// Separator stands between cells; 0 to tell it by the headings.
+	// Separator is the cell separator. If 0, it is detected from the headings.
 	Separator rune
-	// Dates is the order of day and month if the dates do not tell.
+	// Dates is the order of day and month in ambiguous dates.
 	Dates DateOrder
 	// Desks are the labels of the desks of the ballot.
 	Desks []string
-	// Otherwise is what an empty cell, or no column, means for where somebody votes: [Card] or the
-	// label of a desk; empty if each row has to say.
+	// Otherwise is the default voting method: [Card] or a desk's label. If empty, every row must
+	// give one.
 	Otherwise string
 	// Weighing says whether votes of the ballot count by weight.
 	Weighing Weighing
 	// Proxies is how many votes one voter may hold for others; 0 if the ballot has no proxies.
 	Proxies int
-	// RandomIDs leaves a column of voter IDs out, so that each voter gets a random one.
+	// RandomIDs ignores a column of voter IDs, so that each voter gets a random one.
 	RandomIDs bool
 	// MaxRows lowers the limit [MaxRows] if it is not 0.
 	MaxRows int
-	// Now is the time after which nobody was born; zero means time.Now.
+	// Now is the latest valid birth date; zero means time.Now.
 	Now time.Time
 }
 
-// Weighing says what weights of a list are for.
+// Weighing says how a list's weights are used.
 type Weighing string
 
 // Whether votes count by weight.
 const (
-	Unsaid     Weighing = ""          // a list has weights or not
+	Unsaid     Weighing = ""          // weights are optional
 	ByWeight   Weighing = "by-weight" // each voter needs one
-	ByHeadOnly Weighing = "by-head"   // a column of weights is nobody's business, unless [Options.Columns] names it
+	ByHeadOnly Weighing = "by-head"   // a weight column is ignored, unless [Options.Columns] names it
 )
 
 // Row is a voter.
@@ -93,32 +94,32 @@ type Row struct {
 	Person vault.Person
 	Weight int64            // 1 to [MaxWeight]
 	Desk   string           // label, as [Options.Desks] has it; empty for a card
-	Key    election.CardKey // of a card that the voter made; zero if there is none
+	Key    election.CardKey // the key of a card that the voter generated, or zero
 	// Language is that of the voter's letter; [language.Und] if the file does not say it.
 	Language language.Tag
-	// Holder is the row of who holds the voter's vote, from 1 in the order of the rows; 0 if nobody does.
+	// Holder is the 1-based index of the proxy holder's row, or 0 if there is none.
 	Holder int
 }
 
-// Roll is what stands in a file.
+// Roll is a parsed voter list.
 type Roll struct {
 	// Rows are the voters, in the order of the file; nil if anything is wrong.
 	Rows []Row
-	// Seen are the rows as far as they could be read, also wrong ones: to be shown, and for nothing else.
+	// Seen holds every row that could be read, including invalid ones. It is for display only.
 	Seen []Row
-	// Findings are what is wrong or doubtful, by line; at most [MaxFindings].
+	// Findings holds up to [MaxFindings] errors and doubts, sorted by line.
 	Findings        []Finding
-	Wrong, Doubtful int // in how many places something was found, also those that are not listed
-	Asked           int // doubtful places that wait for a yes
-	Read            int // voters, without headings, totals and other rows that are nobody
+	Wrong, Doubtful int // the numbers of errors and doubts, including unlisted ones
+	Asked           int // doubts that need confirmation
+	Read            int // the number of voter rows, excluding headings, totals and the like
 
 	Encoding  string   // one of [Encodings], or "xlsx" or "ods"
 	Separator string   // ",", ";", "|" or a tab
-	Columns   []Column // in the order of the file; empty for those that are left out
+	Columns   []Column // in file order; empty for skipped columns
 }
 
-// Read reads a file and checks every row; also a workbook; of the original server's voters.pydb each voter is a row. The error is a [*FileError] for what is no such file, and
-// otherwise the reader's.
+// Read parses a CSV file, a workbook or the original server's voters.pydb, and validates every row.
+// The error is a [*FileError] for an unreadable format, and otherwise comes from the reader.
 func Read(in io.Reader, o Options) (*Roll, error) {
 	if o.Now.IsZero() {
 		o.Now = time.Now()
@@ -129,7 +130,7 @@ func Read(in io.Reader, o Options) (*Roll, error) {
 	}
 	if desktop.Is(raw) {
 		if len(raw) > desktop.MaxFile {
-			return nil, sheet.Unreadable(fmt.Sprintf("the file is larger than %d bytes", desktop.MaxFile), "take it apart")
+			return nil, sheet.Unreadable(fmt.Sprintf("the file is larger than %d bytes", desktop.MaxFile), "split it into several files")
 		}
 		if raw, err = ofOriginal(raw); err != nil {
 			return nil, err
@@ -171,7 +172,8 @@ func Read(in io.Reader, o Options) (*Roll, error) {
 	return r, nil
 }
 
-// tableOf finds the headings of a file, and in a workbook the sheet that has them; name is how the file is written.
+// tableOf finds a file's headings and, in a workbook, the sheet that has them. name is the file's
+// encoding or format.
 func tableOf(raw []byte, o Options) (found *table, name string, err error) {
 	if !sheet.IsWorkbook(raw) {
 		if o.Encoding == "" {
@@ -232,7 +234,7 @@ func noSheet(sheets []sheet.Sheet) error {
 	return sheet.Unreadable("this workbook has no sheet of that name", "there are: "+strings.Join(names, ", "))
 }
 
-// newTable begins to read a text.
+// newTable finds the headings in text.
 func newTable(text string, o Options) (*table, error) {
 	text, skipped := o.separator(text)
 	if strings.TrimSpace(text) == "" {
@@ -242,7 +244,7 @@ func newTable(text string, o Options) (*table, error) {
 	return t, t.findHeading()
 }
 
-// askHidden asks about lines that the spreadsheet does not show.
+// askHidden queries lines that are hidden in the spreadsheet.
 func (t *table) askHidden(lines []int) {
 	for _, line := range lines {
 		if line > t.heading.line {
@@ -252,7 +254,7 @@ func (t *table) askHidden(lines []int) {
 	}
 }
 
-// separator takes off the line "sep=;" by which Excel is told, and returns how many lines it took.
+// separator strips Excel's "sep=;" line and returns the number of lines removed.
 func (o *Options) separator(text string) (rest string, skipped int) {
 	said, rest := sheet.Separator(text)
 	if said == 0 {
@@ -264,7 +266,7 @@ func (o *Options) separator(text string) (rest string, skipped int) {
 	return rest, 1
 }
 
-// table is a file while it is read.
+// table holds the state of parsing a file.
 type table struct {
 	o       Options
 	text    string
@@ -277,21 +279,21 @@ type table struct {
 	read int
 	findings
 	unclear []unclearDate
-	unnamed []int // columns with something in them and no heading
+	unnamed []int // non-empty columns without a heading
 	alone   []int // rows with a single cell
 	given   []givenVote
 	light   []int // lines without a weight
 	totals  []total
-	told    map[DateOrder]int // the line of the first date that tells this order
+	told    map[DateOrder]int // the line of the first date that shows each order
 }
 
-// reader returns what reads rows.
+// reader returns a row reader for the given separator.
 func (t *table) reader(comma rune) *sheet.Reader { return sheet.NewReader(t.text, comma) }
 
 // line returns the line of the file on which the row that was just read begins.
 func (t *table) line(r *sheet.Reader) int { return r.Line() + t.skipped }
 
-// findHeading looks for the headings, with each separator that there may be.
+// findHeading looks for the headings, trying each possible separator.
 func (t *table) findHeading() error {
 	given := map[string]Column{}
 	for name, column := range t.o.Columns {
@@ -331,7 +333,8 @@ func (t *table) findHeading() error {
 	return nil
 }
 
-// checkWeights checks that weights are there if they count, and that what nobody needs stays out of the ledger.
+// checkWeights requires a weight column if votes are weighted, and drops columns that need not be
+// published.
 func (t *table) checkWeights() {
 	h := t.heading
 	if at := slices.Index(h.columns, Voter); t.o.RandomIDs && at >= 0 {
@@ -344,7 +347,7 @@ func (t *table) checkWeights() {
 			Hint: "add a column with the heading \"weight\", or say which one it is"})
 	case t.o.Weighing == ByHeadOnly && at >= 0 && !h.said[at]:
 		h.columns[at] = ""
-		h.found = slices.DeleteFunc(h.found, func(f Finding) bool { return f.Field == Weight && f.Reason == TwiceHeading }) // nobody needs either
+		h.found = slices.DeleteFunc(h.found, func(f Finding) bool { return f.Field == Weight && f.Reason == TwiceHeading }) // both columns are ignored
 		t.add(Finding{Line: h.line, Column: Letter(at), Field: Weight, Reason: LeftOut, Cell: quoted(h.cells[at]),
 			Message: "votes of this ballot do not count by weight, so this column is left out, and nothing of it is published", Hint: "nothing needs to be done"})
 	}
@@ -356,7 +359,7 @@ func (t *table) indexDesks() error {
 	for _, label := range t.o.Desks {
 		key := headingKey(label)
 		if key == "" || known().card[key] || t.desks[key] != "" {
-			return sheet.Unreadable("the labels of the desks cannot be told apart, or from the word for card", "call them something else")
+			return sheet.Unreadable("the labels of the desks cannot be told apart, or from the word for card", "rename the desks")
 		}
 		t.desks[key] = label
 	}
@@ -388,7 +391,7 @@ func (t *table) countRows() (n int, err error) {
 			n++
 		}
 	}
-	return 0, sheet.Unreadable(fmt.Sprintf("the file has more than %d rows", limit), "take it apart")
+	return 0, sheet.Unreadable(fmt.Sprintf("the file has more than %d rows", limit), "split it into several files")
 }
 
 // readRows reads all rows after the headings.

@@ -414,7 +414,7 @@ func (t *table) findSame() {
 			case p.Born != "" && same > 0:
 				find(row, Name, true, SamePerson, same, "the same name and birth date appear", "remove one of them; if they are two people, tell them apart by a second name")
 			case other > 0:
-				find(row, Name, false, SameName, other, "the same name stands", "check that they are two people; birth dates would show it")
+				find(row, Name, false, SameName, other, "the same name is", "check that they are two people; birth dates would show it")
 			}
 			firstLine(people, name+"|"+p.Born, row.Line)
 			if p.Born == "" {

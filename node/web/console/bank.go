@@ -23,28 +23,28 @@ import (
 	"pyvnode/node/web"
 )
 
-// bankData is what the page "bank" shows: a bank's statement that is to be booked.
+// bankData is the data of the page "bank", which imports a bank statement.
 type bankData struct {
 	bookData
-	Open      bool // the vault is
-	VaultMade bool // there is one
-	Job       *job // that books one
+	Open      bool // the vault is unlocked
+	VaultMade bool // a vault exists
+	Job       *job // the import job
 	Typed     treasury.Importing
 	Read      bank.Mapping
-	Map       string // what columns are, as it was typed
-	Transfers string // what lines are transfers to which account, likewise
+	Map       string // the column mapping, as typed
+	Transfers string // the transfer rules, as typed
 	Problem   *problem.Problem
 	Question  *bank.Question              // how to read the statement, if that is open
 	answered  bank.Mapping                // the answers to earlier questions about this statement
-	Found     *treasury.ImportedStatement // what would become of each line; nil without a statement
-	List      string                      // the statement itself, in base64: it comes back with the form, and is kept nowhere
-	Waiting   int                         // lines that are not booked without another answer
-	Asks      bool                        // whether the others are to be
+	Found     *treasury.ImportedStatement // the preview of each line; nil without a statement
+	List      string                      // the statement in base64; the form returns it, so it is never stored
+	Waiting   int                         // lines that need an answer before they can be booked
+	Asks      bool                        // ask whether to book the other lines
 	Imports   []treasury.PastImport       // the latest ones that can be reversed
-	Rules     []shownRule                 // what is remembered
+	Rules     []shownRule                 // the saved rules
 }
 
-// shownLine is a line with the text of what it is, and shownRule a rule.
+// shownLine and shownRule add text keys to a line and a rule.
 type (
 	shownLine struct {
 		treasury.ImportedLine
@@ -54,14 +54,14 @@ type (
 		treasury.Rule
 		Text, WayText string
 	}
-	// kind is what a line can be, with its text.
+	// kind is a classification of a line, with its text key.
 	kind struct{ Name, Text string }
 )
 
 var kinds = []kind{{treasury.AsGift, "bank.gift"}, {treasury.AsIncome, "bank.no-gift"}, {treasury.AsPayment, "bank.payment"}, {treasury.AsFee, "bank.bank-fee"}, {treasury.AsTransfer, "bank.own-transfer"},
 	{treasury.AsExchange, "bank.exchange"}, {treasury.AsRefund, "bank.refund"}, {treasury.AsOwed, "bank.owed"}, {treasury.AsSkipped, "bank.skip"}}
 
-// textOf returns the text of what a line is; "" if nobody knows.
+// textOf returns the text key of a classification, or "" for an unknown one.
 func textOf(what string) string {
 	for _, k := range kinds {
 		if k.Name == what {
@@ -124,7 +124,7 @@ func (c *console) followBank(x *web.Exchange) error {
 	return c.followParts(x, "bank", c.readBankPage, "booking")
 }
 
-// rowsTyped returns what a form has in fields that each row of its table has, which begin with a prefix.
+// rowsTyped returns the rows of a form's table, from the repeated fields with the given prefix.
 func rowsTyped(x *web.Exchange, prefix string, names ...string) (rows []map[string]string) {
 	for _, name := range names {
 		for i, text := range x.PostForm[prefix+name] {
@@ -141,7 +141,7 @@ func answerTyped(row map[string]string) treasury.Answer {
 	return treasury.Answer{What: row["what"], Who: row["who"], Account: row["account"], Fund: row["fund"], Category: row["category"], Settles: row["settles"]}
 }
 
-// readStatementForm reads how a statement is to be booked, by the form.
+// readStatementForm reads the import options from the form.
 func (c *console) readStatementForm(x *web.Exchange) (*bankData, error) {
 	read, err := c.readBankPage(x)
 	if err != nil {
@@ -174,7 +174,7 @@ func (c *console) readStatementForm(x *web.Exchange) (*bankData, error) {
 	return data, nil
 }
 
-// fieldFor says in which field of the page people say what a statement does not.
+// fieldFor names the form field that corresponds to an import option, for use in hints.
 func fieldFor(x *web.Exchange, o problem.Option, values []string) string {
 	label, value := map[problem.Option]string{bank.SayColumns: "bank.map", bank.SayOut: "bank.left", bank.SayDecimal: "bank.decimal", bank.SayDates: "list.dates", bank.SayNumber: "bank.number", bank.SayTransfer: "bank.transfer",
 		bank.SayAnyDate: "bank.any-date", treasury.SayAlike: "bank.also-alike", treasury.SayReverse: "bank.reverse"}[o], strings.Join(values, "; ")
@@ -196,7 +196,8 @@ func fieldFor(x *web.Exchange, o problem.Option, values []string) string {
 	return value + " under “" + x.Text(label) + "”"
 }
 
-// importStatement books a statement, or tries it. How it is read is kept for the account.
+// importStatement books a statement or does a dry run. A real import saves the mapping for the
+// account.
 func (c *console) importStatement(ctx context.Context, d *bankData, books books.Books, raw []byte, p problem.Progress) (out *treasury.ImportedStatement, err error) {
 	kept, err := bank.Mappings(c.Data)
 	if err != nil {
@@ -218,7 +219,7 @@ func (c *console) importStatement(ctx context.Context, d *bankData, books books.
 	return out, err
 }
 
-// statementSent returns the statement of a form: a file, or what came back with the page.
+// statementSent returns the form's statement, from an upload or from the hidden field.
 func (c *console) statementSent(x *web.Exchange) ([]byte, error) {
 	back := x.PostFormValue("list")
 	if back == "" {
@@ -231,7 +232,7 @@ func (c *console) statementSent(x *web.Exchange) ([]byte, error) {
 	return raw, nil
 }
 
-// checkStatement shows what would become of each line.
+// checkStatement previews an uploaded statement.
 func (c *console) checkStatement(x *web.Exchange) error {
 	data, err := c.readStatementForm(x)
 	if err != nil {
@@ -244,7 +245,7 @@ func (c *console) checkStatement(x *web.Exchange) error {
 	return c.tryStatement(x, data, raw)
 }
 
-// tryStatement shows what would become of a statement.
+// tryStatement shows the result of a dry run.
 func (c *console) tryStatement(x *web.Exchange, data *bankData, raw []byte) (err error) {
 	data.List, data.Typed.DryRun = base64.StdEncoding.EncodeToString(raw), true
 	if data.Found, err = c.importStatement(x.Context(), data, c.books(x), raw, nil); err != nil {
@@ -263,8 +264,8 @@ func (c *console) tryStatement(x *web.Exchange, data *bankData, raw []byte) (err
 	return x.ShowPage("bank", data)
 }
 
-// bookStatement books a statement that was checked. It goes on when the page is left. If a line cannot be booked as it was
-// answered, the page comes back and says so, once.
+// bookStatement books a previewed statement in a background job. If a line cannot be booked as
+// classified, it first shows the page again and asks.
 func (c *console) bookStatement(x *web.Exchange) error {
 	data, err := c.readStatementForm(x)
 	if err != nil {
@@ -318,7 +319,7 @@ func (c *console) reverseImport(x *web.Exchange) error {
 	return x.Redirect("/books/" + b.ID.String() + "/import")
 }
 
-// unlockVaultForStatement opens the vault, where what the bank says of people goes.
+// unlockVaultForStatement unlocks the vault, which receives the statement's personal data.
 func (c *console) unlockVaultForStatement(x *web.Exchange) error {
 	if err := c.unlock(x); err != nil {
 		return err
@@ -326,7 +327,7 @@ func (c *console) unlockVaultForStatement(x *web.Exchange) error {
 	return x.Redirect("/books/" + x.PathValue("book") + "/import")
 }
 
-// changeRules puts the rules of the form in place of all.
+// changeRules replaces all rules with those of the form.
 func (c *console) changeRules(x *web.Exchange) error {
 	b, err := c.bookOf(x, "bank")
 	if err != nil {
@@ -397,16 +398,16 @@ func (d *bankData) Answered(more ...bank.Mapping) (string, error) {
 	return string(raw), err
 }
 
-// Kinds returns what a line can be.
+// Kinds returns the possible classifications of a line.
 func (*bankData) Kinds() []kind { return kinds }
 
-// accountGroup is accounts of one class in a choice.
+// accountGroup is an option group of accounts of one class.
 type accountGroup struct {
 	Text   string
 	Labels []string
 }
 
-// Others returns the accounts that can be the other end of a line.
+// Others returns the possible counter-accounts of a line.
 func (d *bankData) Others() (groups []accountGroup) {
 	for _, of := range []struct {
 		class book.Class
@@ -425,19 +426,19 @@ func (d *bankData) Others() (groups []accountGroup) {
 	return groups
 }
 
-// rowChoice is what an account or a fund is chosen from, in a row of a form.
+// rowChoice holds the options of an account or fund selector in a row.
 type rowChoice struct {
 	Name, ID, Chosen string
 	Accounts         []accountGroup
 	Funds            []books.BookFund
 }
 
-// Choice returns what there is to choose from in a row.
+// Choice returns the options of a row's selector.
 func (d *bankData) Choice(name string, row int, chosen string) rowChoice {
 	return rowChoice{Name: name, ID: fmt.Sprintf("%s-%d", name, row), Chosen: chosen, Accounts: d.Others(), Funds: d.Funds}
 }
 
-// Categories returns those of the funds' terms and of what is remembered.
+// Categories returns the categories from the funds' terms and from the statement's lines.
 func (d *bankData) Categories() (all []string) {
 	for _, f := range d.Funds {
 		if f.Terms != nil {
@@ -453,7 +454,7 @@ func (d *bankData) Categories() (all []string) {
 	return slices.DeleteFunc(slices.Compact(all), func(text string) bool { return text == "" })
 }
 
-// Made returns what became of the statement that was booked last; nil if there is none.
+// Made returns the result of the last import, or nil.
 func (d *bankData) Made() *treasury.ImportedStatement {
 	if d.Job == nil || !d.Job.Over {
 		return nil

@@ -40,7 +40,7 @@ func (c *console) bookRoutes() []web.Route {
 	return append(routes, c.donorRoutes()...)
 }
 
-// books answers about books, and writes into them for the user.
+// books returns the bookkeeping service, acting as the request's user.
 func (c *console) books(x *web.Exchange) books.Books {
 	x.AllowMoreTime()
 	w := printed.Words{Format: x.Format()}
@@ -71,15 +71,15 @@ func (c *console) showBooks(x *web.Exchange) error {
 // bookListData is what the page "books" shows.
 type bookListData struct {
 	Books   []books.ListedBook
-	Waiting []shownProposal // for this node's approval
-	Earlier bool            // there is a network before this one
+	Waiting []shownProposal // proposals that await this node's approval
+	Earlier bool            // the network has a predecessor
 }
 
 // shownProposal is a proposal, and what the user can do with it.
 type shownProposal struct {
 	books.ProposalOf
 	Own   bool          // this node writes the book
-	words printed.Words // of amounts
+	words printed.Words // formats amounts
 }
 
 // Header returns a new record header for the form, so that a second click writes nothing.
@@ -103,5 +103,5 @@ func (p shownProposal) Funds() string {
 	return strings.Join(slices.Compact(all), ", ")
 }
 
-// Private reports whether only the writer's vault knows who the recipient is.
+// Private reports whether the recipient is a private ID, which only the writer's vault can resolve.
 func (p shownProposal) Private() bool { return uuid.Validate(p.Recipient) == nil }
