@@ -682,7 +682,9 @@ func TestRunLongPath(t *testing.T) {
 func TestMetrics(t *testing.T) {
 	t.Parallel()
 	bob := ledgertest.Origin("bob")
-	dir := foundedFor(t, bob)
+	dir := filepath.Join(shortTemp(t), "node")
+	_, _, err := FoundNetwork(t.Context(), dir, ledger.GenesisDoc{Strength: 1, Members: []ledger.Origin{bob}})
+	must(t, err)
 	r, stub := running(t, RunOptions{Options: Options{Data: dir}, Metrics: "127.0.0.1:0"})
 	if stub.o.Metrics == nil {
 		t.Error("the network has nobody to count for")

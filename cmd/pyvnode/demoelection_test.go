@@ -225,7 +225,7 @@ func alterEvents(t *testing.T, x *exported, kinds []string, outcome []byte, reco
 		altered.Record[len(altered.Record)/2] ^= 1
 		refused("with one bit of its record flipped", i, &altered, "record")
 
-		refused("with another sound record", i, x.forged(t, e), "signature", "depends on") // whichever is looked at first
+		refused("with another sound record", i, x.forged(t, e), "signature", "depends on", "prev-mismatch") // whichever is looked at first
 		if x.named(e.Hash) {
 			linked++
 			refused("left out", i, nil, "depends on")

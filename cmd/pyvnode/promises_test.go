@@ -71,6 +71,9 @@ func TestPromises(t *testing.T) {
 		has[key].Add(promisetest.Read(p.what))
 	}
 	for _, file := range files {
+		if filepath.Base(file) == "go-api.txt" { // scripts/apidiff checks it
+			continue
+		}
 		raw, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

@@ -76,7 +76,7 @@ func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, prog
 func (p *recordPlan) describeAmendment(s *ballotState, def *election.Definition, roll []*election.Registration) {
 	if len(roll) > 0 {
 		p.changes("the roll stays, with %s and their IDs; cards that are printed already stay valid", problem.Plural(len(roll), "voter", "voters"))
-		p.changes("letters that are not printed yet need the new wording: the console updates its own, and \"election amend --cards\" those in a directory")
+		p.changes("letters that are not printed yet need the new wording: the console updates its own; for others, run the amendment with their directory")
 	}
 	if def.Original && def.UUID != s.UUID {
 		p.warns("a desk has begun to serve the ballot, so it gets another uuid: give it to the original server's programs again")

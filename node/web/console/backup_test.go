@@ -22,8 +22,8 @@ func TestBackupPage(t *testing.T) {
 	s.Get(admin, "/backup/file").Want(t, http.StatusNotFound)
 	s.Post(admin, "/backup", "passphrase", "short", "again", "short").Want(t, http.StatusOK, "fewer than 12 characters")
 	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase+"s").Want(t, http.StatusOK, "differ")
-	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase, "code", "000000").Want(t, http.StatusOK, "Wrong code")
-	s.Post(admin, "/backup/daily", "dir", t.TempDir(), "code", "000000").Want(t, http.StatusOK, "Wrong code")
+	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase, "code", "000000").Want(t, http.StatusOK, "Wrong or already used code")
+	s.Post(admin, "/backup/daily", "dir", t.TempDir(), "code", "000000").Want(t, http.StatusOK, "Wrong or already used code")
 	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase, "code", code()).Want(t, http.StatusSeeOther)
 	for !strings.Contains(s.Get(admin, "/backup").Want(t, http.StatusOK).Text, "The backup is ready.") {
 	}

@@ -47,13 +47,13 @@ type entryInput struct {
 	parts  []books.NewPart
 }
 
-func (in entryInput) text(name string) string { return validUTF8(in.values[name]) }
+func (in entryInput) value(name string) string { return validUTF8(in.values[name]) }
 
 func (in entryInput) checked(name string) bool { return in.values[name] != "" }
 
 // lines returns the lines of a field that are not blank.
 func (in entryInput) lines(name string) (lines []string) {
-	for line := range strings.FieldsFuncSeq(in.text(name), func(r rune) bool { return r == '\n' || r == '\r' }) {
+	for line := range strings.FieldsFuncSeq(in.value(name), func(r rune) bool { return r == '\n' || r == '\r' }) {
 		if strings.TrimSpace(line) != "" {
 			lines = append(lines, line)
 		}
@@ -67,25 +67,25 @@ func validUTF8(text string) string { return string([]rune(text)) }
 // transaction returns the transaction that the form describes. A type chosen in the form overrides t.
 func (in entryInput) transaction(t book.Type) *books.NewTransaction {
 	return &books.NewTransaction{
-		Type: cmp.Or(in.text("type"), string(t)), Parts: in.parts,
-		Amount: in.text("amount"), Gets: in.text("gets"), Date: in.text("date"), Ref: in.text("ref"),
-		From: in.text("from"), To: in.text("to"), Fund: in.text("fund"), ToFund: in.text("to_fund"),
-		Category: in.text("category"), Purpose: in.text("purpose"),
-		Donor: in.text("donor"), Recipient: in.text("recipient"),
-		Target: in.text("target"), Promise: in.text("promise"), Proposal: in.text("proposal"),
-		Settles: in.text("settles"), Source: in.text("source"),
+		Type: cmp.Or(in.value("type"), string(t)), Parts: in.parts,
+		Amount: in.value("amount"), Gets: in.value("gets"), Date: in.value("date"), Ref: in.value("ref"),
+		From: in.value("from"), To: in.value("to"), Fund: in.value("fund"), ToFund: in.value("to_fund"),
+		Category: in.value("category"), Purpose: in.value("purpose"),
+		Donor: in.value("donor"), Recipient: in.value("recipient"),
+		Target: in.value("target"), Promise: in.value("promise"), Proposal: in.value("proposal"),
+		Settles: in.value("settles"), Source: in.value("source"),
 	}
 }
 
 func (in entryInput) promise() *books.NewPromise {
 	return &books.NewPromise{
-		Amount: in.text("amount"), Account: in.text("account"), Fund: in.text("fund"),
-		Due: in.text("due"), Donor: in.text("donor"),
+		Amount: in.value("amount"), Account: in.value("account"), Fund: in.value("fund"),
+		Due: in.value("due"), Donor: in.value("donor"),
 	}
 }
 
 func (in entryInput) book() books.NewBook {
-	return books.NewBook{Title: in.text("title"), Trustees: in.lines("trustees"), Approver: in.text("approver"), Above: in.lines("above")}
+	return books.NewBook{Title: in.value("title"), Trustees: in.lines("trustees"), Approver: in.value("approver"), Above: in.lines("above")}
 }
 
 // actBuilder constructs a form's request from its input.
@@ -123,77 +123,77 @@ func buildCommit(in entryInput) books.BookAct { return books.BookAct{Commit: in.
 func buildCreate(in entryInput) books.BookAct { return books.BookAct{Create: new(in.book())} }
 
 func buildContinue(in entryInput) books.BookAct {
-	return books.BookAct{Continue: &books.Continuing{After: in.text("after"), NewBook: in.book()}}
+	return books.BookAct{Continue: &books.Continuing{After: in.value("after"), NewBook: in.book()}}
 }
 
 func buildUpgrade(entryInput) books.BookAct { return books.BookAct{Upgrade: true} }
 
-func buildApprove(in entryInput) books.BookAct { return books.BookAct{Approve: in.text("approve")} }
+func buildApprove(in entryInput) books.BookAct { return books.BookAct{Approve: in.value("approve")} }
 
-func buildCancel(in entryInput) books.BookAct { return books.BookAct{Cancel: in.text("cancel")} }
+func buildCancel(in entryInput) books.BookAct { return books.BookAct{Cancel: in.value("cancel")} }
 
-func buildClose(in entryInput) books.BookAct { return books.BookAct{Close: in.text("close")} }
+func buildClose(in entryInput) books.BookAct { return books.BookAct{Close: in.value("close")} }
 
-func buildRelease(in entryInput) books.BookAct { return books.BookAct{Release: in.text("release")} }
+func buildRelease(in entryInput) books.BookAct { return books.BookAct{Release: in.value("release")} }
 
-func buildRetire(in entryInput) books.BookAct { return books.BookAct{Retire: in.text("retire")} }
+func buildRetire(in entryInput) books.BookAct { return books.BookAct{Retire: in.value("retire")} }
 
 func buildAccount(in entryInput) books.BookAct {
 	return books.BookAct{Account: &books.NewAccount{
-		Label: in.text("label"), Class: in.text("class"), Income: in.text("income"),
-		Asset: in.text("asset"), Refuse: in.checked("refuse"),
+		Label: in.value("label"), Class: in.value("class"), Income: in.value("income"),
+		Asset: in.value("asset"), Refuse: in.checked("refuse"),
 	}}
 }
 
 func buildFund(in entryInput) books.BookAct {
 	return books.BookAct{Fund: &books.NewFund{
-		Label: in.text("label"), Purpose: in.text("purpose"), Restricted: in.checked("restricted"),
+		Label: in.value("label"), Purpose: in.value("purpose"), Restricted: in.checked("restricted"),
 		Categories: in.lines("categories"), Budget: in.lines("budget"),
-		Administration: in.text("administration"), Cap: in.text("cap"),
+		Administration: in.value("administration"), Cap: in.value("cap"),
 	}}
 }
 
 func buildTemplate(in entryInput) books.BookAct {
 	return books.BookAct{Template: &books.NewTemplate{
-		Label: in.text("label"), Type: in.text("type"), Parts: in.parts,
-		Purpose: in.text("purpose"), Category: in.text("category"),
+		Label: in.value("label"), Type: in.value("type"), Parts: in.parts,
+		Purpose: in.value("purpose"), Category: in.value("category"),
 	}}
 }
 
 func buildPlan(in entryInput) books.BookAct {
 	return books.BookAct{Plan: &books.NewPlan{
-		Amount: in.text("amount"), For: in.text("for"), Fund: in.text("fund"),
-		Category: in.text("category"), Income: in.text("income"),
+		Amount: in.value("amount"), For: in.value("for"), Fund: in.value("fund"),
+		Category: in.value("category"), Income: in.value("income"),
 	}}
 }
 
 func buildRate(in entryInput) books.BookAct {
 	return books.BookAct{Rate: &books.NewRate{
-		Of: in.text("of"), Worth: in.text("worth"), In: in.text("in"), Date: in.text("date"), Source: in.text("source"),
+		Of: in.value("of"), Worth: in.value("worth"), In: in.value("in"), Date: in.value("date"), Source: in.value("source"),
 	}}
 }
 
 func buildBooking(in entryInput) books.BookAct {
 	return books.BookAct{Booking: &books.NewBooking{
-		Holder: in.text("holder"), Since: in.text("since"), Until: in.text("until"),
-		What: in.text("what"), Purpose: in.text("purpose"),
+		Holder: in.value("holder"), Since: in.value("since"), Until: in.value("until"),
+		What: in.value("what"), Purpose: in.value("purpose"),
 	}}
 }
 
 func buildRename(in entryInput) books.BookAct {
 	return books.BookAct{Rename: &books.NewLabel{
-		Of: in.text("of"), Label: in.text("label"),
+		Of: in.value("of"), Label: in.value("label"),
 	}}
 }
 
 func buildAssert(in entryInput) books.BookAct {
 	return books.BookAct{Assert: &books.NewAssertion{
-		Account: in.text("account"), Date: in.text("date"), Amount: in.text("amount"),
+		Account: in.value("account"), Date: in.value("date"), Amount: in.value("amount"),
 	}}
 }
 
 func buildReject(in entryInput) books.BookAct {
 	return books.BookAct{Reject: &books.NewRejection{
-		Proposal: in.text("proposal"), Reason: in.text("reason"),
+		Proposal: in.value("proposal"), Reason: in.value("reason"),
 	}}
 }

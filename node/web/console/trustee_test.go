@@ -72,7 +72,7 @@ func TestTrustee(t *testing.T) {
 	key := ballot + "/key"
 	s.Get(desk, key).Want(t, http.StatusForbidden)
 	webtest.CheckPage(t, key, s.Get(officer, key).Want(t, http.StatusOK, "in no backup", "needed until the count is final").Text)
-	s.Post(officer, key+"/save", "code", "000000").Want(t, http.StatusOK, "Wrong code")
+	s.Post(officer, key+"/save", "code", "000000").Want(t, http.StatusOK, "Wrong or already used code")
 	code := s.AddUser("otto", 0)
 	_, err = s.Users.ChangeRoles(t.Context(), "otto", users.Officer, 0)
 	nodetest.Must(t, err)
