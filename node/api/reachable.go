@@ -63,6 +63,8 @@ type (
 	LiveBallot          = livetally.Ballot
 	LiveElectionOptions = livetally.Options
 	LiveElections       = livetally.Elections
+	NamedSum            = livetally.NamedSum
+	VoteOutlook         = livetally.Outlook
 	LiveMovedEnd        = livetally.MovedEnd
 	SignatureCache      = livetally.Checked
 	VoteSafety          = livetally.Safety
@@ -200,6 +202,10 @@ type (
 	BallotAmendment  = ballots.Amendment
 	BallotChange     = ballots.Change
 	BallotChangeKind = ballots.Changed
+	ResultFigures    = ballots.Figures
+	MotionAnswers    = ballots.MotionAnswers
+	OptionFigures    = ballots.OptionFigures
+	Turnout          = ballots.Turnout
 	BallotMovedEnd   = ballots.MovedEnd
 	TrusteeState     = ballots.TrusteeState
 )
@@ -216,11 +222,12 @@ type (
 
 // From package [pyvnode/node/ballots/registry].
 type (
-	MovedVoters = registry.Moved
-	Proxies     = registry.Proxies
-	Proxy       = registry.Proxy
-	Reminders   = registry.Reminders
-	VoterMove   = registry.Moving
+	MovedVoters    = registry.Moved
+	Proxies        = registry.Proxies
+	Proxy          = registry.Proxy
+	Reminders      = registry.Reminders
+	RefreshedCards = registry.Refreshed
+	VoterMove      = registry.Moving
 )
 
 // From package [pyvnode/node/ballots/roll].
