@@ -36,24 +36,24 @@ const shows = (text) => until(text, async () => {
 });
 
 test("a relay code that is cut short is refused", async () => {
-  await shows("Or a relay code");
-  await page.getByLabel("Or a relay code").fill(code.slice(0, 30));
+  await shows("Relay code");
+  await page.getByLabel("Relay code").fill(code.slice(0, 30));
   await page.getByRole("button", { name: "Use this relay" }).click();
   await page.getByText("not a relay code").waitFor();
 });
 
 test("a relay code works although a mail program broke its line", async () => {
-  await shows("Or a relay code");
-  await page.getByLabel("Or a relay code").fill(`${code.slice(0, 60)} ${code.slice(60)}`);
+  await shows("Relay code");
+  await page.getByLabel("Relay code").fill(`${code.slice(0, 60)} ${code.slice(60)}`);
   await page.getByRole("button", { name: "Use this relay" }).click();
   await shows("Reachable through a relay:");
   await looked(page, "network-relay");
 });
 
 test("a party's new address is saved", async () => {
-  await shows("Or a relay code");
+  await shows("Relay code");
   await page.locator("#peer-address").fill("127.0.0.1:9");
   await page.locator("form", { has: page.locator("#peer-address") }).getByRole("button").click();
-  await shows("Or a relay code");
+  await shows("Relay code");
   assert.match(await readFile(path.join(office.data, "bootstrap.json"), "utf8"), /\/ip4\/127\.0\.0\.1\/tcp\/9\/p2p\//);
 });
