@@ -287,7 +287,7 @@ func (c *Checker) inNormalForm() error {
 		}
 	}
 	if !replicated {
-		return errors.New("Replicated is missing, want the int 0")
+		return errors.New("key Replicated is missing, want the int 0")
 	}
 	return nil
 }
