@@ -80,7 +80,7 @@ func (c Choices) Validate() error {
 				return err
 			}
 			if i > 0 && options[i-1] >= option {
-				return fmt.Errorf("the options chosen in question %q are not sorted and unique", question)
+				return fmt.Errorf("the options chosen in question %q must be unique and in ascending order", question)
 			}
 		}
 	}
