@@ -89,8 +89,10 @@ type Site struct {
 	Routes []Route
 	Menu   []MenuEntry // at the head of every page
 	Find   string      // path of the search form in the page header; empty for none
-	// Sections maps a page to the menu entry that it belongs to.
+	// Sections maps a page to its menu entry, if its path does not begin with that of the entry.
 	Sections map[string]string
+	// Bare lists the pages that have no menu even for a user who is logged in.
+	Bare []string
 
 	// TaskPages maps each task to its page's path, with the task's arguments in braces.
 	TaskPages map[problem.Task]string
@@ -106,9 +108,12 @@ type Site struct {
 
 // MenuEntry is a page in the menu.
 type MenuEntry struct {
-	Page  string // the name of its template and texts
-	Path  string
-	Needs users.Roles // shown only to administrators and users with one of these roles; 0 for all
+	Page    string // the name of its template and texts
+	Path    string
+	Text    string // key of the label; by default the title of the page
+	Icon    string
+	Needs   users.Roles // shown only to administrators and users with one of these roles; 0 for all
+	Entries []MenuEntry // makes it a group, which has no page of its own
 }
 
 // Server serves the pages and the API of one site.

@@ -1,7 +1,6 @@
 package web
 
 import (
-	"cmp"
 	"embed"
 	"fmt"
 	"html"
@@ -11,15 +10,10 @@ import (
 	"maps"
 	"net/url"
 	"path"
-	"slices"
 	"strings"
 	"sync"
 
-	"golang.org/x/text/language"
-
-	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
-	"pyvnode/node/text/locale"
 )
 
 //go:embed templates/*.html texts/*.json
@@ -36,6 +30,7 @@ const (
 	layoutName = "layout.html"
 	layoutFile = "templates/" + layoutName
 	paperFile  = "templates/" + paperLayout
+	formsFile  = "templates/forms.html"
 	partsFile  = "templates/parts.html" // shared by several pages; each site can add its own
 )
 
@@ -49,7 +44,7 @@ func (s *Server) readTemplates(w *texts) (*templates, error) {
 			return nil, err
 		}
 		for _, file := range files {
-			if file == layoutFile || file == paperFile || file == partsFile {
+			if file == layoutFile || file == paperFile || file == formsFile || file == partsFile {
 				continue
 			}
 			all.pages[strings.TrimSuffix(path.Base(file), ".html")] = sync.OnceValues(func() (*template.Template, error) {
@@ -72,7 +67,7 @@ func (s *Server) readTemplates(w *texts) (*templates, error) {
 
 // parseLayout parses the templates that all pages share.
 func (s *Server) parseLayout(w *texts) (*template.Template, error) {
-	layout, err := template.New(layoutName).Funcs(s.functions(w)).Funcs(s.site.Functions).Option("missingkey=error").ParseFS(commonFiles, layoutFile, paperFile, partsFile)
+	layout, err := template.New(layoutName).Funcs(s.functions(w)).Funcs(s.site.Functions).Option("missingkey=error").ParseFS(commonFiles, layoutFile, paperFile, formsFile, partsFile)
 	if err != nil {
 		return nil, err
 	}
@@ -111,88 +106,12 @@ func (s *Server) HasPart(page, part string) bool {
 	return err == nil && t.Lookup(part) != nil
 }
 
-// layout is what layout.html shows around a page.
-type layout struct {
-	Page      string // its name
-	Language  string
-	Direction string // of the language: ltr or rtl
-	Network   string
-	Party     string // that runs the node; empty if it has no name
-	User      string // empty if nobody is logged in
-	Menu      []menuLink
-	Find      string         // path of the search form; empty for none
-	Languages []languageLink // of the same page, if there are several
-	Data      any            // of the page
-}
-
-type menuLink struct {
-	Path, Text string
-	Here       bool
-}
-
-// languageLink leads to the same page in another language.
-type languageLink struct {
-	Tag, Name, Direction, Path string
-	Here                       bool
-}
-
-func (x *Exchange) layout(page string, data any) layout {
-	s := x.server
-	l := layout{Page: page, Language: x.Language, Direction: locale.Direction(language.Make(x.Language)), Network: s.o.Genesis.Name, Party: s.o.Genesis.Parties[s.o.Own], User: x.User.Name, Languages: x.languageLinks(), Data: data}
-	if s.o.Unnamed {
-		l.Network = "pyvnode"
-	}
-	if !x.LoggedIn() && !s.site.Public {
-		return l
-	}
-	if x.LoggedIn() {
-		l.Find = s.site.Find
-	}
-	section := cmp.Or(s.site.Sections[page], page)
-	if !slices.ContainsFunc(s.site.Menu, func(m MenuEntry) bool { return m.Page == section }) { // such as a confirmation page
-		for _, m := range s.site.Menu {
-			if m.Path != "/" && strings.HasPrefix(x.URL.Path, m.Path) {
-				section = m.Page
-			}
-		}
-	}
-	for _, m := range s.site.Menu {
-		if m.Needs == 0 || x.HasRole(m.Needs|users.Admin) { // administrators can give themselves the role
-			l.Menu = append(l.Menu, menuLink{Path: x.localizedPath(m.Path), Text: m.Page + ".title", Here: m.Page == section})
-		}
-	}
-	return l
-}
-
-// severalLanguages reports whether the site has several languages. Then paths begin with the language.
-func (s *Server) severalLanguages() bool { return len(s.site.Languages) > 1 }
-
-// localizedPath returns the path of a page in the language of the exchange.
-func (x *Exchange) localizedPath(path string) string {
-	if !x.server.severalLanguages() {
-		return path
-	}
-	return strings.TrimSuffix("/"+x.Language+path, "/")
-}
-
-// languageLinks returns links to the same page in all languages of the site, if there are several.
-func (x *Exchange) languageLinks() (all []languageLink) {
-	if !x.server.severalLanguages() || x.route == nil || !x.route.Localized {
-		return nil
-	}
-	for _, tag := range x.server.site.Languages {
-		lang := tag.String()
-		all = append(all, languageLink{Tag: lang, Name: locale.Name(tag), Direction: locale.Direction(tag),
-			Path: strings.TrimSuffix("/"+lang+x.URL.Path, "/"), Here: lang == x.Language})
-	}
-	return all
-}
-
 // functions returns the template functions of every site.
 func (s *Server) functions(w *texts) template.FuncMap {
 	all := w.functions()
 	maps.Copy(all, template.FuncMap{
 		"href":  s.Href,
+		"back":  s.backLink,
 		"asset": func(name string) string { return s.Href(s.assets.path(name)) },
 		"hint": func(text string, do *problem.ToDo) template.HTML {
 			return s.hint(text, do, string(w.htmlOrKey("layout.show-all")))

@@ -135,7 +135,7 @@ func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) 
 	c.feed = newFeed(c)
 	var err error
 	c.Server, err = web.Listen(ctx, w, web.Site{
-		Name: "console", Languages: []language.Tag{language.English}, Routes: c.routes(), Menu: menu, Find: "/find", Sections: sections, TaskPages: taskPages,
+		Name: "console", Languages: []language.Tag{language.English}, Routes: c.routes(), Menu: c.menu(), Find: "/find", Sections: sections, TaskPages: taskPages,
 		Files: files, Functions: templateFunctions, Close: c.close,
 	})
 	if err == nil {
@@ -149,31 +149,11 @@ func (c *console) close() error {
 	return c.vault.Lock()
 }
 
-// menu is at the head of every page, in this order.
-var menu = []web.MenuEntry{
-	{Page: "overview", Path: "/"},
-	{Page: "live", Path: "/live"},
-	{Page: "records", Path: "/records"},
-	{Page: "network", Path: "/network"},
-	{Page: "audit", Path: "/audit"},
-	{Page: "elections", Path: "/elections", Needs: users.Officer | users.Desk},
-	{Page: "voters", Path: "/voters", Needs: users.Officer},
-	{Page: "books", Path: "/books", Needs: users.Treasurer},
-	{Page: "administration", Path: "/administration", Needs: users.Admin},
-}
-
-// sections maps a page to the menu entry that it belongs to.
-var sections = map[string]string{
-	"record": "records", "search": "records", "invite": "network", "setup": "overview", "invited": "overview", "invitation": "overview", "enrolment": "administration", "onetime": "administration", "backup": "administration", "recount": "audit", "userfiles": "administration", "person": "voters",
-	"ballot": "elections", "define": "elections", "count": "elections", "checks": "elections", "roll": "elections", "voter": "elections",
-	"list": "elections", "move": "elections", "desk": "elections", "keypart": "elections", "book": "books", "entry": "books", "inbox": "books", "report": "books", "bank": "books", "earlier": "books", "opening": "books",
-}
-
 // Routes returns all pages, forms and files of the console, and its API.
 func Routes() []web.Route { return new(console).routes() }
 
 func (c *console) routes() []web.Route {
-	return slices.Concat(
+	return c.withUnlocking(slices.Concat(
 		[]web.Route{
 			web.AssetsRoute,
 		},
@@ -212,7 +192,9 @@ func (c *console) routes() []web.Route {
 		c.bookRoutes(),
 		c.earlierRoutes(),
 		c.administrationRoutes(),
-	)
+		c.unlockRoutes(),
+		redirectRoutes(),
+	))
 }
 
 func (c *console) status() *health.Status {

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"context"
 	"errors"
 
 	"github.com/google/uuid"
@@ -40,39 +39,6 @@ func (c *console) unlockVault(x *web.Exchange) error {
 		return c.showVotersWith(x, &peopleData{Problem: explain.Error(err)})
 	}
 	return x.Redirect("/voters")
-}
-
-// unlock opens the vault with the form's passphrase, creating the vault if necessary.
-func (c *console) unlock(x *web.Exchange) error {
-	key, err := vault.Passphrase(x.PostFormValue("passphrase"))
-	if !vault.Exists(c.Data) {
-		if err := typedTwice(x, "passphrase"); err != nil {
-			return err
-		}
-		if err == nil {
-			err = c.withJournal(x, "vault init", "", "", func() error { return registry.CreateVault(x.Context(), c.Data, key) })
-		}
-		if err != nil {
-			return err
-		}
-	}
-	if err != nil {
-		err = vault.ErrWrongKey // no vault can have this passphrase
-	}
-	return c.withJournal(x, "vault unlocked", "", "", func() error {
-		if err != nil {
-			return err
-		}
-		return c.vault.Unlock(x.Context(), func(ctx context.Context) (*vault.Vault, error) { return registry.OpenVault(ctx, c.Data, key) })
-	})
-}
-
-// typedTwice checks that a new passphrase matches its confirmation.
-func typedTwice(x *web.Exchange, name string) error {
-	if x.PostFormValue(name) != x.PostFormValue("again") {
-		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: x.Text("voters.differ"), Hint: x.Text("voters.differ-hint")}
-	}
-	return nil
 }
 
 // passphraseData is what the page "passphrase" shows.
