@@ -10,6 +10,7 @@
 // An [Entry] is a [Person] under a random ID, for one ballot or book. Someone who votes in two
 // ballots has two entries, which cannot be linked outside the vault. Entries are immutable, because
 // the published commitment covers their bytes. A change of name or address needs a new entry.
+// Only the entries of the [MemberList], which are never published, are replaced when they change.
 //
 // # Commitment
 //

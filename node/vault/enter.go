@@ -20,6 +20,11 @@ type Entered struct {
 // Up to [MaxBatch] people are added atomically; more take several writes. Errors are as for
 // [Vault.Put].
 func (v *Vault) Enter(ctx context.Context, ballot string, people ...Person) ([]Entered, error) {
+	return v.EnterWith(ctx, ballot, people, make([]Details, len(people)))
+}
+
+// EnterWith is like [Vault.Enter], and stores details[i] with a new entry for people[i].
+func (v *Vault) EnterWith(ctx context.Context, ballot string, people []Person, details []Details) ([]Entered, error) {
 	if err := CheckBallot(ballot); err != nil {
 		return nil, err
 	}
@@ -35,17 +40,18 @@ func (v *Vault) Enter(ctx context.Context, ballot string, people ...Person) ([]E
 	err := v.update(ctx, func() error {
 		for i := range people {
 			entered[i] = Entered{NewEntry(ballot, people[i]), true}
+			entered[i].Details = details[i]
 		}
 		for _, h := range v.order {
 			if same := wanted[string(h.person)]; h.ballot == ballot && len(same) > 0 {
-				entered[same[0]] = Entered{Entry{h.id, ballot, h.salt, people[same[0]]}, false}
+				entered[same[0]] = Entered{Entry{h.id, ballot, h.salt, people[same[0]], h.Details}, false}
 				wanted[string(h.person)] = same[1:]
 			}
 		}
 		var fresh []storedEntry
 		for _, e := range entered {
 			if e.New {
-				fresh = append(fresh, storedEntry{e.ID, ballot, e.Salt, e.Person.Canonical()})
+				fresh = append(fresh, e.stored())
 			}
 		}
 		if len(v.order)+len(fresh) > MaxEntries {

@@ -48,7 +48,20 @@ type Entry struct {
 	Ballot string
 	Salt   Salt
 	Person Person
+	Details
 }
+
+// Details are stored with an entry. The commitment does not cover them, and revelations omit them.
+type Details struct {
+	// Member is the ID of the entry in the member list that this entry was copied from, if any.
+	Member uuid.UUID `json:"member,omitzero"`
+	// Weight is a member's voting weight. It is 0 if none was given.
+	Weight int64 `json:"weight,omitzero"`
+}
+
+// MemberList is the value of [Entry.Ballot] for the organisation's own list of members. It is the
+// SHA-256 of "pyvnode/vault/members/1\n", which no ballot or book can have as its ID.
+var MemberList = ledger.Hash(sha256.Sum256([]byte("pyvnode/vault/members/1\n"))).String()
 
 // NewEntry returns an entry with a random ID and salt.
 func NewEntry(ballot string, p Person) Entry {
@@ -62,6 +75,10 @@ func (e Entry) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, e.ID.Strin
 
 // LogValue implements [slog.LogValuer].
 func (e Entry) LogValue() slog.Value { return slog.StringValue(e.ID.String()) }
+
+func (e *Entry) stored() storedEntry {
+	return storedEntry{e.ID, e.Ballot, e.Salt, e.Person.Canonical(), e.Details}
+}
 
 func (e *Entry) check() error {
 	if e.ID == uuid.Nil {

@@ -2,7 +2,6 @@ package vault
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"io"
 	"io/fs"
@@ -22,18 +21,48 @@ import (
 // vault's key still opens, may remain on disk until the space is reused. They may also survive on
 // storage that remaps writes (SSDs, snapshots), and always do in backups.
 func (v *Vault) Forget(ctx context.Context, ids ...uuid.UUID) (overwritten bool, err error) {
+	return v.Replace(ctx, ids, nil)
+}
+
+// Replace erases the entries in ids as [Vault.Forget] does, and adds others in the same atomic
+// write. An added entry may reuse an erased ID; any other existing ID fails with [ErrOther].
+func (v *Vault) Replace(ctx context.Context, ids []uuid.UUID, add []Entry) (overwritten bool, err error) {
 	err = v.update(ctx, func() error {
-		gone := map[uuid.UUID]bool{}
+		gone, added := map[uuid.UUID]bool{}, map[uuid.UUID]bool{}
 		for _, id := range ids {
 			if v.byID[id] == nil {
 				return ErrNoEntry
 			}
 			gone[id] = true
 		}
-		overwritten, err = v.rewrite(v.file.derivation, v.wrapping, func(h *memEntry) bool { return !gone[h.id] })
+		if len(v.order)-len(gone)+len(add) > MaxEntries {
+			return ErrTooMany
+		}
+		kept := v.storedExcept(gone)
+		for i := range add {
+			e := &add[i]
+			if err := e.check(); err != nil {
+				return err
+			}
+			if added[e.ID] || v.byID[e.ID] != nil && !gone[e.ID] {
+				return ErrOther
+			}
+			kept, added[e.ID] = append(kept, e.stored()), true
+		}
+		overwritten, err = v.rewrite(v.file.derivation, v.wrapping, kept)
 		return err
 	})
 	return overwritten, err
+}
+
+// storedExcept returns all entries but those in gone, ready to be written.
+func (v *Vault) storedExcept(gone map[uuid.UUID]bool) (kept []storedEntry) {
+	for _, h := range v.order {
+		if !gone[h.id] {
+			kept = append(kept, storedEntry{h.id, h.ballot, h.salt, h.person, h.Details})
+		}
+	}
+	return kept
 }
 
 // Rotate changes the vault's key and re-encrypts every entry. The old key opens only earlier
@@ -45,15 +74,15 @@ func (v *Vault) Rotate(ctx context.Context, key Key) (overwritten bool, err erro
 		return false, err
 	}
 	err = v.update(ctx, func() error {
-		overwritten, err = v.rewrite(how, wrapping, func(*memEntry) bool { return true })
+		overwritten, err = v.rewrite(how, wrapping, v.storedExcept(nil))
 		return err
 	})
 	return overwritten, err
 }
 
-// rewrite replaces the file with one that has only the entries to keep, then overwrites the old
+// rewrite replaces the file with one that has only the kept entries, then overwrites the old
 // file.
-func (v *Vault) rewrite(how derivation, wrapping []byte, keep func(*memEntry) bool) (overwritten bool, err error) {
+func (v *Vault) rewrite(how derivation, wrapping []byte, kept []storedEntry) (overwritten bool, err error) {
 	next := v.file.header
 	next.derivation, next.Before = how, v.writes+1
 	file, data, err := next.seal(wrapping)
@@ -64,12 +93,6 @@ func (v *Vault) rewrite(how derivation, wrapping []byte, keep func(*memEntry) bo
 	s, err := newSealer(data, next.Vault)
 	if err != nil {
 		return false, err
-	}
-	var kept []storedEntry
-	for _, h := range v.order {
-		if keep(h) {
-			kept = append(kept, storedEntry{h.id, h.ballot, h.salt, json.RawMessage(h.person)})
-		}
 	}
 	raw, writes := file.raw, next.Before
 	const together = MaxBatch / 10 // limits the plaintext buffered at once

@@ -148,6 +148,7 @@ type storedEntry struct {
 	Ballot string          `json:"ballot,omitempty"`
 	Salt   Salt            `json:"salt"`
 	Person json.RawMessage `json:"person"` // canonical
+	Details
 }
 
 var errTooLarge = errors.New("these entries are too large for one write")

@@ -63,10 +63,11 @@ type memEntry struct {
 	salt   Salt
 	person []byte // canonical
 	commit ledger.Hash
+	Details
 }
 
 func (h *memEntry) entry() (Entry, error) {
-	e := Entry{ID: h.id, Ballot: h.ballot, Salt: h.salt}
+	e := Entry{ID: h.id, Ballot: h.ballot, Salt: h.salt, Details: h.Details}
 	if json.Unmarshal(h.person, &e.Person) != nil {
 		return e, errBadFrame
 	}
@@ -363,7 +364,7 @@ func (v *Vault) readFrames(f *os.File, acknowledged uint64) error {
 // take adds entries to the in-memory indexes.
 func (v *Vault) take(entries []storedEntry) {
 	for _, e := range entries {
-		h := &memEntry{e.ID, e.Ballot, e.Salt, e.Person, commitment(v.network, e.ID, e.Salt, e.Person)}
+		h := &memEntry{e.ID, e.Ballot, e.Salt, e.Person, commitment(v.network, e.ID, e.Salt, e.Person), e.Details}
 		if n := len(v.order); n > 0 && v.order[n-1].ballot == h.ballot {
 			h.ballot = v.order[n-1].ballot // share one string
 		}
@@ -452,7 +453,7 @@ func (v *Vault) Put(ctx context.Context, entries ...Entry) (added int, err error
 				return fmt.Errorf("entry %d: %w", i+1, ErrOther)
 			}
 			if h == nil && seen[e.ID] == nil {
-				fresh = append(fresh, storedEntry{e.ID, e.Ballot, e.Salt, person})
+				fresh = append(fresh, storedEntry{e.ID, e.Ballot, e.Salt, person, e.Details})
 			}
 			seen[e.ID] = e
 		}
@@ -537,12 +538,21 @@ func (v *Vault) Len() (n int, err error) {
 
 // All yields the entries that exist when iteration starts, in insertion order, skipping any that
 // are forgotten in the meantime. An error ends the sequence.
-func (v *Vault) All() iter.Seq2[Entry, error] {
+func (v *Vault) All() iter.Seq2[Entry, error] { return v.filter(func(*memEntry) bool { return true }) }
+
+// Of is like [Vault.All], but yields only the entries of some ballots or books.
+func (v *Vault) Of(ballots ...string) iter.Seq2[Entry, error] {
+	return v.filter(func(h *memEntry) bool { return slices.Contains(ballots, h.ballot) })
+}
+
+func (v *Vault) filter(keep func(*memEntry) bool) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		var ids []uuid.UUID
 		err := v.read(func() error {
 			for _, h := range v.order {
-				ids = append(ids, h.id)
+				if keep(h) {
+					ids = append(ids, h.id)
+				}
 			}
 			return nil
 		})

@@ -7,6 +7,7 @@
 //
 //	registry.go        listing, registering and looking up named voters
 //	import.go          turning a voter list into registrations and cards
+//	members.go         registering the member list
 //	match.go           matching a list's rows to registered voters
 //	move.go, proxy.go  moving voters to another desk or to cards; proxies
 //	cardfiles.go       the files that hold cards

@@ -63,6 +63,8 @@ type EnterRoll struct {
 	// Agreed confirms all findings that need confirmation. It is the [Entered.Agree] of a dry run
 	// with the same findings.
 	Agreed string
+	// KeepMembers also adds the file's people to the member list, for later ballots.
+	KeepMembers bool
 }
 
 // Entered is the outcome of importing a voter list, or of a dry run.
@@ -73,7 +75,9 @@ type Entered struct {
 	New      int                `json:"new"`  // voters who were not registered before
 	Held     int                `json:"held"` // voters who were already registered
 	Places   []Placed           `json:"places"`
-	Proxies  int                `json:"proxies,omitempty"` // listed voters who are represented by a proxy
+	Proxies  int                `json:"proxies,omitempty"`  // listed voters who are represented by a proxy
+	Lapsed   int                `json:"lapsed,omitempty"`   // people who seem to have died, left or lapsed
+	Unlisted int                `json:"unlisted,omitempty"` // voters who were registered from the member list, and are no longer on it
 	Wrong    int                `json:"wrong"`
 	Doubtful int                `json:"doubtful"`
 	Asked    int                `json:"asked,omitempty"` // doubtful findings that need confirmation
@@ -123,11 +127,13 @@ type importer struct {
 	ids    map[string]bool           // voter IDs that were ever used
 	vault  map[string]*vault.Entry   // for this ballot, by commitment
 
-	asked []roll.Finding             // findings that need confirmation
-	kept  map[roll.FindingReason]int // index of each finding about unchanged voters; see askToKeep
-	rows  []importRow
-	cards []cards.Voter // the content of the cards file
-	out   *Entered
+	asked   []roll.Finding             // findings that need confirmation
+	kept    map[roll.FindingReason]int // index of each finding about unchanged voters; see askToKeep
+	list    *roll.Roll
+	members []uuid.UUID // the member of each row, if the rows are on the member list
+	rows    []importRow
+	cards   []cards.Voter // the content of the cards file
+	out     *Entered
 }
 
 // importRow pairs a row with the voter it describes.
@@ -146,11 +152,18 @@ type importRow struct {
 // durable. An import interrupted at any point can be repeated with the same list, and registers
 // nobody twice.
 func (r *Registry) EnterRoll(ctx context.Context, in io.Reader, ask EnterRoll, p problem.Progress) (*Entered, error) {
+	return r.enterList(ctx, ask, p, func(_ *importer, o roll.Options) (*roll.Roll, error) { return roll.Read(in, o) })
+}
+
+// listSource reads the voters to register, from a file or the member list.
+type listSource func(*importer, roll.Options) (*roll.Roll, error)
+
+func (r *Registry) enterList(ctx context.Context, ask EnterRoll, p problem.Progress, source listSource) (*Entered, error) {
 	e := &importer{Registry: r, ask: ask, p: p}
 	if err := e.readBallot(ctx); err != nil {
 		return nil, err
 	}
-	if err := e.read(in); err != nil {
+	if err := e.read(source); err != nil {
 		return nil, err
 	}
 	if e.out.Wrong > 0 {
@@ -245,7 +258,7 @@ func (e *importer) registered(ctx context.Context) error {
 }
 
 // read parses the list and matches its rows to registered voters.
-func (e *importer) read(in io.Reader) error {
+func (e *importer) read(source listSource) error {
 	o := e.ask.Read
 	o.Desks = nil
 	for label := range e.desks {
@@ -261,7 +274,7 @@ func (e *importer) read(in io.Reader) error {
 	if o.Weighing = roll.ByHeadOnly; e.about.Weights {
 		o.Weighing = roll.ByWeight
 	}
-	list, err := roll.Read(in, o)
+	list, err := source(e, o)
 	var bad *roll.FileError
 	if errors.As(err, &bad) {
 		return problem.Refuse(problem.ClassBad, "bad-roll", bad.Hint, "the list cannot be read: %s", bad.Message)
@@ -271,6 +284,7 @@ func (e *importer) read(in io.Reader) error {
 	}
 	e.out = &Entered{Status: "checked", Ballot: e.ballot.BallotName, Rows: list.Read, Places: []Placed{}, Columns: list.Columns, Encoding: list.Encoding, Open: e.ballot.Opened != nil, Early: e.ballot.KeyDoubt()}
 	e.out.Findings, e.out.Wrong, e.out.Doubtful, e.out.Asked = append([]roll.Finding{}, list.Findings...), list.Wrong, list.Doubtful, list.Asked
+	e.list, e.out.Lapsed = list, list.Lapsed
 	e.rows = make([]importRow, len(list.Rows))
 	for i := range list.Rows {
 		e.rows[i].Row = &list.Rows[i]
@@ -378,8 +392,11 @@ func (e *importer) mayEnter() error {
 
 // preview adds the first parsed rows to the result, even for an invalid list.
 func (e *importer) preview(list *roll.Roll) {
-	for i := range list.Seen[:min(cmp.Or(e.ask.Shown, 10), len(list.Seen))] {
+	for i := 0; i < len(list.Seen) && len(e.out.Preview) < cmp.Or(e.ask.Shown, 10); i++ {
 		row := &list.Seen[i]
+		if e.members != nil && e.rows[i].voter != nil { // of the member list, only the additions are of interest
+			continue
+		}
 		shown := Previewed{Line: row.Line, Person: row.Person, Weight: row.Weight, By: voteWay(row), Held: i < len(e.rows) && e.rows[i].voter != nil}
 		if row.Holder > 0 {
 			shown.Holder = list.Seen[row.Holder-1].Person.Name
@@ -391,6 +408,9 @@ func (e *importer) preview(list *roll.Roll) {
 // enter writes the validated list.
 func (e *importer) enter(ctx context.Context) error {
 	e.out.Status = "begun"
+	if err := e.keepMembers(ctx); err != nil {
+		return err
+	}
 	if err := e.enterPeople(ctx); err != nil {
 		return err
 	}
@@ -424,13 +444,17 @@ func (e *importer) commitmentOf(row *importRow) string {
 // enterPeople adds the missing people to the vault.
 func (e *importer) enterPeople(ctx context.Context) error {
 	e.p.Tell(problem.Work{What: "putting people into the vault", Unit: "people", Total: uint64(len(e.rows))})
-	people := make([]vault.Person, 0, len(e.rows))
+	people, details := make([]vault.Person, 0, len(e.rows)), make([]vault.Details, 0, len(e.rows))
 	for i := range e.rows {
-		if !e.rows[i].changed {
-			people = append(people, e.rows[i].Person)
+		if e.rows[i].changed {
+			continue
+		}
+		people, details = append(people, e.rows[i].Person), append(details, vault.Details{})
+		if e.members != nil {
+			details[len(details)-1].Member = e.members[i]
 		}
 	}
-	entered, err := e.Vault.Enter(ctx, e.ballot.First().String(), people...)
+	entered, err := e.Vault.EnterWith(ctx, e.ballot.First().String(), people, details)
 	if err != nil {
 		return err
 	}

@@ -12,12 +12,14 @@ import (
 // recognise matches rows to registered voters through the ballot's vault entries. Its findings
 // concern the existing roll, whereas package roll checks the list itself.
 func (e *importer) recognise() {
+	claimed := map[string]bool{}
+	e.recogniseMembers(claimed)
 	entries := map[string][]string{} // commitments of registered people, by canonical bytes
 	for _, commit := range e.sortedCommitments() {
-		person := besidesLanguage(e.vault[commit].Person)
-		entries[person] = append(entries[person], commit)
+		if person := besidesLanguage(e.vault[commit].Person); !claimed[commit] {
+			entries[person] = append(entries[person], commit)
+		}
 	}
-	claimed := map[string]bool{}
 	for _, exactly := range []bool{true, false} { // among identical people, prefer the one whose registration matches the row
 		for i := range e.rows {
 			row := &e.rows[i]
@@ -36,6 +38,7 @@ func (e *importer) recognise() {
 		}
 	}
 	e.recogniseChanged(claimed)
+	e.countUnlisted(claimed)
 	if at := slices.IndexFunc(e.rows, func(row importRow) bool { return row.Weight != 1 }); at >= 0 && !e.about.Weights {
 		e.report(&e.rows[at], roll.Weight, false, roll.BadWeight, "votes of this ballot do not count by weight, and the list has weights, which are published", "leave the column out, unless everybody may know them")
 	}

@@ -140,13 +140,11 @@ func KeptUnder(ctx context.Context, e ballots.Elections, ballot string) string {
 
 // EntriesOf returns the IDs of a ballot's entries.
 func EntriesOf(v *vault.Vault, ballot string) (ids []uuid.UUID, err error) {
-	for e, err := range v.All() {
+	for e, err := range v.Of(ballot) {
 		if err != nil {
 			return nil, err
 		}
-		if e.Ballot == ballot {
-			ids = append(ids, e.ID)
-		}
+		ids = append(ids, e.ID)
 	}
 	return ids, nil
 }

@@ -72,6 +72,11 @@ type Options struct {
 	Proxies int
 	// RandomIDs ignores a column of voter IDs, so that each voter gets a random one.
 	RandomIDs bool
+	// OmitLapsed leaves out the people who seem to have died, left or lapsed, instead of asking.
+	OmitLapsed bool
+	// Members reads a member list rather than the roll of one ballot. Columns that only make sense
+	// for one ballot are left out: desks, keys, proxies and voter IDs.
+	Members bool
 	// MaxRows lowers the limit [MaxRows] if it is not 0.
 	MaxRows int
 	// Now is the latest valid birth date; zero means time.Now.
@@ -92,9 +97,11 @@ const (
 type Row struct {
 	Line   int // of the file
 	Person vault.Person
-	Weight int64            // 1 to [MaxWeight]
-	Desk   string           // label, as [Options.Desks] has it; empty for a card
-	Key    election.CardKey // the key of a card that the voter generated, or zero
+	Weight int64 // 1 to [MaxWeight]
+	// NoWeight is set if the file has a column of weights, but none for this voter.
+	NoWeight bool
+	Desk     string           // label, as [Options.Desks] has it; empty for a card
+	Key      election.CardKey // the key of a card that the voter generated, or zero
 	// Language is that of the voter's letter; [language.Und] if the file does not say it.
 	Language language.Tag
 	// Holder is the 1-based index of the proxy holder's row, or 0 if there is none.
@@ -111,6 +118,7 @@ type Roll struct {
 	Findings        []Finding
 	Wrong, Doubtful int // the numbers of errors and doubts, including unlisted ones
 	Asked           int // doubts that need confirmation
+	Lapsed          int // people who seem to have died, left or lapsed, whether omitted or not
 	Read            int // the number of voter rows, excluding headings, totals and the like
 
 	Encoding  string   // one of [Encodings], or "xlsx" or "ods"
@@ -136,19 +144,18 @@ func Read(in io.Reader, o Options) (*Roll, error) {
 			return nil, err
 		}
 	}
-	t, name, err := tableOf(raw, o)
+	if o.Members {
+		o.Otherwise = Card
+	}
+	t, name, err := readTable(raw, o, nil)
+	if err == nil && o.OmitLapsed && len(t.lapsed) > 0 { // a second pass, so that the omitted rows cause no findings
+		t, name, err = readTable(raw, o, t.lapsed)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if err := t.indexDesks(); err != nil {
-		return nil, err
-	}
-	if o.Encoding == "" && (name == "latin-1" || name == "windows-1252") && sheet.Doubtful(t.text) {
-		t.add(Finding{Line: t.heading.line, Wrong: true, Reason: Garbled,
-			Message: "letters of the file are not what " + name + " would make of them: it seems to have another encoding", Hint: sheet.SaveAsUTF8})
-	}
-	if err := t.readRows(); err != nil {
-		return nil, err
+	if t.read == 0 && len(t.omit) > 0 {
+		return nil, sheet.Unreadable("everybody on this list seems to have left or lapsed", "check that it is the right file, or keep them")
 	}
 	if t.read == 0 && t.wrong == 0 {
 		return nil, sheet.Unreadable("there are headings, but no voters below them", "check that it is the right file, and complete")
@@ -163,13 +170,29 @@ func Read(in io.Reader, o Options) (*Roll, error) {
 	}
 	t.askVoterIDs()
 	r := &Roll{
-		Seen: t.rows, Findings: t.sorted(), Wrong: t.wrong, Doubtful: t.doubtful, Asked: t.asked, Read: t.read,
+		Seen: t.rows, Findings: t.sorted(), Wrong: t.wrong, Doubtful: t.doubtful, Asked: t.asked, Lapsed: len(t.lapsed) + len(t.omit), Read: t.read,
 		Encoding: name, Separator: string(t.comma), Columns: t.heading.columns,
 	}
 	if t.wrong == 0 {
 		r.Rows = t.rows
 	}
 	return r, nil
+}
+
+// readTable reads and checks each row of a file, except those that begin on the lines in omit.
+func readTable(raw []byte, o Options, omit map[int]bool) (t *table, name string, err error) {
+	if t, name, err = tableOf(raw, o); err != nil {
+		return nil, "", err
+	}
+	t.omit, t.lapsed = omit, map[int]bool{}
+	if err := t.indexDesks(); err != nil {
+		return nil, "", err
+	}
+	if o.Encoding == "" && (name == "latin-1" || name == "windows-1252") && sheet.Doubtful(t.text) {
+		t.add(Finding{Line: t.heading.line, Wrong: true, Reason: Garbled,
+			Message: "letters of the file are not what " + name + " would make of them: it seems to have another encoding", Hint: sheet.SaveAsUTF8})
+	}
+	return t, name, t.readRows()
 }
 
 // tableOf finds a file's headings and, in a workbook, the sheet that has them. name is the file's
@@ -284,6 +307,8 @@ type table struct {
 	given   []givenVote
 	light   []int // lines without a weight
 	totals  []total
+	lapsed  map[int]bool      // lines of people who seem to have died, left or lapsed
+	omit    map[int]bool      // lines to leave out
 	told    map[DateOrder]int // the line of the first date that shows each order
 }
 
@@ -327,6 +352,9 @@ func (t *table) findHeading() error {
 			"the first line says what the columns are, such as: name; date of birth; number; e-mail. Another heading can be given for the name")
 	}
 	t.checkWeights()
+	if t.o.Members {
+		t.dropBallotColumns()
+	}
 	for _, f := range t.heading.found {
 		t.add(f)
 	}
@@ -352,6 +380,21 @@ func (t *table) checkWeights() {
 			Message: "votes of this ballot do not count by weight, so this column is left out, and nothing of it is published", Hint: "nothing needs to be done"})
 	}
 }
+
+// dropBallotColumns leaves out the columns that a member list does not keep.
+func (t *table) dropBallotColumns() {
+	h := t.heading
+	for at, column := range h.columns {
+		if column.ofBallot() {
+			h.columns[at] = ""
+			t.add(Finding{Line: h.line, Column: Letter(at), Field: column, Reason: LeftOut, Cell: quoted(h.cells[at]),
+				Message: "this column belongs to one vote, so the member list does not keep it", Hint: "to use it, choose this file when you add members to that vote"})
+		}
+	}
+}
+
+// ofBallot reports whether a column's values hold for one ballot only.
+func (c Column) ofBallot() bool { return c == At || c == Key || c == Proxy || c == Voter }
 
 // indexDesks prepares the labels of desks.
 func (t *table) indexDesks() error {
@@ -420,6 +463,8 @@ func (t *table) readRows() error {
 			if !blank(cells) {
 				t.add(Finding{Line: line, Reason: LeftOut, Message: "this line is above the headings, and is left out", Hint: "check that they list no voters"})
 			}
+		case t.omit[line]:
+			t.add(Finding{Line: line, Reason: Gone, Message: "left out, because the membership seems to have ended or to be suspended", Hint: "nothing needs to be done"})
 		case line > t.heading.line && !blank(cells):
 			if t.leaveOut(line, cells) {
 				continue

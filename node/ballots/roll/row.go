@@ -40,6 +40,9 @@ func (c *cell) report(wrong bool, reason FindingReason, message, hint string) {
 
 // reportQuestion reports something that the user has to confirm.
 func (c *cell) reportQuestion(reason FindingReason, message, hint string) {
+	if reason == Gone {
+		c.t.lapsed[c.line] = true
+	}
 	c.t.add(Finding{Line: c.line, Column: Letter(c.at), Field: c.column, Asks: true, Reason: reason, Message: message, Hint: hint, Cell: quoted(c.text)})
 }
 
@@ -58,7 +61,7 @@ func (t *table) readRow(line int, cells []string) {
 		c := &cell{t: t, line: line, at: i, column: column}
 		if column == "" || column == Ignore || !c.setText(cells[i]) {
 			if column == Weight && !c.wrong {
-				t.light = append(t.light, line)
+				t.light, row.NoWeight = append(t.light, line), true
 			}
 			named = named && !(c.wrong && column.ofName())
 			continue

@@ -28,13 +28,7 @@ func (t *Treasury) entriesOf(book *books.BookBalance) iter.Seq2[vault.Entry, err
 	if book.Forward != nil {
 		all = append(all, book.Forward.Book.String())
 	}
-	return func(yield func(vault.Entry, error) bool) {
-		for e, err := range t.Vault.All() {
-			if (err != nil || slices.Contains(all, e.Ballot)) && !yield(e, err) {
-				return
-			}
-		}
-	}
+	return t.Vault.Of(all...)
 }
 
 // Whom returns one person's vault entries for a book and its predecessors, oldest first. The
