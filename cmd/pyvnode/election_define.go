@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -21,18 +23,20 @@ import (
 // draftFlags describes a ballot, given either as a file or by flags.
 type draftFlags struct {
 	actionFlags
-	draft     ballots.BallotDraft
-	question  ballots.DraftQuestion // the single question that flags define
-	options   []string
-	threshold string
-	turnout   string
-	sealed    bool
-	trustees  ballots.DraftSealed
-	overwrite int
-	example   bool
-	print     bool
-	pick      string   // selects one of several ballots in the file
-	says      []string // names of the flags that define the ballot
+	draft      ballots.BallotDraft
+	question   ballots.DraftQuestion // the single question that flags define
+	options    []string
+	statements []string
+	links      []string
+	threshold  string
+	turnout    string
+	sealed     bool
+	trustees   ballots.DraftSealed
+	overwrite  int
+	example    bool
+	print      bool
+	pick       string   // selects one of several ballots in the file
+	says       []string // names of the flags that define the ballot
 }
 
 func newElectionDefineCmd(a *app) *cobra.Command {
@@ -100,6 +104,10 @@ func (d *draftFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&d.draft.Title, "title", "", "title of the ballot")
 	flags.StringVar(&d.question.Text, "question", "", "the question (default: the title)")
 	flags.StringArrayVar(&d.options, "option", nil, "an option, as LABEL or ID=LABEL; repeat for each")
+	flags.StringVar(&d.question.Details, "details", "", "full text of the motion, or a note on the election")
+	flags.StringArrayVar(&d.statements, "statement", nil, "a candidate's statement, as OPTION=TEXT with the option's ID or label; repeat for more")
+	flags.StringArrayVar(&d.links, "link", nil, "a candidate's http or https link, as OPTION=URL; repeat for more")
+	flags.BoolVar(&d.question.Shuffle, "shuffle", false, "show the candidates in a random order to each voter")
 	flags.IntVar(&d.question.Min, "min", 0, "minimum number of options to choose; a blank vote is always allowed")
 	flags.IntVar(&d.question.Max, "max", 1, "maximum number of options to choose")
 	flags.IntVar(&d.question.Seats, "seats", 1, "how many options are elected")
@@ -205,6 +213,21 @@ func (d *draftFlags) oneQuestion() error {
 		}
 	}
 	d.draft.Questions = []ballots.DraftQuestion{*q}
+	return cmp.Or(
+		setOptions(q.Options, "statement", d.statements, func(o *ballots.DraftOption, text string) { o.Statement = text }),
+		setOptions(q.Options, "link", d.links, func(o *ballots.DraftOption, text string) { o.Link = text }))
+}
+
+// setOptions applies the OPTION=VALUE arguments of a flag, where OPTION is an ID or a label.
+func setOptions(options []ballots.DraftOption, flag string, args []string, set func(*ballots.DraftOption, string)) error {
+	for _, arg := range args {
+		name, value, ok := strings.Cut(arg, "=")
+		i := slices.IndexFunc(options, func(o ballots.DraftOption) bool { return name != "" && (o.ID == name || o.Label == name) })
+		if !ok || i < 0 {
+			return terminal.UsageError(fmt.Sprintf("--%s %q: want OPTION=VALUE, with an ID or label given to --option", flag, arg), "")
+		}
+		set(&options[i], value)
+	}
 	return nil
 }
 

@@ -46,7 +46,7 @@ func newDefined(tb testing.TB, r *rand.Rand) *large {
 	l.cosigns, l.rules = doc.Members, ledgertest.Genesis(tb, doc).Rules
 	l.ballot = numbered(0, 2)
 	def := &Definition{ID: l.ballot, Registrar: l.cosigns[0], Title: "t", UUID: "B", Voters: ByCard, Overwrite: -1,
-		Questions: []Question{{ID: "q", Options: []Option{{"a", "Ann"}, {"b", "Bob"}, {"c", "Cid"}}, Max: 1, Seats: 1}}}
+		Questions: []Question{{ID: "q", Options: []Option{{ID: "a", Label: "Ann"}, {ID: "b", Label: "Bob"}, {ID: "c", Label: "Cid"}}, Max: 1, Seats: 1}}}
 	l.write(r, 0, Event{Kind: KindBallot, Action: ActionDefine, Content: l.ballot, Definition: def})
 	return l
 }
@@ -231,7 +231,7 @@ func BenchmarkArriving(b *testing.B) {
 // BenchmarkDecode decodes a carrier from the bytes of its record, and checks its signature.
 func BenchmarkDecode(b *testing.B) {
 	code := NewCode()
-	def := &Definition{ID: numbered(0, 2), UUID: "0f4dd9f2-26c6-4c4b-8d8e-7a6b3f5a9f10", Questions: []Question{{ID: "q", Options: []Option{{"a", "Ann"}}, Max: 1, Seats: 1}}}
+	def := &Definition{ID: numbered(0, 2), UUID: "0f4dd9f2-26c6-4c4b-8d8e-7a6b3f5a9f10", Questions: []Question{{ID: "q", Options: []Option{{ID: "a", Label: "Ann"}}, Max: 1, Seats: 1}}}
 	key := code.CardKey(ledger.Hash{}, def.ID)
 	reg := &Registration{ID: numbered(0, 3), VoterID: "2b0a6a4e-5a43-4d6a-9a55-6d1d1c8f3b11", ElectronicID: "91b5c3c0-54d3-4f0c-a3a5-0a6e6b1f7c12", Card: CardKeyOf(key)}
 	s := &Statement{Ballot: def.ID, Reg: reg.ID, Action: ActionCast, Choices: Choices{"q": {"a"}}, N: 1}

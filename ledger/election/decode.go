@@ -241,11 +241,7 @@ func (f *fields) definition() *Definition {
 	}
 	d.Personal = d.Original && f.decidesNothing(fieldPersonal)
 	d.Autoclose, d.Amends = f.decidesNothing(fieldAutoclose), f.amends()
-	if v, _ := f.Dict.Get(record.Text(fieldLanguage)); v != nil { // never malformed, because it does not affect the count
-		if text, ok := v.(record.Text); ok && len(text) <= MaxName {
-			d.Language = string(text)
-		}
-	}
+	d.Language = f.lenientText(fieldLanguage, MaxName)
 	for _, v := range f.List(fieldDesks, MaxDesks) {
 		one := newFields(new(record.Dict).Set(record.Text(fieldDesk), v))
 		d.Desks = append(d.Desks, one.Origin(fieldDesk))
@@ -273,7 +269,8 @@ func (f *fields) question(rules int) Question {
 	for _, v := range f.List("options", MaxOptions) {
 		dict, _ := v.(*record.Dict)
 		o := newFields(dict)
-		q.Options = append(q.Options, Option{ID: o.Text("id", MaxID, true), Label: o.Text("label", MaxLabel, true)})
+		q.Options = append(q.Options, Option{ID: o.Text("id", MaxID, true), Label: o.Text("label", MaxLabel, true),
+			Statement: o.lenientText(fieldStatement, MaxStatement), Link: o.link()})
 		f.Why = cmp.Or(f.Why, o.Why)
 	}
 	if rules >= StatutesRulesVersion {
@@ -283,6 +280,7 @@ func (f *fields) question(rules int) Question {
 			q.Lot = append(q.Lot, string(id))
 		}
 	}
+	q.Details, q.Shuffle = f.lenientText(fieldDetails, MaxDetails), !q.Motion && f.decidesNothing(fieldShuffle)
 	return q
 }
 
@@ -378,5 +376,5 @@ func (q *Question) validate() error {
 			return fmt.Errorf("two options have the ID %q", o.ID)
 		}
 	}
-	return q.validateStatutes()
+	return cmp.Or(q.validateStatutes(), q.validateExplanation())
 }

@@ -113,10 +113,18 @@ type Question struct {
 	Rule    ranked.Rule
 	Lot     []string   // all options in an order drawn before the count, as the last tie-breaker; nil if no lot was drawn
 	Turnout *Threshold // share of registered voters who must vote for anything to be carried or anyone elected; nil for no minimum
+	// Details is the full text of a motion, or a note on an election. It does not affect the count.
+	Details string
+	// Shuffle asks voting pages to show the options in a random order. It does not affect the count.
+	Shuffle bool
 }
 
 // Option is one possible answer to a question.
-type Option struct{ ID, Label string }
+type Option struct {
+	ID, Label string
+	// Statement and Link present a candidate to the voters. They do not affect the count.
+	Statement, Link string
+}
 
 // Threshold is the share of votes that an option must exceed (More) or reach (Least). Exactly one
 // of the two is set, as a numerator and a denominator.

@@ -44,6 +44,7 @@
 //
 //	event.go, decode.go, fields.go        decoding records
 //	definition.go, payload.go             ballots and registrations; encoding records
+//	explanation.go                        texts and links that explain a ballot
 //	statement.go, code.go, choices.go     card statements, codes and choices
 //	events.go, numbers.go, packed.go      compact event storage
 //	original.go                           votes by original clients

@@ -122,7 +122,7 @@ func (w *wild) event(who int) Event {
 
 func (w *wild) define(who int) Event {
 	d := &Definition{ID: w.fresh(), Registrar: w.parties[who], Title: "t", UUID: "B", Voters: ByBoth, Desks: []ledger.Origin{w.parties[0], w.parties[1], w.parties[2]},
-		Late: w.chance(50), Original: w.chance(60), Overwrite: w.IntN(4) - 1, Questions: []Question{{ID: "q", Options: []Option{{"a", "Ann"}, {"b", "Bob"}}, Max: 1, Seats: 1}}}
+		Late: w.chance(50), Original: w.chance(60), Overwrite: w.IntN(4) - 1, Questions: []Question{{ID: "q", Options: []Option{{ID: "a", Label: "Ann"}, {ID: "b", Label: "Bob"}}, Max: 1, Seats: 1}}}
 	w.ballots = append(w.ballots, d.ID)
 	return Event{Kind: KindBallot, Action: ActionDefine, Content: d.ID, Definition: d}
 }

@@ -60,7 +60,11 @@ func (d *Definition) Payload() (*record.Dict, error) {
 	p := act(ActionDefine).text(fieldRegistrar, d.Registrar.String()).text(fieldTitle, d.Title).text(fieldUUID, d.UUID)
 	questions := record.List{}
 	for i := range d.Questions {
-		questions = append(questions, d.Questions[i].payload())
+		q := &d.Questions[i]
+		if err := q.validateExplanation(); err != nil { // the check by decoding would only drop the value
+			return nil, fmt.Errorf("question %q: %w", record.Shorten(q.ID), err)
+		}
+		questions = append(questions, q.payload())
 	}
 	p.dict.Set(record.Text(fieldQuestions), questions)
 	desks := record.List{}
@@ -127,7 +131,8 @@ func cutDate(t string) (date, rest string, ok bool) {
 func (q *Question) payload() *record.Dict {
 	options := record.List{}
 	for _, o := range q.Options {
-		options = append(options, new(record.Dict).Set(record.Text("id"), record.Text(o.ID)).Set(record.Text("label"), record.Text(o.Label)))
+		p := payload{new(record.Dict)}.text("id", o.ID).text("label", o.Label)
+		options = append(options, p.optional(fieldStatement, o.Statement).optional(fieldLink, o.Link).dict)
 	}
 	p := payload{new(record.Dict)}.text("id", q.ID).text(fieldText, q.Text)
 	p.dict.Set(record.Text("options"), options)
@@ -136,7 +141,10 @@ func (q *Question) payload() *record.Dict {
 	if q.Motion {
 		p.flag(fieldMotion, true)
 	}
-	p.optional(fieldRule, string(q.Rule))
+	if q.Shuffle {
+		p.flag(fieldShuffle, true)
+	}
+	p.optional(fieldRule, string(q.Rule)).optional(fieldDetails, q.Details)
 	if q.Lot != nil {
 		lot := record.List{}
 		for _, id := range q.Lot {

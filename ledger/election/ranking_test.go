@@ -14,7 +14,7 @@ import (
 // ofRanking returns a ballot in which people rank options.
 func ofRanking(rule ranked.Rule, seats int) *Definition {
 	d := ofStatutes()
-	d.Questions = []Question{{ID: "board", Options: []Option{{"ann", "Ann"}, {"ben", "Ben"}, {"cem", "Cem"}}, Max: 3, Seats: seats, Rule: rule, Lot: []string{"cem", "ann", "ben"}}}
+	d.Questions = []Question{{ID: "board", Options: []Option{{ID: "ann", Label: "Ann"}, {ID: "ben", Label: "Ben"}, {ID: "cem", Label: "Cem"}}, Max: 3, Seats: seats, Rule: rule, Lot: []string{"cem", "ann", "ben"}}}
 	return d
 }
 
@@ -72,7 +72,7 @@ func TestRankingRefused(t *testing.T) {
 func manyRanked(options int) []Question {
 	q := Question{ID: "q", Max: 1, Seats: 2, Rule: ranked.ScottishSTV}
 	for i := range options {
-		q.Options = append(q.Options, Option{fmt.Sprint("o", i), "x"})
+		q.Options = append(q.Options, Option{ID: fmt.Sprint("o", i), Label: "x"})
 	}
 	return []Question{q}
 }

@@ -11,7 +11,7 @@ import (
 // ofStatutes returns a ballot with all that rules 3 add.
 func ofStatutes() *Definition {
 	return &Definition{Registrar: ledgertest.Origin("registrar"), Title: "Fee", UUID: "u", Voters: ByCard, Overwrite: -1, Questions: []Question{{
-		ID: "fee", Options: []Option{{"yes", "Yes"}, {"no", "No"}, {"abstain", "Abstain"}}, Max: 1, Seats: 1, Motion: true,
+		ID: "fee", Options: []Option{{ID: "yes", Label: "Yes"}, {ID: "no", Label: "No"}, {ID: "abstain", Label: "Abstain"}}, Max: 1, Seats: 1, Motion: true,
 		Threshold: &Threshold{Of: OfForAndAgainst, Least: [2]int64{2, 3}}, Turnout: &Threshold{Of: OfRegistered, More: [2]int64{1, 5}},
 	}}}
 }

@@ -174,3 +174,25 @@ func TestReschedule(t *testing.T) {
 	nodetest.Act(t, e, ballots.Act{Action: election.ActionClosing, Ballot: ballot})
 	refused(t, e, ballots.Act{Action: election.ActionReschedule, Ballot: ballot, Closes: day(5)}, "closing", "for good")
 }
+
+func TestAmendExplanation(t *testing.T) {
+	t.Parallel()
+	e, d := nodetest.NewNode(t).Elections(), ballots.ExampleDraft()
+	d.Opens, d.Closes = "", ""
+	ballot := nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
+	d = statusOf(t, e, ballot).Definition
+	refused(t, e, ballots.Act{Action: ballots.ActionAmend, Ballot: ballot, Draft: d}, "unchanged", "would not change")
+
+	chair, fee := &d.Questions[0], &d.Questions[1]
+	before := fee.Details
+	chair.Shuffle, chair.Options[1].Link, fee.Details = false, "https://example.org/ben", "One.\r\nTwo.\r\n"
+	got := nodetest.Act(t, e, ballots.Act{Action: ballots.ActionAmend, Ballot: ballot, Draft: d}).Amended
+	want := []ballots.Change{
+		{What: ballots.ChangedOption, Of: chair.Text, After: "Ben Okoro: https://example.org/ben"},
+		{What: ballots.ChangedRules, Of: chair.Text},
+		{What: ballots.ChangedQuestion, Of: fee.Text, Before: before, After: "One.\nTwo."},
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("changes are %q, want %q", got, want)
+	}
+}

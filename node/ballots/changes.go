@@ -141,6 +141,14 @@ func (d *differences) question(before, after *DraftQuestion) {
 		}
 		return ""
 	}
+	d.add(ChangedQuestion, before.Details, after.Details)
+	for _, is := range after.Options {
+		if i := slices.IndexFunc(before.Options, func(o DraftOption) bool { return o.ID == is.ID }); i >= 0 {
+			was := before.Options[i]
+			was.Label = is.Label // a new label is reported below
+			d.add(ChangedOption, was.profile(), is.profile())
+		}
+	}
 	if before.Motion && after.Motion { // by role, so that swapped answers are reported
 		was, is := *before, *after
 		was.NameAnswers()
@@ -173,9 +181,17 @@ func (d *differences) question(before, after *DraftQuestion) {
 		if q.Threshold != nil {
 			of = q.Threshold.Of
 		}
-		return []any{q.Motion, q.Rule, q.Lot, of}
+		return []any{q.Motion, q.Rule, q.Lot, of, q.Shuffle}
 	}
 	d.rest(rest(before), rest(after))
+}
+
+// profile returns an option's label with its statement and link, or "" if it has neither.
+func (o DraftOption) profile() string {
+	if o.Statement == "" && o.Link == "" {
+		return ""
+	}
+	return o.Label + ": " + strings.TrimSpace(o.Statement+" "+o.Link)
 }
 
 // shareOf formats a threshold in a language-neutral way.

@@ -72,6 +72,10 @@ type DraftQuestion struct {
 	// of options.
 	Rule ranked.Rule `json:"rule,omitempty"`
 	Lot  []string    `json:"lot,omitempty"` // all option IDs in an order drawn by lot, to break ties that the rule leaves open
+	// Details is the full text of a motion, or a note on an election.
+	Details string `json:"details,omitempty"`
+	// Shuffle shows the options of an election in a random order to each voter.
+	Shuffle bool `json:"shuffle,omitempty"`
 }
 
 // LotLabels returns the labels of the options in the order that was drawn for ties, if there is one.
@@ -93,8 +97,10 @@ type DraftThreshold struct {
 
 // DraftOption is an option of a draft. As JSON it is an object, or its label alone.
 type DraftOption struct {
-	ID    string `json:"id,omitempty"` // default: derived from the label
-	Label string `json:"label"`
+	ID        string `json:"id,omitempty"` // default: derived from the label
+	Label     string `json:"label"`
+	Statement string `json:"statement,omitempty"` // a candidate's statement to the voters
+	Link      string `json:"link,omitempty"`      // an http or https URL with more about the candidate
 }
 
 // UnmarshalJSON implements [json.Unmarshaler].
@@ -114,11 +120,15 @@ func ExampleDraft() *BallotDraft {
 	return &BallotDraft{
 		Title: "Board of the association 2026",
 		Questions: []DraftQuestion{{
-			ID: "chair", Text: "Who is to chair the board?", Max: 1, Seats: 1,
-			Options: []DraftOption{{"ana", "Ana Núñez"}, {"ben", "Ben Okoro"}},
+			ID: "chair", Text: "Who is to chair the board?", Max: 1, Seats: 1, Shuffle: true,
+			Options: []DraftOption{
+				{ID: "ana", Label: "Ana Núñez", Statement: "Treasurer since 2020.", Link: "https://example.org/ana"},
+				{ID: "ben", Label: "Ben Okoro"},
+			},
 		}, {
 			ID: "fee", Text: "Shall the fee be raised to 30 euros?", Max: 1, Seats: 1, Motion: true,
-			For: "Yes", Against: "No", Abstain: "Abstain",
+			Details: "From 1 January 2027, the yearly fee is 30 euros instead of 25.",
+			For:     "Yes", Against: "No", Abstain: "Abstain",
 			Threshold: &DraftThreshold{Of: election.OfForAndAgainst, More: [2]int64{1, 2}},
 		}},
 		Voters: "both", Desks: []string{"this"},
@@ -296,7 +306,8 @@ func (q DraftQuestion) question(i int, lang string) (election.Question, error) {
 			"Give them as for, against and abstain, with labels and IDs that say so", q.ID, q.countedAs())
 	}
 	out := election.Question{ID: q.ID, Text: strings.TrimSpace(q.Text), Min: q.Min, Max: max(q.Max, 1), Seats: max(q.Seats, 1),
-		Motion: q.Motion, Threshold: q.Threshold.threshold(), Turnout: q.Turnout.threshold(), Rule: q.Rule, Lot: q.Lot}
+		Motion: q.Motion, Threshold: q.Threshold.threshold(), Turnout: q.Turnout.threshold(), Rule: q.Rule, Lot: q.Lot,
+		Details: cleanParagraphs(q.Details), Shuffle: q.Shuffle}
 	if q.Rule != "" && q.Max == 0 {
 		out.Max = max(len(q.Options), 1)
 	}
@@ -318,13 +329,19 @@ func (q DraftQuestion) question(i int, lang string) (election.Question, error) {
 		taken[o.ID], labels[label] = true, true
 	}
 	for n, o := range q.Options {
-		option := election.Option{ID: o.ID, Label: strings.TrimSpace(o.Label)}
+		option := election.Option{ID: o.ID, Label: strings.TrimSpace(o.Label),
+			Statement: cleanParagraphs(o.Statement), Link: strings.TrimSpace(o.Link)}
 		if option.ID == "" {
 			option.ID = idOf(option.Label, n, taken)
 		}
 		out.Options = append(out.Options, option)
 	}
 	return out, nil
+}
+
+// cleanParagraphs trims a text and converts the line breaks that browsers send.
+func cleanParagraphs(text string) string {
+	return strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n"))
 }
 
 // threshold converts t for a definition. It returns nil if t is nil.
@@ -393,9 +410,10 @@ func DraftOf(def *election.Definition) *BallotDraft {
 	}
 	for _, q := range def.Questions {
 		out := DraftQuestion{ID: q.ID, Text: q.Text, Min: q.Min, Max: q.Max, Seats: q.Seats,
-			Threshold: draftThreshold(q.Threshold), Motion: q.Motion, Turnout: draftThreshold(q.Turnout), Rule: q.Rule, Lot: q.Lot}
+			Threshold: draftThreshold(q.Threshold), Motion: q.Motion, Turnout: draftThreshold(q.Turnout), Rule: q.Rule, Lot: q.Lot,
+			Details: q.Details, Shuffle: q.Shuffle}
 		for _, o := range q.Options {
-			out.Options = append(out.Options, DraftOption{ID: o.ID, Label: o.Label})
+			out.Options = append(out.Options, DraftOption(o))
 		}
 		d.Questions = append(d.Questions, out)
 	}
