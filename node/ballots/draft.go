@@ -127,7 +127,7 @@ func ExampleDraft() *BallotDraft {
 			},
 		}, {
 			ID: "fee", Text: "Shall the fee be raised to 30 euros?", Max: 1, Seats: 1, Motion: true,
-			Details: "From 1 January 2027, the yearly fee is 30 euros instead of 25.",
+			Details: "From 2027, the yearly fee is 30 euros instead of 25.",
 			For:     "Yes", Against: "No", Abstain: "Abstain",
 			Threshold: &DraftThreshold{Of: election.OfForAndAgainst, More: [2]int64{1, 2}},
 		}},
