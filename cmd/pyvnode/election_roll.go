@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -129,8 +128,8 @@ func (a *app) enrolling(ctx context.Context) func(func(ballots.Elections) error)
 func newElectionRollCmd(a *app) *cobra.Command {
 	var r rollRegistry
 	var ask registry.EnterRoll
-	var columns []string
-	var separator, dates string
+	var list listFlags
+	var fromMembers bool
 	cmd := &cobra.Command{
 		Use:   "roll FILE --ballot BALLOT --cards DIR",
 		Short: "Register all voters of a list, and make their cards",
@@ -138,7 +137,7 @@ func newElectionRollCmd(a *app) *cobra.Command {
 The list has headings, such as name, date of birth, number, address, e-mail, weight and card; "pyvnode election roll
 --columns" lists all that are known. Every row is checked before anything is written, and errors and doubts are listed
 by line. Try it with --dry-run first: it shows how the list is understood, and asks for your agreement where needed,
-such as to two people in one row.
+such as to two people in one row. With --members, it registers the list that "pyvnode members" keeps instead of a file.
 
 The voters' personal data goes into the vault of this node, never into the ledger. The column "card" says who gets a
 card and who votes at which desk; name a desk by its party, by its peer ID, or as --name says. Without that column all
@@ -162,7 +161,7 @@ no card is lost. You can use a longer list later: voters who are already on the 
   pyvnode election roll members.csv --ballot 4f1d22 --cards cards --name "Town hall=12D3KooW…" --map "Wo=card"`,
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if list, _ := cmd.Flags().GetBool("columns"); list {
+			if columns, _ := cmd.Flags().GetBool("columns"); columns {
 				return a.Buffered(func(w io.Writer) (err error) {
 					for _, column := range roll.Columns() {
 						err = errors.Join(err, terminal.PrintLine(w, "%s", column))
@@ -170,16 +169,21 @@ no card is lost. You can use a longer list later: voters who are already on the 
 					return err
 				})
 			}
-			if len(args) == 0 || ask.Ballot == "" {
+			file := strings.Join(args, "")
+			if file == "" && !fromMembers || ask.Ballot == "" {
 				return terminal.UsageError("a voter list and --ballot are required", terminal.HelpHint(cmd))
 			}
-			if err := oneInput(args[0], r.key.passphrase.File); err != nil {
+			if file != "" && fromMembers {
+				return terminal.UsageError("--members cannot be used with a file", "give one of them")
+			}
+			err := oneInput(file, r.key.passphrase.File)
+			if err == nil {
+				ask.Read, err = list.options()
+			}
+			if err != nil {
 				return err
 			}
-			if err := rollOptions(&ask.Read, columns, separator, dates); err != nil {
-				return err
-			}
-			return a.enterRoll(cmd.Context(), &r, args[0], ask)
+			return a.enterRoll(cmd.Context(), &r, file, ask)
 		},
 	}
 	flags := cmd.Flags()
@@ -188,12 +192,9 @@ no card is lost. You can use a longer list later: voters who are already on the 
 	flags.BoolVar(&ask.DryRun, "dry-run", false, "write nothing; show what was found, and how the first rows are understood")
 	flags.StringVar(&ask.Agreed, "agree", "", "confirm the list's open questions; --dry-run shows them, and the word to give")
 	flags.BoolVar(&ask.BesideOthers, "beside-others", false, "register the list although the roll has voters who are not in the vault; none of them may be on the list")
-	flags.StringArrayVar(&columns, "map", nil, "meaning of a column, as HEADING=COLUMN; ignore leaves it out; repeat for more")
-	flags.StringVar(&ask.Read.Otherwise, "otherwise", "", "how voters vote if the list does not say: card, or a desk by its name, its peer ID, or this for this node")
-	flags.StringVar(&dates, "dates", "", "day-first or month-first, if the dates are ambiguous")
-	flags.StringVar(&ask.Read.Encoding, "encoding", "", "encoding of the list, if it is detected wrongly: "+strings.Join(roll.Encodings(), ", "))
-	flags.StringVar(&ask.Read.Sheet, "sheet", "", "sheet with the voters, if several sheets of a workbook list people")
-	flags.StringVar(&separator, "separator", "", "separator of the cells, if it is detected wrongly: semicolon, comma, tab or bar")
+	flags.BoolVar(&fromMembers, "members", false, "register the member list instead of a file")
+	flags.StringVar(&list.read.Otherwise, "otherwise", "", "how voters vote if the list does not say: card, or a desk by its name, its peer ID, or this for this node")
+	list.addFlags(flags)
 	flags.Bool("columns", false, "list the known columns")
 	r.addCardFlags(flags)
 	r.addFlags(flags)
@@ -201,33 +202,11 @@ no card is lost. You can use a longer list later: voters who are already on the 
 	return cmd
 }
 
-// separators maps the values of --separator to cell separators.
-var separators = map[string]rune{"semicolon": ';', ";": ';', "comma": ',', ",": ',', "tab": '\t', "\t": '\t', "bar": '|', "|": '|'}
-
-// rollOptions parses the flags that control how a voter list is read.
-func rollOptions(o *roll.Options, columns []string, separator, dates string) error {
-	o.Columns = map[string]roll.Column{}
-	for _, text := range columns {
-		at := strings.LastIndexByte(text, '=')
-		column := roll.Column(text[at+1:])
-		if at < 1 || !slices.Contains(roll.Columns(), string(column)) {
-			return terminal.UsageError("--map: want HEADING=COLUMN, with one of the known columns", "see: pyvnode election roll --columns")
-		}
-		o.Columns[text[:at]] = column
-	}
-	if o.Separator = separators[separator]; o.Separator == 0 && separator != "" {
-		return terminal.UsageError("--separator: want semicolon, comma, tab or bar", "")
-	}
-	if o.Dates = roll.DateOrder(dates); o.Dates != roll.Told && o.Dates != roll.DayFirst && o.Dates != roll.MonthFirst {
-		return terminal.UsageError("--dates: want day-first or month-first", "")
-	}
-	return nil
-}
-
+// enterRoll registers the voters of a file, or the member list if file is empty.
 func (a *app) enterRoll(ctx context.Context, r *rollRegistry, file string, ask registry.EnterRoll) error {
 	limitBulkMemory()
 	in := io.NopCloser(a.Stdin)
-	if file != "-" {
+	if file != "-" && file != "" {
 		f, err := os.Open(file)
 		if err != nil {
 			return err
@@ -243,7 +222,13 @@ func (a *app) enterRoll(ctx context.Context, r *rollRegistry, file string, ask r
 	run := func() error {
 		return r.open(ctx, a, withVault, elections, func(office *registry.Registry) error {
 			p := a.showProgress()
-			entered, err := office.EnterRoll(ctx, in, ask, p.show)
+			var entered *registry.Entered
+			var err error
+			if file == "" {
+				entered, err = office.EnterMembers(ctx, ask, p.show)
+			} else {
+				entered, err = office.EnterRoll(ctx, in, ask, p.show)
+			}
 			p.stop()
 			switch {
 			case entered == nil:
@@ -267,36 +252,12 @@ func (a *app) enterRoll(ctx context.Context, r *rollRegistry, file string, ask r
 	return a.noteInJournal(ctx, "election roll", ask.Ballot, "", run)
 }
 
-// maxFindings limits the findings printed as text. The rest are only counted.
-const maxFindings = 100
-
 func (a *app) printEntered(e *registry.Entered) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, e)
 	}
 	return a.Buffered(func(w io.Writer) error {
-		var err error
-		for i, f := range e.Findings {
-			if i == maxFindings {
-				err = errors.Join(err, terminal.PrintLine(w, "and %d more; --format json lists all", len(e.Findings)-i))
-				break
-			}
-			sort := "doubtful"
-			switch {
-			case f.Wrong:
-				sort = "WRONG"
-			case f.Asks:
-				sort = "AGREE?"
-			}
-			hint := f.Hint
-			if f.Reason == roll.Published && f.Cell != "" { // show the flag to type
-				hint += fmt.Sprintf(": --map %q", f.Cell+"=ignore")
-			}
-			err = errors.Join(err, terminal.Columns(w, []int{8, 0}, sort, f.String()+"; "+hint))
-		}
-		if len(e.Findings) > 0 {
-			err = errors.Join(err, terminal.PrintLine(w, ""))
-		}
+		err := printFindings(w, e.Findings)
 		if len(e.Preview) > 0 {
 			err = errors.Join(err, printPreview(w, e), terminal.PrintLine(w, ""))
 		}
@@ -306,7 +267,7 @@ func (a *app) printEntered(e *registry.Entered) error {
 			rows = append(rows, [2]string{"columns", columnsOf(e)})
 		}
 		if e.Agree != "" && e.Wrong == 0 {
-			rows = append(rows, [2]string{"to agree", "--agree " + e.Agree + ", if what is marked with AGREE? is right"})
+			rows = append(rows, agreeRow(e.Agree))
 		}
 		switch {
 		case e.Wrong > 0, e.Status == "checked" && e.Asked > 0 && e.Agree == "":
@@ -328,6 +289,9 @@ func (a *app) printEntered(e *registry.Entered) error {
 		}
 		if e.Held > 0 {
 			rows = append(rows, [2]string{"unchanged", problem.Plural(e.Held, "voter", "voters")})
+		}
+		if e.Unlisted > 0 {
+			rows = append(rows, [2]string{"warning", problem.Plural(e.Unlisted, "voter is", "voters are") + " no longer on the member list, and can still vote"})
 		}
 		if e.Early != "" {
 			rows = append(rows, [2]string{"warning", e.Early})

@@ -31,7 +31,7 @@ func listOf(t *testing.T, file string) *vault.Vault {
 	}
 	v := must(vault.Open(t.Context(), dir, ledger.Hash{1}, key))
 	t.Cleanup(func() { _ = v.Close() })
-	if err := compare(v, file).Apply(t.Context(), v, false); err != nil {
+	if err := compare(v, file).Apply(t.Context(), v, "", false); err != nil {
 		t.Fatal(err)
 	}
 	return v
@@ -80,7 +80,7 @@ func TestCompare(t *testing.T) {
 			if got := describe(u); got != c.want || u.Wrong > 0 {
 				t.Fatalf("differences are %q, want %q; findings: %v", got, c.want, u.Findings)
 			}
-			if err := u.Apply(t.Context(), v, true); err != nil {
+			if err := u.Apply(t.Context(), v, "", true); err != nil {
 				t.Fatal(err)
 			}
 			if again := compare(v, c.file); !again.Empty() {
@@ -93,7 +93,7 @@ func TestCompare(t *testing.T) {
 func TestMissingMembersAreKeptUnlessAsked(t *testing.T) {
 	t.Parallel()
 	v := listOf(t, "name\nAda\nBen\n")
-	if err := compare(v, "name\nCy\n").Apply(t.Context(), v, false); err != nil {
+	if err := compare(v, "name\nCy\n").Apply(t.Context(), v, "", false); err != nil {
 		t.Fatal(err)
 	}
 	if all := must(members.List(v)); len(all) != 3 {

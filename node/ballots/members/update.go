@@ -27,8 +27,7 @@ type Update struct {
 	Wrong    int            `json:"wrong"`  // errors in the file; with any, there are no differences
 	Asked    int            `json:"asked"`  // doubts that need confirmation
 	Lapsed   int            `json:"lapsed"` // see [roll.Roll]
-	// Token identifies these differences and doubts. Comparing it before [Update.Apply] ensures
-	// that only what the user saw is applied.
+	// Token identifies these differences and doubts. Passing it to [Update.Apply] confirms them.
 	Token string `json:"token"`
 
 	ids []uuid.UUID // the member of each row
@@ -67,7 +66,7 @@ func Merge(ctx context.Context, v *vault.Vault, file *roll.Roll) ([]uuid.UUID, e
 	if err != nil {
 		return nil, err
 	}
-	return u.ids, u.Apply(ctx, v, false)
+	return u.ids, u.Apply(ctx, v, u.Token, false) // the roll's doubts were confirmed with the roll
 }
 
 func compare(v *vault.Vault, file *roll.Roll) (*Update, error) {
@@ -163,11 +162,31 @@ func (u *Update) token() string {
 // Empty reports whether the file and the list agree.
 func (u *Update) Empty() bool { return len(u.Added)+len(u.Changed)+len(u.Missing) == 0 }
 
+// Summary counts the differences, without naming anybody.
+func (u *Update) Summary() string {
+	return fmt.Sprintf("%d new, %d changed, %d not in the file, %d unchanged", len(u.Added), len(u.Changed), len(u.Missing), u.Unchanged)
+}
+
+// Err returns a refusal if the file has errors.
+func (u *Update) Err() error {
+	if u.Wrong == 0 {
+		return nil
+	}
+	return problem.Refuse(problem.ClassBad, "bad-roll", "correct the list, and try again", "the list has %s, so nothing was changed", problem.Plural(u.Wrong, "error", "errors"))
+}
+
 // Apply writes the differences atomically. Members who are missing from the file are removed only
-// if removeMissing is set.
-func (u *Update) Apply(ctx context.Context, v *vault.Vault, removeMissing bool) error {
-	if u.Wrong > 0 {
-		return problem.Refuse(problem.ClassBad, "bad-roll", "correct the list, and try again", "the list has %s, so nothing was changed", problem.Plural(u.Wrong, "error", "errors"))
+// if removeMissing is set. agreed is the Token of the preview that the user confirmed; it may be
+// empty if the file raises no questions.
+func (u *Update) Apply(ctx context.Context, v *vault.Vault, agreed string, removeMissing bool) error {
+	switch {
+	case u.Wrong > 0:
+		return u.Err()
+	case agreed == "" && u.Asked > 0:
+		return problem.Refuse(problem.ClassUsage, "not-agreed", "review the questions first, then agree", "%s your agreement, so nothing was changed",
+			problem.Plural(u.Asked, "question about the list needs", "questions about the list need")).Try(problem.GiveOption, "dry-run")
+	case agreed != "" && agreed != u.Token:
+		return problem.Refuse(problem.ClassFailure, "changed", "review the differences again", "the file or the member list has changed since the preview")
 	}
 	var erase []uuid.UUID
 	add := make([]vault.Entry, 0, len(u.Added)+len(u.Changed))
