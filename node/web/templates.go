@@ -31,7 +31,8 @@ const (
 	layoutFile = "templates/" + layoutName
 	paperFile  = "templates/" + paperLayout
 	formsFile  = "templates/forms.html"
-	partsFile  = "templates/parts.html" // shared by several pages; each site can add its own
+	partsFile  = "templates/parts.html"  // shared by several pages
+	siteParts  = "templates/parts*.html" // each site can add its own, such as parts-books.html
 )
 
 // readTemplates finds all templates, for one language.
@@ -44,7 +45,7 @@ func (s *Server) readTemplates(w *texts) (*templates, error) {
 			return nil, err
 		}
 		for _, file := range files {
-			if file == layoutFile || file == paperFile || file == formsFile || file == partsFile {
+			if file == layoutFile || file == paperFile || file == formsFile || strings.HasPrefix(file, "templates/parts") {
 				continue
 			}
 			all.pages[strings.TrimSuffix(path.Base(file), ".html")] = sync.OnceValues(func() (*template.Template, error) {
@@ -71,10 +72,10 @@ func (s *Server) parseLayout(w *texts) (*template.Template, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := fs.Stat(s.site.Files, partsFile); err != nil {
-		return layout, nil
+	if own, err := fs.Glob(s.site.Files, siteParts); len(own) == 0 {
+		return layout, err
 	}
-	return layout.ParseFS(s.site.Files, partsFile)
+	return layout.ParseFS(s.site.Files, siteParts)
 }
 
 // page returns the templates of a page.
