@@ -133,13 +133,13 @@ func TestLacks(t *testing.T) {
 
 // walk runs the shell blocks of a document one after the other in one shell, and checks that each
 // says what the block of text after it promises. In the document's text some words are replaced.
-func walk(t *testing.T, document string, env []string, replace *strings.Replacer) {
+func walk(t *testing.T, document, section string, env []string, replace *strings.Replacer) {
 	t.Helper()
 	var script strings.Builder
 	script.WriteString("unset \"${!PYVNODE_@}\"\n") // settings of whoever runs the test
 	type step struct{ commands, promised string }
 	var steps []step
-	for _, b := range blocks(t, document, "") {
+	for _, b := range blocks(t, document, section) {
 		text := replace.Replace(b.text)
 		switch {
 		case b.language == "sh":

@@ -61,7 +61,7 @@ func TestMovingOver(t *testing.T) {
 		ports = append(ports, port, freePort(t))
 	}
 	path := strings.Join([]string{binary(t), original, os.Getenv("PATH")}, string(os.PathListSeparator))
-	walk(t, "docs/moving-over.md", []string{"HOME=" + home, "PATH=" + path, "PYVNODE_WEB_LISTEN=127.0.0.1:0"}, strings.NewReplacer(ports...))
+	walk(t, "docs/moving-over.md", "", []string{"HOME=" + home, "PATH=" + path, "PYVNODE_WEB_LISTEN=127.0.0.1:0"}, strings.NewReplacer(ports...))
 }
 
 // freePort returns a port of this machine on which nobody listens.

@@ -1,0 +1,33 @@
+//go:build unix
+
+package main
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// TestElectionWalkthrough runs the election of docs/command-line.md and checks the output shown there.
+func TestElectionWalkthrough(t *testing.T) {
+	t.Parallel()
+	path := binary(t) + string(os.PathListSeparator) + os.Getenv("PATH")
+	walk(t, "docs/command-line.md", "A secret ballot", []string{"PATH=" + path}, strings.NewReplacer("4711", freePort(t)))
+}
+
+// TestBookWalkthrough does the same with the book.
+func TestBookWalkthrough(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("hledger"); err != nil && os.Getenv("CI") == "" {
+		t.Skip("the walk-through compares a book with hledger; install it, such as with: apt-get install hledger")
+	}
+	path := binary(t) + string(os.PathListSeparator) + os.Getenv("PATH")
+	walk(t, "docs/command-line.md", "A month of a book", []string{"PATH=" + path}, strings.NewReplacer("4712", freePort(t)))
+}
+
+// TestResourcesGuide does the same with docs/resources.md.
+func TestResourcesGuide(t *testing.T) {
+	t.Parallel()
+	walk(t, "docs/resources.md", "", []string{"PATH=" + binary(t) + string(os.PathListSeparator) + os.Getenv("PATH")}, strings.NewReplacer())
+}
