@@ -44,6 +44,7 @@
 //	sealed      the entries: two header lines, then one encrypted frame per write
 //	mark.json   the number of acknowledged writes, to detect a rollback to an older copy
 //	sealed.old  the previous sealed file after a rewrite, until it has been overwritten
+//	outbox*     email that was sent or waits, with its codes; see [Outbox]
 //	lock        an empty file, locked during each write
 //
 // docs/formats.md specifies the formats. A write appends a frame and syncs it. [Vault.Forget] and
@@ -65,6 +66,7 @@
 //	vault.go       opening, reading and writing
 //	sealed.go      the file formats
 //	rewrite.go     erasing entries and rotating the key
+//	outbox.go      the encrypted log of email
 //	copy.go        handing a vault over to another node
 //	key.go         passphrases and key files
 //	person.go      the fields of a person

@@ -69,7 +69,10 @@ func (e *damagedFileError) Unwrap() error { return &e.DamageError }
 // Explain implements [problem.Explained].
 func (e *damagedFileError) Explain() *problem.Problem {
 	hint := "restore the newest intact copy of the vault"
-	if filepath.Base(e.Path) == Mark {
+	switch filepath.Base(e.Path) {
+	case outboxFile, outboxKeyFile:
+		hint = "move the files whose names begin with outbox away; the record of emails and their codes is lost, but the links that were sent still work"
+	case Mark:
 		hint = "move it away, if there is no newer copy of the vault; a new one is made at the next write"
 	}
 	return problem.Because(problem.ClassBad, "damaged-file", hint)

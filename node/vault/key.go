@@ -41,6 +41,20 @@ func (Key) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, private) }
 // LogValue implements [slog.LogValuer].
 func (Key) LogValue() slog.Value { return slog.StringValue(private) }
 
+// Export returns the secret, for handing the key to the running node. [ImportKey] reverses it.
+func (k Key) Export() (passphrase string, file []byte) { return k.passphrase, k.file }
+
+// ImportKey returns the key whose secret [Key.Export] returned.
+func ImportKey(passphrase string, file []byte) (Key, error) {
+	switch len(file) {
+	case 0:
+		return Passphrase(passphrase)
+	case keySize:
+		return Key{file: file}, nil
+	}
+	return Key{}, ErrKeyFile
+}
+
 // Passphrase returns the key for a passphrase, normalised to Unicode NFC. The error is
 // [ErrPassphrase].
 func Passphrase(text string) (Key, error) {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/google/uuid"
@@ -74,8 +75,10 @@ func (v *Vault) Rotate(ctx context.Context, key Key) (overwritten bool, err erro
 		return false, err
 	}
 	err = v.update(ctx, func() error {
-		overwritten, err = v.rewrite(how, wrapping, v.storedExcept(nil))
-		return err
+		return v.rewrapOutboxKey(wrapping, func() error {
+			overwritten, err = v.rewrite(how, wrapping, v.storedExcept(nil))
+			return err
+		})
 	})
 	return overwritten, err
 }
@@ -112,7 +115,7 @@ func (v *Vault) rewrite(how derivation, wrapping []byte, kept []storedEntry) (ov
 		clear(v.wrapping)
 	}
 	v.wrapping = wrapping
-	if err := errors.Join(v.acknowledge(next.Vault, writes), v.destroyOld()); err != nil {
+	if err := errors.Join(v.acknowledge(next.Vault, writes), destroyOld(v.dir, old, Sealed)); err != nil {
 		return false, err
 	}
 	return linked, v.refresh()
@@ -135,28 +138,29 @@ func (v *Vault) tidy(ctx context.Context) (err error) {
 }
 
 func (v *Vault) tidyLocked() error {
-	return errors.Join(durable.RemoveUnfinished(v.dir, Sealed, Mark), v.destroyOld())
+	return errors.Join(durable.RemoveUnfinished(v.dir, Sealed, Mark, outboxKeyFile), destroyOld(v.dir, old, Sealed))
 }
 
 // destroyOld overwrites and removes the old file. If that is still the current file, it removes
 // only the link.
-func (v *Vault) destroyOld() (err error) {
-	was, err := os.Lstat(v.path(old))
+func destroyOld(dir, old, current string) (err error) {
+	old = filepath.Join(dir, old)
+	was, err := os.Lstat(old)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	is, err := os.Lstat(v.path(Sealed))
+	is, err := os.Lstat(filepath.Join(dir, current))
 	if err != nil {
 		return err // the old file may be the only copy
 	}
 	if !os.SameFile(was, is) && was.Mode().IsRegular() {
-		if err := durable.SyncDir(v.dir); err != nil { // otherwise a power failure could undo the rename
+		if err := durable.SyncDir(dir); err != nil { // otherwise a power failure could undo the rename
 			return err
 		}
-		f, err := os.OpenFile(v.path(old), os.O_WRONLY, 0)
+		f, err := os.OpenFile(old, os.O_WRONLY, 0)
 		if err != nil {
 			return err
 		}
@@ -165,7 +169,7 @@ func (v *Vault) destroyOld() (err error) {
 			return err
 		}
 	}
-	return errors.Join(os.Remove(v.path(old)), durable.SyncDir(v.dir))
+	return errors.Join(os.Remove(old), durable.SyncDir(dir))
 }
 
 type zeros struct{}

@@ -205,7 +205,7 @@ func WithWriteLock(ctx context.Context, data string, do func() error) (err error
 func Destroy(ctx context.Context, data string) error {
 	return WithWriteLock(ctx, data, func() error {
 		var errs []error
-		for _, name := range []string{Sealed, old, Mark} {
+		for _, name := range []string{outboxWaiting, outboxOld, outboxFile, outboxKeyFile, Sealed, old, Mark} {
 			if err := os.Remove(filepath.Join(data, Dir, name)); !errors.Is(err, fs.ErrNotExist) {
 				errs = append(errs, err)
 			}
@@ -477,21 +477,7 @@ func (v *Vault) append(entries []storedEntry) error {
 	if err != nil {
 		return err
 	}
-	f, err := os.OpenFile(v.path(Sealed), os.O_WRONLY, 0)
-	if err != nil {
-		return err
-	}
-	err = f.Truncate(v.size) // drop a partial frame left by a crash
-	if err == nil {
-		_, err = f.WriteAt(frame, v.size)
-	}
-	if err == nil {
-		err = f.Sync()
-	}
-	if err != nil { // roll back; at worst this leaves what a crash would
-		return errors.Join(err, f.Truncate(v.size), f.Close())
-	}
-	if err := f.Close(); err != nil {
+	if err := appendAt(v.path(Sealed), v.size, frame); err != nil {
 		return err
 	}
 	if err := v.acknowledge(v.file.Vault, v.writes+1); err != nil { // keep the frame: the mark may have been written
@@ -500,6 +486,25 @@ func (v *Vault) append(entries []storedEntry) error {
 	v.take(entries)
 	v.size, v.writes = v.size+int64(len(frame)), v.writes+1
 	return nil
+}
+
+// appendAt writes a frame at an offset and syncs it. It drops a partial frame left there by a crash.
+func appendAt(path string, offset int64, frame []byte) error {
+	f, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	err = f.Truncate(offset)
+	if err == nil {
+		_, err = f.WriteAt(frame, offset)
+	}
+	if err == nil {
+		err = f.Sync()
+	}
+	if err != nil { // roll back; at worst this leaves what a crash would
+		return errors.Join(err, f.Truncate(offset), f.Close())
+	}
+	return f.Close()
 }
 
 // Get returns the entry with an ID, or [ErrNoEntry].
