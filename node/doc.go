@@ -14,6 +14,8 @@
 //	watermark.json  the ledger's state at the last close, to detect a rollback
 //	bootstrap.json  peers to connect to; see package settings
 //	peers.json      peers seen in earlier runs; see package p2p
+//	addresses.json  the public addresses of other nodes; see package reach
+//	certificates/   the certificate of the public address, and its ACME account
 //	cosigned.json   the checkpoints that the node signed; see package cosign
 //	accounts.json   user accounts; see package users
 //	journal.jsonl   the audit log of actions in the party's name; see package journal
@@ -65,5 +67,6 @@
 //	witness.go                    writing witness entries and tracking confirmations
 //	write.go                      waiting until the node may sign, and the node's own records
 //	casting.go, web.go            taking card votes and serving pages
+//	address.go                    the pages at the public address
 //	scheduler.go, trustee.go      scheduled ballot actions and trustee duties
 package node

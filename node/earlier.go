@@ -95,6 +95,7 @@ func (n endedNode) Elections() ballots.Reader { return n.e.elections }
 func (n endedNode) Books() books.Reader       { return n.e.books }
 func (n endedNode) Tiles() *tiles.Logs        { return n.e.tiles }
 func (n endedNode) PublicPages() string       { return "" }
+func (n endedNode) Partners(string) []string  { return nil }
 func (n endedNode) CastingPage() string       { return "" }
 
 func (n endedNode) Status() health.Status {

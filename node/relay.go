@@ -3,8 +3,10 @@ package node
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"path/filepath"
 
+	"pyvnode/node/reach"
 	"pyvnode/p2p"
 	"pyvnode/p2p/relay"
 )
@@ -13,9 +15,21 @@ import (
 // its own key, so that it can never be mistaken for the node.
 const RelayDir = "relay"
 
+// Relay is a standalone relay.
+type Relay struct {
+	*p2p.Relay
+	gateway *reach.Gateway
+}
+
+// Close stops the relay.
+func (r *Relay) Close() error {
+	r.gateway.Close()
+	return r.Relay.Close()
+}
+
 // StartRelay starts the relay of a data directory, and creates its key on first use. It sets o.Key and
-// o.MembersFile.
-func StartRelay(ctx context.Context, data string, o p2p.RelayOptions) (_ *p2p.Relay, err error) {
+// o.MembersFile. If there is a public address, the relay serves a member's pages there.
+func StartRelay(ctx context.Context, data string, o p2p.RelayOptions, address reach.Config) (_ *Relay, err error) {
 	dir := filepath.Join(data, RelayDir)
 	if o.Key, _, err = CreateIdentity(dir, rand.Reader); err != nil {
 		return nil, err
@@ -24,7 +38,15 @@ func StartRelay(ctx context.Context, data string, o p2p.RelayOptions) (_ *p2p.Re
 		return nil, err
 	}
 	o.MembersFile = filepath.Join(dir, "members.json")
-	return p2p.StartRelay(o)
+	r := new(Relay)
+	if r.Relay, err = p2p.StartRelay(o); err != nil {
+		return nil, err
+	}
+	r.gateway, err = reach.StartGateway(reach.GatewayOptions{Config: address, Dir: dir, Host: r.Host(), Member: r.IsMember, Log: o.Logger})
+	if err != nil {
+		return nil, errors.Join(err, r.Relay.Close())
+	}
+	return r, nil
 }
 
 // relayCode returns the code with which a founder can use this node as its relay. It is empty once

@@ -30,6 +30,7 @@ import (
 	"pyvnode/node/network/earlier"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/original"
+	"pyvnode/node/reach"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
 	"pyvnode/node/tlog/cosign"
@@ -79,6 +80,8 @@ type Running struct {
 	metrics    *metricsServer
 	originals  *original.Server
 	pages      pages
+	address    *reach.Service
+	site       *addressSite     // served at the address
 	tail       *console.LogTail // recent log lines; nil without a console
 	casting    *casting.Server
 	cosigning  *cosign.Service
@@ -257,6 +260,10 @@ func (r *Running) Close() error {
 		}
 		if r.handing != nil {
 			r.handing.Close()
+		}
+		if r.address != nil {
+			r.address.Close()
+			errs = append(errs, r.site.close())
 		}
 		for _, s := range r.pages.all() {
 			errs = append(errs, s.Shutdown())

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io/fs"
 	"log/slog"
+	"net/netip"
 	"path/filepath"
 	"slices"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/original"
 	"pyvnode/node/problem"
+	"pyvnode/node/reach"
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
 	"pyvnode/p2p"
@@ -36,6 +38,9 @@ type RunOptions struct {
 	Web, Public, CastPage *web.Options
 	Settings              []settings.Value // shown in the console
 	PublicPages           []string         // URLs of other members' public pages, to link to
+	// Address configures the public address, and Proxies are trusted there.
+	Address reach.Config
+	Proxies []netip.Prefix
 	// Replication is the login for the original servers that the node replicates to.
 	Replication original.Login
 	Cast        bool             // accept votes by card
@@ -105,6 +110,10 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		if *l.to, err = web.OptionsOf(c, l.listen, l.outside); err != nil {
 			return o, err
 		}
+	}
+	o.Proxies = web.ProxiesOf(c)
+	if o.Address, err = reach.ConfigOf(c); err != nil {
+		return o, err
 	}
 	if o.CastPage != nil && !o.Cast {
 		return o, &settings.Error{Where: settings.WebCastListen, Detail: "this node takes no votes by card", Hint: "set " + settings.Cast + " to true, or leave the page out"}

@@ -24,6 +24,7 @@ import (
 // serveAll starts the servers for pages, the local API, original clients and, if registry is not
 // nil, metrics.
 func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) error {
+	r.address = r.newAddress()
 	if err := r.listenPages(ctx); err != nil {
 		return err
 	}
@@ -34,7 +35,7 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 		Books:     books.NewBooks(r.node.Reader, writer, r.books, r.counts(p2p.BooksProtocolID)),
 		Importer:  r.node.Importer, Vouching: records.Counting(r.live), Snapshot: r.node.store.Snapshot,
 		Status: r.Status, Peers: r.peers, Links: r.net.Links, Replication: r.replication,
-		Welcome: r.WelcomeLink, Levels: r.o.Levels, Log: part(r.o.Logger, settings.PartAPI), Receipts: r.tiles.Receipt,
+		Address: r.address, Welcome: r.WelcomeLink, Levels: r.o.Levels, Log: part(r.o.Logger, settings.PartAPI), Receipts: r.tiles.Receipt,
 		Note: func(ctx context.Context, what, detail string) error {
 			return r.journal.Note(ctx, journal.Entry{Way: journal.Socket, Who: "operator", What: what, Detail: detail}, nil)
 		},
@@ -59,6 +60,9 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 	if err != nil {
 		_ = l.Close()
 		return err
+	}
+	if err := r.address.Start(); err != nil {
+		return errors.Join(err, l.Close())
 	}
 	r.serve(func() error { return r.api.Serve(l) })
 	for _, s := range r.pages.all() { // last, because the pages read the fields set above

@@ -83,7 +83,11 @@ func (r *Running) Status() health.Status {
 		s.Legacy = r.originals.Addr().String()
 		s.NotTaken = r.originals.NotTaken()
 	}
-	s.Web, s.Public, s.CastPage = r.pages.addresses()
+	s.Web, _, _ = r.pages.addresses()
+	s.CastPage, s.Public = r.address.Links()
+	if a := r.address.Status(); a.Kind != "" {
+		s.Address = a
+	}
 	s.Named = health.PartiesOf(r.node.store, r.live, *r.node.own, &s.Overview, s.Vouched, r.peers())
 	if s.Kinds, s.KindsAll, err = r.node.Kinds(context.Background(), kindsShown); err != nil {
 		r.log.Warn("cannot count the records of each kind", "error", err)

@@ -23,6 +23,7 @@ import (
 	"pyvnode/node/health"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
+	"pyvnode/node/reach"
 	"pyvnode/node/records"
 	"pyvnode/node/records/compare"
 	"pyvnode/node/records/intake"
@@ -120,9 +121,11 @@ func (n consoleNode) FoundingWarnings(ctx context.Context) ([]string, error) {
 
 func (n consoleNode) RelayCode() string { return n.r.relayCode() }
 
+func (n consoleNode) Address() *reach.Service { return n.r.address }
+
 func (n consoleNode) CastingPage() string {
-	_, _, cast := n.r.pages.addresses()
-	return cast
+	voting, _ := n.r.address.Links()
+	return voting
 }
 
 // publicNode adapts a running node, read-only, for the public pages.
@@ -139,8 +142,18 @@ func (n publicNode) Standings(ctx context.Context, places []records.Place) ([]re
 }
 
 func (n publicNode) PublicPages() string {
-	_, public, _ := n.r.pages.addresses()
-	return public
+	_, pages := n.r.address.Links()
+	return pages
+}
+
+func (n publicNode) Partners(visited string) []string {
+	all := slices.Clone(n.r.o.PublicPages)
+	for _, url := range n.r.address.Partners(visited) {
+		if !slices.Contains(all, url) {
+			all = append(all, url)
+		}
+	}
+	return all
 }
 
 func (n publicNode) CastingPage() string { return consoleNode(n).CastingPage() }
@@ -190,23 +203,26 @@ func (r *Running) listenPages(ctx context.Context) error {
 	}{
 		{r.o.Web, &r.pages.console, settings.WebListen, r.listenConsole},
 		{r.o.Public, &r.pages.public, settings.WebPublicListen, r.listenPublic},
-		{r.o.CastPage, &r.pages.cast, settings.WebCastListen, func(ctx context.Context, o web.Options) (*web.Server, error) {
-			return public.ListenForVotes(ctx, o, public.Options{Node: publicNode{r}, Others: r.o.PublicPages}, ballotBox{r})
-		}},
+		{r.o.CastPage, &r.pages.cast, settings.WebCastListen, r.listenVoting},
 	} {
 		if one.o == nil {
 			continue
 		}
-		o := *one.o
-		o.Genesis, o.Users, o.Log, o.Commands = r.node.Genesis(), r.users, part(r.o.Logger, settings.PartWeb), r.o.Commands
-		o.Own, _ = r.node.Reader.Own()
-		o.Unnamed = provisional(o.Genesis)
+		o := r.withNode(*one.o)
 		err := r.listenWithFallback(one.setting, func() (err error) { *one.to, err = one.listen(ctx, o); return err }, func() { o.Listen = anyPort(o.Listen) })
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// withNode fills in the options that come from the node.
+func (r *Running) withNode(o web.Options) web.Options {
+	o.Genesis, o.Users, o.Log, o.Commands = r.node.Genesis(), r.users, part(r.o.Logger, settings.PartWeb), r.o.Commands
+	o.Own, _ = r.node.Reader.Own()
+	o.Unnamed = provisional(o.Genesis)
+	return o
 }
 
 func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server, error) {
@@ -220,12 +236,22 @@ func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server
 	})
 }
 
+func (r *Running) listenVoting(ctx context.Context, o web.Options) (*web.Server, error) {
+	o.Wrap = r.address.Observe
+	return public.ListenForVotes(ctx, o, public.Options{Node: publicNode{r}, Others: r.o.PublicPages}, ballotBox{r})
+}
+
 func (r *Running) listenPublic(ctx context.Context, o web.Options) (*web.Server, error) {
-	site := public.Options{Node: publicNode{r}, Others: r.o.PublicPages, Dir: filepath.Join(r.o.Data, DownloadsDir)}
+	return public.Listen(ctx, o, r.publicOptions(filepath.Join(r.o.Data, DownloadsDir)))
+}
+
+// publicOptions returns the options of the public pages, which keep their downloads in dir.
+func (r *Running) publicOptions(dir string) public.Options {
+	site := public.Options{Node: publicNode{r}, Dir: dir}
 	for _, e := range r.earlier {
 		site.Earlier = append(site.Earlier, endedNode{e})
 	}
-	return public.Listen(ctx, o, site)
+	return site
 }
 
 // WelcomeLink returns the setup link for the first administrator, or "" if there is an

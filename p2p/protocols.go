@@ -44,6 +44,10 @@ const (
 	// EarlierProtocolID fetches the ledger of a predecessor network. The client sends that
 	// network's 32-byte hash and receives an entry file or nothing.
 	EarlierProtocolID = "/pyvnode/earlier/1"
+	// AddressProtocolID exchanges and tests the public web addresses of nodes. See package reach.
+	AddressProtocolID = "/pyvnode/address/1"
+	// PagesProtocolID carries HTTP/1.1 from a relay's public address to the node that serves it.
+	PagesProtocolID = "/pyvnode/pages/1"
 
 	entriesTopic  = "/pyvnode/entries/1/"  // runs of entries; followed by the network ID in hex
 	evidenceTopic = "/pyvnode/evidence/1/" // evidence; followed by the network ID in hex

@@ -67,5 +67,11 @@ func (r *Relay) Addrs() []string {
 // Code returns the text that lets a node use this relay for its network.
 func (r *Relay) Code() string { return r.Addrs()[0] + "#" + r.token }
 
+// Host returns the relay's libp2p host.
+func (r *Relay) Host() host.Host { return r.host }
+
+// IsMember reports whether the relay serves a node.
+func (r *Relay) IsMember(id peer.ID) bool { return r.service.IsMember(id) }
+
 // Close stops the relay.
 func (r *Relay) Close() error { return errors.Join(r.service.Close(), r.host.Close()) }

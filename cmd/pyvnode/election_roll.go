@@ -29,6 +29,8 @@ type rollRegistry struct {
 	names []string
 	nodes []string
 	page  string
+	// ownPage says that page is the running node's public address.
+	ownPage bool
 	// language is the language of letters to voters for whom the list gives none.
 	language string
 }
@@ -73,7 +75,7 @@ func (r *rollRegistry) findPage(ctx context.Context, a *app) {
 	_ = a.running(ctx, func(c *localapi.Client) error { // without a running node there is no page
 		s, err := c.Status(ctx)
 		if err == nil && s.CastPage != "" {
-			r.page = s.CastPage + "/"
+			r.page, r.ownPage = s.CastPage+"/", true
 		}
 		return err
 	})
@@ -89,7 +91,7 @@ func (r *rollRegistry) open(ctx context.Context, a *app, withVault bool, electio
 	if err != nil {
 		return err
 	}
-	office := &registry.Registry{Genesis: g, Nodes: r.nodes, Page: r.page, Commands: commandOf}
+	office := &registry.Registry{Genesis: g, Nodes: r.nodes, Page: r.page, ShortLinks: r.ownPage, Commands: commandOf}
 	if office.Language, err = languageOf(r.language); err != nil {
 		return err
 	}
@@ -98,6 +100,11 @@ func (r *rollRegistry) open(ctx context.Context, a *app, withVault bool, electio
 	}
 	if err := office.Check(); err != nil {
 		return err
+	}
+	if r.ownPage {
+		if err := a.running(ctx, func(c *localapi.Client) error { return c.VerifyAddress(ctx) }); err != nil {
+			return err
+		}
 	}
 	run := func(v *vault.Vault) error {
 		office.Vault = v

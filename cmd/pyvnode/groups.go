@@ -11,7 +11,7 @@ import (
 type commandGroup struct{ title, commands string }
 
 var rootGroups = []commandGroup{
-	{"Set up and run a node", "init open run network invite identity service relay"},
+	{"Set up and run a node", "init open run network invite identity service address relay"},
 	{"Hold elections and keep books", "members election vote card book resource vault"},
 	{"Store and read records", "put mint get have list log"},
 	{"Verify the ledger", "audit diff frontier evidence receipt verify"},

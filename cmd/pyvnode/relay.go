@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
+	"pyvnode/node/reach"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
 	"pyvnode/p2p"
@@ -25,7 +26,10 @@ It prints a relay code. One party enters the code in its console, or in the sett
 that party's network. Share the code only with the parties. With GENESIS, the relay serves that network from the start.
 
 Only the network's parties can be reached through the relay. Anybody else, such as a voter, can connect to a party for
-two minutes and 16 MiB at a time. Up to 128 such visitors share 1 MiB a second.`,
+two minutes and 16 MiB at a time. Up to 128 such visitors share 1 MiB a second.
+
+With --public-address, the relay also obtains a certificate, and serves the voting page and public pages of the party
+that chooses it ("pyvnode address via:relay"). It can then see and change those pages, so voters must trust its operator.`,
 		Example: `  pyvnode relay
   pyvnode relay genesis.json --announce /dns/relay.example.org/tcp/4711`,
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
@@ -44,7 +48,14 @@ two minutes and 16 MiB at a time. Up to 128 such visitors share 1 MiB a second.`
 				o.Announce = a.cfg.List(settings.Announce)
 			}
 			o.Logger = a.Log
-			r, err := node.StartRelay(cmd.Context(), a.cfg.Data(), o)
+			address, err := reach.ConfigOf(a.cfg)
+			if err != nil {
+				return err
+			}
+			if !cmd.Flags().Changed("public-address") {
+				address.Address = settings.Address{}
+			}
+			r, err := node.StartRelay(cmd.Context(), a.cfg.Data(), o, address)
 			if err != nil {
 				return err
 			}
@@ -55,17 +66,21 @@ two minutes and 16 MiB at a time. Up to 128 such visitors share 1 MiB a second.`
 		},
 	}
 	usage := map[string]string{
-		settings.Listen:   "multiaddrs to listen on (default: port 4711 of all addresses)",
-		settings.Announce: "the server's public multiaddr, if it is not one of its own addresses",
+		settings.Listen:        "multiaddrs to listen on (default: port 4711 of all addresses)",
+		settings.Announce:      "the server's public multiaddr, if it is not one of its own addresses",
+		settings.PublicAddress: "domain name or public IP address at which the relay serves a party's pages; this accepts the CA's terms",
+		settings.PublicListen:  "where to listen for the public address (default: its port)",
+		settings.ACMEDirectory: "URL of the certificate authority's ACME directory (default: Let's Encrypt)",
+		settings.ACMERoots:     "PEM file with more root certificates",
 	}
 	terminal.AddSettings(cmd.Flags(), func(s settings.Setting) bool { return usage[s.Name] != "" })
 	for name, text := range usage {
-		cmd.Flags().Lookup(name).Usage = text
+		cmd.Flags().Lookup(settings.Setting{Name: name}.Flag()).Usage = text
 	}
 	return cmd
 }
 
-func (a *app) printRelay(r *p2p.Relay) error {
+func (a *app) printRelay(r *node.Relay) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, struct {
 			Code   string   `json:"code"`

@@ -31,6 +31,7 @@ var commands = map[problem.Task]string{
 	problem.ShowPeers:        "peers",
 	problem.ShowStatus:       "status",
 	problem.ShowStatusThere:  "status",
+	problem.TestAddress:      "address --test",
 
 	problem.MakeRecord:     "mint --payload JSON",
 	problem.MakeRecordHard: "mint --payload JSON --strength N",

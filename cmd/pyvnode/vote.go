@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -377,13 +378,22 @@ func (v *voteCommand) askNode(ctx context.Context, c *casting.Client) (*casting.
 	return p, key, err
 }
 
-// learnNetwork accepts the network that the node reports, once the voter has confirmed it.
+// learnNetwork accepts the network that the node reports, if it matches the card's link or the voter
+// confirms it.
 func (v *voteCommand) learnNetwork(ctx context.Context, c *casting.Client) error {
 	p, err := c.Ballot(ctx, ledger.Hash{}, v.card.Ballot)
 	if err != nil {
 		return err
 	}
 	network := p.Genesis.Network()
+	otherNetwork := &terminal.Failure{Code: terminal.ExitBad, Reason: "other-network", Message: "the node and the card belong to different networks; nothing was signed", Hint: "ask another node"}
+	if prefix := v.card.NetworkPrefix; len(prefix) > 0 {
+		if !bytes.HasPrefix(network[:], prefix) {
+			return otherNetwork
+		}
+		v.card.Network = network
+		return nil
+	}
 	v.Talk("The node says that its network is %q, %v. You gave nothing to compare that with.", p.Genesis.Name, network)
 	if !v.yes && v.asker != nil {
 		ok, err := v.asker.Yes(ctx, "Is that the network on the card?")
@@ -391,7 +401,7 @@ func (v *voteCommand) learnNetwork(ctx context.Context, c *casting.Client) error
 			return err
 		}
 		if !ok {
-			return &terminal.Failure{Code: terminal.ExitBad, Reason: "other-network", Message: "the node and the card belong to different networks; nothing was signed", Hint: "ask another node"}
+			return otherNetwork
 		}
 	}
 	v.card.Network = network

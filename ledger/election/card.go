@@ -1,8 +1,10 @@
 package election
 
 import (
+	"encoding/base64"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -29,6 +31,35 @@ type Card struct {
 	Network ledger.Hash      // zero if not specified
 	Ballot  record.ContentID // content ID of the definition
 	Nodes   []string         // multiaddrs with peer IDs, in the order to try
+	// NetworkPrefix is the beginning of the network's ID if the card was read from its compact form,
+	// and Network is then zero.
+	NetworkPrefix []byte
+}
+
+// compactNetwork is the number of bytes of the network's ID in a card's compact form. The key
+// depends on all of them, so a card cannot vote in another network anyway.
+const compactNetwork = 16
+
+// compactIDs is the length of the encoded IDs in a card's compact form.
+var compactIDs = base64.RawURLEncoding.EncodedLen(len(record.ContentID{}) + compactNetwork)
+
+// Compact returns the card's short form for links: the ballot's ID and the first 16 bytes of the
+// network's in base64url, a dot, and the code without dashes. It names no nodes.
+func (c *Card) Compact() string {
+	ids := slices.Concat(c.Ballot[:], c.Network[:compactNetwork])
+	return base64.RawURLEncoding.EncodeToString(ids) + "." + strings.ReplaceAll(c.Code.Print(), "-", "")
+}
+
+func parseCompact(ids, code string) (*Card, error) {
+	raw, err := base64.RawURLEncoding.DecodeString(ids)
+	if err != nil {
+		return nil, errors.New("the link is damaged")
+	}
+	c := &Card{Ballot: record.ContentID(raw), NetworkPrefix: raw[len(record.ContentID{}):]}
+	if c.Code, err = ParseCode(code); err != nil {
+		return nil, fmt.Errorf("the card's code: %w", err)
+	}
+	return c, nil
 }
 
 // String returns the card's text without its code, for use in messages.
@@ -60,7 +91,7 @@ func (c *Card) Print() string {
 	return cardScheme + strings.Join(fields, "&")
 }
 
-// ParseCard parses a card's text or a bare code. It ignores all whitespace, so the text may be
+// ParseCard parses a card's text, its compact form or a bare code. It ignores all whitespace, so the text may be
 // wrapped, and a leading URL up to a #. The error names the invalid field, and wraps a [*CodeError]
 // if that is the code. It never quotes the code.
 func ParseCard(text string) (*Card, error) {
@@ -75,6 +106,9 @@ func ParseCard(text string) (*Card, error) {
 	}, text)
 	if page, text, ok := strings.Cut(whole, "#"); ok && (strings.HasPrefix(page, "https://") || strings.HasPrefix(page, "http://")) {
 		whole = text
+	}
+	if ids, code, ok := strings.Cut(whole, "."); ok && len(ids) == compactIDs && !strings.HasPrefix(ids, "pyvnode:") {
+		return parseCompact(ids, code)
 	}
 	rest, ok := strings.CutPrefix(whole, cardScheme)
 	if !ok {

@@ -266,7 +266,14 @@ type (
 )
 
 // From package [pyvnode/node/health].
-type Connection = health.Connection
+type (
+	Address            = health.Address
+	AddressKind        = health.AddressKind
+	AddressOffer       = health.AddressOffer
+	AddressProblem     = health.AddressProblem
+	AddressCertificate = health.Certificate
+	Connection         = health.Connection
+)
 
 // From package [pyvnode/node/original].
 type (

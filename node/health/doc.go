@@ -14,6 +14,7 @@
 //	connections.go  direct and relayed connections, and single points of failure
 //	vouched.go      confirmation progress and fault tolerance
 //	audits.go       the last audit, and background audits
+//	address.go      the public address, and its certificate
 //	backups.go      the last backup
 //	refused.go      rejected records from original servers
 //	invitation.go   the details that another party needs to join

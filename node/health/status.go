@@ -42,6 +42,7 @@ type Status struct {
 	Web      string          `json:"web,omitempty"`        // URL of the console
 	Public   string          `json:"web_public,omitempty"` // URL of the public pages
 	CastPage string          `json:"web_cast,omitempty"`   // URL of the voting page
+	Address  *Address        `json:"address,omitempty"`    // the public address; omitted if there is none
 	Metrics  string          `json:"metrics,omitempty"`
 	Legacy   string          `json:"legacy,omitempty"` // listen address for original clients
 	Started  time.Time       `json:"started"`

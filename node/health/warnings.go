@@ -64,6 +64,7 @@ func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *S
 	w.ofClocks(measured(s.Named, clocks(ctx, held, own, now)))
 	w.ofAudit(audits)
 	w.ofBackups(s.Backups)
+	w.ofAddress(s.Address)
 	SortWarnings(w.all)
 	return w.all
 }

@@ -18,6 +18,7 @@
 //	GET  /v1/levels, PUT              log levels, by part
 //	GET  /v1/web/welcome              the setup link for the first administrator, or ""
 //	POST /v1/web/login                user name in, api.WebLogin out
+//	POST /v1/address, /v1/address/…   showing, choosing and testing the public address
 //	POST /v1/records                  records in (see appendDraft); one outcomeLine out for each, as
 //	                                  soon as it is durable
 //	POST /v1/standings, /v1/await     standingRequest in, []api.Standing out; await returns one, once

@@ -68,6 +68,7 @@ type Options struct {
 	Vouching    records.Vouching
 	Elections   ballots.Elections // nil if not offered
 	Books       books.Books       // nil if not offered
+	Address     Address
 	Snapshot    func() (store.Snapshot, error)
 	Status      func() health.Status
 	Peers       func() []health.Peer
@@ -193,6 +194,7 @@ func (s *Server) routes() http.Handler {
 	handle("GET /v1/snapshots/{id}/pairs", s.pairs)
 	serveRPCs(s, handle, s.o.Elections, electionQuestions)
 	serveRPCs(s, handle, s.o.Books, bookQuestions)
+	serveRPCs(s, handle, s, []servable[*Server]{showAddress, chooseAddress, testAddress, verifyAddress})
 	return mux
 }
 

@@ -34,6 +34,7 @@ const (
 	ShowPeers        Task = "show-peers"
 	ShowStatus       Task = "show-status"
 	ShowStatusThere  Task = "show-status-there" // on another node, by its operator
+	TestAddress      Task = "test-address"
 )
 
 // Tasks for records.

@@ -17,7 +17,7 @@ import (
 const ChosenFile = "chosen.json"
 
 // choosable are the settings that can be chosen in the console.
-var choosable = []string{Listen, Announce, Relays, WebPublicListen, WebCastListen, WebCastURL, BackupDir, BackupRecipients}
+var choosable = []string{Listen, Announce, Relays, PublicAddress, WebPublicListen, WebCastListen, WebCastURL, BackupDir, BackupRecipients}
 
 // Choose saves settings chosen in the console, merging them with earlier choices. They take effect
 // at the next start. An empty value removes a choice.

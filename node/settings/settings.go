@@ -105,6 +105,13 @@ const (
 	WebCert    = "web_tls_cert"
 	WebKey     = "web_tls_key"
 
+	PublicAddress = "public_address"
+	PublicListen  = "public_listen"
+	PublicTLS     = "public_tls"
+	ACMEDirectory = "acme_directory"
+	ACMEEmail     = "acme_email"
+	ACMERoots     = "acme_roots"
+
 	WebPublicListen = "web_public_listen"
 	WebPublicURL    = "web_public_url"
 	WebOthers       = "web_public_others"
@@ -218,6 +225,18 @@ var Table = sync.OnceValue(func() []Setting {
 			Help: "PEM file with the pages' TLS certificate chain; reloaded when it changes"},
 		{Name: WebKey, Kind: KindPath, Run: true, Unset: "no TLS",
 			Help: "PEM file with the certificate's private key"},
+		{Name: PublicAddress, Kind: KindText, Run: true, Unset: "none", parse: checkAddress, Want: "lan, a name such as vote.example.org, an IP address, via:PARTY or via:relay",
+			Help: "where voters vote and everybody sees results; a name or IP address gets a certificate by ACME, which accepts the CA's terms"},
+		{Name: PublicListen, Kind: KindText, Run: true, Unset: "the port of the public address", parse: checkHostPort, Want: "an address such as 0.0.0.0:8443",
+			Help: "where the node listens for the public address, if a router or proxy forwards it to another port"},
+		{Name: PublicTLS, Kind: KindChoice, Run: true, Default: TLSByACME, Choices: []string{TLSByACME, TLSByFiles, TLSByProxy},
+			Help: "how the public address gets HTTPS: by ACME, from web_tls_cert, or from a proxy in front of the node"},
+		{Name: ACMEDirectory, Kind: KindText, Run: true, Default: LetsEncrypt, parse: checkDirectory, Want: "the URL of an ACME directory",
+			Help: "the certificate authority"},
+		{Name: ACMEEmail, Kind: KindText, Run: true, Unset: "none", parse: checkEmail, Want: "an email address",
+			Help: "contact address that is given to the certificate authority"},
+		{Name: ACMERoots, Kind: KindPath, Run: true, Unset: "only the system's",
+			Help: "PEM file with more root certificates, for a private certificate authority"},
 		{Name: WebPublicListen, Kind: KindText, Run: true, Default: Off, parse: checkListenOrOff, Want: "an address such as 0.0.0.0:4781, or off",
 			Help: "where everybody can see elections, books, and what became of each vote and gift; read-only"},
 		{Name: WebPublicURL, Kind: KindText, Run: true, Unset: "where it listens", parse: checkURL, Want: "an address such as https://results.example.org",

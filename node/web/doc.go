@@ -64,6 +64,7 @@
 // # Files
 //
 //	server.go         options, sites, listening and shutting down
+//	handler.go        serving a site on another listener, and links between sites
 //	mount.go          serving a site below a path of another
 //	middleware.go     the checks that every request passes
 //	body.go           request bodies and uploads

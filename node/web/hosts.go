@@ -9,12 +9,8 @@ import (
 // answersToHost reports whether a Host header names this server. This prevents DNS rebinding, in
 // which another site points its own name at this address.
 func (s *Server) answersToHost(host string) bool {
-	name := host
-	if h, _, err := net.SplitHostPort(host); err == nil {
-		name = h
-	}
-	name = strings.ToLower(strings.TrimSuffix(strings.Trim(name, "[]"), "."))
-	if name == "localhost" || strings.HasSuffix(name, ".localhost") { // loopback for every browser (RFC 6761 §6.3)
+	name := HostName(host)
+	if s.listener == nil || IsLocalhost(name) {
 		return true
 	}
 	if addr, err := netip.ParseAddr(name); err == nil {

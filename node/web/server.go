@@ -28,7 +28,7 @@ import (
 
 // Options configures a server.
 type Options struct {
-	Listen  string         // HOST:PORT; port 0 is any free one
+	Listen  string         // HOST:PORT; port 0 is any free one; empty if the caller serves the site
 	URL     *url.URL       // the external URL; nil if browsers use Listen
 	Hosts   []string       // host names to accept besides this machine's and URL's
 	Base    string         // path under which a proxy serves it, such as /north; may be empty
@@ -45,6 +45,8 @@ type Options struct {
 	Users    *users.Accounts // who can log in; not used by public sites
 	// WelcomeFile, if set, receives the setup link while the node has no administrator.
 	WelcomeFile string
+	// Wrap, if set, wraps the handler of the listener.
+	Wrap func(http.Handler) http.Handler
 	// Unnamed is set until a network has been chosen for the node.
 	Unnamed bool
 	// Kept is the previous server's state after a restart, or nil.
@@ -68,14 +70,20 @@ func OptionsOf(c *settings.Config, listen, outside string) (*Options, error) {
 	if (o.Cert == "") != (o.Key == "") {
 		return nil, &settings.Error{Where: settings.WebCert + " and " + settings.WebKey, Detail: "one is given without the other", Hint: "TLS needs the certificate and its key"}
 	}
-	for _, text := range c.List(settings.WebProxies) {
-		p, _ := settings.ParsePrefix(text) // checked when it was set
-		o.Proxies = append(o.Proxies, p)
-	}
+	o.Proxies = ProxiesOf(c)
 	if text := c.Text(outside); text != "" {
 		o.URL, _ = settings.ParseURL(text) // checked when it was set
 	}
 	return o, nil
+}
+
+// ProxiesOf returns the trusted proxies.
+func ProxiesOf(c *settings.Config) (all []netip.Prefix) {
+	for _, text := range c.List(settings.WebProxies) {
+		p, _ := settings.ParsePrefix(text) // checked when it was set
+		all = append(all, p)
+	}
+	return all
 }
 
 // Site is what a server serves: the console, the public pages or the casting page.
@@ -172,11 +180,16 @@ func newServer(o Options, site Site) (*Server, error) {
 	return s, nil
 }
 
-// Listen opens the listener. Call [Server.Serve] to handle requests.
+// Listen opens the listener. Call [Server.Serve] to handle requests. A public site may have no
+// listen address: the caller then passes it requests, and checks their Host header.
 func Listen(ctx context.Context, o Options, site Site) (*Server, error) {
 	s, err := newServer(o, site)
 	if err != nil {
 		return nil, err
+	}
+	if o.Listen == "" && site.Public {
+		close(s.serving)
+		return s, nil
 	}
 	var lc net.ListenConfig
 	if o.Kept != nil {
@@ -191,17 +204,10 @@ func Listen(ctx context.Context, o Options, site Site) (*Server, error) {
 	if err := s.checkReach(); err != nil {
 		return nil, errors.Join(err, s.listener.Close())
 	}
-	s.listener = &connections{Listener: s.listener, open: map[*connection]bool{}}
-	s.http = &http.Server{
-		Handler:           s,
-		ReadHeaderTimeout: headerTimeout,
-		ReadTimeout:       readTimeout,
-		WriteTimeout:      writeTimeout,
-		IdleTimeout:       idleTimeout,
-		MaxHeaderBytes:    maxHeader,
-		HTTP2:             &http.HTTP2Config{MaxConcurrentStreams: maxQueries},
-		ConnContext:       withConnection,
-		ErrorLog:          slog.NewLogLogger(o.Log.Handler(), slog.LevelDebug),
+	s.listener = LimitConnections(s.listener)
+	s.http = NewHTTPServer(s, o.Log)
+	if o.Wrap != nil {
+		s.http.Handler = o.Wrap(s)
 	}
 	if o.Cert != "" {
 		c, err := readCertificate(o.Cert, o.Key, o.Log)
@@ -300,8 +306,8 @@ func (s *Server) Shutdown() error {
 	s.stop()
 	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
-	err := s.http.Shutdown(ctx)
-	if err != nil {
+	var err error
+	if s.http != nil && s.http.Shutdown(ctx) != nil {
 		err = s.http.Close() // browsers can retry
 	}
 	err = errors.Join(err, s.closeMounted())
@@ -317,6 +323,9 @@ func (s *Server) Shutdown() error {
 
 // closeIgnoringClosed closes a listener that Serve may have closed already.
 func closeIgnoringClosed(l net.Listener) error {
+	if l == nil {
+		return nil
+	}
 	if err := l.Close(); !errors.Is(err, net.ErrClosed) {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 // sharedLife and supports conditional requests (ETag).
 type sharedAnswers struct {
 	mu     sync.Mutex
-	byPath map[string]*sharedAnswer // by language and path
+	byPath map[string]*sharedAnswer // by host, language and path
 }
 
 // sharedAnswer is a cached response. It is created before rendering, so that concurrent requests
@@ -67,7 +67,7 @@ func (s *sharedAnswers) find(path string) *sharedAnswer {
 
 // sendShared sends the cached response, rendering it first if it is stale.
 func (x *Exchange) sendShared() error {
-	k := x.server.shared.find(x.Language + x.URL.Path)
+	k := x.server.shared.find(x.visitedHost() + " " + x.Language + x.URL.Path) // links depend on the host
 	k.mu.Lock()
 	if time.Since(k.at) > sharedLife {
 		r := &answerRecorder{sharedAnswer: sharedAnswer{status: http.StatusOK, header: http.Header{}}}

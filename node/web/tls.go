@@ -22,6 +22,15 @@ type certificate struct {
 	failed string         // why the last attempt to read them failed
 }
 
+// LoadCertificate returns a function for [tls.Config.GetCertificate] that reloads the files when they change.
+func LoadCertificate(cert, key string, log *slog.Logger) (func(*tls.ClientHelloInfo) (*tls.Certificate, error), error) {
+	c, err := readCertificate(cert, key, log)
+	if err != nil {
+		return nil, err
+	}
+	return c.current, nil
+}
+
 func readCertificate(cert, key string, log *slog.Logger) (*certificate, error) {
 	c := &certificate{cert: cert, key: key, log: log}
 	if err := c.read(); err != nil {

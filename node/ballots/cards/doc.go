@@ -21,6 +21,7 @@
 // # Files
 //
 //	file.go       the cards file
+//	link.go       voters' links
 //	sheets.go     sheets, from sheets.html; qr.go draws their QR codes
 //	refresh.go    updating sheets and the cards file after an amendment
 //	questions.go  fitting the ballot's questions on a sheet
@@ -30,7 +31,6 @@ package cards
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/google/uuid"
 	"golang.org/x/text/language"
@@ -68,6 +68,8 @@ type About struct {
 	// Page is the URL of a casting page, if any. The QR code links to it with the card in the
 	// fragment, which browsers do not send to the server.
 	Page string
+	// ShortLinks says that Page reads the compact form of cards. That of release 0.1.0 does not.
+	ShortLinks bool `json:",omitempty"`
 	// Vote is the command for voting without a page, and Needs are its options. MakeCard is the
 	// page or command with which voters generate their own card. All are optional.
 	Vote, MakeCard string
@@ -123,14 +125,8 @@ func (a *About) CardKey(v *Voter) election.CardKey {
 	return election.CardKeyOf(v.Code.CardKey(a.Network, a.ballotOf(v)))
 }
 
-// pageFor returns the URL of the casting page in a voter's language, or "" if there is no page.
-func (a *About) pageFor(v *Voter) string {
-	spoken := a.spokenBy(v)
-	if a.Page == "" || spoken == language.Und {
-		return a.Page
-	}
-	return strings.TrimSuffix(a.Page, "/") + "/" + spoken.String()
-}
+// pageFor returns the URL of the voting page in a voter's language, or "" if there is no page.
+func (a *About) pageFor(v *Voter) string { return localized(a.Page, a.spokenBy(v)) }
 
 // short is the number of hex digits in an abbreviated ballot ID.
 const short = 8

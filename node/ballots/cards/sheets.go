@@ -102,7 +102,7 @@ func (s *sheetData) scanned() string {
 	case s.Code.IsZero():
 		return ""
 	}
-	return s.Text(s.Voter)
+	return s.Link(s.Voter)
 }
 
 // mostRepresented is how many names of represented voters fit on a sheet.

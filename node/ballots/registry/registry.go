@@ -40,6 +40,8 @@ type Registry struct {
 	// Nodes and Page are where cards can vote, see [cards.About].
 	Nodes []string
 	Page  string
+	// ShortLinks says that Page is the public address, which reads short links.
+	ShortLinks bool
 	// Language is the default language of cards and letters. If unset, the ballot's language is
 	// used.
 	Language language.Tag
@@ -80,7 +82,7 @@ func (r *Registry) label(of ledger.Origin) string {
 func (r *Registry) about(b *ballots.BallotStatus) *cards.About {
 	a := &cards.About{
 		Language: r.Language,
-		Network:  r.Genesis.Network(), NetworkName: r.Genesis.Name, Quorum: r.Genesis.Quorum, Nodes: r.Nodes, Page: r.Page,
+		Network:  r.Genesis.Network(), NetworkName: r.Genesis.Name, Quorum: r.Genesis.Quorum, Nodes: r.Nodes, Page: r.Page, ShortLinks: r.ShortLinks,
 		Vote: r.Commands.Line(problem.Vote), MakeCard: r.Commands.Line(problem.MakeCard),
 	}
 	if len(r.Nodes) > 0 && r.Commands != nil {

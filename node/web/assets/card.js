@@ -49,6 +49,11 @@ export function newCode() {
 export function parseCard(text) {
   let whole = text.replace(/[\s\ufeff]/g, '');
   if (/^https?:\/\//.test(whole) && whole.includes('#')) whole = whole.slice(whole.indexOf('#') + 1);
+  const compact = /^([\w-]{64})\.(.*)$/.exec(whole);
+  if (compact) {
+    const ids = hex(unbase64(compact[1].replace(/-/g, '+').replace(/_/g, '/')));
+    return { code: parseCode(compact[2]), ballot: ids.slice(0, 64), network: ids.slice(64) };
+  }
   if (!whole.startsWith(scheme)) {
     if (whole.startsWith('pyvnode:')) throw new CardError('version');
     return { code: parseCode(whole) };
@@ -64,6 +69,14 @@ export function parseCard(text) {
   if (!card.code) throw new CardError('length');
   return card;
 }
+
+/**
+ * isForNetwork reports whether a card may belong to a network. A short link has only the first half of the network's ID.
+ * @param {{network?: string}} card
+ * @param {string} network
+ * @returns {boolean}
+ */
+export const isForNetwork = (card, network) => network.startsWith(card.network ?? '');
 
 // cardKey returns the pair of keys that a code has in a ballot of a network.
 export function cardKey(code, network, ballot) {

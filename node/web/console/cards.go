@@ -23,13 +23,19 @@ func (c *console) cardSaver(file *string) func(*cards.About, *cards.Voter) error
 }
 
 // setVotingPage sets the addresses and language that are printed on cards. The page comes from the
-// form, and defaults to this node's casting page.
+// form, and defaults to the public address, which must pass its test.
 func (c *console) setVotingPage(x *web.Exchange, r *registry.Registry) error {
 	if i := c.status().Invite(); i.Address != "" {
 		r.Nodes = []string{i.Address}
 	}
 	r.Language = locale.Spoken(x.PostFormValue("language"))
 	r.Page = cmp.Or(strings.TrimSpace(x.PostFormValue("page")), c.votingPage())
+	if r.ShortLinks = r.Page != "" && strings.TrimSuffix(r.Page, "/") == c.Node.CastingPage(); r.ShortLinks {
+		x.AllowMoreTime()
+		if err := c.Node.Address().Verify(x.Context()); err != nil {
+			return err
+		}
+	}
 	return r.Check()
 }
 

@@ -25,6 +25,7 @@ import (
 	"pyvnode/node/health"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
+	"pyvnode/node/reach"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
 	"pyvnode/node/settings"
@@ -68,6 +69,8 @@ type Node interface {
 	Tiles() *tiles.Logs
 	// CastingPage is the address of the page on which cards vote; empty without it.
 	CastingPage() string
+	// Address is the public address, at which voters vote.
+	Address() *reach.Service
 	// Founding is the node's part in founding a network with others.
 	Founding() *founding.Service
 	// RelayCode lets a founder use this node as its relay. It is empty unless the node is vacant.

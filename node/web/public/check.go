@@ -25,7 +25,7 @@ type shownLog struct {
 }
 
 func (s *server) showCheck(x *web.Exchange) error {
-	data := checkData{Status: s.status(), Others: s.others, Verifier: sha256.Sum256(Verifier())}
+	data := checkData{Status: s.status(), Others: linksFor(x, s.node).partners, Verifier: sha256.Sum256(Verifier())}
 	for _, p := range data.Named {
 		if s.node.Ledger().HoldsLog(p.Origin) {
 			data.Logs = append(data.Logs, shownLog{p.Origin, "/tlog/" + tiles.Name(data.Network, p.Origin).String() + "/checkpoint"})

@@ -38,6 +38,7 @@
 // # Files
 //
 //	public.go     the routes, and the interface to the node
+//	links.go      links to the voting page and to other parties
 //	home.go       the home page: all elections and books
 //	earlier.go    the sites of predecessor networks
 //	check.go      how to verify the ledger yourself

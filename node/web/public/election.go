@@ -103,7 +103,7 @@ func (s *server) showElection(x *web.Exchange) error {
 	}
 	data := electionData{Published: p, Questions: questionsShown(p.Tally), Refused: refusedOf(p.Tally), Later: p.Status.Challenges - len(p.Tally.Document.Challenges)}
 	data.Certified = p.Status.Certifies(p.Tally)
-	data.Cast = s.node.CastingPage()
+	data.Cast = linksFor(x, s.node).cast
 	if secret := p.Status.Sealed; secret != nil && !secret.Hides() {
 		data.Archive = sealed.ArchiveName(p.Status.ID)
 	}

@@ -28,7 +28,7 @@ func (s *server) showMyVote(x *web.Exchange) error {
 		return err
 	}
 	data := myVoteData{Published: p, Network: s.node.Ledger().Genesis().Network(), Verdicts: election.Catalogue, Desks: len(p.Status.Desks) > 0}
-	data.Cast = s.node.CastingPage()
+	data.Cast = linksFor(x, s.node).cast
 	return x.ShowPage("myvote", data)
 }
 

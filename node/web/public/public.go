@@ -33,6 +33,9 @@ type Node interface {
 	// PublicPages and CastingPage return those sites' URLs, or "" if they are disabled.
 	PublicPages() string
 	CastingPage() string
+	// Partners returns the URLs of the other parties' public pages, for a visitor who came by the
+	// given host.
+	Partners(visited string) []string
 }
 
 // Ledger is the public pages' read-only interface to the ledger.

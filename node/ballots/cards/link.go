@@ -1,0 +1,35 @@
+package cards
+
+import (
+	"strings"
+
+	"golang.org/x/text/language"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+)
+
+// Link returns the short link with which a voter votes. ballot is the one that the card was issued
+// for. The card is in the fragment, which browsers do not send to the server. If lang is undetermined,
+// the page follows the browser.
+func Link(page string, lang language.Tag, code election.Code, network ledger.Hash, ballot record.ContentID) string {
+	return localized(page, lang) + "#" + (&election.Card{Code: code, Network: network, Ballot: ballot}).Compact()
+}
+
+// Link returns a voter's link, which their QR code holds too. It is the card's full text if the
+// page might not read short links, or if there is no page or no code.
+func (a *About) Link(v *Voter) string {
+	if !a.ShortLinks || a.Page == "" || v.Code.IsZero() {
+		return a.Text(v)
+	}
+	return Link(a.Page, a.spokenBy(v), v.Code, a.Network, a.ballotOf(v))
+}
+
+// localized returns the URL of a page in a language, or "" if there is no page.
+func localized(page string, lang language.Tag) string {
+	if page == "" || lang == language.Und {
+		return page
+	}
+	return strings.TrimSuffix(page, "/") + "/" + lang.String()
+}

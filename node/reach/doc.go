@@ -1,0 +1,22 @@
+// Package reach serves a node's public address, at which voters vote and everybody sees results.
+//
+// This package is internal to pyvnode, and can change with every release.
+//
+// The address is this machine's on the local network, a name with a certificate obtained by ACME,
+// or that of another party or relay. A [Service] changes between them while the node runs, tests the
+// address, and exchanges addresses with other nodes. A [Gateway] gives a standalone relay an address,
+// and forwards its requests to one node.
+//
+// # Files
+//
+//	service.go      the address of a node, and changing it
+//	config.go       settings
+//	endpoint.go     the listener of an address
+//	lan.go          finding this machine's address on the local network
+//	certificate.go  obtaining and renewing certificates
+//	problems.go     explanations of failures
+//	test.go         testing and watching the address
+//	probe.go        the HTTP request of a test, and where it may go
+//	peers.go        the protocol for exchanging and testing addresses
+//	gateway.go      both ends of forwarding through a relay
+package reach
