@@ -38,12 +38,12 @@ func newElectionCheckSealedCmd(a *app) *cobra.Command {
 		Long: `Checks a device with which somebody votes in a secret ballot. The device shows the tracker of a vote. Then the voter has
 the vote opened in place of sending it, and gets a file: from the casting page, or from "pyvnode vote". This command says
 which choices are in that vote, whether it is encrypted to the key that the trustees of the ballot made, and whether it has
-the TRACKER that the device had shown. Without TRACKER, compare the one that is printed yourself.
+the TRACKER that the device had shown, in full or as the tracking code of 20 characters. Without TRACKER, compare the one that is printed yourself.
 
 Run it at another party than the one whose page or program you check. A device that lies does not know beforehand which
 votes are opened, so each check finds it out half of the time. The vote in the file does not count and is not sent.`,
 		Example: `  pyvnode election check-sealed opened-vote.json
-  pyvnode election check-sealed opened-vote.json 5jV0l9NqCzzUQb0c2JAdZ0dSyqZcVpcBBLdHPx6kPys`,
+  pyvnode election check-sealed opened-vote.json WRTQ-95YK-D85K-SN21-QMED`,
 		Args: terminal.Arguments(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			vote, e, err := a.readOpened(args[0])
@@ -65,8 +65,8 @@ votes are opened, so each check finds it out half of the time. The vote in the f
 				switch {
 				case err != nil:
 					return badDevice(err.Error())
-				case len(args) > 1 && strings.TrimRight(args[1], "=") != tracker:
-					return badDevice("its tracker is " + tracker + ", and the device had shown another one")
+				case len(args) > 1 && !sealed.MatchesTracker(args[1], tracker):
+					return badDevice("its tracker is " + tracker + " (tracking code " + sealed.TrackingCode(tracker) + "), and the device had shown another one")
 				}
 				if err := a.Buffered(func(w io.Writer) error { return a.printChecked(w, vote, e, tracker) }); err != nil || a.JSON() {
 					return err
@@ -115,7 +115,7 @@ func (a *app) readOpened(name string) (vote *casting.OpenedVote, e *sealed.Elect
 
 func (a *app) printChecked(w io.Writer, vote *casting.OpenedVote, e *sealed.Election, tracker string) error {
 	out := checkedVote{Ballot: e.Ballot, Title: e.Title, Tracker: tracker}
-	rows := [][2]string{{"ballot", e.Title}, {"ballot ID", e.Ballot.String()}, {"tracker", tracker}}
+	rows := [][2]string{{"ballot", e.Title}, {"ballot ID", e.Ballot.String()}, {"tracker", tracker}, {"tracking code", sealed.TrackingCode(tracker)}}
 	for i, chosen := range vote.Chosen(e) {
 		out.Choices = append(out.Choices, checkedChoice{e.Questions[i].Text, append([]string{}, chosen...)})
 		rows = append(rows, [2]string{"question", e.Questions[i].Text}, [2]string{"  chosen", cmp.Or(strings.Join(chosen, ", "), "blank")})

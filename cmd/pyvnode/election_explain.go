@@ -12,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
 )
 
@@ -26,7 +27,8 @@ result document, after the close or with --at, it adds the proof that these verd
 You can also name a registration or an event by the beginning of its ID, or an entry by its place or the beginning of its hash.
 
 What somebody chose in a secret ballot is never shown. In its place stands the tracker, which the voter's device showed before the
-vote was sent: if it is the same, the vote arrived as it was made. You can also name a vote by its tracker.`,
+vote was sent: if it is the same, the vote arrived as it was made. You can also name a vote by its tracker, or by
+the tracking code of 20 characters that the voting page shows.`,
 		Example: `  pyvnode election explain 4f1d22 10231
   pyvnode election explain 4f1d22 9b3f0c77a1 --format json`,
 		Args: terminal.Arguments(cobra.ExactArgs(2)),
@@ -120,7 +122,7 @@ func printEventReport(w io.Writer, e *ballots.ToldEvent) error {
 	}
 	rows := [][2]string{{string(e.Class), what}}
 	if e.Tracker != "" {
-		rows = append(rows, [2]string{"  tracker", e.Tracker})
+		rows = append(rows, [2]string{"  tracker", e.Tracker}, [2]string{"  tracking code", sealed.TrackingCode(e.Tracker)})
 	}
 	rows = append(rows, [2]string{"  because", string(e.Reason) + ": " + e.Words})
 	if e.Bad != "" {

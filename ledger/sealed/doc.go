@@ -70,6 +70,7 @@
 //	verify.go        verifying a vote
 //	opening.go       the cast-or-audit (Benaloh) challenge
 //	ballot.go        conversion to a Belenios ballot, and the tracker
+//	trackingcode.go  the short form of a tracker
 //	sum.go           the homomorphic tally
 //	share.go         partial decryptions
 //	totals.go        combining them into totals

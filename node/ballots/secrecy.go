@@ -186,9 +186,10 @@ func (t trackers) track(card election.CardKey, vote []byte) string {
 // trackerSize is the length of a tracker.
 const trackerSize = 43
 
-// findTracker returns the ID of the vote whose tracker is name. If there is none, it returns name.
+// findTracker returns the ID of the vote whose tracker or tracking code is name. If there is none,
+// it returns name.
 func (o *office) findTracker(ctx context.Context, s *ballotState, name string, p problem.Progress) (string, error) {
-	if s.Sealed == nil || len(name) != trackerSize {
+	if _, short := sealed.ParseTrackingCode(name); s.Sealed == nil || !short && len(name) != trackerSize {
 		return name, nil
 	}
 	trackers, err := o.trackersOf(ctx, s, s.word)
@@ -201,7 +202,7 @@ func (o *office) findTracker(ctx context.Context, s *ballotState, name string, p
 		switch e := &h.event; {
 		case e.Registration != nil && e.Registration.Ballot == s.ID:
 			cards[e.Content] = e.Registration.Card
-		case e.Statement != nil && e.Statement.Ballot == s.ID && trackers.track(cards[e.Statement.Reg], e.Statement.Sealed) == name:
+		case e.Statement != nil && e.Statement.Ballot == s.ID && sealed.MatchesTracker(name, trackers.track(cards[e.Statement.Reg], e.Statement.Sealed)):
 			found = e.Statement.In(network).ID().String()
 		}
 		return nil

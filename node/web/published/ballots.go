@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -61,6 +62,9 @@ type StoryEvent struct {
 	Standing *records.Standing  `json:"standing,omitempty"` // set for events that count, if the network has cosigners
 }
 
+// TrackingCode returns the short form of a secret vote's tracker.
+func (e *StoryEvent) TrackingCode() string { return sealed.TrackingCode(e.Tracker) }
+
 // Publish counts a ballot and returns its public data.
 func Publish(ctx context.Context, e ballots.Reader, ballot string) (*Published, error) {
 	q := ballots.BallotQuestion{Ballot: ballot}
@@ -105,7 +109,7 @@ func Publish(ctx context.Context, e ballots.Reader, ballot string) (*Published, 
 }
 
 // namesOf returns the IDs by which a voter can find an event: the voter ID, the electronic ID, the
-// card's key, the hash of a slip's code, and the tracker of a secret vote.
+// card's key, the hash of a slip's code, and the tracker and tracking code of a secret vote.
 func namesOf(t *ballots.ToldEvent) []string {
 	names := []string{strings.ToLower(t.Voter)}
 	if r := t.Registers; r != nil {
@@ -118,7 +122,7 @@ func namesOf(t *ballots.ToldEvent) []string {
 		names = append(names, t.Slip.String())
 	}
 	if t.Tracker != "" {
-		names = append(names, strings.ToLower(t.Tracker))
+		names = append(names, strings.ToLower(t.Tracker), strings.ToLower(strings.ReplaceAll(sealed.TrackingCode(t.Tracker), "-", "")))
 	}
 	return names
 }
