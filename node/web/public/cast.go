@@ -53,6 +53,7 @@ func (s *castingServer) routes() []web.Route {
 		{Pattern: "GET /{$}", Open: true, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showCast},
 		{Pattern: "GET " + DeskTablet, Open: true, Localized: true, Shared: true, Camera: true, Spoken: s.languageOfVoters, Handle: s.showCastAtDesk},
 		{Pattern: "GET /" + ballots.OwnCardPage, Open: true, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showOwnCard},
+		{Pattern: "GET /api/v1/ballots", Open: true, Shared: true, Handle: s.sendBallots},
 		{Pattern: "GET /api/v1/ballots/{ballot}", Open: true, Handle: s.sendBallot},
 		{Pattern: "GET /api/v1/cards/{ballot}/{card}", Open: true, Handle: s.sendCard},
 		{Pattern: "POST /api/v1/votes", Open: true, Handle: s.takeVote},
@@ -166,6 +167,28 @@ func cardPaperOf(p *casting.Paper) cardPaper {
 	return out
 }
 
+// listedBallot lets the voting page find the ballot of a typed code, and notice when it opens.
+type listedBallot struct {
+	Ballot record.ContentID   `json:"ballot"`
+	Amends []record.ContentID `json:"amends,omitempty"` // earlier versions, whose cards stay valid
+	Phase  election.Phase     `json:"status"`
+}
+
+// sendBallots responds with the official ballots, newest first.
+func (s *castingServer) sendBallots(x *web.Exchange) error {
+	all, err := s.node.Elections().List(x.Context(), ballots.ListBallots{}, nil)
+	if err != nil {
+		return err
+	}
+	rows := []listedBallot{}
+	for _, b := range slices.Backward(all) {
+		if b.Official {
+			rows = append(rows, listedBallot{b.ID, b.Amends, b.Phase})
+		}
+	}
+	return x.SendJSON(web.Rows[listedBallot]{Rows: rows})
+}
+
 // sendBallot responds with a [ballotPaper].
 func (s *castingServer) sendBallot(x *web.Exchange) error {
 	ballot, err := record.ParseContentID(x.PathValue("ballot"))
@@ -177,7 +200,7 @@ func (s *castingServer) sendBallot(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	return x.SendJSON(paperOf(p))
+	return x.SendPublicJSON(paperOf(p))
 }
 
 // sendCard responds with a [cardPaper].
@@ -198,7 +221,7 @@ func (s *castingServer) sendCard(x *web.Exchange) error {
 	case p.Registration == nil:
 		return &casting.RefusedError{Refusal: casting.Refusal{Reason: casting.RefusedNotRegistered, Message: "no registration that is held here names this card"}}
 	}
-	return x.SendJSON(cardPaperOf(p))
+	return x.SendPublicJSON(cardPaperOf(p))
 }
 
 // escapeBallotTexts makes invisible characters in the texts of a ballot visible. IDs are signed, so they stay as they

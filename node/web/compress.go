@@ -1,0 +1,35 @@
+package web
+
+import (
+	"compress/gzip"
+	"encoding/json"
+	"io"
+	"sync"
+)
+
+// compressors are reused because each holds about a megabyte.
+var compressors = sync.Pool{New: func() any { return gzip.NewWriter(io.Discard) }}
+
+// SendPublicJSON is like [Exchange.SendJSON], but compresses the response if the client accepts
+// gzip. The value must hold no secret, because the compressed size can reveal one (BREACH). Shared
+// routes are compressed already and use SendJSON.
+func (x *Exchange) SendPublicJSON(value any) error {
+	h := x.Answer.Header()
+	h.Set("Vary", "Accept-Encoding")
+	if !x.takesGzip() {
+		return x.SendJSON(value)
+	}
+	raw, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	h.Set("Content-Type", "application/json")
+	h.Set("Content-Encoding", "gzip")
+	z := compressors.Get().(*gzip.Writer)
+	defer compressors.Put(z)
+	z.Reset(x.Answer)
+	defer z.Reset(io.Discard)
+	_, _ = z.Write(raw) // the client may be gone
+	_ = z.Close()
+	return nil
+}
