@@ -238,12 +238,11 @@ func (c *cell) checkField() {
 	switch c.column {
 	case Phone, Phone2:
 		if n := len(vault.Digits(c.text)); n < 3 || n > 20 {
-			c.report(false, BadPhone, "this does not look like a telephone number", "correct it")
+			c.report(false, BadPhone, "this does not look like a phone number", "correct it")
 		}
 	case Email, Email2:
-		name, domain, ok := strings.Cut(c.text, "@")
-		if !ok || name == "" || domain == "" || strings.ContainsAny(c.text, " ,;") || strings.Contains(domain, "@") {
-			c.report(false, BadEmail, "this does not look like an e-mail address", "correct it; one address in a cell")
+		if !IsEmail(c.text) {
+			c.report(false, BadEmail, "this does not look like an email address", "correct it; one address in a cell")
 		}
 	case Voter:
 		if len(c.text) > maxVoter || strings.Contains(c.text, " ") {
@@ -259,6 +258,12 @@ func (c *cell) checkField() {
 		c.report(true, BadText, err.Error(), "correct it")
 		c.text = ""
 	}
+}
+
+// IsEmail reports whether text looks like one email address.
+func IsEmail(text string) bool {
+	name, domain, ok := strings.Cut(text, "@")
+	return ok && name != "" && domain != "" && !strings.ContainsAny(text, " ,;") && !strings.Contains(domain, "@")
 }
 
 // maxVoter is how long a voter ID may be, in bytes.

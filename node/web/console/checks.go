@@ -27,14 +27,6 @@ type checksData struct {
 	Found *registry.BallotCheck
 }
 
-// PeopleChecked returns how many people of the vault were checked; 0 if it is locked.
-func (d checksData) PeopleChecked() int {
-	if d.Found.People == nil {
-		return 0
-	}
-	return *d.Found.People
-}
-
 // comparedRow is a field and its value in each of the compared records.
 type comparedRow struct {
 	Name   string

@@ -89,7 +89,9 @@
 //	checks.go          possible duplicates in a ballot
 //	desk.go            voting at a desk
 //	roll.go            the voters of a ballot; voter.go shows one
-//	list.go            importing a voter list; move.go moves voters to another desk or to cards
+//	members.go         the member list; memberimport.go updates it from a file
+//	peoplefile.go      uploading and previewing a spreadsheet of people
+//	list.go            adding members to a ballot; move.go moves voters to another desk or to cards
 //	cards.go           printing voting cards
 //	voters.go          people in the vault; person.go shows one
 //	vault.go           creating, unlocking and locking the vault

@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"sync"
+	"time"
 
 	"pyvnode/node/access/journal"
 	"pyvnode/node/problem"
@@ -22,6 +23,7 @@ type job struct {
 	Work    problem.Work
 	Over    bool
 	Problem *problem.Problem // if it failed
+	done    chan struct{}    // closed when the job is over
 	Made    any              // the result, if it did not
 }
 
@@ -41,9 +43,10 @@ func (c *console) startJob(name string, do func(context.Context, problem.Progres
 	if c.jobs.byName == nil {
 		c.jobs.byName = map[string]*job{}
 	}
-	j := new(job)
+	j := &job{done: make(chan struct{})}
 	c.jobs.byName[name] = j
 	c.Go(func() {
+		defer close(j.done)
 		made, err := do(c.Stopping(), func(w problem.Work) {
 			c.jobs.mu.Lock()
 			defer c.jobs.mu.Unlock()
@@ -68,6 +71,25 @@ func (c *console) job(name string) *job {
 	}
 	now := *j
 	return &now
+}
+
+// jobPatience is how long a request waits for a job before it shows the job's progress instead.
+const jobPatience = 8 * time.Second
+
+// awaitJob waits briefly for a job, and reports whether it succeeded in that time.
+func (c *console) awaitJob(ctx context.Context, name string) bool {
+	j := c.job(name)
+	if j == nil {
+		return false
+	}
+	select {
+	case <-j.done:
+		j = c.job(name)
+		return j.Over && j.Problem == nil
+	case <-time.After(jobPatience):
+	case <-ctx.Done():
+	}
+	return false
 }
 
 // jobWithJournal wraps a job so that it is recorded in the journal.

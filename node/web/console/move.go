@@ -16,11 +16,10 @@ import (
 // moveData is the data of the page "move", which moves voters to another desk or to cards.
 type moveData struct {
 	ballotData
-	Chosen  []string // the selected registrations; none means all voters at From
-	From    string
-	Page    string // the casting page's URL
-	Job     *job   // the move job
-	Problem *problem.Problem
+	Chosen   []string // the selected registrations; none means all voters at From
+	From, To string
+	Job      *job // the move job
+	Problem  *problem.Problem
 }
 
 // moveJobName names the job that moves voters of a ballot.
@@ -32,7 +31,7 @@ func (c *console) readMovePage(x *web.Exchange) (any, error) {
 		return nil, err
 	}
 	from := x.FormValue("from") // also parses x.Form
-	return moveData{ballotData: b, Chosen: x.Form["voter"], From: from, Page: c.votingPage(), Job: c.job(moveJobName(b.ID))}, nil
+	return moveData{ballotData: b, Chosen: x.Form["voter"], From: from, To: x.PostFormValue("to"), Job: c.job(moveJobName(b.ID))}, nil
 }
 
 func (c *console) showMove(x *web.Exchange) error {
@@ -64,8 +63,7 @@ func (c *console) moveVoters(x *web.Exchange) error {
 		ask.Cards = c.cardFiles(data.First()).Moved()
 	}
 	if ask.Cards != "" && c.vault.Locked() {
-		data.Problem = explain.Error(vault.ErrLocked)
-		return x.ShowPage("move", data)
+		return vault.ErrLocked
 	}
 	if ask.DryRun {
 		return c.withRegistry(x, func(r *registry.Registry) error {
@@ -125,7 +123,7 @@ func (c *console) describeMove(x *web.Exchange, r *registry.Registry, data *move
 	if doubt := r.Doubt(); doubt != "" {
 		q.Warnings = append(q.Warnings, doubt)
 	} else {
-		q.Changes = append(q.Changes, x.Text("list.leads", "Page", r.Page))
+		q.Changes = append(q.Changes, x.Text("voter.leads", "Page", r.Page))
 	}
 	return q
 }

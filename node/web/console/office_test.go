@@ -32,7 +32,7 @@ func TestOffice(t *testing.T) {
 	c := s.Officer("olga", users.Officer|users.Desk)
 	s.Get(c, "/elections").Want(t, http.StatusOK, "There are no ballots yet.")
 	const passphrase = "a boat for every member"
-	s.Post(c, "/voters/vault", "passphrase", passphrase, "again", "another").Want(t, http.StatusOK, "The two passphrases are not the same")
+	s.Post(c, "/voters/vault", "passphrase", passphrase, "again", "another").Want(t, http.StatusUnprocessableEntity, `id="again-error"`)
 	s.Post(c, "/voters/vault", "passphrase", passphrase, "again", passphrase).Want(t, http.StatusSeeOther)
 
 	own := s.Node.Status().ID.String()
@@ -62,16 +62,16 @@ func TestOffice(t *testing.T) {
 
 	// One row is wrong, so nothing is written. The others are shown too.
 	const list = "Name;Number;E-mail;Card\n" + webtest.PlantedName + ";PLANT-7731;z@planted.example;card\nBen;1;;desk\nCarla;2;;desk\nDana;3;;desk\n"
-	s.Upload(c, ballot+"/list", strings.Replace(list, "Ben;1", ";1", 1)).Want(t, http.StatusOK, "There is no name.", "Zephyrine &lt;b&gt;", "so nothing was written")
+	s.Upload(c, ballot+"/list", strings.Replace(list, "Ben;1", ";1", 1)).Want(t, http.StatusOK, "There is no name.", "Zephyrine &lt;b&gt;", "Nothing has been changed.")
 	// What would be published for ever waits for a yes.
 	ids := s.Upload(c, ballot+"/list", "Name;Voter ID;Card\nBen;b.hope;card\n").Want(t, http.StatusOK, "would be published beside the votes", "b.hope", `name="agreed"`)
 	webtest.CheckPage(t, "list", ids.Text)
-	page = s.Upload(c, ballot+"/list", list).Want(t, http.StatusOK, "4 new voters, 0 already registered", "Zephyrine &lt;b&gt;", "The cards lead to", votingPage)
+	page = s.Upload(c, ballot+"/list", list).Want(t, http.StatusOK, "Add 4 members", "Zephyrine &lt;b&gt;")
 	webtest.CheckPage(t, "list", page.Text)
-	s.Upload(c, ballot+"/list/enter", "", "list", page.Value(t, "list")).Want(t, http.StatusSeeOther)
-	s.WaitFor(c, ballot+"/list", "The list was entered.")
-	webtest.CheckHeaders(t, s.Get(c, ballot+"/voters").Want(t, http.StatusOK, "Cards to print", "sheets-001.html", "Zephyrine &lt;b&gt;"), "no-store")
-	last := s.Get(c, ballot+"/voters?after=3").Want(t, http.StatusOK, "4 voters")
+	s.Post(c, ballot+"/list/enter", "file", page.Value(t, "file")).Want(t, http.StatusSeeOther)
+	s.WaitFor(c, ballot+"/list", "4 members were added.")
+	webtest.CheckHeaders(t, s.Get(c, ballot+"/voters").Want(t, http.StatusOK, "Zephyrine &lt;b&gt;"), "no-store")
+	last := s.Get(c, ballot+"/voters?after=3").Want(t, http.StatusOK, "4 members")
 	if names := regexp.MustCompile(`\b(Zephyrine|Ben|Carla|Dana)\b`).FindAllString(last.Text, -1); len(slices.Compact(names)) != 1 {
 		t.Errorf("voters after the third: %q, want one", names)
 	}
@@ -81,12 +81,10 @@ func TestOffice(t *testing.T) {
 	}
 	s.Post(c, ballot+"/cards", "file", "../../identity.pem").Want(t, http.StatusNotFound)
 	s.Confirm(c, ballot+"/cards/remove", "4 cards and letters", "1 voter with a card has not voted yet")
-	if page := s.Get(c, ballot+"/voters"); strings.Contains(page.Text, "Cards to print") {
-		t.Error("the cards are still there")
-	}
+	s.Post(c, ballot+"/cards", "file", "sheets-001.html").Want(t, http.StatusNotFound)
 	voter := ballot + "/voter/" + regexp.MustCompile(`/voter/([0-9a-f]+)"`).FindStringSubmatch(s.Post(c, ballot+"/voters", "find", "plantagenet").Text)[1]
-	s.Confirm(c, voter+"/card", "Zephyrine &lt;b&gt;", "is void from then on", "The cards lead to")
-	name := regexp.MustCompile(`card-[0-9a-f]+\.html`).FindString(s.Get(c, ballot+"/voters").Text)
+	s.Post(c, voter+"/card").Want(t, http.StatusOK, "Zephyrine &lt;b&gt;", "is void from then on", "The card leads to")
+	name := s.Get(c, s.Post(c, voter+"/card", "sure", "yes").Header.Get("Location")).Value(t, "file")
 	s.Post(c, ballot+"/cards", "file", name).Want(t, http.StatusOK, votingPage+"/</b>")
 
 	// Carla votes for Ben, until he says that he comes. Dana gets a card, and then votes at the desk after all.
@@ -100,18 +98,18 @@ func TestOffice(t *testing.T) {
 	}
 	key := election.CardKeyOf(election.NewCode().CardKey(s.Node.Status().Network, record.ContentID{1})) // of a card that the voter made
 	made := s.Post(c, ballot+"/voter/"+regOf("plantagenet")+"/card", "key", key.String(), "sure", "yes").Want(t, http.StatusSeeOther).Header.Get("Location")
-	webtest.CheckPage(t, made, s.Get(c, made).Want(t, http.StatusOK, "The new card or letter is ready.").Text)
+	webtest.CheckPage(t, made, s.Get(c, made).Want(t, http.StatusOK, "The new card is ready").Text)
 	s.Post(c, ballot+"/voter/"+regOf("Ben")+"/proxy", "holder", "Nobody").Want(t, http.StatusNotFound)
 	confirm(ballot+"/voter/"+regOf("Ben")+"/proxy", "holds the vote of voter", "holder", "Carla")
-	s.Get(c, ballot+"/voter/"+regOf("Ben")).Want(t, http.StatusOK, "Who votes for them", "Carla</bdi>")
+	s.Get(c, ballot+"/voter/"+regOf("Ben")).Want(t, http.StatusOK, "<dt>Proxy", "Carla</bdi>")
 	s.Get(c, ballot+"/voter/"+regOf("Carla")).Want(t, http.StatusOK, "Also votes for", "Ben</bdi>")
 	s.Get(c, ballot).Want(t, http.StatusOK, "Votes held by another voter")
 	confirm(ballot+"/voter/"+regOf("Ben")+"/proxy", "does not hold the vote of voter")
-	s.Post(c, ballot+"/move", "voter", regOf("Dana")).Want(t, http.StatusOK, "1 voter was chosen.")
+	s.Post(c, ballot+"/move", "voter", regOf("Dana")).Want(t, http.StatusOK, "1 member is selected.")
 	s.Post(c, ballot+"/move", "from", "card", "to", "nowhere").Want(t, http.StatusOK, "The ballot has no desk")
 	for _, to := range []string{"card", "Desk"} {
-		confirm(ballot+"/move", "1 voter votes here from now on", "voter", regOf("Dana"), "to", to, "letters", "on")
-		s.WaitFor(c, ballot+"/move", "1 voter was moved. New place: <bdi>"+to)
+		confirm(ballot+"/move", "1 member will use", "voter", regOf("Dana"), "to", to, "letters", "on")
+		s.WaitFor(c, ballot+"/move", "1 member was moved.")
 	}
 	s.Post(c, ballot+"/cards", "file", "moved/sheets-001.html").Want(t, http.StatusOK, "Dana")
 
@@ -134,10 +132,10 @@ func TestOffice(t *testing.T) {
 	s.Get(c, ballot+"/count").Want(t, http.StatusOK, "elected", "Only one party vouches for this result")
 	s.Get(c, ballot+"/files/results.csv").Want(t, http.StatusOK, "not voted")
 	s.Get(c, ballot+"/files/result.json").Want(t, http.StatusOK, `"close"`)
-	s.Confirm(c, person+"/forget", "Zephyrine &lt;b&gt;", "nobody can tell who the voter is")
+	s.Confirm(c, person+"/forget", "Zephyrine &lt;b&gt;", "nobody can tell who this was")
 	s.Post(c, "/voters/lock").Want(t, http.StatusSeeOther)
-	s.Get(c, person).Want(t, http.StatusForbidden)
-	s.Post(c, "/voters/unlock", "passphrase", "not the passphrase").Want(t, http.StatusOK, "does not open the vault")
+	s.Get(c, person).Want(t, http.StatusOK, `name="passphrase"`)
+	s.Post(c, "/voters/unlock", "passphrase", "not the passphrase").Want(t, http.StatusUnprocessableEntity, `id="passphrase-error"`)
 	s.KeepsSecret(passphrase, "Plantagenet", "PLANT-7731", "planted.example")
 }
 
@@ -146,7 +144,7 @@ func TestLists(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("olga", users.Officer)
-	s.Upload(c, "/elections/nothing/list", strings.Repeat("a", web.MaxUpload+1)).Want(t, http.StatusRequestEntityTooLarge)
+	s.Upload(c, "/elections/nothing/list", strings.Repeat("a", 2*web.MaxUpload+1)).Want(t, http.StatusRequestEntityTooLarge)
 	s.Upload(c, "/elections/nothing/list", "name\nAna").Want(t, http.StatusNotFound)
 	s.Get(c, "/elections/nothing").Want(t, http.StatusNotFound)
 	s.Get(c, "/voters/person/nobody").Want(t, http.StatusNotFound)

@@ -7,37 +7,9 @@ import (
 
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
-	"pyvnode/node/problem/explain"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )
-
-// enterPerson saves a person in the vault.
-func (c *console) enterPerson(x *web.Exchange) error {
-	data := &peopleData{Ballot: x.PostFormValue("ballot")}
-	for _, f := range data.Typed.Fields() {
-		*f.Text = vault.Clean(x.PostFormValue(f.Name))
-	}
-	err := data.Typed.Check()
-	if err == nil {
-		err = vault.CheckBallot(data.Ballot)
-	}
-	if err != nil {
-		data.Problem = explain.Error(err)
-		return c.showVotersWith(x, data)
-	}
-	var kept []registry.Kept
-	err = c.vault.Use(func(open *vault.Vault) error {
-		return c.withJournal(x, "vault put", data.Ballot, "1 entry", func() (err error) {
-			kept, err = registry.PutPeople(x.Context(), open, data.Ballot, []vault.Person{data.Typed})
-			return err
-		})
-	})
-	if err != nil {
-		return err
-	}
-	return x.Redirect("/voters/person/" + kept[0].ID.String())
-}
 
 // personData is what the page "person" shows.
 type personData struct {
@@ -45,12 +17,11 @@ type personData struct {
 	Of    *ballotData // the ballot that the person was entered for; nil without one
 	Voter string      // voter ID; empty if the person is not registered
 	Reg   string
-	Page  string // the casting page's URL
 }
 
 func (c *console) showPerson(x *web.Exchange) error {
 	return c.withVaultEntry(x, func(open *vault.Vault, e vault.Entry) error {
-		data := personData{VaultEntry: registry.VaultEntryOf(open, e), Page: c.votingPage()}
+		data := personData{VaultEntry: registry.VaultEntryOf(open, e)}
 		if e.Ballot == "" {
 			return x.ShowPage("person", data)
 		}

@@ -50,24 +50,24 @@ func TestDestroyVault(t *testing.T) {
 	officer := s.Officer("olga", users.Officer)
 	s.Post(officer, "/voters/vault", "passphrase", "four words for voters", "again", "four words for voters").Want(t, http.StatusSeeOther)
 	s.Post(officer, "/voters/lock").Want(t, http.StatusSeeOther)
-	s.Post(officer, "/voters/destroy", "sure", "yes").Want(t, http.StatusForbidden)
+	s.Post(officer, "/voters/destroy", "sure", "yes").Want(t, http.StatusOK, `name="passphrase"`)
 	s.Post(officer, "/voters/unlock", "passphrase", "four words for voters").Want(t, http.StatusSeeOther)
 	change := []string{"passphrase", "four words for voters", "new", "four other words for them", "again"}
-	webtest.CheckPage(t, "passphrase", s.Get(officer, "/voters/passphrase").Want(t, http.StatusOK, "Change it when somebody who knows it leaves").Text)
-	s.Post(officer, "/voters/passphrase", append(change, "four words")...).Want(t, http.StatusOK, "The two passphrases are not the same")
-	s.Post(officer, "/voters/passphrase", append(change, "four other words for them")...).Want(t, http.StatusOK, "The vault has the new passphrase.")
-	s.Post(officer, "/voters/passphrase", append(change, "four other words for them")...).Want(t, http.StatusOK, `class="answer bad"`) // the old one is over
+	webtest.CheckPage(t, "passphrase", s.Get(officer, "/voters/passphrase").Want(t, http.StatusOK, "when someone who knows it leaves").Text)
+	s.Post(officer, "/voters/passphrase", append(change, "four words")...).Want(t, http.StatusUnprocessableEntity, `id="again-error"`)
+	s.Post(officer, "/voters/passphrase", append(change, "four other words for them")...).Want(t, http.StatusOK, "The passphrase was changed")
+	s.Post(officer, "/voters/passphrase", append(change, "four other words for them")...).Want(t, http.StatusUnprocessableEntity, `id="passphrase-error"`) // the old one is over
 	s.Get(s.Officer("tina", users.Treasurer), "/voters/passphrase").Want(t, http.StatusOK)
 	s.Get(s.Officer("dora", users.Desk), "/voters/passphrase").Want(t, http.StatusForbidden)
 	s.Post(officer, "/voters/lock").Want(t, http.StatusSeeOther)
-	s.Post(officer, "/voters/unlock", "passphrase", "four words for voters").Want(t, http.StatusOK, `class="answer bad"`)
+	s.Post(officer, "/voters/unlock", "passphrase", "four words for voters").Want(t, http.StatusUnprocessableEntity, `id="passphrase-error"`)
 	s.Post(officer, "/voters/unlock", "passphrase", "four other words for them").Want(t, http.StatusSeeOther)
-	s.Post(officer, "/voters/destroy").Want(t, http.StatusOK, "0 people", "Backups still have them", "Continue anyway")
+	s.Post(officer, "/voters/destroy").Want(t, http.StatusOK, "0 entries", "Backups still have them", "Continue anyway")
 	s.Post(officer, "/voters/destroy", "sure", "yes").Want(t, http.StatusSeeOther)
 	if vault.Exists(s.Dir) {
 		t.Error("the vault is still there")
 	}
-	s.Get(officer, "/voters").Want(t, http.StatusOK, "Create the vault")
+	s.Get(officer, "/voters").Want(t, http.StatusOK, "Set the passphrase")
 }
 
 // TestFind looks for things from anywhere, as far as the user may see them.

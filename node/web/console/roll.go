@@ -3,8 +3,6 @@ package console
 import (
 	"bytes"
 	"errors"
-	"strconv"
-	"strings"
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots/registry"
@@ -25,7 +23,7 @@ func (c *console) rollRoutes() []web.Route {
 		{Pattern: "POST /elections/{ballot}/move", MaxBody: web.MaxUpload, Handle: c.moveVoters},
 		{Pattern: "GET /api/parts/elections/{ballot}/move", Quiet: true, Handle: c.followMove},
 		{Pattern: "GET /elections/{ballot}/list", Handle: c.showList},
-		{Pattern: "POST /elections/{ballot}/list", MaxBody: web.MaxUpload, Handle: c.checkList},
+		{Pattern: "POST /elections/{ballot}/list", MaxBody: 2 * web.MaxUpload, Handle: c.checkList},
 		{Pattern: "POST /elections/{ballot}/list/enter", MaxBody: 2 * web.MaxUpload, Handle: c.enterList},
 		{Pattern: "GET /api/parts/elections/{ballot}/list", Quiet: true, Handle: c.followList},
 		{Pattern: "POST /elections/{ballot}/cards", Handle: c.sendCards},
@@ -37,23 +35,19 @@ func (c *console) rollRoutes() []web.Route {
 	return routes
 }
 
-// rollData is what the page "roll" shows: the voters of a ballot.
+// rollData is the data of the page "roll", which lists the voters of a ballot.
 type rollData struct {
 	ballotData
-	Open     bool // the vault is open, so the page shows names
+	Open     bool // the vault is unlocked, so the page shows names
 	Find     string
 	NotVoted bool
-	Voters   []registry.NamedVoter
+	Voters   []registry.NamedVoter // one page of them
 	All      int
 	Next     int // where the next page begins; 0 at the end
-	Cards    []string
 }
 
 // Moves reports whether the user can move voters to another desk, or to cards.
 func (d rollData) Moves() bool { return d.Registers() && d.Closing == nil && len(d.VotingWays()) > 1 }
-
-// IsTable reports whether a file of cards is for a mail merge.
-func (rollData) IsTable(name string) bool { return strings.HasSuffix(name, ".csv") }
 
 // showRoll lists voters. Searches are private, so they come in a POST request.
 func (c *console) showRoll(x *web.Exchange) error {
@@ -61,26 +55,14 @@ func (c *console) showRoll(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	data := rollData{ballotData: b, Find: strings.TrimSpace(x.PostFormValue("find")), NotVoted: x.URL.Query().Get("show") == "not-voted"}
-	if data.Cards, err = c.cardFiles(b.First()).List(); err != nil {
-		return err
-	}
-	after, _ := strconv.Atoi(x.URL.Query().Get("after"))
+	data := rollData{ballotData: b, Find: x.TypedForm().Value("find"), NotVoted: x.FormValue("show") == "not-voted"}
 	return c.withRegistry(x, func(r *registry.Registry) error {
-		data.Open = r.Vault != nil
-		err := r.EachVoter(x.Context(), registry.OfVoters{Ballot: b.ID.String(), NotVoted: data.NotVoted, Find: data.Find}, nil, func(n *registry.NamedVoter) {
-			switch {
-			case data.All < after:
-			case len(data.Voters) < web.DefaultRows:
-				data.Voters = append(data.Voters, *n)
-			case data.Next == 0:
-				data.Next = data.All
-			}
-			data.All++
-		})
+		all, err := r.Voters(x.Context(), registry.OfVoters{Ballot: b.ID.String(), NotVoted: data.NotVoted, Find: data.Find}, nil)
 		if err != nil {
 			return err
 		}
+		data.Open, data.All = r.Vault != nil, len(all)
+		data.Voters, data.Next = pageOf(x, all)
 		return x.ShowPage("roll", data)
 	})
 }

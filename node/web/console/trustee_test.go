@@ -60,7 +60,6 @@ func TestTrustee(t *testing.T) {
 	s.Get(officer, "/").Want(t, http.StatusOK, asked, `href="`+ballot+`/do/key-offer"`)
 	page := s.Get(officer, ballot).Want(t, http.StatusOK, ballot+"/do/key-offer", "Auditors", "has to accept", "Trustee Auditors, to accept.")
 	webtest.CheckPage(t, ballot, page.Text)
-	s.Get(officer, ballot+"/list").Want(t, http.StatusOK, "The key of the ballot is not made yet")
 	s.Step(officer, ballot+"/do/key-offer", "any 2 of its 2 trustees", "which no backup has")
 	page = s.Get(officer, ballot).Want(t, http.StatusOK, "accepted", ballot+"/key")
 	if strings.Contains(page.Text, ballot+"/do/key-offer") || strings.Contains(s.Get(officer, "/").Text, asked) {

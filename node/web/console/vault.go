@@ -6,8 +6,6 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/node/ballots/registry"
-	"pyvnode/node/problem"
-	"pyvnode/node/problem/explain"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )
@@ -25,55 +23,54 @@ func (c *console) withRegistry(x *web.Exchange, do func(*registry.Registry) erro
 	return err
 }
 
-// createVault creates a vault, and opens it.
-func (c *console) createVault(x *web.Exchange) error {
-	if vault.Exists(c.Data) {
-		return c.showVotersWith(x, &peopleData{Problem: explain.Error(vault.ErrExists)})
-	}
-	return c.unlockVault(x)
-}
-
-// unlockVault opens the vault for all officers of this node, until it has not been used for a while.
+// unlockVault creates or unlocks the vault for all officers of this node, until it has not been
+// used for a while.
 func (c *console) unlockVault(x *web.Exchange) error {
-	if err := c.unlock(x); err != nil {
-		return c.showVotersWith(x, &peopleData{Problem: explain.Error(err)})
+	form := x.TypedForm()
+	if c.unlockWith(x, form); form.Failed() {
+		return x.ShowPageAs(form.Status(), "voters", peopleData{Unlock: &unlockPrompt{Form: form, Create: !vault.Exists(c.Data)}})
 	}
 	return x.Redirect("/voters")
 }
 
-// passphraseData is what the page "passphrase" shows.
+// passphraseData is the data of the page "passphrase".
 type passphraseData struct {
-	Problem *problem.Problem
-	Done    bool
+	Form *web.Form
+	Done bool
 }
 
 // changePassphrase changes the vault's passphrase. It requires the old one even if the vault is
 // unlocked.
 func (c *console) changePassphrase(x *web.Exchange) error {
-	err := typedTwice(x, "new")
-	var next vault.Key
-	if err == nil {
-		next, err = vault.Passphrase(x.PostFormValue("new"))
+	form := x.TypedForm()
+	next, err := vault.Passphrase(x.PostFormValue("new"))
+	switch {
+	case !vault.Exists(c.Data):
+		form.FailWith("", vault.ErrNoVault)
+	case err != nil:
+		form.Fail("new", x.Text("unlock.length", "Least", vault.MinPassphrase, "Most", vault.MaxPassphrase))
+	case typedTwice(x, "new") != nil:
+		form.Fail("again", x.Text("unlock.differ"))
+	default:
+		if err = c.unlock(x); errors.Is(err, vault.ErrWrongKey) {
+			form.Fail("passphrase", x.Text("unlock.wrong"))
+		} else if err != nil {
+			form.FailWith("passphrase", err)
+		}
 	}
-	if err == nil && !vault.Exists(c.Data) {
-		err = vault.ErrNoVault
+	if form.Failed() {
+		return x.ShowPageAs(form.Status(), "passphrase", passphraseData{Form: form})
 	}
-	if err == nil {
-		err = c.unlock(x)
-	}
-	if err == nil {
-		err = c.withJournal(x, "vault rotate", "", "", func() error {
-			return c.vault.Use(func(open *vault.Vault) error {
-				_, err := open.Rotate(x.Context(), next)
-				return err
-			})
+	err = c.withJournal(x, "vault rotate", "", "", func() error {
+		return c.vault.Use(func(open *vault.Vault) error {
+			_, err := open.Rotate(x.Context(), next)
+			return err
 		})
-	}
-	data := passphraseData{Done: err == nil}
+	})
 	if err != nil {
-		data.Problem = explain.Error(err)
+		return err
 	}
-	return x.ShowPage("passphrase", data)
+	return x.ShowPage("passphrase", passphraseData{Done: true})
 }
 
 func (c *console) lockVault(x *web.Exchange) error {

@@ -133,7 +133,7 @@ func (c *console) describeNewCard(x *web.Exchange, r *registry.Registry, plan *b
 	if doubt := r.Doubt(); doubt != "" {
 		q.Warnings = append(q.Warnings, doubt)
 	} else {
-		q.Changes = append(q.Changes, x.Text("list.leads", "Page", r.Page))
+		q.Changes = append(q.Changes, x.Text("voter.leads", "Page", r.Page))
 	}
 	return q
 }

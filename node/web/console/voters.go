@@ -2,11 +2,9 @@ package console
 
 import (
 	"slices"
-	"strings"
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
-	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )
@@ -17,11 +15,10 @@ func (c *console) vaultRoutes() []web.Route {
 	routes := []web.Route{
 		{Pattern: "GET /voters", Handle: c.showVoters},
 		{Pattern: "POST /voters", Handle: c.showVoters},
-		{Pattern: "POST /voters/vault", Handle: c.createVault},
+		{Pattern: "POST /voters/vault", Handle: c.unlockVault},
 		{Pattern: "POST /voters/unlock", Handle: c.unlockVault},
 		{Pattern: "POST /voters/lock", Handle: c.lockVault},
 		{Pattern: "POST /voters/destroy", Handle: c.destroyVault},
-		{Pattern: "POST /voters/person", Handle: c.enterPerson},
 		{Pattern: "GET /voters/person/{id}", Handle: c.showPerson},
 		{Pattern: "POST /voters/person/{id}/reveal", Handle: c.revealPerson},
 		{Pattern: "POST /voters/person/{id}/forget", Handle: c.forgetPerson},
@@ -30,57 +27,64 @@ func (c *console) vaultRoutes() []web.Route {
 	for i := range routes {
 		routes[i].Needs = users.Officer
 	}
-	return routes
+	return append(routes, c.memberRoutes()...)
 }
 
 // passphraseRoutes are open to treasurers too, because the vault also holds donors.
 func (c *console) passphraseRoutes() []web.Route {
 	const needs = users.Officer | users.Treasurer
 	return []web.Route{
-		{Pattern: "GET /voters/passphrase", Needs: needs, Handle: func(x *web.Exchange) error { return x.ShowPage("passphrase", passphraseData{}) }},
+		{Pattern: "GET /voters/passphrase", Needs: needs, Handle: func(x *web.Exchange) error { return x.ShowPage("passphrase", passphraseData{Form: web.NewForm()}) }},
 		{Pattern: "POST /voters/passphrase", Needs: needs, Handle: c.changePassphrase},
 	}
 }
 
-// peopleData is what the page "voters" shows.
+// peopleData is the data of the page "voters", which searches and manages the whole vault.
 type peopleData struct {
-	Made, Open bool // there is a vault, and it is open
-	Problem    *problem.Problem
-	Held       int // people in it
-	Find       string
-	Found      []vault.Entry
-	More       int          // the number of results not shown
-	Typed      vault.Person // a person that could not be saved
-	Ballot     string       // that the person is entered for
-	Ballots    []ballots.ListedBallot
+	Unlock *unlockPrompt // nil while the vault is unlocked
+	Held   int           // entries in it
+	Find   string
+	Found  []foundPerson
+	More   int // the number of results not shown
 }
+
+// foundPerson is a vault entry with the page that shows it and the title of its ballot, if any.
+type foundPerson struct {
+	vault.Entry
+	Path, Title string
+}
+
+// IsMember reports whether the entry is on the member list.
+func (p foundPerson) IsMember() bool { return p.Ballot == vault.MemberList }
 
 func (c *console) showVoters(x *web.Exchange) error {
-	return c.showVotersWith(x, &peopleData{Find: strings.TrimSpace(x.PostFormValue("find"))})
-}
-
-func (c *console) showVotersWith(x *web.Exchange, data *peopleData) error {
-	data.Made, data.Open = vault.Exists(c.Data), !c.vault.Locked()
-	if !data.Open {
+	form := x.TypedForm()
+	data := peopleData{Unlock: c.unlockPrompt(form), Find: form.Value("find")}
+	if data.Unlock != nil {
 		return x.ShowPage("voters", data)
 	}
-	all, err := c.elections(x).List(x.Context(), ballots.ListBallots{}, nil)
-	if err != nil {
-		return err
-	}
-	own, _ := c.Node.Reader().Own()
-	data.Ballots = slices.DeleteFunc(all, func(b ballots.ListedBallot) bool { return !b.Official || b.Registrar != own })
-	err = c.vault.Use(func(open *vault.Vault) (err error) {
+	var found []vault.Entry
+	err := c.vault.Use(func(open *vault.Vault) (err error) {
 		if data.Held, err = open.Len(); err == nil && data.Find != "" {
-			data.Found, data.More, err = open.Search(data.Find, "", web.DefaultRows)
+			found, data.More, err = open.Search(data.Find, "", web.DefaultRows)
 		}
 		return err
 	})
 	if err != nil {
 		return err
 	}
+	all, err := c.elections(x).List(x.Context(), ballots.ListBallots{}, nil)
+	if err != nil {
+		return err
+	}
+	for _, e := range found {
+		p := foundPerson{Entry: e, Path: "/voters/person/"}
+		if p.IsMember() {
+			p.Path = "/members/"
+		} else if i := slices.IndexFunc(all, func(b ballots.ListedBallot) bool { return b.ID.String() == e.Ballot }); i >= 0 {
+			p.Title = all[i].Title
+		}
+		data.Found = append(data.Found, p)
+	}
 	return x.ShowPage("voters", data)
 }
-
-// Fields returns the fields of a person in the order of the form.
-func (peopleData) Fields(p vault.Person) []field { return personFields(p) }

@@ -29,7 +29,7 @@ func Templates(t testing.TB, site web.Site) {
 	const missing = "no such part"
 	for _, file := range pages {
 		page := strings.TrimSuffix(path.Base(file), ".html")
-		if page == "parts" {
+		if strings.HasPrefix(page, "parts") {
 			continue
 		}
 		if err := s.RenderPart(io.Discard, site.Languages[0].String(), page, missing, nil); err == nil || !strings.Contains(err.Error(), missing) {
