@@ -80,7 +80,7 @@ func TestFile(t *testing.T) {
 		}
 	}
 	code := voters[0].Code.Print()
-	for _, bad := range []string{"", "name\nAna\n", strings.Replace(out.String(), code, code[1:], 1), strings.Replace(out.String(), voters[1].Entry.String(), "x", 1), out.String()[:out.Len()-9], out.String() + "\"Ana"} {
+	for _, bad := range []string{"", "name\nAna\n", strings.Replace(out.String(), code, code[1:], 1), strings.Replace(out.String(), voters[1].Entry.String(), "x", 1), out.String()[:strings.LastIndex(out.String(), ",")], out.String() + "\"Ana"} {
 		if held, err := Read([]byte(bad)); err == nil || strings.Contains(err.Error(), "Ana") || strings.Contains(err.Error(), code[1:]) {
 			t.Errorf("%d voters, %v", len(held), err)
 		}
@@ -113,21 +113,58 @@ func TestSheets(t *testing.T) {
 	}
 	groups := strings.Split(voters[0].Code.Print(), "-")
 	card := sheet(about, voters[0])
-	has(card, true, groups[0]+"-"+groups[1], groups[2]+"-"+groups[3], "ab000000", "Choir", "The office that made this card could have kept it", "to-make-a-card", "2 of the 2 parties", "https://vote.example.org/",
-		"20 December 2026, 08:00 Europe/Madrid", "The newest vote counts")
+	has(card, true, groups[0]+"-"+groups[1], groups[2]+"-"+groups[3], "ab000000", "Choir", "could have kept a copy of your code", "to-make-a-card", "2 of the 2 organisations", "https://vote.example.org/",
+		"20 December 2026, 08:00 Europe/Madrid", "Only the last one counts")
 	has(card, false, "Weight of your vote", "rehearsal")
 	desk := sheet(about, voters[1])
 	has(desk, true, "Town hall", "v2")
-	has(desk, false, "to-vote", "Your card")
+	has(desk, false, "to-vote", "Your voting card")
 	own := sheet(about, voters[2])
 	has(own, true, voters[2].Key.String(), "محمّد الأحمد")
-	has(own, false, "could have kept it", "<img")
+	has(own, false, "could have kept", "<img")
 
 	about.Overwrite, about.Weights, about.Test, about.Quorum, about.Page = 0, true, true, 0, ""
 	once := sheet(about, voters[0])
-	has(once, true, "cannot be replaced", "the one with the lower number counts", "Weight of your vote", "rehearsal", "no vote is safe", "to-vote", "with this ballot")
+	has(once, true, "cannot change your vote", "slow clock", "Weight of your vote", "rehearsal", "rely on the organiser", "to-vote", "with this ballot")
 	about.Overwrite = 2
-	has(sheet(about, voters[0]), true, "replace your vote 2 times")
+	has(sheet(about, voters[0]), true, "change your vote 2 times")
+
+	has(once, false, "may therefore reveal", `class="logo"`, "Machine translation")
+	about.Secret, about.Logo = true, []byte("png")
+	has(sheet(about, voters[0]), true, "may therefore reveal", `class="logo"`, "url(data:image/png;base64,cG5n)")
+	about.Language = language.German
+	has(sheet(about, voters[0]), true, "Maschinelle Übersetzung")
+}
+
+func TestSmallCards(t *testing.T) {
+	t.Parallel()
+	about, voters := sample()
+	about.Secret, about.Weights = true, true
+	var out bytes.Buffer
+	must(t, Small.Write(&out, about, slices.Repeat(voters, 3)))
+	for part, want := range map[string]int{"<section": 2, "<article": 9, voters[0].Code.Print()[:11]: 3, "may therefore reveal": 3, "Town hall": 3, `dir="rtl"`: 3, "<script": 0} {
+		if got := strings.Count(out.String(), part); got != want {
+			t.Errorf("%q appears %d times, want %d", part, got, want)
+		}
+	}
+}
+
+func TestShortLink(t *testing.T) {
+	t.Parallel()
+	about, voters := sample()
+	about.ShortLinks, about.Language = true, language.English
+	link := (&sheetData{About: about, Voter: &voters[0]}).scanned()
+	c, err := election.ParseCard(link)
+	must(t, err)
+	if len(link) != 113 || c.Code != voters[0].Code || c.Ballot != about.ID || !bytes.Equal(c.NetworkPrefix, about.Network[:16]) {
+		t.Errorf("%s is read as %+v", link, c)
+	}
+	page, fragment, _ := strings.Cut(link, "#")
+	for _, damaged := range []string{fragment[1:], fragment[:len(fragment)-1], "!" + fragment[1:], fragment[:62] + "==" + fragment[64:], fragment + "0"} {
+		if _, err := election.ParseCard(page + "#" + damaged); err == nil {
+			t.Errorf("%s is accepted", damaged)
+		}
+	}
 }
 
 // TestAsked: a sheet names all candidates of a question, or none; and it keeps to the room that it has.

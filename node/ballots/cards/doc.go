@@ -21,6 +21,7 @@
 // # Files
 //
 //	file.go       the cards file
+//	small.go      several cards to a sheet, from small.html
 //	link.go       voters' links
 //	sheets.go     sheets, from sheets.html; qr.go draws their QR codes
 //	refresh.go    updating sheets and the cards file after an amendment
@@ -60,6 +61,7 @@ type About struct {
 
 	Network     ledger.Hash
 	NetworkName string
+	Logo        []byte `json:",omitempty"` // a PNG image; may be nil
 	// Parties are the cosigners, and Quorum is how many must vouch for a vote; 0 without cosigners.
 	Parties []Party
 	Quorum  int

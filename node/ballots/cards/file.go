@@ -24,7 +24,7 @@ import (
 // columns are the headings of the file, in order.
 var columns = []string{
 	"name", "addr1", "addr2", "zip", "city", "terr", "country", "email", "number",
-	"votes", "code", "card", "voter", "weight", "title", "ballot", "entry", "language", "proxy", "votes for",
+	"votes", "code", "card", "voter", "weight", "title", "ballot", "entry", "language", "proxy", "votes for", "link",
 }
 
 // Write writes the cards file.
@@ -41,7 +41,8 @@ func Write(to io.Writer, about *About, voters []Voter) error {
 			code = v.Code.Print()
 		}
 		err := t.Row(p.Name, p.Address, p.Address2, p.Zip, p.City, p.Territory, p.Country, p.Email, p.Number,
-			v.by(), code, about.Text(v), v.VoterID, strconv.FormatInt(v.Weight, 10), about.Title, about.ballotOf(v).String(), v.Entry.String(), spokenIn(v.Language), v.Holder, strings.Join(v.Holds, "; "))
+			v.by(), code, about.Text(v), v.VoterID, strconv.FormatInt(v.Weight, 10), about.Title, about.ballotOf(v).String(), v.Entry.String(), spokenIn(v.Language), v.Holder, strings.Join(v.Holds, "; "),
+			about.Link(v))
 		if err != nil {
 			return err
 		}

@@ -34,7 +34,7 @@ func (s *sheetData) room() int {
 	for _, more := range []struct {
 		needed bool
 		lines  int
-	}{{utf8.RuneCountInString(s.Title) > longTitle, 2}, {s.Test, 2}, {s.Page == "", 3}, {s.Overwrite >= 0, 2}, {s.More > 0, 1}, {s.Holder != "", 2}, {len(s.Holds) > 0, 3}} {
+	}{{utf8.RuneCountInString(s.Title) > longTitle, 2}, {s.Test, 2}, {s.Page == "", 3}, {s.Overwrite >= 0, 1}, {s.Secret && s.Weights, 2}, {s.More > 0, 1}, {s.Holder != "", 2}, {len(s.Holds) > 0, 3}} {
 		if more.needed {
 			lines -= more.lines
 		}

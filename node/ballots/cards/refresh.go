@@ -90,6 +90,25 @@ func RefreshSheets(file []byte, update func(*About)) ([]byte, error) {
 	if source, err := about.Source(); err != nil || source == string(head[1]) {
 		return nil, err
 	}
+	voters, err := sheetVoters(file)
+	if err != nil {
+		return nil, err
+	}
+	var out bytes.Buffer
+	err = Sheets(&out, about, voters)
+	return out.Bytes(), err
+}
+
+// ReadSheets returns the cards in a file of sheets. Their entries in the vault are not known.
+func ReadSheets(file []byte) (all []Held, err error) {
+	voters, err := sheetVoters(file)
+	for _, v := range voters {
+		all = append(all, Held{Ballot: v.Ballot, VoterID: v.VoterID, Code: v.Code, Language: v.Language})
+	}
+	return all, err
+}
+
+func sheetVoters(file []byte) ([]Voter, error) {
 	var voters []Voter
 	for _, match := range voterSource.FindAllSubmatch(file, -1) {
 		var s sheetSource
@@ -110,9 +129,7 @@ func RefreshSheets(file []byte, update func(*About)) ([]byte, error) {
 	if len(voters) != bytes.Count(file, []byte("<section ")) {
 		return nil, ErrNoSource
 	}
-	var out bytes.Buffer
-	err := Sheets(&out, about, voters)
-	return out.Bytes(), err
+	return voters, nil
 }
 
 // Retitle returns a file of cards with a new title in the rows of the given ballots, or nil if no

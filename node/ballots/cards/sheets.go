@@ -2,6 +2,7 @@ package cards
 
 import (
 	"embed"
+	"encoding/base64"
 	"fmt"
 	"html/template"
 	"io"
@@ -14,7 +15,7 @@ import (
 	"pyvnode/node/text/locale"
 )
 
-//go:embed sheets.html slip.html texts/*.json
+//go:embed sheets.html small.html slip.html texts/*.json
 var files embed.FS
 
 var templates = sync.OnceValue(func() *template.Template {
@@ -41,6 +42,9 @@ func speak(tag language.Tag) localizer {
 	}
 	return localizer{texts().In(tag), tag.String(), locale.Direction(tag)}
 }
+
+// Translated reports whether the texts are machine translations.
+func (s localizer) Translated() bool { return s.Lang != language.English.String() }
 
 // T returns a translated text with the given values substituted.
 func (s localizer) T(key string, pairs ...any) (template.HTML, error) {
@@ -76,22 +80,36 @@ func Sheets(to io.Writer, about *About, voters []Voter) error {
 	}
 	languages := localizers{}
 	for i := range voters {
-		s := &sheetData{localizer: languages.of(about.spokenBy(&voters[i])), About: about, Voter: &voters[i], Listed: about.Parties[:min(mostParties, len(about.Parties))]}
-		s.More = len(about.Parties) - len(s.Listed)
-		if s.Key != (election.CardKey{}) {
-			s.OwnKey = s.Key.String()
-		}
-		if text := s.scanned(); text != "" {
-			var err error
-			if s.QR, err = qrImage(text); err != nil {
-				return err
-			}
+		s, err := newSheet(languages, about, &voters[i])
+		if err != nil {
+			return err
 		}
 		if err := templates().ExecuteTemplate(to, "sheet", s); err != nil {
 			return err
 		}
 	}
 	return templates().ExecuteTemplate(to, "foot", nil)
+}
+
+func newSheet(languages localizers, about *About, v *Voter) (s *sheetData, err error) {
+	s = &sheetData{localizer: languages.of(about.spokenBy(v)), About: about, Voter: v, Listed: about.Parties[:min(mostParties, len(about.Parties))]}
+	s.More = len(about.Parties) - len(s.Listed)
+	if s.Key != (election.CardKey{}) {
+		s.OwnKey = s.Key.String()
+	}
+	if text := s.scanned(); text != "" {
+		s.QR, err = qrImage(text)
+	}
+	return s, err
+}
+
+// LogoRule returns the style rule with the logo, so that a file holds the image once for all sheets.
+// Browsers print it, unlike a background.
+func (a *About) LogoRule() template.CSS {
+	if len(a.Logo) == 0 {
+		return ""
+	}
+	return template.CSS(".logo { content: url(data:image/png;base64," + base64.StdEncoding.EncodeToString(a.Logo) + ") }")
 }
 
 // scanned returns the QR code's content: the card, or the voter ID for a desk's scanner.

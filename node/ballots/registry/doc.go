@@ -12,6 +12,7 @@
 //	move.go, proxy.go  moving voters to another desk or to cards; proxies
 //	cardfiles.go       the files that hold cards
 //	refresh.go         updating those files after an amendment
+//	reprint.go       printing cards again with the same codes
 //	reminders.go       reminders for voters who have not voted
 //	check.go           duplicate people and votes
 //	vault.go           private data and its disclosure

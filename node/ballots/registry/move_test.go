@@ -228,7 +228,7 @@ func TestProxyList(t *testing.T) {
 	}
 	sheets, err := os.ReadFile(got.Sheets[0])
 	nodetest.Must(t, err)
-	for _, want := range []string{"<bdi>Cem</bdi> votes for you. Give them this sheet.", "You also vote for others, each with their own sheet: <bdi>Ana</bdi>."} {
+	for _, want := range []string{"<bdi>Cem</bdi> is your proxy. Give this to them.", "You are also the proxy for <bdi>Ana</bdi>."} {
 		if !strings.Contains(string(sheets), want) {
 			t.Errorf("no sheet says: %s", want)
 		}
