@@ -20,6 +20,7 @@ import (
 	"pyvnode/node/backup"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/health"
+	"pyvnode/node/logo"
 	"pyvnode/node/settings"
 	"pyvnode/node/vault"
 )
@@ -52,6 +53,7 @@ func BackupOptionsOf(c *settings.Config, logger *slog.Logger) BackupOptions {
 // openParts returns the non-secret files to back up besides the ledger.
 func (o *BackupOptions) openParts() []backup.Part {
 	parts := []backup.Part{{Name: settings.BootstrapFile, Path: filepath.Join(o.Data, settings.BootstrapFile)}}
+	parts = append(parts, backup.Part{Name: logo.File, Path: filepath.Join(o.Data, logo.File)})
 	if o.Config != "" {
 		parts = append(parts, backup.Part{Name: SettingsFile, Path: o.Config})
 	}

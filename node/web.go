@@ -221,7 +221,7 @@ func (r *Running) listenPages(ctx context.Context) error {
 func (r *Running) withNode(o web.Options) web.Options {
 	o.Genesis, o.Users, o.Log, o.Commands = r.node.Genesis(), r.users, part(r.o.Logger, settings.PartWeb), r.o.Commands
 	o.Own, _ = r.node.Reader.Own()
-	o.Unnamed = provisional(o.Genesis)
+	o.Data, o.Unnamed = r.o.Data, provisional(o.Genesis)
 	return o
 }
 

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"pyvnode/node/logo"
 	"strings"
 	"sync"
 )
@@ -75,6 +76,9 @@ const Forever = "public, max-age=31536000, immutable"
 func (f *assets) path(name string) string { return "/assets/" + f.version + "/" + name }
 
 func (x *Exchange) sendAsset() error {
+	if x.PathValue("file") == logo.File {
+		return x.sendLogo()
+	}
 	f, ok := x.server.assets.byName[x.PathValue("file")]
 	if !ok || x.PathValue("version") != x.server.assets.version {
 		return ErrNoPage

@@ -43,6 +43,7 @@ func (w *texts) functions() template.FuncMap {
 		"month":  func(value any) template.HTML { return w.written(value, "2006-01", w.Month) },
 		"amount": w.amount,
 		"state":  w.state,
+		"form":   NewForm,
 		"icon":   icon,
 		"tag":    tag,
 		"note":   note,

@@ -46,7 +46,7 @@ func (x *Exchange) layout(page string, data any) layout {
 	l := layout{
 		Page: page, Language: x.Language, Direction: locale.Direction(language.Make(x.Language)),
 		Network: s.o.Genesis.Name, Name: cmp.Or(s.o.Genesis.Parties[s.o.Own], s.o.Genesis.Name),
-		User: x.User.Name, Find: s.site.Find, Languages: x.languageLinks(), Data: data,
+		Logo: s.logoPath(), User: x.User.Name, Find: s.site.Find, Languages: x.languageLinks(), Data: data,
 	}
 	if s.o.Unnamed {
 		l.Network, l.Name = "pyvnode", "pyvnode"

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -32,6 +33,8 @@ type loginForm struct {
 	Name    string // as it was typed
 	Next    string
 	Refused bool
+	Local   bool // users without a second factor can log in
+	NoCode  bool // nobody needs the field for a code
 }
 
 // nextQuery returns the query that leads back to the requested page after the login.
@@ -55,7 +58,18 @@ func (x *Exchange) showLogin() error {
 	if x.LoggedIn() {
 		return x.Redirect(x.PageAfterLogin())
 	}
-	return x.ShowPage("login", loginForm{Next: x.PageAfterLogin()})
+	return x.showLoginForm(http.StatusOK, loginForm{})
+}
+
+func (x *Exchange) showLoginForm(status int, form loginForm) error {
+	if form.Next, form.Local = x.PageAfterLogin(), x.Local(); form.Local {
+		all, err := x.server.o.Users.Users(x.Context())
+		if err != nil {
+			return err
+		}
+		form.NoCode = !slices.ContainsFunc(all, func(u users.User) bool { return u.Enrolled })
+	}
+	return x.ShowPageAs(status, "login", form)
 }
 
 func (x *Exchange) logIn() error {
@@ -63,10 +77,14 @@ func (x *Exchange) logIn() error {
 		return err
 	}
 	name := x.PostFormValue("name")
-	u, err := x.server.o.Users.Enter(x.Context(), name, x.PostFormValue("password"), x.PostFormValue("code"), x.From)
+	enter := x.server.o.Users.Enter
+	if x.Local() {
+		enter = x.server.o.Users.EnterLocally
+	}
+	u, err := enter(x.Context(), name, x.PostFormValue("password"), x.PostFormValue("code"), x.From)
 	if isLoginRefusal(err) { // do not tell strangers why
 		x.server.o.Log.Warn("login refused", "from", x.From, "reason", err)
-		return x.ShowPageAs(http.StatusForbidden, "login", loginForm{Name: name, Next: x.PageAfterLogin(), Refused: true})
+		return x.showLoginForm(http.StatusForbidden, loginForm{Name: name, Refused: true})
 	}
 	if err != nil {
 		return err
@@ -118,7 +136,7 @@ func (x *Exchange) logInByCode() error {
 	if err != nil {
 		return err
 	}
-	if now.Generation != u.Generation || now.MayEnter() != nil {
+	if now.Generation != u.Generation || mayEnter(now, x.Local()) != nil {
 		return x.ShowPageAs(http.StatusForbidden, "code", loginForm{Refused: true})
 	}
 	return x.startSession(now)
@@ -182,7 +200,7 @@ func (c *loginCodes) redeem(code string) (users.User, bool) {
 func (s *Server) LoginCode(ctx context.Context, name string) (*health.WebLogin, error) {
 	u, err := s.o.Users.User(ctx, name)
 	if err == nil {
-		err = u.MayEnter()
+		err = mayEnter(u, !s.exposed())
 	}
 	if err != nil {
 		return nil, err

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
@@ -15,9 +16,10 @@ const reauthField = "reauth"
 
 // reauthForm is the data of the page "reauth", which sends a form again together with a code.
 type reauthForm struct {
-	Path    string
-	Fields  url.Values
-	Problem *problem.Problem
+	Path     string
+	Fields   url.Values
+	Problem  *problem.Problem
+	Enrolled bool // the user gives a code, and not their password
 }
 
 // reauthenticate reports whether the user of a session has given a code within reauthLife, or gives
@@ -30,13 +32,13 @@ func (x *Exchange) reauthenticate() (ok bool, err error) {
 	if ok, err := x.server.sessions.reauthenticated(x); ok || err != nil {
 		return ok, err
 	}
-	form := reauthForm{Path: x.URL.Path, Fields: x.PostForm}
+	form := reauthForm{Path: x.URL.Path, Fields: x.PostForm, Enrolled: x.User.Enrolled}
 	if code != "" {
-		switch err := x.verifyCode(code); {
+		switch err := x.VerifyUser(code); {
 		case err == nil:
 			x.server.o.Log.Info("reauthenticated", "user", x.User.Name, "from", x.From)
 			return true, x.server.sessions.markReauthenticated(x)
-		case errors.Is(err, users.ErrBadCode), errors.As(err, new(*users.LimitedError)):
+		case errors.Is(err, users.ErrBadCode), errors.Is(err, users.ErrBadPassword), errors.As(err, new(*users.LimitedError)):
 			x.server.o.Log.Warn("reauthentication refused", "user", x.User.Name, "from", x.From, "reason", err)
 			form.Problem = explain.Error(err)
 		default:
@@ -46,11 +48,16 @@ func (x *Exchange) reauthenticate() (ok bool, err error) {
 	return false, x.ShowPageAs(http.StatusForbidden, "reauth", form)
 }
 
-// verifyCode uses up a TOTP code of the user, or a one-time login code that was made for them. The
-// latter lets somebody who has lost their phone enrol a new one.
-func (x *Exchange) verifyCode(code string) error {
+// VerifyUser checks that the session's user is present. It uses up a TOTP code or, from a user
+// without a second factor, checks the password. A one-time login code that was made for the user
+// works too, so that somebody who has lost their phone can enrol a new one.
+func (x *Exchange) VerifyUser(code string) error {
 	if u, ok := x.server.loginCodes.redeem(code); ok && u.Name == x.User.Name && u.Generation == x.User.Generation {
 		return nil
 	}
-	return x.server.o.Users.VerifyCode(x.Context(), x.User.Name, code, x.From)
+	if !x.User.Enrolled && x.Local() {
+		_, err := x.server.o.Users.EnterLocally(x.Context(), x.User.Name, code, "", x.From)
+		return err
+	}
+	return x.server.o.Users.VerifyCode(x.Context(), x.User.Name, strings.TrimSpace(code), x.From)
 }

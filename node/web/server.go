@@ -38,6 +38,7 @@ type Options struct {
 	Cert, Key string
 
 	// Set by the node.
+	Data    string          // the data directory, which may have a logo
 	Genesis *ledger.Genesis // names the network and its parties
 	// Commands supplies command lines for tasks that have no page, and for the API's hints.
 	Commands problem.Commands
@@ -136,6 +137,7 @@ type Server struct {
 	routes     map[string]*Route     // by pattern
 	templates  map[string]*templates // by language
 	assets     *assets
+	logoCache  logoCache
 	origins    *http.CrossOriginProtection
 	sessions   *sessions // nil for a public site
 	loginCodes *loginCodes
@@ -218,6 +220,9 @@ func Listen(ctx context.Context, o Options, site Site) (*Server, error) {
 		s.http.TLSConfig = &tls.Config{GetCertificate: c.current, MinVersion: tls.VersionTLS12}
 	}
 	o.Log.Info(site.Name+" listens", "at", s.listener.Addr(), "url", s.URL())
+	if err := s.warnOfLockedOut(ctx); err != nil {
+		o.Log.Warn("cannot read the users", "error", err)
+	}
 	if err := s.welcomeFirst(); err != nil {
 		o.Log.Warn("there is no link for the first administrator", "error", err)
 	}

@@ -85,7 +85,7 @@ func (s *sessions) user(x *Exchange) (u users.User, id string, err error) {
 	}
 	u, err = s.users.User(ctx, m.GetString(ctx, keyUser))
 	switch {
-	case errors.Is(err, users.ErrNoUser), err == nil && (u.Generation != m.Get(ctx, keyGeneration) || u.MayEnter() != nil):
+	case errors.Is(err, users.ErrNoUser), err == nil && (u.Generation != m.Get(ctx, keyGeneration) || mayEnter(u, x.Local()) != nil):
 		return users.User{}, "", m.Destroy(ctx)
 	case err != nil:
 		return users.User{}, "", err

@@ -2,6 +2,7 @@ package web
 
 import (
 	"bytes"
+	"context"
 	"crypto/rand"
 	"crypto/sha256"
 	_ "embed" // the file with the link
@@ -14,8 +15,6 @@ import (
 
 	"pyvnode/ledger/durable"
 	"pyvnode/node/access/users"
-	"pyvnode/node/problem"
-	"pyvnode/node/problem/explain"
 )
 
 // WelcomeRoutes returns the pages that create a node's first administrator. They need a code from
@@ -131,12 +130,10 @@ func (w *welcome) admits(code string) bool {
 
 // welcomeForm is what the page "welcome" shows.
 type welcomeForm struct {
-	Code    string // of the link
-	Name    string
-	Factor  *users.Enrolment // once name and password are chosen
+	*Form
+	Factor  *users.Enrolment // once name and password are chosen, on an exposed console
 	Done    bool             // the node has an administrator
 	Refused bool             // the code is not valid
-	Problem *problem.Problem // a problem with the input
 }
 
 func (x *Exchange) showWelcome() error {
@@ -154,18 +151,22 @@ func (x *Exchange) refuseWelcome() error {
 		return err
 	}
 	x.server.o.Log.Warn("setup attempt without a valid link", "from", x.From)
-	return x.ShowPageAs(http.StatusForbidden, "welcome", welcomeForm{Done: done, Refused: !done})
+	return x.ShowPageAs(http.StatusForbidden, "welcome", welcomeForm{Form: NewForm("name", x.PostFormValue("name")), Done: done, Refused: !done})
 }
 
-// prepareFirst accepts a name and a password, and shows the TOTP enrolment.
+// prepareFirst accepts a name and a password. That is enough on a local console; an exposed one
+// goes on to the TOTP enrolment.
 func (x *Exchange) prepareFirst() error {
-	form, w := welcomeForm{Code: x.PostFormValue("code"), Name: x.PostFormValue("name")}, &x.server.welcome
-	if !w.admits(form.Code) {
+	form, w := welcomeForm{Form: x.TypedForm()}, &x.server.welcome
+	if !w.admits(form.Value("code")) {
 		return x.refuseWelcome()
 	}
-	first, err := x.server.o.Users.PrepareFirst(x.Context(), form.Name, x.PostFormValue("password"))
+	first, err := x.server.o.Users.PrepareFirst(x.Context(), form.Value("name"), x.PostFormValue("password"))
 	if err != nil {
 		return x.showWelcomeProblem(form, err)
+	}
+	if x.Local() {
+		return x.finishWelcome(form, first.Name(), first.AddWithoutFactor)
 	}
 	if form.Factor, err = first.Enrolment(); err != nil {
 		return err
@@ -176,10 +177,10 @@ func (x *Exchange) prepareFirst() error {
 	return x.ShowPage("welcome", form)
 }
 
-// addFirst creates the administrator if the TOTP code is right, and logs them in.
-func (x *Exchange) addFirst() error {
-	form, w := welcomeForm{Code: x.PostFormValue("code")}, &x.server.welcome
-	if !w.admits(form.Code) {
+// addFirst creates the administrator if the TOTP code is right.
+func (x *Exchange) addFirst() (err error) {
+	form, w := welcomeForm{Form: x.TypedForm()}, &x.server.welcome
+	if !w.admits(form.Value("code")) {
 		return x.refuseWelcome()
 	}
 	w.mu.Lock()
@@ -188,18 +189,22 @@ func (x *Exchange) addFirst() error {
 	if first == nil { // the node restarted meanwhile
 		return x.ShowPage("welcome", form)
 	}
+	if form.Factor, err = first.Enrolment(); err != nil {
+		return err
+	}
+	return x.finishWelcome(form, first.Name(), func(ctx context.Context) (users.User, error) {
+		return first.Add(ctx, form.Value("factor"))
+	})
+}
+
+// finishWelcome stores the administrator by calling add, and logs them in.
+func (x *Exchange) finishWelcome(form welcomeForm, name string, add func(context.Context) (users.User, error)) error {
 	var u users.User
-	err := x.server.o.NoteFirst(x.Context(), first.Name(), x.From.String(), func() (err error) {
-		u, err = first.Add(x.Context(), x.PostFormValue("factor"))
+	err := x.server.o.NoteFirst(x.Context(), name, x.From.String(), func() (err error) {
+		u, err = add(x.Context())
 		return err
 	})
 	if err != nil {
-		form.Name = first.Name()
-		if errors.Is(err, users.ErrBadCode) {
-			if form.Factor, _ = first.Enrolment(); form.Factor == nil {
-				return err
-			}
-		}
 		return x.showWelcomeProblem(form, err)
 	}
 	if err := x.server.endWelcome(); err != nil {
@@ -208,16 +213,20 @@ func (x *Exchange) addFirst() error {
 	return x.startSession(u)
 }
 
-// showWelcomeProblem shows the form again, with what is wrong.
+// showWelcomeProblem shows the form again, with the error at its field.
 func (x *Exchange) showWelcomeProblem(form welcomeForm, err error) error {
-	if errors.Is(err, users.ErrAdministered) {
+	switch {
+	case errors.Is(err, users.ErrAdministered):
 		return x.refuseWelcome()
-	}
-	p := explain.Error(err)
-	status := statusOf(err, p)
-	if status >= http.StatusInternalServerError {
+	case errors.Is(err, users.ErrBadCode):
+		form.Fail("factor", x.Text("factor.wrong"))
+	case errors.Is(err, users.ErrShortPassword), errors.Is(err, users.ErrPassword):
+		form.FailWith("password", err)
+	case errors.Is(err, users.ErrUserName), errors.Is(err, users.ErrUserExists):
+		form.Factor = nil
+		form.FailWith("name", err)
+	default:
 		return err
 	}
-	form.Problem = p
-	return x.ShowPageAs(status, "welcome", form)
+	return x.ShowPageAs(form.Status(), "welcome", form)
 }

@@ -8,8 +8,7 @@ import (
 // ErrAdministered means that the node already has an administrator.
 var ErrAdministered = errors.New("this node has an administrator already")
 
-// First is a pending first administrator. Nothing is stored until they prove possession of the
-// second factor with a code.
+// First is a pending first administrator, who will have every role.
 type First struct {
 	of *Accounts
 	u  *account
@@ -57,7 +56,7 @@ func (a *Accounts) PrepareFirst(ctx context.Context, name, password string) (*Fi
 	if err != nil {
 		return nil, err
 	}
-	u := &account{Name: name, Flags: Administrator | WebOnly, Second: &secondFactor{Secret: newSecret()}}
+	u := &account{Name: name, Flags: Administrator | WebOnly, Granted: grantable, Second: &secondFactor{Secret: newSecret()}}
 	if u.Password, err = a.hash(ctx, password); err != nil {
 		return nil, err
 	}
@@ -79,9 +78,16 @@ func (f *First) Add(ctx context.Context, code string) (User, error) {
 	if err != nil {
 		return User{}, err
 	}
+	return f.add(ctx, &secondFactor{Secret: f.u.Second.Secret, Shown: true, LastStep: step})
+}
+
+// AddWithoutFactor is like [First.Add], but stores no second factor. See [User.MayEnterLocally].
+func (f *First) AddWithoutFactor(ctx context.Context) (User, error) { return f.add(ctx, nil) }
+
+func (f *First) add(ctx context.Context, second *secondFactor) (User, error) {
 	u := *f.u
-	u.Second = &secondFactor{Secret: f.u.Second.Secret, Shown: true, LastStep: step}
-	err = f.of.file.change(ctx, func(users map[string]*account) error {
+	u.Second = second
+	err := f.of.file.change(ctx, func(users map[string]*account) error {
 		if err := unadministered(users); err != nil {
 			return err
 		}

@@ -83,7 +83,7 @@ func (c *console) chooseRelay(x *web.Exchange) error {
 func (c *console) chooseReach(x *web.Exchange, name, value, detail string) error {
 	err := c.withJournal(x, "settings chosen", name, detail, func() error { return settings.Choose(c.Data, map[string]string{name: value}) })
 	if err == nil && value != "" {
-		_, err = c.choose(x, true, false)
+		_, err = c.listenForPartners(x)
 	}
 	return err
 }

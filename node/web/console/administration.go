@@ -26,8 +26,8 @@ func (c *console) administrationRoutes() []web.Route {
 		{Pattern: "POST /administration/users/password", Handle: c.setPassword},
 		{Pattern: "POST /administration/users/disable", Handle: c.disableUser},
 		{Pattern: "POST /administration/users/delete", Handle: c.deleteUser},
-		{Pattern: "POST /administration/public", Handle: c.choosePublic},
-		{Pattern: "POST /administration/casting", Handle: c.chooseCasting},
+		{Pattern: "POST /administration/logo", MaxBody: web.MaxUpload, Handle: c.saveLogo},
+		{Pattern: "POST /administration/logo/remove", Handle: c.removeLogo},
 		{Pattern: "GET /administration/journal", Handle: c.sendJournal},
 		{Pattern: "POST /administration/sessions/end", Handle: c.endSession},
 		{Pattern: "GET /administration/files", Handle: c.showUserFiles},
@@ -44,18 +44,17 @@ func (c *console) administrationRoutes() []web.Route {
 
 // administrationData is what the page "administration" shows.
 type administrationData struct {
-	Users    []users.User
-	Sessions []shownSession
-	Roles    []string
-	Journal  []journal.Entry // the newest first
-	Damaged  int             // unreadable journal lines
-	Settings []settings.Value
-	Files    bool   // the node stores files for original clients
-	Public   string // URL of the public pages; empty if they are off
-	Fixed    bool   // the operator configured them outside the console
-	// Casting is the casting page's URL if CastingOn is set, and a suggested URL otherwise.
-	Casting                 string
-	CastingOn, CastingFixed bool
+	Users           []users.User
+	Sessions        []shownSession
+	Roles           []string
+	Journal         []journal.Entry // the newest first
+	Damaged         int             // unreadable journal lines
+	Settings        []settings.Value
+	Files           bool   // the node stores files for original clients
+	Public, Casting string // URLs of the public pages and the voting page; empty if they are off
+	Logo            bool   // the organisation has one
+	Local           bool   // a password is enough to log in
+	Form            *web.Form
 }
 
 type shownSession struct {
@@ -66,11 +65,12 @@ type shownSession struct {
 // journalLinesShown is how many lines of the journal a page shows.
 const journalLinesShown = 50
 
-func (c *console) showAdministration(x *web.Exchange) error {
-	data := administrationData{Roles: grantableRoles(), Settings: c.Settings, Files: c.Node.Originals() != nil, Public: c.Node.Status().Public, Fixed: c.insisted(settings.WebPublicListen),
-		Casting: c.Node.CastingPage(), CastingFixed: c.insisted(settings.WebCastListen)}
-	if data.CastingOn = data.Casting != ""; !data.CastingOn {
-		data.Casting = c.castingAddress()
+func (c *console) showAdministration(x *web.Exchange) error { return c.showAdministrationWith(x, nil) }
+
+func (c *console) showAdministrationWith(x *web.Exchange, form *web.Form) error {
+	data := administrationData{
+		Roles: grantableRoles(), Settings: c.Settings, Files: c.Node.Originals() != nil, Public: c.Node.Status().Public,
+		Casting: c.Node.CastingPage(), Logo: x.HasLogo(), Local: x.Local(), Form: form,
 	}
 	var err error
 	if data.Users, err = c.users.Users(x.Context()); err != nil {
@@ -94,7 +94,7 @@ func (c *console) showAdministration(x *web.Exchange) error {
 		}
 	}
 	slices.Reverse(data.Journal)
-	return x.ShowPage("administration", data)
+	return x.ShowPageAs(form.Status(), "administration", data)
 }
 
 // sendJournal answers with the whole journal as a table, without the lines that cannot be read.
@@ -126,13 +126,28 @@ func grantableRoles() []string {
 	return slices.DeleteFunc(users.RoleNames(), func(name string) bool { return name == users.Pusher.String() })
 }
 
-// addUser adds a user, who still has to enrol in TOTP.
+// addUser adds a user, who has no role and no second factor yet.
 func (c *console) addUser(x *web.Exchange) error {
-	name, password := x.PostFormValue("name"), x.PostFormValue("password")
-	if err := users.CheckWebPassword(password); err != nil {
+	form, flags := x.TypedForm(), users.WebOnly
+	if form.Value("original") != "" {
+		flags = 0
+	}
+	name, password := form.Value("name"), x.PostFormValue("password")
+	err := users.CheckWebPassword(password)
+	if err == nil {
+		err = c.changeUser(x, "user added", name, "", func() error { return c.users.Add(x.Context(), name, password, flags) })
+	}
+	switch {
+	case err == nil:
+		return x.Redirect("/administration")
+	case errors.Is(err, users.ErrShortPassword), errors.Is(err, users.ErrPassword):
+		form.FailWith("password", err)
+	case errors.Is(err, users.ErrUserName), errors.Is(err, users.ErrUserExists):
+		form.FailWith("name", err)
+	default:
 		return err
 	}
-	return c.changeUserAndReturn(x, "user added", name, "", func() error { return c.users.Add(x.Context(), name, password, 0) })
+	return c.showAdministrationWith(x, form)
 }
 
 // setRoles gives a user exactly the roles that are ticked.
@@ -250,6 +265,11 @@ func (administrationData) Has(u users.User, role string) bool {
 
 // Replicates reports whether a user is a server that pushes records here.
 func (administrationData) Replicates(u users.User) bool { return u.Flags.Has(users.Replicator) }
+
+// CanLogIn reports whether a user has what this console requires.
+func (d administrationData) CanLogIn(u users.User) bool {
+	return u.MayEnter() == nil || d.Local && u.MayEnterLocally() == nil
+}
 
 // Disabled reports whether a user may not log in.
 func (administrationData) Disabled(u users.User) bool { return u.Flags.Has(users.Disabled) }

@@ -49,13 +49,14 @@ const (
 
 // backupData is what the page "backup" shows.
 type backupData struct {
-	Backups *health.Backups // nil if there never was one
-	Job     *job
-	Ready   time.Time // creation time of the backup that is ready to download; zero if there is none
-	Daily   string    // directory of the automatic backups
-	Fixed   bool      // the operator configured that outside the console
-	Key     string    // the key that decrypts the daily backups; shown once
-	Problem *problem.Problem
+	Backups  *health.Backups // nil if there never was one
+	Job      *job
+	Ready    time.Time // creation time of the backup that is ready to download; zero if there is none
+	Daily    string    // directory of the automatic backups
+	Fixed    bool      // the operator configured that outside the console
+	Key      string    // the key that decrypts the daily backups; shown once
+	Form     *web.Form
+	Enrolled bool // the user confirms with a code, and not with their password
 }
 
 func (c *console) readBackup(*web.Exchange) (any, error) {
@@ -70,41 +71,45 @@ func (c *console) readBackup(*web.Exchange) (any, error) {
 
 func (c *console) showBackup(x *web.Exchange) error { return c.showBackupWith(x, nil, "") }
 
-func (c *console) showBackupWith(x *web.Exchange, wrong error, key string) error {
+func (c *console) showBackupWith(x *web.Exchange, form *web.Form, key string) error {
 	read, err := c.readBackup(x)
 	if err != nil {
 		return err
 	}
 	data, _ := read.(backupData)
-	if data.Key = key; wrong != nil {
-		if data.Problem = explain.Error(wrong); data.Problem.Class == problem.ClassFailure {
-			return wrong
-		}
-	}
-	return x.ShowPage("backup", data)
+	data.Form, data.Key, data.Enrolled = form, key, x.User.Enrolled
+	return x.ShowPageAs(form.Status(), "backup", data)
 }
 
 func (c *console) followBackup(x *web.Exchange) error {
 	return c.followParts(x, "backup", c.readBackup, "progress")
 }
 
-// proveFactor verifies a TOTP code. A backup contains the node's key, so an unattended session must
-// not be enough to get one.
-func (c *console) proveFactor(x *web.Exchange) error {
-	return c.users.VerifyCode(x.Context(), x.User.Name, strings.TrimSpace(x.PostFormValue("code")), x.From)
+// proveFactor checks the field of the part "second-factor".
+func (c *console) proveFactor(x *web.Exchange) error { return x.VerifyUser(x.PostFormValue("code")) }
+
+// verifyUser checks the code or password in a field. A backup contains the node's key, so an
+// unattended session must not be enough to get one.
+func verifyUser(x *web.Exchange, form *web.Form, name string) {
+	if form.Failed() { // do not use up the code
+		return
+	}
+	if err := x.VerifyUser(x.PostFormValue(name)); err != nil {
+		form.Fail(name, web.Sentence(explain.Error(err).Message))
+	}
 }
 
 // makeBackup creates a backup for the user to download.
 func (c *console) makeBackup(x *web.Exchange) error {
-	passphrase := x.PostFormValue("passphrase")
+	form, passphrase := x.TypedForm(), x.PostFormValue("passphrase")
 	switch {
 	case len([]rune(passphrase)) < minPassphrase:
-		return c.showBackupWith(x, web.BadRequest("four or five words are good", "the passphrase has fewer than %d characters", minPassphrase), "")
+		form.Fail("passphrase", x.Text("backup.short", "Least", minPassphrase))
 	case passphrase != x.PostFormValue("again"):
-		return c.showBackupWith(x, web.BadRequest("type the same passphrase into both fields", "the two passphrases differ"), "")
+		form.Fail("again", x.Text("unlock.differ"))
 	}
-	if err := c.proveFactor(x); err != nil {
-		return c.showBackupWith(x, err, "")
+	if verifyUser(x, form, "code"); form.Failed() {
+		return c.showBackupWith(x, form, "")
 	}
 	to, err := age.NewScryptRecipient(passphrase)
 	if err != nil {
@@ -144,12 +149,13 @@ func (c *console) sendBackup(x *web.Exchange) error {
 // backUpDaily enables daily backups to another disk. It generates their decryption key and shows it
 // once.
 func (c *console) backUpDaily(x *web.Exchange) error {
-	dir := strings.TrimSpace(x.PostFormValue("dir"))
+	form := x.TypedForm()
+	dir := form.Value("dir")
 	if !filepath.IsAbs(dir) {
-		return c.showBackupWith(x, web.BadRequest("write the whole path, such as /media/disk/backup", "this is not the path of a directory"), "")
+		form.Fail("dir", x.Text("backup.relative"))
 	}
-	if err := c.proveFactor(x); err != nil {
-		return c.showBackupWith(x, err, "")
+	if verifyUser(x, form, "daily-code"); form.Failed() {
+		return c.showBackupWith(x, form, "")
 	}
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
@@ -158,7 +164,7 @@ func (c *console) backUpDaily(x *web.Exchange) error {
 	err = c.withJournal(x, "settings chosen", settings.BackupDir, dir, func() error {
 		test := filepath.Join(dir, ".pyvnode-can-write")
 		if err := os.WriteFile(test, nil, 0o600); err != nil {
-			return web.BadRequest("create the directory, and let this program write there", "the node cannot write to this directory: %v", errors.Unwrap(err))
+			return web.BadRequest("create the folder, and allow pyvnode to write there", "this folder cannot be written to: %v", errors.Unwrap(err))
 		}
 		if err := os.Remove(test); err != nil {
 			return err
@@ -166,7 +172,8 @@ func (c *console) backUpDaily(x *web.Exchange) error {
 		return settings.Choose(c.Data, map[string]string{settings.BackupDir: dir, settings.BackupRecipients: key.Recipient().String()})
 	})
 	if err != nil {
-		return c.showBackupWith(x, err, "")
+		form.FailWith("dir", err)
+		return c.showBackupWith(x, form, "")
 	}
 	c.Node.Restart()
 	return c.showBackupWith(x, nil, key.String())
@@ -200,7 +207,7 @@ func (c *console) restoreBackup(x *web.Exchange) error {
 		from = upload
 	}
 	if from == "" {
-		return c.showSetupProblem(x, web.BadRequest("choose the file of the backup, or name its directory on this machine", "no backup is named"))
+		return c.showSetupProblem(x, web.BadRequest("choose the backup file, or enter its folder on this computer", "no backup was chosen"))
 	}
 	unlock := func(passphrase bool) ([]age.Identity, error) {
 		if !passphrase {

@@ -120,13 +120,13 @@ type console struct {
 	users *users.Accounts
 	log   *slog.Logger
 
-	commands       problem.Commands
-	vault          vault.Keeper
-	feed           *feed
-	pace           pace
-	searches       *records.Searches
-	jobs           jobs
-	firstStepsDone atomic.Bool
+	commands problem.Commands
+	vault    vault.Keeper
+	feed     *feed
+	pace     pace
+	searches *records.Searches
+	jobs     jobs
+	keySaved atomic.Pointer[bool] // nil until the journal has been searched
 }
 
 //go:embed templates/*.html texts/*.json
@@ -138,7 +138,7 @@ func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) 
 	c.feed = newFeed(c)
 	var err error
 	c.Server, err = web.Listen(ctx, w, web.Site{
-		Name: "console", Languages: []language.Tag{language.English}, Routes: c.routes(), Menu: c.menu(), Find: "/find", Sections: sections, TaskPages: taskPages,
+		Name: "console", Languages: []language.Tag{language.English}, Routes: c.routes(), Menu: c.menu(), Find: "/find", Sections: sections, Bare: []string{"start"}, TaskPages: taskPages,
 		Files: files, Functions: templateFunctions, Close: c.close,
 	})
 	if err == nil {
@@ -165,6 +165,7 @@ func (c *console) routes() []web.Route {
 		c.apiRoutes(),
 		[]web.Route{
 			{Pattern: "GET /{$}", Handle: c.showOverview},
+			{Pattern: "GET /api/parts/home", Quiet: true, Handle: c.followOverview},
 			{Pattern: "GET /find", Handle: c.find},
 			{Pattern: "POST /find", Handle: c.find},
 			{Pattern: "POST /overview/key-saved", Needs: users.Admin, Handle: c.confirmKeySaved},
@@ -195,6 +196,7 @@ func (c *console) routes() []web.Route {
 		c.bookRoutes(),
 		c.earlierRoutes(),
 		c.administrationRoutes(),
+		c.accountRoutes(),
 		c.unlockRoutes(),
 		redirectRoutes(),
 	))

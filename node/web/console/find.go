@@ -46,6 +46,9 @@ func (c *console) find(x *web.Exchange) error {
 	if data.What == "" || len(data.What) > findLength {
 		return x.ShowPage("find", data)
 	}
+	if x.PostFormValue("names") != "" && c.vault.Locked() {
+		return vault.ErrLocked
+	}
 	ctx, cancel := context.WithTimeout(x.Context(), findTime)
 	defer cancel()
 	for _, f := range []struct {

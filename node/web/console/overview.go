@@ -1,93 +1,193 @@
 package console
 
 import (
+	"context"
 	"errors"
+	"slices"
 
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/election"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
+	"pyvnode/node/ballots"
+	"pyvnode/node/books"
 	"pyvnode/node/health"
+	"pyvnode/node/problem"
 	"pyvnode/node/web"
 )
 
-// overviewData is what the page "overview" shows.
+// overviewData is the data of the home page, "overview".
 type overviewData struct {
-	Now    string // where live updates start
-	Status *health.Status
-	First  []firstStep // empty when all is done
-	// Vacant is set while the user can still choose a network for the node.
-	Vacant  bool
-	Waiting []pendingTask // the user's pending tasks
+	Status             *health.Status
+	Partners           partnerSummary
+	Officer, Treasurer bool
+	Admin              bool
+
+	Waiting     []pendingTask
+	Warnings    []health.Warning
+	FirstBackup bool // there are records, but no copy of the node's key
+	OfferFactor bool // the user logs in with a password alone
+
+	SeesVotes bool
+	Votes     []ballots.ListedBallot
+	Books     []homeBook
+	Partial   bool // votes or books are missing, because counting them takes too long
 }
 
-// firstStep is something to do before the first election.
-type firstStep struct {
-	Done   bool
-	Text   string // text key
-	On     string // name of the user, if it is about one
-	Action string // path to mark it as done
-	Path   string // of the page where it is done; empty if the user cannot do it
+// Needed returns the number of things that need the user.
+func (d overviewData) Needed() int {
+	n := len(d.Waiting) + len(d.Warnings)
+	if d.FirstBackup {
+		n++
+	}
+	return n
 }
 
-// Hint returns the key of the instructions.
-func (f firstStep) Hint() string { return f.Text + "-hint" }
+// partnerSummary counts the other parties for the status line.
+type partnerSummary struct {
+	All, Offline int
+	Confirming   bool // some of them are cosigners
+	Behind       int  // cosigners that have not confirmed all entries of this node
+}
+
+func summarisePartners(s *health.Status) (sum partnerSummary) {
+	for _, p := range s.Named {
+		if p.Own {
+			continue
+		}
+		sum.All++
+		sum.Confirming = sum.Confirming || p.Cosigner
+		if p.Away != nil || p.Silent != nil || s.Peers == 0 {
+			sum.Offline++
+		}
+		if p.Unvouched > 0 {
+			sum.Behind++
+		}
+	}
+	return sum
+}
+
+// homeBook is a book and its balance.
+type homeBook struct {
+	books.ListedBook
+	Balance *books.BookBalance
+}
+
+// The numbers of votes and books that the home page shows.
+const homeVotes, homeBooks = 6, 4
 
 func (c *console) showOverview(x *web.Exchange) error {
-	data := overviewData{Now: c.feed.currentID(), Status: c.status(), Vacant: x.HasRole(users.Admin) && c.settingUp()}
-	var err error
-	if data.First, err = c.firstSteps(x, data.Status); err != nil {
-		return err
-	}
-	if data.Waiting, err = c.waitingFor(x, data.Status); err != nil {
+	data, err := c.readOverview(x)
+	if err != nil {
 		return err
 	}
 	return x.ShowPage("overview", data)
 }
 
-// keySavedNote is the journal entry for an operator's confirmation that the key is backed up.
-const keySavedNote = "key saved elsewhere"
+func (c *console) followOverview(x *web.Exchange) error {
+	return c.followParts(x, "overview", c.readOverview, "home")
+}
 
-func (c *console) firstSteps(x *web.Exchange, s *health.Status) (steps []firstStep, err error) {
-	if c.firstStepsDone.Load() {
-		return nil, nil
+func (c *console) readOverview(x *web.Exchange) (_ any, err error) {
+	s := c.status()
+	data := overviewData{
+		Status: s, Partners: summarisePartners(s), OfferFactor: !x.User.Enrolled, SeesVotes: x.HasRole(users.Officer | users.Desk),
+		Officer: x.HasRole(users.Officer), Treasurer: x.HasRole(users.Treasurer), Admin: x.HasRole(users.Admin),
 	}
-	key := firstStep{Text: "overview.key"}
-	for e, err := range c.Journal.Read(x.Context(), journal.Query{}) {
-		if err != nil && !errors.As(err, new(*journal.LineError)) {
+	if data.Waiting, err = c.waitingFor(x, s); err != nil {
+		return nil, err
+	}
+	if data.Admin && c.settingUp() {
+		data.Waiting = append(data.Waiting, pendingTask{Do: x.Text("overview.set-up"), Path: "/setup", Of: x.Text("overview.vacant"), What: x.Text("overview.vacant-hint")})
+	}
+	data.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(w health.Warning) bool {
+		return data.Admin && w.ToDo != nil && w.ToDo.Task == problem.BackUp // it is among the pending tasks
+	})
+	if data.Admin && s.Records > 0 {
+		saved, err := c.isKeySaved(x.Context(), s)
+		if err != nil {
 			return nil, err
 		}
-		key.Done = key.Done || e.What == keySavedNote && e.Outcome == journal.Done
+		data.FirstBackup = !saved
 	}
-	key.Done = key.Done || s.Backups != nil && s.Backups.Last != nil && !s.Backups.Last.Secrets.IsZero()
-	if !key.Done && x.HasRole(users.Admin) {
-		key.Action, key.Path = "/overview/key-saved", "/backup"
+	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
+	defer cancel()
+	if data.SeesVotes && holdsKind(s, election.KindBallot) {
+		data.Votes, err = currentVotes(ctx, c.elections(x))
 	}
-	last, _ := c.Node.Audits().Last() // the page shows a warning if it cannot be read
-	steps = []firstStep{key, {Text: "overview.partner", Done: s.Peers > 0, Path: "/network/invite"}, {Text: "overview.audit", Done: last != nil, Path: "/audit"}}
-	list, err := c.users.Users(x.Context())
+	if data.Treasurer && holdsKind(s, book.Kind) && err == nil {
+		data.Books, err = currentBooks(ctx, c.books(x))
+	}
+	if data.Partial = err != nil; data.Partial && ctx.Err() == nil {
+		return nil, err
+	}
+	return data, nil
+}
+
+// holdsKind reports whether the ledger may have records of a kind. The status lists only the most
+// numerous kinds.
+func holdsKind(s *health.Status, kind string) bool {
+	return s.KindsAll > len(s.Kinds) || slices.ContainsFunc(s.Kinds, func(k health.KindInfo) bool { return k.Kind == kind })
+}
+
+// currentVotes returns the newest official ballots: first those under way, then those being
+// prepared, then closed ones.
+func currentVotes(ctx context.Context, e ballots.Elections) ([]ballots.ListedBallot, error) {
+	all, err := e.List(ctx, ballots.ListBallots{}, nil)
+	all = slices.DeleteFunc(all, func(b ballots.ListedBallot) bool { return !b.Official })
+	slices.Reverse(all)
+	rank := map[election.Phase]int{election.PhaseOpen: -1, election.PhaseClosing: -1, election.PhaseClosed: 1}
+	slices.SortStableFunc(all, func(a, b ballots.ListedBallot) int { return rank[a.Phase] - rank[b.Phase] })
+	return all[:min(len(all), homeVotes)], err
+}
+
+// currentBooks returns the newest official books that are still in use, those of this node first.
+func currentBooks(ctx context.Context, b books.Books) (shown []homeBook, err error) {
+	all, err := b.List(ctx, books.ListBooks{}, nil)
 	if err != nil {
 		return nil, err
 	}
-	for _, u := range list {
-		if !u.Flags.Has(users.Replicator) && !u.Flags.Has(users.Disabled) && u.Roles() != 0 && !u.Enrolled {
-			step := firstStep{Text: "overview.factor", On: u.Name}
-			if x.HasRole(users.Admin) {
-				step.Path = "/administration"
-			}
-			steps = append(steps, step)
+	all = slices.DeleteFunc(all, func(b books.ListedBook) bool { return !b.Official || b.Continued })
+	slices.Reverse(all)
+	rank := map[bool]int{true: -1}
+	slices.SortStableFunc(all, func(a, b books.ListedBook) int { return rank[a.Own] - rank[b.Own] })
+	for _, one := range all[:min(len(all), homeBooks)] {
+		balance, err := b.Balance(ctx, books.BookQuestion{Book: one.ID.String()}, nil)
+		if err != nil {
+			return shown, err
 		}
+		shown = append(shown, homeBook{one, balance})
 	}
-	for _, step := range steps {
-		if !step.Done {
-			return steps, nil
+	return shown, nil
+}
+
+// keySavedNote is the journal entry for an operator's confirmation that the key is backed up.
+const keySavedNote = "key saved elsewhere"
+
+// isKeySaved reports whether the node's key is in a backup, or an operator has confirmed a copy.
+// It searches the journal only once.
+func (c *console) isKeySaved(ctx context.Context, s *health.Status) (bool, error) {
+	if s.Backups != nil && s.Backups.Last != nil && !s.Backups.Last.Secrets.IsZero() {
+		return true, nil
+	}
+	if saved := c.keySaved.Load(); saved != nil {
+		return *saved, nil
+	}
+	saved := false
+	for e, err := range c.Journal.Read(ctx, journal.Query{}) {
+		if err != nil && !errors.As(err, new(*journal.LineError)) {
+			return false, err
 		}
+		saved = saved || e.What == keySavedNote && e.Outcome == journal.Done
 	}
-	c.firstStepsDone.Store(true)
-	return nil, nil
+	c.keySaved.CompareAndSwap(nil, &saved)
+	return saved, nil
 }
 
 func (c *console) confirmKeySaved(x *web.Exchange) error {
 	if err := c.withJournal(x, keySavedNote, "identity.pem", "", func() error { return nil }); err != nil {
 		return err
 	}
+	c.keySaved.Store(new(true))
 	return x.Redirect("/")
 }

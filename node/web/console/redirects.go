@@ -10,7 +10,7 @@ import (
 // redirects lists the former paths of pages, for bookmarks. The old path is an [http.ServeMux]
 // pattern, and the new one may use its wildcards.
 var redirects = []struct{ old, now string }{
-	{"/account", "/"},
+	{"/settings", "/administration"},
 }
 
 func redirectRoutes() (routes []web.Route) {

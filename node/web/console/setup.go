@@ -2,7 +2,6 @@ package console
 
 import (
 	"io"
-	"net"
 	"slices"
 	"strings"
 
@@ -18,8 +17,9 @@ import (
 func (c *console) setupRoutes() []web.Route {
 	routes := []web.Route{
 		{Pattern: "GET /setup", Camera: true, Handle: c.showSetup},
+		{Pattern: "GET /setup/{step}", Camera: true, Handle: c.showStartStep},
 		{Pattern: "GET /api/parts/setup", Quiet: true, Handle: c.followSetup},
-		{Pattern: "POST /setup/alone", Handle: c.foundAlone},
+		{Pattern: "POST /setup/start", Handle: c.start},
 		{Pattern: "POST /setup/plan", Handle: c.planNetwork},
 		{Pattern: "POST /setup/abandon", Handle: c.abandonSetup},
 		{Pattern: "POST /setup/address", Handle: c.announceAddress},
@@ -41,24 +41,17 @@ func (c *console) setupRoutes() []web.Route {
 
 // setupData is the data of the page "setup", where an administrator founds or joins a network.
 type setupData struct {
-	Problem  *problem.Problem
-	Form     setupForm
-	Plan     *founding.Plan
-	Joining  *founding.Joining
-	Job      *job // the restore job
-	Reach    reachData
-	PublicAt string // URL of the public pages; empty if they are off
-	Now      string // the network that the new one succeeds; empty if the node is vacant
+	Form    *web.Form
+	Step    string // of the first start; see startSteps
+	Plan    *founding.Plan
+	Joining *founding.Joining
+	Job     *job // the restore job
+	Reach   reachData
+	Now     string // the network that the new one succeeds; empty if the node is vacant
 }
 
 // Restoring reports whether a backup is being restored.
 func (d setupData) Restoring() bool { return d.Job != nil && !d.Job.Over }
-
-// setupForm holds the submitted values.
-type setupForm struct {
-	Network, Party, Others string
-	Public                 bool
-}
 
 // settingUp reports whether the node still needs a network.
 func (c *console) settingUp() bool {
@@ -72,12 +65,12 @@ func (c *console) readSetup(*web.Exchange) (any, error) { return c.setupData(), 
 
 func (c *console) setupData() setupData {
 	state, s := c.Node.Founding().State(), c.Node.Status()
-	data := setupData{Plan: state.Plan, Joining: state.Joining, Job: c.job(restoreJob), PublicAt: s.Public, Reach: c.reachData(&s, "/setup")}
+	data := setupData{Plan: state.Plan, Joining: state.Joining, Job: c.job(restoreJob), Reach: c.reachData(&s, "/setup")}
 	if !c.Node.Vacant() {
 		data.Now = s.Name
 		if !c.Node.Founding().Active() {
 			data.Plan, data.Joining = nil, nil // they describe the current network
-			data.Form = c.partiesNow(s)
+			data.Form = partiesNow(s)
 		}
 	}
 	return data
@@ -85,24 +78,37 @@ func (c *console) setupData() setupData {
 
 // partiesNow prefills the form with the current network's parties, most of which will be in its
 // successor.
-func (c *console) partiesNow(s health.Status) (form setupForm) {
+func partiesNow(s health.Status) *web.Form {
+	var own string
 	var others []string
 	for _, p := range s.Named {
 		if p.Own {
-			form.Party = p.Name
+			own = p.Name
 		} else if p.Name != "" {
 			others = append(others, p.Name)
 		}
 	}
-	form.Others = strings.Join(others, "\n")
-	return form
+	return web.NewForm("party", own, "others", strings.Join(others, "\n"))
 }
 
 func (c *console) showSetup(x *web.Exchange) error {
 	if !c.settingUp() && !c.Node.Founding().Active() && !x.URL.Query().Has(next) {
 		return x.Redirect("/")
 	}
-	return x.ShowPage("setup", c.setupData())
+	data := c.setupData()
+	if data.Job != nil && data.Job.Problem != nil {
+		data.Step = stepRestore
+	}
+	return c.showSetupWith(x, data)
+}
+
+// showSetupWith shows the pages of the first start while nothing is chosen, and then the progress.
+func (c *console) showSetupWith(x *web.Exchange, data setupData) error {
+	page := "setup"
+	if data.Now == "" && data.Plan == nil && data.Joining == nil && !data.Restoring() {
+		page = "start"
+	}
+	return x.ShowPageAs(data.Form.Status(), page, data)
 }
 
 // followSetup updates the page. When the node is in its network, the page is loaded again.
@@ -129,33 +135,27 @@ func (c *console) insisted(name string) bool {
 	return i >= 0 && c.Settings[i].Source != settings.FromDefault && c.Settings[i].Source != settings.FromConsole
 }
 
-// The listen addresses used once the administrator makes the node reachable.
-const (
-	openListen   = settings.ListenEverywhere
-	openPublic   = "0.0.0.0:4781"
-	openCasting  = "0.0.0.0:4782"
-	nearbyPublic = "127.0.0.1:4781"
-)
+// openListen is the listen address once the administrator makes the node reachable.
+const openListen = settings.ListenEverywhere
 
-// choose saves the settings that expose this node, the public pages or both. It reports whether the
-// node must restart to become reachable.
-func (c *console) choose(x *web.Exchange, reach, public bool) (again bool, err error) {
-	chosen, what := map[string]string{}, []string{}
-	if reach && !c.insisted(settings.Listen) && c.setting(settings.Listen) != openListen {
-		chosen[settings.Listen], again = openListen, true
-		what = append(what, "other nodes reach this one")
-	}
-	if public && !c.insisted(settings.WebPublicListen) {
-		chosen[settings.WebPublicListen] = openPublic
-		if _, warning := reachedAt(c.Node.Status().Listen); warning == "setup.only-here" && !reach || c.insisted(settings.Listen) && warning == "setup.only-here" {
-			chosen[settings.WebPublicListen] = nearbyPublic
-		}
-		what = append(what, "everybody sees the public pages")
-	}
-	if len(chosen) == 0 {
+// listenForPartners saves the setting that lets other nodes reach this one. It reports whether that
+// is a change, for which the node must restart.
+func (c *console) listenForPartners(x *web.Exchange) (changed bool, err error) {
+	if c.insisted(settings.Listen) || c.setting(settings.Listen) == openListen {
 		return false, nil
 	}
-	return again, c.withJournal(x, "settings chosen", strings.Join(what, ", "), "", func() error { return settings.Choose(c.Data, chosen) })
+	return true, c.withJournal(x, "settings chosen", "other nodes reach this one", "", func() error {
+		return settings.Choose(c.Data, map[string]string{settings.Listen: openListen})
+	})
+}
+
+// becomeReachable calls listenForPartners, and restarts the node if necessary.
+func (c *console) becomeReachable(x *web.Exchange) error {
+	changed, err := c.listenForPartners(x)
+	if changed && err == nil {
+		c.Node.Restart()
+	}
+	return err
 }
 
 func (c *console) setting(name string) string {
@@ -166,52 +166,41 @@ func (c *console) setting(name string) string {
 	return c.Settings[i].Text
 }
 
+// setupForms maps the target of a form to its step of the first start, and to the field at which
+// its errors appear.
+var setupForms = map[string]struct{ step, field string }{
+	"/setup/plan":    {stepPartners, ""},
+	"/setup/invited": {stepJoin, "invitation"},
+	"/setup/answer":  {stepJoin, "invitation"},
+	"/setup/restore": {stepRestore, ""},
+}
+
 // showSetupProblem shows the page again with what was typed, and says what is wrong with it.
 func (c *console) showSetupProblem(x *web.Exchange, err error) error {
-	data := c.setupData()
-	if data.Problem = explain.Error(err); data.Problem.Class == problem.ClassFailure && data.Problem.Reason != "ballots-open" {
+	if p := explain.Error(err); p.Class == problem.ClassFailure && p.Reason != "ballots-open" {
 		return err
 	}
-	if form := formOf(x); form != (setupForm{}) {
-		data.Form = form
+	data, from := c.setupData(), setupForms[x.URL.Path]
+	if data.Step = from.step; from.step != stepJoin || data.Form == nil {
+		data.Form = x.TypedForm()
+	} else { // keep the plan's prefilled fields
+		data.Form.Values.Set(from.field, x.PostFormValue(from.field))
 	}
-	return x.ShowPage("setup", data)
-}
-
-func formOf(x *web.Exchange) setupForm {
-	return setupForm{Network: x.PostFormValue("network"), Party: x.PostFormValue("party"), Others: x.PostFormValue("others"), Public: x.PostFormValue("public") != ""}
-}
-
-// foundAlone gives the node a network of its own, with names.
-func (c *console) foundAlone(x *web.Exchange) error {
-	form := formOf(x)
-	err := c.withJournal(x, "network created", form.Network, "", func() error {
-		return c.Node.FoundAlone(strings.TrimSpace(form.Network), strings.TrimSpace(form.Party))
-	})
-	if err == nil {
-		_, err = c.choose(x, false, form.Public)
-	}
-	if err != nil {
-		return c.showSetupProblem(x, err)
-	}
-	return x.Redirect("/")
+	data.Form.FailWith(from.field, err)
+	return c.showSetupWith(x, data)
 }
 
 // planNetwork starts founding a network with other parties.
 func (c *console) planNetwork(x *web.Exchange) error {
-	form := formOf(x)
-	err := c.withJournal(x, "network planned", form.Network, "", func() error {
-		return c.Node.Founding().Begin(form.Network, form.Party, strings.Split(form.Others, "\n"))
+	form := x.TypedForm()
+	err := c.withJournal(x, "network planned", form.Value("network"), "", func() error {
+		return c.Node.Founding().Begin(form.Value("network"), form.Value("party"), strings.Split(form.Value("others"), "\n"))
 	})
 	if err != nil {
 		return c.showSetupProblem(x, err)
 	}
-	again, err := c.choose(x, true, form.Public)
-	if err != nil {
+	if err := c.becomeReachable(x); err != nil {
 		return err
-	}
-	if again {
-		c.Node.Restart()
 	}
 	return x.Redirect("/setup")
 }
@@ -320,7 +309,7 @@ func (c *console) foundPlanned(x *web.Exchange) error {
 	if err := c.withJournal(x, "network created", plan.Network, "", func() error { return c.Node.Found(x.Context(), force) }); err != nil {
 		return c.showSetupProblem(x, err)
 	}
-	return x.Redirect("/")
+	return c.redirectAfterRestart(x, "/")
 }
 
 // invitedData is the data of the page "invited", which shows an invitation before the node answers
@@ -329,7 +318,6 @@ type invitedData struct {
 	*founding.Invitation
 	Text    string // of the invitation
 	Party   string
-	Public  bool
 	Now     string // the node's current network, if the new one succeeds it
 	Problem *problem.Problem
 	// RelayCode lets a founder that cannot be reached connect to this node instead.
@@ -353,10 +341,8 @@ func (c *console) readInvitation(x *web.Exchange) error {
 	if err != nil {
 		return c.showSetupProblem(x, err)
 	}
-	if again, err := c.choose(x, true, false); err != nil {
+	if err := c.becomeReachable(x); err != nil { // so that the founder learns this node's addresses
 		return err
-	} else if again { // so that the founder learns this node's addresses
-		c.Node.Restart()
 	}
 	return x.ShowPage("invited", invitedData{Invitation: i, Text: i.String(), Party: i.To, Now: c.endsBy(i)})
 }
@@ -375,14 +361,11 @@ func (c *console) answerInvitation(x *web.Exchange) error {
 	if err != nil {
 		return c.showSetupProblem(x, err)
 	}
-	data := invitedData{Invitation: i, Text: i.String(), Party: x.PostFormValue("party"), Public: x.PostFormValue("public") != "", Now: c.endsBy(i)}
+	data := invitedData{Invitation: i, Text: i.String(), Party: x.PostFormValue("party"), Now: c.endsBy(i)}
 	x.AllowMoreTime()
 	answer := func() error { return c.Node.Founding().Answer(x.Context(), i, data.Party) }
 	if i.Founded != nil {
 		answer = func() error { return c.Node.Founding().JoinFounded(x.Context(), i) }
-	}
-	if _, err := c.choose(x, false, data.Public); err != nil {
-		return err
 	}
 	if err := c.withJournal(x, "invitation answered", i.Network, i.From, answer); err != nil {
 		if data.Problem = explain.Error(err); data.Problem.Class == problem.ClassFailure {
@@ -403,56 +386,4 @@ func (c *console) comparePhrase(x *web.Exchange) error {
 		return c.showSetupProblem(x, err)
 	}
 	return x.Redirect("/setup")
-}
-
-// choosePublic turns the public pages on or off.
-func (c *console) choosePublic(x *web.Exchange) error {
-	if c.insisted(settings.WebPublicListen) {
-		return x.Redirect("/administration#public")
-	}
-	if x.PostFormValue("public") != "" {
-		if _, err := c.choose(x, false, true); err != nil {
-			return err
-		}
-	} else {
-		err := c.withJournal(x, "settings chosen", "nobody sees the public pages", "", func() error {
-			return settings.Choose(c.Data, map[string]string{settings.WebPublicListen: ""})
-		})
-		if err != nil {
-			return err
-		}
-	}
-	c.Node.Restart()
-	return x.Redirect("/administration#public")
-}
-
-// chooseCasting turns the casting page on or off and sets its external URL.
-func (c *console) chooseCasting(x *web.Exchange) error {
-	if c.insisted(settings.WebCastListen) {
-		return x.Redirect("/administration#public")
-	}
-	chosen, what := map[string]string{settings.WebCastListen: "", settings.WebCastURL: ""}, "nobody votes by card in a browser"
-	if x.PostFormValue("casting") != "" {
-		address := strings.TrimSuffix(strings.TrimSpace(x.PostFormValue("address")), "/")
-		if _, err := settings.ParseURL(address); err != nil {
-			return web.BadRequest("write it as https://vote.example.org", "the address of the casting page: %v", err)
-		}
-		chosen, what = map[string]string{settings.WebCastListen: openCasting, settings.WebCastURL: address}, "voters with cards vote at "+address
-	}
-	if err := c.withJournal(x, "settings chosen", what, "", func() error { return settings.Choose(c.Data, chosen) }); err != nil {
-		return err
-	}
-	c.Node.Restart()
-	return x.Redirect("/administration#public")
-}
-
-// castingAddress suggests a URL for the casting page, based on this node's external address.
-func (c *console) castingAddress() string {
-	addrs, _ := reachedAt(c.Node.Status().Listen)
-	for _, at := range addrs {
-		if host, _, err := net.SplitHostPort(at); err == nil {
-			return "http://" + net.JoinHostPort(host, "4782")
-		}
-	}
-	return ""
 }

@@ -1,0 +1,72 @@
+package console
+
+import (
+	"errors"
+
+	"pyvnode/node/access/users"
+	"pyvnode/node/web"
+)
+
+// accountRoutes let every user manage their own login.
+func (c *console) accountRoutes() []web.Route {
+	return []web.Route{
+		{Pattern: "GET /account", Handle: func(x *web.Exchange) error { return c.showAccount(x, accountData{}) }},
+		{Pattern: "POST /account/password", Reauth: true, Handle: c.changeOwnPassword},
+		{Pattern: "POST /account/factor", Reauth: true, Handle: c.enrolSelf},
+	}
+}
+
+// accountData is the data of the page "account".
+type accountData struct {
+	User   users.User
+	Form   *web.Form
+	Factor *users.Enrolment // a second factor that awaits its first code
+	Saved  bool
+}
+
+func (c *console) showAccount(x *web.Exchange, data accountData) error {
+	data.User, data.Saved = x.User, x.URL.Query().Has("saved")
+	return x.ShowPageAs(data.Form.Status(), "account", data)
+}
+
+func (c *console) changeOwnPassword(x *web.Exchange) error {
+	form, password := x.TypedForm(), x.PostFormValue("password")
+	err := users.CheckWebPassword(password)
+	if err == nil {
+		err = c.changeUser(x, "user password-changed", x.User.Name, "", func() error {
+			_, err := c.users.ChangePassword(x.Context(), x.User, password)
+			return err
+		})
+	}
+	switch {
+	case errors.Is(err, users.ErrShortPassword), errors.Is(err, users.ErrPassword):
+		form.FailWith("password", err)
+		return c.showAccount(x, accountData{Form: form})
+	case err != nil:
+		return err
+	}
+	return x.Redirect("/account?saved")
+}
+
+// enrolSelf shows a new second factor, and stores it when the form comes back with a valid code.
+func (c *console) enrolSelf(x *web.Exchange) error {
+	form := x.TypedForm()
+	factor, err := c.users.OfferFactor(x.User.Name, form.Value("secret"))
+	if err != nil {
+		return web.BadRequest("start again", "the form has no valid secret")
+	}
+	if form.Value("secret") == "" {
+		return c.showAccount(x, accountData{Factor: factor})
+	}
+	err = c.changeUser(x, "user enrol", x.User.Name, "", func() error {
+		return c.users.AcceptFactor(x.Context(), x.User, factor, form.Value("factor"))
+	})
+	switch {
+	case errors.Is(err, users.ErrBadCode):
+		form.Fail("factor", x.Text("factor.wrong"))
+		return c.showAccount(x, accountData{Form: form, Factor: factor})
+	case err != nil:
+		return err
+	}
+	return x.Redirect("/account?saved")
+}

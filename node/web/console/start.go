@@ -1,0 +1,82 @@
+package console
+
+import (
+	"slices"
+	"time"
+
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/web"
+)
+
+// The steps of the first start that follow the question of what the user wants to do.
+const (
+	stepVote     = "vote"     // who will check the votes
+	stepBooks    = "books"    // who will check the books
+	stepPartners = "partners" // the names of the partners to invite
+	stepJoin     = "join"
+	stepRestore  = "restore"
+)
+
+var startSteps = []string{stepVote, stepBooks, stepPartners, stepJoin, stepRestore}
+
+// restartTimeout bounds the wait for a restart that has been requested.
+const restartTimeout = 5 * time.Second
+
+func (c *console) showStartStep(x *web.Exchange) error {
+	data := c.setupData()
+	if data.Step = x.PathValue("step"); !slices.Contains(startSteps, data.Step) {
+		return web.ErrNoPage
+	}
+	if !c.settingUp() {
+		return x.Redirect("/setup")
+	}
+	return c.showSetupWith(x, data)
+}
+
+// start takes the answer to who will check the records. Alone, the organisation gets a network of
+// its own at once, and goes on to its first vote or book.
+func (c *console) start(x *web.Exchange) error {
+	data, form := c.setupData(), x.TypedForm()
+	data.Form, data.Step = form, stepVote
+	next := "/elections/new"
+	if form.Value("for") == stepBooks {
+		data.Step, next = stepBooks, "/books/new"
+	}
+	name, alone := form.Value("party"), form.Has("who", "alone")
+	if !alone && !form.Has("who", "partners") {
+		form.Fail("who", x.Text("start.who-missing"))
+	}
+	if name == "" {
+		form.Fail("party", x.Text("start.name-missing"))
+	}
+	if form.Failed() {
+		return c.showSetupWith(x, data)
+	}
+	if !alone {
+		data.Step = stepPartners
+		form.Values.Set("network", name)
+		return c.showSetupWith(x, data)
+	}
+	err := c.withJournal(x, "network created", name, "", func() error { return c.Node.FoundAlone(name, name) })
+	switch {
+	case err == nil:
+		return c.redirectAfterRestart(x, next)
+	case explain.Error(err).Class == problem.ClassFailure:
+		return err
+	}
+	form.FailWith("party", err)
+	return c.showSetupWith(x, data)
+}
+
+// redirectAfterRestart redirects once this server is stopping, so that the page comes from the node
+// in its new network. The browser waits at the listener meanwhile.
+func (c *console) redirectAfterRestart(x *web.Exchange, path string) error {
+	select {
+	case <-c.Stopping().Done():
+	case <-x.Context().Done():
+	case <-time.After(restartTimeout):
+	}
+	x.Answer.Header().Set("Connection", "close")
+	return x.Redirect(path)
+}
