@@ -35,6 +35,7 @@ type profile struct {
 	Out      string              `json:"out"` // as in [Mapping]
 	Dates    sheet.DateOrder     `json:"dates"`
 	Cents    bool                `json:"cents"`    // amounts are in hundredths
+	Net      bool                `json:"net"`      // the columns in and out are after fees, and a negative fee is a credit
 	Accounts bool                `json:"accounts"` // a file can hold several accounts
 	Booked   []string            `json:"booked"`   // statuses of rows that moved money
 	Skipped  []string            `json:"skipped"`  // statuses of rows that did not

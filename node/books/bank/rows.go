@@ -168,7 +168,15 @@ func (r *parser) parseRow(of *row) (bad string) {
 	of.in, of.out = units(r.cell(of, In)), units(r.cell(of, Out))
 	of.refund, of.match = abs(units(r.cell(of, Refunded))), units(r.cell(of, Match))
 	for _, i := range r.indexes(Fee) {
-		of.fee -= abs(units(r.value(of, i)))
+		if fee := units(r.value(of, i)); r.profile.Net {
+			of.fee -= fee
+		} else {
+			of.fee -= abs(fee)
+		}
+	}
+	if r.profile.Net {
+		gross := of.in - abs(of.out) - of.fee
+		of.in, of.out = max(gross, 0), max(-gross, 0)
 	}
 	if sides()[word(r.cell(of, FeeDirection))] > 0 {
 		of.fee = -of.fee

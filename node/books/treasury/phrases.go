@@ -20,7 +20,13 @@ func newPhraseSet(phrases []string) phraseSet {
 }
 
 // in reports whether the line contains any of the phrases as whole words.
-func (set phraseSet) in(l *bank.Line) bool {
+func (set phraseSet) in(l *bank.Line) bool { return set.find(l) != "" }
+
+// find returns the first of the phrases that the line contains, or "".
+func (set phraseSet) find(l *bank.Line) string {
 	said := " " + vault.Fold(l.Who+" "+l.Text) + " "
-	return slices.ContainsFunc(set, func(phrase string) bool { return strings.Contains(said, phrase) })
+	if i := slices.IndexFunc(set, func(phrase string) bool { return strings.Contains(said, phrase) }); i >= 0 {
+		return strings.TrimSpace(set[i])
+	}
+	return ""
 }

@@ -262,8 +262,13 @@ func (s *statement) transfer(l *bank.Line) (a Answer, why string) {
 		}
 		return with(account), ""
 	}
-	say := func(account string) string {
-		return "say what it is beside the line, or say " + s.mapping.Say(bank.SayTransfer, "WORDS="+account) + " with words of the line, and no account if it is none"
+	// A hint offers a rule only if the evidence names the account. Its phrase is never a person's name.
+	const byHand = "say what it is beside the line"
+	say := func(phrase, account string) string {
+		if phrase == "" {
+			return byHand
+		}
+		return byHand + ", or for all such lines say " + s.mapping.Say(bank.SayTransfer, phrase+"="+account)
 	}
 	strong := within.in(l)
 	switch banks := s.accounts(book.Holding); {
@@ -272,24 +277,24 @@ func (s *statement) transfer(l *bank.Line) (a Answer, why string) {
 	case s.isCard() && len(banks) == 1 && bill.in(l):
 		return with(banks[0]), ""
 	case s.isCard():
-		return a, "it came into a card's account. Money that a shop gave back is booked by hand. If it paid the card's bill it is a transfer: " + say("ACCOUNT")
+		return a, "it came into a card's account. Money that a shop gave back is booked by hand. If it paid the card's bill it is a transfer: " + byHand
 	case s.mapping.IsFee(l):
 		return a, ""
 	case l.Units > 0 && bill.in(l):
-		return a, "it looks like a card's bill that was paid from another account of yours, which is a transfer; " + say("ACCOUNT")
+		return a, "it looks like a card's bill that was paid from another account of yours, which is a transfer; " + byHand
 	case !strong && !moving.in(l):
 		return a, ""
 	}
 	for _, other := range s.elsewhere[l.Units] {
 		if abs(days(other.Date, l.Date)) <= daysApart {
-			return a, fmt.Sprintf("it looks like the other end of %s, which was booked as a %s in %s. If it is a transfer between your accounts, correct that transaction and %s", other.Ref, other.Type, other.account, say(other.account))
+			return a, fmt.Sprintf("it looks like the other end of %s, which was booked as a %s in %s. If it is a transfer between your accounts, correct that transaction and %s", other.Ref, other.Type, other.account, say(within.find(l), other.account))
 		}
 	}
 	if i := slices.IndexFunc(s.own, func(label string) bool { return l.Says(label) }); i >= 0 {
-		return a, fmt.Sprintf("it looks like a transfer between your accounts, since it names %s; %s", s.own[i], say(s.own[i]))
+		return a, fmt.Sprintf("it looks like a transfer between your accounts, since it names %s; %s", s.own[i], say(s.own[i], s.own[i]))
 	}
 	if strong && len(s.own) > 0 {
-		return a, "it looks like a transfer between your accounts; " + say("ACCOUNT")
+		return a, "it looks like a transfer between your accounts; " + byHand
 	}
 	return a, ""
 }
