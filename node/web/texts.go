@@ -1,30 +1,18 @@
 package web
 
 import (
-	"fmt"
 	"html/template"
 	"io/fs"
 
 	"golang.org/x/text/language"
 
-	"pyvnode/ledger/count"
-	"pyvnode/ledger/election"
 	"pyvnode/node/text/locale"
 )
 
 // readTexts reads the texts of all pages of a site, in all languages. A page has a file for each language,
 // texts/PAGE.LANGUAGE.json, in which its keys begin with its name.
 func readTexts(site fs.FS) (*locale.Catalogue, error) {
-	c, err := locale.Read(commonFiles, site)
-	if err != nil {
-		return nil, err
-	}
-	for _, w := range election.Catalogue {
-		if err := c.Add(VerdictText(w.Class, w.Reason), w.Text); err != nil {
-			return nil, err
-		}
-	}
-	return c, nil
+	return locale.Read(commonFiles, site)
 }
 
 // language picks the site's best language for an Accept-Language header. If none matches, it
@@ -34,11 +22,6 @@ func (s *Server) language(accept string) (tag string, wanted bool) {
 	wishes, _, _ := language.ParseAcceptLanguage(accept[:min(len(accept), maxAccept)]) // an invalid header means no preference
 	_, i, sure := s.languages.Match(wishes...)
 	return s.site.Languages[i].String(), sure > language.No
-}
-
-// VerdictText returns the key of the explanation of a verdict. The English text comes from package election.
-func VerdictText(class count.Class, reason count.Reason) string {
-	return fmt.Sprintf("verdict.%s-%s", class, reason)
 }
 
 // texts renders the texts of one language.

@@ -2,6 +2,7 @@ package web
 
 import (
 	"encoding/json"
+	"fmt"
 	"html/template"
 	"maps"
 	"os"
@@ -36,11 +37,7 @@ func TestLanguages(t *testing.T) {
 	t.Parallel()
 	public, common := os.DirFS("public"), os.DirFS(".")
 	english := localetest.Messages(t, public, "texts/*.en.json")
-	for _, w := range election.Catalogue {
-		id := VerdictText(w.Class, w.Reason)
-		english[id] = &i18n.Message{ID: id, Other: w.Text}
-	}
-	for _, page := range []string{"booked", "chart", "error", "layout", "majority", "ranking"} { // the others are for those who log in
+	for _, page := range []string{"booked", "chart", "error", "layout", "majority", "ranking", "verdict"} { // the others are for those who log in
 		maps.Copy(english, localetest.Messages(t, common, "texts/"+page+".en.json"))
 	}
 	localetest.Complete(t, english, public, common)
@@ -125,6 +122,13 @@ func TestTexts(t *testing.T) {
 	}
 	for _, reason := range casting.Reasons() {
 		used["refused."+string(reason)] = true
+	}
+	for _, w := range election.Catalogue {
+		key := fmt.Sprintf("verdict.%s-%s", w.Class, w.Reason)
+		if _, err := english["."].HTML(nil, key); err != nil {
+			t.Error(err)
+		}
+		used[key] = true
 	}
 	for key := range verifierKeys(t) {
 		used["verify."+key] = true

@@ -35,7 +35,7 @@ async function sees(page, lang, number, text) {
     await page.goto(`${auditors.ready.web_public}/${lang}/books/${book}/my-gift`);
     await page.locator("#gift").fill(number);
     await page.keyboard.press("Enter");
-    await page.locator("[data-found] .answer").waitFor();
+    await page.locator("[data-found] .note").waitFor();
     return (await page.locator("[data-found]").innerText()).includes(text);
   });
 }
@@ -50,10 +50,11 @@ test("everybody finds the book and sees what it was spent on", async () => {
   await page.getByRole("link", { name: "Relief fund", exact: true }).click();
   await until("all of it is there", async () => {
     await page.reload();
-    return page.getByText("350.00 USD was given, 82.50 USD was spent, and 267.50 USD is left.").isVisible();
+    return /Donated\s+350\.00 USD\s+Spent\s+82\.50 USD\s+Left\s+267\.50 USD/.test(await page.locator("[data-totals]").innerText());
   });
   await page.getByText("the administration costs of Zakat exceed their limit").waitFor();
   await looked(page, "public-book");
+  await page.locator(".languages summary").click();
   await page.getByRole("link", { name: "العربية" }).click();
   await page.getByRole("heading", { name: "لأي غرض خُصّص المال" }).waitFor();
   await looked(page, "public-book-arabic");
@@ -64,22 +65,22 @@ test("a donor sees where a gift went, and the node does not learn who looks", as
   const page = await visitor(browser, telephone);
   const asked = [];
   page.on("request", (request) => asked.push(request.url().split("#")[0] + (request.postData() ?? "")));
-  await sees(page, "en", "A17", "members confirmed it");
+  await sees(page, "en", "A17", "Confirmed by");
   const said = await page.locator("[data-found]").innerText();
-  assert.match(said, /Your gift of 100\.00 USD was recorded on Tuesday,? 1 December 2026, and \d of 4 members confirmed it/);
+  assert.match(said, /Your donation of 100\.00 USD was recorded on Tuesday,? 1 December 2026\.[^]*Confirmed by \d of 4 organisations/);
   assert.match(said, /82\.50 USD went to: winter coats, medicine, postage\. 17\.50 USD is still in the fund Zakat\./);
-  const [receipt] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "Save it" }).click()]);
+  const [receipt] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "Save a receipt" }).click()]);
   assert.equal(await receipt.failure(), null);
   await looked(page, "my-gift");
   await page.emulateMedia({ media: "print" });
   assert.ok(!(await page.locator("form").isVisible()), "a form is printed");
   await page.emulateMedia({ media: "screen" });
-  await sees(page, "ar", amina.toUpperCase(), "تبرعك بمبلغ 100.00 USD محتسب");
+  await sees(page, "ar", amina.toUpperCase(), "سُجِّل تبرعك بمبلغ 100.00 USD");
   await looked(page, "my-gift-arabic");
-  await sees(page, "en", "nobody's", "No gift with this number was found.");
+  await sees(page, "en", "nobody's", "No donation has this number.");
   await page.goto(`${auditors.ready.web_public}/en`); // what follows a # alone loads nothing anew
   await page.goto(`${auditors.ready.web_public}/en/books/${book}/my-gift#A17`);
-  await page.getByText("Your gift of 100.00 USD was recorded").waitFor();
+  await page.getByText("Your donation of 100.00 USD was recorded").waitFor();
   assert.ok(!asked.some((request) => /\ba17\b|4e8b3f0a/i.test(request)), "who looks left the browser");
   await page.leave();
 });
@@ -87,9 +88,9 @@ test("a donor sees where a gift went, and the node does not learn who looks", as
 test("without JavaScript there is a list of gifts", async () => {
   const page = await visitor(browser, { ...telephone, javaScriptEnabled: false });
   await page.goto(`${auditors.ready.web_public}/en/books/${book}/my-gift`);
-  await page.getByRole("link", { name: "List of all gifts" }).click();
+  await page.getByRole("link", { name: "List of donations" }).click();
   const gift = page.locator("tr", { hasText: "A17" });
-  await gift.getByText("used: 82.50 USD").click();
+  await gift.getByText("Spent: 82.50 USD").click();
   await gift.getByText("winter coats").waitFor();
   await page.leave();
 });
@@ -97,7 +98,7 @@ test("without JavaScript there is a list of gifts", async () => {
 test("the list of gifts reads well", async () => {
   const page = await visitor(browser);
   await page.goto(`${auditors.ready.web_public}/en/books/${book}/gifts/all`);
-  await page.locator("summary").first().click();
+  await page.locator("main summary").first().click();
   await accessible(page);
   await looked(page, "gifts");
   await page.leave();

@@ -6,6 +6,7 @@ import { after, before, test } from "node:test";
 import { writeFile } from "node:fs/promises";
 import { accessible, login, looked, open, visitor } from "./browser.mjs";
 import { found, until, user } from "./nodes.mjs";
+import { vote } from "./voting.mjs";
 
 const day = 40; // voters of the office's own desk
 const all = day + 2;
@@ -202,13 +203,7 @@ test("an original client votes at the other desk, a card in a telephone, and a f
   await watching.getByText(`It is open. ${all - 1} of ${all} have voted.`).waitFor(); // by itself
 
   const telephone = await visitor(browser, { viewport: { width: 375, height: 720 } });
-  await telephone.goto(`${harbour.ready.web_cast}/en`);
-  await telephone.locator("#card").fill(card); // as it is printed
-  await telephone.keyboard.press("Enter");
-  await telephone.getByLabel("Cutter").check();
-  await telephone.getByRole("button", { name: "Review your vote" }).click();
-  await telephone.getByRole("button", { name: "Sign and send" }).click();
-  await telephone.locator("[data-level=safe]").waitFor({ timeout: 60_000 });
+  await vote(telephone, { address: `${harbour.ready.web_cast}/en`, code: card }, "Cutter"); // as it is printed
   await telephone.leave();
   await watching.getByText(`It is open. ${all} of ${all} have voted.`).waitFor();
 });

@@ -6,8 +6,9 @@ import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { accessible, looked, open, visitor } from "./browser.mjs";
 import { found, until } from "./nodes.mjs";
+import { choose, enter, received, send, vote } from "./voting.mjs";
 
-const telephone = { viewport: { width: 375, height: 720 } };
+const telephone = { viewport: { width: 375, height: 667 } };
 let network, browser, office, oak, observers, ballot, former, cards;
 
 before(async () => {
@@ -40,7 +41,11 @@ after(async () => {
 });
 
 const press = (page, name) => page.getByRole("button", { name }).click();
-const safe = (page) => page.locator("[data-level=safe]").waitFor({ timeout: 60_000 });
+const heading = (page, name) => page.getByRole("heading", { name }).waitFor();
+async function inArabic(page) {
+  await page.locator(".languages summary").click();
+  await page.getByRole("link", { name: "العربية" }).click();
+}
 
 // sees waits until "my vote" at a node says something to whoever has a number.
 async function sees(page, lang, number, text) {
@@ -48,7 +53,7 @@ async function sees(page, lang, number, text) {
     await page.goto(`${observers.ready.web_public}/${lang}/elections/${ballot}/my-vote`);
     await page.locator("#who").fill(number);
     await page.keyboard.press("Enter");
-    await page.locator("[data-found] .answer").waitFor();
+    await page.locator("[data-found] .note").waitFor();
     return (await page.locator("[data-found]").innerText()).includes(text);
   });
 }
@@ -98,15 +103,15 @@ test("everybody sees what was changed, and that time is over", async () => {
   const page = await visitor(browser);
   await page.goto(`${observers.ready.web_public}/en/elections/${former}`);
   assert.ok(page.url().endsWith(ballot), "the old address leads to the new one");
-  await page.getByText("People can still vote.").waitFor();
-  await page.getByText("Voting goes on until Electoral office ends it.").waitFor();
-  await page.getByText("This ballot was changed before it opened").click();
+  await page.getByText("but is still open.").waitFor();
+  await page.getByText("It stays open until Electoral office closes it.").waitFor();
+  await page.getByText("This vote was edited on").click();
   await page.getByRole("row", { name: "Option" }).getByText("Oka Party").waitFor();
   await looked(page, "election-amended");
-  await page.getByRole("link", { name: "العربية" }).click();
-  await page.getByText("عُدِّل هذا الاقتراع قبل افتتاحه").click();
+  await inArabic(page);
+  await page.getByText("عُدِّل هذا الاقتراع في").click();
   await looked(page, "election-amended-arabic");
-  await page.getByRole("link", { name: "الانتخابات والدفاتر", exact: true }).click();
+  await page.getByRole("link", { name: "الاقتراعات والدفاتر", exact: true }).click();
   assert.equal(await page.getByText("Town council 2026").count(), 1);
   await page.leave();
 });
@@ -121,14 +126,14 @@ test("a card votes in a telephone at one node, and another one shows it, in Arab
   await looked(page, "cast");
   await page.getByLabel("Oak Party").check();
   await page.getByLabel("Mill Lane").check();
-  await press(page, "Review your vote");
+  await press(page, "Review my vote");
+  await page.getByText("You can choose 1 more if you wish.").waitFor();
   await page.locator("[data-secrecy=open]:visible").waitFor();
   await looked(page, "cast-review");
-  await press(page, "Sign and send");
-  await safe(page);
+  await send(page);
   await page.locator("[data-secrecy=open]:visible").waitFor();
   await looked(page, "cast-receipt");
-  await sees(page, "en", "Member-1", "Your vote counts: cast on");
+  await sees(page, "en", "Member-1", "Your vote counts.");
   await looked(page, "my-vote");
   const code = /code=([^&]*)/.exec(cards[0])[1];
   await sees(page, "ar", code, "صوتك محتسب");
@@ -141,31 +146,31 @@ test("the card votes again by keyboard, and objects", async () => {
   const page = await visitor(browser);
   await page.goto(`${observers.ready.web_cast}/en`); // another node, where the code is typed
   await page.keyboard.press("Tab");
+  await page.keyboard.press("Enter"); // the skip link is no card
   await page.locator("#card").focus();
   await page.keyboard.type(/code=([^&]*)/.exec(cards[0])[1].toLowerCase());
   await page.keyboard.press("Enter");
-  await page.getByText("Your card has voted: Oak Party").waitFor();
-  await page.getByText("Take back your vote, withdraw, or object").click();
-  for (const [name, what] of [["Take my vote back", "Take my vote back"], ["Withdraw from this ballot", "Withdraw from this ballot"], ["Object in public", "This is not what I did."]]) {
+  await page.getByText("You voted: Oak Party").last().waitFor();
+  await page.getByText("Take back my vote, withdraw or object").click();
+  for (const [name, what] of [["Take my vote back", "Take my vote back"], ["Withdraw from this vote", "Withdraw from this vote"], ["Object in public", "This is not what I did."]]) {
     await press(page, name);
     await page.locator("[data-said]").getByText(what, { exact: true }).waitFor();
     assert.ok(!(await page.locator("[data-said]").innerText()).includes("[object"), "what is signed is said in words");
-    await press(page, "Back");
+    await page.getByRole("button", { name: "Back", exact: true }).click();
   }
   assert.equal(await page.locator("[data-question] :checked").count(), 0, "nothing is chosen beforehand");
   await page.getByLabel("Oak Party").focus();
   for (const key of ["Space", "Enter"]) await page.keyboard.press(key);
-  await page.getByRole("alert").getByText("Which roads are mended first?").waitFor();
+  await page.getByRole("group", { name: "Which roads" }).getByRole("alert").getByText("Choose an answer").waitFor();
   await page.getByLabel("High Street").check();
   await page.getByRole("group", { name: "Which roads" }).getByLabel("Blank vote").check(); // which is instead of others
   await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: "This will be signed" }).waitFor();
+  await heading(page, "Not sent yet");
   await accessible(page);
-  const chosen = await page.locator("[data-said] tr").nth(1).innerText();
-  assert.match(chosen, /Oak Party/);
-  await press(page, "Back");
+  assert.deepEqual(await page.locator("[data-said] li").allInnerTexts(), ["Oak Party", "Blank vote"]);
+  await page.goBack(); // to the choices
   await page.getByLabel("Maple Party").check();
-  await press(page, "Review your vote");
+  await press(page, "Review my vote");
   let answers = 0, go;
   const seen = new Promise((done) => (go = done));
   await page.route("**/api/v1/votes", async (route) => { // at first nobody vouches for it
@@ -174,39 +179,131 @@ test("the card votes again by keyboard, and objects", async () => {
     const said = await response.json();
     return route.fulfill({ response, json: { ...said, level: "recorded", standing: { ...said.standing, backers: 0 } } });
   });
-  await press(page, "Sign and send");
-  await page.locator(".answer.warn[data-level=recorded]").getByText("not safe yet").waitFor();
+  await press(page, "Send my vote");
+  await page.locator("[data-level=recorded]:not(.good)").getByText("Waiting for confirmation").waitFor();
+  await looked(page, "cast-sent");
   go();
-  await safe(page);
-  await page.locator(".answer:not(.warn)[data-level=safe]").waitFor();
+  await page.locator(".good[data-level=safe]").getByText("Vote received").waitFor();
   await sees(page, "en", "member-1", "You chose: Who takes the chair? Maple Party");
   await page.goto(cards[0].replace(oak.ready.web_cast, observers.ready.web_cast));
-  await page.getByText("Take back your vote, withdraw, or object").click();
+  await page.getByText("Take back my vote, withdraw or object").click();
   await press(page, "Object in public");
-  await press(page, "Sign and send");
-  await safe(page);
+  await send(page);
   await page.leave();
 });
 
 test("in Arabic a card votes, and withdraws", async () => {
   const page = await visitor(browser, telephone);
-  const inArabic = cards[1].replace("/#", "/ar#");
+  const link = cards[1].replace("/#", "/ar#");
   await page.goto(cards[1]);
   await page.getByRole("group", { name: "Who takes the chair?" }).waitFor();
-  await page.getByRole("link", { name: "العربية" }).click(); // which takes the card along
-  await page.getByLabel("Elm").check();
-  await page.getByLabel("ورقة بيضاء").last().check();
-  await press(page, "اعرض ما سيُوقَّع");
-  await press(page, "وقّع وأرسل");
-  await safe(page);
+  await inArabic(page); // which takes the card along
+  await heading(page, "Town council 2026");
+  await choose(page, "Elm", "ورقة بيضاء");
+  await send(page);
   await looked(page, "cast-receipt-arabic");
   await sees(page, "ar", "member-2", "صوتك محتسب");
-  await page.goto(inArabic);
-  await page.getByText("استرجاع الصوت أو الانسحاب أو الاعتراض").click();
+  await page.goto(link);
+  await page.getByText("استرجاع صوتي أو الانسحاب أو الاعتراض").click();
   await press(page, "انسحب من هذا الاقتراع");
-  await press(page, "وقّع وأرسل");
-  await safe(page);
+  await send(page);
   await sees(page, "ar", "member-2", "انسحبت من هذا الاقتراع.");
+  await page.leave();
+});
+
+// register defines a ballot with cards, and returns its ID and their texts.
+async function register(draft, voters) {
+  const file = path.join(network.home, "draft.json");
+  await writeFile(file, JSON.stringify(draft));
+  const { ballot: id } = (await office.json("election", "define", file)).ballot;
+  const texts = [];
+  for (let n = 1; n <= voters; n++) texts.push((await office.json("election", "register", id, "--voter", `voter-${n}`, "--new-card", "--commit", `${n}`.repeat(64))).card_text);
+  return { id, texts, codes: texts.map((text) => /code=([^&]*)/.exec(text)[1]) };
+}
+
+test("a page opened early notices the opening, and a motion takes three taps", async () => {
+  const details = "That rule 7 be changed:\nthe subscription rises from £25 to £30.";
+  const { id, texts } = await register({ title: "Raise the subscription", questions: [{ text: "Raise the subscription", motion: true, details }] }, 1);
+  const page = await visitor(browser, { ...telephone, hasTouch: true });
+  await page.clock.install();
+  await enter(page, `${office.ready.web_cast}/en#${texts[0]}`);
+  await heading(page, "Voting has not opened yet");
+  await looked(page, "cast-early");
+  await office.run(["election", "open", id]);
+  await heading(page, "Raise the subscription");
+  assert.ok((await page.locator("[data-question]").innerText()).includes(details));
+  await looked(page, "cast-motion");
+  const posts = [];
+  page.on("request", (request) => request.method() === "POST" && posts.push(request));
+  await page.evaluate(() => addEventListener("pointerup", () => (globalThis.taps = (globalThis.taps ?? 0) + 1)));
+  await page.getByText("No", { exact: true }).tap();
+  await page.clock.pauseAt((await page.evaluate(() => Date.now())) + 5000);
+  await page.getByRole("button", { name: "Review my vote" }).tap();
+  await heading(page, "Not sent yet");
+  const button = page.getByRole("button", { name: "Send my vote" });
+  await page.clock.runFor(900);
+  await button.dispatchEvent("click"); // as a double tap would
+  assert.ok(await button.isVisible(), "Send took a tap in its first second");
+  await page.clock.resume();
+  assert.equal(await page.locator(".good:visible").count(), 0, "an unsent vote is green");
+  const warning = page.waitForEvent("dialog");
+  await page.close({ runBeforeUnload: true });
+  await (await warning).dismiss();
+  assert.deepEqual(posts, []);
+  await button.tap();
+  await received(page);
+  assert.equal(await page.evaluate(() => globalThis.taps), 3);
+  await page.goto(`${office.ready.web_public}/en/elections/${id}`);
+  await page.getByText("Wording of the motion").click();
+  await page.getByText("the subscription rises from").waitFor();
+  await looked(page, "election-motion");
+  await page.leave();
+});
+
+test("a typed code finds its ballot, whose limits, statements and random order the page shows", async () => {
+  const names = Array.from("ABCDEFGHIJKLMN", (letter) => `Candidate ${letter}`);
+  const options = names.map((label, i) => (i > 0 ? label : { label, statement: "I will <b>finish</b> the greenhouse.", link: "https://example.org/a" }));
+  const { id, codes } = await register({ title: "Committee", questions: [{ text: "Who sits on the committee?", min: 2, max: 3, seats: 3, shuffle: true, options }] }, 2);
+  await office.run(["election", "open", id]);
+  const page = await visitor(browser, telephone);
+  const address = `${office.ready.web_cast}/en`;
+  await enter(page, address, codes[0].slice(1));
+  await page.getByRole("alert").getByText("A code has 20 characters.").waitFor();
+  await looked(page, "cast-code");
+  const orderFor = (code) => until("the ballot is listed", async () => {
+    await enter(page, address, code);
+    await page.getByText("Choose 2 to 3.").waitFor({ timeout: 3000 });
+    return page.locator("[data-question] b bdi").allInnerTexts();
+  });
+  const [first, second, again] = [await orderFor(codes[0]), await orderFor(codes[1]), await orderFor(codes[0])];
+  assert.notDeepEqual(first, second);
+  assert.deepEqual([again, first.toSorted(), second.toSorted()], [first, names, names]);
+  await page.getByText("I will <b>finish</b> the greenhouse.").waitFor();
+  assert.equal(await page.getByRole("link", { name: "Read more at example.org" }).getAttribute("href"), "https://example.org/a");
+  await page.getByLabel(names[0]).check();
+  await press(page, "Review my vote");
+  await page.getByRole("alert").getByText("Choose at least 2").waitFor();
+  for (const name of names.slice(1, 4)) await page.getByLabel(name).check();
+  await press(page, "Review my vote");
+  await page.getByRole("alert").getByText("You can only choose 3. Untick 1 to continue.").waitFor();
+  await looked(page, "cast-too-many");
+  await vote(page, { address, code: codes[1] }, names[2], names[9]);
+  const { events } = await office.json("election", "explain", id, "voter-2");
+  assert.equal(events.find((event) => event.class === "counted").chosen.match(/Candidate \w/g).join(), `${names[2]},${names[9]}`);
+  await page.leave();
+});
+
+test("candidates are ranked, in a weighted vote", async () => {
+  const { id, texts } = await register({ title: "Chair", weights: true, questions: [{ text: "Who chairs?", rule: "instant-runoff", shuffle: true, options: ["Ana", "Ben", "Cem"] }] }, 1);
+  await office.run(["election", "open", id]);
+  const page = await visitor(browser, telephone);
+  await enter(page, `${office.ready.web_cast}/en#${texts[0]}`);
+  await page.getByText("Your vote has a weight of 1.").last().waitFor();
+  for (const [name, place] of [["Ben", "1"], ["Cem", "1"], ["Ana", "3"]]) await page.getByLabel(name).selectOption(place); // Cem takes Ben's place
+  await looked(page, "cast-ranking");
+  await choose(page);
+  assert.deepEqual(await page.locator("[data-said] li").allInnerTexts(), ["1. Cem", "2. Ana"]);
+  await send(page);
   await page.leave();
 });
 
@@ -218,17 +315,17 @@ test("the result is for everybody, and equal everywhere", async () => {
   for (const node of network.nodes) {
     await until("the result is final", async () => {
       await page.goto(`${node.ready.web_public}/en/elections/${ballot}`);
-      return page.getByText("This result is final.").isVisible();
+      return page.getByText("Final result").isVisible();
     });
-    digests.add(await page.locator("tr", { hasText: "Digest of the result document" }).locator("code").innerText());
+    digests.add(await page.locator("[data-digest]").textContent());
   }
   assert.equal(digests.size, 1);
   await page.getByText("This is not what I did.").first().waitFor();
   await looked(page, "election");
-  await page.getByRole("link", { name: "العربية" }).click();
-  await page.getByText("هذه النتيجة نهائية.").waitFor();
+  await inArabic(page);
+  await page.getByText("النتيجة النهائية").waitFor();
   await looked(page, "election-arabic");
-  await page.getByRole("link", { name: "الانتخابات والدفاتر", exact: true }).click();
+  await page.getByRole("link", { name: "الاقتراعات والدفاتر", exact: true }).click();
   await looked(page, "elections-arabic");
   await page.getByRole("link", { name: "تحقّق بنفسك" }).click();
   await looked(page, "check-arabic");
@@ -243,9 +340,10 @@ test("minutes and certificate print on A4, and a stranger checks the certificate
   await looked(page, "minutes-arabic");
   await page.emulateMedia({ media: "print", colorScheme: "dark" });
   assert.equal(await page.getByRole("banner").isVisible(), false, "the head of the site is on paper");
-  assert.deepEqual(await page.locator(".paper").evaluate((paper) => [getComputedStyle(paper).color, getComputedStyle(paper.querySelector(".signatures p")).borderTopColor]), ["rgb(0, 0, 0)", "rgb(28, 32, 36)"]);
+  assert.deepEqual(await page.locator(".paper").evaluate((paper) => [getComputedStyle(paper).color, getComputedStyle(paper.querySelector(".signatures p")).borderTopColor]), ["rgb(23, 27, 38)", "rgb(23, 27, 38)"]);
   await page.emulateMedia({ media: "screen", colorScheme: "light" });
   await until("there is a certificate", async () => (await page.goto(`${at}/certificate`)).ok());
+  await page.locator(".languages summary").click();
   await page.getByRole("link", { name: "English" }).click();
   await looked(page, "certificate");
 
@@ -264,7 +362,7 @@ test("minutes and certificate print on A4, and a stranger checks the certificate
   }, files);
   await until("the files are read", async () => (await page.locator("#certificate").inputValue()) && (await page.locator("#receipt").inputValue()) && page.locator("#genesis").inputValue());
   await press(page, "Check");
-  await page.getByText("3 of 4 parties of Town council counted this result, and signed it.").waitFor();
+  await page.getByText("3 of 4 organisations of Town council counted this result and signed it.").waitFor();
   await page.getByRole("row", { name: "Maple Party 1 elected" }).waitFor();
   await looked(page, "verify-certificate");
   await page.leave();
@@ -273,9 +371,9 @@ test("minutes and certificate print on A4, and a stranger checks the certificate
 test("without JavaScript there is a list, and a word about cards", async () => {
   const page = await visitor(browser, { ...telephone, javaScriptEnabled: false });
   await page.goto(`${observers.ready.web_public}/en/elections/${ballot}/my-vote`);
-  await page.getByRole("link", { name: "List of all voters" }).click();
-  await page.locator("tr", { hasText: "member-1" }).getByText("vote counts").waitFor();
+  await page.getByRole("link", { name: "List of voters" }).click();
+  await page.locator("tr", { hasText: "member-1" }).getByText("Counted").waitFor();
   await page.goto(`${observers.ready.web_cast}/en`);
-  await page.getByText("This page needs JavaScript.").waitFor();
+  await page.getByText("Turn on JavaScript").waitFor();
   await page.leave();
 });

@@ -5,8 +5,9 @@ import path from "node:path";
 import { after, before, test } from "node:test";
 import { login, looked, open, plain, visitor } from "./browser.mjs";
 import { found, until, user } from "./nodes.mjs";
+import { choose, enter, meter, received, send } from "./voting.mjs";
 
-const telephone = { viewport: { width: 375, height: 720 } };
+const telephone = { viewport: { width: 375, height: 667 } };
 let network, browser, office, oak, observers, ballot, cards;
 
 before(async () => {
@@ -39,17 +40,7 @@ after(async () => {
 });
 
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
-const safe = (page) => page.locator("[data-level=safe]").waitFor({ timeout: 60_000 });
 const codeOf = (card) => /code=([^&]*)/.exec(card)[1];
-
-// chooses answers both questions, and has the vote encrypted. It returns the tracker.
-async function chooses(page, chair, ...harbour) {
-  await page.getByLabel(chair).check();
-  for (const one of harbour) await page.getByLabel(one).check();
-  await press(page, "Review your vote");
-  await page.getByRole("heading", { name: "Your vote is encrypted" }).waitFor();
-  return page.locator("[data-tracker]").innerText();
-}
 
 /**
  * saysSecret checks that the step on the screen calls the vote secret, and warns of the short roll.
@@ -70,19 +61,24 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   const page = await visitor(browser, telephone);
   const asked = listens(page);
   await page.goto(`${oak.ready.web_cast}/en#${cards[0]}`);
-  const notice = await page.getByText("Any 3 of these 4 parties together can open the count:").innerText();
+  await page.getByText("How is my vote kept secret?").click();
+  const notice = await page.getByText("Unlocking the totals takes 3 of these 4 organisations:").innerText();
   for (const { name } of network.nodes) assert.match(notice, new RegExp(`\\b${name}\\b`));
   assert.equal(page.workers().length, 1, "the page encrypts by itself, and freezes");
   await saysSecret(page);
   await looked(page, "secret-choose");
-  const first = await chooses(page, "Birch", "Jetty", "Clubhouse");
-  assert.match(first, /^[A-Za-z0-9+/]{43}$/);
+  const first = await choose(page, "Birch", "Jetty", "Clubhouse");
+  assert.match(first, /^([0-9A-HJKMNP-TV-Z]{4} ){4}[0-9A-HJKMNP-TV-Z]{4}$/);
+  const { y, height } = await page.getByRole("button", { name: "Send my vote" }).boundingBox();
+  assert.ok(y >= 0 && y + height <= 667 && (await page.evaluate(() => scrollY)) === 0, "Send needs scrolling");
+  assert.equal(await page.locator(".good:visible").count(), 0, "an unsent vote is green");
   await saysSecret(page);
   await looked(page, "secret-review");
   assert.ok(asked.every(({ method }) => method === "GET"), "something was sent before the voter said so");
 
-  await press(page, "Check this device");
-  await page.getByRole("heading", { name: "This vote was opened, and will not be sent" }).waitFor();
+  await page.getByText("Test this device first").click();
+  await press(page, "Test this vote");
+  await page.getByRole("heading", { name: "This test vote will not be sent" }).waitFor();
   await saysSecret(page);
   await looked(page, "secret-opened");
   const link = await page.locator("[data-checker]").getAttribute("href");
@@ -95,17 +91,19 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   assert.deepEqual(checked.choices.map(({ chosen }) => chosen), [["Birch"], ["Jetty", "Clubhouse"]]);
   await checks(link, opened, first);
 
-  await press(page, "Back to the ballot");
-  const second = await chooses(page, "Alder", "Jetty");
+  await press(page, "Go back and vote");
+  const second = await choose(page, "Alder", "Jetty");
   assert.notEqual(second, first);
   await page.route("**/api/v1/votes", (route) => route.fulfill({ status: 502, body: "" })); // the node is away, says a proxy
   await press(page, "Send my vote");
-  await page.getByRole("alert").getByText("Your vote may or may not have been stored").waitFor();
+  await page.getByRole("heading", { name: "Your vote may not have arrived" }).waitFor();
+  await saysSecret(page);
+  await looked(page, "secret-offline");
   assert.ok(!(await page.locator("[data-check]").isVisible()), "a vote that may have been sent can be opened");
   await page.unroute("**/api/v1/votes");
-  await press(page, "Send my vote");
-  await safe(page);
-  assert.equal(await page.locator("[data-level] code").innerText(), second);
+  await press(page, "Send my vote again");
+  await received(page);
+  assert.equal(await page.locator("[data-step=done] [data-tracker]").innerText(), second);
   await saysSecret(page);
   await looked(page, "secret-receipt");
 
@@ -127,8 +125,20 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   }
 
   await page.goto(`${oak.ready.web_cast}/en#${cards[0]}`); // somebody comes back, and finds the tracker
-  await page.locator("[data-before]").getByText("Your card has voted. Tracker:").waitFor();
-  assert.equal(await page.locator("[data-before] code").innerText(), second);
+  assert.equal(await page.locator("[data-step=choose] [data-before] code").innerText(), second);
+  const third = await choose(page, "Alder", "Jetty");
+  await send(page);
+  for (const [code, answer] of [[third.toLowerCase(), "Your vote counts"], [second, "That vote was replaced."]]) {
+    await until(answer, async () => {
+      await page.goto(`${observers.ready.web_public}/en/elections/${ballot}/my-vote`);
+      await page.getByLabel("Tracking code").fill(code);
+      await press(page, "Find my vote");
+      const said = await page.locator("[data-found] .note").innerText();
+      return said.includes(answer) && said.includes(third);
+    });
+  }
+  await looked(page, "my-vote-replaced");
+  assert.equal((await observers.json("election", "explain", ballot, third)).voter, "member-1");
   await page.leave();
 });
 
@@ -136,33 +146,43 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
 async function checks(link, opened, tracker) {
   const page = await visitor(browser, telephone);
   await page.goto(`${observers.ready.web_public}/en`);
-  await page.getByRole("link", { name: "Check a device that encrypts votes" }).click();
-  await page.getByRole("heading", { name: "Check a device" }).waitFor();
+  await page.getByRole("link", { name: "Test a device" }).click();
+  await page.getByRole("heading", { name: "Test a device" }).waitFor();
   const says = async (text, noted, mood, sentence) => {
-    await page.getByLabel("What the device showed of the opened vote").fill(text);
-    await page.getByLabel("Tracker that you noted before").fill(noted);
-    await press(page, "Check");
-    await page.locator(`[data-found] .answer.${mood}`).getByText(sentence).waitFor();
+    await page.getByLabel("Test vote").fill(text);
+    await page.getByLabel("Tracking code that you wrote down").fill(noted);
+    await press(page, "Check the test vote");
+    await page.locator(`[data-found] .note.${mood}`).getByText(sentence).waitFor();
   };
   await page.waitForLoadState("networkidle");
   const asked = listens(page);
-  await says(opened, tracker.slice(0, 12), "good", "The device told the truth.");
-  assert.match(await page.locator("[data-found] table").innerText(), /Birch\s[^]*Jetty\s+Clubhouse\s/);
+  await says(opened, tracker, "good", "The tracking code matches.");
+  assert.match(await page.locator("[data-found] section").innerText(), /Birch\s[^]*Jetty\s+Clubhouse/);
   await looked(page, "check-device");
-  await says(opened, "AAAAAAAAAAAAAAAA", "bad", "This is not the vote whose tracker you noted.");
-  await says(opened, "AAAA", "warn", "Enter at least the first 12 characters");
+  await says(opened, "A".repeat(20), "bad", "The tracking code does not match.");
+  await says(opened, tracker.slice(0, -1), "warn", "Enter all 20 characters");
   const vote = JSON.parse(opened);
   vote.opening.plain[0] = [0, 1, 0, 0]; // not Birch
-  await says(JSON.stringify(vote), tracker, "bad", "The device lied");
+  await says(JSON.stringify(vote), tracker, "bad", "The device failed");
   await looked(page, "check-device-lied");
-  await says(opened.slice(0, -9), tracker, "warn", "This is not a complete opened vote.");
+  await says(opened.slice(0, -9), tracker, "warn", "This test vote is incomplete.");
   assert.deepEqual(asked, [], "the page that checks sent something");
   await page.goto(link.replace(oak.ready.web_public, observers.ready.web_public).replace("/en/", "/ar/"));
-  await page.locator("[data-found] .answer.warn").getByText("قارن رمز التتبّع").waitFor();
+  await page.locator("[data-found] .note.warn").getByText("هل هذا هو الرمز").waitFor();
   assert.equal(new URL(page.url()).hash, "");
   await looked(page, "check-device-arabic");
   await page.leave();
 }
+
+test("a first visit loads at most 150 KB, up to the encrypted vote", async (t) => {
+  const site = await meter(oak.ready.web_cast);
+  const page = await visitor(browser, telephone);
+  await enter(page, `${site.address}/ur`, codeOf(cards[3])); // the language with the longest texts
+  await choose(page, "Birch", "Jetty");
+  await page.leave();
+  t.diagnostic(`${site.bytes()} bytes`);
+  assert.ok(site.bytes() > 30_000 && site.bytes() <= 150_000, `${site.bytes()} bytes`);
+});
 
 test("in Arabic, and without workers", async () => {
   const page = await visitor(browser, telephone);
@@ -171,16 +191,15 @@ test("in Arabic, and without workers", async () => {
   await page.getByLabel("Cedar").check();
   await page.getByLabel("ورقة بيضاء").last().check();
   await looked(page, "secret-choose-arabic");
-  await press(page, "اعرض ما سيُوقَّع");
-  await page.locator("[data-tracker] code").waitFor();
+  await choose(page);
   await looked(page, "secret-review-arabic");
-  await press(page, "افحص هذا الجهاز");
+  await page.getByText("اختبر هذا الجهاز أولًا").click();
+  await press(page, "اختبر هذا الصوت");
   await page.locator("[data-step=opened]").waitFor();
   await looked(page, "secret-opened-arabic");
-  await press(page, "عُد إلى ورقة الاقتراع");
-  await press(page, "اعرض ما سيُوقَّع");
-  await press(page, "أرسل صوتي");
-  await safe(page);
+  await press(page, "عُد وصوّت");
+  await choose(page);
+  await send(page);
   await looked(page, "secret-receipt-arabic");
   await page.leave();
 });
@@ -193,7 +212,7 @@ test("the page encrypts only to the key that all trustees confirm", async () => 
     return route.fulfill({ response, json: { ...said, ready: said.ready.with(1, said.ready[0]) } });
   });
   await page.goto(`${oak.ready.web_cast}/en#${cards[2]}`);
-  await page.getByRole("alert").getByText("This page will not encrypt your vote").waitFor();
+  await page.getByRole("alert").getByText("This page will not take your vote").waitFor();
   assert.ok(!(await page.locator("[data-step=choose]").isVisible()));
   await page.leave();
 });
@@ -206,7 +225,7 @@ test("a node cannot pass a secret ballot off as an open one", async () => {
     return route.fulfill({ response, json: { ...said, definition: { ...said.definition, sealed: undefined } } });
   });
   await page.goto(`${oak.ready.web_cast}/en#${cards[2]}`);
-  await chooses(page, "Birch", "Jetty");
+  await choose(page, "Birch", "Jetty");
   await saysSecret(page);
   await page.leave();
 });
@@ -226,20 +245,19 @@ test("at a desk voters vote on a tablet, and each finds nothing of the one befor
   await tablet.goto(address.replace("127.0.0.1", plain)); // in the hall there is no TLS
   await looked(tablet, "tablet");
   const clean = async () => {
-    await tablet.getByLabel("Code on your card").waitFor();
+    await tablet.getByLabel("Code on your voting card").waitFor();
     await tablet.waitForFunction(() => !document.querySelector("[data-step=card]").hidden);
     const left = await tablet.evaluate(() => [document.body.innerHTML, ...[...document.querySelectorAll("input, textarea")].map((field) => field.value), JSON.stringify([history.state, { ...localStorage }, { ...sessionStorage }])].join("\n"));
-    assert.ok(![codeOf(cards[2]), codeOf(cards[3]), ballot, "Birch", "Slipway"].some((one) => left.replace(/<select[^]*?<\/select>/g, "").includes(one)), "something of the last voter is left");
+    assert.ok(![codeOf(cards[2]), codeOf(cards[3]), ballot, "Birch", "Slipway"].some((one) => left.includes(one)), "something of the last voter is left");
   };
   const enters = async (card) => {
-    await tablet.getByLabel("Code on your card").fill(codeOf(card));
+    await tablet.getByLabel("Code on your voting card").fill(codeOf(card));
     await press(tablet, "Continue");
   };
   await enters(cards[2]);
-  await chooses(tablet, "Birch", "Slipway");
+  await choose(tablet, "Birch", "Slipway");
   assert.equal(tablet.workers().length, 1);
-  await press(tablet, "Send my vote");
-  await tablet.locator("[data-level]").waitFor();
+  await send(tablet);
   await looked(tablet, "tablet-receipt");
   await press(tablet, "Next voter");
   await clean();
@@ -248,9 +266,9 @@ test("at a desk voters vote on a tablet, and each finds nothing of the one befor
   await tablet.goForward();
   await clean();
   await enters(cards[3]); // who leaves in the middle
-  await tablet.getByLabel("Birch").check();
+  await choose(tablet, "Birch", "Slipway"); // the warning before leaving must not keep this on the screen
   await tablet.clock.runFor(151_000);
-  await tablet.getByRole("alert").getByText("Is somebody still here?").waitFor();
+  await tablet.getByRole("alert").getByText("Are you still there?").waitFor();
   await tablet.clock.runFor(31_000);
   await clean();
   await tablet.leave();

@@ -48,13 +48,13 @@ test("a receipt of a real node holds, and a changed one does not, in both langua
   await page.give("receipt", receipt);
   await page.give("genesis", genesis);
   assert.equal(await page.judge(), "holds");
-  assert.match(await page.said(), /^This record is in the ledger of Relief <fund>: stored on .+ by Oak Party; [34] of 4 parties vouch for it\.\s+This is true only if the founding document is the right one/);
+  assert.match(await page.said(), /^This entry is in the public record of Relief <fund>\. Oak Party recorded it on .+, and [34] of 4 organisations confirmed it\.\s+This holds only if the founding document is genuine/);
   await page.locator("#network").fill(`${number}  genesis.json`); // as sha256sum prints it
   assert.equal(await page.judge(), "holds");
-  assert.match(await page.said(), /has the number that you were told[^]*Amina \\u202e<b>Núñez<\/b>/);
+  assert.match(await page.said(), /matches the fingerprint you entered[^]*Amina \\u202e<b>Núñez<\/b>/);
   await looked(page, "verify-holds");
   await page.getByRole("button", { name: "العربية" }).click();
-  assert.match(await page.said(), /^هذا القيد موجود في سجل Relief <fund>: حفظه Oak Party/);
+  assert.match(await page.said(), /^هذا القيد موجود في السجل العام لـ Relief <fund>\. سجّله Oak Party/);
   await looked(page, "verify-holds-arabic");
 
   const lines = receipt.split("\n");
@@ -70,7 +70,7 @@ test("a receipt of a real node holds, and a changed one does not, in both langua
   assert.match(await page.said(), /Line 5 is wrong/);
   await page.give("receipt", changed(lines.length - 1));
   assert.equal(await page.judge(), "checkpoint");
-  assert.match(await page.said(), /the signature of (Treasurer|Oak Party|Maple Party|Observers) does not match this text/);
+  assert.match(await page.said(), /The signature of (Treasurer|Oak Party|Maple Party|Observers) does not match/);
   await page.locator("#network").fill(number.replace(/^./, (c) => (c === "0" ? "1" : "0")));
   assert.equal(await page.judge(), "told");
   await page.leave();
@@ -125,7 +125,7 @@ test("every node gives away the same file, and in a browser it can reach nothing
   for (const { ready } of network.nodes) {
     await page.goto(`${ready.web_public}/en/check`);
     const saving = page.waitForEvent("download");
-    await page.getByRole("link", { name: "Page that checks receipts" }).click();
+    await page.getByRole("link", { name: "Save the checker" }).click();
     assert.deepEqual(await readFile(await (await saving).path()), await readFile(file));
   }
   await page.goto(pathToFileURL(file).href);

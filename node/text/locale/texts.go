@@ -33,11 +33,6 @@ func Read(from ...fs.FS) (*Catalogue, error) {
 	return c, nil
 }
 
-// Add adds an English message.
-func (c *Catalogue) Add(key, text string) error {
-	return c.bundle.AddMessages(language.English, &i18n.Message{ID: key, Other: text})
-}
-
 // In returns the messages of one language.
 func (c *Catalogue) In(tag language.Tag) *Texts {
 	return &Texts{Format: FormatOf(tag), localizer: i18n.NewLocalizer(c.bundle, tag.String())}

@@ -1,276 +1,301 @@
-// A vote by card: the code, the choice, what is signed, the confirmation. The code and the keys that come of it stay
-// in the browser, and so do the choices of a secret ballot.
-import { CardError, cardKey, eventID, nextNumber, parseCard, signed, signedText } from './card.js';
+// The voting page: choose, review, done. The card's code and the keys derived from it stay in the browser, and so do
+// the choices of a secret ballot.
+import { BallotBox, Refused } from './ballotbox.js';
+import { CardError, eventID, nextNumber, parseCard, signed, signedText } from './card.js';
+import { fact } from './components.js';
 import { readBallot } from './definition.js';
-import { bdi, code, element, grouped, row, seen, when } from './elements.js';
-import { answerTo, chosenIn, chosenText, questionOf } from './questions.js';
+import { bdi, code, element, seen, when } from './elements.js';
+import { choicesIn, chosenText, questionOf, summaryOf } from './questions.js';
 import { clearItself, nextVoter } from './tablet.js';
+import { showTracker } from './tracker.js';
 import { carries, knows, say } from './words.js';
 import { Sealer } from './worker.js';
 
 const root = document.querySelector('[data-cast]');
 const find = (selector) => root.querySelector(selector);
-const steps = [...root.querySelectorAll('[data-step]')];
-const problem = find('[data-problem]');
+const all = (selector) => [...root.querySelectorAll(selector)];
+const fill = (selector, content) => all(selector).forEach((place) => place.replaceChildren(...content()));
+const { network } = root.dataset;
 const atDesk = 'desk' in root.dataset;
+const box = new BallotBox(root.dataset.api, network);
+const guardTime = 1000; // ms in which Send ignores taps, so that a double tap on Review cannot send
 
-let keys, ballot, paper, statement;
+let step = 'card';
 let given = ''; // the card as it was entered, for the same page in another language
+let card, printed, keys; // the card, the ballot ID that its keys derive from, and those keys
+let ballot, paper, statement;
 let last = 0; // number of the newest statement: each is used once, also if it was not sent
-let sealer, tracker; // of a secret ballot: what encrypts, and by what the voter finds the vote again
+let sealer, tracker; // of a secret ballot
+let unsent = false; // whether leaving the page would lose something
+let guard;
+
+// only shows the elements whose attribute lists one of the names, and hides the others.
+function only(attribute, ...names) {
+  for (const part of all(`[${attribute}]`)) part.hidden = !part.getAttribute(attribute).split(' ').some((name) => names.includes(name));
+}
 
 // show shows one step, and brings the focus there.
 function show(name) {
-  for (const step of steps) step.hidden = step.dataset.step !== name;
-  problem.hidden = true;
-  const step = find(`[data-step=${name}]`);
-  (step.querySelector('h2:not([hidden])') ?? step.querySelector('input')).focus();
+  step = name;
+  only('data-step', name);
+  find('[data-problem]').hidden = true;
+  const heading = all(`[data-step=${name}] h1`).find((one) => !one.closest('[hidden]'));
+  document.title = heading.textContent;
+  heading.focus({ preventScroll: true });
+  scrollTo(0, 0);
 }
 
-// Refused is what the node or this page does not do, with its reason and the values of its text.
-class Refused extends Error {
-  constructor(reason, values = {}) {
-    super(reason);
-    this.values = values;
-  }
-}
-
-async function ask(address, options) {
-  const answer = await fetch(address, { ...options, credentials: 'omit' });
-  const said = await answer.json();
-  if (!answer.ok) throw new Refused(said.error.reason);
-  return said;
-}
-
-// attempt does something, and says what went wrong with it.
+// attempt does something, and says what went wrong with it: at the field, if the card is still being entered.
 async function attempt(button, what) {
   if (button) button.disabled = true;
   try {
     await what();
   } catch (error) {
     const key = error instanceof CardError ? error.fault : error.message;
-    problem.replaceChildren(...say(knows(key) ? key : 'away', { position: String(error.position), ...error.values }));
-    problem.hidden = false;
-    problem.scrollIntoView({ block: 'nearest' });
+    const text = say(knows(key) ? key : 'offline', { position: String(error.position) });
+    if (step === 'loading') show('card');
+    const place = find(step === 'card' ? '[data-card-error]' : '[data-problem]');
+    (place.querySelector('p') ?? place).replaceChildren(...text);
+    place.hidden = false;
+    place.scrollIntoView({ block: 'nearest' });
+    if (step === 'card') find('[name=card]').setAttribute('aria-invalid', 'true');
   } finally {
     if (button) button.disabled = false;
   }
 }
 
-// The card.
 async function enter(text) {
-  const card = parseCard(text);
-  if (card.network && card.network !== root.dataset.network) throw new Refused('other-network');
-  const chosen = find('[name=ballot]')?.selectedOptions[0];
-  ballot = card.ballot ?? chosen?.value;
-  if (!ballot) throw new Refused('which');
-  // A code alone does not say for which ballot it was printed: this one, or one of which it took the place.
-  const printedFor = card.ballot ? [ballot] : [ballot, ...(chosen.dataset.amends ?? '').split(' ').filter(Boolean)];
-  for (const [i, id] of printedFor.entries()) {
-    keys = cardKey(card.code, root.dataset.network, id);
-    try {
-      await look(id, card.ballot ? undefined : printedFor[0]);
-      find('[data-amended]').hidden = !paper.amended && i === 0;
-      break;
-    } catch (error) {
-      if (error.message !== 'not-registered' || i === printedFor.length - 1) throw error;
-    }
-  }
-  find('[name=card]').value = '';
+  card = parseCard(text);
+  const found = await box.find(card);
   given = text.split('#').pop();
-  show('choose');
+  if (found.length === 1) return take(found[0]);
+  fill('[data-found]', () => found.map((one) => {
+    const button = element('button', { type: 'button' }, bdi(one.paper.definition.title));
+    button.addEventListener('click', () => attempt(button, () => take(one)));
+    return button;
+  }));
+  return show('which');
 }
 
-// look asks for the card under the ballot ID that its key derives from. If the voter picked a ballot, it has to lead there.
-async function look(printed, picked) {
-  paper = await ask(`${root.dataset.cards}${printed}/${keys.card}`);
-  const { id, sealed } = await readBallot(printed, paper);
-  if (picked && id !== picked) throw new Refused('not-registered');
+// take checks a card's paper against the signed definition, and shows the questions or why there are none.
+async function take(found) {
+  const { id, sealed } = await readBallot(found.printed, found.paper);
   sealer?.end();
   sealer = sealed && new Sealer();
-  find('[data-secret]').hidden = true;
-  if (sealer) await readSecret(printed);
-  ballot = id;
-  const shown = sealed ? ['secret', ...(paper.risks ?? [])] : ['open'];
-  for (const line of root.querySelectorAll('[data-secrecy]')) line.hidden = !shown.includes(line.dataset.secrecy);
-  const { definition, known, ended, open } = paper;
-  find('[data-title]').replaceChildren(bdi(definition.title));
-  find('[data-test]').hidden = !definition.test;
-  find('[data-questions]').replaceChildren(...definition.questions.map(questionOf));
+  if (sealer) await readSecret(found);
+  ({ printed, keys, paper } = found);
+  [ballot, statement] = [id, undefined];
+  const { definition: { title, test, questions, overwrite = -1, weights }, known, ended, open, votes, weight } = paper;
+  find('[name=card]').value = '';
+  only('data-secrecy', ...(sealed ? ['secret', ...(paper.risks ?? [])] : ['open']));
+  only('data-if', test && 'test', sealed && 'sealed', ended ? 'ended' : 'early', paper.amended && 'amended');
+  fill('[data-title]', () => [bdi(title)]);
+  fill('[data-ended]', () => (ended ? say(ended) : []));
+  fill('[data-questions]', () => questions.map((question) => questionOf(question, { title, seed: keys.seed, shared: atDesk })));
   const before = [];
-  if (ended) before.push(element('b', {}, say(ended)));
-  else if (!open) before.push(element('b', {}, say('before-open')));
-  if (known.length > 0) before.push(element('p', {}, says(known[0]), known[0].action === 'cast' && !ended ? [' ', ...say('replaces')] : ''));
-  const limit = definition.overwrite ?? -1;
-  if (!ended && limit >= 0 && paper.votes > limit) before.push(element('p', {}, say('limit', { limit: String(limit) })));
-  find('[data-before]').replaceChildren(...before);
-  find('[data-before]').hidden = before.length === 0;
-  find('[data-before]').classList.toggle('warn', Boolean(ended) || !open);
+  if (known.length > 0) before.push([says(known[0]), known[0].action === 'cast' && !ended ? [' ', say('replaces')] : '']);
+  if (!ended && overwrite >= 0 && votes > overwrite) before.push(say('limit'));
+  if (weights) before.push(say('weight', { weight: String(weight) }));
+  const lines = before.map((line) => element('p', {}, line));
+  fill('[data-before]', () => lines.map((line) => line.cloneNode(true)));
+  for (const note of all('[data-before]')) note.parentNode.hidden = lines.length === 0;
+  for (const link of all('[data-finder]')) link.href = `${link.dataset.finder}/elections/${ballot}/my-vote`;
+  show(open && !ended ? 'choose' : 'wait');
+  if (!open && !ended) awaitOpening();
+}
+
+const refresh = async () => take(await box.lookUp(card.code, printed));
+
+// awaitOpening shows the questions when voting opens, unless the voter is busy with something else.
+async function awaitOpening() {
+  for (const waiting = paper; paper === waiting; ) {
+    await box.opening(printed);
+    if (paper === waiting && step === 'wait') await attempt(undefined, refresh);
+  }
 }
 
 // readSecret takes what the voter reads of a secret ballot from what was checked, not from the node's word.
-async function readSecret(printed) {
-  const { definition_entry, former, election, ready, trustees } = paper;
-  const { title, questions, sealed } = await sealer.do('ballot', root.dataset.network, printed, { definition_entry, former, election, ready });
+async function readSecret({ printed: named, paper: { definition, definition_entry, former, election, ready, trustees } }) {
+  const { title, questions, sealed } = await sealer.do('ballot', network, named, { definition_entry, former, election, ready });
   const visible = (text) => seen(text).textContent;
-  Object.assign(paper.definition, {
+  Object.assign(definition, {
     title: visible(title),
-    questions: questions.map((question) => ({ ...question, text: visible(question.text), options: question.options.map(({ id, label }) => ({ id, label: visible(label) })) })),
+    questions: questions.map((question) => ({ ...question, text: visible(question.text), options: question.options.map((option) => ({ ...option, label: visible(option.label) })) })),
   });
-  const names = trustees.flatMap((name, i) => [i > 0 ? ' · ' : '', bdi(name)]);
-  find('[data-secret]').hidden = false;
-  find('[data-secret]').replaceChildren(...say('secret', { needed: String(sealed.threshold), trustees: String(sealed.trustees.length), names: element('span', {}, names) }));
+  const names = element('span', {}, trustees.map((name, i) => [i > 0 ? ' · ' : '', bdi(name)]));
+  fill('[data-keyholders]', () => say('keyholders', { needed: String(sealed.threshold), trustees: String(sealed.trustees.length), names }));
 }
 
 // says tells what a statement says.
-const says = ({ action, choices, sealed, text, tracker }) =>
-  sealed ? say('said-secret', { tracker: tracker ? grouped(tracker) : '' }) : say(`said-${action}`, { chosen: chosenText(paper.definition.questions, choices), text: text ?? '' });
+const says = ({ action, choices, sealed, text, tracker: of }) =>
+  sealed ? say('said-secret', { tracker: of ? showTracker(of) : '' }) : say(`said-${action}`, { chosen: chosenText(paper.definition.questions, choices), text: text ?? '' });
 
-// chosen returns the choices, if they are whole.
-function chosen() {
-  const all = {};
-  for (const question of paper.definition.questions) {
-    const { id, text, min, max } = question;
-    const ids = answerTo(question);
-    if (!ids) throw new Refused('unanswered', { question: bdi(text) });
-    if (ids.length > Math.max(1, max) || (ids.length > 0 && ids.length < (min ?? 0))) throw new Refused('bad-choice');
-    if (ids.length > 0) all[id] = ids;
-  }
-  return all;
-}
-
-// What is signed is shown first, and signed only then.
+// review shows what will be signed. Nothing is signed or sent until the voter presses Send.
 async function review(action) {
-  const { definition, known, open, reg } = paper;
-  const choices = action === 'cast' ? chosen() : {};
+  const { definition: { title, questions }, known, reg } = paper;
+  const choices = action === 'cast' ? choicesIn(questions) : {};
+  if (!choices) return;
   const secret = action === 'cast' && Boolean(sealer);
-  if (secret && !open) throw new Refused('before-open');
   last = Math.max(nextNumber(known, keys.card), last + 1);
-  statement = { network: root.dataset.network, ballot, reg, action, n: last };
-  if (secret) await encrypt(choices);
-  else statement.choices = choices;
-  if (action === 'challenge') statement.text = find('[name=text]').value.trim();
-  const rows = [row(say('ballot'), bdi(definition.title))];
-  if (action === 'cast') rows.push(...definition.questions.map((question) => row(bdi(question.text), element('b', {}, chosenIn(question, choices)))));
-  else rows.push(row(say('do'), say(`do-${action}`)));
-  if (statement.text !== undefined) rows.push(row(say('text'), bdi(statement.text)));
-  rows.push(row(say('number'), code(String(statement.n))));
-  find('[data-said]').replaceChildren(...rows);
+  const next = { network, ballot, reg, action, n: last };
+  tracker = undefined;
+  Object.assign(next, secret ? { sealed: await encrypt(choices, next.n) } : { choices });
+  if (action === 'challenge') next.text = find('[name=text]').value.trim();
+  statement = next;
+  fill('[data-said]', () => (action === 'cast'
+    ? questions.map((question) => summaryOf(question, choices, title))
+    : [element('h2', { class: 'hint' }, bdi(title)), element('p', {}, element('b', {}, say(`do-${action}`))), element('p', {}, next.text === undefined ? say(`${action}-help`) : bdi(next.text))]));
+  fill('[data-tracker]', () => (secret ? [showTracker(tracker)] : []));
+  fill('[data-full-tracker]', () => (secret ? [code(tracker)] : []));
   find('[data-signed]').textContent = signedText(statement);
-  for (const part of root.querySelectorAll('[data-of]')) part.hidden = (part.dataset.of === 'secret') !== secret;
+  only('data-of', action === 'cast' ? 'vote' : 'request', secret && 'secret');
+  unsent = true;
+  const button = find('[data-step=review] .go');
+  button.setAttribute('aria-disabled', 'true');
+  clearTimeout(guard);
+  guard = setTimeout(() => button.removeAttribute('aria-disabled'), guardTime);
+  if (!atDesk && !history.state) history.pushState('review', ''); // so that the Back button returns to the choices
   show('review');
 }
 
-async function encrypt(choices) {
+async function encrypt(choices, n) {
   const working = find('[data-working]');
   working.hidden = false;
   try {
     const plain = paper.definition.questions.map(({ id, options }) => options.map((option) => Boolean(choices[id]?.includes(option.id))));
-    ({ sealed: statement.sealed, tracker } = await sealer.do('encrypt', keys.seed, statement.n, plain));
+    const vote = await sealer.do('encrypt', keys.seed, n, plain);
+    tracker = vote.tracker;
+    return vote.sealed;
   } finally {
     working.hidden = true;
   }
-  find('[data-tracker]').replaceChildren(grouped(tracker));
 }
 
-// open opens the vote to check this device. It can never be sent then.
-async function open() {
+function back() {
+  if (statement && statement.action !== 'cast') unsent = false;
+  show(paper.open && !paper.ended ? 'choose' : 'wait');
+}
+
+// audit opens the vote to test this device. It can never be sent then.
+async function audit() {
   statement = undefined;
   const opened = await sealer.do('open');
   find('[data-opened]').value = find('[data-copy]').dataset.copy = opened;
-  find('[data-noted]').replaceChildren(grouped(tracker));
   find('[data-save]').href = URL.createObjectURL(new Blob([opened], { type: 'application/json' }));
-  for (const link of root.querySelectorAll('[data-checker]')) link.href = `${link.dataset.checker}#${encodeURIComponent(opened)}`;
+  for (const link of all('[data-checker]')) link.href = `${link.dataset.checker}#${encodeURIComponent(opened)}`;
   show('opened');
 }
 
-async function send(wait) {
-  return ask(root.dataset.votes, {
-    method: 'POST',
-    headers: { 'Content-Type': 'application/json' },
-    body: JSON.stringify({ ballot, card: keys.card, statement: signed(statement, keys.seed), wait }),
-  });
+// The refusals after which the same statement can still be accepted.
+const transient = ['busy', 'too-many', 'cannot-store'];
+
+// fail says that the statement was refused, or else that nobody knows whether it arrived.
+function fail(error) {
+  const known = error instanceof Refused && knows(error.message);
+  const refused = known && !transient.includes(error.message);
+  unsent = !refused;
+  only('data-failure', refused ? 'refused' : 'unknown');
+  fill('[data-reason]', () => say(known ? error.message : 'offline'));
+  show('failed');
 }
 
-function confirm(receipt) {
-  const { standing, level } = receipt;
-  const counts = { backers: String(standing.backers), cosigners: String(standing.cosigners) };
+async function send() {
+  const sent = signed(statement, keys.seed);
+  show('sending'); // which has no way back to the test: a vote that may have been sent must not be opened
+  try {
+    await sealer?.do('forget');
+    if (confirm(await box.send(sent, keys.card, 'recorded')) === 'recorded') follow(sent);
+  } catch (error) {
+    fail(error);
+  }
+}
+
+// confirm shows a receipt, and returns how safe the statement is.
+function confirm({ standing, level, time, party, place, header, content_id: content }) {
   const state = root.dataset.quorum === '0' ? 'alone' : level === 'safe' ? 'safe' : 'recorded';
-  find('[data-level]').replaceChildren(element('b', {}, says({ ...statement, tracker })), ...say(state, counts));
+  const changed = step !== 'done' || find('[data-level]').dataset.level !== state;
+  unsent = false;
   find('[data-level]').dataset.level = state;
-  find('[data-level]').classList.remove('bad');
-  find('[data-level]').classList.toggle('warn', state === 'recorded'); // until then it can be lost
-  find('[data-receipt]').replaceChildren(
-    row(say('ballot'), bdi(paper.definition.title), ' ', code(ballot)),
-    row(say('time'), when(receipt.time)),
-    row(say('party'), bdi(receipt.party || receipt.place.origin)),
-    row(say('header'), code(receipt.header)),
-    row(say('content'), code(receipt.content_id)),
-    row(say('place'), code(`${receipt.place.origin}/${receipt.place.seq}`)),
-    row(say('event'), code(eventID(statement))),
-  );
-  for (const link of root.querySelectorAll('[data-finder]')) link.href = `${link.dataset.finder}/elections/${ballot}/my-vote`;
+  find('[data-level]').classList.toggle('good', state !== 'recorded'); // until then it can be lost
+  only('data-while', state === 'recorded' ? 'recorded' : 'received');
+  fill('[data-standing]', () => say(state, { backers: String(standing.backers), cosigners: String(standing.cosigners) }));
+  fill('[data-sent]', () => (tracker ? [] : says(statement)));
+  fill('[data-receipt]', () => [
+    fact(say('time'), when(time)),
+    fact(say('party'), bdi(party || place.origin)),
+    tracker ? fact(say('full-tracker'), code(tracker)) : '',
+    fact(say('ballot'), code(ballot)),
+    fact(say('header'), code(header)),
+    fact(say('content'), code(content)),
+    fact(say('place'), code(`${place.origin}/${place.seq}`)),
+    fact(say('event'), code(eventID(statement))),
+  ]);
+  for (const link of all('[data-finder]')) link.hash = encodeURIComponent(tracker ?? keys.card);
+  if (changed) show('done');
   return state;
 }
 
 // The reasons why a vote that was recorded turns out not to count.
 const uncounted = ['overwrite-limit', 'number-used', 'withdrawn', 'closed', 'count-started'];
 
-// refute replaces the confirmation with such a reason.
-function refute(reason) {
-  const level = find('[data-level]');
-  level.replaceChildren(element('b', {}, say('uncounted')), ...say(reason));
-  level.dataset.level = 'refused';
-  level.classList.replace('warn', 'bad');
-}
-
 // follow asks again and again until the vote is safe: the node answers when it is, or after a while.
-async function follow() {
+async function follow(sent) {
   const followed = statement;
   for (let pause = 1000; statement === followed; pause = Math.min(2 * pause, 30_000)) {
     try {
-      if (confirm(await send('safe')) !== 'recorded') return;
+      const receipt = await box.send(sent, keys.card, 'safe');
+      if (statement !== followed || confirm(receipt) !== 'recorded') return;
     } catch (error) {
-      if (error instanceof Refused && uncounted.includes(error.message) && statement === followed) return refute(error.message);
-      // It stays recorded. The node is away, or asked for too much; it is asked again.
+      if (error instanceof Refused && uncounted.includes(error.message) && statement === followed) return fail(error);
+      // It stays recorded. The node is offline or busy, and is asked again.
     }
     await new Promise((wake) => setTimeout(wake, pause));
   }
 }
 
-find('[data-step=card]').addEventListener('submit', (event) => {
-  event.preventDefault();
-  attempt(event.submitter, () => enter(find('[name=card]').value));
-});
-find('[data-step=choose]').addEventListener('submit', (event) => {
-  event.preventDefault();
-  attempt(event.submitter, () => review('cast'));
-});
-for (const button of root.querySelectorAll('[data-action]')) {
-  button.addEventListener('click', () => attempt(button, () => review(button.dataset.action)));
-}
-find('[data-step=review]').addEventListener('submit', (event) => {
-  event.preventDefault();
-  attempt(event.submitter, async () => {
-    find('[data-check]').hidden = true; // a vote that may have been sent must not be opened
-    await sealer?.do('forget');
-    const state = confirm(await send('recorded'));
-    show('done');
-    if (state === 'recorded') follow();
+function onSubmit(name, what) {
+  const form = find(`form[data-step=${name}]`);
+  const button = form.querySelector('.go');
+  form.addEventListener('submit', (event) => {
+    event.preventDefault();
+    if (!button.hasAttribute('aria-disabled')) attempt(button, what);
   });
+}
+const onClick = (selector, what) => all(selector).forEach((button) => button.addEventListener('click', () => attempt(button, () => what(button))));
+
+// leave starts afresh without the warning: nobody may find the last voter's choices on a shared screen.
+function leave() {
+  unsent = false;
+  nextVoter();
+}
+
+onSubmit('card', () => enter(find('[name=card]').value));
+onSubmit('choose', () => review('cast'));
+onSubmit('review', send);
+onSubmit('failed', send);
+onClick('[data-action]', ({ dataset }) => review(dataset.action));
+onClick('[data-check]', audit);
+onClick('[data-back]', back);
+onClick('[data-refresh]', refresh);
+onClick('[data-again]', nextVoter);
+addEventListener('popstate', () => ['review', 'opened'].includes(step) && !fromLink() && back());
+addEventListener('beforeunload', (event) => {
+  if (!unsent) return;
+  event.preventDefault();
+  event.returnValue = true; // Chrome before 119 needs it
 });
-find('[data-check]').addEventListener('click', ({ target }) => attempt(target, open));
-for (const button of root.querySelectorAll('[data-back]')) button.addEventListener('click', () => show('choose'));
-for (const button of root.querySelectorAll('[data-again]')) button.addEventListener('click', nextVoter);
+
+// fromLink returns the card in the address. Browsers send that part to nobody. The skip link sets it too.
+const fromLink = () => (location.hash === '#main' ? '' : location.hash.slice(1));
 
 carries(() => given);
 root.hidden = false;
 document.querySelector('[data-no-script]').hidden = true; // it is for browsers that cannot run this, for whatever reason
-if (atDesk) clearItself((soon) => { find('[data-soon]').hidden = !soon; });
-addEventListener('hashchange', () => location.reload()); // another card was scanned into this page
-if (location.hash.length > 1) { // browsers send it to nobody
-  const card = decodeURIComponent(location.hash.slice(1));
+if (atDesk) clearItself((soon) => { find('[data-soon]').hidden = !soon; }, leave);
+addEventListener('hashchange', () => fromLink() && location.reload()); // another card was scanned into this page
+if (fromLink()) {
+  const link = fromLink();
   history.replaceState(null, '', location.pathname); // nor does it stay in the history
-  find('[name=card]').value = card;
-  attempt(undefined, () => enter(card));
+  show('loading');
+  attempt(undefined, () => enter((find('[name=card]').value = decodeURIComponent(link))));
 }

@@ -1,40 +1,42 @@
 // Checks a vote that another device opened, and sends nothing.
-import { code, element, grouped, row, seen } from './elements.js';
+import { fact, fold, note } from './components.js';
+import { code, element, seen } from './elements.js';
+import { matchesTracker, showTracker } from './tracker.js';
 import { say } from './words.js';
 import { Sealer } from './worker.js';
 
 const root = document.querySelector('[data-device]');
 const find = (selector) => root.querySelector(selector);
-const enough = 12; // characters of a tracker: nobody finds two votes that share them
 const longest = 9 << 20; // bytes of an opened vote
 const sealer = new Sealer();
 
-const answer = (mood, key, values) => element('div', { class: `answer ${mood}` }, element('b', {}, say(key, values)), say(`${key}-help`));
+const answer = (mood, key, values) => note(mood, say(key, values), say(`${key}-help`));
 
 // judge says what the tracker and the key tell of a vote that is what its opening says.
 function judge({ ballot, hash, tracker }, noted) {
   const known = [...root.querySelectorAll('[data-ballot]')].find(({ dataset }) => dataset.ballot === ballot);
   if (known && known.dataset.election !== hash) return [answer('bad', 'other-key')];
-  const values = { tracker: grouped(tracker) };
-  const said = noted ? (tracker.startsWith(noted) ? answer('good', 'right') : answer('bad', 'other-tracker', values)) : answer('warn', 'whole', values);
-  return [said, known ? '' : element('p', { class: 'warn' }, say('unknown'))];
+  const values = { tracker: showTracker(tracker) };
+  const matches = matchesTracker(noted, tracker);
+  if (noted && matches === undefined) return [note('warn', say('short'))];
+  const said = noted ? (matches ? answer('good', 'right') : answer('bad', 'other-tracker', values)) : answer('warn', 'whole', values);
+  return [said, known ? '' : note('warn', say('unknown'))];
 }
 
-const facts = ({ title, ballot, tracker, questions }) =>
-  element('table', { class: 'facts' }, element('tbody', {},
-    questions.map(({ text, chosen }) => row(seen(text), chosen.length > 0 ? chosen.map((label) => element('div', {}, element('b', {}, seen(label)))) : element('b', {}, say('blank')))),
-    row(say('tracker'), grouped(tracker)),
-    row(say('ballot'), seen(title), ' ', code(ballot))));
+const facts = ({ title, ballot, tracker, questions }) => [
+  element('section', { class: 'card pad tight' }, element('h2', {}, seen(title)), element('dl', { class: 'tight' },
+    questions.map(({ text, chosen }) => fact(seen(text || title), (chosen.length > 0 ? chosen.map(seen) : [say('blank')]).map((label) => element('div', {}, element('b', {}, label))))))),
+  fold(say('technical'), element('dl', { class: 'facts tight' }, fact(say('tracker'), code(tracker)), fact(say('ballot'), code(ballot)))),
+];
 
 // openedIn returns the opened vote in a text: all of it, or what stands after the # of a link.
 const openedIn = (text) => (/^https?:/.test(text) ? decodeURIComponent(text.slice(text.indexOf('#') + 1)) : text);
 
 async function check() {
-  const noted = find('#noted').value.replace(/[\s=]/g, '');
-  if (noted && noted.length < enough) return [element('div', { class: 'answer warn' }, element('b', {}, say('short')))];
+  const noted = find('#noted').value.trim();
   try {
     const vote = await sealer.do('check', openedIn(find('#opened').value.trim()));
-    return [...judge(vote, noted), facts(vote)];
+    return [...judge(vote, noted), ...facts(vote)];
   } catch (error) {
     return [answer(error.message === 'device' ? 'bad' : 'warn', error.message === 'device' ? 'device' : 'opening')];
   }
@@ -57,8 +59,8 @@ find('#file').addEventListener('change', async ({ target }) => {
 
 root.hidden = false;
 document.querySelector('[data-no-script]').hidden = true;
-addEventListener('hashchange', () => location.reload()); // another vote was opened into this page
-if (location.hash.length > 1) { // browsers send it to nobody
+addEventListener('hashchange', () => location.hash !== '#main' && location.reload()); // another vote was opened into this page
+if (location.hash.length > 1 && location.hash !== '#main') { // browsers send it to nobody
   find('#opened').value = location.href;
   history.replaceState(null, '', location.pathname);
   look();

@@ -8,7 +8,8 @@ const binary = (bytes) => Array.from(bytes, (byte) => byte.toString(2).padStart(
 
 // looksFor has a page look for what is typed into its form, or stands after the # of its address, which
 // browsers send to nobody.
-export function looksFor(root, look) {
+export function looksFor(root, lookUp) {
+  const look = (text) => lookUp(text).then(() => root.querySelector('[data-found]').focus()); // the answer is above the form
   const form = root.querySelector('form');
   const field = form.querySelector('input');
   form.addEventListener('submit', (event) => {
@@ -17,7 +18,7 @@ export function looksFor(root, look) {
   });
   carries(() => field.value);
   root.hidden = false;
-  if (location.hash.length > 1) {
+  if (location.hash.length > 1 && location.hash !== '#main') {
     field.value = decodeURIComponent(location.hash.slice(1));
     history.replaceState(null, '', location.pathname);
     look(field.value);

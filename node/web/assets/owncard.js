@@ -1,6 +1,6 @@
 // A card that a voter makes at home: the code stays in the browser, and only its public key goes to the election office.
 import { cardKey, newCode } from './card.js';
-import { grouped } from './elements.js';
+import { element, grouped } from './elements.js';
 
 const root = document.querySelector('[data-own-card]');
 const find = (selector) => root.querySelector(selector);
@@ -9,7 +9,7 @@ find('form').addEventListener('submit', (event) => {
   event.preventDefault();
   const code = newCode();
   const { card } = cardKey(code, root.dataset.network, find('[name=ballot]').value);
-  find('[data-code]').replaceChildren(grouped(code));
+  find('[data-code]').replaceChildren(element('code', {}, code.match(/.{5}/g).join('-')));
   find('[data-key]').replaceChildren(grouped(card));
   find('[data-copy]').dataset.copy = card;
   find('[data-step=choose]').hidden = true; // a second card would be another one

@@ -11,7 +11,10 @@ async function renew(part) {
   const page = document.createElement('template');
   fragment(page, await answer.text());
   const now = page.content.querySelector('[data-poll]');
-  if (now && now.innerHTML !== part.innerHTML) part.replaceChildren(...now.childNodes);
+  if (!now) return;
+  const folds = part.querySelectorAll('details');
+  now.querySelectorAll('details').forEach((fold, i) => (fold.open = folds[i]?.open ?? fold.open));
+  if (now.innerHTML !== part.innerHTML) part.replaceChildren(...now.childNodes);
 }
 
 for (const part of document.querySelectorAll('[data-poll]')) {

@@ -2,9 +2,8 @@
 for (const field of 'BarcodeDetector' in globalThis && navigator.mediaDevices ? document.querySelectorAll('[data-scan]') : []) {
   const button = document.createElement('button');
   button.type = 'button';
-  button.className = 'plain';
   button.textContent = field.dataset.scan;
-  field.after(' ', button);
+  field.parentNode.after(button);
   button.addEventListener('click', () => scan(field, button));
 }
 

@@ -4,18 +4,18 @@ const [idle, warning] = [180_000, 30_000]; // ms without a touch until the page 
 
 export const nextVoter = () => location.replace(location.pathname);
 
-// clearItself has the page do that when its voter has gone. It calls warn with true some time before, and with false
+// clearItself calls clear when the page's voter has gone. It calls warn with true some time before, and with false
 // if somebody is there after all.
-export function clearItself(warn) {
+export function clearItself(warn, clear) {
   let timer;
   const touched = () => {
     clearTimeout(timer);
     warn(false);
     timer = setTimeout(() => {
       warn(true);
-      timer = setTimeout(nextVoter, warning);
+      timer = setTimeout(clear, warning);
     }, idle - warning);
   };
   for (const event of ['pointerdown', 'keydown', 'input']) addEventListener(event, touched);
-  addEventListener('pageshow', ({ persisted }) => persisted && nextVoter()); // somebody went back to it
+  addEventListener('pageshow', ({ persisted }) => persisted && clear()); // somebody went back to it
 }

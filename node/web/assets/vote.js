@@ -1,7 +1,9 @@
 // Finds a voter's vote, without telling the node which one it is.
-import { CardError, cardKey, parseCard, slipHash } from './card.js';
+import { CardError, cardKey, isForNetwork, parseCard, slipHash } from './card.js';
+import { fact, fold, note } from './components.js';
 import { bdi, code, element, when } from './elements.js';
 import { looksFor, rowsOf } from './find.js';
+import { parseTrackingCode, showTracker, trackingCode } from './tracker.js';
 import { say } from './words.js';
 
 const root = document.querySelector('[data-my-vote]');
@@ -9,16 +11,17 @@ const find = (selector) => root.querySelector(selector);
 const { network, bits, voters } = root.dataset;
 const ballots = root.dataset.ballots.split(' '); // this one, and those of which it took the place: cards for them are good here
 
-// idsOf returns what a text can be: the code of a card or slip, or an ID.
+// idsOf returns what a text can be: a tracking code, the code of a card or slip, or an ID.
 function idsOf(text) {
+  const tracked = [parseTrackingCode(text)?.toLowerCase()].filter(Boolean); // one in 32 also passes as a card's code
   try {
     const card = parseCard(text);
     const printedFor = ballots.filter((id) => !card.ballot || card.ballot === id);
-    if (printedFor.length === 0 || (card.network ?? network) !== network) return [];
-    return [...printedFor.map((id) => cardKey(card.code, network, id).card), slipHash(card.code)];
+    if (printedFor.length === 0 || !isForNetwork(card, network)) return [];
+    return [...printedFor.map((id) => cardKey(card.code, network, id).card), slipHash(card.code), ...tracked];
   } catch (error) {
     if (!(error instanceof CardError)) throw error;
-    return [text.trim().toLowerCase()];
+    return [...tracked, text.trim().toLowerCase()];
   }
 }
 
@@ -34,31 +37,29 @@ async function storyOf(ids) {
 const choice = (labels) => (labels.length > 0 ? labels.flatMap((label, i) => [i > 0 ? ' + ' : '', bdi(label)]) : say('blank'));
 const chosen = (all = []) => element('span', {}, all.flatMap(({ question, labels }, i) => [i > 0 ? ' · ' : '', ...(all.length > 1 ? [bdi(question), ' '] : []), ...choice(labels)]));
 
-const answer = (mood, ...content) => element('div', { class: `answer ${mood}` }, ...content);
-
-// sentence sums it up in one sentence.
-function sentence({ events, safe, left_out: leftOut }) {
-  if (leftOut) return answer('bad', element('b', {}, say('left-out')));
+// answer sums up a voter's story. If they asked for a vote that is not the one that counts, it says so first: a
+// later vote with their card may not be theirs.
+function answer({ events, safe, left_out: leftOut }, asked) {
+  if (leftOut) return note('bad', say('left-out'));
   const counts = events.find((event) => ['counted', 'uncast', 'withdrawn'].includes(event.class));
-  if (!counts) return answer('warn', element('b', {}, say('none')));
-  if (counts.class !== 'counted') return answer('none', element('b', {}, say(counts.class)));
-  const { standing } = counts;
-  const key = safe ? 'safe' : standing ? 'counts' : 'counts-alone';
-  const said = say(key, { when: when(counts.time), backers: String(standing?.backers), cosigners: String(standing?.cosigners) });
-  const what = counts.tracker ? say('tracker', { tracker: code(counts.tracker) }) : counts.chosen ? say('for', { chosen: chosen(counts.chosen) }) : '';
-  return answer(key === 'counts' ? 'warn' : 'good', element('b', {}, said), what);
+  if (!counts) return note('warn', say('none'));
+  if (counts.class !== 'counted') return note('none', say(counts.class));
+  const { standing, time, tracker } = counts;
+  const named = (event) => event.tracker && (event.tracker === asked.trim() || trackingCode(event.tracker) === parseTrackingCode(asked));
+  const replaced = events.some(named) && !named(counts);
+  const pending = standing && !safe;
+  return note(replaced || pending ? 'warn' : 'good', say(replaced ? 'replaced' : pending ? 'so-far' : 'counts'),
+    tracker ? say('tracker', { tracker: showTracker(tracker) }) : counts.chosen ? say('for', { chosen: chosen(counts.chosen) }) : '',
+    [...say('received', { when: when(time) }), ' ', ...(standing ? say('confirmed', { backers: String(standing.backers), cosigners: String(standing.cosigners) }) : [])]);
 }
 
-function table({ voter, events }) {
-  const label = (key) => say(key).map(({ textContent }) => textContent).join('');
-  const cell = (key, ...content) => element('td', { 'data-label': label(key) }, ...content);
-  const head = ['what', 'time', 'verdict'].map((key) => element('th', { scope: 'col' }, say(key)));
-  const rows = events.map(({ action, chosen: choices, tracker, text, time, class: kind, reason }) => element('tr', {},
-    cell('what', tracker ? say('did-cast-secret', { tracker: code(tracker) }) : say(`did-${action || 'cast'}`, { chosen: chosen(choices), text: text ?? '' })), cell('time', when(time)), cell('verdict', say(`${kind}-${reason}`))));
-  return [
-    element('table', { class: 'wide' }, element('caption', {}, say('story')), element('thead', {}, element('tr', {}, head)), element('tbody', {}, rows)),
-    element('p', { class: 'soft' }, say('voter'), ' ', code(voter)),
-  ];
+function history({ voter, events }) {
+  const items = events.map(({ action, chosen: choices, tracker, text, time, class: kind, reason }) => element('li', {},
+    tracker ? say('did-cast-secret', { tracker: showTracker(tracker) }) : say(`did-${action || 'cast'}`, { chosen: chosen(choices), text: text ?? '' }),
+    element('small', {}, when(time), ' · ', say(`${kind}-${reason}`))));
+  const trackers = events.filter(({ tracker }) => tracker).map(({ tracker }) => fact(say('full-tracker'), code(tracker)));
+  return element('div', {}, fold(say('story'), element('ol', { class: 'card list' }, items)),
+    fold(say('technical'), element('dl', { class: 'facts tight' }, fact(say('voter'), code(voter)), trackers)));
 }
 
 // offerReceipt shows where there is a receipt of the vote that counts, if it is safe.
@@ -74,12 +75,12 @@ async function look(text) {
   const said = find('[data-found]');
   try {
     const story = ids.length > 0 ? await storyOf(ids) : undefined;
-    if (story) said.replaceChildren(sentence(story), ...table(story));
-    else said.replaceChildren(answer('warn', element('b', {}, say(ids.length > 0 ? 'nothing' : 'other')), say('nothing-hint')));
+    if (story) said.replaceChildren(answer(story, text), history(story));
+    else said.replaceChildren(note('warn', say(ids.length > 0 ? 'nothing' : 'other'), say('nothing-hint')));
     find('[data-after]').hidden = !story;
     offerReceipt(story);
   } catch {
-    said.replaceChildren(answer('bad', element('b', {}, say('away'))));
+    said.replaceChildren(note('bad', say('offline')));
   }
 }
 

@@ -43,6 +43,7 @@
 //	earlier.go    the sites of predecessor networks
 //	check.go      how to verify the ledger yourself
 //	election.go   an election's result
+//	explanation.go the wording of a motion, and candidates' statements
 //	papers.go     an election's printable minutes and certificate
 //	myvote.go     looking up one's own vote
 //	votes.go      the list of voters

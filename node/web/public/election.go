@@ -77,7 +77,8 @@ type electionData struct {
 	Later     int             // challenges made after the counted entry
 	Cast      string          // address of the page on which cards vote; empty without it
 	Certified bool            // enough parties signed the result
-	Archive   string          // name of a secret ballot's archive, once its tally is decrypted
+	Signers   []signer
+	Archive   string // name of a secret ballot's archive, once its tally is decrypted
 }
 
 // shownQuestion is a question with its result.
@@ -102,7 +103,7 @@ func (s *server) showElection(x *web.Exchange) error {
 		return err
 	}
 	data := electionData{Published: p, Questions: questionsShown(p.Tally), Refused: refusedOf(p.Tally), Later: p.Status.Challenges - len(p.Tally.Document.Challenges)}
-	data.Certified = p.Status.Certifies(p.Tally)
+	data.Certified, data.Signers = p.Status.Certifies(p.Tally), signersOf(s.genesis(), p.Status, p.Tally)
 	data.Cast = linksFor(x, s.node).cast
 	if secret := p.Status.Sealed; secret != nil && !secret.Hides() {
 		data.Archive = sealed.ArchiveName(p.Status.ID)

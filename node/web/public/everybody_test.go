@@ -206,8 +206,8 @@ func TestVoteInPage(t *testing.T) {
 	}
 	o.Get(o.Browser(), at+"1").Want(t, http.StatusNotFound) // which would be half of the voters
 	page := "/en/elections/" + o.ballot.ID.String()
-	a := o.Get(o.Browser(), page).Want(t, http.StatusOK, "Voted: ", "is ahead", "As it stands now, the motion is carried.", "more than <bdi>1/2</bdi> of the votes for and against",
-		"unless at least <bdi>1/2</bdi> of all voters take part", "Voters rank the options.", "First preferences are counted.", "Needed: <bdi>1</bdi>")
+	a := o.Get(o.Browser(), page).Want(t, http.StatusOK, "Voted: ", "is ahead", "So far, the motion would be carried.", "more than <bdi>1/2</bdi> of the votes for and against",
+		"unless at least <bdi>1/2</bdi> of all voters take part", "Voters rank the options.", "First choices are counted.", "Needed: <bdi>1</bdi>")
 	o.Get(o.Browser(), "/ar/elections/"+o.ballot.ID.String()).Want(t, http.StatusOK, "المقترح مقبول حتى الآن.", "تُعدّ التفضيلات الأولى.")
 	r, err := http.NewRequest(http.MethodGet, o.URL+page, nil)
 	nodetest.Must(t, err)
@@ -387,7 +387,7 @@ func TestPagesForEverybody(t *testing.T) {
 	if len(seen) < 24 {
 		t.Errorf("only %d pages were found: %v", len(seen), seen)
 	}
-	o.Get(o.Browser(), "/en/elections/"+o.ballot.ID.String()).Want(t, http.StatusOK, "Votes that another voter holds by proxy: 1.")
+	o.Get(o.Browser(), "/en/elections/"+o.ballot.ID.String()).Want(t, http.StatusOK, "Proxy votes: 1.")
 	webtest.CheckPage(t, "the casting page", strings.ReplaceAll(o.cast.Get(o.Browser(), "/ar").Want(t, http.StatusOK).Text, `href="`+o.URL, `href="/public`))
 }
 

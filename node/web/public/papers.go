@@ -50,11 +50,17 @@ func newPaper(g *ledger.Genesis, s *ballots.BallotStatus, t *ballots.Tally) *pap
 	if all := t.Document.Questions; len(all) > 0 { // every question has the same voters
 		p.Roll = ballots.Roll{Registered: all[0].All.Registered, Voted: all[0].All.Voted()}
 	}
+	p.Signers = signersOf(g, s, t)
+	return p
+}
+
+// signersOf returns the parties that can sign the result, and what each has signed.
+func signersOf(g *ledger.Genesis, s *ballots.BallotStatus, t *ballots.Tally) (all []signer) {
 	same := s.Signed(t)
 	for _, o := range g.Cosigners {
-		p.Signers = append(p.Signers, signer{o, slices.Contains(same, o), slices.ContainsFunc(s.Results, func(r ballots.StatedResult) bool { return r.Origin == o && r.Counts })})
+		all = append(all, signer{o, slices.Contains(same, o), slices.ContainsFunc(s.Results, func(r ballots.StatedResult) bool { return r.Origin == o && r.Counts })})
 	}
-	return p
+	return all
 }
 
 // Definition returns the definition of the ballot.

@@ -2,7 +2,6 @@ package public_test
 
 import (
 	"bytes"
-	"html"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -44,9 +43,9 @@ func TestSecretPages(t *testing.T) {
 	take()
 	id := secret.Definition.ID.String()
 	page, files, archive := "/en/elections/"+id, "/files/"+id+"/", sealed.ArchiveName(secret.Definition.ID)
-	o.WaitFor(o.Browser(), page, "Its count is not open yet")
+	o.WaitFor(o.Browser(), page, "have not unlocked the totals yet")
 	o.aboutBallot(id, func(path, text string) {
-		for _, said := range []string{"<td class=\"n\" data-label=\"Votes\">", "elected", "ahead", ",Ana,", "blank votes"} {
+		for _, said := range []string{`class="count counted"`, "elected", "Elected", "ahead", ",Ana,", "blank votes"} {
 			if strings.Contains(text, said) {
 				t.Errorf("%s says %q", path, said)
 			}
@@ -67,7 +66,7 @@ func TestSecretPages(t *testing.T) {
 	}
 	tracker, err := secret.Election.Tracker(sealed.Point(secret.Voters[2].Card), secret.Votes[2])
 	nodetest.Must(t, err)
-	o.Get(o.Browser(), page+"/voters/all").Want(t, http.StatusOK, html.EscapeString(tracker))
+	o.Get(o.Browser(), page+"/voters/all").Want(t, http.StatusOK, sealed.TrackingCode(tracker))
 	o.Get(o.Browser(), "/api/v1/elections/"+id+"/voters/b").Want(t, http.StatusOK, `"tracker":"`+tracker+`"`)
 
 	secret.OpenCount()

@@ -61,7 +61,7 @@ function held({ genesis, header, dict, content, cosigned }, compared) {
       const signature = cosigned.find(({ origin }) => origin === cosigner);
       return row(party(cosigner), ...(signature ? [...say('signed'), ' ', moment(signature.time * 1000n)] : say('unsigned')));
     })) : '',
-    facts('about',
+    element('details', {}, element('summary', {}, say('about')), element('table', {}, element('tbody', {},
       row(say('kind'), code(header.kind)),
       row(say('party'), party(header.origin)),
       row(say('stored'), moment(header.time)),
@@ -69,7 +69,7 @@ function held({ genesis, header, dict, content, cosigned }, compared) {
       row(say('header'), code(dict.get('header'))),
       row(say('content-id'), code(content)),
       row(say('network-name'), seen(genesis.name)),
-      row(say('number'), code(genesis.network))),
+      row(say('number'), code(genesis.network))))),
     element('p', { class: 'soft' }, say('clocks')),
     print,
   ];

@@ -1,0 +1,122 @@
+// The voting page's requests. They carry a card's public key and signed statements, never its code.
+import { cardKey, isForNetwork } from './card.js';
+
+/** @typedef {{ballot: string, amends?: string[], status: string}} ListedBallot */
+/** @typedef {{printed: string, keys: {seed: Uint8Array, card: string}, paper: any}} Found */
+
+const timeout = 60_000; // ms; a node answers within 40 seconds
+const pollInterval = 3000; // ms
+const maxEnded = 8; // ended ballots in which a typed code is looked up
+
+/** Refused is a refusal by the node or by this page. Its message is the key of a text. */
+export class Refused extends Error {}
+
+export class BallotBox {
+  /**
+   * @param {string} api the path of the API, ending in a slash
+   * @param {string} network
+   */
+  constructor(api, network) {
+    this.api = api;
+    this.network = network;
+  }
+
+  /**
+   * request returns the node's answer. It throws Refused if the node refuses, and another error if there is no answer.
+   * @param {string} path
+   * @param {RequestInit} [options]
+   * @returns {Promise<any>}
+   */
+  async request(path, options) {
+    const controller = new AbortController();
+    const timer = setTimeout(() => controller.abort(), timeout);
+    try {
+      const response = await fetch(this.api + path, { ...options, credentials: 'omit', signal: controller.signal });
+      const body = await response.json();
+      if (!response.ok) throw new Refused(body.error.reason);
+      return body;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /** @returns {Promise<ListedBallot[]>} the ballots, newest first */
+  async ballots() {
+    return (await this.request('ballots')).rows ?? [];
+  }
+
+  /**
+   * lookUp fetches a card's paper.
+   * @param {string} code
+   * @param {string} printed the ID of the ballot that the card was printed for
+   * @returns {Promise<Found>}
+   */
+  async lookUp(code, printed) {
+    const keys = cardKey(code, this.network, printed);
+    return { printed, keys, paper: await this.request(`cards/${printed}/${keys.card}`) };
+  }
+
+  /**
+   * find returns the ballots in which a card is registered: those that have not ended, if there are any.
+   * @param {{code: string, network?: string, ballot?: string}} card
+   * @returns {Promise<Found[]>}
+   */
+  async find({ code, network, ballot }) {
+    if (!isForNetwork({ network }, this.network)) throw new Refused('other-network');
+    if (ballot) return [await this.lookUp(code, ballot)];
+    const all = await this.ballots();
+    const current = all.filter(({ status }) => status === 'defined' || status === 'open');
+    const ended = all.filter((listed) => !current.includes(listed));
+    for (const group of [current, ended.slice(0, maxEnded)]) {
+      const found = (await Promise.all(group.map((listed) => this.findIn(listed, code)))).flat();
+      if (found.length > 0) return found;
+    }
+    throw new Refused('not-registered');
+  }
+
+  /**
+   * findIn tries a code in a ballot and in its earlier versions, whose cards stay valid.
+   * @param {ListedBallot} listed
+   * @param {string} code
+   * @returns {Promise<Found[]>} at most one
+   */
+  async findIn({ ballot, amends = [] }, code) {
+    for (const printed of [ballot, ...amends]) {
+      try {
+        return [await this.lookUp(code, printed)];
+      } catch (error) {
+        if (!(error instanceof Refused) || !['not-registered', 'no-such-ballot'].includes(error.message)) throw error;
+      }
+    }
+    return [];
+  }
+
+  /**
+   * opening resolves when a ballot is no longer waiting to open. It polls the list, which the node caches, so a
+   * hall full of waiting phones does not use up the requests that one address may make.
+   * @param {string} printed
+   * @returns {Promise<void>}
+   */
+  async opening(printed) {
+    for (;;) {
+      await new Promise((wake) => setTimeout(wake, pollInterval));
+      const all = await this.ballots().catch(() => []);
+      if (all.some(({ ballot, amends = [], status }) => status !== 'defined' && [ballot, ...amends].includes(printed))) return;
+    }
+  }
+
+  /**
+   * send submits a signed statement. Sending it again stores nothing new.
+   * @param {{ballot: string}} statement
+   * @param {string} card
+   * @param {'recorded' | 'safe'} wait the level to wait for
+   * @returns {Promise<any>} the receipt
+   */
+  send(statement, card, wait) {
+    return this.request('votes', {
+      method: 'POST',
+      headers: { 'Content-Type': 'application/json' },
+      body: JSON.stringify({ ballot: statement.ballot, card, statement, wait }),
+    });
+  }
+}
