@@ -106,6 +106,13 @@ func (q *DraftQuestion) expandAnswers(lang string) error {
 	return nil
 }
 
+// Answers returns the options that voters see. For a motion with named answers, it fills in the
+// defaults of the ballot's language.
+func (q DraftQuestion) Answers(lang string) []DraftOption {
+	_ = q.expandAnswers(lang) // on an error, the options stay as they are
+	return q.Options
+}
+
 // inheritAnswerIDs gives the named answers of an amended motion the IDs that their roles had. If
 // answers have changed roles, the old IDs would mislead, and the standard ones are used.
 func (q *DraftQuestion) inheritAnswerIDs(was *DraftQuestion) {

@@ -75,7 +75,8 @@ func (x *Exchange) menuLinks(entries []MenuEntry, page string) (links []menuLink
 		case listed:
 			link.Here = m.Page == section
 		default:
-			link.Here = m.Page == page || strings.HasPrefix(x.URL.Path+"/", m.Path+"/")
+			link.Here = m.Page == page || strings.HasPrefix(x.URL.Path+"/", m.Path+"/") ||
+				m.Owns != "" && strings.HasPrefix(x.URL.Path, m.Owns+"/")
 		}
 		links = append(links, link)
 	}

@@ -119,6 +119,7 @@ type Site struct {
 type MenuEntry struct {
 	Page    string // the name of its template and texts
 	Path    string
+	Owns    string // another path prefix whose pages belong to the entry
 	Text    string // key of the label; by default the title of the page
 	Icon    string
 	Needs   users.Roles // shown only to administrators and users with one of these roles; 0 for all

@@ -3,7 +3,7 @@ package console
 import (
 	"cmp"
 	"slices"
-	"time"
+	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
@@ -47,6 +47,14 @@ func (c *console) ballotNamed(x *web.Exchange, page, name string) (ballotData, e
 	return ballotData{s, page, x.HasRole(users.Officer), x.HasRole(users.Desk) && (len(s.Desks) > 0 || s.Sealed != nil), own, c.deskNames(x)}, nil
 }
 
+// Path returns the path of the ballot's task list. Its other pages are below it.
+func (b ballotData) Path() string { return "/elections/" + b.ID.String() }
+
+// HasSigned reports whether this node's officer has signed the result.
+func (b ballotData) HasSigned() bool {
+	return slices.ContainsFunc(b.Results, func(r ballots.StatedResult) bool { return r.Origin == b.Node && r.Counts })
+}
+
 // Registers reports whether the user can register voters on this node.
 func (b ballotData) Registers() bool { return b.Officer && b.Is("registrar") }
 
@@ -63,31 +71,41 @@ func (b ballotData) VotingWays() (all []string) {
 	return all
 }
 
-// trusteeTexts maps a trustee's state to its mood and text key.
+// trusteeTexts maps a trustee's state to the kind and text key of its tag.
 var trusteeTexts = map[ballots.TrusteeState][2]string{
-	ballots.TrusteeAccepts:  {"todo", "ballot.trustee-accepts"},
+	ballots.TrusteeAccepts:  {"warn", "ballot.trustee-accepts"},
 	ballots.TrusteeAccepted: {"good", "ballot.trustee-accepted"},
-	ballots.TrusteeMakes:    {"todo", "ballot.trustee-makes"},
+	ballots.TrusteeMakes:    {"warn", "ballot.trustee-makes"},
 	ballots.TrusteeHolds:    {"good", "ballot.trustee-holds"},
-	ballots.TrusteeDecides:  {"todo", "ballot.trustee-decides"},
-	ballots.TrusteeOpens:    {"todo", "ballot.trustee-opens"},
+	ballots.TrusteeDecides:  {"warn", "ballot.trustee-decides"},
+	ballots.TrusteeOpens:    {"warn", "ballot.trustee-opens"},
 	ballots.TrusteeLost:     {"bad", "ballot.trustee-lost"},
 	ballots.TrusteeGuilty:   {"bad", "ballot.trustee-guilty"},
 }
 
-// TrusteeText returns the mood and text key for a trustee.
+// TrusteeText returns the kind and text key of a trustee's tag.
 func (b ballotData) TrusteeText(t ballots.TrusteeStatus) [2]string {
 	return trusteeTexts[b.Sealed.StateOf(&t)]
 }
 
 // HasKeyPart reports whether this node has, or has lost, a key share of a secret ballot.
 func (b ballotData) HasKeyPart() bool {
-	return b.Officer && b.Sealed != nil && b.Sealed.Own() > 0 && b.Sealed.StateOf(&b.Sealed.Trustees[b.Sealed.Own()-1]) != ballots.TrusteeAccepts
+	state := b.ownTrusteeState()
+	return b.Officer && state != "" && state != ballots.TrusteeAccepts
+}
+
+// ownTrusteeState returns this node's state as a trustee, or "" if it is not one.
+func (b ballotData) ownTrusteeState() ballots.TrusteeState {
+	if b.Sealed == nil || b.Sealed.Own() == 0 {
+		return ""
+	}
+	return b.Sealed.StateOf(&b.Sealed.Trustees[b.Sealed.Own()-1])
 }
 
 // ballotPageData is what the page "ballot" shows.
 type ballotPageData struct {
 	ballotData
+	Tasks []voteTask
 	Job   *job   // the job that closes the ballot
 	Entry string // the entry as of which to count without the registrar: one already named, or this node's newest
 }
@@ -97,18 +115,21 @@ func (b ballotPageData) WithoutRegistrar() bool {
 	return b.Officer && b.Is("cosigner") && !b.Is("registrar") && b.Opened != nil && b.Phase != election.PhaseClosed
 }
 
+// AwaitedFromOthers returns the pending actions of other parties. This node's own are tasks.
+func (b ballotPageData) AwaitedFromOthers() []ballots.Awaited {
+	return slices.DeleteFunc(slices.Clone(b.Awaited), func(a ballots.Awaited) bool {
+		inKeyholders := b.Sealed != nil && slices.Contains(b.Sealed.Awaited(), a.From)
+		return a.From == b.Node || inKeyholders || b.Opened == nil && a.From == b.Registrar
+	})
+}
+
 // Reschedules reports whether the user can move the planned end on this node.
 func (b ballotData) Reschedules() bool {
 	return b.Registers() && (b.Phase == election.PhaseDefined || b.Phase == election.PhaseOpen)
 }
 
 // LocalEnd formats the planned end for a datetime-local input, in the ballot's time zone or UTC.
-func (b ballotData) LocalEnd() string {
-	if end := b.PlannedEnd(); b.Definition.Zone == "" && !end.IsZero() {
-		return localTime(end.UTC().Format(time.RFC3339))
-	}
-	return localTime(b.Definition.Closes)
-}
+func (b ballotData) LocalEnd() string { return formTime(b.Definition.Closes, b.Definition.Zone) }
 
 // closingJobName names the job that closes a ballot.
 func closingJobName(ballot record.ContentID) string { return "close " + ballot.String() }
@@ -118,7 +139,7 @@ func (c *console) readBallotPage(x *web.Exchange) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	data := ballotPageData{b, c.job(closingJobName(b.ID)), ""}
+	data := ballotPageData{ballotData: b, Tasks: c.taskList(x, b), Job: c.job(closingJobName(b.ID))}
 	if len(b.Results) > 0 {
 		data.Entry = b.Results[0].Of.Short()
 	} else if logs := c.Node.Reader().Logs(); data.WithoutRegistrar() {
@@ -141,48 +162,7 @@ func (c *console) followBallot(x *web.Exchange) error {
 	return c.followParts(x, "ballot", c.readBallotPage, "progress")
 }
 
-// nextStep is a step that a ballot needs.
-type nextStep struct {
-	Text string // text key
-	Done bool
-	Path string // the step's page, relative to the ballot's; empty if the user cannot do it now
-}
-
-// Steps returns this node's checklist for the ballot.
-func (b ballotPageData) Steps() (steps []nextStep) {
-	add := func(text string, done, now bool, path string) {
-		if done || !now {
-			path = ""
-		}
-		steps = append(steps, nextStep{text, done, path})
-	}
-	opened, ended, closed := b.Opened != nil, b.Closing != nil, b.Phase == election.PhaseClosed
-	state, keyed := ballots.TrusteeState(""), b.KeyDoubt() == ""
-	if b.Sealed != nil && b.Sealed.Own() > 0 {
-		state = b.Sealed.StateOf(&b.Sealed.Trustees[b.Sealed.Own()-1])
-		add("ballot.accept", state != ballots.TrusteeAccepts, b.Officer, "/do/key-offer")
-	}
-	if b.Is("registrar") {
-		if b.Sealed != nil {
-			add("ballot.key", keyed, false, "")
-		}
-		add("ballot.roll", opened || b.Held.Registered.Number > 0, b.Officer, "/list")
-	}
-	if b.Is("desk") {
-		served := slices.ContainsFunc(b.Desks, func(d ballots.DeskStatus) bool { return d.Own && d.Serves })
-		add("ballot.serve", served, b.Officer && !ended, "/do/serve")
-	}
-	if b.Is("registrar") {
-		add("ballot.open", opened, b.Officer && keyed && b.Held.Registered.Number > 0, "/do/open")
-		add("ballot.end", ended, b.Officer && opened, "/do/closing")
-		add("ballot.close", closed, b.Officer && ended && (b.Job == nil || b.Job.Over), "/do/close")
-	}
-	if state == ballots.TrusteeDecides {
-		add("ballot.decide", false, b.Officer, "/do/count-sum")
-	}
-	if b.Is("cosigner") {
-		own := slices.ContainsFunc(b.Results, func(r ballots.StatedResult) bool { return r.Origin == b.Node && r.Counts })
-		add("ballot.sign", own, b.Officer && closed && !b.Sealed.Hides(), "/do/result")
-	}
-	return steps
+// textLines returns the lines of a text that are not empty.
+func textLines(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' })
 }

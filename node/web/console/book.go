@@ -80,6 +80,13 @@ func (b bookData) Owed() []books.FundBalance {
 	return slices.DeleteFunc(b.BalancesOf("liability", "payable", "receivable"), func(f books.FundBalance) bool { return strings.Trim(f.Balance, "-0.") == "" })
 }
 
+// nextStep is a step that a new book needs.
+type nextStep struct {
+	Text string // text key
+	Done bool
+	Path string // the step's page, relative to the book's
+}
+
 // Steps returns the setup checklist of a new book, or nil once it is complete.
 func (b bookData) Steps() []nextStep {
 	has := func(class book.Class) bool {

@@ -224,6 +224,7 @@ var templateFunctions = template.FuncMap{
 	"question":     uncountedQuestion,
 	"replaceable":  replaceableText,
 	"standing":     standingText,
+	"lines":        textLines,
 	"paceChart":    paceChart,
 	"heldBy":       heldBy,
 }

@@ -2,11 +2,13 @@ package console
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"strconv"
 	"strings"
 
+	"pyvnode/ledger/election"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
 	"pyvnode/node/text/locale"
@@ -17,8 +19,12 @@ import (
 // countData is what the page "count" shows.
 type countData struct {
 	ballotData
-	Tally *ballots.Tally
+	Tally      *ballots.Tally
+	PublicPage string // URL of the public result page; empty if this node serves none
 }
+
+// Counted reports whether the ballot is closed and its totals are known.
+func (b ballotData) Counted() bool { return b.Phase == election.PhaseClosed && !b.Sealed.Hides() }
 
 // Archive returns the file name of a secret ballot's archive.
 func (d countData) Archive() string { return sealed.ArchiveName(d.ID) }
@@ -29,7 +35,11 @@ func (c *console) readCountPage(x *web.Exchange) (any, error) {
 		return nil, err
 	}
 	t, err := c.elections(x).Tally(x.Context(), ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}, Sums: true}, nil)
-	return countData{b, t}, err
+	data := countData{ballotData: b, Tally: t}
+	if site := c.status().Public; site != "" {
+		data.PublicPage = site + "/" + cmp.Or(b.Language, "en") + "/elections/" + b.ID.String()
+	}
+	return data, err
 }
 
 func (c *console) showCount(x *web.Exchange) error {

@@ -1,191 +1,207 @@
 package console
 
 import (
-	"cmp"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
-
-	"github.com/google/uuid"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
 	"pyvnode/node/health"
-	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
-	"pyvnode/node/text/visible"
 	"pyvnode/node/web"
 )
 
-// defineData is what the page "define" shows: the form, and a preview of the ballot.
+// defineData is what the page "define" shows: the form for a new or amended ballot, and a preview.
 type defineData struct {
-	Draft   *ballots.BallotDraft // as it was typed
-	Shown   *ballots.BallotDraft // the form's initial values; empty for a new ballot
-	Edited  bool                 // the form was changed after its last preview
-	Problem *problem.Problem
-	Preview *ballots.Acted // nil until there is one
-	Text    string         // the draft that is previewed, as JSON
-	Header  uuid.UUID
-	Amends  *ballots.BallotName // the ballot being amended; nil for a new one
+	Form    *web.Form
+	Stored  *ballots.BallotDraft // the ballot being amended; empty for a new one
+	Amends  *ballots.BallotName  // nil for a new ballot
+	Preview *ballots.BallotDraft
+	Focus   string // the field that was just added
+	Fresh   bool   // nothing was typed yet
+	// Notices are shown before the ballot is saved. Reviewed is the digest of the draft and the
+	// notices, which the form sends back to confirm them.
+	Notices  []string
+	Reviewed string
+
 	Parties []health.Party
 	CanSeal bool // there are enough parties for a secret ballot
 }
 
-// maxQuestions is how many questions the form takes; a draft in a file can have more.
-const maxQuestions = 20
-
-// defaultZone is used unless a script fills in the time zone of the browser.
-const defaultZone = "UTC"
+// newDefinePage returns the page's data without the form. The path names the ballot to amend, if any.
+func (c *console) newDefinePage(x *web.Exchange) (*defineData, error) {
+	data := &defineData{Stored: new(ballots.BallotDraft), Parties: c.status().Named}
+	if name := x.PathValue("ballot"); name != "" {
+		s, err := c.elections(x).Status(x.Context(), ballots.BallotQuestion{Ballot: name}, nil)
+		if err != nil {
+			return nil, err
+		}
+		data.Stored, data.Amends = s.Definition, &s.BallotName
+	}
+	data.CanSeal = len(c.Node.Reader().Genesis().Cosigners) >= sealed.MinTrustees || data.Stored.Sealed != nil
+	return data, nil
+}
 
 func (c *console) showDefine(x *web.Exchange) error {
-	draft := &ballots.BallotDraft{Questions: make([]ballots.DraftQuestion, 1)}
-	if c.canSeal() {
-		draft.Sealed = new(ballots.DraftSealed)
-	}
-	return c.showDefineForm(x, defineData{Draft: draft, Shown: new(ballots.BallotDraft)})
-}
-
-// showAmend shows the form filled in with an existing ballot.
-func (c *console) showAmend(x *web.Exchange) error {
-	s, err := c.elections(x).Status(x.Context(), ballots.BallotQuestion{Ballot: x.PathValue("ballot")}, nil)
+	data, err := c.newDefinePage(x)
 	if err != nil {
 		return err
 	}
-	if len(s.Definition.Questions) > maxQuestions {
-		return problem.Refuse(problem.ClassUsage, "too-large", "change it with the command amend", "the ballot has more questions than this form: %d", len(s.Definition.Questions))
-	}
-	shown := shownDraft(s.Definition)
-	return c.showDefineForm(x, defineData{Draft: shown, Shown: shown, Amends: &s.BallotName})
-}
-
-func (c *console) showDefineForm(x *web.Exchange, data defineData) error {
-	data.Parties, data.CanSeal = c.status().Named, c.canSeal() || data.Shown.Sealed != nil
-	return x.ShowPage("define", data)
-}
-
-// canSeal reports whether there are enough cosigners to act as trustees of a secret ballot.
-func (c *console) canSeal() bool {
-	return len(c.Node.Reader().Genesis().Cosigners) >= sealed.MinTrustees
-}
-
-// readDefineForm returns the form as it was filled in, and the act that it asks for. Ballot names
-// the ballot to amend, and is empty for a new one.
-func (c *console) readDefineForm(x *web.Exchange, ballot string) (data defineData, act ballots.Act, err error) {
-	act, stored := defineAct(ballot), new(ballots.BallotDraft)
-	if ballot != "" {
-		s, err := c.elections(x).Status(x.Context(), ballots.BallotQuestion{Ballot: ballot}, nil)
-		if err != nil {
-			return data, act, err
-		}
-		data.Amends, stored = &s.BallotName, s.Definition
-	}
-	data.Shown = shownDraft(stored)
-	if data.Draft, err = readDraft(x, data.Shown); err != nil {
-		data.Problem = explain.Error(err)
-	}
-	act.Draft = restoreUnedited(data.Draft, stored)
-	raw, err := json.Marshal(act.Draft)
-	data.Text = visible.Text(string(raw)) // this uses JSON escapes, so the result is still JSON
-	return data, act, err
-}
-
-func defineAct(amends string) ballots.Act {
-	if amends != "" {
-		return ballots.Act{Action: ballots.ActionAmend, Ballot: amends}
-	}
-	return ballots.Act{Action: election.ActionDefine}
-}
-
-// previewBallot shows a preview, or adds a question to the form.
-func (c *console) previewBallot(x *web.Exchange) error {
-	data, act, err := c.readDefineForm(x, x.PathValue("ballot"))
+	header, err := newRecordHeader()
 	if err != nil {
 		return err
 	}
-	if x.PostFormValue("do") != "question" {
-		return c.showPreview(x, data, act)
-	}
-	if len(data.Draft.Questions) < maxQuestions {
-		data.Draft.Questions = append(data.Draft.Questions, ballots.DraftQuestion{})
-	}
-	return c.showDefineForm(x, data)
-}
-
-// showPreview shows the form below its preview, or below the reason why there is none.
-func (c *console) showPreview(x *web.Exchange, data defineData, act ballots.Act) (err error) {
-	if act.DryRun = true; data.Problem == nil {
-		if data.Preview, err = c.elections(x).Act(x.Context(), act, nil); err != nil {
-			data.Problem = explain.Error(err)
+	data.Form, data.Fresh = formOfDraft(data.Stored), true
+	data.Form.Values.Set("header", header.String())
+	if data.Amends == nil {
+		addQuestion(data.Form, x.URL.Query().Get("kind"))
+		if data.Focus = "title"; data.CanSeal {
+			data.Form.Values.Set("votes", votesSecret)
 		}
 	}
-	if data.Header, err = newRecordHeader(); err != nil {
+	if data.Stored.Sealed == nil {
+		for _, p := range data.Trustees() {
+			data.Form.Values.Add("trustee", p.Origin.String())
+		}
+	}
+	return data.show(x)
+}
+
+// show renders the form with a preview of its current values, which may be incomplete.
+func (d *defineData) show(x *web.Exchange) error {
+	d.Preview = readDraft(x, &web.Form{Values: d.Form.Values}, d.Stored)
+	for i := range d.Preview.Questions {
+		q := &d.Preview.Questions[i]
+		q.Options = q.Answers(d.Preview.Language)
+	}
+	return x.ShowPageAs(d.Form.Status(), "define", d)
+}
+
+// submitDefine handles all buttons of the form.
+func (c *console) submitDefine(x *web.Exchange) error {
+	data, err := c.newDefinePage(x)
+	if err != nil {
 		return err
 	}
-	return c.showDefineForm(x, data)
+	data.Form = x.TypedForm()
+	switch form := data.Form; {
+	case form.Value("add-question") != "":
+		data.Focus = addQuestion(form, form.Value("add-question"))
+	case form.Value("add-candidate") != "":
+		data.Focus = addCandidate(form, form.Value("add-candidate"))
+	case form.Value("remove-question") != "":
+		removeQuestion(form, form.Value("remove-question"))
+	case form.Value("save") != "":
+		if draft := readDraft(x, form, data.Stored); !form.Failed() {
+			return c.saveDraft(x, data, draft)
+		}
+	}
+	return data.show(x)
 }
 
-// defineBallot writes the draft that was previewed. The button sends the form's fields too: if they
-// were edited since, nothing is written, and the officer gets a new preview.
-func (c *console) defineBallot(x *web.Exchange) (err error) {
-	previewed, act := x.PostFormValue("draft"), defineAct(x.PostFormValue("amends"))
-	var form *defineData
-	if x.PostForm.Has("questions") {
-		data, current, err := c.readDefineForm(x, act.Ballot)
-		if err != nil {
-			return err
-		}
-		if data.Edited = data.Text != previewed; data.Edited || data.Problem != nil {
-			return c.showPreview(x, data, current)
-		}
-		form = &data
+// saveDraft writes a ballot. If there are warnings, or it is an amendment, the officer first has to
+// see the consequences of exactly this draft.
+func (c *console) saveDraft(x *web.Exchange, data *defineData, draft *ballots.BallotDraft) (err error) {
+	act := ballots.Act{Action: election.ActionDefine, Draft: draft, DryRun: true}
+	if data.Amends != nil {
+		act.Action, act.Ballot = ballots.ActionAmend, data.Amends.ID.String()
+		x.AllowMoreTime() // the whole roll is registered again
 	}
 	if act.Header, err = c.formHeader(x); err != nil {
 		return err
 	}
-	if act.Draft, err = ballots.ReadBallotDraft([]byte(previewed)); err != nil {
-		return err
-	}
-	if act.Action == ballots.ActionAmend {
-		x.AllowMoreTime() // the whole roll is registered again
-	}
 	done, err := c.elections(x).Act(x.Context(), act, nil)
-	switch {
-	case err != nil && form != nil && explain.Error(err).Class == problem.ClassUsage: // such as an end that has passed meanwhile
-		form.Problem = explain.Error(err)
-		return c.showDefineForm(x, *form)
-	case err != nil:
-		return err
-	case done.Put != nil && done.Put.ContentID != nil:
-		return x.Redirect("/elections/" + done.Put.ContentID.String())
+	if err == nil && done.Put == nil { // Put is set if the form was sent twice
+		notices := draftNotices(x, done)
+		var raw []byte
+		if raw, err = json.Marshal([]any{draft, notices}); err != nil {
+			return err
+		}
+		if digest := fmt.Sprintf("%x", sha256.Sum256(raw)); len(notices) > 0 && digest != data.Form.Value("reviewed") {
+			data.Notices, data.Reviewed = notices, digest
+			return data.show(x)
+		}
+		act.DryRun = false
+		done, err = c.elections(x).Act(x.Context(), act, nil)
 	}
-	return x.Redirect("/elections")
+	switch {
+	case err != nil:
+		data.Form.FailWith(fieldOfReason[explain.Error(err).Reason], err)
+		return data.show(x)
+	case done.Put.ContentID == nil:
+		return x.Redirect("/votes")
+	case data.Amends == nil && draft.Sealed == nil: // with no key to make, the members are next
+		return x.Redirect("/elections/" + done.Put.ContentID.String() + "/list")
+	}
+	return x.Redirect("/elections/" + done.Put.ContentID.String())
+}
+
+// fieldOfReason maps the reason for refusing a draft to the field that causes it.
+var fieldOfReason = map[string]string{"bad-time": "closes", "secrecy-weakened": "votes"}
+
+// draftNotices returns the notices that an officer has to read before a draft is saved.
+func draftNotices(x *web.Exchange, plan *ballots.Acted) []string {
+	notices := slices.Clone(plan.Warnings)
+	if plan.Action != ballots.ActionAmend {
+		return append(notices, plan.Changes...)
+	}
+	for _, change := range plan.Amended {
+		notices = append(notices, change.String())
+	}
+	if plan.Definition.Sealed != nil {
+		notices = append(notices, x.Text("define.new-key"))
+	}
+	return notices
+}
+
+// formQuestion is a question of the form.
+type formQuestion struct {
+	Key        string // prefix of its fields, such as q0
+	Number     int
+	Motion     bool
+	Candidates []string // prefixes of their fields, such as q0-c0
+	Lot        []string // labels in the order drawn by lot, from the stored question
+}
+
+// Questions returns the questions of the form.
+func (d *defineData) Questions() (all []formQuestion) {
+	for i, key := range questionKeys(d.Form) {
+		all = append(all, formQuestion{Key: key, Number: i + 1, Motion: d.Form.Value(key+"-kind") == kindMotion,
+			Candidates: candidateKeys(d.Form, key), Lot: storedQuestion(d.Stored, d.Form.Value(key+"-id")).LotLabels()})
+	}
+	return all
+}
+
+// Filled reports whether any of the fields with a prefix has a value, so that its fold starts open.
+func (d *defineData) Filled(prefix string, names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return d.Form.Value(prefix+name) != "" })
 }
 
 // DefaultAnswers returns the labels that a motion's empty fields stand for.
-func (d defineData) DefaultAnswers() [3]string { return ballots.DefaultAnswers(d.Draft.Language) }
-
-// StoredLot returns the order that was drawn for a question of the ballot being amended.
-func (d defineData) StoredLot(q ballots.DraftQuestion) []string {
-	if was := questionByID(d.Shown, q.ID); was != nil {
-		return was.LotLabels()
-	}
-	return nil
+func (d *defineData) DefaultAnswers() [3]string {
+	return ballots.DefaultAnswers(d.Form.Value("language"))
 }
 
 // Desks returns the nodes that can be desks: the parties, and any other node that is one already.
-func (d defineData) Desks() []health.Party { return withOthers(d.Parties, d.Shown.Desks) }
+func (d *defineData) Desks() []health.Party { return withOthers(d.Parties, d.Stored.Desks) }
 
 // Trustees returns the nodes that can be trustees: the cosigners, and any other node that is one already.
-func (d defineData) Trustees() []health.Party {
+func (d *defineData) Trustees() []health.Party {
 	cosigners := slices.DeleteFunc(slices.Clone(d.Parties), func(p health.Party) bool { return !p.Cosigner })
-	if d.Shown.Sealed == nil {
+	if d.Stored.Sealed == nil {
 		return cosigners
 	}
-	return withOthers(cosigners, d.Shown.Sealed.Trustees)
+	return withOthers(cosigners, d.Stored.Sealed.Trustees)
+}
+
+// TrusteesChanged reports whether the form leaves out a trustee, or has an error about them.
+func (d *defineData) TrusteesChanged() bool {
+	return len(d.Form.Values["trustee"]) < len(d.Trustees()) ||
+		slices.ContainsFunc(d.Form.Errors, func(e web.FieldError) bool { return e.Field == "threshold" })
 }
 
 func withOthers(parties []health.Party, ids []string) []health.Party {
@@ -196,82 +212,4 @@ func withOthers(parties []health.Party, ids []string) []health.Party {
 		}
 	}
 	return parties
-}
-
-// Lines returns the options of a question, one per line.
-func (defineData) Lines(q ballots.DraftQuestion) string {
-	var lines strings.Builder
-	for _, o := range q.Options {
-		lines.WriteString(o.Label + "\n")
-	}
-	return lines.String()
-}
-
-// Zone returns the time zone of the form.
-func (d defineData) Zone() string { return cmp.Or(d.Draft.Zone, defaultZone) }
-
-// Share returns the share of a threshold, such as 1/2.
-func (defineData) Share(t *ballots.DraftThreshold) string {
-	switch {
-	case t == nil:
-	case t.Least[1] != 0:
-		return fmt.Sprintf("%d/%d", t.Least[0], t.Least[1])
-	case t.More[1] != 0:
-		return fmt.Sprintf("%d/%d", t.More[0], t.More[1])
-	}
-	return ""
-}
-
-// leastField is the form field that selects "at least" instead of "more than".
-type leastField struct {
-	Name  string
-	Least bool
-}
-
-// Least returns that field for a threshold. By default, votes must exceed a threshold and turnout
-// must reach it.
-func (defineData) Least(name string, t *ballots.DraftThreshold, usual bool) leastField {
-	if t == nil {
-		return leastField{name, usual}
-	}
-	return leastField{name, t.Least[1] != 0}
-}
-
-// ThresholdIs reports whether a question's threshold has the given base.
-func (defineData) ThresholdIs(q ballots.DraftQuestion, of string) bool {
-	return q.Threshold != nil && string(q.Threshold.Of) == of
-}
-
-// MaxReplacements returns how often a vote can be replaced; empty if there is no limit.
-func (d defineData) MaxReplacements() string {
-	if n := d.Draft.Overwrite; n != nil && *n >= 0 {
-		return strconv.Itoa(*n)
-	}
-	return ""
-}
-
-// NamesTrustees reports whether the draft names its trustees instead of using all cosigners.
-func (d defineData) NamesTrustees() bool {
-	cosigners := 0
-	for _, p := range d.Parties {
-		if p.Cosigner {
-			cosigners++
-		}
-	}
-	return d.Draft.Sealed != nil && len(d.Draft.Sealed.Trustees) > 0 && len(d.Draft.Sealed.Trustees) < cosigners
-}
-
-// IsTrustee reports whether a party is selected as a trustee.
-func (d defineData) IsTrustee(o ledger.Origin) bool {
-	return d.Draft.Sealed == nil || len(d.Draft.Sealed.Trustees) == 0 || slices.Contains(d.Draft.Sealed.Trustees, o.String())
-}
-
-// HasDesk reports whether a party is selected as a desk.
-func (d defineData) HasDesk(o ledger.Origin) bool {
-	for _, desk := range d.Draft.Desks {
-		if desk == o.String() {
-			return true
-		}
-	}
-	return false
 }

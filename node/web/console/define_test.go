@@ -2,13 +2,10 @@ package console_test
 
 import (
 	"net/http"
-	"net/url"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
-
-	"golang.org/x/net/html"
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
@@ -19,60 +16,6 @@ import (
 	"pyvnode/node/web"
 	"pyvnode/node/web/webtest"
 )
-
-// filledForm returns the fields that a browser sends for the form with the ID "form", after edits.
-// Both are pairs of name and value.
-func filledForm(t *testing.T, page webtest.Answer, edits ...string) (pairs []string) {
-	t.Helper()
-	doc, err := html.Parse(strings.NewReader(page.Text))
-	nodetest.Must(t, err)
-	attr := func(n *html.Node, key string) (string, bool) {
-		if i := slices.IndexFunc(n.Attr, func(a html.Attribute) bool { return a.Key == key }); i >= 0 {
-			return n.Attr[i].Val, true
-		}
-		return "", false
-	}
-	values := url.Values{}
-	for n := range doc.Descendants() {
-		name, named := attr(n, "name")
-		owner, _ := attr(n, "form")
-		for up := range n.Ancestors() {
-			if up.Data == "form" {
-				owner, _ = attr(up, "id")
-			}
-		}
-		if !named || owner != "form" {
-			continue
-		}
-		value, hasValue := attr(n, "value")
-		kind, _ := attr(n, "type")
-		_, checked := attr(n, "checked")
-		switch {
-		case n.Data == "button", (kind == "checkbox" || kind == "radio") && !checked:
-			continue
-		case kind == "checkbox" && !hasValue:
-			value = "on"
-		case n.Data == "textarea" && n.FirstChild != nil:
-			value = n.FirstChild.Data
-		case n.Data == "select":
-			for option := range n.ChildNodes() {
-				if _, selected := attr(option, "selected"); selected {
-					value, _ = attr(option, "value")
-				}
-			}
-		}
-		values.Add(name, value)
-	}
-	for edit := range slices.Chunk(edits, 2) {
-		values.Set(edit[0], edit[1])
-	}
-	for name, all := range values {
-		for _, value := range all {
-			pairs = append(pairs, name, value)
-		}
-	}
-	return pairs
-}
 
 func newOffice(t *testing.T) (*webtest.Site, *http.Client, ballots.Elections) {
 	t.Helper()
@@ -90,6 +33,12 @@ func definitionOf(t *testing.T, e ballots.Elections, ballot string) *ballots.Bal
 	return s.Definition
 }
 
+// save presses the form's main button after edits.
+func save(t *testing.T, s *webtest.Site, c *http.Client, form webtest.Answer, edits ...string) webtest.Answer {
+	t.Helper()
+	return s.Post(c, form.Request.URL.Path, form.FilledForm(t, append(edits, "save", "yes")...)...)
+}
+
 // TestAmendFormKeepsTheRest corrects two words in a ballot full of values that fields cannot hold.
 func TestAmendFormKeepsTheRest(t *testing.T) {
 	t.Parallel()
@@ -100,20 +49,24 @@ func TestAmendFormKeepsTheRest(t *testing.T) {
 		`"zone": "Europe/Berlin", "closes": "2099-10-25T02:30:00+02:00", "autoclose": true`,
 	} {
 		d, err := ballots.ReadBallotDraft([]byte(`{"title": "Board\u200c", ` + times + `, "overwrite": 0, "language": "fr",
-			"desks": ["this"], "questions": [
-			{"id": "chair", "text": "Who chiars?", "rule": "instant-runoff", "lot": ["c", "a", "b"],
-				"options": [{"id": "a", "label": "An"}, {"id": "b", "label": "Ben\nOkoro"}, {"id": "c", "label": "Cy"}]},
-			{"id": "first", "text": "First\nchoice?", "rule": "instant-runoff", "max": 1, "options": ["X", "Y"]},
+			"desks": ["` + ledgertest.Origin("stranger").String() + `", "this"], "questions": [
+			{"id": "chair", "text": "Who chiars?", "rule": "instant-runoff", "lot": ["c", "a", "b"], "shuffle": true, "options": [
+				{"id": "a", "label": "An", "statement": "One.\n\nTwo\u202e.", "link": "https://example.org/a"},
+				{"id": "b", "label": "Ben\nOkoro"}, {"id": "c", "label": "Cy"}]},
+			{"id": "first", "text": "First\nchoice?", "rule": "scottish-stv", "max": 1, "options": ["X", "Y"]},
+			{"id": "two", "text": "Two?", "seats": 2, "max": 1, "min": 1, "threshold": {"of": "valid", "more": [1, 4]}, "options": ["X", "Y"]},
 			{"id": "fee", "text": "", "motion": true, "turnout": {"more": [1, 3]}, "options": [{"id": "up", "label": "Raise"}, {"id": "same", "label": "Keep"}]},
-			{"id": "roof", "text": "Roof?", "motion": true, "threshold": {"of": "cast", "least": [2, 3]}}]}`))
+			{"id": "roof", "text": "Roof?", "details": "Slate.\nNot tin.", "motion": true, "threshold": {"of": "cast", "least": [2, 3]}}]}`))
 		nodetest.Must(t, err)
 		ballot := nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String()
 		want, path := definitionOf(t, e, ballot), "/elections/"+ballot+"/amend"
 		form := s.Get(c, path).Want(t, http.StatusOK, "Order drawn by lot")
-		s.Post(c, path, filledForm(t, form)...).Want(t, http.StatusOK, "would not change the ballot")
-		preview := s.Post(c, path, filledForm(t, form, "q0-text", "Who chairs?", "q0-options", "Ann\nBen Okoro\nCy")...)
-		webtest.CheckPage(t, path, preview.Text)
-		s.Post(c, "/elections", filledForm(t, preview)...).Want(t, http.StatusSeeOther)
+		save(t, s, c, form).Want(t, http.StatusUnprocessableEntity, "would not change the ballot")
+		save(t, s, c, form, "q0-list", "Dev").Want(t, http.StatusUnprocessableEntity, `id="q0-discard-lot-error"`)
+		review := save(t, s, c, form, "q0-text", "Who chairs?", "q0-c0-name", "Anne").Want(t, http.StatusOK, "These are your changes")
+		webtest.CheckPage(t, path, review.Text)
+		review = save(t, s, c, review, "q0-c0-name", "Ann").Want(t, http.StatusOK, "These are your changes") // edited after the review
+		save(t, s, c, review).Want(t, http.StatusSeeOther)
 		want.Questions[0].Text, want.Questions[0].Options[0].Label = "Who chairs?", "Ann"
 		if got := definitionOf(t, e, ballot); !reflect.DeepEqual(got, want) {
 			t.Errorf("got  %+v\nwant %+v", got, want)
@@ -121,33 +74,77 @@ func TestAmendFormKeepsTheRest(t *testing.T) {
 	}
 }
 
-// TestAmendFormKeepsOtherDesks covers a desk that the genesis document does not name.
-func TestAmendFormKeepsOtherDesks(t *testing.T) {
+func TestDefineFormErrors(t *testing.T) {
 	t.Parallel()
 	s, c, e := newOffice(t)
-	d := nodetest.Roof()
-	d.Desks = []string{ledgertest.Origin("stranger").String(), "this"}
-	path := "/elections/" + nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: d}).Ballot.ID.String() + "/amend"
-	s.Post(c, path, filledForm(t, s.Get(c, path))...).Want(t, http.StatusOK, "would not change the ballot")
+	const details = "typed &amp; kept"
+	valid := []string{"title", "Board", "q0-c0-name", "Ana", "q0-details", "typed & kept"}
+	for _, test := range []struct {
+		kind, field string
+		edits       []string
+	}{
+		{"election", "title", []string{"title", " "}},
+		{"election", "q0-c0-name", []string{"q0-c0-name", ""}},
+		{"election", "q0-c1-name", []string{"q0-c1-name", "Ana"}},
+		{"election", "q0-c2-name", []string{"q0-c2-statement", "Vote for me."}},
+		{"election", "q0-c0-link", []string{"q0-c0-link", "javascript:alert(1)"}},
+		{"election", "q0-c0-statement", []string{"q0-c0-statement", strings.Repeat("é", election.MaxStatement)}},
+		{"election", "q0-list", []string{"q0-list", strings.Repeat("Ben\n", 2)}},
+		{"election", "q0-seats", []string{"q0-seats", "three"}},
+		{"election", "q0-max", []string{"q0-max", "2"}},
+		{"election", "closes", []string{"autoclose", "on"}},
+		{"election", "closes", []string{"autoclose", "on", "closes", "2020-01-18T20:00"}},
+		{"election", "closes", []string{"opens", "2099-01-19T20:00", "closes", "2099-01-18T20:00"}},
+		{"election", "zone", []string{"closes", "2099-01-18T20:00", "zone", "Atlantis"}},
+		{"election", "voters", []string{"voters", "desk"}},
+		{"motion", "q0-for", []string{"q0-for", "Contre", "q0-against", "Pour"}},
+		{"motion", "q0-share", []string{"q0-majority", "other", "q0-share", "4/3"}},
+		{"motion", "q0-turnout", []string{"q0-turnout", "half"}},
+	} {
+		page := save(t, s, c, s.Get(c, "/votes/new?kind="+test.kind), slices.Concat(valid, test.edits)...).
+			Want(t, http.StatusUnprocessableEntity, `id="`+test.field+`-error"`, `href="#`+test.field+`"`, details)
+		webtest.CheckPage(t, test.field, page.Text)
+	}
+	if all, err := e.List(t.Context(), ballots.ListBallots{}, nil); err != nil || len(all) > 0 {
+		t.Errorf("invalid drafts were written: %v, %v", all, err)
+	}
 }
 
-// TestMotionForm defines a motion, with an edit below the preview.
-func TestMotionForm(t *testing.T) {
+// TestDefineForm builds a vote with the form's buttons, as a browser without JavaScript does.
+func TestDefineForm(t *testing.T) {
 	t.Parallel()
-	const path = "/elections/new"
+	const path = "/votes/new"
 	s, c, e := newOffice(t)
-	form := s.Post(c, path, filledForm(t, s.Get(c, path), "title", "Fee", "q0-motion", "on", "q0-options", "Contre\nPour", "language", "fr")...).
-		Want(t, http.StatusOK, "look reversed", `name="q0-for" value="Contre"`)
-	s.Post(c, path, filledForm(t, form, "q0-for", "", "q0-against", "", "closes", "2020-01-18T20:00", "autoclose", "on")...).Want(t, http.StatusOK, "is over")
-	preview := s.Post(c, path, filledForm(t, form, "q0-for", "Augmenter", "q0-against", "")...).
-		Want(t, http.StatusOK, `Augmenter</bdi> <span class="soft">(counts as <bdi>for</bdi>)`, `Non</bdi> <span class="soft">(counts as <bdi>against</bdi>)`)
+	form := s.Get(c, path+"?kind=motion")
+	for _, edits := range [][]string{
+		{"title", "Fee", "language", "fr", "q0-for", "Augmenter", "q0-majority", "two-thirds", "q0-turnout", "20%", "add-question", "motion"},
+		{"title", "Meeting", "add-question", "election"},
+		{"remove-question", "q1"},
+		{"q2-text", "Board", "q2-seats", "2", "q2-c0-name", "Ana", "q2-majority", "absolute", "q2-shuffle", "on", "add-candidate", "q2"},
+		{"q2-c3-name", "Ben", "q2-c3-statement", "One.\r\nTwo.", "q2-list", "Cem\r\n\r\n"},
+	} {
+		form = s.Post(c, path, form.FilledForm(t, edits...)...).Want(t, http.StatusOK)
+	}
+	form.Want(t, http.StatusOK, "<b><bdi>Non</bdi></b>", "Choose up to 2.")
+	first := save(t, s, c, form).Want(t, http.StatusSeeOther).Header.Get("Location")
+	if again := save(t, s, c, form).Header.Get("Location"); again != first {
+		t.Errorf("defined twice: %s and %s", first, again)
+	}
+	want := []ballots.DraftQuestion{{
+		ID: "q1", Text: "Fee", Motion: true, Max: 1, Seats: 1,
+		Options:   []ballots.DraftOption{{ID: "yes", Label: "Augmenter"}, {ID: "no", Label: "Non"}, {ID: "abstain", Label: "Abstention"}},
+		Threshold: &ballots.DraftThreshold{Of: election.OfForAndAgainst, Least: [2]int64{2, 3}},
+		Turnout:   &ballots.DraftThreshold{Of: election.OfRegistered, Least: [2]int64{20, 100}},
+	}, {
+		ID: "q2", Text: "Board", Max: 2, Seats: 2, Shuffle: true,
+		Options:   []ballots.DraftOption{{ID: "ana", Label: "Ana"}, {ID: "ben", Label: "Ben", Statement: "One.\nTwo."}, {ID: "cem", Label: "Cem"}},
+		Threshold: &ballots.DraftThreshold{Of: election.OfCast, More: [2]int64{1, 2}},
+	}}
+	if got := definitionOf(t, e, "Meeting").Questions; !reflect.DeepEqual(got, want) {
+		t.Errorf("got  %+v\nwant %+v", got, want)
+	}
 
-	preview = s.Post(c, "/elections", filledForm(t, preview, "title", "Cotisation")...).Want(t, http.StatusOK, "Nothing was saved yet", "<h2><bdi>Cotisation")
-	if all, err := e.List(t.Context(), ballots.ListBallots{}, nil); err != nil || len(all) > 0 {
-		t.Fatalf("written without a preview: %v, %v", all, err)
-	}
-	s.Post(c, "/elections", filledForm(t, preview)...).Want(t, http.StatusSeeOther)
-	if got := definitionOf(t, e, "Cotisation").Questions[0].Options; !slices.Equal(got, []ballots.DraftOption{{ID: "yes", Label: "Augmenter"}, {ID: "no", Label: "Non"}}) {
-		t.Errorf("got %v", got)
-	}
+	warned := save(t, s, c, s.Get(c, path), "title", "Roof", "q0-list", "Yes\nNo").Want(t, http.StatusOK, "Not saved yet", "define it as a motion")
+	save(t, s, c, warned).Want(t, http.StatusSeeOther)
+	s.Get(c, "/elections/new").Want(t, http.StatusSeeOther)
 }

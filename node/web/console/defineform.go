@@ -15,236 +15,264 @@ import (
 	"pyvnode/node/web"
 )
 
-// draftForm reads the fields of the form "define", and remembers the first error.
-type draftForm struct {
-	x   *web.Exchange
-	err error
+// The form "define" lists the keys of its questions in the field "question". The fields of question
+// q0 begin with "q0-", and those of its candidates with "q0-c0-", "q0-c1-" and so on.
+
+// Values of the form's radio buttons and hidden fields.
+const (
+	kindMotion   = "motion"
+	kindElection = "election"
+
+	votesSecret   = "secret"
+	votesRecorded = "recorded"
+
+	majorityMost   = "most"
+	majorityRanked = "ranked"
+	majorityOther  = "other"
+)
+
+// maxDefineBody bounds the form: a draft, percent-encoded, with the names of its fields.
+const maxDefineBody = ballots.MaxDraft
+
+// defaultZone is used unless a script fills in the time zone of the browser.
+const defaultZone = "UTC"
+
+// namedMajority is a majority that statutes commonly require.
+type namedMajority struct {
+	name      string
+	motion    bool
+	threshold ballots.DraftThreshold
 }
 
-func (f *draftForm) value(name string) string { return strings.TrimSpace(f.x.PostFormValue(name)) }
-
-func (f *draftForm) checked(name string) bool { return f.value(name) != "" }
-
-func (f *draftForm) number(name, what string) int {
-	text := f.value(name)
-	n, err := strconv.Atoi(text)
-	if text != "" && err != nil && f.err == nil {
-		f.err = web.BadRequest("", "%s: %q is not a whole number", what, web.Shorten(text))
-	}
-	return n
+var namedMajorities = []namedMajority{
+	{"simple", true, ballots.DraftThreshold{Of: election.OfForAndAgainst, More: [2]int64{1, 2}}},
+	{"two-thirds", true, ballots.DraftThreshold{Of: election.OfForAndAgainst, Least: [2]int64{2, 3}}},
+	{"members", true, ballots.DraftThreshold{Of: election.OfRegistered, More: [2]int64{1, 2}}},
+	{"absolute", false, ballots.DraftThreshold{Of: election.OfCast, More: [2]int64{1, 2}}},
 }
 
-func (f *draftForm) share(name, least string) *ballots.DraftThreshold {
-	text := f.value(name)
-	if text == "" {
-		return nil
-	}
-	var part [2]int64
-	if n, err := fmt.Sscanf(text+" ", "%d/%d ", &part[0], &part[1]); (n != 2 || err != nil) && f.err == nil {
-		f.err = web.BadRequest("", "%q is not a share: want one such as 1/2", web.Shorten(text))
-	}
-	if f.checked(least) {
-		return &ballots.DraftThreshold{Least: part}
-	}
-	return &ballots.DraftThreshold{More: part}
+func questionKeys(f *web.Form) []string {
+	keys := f.Values["question"]
+	return keys[:min(len(keys), election.MaxQuestions)]
 }
 
-// readDraft returns what was typed, even if there is an error. Shown is the draft that the form
-// started with; whatever has no field in the form is taken from it.
-func readDraft(x *web.Exchange, shown *ballots.BallotDraft) (*ballots.BallotDraft, error) {
-	f, d := &draftForm{x: x}, *shown
-	d.Title, d.Contact, d.Language, d.Voters = f.value("title"), f.value("contact"), f.value("language"), f.value("voters")
-	d.Opens, d.Closes, d.Autoclose, d.Desks = f.value("opens"), f.value("closes"), f.checked("autoclose"), x.PostForm["desk"]
-	d.Weights, d.Late, d.Test = f.checked("weights"), f.checked("late"), f.checked("test")
-	d.Original, d.Personal = f.checked("original"), f.checked("personal")
-	d.Proxies = f.number("proxies", "how many votes a voter may hold for others")
-	if d.Opens != "" || d.Closes != "" || shown.Zone != "" {
-		d.Zone = cmp.Or(f.value("zone"), shown.Zone, defaultZone)
-	}
-	if d.Sealed = nil; f.value("votes") == "secret" { // the fields of open ballots are hidden then
-		d.Desks, d.Voters, d.Original, d.Personal = nil, "", false, false
-		d.Sealed = new(*cmp.Or(shown.Sealed, new(ballots.DraftSealed)))
-		d.Sealed.Trustees, d.Sealed.Threshold = x.PostForm["trustee"], f.number("threshold", "how many trustees open the count")
-	}
-	if d.Overwrite = nil; f.value("overwrite") != "" {
-		d.Overwrite = new(f.number("overwrite", "how often a vote may be replaced"))
-	}
-	d.Questions = nil
-	for i := range min(max(f.number("questions", "questions"), 1), maxQuestions) {
-		q := f.question(i, shown)
-		if q.Text == "" && len(q.Options) == 0 && !q.Motion && len(d.Questions) > 0 {
-			continue // it was left empty, or emptied
+func candidateKeys(f *web.Form, question string) (keys []string) {
+	for n := range election.MaxOptions {
+		key := fmt.Sprintf("%s-c%d", question, n)
+		if !f.Values.Has(key + "-name") {
+			break
 		}
-		d.Questions = append(d.Questions, q)
+		keys = append(keys, key)
 	}
-	return &d, f.err
+	return keys
 }
 
-// question reads the question at an index of the form.
-func (f *draftForm) question(i int, shown *ballots.BallotDraft) (q ballots.DraftQuestion) {
-	name := func(field string) string { return fmt.Sprintf("q%d-%s", i, field) }
-	switch was := questionByID(shown, f.value(name("id"))); {
-	case was != nil:
-		q = *was
-	case !f.x.PostForm.Has(name("id")) && i < len(shown.Questions):
-		q = shown.Questions[i]
+// addQuestion adds an empty motion or election, and returns the name of its first field.
+func addQuestion(f *web.Form, kind string) string {
+	keys := questionKeys(f)
+	if len(keys) == 1 && f.Value(keys[0]+"-text") == "" { // the title was the question until now
+		f.Values.Set(keys[0]+"-text", f.Value("title"))
 	}
-	before := q.Options
-	q.Text, q.Motion, q.Rule = f.value(name("text")), f.checked(name("motion")), ranked.Rule(f.value(name("rule")))
-	q.Min, q.Seats = f.number(name("min"), "least"), f.number(name("seats"), "seats")
-	if limit := f.number(name("max"), "most"); q.Rule != "" && limit == 1 && !f.checked(name("rank-one")) {
-		q.Max = 0 // 1 is the form's default, and a ranking takes all options by default
-	} else {
-		q.Max = limit
+	key := "q0"
+	for n := 1; f.Has("question", key); n++ {
+		key = "q" + strconv.Itoa(n)
 	}
-	q.Options = relabelled(before, f.x.PostFormValue(name("options")))
-	q.Lot = slices.DeleteFunc(slices.Clone(q.Lot), func(id string) bool {
-		return !slices.ContainsFunc(q.Options, func(o ballots.DraftOption) bool { return o.ID == id })
-	})
-	if q.Rule == "" || len(q.Lot) == 0 || f.checked(name("discard-lot")) {
-		q.Lot = nil
+	f.Values.Add("question", key)
+	if kind == kindMotion {
+		f.Values.Set(key+"-kind", kindMotion)
+		f.Values.Set(key+"-majority", namedMajorities[0].name)
+		return key + "-text"
 	}
-	q.For, q.Against, q.Abstain, q.NoAbstain = "", "", "", false
-	usualBase := election.OfValid
+	f.Values.Set(key+"-kind", kindElection)
+	f.Values.Set(key+"-majority", majorityMost)
+	f.Values.Set(key+"-seats", "1")
+	for range 3 {
+		addCandidate(f, key)
+	}
+	return key + "-text"
+}
+
+// addCandidate adds an empty candidate to a question, and returns the name of its first field.
+func addCandidate(f *web.Form, question string) string {
+	name := fmt.Sprintf("%s-c%d-name", question, len(candidateKeys(f, question)))
+	f.Values.Set(name, "")
+	return name
+}
+
+func removeQuestion(f *web.Form, key string) {
+	if len(questionKeys(f)) > 1 {
+		f.Values["question"] = slices.DeleteFunc(f.Values["question"], func(k string) bool { return k == key })
+	}
+}
+
+// formOfDraft returns the form's values for a stored ballot. Fields cannot hold every stored value,
+// so [readDraft] keeps the stored value of each field that was not edited.
+func formOfDraft(d *ballots.BallotDraft) *web.Form {
+	f := web.NewForm("title", formLine(d.Title), "contact", formLine(d.Contact), "language", d.Language,
+		"zone", cmp.Or(formLine(d.Zone), defaultZone), "opens", formTime(d.Opens, d.Zone), "closes", formTime(d.Closes, d.Zone),
+		"proxies", formNumber(d.Proxies), "votes", votesRecorded)
+	for name, on := range draftFlags(d) {
+		if *on {
+			f.Values.Set(name, "on")
+		}
+	}
+	f.Values["desk"] = d.Desks
+	if d.Voters != defaultVoters(d.Desks) {
+		f.Values.Set("voters", d.Voters)
+	}
+	unlimited := -1
+	if d.Sealed != nil {
+		unlimited = election.MaxSealedOverwrite
+		f.Values.Set("votes", votesSecret)
+		f.Values.Set("threshold", formNumber(d.Sealed.Threshold))
+		f.Values["trustee"] = d.Sealed.Trustees
+	}
+	if d.Overwrite != nil && *d.Overwrite != unlimited {
+		f.Values.Set("overwrite", strconv.Itoa(*d.Overwrite))
+	}
+	for i, q := range d.Questions {
+		key := "q" + strconv.Itoa(i)
+		f.Values.Add("question", key)
+		fillQuestion(func(name, value string) { f.Values.Set(key+"-"+name, value) }, q, d)
+	}
+	return f
+}
+
+// fillQuestion sets the fields of a stored question.
+func fillQuestion(set func(name, value string), q ballots.DraftQuestion, d *ballots.BallotDraft) {
+	set("id", q.ID)
+	set("details", formParagraphs(q.Details))
+	if q.Text != d.Title || len(d.Questions) > 1 {
+		set("text", formLine(q.Text))
+	}
+	set("majority", majorityOf(q))
+	if t := q.Threshold; majorityOf(q) == majorityOther {
+		set("share", formShare(t))
+		set("of", string(t.Of))
+		if t.Least[1] == 0 {
+			set("share-more", "on")
+		}
+	}
+	if t := q.Turnout; t != nil {
+		if set("turnout", formShare(t)); t.Least[1] == 0 {
+			set("turnout-more", "on")
+		}
+	}
 	if q.Motion {
-		q.Max, q.Seats, usualBase = 1, 1, election.OfForAndAgainst
-		q.For, q.Against, q.NoAbstain = f.value(name("for")), f.value(name("against")), f.checked(name("no-abstain"))
-		if !q.NoAbstain {
-			q.Abstain = f.value(name("abstain"))
+		set("kind", kindMotion)
+		defaults := ballots.DefaultAnswers(d.Language)
+		for role, o := range q.Options {
+			if o.Label != defaults[role] { // the defaults follow a change of language
+				set(q.Role(role), formLine(o.Label))
+			}
 		}
-		if q.For+q.Against+q.Abstain != "" || q.NoAbstain {
-			q.Options = nil
+		if len(q.Options) < len(defaults) {
+			set("no-abstain", "on")
 		}
-		q.NameAnswers() // options that were typed before the question became a motion
+		return
 	}
-	if q.Threshold = f.share(name("share"), name("least")); q.Threshold != nil {
-		q.Threshold.Of = cmp.Or(election.ThresholdOf(f.value(name("of"))), usualBase)
+	set("kind", kindElection)
+	set("seats", formNumber(q.Seats))
+	set("min", formNumber(q.Min))
+	if q.Max != defaultMax(q) {
+		set("max", formNumber(q.Max))
 	}
-	q.Turnout = f.share(name("turnout"), name("turnout-least"))
-	return q
+	if q.Rule != defaultRule(q.Seats) {
+		set("rule", string(q.Rule))
+	}
+	if q.Shuffle {
+		set("shuffle", "on")
+	}
+	for n, o := range q.Options {
+		key := "c" + strconv.Itoa(n)
+		set(key+"-id", o.ID)
+		set(key+"-name", formLine(o.Label))
+		set(key+"-statement", formParagraphs(o.Statement))
+		set(key+"-link", o.Link)
+	}
 }
 
-func questionByID(d *ballots.BallotDraft, id string) *ballots.DraftQuestion {
-	if i := slices.IndexFunc(d.Questions, func(q ballots.DraftQuestion) bool { return q.ID == id }); i >= 0 && id != "" {
-		return &d.Questions[i]
-	}
-	return nil
+// draftFlags maps the form's checkboxes to the fields of a draft.
+func draftFlags(d *ballots.BallotDraft) map[string]*bool {
+	return map[string]*bool{"autoclose": &d.Autoclose, "weights": &d.Weights, "late": &d.Late, "test": &d.Test,
+		"original": &d.Original, "personal": &d.Personal}
 }
 
-// relabelled returns an option for each line. An option keeps its ID, and with it its place in the
-// lot, if its label is unchanged or was corrected in place.
-func relabelled(before []ballots.DraftOption, lines string) (options []ballots.DraftOption) {
-	for line := range strings.Lines(lines) {
-		if label := strings.TrimSpace(line); label != "" {
-			options = append(options, ballots.DraftOption{Label: label})
+// majorityOf returns the radio button for a question's rule.
+func majorityOf(q ballots.DraftQuestion) string {
+	switch {
+	case q.Rule != "":
+		return majorityRanked
+	case q.Threshold == nil:
+		return majorityMost
+	}
+	for _, m := range namedMajorities {
+		if m.motion == q.Motion && m.threshold == *q.Threshold {
+			return m.name
 		}
 	}
-	find := func(in []ballots.DraftOption, label string) int {
-		return slices.IndexFunc(in, func(o ballots.DraftOption) bool { return o.Label == label })
-	}
-	for i := range options {
-		if at := find(before, options[i].Label); at >= 0 {
-			options[i].ID = before[at].ID
-		} else if len(options) == len(before) && find(options, before[i].Label) < 0 {
-			options[i].ID = before[i].ID
-		}
-	}
-	return options
+	return majorityOther
 }
 
-// formText returns a stored text as a field shows it: on one line, and with nothing invisible.
-func formText(text string) string {
+func defaultVoters(desks []string) string {
+	if len(desks) > 0 {
+		return string(election.ByBoth)
+	}
+	return string(election.ByCard)
+}
+
+// defaultMax lets voters choose one candidate per seat, or rank them all.
+func defaultMax(q ballots.DraftQuestion) int {
+	if q.Rule != "" || len(q.Options) > 0 && len(q.Options) < q.Seats {
+		return len(q.Options)
+	}
+	return q.Seats
+}
+
+func defaultRule(seats int) ranked.Rule {
+	if seats > 1 {
+		return ranked.ScottishSTV
+	}
+	return ranked.InstantRunoff
+}
+
+// formLine returns a stored text as an input shows it: on one line, and with nothing invisible.
+func formLine(text string) string {
 	return strings.TrimSpace(visible.Text(strings.ReplaceAll(text, "\n", " ")))
 }
 
-// localTime formats an RFC 3339 time for a datetime-local input.
-func localTime(text string) string {
-	if at, err := time.Parse(time.RFC3339, text); err == nil {
-		return at.Format("2006-01-02T15:04")
+// formParagraphs is like formLine for a textarea.
+func formParagraphs(text string) string {
+	lines := strings.Split(text, "\n")
+	for i := range lines {
+		lines[i] = visible.Text(lines[i])
 	}
-	return text
+	return strings.TrimSpace(strings.Join(lines, "\n"))
 }
 
-// shownDraft returns a stored ballot as the form shows it. Fields cannot hold every stored value;
-// restoreUnedited undoes the loss.
-func shownDraft(stored *ballots.BallotDraft) *ballots.BallotDraft {
-	d := *stored
-	d.UUID = "" // the amendment inherits it
-	d.Title, d.Contact, d.Zone = formText(d.Title), formText(d.Contact), formText(d.Zone)
-	for _, text := range []*string{&d.Opens, &d.Closes} {
-		if at, err := time.Parse(time.RFC3339, *text); err == nil && stored.Zone == "" {
-			*text, d.Zone = at.UTC().Format(time.RFC3339), defaultZone
-		}
-		*text = formText(localTime(*text))
+func formNumber(n int) string {
+	if n == 0 {
+		return ""
 	}
-	d.Questions = slices.Clone(d.Questions)
-	defaults := ballots.DefaultAnswers(d.Language)
-	for i := range d.Questions {
-		q := &d.Questions[i]
-		q.Text, q.Options = formText(q.Text), slices.Clone(q.Options)
-		for n := range q.Options {
-			q.Options[n].Label = formText(q.Options[n].Label)
-		}
-		q.NameAnswers()
-		if q.For == defaults[0] && q.Against == defaults[1] && (q.NoAbstain || q.Abstain == defaults[2]) {
-			q.For, q.Against, q.Abstain = "", "", "" // so that they follow a change of language
-		}
-	}
-	return &d
+	return strconv.Itoa(n)
 }
 
-// restoreUnedited returns the typed draft, with the stored value of every field that was not edited.
-func restoreUnedited(typed, stored *ballots.BallotDraft) *ballots.BallotDraft {
-	d, shown := *typed, shownDraft(stored)
-	restore := func(text *string, storedTexts ...string) {
-		if i := slices.IndexFunc(storedTexts, func(s string) bool { return formText(s) == *text }); i >= 0 {
-			*text = storedTexts[i]
-		}
-	}
-	restore(&d.Title, stored.Title)
-	restore(&d.Contact, stored.Contact)
-	if d.Zone == shown.Zone {
-		if d.Opens == shown.Opens && d.Closes == shown.Closes {
-			d.Zone = stored.Zone
-		}
-		if d.Opens == shown.Opens {
-			d.Opens = stored.Opens
-		}
-		if d.Closes == shown.Closes {
-			d.Closes = stored.Closes
-		}
-	}
-	// Checkboxes have no order, but the order of trustees is part of the key ceremony.
-	if sameMembers(d.Desks, stored.Desks) {
-		d.Desks = stored.Desks
-	}
-	if d.Sealed != nil && stored.Sealed != nil && sameMembers(d.Sealed.Trustees, stored.Sealed.Trustees) {
-		d.Sealed = new(*d.Sealed)
-		d.Sealed.Trustees = stored.Sealed.Trustees
-	}
-	d.Questions = slices.Clone(d.Questions)
-	for i := range d.Questions {
-		q := &d.Questions[i]
-		was := questionByID(stored, q.ID)
-		if was == nil {
-			continue
-		}
-		var labels []string
-		for _, o := range was.Options {
-			labels = append(labels, o.Label)
-		}
-		restore(&q.Text, was.Text)
-		restore(&q.For, labels...)
-		restore(&q.Against, labels...)
-		restore(&q.Abstain, labels...)
-		q.Options = slices.Clone(q.Options)
-		for n := range q.Options {
-			restore(&q.Options[n].Label, labels...)
-		}
-	}
-	return &d
+func formShare(t *ballots.DraftThreshold) string {
+	share := cmp.Or(t.Least, t.More)
+	return fmt.Sprintf("%d/%d", share[0], share[1])
 }
 
-func sameMembers(a, b []string) bool {
-	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+// localTimeLayout is the format of a datetime-local input.
+const localTimeLayout = "2006-01-02T15:04"
+
+// formTime formats a ballot's time for a datetime-local input, in UTC if the ballot has no zone.
+func formTime(text, zone string) string {
+	at, err := time.Parse(time.RFC3339, text)
+	if err != nil {
+		return ""
+	}
+	if zone == "" {
+		at = at.UTC()
+	}
+	return at.Format(localTimeLayout)
 }

@@ -56,8 +56,9 @@ type deskData struct {
 	Name             string         // of the voter, if the vault is open
 	registry.Proxies                // of that voter
 	Questions        []ballots.DraftQuestion
-	Review           bool     // show the review step
-	Chosen           []string // in the format of [ballots.Act]
+	Typed            *web.Form // the choices, when they are shown again with an error
+	Review           bool      // show the review step
+	Chosen           []string  // in the format of [ballots.Act]
 	Said             []ballots.ChosenIn
 	Header           uuid.UUID
 
@@ -74,7 +75,7 @@ func (c *console) newDeskPage(x *web.Exchange) (*deskData, error) {
 	if paper != cards.A4 {
 		paper = cards.Receipt
 	}
-	data := &deskData{ballotData: b, Paper: string(paper), Spoken: x.PostFormValue("language"), Text: x.Text("desk.objection")}
+	data := &deskData{ballotData: b, Paper: string(paper), Spoken: x.PostFormValue("language"), Text: x.Text("desk.objection"), Typed: x.TypedForm()}
 	if page := c.Node.CastingPage(); page != "" {
 		data.Tablet = page + public.DeskTablet
 	}

@@ -3,6 +3,7 @@ package console
 import (
 	"slices"
 
+	"pyvnode/ledger/election"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/web"
@@ -12,14 +13,13 @@ import (
 func (c *console) electionRoutes() []web.Route {
 	const both = users.Officer | users.Desk
 	return slices.Concat([]web.Route{
-		{Pattern: "GET /elections", Needs: both, Handle: c.showElections},
-		{Pattern: "GET /elections/new", Needs: users.Officer, Handle: c.showDefine},
-		{Pattern: "POST /elections/new", Needs: users.Officer, Handle: c.previewBallot},
-		{Pattern: "POST /elections", Needs: users.Officer, Handle: c.defineBallot},
+		{Pattern: "GET /votes", Needs: both, Handle: c.showVotes},
+		{Pattern: "GET /votes/new", Needs: users.Officer, Handle: c.showDefine},
+		{Pattern: "POST /votes/new", Needs: users.Officer, MaxBody: maxDefineBody, Handle: c.submitDefine},
 		{Pattern: "GET /elections/{ballot}", Needs: both, Handle: c.showBallot},
 		{Pattern: "GET /api/parts/elections/{ballot}", Needs: both, Quiet: true, Handle: c.followBallot},
-		{Pattern: "GET /elections/{ballot}/amend", Needs: users.Officer, Handle: c.showAmend},
-		{Pattern: "POST /elections/{ballot}/amend", Needs: users.Officer, Handle: c.previewBallot},
+		{Pattern: "GET /elections/{ballot}/amend", Needs: users.Officer, Handle: c.showDefine},
+		{Pattern: "POST /elections/{ballot}/amend", Needs: users.Officer, MaxBody: maxDefineBody, Handle: c.submitDefine},
 		{Pattern: "GET /elections/{ballot}/do/{action}", Needs: users.Officer, Handle: c.confirmStep},
 		{Pattern: "POST /elections/{ballot}/do/{action}", Needs: users.Officer, Handle: c.performStep},
 		{Pattern: "GET /elections/{ballot}/count", Needs: both, Handle: c.showCount},
@@ -29,24 +29,28 @@ func (c *console) electionRoutes() []web.Route {
 	}, c.rollRoutes(), c.deskRoutes(), c.keyPartRoutes())
 }
 
-// ballotsData is what the page "elections" shows.
-type ballotsData struct {
-	Official, Others []ballots.ListedBallot
-	Officer          bool
+// votesData is what the page "votes" shows, newest first.
+type votesData struct {
+	Current, Closed []ballots.ListedBallot
+	Others          []ballots.ListedBallot // not official
+	Officer         bool
 }
 
-func (c *console) showElections(x *web.Exchange) error {
+func (c *console) showVotes(x *web.Exchange) error {
 	all, err := c.elections(x).List(x.Context(), ballots.ListBallots{}, nil)
 	if err != nil {
 		return err
 	}
-	data := ballotsData{Officer: x.HasRole(users.Officer)}
-	for _, b := range slices.Backward(all) { // the newest first
-		if b.Official {
-			data.Official = append(data.Official, b)
-		} else {
+	data := votesData{Officer: x.HasRole(users.Officer)}
+	for _, b := range slices.Backward(all) {
+		switch {
+		case !b.Official:
 			data.Others = append(data.Others, b)
+		case b.Phase == election.PhaseClosed:
+			data.Closed = append(data.Closed, b)
+		default:
+			data.Current = append(data.Current, b)
 		}
 	}
-	return x.ShowPage("elections", data)
+	return x.ShowPage("votes", data)
 }

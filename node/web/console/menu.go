@@ -18,7 +18,7 @@ func (c *console) menu() []web.MenuEntry {
 	}
 	return []web.MenuEntry{
 		{Page: "overview", Path: "/", Text: "menu.home", Icon: "home"},
-		{Page: "votes", Path: path("/votes", "/elections"), Text: "menu.votes", Icon: "vote", Needs: users.Officer | users.Desk},
+		{Page: "votes", Path: "/votes", Owns: "/elections", Text: "menu.votes", Icon: "vote", Needs: users.Officer | users.Desk},
 		{Page: "books", Path: "/books", Text: "menu.books", Icon: "book", Needs: users.Treasurer},
 		{Page: "members", Path: path("/members", "/voters"), Text: "menu.members", Icon: "people", Needs: users.Officer},
 		{Text: "menu.node", Icon: "node", Entries: []web.MenuEntry{

@@ -30,34 +30,22 @@ func TestOffice(t *testing.T) {
 		o.CastPage = &web.Options{Listen: "127.0.0.1:0", URL: at}
 	})
 	c := s.Officer("olga", users.Officer|users.Desk)
-	s.Get(c, "/elections").Want(t, http.StatusOK, "There are no ballots yet.")
+	s.Get(c, "/votes").Want(t, http.StatusOK, "There are no votes yet.")
 	const passphrase = "a boat for every member"
 	s.Post(c, "/voters/vault", "passphrase", passphrase, "again", "another").Want(t, http.StatusUnprocessableEntity, `id="again-error"`)
 	s.Post(c, "/voters/vault", "passphrase", passphrase, "again", passphrase).Want(t, http.StatusSeeOther)
 
 	own := s.Node.Status().ID.String()
 	closes := time.Now().UTC().AddDate(0, 0, 31)
-	draft := []string{"title", webtest.PlantedTitle, "questions", "1", "q0-text", "Now?", "desk", own, "closes", closes.Format("2006-01-02T15:04"), "zone", "UTC", "contact", "office@planted.test", "proxies", "1"}
-	s.Post(c, "/elections/new", append(draft, "do", "preview", "q0-options", "Yes\nYes\n")...).Want(t, http.StatusOK, "nobody could tell them apart", ">Yes\nYes\n</textarea>")
-	s.Post(c, "/elections/new", append(draft, "do", "question", "q0-options", "Yes\nNo\n")...).Want(t, http.StatusOK, "Question 2")
-	page := s.Post(c, "/elections/new", append(draft, "do", "preview", "q0-options", webtest.PlantedOption+"\nNo")...).Want(t, http.StatusOK, "This is how voters will see it.", closes.Format("2 January 2006, 15:04")+" UTC</bdi>", "office@planted.test</bdi>", "Voters can replace their vote until the end.")
-	webtest.CheckPage(t, "preview", page.Text)
-	s.Post(c, "/elections/new", append(draft, "do", "preview", "q0-motion", "on", "q0-share", "2/3", "q0-least", "least", "q0-turnout", "1/5")...).
-		Want(t, http.StatusOK, "at least <bdi>2/3</bdi> of the votes for and against", "unless more than <bdi>1/5</bdi> of all voters take part", "Abstain", `value="2/3"`)
-	s.Post(c, "/elections/new", append(draft, "do", "preview", "q0-rule", "scottish-stv", "q0-options", "Ana\nBen\nCem", "q0-max", "1", "q0-seats", "2")...).
-		Want(t, http.StatusOK, "Scottish STV", "Give 1 to your first choice", "2 are elected.")
-	define := []string{"draft", page.Value(t, "draft"), "header", page.Value(t, "header")}
-	ballot := s.Post(c, "/elections", define...).Want(t, http.StatusSeeOther).Header.Get("Location")
-	if again := s.Post(c, "/elections", define...).Header.Get("Location"); again != ballot {
-		t.Errorf("defined twice: %s and %s", ballot, again)
-	}
+	ballot := s.DefineVote(c, "title", webtest.PlantedTitle, "q0-text", "Now?", "q0-c1-name", webtest.PlantedOption, "q0-c1-statement", webtest.PlantedTitle,
+		"q0-c0-name", "No", "q0-details", webtest.PlantedTitle, "desk", own, "closes", closes.Format("2006-01-02T15:04"), "contact", "office@planted.test", "proxies", "1")
+	s.Get(c, ballot).Want(t, http.StatusOK, closes.Format("2 January 2006, 15:04")+" UTC</bdi>", "office@planted.test</bdi>", `class="btn go" href="`+ballot+`/list"`)
 
 	// Nobody has voted, so an option that was forgotten is added.
-	s.Get(c, ballot+"/amend").Want(t, http.StatusOK, "Change the ballot", closes.Format("2006-01-02T15:04"), "office@planted.test")
-	page = s.Post(c, ballot+"/amend", append(draft, "do", "preview", "q0-options", webtest.PlantedOption+"\nNo\nLater")...).Want(t, http.StatusOK, "Everybody can see what was changed, and when.", "Later")
+	page := save(t, s, c, s.Get(c, ballot+"/amend"), "q0-list", "Postpone").Want(t, http.StatusOK, "These are your changes", "Postpone")
 	webtest.CheckPage(t, "amend", page.Text)
-	amended := s.Post(c, "/elections", "draft", page.Value(t, "draft"), "header", page.Value(t, "header"), "amends", page.Value(t, "amends")).Want(t, http.StatusSeeOther).Header.Get("Location")
-	s.Get(c, ballot).Want(t, http.StatusOK, amended, "Changed before the opening", "Later")
+	amended := save(t, s, c, page).Want(t, http.StatusSeeOther).Header.Get("Location")
+	s.Get(c, ballot).Want(t, http.StatusOK, amended, "Edited before opening", "Postpone")
 	ballot = amended
 
 	// One row is wrong, so nothing is written. The others are shown too.
@@ -103,7 +91,7 @@ func TestOffice(t *testing.T) {
 	confirm(ballot+"/voter/"+regOf("Ben")+"/proxy", "holds the vote of voter", "holder", "Carla")
 	s.Get(c, ballot+"/voter/"+regOf("Ben")).Want(t, http.StatusOK, "<dt>Proxy", "Carla</bdi>")
 	s.Get(c, ballot+"/voter/"+regOf("Carla")).Want(t, http.StatusOK, "Also votes for", "Ben</bdi>")
-	s.Get(c, ballot).Want(t, http.StatusOK, "Votes held by another voter")
+	s.Get(c, ballot).Want(t, http.StatusOK, "Voting by proxy")
 	confirm(ballot+"/voter/"+regOf("Ben")+"/proxy", "does not hold the vote of voter")
 	s.Post(c, ballot+"/move", "voter", regOf("Dana")).Want(t, http.StatusOK, "1 member is selected.")
 	s.Post(c, ballot+"/move", "from", "card", "to", "nowhere").Want(t, http.StatusOK, "The ballot has no desk")
@@ -113,23 +101,23 @@ func TestOffice(t *testing.T) {
 	}
 	s.Post(c, ballot+"/cards", "file", "moved/sheets-001.html").Want(t, http.StatusOK, "Dana")
 
-	s.Step(c, ballot+"/do/serve", "his node is a desk")
-	s.Step(c, ballot+"/do/open", "4 voters")
+	s.Step(c, ballot+"/do/serve", "Users with the desk role")
+	s.Step(c, ballot+"/do/open", "4 members can vote", "Postpone")
 	s.Get(c, ballot).Want(t, http.StatusOK, "0 of 4 have voted")
 	s.Vote(c, ballot)
 	s.Step(c, ballot+"/do/reschedule?closes="+closes.AddDate(0, 0, 1).Format("2006-01-02T15:04"), "everybody can see that it was moved")
-	s.Get(c, ballot).Want(t, http.StatusOK, "Planned end moved", closes.AddDate(0, 0, 1).Format("2 January 2006, 15:04")+" UTC")
+	s.Get(c, ballot).Want(t, http.StatusOK, "Deadline moved", closes.AddDate(0, 0, 1).Format("2 January 2006, 15:04")+" UTC")
 
-	for _, path := range []string{"/elections", "/elections/new", "/voters", ballot, ballot + "/count", ballot + "/checks", ballot + "/voters", ballot + "/list", ballot + "/desk"} {
+	for _, path := range []string{"/votes", "/votes/new", "/voters", ballot, ballot + "/count", ballot + "/checks", ballot + "/voters", ballot + "/list", ballot + "/desk"} {
 		webtest.CheckPage(t, path, s.Get(c, path).Want(t, http.StatusOK).Text)
 	}
 	found := s.Post(c, "/voters", "find", "plantagenet").Want(t, http.StatusOK, "Zephyrine &lt;b&gt;")
 	person := regexp.MustCompile(`/voters/person/[0-9a-f-]+`).FindString(found.Text)
 	webtest.CheckPage(t, person, s.Get(c, person).Want(t, http.StatusOK, "PLANT-7731").Text)
 	s.Post(c, person+"/reveal").Want(t, http.StatusOK, "PLANT-7731")
-	s.Step(c, ballot+"/do/closing", "1 of 4 voters have voted", "3 voters have not voted", "31 days from now", `name="sure" value="yes" required`)
-	s.WaitFor(c, ballot, "It is closed.")
-	s.Get(c, ballot+"/count").Want(t, http.StatusOK, "elected", "Only one party vouches for this result")
+	s.Step(c, ballot+"/do/closing", "1 of 4 have voted", "31 days from now", `name="sure" value="yes" required`)
+	s.WaitFor(c, ballot, "No partner confirms it.")
+	s.Get(c, ballot+"/count").Want(t, http.StatusOK, "elected", "No partner confirms it.")
 	s.Get(c, ballot+"/files/results.csv").Want(t, http.StatusOK, "not voted")
 	s.Get(c, ballot+"/files/result.json").Want(t, http.StatusOK, `"close"`)
 	s.Confirm(c, person+"/forget", "Zephyrine &lt;b&gt;", "nobody can tell who this was")

@@ -136,8 +136,8 @@ func TestAdministration(t *testing.T) {
 	s.Get(guest, "/").Want(t, http.StatusOK)
 	s.Get(guest, "/books").Want(t, http.StatusForbidden, "You need one of these roles: treasurer.")
 	s.Post(guest, "/administration/users/roles/own", "role", "treasurer").Want(t, http.StatusForbidden)
-	s.Get(c, "/").Want(t, http.StatusOK, `href="/elections"`, `href="/members"`, `href="/books"`)
-	for path, role := range map[string]string{"/elections/new": "officer", "/books": "treasurer"} {
+	s.Get(c, "/").Want(t, http.StatusOK, `href="/votes"`, `href="/members"`, `href="/books"`)
+	for path, role := range map[string]string{"/votes/new": "officer", "/books": "treasurer"} {
 		next := s.Get(c, path).Want(t, http.StatusForbidden, "Give me the role <bdi>"+role).Value(t, "next")
 		to := s.Post(c, "/administration/users/roles/own", "role", role, "next", next).Want(t, http.StatusSeeOther).Header.Get("Location")
 		if to != path {

@@ -110,10 +110,6 @@ func (c *console) allProposals(ctx context.Context, b books.Books) ([]books.Prop
 	return proposals, err
 }
 
-// urgent lists the steps of a ballot that block other parties. Opening and ending become due only
-// at their planned times.
-var urgent = []string{"ballot.accept", "ballot.serve", "ballot.decide", "ballot.sign", "ballot.close"}
-
 // waitingBallots returns this node's pending ballot steps, and the offline desks of open ballots.
 func (c *console) waitingBallots(ctx context.Context, x *web.Exchange, s *health.Status) (all []pendingTask, err error) {
 	e := c.elections(x)
@@ -129,12 +125,10 @@ func (c *console) waitingBallots(ctx context.Context, x *web.Exchange, s *health
 		if err != nil {
 			return all, err
 		}
-		page := ballotPageData{ballotData{BallotStatus: b, Officer: true, Node: own}, c.job(closingJobName(b.ID)), ""}
-		path, kept := "/elections/"+b.ID.String(), x.Text("overview.kept", "Party", b.Parties.Of(b.Registrar))
-		for _, step := range page.Steps() {
-			due := slices.Contains(urgent, step.Text) || step.Text == "ballot.open" && passed(b.Definition.Opens) || step.Text == "ballot.end" && passed(b.Definition.Closes)
-			if step.Path != "" && due {
-				all = append(all, pendingTask{Do: x.Text(step.Text), Path: path + step.Path, What: kept, Of: b.Title})
+		kept := x.Text("overview.kept", "Party", b.Parties.Of(b.Registrar))
+		for _, task := range c.taskList(x, ballotData{BallotStatus: b, Officer: true, Node: own}) {
+			if task.Urgent && len(task.Actions) > 0 {
+				all = append(all, pendingTask{Do: task.Actions[0].Label, Path: task.Actions[0].Path, What: kept, Of: b.Title})
 			}
 		}
 		if b.Phase != election.PhaseOpen {

@@ -29,6 +29,9 @@ type stepData struct {
 	Changes  []string
 	Warnings []string // reasons not to do it now, which the user has to confirm
 	Fields   []field  // the form's hidden fields
+
+	Ballot *ballots.BallotDraft // the ballot that is about to open; usually nil
+	Tally  *ballots.Tally       // the result that is about to be signed; usually nil
 }
 
 // isConfirmed reports whether the user has confirmed the page "step".
@@ -86,6 +89,9 @@ func (c *console) confirmStep(x *web.Exchange) error {
 	}
 	q := stepData{Do: stepTexts[a.Action], Kept: true, Of: plan.Ballot.Title, Back: "/elections/" + plan.Ballot.ID.String(), Changes: plan.Changes, Warnings: plan.Warnings,
 		Fields: []field{{"header", header.String()}}}
+	if err := c.describeStep(x, a, &q); err != nil {
+		return err
+	}
 	if a.Action == election.ActionReschedule {
 		q.Fields = append(q.Fields, field{"closes", a.Closes}, field{"zone", a.Zone}, field{"autoclose", x.FormValue("autoclose")})
 	}
@@ -103,6 +109,48 @@ func (c *console) confirmStep(x *web.Exchange) error {
 		}
 	}
 	return c.showStep(x, q)
+}
+
+// describeStep shows what the officer is about to fix for good, and words the main steps of a vote
+// for officers. Other steps keep the description that commands print.
+func (c *console) describeStep(x *web.Exchange, a ballots.Act, q *stepData) error {
+	b, err := c.ballotOf(x, "step")
+	if err != nil {
+		return err
+	}
+	held := b.Held
+	switch a.Action {
+	case election.ActionServe:
+		q.Changes = []string{x.Text("step.serve-means")}
+	case election.ActionKeyOffer:
+		q.Changes = []string{x.Text("step.accept-means", "Needed", b.Sealed.Threshold, "All", len(b.Sealed.Trustees)), x.Text("step.accept-copy")}
+	case election.ActionOpen:
+		q.Ballot, q.Changes = b.Definition, []string{x.Text("tasks.members-added", "Count", held.Registered.Number)}
+		if b.Definition.Weights {
+			q.Changes = append(q.Changes, x.Text("step.open-weight", "Weight", held.Registered.Weight))
+		}
+		if !b.Definition.Late {
+			q.Changes = append(q.Changes, x.Text("step.open-no-more"))
+		}
+		q.Changes = append(q.Changes, x.Text("step.open-means"))
+	case election.ActionClosing:
+		q.Changes = []string{x.Text("step.closing-means", "Voted", held.Voted.Number, "Registered", held.Registered.Number)}
+		if b.Quorum > 0 {
+			q.Changes = append(q.Changes, x.Text("step.closing-partners"))
+		}
+	case election.ActionCountSum:
+		q.Changes = []string{x.Text("step.count-means", "Needed", b.Sealed.Threshold)}
+		if a.At == "" {
+			q.Changes = append(q.Changes, x.Text("count.turnout", "Voted", held.Voted.Number, "Registered", held.Registered.Number))
+		}
+	case election.ActionResult:
+		q.Changes = []string{x.Text("step.result-means")}
+		if b.Close == nil {
+			q.Changes = append(q.Changes, x.Text("step.result-unclosed"))
+		}
+		q.Tally, err = c.elections(x).Tally(x.Context(), ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: a.Ballot, At: a.At}}, nil)
+	}
+	return err
 }
 
 // performStep performs a confirmed action. Ending a ballot also starts the close, which waits for
@@ -134,6 +182,10 @@ func (c *console) performStep(x *web.Exchange) error {
 		}
 	case election.ActionWithdraw:
 		back += "/voter/" + done.Reg
+	case election.ActionResult:
+		if a.At == "" {
+			back += "/count"
+		}
 	}
 	return x.Redirect(back)
 }

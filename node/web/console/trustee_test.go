@@ -44,24 +44,22 @@ func TestTrustee(t *testing.T) {
 
 	// Whoever defines a ballot chooses who keeps the key.
 	officer := s.Officer("olga", users.Officer)
-	s.Get(officer, "/elections/new").Want(t, http.StatusOK, "Who keeps the key", `name="trustee" value="`+bob.String()+`" checked`)
-	draft := []string{"title", "Chair", "votes", "secret", "questions", "1", "q0-text", "Who?", "q0-options", "Ana\nBen", "do", "preview", "trustee", bob.String()}
-	s.Post(officer, "/elections/new", draft...).Want(t, http.StatusOK, "at least 2 trustees")
-	draft = append(draft, "trustee", "this", "threshold")
-	s.Post(officer, "/elections/new", append(draft, "1")...).Want(t, http.StatusOK, "threshold")
-	s.Post(officer, "/elections/new", append(draft, "2")...).Want(t, http.StatusOK, "This is how voters will see it.", "&#34;threshold&#34;:2")
+	form := s.Get(officer, "/votes/new").Want(t, http.StatusOK, "Choose the keyholders", `name="trustee" value="`+bob.String()+`" checked`)
+	save(t, s, officer, form, "title", "Chair", "q0-list", "Ana\nBen", "trustee", bob.String()).Want(t, http.StatusUnprocessableEntity, "Choose at least 2 keyholders")
+	save(t, s, officer, form, "title", "Chair", "q0-list", "Ana\nBen", "threshold", "1").Want(t, http.StatusUnprocessableEntity, `id="threshold-error"`)
+	save(t, s, officer, form, "title", "Chair", "q0-list", "Ana\nBen", "q0-majority", "ranked").Want(t, http.StatusUnprocessableEntity, "Ranking needs a recorded vote")
 
-	const asked = ">Accept the role of trustee</a> <span><b><bdi>Board &lt;b&gt;"
+	const asked = "Become a keyholder"
 	desk := s.Officer("dora", users.Desk)
 	if page := s.Get(desk, "/").Want(t, http.StatusOK); strings.Contains(page.Text, asked) {
 		t.Error("who is no officer is asked to decide for the party")
 	}
 	s.Post(desk, ballot+"/do/key-offer", "header", "00000000-0000-1000-8000-000000000000").Want(t, http.StatusForbidden)
 	s.Get(officer, "/").Want(t, http.StatusOK, asked, `href="`+ballot+`/do/key-offer"`)
-	page := s.Get(officer, ballot).Want(t, http.StatusOK, ballot+"/do/key-offer", "Auditors", "has to accept", "Trustee Auditors, to accept.")
+	page := s.Get(officer, ballot).Want(t, http.StatusOK, ballot+"/do/key-offer", "Auditors", "Has to accept")
 	webtest.CheckPage(t, ballot, page.Text)
-	s.Step(officer, ballot+"/do/key-offer", "any 2 of its 2 trustees", "which no backup has")
-	page = s.Get(officer, ballot).Want(t, http.StatusOK, "accepted", ballot+"/key")
+	s.Step(officer, ballot+"/do/key-offer", "2 of the 2 keyholders", "not in any backup")
+	page = s.Get(officer, ballot).Want(t, http.StatusOK, "Accepted", ballot+"/key")
 	if strings.Contains(page.Text, ballot+"/do/key-offer") || strings.Contains(s.Get(officer, "/").Text, asked) {
 		t.Error("who has accepted is asked again")
 	}
@@ -70,7 +68,7 @@ func TestTrustee(t *testing.T) {
 	// The part of the key is saved, and given back to a machine that lost it.
 	key := ballot + "/key"
 	s.Get(desk, key).Want(t, http.StatusForbidden)
-	webtest.CheckPage(t, key, s.Get(officer, key).Want(t, http.StatusOK, "in no backup", "needed until the count is final").Text)
+	webtest.CheckPage(t, key, s.Get(officer, key).Want(t, http.StatusOK, "not in any backup", "needed until the result is final").Text)
 	s.Post(officer, key+"/save", "code", "000000").Want(t, http.StatusOK, "Wrong or already used code")
 	code := s.AddUser("otto", 0)
 	_, err = s.Users.ChangeRoles(t.Context(), "otto", users.Officer, 0)
@@ -83,7 +81,7 @@ func TestTrustee(t *testing.T) {
 	s.Post(officer, key+"/forget", "sure", "yes").Want(t, http.StatusOK, "still needed")
 	s.UploadAs(officer, key+"/restore", "file", saved.Text).Want(t, http.StatusOK, "never overwritten")
 	nodetest.Must(t, trustee.In(dir).Forget(t.Context(), defined.Ballot.ID)) // its disk broke
-	s.Get(officer, key).Want(t, http.StatusOK, "This machine does not have the part")
+	s.Get(officer, key).Want(t, http.StatusOK, "This computer does not have your part")
 	s.UploadAs(officer, key+"/restore", "file", "{}").Want(t, http.StatusOK, "not a trustee")
 	s.UploadAs(officer, key+"/restore", "file", saved.Text).Want(t, http.StatusSeeOther)
 	s.Get(officer, key).Want(t, http.StatusOK, "Save a copy")

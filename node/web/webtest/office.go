@@ -122,14 +122,14 @@ const (
 func (s *Site) Vote(c *http.Client, ballot string) {
 	s.T.Helper()
 	t, desk := s.T, ballot+"/desk"
-	s.Post(c, desk, "voter", "Nobody Plantagenet").Want(t, http.StatusOK, "No voter was found")
+	s.Post(c, desk, "voter", "Nobody Plantagenet").Want(t, http.StatusOK, "No member was found")
 	s.Post(c, desk, "voter", "pyvnode:card/1?code=SECRET").Want(t, http.StatusOK, "was not used")
 	var last Answer
 	for _, name := range []string{"Ben", "Carla"} {
 		page := s.Post(c, desk, "voter", name).Want(t, http.StatusOK, "Blank vote", name)
 		reg := page.Value(t, "reg")
 		s.Post(c, desk+"/review", "action", "cast", "reg", reg).Want(t, http.StatusOK, "or the blank vote")
-		page = s.Post(c, desk+"/review", "action", "cast", "reg", reg, "q-q1", "no").Want(t, http.StatusOK, "Now?</bdi></th>", "<b><bdi>No</bdi></b>", "<bdi>"+name+"</bdi>")
+		page = s.Post(c, desk+"/review", "action", "cast", "reg", reg, "q-q1", "no").Want(t, http.StatusOK, "Now?</bdi></dt>", "<b><bdi>No</bdi></b>", "<bdi>"+name+"</bdi>")
 		form := []string{"action", "cast", "reg", reg, "header", page.Value(t, "header"), "chosen", page.Value(t, "chosen")}
 		slip := s.Post(c, desk+"/save", form...).Want(t, http.StatusOK, "Saved.", `class="slip"`)
 		CheckPage(t, "slip", slip.Text)
@@ -139,14 +139,14 @@ func (s *Site) Vote(c *http.Client, ballot string) {
 		last = slip
 	}
 	slip := regexp.MustCompile(`(?s)class="code">([^<]+)<br>([^<]+)<`).FindStringSubmatch(last.Text)
-	page := s.Post(c, desk, "voter", slip[1]+"-"+slip[2]).Want(t, http.StatusOK, "What the ledger has for this slip", "This vote counts.", "This is not what I did.")
+	page := s.Post(c, desk, "voter", slip[1]+"-"+slip[2]).Want(t, http.StatusOK, "What the public record has for this slip", "This vote counts.", "This is not what I did.")
 	CheckPage(t, "objection", page.Text)
 	objection := []string{"action", "challenge", "code", slip[1] + "-" + slip[2], "text", "I chose <b>Yes</b>"}
-	page = s.Post(c, desk+"/review", objection...).Want(t, http.StatusOK, "Carla", "Publishes this objection to the vote", "I chose &lt;b&gt;Yes")
+	page = s.Post(c, desk+"/review", objection...).Want(t, http.StatusOK, "Carla", "This objection will be published", "I chose &lt;b&gt;Yes")
 	s.Post(c, desk+"/save", append(objection, "header", page.Value(t, "header"))...).Want(t, http.StatusOK, "Saved.")
 	s.Post(c, desk+"/review", "action", "challenge", "code", "nothing", "text", "No").Want(t, http.StatusOK, `role="alert"`)
 	s.Post(c, desk, "voter", "Plantagenet").Want(t, http.StatusOK, "Zephyrine &lt;b&gt;Plantagenet votes by card")
-	page = s.Post(c, desk, "voter", "Carla").Want(t, http.StatusOK, "This voter has already voted.")
+	page = s.Post(c, desk, "voter", "Carla").Want(t, http.StatusOK, "This member has already voted.")
 	reg := page.Value(t, "reg")
 	page = s.Post(c, desk+"/review", "action", "uncast", "reg", reg).Want(t, http.StatusOK, "is taken back")
 	s.Post(c, desk+"/save", "action", "uncast", "reg", reg, "header", page.Value(t, "header")).Want(t, http.StatusOK, "Saved.")

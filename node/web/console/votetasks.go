@@ -1,0 +1,251 @@
+package console
+
+import (
+	"slices"
+
+	"pyvnode/ledger/election"
+	"pyvnode/node/ballots"
+	"pyvnode/node/web"
+)
+
+// voteTask is a row in the task list of a vote.
+type voteTask struct {
+	Title  string
+	Detail string // what the task means, or what came of it
+	State  taskState
+	// Path is the page that the title links to. It lets the user return to a finished task.
+	Path string
+	// Actions are the buttons of a task that is ready. Only officers see them.
+	Actions []taskAction
+	// Urgent puts the first action on the home page, because others are waiting for it.
+	Urgent bool
+	// Current marks the first task that is ready or waiting. taskList sets it.
+	Current bool
+}
+
+// taskAction is a button. It is a link, unless it has fields to post.
+type taskAction struct {
+	Label, Path string
+	Fields      []field
+	NewTab      bool // the response is a document to print
+}
+
+type taskState string
+
+const (
+	taskLater   taskState = "later"   // an earlier task comes first
+	taskReady   taskState = "ready"   // this node's officer can do it now
+	taskWaiting taskState = "waiting" // a partner or a background job has to act
+	taskDone    taskState = "done"
+)
+
+func stateOf(done, ready bool) taskState {
+	switch {
+	case done:
+		return taskDone
+	case ready:
+		return taskReady
+	}
+	return taskLater
+}
+
+// voteTasks lists the tasks of a vote in order. A function returns nil if this node does not have
+// the task in this vote.
+var voteTasks = []func(voteProgress) *voteTask{
+	voteProgress.questions,
+	voteProgress.acceptKey,
+	voteProgress.makeKey,
+	voteProgress.members,
+	voteProgress.address,
+	voteProgress.cards,
+	voteProgress.openDesk,
+	voteProgress.open,
+	voteProgress.close,
+	voteProgress.decrypt,
+	voteProgress.sign,
+	voteProgress.publish,
+}
+
+// voteProgress is the state from which the tasks of a vote are derived.
+type voteProgress struct {
+	ballotData
+	c *console
+	x *web.Exchange
+}
+
+// taskList returns this node's tasks in a vote.
+func (c *console) taskList(x *web.Exchange, b ballotData) (list []voteTask) {
+	for _, describe := range voteTasks {
+		t := describe(voteProgress{b, c, x})
+		if t == nil {
+			continue
+		}
+		if !b.Officer {
+			t.Path = ""
+		}
+		if !b.Officer || t.State != taskReady {
+			t.Actions = nil
+		}
+		list = append(list, *t)
+	}
+	if i := slices.IndexFunc(list, func(t voteTask) bool { return t.State == taskReady || t.State == taskWaiting }); i >= 0 {
+		list[i].Current = true
+	}
+	return list
+}
+
+// task returns a task whose texts are key and key-hint.
+func (v voteProgress) task(key string, state taskState, actions ...taskAction) *voteTask {
+	return &voteTask{Title: v.x.Text(key), Detail: v.x.Text(key + "-hint"), State: state, Actions: actions}
+}
+
+// action returns a button that leads to one of the vote's pages.
+func (v voteProgress) action(key, page string) taskAction {
+	return taskAction{Label: v.x.Text(key), Path: v.Path() + page}
+}
+
+func (v voteProgress) opened() bool     { return v.Opened != nil }
+func (v voteProgress) closed() bool     { return v.Phase == election.PhaseClosed }
+func (v voteProgress) hasKey() bool     { return v.KeyDoubt() == "" }
+func (v voteProgress) hasMembers() bool { return v.Held.Registered.Number > 0 }
+
+// issuesCards reports whether this node gives out voting cards.
+func (v voteProgress) issuesCards() bool {
+	return v.Is("registrar") && v.Definition.Voters != string(election.ByDesk)
+}
+
+func (v voteProgress) questions() *voteTask {
+	if !v.Is("registrar") {
+		return nil
+	}
+	t := &voteTask{Title: v.x.Text("tasks.questions"), State: taskDone,
+		Detail: v.x.Text("tasks.questions-fixed", "Count", len(v.Definition.Questions))}
+	if !v.opened() {
+		t.Path, t.Detail = v.Path()+"/amend", v.x.Text("tasks.questions-editable", "Count", len(v.Definition.Questions))
+	}
+	return t
+}
+
+func (v voteProgress) acceptKey() *voteTask {
+	state := v.ownTrusteeState()
+	if state == "" {
+		return nil
+	}
+	t := v.task("tasks.accept", stateOf(state != ballots.TrusteeAccepts, true), v.action("step.accept", "/do/key-offer"))
+	if t.Urgent = true; t.State == taskDone {
+		t.Path, t.Detail = v.Path()+"/key", v.x.Text("tasks.accepted")
+	}
+	return t
+}
+
+func (v voteProgress) makeKey() *voteTask {
+	if v.Sealed == nil {
+		return nil
+	}
+	t := v.task("tasks.key", taskWaiting)
+	if v.hasKey() {
+		t.State, t.Detail = taskDone, v.x.Text("tasks.key-made", "Needed", v.Sealed.Threshold, "All", len(v.Sealed.Trustees))
+	}
+	return t
+}
+
+func (v voteProgress) members() *voteTask {
+	if !v.Is("registrar") {
+		return nil
+	}
+	t := v.task("tasks.members", stateOf(v.opened() || v.hasMembers(), true), v.action("tasks.members-do", "/list"))
+	if t.State == taskDone {
+		t.Path, t.Detail = v.Path()+"/voters", v.x.Text("tasks.members-added", "Count", v.Held.Registered.Number)
+	}
+	return t
+}
+
+func (v voteProgress) address() *voteTask {
+	if !v.issuesCards() || v.Closing != nil {
+		return nil
+	}
+	page, path := v.c.votingPage(), "/address?next="+v.Path()
+	t := v.task("tasks.address", stateOf(page != "", true), taskAction{Label: v.x.Text("tasks.address-do"), Path: path})
+	if t.State == taskDone {
+		t.Path, t.Detail = path, page
+	}
+	return t
+}
+
+func (v voteProgress) cards() *voteTask {
+	if !v.issuesCards() {
+		return nil
+	}
+	t := v.task("tasks.cards", stateOf(v.opened(), v.hasMembers()), v.action("tasks.cards-print", "/voters"))
+	if t.State == taskDone {
+		t.Path = t.Actions[0].Path
+	}
+	return t
+}
+
+func (v voteProgress) openDesk() *voteTask {
+	if !v.Is("desk") {
+		return nil
+	}
+	serves := slices.ContainsFunc(v.Desks, func(d ballots.DeskStatus) bool { return d.Own && d.Serves })
+	if !serves && v.Closing != nil {
+		return nil
+	}
+	t := v.task("tasks.desk", stateOf(serves, true), v.action("step.serve", "/do/serve"))
+	t.Urgent = true
+	return t
+}
+
+func (v voteProgress) open() *voteTask {
+	if !v.Is("registrar") {
+		return nil
+	}
+	ready := v.hasKey() && (v.hasMembers() || v.Definition.Late)
+	t := v.task("tasks.open", stateOf(v.opened(), ready), v.action("step.open", "/do/open"))
+	t.Urgent = passed(v.Definition.Opens)
+	return t
+}
+
+func (v voteProgress) close() *voteTask {
+	if !v.Is("registrar") {
+		return nil
+	}
+	t := v.task("tasks.close", stateOf(v.closed(), v.opened()), v.action("step.closing", "/do/closing"))
+	t.Urgent = passed(v.Definition.Closes)
+	if v.Closing == nil || v.closed() {
+		return t
+	}
+	if job := v.c.job(closingJobName(v.ID)); job != nil && !job.Over {
+		t.State, t.Detail = taskWaiting, v.x.Text("tasks.closing")
+	} else {
+		t.Urgent, t.Detail, t.Actions[0] = true, v.x.Text("tasks.close-unfinished"), v.action("step.close", "/do/close")
+	}
+	return t
+}
+
+func (v voteProgress) decrypt() *voteTask {
+	if v.Sealed == nil {
+		return nil
+	}
+	t := v.task("tasks.decrypt", stateOf(v.Counted(), false), v.action("step.count", "/do/count-sum"))
+	switch {
+	case v.ownTrusteeState() == ballots.TrusteeDecides:
+		t.State, t.Urgent, t.Detail = taskReady, true, v.x.Text("tasks.decrypt-decide")
+	case v.closed() && !v.Counted():
+		t.State = taskWaiting
+	}
+	return t
+}
+
+func (v voteProgress) sign() *voteTask {
+	if !v.Is("cosigner") {
+		return nil
+	}
+	t := v.task("tasks.sign", stateOf(v.HasSigned(), v.Counted()), v.action("tasks.sign-do", "/do/result"))
+	t.Urgent = true
+	return t
+}
+
+func (v voteProgress) publish() *voteTask {
+	return v.task("tasks.publish", stateOf(false, v.Counted()), v.action("tasks.publish-do", "/count"))
+}
