@@ -39,7 +39,7 @@ func (c *console) showStartStep(x *web.Exchange) error {
 func (c *console) start(x *web.Exchange) error {
 	data, form := c.setupData(), x.TypedForm()
 	data.Form, data.Step = form, stepVote
-	next := "/elections/new"
+	next := "/votes/new"
 	if form.Value("for") == stepBooks {
 		data.Step, next = stepBooks, "/books/new"
 	}
