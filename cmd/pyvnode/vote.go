@@ -73,7 +73,7 @@ first, the vote is still recorded, and the exit code is 8.
 In a secret ballot the vote is encrypted here, and the program prints its tracker: with it you find your vote again, at
 every party. Nobody can see that you vote the same again, so that is a new vote; --status shows the state of the last
 one. To check that the program encrypts what you choose, answer "check" when it asks whether to send the vote. Then it
-writes to a file what is in the vote, and never sends it; "pyvnode election check-sealed", or the page "Check this
+writes to a file what is in the vote, and never sends it; "pyvnode election check-sealed", or the page "Test a
 device" of another party, says whether the file fits the tracker. --check does the same without asking, but tells the
 program beforehand that it is checked.`,
 		Example: `  pyvnode vote card.txt

@@ -68,7 +68,7 @@ func (o *voteResult) print(w io.Writer, p *casting.Paper, s *pendingStatement) e
 	}
 	if o.Tracker != "" {
 		rows = append(rows, [2]string{"tracker", o.Tracker},
-			[2]string{"", "Note the tracker. It does not reveal your choice. Use it under My vote, at any party, to find your vote and check that nobody has replaced it."})
+			[2]string{"", "Note the tracker. It does not reveal your choice. Use it on any party's public pages to find your vote and check that nobody has replaced it."})
 	}
 	return terminal.Pairs(w, rows...)
 }
@@ -168,7 +168,7 @@ func (v *voteCommand) openVote(ctx context.Context, p *casting.Paper, s *pending
 	if out.Opened = v.opened; v.JSON() {
 		return terminal.PrintJSON(v.Stdout, out)
 	}
-	v.Talk("What is in the vote is in %s. The vote was not sent, and never will be. On another machine, see whether the file fits the tracker: pyvnode election check-sealed %s %s, or the page \"Check this device\" of another party. Then vote again.",
+	v.Talk("What is in the vote is in %s. The vote was not sent, and never will be. On another machine, see whether the file fits the tracker: pyvnode election check-sealed %s %s, or the page \"Test a device\" of another party. Then vote again.",
 		v.opened, quoted(v.opened), out.Tracker)
 	return nil
 }

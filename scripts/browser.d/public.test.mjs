@@ -307,6 +307,16 @@ test("candidates are ranked, in a weighted vote", async () => {
   await page.leave();
 });
 
+test("a voter makes a card at home", async () => {
+  const page = await visitor(browser, telephone);
+  await page.goto(`${office.ready.web_cast}/en`);
+  await page.getByRole("link", { name: "Make your own voting card" }).click();
+  await press(page, "Make my card");
+  assert.match(await page.locator("[data-code]").innerText(), /^(\w{5}-){3}\w{5}$/);
+  await looked(page, "own-card");
+  await page.leave();
+});
+
 test("the result is for everybody, and equal everywhere", async () => {
   const page = await visitor(browser);
   await office.run(["election", "closing", ballot]);
@@ -329,6 +339,8 @@ test("the result is for everybody, and equal everywhere", async () => {
   await looked(page, "elections-arabic");
   await page.getByRole("link", { name: "تحقّق بنفسك" }).click();
   await looked(page, "check-arabic");
+  await page.goto(`${observers.ready.web_public}/en/elections/${ballot}/voters/all`);
+  await looked(page, "public-voters");
   await page.leave();
 });
 

@@ -279,6 +279,7 @@ onClick('[data-back]', back);
 onClick('[data-refresh]', refresh);
 onClick('[data-again]', nextVoter);
 addEventListener('popstate', () => ['review', 'opened'].includes(step) && !fromLink() && back());
+addEventListener('beforeprint', () => (find('[data-receipt]').parentNode.open = true));
 addEventListener('beforeunload', (event) => {
   if (!unsent) return;
   event.preventDefault();

@@ -16,6 +16,7 @@ export function looksFor(root, lookUp) {
     event.preventDefault();
     look(field.value);
   });
+  addEventListener('beforeprint', () => root.querySelectorAll('details').forEach((fold) => (fold.open = true)));
   carries(() => field.value);
   root.hidden = false;
   if (location.hash.length > 1 && location.hash !== '#main') {

@@ -48,8 +48,8 @@ export function questionOf(question, { title, seed, shared }) {
   const field = element('fieldset', { 'data-question': question.id, 'aria-describedby': status },
     element('legend', { class: question.text && question.text !== title ? undefined : 'unseen' }, bdi(question.text || title)),
     element('div', { class: 'tight' }, prose('p', question.details), element('p', { class: 'soft' }, limitOf(question)), options,
-      choice({ type, name, value: '' }, element('b', {}, say('blank')), ' ', element('small', {}, say('blank-help'))),
-      element('p', { id: status, role: 'alert' })));
+      choice({ type, name, value: '' }, element('b', {}, say('blank')), ' ', element('small', {}, say('blank-help')))),
+    element('p', { id: status, role: 'alert' }));
   field.addEventListener('change', ({ target }) => {
     exclude(field, target);
     const count = answerTo(question)?.length ?? 0;
@@ -88,12 +88,11 @@ function faultOf(question) {
   return ids.length > 0 && ids.length < min ? say('too-few-chosen', { min: String(min) }) : undefined;
 }
 
-// report writes below a question. An error is scrolled into view.
+// report writes below a question. On a long list, the stylesheet keeps an error in view.
 function report(question, text, wrong) {
   const status = fieldOf(question).querySelector('[role=alert]');
   status.replaceChildren(...text);
   status.className = wrong ? 'error' : '';
-  if (wrong) status.scrollIntoView({ block: 'nearest' });
 }
 
 // choicesIn returns the choices by question. If an answer is missing or breaks a limit, it says so at the question,
@@ -101,10 +100,10 @@ function report(question, text, wrong) {
 export function choicesIn(questions) {
   const wrong = questions.filter(faultOf);
   if (wrong.length === 0) return Object.fromEntries(questions.map((question) => [question.id, answerTo(question)]).filter(([, ids]) => ids.length > 0));
-  for (const question of wrong.reverse()) {
-    fieldOf(question).querySelector('input, select').focus({ preventScroll: true });
-    report(question, faultOf(question), true);
-  }
+  for (const question of wrong) report(question, faultOf(question), true);
+  const field = fieldOf(wrong[0]);
+  field.querySelector('input, select').focus({ preventScroll: true });
+  field.scrollIntoView({ block: 'nearest' });
   return undefined;
 }
 

@@ -45,4 +45,4 @@ export function matchesTracker(note, tracker) {
  * @param {string} tracker
  * @returns {HTMLElement}
  */
-export const showTracker = (tracker) => element('code', { class: 'id' }, trackingCode(tracker).replace(/(.{4})(?=.)/g, '$1 '));
+export const showTracker = (tracker) => element('code', { class: 'tracking' }, trackingCode(tracker).replace(/(.{4})(?=.)/g, '$1 '));

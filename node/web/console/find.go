@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"pyvnode/ledger/sealed"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/registry"
@@ -125,7 +126,8 @@ func (c *console) findRegistered(ctx context.Context, x *web.Exchange, d *findDa
 // findStory finds a voter by ledger data: a voter ID, a registration, or the tracker of a secret
 // vote.
 func (c *console) findStory(ctx context.Context, x *web.Exchange, d *findData) error {
-	if len(d.Found) > 0 || len(d.What) < records.MinPrefix || strings.Contains(d.What, " ") {
+	_, tracked := sealed.ParseTrackingCode(d.What)
+	if len(d.Found) > 0 || len(d.What) < records.MinPrefix || strings.Contains(d.What, " ") && !tracked {
 		return nil
 	}
 	e := c.elections(x)
