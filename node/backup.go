@@ -21,6 +21,7 @@ import (
 	"pyvnode/node/books/bank"
 	"pyvnode/node/health"
 	"pyvnode/node/logo"
+	"pyvnode/node/mail"
 	"pyvnode/node/settings"
 	"pyvnode/node/vault"
 )
@@ -64,7 +65,7 @@ func (o *BackupOptions) openParts() []backup.Part {
 // who reads one can vote with it.
 func (o *BackupOptions) secretParts() []backup.Part {
 	parts := []backup.Part{{Name: settings.LegacyDirName, Path: o.LegacyDir}}
-	for _, name := range []string{IdentityFile, users.File, journal.File, bank.MappingsFile, bank.ProfilesDir} {
+	for _, name := range []string{IdentityFile, users.File, journal.File, mail.File, bank.MappingsFile, bank.ProfilesDir} {
 		parts = append(parts, backup.Part{Name: name, Path: filepath.Join(o.Data, name)})
 	}
 	parts = append(parts, backup.Part{Name: EarlierDir, Path: filepath.Join(o.Data, EarlierDir), Only: o.earlierVaults()})

@@ -20,6 +20,7 @@
 //	accounts.json   user accounts; see package users
 //	journal.jsonl   the audit log of actions in the party's name; see package journal
 //	last-backup.json, restored, config.json  backup state; see [Backup] and [Restore]
+//	mailbox         the encrypted email settings; see package mail
 //	vault/          encrypted private data; see package vault
 //	trustees/       this node's key shares for secret ballots; see package trustee
 //	earlier/        a data directory for each predecessor network; see [EarlierData]
@@ -66,6 +67,7 @@
 //	succession.go, earlier.go     replacing a network, and serving its predecessors' ledgers
 //	witness.go                    writing witness entries and tracking confirmations
 //	write.go                      waiting until the node may sign, and the node's own records
+//	mail.go                       sending email
 //	casting.go, web.go            taking card votes and serving pages
 //	address.go                    the pages at the public address
 //	scheduler.go, trustee.go      scheduled ballot actions and trustee duties

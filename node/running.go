@@ -27,6 +27,7 @@ import (
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
+	"pyvnode/node/mail"
 	"pyvnode/node/network/earlier"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/original"
@@ -99,6 +100,7 @@ type Running struct {
 	listened   []string          // the listen addresses given to the host
 	wanted     []string          // the configured listen addresses, before ports were pinned for a restart
 	again      chan struct{}     // restart request; capacity 1
+	mail       *mail.Service
 	audits     *health.Audits
 	backups    *backups
 	chores     *chores
@@ -212,10 +214,14 @@ func (r *Running) start(ctx context.Context) error {
 	}
 	r.openEarlier(ctx)
 	r.serveCards(registry)
+	if r.mail, err = r.newMail(key); err != nil {
+		return err
+	}
 	if err := r.serveAll(ctx, registry); err != nil {
 		return err
 	}
 	r.beginChores()
+	r.startMail()
 	if registry != nil {
 		registry.MustRegister(warningsCollector{r.Status}) // last, because Status reads the listeners' addresses
 	}

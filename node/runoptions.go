@@ -58,6 +58,8 @@ type RunOptions struct {
 	Backup      BackupOptions
 	BackupEvery time.Duration
 	AuditEvery  time.Duration // interval of scheduled audits; 0 disables them
+	// Sendmail and MailCA configure email; see [mail.Options].
+	Sendmail, MailCA string
 	// FallbackPorts lists the listen settings left at their defaults. If the port is taken, a free
 	// one is used.
 	FallbackPorts []string
@@ -84,6 +86,8 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		Backup:       BackupOptionsOf(c, logger),
 		BackupEvery:  time.Duration(c.Int(settings.BackupEvery)) * time.Hour,
 		AuditEvery:   time.Duration(c.Int(settings.AuditEvery)) * 24 * time.Hour,
+		Sendmail:     c.Text(settings.MailSendmail),
+		MailCA:       c.Text(settings.MailCA),
 		Settings:     c.Values(),
 		Patience:     20 * time.Second, // several times the usual response time of peers
 		PublicPages:  c.List(settings.WebOthers),

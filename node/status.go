@@ -97,9 +97,12 @@ func (r *Running) Status() health.Status {
 	}
 	s.Backups = r.backups.state()
 	s.Warnings = r.node.Warnings(context.Background(), &s, r.audits, time.Now())
+	if r.mail != nil { // nil while the node starts
+		s.Warnings = append(s.Warnings, r.mail.Warnings()...)
+	}
 	if losses := r.lostShares.Load(); losses != nil {
 		s.Warnings = append(s.Warnings, shareWarnings(*losses, g.Parties)...)
-		health.SortWarnings(s.Warnings)
 	}
+	health.SortWarnings(s.Warnings)
 	return s
 }

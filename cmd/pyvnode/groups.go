@@ -12,7 +12,7 @@ type commandGroup struct{ title, commands string }
 
 var rootGroups = []commandGroup{
 	{"Set up and run a node", "init open run network invite identity service address relay"},
-	{"Hold elections and keep books", "members election vote card book resource vault"},
+	{"Hold elections and keep books", "members election vote card book resource vault mail"},
 	{"Store and read records", "put mint get have list log"},
 	{"Verify the ledger", "audit diff frontier evidence receipt verify"},
 	{"Back up and move data", "backup restore export import legacy"},

@@ -132,7 +132,7 @@ Start a node with "pyvnode run", store a record with "pyvnode put", and check ev
 	flags.BoolVarP(&a.Quiet, "quiet", "q", false, "print only results and errors")
 	root.AddCommand(
 		newRunCmd(a), newOpenCmd(a), newRelayCmd(a), newAddressCmd(a), newStatusCmd(a), newDoctorCmd(a), newInviteCmd(a), newPeersCmd(a), newLinksCmd(a), newLogLevelCmd(a),
-		newInitCmd(a), newIdentityCmd(a), newNetworkCmd(a), newUserCmd(a), newWebCmd(a), newLogoCmd(a), newVaultCmd(a), newJournalCmd(a),
+		newInitCmd(a), newIdentityCmd(a), newNetworkCmd(a), newUserCmd(a), newWebCmd(a), newLogoCmd(a), newVaultCmd(a), newMailCmd(a), newJournalCmd(a),
 		newMintCmd(a), newPutCmd(a), newCardCmd(a), newVoteCmd(a),
 		newGetCmd(a), newHaveCmd(a), newReceiptCmd(a), newVerifyCmd(a), newListCmd(a), newLogCmd(a), newFrontierCmd(a),
 		newMembersCmd(a), newElectionCmd(a), newBookCmd(a), newResourceCmd(a),

@@ -89,7 +89,9 @@ func (a *app) openVault(ctx context.Context, from *keySource, do func(*vault.Vau
 	if err != nil {
 		return err
 	}
-	return errors.Join(do(v), v.Close())
+	err = do(v)
+	a.tendOutbox(ctx, v, key)
+	return errors.Join(err, v.Close())
 }
 
 // oneInput returns an error if more than one of files is standard input.

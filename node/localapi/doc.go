@@ -31,6 +31,7 @@
 //	GET  /v1/snapshots/{id}/pairs     ?lower&upper&bytes; about that many bytes of pairs (see appendPair)
 //	POST /v1/elections/…              arguments of an api.Elections method in; responseLine lines out
 //	POST /v1/books/…                  the same for api.Books
+//	POST /v1/mail/…                   the same for mail.Service
 //
 // Keys in queries are hex-encoded. An error is sent as a wireError, either as the body of a non-200
 // response or at the end of a stream. Errors that callers inspect keep their type.
@@ -44,6 +45,7 @@
 //	rpc.go           typed RPCs, shared by client and server
 //	elections.go     the RPCs for ballots
 //	books.go         the RPCs for books
+//	mail.go          the RPCs for email
 //	errors.go        encoding errors
 //	endpoint.go      the socket or port, and how clients find it
 //	auth.go          mutual authentication on a TCP port

@@ -26,6 +26,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/health"
+	"pyvnode/node/mail"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -69,6 +70,7 @@ type Options struct {
 	Elections   ballots.Elections // nil if not offered
 	Books       books.Books       // nil if not offered
 	Address     Address
+	Mail        *mail.Service
 	Snapshot    func() (store.Snapshot, error)
 	Status      func() health.Status
 	Peers       func() []health.Peer
@@ -192,6 +194,9 @@ func (s *Server) routes() http.Handler {
 	handle("GET /v1/snapshots/{id}/value", s.value)
 	handle("POST /v1/snapshots/{id}/values", s.values)
 	handle("GET /v1/snapshots/{id}/pairs", s.pairs)
+	if s.o.Mail != nil {
+		serveRPCs(s, handle, s.o.Mail, mailRPCs)
+	}
 	serveRPCs(s, handle, s.o.Elections, electionQuestions)
 	serveRPCs(s, handle, s.o.Books, bookQuestions)
 	serveRPCs(s, handle, s, []servable[*Server]{showAddress, chooseAddress, testAddress, verifyAddress})

@@ -23,9 +23,11 @@ const (
 	Invite           Task = "invite"
 	JoinNetwork      Task = "join-network"
 	PrintService     Task = "print-service"
-	RunNode          Task = "run-node"      // the data directory
-	RunRelay         Task = "run-relay"     // on a server with a public address
-	SaveGenesis      Task = "save-genesis"  // extracts the genesis document from the ledger
+	ResumeMail       Task = "resume-mail"
+	RunNode          Task = "run-node"     // the data directory
+	RunRelay         Task = "run-relay"    // on a server with a public address
+	SaveGenesis      Task = "save-genesis" // extracts the genesis document from the ledger
+	SetUpMail        Task = "set-up-mail"
 	ShowEvidence     Task = "show-evidence" // the ID
 	ShowEvidenceList Task = "show-evidence-list"
 	ShowHeld         Task = "show-held" // shows how much of each log is stored

@@ -97,6 +97,9 @@ const (
 	BackupEvery      = "backup_every"
 	BackupRecipients = "backup_recipients"
 
+	MailSendmail = "mail_sendmail"
+	MailCA       = "mail_ca"
+
 	WebListen  = "web_listen"
 	WebURL     = "web_url"
 	WebHosts   = "web_hosts"
@@ -211,6 +214,10 @@ var Table = sync.OnceValue(func() []Setting {
 			Help: "hours between automatic backups; 0 turns them off"},
 		{Name: BackupRecipients, Kind: KindList, Run: true, Unset: "no secrets in the backup", parse: checkRecipient, whole: checkRecipients, Want: "age public keys, such as age1…",
 			Help: "keys that encrypt the secrets in the backup; keep the private keys off this machine"},
+		{Name: MailSendmail, Kind: KindPath, Run: true, Unset: "SMTP",
+			Help: "sendmail program that email is handed to, such as /usr/sbin/sendmail; cannot be set in the console"},
+		{Name: MailCA, Kind: KindPath, Run: true, Unset: "only the system's",
+			Help: "PEM file with more certificate authorities to trust for the SMTP server"},
 		{Name: WebListen, Kind: KindText, Run: true, Default: "127.0.0.1:4780", parse: checkListenOrOff, Want: "an address such as 127.0.0.1:4780, or off",
 			Help: "where browsers reach the operator's console; other machines need TLS or a trusted proxy"},
 		{Name: WebURL, Kind: KindText, Run: true, Unset: "where it listens", parse: checkURL, Want: "an address such as https://node.example.org",

@@ -70,6 +70,7 @@
 //	body.go           request bodies and uploads
 //	reauth.go         reauthentication before changes to users
 //	exchange.go       routes, requests and responses
+//	background.go     acting for a user without a request
 //	errors.go         errors as pages and as JSON
 //	login.go          the login pages, and one-time codes
 //	welcome.go        creating the first administrator

@@ -1,0 +1,72 @@
+package mail
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger/election"
+	"pyvnode/node/ballots"
+)
+
+// maxOptions is how many options of a question a message lists. The result page has all of them.
+const maxOptions = 30
+
+func (bm *ballotMailing) resultLetter(l voterLetter, t *ballots.Tally) *Letter {
+	c := bm.begin(l, "result.subject", l.voter.Name())
+	turnout, key := bm.ballot.Turnout, "result.turnout"
+	if turnout.ByWeight {
+		key = "result.turnout-weight"
+	}
+	c.say("result.closed", "Title", t.Title)
+	c.say(key, "Voted", c.Number(turnout.Voted), "Registered", c.Number(turnout.Registered))
+	for i := range t.Document.Questions {
+		addQuestion(c, &t.Definition.Questions[i], &t.Document.Questions[i], t.FiguresOf(i))
+	}
+	if bm.results != "" {
+		c.add(Block{Text: c.text("result.page"), URL: bm.results + "/" + c.Language + "/elections/" + t.ID.String()})
+	}
+	return c.Letter
+}
+
+// addQuestion adds a question's outcome and its votes.
+func addQuestion(c composer, q *ballots.DraftQuestion, r *election.QuestionResult, figures ballots.Figures) {
+	labels := map[string]string{}
+	for _, o := range q.Options {
+		labels[o.ID] = o.Label
+	}
+	var outcome []string
+	say := func(condition bool, key string, ids ...string) {
+		names := make([]string, len(ids))
+		for i, id := range ids {
+			names[i] = labels[id]
+		}
+		if condition {
+			outcome = append(outcome, c.text("result."+key, "Names", strings.Join(names, ", ")))
+		}
+	}
+	decided := r.TurnoutMissed == 0
+	say(!decided, "too-few")
+	say(decided && r.Motion == election.Carried, "carried")
+	say(decided && r.Motion == election.Rejected, "rejected")
+	if decided && r.Motion == "" {
+		say(len(r.Elected) > 0, "elected", r.Elected...)
+		say(len(r.Tie()) > 0, "tied", r.Tie()...)
+		say(len(r.Elected)+len(r.Tie()) == 0, "nobody")
+	}
+	say(r.OutcomeDepends != 0 || figures.LooksReversed, "doubtful")
+	say(r.Ranked != nil, "ranked")
+
+	options := slices.Clone(figures.Options)
+	if r.Motion == "" {
+		slices.SortStableFunc(options, func(a, b ballots.OptionFigures) int { return cmp.Compare(b.Votes, a.Votes) })
+	}
+	b := Block{Heading: q.Text, Text: strings.Join(outcome, " ")}
+	for _, o := range options[:min(len(options), maxOptions)] {
+		b.Rows = append(b.Rows, []string{labels[o.ID], c.Number(o.Votes)})
+	}
+	if len(options) > maxOptions {
+		b.Rows = append(b.Rows, []string{"…", "…"})
+	}
+	c.add(b)
+}

@@ -1,0 +1,56 @@
+package mail
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os/exec"
+	"strings"
+	"time"
+)
+
+// Exit codes of sendmail, from sysexits.h.
+const (
+	exitDataError = 65
+	exitNoUser    = 67
+	exitNoHost    = 68
+	exitTempFail  = 75
+)
+
+// sendmail is the path of a sendmail-compatible program. It is run without a shell. The recipient
+// is not among its arguments, which other users of the machine can see.
+type sendmail string
+
+func (path sendmail) send(ctx context.Context, from, _ string, message []byte) *failure {
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	var output prefixWriter
+	cmd := exec.CommandContext(ctx, string(path), "-i", "-t", "-f", from)
+	cmd.Stdin = bytes.NewReader(bytes.ReplaceAll(message, []byte("\r\n"), []byte("\n")))
+	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &output, &output, time.Second
+	err := cmd.Run()
+	if err == nil || errors.Is(err, exec.ErrWaitDelay) { // the latter: it left a child to deliver the message
+		return nil
+	}
+	reply := strings.TrimSpace(err.Error() + " " + string(output))
+	switch cmd.ProcessState.ExitCode() {
+	case exitNoUser, exitNoHost:
+		return &failure{scope: ofRecipient, reply: reply}
+	case exitDataError:
+		return &failure{scope: ofMessage, reply: reply}
+	case exitTempFail:
+		return &failure{scope: ofMessage, reply: reply, temporary: true}
+	}
+	return mailboxFailure("mail-sendmail", "the sendmail command failed: "+err.Error(), "check the command, and the log of this computer's mail system")
+}
+
+func (sendmail) close() {}
+
+// prefixWriter keeps the start of its input.
+type prefixWriter []byte
+
+func (w *prefixWriter) Write(p []byte) (int, error) {
+	const limit = 4096
+	*w = append(*w, p[:min(len(p), limit-len(*w))]...)
+	return len(p), nil
+}

@@ -1,0 +1,81 @@
+package mail
+
+import (
+	"maps"
+
+	"pyvnode/ledger/record"
+)
+
+// Summary counts the messages of one mailing. It names nobody, so it is kept outside the vault and
+// is included in backups.
+type Summary struct {
+	Queued   int `json:"queued,omitempty"`
+	Accepted int `json:"accepted,omitempty"`
+	Refused  int `json:"refused,omitempty"`
+	// Unrecorded counts the messages that were sent or queued before the node was restored from a
+	// backup. Backups have no outbox, so their recipients are unknown.
+	Unrecorded int `json:"unrecorded,omitempty"`
+}
+
+func summaryKey(kind Kind, subject record.ContentID) string {
+	return string(kind) + "/" + subject.String()
+}
+
+// Summary returns the counts of a mailing. It needs no vault and does not block. A ballot is
+// identified by its ID before any amendment.
+func (s *Service) Summary(kind Kind, subject record.ContentID) Summary {
+	key := summaryKey(kind, subject)
+	stored := s.config.Load().Summaries[key]
+	if live, ok := s.progress.Load().summaries[key]; ok {
+		live.Unrecorded = stored.Unrecorded
+		return live
+	}
+	return stored
+}
+
+// count adds n to the summary that a delivery belongs to.
+func (o *outbox) count(d *delivery, n int) {
+	key := summaryKey(d.Kind, d.Subject)
+	sum := o.summaries[key]
+	switch d.State {
+	case Queued:
+		sum.Queued += n
+	case Accepted:
+		sum.Accepted += n
+	case Refused:
+		sum.Refused += n
+	}
+	o.summaries[key] = sum
+}
+
+// changeSummaries applies change to a copy of the stored summaries, and stores it if it differs.
+func (s *Service) changeSummaries(change func(map[string]Summary)) error {
+	old, next := s.config.Load().Summaries, map[string]Summary{}
+	maps.Copy(next, old)
+	if change(next); maps.Equal(old, next) {
+		return nil
+	}
+	return s.updateConfig(func(c *config) error {
+		c.Summaries = next
+		return nil
+	})
+}
+
+// saveSummaries stores the outbox's counts. The caller must hold mu.
+func (s *Service) saveSummaries() error {
+	return s.changeSummaries(func(all map[string]Summary) {
+		for key, sum := range s.outbox.summaries {
+			sum.Unrecorded = all[key].Unrecorded
+			all[key] = sum
+		}
+	})
+}
+
+// markUnrecorded is for a node that has summaries but no outbox. The caller must hold mu.
+func (s *Service) markUnrecorded() error {
+	return s.changeSummaries(func(all map[string]Summary) {
+		for key, sum := range all {
+			all[key] = Summary{Unrecorded: sum.Unrecorded + sum.Queued + sum.Accepted}
+		}
+	})
+}
