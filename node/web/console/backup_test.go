@@ -20,13 +20,12 @@ func TestBackupPage(t *testing.T) {
 	admin := s.Login("anna", code)
 	const passphrase = "four words for later"
 	s.Get(admin, "/backup/file").Want(t, http.StatusNotFound)
-	s.Post(admin, "/backup", "passphrase", "short", "again", "short").Want(t, http.StatusOK, "fewer than 12 characters")
-	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase+"s").Want(t, http.StatusOK, "differ")
-	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase, "code", "000000").Want(t, http.StatusOK, "Wrong or already used code")
-	s.Post(admin, "/backup/daily", "dir", t.TempDir(), "code", "000000").Want(t, http.StatusOK, "Wrong or already used code")
+	s.Post(admin, "/backup", "passphrase", "short", "again", "short").Want(t, http.StatusUnprocessableEntity, "at least 12 characters")
+	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase+"s").Want(t, http.StatusUnprocessableEntity, "not the same")
+	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase, "code", "000000").Want(t, http.StatusUnprocessableEntity, "Wrong or already used code")
+	s.Post(admin, "/backup/daily", "dir", t.TempDir(), "daily-code", "000000").Want(t, http.StatusUnprocessableEntity, "Wrong or already used code")
 	s.Post(admin, "/backup", "passphrase", passphrase, "again", passphrase, "code", code()).Want(t, http.StatusSeeOther)
-	for !strings.Contains(s.Get(admin, "/backup").Want(t, http.StatusOK).Text, "The backup is ready.") {
-	}
+	s.WaitFor(admin, "/backup", "Your backup is ready.")
 	webtest.CheckPage(t, "/backup", s.Get(admin, "/backup").Text)
 	file := s.Get(admin, "/backup/file").Want(t, http.StatusOK)
 	dir := t.TempDir()

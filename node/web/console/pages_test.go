@@ -102,7 +102,7 @@ func TestAudit(t *testing.T) {
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Login("anna", s.AddUser("anna", 0))
 	s.Store("note", "text", "hello")
-	s.Get(c, "/audit").Want(t, http.StatusOK, "This ledger has not been audited yet.")
+	s.Get(c, "/audit").Want(t, http.StatusOK, "There has been no audit yet.")
 	s.Post(c, "/audit").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, "/audit", "Nothing is damaged.")
 	last, err := health.NewAudits(s.Dir).Last()
@@ -122,10 +122,10 @@ func TestAdministration(t *testing.T) {
 	s.Get(guest, "/administration").Want(t, http.StatusForbidden)
 	s.Post(guest, "/administration/users", "name", "eve", "password", webtest.Password).Want(t, http.StatusForbidden)
 
-	s.Post(c, "/administration/users", "name", "carol", "password", "short", "reauth", code()).Want(t, http.StatusBadRequest)
+	s.Post(c, "/administration/users", "name", "carol", "password", "short", "reauth", code()).Want(t, http.StatusUnprocessableEntity, `value="carol"`)
 	s.Post(c, "/administration/users", "name", "carol", "password", webtest.Password).Want(t, http.StatusSeeOther)
 	s.Post(c, "/administration/users/roles", "name", "carol", "role", "desk", "role", "officer").Want(t, http.StatusSeeOther)
-	s.Post(c, "/administration/users/enrol", "name", "carol").Want(t, http.StatusOK, `<svg class="qr"`, "It is not shown again.")
+	s.Post(c, "/administration/users/enrol", "name", "carol").Want(t, http.StatusOK, `<svg class="qr"`, "This is not shown again")
 	carol, err := s.Users.User(context.Background(), "carol")
 	nodetest.Must(t, err)
 	if carol.Roles() != users.Desk|users.Officer || !carol.Enrolled {
@@ -151,7 +151,7 @@ func TestAdministration(t *testing.T) {
 	s.Post(c, "/administration/users/roles", "name", "anna", "role", "admin", "role", "officer").Want(t, http.StatusSeeOther)
 	s.Get(other, "/").Want(t, http.StatusSeeOther) // a role is gone, and this may be somebody else
 	s.Post(c, "/administration/users/password", "name", "anna", "password", webtest.Password+"!").Want(t, http.StatusSeeOther)
-	s.Post(c, "/administration/users/enrol", "name", "anna").Want(t, http.StatusOK, "The old one stops working at once")
+	s.Post(c, "/administration/users/enrol", "name", "anna").Want(t, http.StatusOK, "Their old phone stops working at once")
 	s.Post(c, "/administration/users/enrol", "name", "anna", "sure", "yes").Want(t, http.StatusOK, `<svg class="qr"`)
 	s.Post(c, "/administration/users/roles", "name", "anna").Want(t, http.StatusBadRequest, "you cannot remove your own role admin")
 	s.Post(c, "/administration/users/delete", "name", "carol").Want(t, http.StatusBadRequest)

@@ -60,7 +60,7 @@ func TestReauthentication(t *testing.T) {
 	oneTimeCode := func(name string, more ...string) string {
 		t.Helper()
 		page := s.Post(admin, "/administration/users/code", append(more, "name", name)...).Want(t, http.StatusOK)
-		_, rest, _ := strings.Cut(page.Text, `<p class="lead"><code class="id">`)
+		_, rest, _ := strings.Cut(page.Text, `<p class="big"><code class="id">`)
 		code, _, _ := strings.Cut(rest, "<")
 		return code
 	}
