@@ -2,7 +2,10 @@ package node
 
 import (
 	"context"
+	"errors"
+	"slices"
 
+	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"pyvnode/ledger"
@@ -10,6 +13,7 @@ import (
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/records"
 	"pyvnode/node/settings"
+	"pyvnode/p2p"
 )
 
 // serveCards starts accepting card votes from any client, if enabled. Statements need no role,
@@ -24,7 +28,7 @@ func (r *Running) serveCards(registry *prometheus.Registry) {
 	}
 	o := casting.Options{
 		Host: r.net.Host(), Genesis: r.node.Genesis(), Counts: casting.Counted(r.elections, r.node.store), Vouching: records.Counting(r.live),
-		Writer: r.node.Writer, Count: counted, Log: part(r.o.Logger, settings.PartCast),
+		Writer: r.node.Writer, Forward: r.forwardVotesTo, Count: counted, Log: part(r.o.Logger, settings.PartCast),
 		Entry: func(ctx context.Context, ref store.Ref) (*ledger.Entry, error) {
 			e, err := r.node.store.Get(ctx, ref)
 			if err != nil {
@@ -34,6 +38,19 @@ func (r *Running) serveCards(registry *prometheus.Registry) {
 		},
 	}
 	r.casting = casting.Serve(o)
+}
+
+// forwardVotesTo returns the parties in a fixed order if this node may not write, and otherwise none.
+func (r *Running) forwardVotesTo() (parties []peer.ID) {
+	var notReady *p2p.NotReadyError
+	if !errors.As(r.net.MaySign(), &notReady) || notReady.State != p2p.SigningNever {
+		return nil
+	}
+	for _, o := range r.node.Genesis().Named() {
+		parties = append(parties, o.PeerID())
+	}
+	slices.Sort(parties)
+	return parties
 }
 
 // countStatements registers a counter of card statements, and returns the function that updates it.

@@ -238,7 +238,7 @@ func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server
 
 func (r *Running) listenVoting(ctx context.Context, o web.Options) (*web.Server, error) {
 	o.Wrap = r.address.Observe
-	return public.ListenForVotes(ctx, o, public.Options{Node: publicNode{r}, Others: r.o.PublicPages}, ballotBox{r})
+	return public.ListenForVotes(ctx, o, public.Options{Node: publicNode{r}}, ballotBox{r})
 }
 
 func (r *Running) listenPublic(ctx context.Context, o web.Options) (*web.Server, error) {

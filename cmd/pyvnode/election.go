@@ -29,7 +29,7 @@ func newElectionCmd(a *app) *cobra.Command {
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(
-		newElectionDefineCmd(a), newElectionAmendCmd(a), newElectionTrusteeCmd(a), newElectionServeCmd(a), newElectionRollCmd(a), newElectionRegisterCmd(a), newElectionReissueCmd(a), newElectionMoveCmd(a), newElectionProxyCmd(a), newElectionVotersCmd(a), newElectionOpenCmd(a), newElectionRemindCmd(a),
+		newElectionDefineCmd(a), newElectionAmendCmd(a), newElectionTrusteeCmd(a), newElectionServeCmd(a), newElectionRollCmd(a), newElectionRegisterCmd(a), newElectionCardsCmd(a), newElectionReissueCmd(a), newElectionMoveCmd(a), newElectionProxyCmd(a), newElectionVotersCmd(a), newElectionOpenCmd(a), newElectionRemindCmd(a),
 		newElectionCastCmd(a), newElectionUncastCmd(a), newElectionWithdrawCmd(a), newElectionChallengeCmd(a),
 		newElectionRescheduleCmd(a), newElectionClosingCmd(a), newElectionCloseCmd(a),
 		newElectionListCmd(a), newElectionStatusCmd(a), newElectionTallyCmd(a), newElectionExplainCmd(a),

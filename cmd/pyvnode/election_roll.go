@@ -17,6 +17,7 @@ import (
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/ballots/roll"
 	"pyvnode/node/localapi"
+	"pyvnode/node/logo"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/text/locale"
@@ -96,6 +97,9 @@ func (r *rollRegistry) open(ctx context.Context, a *app, withVault bool, electio
 		return err
 	}
 	if office.Names, err = registry.NameOrigins(r.names); err != nil {
+		return err
+	}
+	if office.Logo, err = logo.Read(a.cfg.Data()); err != nil {
 		return err
 	}
 	if err := office.Check(); err != nil {

@@ -54,7 +54,7 @@ func newCertificates(c *Config, dir string, u *url.URL, at *net.TCPAddr, log *sl
 	m := &certificates{url: u, log: log, retry: make(chan struct{}, 1), attempt: make(chan struct{})}
 	quiet := zap.NewNop()
 	m.cache = certmagic.NewCache(certmagic.CacheOptions{
-		Logger:           quiet,
+		Logger: quiet, RenewCheckInterval: c.renewCheck,
 		GetConfigForCert: func(certmagic.Certificate) (*certmagic.Config, error) { return m.config, nil },
 	})
 	m.config = certmagic.New(m.cache, certmagic.Config{

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"time"
 
 	"pyvnode/node/settings"
 )
@@ -26,6 +27,8 @@ type Config struct {
 	// Resolver and FindLAN replace the system's DNS and network interfaces, if set.
 	Resolver *net.Resolver
 	FindLAN  func() (netip.Addr, bool)
+
+	renewCheck time.Duration // how often certificates are checked for renewal; 0 means ten minutes
 }
 
 // ConfigOf reads the settings of the public address.

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"net"
 	"net/url"
+	"strings"
 
 	"github.com/mholt/acmez/v3/acme"
 
@@ -86,6 +87,12 @@ func acmeProblem(u *url.URL, err error) *health.AddressProblem {
 			return explain("ca-unreachable", "check this computer's internet connection and its clock", err, "the certificate authority could not be reached")
 		}
 		return explain("ca-failed", "see the details; the node keeps trying", err, "no certificate could be obtained for %s", u.Hostname())
+	}
+	// Not every CA uses the specific types for these two.
+	if strings.Contains(refusal.Detail, "not resolve") {
+		refusal.Type = acme.ProblemTypeDNS
+	} else if strings.Contains(refusal.Detail, "Failed to connect") {
+		refusal.Type = acme.ProblemTypeConnection
 	}
 	switch refusal.Type {
 	case acme.ProblemTypeDNS:

@@ -33,3 +33,11 @@ func localized(page string, lang language.Tag) string {
 	}
 	return strings.TrimSuffix(page, "/") + "/" + lang.String()
 }
+
+// SetPage points the cards at another voting page of this release.
+func (a *About) SetPage(page string) {
+	if rest, ok := strings.CutPrefix(a.MakeCard, strings.TrimSuffix(a.Page, "/")+"/"); ok && a.Page != "" {
+		a.MakeCard = strings.TrimSuffix(page, "/") + "/" + rest
+	}
+	a.Page, a.ShortLinks = page, true
+}

@@ -12,6 +12,8 @@
 // per address and per registration. The most expensive step is a record's proof of work. It is
 // computed for one statement at a time, and only for statements signed by a registered card.
 //
+// A node that is not a party has no log to store statements in, so it forwards them to a party.
+//
 // In a secret ballot, the client encrypts the vote to a [Key] that all trustees have confirmed. The
 // server verifies the vote's zero-knowledge proofs before storing it.
 //

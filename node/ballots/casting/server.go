@@ -11,6 +11,7 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
@@ -31,7 +32,10 @@ type Options struct {
 	Vouching records.Vouching
 	Entry    func(context.Context, store.Ref) (*ledger.Entry, error)
 	Writer   records.Writer // appends to the node's own log
-	Log      *slog.Logger
+	// Forward, if not nil, returns the parties that store statements for this node. It returns none
+	// if the node may write them itself.
+	Forward func() []peer.ID
+	Log     *slog.Logger
 	// Count, if not nil, is called for each submitted statement, with the reason for any refusal
 	// and whether this request stored it.
 	Count func(refused RefusalReason, stored bool)
@@ -191,6 +195,11 @@ func (s *Server) answer(q *Request, from p2p.Address, waits func() bool) *Answer
 		return s.statementAnswer(q, nil, refuse(RefusedNoBallot, "this node knows no ballot %v of network %q", q.Ballot, s.o.Genesis.Name))
 	case q.Statement == nil:
 		return s.ballotAnswer(q, held)
+	}
+	if s.o.Forward != nil {
+		if parties := s.o.Forward(); len(parties) > 0 {
+			return s.forward(q, held, parties, waits)
+		}
 	}
 	stored, refused := s.storeStatement(ctx, q, held)
 	if refused == nil && !stored.Level().AtLeast(q.Wait) && waits() {

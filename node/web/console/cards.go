@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"path"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/logo"
 	"pyvnode/node/text/locale"
 	"pyvnode/node/web"
 )
@@ -22,24 +22,19 @@ func (c *console) cardSaver(file *string) func(*cards.About, *cards.Voter) error
 	}
 }
 
-// setVotingPage sets the addresses and language that are printed on cards. The page comes from the
-// form, and defaults to the public address, which must pass its test.
-func (c *console) setVotingPage(x *web.Exchange, r *registry.Registry) error {
+// setVotingPage sets the addresses, language and logo that are printed on cards.
+func (c *console) setVotingPage(x *web.Exchange, r *registry.Registry) (err error) {
 	if i := c.status().Invite(); i.Address != "" {
 		r.Nodes = []string{i.Address}
 	}
-	r.Language = locale.Spoken(x.PostFormValue("language"))
-	r.Page = cmp.Or(strings.TrimSpace(x.PostFormValue("page")), c.votingPage())
-	if r.ShortLinks = r.Page != "" && strings.TrimSuffix(r.Page, "/") == c.Node.CastingPage(); r.ShortLinks {
-		x.AllowMoreTime()
-		if err := c.Node.Address().Verify(x.Context()); err != nil {
-			return err
-		}
+	r.Language, r.Page, r.ShortLinks = locale.Spoken(x.PostFormValue("language")), c.votingPage(), true
+	if r.Logo, err = logo.Read(c.Data); err != nil {
+		return err
 	}
 	return r.Check()
 }
 
-// votingPage returns the address of the casting page of this node; empty without one.
+// votingPage returns the address of the voting page, or "" if there is none.
 func (c *console) votingPage() string {
 	page := c.Node.CastingPage()
 	if page == "" {
@@ -53,10 +48,14 @@ func (c *console) cardFiles(ballot record.ContentID) registry.CardFiles {
 	return registry.CardFilesOf(c.Data, ballot)
 }
 
-// sendCards answers with cards to print, or with a file for mail merge.
+// sendCards responds with one of the card files, such as a replacement card.
 func (c *console) sendCards(x *web.Exchange) error {
 	ballot, err := c.ballotOf(x, "roll")
 	if err != nil {
+		return err
+	}
+	x.AllowMoreTime()
+	if err := c.Node.Address().Verify(x.Context()); err != nil {
 		return err
 	}
 	name := x.PostFormValue("file")
@@ -74,6 +73,12 @@ func (c *console) sendCards(x *web.Exchange) error {
 	}
 	if !strings.HasSuffix(name, ".html") {
 		return x.SendFile(path.Base(name), "text/csv; charset=utf-8", raw)
+	}
+	if page := c.votingPage(); page != "" {
+		// A file of release 0.1.0 cannot be rendered again, and keeps its address.
+		if now, err := cards.RefreshSheets(raw, func(a *cards.About) { a.SetPage(page) }); err == nil && now != nil {
+			raw = now
+		}
 	}
 	return c.sendPrintable(x, raw)
 }
@@ -103,16 +108,12 @@ func (c *console) removeCards(x *web.Exchange) error {
 	if err := c.withJournal(x, "election cards removed", ballot.ID.String(), "", c.cardFiles(ballot.First()).Remove); err != nil {
 		return err
 	}
-	return x.Redirect("/elections/" + x.PathValue("ballot") + "/voters")
+	return x.Redirect("/elections/" + x.PathValue("ballot"))
 }
 
 // confirmCardRemoval describes what will be lost and asks for confirmation.
 func (c *console) confirmCardRemoval(x *web.Exchange, b *ballotData) error {
 	files := c.cardFiles(b.First())
-	names, err := files.List()
-	if err != nil {
-		return err
-	}
 	n, err := files.Count()
 	if err != nil {
 		return err
@@ -127,6 +128,6 @@ func (c *console) confirmCardRemoval(x *web.Exchange, b *ballotData) error {
 	if err != nil {
 		return err
 	}
-	return c.showStep(x, stepData{Do: "roll.remove", Of: b.Title, Back: "/elections/" + b.ID.String() + "/voters",
-		Changes: []string{x.Text("roll.lost", "Count", n, "Files", len(names)), x.Text("roll.waiting", "Count", waiting), x.Text("roll.one-by-one")}})
+	return c.showStep(x, stepData{Do: "cards.remove", Of: b.Title, Back: "/elections/" + b.ID.String() + "/cards",
+		Changes: []string{x.Text("cards.lost", "Count", n), x.Text("cards.waiting", "Count", waiting), x.Text("cards.still-valid")}})
 }

@@ -73,6 +73,8 @@
 //	pace.go            the rate of new records
 //	setup.go           founding or joining a network
 //	addresses.go       the node's addresses and relay
+//	publicaddress.go   choosing and testing the public address; addressapi.go is its API
+//	printcards.go      printing voting cards
 //	backup.go          downloading, scheduling and restoring backups
 //	pending.go         the user's pending tasks
 //	find.go            the search for ballots, books, voters and gifts

@@ -32,15 +32,14 @@ type BallotBox interface {
 
 // castingServer serves the page on which cards vote.
 type castingServer struct {
-	node   Node
-	others []string
-	box    BallotBox
+	node Node
+	box  BallotBox
 }
 
 // ListenForVotes serves the page on which voters vote with a card. Their browsers sign the votes. The rules and limits
 // are those of package casting.
 func ListenForVotes(ctx context.Context, w web.Options, o Options, box BallotBox) (*web.Server, error) {
-	s := &castingServer{node: o.Node, others: o.Others, box: box}
+	s := &castingServer{node: o.Node, box: box}
 	return web.Listen(ctx, w, web.Site{Name: "casting page", Public: true, Languages: locale.Languages(), Routes: s.routes(), Files: files})
 }
 
@@ -84,8 +83,9 @@ func (s *castingServer) showPage(x *web.Exchange, desk bool) error {
 		return err
 	}
 	g := s.node.Ledger().Genesis()
-	data := castData{Network: g.Network(), Quorum: g.Quorum, Refused: casting.Reasons(), Others: s.others, Desk: desk, Ballots: open}
-	data.Public = s.node.PublicPages()
+	links := linksFor(x, s.node)
+	data := castData{Network: g.Network(), Quorum: g.Quorum, Refused: casting.Reasons(), Others: links.partners, Desk: desk, Ballots: open}
+	data.Public = links.public
 	return x.ShowPage("cast", data)
 }
 

@@ -14,7 +14,7 @@ const earlierPath = "/earlier/"
 func (s *server) mount(n Node, dir string) error {
 	g := n.Ledger().Genesis()
 	path := earlierPath + g.Network().Short()
-	e := newServer(n, nil)
+	e := newServer(n)
 	dir = filepath.Join(dir, g.Network().Short())
 	var err error
 	if e.Server, err = s.Mount(path, g, e.site(dir)); err != nil {

@@ -49,9 +49,8 @@ type Ledger interface {
 
 // Options configures the public pages.
 type Options struct {
-	Node   Node
-	Others []string // public pages of other members
-	Dir    string   // a directory used only for generated downloads
+	Node Node
+	Dir  string // a directory used only for generated downloads
 	// Earlier lists the predecessor networks, newest first. Each gets its own site below this one.
 	Earlier []Node
 }
@@ -63,7 +62,6 @@ var files embed.FS
 type server struct {
 	*web.Server
 	node   Node
-	others []string
 	before []*server // sites of earlier networks
 	after  *server   // the successor network's site; nil for the current one
 
@@ -79,7 +77,7 @@ func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) 
 	if err := os.RemoveAll(o.Dir); err != nil { // left by a node that was killed
 		return nil, err
 	}
-	s := newServer(o.Node, o.Others)
+	s := newServer(o.Node)
 	var err error
 	if s.Server, err = web.Listen(ctx, w, s.site(o.Dir)); err != nil {
 		return nil, err
@@ -93,8 +91,8 @@ func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) 
 	return s.Server, nil
 }
 
-func newServer(n Node, others []string) *server {
-	s := &server{node: n, others: others, downloadSlots: web.NewSlots(maxDownloads, addressDownloads)}
+func newServer(n Node) *server {
+	s := &server{node: n, downloadSlots: web.NewSlots(maxDownloads, addressDownloads)}
 	s.openCaches()
 	return s
 }
