@@ -147,8 +147,11 @@ func (p *Printout) Keep(keep func(*cards.Voter) bool) {
 	p.Cards = len(p.Voters)
 }
 
+// MaxSheets is the number of voters in a part of a [Printout].
+const MaxSheets = perFile
+
 // Parts splits the voters into as many as a browser can print at once.
-func (p *Printout) Parts() [][]cards.Voter { return slices.Collect(slices.Chunk(p.Voters, perFile)) }
+func (p *Printout) Parts() [][]cards.Voter { return slices.Collect(slices.Chunk(p.Voters, MaxSheets)) }
 
 // Write saves the table and the sheets in dir, readable only by the owner. It refuses to replace a
 // file, which may hold the only copy of a code.

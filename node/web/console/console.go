@@ -188,6 +188,8 @@ func (c *console) routes() []web.Route {
 			{Pattern: "POST /audit/stop", Handle: c.stopAudit},
 		},
 		c.setupRoutes(),
+		c.addressRoutes(),
+		c.printRoutes(),
 		c.backupRoutes(),
 		c.recountRoutes(),
 		c.electionRoutes(),

@@ -68,7 +68,7 @@ func TestOffice(t *testing.T) {
 		t.Errorf("cards are shown with %q", policy)
 	}
 	s.Post(c, ballot+"/cards", "file", "../../identity.pem").Want(t, http.StatusNotFound)
-	s.Confirm(c, ballot+"/cards/remove", "4 cards and letters", "1 voter with a card has not voted yet")
+	s.Confirm(c, ballot+"/cards/remove", "4 cards can no longer be printed", "1 member with a card has not voted yet")
 	s.Post(c, ballot+"/cards", "file", "sheets-001.html").Want(t, http.StatusNotFound)
 	voter := ballot + "/voter/" + regexp.MustCompile(`/voter/([0-9a-f]+)"`).FindStringSubmatch(s.Post(c, ballot+"/voters", "find", "plantagenet").Text)[1]
 	s.Post(c, voter+"/card").Want(t, http.StatusOK, "Zephyrine &lt;b&gt;", "is void from then on", "The card leads to")

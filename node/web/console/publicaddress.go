@@ -28,6 +28,7 @@ type addressData struct {
 	Form    *web.Form
 	Next    string // the page to return to
 	Where   string // the choice that is open: room, internet or partner
+	Served  bool   // some pages are public
 	Admin   bool
 	Partner []health.AddressOffer // those with a voting page
 }
@@ -35,6 +36,9 @@ type addressData struct {
 func (c *console) addressData(x *web.Exchange) addressData {
 	d := addressData{Address: c.Node.Address().Status(), Next: x.PageAfterLogin(), Where: "room", Admin: x.HasRole(users.Admin), Form: web.NewForm()}
 	d.Partner = slices.DeleteFunc(slices.Clone(d.Offers), func(o health.AddressOffer) bool { return o.URL == "" })
+	if x.URL.Query().Get("where") == "internet" {
+		d.Where = "internet"
+	}
 	switch d.Kind {
 	case health.AddressOwn:
 		d.Where, d.Form = "internet", web.NewForm("address", strings.TrimPrefix(d.URL, "https://"))
@@ -56,6 +60,8 @@ func (c *console) showAddress(x *web.Exchange, form *web.Form) error {
 	if form != nil {
 		d.Where, d.Form = "internet", form
 	}
+	// The separate public pages of release 0.1.0 can be turned off here too.
+	d.Served = d.Kind != "" || c.status().Public != ""
 	return x.ShowPageAs(d.Form.Status(), "address", d)
 }
 

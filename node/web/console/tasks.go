@@ -13,6 +13,7 @@ var taskPages = map[problem.Task]string{
 	problem.ShowNetwork:      "/network",
 	problem.ShowPeers:        "/network",
 	problem.ShowRecord:       "/record?ref={place}",
+	problem.TestAddress:      "/address",
 	problem.ShowStatus:       "/",
 
 	problem.AllowUser:   "/administration",

@@ -4,7 +4,11 @@ import (
 	"slices"
 
 	"pyvnode/ledger/election"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/health"
+	"pyvnode/node/settings"
 	"pyvnode/node/web"
 )
 
@@ -164,10 +168,27 @@ func (v voteProgress) address() *voteTask {
 	if !v.issuesCards() || v.Closing != nil {
 		return nil
 	}
-	page, path := v.c.votingPage(), "/address?next="+v.Path()
-	t := v.task("tasks.address", stateOf(page != "", true), taskAction{Label: v.x.Text("tasks.address-do"), Path: path})
-	if t.State == taskDone {
-		t.Path, t.Detail = path, page
+	a, path := v.c.Node.Address().Status(), "/address?next="+v.Path()
+	t := v.task("tasks.address", stateOf(a.Kind != "" && a.Problem == nil && !a.Pending, true))
+	switch {
+	case a.Problem != nil:
+		t.Detail, t.Urgent = web.Sentence(a.Problem.Message), v.opened()
+		t.Actions = []taskAction{{Label: v.x.Text("address.task-fix"), Path: path}}
+	case a.Kind == "" && v.x.HasRole(users.Admin) && !a.Fixed:
+		t.Actions = []taskAction{
+			{Label: v.x.Text("address.room-do"), Path: "/address", Fields: []field{{"address", settings.LAN}, {"next", v.Path()}}},
+			{Label: v.x.Text("address.internet-do"), Path: path + "&where=internet"},
+		}
+	case t.State != taskDone:
+		t.Actions = []taskAction{{Label: v.x.Text("tasks.address-do"), Path: path}}
+	case a.Kind == health.AddressLAN && a.Arrived.IsZero():
+		t.Path, t.Detail = path, v.x.Text("address.task-room", "URL", a.URL)
+	case a.Kind == health.AddressLAN:
+		t.Path, t.Detail = path, v.x.Text("address.task-phone", "URL", a.URL)
+	case a.Works():
+		t.Path, t.Detail = path, v.x.Text("address.task-works", "URL", a.URL)
+	default:
+		t.Path, t.Detail = path, a.URL
 	}
 	return t
 }
@@ -176,9 +197,22 @@ func (v voteProgress) cards() *voteTask {
 	if !v.issuesCards() {
 		return nil
 	}
-	t := v.task("tasks.cards", stateOf(v.opened(), v.hasMembers()), v.action("tasks.cards-print", "/voters"))
-	if t.State == taskDone {
-		t.Path = t.Actions[0].Path
+	page, members := v.c.votingPage(), v.Held.Registered.Number
+	was, printed := v.c.cardFiles(v.First()).Printed()
+	t := v.task("tasks.cards", stateOf(printed || v.opened(), v.hasMembers()), v.action("tasks.cards-print", "/cards"))
+	switch {
+	case printed && was != page && page != "" && v.Closing == nil:
+		t.State, t.Detail = taskReady, v.x.Text("cards.task-outdated")
+		t.Actions = []taskAction{v.action("cards.task-again", "/cards")}
+	case t.State == taskDone:
+		if t.Path = t.Actions[0].Path; printed {
+			t.Detail = v.x.Text("cards.task-printed")
+		}
+	case page != "" && v.hasKey() && members <= registry.MaxSheets:
+		t.Actions = []taskAction{
+			{Label: v.x.Text("cards.print", "Count", members), Path: v.Path() + "/cards/print", Fields: []field{{"part", "0"}}, NewTab: true},
+			v.action("cards.task-options", "/cards"),
+		}
 	}
 	return t
 }
