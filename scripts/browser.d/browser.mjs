@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import path from "node:path";
+import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 
 const axe = await readFile(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
@@ -20,7 +21,7 @@ export const open = () =>
 // visitor returns a page of somebody with a browser of his own. What goes wrong in the page, and any
 // request that leaves this machine, fails the test at the end of the visit.
 export async function visitor(browser, options = {}) {
-  const context = await browser.newContext({ locale: "en-GB", timezoneId: "Africa/Cairo", viewport: { width: 1200, height: 800 }, ...options });
+  const context = await browser.newContext({ locale: "en-GB", timezoneId: "Africa/Cairo", viewport: { width: 1280, height: 800 }, ...options });
   const page = await context.newPage();
   const wrong = [];
   page.on("pageerror", (error) => wrong.push(`error in ${page.url()}: ${error}`));
@@ -47,7 +48,22 @@ export async function login(page, node, who) {
   await page.getByLabel("Password").fill(who.password);
   await page.getByLabel("Code").fill(await who.code());
   await page.getByRole("button", { name: "Log in" }).click();
-  await page.getByRole("navigation").waitFor();
+  await page.getByRole("navigation", { name: "Pages" }).waitFor();
+}
+
+/**
+ * firstUser creates the first user of a node that was only started.
+ * @param {import("playwright-core").Page} page
+ * @param {{data: string}} node
+ * @param {string} name
+ * @param {string} password
+ */
+export async function firstUser(page, node, name, password) {
+  await page.goto(pathToFileURL(path.join(node.data, "setup.html")).href);
+  await page.getByLabel("Your name").fill(name);
+  await page.getByLabel("Choose a password").fill(password);
+  await page.getByRole("button", { name: "Continue" }).click();
+  await page.getByRole("heading", { name: "What do you want to do?" }).waitFor();
 }
 
 // reauthenticate gives a new code if the page asks for one.

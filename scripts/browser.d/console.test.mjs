@@ -26,7 +26,12 @@ after(async () => {
 const enter = (page, node) => login(page, node, users.get(node));
 
 // go follows the menu.
-const go = (page, name) => page.getByRole("navigation").getByRole("link", { name, exact: true }).click();
+async function go(page, name) {
+  const link = page.getByRole("navigation", { name: "Pages" }).getByRole("link", { name, exact: true });
+  await page.waitForLoadState();
+  if (!(await link.isVisible())) await page.locator("nav summary").click();
+  await link.click();
+}
 
 test("only who has password and second factor gets in", async () => {
   const page = await visitor(browser);
@@ -69,13 +74,19 @@ test("every page is for everybody: light, dark, on a telephone", async () => {
   const page = await visitor(browser);
   await enter(page, one);
   await looked(page, "overview");
-  for (const name of ["Records", "Network", "Audit", "Administration"]) {
+  for (const name of ["Records", "Network", "Audit", "Settings"]) {
     await go(page, name);
     await page.getByRole("heading", { level: 1 }).waitFor();
     await looked(page, name.toLowerCase());
   }
+  for (const summary of await page.locator("main summary").all()) await summary.click();
+  await looked(page, "settings-open");
   await page.goto(new URL("network/invite", one.ready.web).href);
   await looked(page, "invite");
+  for (const name of ["account", "audit/copy", "find", "no-such-page"]) {
+    await page.goto(new URL(name, one.ready.web).href);
+    await looked(page, name.replace("/", "-"));
+  }
   await page.leave();
 });
 
@@ -97,12 +108,12 @@ test("an administrator sees what a user of an original client keeps here", async
   await one.run(["legacy", "client", "--user", "anna", "--password-file", path.join(one.home, "anna.txt"), one.ready.legacy, "fput", file]);
   const page = await visitor(browser);
   await enter(page, one);
-  await go(page, "Administration");
+  await go(page, "Settings");
   await page.locator("summary", { hasText: "anna" }).click();
   await page.getByRole("link", { name: "Show files" }).click();
   await page.getByRole("link", { name: "minutes.txt" }).waitFor();
   await looked(page, "userfiles");
-  await page.getByRole("table").getByText("Delete", { exact: true }).last().click();
+  await page.getByText("Delete", { exact: true }).last().click();
   await page.getByRole("button", { name: "Delete permanently" }).click();
   await page.getByText("There are no files.").waitFor();
   await page.leave();
@@ -114,7 +125,7 @@ test("below one proxy two nodes keep their visitors apart", async () => {
   const other = await page.context().newPage();
   await login(page, front.shown(two), users.get(two));
   await login(other, front.shown(three), users.get(three));
-  for (const name of ["Overview", "Records", "Network", "Audit", "Administration", "Live"]) {
+  for (const name of ["Home", "Records", "Network", "Audit", "Settings", "Live"]) {
     await go(page, name);
     await page.getByRole("heading", { level: 1, name }).waitFor();
     assert.match(page.url(), new RegExp(`^${front.at}/node2/`));
@@ -140,7 +151,7 @@ test("without a mouse, and without JavaScript", async () => {
     }
     throw new Error(`the keyboard does not reach ${to}`);
   };
-  await page.locator("#name:focus").waitFor(); // it gets that when the page is painted, which can be after it has loaded
+  await page.locator("[name=name]:focus").waitFor(); // it gets that when the page is painted, which can be after it has loaded
   await page.keyboard.type(who.name);
   await tab(page.getByLabel("Password"));
   await page.keyboard.type(who.password);
@@ -148,9 +159,11 @@ test("without a mouse, and without JavaScript", async () => {
   await page.keyboard.type(await who.code());
   await page.keyboard.press("Enter");
   await page.getByRole("navigation").waitFor();
+  await tab(page.locator("nav summary"));
+  await page.keyboard.press("Enter");
   await tab(page.getByRole("navigation").getByRole("link", { name: "Audit" }));
   await page.keyboard.press("Enter");
-  await page.getByRole("heading", { name: "Audit" }).waitFor();
+  await page.getByRole("heading", { name: "Audit", level: 1 }).waitFor();
   await page.leave();
 });
 
@@ -159,7 +172,7 @@ test("one node goes down, and the others say it", async () => {
   await enter(page, one);
   await three.stop();
   await one.run(["put", "--kind", "note", "text=who is there?"]);
-  await page.locator(".answer", { hasText: "Observers" }).waitFor({ timeout: 60_000 }); // by itself, not by loading again
+  await page.getByRole("listitem").filter({ hasText: "Observers" }).first().waitFor({ timeout: 60_000 }); // by itself, not by loading again
   await looked(page, "overview-away");
   await page.leave();
 });
@@ -184,7 +197,7 @@ test("a copied key and a flipped bit show on the pages that say so", async () =>
   const page = await visitor(browser);
   await enter(page, one);
   await go(page, "Network");
-  await page.getByRole("link", { name: "Save" }).waitFor();
+  await page.getByRole("link", { name: "Download" }).waitFor();
   await looked(page, "evidence");
   // A node that vouches for others reads all at its start, and does not run with what is damaged.
   // So this one is alone.
@@ -200,7 +213,7 @@ test("a copied key and a flipped bit show on the pages that say so", async () =>
   await go(page, "Audit");
   await page.getByRole("button", { name: "Start an audit" }).click();
   await page.getByRole("link", { name: "result" }).click({ timeout: 60_000 });
-  await page.locator(".answer.bad").waitFor();
+  await page.locator(".note.bad").waitFor();
   await looked(page, "damage");
   await alone.stop();
   await page.leave();

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/members"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
 	"pyvnode/node/records"
@@ -55,7 +56,7 @@ func (c *console) find(x *web.Exchange) error {
 	for _, f := range []struct {
 		role users.Roles
 		find func(context.Context, *web.Exchange, *findData) error
-	}{{users.Officer | users.Desk, c.findBallots}, {users.Officer, c.findRegistered}, {users.Treasurer, c.findBooks}, {users.Officer, c.findStory}} {
+	}{{users.Officer | users.Desk, c.findBallots}, {users.Officer, c.findMembers}, {users.Officer, c.findRegistered}, {users.Treasurer, c.findBooks}, {users.Officer, c.findStory}} {
 		if !x.HasRole(f.role) {
 			continue
 		}
@@ -87,6 +88,21 @@ func (c *console) findBallots(ctx context.Context, x *web.Exchange, d *findData)
 		if b.Official && d.has(b.Title, b.ID.String()) {
 			d.Found = append(d.Found, findResult{"find.ballot", b.Title, "", "/elections/" + b.ID.String()})
 		}
+	}
+	return err
+}
+
+// findMembers searches the member list, if the vault is unlocked.
+func (c *console) findMembers(_ context.Context, x *web.Exchange, d *findData) error {
+	err := c.vault.Use(func(open *vault.Vault) error {
+		found, err := members.Search(open, d.What)
+		for _, m := range found[:min(len(found), findVoters)] {
+			d.Found = append(d.Found, findResult{"find.voter", m.Name, x.Text("menu.members"), "/members/" + m.ID.String()})
+		}
+		return err
+	})
+	if errors.Is(err, vault.ErrLocked) {
+		return nil
 	}
 	return err
 }

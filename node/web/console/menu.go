@@ -1,26 +1,17 @@
 package console
 
 import (
-	"slices"
-
 	"pyvnode/node/access/users"
 	"pyvnode/node/web"
 )
 
 // menu returns the navigation: first what people come to do, then the pages about the node.
 func (c *console) menu() []web.MenuEntry {
-	routes := c.routes()
-	path := func(now, before string) string {
-		if slices.ContainsFunc(routes, func(r web.Route) bool { return r.Pattern == "GET "+now }) {
-			return now
-		}
-		return before
-	}
 	return []web.MenuEntry{
 		{Page: "overview", Path: "/", Text: "menu.home", Icon: "home"},
 		{Page: "votes", Path: "/votes", Owns: "/elections", Text: "menu.votes", Icon: "vote", Needs: users.Officer | users.Desk},
 		{Page: "books", Path: "/books", Text: "menu.books", Icon: "book", Needs: users.Treasurer},
-		{Page: "members", Path: path("/members", "/voters"), Text: "menu.members", Icon: "people", Needs: users.Officer},
+		{Page: "members", Path: "/members", Text: "menu.members", Icon: "people", Needs: users.Officer},
 		{Text: "menu.node", Icon: "node", Entries: []web.MenuEntry{
 			{Page: "network", Path: "/network"},
 			{Page: "records", Path: "/records"},
@@ -34,5 +25,5 @@ func (c *console) menu() []web.MenuEntry {
 // sections maps a page to its menu entry, if its path does not begin with that of the entry.
 var sections = map[string]string{
 	"record": "records", "setup": "network", "invited": "network", "invitation": "network",
-	"backup": "administration", "recount": "audit", "earlier": "books",
+	"backup": "administration", "recount": "audit", "earlier": "network",
 }

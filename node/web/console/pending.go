@@ -37,15 +37,12 @@ const (
 func (c *console) waitingFor(x *web.Exchange, s *health.Status) (all []pendingTask, err error) {
 	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
 	defer cancel()
-	holds := func(kind string) bool {
-		return slices.ContainsFunc(s.Kinds, func(k health.KindInfo) bool { return k.Kind == kind })
-	}
 	for _, find := range []struct {
 		role users.Roles
 		kind string
 		find func(context.Context, *web.Exchange, *health.Status) ([]pendingTask, error)
 	}{{users.Officer, election.KindBallot, c.waitingBallots}, {users.Treasurer, book.Kind, c.waitingApprovals}} {
-		if !x.HasRole(find.role) || !holds(find.kind) {
+		if !x.HasRole(find.role|users.Admin) || !holdsKind(s, find.kind) { // administrators can give themselves the role
 			continue
 		}
 		some, err := find.find(ctx, x, s)
