@@ -136,4 +136,4 @@ func (p *Party) describe(s *p2p.Overview) (Mood, string) {
 	return Warn, "as many entries, but not the same"
 }
 
-func awaySince(at time.Time) string { return "away since " + at.UTC().Format("15:04") + " UTC" }
+func awaySince(at time.Time) string { return "offline since " + at.UTC().Format("15:04") + " UTC" }

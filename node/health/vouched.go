@@ -71,19 +71,19 @@ func ResilienceOf(r *ledger.Rules) Resilience {
 	var v Resilience
 	v.Withstands, v.MayBeAway = r.Liars()
 	if len(r.Cosigners) < enough {
-		v.Advice = "four parties or more: they withstand 1 liar while 1 is away"
+		v.Advice = "four parties or more: they tolerate 1 dishonest party while 1 is offline"
 	}
 	if len(r.Cosigners) == 0 {
 		v.Words = "nobody vouches for anything here: all is one party's word"
 		return v
 	}
-	liars, away := "no liar", "none"
+	dishonest, offline := "no dishonest party", "none"
 	if v.Withstands > 0 {
-		liars = problem.Plural(v.Withstands, "liar", "liars")
+		dishonest = problem.Plural(v.Withstands, "dishonest party", "dishonest parties")
 	}
 	if v.MayBeAway > 0 {
-		away = strconv.Itoa(v.MayBeAway)
+		offline = strconv.Itoa(v.MayBeAway)
 	}
-	v.Words = fmt.Sprintf("withstands %s; %s may be away", liars, away)
+	v.Words = fmt.Sprintf("tolerates %s; %s may be offline", dishonest, offline)
 	return v
 }

@@ -154,7 +154,7 @@ func (w *warnings) ofAway(away []p2p.Away, rules *ledger.Rules) (cosigners []led
 		}
 	}
 	if len(others) > 0 {
-		w.warn("party-away", awayHint, "%s %s away", w.parties.List(others), problem.PluralWord(len(others), "is", "are"))
+		w.warn("party-away", awayHint, "%s %s offline", w.parties.List(others), problem.PluralWord(len(others), "is", "are"))
 	}
 	return cosigners
 }
@@ -186,11 +186,11 @@ func (w *warnings) ofVouching(v *Vouched, gone []ledger.Origin) {
 	switch away, spare := len(gone), v.Cosigners-v.Quorum; {
 	case away == 0:
 	case away > spare:
-		w.grave("cosigner-away", awayHint, "%s %s away: nothing more is confirmed until %d of them %s again", who, verb, away-spare, problem.PluralWord(away-spare, "vouches", "vouch"))
+		w.grave("cosigner-away", awayHint, "%s %s offline: nothing more is confirmed until %d of them %s again", who, verb, away-spare, problem.PluralWord(away-spare, "vouches", "vouch"))
 	case away == spare:
-		w.warn("cosigner-away", awayHint, "%s %s away: one more and nothing is confirmed", who, verb)
+		w.warn("cosigner-away", awayHint, "%s %s offline: one more and nothing is confirmed", who, verb)
 	default:
-		w.warn("cosigner-away", awayHint, "%s %s away: %d more may be", who, verb, spare-away)
+		w.warn("cosigner-away", awayHint, "%s %s offline: %d more may be", who, verb, spare-away)
 	}
 }
 

@@ -48,7 +48,7 @@ func TestWarnings(t *testing.T) {
 		{func(s *health.Status) { s.TooOld = []peer.ID{bob.PeerID()} }, "old-release", "nothing is exchanged with Oak Party"},
 		{func(s *health.Status) { s.TooNew = []peer.ID{bob.PeerID()} }, "upgrade", "is too old for Oak Party"},
 		{func(s *health.Status) { s.Vouched.CutOff = &silent.Since }, "cut-off", "possibly cut off"},
-		{func(s *health.Status) { s.Vouched.Silent = []livecount.Silent{silent} }, "cosigner-away", "Oak Party is away: one more and nothing is confirmed"},
+		{func(s *health.Status) { s.Vouched.Silent = []livecount.Silent{silent} }, "cosigner-away", "Oak Party is offline: one more and nothing is confirmed"},
 		{func(s *health.Status) { s.Peers = 0 }, "alone", "no other node"},
 		{func(s *health.Status) { s.Syncing = &p2p.Progress{Peer: bob.PeerID(), Done: 1, Total: 1001} }, "behind", "1000 entries still to be fetched, from Oak Party"},
 		{func(s *health.Status) { s.Backups = &health.Backups{Every: time.Hour} }, "", ""},
@@ -100,11 +100,11 @@ func TestAway(t *testing.T) {
 		says   string
 		grave  bool
 	}{
-		{[]string{"bob"}, nil, "bob is away: one more and nothing is confirmed", false},
-		{[]string{"bob"}, silent, "bob is away: one more and nothing is confirmed", false},
-		{[]string{"carol"}, silent, "carol, bob are away: nothing more is confirmed until 1 of them vouches again", true},
-		{[]string{"bob", "carol", "dave"}, nil, "bob, carol, dave are away: nothing more is confirmed until 2 of them vouch again", true},
-		{[]string{"erin"}, nil, "erin is away", false},
+		{[]string{"bob"}, nil, "bob is offline: one more and nothing is confirmed", false},
+		{[]string{"bob"}, silent, "bob is offline: one more and nothing is confirmed", false},
+		{[]string{"carol"}, silent, "carol, bob are offline: nothing more is confirmed until 1 of them vouches again", true},
+		{[]string{"bob", "carol", "dave"}, nil, "bob, carol, dave are offline: nothing more is confirmed until 2 of them vouch again", true},
+		{[]string{"erin"}, nil, "erin is offline", false},
 	} {
 		s := &health.Status{Overview: p2p.Overview{ID: n.Own.PeerID(), Peers: 1, Signing: p2p.SigningReady}, Vouched: &health.Vouched{Cosigners: 4, Quorum: 3, Silent: c.silent}}
 		for _, name := range c.away {

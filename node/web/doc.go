@@ -21,7 +21,8 @@
 //
 // # Templates
 //
-// A page is templates/PAGE.html in its site. It defines "title" and "main"; dot is the data passed
+// A page is templates/PAGE.html in its site. It defines "title" and "main", and optionally
+// "width" (the class of <main>), "frame" (that of <body> on a public site) and "dock"; dot is the data passed
 // to [Exchange.ShowPage]. Besides Go's built-in functions, templates can call:
 //
 //	{{t "records.title"}}                 a translated text; {{t "records.found" "Count" .N "Kind" .Kind}} fills in values
@@ -41,6 +42,10 @@
 //	{{phrase .Message}}                   a message as a sentence
 //	{{hint .Hint .ToDo}}                  a problem's hint, linked to the page that resolves it
 //	{{party .Origin}}                     a party's name, or the end of its peer ID
+//	{{icon "check"}}, {{tag "good" .Text}}    an icon; a state in a word or two
+//	{{note "warn" .First .More}}          a message; {{template "problem" .Problem}} shows an error
+//	{{back "/votes" .Text}}               the link to the parent page
+//	{{template "input" .Form.Field "name" .Label}}    a field with its error; see [Form]
 //	{{qr .Link}}                          a QR code
 //	{{href "/records"}}, {{asset "style.css"}}    paths that also work behind a proxy
 //
@@ -73,10 +78,15 @@
 //	background.go     acting for a user without a request
 //	errors.go         errors as pages and as JSON
 //	login.go          the login pages, and one-time codes
+//	exposure.go       deciding whether a password alone is enough
 //	welcome.go        creating the first administrator
 //	sessions.go       login sessions
 //	paper.go          pages as standalone, printable files
-//	templates.go      pages and their layout
+//	templates.go      parsing and rendering pages
+//	layout.go         the frame around a page, and its menu
+//	components.go     icons, tags and notes
+//	form.go           forms with errors at their fields
+//	logo.go           serving the organisation's logo
 //	format.go         formatting texts, times and states
 //	formatledger.go   formatting parties, digests and QR codes
 //	chart.go          column charts

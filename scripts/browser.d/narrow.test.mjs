@@ -4,8 +4,8 @@ import { readdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { login, open, plain, reauthenticate, visitor } from "./browser.mjs";
-import { Node, authenticator, found, until, user } from "./nodes.mjs";
+import { firstUser, login, open, plain, reauthenticate, visitor } from "./browser.mjs";
+import { Node, found, until, user } from "./nodes.mjs";
 
 const telephone = { viewport: { width: 375, height: 720 } };
 const long = "Donaudampfschifffahrtsgesellschaftskapitänswitwenrentenauszahlungsstelle"; // one word, and a real one
@@ -95,11 +95,11 @@ test("no page of the console is wider than a telephone", async () => {
   await page.getByRole("heading", { name: "Confirm that it is you" }).waitFor();
   wrong.push(...(await fits(page)));
   await reauthenticate(page, anna.code);
-  await page.goto(new URL("voters", node.ready.web).href);
+  await page.goto(new URL("unlock", node.ready.web).href);
   wrong.push(...(await fits(page)));
   await page.getByLabel("passphrase").fill(passphrase);
   await page.keyboard.press("Enter");
-  await page.getByRole("button", { name: "Lock" }).waitFor();
+  await page.getByRole("heading", { name: "Home" }).waitFor();
   const steps = ["serve", "open", "closing", "close", "sign"].flatMap((step) => ballots.map((ballot) => `elections/${ballot}/do/${step}`));
   wrong.push(...(await follow(page, node.ready.web, ...steps, "records/search", "find", "administration/files?user=anna", "no-such-page")));
   await page.goto(new URL("administration", node.ready.web).href);
@@ -107,14 +107,14 @@ test("no page of the console is wider than a telephone", async () => {
   wrong.push(...(await fits(page)));
   await page.getByRole("button", { name: "Make a code" }).click();
   await reauthenticate(page, anna.code);
-  await page.getByText("It works once").waitFor();
+  await page.getByText("It works once, until").waitFor();
   wrong.push(...(await fits(page)));
   await page.goto(new URL("administration", node.ready.web).href);
   await page.locator("summary", { hasText: "anna" }).click();
-  await page.getByRole("button", { name: "Make a new one" }).click();
-  await page.getByRole("button", { name: "Make a new second factor" }).click();
+  await page.getByRole("button", { name: "Set up their phone" }).click();
+  await page.getByRole("button", { name: "Replace two-step login" }).click();
   await reauthenticate(page, anna.code);
-  await page.getByText("It is not shown again.").waitFor();
+  await page.getByText("This is not shown again").waitFor();
   wrong.push(...(await fits(page)));
   assert.deepEqual(wrong, []);
   await page.leave();
@@ -127,18 +127,16 @@ test("no page of a node that is being set up is wider than a telephone", async (
   await page.goto(pathToFileURL(path.join(fresh.data, "setup.html")).href);
   await page.getByLabel("Your name").fill(long.slice(0, 64));
   wrong.push(...(await fits(page)));
-  await page.getByLabel("A new password").fill(passphrase);
+  await firstUser(page, fresh, long.slice(0, 64), passphrase);
+  wrong.push(...(await fits(page)));
+  await page.getByRole("link", { name: "Keep books" }).click();
+  await page.getByLabel("Us and partner organisations").check();
+  await page.getByLabel("Name of your organisation").fill(long);
+  wrong.push(...(await fits(page)));
   await page.getByRole("button", { name: "Continue" }).click();
-  const code = authenticator(await page.locator("code.id").textContent());
+  await page.getByLabel("Partner organisations", { exact: true }).fill(`${long} 2`);
   wrong.push(...(await fits(page)));
-  await page.getByLabel("six digits").fill(await code());
-  await page.keyboard.press("Enter");
-  const plan = page.locator("section", { hasText: "We invite the others" });
-  await plan.getByLabel("Name of the network").fill(long);
-  wrong.push(...(await fits(page)));
-  await plan.getByLabel("Name of your organisation").fill(long);
-  await plan.getByLabel("The other organisations").fill(`${long} 2`);
-  await plan.getByRole("button").click();
+  await page.getByRole("button", { name: "Create the invitations" }).click();
   await page.getByRole("link", { name: "Invitation for" }).click();
   const invitation = await page.getByLabel("The invitation").inputValue();
   wrong.push(...(await fits(page)));
@@ -148,6 +146,7 @@ test("no page of a node that is being set up is wider than a telephone", async (
   await page.getByRole("button", { name: "Start again" }).click();
   await page.getByText("This cannot be undone.").waitFor();
   await page.getByRole("button", { name: "Start again" }).click();
+  await page.getByRole("link", { name: "Join by invitation" }).click();
   await page.getByLabel("Paste the invitation here").fill(invitation);
   await page.getByRole("button", { name: "Read the invitation" }).click();
   await page.getByRole("button", { name: "Accept" }).waitFor();
@@ -180,7 +179,7 @@ test("a page that came by plain HTTP copies too", async () => {
 
 test("that was every page", async () => {
   const sites = await Promise.all([".", "console", "public"].map((site) => readdir(path.join(process.env.PAGES, site, "templates"))));
-  const others = ["layout", "paper", "parts", "certificate", "keypart", "earlier", "opening"]; // the last four take several parties, or networks: public, sealed and setup.test.mjs have some
-  const all = sites.flat().map((file) => path.basename(file, ".html")).filter((name) => !others.includes(name));
+  const others = ["layout", "paper", "forms", "certificate", "keypart", "earlier", "opening"]; // the last four take several parties, or networks: public, sealed and setup.test.mjs have some
+  const all = sites.flat().map((file) => path.basename(file, ".html")).filter((name) => !others.includes(name) && !name.startsWith("parts"));
   assert.deepEqual(all.filter((name) => !seen.has(name)), []);
 });

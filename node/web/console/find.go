@@ -97,7 +97,7 @@ func (c *console) findMembers(_ context.Context, x *web.Exchange, d *findData) e
 	err := c.vault.Use(func(open *vault.Vault) error {
 		found, err := members.Search(open, d.What)
 		for _, m := range found[:min(len(found), findVoters)] {
-			d.Found = append(d.Found, findResult{"find.voter", m.Name, x.Text("menu.members"), "/members/" + m.ID.String()})
+			d.Found = append(d.Found, findResult{"find.voter", m.Person.Name, x.Text("menu.members"), "/members/" + m.ID.String()})
 		}
 		return err
 	})
