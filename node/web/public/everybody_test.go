@@ -132,7 +132,7 @@ func TestMyGift(t *testing.T) {
 	o := newOpen(t, 1)
 	id := o.book().ID.String()
 	o.Get(o.Browser(), "/en").Want(t, http.StatusOK, "/en/books/"+id)
-	o.Get(o.Browser(), "/en/books/"+id).Want(t, http.StatusOK, "90.00 USD", "was given", "162.50 USD", "-72.50 USD", "more was taken from", "exceeds the budget of", "the statement and this book differ")
+	o.Get(o.Browser(), "/en/books/"+id).Want(t, http.StatusOK, "90.00 USD", "<dt>Donated</dt>", "162.50 USD", "-72.50 USD", "more was taken from", "exceeds the budget of", "the statement and this book differ")
 	at := "/api/v1/books/" + id + "/gifts/b"
 	answer := o.Get(o.Browser(), at).Want(t, http.StatusOK, `"used":[{"ref":"P1"`, `"spent":[{"asset":"USD/2","balance":"90.00","units":9000}]`)
 	gifts := webtest.Decode[struct{ Rows []published.PublishedGift }](t, answer)
@@ -208,7 +208,7 @@ func TestVoteInPage(t *testing.T) {
 	page := "/en/elections/" + o.ballot.ID.String()
 	a := o.Get(o.Browser(), page).Want(t, http.StatusOK, "Voted: ", "is ahead", "So far, the motion would be carried.", "more than <bdi>1/2</bdi> of the votes for and against",
 		"unless at least <bdi>1/2</bdi> of all voters take part", "Voters rank the options.", "First choices are counted.", "Needed: <bdi>1</bdi>")
-	o.Get(o.Browser(), "/ar/elections/"+o.ballot.ID.String()).Want(t, http.StatusOK, "المقترح مقبول حتى الآن.", "تُعدّ التفضيلات الأولى.")
+	o.Get(o.Browser(), "/ar/elections/"+o.ballot.ID.String()).Want(t, http.StatusOK, "حتى الآن، سيُقَرّ المقترح.", "تُفرز الاختيارات الأولى.")
 	r, err := http.NewRequest(http.MethodGet, o.URL+page, nil)
 	nodetest.Must(t, err)
 	r.Header.Set("If-None-Match", a.Header.Get("ETag"))
