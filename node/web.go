@@ -231,7 +231,7 @@ func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server
 		return r.journal.Do(ctx, journal.Entry{Way: journal.Web, Who: name, From: from, What: "first administrator", On: name}, do)
 	}
 	return console.Listen(ctx, o, console.Options{
-		Node: consoleNode{r}, Data: r.o.Data, Settings: r.o.Settings, Journal: r.journal, Tail: r.tail,
+		Node: consoleNode{r}, Data: r.o.Data, Settings: r.o.Settings, Journal: r.journal, Tail: r.tail, Mail: r.mail,
 		Deriver: func() (vault.Deriver, error) { return DeriverOf(r.o.Data) },
 	})
 }

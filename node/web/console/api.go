@@ -64,6 +64,7 @@ func (c *console) apiRoutes() []web.Route {
 		{Pattern: "GET /api/v1/elections/{ballot}/explain", Query: "at what", Handle: c.apiExplain},
 		{Pattern: "GET /api/v1/elections/{ballot}/certificate", Query: "at", Handle: c.apiCertificate},
 	}
+	routes = append(routes, c.mailAPIRoutes()...)
 	for i := range routes {
 		r := &routes[i]
 		do := r.Handle

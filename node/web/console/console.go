@@ -23,6 +23,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/health"
+	"pyvnode/node/mail"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
 	"pyvnode/node/reach"
@@ -108,6 +109,7 @@ type Options struct {
 	Data     string           // the node's directory, which has the vault
 	Settings []settings.Value // of the node
 	Journal  *journal.Journal
+	Mail     *mail.Service
 	Tail     *LogTail // of the node's log
 	// Deriver derives private IDs, so that a repeated import gets the same ones.
 	Deriver func() (vault.Deriver, error)
@@ -143,6 +145,7 @@ func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) 
 	})
 	if err == nil {
 		c.Go(c.measurePace)
+		c.Mail.SetTaskLister(c.noticesFor)
 	}
 	return c.Server, err
 }
@@ -191,6 +194,7 @@ func (c *console) routes() []web.Route {
 		c.addressRoutes(),
 		c.printRoutes(),
 		c.backupRoutes(),
+		c.mailRoutes(),
 		c.recountRoutes(),
 		c.electionRoutes(),
 		c.vaultRoutes(),

@@ -109,6 +109,8 @@
 //	donors.go          donors' letters and names, and tax claims
 //	bank.go            importing a bank statement
 //	earlier.go         carrying data over from the predecessor network
+//	mailbox.go         email settings and notices; mailapi.go has the API for email
+//	mailing.go         emailing voters and donors; mailtasks.go adds that to a vote's tasks
 //	tasks.go           the pages that hints link to
 //	jobs.go            background jobs
 //	events.go          the event stream

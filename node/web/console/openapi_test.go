@@ -21,6 +21,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/node/ballots"
 	"pyvnode/node/health"
+	"pyvnode/node/mail"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -71,6 +72,13 @@ var described = map[string]struct {
 	"DELETE /api/v1/audit":                       {summary: "Stop the audit.", answer: auditing{}},
 	"GET /api/v1/journal":                        {summary: "What was done in the party's name, the newest first. For administrators.", answer: journalRows{}},
 	"GET /api/v1/users":                          {summary: "Users and their roles. For administrators.", answer: listed[apiUser]{}},
+	"GET /api/v1/mail":                           {summary: "The mailbox and the queue of emails.", answer: mail.Status{}},
+	"PUT /api/v1/mail":                           {summary: "Set the mailbox. For administrators.", takes: mail.Setup{}, answer: mail.Status{}},
+	"DELETE /api/v1/mail":                        {summary: "Remove the mailbox and its password. For administrators.", answer: mail.Status{}},
+	"POST /api/v1/mail/test":                     {summary: "Send a test message.", takes: mailAddress{}, answer: mail.Status{}},
+	"PUT /api/v1/mail/notices":                   {summary: "Set the address for your own notices. An empty address stops them.", takes: mailAddress{}, answer: mail.Status{}},
+	"POST /api/v1/mail/unlock":                   {summary: "Unlock the vault, which mailings need, and continue sending after a restart.", takes: vaultPassphrase{}, answer: mail.Status{}},
+	"POST /api/v1/mail/send":                     {summary: "Email voters (for officers) or donors (for treasurers). With dry_run, report each recipient's state and a preview.", takes: mail.Mailing{}, answer: mail.Report{}},
 	"GET /api/v1/elections":                      {summary: "Ballots.", answer: listed[ballots.ListedBallot]{}},
 	"POST /api/v1/elections":                     {summary: "Write one record of an officer or a desk, if the count would not refuse it.", takes: ballots.Act{}, answer: ballots.Acted{}},
 	"GET /api/v1/elections/{ballot}":             {summary: "How far a ballot is. It is named by the beginning of its content ID, or its title.", answer: ballots.BallotStatus{}},

@@ -66,6 +66,7 @@ func (c *console) forgetPerson(x *web.Exchange) error {
 		}
 		err := c.withJournal(x, "vault forget", e.ID.String(), "1 entry", func() error {
 			_, err := open.Forget(x.Context(), e.ID)
+			c.resumeMail(x.Context())
 			return err
 		})
 		if err != nil {

@@ -8,6 +8,8 @@ var taskPages = map[problem.Task]string{
 	problem.Audit:            "/audit",
 	problem.BackUp:           "/backup",
 	problem.Invite:           "/network/invite",
+	problem.ResumeMail:       "/mail",
+	problem.SetUpMail:        "/mail",
 	problem.ShowEvidence:     "/network",
 	problem.ShowEvidenceList: "/network",
 	problem.ShowNetwork:      "/network",

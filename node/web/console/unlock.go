@@ -157,7 +157,11 @@ func (c *console) unlock(x *web.Exchange) error {
 		if err != nil {
 			return err
 		}
-		return c.vault.Unlock(x.Context(), func(ctx context.Context) (*vault.Vault, error) { return registry.OpenVault(ctx, c.Data, key) })
+		err := c.vault.Unlock(x.Context(), func(ctx context.Context) (*vault.Vault, error) { return registry.OpenVault(ctx, c.Data, key) })
+		if err == nil {
+			c.resumeMail(x.Context())
+		}
+		return err
 	})
 }
 

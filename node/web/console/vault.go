@@ -95,7 +95,9 @@ func (c *console) destroyVault(x *web.Exchange) error {
 			x.Text("voters.destroys", "Count", held), x.Text("voters.destroys-backups"),
 		}, Warnings: []string{x.Text("voters.destroys-number")}})
 	}
-	err = c.withJournal(x, "vault destroyed", "", "", func() error { return errors.Join(c.vault.Lock(), vault.Destroy(x.Context(), c.Data)) })
+	err = c.withJournal(x, "vault destroyed", "", "", func() error {
+		return c.Mail.Discard(func() error { return errors.Join(c.vault.Lock(), vault.Destroy(x.Context(), c.Data)) })
+	})
 	if err != nil {
 		return err
 	}

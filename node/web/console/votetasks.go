@@ -61,13 +61,13 @@ var voteTasks = []func(voteProgress) *voteTask{
 	voteProgress.makeKey,
 	voteProgress.members,
 	voteProgress.address,
-	voteProgress.cards,
+	voteProgress.cardsWithEmail,
 	voteProgress.openDesk,
 	voteProgress.open,
-	voteProgress.close,
+	voteProgress.closeWithReminder,
 	voteProgress.decrypt,
 	voteProgress.sign,
-	voteProgress.publish,
+	voteProgress.publishWithEmail,
 }
 
 // voteProgress is the state from which the tasks of a vote are derived.
