@@ -107,28 +107,28 @@ func AwaitedText(a *livetally.Awaited, parties ledger.Parties, now time.Time) st
 
 // Sentence summarises the node's health in words that can be read out over the phone.
 func (s *Status) Sentence() (Mood, string) {
-	agrees := "It is not connected to others."
+	agrees := "It is not connected to any other."
 	switch {
 	case s.Peers == 1 && s.Agreeing == 1:
-		agrees = "It holds the same as its neighbour."
+		agrees = "It has the same records as the one it is connected to."
 	case s.Peers == 2 && s.Agreeing == 2:
-		agrees = "It holds the same as both neighbours."
+		agrees = "It has the same records as both that it is connected to."
 	case s.Peers > 0 && s.Agreeing == s.Peers:
-		agrees = fmt.Sprintf("It holds the same as all %d neighbours.", s.Peers)
+		agrees = fmt.Sprintf("It has the same records as all %d that it is connected to.", s.Peers)
 	case s.Peers > 0:
-		agrees = fmt.Sprintf("%d of %s the same now.", s.Agreeing, problem.Plural(s.Peers, "neighbour holds", "neighbours hold"))
+		agrees = fmt.Sprintf("Connected computers with the same records: %d of %d.", s.Agreeing, s.Peers)
 	}
 	writes := "healthy"
 	if s.Signing == p2p.SigningReady {
-		writes = "healthy and writing"
+		writes = "healthy and can add records"
 	}
 	switch n := len(s.Warnings); {
 	case n > 0 && s.Warnings[0].Grave:
-		return Bad, "This node needs you. " + agrees
+		return Bad, "This computer needs you. " + agrees
 	case n == 1:
-		return Warn, "This node works. One thing needs attention. " + agrees
+		return Warn, "This computer works. One thing needs attention. " + agrees
 	case n > 1:
-		return Warn, fmt.Sprintf("This node works. %d things need attention. %s", n, agrees)
+		return Warn, fmt.Sprintf("This computer works. %d things need attention. %s", n, agrees)
 	}
-	return Good, "This node is " + writes + ". " + agrees
+	return Good, "This computer is " + writes + ". " + agrees
 }

@@ -92,6 +92,7 @@
 //	chart.go          column charts
 //	texts.go          translations
 //	assets.go         stylesheet and scripts
+//	compress.go       compressed JSON responses
 //	stream.go         server-sent events
 //	shared.go         caching responses that are the same for everyone
 //	handover.go       keeping the listener and sessions across a restart

@@ -69,14 +69,17 @@ export default [
     language: 'css/css',
     rules: {
       // Baseline 2020 ends with Safari 14.0, Chrome 87 and Firefox 84. The exceptions only refine
-      // spacing, colour or printing: a browser that ignores them still shows a usable page. Other
-      // new features go inside @supports.
+      // spacing, colour or printing: a browser that ignores them still shows a usable page, and
+      // appearance always comes with its -webkit- prefix. Other new features go inside @supports.
       'css/use-baseline': ['error', {
         available: 2020,
         allowAtRules: ['page'],
-        allowMediaConditions: ['scripting'],
-        allowProperties: ['accent-color', 'color-scheme', 'margin-block', 'outline', 'padding-block', 'padding-inline', 'page'],
-        allowPropertyValues: { 'align-self': ['start'], 'break-after': ['avoid'], float: ['inline-end'], 'font-family': ['ui-monospace'], 'overflow-wrap': ['anywhere'] },
+        allowMediaConditions: ['forced-colors', 'scripting'],
+        allowProperties: [
+          'accent-color', 'appearance', 'color-scheme', 'forced-color-adjust', 'margin-block', 'outline', 'padding-block', 'padding-inline', 'page',
+          'resize', 'scroll-padding-bottom',
+        ],
+        allowPropertyValues: { 'align-content': ['start'], 'align-self': ['start'], 'break-after': ['avoid'], float: ['inline-end'], 'font-family': ['ui-monospace'], 'overflow-wrap': ['anywhere'] },
         allowSelectors: ['focus-visible'],
       }],
     },

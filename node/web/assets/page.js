@@ -105,7 +105,7 @@ async function copy(text) {
   if (await navigator.clipboard?.writeText(text).then(() => true, () => false)) return true;
   const focused = document.activeElement;
   const field = document.createElement('textarea');
-  field.className = 'hidden';
+  field.className = 'unseen';
   field.readOnly = true;
   field.value = text;
   document.body.append(field);

@@ -65,12 +65,14 @@
 //
 // # Files
 //
-//	console.go         the menu, the routes, and the interface to the node
+//	console.go         the routes, and the interface to the node
+//	menu.go            the navigation; redirects.go has the former paths of pages
 //	api.go             the API; openapi.json describes it
-//	overview.go        the node's status, and the first steps
+//	overview.go        the home page
 //	live.go            live view of both logs and new records
 //	replicator.go      the replicator's log
 //	pace.go            the rate of new records
+//	start.go           the first start
 //	setup.go           founding or joining a network
 //	addresses.go       the node's addresses and relay
 //	publicaddress.go   choosing and testing the public address; addressapi.go is its API
@@ -81,7 +83,9 @@
 //	records.go         lists of records; record.go shows one, search.go searches all
 //	network.go         peers, evidence and original servers; invite.go
 //	audit.go           auditing the ledger; recount.go audits and counts a copy
-//	administration.go  users, sessions, journal and settings; enrolment.go, userfiles.go
+//	administration.go  users, sessions, journal and settings; enrolment.go, userfiles.go, logo.go
+//	account.go         the user's own password and second factor
+//	unlock.go          creating and unlocking the vault where it is needed
 //	elections.go       the list of ballots
 //	define.go          a new or amended ballot; defineform.go reads its form
 //	ballot.go          a ballot's status and next steps

@@ -147,7 +147,7 @@ func TestMyGift(t *testing.T) {
 	o.Get(o.Browser(), at+"1").Want(t, http.StatusNotFound)
 	o.Get(o.Browser(), "/files/books/"+id+"/receipts.csv").Want(t, http.StatusOK, "received", "90.00")
 	o.Get(o.Browser(), "/files/books/"+id+"/nothing.csv").Want(t, http.StatusNotFound)
-	o.Get(o.Browser(), "/en/books/"+o.ballot.ID.String()).Want(t, http.StatusNotFound, "does not know this book")
+	o.Get(o.Browser(), "/en/books/"+o.ballot.ID.String()).Want(t, http.StatusNotFound, "This book was not found")
 }
 
 // paper is what the casting page is told of a card.
