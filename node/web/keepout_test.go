@@ -44,7 +44,7 @@ func TestLoginLimits(t *testing.T) {
 			a.Want(t, http.StatusForbidden, "That did not work.")
 			continue
 		}
-		a.Want(t, http.StatusTooManyRequests, "too many failed attempts")
+		a.Want(t, http.StatusTooManyRequests, "Too many failed attempts")
 		if wait, err := strconv.Atoi(a.Header.Get("Retry-After")); err != nil || wait < 1 {
 			t.Errorf("Retry-After: %q", a.Header.Get("Retry-After"))
 		}
@@ -339,7 +339,7 @@ func TestPages(t *testing.T) {
 			}
 		}
 	}
-	webtest.CheckHeaders(t, s.Get(c, "/nowhere").Want(t, http.StatusNotFound, ">Overview</a>"), "no-store")
+	webtest.CheckHeaders(t, s.Get(c, "/nowhere").Want(t, http.StatusNotFound, ">Home</a>"), "no-store")
 	webtest.CheckHeaders(t, s.Get(s.Browser(), "/"), "no-store")
 	webtest.CheckHeaders(t, s.Get(c, "/api/v1/status"), "no-store")
 }

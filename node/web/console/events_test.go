@@ -67,7 +67,7 @@ func TestEvents(t *testing.T) {
 	}
 	end()
 
-	next, end = p.Hear("events?topics=status&page=overview")
+	next, end = p.Hear("events?topics=status&page=network")
 	if h := next(); !strings.Contains(h.HTML["status"], "<table") {
 		t.Errorf("heard %+v", h)
 	}

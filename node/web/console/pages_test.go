@@ -153,7 +153,7 @@ func TestAdministration(t *testing.T) {
 	s.Post(c, "/administration/users/password", "name", "anna", "password", webtest.Password+"!").Want(t, http.StatusSeeOther)
 	s.Post(c, "/administration/users/enrol", "name", "anna").Want(t, http.StatusOK, "Their old phone stops working at once")
 	s.Post(c, "/administration/users/enrol", "name", "anna", "sure", "yes").Want(t, http.StatusOK, `<svg class="qr"`)
-	s.Post(c, "/administration/users/roles", "name", "anna").Want(t, http.StatusBadRequest, "you cannot remove your own role admin")
+	s.Post(c, "/administration/users/roles", "name", "anna").Want(t, http.StatusBadRequest, "You cannot remove your own role admin")
 	s.Post(c, "/administration/users/delete", "name", "carol").Want(t, http.StatusBadRequest)
 	s.Post(c, "/administration/users/delete", "name", "carol", "again", "carol").Want(t, http.StatusSeeOther)
 
@@ -223,7 +223,7 @@ func TestOriginals(t *testing.T) {
 		t.Errorf("a file is shown as a page: %v", a.Header)
 	}
 	for _, name := range []string{"", ".", "..", "../anna/x", "/etc/passwd", "none", ".part/x", "a%00b"} {
-		s.Get(c, "/administration/file?user=bob&name="+name).Want(t, http.StatusNotFound, "there is no such file")
+		s.Get(c, "/administration/file?user=bob&name="+name).Want(t, http.StatusNotFound, "There is no such file")
 	}
 	s.Post(c, "/administration/files/delete", "user", "bob", "name", "a b.html").Want(t, http.StatusSeeOther)
 	s.Post(c, "/administration/files/delete", "user", "bob", "name", "a b.html").Want(t, http.StatusNotFound)
