@@ -293,12 +293,23 @@ test("a typed code finds its ballot, whose limits, statements and random order t
   await page.leave();
 });
 
-test("candidates are ranked, in a weighted vote", async () => {
-  const { id, texts } = await register({ title: "Chair", weights: true, questions: [{ text: "Who chairs?", rule: "instant-runoff", shuffle: true, options: ["Ana", "Ben", "Cem"] }] }, 1);
-  await office.run(["election", "open", id]);
+test("a code that is good for two ballots asks which, and candidates are ranked in a weighted one", async () => {
+  const { id } = await register({ title: "Chair", weights: true, questions: [{ text: "Who chairs?", rule: "instant-runoff", shuffle: true, options: ["Ana", "Ben", "Cem"] }] }, 1);
   const page = await visitor(browser, telephone);
-  await enter(page, `${office.ready.web_cast}/en#${texts[0]}`);
-  await page.getByText("Your vote has a weight of 1.").last().waitFor();
+  const [address, code] = [`${office.ready.web_cast}/en`, /code=([^&]*)/.exec(cards[2])[1]];
+  await page.goto(address);
+  const key = await page.evaluate(async ([code, id]) => {
+    const card = await import(document.querySelector("script[src*='cast.js']").src.replace("cast.js", "card.js"));
+    return card.cardKey(card.parseCode(code), document.querySelector("[data-cast]").dataset.network, id).card;
+  }, [code, id]);
+  await office.run(["election", "register", id, "--voter", "voter-2", "--card", key, "--weight", "3", "--commit", "2".repeat(64)]);
+  await office.run(["election", "open", id]);
+  await until("both ballots are offered", async () => {
+    await enter(page, address, code);
+    await page.getByRole("button", { name: "Chair", exact: true }).click({ timeout: 3000 });
+    return true;
+  });
+  await page.getByText("Your vote has a weight of 3.").last().waitFor();
   for (const [name, place] of [["Ben", "1"], ["Cem", "1"], ["Ana", "3"]]) await page.getByLabel(name).selectOption(place); // Cem takes Ben's place
   await looked(page, "cast-ranking");
   await choose(page);
@@ -341,6 +352,11 @@ test("the result is for everybody, and equal everywhere", async () => {
   await looked(page, "check-arabic");
   await page.goto(`${observers.ready.web_public}/en/elections/${ballot}/voters/all`);
   await looked(page, "public-voters");
+  await until("a typed code learns that voting has closed", async () => {
+    await enter(page, `${observers.ready.web_cast}/en`, /code=([^&]*)/.exec(cards[0])[1]);
+    return page.locator("[data-ended]").getByText("Voting has closed.").waitFor({ timeout: 3000 }).then(() => true);
+  });
+  await looked(page, "cast-closed");
   await page.leave();
 });
 

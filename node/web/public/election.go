@@ -87,6 +87,19 @@ type shownQuestion struct {
 	Apart []votersApart // late, replaced and contested voters, if there are any
 }
 
+// motionSupport holds the percentages that a motion got and needed.
+type motionSupport struct{ For, Needed int64 }
+
+// Support returns nil unless the question is a motion with votes.
+func (q shownQuestion) Support() *motionSupport {
+	f := q.Figures
+	if !q.Motion || f.Base == 0 || len(f.Options) == 0 {
+		return nil
+	}
+	percent := func(votes int64) int64 { return min(100, int64(100*float64(votes)/float64(f.Base))) }
+	return &motionSupport{percent(f.Options[0].Votes), percent(f.Needed)}
+}
+
 type votersApart struct {
 	Text string // text key
 	*election.DocumentTotals
