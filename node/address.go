@@ -44,6 +44,18 @@ func (r *Running) newAddress() *reach.Service {
 	})
 }
 
+// exposeConsole sets the options for serving the console at the public address. That address must be
+// the operator's own, so that no choice in the console can move logins to plain HTTP or to a relay.
+func (o *RunOptions) exposeConsole() error {
+	u := o.Address.Address.URL
+	if o.Web == nil || !o.Address.Fixed || u == nil || u.Scheme != "https" || o.Web.URL != nil || o.Web.Base != "" {
+		return &settings.Error{Where: settings.PublicConsole, Detail: "the console cannot be served at the public address",
+			Hint: "set " + settings.PublicAddress + " to a name with HTTPS, and leave " + settings.WebURL + " and " + settings.WebBase + " unset"}
+	}
+	o.PublicConsole, o.Web.URL, o.Web.Base = true, u, "/console"
+	return nil
+}
+
 // Address returns the node's public address.
 func (r *Running) Address() *reach.Service { return r.address }
 
@@ -82,6 +94,8 @@ func (s *addressSite) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case s.err != nil:
 		http.Error(w, http.StatusText(http.StatusServiceUnavailable), http.StatusServiceUnavailable)
+	case s.r.o.PublicConsole && strings.HasPrefix(r.URL.Path+"/", s.r.o.Web.Base+"/"):
+		s.r.pages.console.ServeHTTP(w, r)
 	case strings.HasPrefix(r.URL.Path+"/", reach.ResultsPath+"/") || s.pages.cast == nil:
 		s.pages.public.ServeHTTP(w, r)
 	default:

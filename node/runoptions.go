@@ -41,6 +41,8 @@ type RunOptions struct {
 	// Address configures the public address, and Proxies are trusted there.
 	Address reach.Config
 	Proxies []netip.Prefix
+	// PublicConsole serves the console at the public address too, below Web.Base.
+	PublicConsole bool
 	// Replication is the login for the original servers that the node replicates to.
 	Replication original.Login
 	Cast        bool             // accept votes by card
@@ -118,6 +120,11 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 	o.Proxies = web.ProxiesOf(c)
 	if o.Address, err = reach.ConfigOf(c); err != nil {
 		return o, err
+	}
+	if c.Bool(settings.PublicConsole) {
+		if err := o.exposeConsole(); err != nil {
+			return o, err
+		}
 	}
 	if o.CastPage != nil && !o.Cast {
 		return o, &settings.Error{Where: settings.WebCastListen, Detail: "this node takes no votes by card", Hint: "set " + settings.Cast + " to true, or leave the page out"}

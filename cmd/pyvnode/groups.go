@@ -23,7 +23,7 @@ var rootGroups = []commandGroup{
 
 var electionGroups = []commandGroup{
 	{"Prepare a ballot", "define amend serve trustee"},
-	{"Manage voters", "roll register voters reissue move proxy withdraw remind"},
+	{"Manage voters", "roll register voters cards reissue move proxy withdraw remind"},
 	{"Run the vote", "open cast uncast challenge reschedule closing close"},
 	{"Count and publish the result", "tally result certificate minutes export"},
 	{"Inspect and check", "list status events explain check check-sealed"},

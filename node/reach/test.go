@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/node/health"
@@ -97,7 +98,11 @@ func (s *Service) testVia(ctx context.Context, u *url.URL, via peer.ID) outcome 
 		want = s.o.Host.ID()
 	}
 	s.mu.Unlock()
-	return s.o.probe(ctx, u, want, destinationsOf(s.o.Host, via, u))
+	o := s.o.probe(ctx, u, want, destinationsOf(s.o.Host, via, u))
+	if o == notAllowed && s.o.Host.Network().Connectedness(via) != network.Connected {
+		return noAnswer // its machine is only known while it is connected
+	}
+	return o
 }
 
 // testOwn has other nodes test this node's address, and returns the tester's name. If none can, or

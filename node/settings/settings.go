@@ -111,6 +111,7 @@ const (
 	PublicAddress = "public_address"
 	PublicListen  = "public_listen"
 	PublicTLS     = "public_tls"
+	PublicConsole = "public_console"
 	ACMEDirectory = "acme_directory"
 	ACMEEmail     = "acme_email"
 	ACMERoots     = "acme_roots"
@@ -238,6 +239,8 @@ var Table = sync.OnceValue(func() []Setting {
 			Help: "where the node listens for the public address, if a router or proxy forwards it to another port"},
 		{Name: PublicTLS, Kind: KindChoice, Run: true, Default: TLSByACME, Choices: []string{TLSByACME, TLSByFiles, TLSByProxy},
 			Help: "how the public address gets HTTPS: by ACME, from web_tls_cert, or from a proxy in front of the node"},
+		{Name: PublicConsole, Kind: KindBool, Run: true, Default: "false",
+			Help: "also serve the console at the public address, below /console; needs HTTPS and second factors"},
 		{Name: ACMEDirectory, Kind: KindText, Run: true, Default: LetsEncrypt, parse: checkDirectory, Want: "the URL of an ACME directory",
 			Help: "the certificate authority"},
 		{Name: ACMEEmail, Kind: KindText, Run: true, Unset: "none", parse: checkEmail, Want: "an email address",

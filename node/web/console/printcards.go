@@ -51,8 +51,12 @@ func (c *console) printout(x *web.Exchange, b *ballotData) (out *registry.Printo
 		if err := c.setVotingPage(x, r); err != nil {
 			return err
 		}
+		emailed, err := c.Mail.Codes(x.Context(), r.Vault, b.First())
+		if err != nil {
+			return err
+		}
 		doubt = r.Doubt()
-		out, err = r.Reprint(x.Context(), b.ID.String(), held, nil)
+		out, err = r.Reprint(x.Context(), b.ID.String(), append(held, emailed...), nil)
 		return err
 	})
 	return out, doubt, err

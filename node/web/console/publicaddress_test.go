@@ -67,12 +67,11 @@ func TestPrintCardsAgain(t *testing.T) {
 	s := inRoom(t, lan)
 	c := s.Officer("olga", users.Officer|users.Admin)
 	const passphrase = "a boat for every member"
-	s.Post(c, "/unlock", "passphrase", passphrase, "again", passphrase).Want(t, http.StatusSeeOther)
 	client, err := localapi.Dial(t.Context(), s.Dir)
 	nodetest.Must(t, err)
 	defer client.Close()
 	ballot := "/elections/" + nodetest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDefine, Draft: nodetest.Roof()}).Ballot.ID.String()
-	list := s.Upload(c, ballot+"/list", "Name;E-mail;Card\nAna;ana@planted.example;card\nBen;;card\nCem;;card\n")
+	list := s.Upload(c, ballot+"/list", "Name;E-mail;Card\nAna;ana@planted.example;card\nBen;;card\nCem;;card\n", "passphrase", passphrase, "again", passphrase)
 	s.Post(c, ballot+"/list/enter", "file", list.Value(t, "file")).Want(t, http.StatusSeeOther)
 	s.WaitFor(c, ballot+"/cards", "Print 3 cards")
 	webtest.CheckPage(t, "cards", s.Get(c, ballot+"/cards").Want(t, http.StatusOK, "cannot vote on their phones yet", "Print the 2 without email").Text)
