@@ -115,12 +115,31 @@ func (b ballotPageData) WithoutRegistrar() bool {
 	return b.Officer && b.Is("cosigner") && !b.Is("registrar") && b.Opened != nil && b.Phase != election.PhaseClosed
 }
 
-// AwaitedFromOthers returns the pending actions of other parties. This node's own are tasks.
-func (b ballotPageData) AwaitedFromOthers() []ballots.Awaited {
-	return slices.DeleteFunc(slices.Clone(b.Awaited), func(a ballots.Awaited) bool {
-		inKeyholders := b.Sealed != nil && slices.Contains(b.Sealed.Awaited(), a.From)
-		return a.From == b.Node || inKeyholders || b.Opened == nil && a.From == b.Registrar
-	})
+// awaitedParty is a partner that the ballot is waiting for.
+type awaitedParty struct {
+	Origin ledger.Origin
+	Text   string // text key
+}
+
+// AwaitedParties returns the desks and cosigners that have yet to act. This node's own steps are
+// tasks, and trustees have their own list.
+func (b ballotPageData) AwaitedParties() (all []awaitedParty) {
+	closing := b.Phase == election.PhaseClosing
+	for _, d := range b.Desks {
+		switch {
+		case d.Own || d.Frozen:
+		case !d.Serves && b.Closing == nil:
+			all = append(all, awaitedParty{d.Origin, "ballot.awaits-desk"})
+		case d.Serves && !d.Shut && closing:
+			all = append(all, awaitedParty{d.Origin, "ballot.awaits-shut"})
+		}
+	}
+	for _, v := range b.Views {
+		if closing && !v.Own && !v.Viewed {
+			all = append(all, awaitedParty{v.Origin, "ballot.awaits-view"})
+		}
+	}
+	return all
 }
 
 // Reschedules reports whether the user can move the planned end on this node.

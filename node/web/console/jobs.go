@@ -76,20 +76,25 @@ func (c *console) job(name string) *job {
 // jobPatience is how long a request waits for a job before it shows the job's progress instead.
 const jobPatience = 8 * time.Second
 
-// awaitJob waits briefly for a job, and reports whether it succeeded in that time.
-func (c *console) awaitJob(ctx context.Context, name string) bool {
+// failsSoon waits briefly for a job, and reports whether it failed in that time.
+func (c *console) failsSoon(ctx context.Context, name string) bool {
 	j := c.job(name)
 	if j == nil {
 		return false
 	}
 	select {
 	case <-j.done:
-		j = c.job(name)
-		return j.Over && j.Problem == nil
+		return c.job(name).Problem != nil
 	case <-time.After(jobPatience):
 	case <-ctx.Done():
 	}
 	return false
+}
+
+// isRunning reports whether a job has started and is not over.
+func (c *console) isRunning(name string) bool {
+	j := c.job(name)
+	return j != nil && !j.Over
 }
 
 // jobWithJournal wraps a job so that it is recorded in the journal.

@@ -158,10 +158,10 @@ func (c *console) enterList(x *web.Exchange) error {
 	if err != nil && err != errJobRunning {
 		return err
 	}
-	if c.awaitJob(x.Context(), name) {
-		return x.Redirect(path)
+	if c.failsSoon(x.Context(), name) {
+		return x.Redirect(path + "/list")
 	}
-	return x.Redirect(path + "/list")
+	return x.Redirect(path) // the task list shows the progress
 }
 
 // FromMembers reports whether the page is about the member list rather than a file.

@@ -108,10 +108,14 @@ func (v voteProgress) action(key, page string) taskAction {
 	return taskAction{Label: v.x.Text(key), Path: v.Path() + page}
 }
 
-func (v voteProgress) opened() bool     { return v.Opened != nil }
-func (v voteProgress) closed() bool     { return v.Phase == election.PhaseClosed }
-func (v voteProgress) hasKey() bool     { return v.KeyDoubt() == "" }
-func (v voteProgress) hasMembers() bool { return v.Held.Registered.Number > 0 }
+func (v voteProgress) opened() bool { return v.Opened != nil }
+func (v voteProgress) closed() bool { return v.Phase == election.PhaseClosed }
+func (v voteProgress) hasKey() bool { return v.KeyDoubt() == "" }
+
+// hasMembers reports whether the vote has members, and no more are being added.
+func (v voteProgress) hasMembers() bool {
+	return v.Held.Registered.Number > 0 && !v.c.isRunning(listJobName(v.ID))
+}
 
 // issuesCards reports whether this node gives out voting cards.
 func (v voteProgress) issuesCards() bool {
@@ -158,7 +162,12 @@ func (v voteProgress) members() *voteTask {
 		return nil
 	}
 	t := v.task("tasks.members", stateOf(v.opened() || v.hasMembers(), true), v.action("tasks.members-do", "/list"))
-	if t.State == taskDone {
+	switch job := v.c.job(listJobName(v.ID)); {
+	case job != nil && !job.Over:
+		t.State, t.Detail = taskWaiting, v.x.Text("tasks.members-adding", "Number", v.Held.Registered.Number)
+	case job != nil && job.Problem != nil && !v.opened():
+		t.State, t.Detail = taskReady, web.Sentence(job.Problem.Message)
+	case t.State == taskDone:
 		t.Path, t.Detail = v.Path()+"/voters", v.x.Text("tasks.members-added", "Count", v.Held.Registered.Number)
 	}
 	return t
@@ -249,7 +258,7 @@ func (v voteProgress) close() *voteTask {
 	if v.Closing == nil || v.closed() {
 		return t
 	}
-	if job := v.c.job(closingJobName(v.ID)); job != nil && !job.Over {
+	if v.c.isRunning(closingJobName(v.ID)) {
 		t.State, t.Detail = taskWaiting, v.x.Text("tasks.closing")
 	} else {
 		t.Urgent, t.Detail, t.Actions[0] = true, v.x.Text("tasks.close-unfinished"), v.action("step.close", "/do/close")

@@ -56,8 +56,8 @@ func TestSecretPages(t *testing.T) {
 	}
 	officer, program := console.Officer("officer", users.Officer), console.As("program", users.Officer)
 	office, api := "/elections/"+id, "elections/"+id
-	console.Get(officer, office+"/count").Want(t, http.StatusOK, "11 of 12 have voted", "The votes are secret")
-	console.Get(officer, office+"/files/result.json").Want(t, http.StatusConflict, "there is no result yet")
+	console.Get(officer, office+"/count").Want(t, http.StatusOK, "11 of 12 have voted", "This is a secret ballot")
+	console.Get(officer, office+"/files/result.json").Want(t, http.StatusConflict, "here is no result")
 	for _, path := range []string{api, api + "/tally", api + "/events", api + "/explain?what=v2"} {
 		a := program.Get(path).Want(t, http.StatusOK)
 		if a.Check(t); strings.Contains(a.Text, `"blank":{`) || strings.Contains(a.Text, `"chosen"`) {
