@@ -17,7 +17,7 @@ before(async () => {
     "--legacy-listen", "127.0.0.1:0", "--web-public-listen", "127.0.0.1:0", "--web-cast-listen", "127.0.0.1:0", "--view-after", "1");
   [office, school, harbour, auditors] = network.nodes;
   browser = await open();
-  page = await visitor(browser);
+  page = await visitor(browser, { viewport: { width: 1280, height: 800 } });
   await login(page, office, await user(office, "olga", "officer", "desk"));
 });
 after(async () => {
@@ -42,37 +42,36 @@ async function act(step, says) {
 }
 
 test("a ballot is defined, and its voters come from a list", async () => {
-  await page.goto(new URL("voters", office.ready.web).href);
-  await page.getByLabel("Choose a passphrase").fill("a boat for every member");
-  await page.getByLabel("Repeat it").fill("a boat for every member");
-  await press("Create the vault");
-  await page.goto(new URL("elections/new", office.ready.web).href);
-  await page.getByLabel("Title").fill("New boat");
-  await page.getByLabel("Question", { exact: true }).fill("Which boat do we buy?");
-  await page.getByLabel("Options", { exact: true }).fill("Dinghy\nCuter\nNeither");
-  await page.getByLabel("Everybody. Each vote is public").check(); // or there would be no desks
-  for (const desk of ["Club office", "Youth section"]) await page.getByRole("group", { name: "Where people vote" }).getByLabel(desk).check();
-  await page.getByText("Times, contact and other rules").click();
-  await page.getByLabel("Programs of the original server can vote").check();
-  await page.getByLabel("How many votes a voter may hold for others (proxies)").fill("1");
+  await page.goto(new URL("votes/new", office.ready.web).href);
+  await page.getByLabel("Title", { exact: true }).fill("New boat");
+  for (const [i, name] of ["Dinghy", "Cuter", "Neither"].entries()) await page.getByLabel(`Candidate ${i + 1}`, { exact: true }).fill(name);
+  await page.getByText("Statement and link").first().click();
+  await page.getByLabel("Statement of candidate 1").fill("Light enough for the youth section.");
+  await page.getByLabel("Link for candidate 1").fill("boats.example");
+  for (const fold of ["Quorum and other options", "Language, proxies, weights and rehearsal", "Voting at desks"]) await page.getByText(fold, { exact: true }).click();
+  await page.getByLabel("Question, if it differs").fill("Which boat do we buy?");
+  for (const desk of ["Club office", "Youth section"]) await page.getByLabel(`Desk at ${desk}`).check();
+  await page.getByLabel("The original server’s programs can vote").check();
+  await page.getByLabel("Proxies per member").fill("1");
   const closes = new Date(Date.now() + 30.5 * 86_400_000).toISOString().slice(0, 16);
-  await page.getByLabel("Closes (announced time)").fill(closes);
+  await page.getByLabel("Deadline", { exact: true }).fill(closes);
   assert.equal(await page.getByLabel("Time zone").inputValue(), "Africa/Cairo"); // the browser's
-  await press("Preview it");
-  await page.getByText("This is how voters will see it.").waitFor();
-  await page.locator("article").getByText(`${closes.slice(11)} Africa/Cairo`).waitFor();
-  await looked(page, "ballot-preview");
-  await press("Define this ballot");
-  await page.getByRole("heading", { name: "New boat" }).waitFor();
-  await page.getByRole("link", { name: "Change the ballot" }).click(); // a boat is spelt wrong
-  assert.equal(await page.getByLabel("Closes (announced time)").inputValue(), closes);
+  await press("Save and continue");
+  await page.locator("#votes-error").getByText("need a recorded vote").waitFor();
+  await looked(page, "define-errors");
+  await page.locator("[aria-invalid=true]").fill("https://boats.example/dinghy");
+  await page.getByLabel("Everyone: a recorded vote").check();
+  await press("Save and continue");
+  await page.getByRole("link", { name: "New boat" }).click();
+  await page.getByText(`${closes.slice(11)} Africa/Cairo`).first().waitFor();
+  await page.getByRole("link", { name: "Write the questions" }).click(); // a boat is spelt wrong
+  assert.equal(await page.getByLabel("Deadline", { exact: true }).inputValue(), closes);
+  await page.getByLabel("Candidate 2", { exact: true }).fill("Cutter");
+  await press("Review the changes");
   await looked(page, "amend");
-  await page.getByLabel("Options", { exact: true }).fill("Dinghy\nCutter\nNeither");
-  await press("Preview it");
-  await page.getByText("Everybody can see what was changed, and when.").waitFor();
-  await press("Change the ballot");
-  await page.getByText("Changed before the opening").waitFor();
-  await page.getByText("Move the planned end").first().click();
+  await press("Save the changes");
+  for (const fold of await page.locator("main summary").all()) await fold.click();
+  await page.getByText("Edited before opening").waitFor();
   await looked(page, "ballot-amended");
   ballot = page.url().split("/").at(-1);
 
@@ -82,30 +81,25 @@ test("a ballot is defined, and its voters come from a list", async () => {
   const doubtful = path.join(network.home, "doubtful.csv");
   await writeFile(doubtful, "Name;Number;Voter ID;Desk\nAna & Ben Lind;1;a.lind;card\nCem Özil;2;c.ozil;card\nTotal;2;;\n");
   await page.goto(at("/list"));
-  await page.getByLabel("File from a spreadsheet").setInputFiles(doubtful);
+  await page.getByLabel("Your list of members").setInputFiles(doubtful);
+  for (const field of ["#passphrase", "#again"]) await page.locator(field).fill("a boat for every member");
   await press("Check the list");
   await page.getByText("would be published beside the votes").waitFor();
-  await press("Register 2 voters"); // the browser asks for the tick
+  await press("Add 2 members"); // the browser asks for the tick
   await page.locator("input[name=agreed]:invalid").waitFor();
   await looked(page, "list-asks");
-  await page.getByLabel("File from a spreadsheet").setInputFiles(list);
+  await page.getByText("Choose another file").click();
+  await page.getByLabel("Your list of members").setInputFiles(list);
   await press("Check the list");
-  await page.getByText(`The list can be entered: ${all} new`).waitFor();
+  await page.getByText(`${all} members from this file`).waitFor();
   await accessible(page);
-  await press(`Register ${all} voters`);
-  await page.getByText("The list was entered.").waitFor({ timeout: 60_000 });
-  await page.getByRole("link", { name: "Their cards are ready to print." }).click();
-  const sheet = page.waitForEvent("popup");
-  await press("Open for printing");
-  await (await sheet).getByText("Carla").first().waitFor();
-  card = await (await sheet).locator(".code").innerText();
-  await (await sheet).getByText(`${office.ready.web_cast}/`).first().waitFor(); // no program to be run
-  await (await sheet).close();
-  await press("Delete these files");
-  await page.getByText(`${all} cards and letters in 2 files are destroyed.`).waitFor();
+  await press(`Add ${all} members`);
+  await until("the members are added", async () => (await office.json("election", "status", ballot)).held.registered.number === all);
+  await page.goto(at("/cards"));
+  await press("Delete the card files");
+  await page.getByText("This cannot be undone.").waitFor();
   await looked(page, "step");
   await page.getByRole("link", { name: "Cancel" }).click();
-  await page.getByRole("heading", { name: "Cards to print" }).waitFor();
 });
 
 test("a voter moves to another desk, and back", async () => {
@@ -113,38 +107,39 @@ test("a voter moves to another desk, and back", async () => {
     await page.goto(at("/voters"));
     await page.getByRole("row", { name: "Yara" }).getByRole("checkbox").check();
     await looked(page, "roll");
-    await press("Move the chosen voters");
-    await page.getByText("1 voter was chosen.").waitFor();
-    await page.getByLabel("Will vote by or at").selectOption(desk);
+    await press("Change how the selected members vote");
+    await page.getByText("1 member is selected.").waitFor();
+    await page.getByLabel("Will use").selectOption(desk);
     await looked(page, "move");
-    await press("Continue");
-    await page.getByText(`1 voter votes here from now on: ${desk}`).waitFor();
+    await press("Review the change");
+    await page.getByText(`1 member will use: ${desk}`).waitFor();
     await looked(page, "move-step");
-    await press("Move these voters");
-    await page.getByText(`1 voter was moved. New place: ${desk}.`).waitFor();
+    await press("Change how they vote");
+    await page.getByText("1 member was moved.").waitFor();
   }
   await page.goto(at("/voters"));
-  await page.getByRole("row", { name: "through another voter" }).getByRole("link").click();
-  await page.getByRole("row", { name: "Who votes for them" }).getByText("Member 1").waitFor();
+  await page.getByRole("row", { name: "Votes by proxy" }).getByRole("link").click();
+  await page.getByRole("link", { name: "Member 1", exact: true }).waitFor();
   await looked(page, "voter");
   await page.goto(at("/voters"));
   await page.getByRole("row", { name: "Carla" }).getByRole("link").click(); // who has lost her card
   await press("Make a new card");
-  await page.getByLabel("I have read this.").check(); // the cards lead to this machine
+  await page.getByLabel("I have read this").check(); // the cards lead to this machine
   await press("Make a new card");
-  await page.getByText("The new card or letter is ready.").waitFor();
+  await page.getByText("The new card is ready").waitFor();
   await looked(page, "voter-card");
   const sheet = page.waitForEvent("popup");
-  await press("Open for printing");
+  await press("Print the card");
   card = await (await sheet).locator(".code").innerText();
+  await (await sheet).getByText(`${office.ready.web_cast}/`).first().waitFor();
   await (await sheet).close();
 });
 
 test("a day at a desk without the mouse", async () => {
   await until("the other desk has the ballot", () => school.run(["election", "serve", ballot]));
-  await act("serve", "open for voters");
+  await act("serve", "Open voting");
   await until("the other desk serves", async () => (await office.json("election", "status", ballot)).desks.every(({ serves }) => serves));
-  await act("open", "It is open.");
+  await act("open", `0 of ${all} have voted`);
   await page.goto(at("/desk"));
   const focused = (selector) => page.locator(`${selector}:focus`).waitFor();
   for (let n = 1; n <= day; n++) {
@@ -157,14 +152,14 @@ test("a day at a desk without the mouse", async () => {
     await page.keyboard.press("Enter");
     await focused("button");
     if (n === 1) {
-      await page.locator(".answer").getByText("Member 1", { exact: true }).waitFor();
+      await page.getByRole("heading", { name: "Member 1", exact: true }).waitFor();
       await page.locator("main").getByText("Which boat do we buy?").waitFor();
       await looked(page, "desk-review");
     }
     await page.keyboard.press("Enter");
     await page.getByRole("status").getByText("Saved.").waitFor();
     if (n === 1) { // who votes for another one too
-      await page.getByText("Votes for these voters too:").waitFor();
+      await page.getByText("Also votes as proxy for:").waitFor();
       await page.getByRole("button", { name: "Member 2" }).waitFor();
       await looked(page, "desk-proxy");
     }
@@ -180,60 +175,65 @@ test("a day at a desk without the mouse", async () => {
   await page.keyboard.press("Enter");
   await page.getByText("This vote counts.").waitFor();
   await looked(page, "desk-objection");
-  await page.getByLabel("In the voter’s words").fill("I chose the dinghy");
-  await press("Publish an objection");
-  await page.getByText("Publishes this objection to the vote: I chose the dinghy").waitFor();
-  await press("Save");
+  await page.getByLabel("In the member’s words").fill("I chose the dinghy");
+  await press("Review the objection");
+  await page.getByText("This objection will be published: I chose the dinghy").waitFor();
+  await press("Publish the objection");
   await page.getByRole("status").getByText("Saved.").waitFor();
   await page.goto(at());
-  await page.getByText(`It is open. ${day} of ${all} have voted.`).waitFor();
+  await page.getByText(`${day} of ${all} have voted`).waitFor();
 });
 
 test("an original client votes at the other desk, a card in a telephone, and a fourth party sees it", async () => {
   watching = await visitor(browser);
   await login(watching, auditors, await user(auditors, "ada", "officer"));
   await watching.goto(new URL(`elections/${ballot}`, auditors.ready.web).href);
-  await watching.getByText(`It is open. ${day} of ${all} have voted.`).waitFor();
+  await watching.getByText(`${day} of ${all} have voted`).waitFor();
 
   const yara = await office.json("election", "voters", ballot, "--ids", "--desk", "Youth section");
   const clerk = await user(school, "clerk", "desk");
   const { uuid } = await office.json("election", "list");
   const record = await school.run(["mint", "--strength", "1", "--kind", "vote", `nuuid=${yara.nuuid}`, `buuid=${uuid}`, "vprim=Cutter"]);
   await school.run(["legacy", "client", "--user", clerk.name, "--password-file", `${school.data}-clerk.txt`, school.ready.legacy, "rput", "vote", "-"], record);
-  await watching.getByText(`It is open. ${all - 1} of ${all} have voted.`).waitFor(); // by itself
+  await watching.getByText(`${all - 1} of ${all} have voted`).waitFor(); // by itself
 
   const telephone = await visitor(browser, { viewport: { width: 375, height: 720 } });
   await vote(telephone, { address: `${harbour.ready.web_cast}/en`, code: card }, "Cutter"); // as it is printed
   await telephone.leave();
-  await watching.getByText(`It is open. ${all} of ${all} have voted.`).waitFor();
+  await watching.getByText(`${all} of ${all} have voted`).waitFor();
 });
 
 test("the office closes it, and all come to one result", async () => {
   await page.goto(at("/do/closing"));
-  await page.getByText(`${all} of ${all} voters have voted`).waitFor();
+  await page.getByText(`${all} of ${all} have voted`).waitFor();
   await page.getByText("30 days from now").waitFor();
   await looked(page, "closing-early");
-  await press("End the vote, and close the ballot");
+  await press("Close voting");
   await page.locator("[name=sure]:invalid").waitFor(); // it wants to be read
-  await act("closing", "It is closed, and the result is final.");
-  await page.goto(at("/count"));
-  await page.getByText("This result is final.").waitFor();
+  await act("closing", "This result is final.");
+  await page.getByRole("link", { name: "Check and sign the result" }).click();
+  const shown = await page.locator("table.count tbody").innerText();
+  assert.match(shown, /Cutter/);
+  await looked(page, "sign");
+  await press("Sign this result");
+  await page.getByText("Signed this result", { exact: true }).waitFor();
+  assert.equal(await page.locator("table.count tbody").innerText(), shown);
   await looked(page, "count");
-  const cells = await page.locator(".counted tbody td.n:nth-of-type(2)").allInnerTexts();
-  assert.ok(cells.length >= 3, "the count shows its options");
+  await page.getByRole("link", { name: "Votes", exact: true }).first().click();
+  await looked(page, "votes");
   await page.leave();
   const digests = new Set();
   for (const node of network.nodes) {
     await until("the result is final", async () => {
       await watching.goto(`${node.ready.web_public}/en/elections/${ballot}`);
-      return watching.getByText("This result is final.").isVisible();
+      return watching.getByText("Final result", { exact: true }).isVisible();
     });
-    digests.add(await watching.locator("tr", { hasText: "Digest of the result document" }).locator("code").innerText());
+    digests.add(await watching.locator("[data-digest]").textContent());
   }
   assert.equal(digests.size, 1);
   await watching.goto(`${auditors.ready.web_public}/en/elections/${ballot}/my-vote`);
   await watching.locator("#who").fill(card);
   await watching.keyboard.press("Enter");
-  await watching.locator("[data-found]").getByText("Your vote counts: cast on").waitFor();
+  await watching.locator("[data-found]").getByText("Your vote counts.").waitFor();
   await watching.leave();
 });

@@ -234,10 +234,10 @@ test("at a desk voters vote on a tablet, and each finds nothing of the one befor
   const helper = await visitor(browser);
   await login(helper, oak, await user(oak, "dora", "desk"));
   await helper.goto(`${oak.ready.web}/elections/${ballot}/desk`);
-  await helper.getByText("Voters vote themselves, with their cards").waitFor();
+  await helper.getByText("Members vote themselves, with their cards").waitFor();
   assert.equal(await helper.locator("main input, main form").count(), 0, "the helper can enter something");
   await looked(helper, "desk-secret");
-  const address = await helper.getByRole("link", { name: "Open the casting page for voters at this desk" }).getAttribute("href");
+  const address = await helper.getByRole("link", { name: "Open the voting page for this desk" }).getAttribute("href");
   await helper.leave();
 
   const tablet = await visitor(browser, { viewport: { width: 1280, height: 800 } });
@@ -301,39 +301,38 @@ test("officers hold it in their consoles, and together open the count of few vot
     officers.push([node, page, who]);
   }
   const [[, page]] = officers;
-  await page.goto(`${office.ready.web}/elections/new`);
-  await page.getByLabel("Title").fill("New boat");
-  await page.getByLabel("Question", { exact: true }).fill("Do we buy it?");
-  await page.getByLabel("Options", { exact: true }).fill("Yes\nNo");
-  assert.ok(await page.getByLabel("Nobody. Votes are encrypted").isChecked(), "a new ballot is not secret");
-  assert.ok(!(await page.getByText("Where people vote").isVisible()), "a secret ballot has desks to choose");
-  await looked(page, "define-secret");
-  await press(page, "Preview it");
-  await page.getByText("Any 3 of these 4 parties together can open the totals").waitFor();
-  await press(page, "Define this ballot");
+  await page.setViewportSize({ width: 1280, height: 800 });
+  await page.goto(`${office.ready.web}/votes/new?kind=motion`);
+  await page.getByLabel("Title", { exact: true }).fill("New boat");
+  await page.getByLabel("Wording of the motion").fill("That the club buys a cutter for up to £9,000.");
+  await page.getByLabel("At least two thirds").check();
+  assert.ok(await page.getByLabel("Nobody: a secret ballot").isChecked(), "a new ballot is not secret");
+  await page.locator("[data-preview]").getByText("2/3").waitFor();
+  await looked(page, "new-motion");
+  await press(page, "Save and continue");
   await page.getByRole("heading", { name: "New boat" }).waitFor();
   const next = page.url().split("/").at(-1);
   await until("the others have it", () => observers.json("election", "status", next));
   await takes(officers[2][1], `${observers.ready.web}/elections/${next}`, "key-offer", "Observers");
   const [, theirs, who] = officers[2];
-  await theirs.getByRole("link", { name: "This party’s part of the key" }).click();
+  await theirs.getByRole("link", { name: "Your part of the key", exact: true }).click();
   await looked(theirs, "key-part");
   await theirs.getByLabel("six digits").fill(await who.code());
-  const [part] = await Promise.all([theirs.waitForEvent("download"), press(theirs, "Save it")]);
+  const [part] = await Promise.all([theirs.waitForEvent("download"), press(theirs, "Download a copy")]);
   assert.equal(JSON.parse(await readFile(await part.path(), "utf8")).ballot, next);
   await page.goto(`${office.ready.web}/elections/${next}`);
   await page.getByText("has to accept").first().waitFor();
   await looked(page, "ballot-key");
 
   const at = (node) => `${node.ready.web}/elections/${ballot}`;
-  await takes(page, at(office), "closing", "It is closed");
+  await takes(page, at(office), "closing", "not been decrypted");
   await page.goto(`${at(office)}/count`);
   await looked(page, "count-secret");
-  for (const [node, theirs] of officers) await takes(theirs, at(node), "count-sum", "It is closed");
+  for (const [node, theirs] of officers) await takes(theirs, at(node), "count-sum", "have voted");
   for (const [node, theirs] of officers) {
     await until("the count is open", async () => {
       await theirs.goto(`${at(node)}/count`);
-      return theirs.locator(".counted").first().isVisible();
+      return theirs.locator("table.count").first().isVisible();
     });
   }
   await looked(page, "count-opened");

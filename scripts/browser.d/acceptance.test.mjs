@@ -1,0 +1,134 @@
+// The shortest way through the product, counted: from the first start to an open vote, and a member's vote.
+import assert from "node:assert/strict";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { after, before, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { looked, open, visitor } from "./browser.mjs";
+import { Node, until } from "./nodes.mjs";
+import { received } from "./voting.mjs";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+const budget = { screens: 12, clicks: 20, taps: 3 };
+let home, node, browser, page, link;
+
+before(async () => {
+  home = await mkdtemp(path.join(tmpdir(), "pyvnode-browser-"));
+  node = await new Node(home, "Sampleton Garden Society", "node").start();
+  browser = await open();
+});
+after(async () => {
+  await browser?.close();
+  await node?.stop();
+  if (home) await rm(home, { recursive: true });
+});
+
+/**
+ * meter counts in the browser itself: every page that a node shows, in any tab, and every press of the mouse.
+ * A page counts again on each return to it. Typing is not counted.
+ * @param {Page} page
+ * @returns {Promise<{screens: string[], clicks: number}>}
+ */
+async function meter(page) {
+  const used = { screens: [], clicks: 0 };
+  await page.context().exposeFunction("countClick", () => used.clicks++);
+  await page.context().addInitScript(() => addEventListener("pointerdown", () => globalThis.countClick(), true));
+  page.context().on("response", (response) => {
+    const request = response.request();
+    if (!request.isNavigationRequest() || !request.url().startsWith("http") || Math.floor(response.status() / 100) === 3) return;
+    used.screens.push(new URL(request.url()).pathname.replace(/[0-9a-f]{64}/, "ID"));
+  });
+  return used;
+}
+
+/**
+ * cardLink returns the link in a card's QR code, from the mail merge of the same cards. It leads to the same
+ * listener by way of loopback.
+ * @returns {Promise<string>}
+ */
+async function cardLink() {
+  const table = await page.request.post(`${page.url()}/cards/print`, { form: { as: "table" }, headers: { Origin: new URL(page.url()).origin } });
+  const url = new URL(/http:[^\s,"]+#[^\s,"]+/.exec(await table.text())[0]);
+  url.hostname = "127.0.0.1";
+  return url.href;
+}
+
+const press = (name) => page.getByRole("button", { name, exact: true }).click();
+const follow = (name) => page.getByRole("link", { name }).click();
+const next = () => page.locator("main .go").innerText();
+
+test("from the first start to an open vote with members and cards", async (t) => {
+  const members = path.join(home, "members.csv");
+  await writeFile(members, "Name,Email\nErin Member,erin@example.org\nFemi Member,femi@example.org\nGita Member,\n");
+  page = await visitor(browser, { viewport: { width: 1280, height: 800 } });
+  const used = await meter(page);
+
+  await page.goto(pathToFileURL(path.join(node.data, "setup.html")).href);
+  await page.getByLabel("Your name").fill("sam");
+  await page.getByLabel("Choose a password").fill("correct horse battery");
+  await press("Continue");
+  await follow("Hold a vote");
+  await page.getByLabel("Just us").check();
+  await page.getByLabel("Name of your organisation").fill(node.name);
+  await press("Continue");
+
+  await page.getByLabel("Title", { exact: true }).fill("Elect the chair");
+  await page.getByLabel("Candidate 1", { exact: true }).fill("Amira Sample");
+  await page.getByLabel("Candidate 2", { exact: true }).fill("Ben Example");
+  await page.locator("[data-preview]").getByText("Ben Example").waitFor();
+  await looked(page, "new-vote");
+  await press("Save and continue");
+
+  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.getByLabel("Your list of members").click()]);
+  await chooser.setFiles(members);
+  for (const field of ["#passphrase", "#again"]) await page.locator(field).fill("a plot for every member");
+  await press("Check the list");
+  await press("Add 3 members");
+
+  await page.getByText("3 members can vote.").waitFor();
+  await looked(page, "tasks");
+  await press("Voters are in this room");
+  await follow("Use this address");
+
+  const [sheet] = await Promise.all([page.waitForEvent("popup"), press("Print 3 cards")]);
+  await sheet.getByText("Erin Member").first().waitFor();
+  link = await cardLink();
+  await sheet.close();
+
+  await until("opening is next", async () => (await next()) === "Open voting");
+  await follow("Open voting");
+  await looked(page, "open-voting");
+  await press("Open voting");
+  await page.getByText("0 of 3 have voted").waitFor();
+
+  t.diagnostic(`${used.screens.length} screens and ${used.clicks} clicks: ${used.screens.join(", ")}`);
+  assert.ok(used.screens.length <= budget.screens, `${used.screens.length} screens`);
+  assert.ok(used.clicks <= budget.clicks, `${used.clicks} clicks`);
+});
+
+test("a member with a link votes in three taps", async () => {
+  const phone = await visitor(browser, { viewport: { width: 375, height: 667 } });
+  const used = await meter(phone);
+  await phone.goto(link);
+  await phone.getByLabel("Amira Sample").click();
+  await phone.locator("[data-step=choose] .go").click();
+  await phone.locator("[data-step=review] .go").click();
+  await received(phone);
+  assert.equal(used.clicks, budget.taps);
+  await phone.leave();
+  await page.getByText("1 of 3 have voted").waitFor();
+  await looked(page, "tasks-open");
+});
+
+test("the organiser closes voting and sees the result", async () => {
+  await page.locator("main .go").click();
+  await press("Close voting");
+  await follow("See the result");
+  await page.getByRole("row", { name: "Amira Sample" }).getByText("elected").waitFor();
+  await looked(page, "result");
+  await follow("Result page");
+  await page.getByRole("heading", { name: "Elect the chair" }).first().waitFor();
+  await page.leave();
+});
