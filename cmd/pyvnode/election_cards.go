@@ -10,7 +10,9 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/ballots/registry"
+	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
+	"pyvnode/node/vault"
 )
 
 // reprintFlags are the flags of "election cards".
@@ -29,8 +31,9 @@ func newElectionCardsCmd(a *app) *cobra.Command {
 		Long: `Writes the voters' cards and letters again, for example after the public address has changed. The codes stay the same,
 nothing is written to the ledger, and nobody becomes doubtful. Cards that were replaced are left out.
 
-The codes come from the card files that the console keeps, and from the files given with --from: a cards.csv of
-"pyvnode election roll", or a sheet of "pyvnode election reissue". Anyone who can read DIR can vote as those voters.`,
+The codes come from the card files that the console keeps, from emailed cards if the node is running, and from the
+files given with --from: a cards.csv of "pyvnode election roll", or a sheet of "pyvnode election reissue". Anyone who
+can read DIR can vote as those voters.`,
 		Example: `  pyvnode election cards 4f1d22 --from cards/cards.csv --output again
   pyvnode election cards 4f1d22 --small --output hall`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -40,7 +43,7 @@ The codes come from the card files that the console keeps, and from the files gi
 			}
 			ctx := cmd.Context()
 			r.findPage(ctx, a)
-			return r.open(ctx, a, true, a.asking(ctx), func(office *registry.Registry) error { return a.reprint(ctx, office, args[0], &f) })
+			return r.open(ctx, a, true, a.asking(ctx), func(office *registry.Registry) error { return a.reprint(ctx, office, r.key.used, args[0], &f) })
 		},
 	}
 	flags := cmd.Flags()
@@ -53,7 +56,7 @@ The codes come from the card files that the console keeps, and from the files gi
 	return cmd
 }
 
-func (a *app) reprint(ctx context.Context, office *registry.Registry, ballot string, f *reprintFlags) error {
+func (a *app) reprint(ctx context.Context, office *registry.Registry, key vault.Key, ballot string, f *reprintFlags) error {
 	p := a.showProgress()
 	defer p.stop()
 	b, err := office.Elections.Status(ctx, ballots.BallotQuestion{Ballot: ballot}, p.show)
@@ -63,6 +66,16 @@ func (a *app) reprint(ctx context.Context, office *registry.Registry, ballot str
 	held, err := registry.CardFilesOf(a.cfg.Data(), b.First()).Codes()
 	if err != nil {
 		return err
+	}
+	if vault.HasOutbox(a.cfg.Data()) {
+		err := a.running(ctx, func(c *localapi.Client) error {
+			emailed, err := c.Mail().Codes(ctx, key, b.First())
+			held = append(held, emailed...)
+			return err
+		})
+		if err != nil {
+			a.Talk("Emailed cards are left out: %v", err)
+		}
 	}
 	for _, file := range f.from {
 		some, err := registry.ReadCodes(file)

@@ -31,6 +31,7 @@ func newVaultCmd(a *app) *cobra.Command {
 // keySource selects the vault's key: a key file or a passphrase. The secret itself is never a
 // command-line argument.
 type keySource struct {
+	used       vault.Key // the key with which the vault was opened
 	passphrase terminal.PasswordSource
 	file       string
 }
@@ -89,6 +90,7 @@ func (a *app) openVault(ctx context.Context, from *keySource, do func(*vault.Vau
 	if err != nil {
 		return err
 	}
+	from.used = key
 	err = do(v)
 	a.tendOutbox(ctx, v, key)
 	return errors.Join(err, v.Close())

@@ -3,6 +3,11 @@ package localapi
 import (
 	"context"
 
+	"golang.org/x/text/language"
+
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/node/ballots/cards"
 	"pyvnode/node/mail"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
@@ -27,6 +32,20 @@ func (u unlockedMailing) withVault(ctx context.Context, s *mail.Service, do func
 		return err
 	}
 	return s.WithVault(ctx, key, do)
+}
+
+// unlockedBallot names a ballot by its ID before any amendment, with the vault's key.
+type unlockedBallot struct {
+	unlockedMailing
+	Ballot record.ContentID `json:"ballot"`
+}
+
+// emailedCard is a [cards.Held] with its code as text.
+type emailedCard struct {
+	Ballot   record.ContentID `json:"ballot"`
+	VoterID  string           `json:"voter"`
+	Code     string           `json:"code"`
+	Language language.Tag     `json:"language"`
 }
 
 // mailRPC returns an RPC whose errors keep their reasons and hints.
@@ -67,8 +86,18 @@ var (
 		})
 		return report, err
 	}).upTo(2 * mail.MaxCards)
+	emailedCards = mailRPC("/v1/mail/cards", func(s *mail.Service, ctx context.Context, in unlockedBallot) (all []emailedCard, err error) {
+		err = in.withVault(ctx, s, func(v *vault.Vault) error {
+			held, err := s.Codes(ctx, v, in.Ballot)
+			for _, h := range held {
+				all = append(all, emailedCard{h.Ballot, h.VoterID, h.Code.Print(), h.Language})
+			}
+			return err
+		})
+		return all, err
+	})
 
-	mailRPCs = []servable[*mail.Service]{mailStatus, configureMail, removeMailbox, testMail, subscribe, resumeMail, sendMail}
+	mailRPCs = []servable[*mail.Service]{mailStatus, configureMail, removeMailbox, testMail, subscribe, resumeMail, sendMail, emailedCards}
 )
 
 // Mail is a client of the running node's [mail.Service].
@@ -110,4 +139,17 @@ func (m Mail) Resume(ctx context.Context, key vault.Key) (mail.Status, error) {
 // Send calls [mail.Service.Send].
 func (m Mail) Send(ctx context.Context, key vault.Key, mailing mail.Mailing) (*mail.Report, error) {
 	return sendMail.ask(ctx, m.c, unlocked(key, mailing), nil)
+}
+
+// Codes calls [mail.Service.Codes].
+func (m Mail) Codes(ctx context.Context, key vault.Key, ballot record.ContentID) (all []cards.Held, err error) {
+	emailed, err := emailedCards.ask(ctx, m.c, unlockedBallot{unlocked(key, mail.Mailing{}), ballot}, nil)
+	for _, e := range emailed {
+		code, err := election.ParseCode(e.Code)
+		if err != nil {
+			return nil, errNotUnderstood
+		}
+		all = append(all, cards.Held{Ballot: e.Ballot, VoterID: e.VoterID, Code: code, Language: e.Language})
+	}
+	return all, err
 }

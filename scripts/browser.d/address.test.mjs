@@ -69,7 +69,7 @@ async function votes(link, voters) {
   const phone = await visitor(browser, { viewport: { width: 375, height: 667 }, ignoreHTTPSErrors: true });
   await vote(phone, link, "Ana");
   await phone.leave();
-  await until("the vote is counted", async () => (await office.json("election", "list"))[0].voted === voters);
+  await until("the vote is counted", async () => (await office.json("election", "list")).voted === voters);
 }
 
 let first;
@@ -114,4 +114,18 @@ test("a dead address stops the cards", async () => {
   await page.goto(`${office.ready.web}/address`);
   await looked(page, "address-dead");
   await page.leave();
+});
+
+test("the console is at the public address only when asked for", async () => {
+  const guest = await visitor(browser, { ignoreHTTPSErrors: true });
+  relay.kill();
+  await once(relay, "exit");
+  for (const [flags, status] of [[[], 404], [["--public-console"], 200]]) {
+    await office.stop();
+    await office.start("--alone", "--public-address", ca.url, ...ca.flags, ...flags);
+    await office.run(["address", "--test"]);
+    assert.equal((await guest.goto(`${ca.url}/console/login`)).status(), status);
+  }
+  await login(guest, office, await user(office, "ben", "officer"));
+  await guest.leave();
 });
