@@ -81,7 +81,7 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   await page.getByRole("heading", { name: "This test vote will not be sent" }).waitFor();
   await saysSecret(page);
   await looked(page, "secret-opened");
-  const link = await page.locator("[data-checker]").getAttribute("href");
+  const link = await page.locator("[data-checker]").last().getAttribute("href");
   const opened = await page.locator("[data-opened]").inputValue();
   await page.getByText("Check it on another device").click();
   const [file] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "Save as a file" }).click()]);
