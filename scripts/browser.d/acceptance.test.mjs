@@ -61,7 +61,7 @@ const next = () => page.locator("main .go").innerText();
 
 test("from the first start to an open vote with members and cards", async (t) => {
   const members = path.join(home, "members.csv");
-  await writeFile(members, "Name,Email\nErin Member,erin@example.org\nFemi Member,femi@example.org\nGita Member,\n");
+  await writeFile(members, "Name,Number,Email\nErin Member,101,erin@example.org\nFemi Member,102,femi@example.org\nGita Member,103,\n");
   page = await visitor(browser, { viewport: { width: 1280, height: 800 } });
   const used = await meter(page);
 
@@ -123,7 +123,8 @@ test("a member with a link votes in three taps", async () => {
 });
 
 test("the organiser closes voting and sees the result", async () => {
-  await page.locator("main .go").click();
+  await follow("Close voting");
+  await page.getByLabel("I have read this").check(); // most members have not voted
   await press("Close voting");
   await follow("See the result");
   await page.getByRole("row", { name: "Amira Sample" }).getByText("elected").waitFor();
