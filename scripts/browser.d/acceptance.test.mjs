@@ -44,16 +44,20 @@ async function meter(page) {
 }
 
 /**
- * cardLink returns the link in a card's QR code, from the mail merge of the same cards. It leads to the same
- * listener by way of loopback.
+ * cardLink returns the link in a card's QR code, from the mail merge of the same cards.
  * @returns {Promise<string>}
  */
 async function cardLink() {
   const table = await page.request.post(`${page.url()}/cards/print`, { form: { as: "table" }, headers: { Origin: new URL(page.url()).origin } });
-  const url = new URL(/http:[^\s,"]+#[^\s,"]+/.exec(await table.text())[0]);
-  url.hostname = "127.0.0.1";
-  return url.href;
+  return viaLoopback(/http:[^\s,"]+#[^\s,"]+/.exec(await table.text())[0]);
 }
+
+/**
+ * viaLoopback returns a link to the node's address in the room, with the host replaced by loopback.
+ * @param {string} link
+ * @returns {string}
+ */
+const viaLoopback = (link) => Object.assign(new URL(link), { hostname: "127.0.0.1" }).href;
 
 const press = (name) => page.getByRole("button", { name, exact: true }).click();
 const follow = (name) => page.getByRole("link", { name }).click();
@@ -129,7 +133,7 @@ test("the organiser closes voting and sees the result", async () => {
   await follow("See the result");
   await page.getByRole("row", { name: "Amira Sample" }).getByText("elected").waitFor();
   await looked(page, "result");
-  await follow("Result page");
+  await page.goto(viaLoopback(await page.getByRole("link", { name: "Result page" }).getAttribute("href")));
   await page.getByRole("heading", { name: "Elect the chair" }).first().waitFor();
   await page.leave();
 });
