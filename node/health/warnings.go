@@ -159,7 +159,7 @@ func (w *warnings) ofAway(away []p2p.Away, rules *ledger.Rules) (cosigners []led
 	return cosigners
 }
 
-const awayHint = "call them: is their node running, and connected?"
+const awayHint = "call them: is their computer on and connected?"
 
 // ofVouching warns of forks and of silent or offline cosigners. Those in gone count as missing even
 // if there is nothing to vouch for yet.
