@@ -142,7 +142,7 @@ func TestWebLogin(t *testing.T) {
 	}
 	jar, _ := cookiejar.New(nil) // without options it does not fail
 	browser := &http.Client{Jar: jar}
-	for i, want := range []string{"<h1>Overview</h1>", "This code is wrong or has expired."} {
+	for i, want := range []string{"<h1>Home</h1>", "This code is wrong or has expired."} {
 		answer, err := browser.PostForm(link[1], url.Values{"code": {link[2]}})
 		if err != nil {
 			t.Fatal(err)

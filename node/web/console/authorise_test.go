@@ -25,6 +25,7 @@ func TestChangingRoutesNeedARole(t *testing.T) {
 	t.Parallel()
 	anyUser := []string{
 		"/logout", "/find", "/records/search", "/records/search/stop", "/api/v1/search", "/audit", "/audit/stop", "/api/v1/audit",
+		"/account/password", "/account/factor", // they change only the user's own login, after reauthentication
 		"/api/v1/records", "/api/v1/elections", // the role depends on the record, and admission checks it
 	}
 	for _, r := range console.Routes() {

@@ -156,7 +156,7 @@ func TestBankStatement(t *testing.T) {
 	}
 	s.Post(c, "/voters/lock").Want(t, http.StatusSeeOther)
 	s.Get(c, page).Want(t, http.StatusOK, "The vault is locked")
-	s.Upload(c, page+"/write", "", "account", account, "list", list).Want(t, http.StatusForbidden)
+	s.Upload(c, page+"/write", "", "account", account, "list", list).Want(t, http.StatusOK, "Unlock private details")
 	s.Post(c, page+"/vault", "passphrase", "a boat for every member").Want(t, http.StatusSeeOther)
 	s.KeepsSecret("Plantagenet", url.QueryEscape("Plantagenet"))
 }

@@ -36,8 +36,8 @@ func TestRecount(t *testing.T) {
 			return
 		}
 	}
-	check(string(file), "Nothing in it is damaged or was changed. It has 5 entries.", "It is of another network")
-	check(strings.Replace(string(file), "ballot", "ballet", 1), `class="answer bad"`)
+	check(string(file), "Nothing in it is damaged or was changed. It has 5 entries.", "It belongs to a different network")
+	check(strings.Replace(string(file), "ballot", "ballet", 1), `class="note bad"`)
 	if left, err := os.Stat(filepath.Join(s.Dir, "copy-to-check")); err == nil {
 		t.Errorf("%s is left", left.Name())
 	}
@@ -62,7 +62,7 @@ func TestDestroyVault(t *testing.T) {
 	s.Post(officer, "/voters/lock").Want(t, http.StatusSeeOther)
 	s.Post(officer, "/voters/unlock", "passphrase", "four words for voters").Want(t, http.StatusUnprocessableEntity, `id="passphrase-error"`)
 	s.Post(officer, "/voters/unlock", "passphrase", "four other words for them").Want(t, http.StatusSeeOther)
-	s.Post(officer, "/voters/destroy").Want(t, http.StatusOK, "0 entries", "Backups still have them", "Continue anyway")
+	s.Post(officer, "/voters/destroy").Want(t, http.StatusOK, "0 entries", "Backups still have them", "want to continue")
 	s.Post(officer, "/voters/destroy", "sure", "yes").Want(t, http.StatusSeeOther)
 	if vault.Exists(s.Dir) {
 		t.Error("the vault is still there")
@@ -82,7 +82,7 @@ func TestFind(t *testing.T) {
 	if to := s.Post(treasurer, "/find", "q", "roof").Want(t, http.StatusSeeOther).Header.Get("Location"); !strings.HasPrefix(to, "/books/") {
 		t.Errorf("the book is not found, but %s", to)
 	}
-	s.Post(treasurer, "/find", "q", "nothing <b>").Want(t, http.StatusOK, "Nothing here is called", "nothing &lt;b&gt;")
-	s.Post(s.Officer("dora", users.Desk), "/find", "q", "roof").Want(t, http.StatusOK, "Nothing here is called")
-	s.Get(treasurer, "/find").Want(t, http.StatusOK, "Type the name")
+	s.Post(treasurer, "/find", "q", "nothing <b>").Want(t, http.StatusOK, "Nothing matches", "nothing &lt;b&gt;")
+	s.Post(s.Officer("dora", users.Desk), "/find", "q", "roof").Want(t, http.StatusOK, "Nothing matches")
+	s.Get(treasurer, "/find").Want(t, http.StatusOK, "You can search for")
 }
