@@ -209,7 +209,7 @@ func needsData(cmd *cobra.Command) bool {
 		return false
 	}
 	switch name {
-	case "", "mint", "vote", "card", "version", "bench", "config", "config show", "legacy", "legacy client", "legacy check", "legacy sync", "network", "evidence", "user", "web", "election", "book", "vault", "vault verify":
+	case "", "mint", "vote", "card", "version", "bench", "config", "config show", "legacy", "legacy client", "legacy check", "legacy sync", "network", "evidence", "user", "web", "logo", "election", "book", "vault", "vault verify":
 		return false
 	case "audit":
 		return args == 0

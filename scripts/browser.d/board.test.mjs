@@ -64,7 +64,7 @@ test("the board sees what waits, and approves or rejects it with one button", as
   const pumps = answering.locator("section", { hasText: "two pumps" });
   for (const text of ["650.00 USD", "Hill Street Shop", "Wells", "Bank → Aid", "Relief fund"]) await pumps.getByText(text).first().waitFor();
   await looked(answering, "proposal");
-  await choose(answering, "Overview");
+  await choose(answering, "Home");
   await waits.getByRole("link", { name: "Approve 650.00 USD" }).click();
   await press(answering, "Preview");
   await press(answering, "Write it into the book");
@@ -110,7 +110,7 @@ test("the board continues the book of a treasurer who is lost", async () => {
   await choose(page, "Propose to continue this book");
   await write("Board continues this book after transaction");
   for (const step of ["Approve who continues the book", "Create the book that goes on"]) {
-    await choose(page, "Overview");
+    await choose(page, "Home");
     await choose(page, step);
     await write("Board continues this book after transaction");
   }

@@ -21,6 +21,7 @@ import (
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
 	"pyvnode/node/health"
+	"pyvnode/node/mail"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
 	"pyvnode/node/web/scripttest"
@@ -43,6 +44,7 @@ func listen(t testing.TB, o Options) *listening {
 	t.Helper()
 	accounts, err := users.Open(t.TempDir(), users.Options{})
 	must(t, err)
+	o.Mail = new(mail.Service)
 	s, err := Listen(t.Context(), web.Options{Listen: "127.0.0.1:0", Genesis: &ledger.Genesis{}, Users: accounts, Log: slog.New(slog.DiscardHandler)}, o)
 	must(t, err)
 	t.Cleanup(func() {
