@@ -102,7 +102,7 @@ func TestCodesAreErased(t *testing.T) {
 
 	amended := nodetest.Roof()
 	amended.Contact = "the secretary"
-	o.act(ballots.Act{Action: election.ActionAmend, Draft: amended})
+	o.act(ballots.Act{Action: ballots.ActionAmend, Draft: amended})
 	o.withRegistry(func(r *registry.Registry) error {
 		codes, err := o.node.Mail().Codes(t.Context(), r.Vault, o.ballot)
 		if len(codes) != 3 {
