@@ -235,7 +235,7 @@ func (bm *ballotMailing) addLink(c composer, l voterLetter, sample bool) {
 		code = election.NewCode()
 		c.say("sample")
 	}
-	c.add(Block{Text: c.text("vote"), URL: cards.Link(bm.page, l.language, code, bm.s.o.Genesis.Network(), l.card.Ballot)})
+	c.add(Block{Text: c.text("vote"), URL: cards.Link(bm.page+"/", l.language, code, bm.s.o.Genesis.Network(), l.card.Ballot)})
 	c.add(Block{Text: c.text("type-code", "Page", isolate(c, bm.page)), Code: code.Print()})
 	if l.holder != "" {
 		c.say("card.proxy", "Holder", l.holder)

@@ -31,7 +31,7 @@ func (o *office) editMember(name, address string) {
 
 func TestCards(t *testing.T) {
 	t.Parallel()
-	o := openOffice(t, mailtest.Options{}, `name,email,language,votes
+	o := openOffice(t, mailtest.Options{}, `name,email,language,desk
 Ada Byron,ada@example.org,,card
 Amira Haddad,amira@example.org,ar,card
 Farid Testa,farid@typo.example,,card
@@ -55,7 +55,7 @@ Desmond Desk,desk@example.org,,Hall
 
 	sent := o.send(card, 3)
 	ada, amira := messageTo(t, sent, "ada@example.org"), messageTo(t, sent, "amira@example.org")
-	wantText(t, ada.Text, "Dear Ada Byron,", "\n"+o.node.Status().CastPage+"/en#", "recorded vote")
+	wantText(t, ada.Text, "Dear Ada Byron,", "\n"+o.node.Status().CastPage+"/#", "recorded vote")
 	wantText(t, amira.HTML, `dir="rtl"`, "/ar#", "تُرجمت", codeIn(amira))
 	if len(sent) != 2 || codeIn(ada) == "" || strings.Contains(plan.Preview.Text(), codeIn(ada)) {
 		t.Fatalf("%d messages; the code is %q, and the preview:\n%s", len(sent), codeIn(ada), plan.Preview.Text())
@@ -149,7 +149,7 @@ func TestCodesAreErased(t *testing.T) {
 
 func TestRemindersAndResult(t *testing.T) {
 	t.Parallel()
-	o := openOffice(t, mailtest.Options{}, `name,email,language,votes
+	o := openOffice(t, mailtest.Options{}, `name,email,language,desk
 Ada Byron,ada@example.org,,card
 Paul Printed,paul@example.org,,card
 Desmond Desk,desk@example.org,de,Hall

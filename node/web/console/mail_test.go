@@ -51,9 +51,13 @@ func defineForMail(t *testing.T, s *webtest.Site, list string) (ballot string) {
 	g, err := records.OwnGenesis(s.Dir)
 	nodetest.Must(t, err)
 	id := nodetest.Act(t, client.Elections(), ballots.Act{Action: election.ActionDefine, Draft: nodetest.Roof()}).Ballot.ID
-	ask := registry.EnterRoll{Ballot: id.String(), Cards: registry.CardFilesOf(s.Dir, id).Dir}
+	ask := registry.EnterRoll{Ballot: id.String(), Cards: registry.CardFilesOf(s.Dir, id).Dir, DryRun: true}
 	ask.Read.Otherwise = "card"
-	_, err = (&registry.Registry{Elections: client.Elections(), Genesis: g, Vault: v}).EnterRoll(t.Context(), strings.NewReader(list), ask, nil)
+	r := &registry.Registry{Elections: client.Elections(), Genesis: g, Vault: v}
+	plan, err := r.EnterRoll(t.Context(), strings.NewReader(list), ask, nil)
+	nodetest.Must(t, err)
+	ask.DryRun, ask.Agreed = false, plan.Agree
+	_, err = r.EnterRoll(t.Context(), strings.NewReader(list), ask, nil)
 	nodetest.Must(t, errors.Join(err, v.Close()))
 	return id.String()
 }
@@ -111,24 +115,24 @@ func TestMailAPI(t *testing.T) {
 	s, server, _, ballot := mailSite(t, mailtest.Options{})
 	admin, officer, treasurer := s.As("adam", users.Admin), s.Program("olga", false), s.As("theo", users.Treasurer)
 	setup := fmt.Sprintf(`{"from":%q,"host":"127.0.0.1","port":%d,"user":%[1]q,"password":%[3]q,"per_minute":60000}`, mailtest.User, server.Port, mailtest.Password)
-	officer.Send("PUT", "/api/v1/mail", setup).Want(t, http.StatusForbidden)
-	admin.Send("PUT", "/api/v1/mail", `{"from":"office@example.org","sendmail":"/bin/true"}`).Want(t, http.StatusBadRequest)
-	if a := admin.Send("PUT", "/api/v1/mail", setup).Want(t, http.StatusOK, mailtest.User); strings.Contains(a.Text, mailtest.Password) {
+	officer.Send("PUT", "mail", setup).Want(t, http.StatusForbidden)
+	admin.Send("PUT", "mail", `{"from":"office@example.org","sendmail":"/bin/true"}`).Want(t, http.StatusBadRequest)
+	if a := admin.Send("PUT", "mail", setup).Want(t, http.StatusOK, mailtest.User); strings.Contains(a.Text, mailtest.Password) {
 		t.Error("the API returns the password")
 	}
-	officer.Send("POST", "/api/v1/mail/test", `{"address":"olga@example.org"}`).Want(t, http.StatusOK)
-	officer.Send("PUT", "/api/v1/mail/notices", `{"address":"olga@example.org"}`).Want(t, http.StatusOK, "olga@example.org")
-	if a := treasurer.Get("/api/v1/mail"); strings.Contains(a.Text, "olga@") {
+	officer.Send("POST", "mail/test", `{"address":"olga@example.org"}`).Want(t, http.StatusOK)
+	officer.Send("PUT", "mail/notices", `{"address":"olga@example.org"}`).Want(t, http.StatusOK, "olga@example.org")
+	if a := treasurer.Get("mail"); strings.Contains(a.Text, "olga@") {
 		t.Error("one user sees another's address")
 	}
 
 	cards := `{"kind":"card","of":"` + ballot + `"}`
-	officer.Send("POST", "/api/v1/mail/send", cards).Want(t, http.StatusForbidden, "vault-locked")
-	officer.Send("POST", "/api/v1/mail/unlock", `{"passphrase":"`+mailPassphrase+`"}`).Want(t, http.StatusOK)
-	treasurer.Send("POST", "/api/v1/mail/send", cards).Want(t, http.StatusForbidden)
-	officer.Send("POST", "/api/v1/mail/send", `{"kind":"statement","of":"any"}`).Want(t, http.StatusForbidden)
-	if report := webtest.Decode[mail.Report](t, officer.Send("POST", "/api/v1/mail/send", cards)); report.Selected != 3 || len(report.Recipients) != 4 {
+	officer.Send("POST", "mail/send", cards).Want(t, http.StatusForbidden, "vault-locked")
+	officer.Send("POST", "mail/unlock", `{"passphrase":"`+mailPassphrase+`"}`).Want(t, http.StatusOK)
+	treasurer.Send("POST", "mail/send", cards).Want(t, http.StatusForbidden)
+	officer.Send("POST", "mail/send", `{"kind":"statement","of":"any"}`).Want(t, http.StatusForbidden)
+	if report := webtest.Decode[mail.Report](t, officer.Send("POST", "mail/send", cards)); report.Selected != 3 || len(report.Recipients) != 4 {
 		t.Errorf("%+v", report)
 	}
-	admin.Send("DELETE", "/api/v1/mail", "").Want(t, http.StatusOK, `"mailbox":null`)
+	admin.Send("DELETE", "mail", "").Want(t, http.StatusOK, `"mailbox":null`)
 }
