@@ -73,7 +73,7 @@ func (r *Running) openEarlier(ctx context.Context) {
 // openPredecessor opens an earlier ledger and checks it against the digest that its successor
 // names.
 func openPredecessor(ctx context.Context, data string, before *ledger.Predecessor, own ledger.Origin) (*earlierNetwork, error) {
-	n, err := OpenForReading(ctx, Options{Data: EarlierData(data, before.Network), CacheBytes: earlierCache, frugal: true})
+	n, err := OpenForReading(ctx, Options{Data: EarlierData(data, before.Network), CacheBytes: earlierCache, Frugal: true})
 	if err != nil {
 		return nil, err
 	}

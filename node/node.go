@@ -38,10 +38,10 @@ type Options struct {
 	CacheBytes int64  // database cache size; 0 means store.DefaultCacheBytes
 	MinFree    uint64 // disk space to keep free, in bytes; see store.Options
 	Alone      bool   // sign without first asking peers for the head of the node's log
+	Frugal     bool   // save memory with smaller write buffers; see store.PebbleOptions
 	Logger     *slog.Logger
 
 	committed func(store.Commit) // called after each batch
-	frugal    bool               // see store.PebbleOptions
 }
 
 // OptionsOf returns the options for a configuration.
@@ -98,7 +98,7 @@ func openForReading(ctx context.Context, o Options) (*Node, error) {
 
 // OpenForImport opens a node for importing other nodes' entries, which needs no key.
 func OpenForImport(ctx context.Context, o Options) (*Node, error) {
-	o.frugal = true // imports can be large and machines small
+	o.Frugal = true // imports can be large and machines small
 	return open(ctx, o, nil, store.Options{})
 }
 
@@ -175,7 +175,7 @@ func KnownBallotRules(data string) records.Counts {
 // store returns the options for opening the ledger's directory.
 func (o *Options) store(opts store.Options) store.DirOptions {
 	opts.Logger, opts.Committed, opts.MinFree = part(o.Logger, settings.PartStore), o.committed, o.MinFree
-	return store.DirOptions{Options: opts, CacheBytes: o.CacheBytes, Frugal: o.frugal}
+	return store.DirOptions{Options: opts, CacheBytes: o.CacheBytes, Frugal: o.Frugal}
 }
 
 func assemble(s *store.Store, key ed25519.PrivateKey, recovery *store.Recovery, closing func() error) *Node {

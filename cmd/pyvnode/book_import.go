@@ -137,7 +137,7 @@ func (a *app) importStatement(ctx context.Context, s *statementFlags) error {
 	if !vault.Exists(a.cfg.Data()) { // check before prompting for a passphrase
 		return vault.ErrNoVault
 	}
-	limitBulkMemory()
+	a.limitBulkMemory()
 	d, err := node.DeriverOf(a.cfg.Data())
 	if err != nil {
 		return err

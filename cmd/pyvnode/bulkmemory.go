@@ -7,11 +7,12 @@ import (
 )
 
 // bulkMemory is the soft memory limit of commands that import a large file.
-const bulkMemory = 320 << 20
+const bulkMemory = 288 << 20
 
 // limitBulkMemory keeps a bulk import within bulkMemory, unless the user tunes the collector. Such a
 // command holds the whole file, so garbagePercent would triple a heap that is already large.
-func limitBulkMemory() {
+func (a *app) limitBulkMemory() {
+	a.bulk = true
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}

@@ -215,7 +215,7 @@ no card is lost. You can use a longer list later: voters who are already on the 
 
 // enterRoll registers the voters of a file, or the member list if file is empty.
 func (a *app) enterRoll(ctx context.Context, r *rollRegistry, file string, ask registry.EnterRoll) error {
-	limitBulkMemory()
+	a.limitBulkMemory()
 	in := io.NopCloser(a.Stdin)
 	if file != "-" && file != "" {
 		f, err := os.Open(file)

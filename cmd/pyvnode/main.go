@@ -78,6 +78,7 @@ type app struct {
 	// Set before a command runs, from flags and configuration.
 	cfg    *settings.Config
 	levels *settings.Levels // log levels
+	bulk   bool             // see limitBulkMemory
 }
 
 // run executes a command line and returns its exit code.
@@ -224,4 +225,8 @@ func needsData(cmd *cobra.Command) bool {
 }
 
 // options returns the options for opening this node.
-func (a *app) options() node.Options { return node.OptionsOf(a.cfg, a.Log) }
+func (a *app) options() node.Options {
+	o := node.OptionsOf(a.cfg, a.Log)
+	o.Frugal = a.bulk
+	return o
+}
