@@ -39,6 +39,7 @@ func (c *console) apiRoutes() []web.Route {
 		{Pattern: "GET /api/v1/address", Handle: c.apiAddress},
 		{Pattern: "PUT /api/v1/address", Needs: users.Admin, Handle: c.apiChooseAddress},
 		{Pattern: "POST /api/v1/address/test", Needs: users.Admin | users.Officer, Handle: c.apiTestAddress},
+		{Pattern: "POST /api/v1/elections/{ballot}/cards", Needs: users.Officer, Handle: c.apiPrintCards},
 
 		{Pattern: "GET /api/v1/frontier", Handle: func(x *web.Exchange) error { return x.SendJSON(c.Node.Reader().Holding()) }},
 		{Pattern: "GET /api/v1/records", Query: "kind from to after rows", Handle: c.apiRecords},

@@ -72,6 +72,7 @@ var described = map[string]struct {
 	"DELETE /api/v1/audit":                       {summary: "Stop the audit.", answer: auditing{}},
 	"GET /api/v1/journal":                        {summary: "What was done in the party's name, the newest first. For administrators.", answer: journalRows{}},
 	"GET /api/v1/users":                          {summary: "Users and their roles. For administrators.", answer: listed[apiUser]{}},
+	"POST /api/v1/elections/{ballot}/cards":      {summary: "The voting cards again, with the same codes and the current address: HTML to print, or CSV. For officers; the vault must be unlocked.", takes: printRequest{}, media: "text/html"},
 	"GET /api/v1/mail":                           {summary: "The mailbox and the queue of emails.", answer: mail.Status{}},
 	"PUT /api/v1/mail":                           {summary: "Set the mailbox. For administrators.", takes: mail.Setup{}, answer: mail.Status{}},
 	"DELETE /api/v1/mail":                        {summary: "Remove the mailbox and its password. For administrators.", answer: mail.Status{}},

@@ -94,37 +94,68 @@ func (c *console) showCards(x *web.Exchange) error {
 	return x.ShowPage("cards", d)
 }
 
-// printCards responds with cards to print, or with a table for a mail merge.
+// printRequest selects the cards to print, and their form.
+type printRequest struct {
+	Find     string       `json:"find,omitempty"`     // only members with this voter ID, number or part of a name
+	NoEmail  bool         `json:"no_email,omitempty"` // only members without an email address
+	Part     *int         `json:"part,omitempty"`     // only this print job of a long roll, counted from 0
+	Layout   cards.Layout `json:"layout,omitempty"`   // "small" for eight cards to a sheet
+	Table    bool         `json:"table,omitempty"`    // CSV for a mail merge instead of HTML
+	Untested bool         `json:"untested,omitempty"` // print although the address fails its test
+}
+
 func (c *console) printCards(x *web.Exchange) error {
+	form := x.TypedForm()
+	ask := printRequest{Find: form.Value("find"), NoEmail: form.Has("who", "no-email"), Layout: cards.Layout(form.Value("layout")),
+		Table: form.Has("as", "table"), Untested: form.Value("untested") != ""}
+	if form.Values.Has("part") {
+		part, err := strconv.Atoi(form.Value("part"))
+		if err != nil {
+			part = -1 // no such part
+		}
+		ask.Part = &part
+	}
+	return c.sendPrintout(x, ask)
+}
+
+func (c *console) apiPrintCards(x *web.Exchange) error {
+	var ask printRequest
+	if err := x.ReadJSON(&ask); err != nil {
+		return err
+	}
+	return c.sendPrintout(x, ask)
+}
+
+// sendPrintout responds with cards to print, or with a table for a mail merge.
+func (c *console) sendPrintout(x *web.Exchange, ask printRequest) error {
 	b, err := c.ballotOf(x, "cards")
 	if err != nil {
 		return err
 	}
 	out, _, err := c.printout(x, &b)
-	if err == nil && x.PostFormValue("untested") == "" {
+	if err == nil && !ask.Untested {
 		err = c.Node.Address().Verify(x.Context())
 	}
 	if err != nil {
 		return err
 	}
-	find, table := strings.TrimSpace(x.PostFormValue("find")), x.PostFormValue("as") == "table"
-	folded := vault.Fold(find)
+	find, folded := strings.TrimSpace(ask.Find), vault.Fold(ask.Find)
 	out.Keep(func(v *cards.Voter) bool {
 		found := find == "" || v.VoterID == find || v.Person.Number == find || folded != "" && strings.Contains(vault.Fold(v.Person.Name), folded)
-		return found && (x.PostFormValue("who") != "no-email" || lacksEmail(v))
+		return found && (!ask.NoEmail || lacksEmail(v))
 	})
-	if x.PostForm.Has("part") {
+	if ask.Part != nil {
 		parts := out.Parts()
 		out.Voters = nil
-		if i, err := strconv.Atoi(x.PostFormValue("part")); err == nil && i >= 0 && i < len(parts) {
+		if i := *ask.Part; i >= 0 && i < len(parts) {
 			out.Voters = parts[i]
 		}
 	}
 	if len(out.Voters) == 0 {
 		return web.BadRequest(x.Text("cards.nobody-help"), "%s", x.Text("cards.nobody"))
 	}
-	write := cards.Layout(x.PostFormValue("layout")).Write
-	if table {
+	write := ask.Layout.Write
+	if ask.Table {
 		write = cards.Write
 	}
 	var document bytes.Buffer
@@ -137,7 +168,7 @@ func (c *console) printCards(x *web.Exchange) error {
 	switch {
 	case err != nil:
 		return err
-	case table:
+	case ask.Table:
 		return x.SendFile("cards.csv", "text/csv; charset=utf-8", document.Bytes())
 	}
 	return c.sendPrintable(x, document.Bytes())

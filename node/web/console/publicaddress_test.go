@@ -91,6 +91,11 @@ func TestPrintCardsAgain(t *testing.T) {
 		t.Errorf("without email: %v", some)
 	}
 	s.Post(c, ballot+"/cards/print", "find", "nobody").Want(t, http.StatusBadRequest)
+	api := s.As("petra", users.Officer).Send(http.MethodPost, ballot[1:]+"/cards", `{"no_email": true}`).Want(t, http.StatusOK, page, first[1], first[2])
+	if strings.Contains(api.Text, first[0]) {
+		t.Error("the API returned the card of a member who has an email address")
+	}
+	s.As("dora", users.Desk).Send(http.MethodPost, ballot[1:]+"/cards", `{}`).Want(t, http.StatusForbidden)
 
 	// A replaced card is left out, and its replacement is printed.
 	reg := regexp.MustCompile(`/voter/[0-9a-f]+`).FindString(s.Post(c, ballot+"/voters", "find", "Ben").Text)
