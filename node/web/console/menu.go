@@ -25,6 +25,6 @@ func (c *console) menu() []web.MenuEntry {
 // sections maps a page to its menu entry, if its path does not begin with that of the entry.
 var sections = map[string]string{
 	"address": "votes",
-	"record": "records", "setup": "network", "invited": "network", "invitation": "network",
+	"record":  "records", "setup": "network", "invited": "network", "invitation": "network",
 	"backup": "administration", "recount": "audit", "earlier": "network",
 }
