@@ -3,6 +3,7 @@
 
 ledger/proof/testdata/receipts.json is such a file, and shows the form. A case has a receipt, an export, a certificate or the archive of a secret
 ballot, perhaps with its certificate, all but the first in base64. Of a receipt the reason has to be the very same one; of the others it only matters whether there is one.
+A case can also have the definition of a ballot, alone or with the outcome to compute, which may come from an export.
 """
 
 import base64
@@ -12,11 +13,31 @@ import sys
 import unicodedata
 from itertools import pairwise
 
+import definitions
+import outcomes
 import records
 import verify
 
 
+def ballot_reason(case: dict) -> str:
+    try:
+        if "export" in case:
+            export = io.BytesIO(base64.b64decode(case["export"]))
+            found = verify.check_outcome(export, json.dumps(case["document"]).encode(), case.get("blt") or [])[2]
+        else:
+            definitions.check(case["definition"])
+            if "outcome" not in case:
+                return ""
+            found = outcomes.outcomes(case["definition"], case["document"], case["decisions"] or [], case.get("blt") or [])
+    except (ValueError, verify.Fault) as error:
+        return str(error)
+    same = [all((value or None) == (want.get(name) or None) for name, value in vars(got).items()) for got, want in zip(found, case["outcome"])]
+    return "" if same == [True] * len(case["outcome"]) else f"the outcome is {found}"
+
+
 def reason(case, genesis):
+    if "definition" in case or "outcome" in case:
+        return ballot_reason(case)
     g = verify.Genesis(case.get("genesis", genesis).encode())
     try:
         if "archive" in case:
@@ -43,7 +64,7 @@ def main():
         with open(name, encoding="utf-8") as file:
             vectors = json.load(file)
         for case in vectors["cases"]:
-            got, want, tried = reason(case, vectors["genesis"]), case["reason"], tried + 1
+            got, want, tried = reason(case, vectors.get("genesis")), case["reason"], tried + 1
             if got != want and ("receipt" in case or not got or not want):
                 failed += 1
                 print(f"{case['name']}: got {got!r}, want {want!r}")

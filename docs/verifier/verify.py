@@ -6,6 +6,8 @@
     verify.py certificate FILE --genesis GENESIS    the result of an election
     verify.py count FILE --genesis GENESIS --certificate FILE
                                                     the count of a secret ballot, from "pyvnode election export --as belenios"
+    verify.py outcome FILE --result FILE [--blt FILE]…
+                                                    who is elected, from a whole ledger and a result document
 
 It is written from docs/formats.md, and its parts stand in the same order. It needs Python 3.9 or newer and
 the package "cryptography". The exit code is 0 if all holds, 4 if something does not, 2 for a wrong call and
@@ -27,6 +29,8 @@ from typing import BinaryIO, Optional
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
+import definitions
+import outcomes
 import records
 import sealed
 from records import MAX_RECORD, is_digest, python_repr
@@ -565,8 +569,9 @@ class Log:
 class Export:
     """Checks the items of an entry file as they come. It keeps about half a kilobyte for each entry."""
 
-    def __init__(self, g):
+    def __init__(self, g, visit=None):
         self.genesis, self.evidence, self.entries = g, [], 0
+        self.visit = visit  # called with each entry, its record, and whether it is disputed
         self.frozen = {}  # by origin, from which number on
         self.logs, self.held = {}, {}  # by origin; by hash: origin, number, height
         self.disputed, self.led, self.newest = [], set(), None
@@ -604,6 +609,8 @@ class Export:
         else:
             self.add_undisputed(e, found)
         self.held[e.hash] = (e.origin, e.seq, e.height)
+        if self.visit:
+            self.visit(e, found, e.seq >= self.frozen.get(e.origin, MAX_SEQ))
 
     def add_undisputed(self, e, found):
         log = self.logs.setdefault(e.origin, Log())
@@ -624,7 +631,7 @@ class Export:
             self.led.update(names)
 
 
-def check_export(file):
+def check_export(file, visit=None):
     digest, items = hashlib.sha256(), 0
 
     def take(n):
@@ -642,7 +649,7 @@ def check_export(file):
         return n
 
     need(take(18) == b"pyvnode-entries-2\n", "form", "this is not an entry file of version 2")
-    export = Export(Genesis(take(length(MAX_GENESIS))))
+    export = Export(Genesis(take(length(MAX_GENESIS))), visit)
     while n := length(MAX_ITEM):
         item, items = take(n), items + 1
         export.add(item[0], item[1:])
@@ -699,6 +706,59 @@ def check_count(file: BinaryIO, certificate: Optional[bytes], g: Optional[Genesi
         return count, signers
     except sealed.Invalid as error:
         raise Fault("count", str(error)) from None
+
+
+# --- Outcome of an election -------------------------------------------------------------------------------
+
+
+class BallotRecords:
+    """Collects the definition of a ballot and the decisions about one of its result documents from an export."""
+
+    def __init__(self, document: dict, digest: str) -> None:
+        self.document, self.digest = document, digest
+        self.definition: Optional[dict] = None
+        self.decisions: list[dict] = []
+        self.pasts: dict[bytes, frozenset] = {}  # by entry: "close" and the numbers of the trustees whose shares are in its past
+
+    def visit(self, e: Entry, record: dict, disputed: bool) -> None:
+        ballot, says = self.document["ballot"], record["PayLoad"] if e.kind == "ballot" else {}
+        past = self.pasts.get(e.prev, frozenset())
+        for more in [self.pasts[c.hash] for c in e.seen] + [self.contribution(e, says)]:
+            past = past if more <= past else past | more
+        self.pasts[e.hash] = past
+        if says and records.content_id(record) == ballot and says.get("registrar") == peer_id(e.origin):
+            self.definition = says
+        if self.definition is None or disputed or self.definition["registrar"] != peer_id(e.origin):
+            return
+        shares = self.definition["sealed"]["threshold"] if "sealed" in self.document else 0
+        if (says.get("subject"), says.get("digest")) == (ballot, self.digest) and "close" in past and len(past) > shares:
+            if outcomes.is_decision(says) and not is_digest(says.get("ballot")):
+                self.decisions.append(says)
+
+    def contribution(self, e: Entry, says: dict) -> frozenset:
+        if e.hash.hex() == self.document["close"]:
+            return frozenset(["close"])
+        share = says.get("Action") == "count-share" and says.get("ballot") == self.document["ballot"] and "sealed" in self.document
+        if share and says.get("sum") == self.document["sealed"]["sum"] and type(says.get("trustee")) is int:
+            return frozenset([says["trustee"]])
+        return frozenset()
+
+
+def check_outcome(file: BinaryIO, result: bytes, blt_files: list[str]) -> tuple[Genesis, BallotRecords, list[outcomes.Outcome]]:
+    """The outcome of each question. The result document is taken as it is: the votes are not counted here."""
+    document = parse_json(result, "form")
+    try:
+        found = BallotRecords(document, sha256(canonical(document)).hex())
+        g = check_export(file, found.visit).genesis
+        need(document["network"] == g.network.hex(), "network", "the result is of another network")
+        need(document["close"] and bytes.fromhex(document["close"]) in found.pasts, "outcome", "the ledger lacks the close of this result")
+        need(found.definition, "outcome", "the ledger lacks the definition of this ballot")
+        definitions.check(found.definition)
+        return g, found, outcomes.outcomes(found.definition, document, found.decisions, blt_files)
+    except ValueError as error:
+        raise Fault("outcome", str(error)) from None
+    except (KeyError, TypeError, AttributeError, ZeroDivisionError):
+        raise Fault("form", "this is not the result document of a well-formed ballot") from None
 
 
 # --- Command line -----------------------------------------------------------------------------------------
@@ -774,23 +834,49 @@ def tell_count(file: BinaryIO, certificate: Optional[bytes], g: Optional[Genesis
             yield "", f"{total} for {answer}" if answer != "blank" else f"{total} blank"
 
 
+def tell_outcome(file: BinaryIO, result: str, blt: list[str], wanted: Optional[Genesis]) -> Iterator[tuple[str, str]]:
+    texts = []
+    for name in blt:
+        with open(name, encoding="utf-8", errors="replace") as votes:
+            texts.append(votes.read())
+    with open(result, "rb") as document:
+        g, found, all_outcomes = check_outcome(file, document.read(MAX_CERTIFICATE + 1), texts)
+    need(wanted is None or wanted.network == g.network, "network", f"it is of the network {g.network.hex()}")
+    yield "outcome", "follows from this result and the registrar's decisions. The votes were not counted here."
+    yield from tell_network(g)
+    yield "digest", found.digest
+    for question, outcome in zip(found.document["questions"], all_outcomes):
+        yield "question", python_repr(question["id"])
+        yield ("motion", outcome.motion) if outcome.motion else ("elected", python_repr(outcome.elected))
+        for name, options in (("tied", outcome.tied), ("run-off", outcome.run_off)):
+            if options:
+                yield name, python_repr(options)
+        for index in outcome.decisions:
+            yield "decided", f"by {found.decisions[index]['by']}: {python_repr(found.decisions[index]['options'])}"
+
+
 def tell_network(g):
     yield "network", f"{python_repr(g.name)}, {g.network.hex()}"
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("what", choices=["receipt", "export", "certificate", "count"])
+    parser.add_argument("what", choices=["receipt", "export", "certificate", "count", "outcome"])
     parser.add_argument("file")
     parser.add_argument("--genesis", help="genesis document; an export has its own, which is then compared")
     parser.add_argument("--certificate", help="of a count: the certificate, which says which votes count")
+    parser.add_argument("--result", help='of an outcome: the result document, from "pyvnode election result"')
+    parser.add_argument("--blt", action="append", default=[], help="of an outcome: the votes of a ranked question; repeat for each, in order")
     args = parser.parse_args()
+    if (args.what == "outcome") != bool(args.result) or args.blt and not args.result:
+        parser.error("an outcome is checked with --result, and nothing else takes --result or --blt")
     if not args.genesis and (args.what in ("receipt", "certificate") or args.certificate):
         parser.error(f"a {'certificate' if args.certificate else args.what} is checked with --genesis")
     if args.certificate and args.what != "count":
         parser.error("--certificate goes with count")
     tell = {"receipt": tell_receipt, "export": tell_export, "certificate": tell_certificate,
-            "count": lambda file, g: tell_count(file, certificate, g)}[args.what]
+            "count": lambda file, g: tell_count(file, certificate, g),
+            "outcome": lambda file, g: tell_outcome(file, args.result, args.blt, g)}[args.what]
     try:
         g = None
         if args.genesis:
