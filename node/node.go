@@ -204,7 +204,7 @@ func originOf(key ed25519.PrivateKey) *ledger.Origin {
 
 // Elections returns the ledger's ballots. If w is nil, they are read-only.
 func (n *Node) Elections(w records.Writer) ballots.Elections {
-	return ballots.NewElections(n.Reader, ballots.ElectionOptions{Writer: w, Secrets: n.secrets, Rules: n.rules})
+	return ballots.NewElections(n.Reader, ballots.ElectionOptions{Writer: w, NodeWrite: n.writeAsNode, Secrets: n.secrets, Rules: n.rules})
 }
 
 // OpenEntries opens an entry file for reading; see [intake.OpenEntries].

@@ -85,7 +85,10 @@ func (r *Running) Answers(ctx context.Context) error { return r.node.store.Answe
 
 // office returns the running node's ballots. If w is nil, they are read-only.
 func (r *Running) office(w records.Writer) ballots.Elections {
-	return ballots.NewElections(r.node.Reader, ballots.ElectionOptions{Writer: w, Follows: r.elections, ViewAfter: r.o.ViewAfter, Acting: &r.acting, Secrets: r.node.secrets, Rules: r.counts(p2p.BallotsProtocolID)})
+	return ballots.NewElections(r.node.Reader, ballots.ElectionOptions{
+		Writer: w, NodeWrite: r.write, Follows: r.elections, ViewAfter: r.o.ViewAfter, Acting: &r.acting, Secrets: r.node.secrets,
+		Rules: r.counts(p2p.BallotsProtocolID), Rules4: r.counts(p2p.Ballots4ProtocolID),
+	})
 }
 
 // counts reports, for each party, whether its node advertises the protocol for the newest ballot or

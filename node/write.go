@@ -40,6 +40,10 @@ func (r *Running) submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pe
 
 // write appends a record authored by the node itself.
 func (r *Running) write(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error {
-	_, err := r.node.By(authority.Node()).WriteOne(ctx, records.Make(ctx, r.node.Genesis(), records.ToMake{Kind: kind, Payload: payload, MustCite: cite}))
+	return r.node.writeAsNode(ctx, kind, payload, cite)
+}
+
+func (n *Node) writeAsNode(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error {
+	_, err := n.By(authority.Node()).WriteOne(ctx, records.Make(ctx, n.Genesis(), records.ToMake{Kind: kind, Payload: payload, MustCite: cite}))
 	return err
 }

@@ -29,10 +29,11 @@ type partiesMessage struct {
 	Records [][]byte `json:"records,omitempty"`
 	// Connected lists the parties to which the sender is currently connected.
 	Connected []peer.ID `json:"connected,omitempty"`
-	// Ballots and Books list the connected parties that support [BallotsProtocolID] and
-	// [BooksProtocolID], respectively.
-	Ballots []peer.ID `json:"ballots,omitempty"`
-	Books   []peer.ID `json:"books,omitempty"`
+	// Ballots, Ballots4 and Books list the connected parties that support [BallotsProtocolID],
+	// [Ballots4ProtocolID] and [BooksProtocolID], respectively.
+	Ballots  []peer.ID `json:"ballots,omitempty"`
+	Ballots4 []peer.ID `json:"ballots4,omitempty"`
+	Books    []peer.ID `json:"books,omitempty"`
 	// Relayed lists the connected parties that the sender reaches only through a relay. Relays lists
 	// the relays, other than parties, through which the sender can be reached.
 	Relayed []peer.ID `json:"relayed,omitempty"`
@@ -447,7 +448,7 @@ func (p *parties) away() (all []Away) {
 
 // counts maps each of [rulesProtocols] to the message's list of parties that support it.
 func (m *partiesMessage) counts() map[protocol.ID]*[]peer.ID {
-	return map[protocol.ID]*[]peer.ID{BallotsProtocolID: &m.Ballots, BooksProtocolID: &m.Books}
+	return map[protocol.ID]*[]peer.ID{BallotsProtocolID: &m.Ballots, Ballots4ProtocolID: &m.Ballots4, BooksProtocolID: &m.Books}
 }
 
 func (n *Network) speaks(id peer.ID, name protocol.ID) bool {

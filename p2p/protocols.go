@@ -33,6 +33,8 @@ const (
 	// BallotsProtocolID advertises support for version 3 of the ballot rules, which adds motions.
 	// It carries no data: peers see it in the protocol list when they connect.
 	BallotsProtocolID = "/pyvnode/ballots/3"
+	// Ballots4ProtocolID likewise advertises version 4, which adds sole trustees.
+	Ballots4ProtocolID = "/pyvnode/ballots/4"
 	// BooksProtocolID likewise advertises support for version 2 of the book rules, which adds
 	// receivable and payable accounts.
 	BooksProtocolID = "/pyvnode/books/2"
@@ -54,7 +56,7 @@ const (
 )
 
 // rulesProtocols advertise the counting rules that a node supports.
-var rulesProtocols = []protocol.ID{BallotsProtocolID, BooksProtocolID}
+var rulesProtocols = []protocol.ID{BallotsProtocolID, Ballots4ProtocolID, BooksProtocolID}
 
 // syncProtocols lists the supported sync protocols in order of preference.
 var syncProtocols = []protocol.ID{ProtocolID, OlderProtocolID}

@@ -11,7 +11,7 @@ import (
 )
 
 // KnownRules maps each party to the counting rules that its node supported when it was last seen,
-// as a subset of [BallotsProtocolID] and [BooksProtocolID]. It is kept across restarts, so that an
+// as the protocol IDs that advertise them. It is kept across restarts, so that an
 // offline party does not block a new ballot or book.
 type KnownRules map[string][]protocol.ID
 
@@ -28,7 +28,7 @@ func (k KnownRules) Counts(party ledger.Origin, name protocol.ID) (counts, known
 	return slices.Contains(supported, name), known
 }
 
-// Counts reports whether a party's node supports [BallotsProtocolID] or [BooksProtocolID], and
+// Counts reports whether a party's node supports the named rules, such as [BallotsProtocolID], and
 // whether that is known. For an offline party it returns what was last seen.
 func (n *Network) Counts(party ledger.Origin, name protocol.ID) (counts, known bool) {
 	if party == n.own {

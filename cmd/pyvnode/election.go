@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -32,7 +33,7 @@ func newElectionCmd(a *app) *cobra.Command {
 		newElectionDefineCmd(a), newElectionAmendCmd(a), newElectionTrusteeCmd(a), newElectionServeCmd(a), newElectionRollCmd(a), newElectionRegisterCmd(a), newElectionCardsCmd(a), newElectionReissueCmd(a), newElectionMoveCmd(a), newElectionProxyCmd(a), newElectionVotersCmd(a), newElectionOpenCmd(a), newElectionRemindCmd(a),
 		newElectionCastCmd(a), newElectionUncastCmd(a), newElectionWithdrawCmd(a), newElectionChallengeCmd(a),
 		newElectionRescheduleCmd(a), newElectionClosingCmd(a), newElectionCloseCmd(a),
-		newElectionListCmd(a), newElectionStatusCmd(a), newElectionTallyCmd(a), newElectionExplainCmd(a),
+		newElectionListCmd(a), newElectionStatusCmd(a), newElectionTallyCmd(a), newElectionDecideCmd(a), newElectionExplainCmd(a),
 		newElectionEventsCmd(a), newElectionResultCmd(a), newElectionCertificateCmd(a), newElectionMinutesCmd(a),
 		newElectionCheckCmd(a), newElectionCheckSealedCmd(a), newElectionExportCmd(a),
 	)
@@ -379,6 +380,9 @@ func definitionRows(d *ballots.BallotDraft) (rows [][2]string) {
 	}
 	if d.Overwrite != nil && *d.Overwrite >= 0 {
 		who += "; " + ballots.Replaceable(*d.Overwrite)
+	}
+	if d.Unopposed && slices.ContainsFunc(d.Questions, func(q ballots.DraftQuestion) bool { return !q.Motion }) {
+		who += "; a candidate can be elected without a vote"
 	}
 	if d.Proxies > 0 {
 		who += "; a voter can hold " + problem.Plural(d.Proxies, "vote", "votes") + " for others"

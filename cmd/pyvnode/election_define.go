@@ -56,6 +56,11 @@ order too, and are refused if they read as if they were in another. The motion i
 --threshold asks for another majority. Every other question is an election among its options, in which "No" could be elected. With
 --rule, people rank the options; that takes an open ballot.
 
+Nobody is elected without a vote, unless you allow that with --unopposed.
+
+Only --sealed makes a ballot secret. In a one-party network this node is then the sole trustee: it makes the key now, decrypts only
+the totals, and destroys the key. Until then, anyone who controls this computer could copy the key and read every vote unnoticed.
+
 An automatic end (--autoclose) must be in the future.
 
 A ballot is counted by the newest rules only if the nodes of all cosigners, desks and trustees know them. Otherwise it gets older ones,
@@ -134,8 +139,9 @@ func (d *draftFlags) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&d.draft.Original, "original", false, "the original server's programs may vote at the desks")
 	flags.BoolVar(&d.draft.Personal, "personal", false, "with --original: let those programs permanently publish birth dates and parts of names")
 	flags.BoolVar(&d.draft.Test, "test", false, "mark the ballot as a rehearsal")
-	flags.BoolVar(&d.sealed, "sealed", false, "encrypt votes: only the totals are decrypted, by several trustees together")
-	flags.StringArrayVar(&d.trustees.Trustees, "trustee", nil, "with --sealed: party that holds a key share; repeat for each (default: all cosigners)")
+	flags.BoolVar(&d.draft.Unopposed, "unopposed", false, "elect a candidate without a single vote if there are enough seats")
+	flags.BoolVar(&d.sealed, "sealed", false, "encrypt votes: only the totals are decrypted, by the trustees")
+	flags.StringArrayVar(&d.trustees.Trustees, "trustee", nil, "with --sealed: party that holds a key share; repeat for each (default: all cosigners, or the only party)")
 	flags.IntVar(&d.trustees.Threshold, "trustees-needed", 0, "with --sealed: number of trustees needed to decrypt the totals (default: the quorum)")
 	flags.VisitAll(func(f *pflag.Flag) { d.says = append(d.says, f.Name) })
 	flags.BoolVar(&d.print, "draft", false, "define nothing; print the ballot as a draft, to be edited")

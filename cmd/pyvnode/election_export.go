@@ -26,7 +26,7 @@ func newElectionExportCmd(a *app) *cobra.Command {
 		as        string
 	)
 	cmd := &cobra.Command{
-		Use:   "export BALLOT {--tables DIR | --original DIR | --as belenios}",
+		Use:   "export BALLOT {--tables DIR | --original DIR | --as belenios | --as blt}",
 		Short: "Write tables for spreadsheets, or files for other programs",
 		Long: `--tables writes three tables into a directory, each as CSV and as JSON: "results"; "events", with the verdict on each;
 and "participation", which says who took part but not how they voted. Excel opens the CSV files as they are: they are in
@@ -37,6 +37,9 @@ run as a formula.
 pyvballot, pyvpeople). pyvvote copies parts of them into each vote, where they are public. So voters have a number
 instead of a name, and no birth date, unless the ballot was defined with --personal. With --vault, on the registrar's
 node, "names.csv" says who has which number. Give that file to the people at the desk, and to nobody else.
+
+--as blt writes the counted votes of each ranked question into the current directory, in the BLT format that other counting
+programs read. Candidates without a vote are marked as withdrawn, unless the ballot lets them be elected.
 
 --as belenios writes the count of a secret ballot into the current directory, once it is open, as a file that ends in .bel. It has the
 votes, still encrypted, and all proofs. So anybody can check the count with belenios-tool, a program that is not ours and knows nothing
@@ -51,7 +54,8 @@ The second must end without an error. The third adds up the votes and prints a h
 the result document as sum. Run all four: by itself "verify" can miss votes that were left out, and false proofs.`,
 		Example: `  pyvnode election export 4f1d22 --tables board-2026
   pyvnode election export 4f1d22 --original ~/pyvserver --desk this
-  pyvnode election export 4f1d22 --as belenios`,
+  pyvnode election export 4f1d22 --as belenios
+  pyvnode election export 4f1d22 --as blt`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			q.Ballot, original.Ballot = args[0], args[0]
@@ -64,13 +68,13 @@ the result document as sum. Run all four: by itself "verify" can miss votes that
 			}
 			switch {
 			case ways != 1:
-				return terminal.UsageError("one of --tables DIR, --original DIR or --as belenios is required", terminal.HelpHint(cmd))
-			case as != "" && as != "belenios":
-				return terminal.UsageError("--as: there is no such format; want belenios", terminal.HelpHint(cmd))
+				return terminal.UsageError("one of --tables DIR, --original DIR or --as FORMAT is required", terminal.HelpHint(cmd))
+			case as != "" && as != "belenios" && as != "blt":
+				return terminal.UsageError("--as: there is no such format; want belenios or blt", terminal.HelpHint(cmd))
 			case as != "" && (withVault || original.Desk != ""):
-				return terminal.UsageError("--desk and --vault require --original", "the archive has no names")
+				return terminal.UsageError("--desk and --vault require --original", "these files have no names")
 			case as != "":
-				return a.exportArchive(cmd, s, q, original.Force)
+				return a.exportAs(cmd, s, q, as, original.Force)
 			case tables != "" && (withVault || original.Desk != ""):
 				return terminal.UsageError("--desk and --vault require --original", "tables have no names")
 			case original.Dir != "" && q.At != "":
@@ -87,7 +91,7 @@ the result document as sum. Run all four: by itself "verify" can miss votes that
 	flags := cmd.Flags()
 	flags.StringVar(&tables, "tables", "", "directory for results, events and participation")
 	flags.StringVar(&original.Dir, "original", "", "data directory of the original server's desktop programs")
-	flags.StringVar(&as, "as", "", "belenios: the count of a secret ballot for belenios-tool, in the current directory")
+	flags.StringVar(&as, "as", "", "format to write into the current directory: belenios for a secret ballot, blt for ranked votes")
 	flags.StringVar(&original.Desk, "desk", "", "with --original: peer ID of the desk (default: this node)")
 	flags.BoolVar(&original.Force, "force", false, "replace existing files")
 	flags.BoolVar(&withVault, "vault", false, "with --original: also write the voters' names, from this node's vault")
@@ -121,17 +125,22 @@ func (a *app) exportElection(cmd *cobra.Command, s ledgerSource, q ballots.Ballo
 	})
 }
 
-// exportArchive writes the Belenios archive of a secret ballot.
-func (a *app) exportArchive(cmd *cobra.Command, s ledgerSource, q ballots.BallotQuestion, force bool) error {
-	return a.askElections(cmd.Context(), s, func(e ballots.Elections) error {
+// exportAs writes a ballot in the format of other programs.
+func (a *app) exportAs(cmd *cobra.Command, s ledgerSource, q ballots.BallotQuestion, format string, force bool) error {
+	return a.askElections(cmd.Context(), s, func(e ballots.Elections) (err error) {
 		p := a.showProgress()
 		defer p.stop()
-		file, err := ballots.WriteArchiveFile(cmd.Context(), e, q, force, p.show)
+		files := make([]string, 1)
+		if format == "blt" {
+			files, err = ballots.WriteBLTFiles(cmd.Context(), e, q, force, p.show)
+		} else {
+			files[0], err = ballots.WriteArchiveFile(cmd.Context(), e, q, force, p.show)
+		}
 		p.stop()
 		if err != nil {
 			return err
 		}
-		return a.printFiles([]string{file})
+		return a.printFiles(files)
 	})
 }
 

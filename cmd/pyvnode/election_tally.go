@@ -26,8 +26,10 @@ same for everybody who has it.
 
 Of a secret ballot there is only the turnout until its trustees have opened the count, after the close.
 
-Ties are reported, never broken. "The outcome depends" says that voters who were registered late, replaced or contested
-could have turned it; the statutes decide then, not this program.`,
+The tally shows the outcome. It can differ from the result document: options without a vote are left out if the ballot
+says so, a ranked count passes ties that cannot change the winners, and "pyvnode election decide" settles the others. "The
+outcome depends" says that voters who were registered late, replaced or contested could have turned it; the
+statutes decide then, not this program.`,
 		`  pyvnode election tally 4f1d22
   pyvnode election tally 4f1d22 --in all.entries --genesis genesis.json`,
 		func(cmd *cobra.Command, e ballots.Elections, q ballots.BallotQuestion, p problem.Progress) (func(io.Writer) error, error) {
@@ -95,7 +97,7 @@ func votedText(t *ballots.Tally) string {
 
 // printQuestion prints the count of one question, with options sorted by votes.
 func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
-	q, r, f := &t.Definition.Questions[question], &t.Document.Questions[question], t.FiguresOf(question)
+	q, r, f := &t.Definition.Questions[question], t.ResultOf(question), t.FiguresOf(question)
 	weights, alone := t.Definition.Weights, r.All.WeightsAlone()
 	err := errors.Join(terminal.PrintLine(w, ""), terminal.Pairs(w, [2]string{q.ID + ":", q.Text + " (" + choiceText(q) + ")"}))
 	heads, widths := []string{"  VOTES", "  SHARE", "OPTION"}, []int{7, 7, 0}
@@ -120,7 +122,7 @@ func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
 		if weights {
 			cells = append(cells, fmt.Sprintf("%10d", got.Weight))
 		}
-		cells = append(cells, fmt.Sprintf("%7s", cmp.Or(f.Options[i].Share(), "-")), optionText(q, i)+markText(t, r, q.Options[i].ID))
+		cells = append(cells, fmt.Sprintf("%7s", cmp.Or(f.Options[i].Share(), "-")), optionText(q, i)+markText(t, question, q.Options[i].ID))
 		err = errors.Join(err, terminal.Columns(w, widths, cells...))
 	}
 	err = errors.Join(err, printRounds(w, q, r))
@@ -129,11 +131,11 @@ func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
 	if alone {
 		voted = fmt.Sprintf("voted %s, of which a weight of %d is blank", amountText(all.Voted(), weights), all.Blank.Weight)
 	}
-	for _, line := range []string{
+	for _, line := range slices.Concat([]string{
 		fmt.Sprintf("%s, not voted %s, withdrawn %s: together the %s registered", voted,
 			amountText(all.NotVoted, weights), amountText(all.Withdrawn, weights), amountText(all.Registered, weights)),
-		thresholdLine(t, q, r, &f), reversalLine(q), tieText(r), turnoutLine(q, r, &f), dependsText(r, weights), doubtfulLine(q, &f),
-	} {
+		thresholdLine(t, q, r, &f), reversalLine(q),
+	}, outcomeLines(t, question), []string{turnoutLine(q, r, &f), dependsText(r, weights), doubtfulLine(q, &f)}) {
 		if line != "" {
 			err = errors.Join(err, terminal.Indented(w, line))
 		}
@@ -142,14 +144,17 @@ func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
 }
 
 // markText returns the note after an option's label, such as "(elected)".
-func markText(t *ballots.Tally, r *election.QuestionResult, id string) string {
+func markText(t *ballots.Tally, question int, id string) string {
+	r := t.ResultOf(question)
 	switch {
-	case slices.Contains(r.Tie(), id):
-		return "  (tied)"
+	case slices.Contains(t.OutcomeOf(question).RunOff, id):
+		return "  (run-off)"
 	case slices.Contains(r.Elected, id) && t.Phase == election.PhaseClosed:
 		return "  (elected)"
 	case slices.Contains(r.Elected, id):
 		return "  (ahead)"
+	case slices.Contains(r.Tie(), id):
+		return "  (tied)"
 	case r.Motion != "":
 	case r.Threshold != nil && !slices.Contains(r.Passed, id):
 		return "  (below the threshold)"
@@ -235,15 +240,35 @@ func doubtfulLine(q *ballots.DraftQuestion, f *ballots.Figures) string {
 	return "They could have changed the outcome for: " + strings.Join(labels, "; ") + "."
 }
 
-func tieText(r *election.QuestionResult) string {
-	tied := len(r.Tie())
-	if tied == 0 {
-		return ""
+// outcomeLines explains ties, decisions, and any other difference between the outcome and the result
+// document.
+func outcomeLines(t *ballots.Tally, question int) (lines []string) {
+	q, o := &t.Definition.Questions[question], t.OutcomeOf(question)
+	leftOut, elected := t.Unvoted(question)
+	if len(leftOut) > 0 {
+		lines = append(lines, "Not elected without a vote, although the result document lists them: "+strings.Join(q.Labels(leftOut), "; ")+".")
 	}
-	if r.Ranked != nil {
-		return fmt.Sprintf("The count stops: %d options are tied, and lots must be drawn. The statutes say how.", tied)
+	if len(elected) > 0 && t.Phase == election.PhaseClosed {
+		lines = append(lines, "WARNING: elected without a single vote, which this ballot allows: "+strings.Join(q.Labels(elected), "; ")+".")
 	}
-	return fmt.Sprintf("Tie: %d options are tied for the last seat. The statutes decide, not this program.", tied)
+	decided := false // but not confirmed yet
+	for _, d := range t.DecisionsOn(question) {
+		decided = decided || d.State == ballots.DecisionPending
+		lines = append(lines, fmt.Sprintf("The registrar states that %s.%s", q.DescribeDecision(&d), map[ballots.DecisionState]string{
+			ballots.DecisionPending: " This counts once cosigners have confirmed it.",
+			ballots.DecisionUnused:  " This is unused: it settles no open tie.",
+		}[d.State]))
+	}
+	if o.Immaterial {
+		lines = append(lines, "A tie in the count needs no lot: every choice elects the same options. The rounds take the first one on the ballot.")
+	}
+	if len(o.Tied) > 0 {
+		lines = append(lines, "Tie: "+q.DescribeTie(&o)+".")
+		if t.Phase == election.PhaseClosed && !decided {
+			lines = append(lines, "If the statutes settle it, record that with: pyvnode election decide "+t.Short())
+		}
+	}
+	return lines
 }
 
 func dependsText(r *election.QuestionResult, weights bool) string {

@@ -21,7 +21,7 @@ func newElectionTrusteeCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trustee",
 		Short: "Act as a trustee of a secret ballot",
-		Long:  "The trustees of a secret ballot generate its key together (distributed key generation), and together open the count.\nTheir nodes decrypt only the totals. Fewer trustees than the threshold can decrypt nothing, but that many could conspire\nto read every vote.\n\nThe officer of each trustee accepts once, before cards are printed. The nodes do the rest automatically, in any order.\n\"pyvnode election status\" shows whom they are waiting for.",
+		Long:  "The trustees of a secret ballot generate its key together (distributed key generation), and together open the count.\nTheir nodes decrypt only the totals. Fewer trustees than the threshold can decrypt nothing, but that many could conspire\nto read every vote.\n\nThe officer of each trustee accepts once, before cards are printed. The nodes do the rest automatically, in any order.\n\"pyvnode election status\" shows whom they are waiting for.\n\nIn a one-party network this node is the sole trustee. Defining the ballot accepts the role, and the node destroys the key\nafter the count.",
 		Args:  terminal.SubcommandOnly,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -245,6 +245,18 @@ that you saved as well: whoever gets the secrets of enough trustees can read eve
 func trusteeRows(s *ballots.BallotStatus) (rows [][2]string) {
 	if s.Sealed == nil {
 		return nil
+	}
+	if s.Sealed.Sole() {
+		state := "holds the only key"
+		switch is := s.Sealed.StateOf(&s.Sealed.Trustees[0]); {
+		case s.Sealed.Destroyed:
+			state = "decrypted the totals, and destroyed the only key"
+		case !s.Sealed.Hides():
+			state = "decrypted the totals with the only key"
+		case is != ballots.TrusteeHolds:
+			state = "is the sole trustee: " + trusteeWords[is]
+		}
+		return [][2]string{{"secret ballot", s.Parties.List(s.Sealed.Origins()) + " " + state}}
 	}
 	rows = append(rows, [2]string{"secret ballot", fmt.Sprintf("any %d of %d trustees together open the count", s.Sealed.Threshold, len(s.Sealed.Trustees))})
 	for i := range s.Sealed.Trustees {

@@ -34,7 +34,7 @@ var version, revision string
 func thisBuild() build {
 	b := build{
 		Version: "unknown", Revision: revision, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH,
-		StoreFormat: store.FormatVersion, BallotRules: election.StatutesRulesVersion,
+		StoreFormat: store.FormatVersion, BallotRules: election.MeetingRulesVersion,
 	}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {

@@ -423,7 +423,9 @@ func (v *voteCommand) showBallot(p *casting.Paper) error {
 		rows = append(rows, [2]string{"test", "this ballot is a test"})
 	}
 	rows = append(rows, secrecyRow(d))
-	if d.Sealed != nil {
+	if d.SoleTrustee() {
+		rows = append(rows, [2]string{"trustee", p.Genesis.Parties.List(d.Sealed.Trustees) + " holds the only key: you are trusting it not to read your vote"})
+	} else if d.Sealed != nil {
 		rows = append(rows, [2]string{"trustees", fmt.Sprintf("any %d of these %d parties together can open the count: %s",
 			d.Sealed.Threshold, len(d.Sealed.Trustees), p.Genesis.Parties.List(d.Sealed.Trustees))})
 	}

@@ -62,6 +62,9 @@ func decode(kind string, content record.ContentID, f *fields) Event {
 		}
 	}
 	e.action(f)
+	if e.Action == ActionDecide {
+		return e.withDecision(f)
+	}
 	switch e.Action {
 	case ActionDefine, ActionShut, ActionView: // these do not refer to their ballot in that field
 		e.Ballot, e.NamesBallot = record.ContentID{}, false
@@ -93,6 +96,11 @@ func (e *Event) action(f *fields) {
 	e.Action = Action(f.Text(fieldAction, MaxName, true))
 	if e.Kind == KindVote && e.Action == actionUnregister {
 		e.Action = ActionWithdraw
+	}
+	// With a ballot field, a decision is an unknown action, as it was in release 0.1.0: the verdicts
+	// of existing ballots must not change.
+	if e.Action == ActionDecide && e.Kind == KindBallot && !e.NamesBallot {
+		return
 	}
 	switch e.Action.kindOf() {
 	case e.Kind:
@@ -232,8 +240,8 @@ func (f *fields) definition() *Definition {
 		Opens:  f.Text(fieldOpens, MaxName, false), Closes: f.Text(fieldCloses, MaxName, false), Zone: f.Text(fieldZone, MaxName, false),
 		Weights: f.Flag(fieldWeights), Late: f.Flag(fieldLate), Original: f.Flag(fieldOriginal), Test: f.Flag(fieldTest),
 		Overwrite: int(f.NumberOr(fieldOverwrite, -1, MaxOverwrite, -1)), Contact: f.Text(fieldContact, MaxLabel, false)}
-	rules := int(f.Number(fieldRules, RulesVersion, StatutesRulesVersion, nil))
-	if rules == StatutesRulesVersion {
+	rules := int(f.Number(fieldRules, RulesVersion, MeetingRulesVersion, nil))
+	if rules >= StatutesRulesVersion {
 		d.Version, d.Proxies = rules, int(f.NumberOr(fieldProxies, 0, MaxProxies, 0))
 	}
 	if rules == SealedRulesVersion || rules > SealedRulesVersion && f.Has(fieldSealed) {
@@ -241,7 +249,7 @@ func (f *fields) definition() *Definition {
 	}
 	d.Personal = d.Original && f.decidesNothing(fieldPersonal)
 	d.Autoclose, d.Amends = f.decidesNothing(fieldAutoclose), f.amends()
-	d.Language = f.lenientText(fieldLanguage, MaxName)
+	d.Language, d.NeedsVote = f.lenientText(fieldLanguage, MaxName), f.decidesNothing(fieldNeedsVote)
 	for _, v := range f.List(fieldDesks, MaxDesks) {
 		one := newFields(new(record.Dict).Set(record.Text(fieldDesk), v))
 		d.Desks = append(d.Desks, one.Origin(fieldDesk))
@@ -252,6 +260,11 @@ func (f *fields) definition() *Definition {
 		q := newFields(dict)
 		d.Questions = append(d.Questions, q.question(rules))
 		f.Why = cmp.Or(f.Why, q.Why)
+	}
+	if rules >= MeetingRulesVersion {
+		f.meetingFields(d)
+	} else if d.SoleTrustee() {
+		f.Bad("a sole trustee requires rules %d", MeetingRulesVersion)
 	}
 	if f.Why == "" {
 		if err := d.Validate(); err != nil {
@@ -266,7 +279,7 @@ func (f *fields) definition() *Definition {
 func (f *fields) question(rules int) Question {
 	q := Question{ID: f.Text("id", MaxID, true), Text: f.Text(fieldText, MaxText, false), Min: int(f.NumberOr("min", 0, MaxOptions, 0)),
 		Max: int(f.NumberOr("max", 1, MaxOptions, 1)), Seats: int(f.NumberOr("seats", 1, MaxOptions, 1)), Threshold: f.threshold(fieldThreshold, rules)}
-	for _, v := range f.List("options", MaxOptions) {
+	for _, v := range f.List(fieldOptions, MaxOptions) {
 		dict, _ := v.(*record.Dict)
 		o := newFields(dict)
 		q.Options = append(q.Options, Option{ID: o.Text("id", MaxID, true), Label: o.Text("label", MaxLabel, true),
@@ -340,10 +353,10 @@ func (d *Definition) Validate() error {
 			return fmt.Errorf("question %q: %w", record.Shorten(q.ID), err)
 		}
 	}
-	if d.Version != 0 && d.Version != StatutesRulesVersion {
-		return fmt.Errorf("rules version %d cannot be requested; omit it or use %d", d.Version, StatutesRulesVersion)
+	if d.Version != 0 && d.Version != StatutesRulesVersion && d.Version != MeetingRulesVersion {
+		return fmt.Errorf("rules version %d cannot be requested; omit it or use %d or %d", d.Version, StatutesRulesVersion, MeetingRulesVersion)
 	}
-	if err := d.validateRankings(); err != nil {
+	if err := cmp.Or(d.validateRankings(), d.validateMeeting()); err != nil {
 		return err
 	}
 	if d.Sealed != nil {

@@ -35,6 +35,9 @@ const (
 	// StatutesRulesVersion covers both open and secret ballots, and adds features that bylaws
 	// require: motions, arbitrary majorities, a minimum turnout, ranked voting and proxies.
 	StatutesRulesVersion = 3
+	// MeetingRulesVersion adds secret ballots with a sole trustee, and the fields of [Meeting]. Only
+	// ballots that need it use it, because release 0.1.0 cannot count them.
+	MeetingRulesVersion = 4
 )
 
 // Voters specifies how a ballot's voters vote: by card, at a desk, or either way.
@@ -75,6 +78,12 @@ type Definition struct {
 	// Amends lists the ballots that this one replaces, oldest first; see [Definition.Replaces]. It
 	// does not affect the count.
 	Amends []record.ContentID
+	// NeedsVote excludes options without a vote from the outcome. It does not affect the result
+	// document; see [Result.Outcomes].
+	NeedsVote bool
+	Meeting   *Meeting          // set if the ballot is the roll of a meeting
+	Item      *record.ContentID // the meeting of which the ballot is an item, or nil
+	Members   int64             // for an item: the number or weight of all members; see [OfMembers]
 	// Version is the version of the counting rules. Zero means the oldest version that supports all
 	// of the ballot's features.
 	Version int
@@ -132,6 +141,8 @@ type Threshold struct {
 	Of    ThresholdOf `json:"of"`
 	More  [2]int64    `json:"more,omitzero"`
 	Least [2]int64    `json:"least,omitzero"`
+	// Members repeats [Definition.Members] if the base is [OfMembers].
+	Members int64 `json:"members,omitempty"`
 }
 
 // ThresholdOf is the base that a threshold is measured against.
@@ -144,6 +155,8 @@ const (
 	OfValid      ThresholdOf = "valid"
 	// OfForAndAgainst excludes abstentions. It applies only to motions.
 	OfForAndAgainst ThresholdOf = "for-and-against"
+	// OfMembers includes absent members. It applies only to the items of a meeting.
+	OfMembers ThresholdOf = "members"
 )
 
 // Registration entitles one voter to vote in a ballot.

@@ -61,6 +61,8 @@
 //	voters.go, totals.go                  voters and sums
 //	outcome.go                            outcomes, and whether doubtful voters could have changed them
 //	doubtful.go                           the same analysis for each option
+//	ties.go, decision.go                  the outcome once ties are settled; lots and casting votes
+//	meeting.go                            the fields that rules 4 add
 //	statutes.go                           rules versions; motions, majorities and turnout
 //	ranking.go                            ranked questions, which package ranked counts
 //	verdicts.go, fate.go, summary.go      verdicts, and the details reported with the sums

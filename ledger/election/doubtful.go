@@ -7,22 +7,6 @@ import (
 	"pyvnode/ledger/election/ranked"
 )
 
-// DoubtfulOptions returns the IDs of the options of a question whose own outcome (elected, tied or
-// neither) the late, replaced and contested voters could have changed. For a motion it returns the
-// option in favour if they could have changed the decision. The list is not part of the result
-// document.
-func (r *Result) DoubtfulOptions(question int) ([]string, error) {
-	q, t, weights := &r.Definition.Questions[question], &r.Questions[question], r.Definition.Weights
-	all, doubtful := t.All.measured(weights), t.Doubtful.measured(weights)
-	switch {
-	case doubtful.registered == 0 || !r.Known():
-		return nil, nil
-	case q.Rule != "":
-		return q.doubtfulRanked(t, all, doubtful)
-	}
-	return q.doubtfulOptions(all, doubtful, r.Definition.Sealed != nil), nil
-}
-
 // seat is the outcome for one option.
 type seat int
 
@@ -32,35 +16,36 @@ const (
 	seatWon
 )
 
-func seatOf[T comparable](option T, elected, tied []T) seat {
+func (o *QuestionOutcome) seat(option string) seat {
 	switch {
-	case slices.Contains(elected, option):
+	case slices.Contains(o.Elected, option):
 		return seatWon
-	case slices.Contains(tied, option):
+	case o.Motion == "" && (slices.Contains(o.Tied, option) || slices.Contains(o.RunOff, option)):
 		return seatTied
 	}
 	return seatLost
 }
 
-func (q *Question) doubtfulOptions(all, doubtful *measuredTotals, sealed bool) (ids []string) {
-	actual := q.outcome(all)
-	if q.Motion {
-		if q.depends(actual, all, doubtful, sealed) {
-			ids = append(ids, q.Options[votesFor].ID)
-		}
-		return ids
+// tryDoubtful records whether the late, replaced and contested voters could have changed an outcome,
+// and for which options.
+func (s *settler) tryDoubtful(o *QuestionOutcome, all, doubtful *measuredTotals, sealed bool) {
+	o.Depends = depends(func(b *measuredTotals) bool {
+		other := s.plainOutcome(b)
+		return other.Motion != o.Motion ||
+			slices.ContainsFunc(s.Options, func(option Option) bool { return other.seat(option.ID) != o.seat(option.ID) })
+	}, all, doubtful, sealed)
+	if s.Motion && o.Depends {
+		o.Doubtful = []string{s.Options[votesFor].ID}
 	}
-	for i, option := range q.Options {
-		now := seatOf(option.ID, actual.Elected, actual.tie(q.Threshold))
-		differs := func(b *measuredTotals) bool {
-			o := q.outcome(b)
-			return seatOf(option.ID, o.Elected, o.tie(q.Threshold)) != now
-		}
-		if slices.ContainsFunc(q.extremes(i, all, doubtful, sealed), differs) {
-			ids = append(ids, option.ID)
+	if s.Motion || doubtful.registered == 0 {
+		return
+	}
+	for i, option := range s.Options {
+		differs := func(b *measuredTotals) bool { return s.plainOutcome(b).seat(option.ID) != o.seat(option.ID) }
+		if slices.ContainsFunc(s.extremes(i, all, doubtful, sealed), differs) {
+			o.Depends, o.Doubtful = true, append(o.Doubtful, option.ID)
 		}
 	}
-	return ids
 }
 
 // extremes returns the best and the worst totals that the doubtful voters could produce for an
@@ -124,53 +109,34 @@ func (b *measuredTotals) move(options []int, voters int64, choices int, wanted f
 	}
 }
 
-// doubtfulRanked compares the count of rankings with the extremes that [Question.rankingDepends]
-// tries.
-func (q *Question) doubtfulRanked(t *QuestionTotals, all, doubtful *measuredTotals) (ids []string, err error) {
-	seats := func(votes []ranked.Ballot, cast int64) ([]seat, error) {
-		seats := make([]seat, len(q.Options))
-		if q.Turnout != nil && !q.Turnout.passed(cast, all) {
-			return seats, nil
-		}
-		r, err := q.count(votes)
-		if err != nil {
-			return nil, err
-		}
-		var tied []int
-		if r.Open != nil {
-			tied = r.Open.Lot
-		}
-		for i := range seats {
-			seats[i] = seatOf(i, r.Elected, tied)
-		}
-		return seats, nil
-	}
-	actual, err := seats(t.Rankings, all.cast)
-	if err != nil {
-		return nil, err
+// tryDoubtfulRanked is like tryDoubtful for a ranked question. It tries the same extremes as
+// [Question.rankingDepends]. certain holds the rankings of all other voters.
+func (s *settler) tryDoubtfulRanked(o *QuestionOutcome, certain []ranked.Ballot, all, doubtful *measuredTotals) error {
+	if doubtful.registered == 0 {
+		return nil
 	}
 	const stayHome, voteBlank = -2, -1
-	changed := make([]bool, len(q.Options))
-	for choice := stayHome; choice < len(q.Options); choice++ {
-		votes, cast := t.Certain, all.cast-doubtful.cast
+	changed := make([]bool, len(s.Options))
+	for choice := stayHome; choice < len(s.Options); choice++ {
+		votes, cast := certain, all.cast-doubtful.cast
 		if choice >= voteBlank {
 			cast += doubtful.registered
 		}
 		if choice > voteBlank {
 			votes = append(slices.Clip(votes), ranked.Ballot{Ranking: []uint8{uint8(choice)}, Weight: doubtful.registered})
 		}
-		other, err := seats(votes, cast)
+		other, err := s.rankedOutcome(votes, cast, all)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		for i := range changed {
-			changed[i] = changed[i] || other[i] != actual[i]
+		for i, option := range s.Options {
+			changed[i] = changed[i] || other.seat(option.ID) != o.seat(option.ID)
 		}
 	}
-	for i, o := range q.Options {
+	for i, option := range s.Options {
 		if changed[i] {
-			ids = append(ids, o.ID)
+			o.Depends, o.Doubtful = true, append(o.Doubtful, option.ID)
 		}
 	}
-	return ids, nil
+	return nil
 }

@@ -8,6 +8,12 @@ import (
 	"pyvnode/ledger/election/ranked"
 )
 
+func (s *settler) doubtfulOptions(all, doubtful *measuredTotals, sealed bool) []string {
+	o := s.plainOutcome(all)
+	s.tryDoubtful(o, all, doubtful, sealed)
+	return o.Doubtful
+}
+
 // TestDoubtfulOptions lets the doubtful voters of small elections cast every possible vote. An open
 // ballot flags exactly the options whose outcome changes, and a secret ballot at least those.
 func TestDoubtfulOptions(t *testing.T) {
@@ -48,7 +54,8 @@ func TestDoubtfulOptions(t *testing.T) {
 			votes[i] = possible[r.IntN(len(possible))]
 		}
 		all, theirs := count(votes), count(votes[:doubtful])
-		actual := q.outcome(all)
+		s := &settler{Question: q, needsVote: r.IntN(2) == 0}
+		actual := s.plainOutcome(all)
 		var want []string
 		var try func(voter int)
 		try = func(voter int) {
@@ -58,9 +65,9 @@ func TestDoubtfulOptions(t *testing.T) {
 				}
 				return
 			}
-			o := q.outcome(count(votes))
+			o := s.plainOutcome(count(votes))
 			for _, id := range q.ids() {
-				if seatOf(id, o.Elected, o.tie(q.Threshold)) != seatOf(id, actual.Elected, actual.tie(q.Threshold)) {
+				if o.seat(id) != actual.seat(id) {
 					want = append(want, id)
 				}
 			}
@@ -68,10 +75,10 @@ func TestDoubtfulOptions(t *testing.T) {
 		try(0)
 		slices.Sort(want)
 		want = slices.Compact(want)
-		if got := q.doubtfulOptions(all, theirs, false); !slices.Equal(got, want) {
+		if got := s.doubtfulOptions(all, theirs, false); !slices.Equal(got, want) {
 			t.Fatalf("%+v, threshold %+v, votes %+v, doubtful %+v: got %v, want %v", q, q.Threshold, all, theirs, got, want)
 		}
-		got := q.doubtfulOptions(all, &measuredTotals{registered: theirs.registered, cast: theirs.cast}, true)
+		got := s.doubtfulOptions(all, &measuredTotals{registered: theirs.registered, cast: theirs.cast}, true)
 		if slices.ContainsFunc(want, func(id string) bool { return !slices.Contains(got, id) }) {
 			t.Fatalf("secret %+v, threshold %+v, votes %+v, doubtful %+v: got %v, want at least %v", q, q.Threshold, all, theirs, got, want)
 		}
@@ -84,14 +91,18 @@ func TestClearOutcomesAreNotDoubtful(t *testing.T) {
 	q := question(2, nil, "a", "b", "c", "d")
 	all := &measuredTotals{registered: 21, cast: 20, valid: 20, options: []int64{10, 5, 5, 0}}
 	late := &measuredTotals{registered: 1, options: make([]int64, 4)}
-	if got := q.doubtfulOptions(all, late, true); !slices.Equal(got, []string{"b", "c"}) {
+	s := &settler{Question: q}
+	if got := s.doubtfulOptions(all, late, true); !slices.Equal(got, []string{"b", "c"}) {
 		t.Errorf("secret ballot: got %v", got)
 	}
 	q.Rule = ranked.ScottishSTV
 	votes := []ranked.Ballot{{Ranking: []uint8{0}, Weight: 10}, {Ranking: []uint8{1}, Weight: 5}, {Ranking: []uint8{2}, Weight: 5}}
-	got, err := q.doubtfulRanked(&QuestionTotals{Rankings: votes, Certain: votes}, all, late)
-	if err != nil || !slices.Equal(got, []string{"b", "c"}) {
-		t.Errorf("ranked ballot: got %v, %v", got, err)
+	o, err := s.rankedOutcome(votes, all.cast, all)
+	if err == nil {
+		err = s.tryDoubtfulRanked(o, votes, all, late)
+	}
+	if err != nil || !slices.Equal(o.Doubtful, []string{"b", "c"}) {
+		t.Errorf("ranked ballot: got %+v, %v", o, err)
 	}
 }
 

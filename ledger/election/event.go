@@ -28,6 +28,8 @@ const (
 	// ActionReschedule changes the planned closing time. It requires [StatutesRulesVersion] or
 	// later.
 	ActionReschedule Action = "reschedule"
+	// ActionDecide settles a tie after the close. It is not an event of any count; see [Decision].
+	ActionDecide Action = "decide"
 )
 
 // The actions of a sealed ballot's trustees, also in ballot records; see package ceremony.
@@ -82,6 +84,7 @@ type Event struct {
 	Closings     []ledger.Hash // for shut and view; also set if they are malformed, so that they can be listed
 	Result       *ResultClaim
 	Schedule     *Schedule
+	Decision     *Decision
 	Trustee      ceremony.Statement // a trustee's statement in a sealed ballot, or nil
 	Registration *Registration
 	Vote         *Vote       // by a desk, a registrar or an original client

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Outcome is what follows from a question's totals. It is purely computed: ties and doubtful voters
-// are left to the bylaws.
+// Outcome is what the result document says about a question's totals. It leaves ties and doubtful
+// voters to the bylaws; [QuestionOutcome] adds what was decided afterwards.
 type Outcome struct {
 	// Elected lists the options that are certain of a seat: the top options, one per seat, except
 	// any that are tied for the last seat or fail the threshold.
@@ -129,7 +129,8 @@ func (r *Result) outcome(q *Question, t *QuestionTotals) *Outcome {
 	b, weights := t.All.measured(r.Definition.Weights), r.Definition.Weights
 	o := q.outcome(b)
 	if r.Definition.Rules() >= StatutesRulesVersion {
-		o.Depends = q.depends(o, b, t.Doubtful.measured(weights), r.Definition.Sealed != nil)
+		differs := func(other *measuredTotals) bool { return !q.outcome(other).same(o, q.Threshold) }
+		o.Depends = depends(differs, b, t.Doubtful.measured(weights), r.Definition.Sealed != nil)
 		return o
 	}
 	doubtful := r.Doubtful.Number
@@ -146,17 +147,17 @@ func (r *Result) outcome(q *Question, t *QuestionTotals) *Outcome {
 // from voting.
 //
 // In a sealed ballot their actual votes are unknown, so each option is tried as the one they chose.
-func (q *Question) depends(o *Outcome, all, doubtful *measuredTotals, sealed bool) bool {
+func depends(differs func(*measuredTotals) bool, all, doubtful *measuredTotals, sealed bool) bool {
 	if doubtful.registered == 0 {
 		return false
 	}
 	if !sealed {
-		return q.turns(o, all.without(doubtful), doubtful.registered)
+		return turns(differs, all.without(doubtful), doubtful.registered)
 	}
 	for i, votes := range all.options {
 		chose := &measuredTotals{cast: doubtful.cast, valid: min(doubtful.cast, all.valid), options: make([]int64, len(all.options))}
 		chose.options[i] = min(doubtful.cast, votes)
-		if q.turns(o, all.without(chose), doubtful.registered) {
+		if turns(differs, all.without(chose), doubtful.registered) {
 			return true
 		}
 	}
@@ -174,19 +175,18 @@ func (b *measuredTotals) without(some *measuredTotals) *measuredTotals {
 
 // turns reports whether the given amount of voters can change the outcome, given everyone else's
 // votes.
-func (q *Question) turns(o *Outcome, others *measuredTotals, voters int64) bool {
-	differs := func() bool { return !q.outcome(others).same(o, q.Threshold) }
-	if differs() {
+func turns(differs func(*measuredTotals) bool, others *measuredTotals, voters int64) bool {
+	if differs(others) {
 		return true
 	}
 	others.cast += voters
-	if differs() {
+	if differs(others) {
 		return true
 	}
 	others.valid += voters
 	for i := range others.options {
 		others.options[i] += voters
-		if differs() {
+		if differs(others) {
 			return true
 		}
 		others.options[i] -= voters
@@ -196,8 +196,7 @@ func (q *Question) turns(o *Outcome, others *measuredTotals, voters int64) bool 
 
 // same reports whether two outcomes are equivalent.
 func (o *Outcome) same(other *Outcome, h *Threshold) bool {
-	set := func(ids []string) []string { return slices.Sorted(slices.Values(ids)) }
-	return o.Motion == other.Motion && slices.Equal(set(o.Elected), set(other.Elected)) && slices.Equal(set(o.tie(h)), set(other.tie(h)))
+	return o.Motion == other.Motion && sameSet(o.Elected, other.Elected) && sameSet(o.tie(h), other.tie(h))
 }
 
 // mayDepend replaces depends in rules before [StatutesRulesVersion]. It assumes that every doubtful
@@ -229,6 +228,9 @@ func (h *Threshold) passed(votes int64, b *measuredTotals) bool {
 
 // Needed returns the fewest votes that pass the threshold for a base. It is at least 1.
 func (h *Threshold) Needed(base int64) int64 {
+	if h.Of == OfMembers {
+		base = h.Members
+	}
 	b := &measuredTotals{registered: base, cast: base, valid: base, options: []int64{votesFor: base, votesAgainst: 0}}
 	low, high := int64(1), base+1
 	for low < high {
@@ -246,6 +248,8 @@ func (h *Threshold) base(b *measuredTotals) int64 {
 	switch h.Of {
 	case OfRegistered:
 		return b.registered
+	case OfMembers:
+		return h.Members
 	case OfCast:
 		return b.cast
 	case OfForAndAgainst:

@@ -142,7 +142,7 @@ func TestDepends(t *testing.T) {
 		q := question(1, nil, "a", "b")
 		all := totals.measured(true)
 		o := q.outcome(all)
-		if older, is := q.mayDepend(o, all, doubtful.Registered.Weight), q.depends(o, all, doubtful.measured(true), false); older != c.older || is != c.is {
+		if older, is := q.mayDepend(o, all, doubtful.Registered.Weight), dependsIn(q, o, all, doubtful.measured(true), false); older != c.older || is != c.is {
 			t.Errorf("%s: %v, by older rules %v; want %v and %v", c.name, is, older, c.is, c.older)
 		}
 	}
@@ -217,7 +217,7 @@ func TestOutcomeDepends(t *testing.T) {
 			states[i] = old
 		}
 		try(0)
-		if depends := q.depends(before, now, did.measured(false), false); depends != turned {
+		if depends := dependsIn(q, before, now, did.measured(false), false); depends != turned {
 			t.Fatalf("it depends on %d of %v: %v; they can turn %+v, threshold %+v, turnout %+v, motion %v, which says %+v: %v",
 				doubtful, states, depends, now, q.Threshold, q.Turnout, q.Motion, before, turned)
 		}
@@ -226,7 +226,7 @@ func TestOutcomeDepends(t *testing.T) {
 		}
 		did.Sealed = Amount{did.Valid.Number + did.Blank.Number, 0}
 		did.Valid, did.Blank, did.Options = Amount{}, Amount{}, make([]Amount, 3)
-		if turned && !q.depends(before, now, did.measured(false), true) {
+		if turned && !dependsIn(q, before, now, did.measured(false), true) {
 			t.Fatalf("in a secret ballot it does not depend on %d of %v, who can turn %+v, threshold %+v, which says %+v", doubtful, states, now, q.Threshold, before)
 		}
 	}
@@ -262,4 +262,8 @@ func TestTie(t *testing.T) {
 			t.Errorf("threshold %v: %s, want %s", c.h, got, c.want)
 		}
 	}
+}
+
+func dependsIn(q *Question, o *Outcome, all, doubtful *measuredTotals, sealed bool) bool {
+	return depends(func(b *measuredTotals) bool { return !q.outcome(b).same(o, q.Threshold) }, all, doubtful, sealed)
 }

@@ -79,7 +79,7 @@ func (d *Definition) Payload() (*record.Dict, error) {
 	for _, said := range []struct {
 		key string
 		yes bool
-	}{{fieldPersonal, d.Personal}, {fieldAutoclose, d.Autoclose}} {
+	}{{fieldPersonal, d.Personal}, {fieldAutoclose, d.Autoclose}, {fieldNeedsVote, d.NeedsVote}} {
 		if said.yes {
 			p.flag(said.key, true)
 		}
@@ -97,6 +97,7 @@ func (d *Definition) Payload() (*record.Dict, error) {
 	if d.Proxies != 0 {
 		p.number(fieldProxies, int64(d.Proxies))
 	}
+	p.meetingFields(d)
 	d.forOriginal(p)
 	return p.checked(KindBallot)
 }
@@ -135,7 +136,7 @@ func (q *Question) payload() *record.Dict {
 		options = append(options, p.optional(fieldStatement, o.Statement).optional(fieldLink, o.Link).dict)
 	}
 	p := payload{new(record.Dict)}.text("id", q.ID).text(fieldText, q.Text)
-	p.dict.Set(record.Text("options"), options)
+	p.dict.Set(record.Text(fieldOptions), options)
 	p.number("min", int64(q.Min)).number("max", int64(q.Max)).number("seats", int64(q.Seats))
 	p.threshold(fieldThreshold, q.Threshold).threshold(fieldTurnout, q.Turnout)
 	if q.Motion {

@@ -131,8 +131,8 @@ type RankedRound struct {
 	Elected   []string      `json:"elected"`
 }
 
-// count counts the rankings of a question.
-func (q *Question) count(rankings []ranked.Ballot) (*ranked.Result, error) {
+// election returns the input for counting the rankings of a question.
+func (q *Question) election(rankings []ranked.Ballot) *ranked.Election {
 	e := &ranked.Election{Rule: q.Rule, Candidates: len(q.Options), Seats: q.Seats, Ballots: rankings}
 	if q.Lot != nil {
 		lot := make([]int, len(q.Lot))
@@ -141,7 +141,12 @@ func (q *Question) count(rankings []ranked.Ballot) (*ranked.Result, error) {
 		}
 		e.Lots = [][]int{lot}
 	}
-	r, err := ranked.Count(e)
+	return e
+}
+
+// count counts the rankings of a question.
+func (q *Question) count(rankings []ranked.Ballot) (*ranked.Result, error) {
+	r, err := ranked.Count(q.election(rankings))
 	if err != nil {
 		return nil, fmt.Errorf("count the rankings of question %q: %w", q.ID, err)
 	}
@@ -155,36 +160,45 @@ func (q *Question) rankedOutcome(t *QuestionTotals, weights bool) (*Outcome, *Ra
 		return nil, nil, err
 	}
 	all := t.All.measured(weights)
-	names := func(options []int) []string {
-		ids := []string{}
-		for _, i := range options {
-			ids = append(ids, q.Options[i].ID)
-		}
-		return ids
-	}
-	o, out := &Outcome{Elected: names(r.Elected), Tied: []string{}}, &RankedResult{Rule: q.Rule, Rounds: []RankedRound{}}
+	o := &Outcome{Elected: q.idsOf(r.Elected), Tied: []string{}}
 	if r.Open != nil {
-		o.Tied = names(r.Open.Lot)
+		o.Tied = q.idsOf(r.Open.Lot)
 	}
 	if q.Turnout != nil && !q.Turnout.passed(all.cast, all) {
 		o.Elected, o.Tied, o.TurnoutMissed = []string{}, []string{}, 1
 	}
+	o.Depends, err = q.rankingDepends(r, t, all, t.Doubtful.measured(weights))
+	return o, q.rounds(r), err
+}
+
+// idsOf returns the IDs of the options with the given indexes. It never returns nil.
+func (q *Question) idsOf(options []int) []string {
+	ids := []string{}
+	for _, i := range options {
+		ids = append(ids, q.Options[i].ID)
+	}
+	return ids
+}
+
+// rounds converts the rounds of a count to their published form.
+func (q *Question) rounds(r *ranked.Result) *RankedResult {
+	out := &RankedResult{Rule: q.Rule, Rounds: []RankedRound{}}
 	for i := range r.Rounds {
 		in := &r.Rounds[i]
-		round := RankedRound{Action: in.Action, Exhausted: votesText(in.Exhausted, r.Unit), Lost: votesText(in.Lost, r.Unit), Needed: votesText(in.Needed, r.Unit), Elected: names(in.Elected)}
+		round := RankedRound{Action: in.Action, Exhausted: votesText(in.Exhausted, r.Unit), Lost: votesText(in.Lost, r.Unit),
+			Needed: votesText(in.Needed, r.Unit), Elected: q.idsOf(in.Elected)}
 		if in.From >= 0 {
 			round.From = q.Options[in.From].ID
 		}
 		if in.Tie != nil {
-			round.Tie = names(in.Tie.Among)
+			round.Tie = q.idsOf(in.Tie.Among)
 		}
 		for _, votes := range in.Votes {
 			round.Votes = append(round.Votes, votesText(votes, r.Unit))
 		}
 		out.Rounds = append(out.Rounds, round)
 	}
-	o.Depends, err = q.rankingDepends(r, t, all, t.Doubtful.measured(weights))
-	return o, out, err
+	return out
 }
 
 // votesText formats a fixed-point number of votes without trailing zeros.
@@ -198,7 +212,7 @@ func votesText(votes, unit int64) string {
 }
 
 // rankingDepends reports whether doubtful voters could have changed the outcome of a ranked
-// question. It tries the same extremes as [Question.depends]. That is not exhaustive, because later
+// question. It tries the same extremes as [depends]. That is not exhaustive, because later
 // preferences can change the order of exclusion and thus the winner. Such cases are rare, and
 // trying all rankings is infeasible.
 func (q *Question) rankingDepends(r *ranked.Result, t *QuestionTotals, all, doubtful *measuredTotals) (bool, error) {

@@ -22,23 +22,29 @@ var errCardsOnly = errors.New("in a sealed ballot people vote by card only: set 
 
 // validateSealed checks the restrictions on a sealed ballot.
 func (d *Definition) validateSealed() error {
-	trustees := d.Sealed.Trustees
 	switch {
 	case d.Voters != ByCard || len(d.Desks) > 0 || d.Original:
 		return errCardsOnly
 	case d.Overwrite < 0 || d.Overwrite > MaxSealedOverwrite:
 		return fmt.Errorf("overwrite is %d; in a sealed ballot it is 0 to %d", d.Overwrite, MaxSealedOverwrite)
 	}
-	for i, t := range trustees {
-		if slices.Contains(trustees[:i], t) {
-			return fmt.Errorf("trustee %s is listed twice", t)
-		}
-	}
-	if err := (&sealed.Ceremony{Trustees: len(trustees), Threshold: d.Sealed.Threshold}).Validate(); err != nil {
+	if err := d.Sealed.validate(); err != nil {
 		return err
 	}
 	return sealed.CheckQuestions(d.Title, d.sealedQuestions())
 }
+
+func (s *Sealed) validate() error {
+	for i, t := range s.Trustees {
+		if slices.Contains(s.Trustees[:i], t) {
+			return fmt.Errorf("trustee %s is listed twice", t)
+		}
+	}
+	return (&sealed.Ceremony{Trustees: len(s.Trustees), Threshold: s.Threshold}).Validate()
+}
+
+// SoleTrustee reports whether the ballot is secret and one trustee holds the whole key.
+func (d *Definition) SoleTrustee() bool { return d.Sealed != nil && len(d.Sealed.Trustees) == 1 }
 
 // sealedQuestions converts the questions to the form used for encryption.
 func (d *Definition) sealedQuestions() []sealed.Question {
@@ -121,16 +127,24 @@ func (f *fields) sealed() *Sealed {
 		f.Bad("the ballot is sealed, but sealed is not a dict with trustees and threshold")
 		return nil
 	}
-	in, s := newFields(dict), new(Sealed)
-	for _, v := range in.List(fieldTrustees, sealed.MaxTrustees) {
-		one := newFields(new(record.Dict).Set(record.Text(fieldTrustees), v))
-		if s.Trustees = append(s.Trustees, one.Origin(fieldTrustees)); one.Why != "" {
-			in.Bad("%s", one.Why)
-		}
-	}
-	if s.Threshold = int(in.Number(fieldThreshold, 1, sealed.MaxTrustees, nil)); in.Why != "" {
+	in := newFields(dict)
+	s := in.trustees()
+	if in.Why != "" {
 		f.Bad("sealed: %s", in.Why)
 	}
+	return s
+}
+
+// trustees decodes a list of trustees and their threshold.
+func (f *fields) trustees() *Sealed {
+	s := new(Sealed)
+	for _, v := range f.List(fieldTrustees, sealed.MaxTrustees) {
+		one := newFields(new(record.Dict).Set(record.Text(fieldTrustees), v))
+		if s.Trustees = append(s.Trustees, one.Origin(fieldTrustees)); one.Why != "" {
+			f.Bad("%s", one.Why)
+		}
+	}
+	s.Threshold = int(f.Number(fieldThreshold, 1, sealed.MaxTrustees, nil))
 	return s
 }
 

@@ -57,7 +57,9 @@ func newSecret(t testing.TB, change func(*election.Definition)) *secret {
 	for id := range s.held.All() {
 		s.live.Add(id)
 	}
-	s.Trustees = electiontest.NewTrustees(t, s.d, g.Network())
+	if s.d.Sealed != nil {
+		s.Trustees = electiontest.NewTrustees(t, s.d, g.Network())
+	}
 	return s
 }
 

@@ -14,6 +14,8 @@ func (d *Definition) Rules() int { return max(d.Version, d.OldestRules()) }
 // OldestRules returns the oldest rules version that supports all of the ballot's features.
 func (d *Definition) OldestRules() int {
 	switch {
+	case d.SoleTrustee() || d.inMeeting():
+		return MeetingRulesVersion
 	case d.Proxies > 0 || slices.ContainsFunc(d.Questions, func(q Question) bool { return q.NeedsStatutes() != "" }):
 		return StatutesRulesVersion
 	case d.Sealed != nil:
@@ -64,7 +66,7 @@ func (q *Question) validateStatutes() error {
 		if err := q.Turnout.validate("turnout", false); err != nil {
 			return err
 		}
-		if q.Turnout.Of != OfRegistered {
+		if q.Turnout.Of != OfRegistered && q.Turnout.Of != OfMembers {
 			return errTurnoutOf
 		}
 	}
@@ -85,7 +87,7 @@ func (q *Question) validateStatutes() error {
 
 func (h *Threshold) validate(what string, motion bool) error {
 	switch {
-	case h.Of == OfForAndAgainst && motion:
+	case h.Of == OfForAndAgainst && motion, h.Of == OfMembers && h.Members > 0:
 	case h.Of == OfForAndAgainst:
 		return fmt.Errorf("the %s is of the votes for and against, which only motions have", what)
 	case h.Of != OfRegistered && h.Of != OfCast && h.Of != OfValid:

@@ -184,9 +184,9 @@ func (t *tally) register(i uint32, e *event) fate {
 	}
 	out = registered
 	switch {
-	case old < 0 && t.active(r.VoterID) >= 0 || t.def.Sealed != nil && t.cardTaken(r.Card, old):
+	case old < 0 && t.active(r.VoterID) >= 0 || t.def.needsSealedRoll() && t.cardTaken(r.Card, old):
 		return duplicateRegistration
-	case t.def.Sealed != nil && old < 0 && r.Weight > sealed.MaxWeight-t.weight:
+	case t.def.needsSealedRoll() && old < 0 && r.Weight > sealed.MaxWeight-t.weight:
 		return isMalformed
 	case t.opened == nil:
 	case old >= 0:

@@ -25,8 +25,8 @@ type Ceremony struct {
 
 // Validate returns an error if the number of trustees or the threshold is invalid.
 func (c *Ceremony) Validate() error {
-	if c.Trustees < MinTrustees || c.Trustees > MaxTrustees {
-		return fmt.Errorf("%d trustees; a sealed ballot has %d to %d", c.Trustees, MinTrustees, MaxTrustees)
+	if c.Trustees < 1 || c.Trustees > MaxTrustees {
+		return fmt.Errorf("%d trustees; a sealed ballot has 1 to %d", c.Trustees, MaxTrustees)
 	}
 	if c.Threshold > c.Trustees || 2*c.Threshold <= c.Trustees {
 		return fmt.Errorf("a threshold of %d for %d trustees; it has to be more than half of them", c.Threshold, c.Trustees)

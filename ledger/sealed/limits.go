@@ -2,7 +2,7 @@ package sealed
 
 // Limits of a sealed ballot. They are validity rules.
 const (
-	MinTrustees = 2
+	MinTrustees = 2 // of a shared key; a [Ceremony] also works with a sole trustee
 	MaxTrustees = 32
 
 	MaxOptions = 64   // per question

@@ -15,7 +15,7 @@ func TestLimits(t *testing.T) {
 		trustees, threshold int
 		ok                  bool
 	}{
-		{1, 1, false}, {2, 2, true}, {2, 1, false}, {2, 3, false}, {3, 2, true}, {4, 2, false}, {4, 3, true},
+		{0, 0, false}, {1, 1, true}, {2, 2, true}, {2, 1, false}, {2, 3, false}, {3, 2, true}, {4, 2, false}, {4, 3, true},
 		{32, 16, false}, {32, 17, true}, {32, 32, true}, {32, 33, false}, {33, 17, false},
 	} {
 		if err := (&Ceremony{Trustees: c.trustees, Threshold: c.threshold}).Validate(); (err == nil) != c.ok {

@@ -208,6 +208,11 @@ type (
 	Turnout          = ballots.Turnout
 	BallotMovedEnd   = ballots.MovedEnd
 	TrusteeState     = ballots.TrusteeState
+	TieBreak         = ballots.TieBreak
+	RecordedDecision = ballots.RecordedDecision
+	DecisionState    = ballots.DecisionState
+	Ranking          = ballots.Ranking
+	LiveDecision     = livetally.Decision
 )
 
 // From package [pyvnode/node/ballots/cards].

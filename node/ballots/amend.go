@@ -85,6 +85,10 @@ func (p *recordPlan) describeAmendment(s *ballotState, def *election.Definition,
 	if def.Sealed == nil {
 		return
 	}
+	if def.SoleTrustee() {
+		p.changes("the ballot gets a new key: a saved copy of the old one is of no use")
+		return
+	}
 	what := "their officers accept once more"
 	if sameTrustees(s.Sealed, def.Sealed) {
 		what = "the nodes of those who accepted before do it by themselves"

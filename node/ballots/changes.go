@@ -90,7 +90,7 @@ func changesOf(before, after *BallotDraft, parties ledger.Parties) []Change {
 	d.add(ChangedDesks, partyNames(before.Desks, parties), partyNames(after.Desks, parties))
 	d.add(ChangedTrustees, trusteeNames(before.Sealed, parties), trusteeNames(after.Sealed, parties))
 	rest := func(b *BallotDraft) any {
-		return []any{b.Voters, b.Weights, b.Late, b.Original, b.Personal, b.Test, b.Autoclose, b.Proxies, b.Language, *b.Overwrite}
+		return []any{b.Voters, b.Weights, b.Late, b.Original, b.Personal, b.Test, b.Autoclose, b.Proxies, b.Language, b.Unopposed, *b.Overwrite}
 	}
 	d.rest(rest(before), rest(after))
 	find := func(in *BallotDraft, id string) *DraftQuestion {

@@ -103,6 +103,9 @@ func (o *office) close(ctx context.Context, p *recordPlan, s *ballotState) (err 
 	}
 	if s.course.Quorum == 0 {
 		p.changes("the ballot ends; nobody cosigns, so its result is one party's word")
+		if err == nil && s.SoleTrustee() {
+			err = o.planSoleDecryption(ctx, p, s)
+		}
 		return err
 	}
 	p.changes("the ballot ends with what %s had seen", problem.Plural(len(s.course.Views), "cosigner", "cosigners"))

@@ -18,11 +18,14 @@
 //	labels.go              comparing labels
 //	schedule.go            parsing and validating a ballot's times
 //	figures.go             the shares and the turnout that decide a question
+//	outcomes.go, decide.go who is elected once ties are settled; recording a lot or a casting vote
+//	blt.go                 ranked votes in the BLT format
 //	reschedule.go          the planned end, and moving it
 //	scheduler.go           actions that a node performs automatically for its officers
 //	rules.go               choosing the version of the counting rules
 //	sealed.go              the trustees of a secret ballot and their progress
 //	trustees.go            the decisions of a trustee's officer; package trustee does the rest
+//	soletrustee.go         secret ballots in a one-party network
 //	exposure.go            warnings that the totals of a secret ballot can reveal votes
 //	outlook.go             whether the count can still refuse a vote
 //	order.go               the order in which registrations are published

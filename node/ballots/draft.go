@@ -45,6 +45,8 @@ type BallotDraft struct {
 	Language  string          `json:"language,omitempty"` // default language of letters, papers and pages: a tag such as de
 	Proxies   int             `json:"proxies,omitempty"`  // how many votes one voter may hold for others
 	Sealed    *DraftSealed    `json:"sealed,omitempty"`   // votes are secret
+	// Unopposed lets a candidate be elected without a single vote if there are enough seats.
+	Unopposed bool `json:"unopposed,omitempty"`
 }
 
 // DraftQuestion is a question of a draft.
@@ -205,6 +207,7 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 	def := &election.Definition{
 		Sealed: sealed, Registrar: own, Title: strings.TrimSpace(d.Title), UUID: d.UUID, Zone: d.Zone, Contact: d.Contact,
 		Weights: d.Weights, Late: d.Late, Original: d.Original, Personal: d.Personal, Test: d.Test, Proxies: d.Proxies, Autoclose: d.Autoclose, Overwrite: -1,
+		NeedsVote: !d.Unopposed,
 	}
 	if def.UUID == "" {
 		def.UUID = uuid.NewString()
@@ -398,6 +401,7 @@ func DraftOf(def *election.Definition) *BallotDraft {
 	d := &BallotDraft{
 		Title: def.Title, UUID: def.UUID, Voters: string(def.Voters), Opens: def.Opens, Closes: def.Closes, Zone: def.Zone,
 		Weights: def.Weights, Late: def.Late, Original: def.Original, Personal: def.Personal, Test: def.Test, Proxies: def.Proxies, Autoclose: def.Autoclose, Overwrite: &def.Overwrite, Contact: def.Contact, Language: def.Language,
+		Unopposed: !def.NeedsVote,
 	}
 	for _, o := range def.Desks {
 		d.Desks = append(d.Desks, o.String())

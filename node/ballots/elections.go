@@ -101,6 +101,8 @@ type TallyQuestion struct {
 	// incrementally, unlike verdicts. The document then holds only the questions, and Bytes and
 	// Digest are empty.
 	Sums bool `json:"sums,omitempty"`
+	// Rankings requests the counted votes of ranked questions; see [Tally.Rankings].
+	Rankings bool `json:"rankings,omitempty"`
 }
 
 // ExplainQuestion identifies the subject to explain: a voter ID, an entry's position, or a prefix
@@ -132,6 +134,7 @@ type Act struct {
 
 	Draft    *BallotDraft `json:"draft,omitempty"`    // define and amend; an amend without a draft resumes an interrupted one
 	Register *Registering `json:"register,omitempty"` // register
+	Decide   *TieBreak    `json:"decide,omitempty"`   // decide
 	Voter    string       `json:"voter,omitempty"`    // cast, uncast, withdraw: a voter ID, or a prefix of a registration's content ID
 	Chosen   []string     `json:"chosen,omitempty"`   // cast: [QUESTION=]OPTION[,OPTION …]; none is blank
 	Code     string       `json:"code,omitempty"`     // challenge: the code on the slip
@@ -193,6 +196,10 @@ type Acted struct {
 	Safe       []records.Place    `json:"safe,omitempty"`       // a vote is safe when these are confirmed
 	Next       string             `json:"next,omitempty"`       // the suggested next step
 	ToDo       *problem.ToDo      `json:"to_do,omitempty"`      // Next in machine-readable form; see [Acted.With]
+
+	// NeedsApproval is set for a closing or close after which this node, the sole trustee, decrypts
+	// the totals only on a count-sum, because they could reveal votes.
+	NeedsApproval bool `json:"needs_approval,omitempty"`
 }
 
 // With returns a copy of a whose Next includes the command to run.
@@ -304,11 +311,18 @@ type Tally struct {
 	Definition *BallotDraft       `json:"definition"`
 	At         *records.Place     `json:"at,omitempty"` // the entry as of which the ballot was counted, if one was given
 	Document   *election.Document `json:"document"`
-	Digest     ledger.Hash        `json:"digest"`             // of the document
-	Bytes      []byte             `json:"bytes"`              // the document
-	Figures    []Figures          `json:"figures"`            // the deciding figures of each question
-	Warnings   []string           `json:"warnings,omitempty"` // about motions that look reversed
-	Beside     []string           `json:"beside"`             // later findings that do not affect the result
+	Digest     ledger.Hash        `json:"digest"` // of the document
+	Bytes      []byte             `json:"bytes"`  // the document
+	// Outcomes says who is elected and what is carried, by question. It can differ from the document,
+	// which knows nothing of decisions. It is empty while a secret ballot's totals are encrypted.
+	Outcomes []election.QuestionOutcome `json:"outcome,omitempty"`
+	// Decisions lists the registrar's decisions on ties, in the order in which they were recorded.
+	Decisions []RecordedDecision `json:"decisions,omitempty"`
+	// Rankings holds the counted votes of each ranked question by its ID, if they were requested.
+	Rankings map[string][]Ranking `json:"rankings,omitempty"`
+	Figures  []Figures            `json:"figures"`            // the deciding figures of each question
+	Warnings []string             `json:"warnings,omitempty"` // about motions that look reversed
+	Beside   []string             `json:"beside"`             // later findings that do not affect the result
 	// Sealed is the progress of a secret ballot's trustees, and nil for an open ballot. Until the
 	// tally is decrypted, the document holds only the turnout.
 	Sealed *SealedStatus `json:"sealed,omitempty"`

@@ -29,19 +29,27 @@ func (o *office) warnOfClosing(ctx context.Context, p *recordPlan, s *ballotStat
 	if s.Sealed == nil {
 		return nil
 	}
-	weights, err := o.weights(ctx, s, func(r *election.RegState) bool { return r.Decides && r.Stands == election.ActionCast })
-	if err != nil {
+	exposure, votes, err := o.exposure(ctx, s, time.Now())
+	if err != nil || !exposure.Any() {
 		return err
 	}
-	exposure := trustee.Turnout{
-		Weighted: s.Weights, Weights: weights, Roll: int(rollOf(s.word).Registered.Number),
-		Closing: time.Now(), PlannedEnd: s.course.Plan.Closes,
-	}.Exposure()
-	if exposure.Any() {
-		p.warnOfExposure(exposure, len(weights))
+	p.warnOfExposure(exposure, votes)
+	if p.NeedsApproval = s.SoleTrustee(); p.NeedsApproval {
+		p.warns("the totals will be decrypted only if you approve")
+	} else {
 		p.warns("the count will not open by itself: it waits for the officers of %d trustees", s.Sealed.Threshold)
 	}
 	return nil
+}
+
+// exposure returns how the totals could reveal votes if voting ends at the given time, and the number
+// of votes.
+func (o *office) exposure(ctx context.Context, s *ballotState, closing time.Time) (trustee.Exposure, int, error) {
+	weights, err := o.weights(ctx, s, func(r *election.RegState) bool { return r.Decides && r.Stands == election.ActionCast })
+	return trustee.Turnout{
+		Weighted: s.Weights, Weights: weights, Roll: int(rollOf(s.word).Registered.Number),
+		Closing: closing, PlannedEnd: s.course.Plan.Closes,
+	}.Exposure(), len(weights), err
 }
 
 // warnOfExposure warns of the ways in which the totals could reveal individual votes.

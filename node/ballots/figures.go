@@ -99,19 +99,11 @@ func figuresOf(q *DraftQuestion, r *election.QuestionResult, weights bool, doubt
 	return f
 }
 
-// addFigures computes the figures of all questions of a count.
-func (t *Tally) addFigures(r *election.Result) (err error) {
+// addFigures computes the figures of all questions. The outcomes must have been added.
+func (t *Tally) addFigures() {
 	for i := range t.Document.Questions {
-		result := &t.Document.Questions[i]
-		var doubtful []string
-		if result.OutcomeDepends == 1 {
-			if doubtful, err = r.DoubtfulOptions(i); err != nil {
-				return err
-			}
-		}
-		t.Figures = append(t.Figures, figuresOf(&t.Definition.Questions[i], result, t.Definition.Weights, doubtful))
+		t.Figures = append(t.Figures, figuresOf(&t.Definition.Questions[i], &t.Document.Questions[i], t.Definition.Weights, t.OutcomeOf(i).Doubtful))
 	}
-	return nil
 }
 
 // FiguresOf returns the figures of the question at an index. A node of release 0.1.0 sends none, so

@@ -39,6 +39,9 @@ func (k *KeyPart) missing(err error) error {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+	if k.of.Sealed.Sole() && !k.Needed() {
+		return problem.Refuse(problem.ClassNotFound, "no-secret", "destroy any copy that you saved", "this node destroyed the key after the count")
+	}
 	return problem.Refuse(problem.ClassNotFound, "no-secret", "there is one once its officer has accepted", "this node has no secret of the ballot").Try(problem.AcceptTrustee, k.of.Short())
 }
 
@@ -56,6 +59,9 @@ func (k *KeyPart) Copy() ([]byte, error) {
 func (k *KeyPart) Restore(ctx context.Context, secret *trustee.Secret) error {
 	if secret.Ballot != k.of.ID || secret.Trustee != k.of.Sealed.Own() {
 		return k.another(secret)
+	}
+	if k.of.Sealed.Sole() && !k.Needed() {
+		return k.missing(fs.ErrNotExist)
 	}
 	if err := k.kept.Keep(ctx, secret); !errors.Is(err, fs.ErrExist) {
 		return err

@@ -44,9 +44,14 @@ type ElectionOptions struct {
 	Acting *sync.Mutex
 	// Secrets holds this node's trustee secrets; it may be nil.
 	Secrets *trustee.Secrets
-	// Rules reports which parties support the newest counting rules. It is nil if this node has no
-	// connections.
+	// Rules reports which parties support [election.StatutesRulesVersion]. It is nil if this node has
+	// no connections.
 	Rules records.Counts
+	// Rules4 is like Rules for [election.MeetingRulesVersion].
+	Rules4 records.Counts
+	// NodeWrite writes a record on the node's own behalf. If it is nil, the node cannot be a sole
+	// trustee.
+	NodeWrite func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error
 }
 
 // NewElections returns the [Elections] of an open ledger.
@@ -335,7 +340,11 @@ func (o *office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, er
 	if o.w == nil {
 		return nil, errors.ErrUnsupported
 	}
-	return plan.Acted, o.write(ctx, plan, a.Header)
+	if err := o.write(ctx, plan, a.Header); err != nil {
+		return plan.Acted, err
+	}
+	o.followUp(ctx, plan)
+	return plan.Acted, nil
 }
 
 // writtenBefore returns the record already written with the act's header, or nil if there is none.
@@ -432,6 +441,8 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 		err = o.close(ctx, p, s)
 	case election.ActionResult:
 		err = o.stateResult(ctx, p, s, a.At)
+	case election.ActionDecide:
+		err = o.decide(ctx, p, s, a.Decide)
 	case election.ActionKeyOffer:
 		err = o.accept(ctx, p, s)
 	case election.ActionCountSum:
@@ -454,6 +465,9 @@ func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 	}
 	def, err := d.withTrustees(&o.r.Genesis().Rules).Definition(own, o.r.Genesis().Parties)
 	if err != nil {
+		return nil, nil, err
+	}
+	if err := o.refuseSoleTrustee(def); err != nil {
 		return nil, nil, err
 	}
 	if former != nil {
@@ -489,7 +503,9 @@ func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 		p.Drawn = append(p.Drawn, "uuid")
 	}
 	p.Next, p.ToDo = "register the voters, then open the ballot. Each desk has to say on its own node that it serves the ballot", problem.Do(problem.ServeBallot)
-	if def.Sealed != nil {
+	if def.SoleTrustee() {
+		o.planSoleTrustee(p)
+	} else if def.Sealed != nil {
 		p.Next, p.ToDo = "the officer of each trustee accepts on their own node; when the key of the ballot is made, register the voters", problem.Do(problem.AcceptTrustee)
 	}
 	return p, def, nil
@@ -561,6 +577,9 @@ func (o *office) open(ctx context.Context, p *recordPlan, s *ballotState) (err e
 	}
 	if s.word.Opened != nil {
 		return problem.Refuse(problem.ClassFailure, "already", "check its status", "the ballot was opened already, with entry %s", placeText(*s.word.Opened)).Try(problem.ShowBallot, p.Ballot.Short())
+	}
+	if s.Meeting != nil || s.Item != nil {
+		return problem.Refuse(problem.ClassFailure, "newer-ballot", "upgrade pyvnode", "the definition has fields that this release cannot act on")
 	}
 	if err := p.checkEndAtOpening(s); err != nil {
 		return err

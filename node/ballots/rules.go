@@ -8,6 +8,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/node/problem"
+	"pyvnode/node/records"
 )
 
 // ruleSupport sorts the parties of a ballot by what is known of their release. A node that does not
@@ -48,9 +49,13 @@ func needsNewestRules(d *election.Definition) string {
 	return ""
 }
 
-// chooseRules gives a new ballot the newest rules if all its parties support them. Otherwise it falls
-// back to the oldest rules that cover the ballot, or refuses a ballot that might never close.
+// chooseRules gives a new ballot rules 4 only if it needs them, and else rules 3 if all its parties
+// support them. Otherwise it falls back to the oldest rules that cover the ballot, or refuses a ballot
+// that might never close.
 func (o *office) chooseRules(p *recordPlan, d *election.Definition) error {
+	if d.OldestRules() >= election.MeetingRulesVersion {
+		return checkRules4(o.o.Rules4, o.r.Genesis(), d)
+	}
 	s, parties, needs := o.ruleSupport(d), o.r.Genesis().Parties, needsNewestRules(d)
 	switch {
 	case len(s.older) > 0 && (needs != "" || d.Sealed != nil):
@@ -73,6 +78,25 @@ func (o *office) chooseRules(p *recordPlan, d *election.Definition) error {
 	}
 	d.Version = election.StatutesRulesVersion
 	return nil
+}
+
+// checkRules4 refuses a ballot with [election.MeetingRulesVersion] unless a quorum of cosigners and all
+// its trustees are known to support them. Release 0.1.0 never answers the closing of such a ballot.
+func checkRules4(supports records.Counts, genesis *ledger.Genesis, d *election.Definition) error {
+	older, unknown := supports.Behind(d.Registrar, genesis.Cosigners...)
+	behind := slices.Concat(older, unknown)
+	if len(genesis.Cosigners)-len(behind) >= genesis.Quorum {
+		behind = nil
+	}
+	if d.Sealed != nil && behind == nil {
+		older, unknown = supports.Behind(d.Registrar, d.Sealed.Trustees...)
+		behind = slices.Concat(older, unknown)
+	}
+	if len(behind) == 0 {
+		return nil
+	}
+	return problem.Refuse(problem.ClassFailure, "older-nodes", "have pyvnode upgraded there, and connect to them once",
+		"the ballot needs version %d of the counting rules, which %s may not support", election.MeetingRulesVersion, genesis.Parties.List(behind))
 }
 
 const olderRulesCaveat = "Its result may be flagged as depending on late, replaced or contested voters who could not have changed it"

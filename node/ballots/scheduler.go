@@ -129,6 +129,9 @@ func (a *scheduler) due(ctx context.Context, b *livetally.Ballot) (act election.
 		return "", at, err
 	}
 	if b.Phase == election.PhaseDefined {
+		if owed, err := a.owesOffer(ctx, def); owed || err != nil { // the node stopped right after the definition
+			return election.ActionKeyOffer, at, err
+		}
 		if len(def.Amends) == 0 || a.whole[b.ID] {
 			return "", at, nil
 		}

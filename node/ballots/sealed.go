@@ -21,7 +21,7 @@ import (
 // DraftSealed makes a ballot secret: votes are encrypted, and only their homomorphic sum is ever
 // decrypted. In JSON it is an object, or true for the defaults.
 type DraftSealed struct {
-	Trustees  []string `json:"trustees,omitempty"`  // parties, peer IDs, or "this" for this node; default: all cosigners
+	Trustees  []string `json:"trustees,omitempty"`  // parties, peer IDs, or "this" for this node; default: all cosigners, or the only party
 	Threshold int      `json:"threshold,omitempty"` // trustees needed to decrypt; default: the quorum, and more than half
 }
 
@@ -36,14 +36,18 @@ func (s *DraftSealed) UnmarshalJSON(text []byte) error {
 	return dec.Decode((*plain)(s))
 }
 
-// withTrustees fills in a secret draft's default trustees (all cosigners) and threshold.
+// withTrustees fills in a secret draft's default trustees and threshold.
 func (d *BallotDraft) withTrustees(rules *ledger.Rules) *BallotDraft {
 	if d.Sealed == nil {
 		return d
 	}
 	named, filled := *d.Sealed, *d
 	if filled.Sealed = &named; len(named.Trustees) == 0 {
-		for _, c := range rules.Cosigners {
+		trustees := rules.Cosigners
+		if OneParty(rules) {
+			trustees = rules.Named()
+		}
+		for _, c := range trustees {
 			named.Trustees = append(named.Trustees, c.String())
 		}
 	}
@@ -61,9 +65,9 @@ func (s *DraftSealed) trustees(own ledger.Origin, parties ledger.Parties) (*elec
 	if s == nil {
 		return nil, nil
 	}
-	if n := len(s.Trustees); n < sealed.MinTrustees {
-		return nil, fmt.Errorf("a secret ballot takes at least %d trustees, parties that keep its key together, and here %s. Unless they are named, they are the cosigners of the network",
-			sealed.MinTrustees, map[bool]string{true: "there is one", false: "there are none"}[n == 1])
+	if len(s.Trustees) == 0 {
+		return nil, fmt.Errorf("a secret ballot takes at least %d trustees, the parties that share its key. Name them: this network has no cosigners",
+			sealed.MinTrustees)
 	}
 	out := &election.Sealed{Threshold: s.Threshold}
 	for _, text := range s.Trustees {
@@ -92,6 +96,8 @@ type SealedStatus struct {
 	// Election is the hash of the document that votes are encrypted to. It is zero until the key is
 	// generated.
 	Election ledger.Hash `json:"election,omitzero"`
+	// Destroyed is set if this node was the sole trustee, and destroyed the key after the count.
+	Destroyed bool `json:"destroyed,omitempty"`
 }
 
 // TrusteeStatus is the progress of one trustee.
@@ -147,6 +153,9 @@ func (o *office) sealedStatus(ctx context.Context, s *ballotState, r *election.R
 			if err := o.addOwn(s, &one, i+1, key); err != nil {
 				return nil, err
 			}
+		}
+		if one.Own && one.Lost && one.Problem == "" && s.SoleTrustee() && s.closed != nil && s.closed.Known() {
+			one.Lost, st.Destroyed = false, true
 		}
 		st.Trustees = append(st.Trustees, one)
 	}

@@ -47,6 +47,10 @@ func (s *SealedStatus) secrecy(parties ledger.Parties) string {
 		by = fmt.Sprintf("these %d parties together", len(s.Trustees))
 	}
 	switch {
+	case s.Sole() && s.Closed() && s.Officers:
+		return fmt.Sprintf("the votes are secret; the totals are decrypted once the officer of %s approves", parties.List(s.Origins()))
+	case s.Sole():
+		return fmt.Sprintf("the votes are secret; %s holds the only key, and decrypts the totals after the close", parties.List(s.Origins()))
 	case s.Stuck():
 		return "the votes are secret, and nobody can open the count any more: trustees helped to open different ones. The vote has to be held again"
 	case s.Closed() && len(s.Awaited()) == 0:

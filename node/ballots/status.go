@@ -369,8 +369,11 @@ func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 		t.Digest = sha256.Sum256(t.Bytes)
 	}
 	t.Weights, t.Warnings = s.Weights, t.Definition.reversalWarnings()
-	if err := t.addFigures(r); err != nil {
+	if err := o.addOutcomes(ctx, t, r, q.At); err != nil {
 		return nil, err
+	}
+	if t.addFigures(); q.Rankings {
+		t.Rankings = rankingsOf(r)
 	}
 	if t.Sealed, err = o.sealedStatus(ctx, s, r); err != nil {
 		return nil, err
@@ -508,6 +511,12 @@ func (c *CheckedCertificate) Results() (all [][2]string) {
 				text += ", " + outcome
 			}
 			all = append(all, [2]string{r.ID, text})
+		}
+		unvoted := func(o election.OptionTotals) bool {
+			return o.Amount == election.Amount{} && slices.Contains(r.Elected, o.ID)
+		}
+		if len(r.Tie()) > 0 || slices.ContainsFunc(r.All.Options, unvoted) {
+			all = append(all, [2]string{r.ID, "a certificate covers the count alone: the tally shows how ties and candidates without votes were settled"})
 		}
 		if r.OutcomeDepends == 1 {
 			all = append(all, [2]string{r.ID, "the outcome depends on late, replaced or contested voters"})

@@ -141,7 +141,7 @@ func writeResults(to io.Writer, t *Tally) error {
 		return err
 	}
 	for i := range t.Document.Questions {
-		r, q := &t.Document.Questions[i], &t.Definition.Questions[i]
+		r, q := t.ResultOf(i), &t.Definition.Questions[i]
 		for _, group := range []struct {
 			name string
 			of   *election.DocumentTotals
@@ -215,7 +215,8 @@ func writeRounds(w *sheet.Writer, t *Tally, q *DraftQuestion, r *election.Questi
 	return nil
 }
 
-// Outcome describes an option's outcome. It is empty for most options.
+// Outcome describes an option's outcome, given [Tally.ResultOf] its question. It is empty for most
+// options.
 func (t *Tally) Outcome(r *election.QuestionResult, id string) string {
 	var words []string
 	switch {
@@ -228,6 +229,8 @@ func (t *Tally) Outcome(r *election.QuestionResult, id string) string {
 		words = append(words, "too few voted")
 	case slices.Contains(r.Tie(), id):
 		words = append(words, "tied")
+	case t.inRunOff(r.ID, id):
+		words = append(words, "run-off")
 	case slices.Contains(r.Elected, id) && t.Phase == election.PhaseClosed:
 		words = append(words, "elected")
 	case slices.Contains(r.Elected, id):

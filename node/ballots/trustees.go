@@ -52,6 +52,9 @@ func (o *office) accept(ctx context.Context, p *recordPlan, s *ballotState) erro
 	if err != nil {
 		return err
 	}
+	if err := o.refuseSoleTrustee(s.Definition); err != nil {
+		return err
+	}
 	key, err := o.b.Key(ctx, s.ID)
 	if err != nil {
 		return err
@@ -84,6 +87,10 @@ func (o *office) accept(ctx context.Context, p *recordPlan, s *ballotState) erro
 	}
 	p.payload, p.Drawn = offer.Payload(s.ID), []string{"cert", "commit"}
 	p.cites(s.own, s.at)
+	if s.SoleTrustee() {
+		p.warns(SoleTrusteeWarning)
+		return nil
+	}
 	p.changes("this node is a trustee of the ballot: any %d of its %d trustees together can open the count, and fewer can open nothing", s.Sealed.Threshold, len(s.Sealed.Trustees))
 	p.changes("it does the rest by itself: it makes the ballot's key with the others, and opens the count with them after the close")
 	p.changes("it keeps a secret for that, which no backup has: save a copy, because without it the node cannot help to open the count after its disk was lost")
@@ -97,6 +104,10 @@ func (o *office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 	if _, err := s.asTrustee(); err != nil {
 		return err
 	}
+	if s.SoleTrustee() && s.closed == nil {
+		return problem.Refuse(problem.ClassFailure, "not-closed", "close it first", "the ballot is %s, and a sole trustee decrypts only after the close", s.phase()).
+			Try(problem.CloseBallot, p.Ballot.Short())
+	}
 	if s.closed == nil && a.At == "" {
 		beside, err := o.b.Beside(ctx, s.ID, nil)
 		if err != nil {
@@ -108,6 +119,9 @@ func (o *office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 	r, worth, err := o.countAt(ctx, s, a.At, progress)
 	if err != nil {
 		return err
+	}
+	if s.SoleTrustee() && r.Close == nil {
+		return problem.Refuse(problem.ClassFailure, "early-close", "name no entry", "a sole trustee decrypts only the totals of the close")
 	}
 	if err := s.refuseWhileVoting(r, a.RegistrarLost); err != nil {
 		return err
@@ -126,7 +140,7 @@ func (o *office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 	if err != nil {
 		return err
 	}
-	if secret == nil && o.o.Secrets != nil {
+	if secret == nil && o.o.Secrets != nil && c.Opening.Stage != ceremony.Opened {
 		return s.noSecret()
 	}
 	decided := r.Domain
@@ -142,9 +156,14 @@ func (o *office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 	}
 	p.payload = livetally.SumPayload(s.ID, c.Sum, counted)
 	p.cites(s.own, decided)
+	p.warnOfExposure(c.Exposure, c.Votes)
+	if s.SoleTrustee() {
+		p.changes("this node decrypts the totals of %s, then destroys the key", problem.Plural(c.Votes, "vote", "votes"))
+		p.next("see the result", problem.CountBallot)
+		return nil
+	}
 	p.changes("this node is ready to open the count of %s", problem.Plural(c.Votes, "vote", "votes"))
 	p.changes("once %d trustees are ready to open the same count, their nodes do so, for good; no second count of the ballot can ever be opened", s.Sealed.Threshold)
-	p.warnOfExposure(c.Exposure, c.Votes)
 	if r.Closing == nil {
 		p.warns("voting has not ended: once %d trustees name this count, the totals become public, nodes refuse all further votes, "+
 			"and votes after this entry do not count. Go on only if the registrar is lost for good", s.Sealed.Threshold)

@@ -21,7 +21,7 @@ func (bm *ballotMailing) resultLetter(l voterLetter, t *ballots.Tally) *Letter {
 	c.say("result.closed", "Title", t.Title)
 	c.say(key, "Voted", c.Number(turnout.Voted), "Registered", c.Number(turnout.Registered))
 	for i := range t.Document.Questions {
-		addQuestion(c, &t.Definition.Questions[i], &t.Document.Questions[i], t.FiguresOf(i))
+		addQuestion(c, &t.Definition.Questions[i], t.ResultOf(i), t.FiguresOf(i))
 	}
 	if bm.results != "" {
 		c.add(Block{Text: c.text("result.page"), URL: bm.results + "/" + c.Language + "/elections/" + t.ID.String()})

@@ -47,6 +47,7 @@ type ballot struct {
 	serving map[ledger.Origin]bool // desks that announced they serve it
 	marks   []*mark
 	moved   []fact // the registrar's reschedule events
+	decided []fact // the registrar's decisions on ties
 }
 
 // mark is an open, closing or close in the registrar's log.
@@ -150,6 +151,13 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 		return true
 	case election.ActionShut, election.ActionView:
 		return b.answered(g, f)
+	case election.ActionDecide:
+		of := b.ballots[e.Decision.Ballot]
+		if of == nil || o != of.Registrar {
+			return false
+		}
+		of.decided = append(of.decided, f)
+		return true
 	}
 	of := b.ballots[e.Ballot]
 	if of == nil || !slices.ContainsFunc(of.defined, func(id count.ID) bool { return g.InPast(id, f.id) }) {

@@ -24,6 +24,7 @@
 //	elections.go       following the store
 //	results.go         queries and cached counts
 //	course.go          a ballot's progress
+//	decisions.go       the decisions on ties that count for a result
 //	outlook.go         whether the count can still refuse a vote
 //	signaturecache.go  persistent cache of verified card signatures
 //	board.go           ballot state that needs no counting

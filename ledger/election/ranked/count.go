@@ -11,6 +11,15 @@ import (
 // [Result.Open]. It fails only if the election is invalid, which no vote that a voter can cast
 // causes.
 func Count(e *Election) (*Result, error) {
+	c, err := start(e, nil)
+	if err != nil {
+		return nil, err
+	}
+	return c.Result, nil
+}
+
+// start counts an election without the withdrawn candidates, up to the first tie that needs a lot.
+func start(e *Election, withdrawn []int) (*countState, error) {
 	if err := e.validate(); err != nil {
 		return nil, err
 	}
@@ -19,8 +28,10 @@ func Count(e *Election) (*Result, error) {
 		c.Unit = places
 	}
 	for i := range e.Candidates {
-		c.continuing = append(c.continuing, i)
-		c.in[i] = true
+		if !slices.Contains(withdrawn, i) {
+			c.continuing = append(c.continuing, i)
+			c.in[i] = true
+		}
 	}
 	for i := range e.Ballots {
 		b := &e.Ballots[i]
@@ -31,20 +42,25 @@ func Count(e *Election) (*Result, error) {
 		c.Valid += b.Weight
 		c.give(parcel{ballot: i, value: int32(c.Unit)})
 	}
-	for round := (Round{Action: First, From: -1}); ; {
+	return c, c.run(Round{Action: First, From: -1})
+}
+
+// run ends a round whose transfer is done, and counts on to the end or to a tie that needs a lot.
+func (c *countState) run(round Round) error {
+	for {
 		if err := c.end(round); err != nil {
-			return nil, err
+			return err
 		}
 		if c.vacant == 0 || len(c.continuing) == 0 {
-			return c.Result, nil
+			return nil
 		}
 		round = c.next()
 		if round.From < 0 {
 			c.Open = round.Tie
-			return c.Result, nil
+			return nil
 		}
 		if err := c.transfer(round.Action, round.From); err != nil {
-			return nil, err
+			return err
 		}
 	}
 }

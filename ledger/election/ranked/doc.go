@@ -50,7 +50,8 @@
 //
 // # Files
 //
-//	ranked.go  input and result types
-//	count.go   the rounds
-//	tie.go     selecting the next candidate, and breaking ties
+//	ranked.go   input and result types
+//	count.go    the rounds
+//	tie.go      selecting the next candidate, and breaking ties
+//	resolve.go  continuing past ties that are immaterial or were decided
 package ranked

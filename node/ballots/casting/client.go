@@ -171,7 +171,7 @@ func (c *Client) CardOf(ctx context.Context, network ledger.Hash, id record.Cont
 func (c *Client) paper(ctx context.Context, network ledger.Hash, id record.ContentID, card *election.CardKey) (*Paper, error) {
 	var first *Paper
 	for asked := id; ; {
-		a, err := c.request(ctx, &Request{Ballot: asked, Card: card, Rules: election.StatutesRulesVersion})
+		a, err := c.request(ctx, &Request{Ballot: asked, Card: card, Rules: election.MeetingRulesVersion})
 		if err != nil {
 			return nil, err
 		}

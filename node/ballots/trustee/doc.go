@@ -16,6 +16,9 @@
 // The sum is recorded durably in the secret's file before the partial decryption is computed. The
 // trustee's log is checked too, because the file may have been restored from an older copy.
 //
+// A sole trustee holds the whole key. Its node destroys the secret as soon as the ledger holds the
+// decryption, or at the next start if it stopped in between.
+//
 // # Files
 //
 //	secrets.go   a trustee's secret for each ballot

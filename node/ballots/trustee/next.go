@@ -57,6 +57,9 @@ func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, co
 			return nil, err
 		}
 	}
+	if r.Close != nil && r.Definition.SoleTrustee() && e.Certainty(*r.Close) == livetally.OnePartysWord {
+		confirmed = true // the close is durable, and nobody else could confirm it
+	}
 	return &Count{sum.Hash(), sum.Votes, confirmed, t.Exposure(), r.Sealed.Opening, sum}, nil
 }
 

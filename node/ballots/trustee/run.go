@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"maps"
 	"slices"
@@ -60,6 +61,12 @@ func Run(ctx context.Context, o Options) {
 	}
 }
 
+// Advance publishes the messages that are due in one ballot, and returns. It may be called while [Run]
+// is running with the same Secrets.
+func Advance(ctx context.Context, o Options, ballot record.ContentID) error {
+	return (&runner{Options: o, over: map[record.ContentID]bool{}}).ballot(ctx, ballot)
+}
+
 // runner holds the state of [Run] between turns.
 type runner struct {
 	Options
@@ -102,8 +109,16 @@ func (r *runner) logFailure(id record.ContentID, err error) {
 
 // ballot publishes the messages that are due in one ballot.
 func (r *runner) ballot(ctx context.Context, id record.ContentID) error {
+	r.Secrets.stepping.Lock()
+	defer r.Secrets.stepping.Unlock()
 	for {
+		if destroyed, err := r.destroySpentKey(ctx, id); destroyed || err != nil {
+			return err
+		}
 		secret, err := r.Secrets.Of(id)
+		if errors.Is(err, fs.ErrNotExist) { // destroyed meanwhile
+			return nil
+		}
 		if err != nil {
 			return err
 		}
@@ -141,6 +156,39 @@ func (r *runner) ballot(ctx context.Context, id record.ContentID) error {
 	}
 }
 
+// destroySpentKey destroys a sole trustee's key once the ledger holds its decryption of the totals,
+// along with the keys of the ballots that this one superseded. It does not read the key, which a crash
+// may have left half erased.
+func (r *runner) destroySpentKey(ctx context.Context, id record.ContentID) (destroyed bool, err error) {
+	def, err := r.Elections.Definition(ctx, id)
+	if errors.As(err, new(*election.UnknownBallotError)) {
+		return false, nil
+	}
+	if err != nil || !def.SoleTrustee() {
+		return false, err
+	}
+	seen, err := Look(ctx, r.Elections, &Secret{Ballot: id})
+	if err != nil || !seen.decrypted() {
+		return false, err
+	}
+	for _, ballot := range append(slices.Clone(def.Amends), id) {
+		newest, err := r.Elections.Newest(ctx, ballot)
+		if err == nil && newest == id {
+			err = r.Secrets.Forget(ctx, ballot)
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return false, fmt.Errorf("destroy the key: %w", err)
+		}
+	}
+	r.Logger.Info("destroyed the key of a counted ballot", "ballot", id)
+	return true, nil
+}
+
+// decrypted reports whether the totals are public.
+func (s *Seen) decrypted() bool {
+	return slices.ContainsFunc(s.Counts, func(c Count) bool { return c.Opening.Stage == ceremony.Opened })
+}
+
 // nextStep determines this node's next step in a ballot.
 func (r *runner) nextStep(ctx context.Context, secret *Secret) (*election.Definition, Step, *Seen, error) {
 	def, err := r.Elections.Definition(ctx, secret.Ballot)
@@ -157,8 +205,8 @@ func (r *runner) nextStep(ctx context.Context, secret *Secret) (*election.Defini
 	if err != nil {
 		return nil, Step{}, nil, err
 	}
-	if slices.ContainsFunc(seen.Counts, func(c Count) bool { return c.Opening.Stage == ceremony.Opened }) {
-		r.over[secret.Ballot] = true
+	if seen.decrypted() {
+		r.over[secret.Ballot] = !def.SoleTrustee() // whose key is yet to be destroyed
 		return def, Step{}, seen, nil
 	}
 	return def, Next(seen, secret), seen, nil

@@ -113,6 +113,10 @@ func ReadFile(path string) (*Secret, error) {
 type Secrets struct {
 	dir string
 
+	// stepping is held from choosing a trustee's message until it is written, so that no message is
+	// sent twice.
+	stepping sync.Mutex
+
 	mu      sync.Mutex
 	changed chan struct{}
 }
@@ -251,21 +255,35 @@ func (s *Secrets) Decide(ctx context.Context, ballot record.ContentID, counted *
 	})
 }
 
-// Forget overwrites and deletes a ballot's secret. It may survive in copies of the file, or on
-// storage that relocates writes.
+// Forget overwrites and deletes a ballot's secret, and any copy that an interrupted write left behind.
+// It may survive in saved copies, or on storage that relocates writes. Without a secret, the error
+// wraps [fs.ErrNotExist].
 func (s *Secrets) Forget(ctx context.Context, ballot record.ContentID) error {
 	return s.locked(ctx, func() error {
-		f, err := os.OpenFile(s.file(ballot), os.O_WRONLY, 0)
+		unfinished, err := durable.Glob(s.dir, ballot.String()+suffix+durable.Unfinished+"*")
 		if err != nil {
 			return err
 		}
-		info, err := f.Stat()
-		if err == nil {
-			_, err = f.Write(slices.Repeat([]byte{'\n'}, int(min(info.Size(), maxFile))))
+		for _, file := range append(unfinished, s.file(ballot)) {
+			if err := erase(file); err != nil {
+				return err
+			}
 		}
-		if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-			return err
-		}
-		return errors.Join(os.Remove(f.Name()), durable.SyncDir(s.dir))
+		return durable.SyncDir(s.dir)
 	})
+}
+
+func erase(file string) error {
+	f, err := os.OpenFile(file, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	info, err := f.Stat()
+	if err == nil {
+		_, err = f.Write(slices.Repeat([]byte{'\n'}, int(min(info.Size(), maxFile))))
+	}
+	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	return os.Remove(file)
 }
