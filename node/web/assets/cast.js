@@ -123,7 +123,11 @@ async function readSecret({ printed: named, paper: { definition, definition_entr
     questions: questions.map((question) => ({ ...question, text: visible(question.text), options: question.options.map((option) => ({ ...option, label: visible(option.label) })) })),
   });
   const names = element('span', {}, trustees.map((name, i) => [i > 0 ? ' · ' : '', bdi(name)]));
-  fill('[data-keyholders]', () => say('keyholders', { needed: String(sealed.threshold), trustees: String(sealed.trustees.length), names }));
+  const sole = sealed.threshold === 1; // voters must see this without unfolding anything
+  for (const part of all('[data-sole-key]')) part.hidden = !sole;
+  for (const part of all('[data-shared-key]')) part.hidden = sole;
+  if (sole) fill('[data-sole-key]', () => say('sole-key', { names: names.cloneNode(true) }));
+  else fill('[data-keyholders]', () => say('keyholders', { needed: String(sealed.threshold), trustees: String(sealed.trustees.length), names }));
 }
 
 // says tells what a statement says.

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	_ "embed"
 	"errors"
 	"math"
@@ -60,7 +61,7 @@ func (c *console) apiRoutes() []web.Route {
 		{Pattern: "GET /api/v1/elections", Handle: c.apiElections},
 		{Pattern: "POST /api/v1/elections", Handle: c.apiElectionAct},
 		{Pattern: "GET /api/v1/elections/{ballot}", Handle: c.apiBallot},
-		{Pattern: "GET /api/v1/elections/{ballot}/tally", Query: "at", Handle: c.apiTally},
+		{Pattern: "GET /api/v1/elections/{ballot}/tally", Query: "at rankings", Handle: c.apiTally},
 		{Pattern: "GET /api/v1/elections/{ballot}/events", Query: "at class reason after rows", Handle: c.apiBallotEvents},
 		{Pattern: "GET /api/v1/elections/{ballot}/explain", Query: "at what", Handle: c.apiExplain},
 		{Pattern: "GET /api/v1/elections/{ballot}/certificate", Query: "at", Handle: c.apiCertificate},
@@ -344,7 +345,11 @@ func (c *console) apiBallot(x *web.Exchange) error {
 }
 
 func (c *console) apiTally(x *web.Exchange) error {
-	a, err := c.elections(x).Tally(x.Context(), ballots.TallyQuestion{BallotQuestion: c.ballotQuestion(x)}, nil)
+	rankings, err := strconv.ParseBool(cmp.Or(x.URL.Query().Get("rankings"), "false"))
+	if err != nil {
+		return web.BadRequest("", "rankings is neither true nor false")
+	}
+	a, err := c.elections(x).Tally(x.Context(), ballots.TallyQuestion{BallotQuestion: c.ballotQuestion(x), Rankings: rankings}, nil)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"pyvnode/node/text/locale"
 	"pyvnode/node/web"
 	"pyvnode/node/web/public"
+	"pyvnode/node/web/published"
 )
 
 // countData is what the page "count" shows.
@@ -28,6 +29,54 @@ func (b ballotData) Counted() bool { return b.Phase == election.PhaseClosed && !
 
 // Archive returns the file name of a secret ballot's archive.
 func (d countData) Archive() string { return sealed.ArchiveName(d.ID) }
+
+// tieData is what the part "tie" shows: a question with an open tie.
+type tieData struct {
+	published.Question
+	Index   int
+	Path    string // of the ballot
+	Several bool   // the ballot has other questions
+	Decides bool   // the user can record a decision
+	Picks   int    // how many options a decision names
+	Ways    []tieWay
+}
+
+// tieWay is a way to settle a tie. Text is the key of its label.
+type tieWay struct {
+	By   election.DecidedBy
+	Text string
+}
+
+// Tie returns the data of the part "tie" for the question at an index.
+func (d countData) Tie(index int, q published.Question) tieData {
+	tie := tieData{
+		Question: q, Index: index, Path: d.Path(), Several: len(d.Definition.Questions) > 1,
+		Decides: d.Officer && d.Is("registrar"), Picks: max(q.Outcome.TiedSeats, 1),
+		Ways: []tieWay{{election.ByLot, "count.tie-lot"}, {election.ByChair, "count.tie-chair"}},
+	}
+	if !q.Motion {
+		tie.Ways = append(tie.Ways, tieWay{election.ByRunOff, "count.tie-run-off"})
+	}
+	return tie
+}
+
+// sendRankings answers with the BLT file that has the given name.
+func (c *console) sendRankings(x *web.Exchange, q ballots.BallotQuestion, file string) error {
+	t, err := c.elections(x).Tally(x.Context(), ballots.TallyQuestion{BallotQuestion: q, Rankings: true}, nil)
+	if err != nil {
+		return err
+	}
+	for i, question := range t.Definition.Questions {
+		if question.Rule != "" && t.BLTName(i) == file {
+			var out bytes.Buffer
+			if err := t.WriteBLT(&out, i); err != nil {
+				return err
+			}
+			return x.SendFile(file, "text/plain; charset=utf-8", out.Bytes())
+		}
+	}
+	return web.ErrNoPage
+}
 
 func (c *console) readCountPage(x *web.Exchange) (any, error) {
 	b, err := c.ballotOf(x, "count")
@@ -97,6 +146,9 @@ func (c *console) sendBallotFile(x *web.Exchange) error {
 			return err
 		}
 		return c.sendPrintable(x, raw)
+	}
+	if strings.HasSuffix(file, ".blt") {
+		return c.sendRankings(x, q, file)
 	}
 	if strings.HasSuffix(file, ".bel") {
 		var out bytes.Buffer

@@ -29,7 +29,8 @@ type defineData struct {
 	Reviewed string
 
 	Parties []health.Party
-	CanSeal bool // there are enough parties for a secret ballot
+	CanSeal bool // a secret ballot is possible: there are enough cosigners, or this is the only party
+	Sole    bool // this node would hold the only key
 }
 
 // newDefinePage returns the page's data without the form. The path names the ballot to amend, if any.
@@ -42,7 +43,8 @@ func (c *console) newDefinePage(x *web.Exchange) (*defineData, error) {
 		}
 		data.Stored, data.Amends = s.Definition, &s.BallotName
 	}
-	data.CanSeal = len(c.Node.Reader().Genesis().Cosigners) >= sealed.MinTrustees || data.Stored.Sealed != nil
+	data.Sole = ballots.OneParty(&c.Node.Reader().Genesis().Rules)
+	data.CanSeal = data.Sole || len(c.Node.Reader().Genesis().Cosigners) >= sealed.MinTrustees || data.Stored.Sealed != nil
 	return data, nil
 }
 
@@ -73,7 +75,7 @@ func (c *console) showDefine(x *web.Exchange) error {
 
 // show renders the form with a preview of its current values, which may be incomplete.
 func (d *defineData) show(x *web.Exchange) error {
-	d.Preview = readDraft(x, &web.Form{Values: d.Form.Values}, d.Stored)
+	d.Preview = readDraft(x, &web.Form{Values: d.Form.Values}, d)
 	for i := range d.Preview.Questions {
 		q := &d.Preview.Questions[i]
 		q.Options = q.Answers(d.Preview.Language)
@@ -96,7 +98,7 @@ func (c *console) submitDefine(x *web.Exchange) error {
 	case form.Value("remove-question") != "":
 		removeQuestion(form, form.Value("remove-question"))
 	case form.Value("save") != "":
-		if draft := readDraft(x, form, data.Stored); !form.Failed() {
+		if draft := readDraft(x, form, data); !form.Failed() {
 			return c.saveDraft(x, data, draft)
 		}
 	}
@@ -134,7 +136,7 @@ func (c *console) saveDraft(x *web.Exchange, data *defineData, draft *ballots.Ba
 		return data.show(x)
 	case done.Put.ContentID == nil:
 		return x.Redirect("/votes")
-	case data.Amends == nil && draft.Sealed == nil: // with no key to make, the members are next
+	case data.Amends == nil && (draft.Sealed == nil || data.Sole): // with no key to wait for, the members are next
 		return x.Redirect("/elections/" + done.Put.ContentID.String() + "/list")
 	}
 	return x.Redirect("/elections/" + done.Put.ContentID.String())
@@ -145,14 +147,17 @@ var fieldOfReason = map[string]string{"bad-time": "closes", "secrecy-weakened": 
 
 // draftNotices returns the notices that an officer has to read before a draft is saved.
 func draftNotices(x *web.Exchange, plan *ballots.Acted) []string {
-	notices := slices.Clone(plan.Warnings)
+	// The form itself shows this warning, beside the choice.
+	notices := slices.DeleteFunc(slices.Clone(plan.Warnings), func(w string) bool { return w == ballots.SoleTrusteeWarning })
 	if plan.Action != ballots.ActionAmend {
 		return append(notices, plan.Changes...)
 	}
 	for _, change := range plan.Amended {
 		notices = append(notices, change.String())
 	}
-	if plan.Definition.Sealed != nil {
+	if s := plan.Definition.Sealed; s != nil && len(s.Trustees) == 1 {
+		notices = append(notices, x.Text("define.new-sole-key"))
+	} else if s != nil {
 		notices = append(notices, x.Text("define.new-key"))
 	}
 	return notices

@@ -195,7 +195,7 @@ func fillQuestion(set func(name, value string), q ballots.DraftQuestion, d *ball
 // draftFlags maps the form's checkboxes to the fields of a draft.
 func draftFlags(d *ballots.BallotDraft) map[string]*bool {
 	return map[string]*bool{"autoclose": &d.Autoclose, "weights": &d.Weights, "late": &d.Late, "test": &d.Test,
-		"original": &d.Original, "personal": &d.Personal}
+		"original": &d.Original, "personal": &d.Personal, "unopposed": &d.Unopposed}
 }
 
 // majorityOf returns the radio button for a question's rule.

@@ -24,10 +24,9 @@ type draftReader struct {
 	x *web.Exchange
 }
 
-// readDraft returns the draft that a form describes, as far as it can be read. Stored is the ballot
-// being amended, or empty.
-func readDraft(x *web.Exchange, form *web.Form, stored *ballots.BallotDraft) *ballots.BallotDraft {
-	r := draftReader{form, x}
+// readDraft returns the draft that a form describes, as far as it can be read.
+func readDraft(x *web.Exchange, form *web.Form, page *defineData) *ballots.BallotDraft {
+	r, stored := draftReader{form, x}, page.Stored
 	d := &ballots.BallotDraft{Language: r.Value("language"), Voters: r.Value("voters"), Desks: keepOrder(r.Values["desk"], stored.Desks)}
 	if d.Title = r.line("title", election.MaxLabel, stored.Title); d.Title == "" {
 		r.fail("title", "define.no-title")
@@ -53,7 +52,7 @@ func readDraft(x *web.Exchange, form *web.Form, stored *ballots.BallotDraft) *ba
 	d.Proxies = r.number("proxies", 0, election.MaxProxies)
 	maxOverwrite := math.MaxInt32
 	if r.Value("votes") == votesSecret {
-		r.secrecy(d, stored)
+		r.secrecy(d, stored, page.Sole)
 		maxOverwrite = election.MaxSealedOverwrite
 	}
 	if r.Value("overwrite") != "" {
@@ -89,12 +88,15 @@ func (r draftReader) times(d, stored *ballots.BallotDraft) {
 	}
 }
 
-func (r draftReader) secrecy(d, stored *ballots.BallotDraft) {
+func (r draftReader) secrecy(d, stored *ballots.BallotDraft, sole bool) {
 	was := cmp.Or(stored.Sealed, new(ballots.DraftSealed))
 	d.Sealed = &ballots.DraftSealed{Trustees: keepOrder(r.Values["trustee"], was.Trustees)}
-	if len(d.Sealed.Trustees) < sealed.MinTrustees {
+	switch {
+	case sole:
+		d.Sealed.Trustees = nil // the default is this node
+	case len(d.Sealed.Trustees) < sealed.MinTrustees:
 		r.fail("votes", "define.few-trustees", "Least", sealed.MinTrustees)
-	} else {
+	default:
 		d.Sealed.Threshold = r.number("threshold", len(d.Sealed.Trustees)/2+1, len(d.Sealed.Trustees))
 	}
 	if slices.ContainsFunc(d.Questions, func(q ballots.DraftQuestion) bool { return q.Rule != "" }) {

@@ -37,7 +37,7 @@ func TestOffice(t *testing.T) {
 
 	own := s.Node.Status().ID.String()
 	closes := time.Now().UTC().AddDate(0, 0, 31)
-	ballot := s.DefineVote(c, "title", webtest.PlantedTitle, "q0-text", "Now?", "q0-c1-name", webtest.PlantedOption, "q0-c1-statement", webtest.PlantedTitle,
+	ballot := s.DefineVote(c, "votes", "recorded", "title", webtest.PlantedTitle, "q0-text", "Now?", "q0-c1-name", webtest.PlantedOption, "q0-c1-statement", webtest.PlantedTitle,
 		"q0-c0-name", "No", "q0-details", webtest.PlantedTitle, "desk", own, "closes", closes.Format("2006-01-02T15:04"), "contact", "office@planted.test", "proxies", "1")
 	s.Get(c, ballot).Want(t, http.StatusOK, closes.Format("2 January 2006, 15:04")+" UTC</bdi>", "office@planted.test</bdi>", `class="btn go" href="`+ballot+`/list"`)
 

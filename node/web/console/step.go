@@ -40,6 +40,10 @@ func (c *console) isConfirmed(x *web.Exchange) bool { return x.PostFormValue(con
 // confirmedField is the field of the form that confirms it.
 const confirmedField = "sure"
 
+// approveField is sent by a closing page that warned that the totals could reveal votes. It approves
+// their decryption by this node, the sole trustee.
+const approveField = "approve"
+
 // showStep asks the user to confirm. It keeps the fields of the form that was sent.
 func (c *console) showStep(x *web.Exchange, q stepData) error {
 	if q.Path == "" {
@@ -56,7 +60,7 @@ func (c *console) showStep(x *web.Exchange, q stepData) error {
 // stepTexts are the actions that need a confirmation, with the keys of their titles. The last one concerns one voter.
 var stepTexts = map[election.Action]string{
 	election.ActionServe: "step.serve", election.ActionOpen: "step.open", election.ActionClosing: "step.closing", election.ActionClose: "step.close", election.ActionReschedule: "step.reschedule",
-	election.ActionKeyOffer: "step.accept", election.ActionCountSum: "step.count", election.ActionResult: "step.result", election.ActionWithdraw: "step.withdraw",
+	election.ActionKeyOffer: "step.accept", election.ActionCountSum: "step.count", election.ActionResult: "step.result", election.ActionDecide: "step.decide", election.ActionWithdraw: "step.withdraw",
 }
 
 // readAct returns the action that a request names.
@@ -66,6 +70,10 @@ func (c *console) readAct(x *web.Exchange) (ballots.Act, error) {
 	if a.Action == election.ActionReschedule {
 		itself := x.FormValue("autoclose") != ""
 		a.Closes, a.Zone, a.Autoclose = x.FormValue("closes"), x.FormValue("zone"), &itself
+	}
+	if a.Action == election.ActionDecide {
+		a.Decide = &ballots.TieBreak{Question: x.FormValue("question"), By: election.DecidedBy(x.FormValue("by")),
+			Order: x.Form["winner"], Exclude: x.FormValue("exclude"), Note: x.FormValue("note")}
 	}
 	if stepTexts[a.Action] == "" || (a.Action == election.ActionWithdraw) != (a.Voter != "") {
 		return a, web.ErrNoPage
@@ -94,6 +102,16 @@ func (c *console) confirmStep(x *web.Exchange) error {
 	}
 	if a.Action == election.ActionReschedule {
 		q.Fields = append(q.Fields, field{"closes", a.Closes}, field{"zone", a.Zone}, field{"autoclose", x.FormValue("autoclose")})
+	}
+	if b := a.Decide; b != nil {
+		q.Back += "/count"
+		q.Fields = append(q.Fields, field{"question", b.Question}, field{"by", string(b.By)}, field{"exclude", b.Exclude}, field{"note", b.Note})
+		for _, id := range b.Order {
+			q.Fields = append(q.Fields, field{"winner", id})
+		}
+	}
+	if plan.NeedsApproval {
+		q.Changes, q.Fields = append(q.Changes, x.Text("step.closing-approves")), append(q.Fields, field{approveField, "yes"})
 	}
 	if a.At != "" {
 		q.Fields = append(q.Fields, field{"at", a.At})
@@ -138,8 +156,16 @@ func (c *console) describeStep(x *web.Exchange, a ballots.Act, q *stepData) erro
 		if b.Quorum > 0 {
 			q.Changes = append(q.Changes, x.Text("step.closing-partners"))
 		}
+		if b.Sealed.Sole() {
+			q.Changes = append(q.Changes, x.Text("step.closing-sole"))
+		}
+	case election.ActionDecide:
+		q.Changes = q.Changes[:1] // the page says itself that the step is final
 	case election.ActionCountSum:
 		q.Changes = []string{x.Text("step.count-means", "Needed", b.Sealed.Threshold)}
+		if b.Sealed.Sole() {
+			q.Changes = []string{x.Text("step.count-sole")}
+		}
 		if a.At == "" {
 			q.Changes = append(q.Changes, x.Text("count.turnout", "Voted", held.Voted.Number, "Registered", held.Registered.Number))
 		}
@@ -182,7 +208,7 @@ func (c *console) performStep(x *web.Exchange) error {
 		}
 	case election.ActionWithdraw:
 		back += "/voter/" + done.Reg
-	case election.ActionResult:
+	case election.ActionResult, election.ActionDecide:
 		if a.At == "" {
 			back += "/count"
 		}
@@ -197,7 +223,14 @@ func (c *console) startClosing(x *web.Exchange, a ballots.Act) error {
 		return err
 	}
 	elections := c.Node.Elections(c.writer(x))
-	err = c.startJob(closingJobName(s.ID), func(ctx context.Context, p problem.Progress) (any, error) { return elections.Act(ctx, a, p) })
+	approved := c.isConfirmed(x) && x.PostFormValue(approveField) != ""
+	err = c.startJob(closingJobName(s.ID), func(ctx context.Context, p problem.Progress) (any, error) {
+		done, err := elections.Act(ctx, a, p)
+		if err != nil || !done.NeedsApproval || !approved {
+			return done, err
+		}
+		return elections.Act(ctx, ballots.Act{Action: election.ActionCountSum, Ballot: a.Ballot}, p)
+	})
 	if err == errJobRunning {
 		return nil // the button was pressed twice
 	}

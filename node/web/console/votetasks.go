@@ -136,7 +136,7 @@ func (v voteProgress) questions() *voteTask {
 
 func (v voteProgress) acceptKey() *voteTask {
 	state := v.ownTrusteeState()
-	if state == "" {
+	if state == "" || v.Sealed.Sole() {
 		return nil
 	}
 	t := v.task("tasks.accept", stateOf(state != ballots.TrusteeAccepts, true), v.action("step.accept", "/do/key-offer"))
@@ -151,7 +151,14 @@ func (v voteProgress) makeKey() *voteTask {
 		return nil
 	}
 	t := v.task("tasks.key", taskWaiting)
-	if v.hasKey() {
+	switch {
+	case v.Sealed.Destroyed:
+		t.State, t.Detail = taskDone, v.x.Text("tasks.key-destroyed")
+	case v.Sealed.Sole():
+		if t.Detail = v.x.Text("tasks.key-sole"); v.hasKey() {
+			t.State, t.Path = taskDone, v.Path()+"/key"
+		}
+	case v.hasKey():
 		t.State, t.Detail = taskDone, v.x.Text("tasks.key-made", "Needed", v.Sealed.Threshold, "All", len(v.Sealed.Trustees))
 	}
 	return t
@@ -271,7 +278,12 @@ func (v voteProgress) decrypt() *voteTask {
 		return nil
 	}
 	t := v.task("tasks.decrypt", stateOf(v.Counted(), false), v.action("step.count", "/do/count-sum"))
+	if v.Sealed.Sole() {
+		t.Detail = v.x.Text("tasks.decrypt-sole")
+	}
 	switch {
+	case v.c.isRunning(closingJobName(v.ID)) && v.Sealed.Sole() && !v.Counted(): // the job may have the approval
+		t.State = taskWaiting
 	case v.ownTrusteeState() == ballots.TrusteeDecides:
 		t.State, t.Urgent, t.Detail = taskReady, true, v.x.Text("tasks.decrypt-decide")
 	case v.closed() && !v.Counted():

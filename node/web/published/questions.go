@@ -19,6 +19,47 @@ type Question struct {
 	Rounds  []Round // for a ranked question
 	Valid   int64   // valid votes, or their weight in a weighted ballot
 	Figures ballots.Figures
+
+	Outcome   election.QuestionOutcome
+	Decisions []Decision
+	// LeftOut and Unvoted are the labels of candidates without a vote: those whom only the result
+	// document elects, and those who are elected all the same.
+	LeftOut, Unvoted []string
+	Differs          bool // the result document names other winners
+}
+
+// Decision is a decision on a tie, with labels instead of IDs.
+type Decision struct {
+	ballots.RecordedDecision
+	Tied, Winners, Excluded []string
+}
+
+// AwaitsDecision reports whether the organiser can record a decision on a tie now.
+func (q Question) AwaitsDecision() bool {
+	return q.Closed && len(q.Outcome.Tied) > 0 &&
+		!slices.ContainsFunc(q.Decisions, func(d Decision) bool { return d.State == ballots.DecisionPending })
+}
+
+// TiedOptions returns the options of the open tie.
+func (q Question) TiedOptions() []ballots.DraftOption {
+	return slices.DeleteFunc(slices.Clone(q.DraftQuestion.Options), func(o ballots.DraftOption) bool { return !slices.Contains(q.Outcome.Tied, o.ID) })
+}
+
+// addOutcome adds the outcome of the question at an index, and how it came about.
+func (q *Question) addOutcome(t *ballots.Tally, i int) {
+	q.Outcome = t.OutcomeOf(i)
+	leftOut, unvoted := t.Unvoted(i)
+	q.LeftOut, q.Unvoted = q.Labels(leftOut), q.Labels(unvoted)
+	signed := &t.Document.Questions[i]
+	q.Differs = signed.Motion != q.Result.Motion ||
+		!slices.Equal(slices.Sorted(slices.Values(signed.Elected)), slices.Sorted(slices.Values(q.Result.Elected)))
+	for _, d := range t.DecisionsOn(i) {
+		shown := Decision{RecordedDecision: d, Tied: q.Labels(d.Options), Winners: q.Labels(d.Winners)}
+		if d.Excluded != "" {
+			shown.Excluded = q.Labels([]string{d.Excluded})
+		}
+		q.Decisions = append(q.Decisions, shown)
+	}
 }
 
 // InLot returns the labels of the options in the order that was drawn for ties; none if none was.
@@ -45,6 +86,7 @@ type Option struct {
 	Votes                int64  // votes, or their weight in a weighted ballot
 	Doubtful             bool   // late, replaced or contested voters could have changed its outcome
 	Elected, Tied, Fails bool   // Fails: it did not pass the threshold
+	RunOff               bool   // it is in a tie that was left to another ballot
 }
 
 // Round is a round of a ranked count, with labels instead of IDs.
@@ -84,14 +126,15 @@ func roundsOf(q *ballots.DraftQuestion, r *election.RankedResult) (all []Round) 
 // tally is decrypted.
 func Questions(t *ballots.Tally) (all []Question) {
 	for i := range t.Document.Questions {
-		r, q := &t.Document.Questions[i], t.Definition.Questions[i]
+		r, q := t.ResultOf(i), t.Definition.Questions[i]
 		c := Question{DraftQuestion: q, Result: r, Weights: t.Definition.Weights, Closed: t.Document.Close != nil, Rounds: roundsOf(&q, r.Ranked)}
 		c.Valid, c.Figures = r.All.Valid.Measure(c.Weights), t.FiguresOf(i)
+		c.addOutcome(t, i)
 		for n, o := range c.Figures.Options {
 			c.Options = append(c.Options, Option{
 				Label: q.Options[n].Label, Got: r.All.Options[n].Amount, Votes: o.Votes, Base: o.Base, Doubtful: o.Doubtful,
 				Share: cmp.Or(o.Share(), "—"), Width: cmp.Or(strings.TrimSuffix(o.Share(), " %"), "0"), Outcome: t.Outcome(r, o.ID),
-				Elected: slices.Contains(r.Elected, o.ID), Tied: slices.Contains(r.Tie(), o.ID),
+				Elected: slices.Contains(r.Elected, o.ID), Tied: slices.Contains(r.Tie(), o.ID), RunOff: slices.Contains(c.Outcome.RunOff, o.ID),
 				Fails: r.Threshold != nil && !q.Motion && !slices.Contains(r.Passed, o.ID),
 			})
 		}
