@@ -68,8 +68,8 @@ func (o *BackupOptions) secretParts() []backup.Part {
 	for _, name := range []string{IdentityFile, users.File, journal.File, mail.File, bank.MappingsFile, bank.ProfilesDir} {
 		parts = append(parts, backup.Part{Name: name, Path: filepath.Join(o.Data, name)})
 	}
-	parts = append(parts, backup.Part{Name: EarlierDir, Path: filepath.Join(o.Data, EarlierDir), Only: o.earlierVaults()})
-	return append(parts, backup.Part{Name: vault.Dir, Path: filepath.Join(o.Data, vault.Dir), Only: []string{vault.Sealed, vault.Mark},
+	parts = append(parts, backup.Part{Name: EarlierDir, Path: filepath.Join(o.Data, EarlierDir), Only: o.earlierVaults(), Also: vault.IsFile})
+	return append(parts, backup.Part{Name: vault.Dir, Path: filepath.Join(o.Data, vault.Dir), Only: []string{vault.Sealed, vault.Mark}, Also: vault.IsFile,
 		During: func(ctx context.Context, copying func() error) error {
 			return vault.WithWriteLock(ctx, o.Data, copying)
 		}})

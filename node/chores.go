@@ -5,6 +5,9 @@ import (
 	"runtime"
 	"sync"
 	"time"
+
+	"pyvnode/node/books"
+	"pyvnode/node/books/disclosure"
 )
 
 const (
@@ -75,8 +78,19 @@ func due(last time.Time, every time.Duration) time.Duration {
 	return min(every, time.Until(last.Add(every)))
 }
 
-// beginChores schedules backups and audits.
+// beginChores schedules backups and audits, and starts exchanging the details of proposals.
 func (r *Running) beginChores() {
+	if h := r.net.Host(); h != nil && !r.node.Genesis().OnlyWriter(*r.node.own) {
+		r.chores.running.Go(func() {
+			reader, err := DisclosuresOf(r.o.Data)
+			if err != nil {
+				r.log.Warn("cannot exchange the details of proposals", "error", err)
+				return
+			}
+			s := disclosure.Service{Reader: reader, Host: h, Ledger: r.node.Reader, Books: books.NewBooks(r.node.Reader, nil, r.books, nil), Log: r.log}
+			s.Run(r.chores.ctx)
+		})
+	}
 	if every := r.o.BackupEvery; r.o.Backup.Dir != "" && every > 0 {
 		var last time.Time
 		if b := r.backups.last(); b != nil {

@@ -13,6 +13,7 @@ import (
 
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/record"
+	"pyvnode/node/books/disclosure"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -161,4 +162,13 @@ func DeriverOf(dir string) (d vault.Deriver, err error) {
 		return d, err
 	}
 	return vault.NewDeriver(key.Seed())
+}
+
+// DisclosuresOf returns the reader for the payees and invoices that other parties sent to a node.
+func DisclosuresOf(dir string) (*disclosure.Reader, error) {
+	key, err := ReadIdentity(dir)
+	if err != nil {
+		return nil, err
+	}
+	return disclosure.NewReader(dir, key)
 }

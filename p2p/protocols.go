@@ -46,6 +46,9 @@ const (
 	// EarlierProtocolID fetches the ledger of a predecessor network. The client sends that
 	// network's 32-byte hash and receives an entry file or nothing.
 	EarlierProtocolID = "/pyvnode/earlier/1"
+	// DisclosureProtocolID fetches the encrypted payee or invoice of a proposed payment. The approver
+	// sends a 32-byte commitment and receives its envelope. See package disclosure.
+	DisclosureProtocolID = "/pyvnode/disclosure/1"
 	// AddressProtocolID exchanges and tests the public web addresses of nodes. See package reach.
 	AddressProtocolID = "/pyvnode/address/1"
 	// PagesProtocolID carries HTTP/1.1 from a relay's public address to the node that serves it.

@@ -29,6 +29,7 @@ func newBookCmd(a *app) *cobra.Command {
 		newBookCreateCmd(a), newBookAccountCmd(a), newBookFundCmd(a), newBookRenameCmd(a), newBookRetireCmd(a), newBookTemplateCmd(a), newBookTemplatesCmd(a), newBookPlanCmd(a), newBookRateCmd(a),
 		newBookPledgeCmd(a), newBookCommitCmd(a), newBookReleaseCmd(a), newBookUpgradeCmd(a), newBookProposalsCmd(a), newBookApproveCmd(a), newBookRejectCmd(a), newBookContinueCmd(a), newBookBringForwardCmd(a), newBookCompareOpeningCmd(a), newBookAssertCmd(a), newBookCloseCmd(a),
 		newBookListCmd(a), newBookBalanceCmd(a), newBookStatementCmd(a), newBookReportCmd(a), newBookTraceCmd(a), newBookExportCmd(a), newBookInboxCmd(a), newBookCheckCmd(a),
+		newBookEntriesCmd(a), newBookAmendCmd(a), newBookAttachCmd(a), newBookReceiptsCmd(a), newBookAuditPackCmd(a), newBookVerifyPackCmd(a),
 		newBookImportCmd(a), newBookRulesCmd(a), newBookDonorsCmd(a), newBookDonorCmd(a), newBookStatementsCmd(a), newBookTaxClaimCmd(a), newBookAcknowledgeCmd(a),
 	)
 	groupCommands(cmd, bookGroups)
@@ -147,23 +148,41 @@ func addBookFlags(flags *pflag.FlagSet, n *books.NewBook) {
 
 func newBookCreateCmd(a *app) *cobra.Command {
 	var w bookFlags
-	var n books.NewBook
+	var s books.Setup
 	cmd := &cobra.Command{
 		Use:   "create TITLE",
 		Short: "Create a book that this node writes",
 		Long: `Creates a book in this node's log. Only this node can change it; everybody can read it. If this node's key is lost, more
 than half of the trustees can let another node continue it; without trustees, nobody can.
 
-With --approver, transactions that take more than --above out of the holding accounts need that party's approval.
-Neither can be changed later.`,
-		Example: `  pyvnode book create "Relief fund" --trustee Auditors --trustee Board
-  pyvnode book create "Relief fund" --approver Board --above "500.00 USD/2"`,
+With --approver, transactions that take more than --above out of the holding accounts need that party's approval. The
+title, trustees, approver and limit cannot be changed later.
+
+With --currency, the book gets the fund General and the usual accounts: Bank, Cash, Donations, Interest, Other income,
+Spending, Opening balances, Unpaid bills and Owed to us.`,
+		Example: `  pyvnode book create "Relief fund" --currency GBP --opening 1,200.00 --trustee Auditors --trustee Board
+  pyvnode book create "Relief fund" --approver Board --above "500.00 USD"`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s.Title, s.DryRun = args[0], w.dryRun
+			if s.Currency == "" && s.Opening+s.Date != "" {
+				return terminal.UsageError("--opening and --date require --currency", "")
+			}
+			if s.Currency == "" {
+				return a.actInBook(cmd, &w, books.BookAct{Create: &s.NewBook})
+			}
+			return a.actInBooks(cmd.Context(), &w, func(b books.Books, p problem.Progress) (*books.BookActed, error) {
+				return books.Start(cmd.Context(), b, s, p)
+			})
+		},
 	}
-	addBookFlags(cmd.Flags(), &n)
-	return newBookWriting(a, cmd, &w, func(args []string) books.BookAct {
-		n.Title = args[0]
-		return books.BookAct{Create: &n}
-	})
+	flags := cmd.Flags()
+	flags.StringVar(&s.Currency, "currency", "", "currency of the usual accounts, such as GBP (default: create no accounts)")
+	flags.StringVar(&s.Opening, "opening", "", "opening balance of the account Bank")
+	flags.StringVar(&s.Date, "date", "", "date of the opening balance, YYYY-MM-DD (default: today)")
+	addBookFlags(flags, &s.NewBook)
+	w.actionFlags.addFlags(flags)
+	return cmd
 }
 
 func newBookContinueCmd(a *app) *cobra.Command {
@@ -419,7 +438,7 @@ holding account. It has no donor, gets no acknowledgement, and reports list it b
 	{use: "pay BOOK AMOUNT", short: "Book a payment", preset: preset(book.Payment), flags: ofMoves + "category promise pays recipient",
 		long: `Books a payment: an amount moves from a holding account to spending.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book pay "Relief fund" 80.00 --fund Wells --category tools
-  pyvnode book pay "Relief fund" 40 --recipient - --paper receipt.pdf`},
+  pyvnode book pay "Relief fund" 40 --recipient - --receipt receipt.pdf`},
 	{use: "bill BOOK AMOUNT", short: "Book a bill that is paid later", preset: owing(books.DebtBill), flags: ofMoves + "category with",
 		long:    `Books a bill that is not paid yet: it is spending now, and stands in an account of class liability until "pyvnode book repay" pays it.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book bill "Relief fund" 240.00 --from "Unpaid bills" --ref B12 --with "Hill Street Shop" --named`},
@@ -470,10 +489,9 @@ AMOUNT, all of it is refunded.`,
 		example: `  pyvnode book refund "Relief fund" 17
   pyvnode book refund "Relief fund" 17 20.00`},
 	{use: "correct BOOK REFERENCE", short: "Reverse a wrong transaction", preset: preset(book.Correction), flags: ofAll,
-		long: `Reverses a whole transaction, once. Both stay in the book. Then book the right one under another reference, such as
-17/2.`,
-		example: `  pyvnode book correct "Relief fund" 17
-  pyvnode book pay "Relief fund" 12.50 --ref 17/2`},
+		long: `Reverses a whole transaction, once. Both stay in the book. To reverse it and book the right one in one step, use
+"pyvnode book amend". A transaction that you book yourself as 17/2 also counts as the replacement of 17.`,
+		example: `  pyvnode book correct "Relief fund" 17`},
 	{use: "change-fund BOOK AMOUNT", short: "Move money to another fund", preset: preset(book.FundChange), flags: ofMoves + "to-fund",
 		long:    `Moves an amount to another fund. The book needs an equity account for its asset.` + aboutAmounts,
 		example: `  pyvnode book change-fund "Relief fund" 300.00 --fund General --to-fund Wells --from Bank`},
@@ -498,9 +516,9 @@ AMOUNT.`,
 approver approves or rejects it. Once it is approved, book it with "pyvnode book post BOOK --proposal ID", once and
 exactly as proposed.
 
-The approver sees the recipient's name only with --named. Otherwise the name stays in this node's vault, and the ledger
-has a random ID.`,
-		example: `  pyvnode book propose "Relief fund" 900.00 --from Bank --purpose "two pumps" --recipient "Hill Street Shop" --named
+The ledger has a random ID for the recipient, unless you give --named. The name and any --receipt are encrypted for the
+approver, whose node fetches them from this one.`,
+		example: `  pyvnode book propose "Relief fund" 900.00 --from Bank --purpose "two pumps" --recipient - --receipt invoice.pdf
   pyvnode book propose "Relief fund" --type correction --of 17
   pyvnode book propose "Relief fund" "900.00 USD" --type exchange --gets "820.00 EUR" --fund General
   pyvnode book post "Relief fund" --proposal 4f1d22`},

@@ -6,8 +6,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/logo"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -31,27 +33,45 @@ func newBookNaming[Out printable](
 		if err := f.check(cmd); err != nil {
 			return err
 		}
-		with := func(v *vault.Vault) error {
-			return a.askBooks(cmd.Context(), s, func(b books.Books) error {
-				p := a.showProgress()
-				defer p.stop()
-				out, err := ask(cmd.Context(), &treasury.Treasury{Books: b, Vault: v}, args, p.show)
-				p.stop()
-				if err != nil {
-					return err
-				}
-				return a.printBook(&f, out)
-			})
-		}
-		if f.private = named(args); !f.private || s.in != "" || !vault.Exists(a.cfg.Data()) {
-			return with(nil)
-		}
-		return a.openVault(cmd.Context(), &key, with)
+		f.private = named(args)
+		return a.withNames(cmd.Context(), s, &key, f.private, func(t *treasury.Treasury) error {
+			p := a.showProgress()
+			defer p.stop()
+			out, err := ask(cmd.Context(), t, args, p.show)
+			p.stop()
+			if err != nil {
+				return err
+			}
+			return a.printBook(&f, out)
+		})
 	}
 	f.addFlags(cmd)
 	s.addFlags(cmd.Flags())
 	key.addFlags(cmd.Flags())
 	return cmd
+}
+
+// withNames calls do with read access to the books. If private is set and the ledger is this node's,
+// the treasury also has the vault, if there is one, and what other parties disclosed.
+func (a *app) withNames(ctx context.Context, s ledgerSource, key *keySource, private bool, do func(*treasury.Treasury) error) (err error) {
+	t := new(treasury.Treasury)
+	with := func(v *vault.Vault) error {
+		return a.askBooks(ctx, s, func(b books.Books) error {
+			t.Books, t.Vault = b, v
+			return do(t)
+		})
+	}
+	if !private || s.in != "" {
+		return with(nil)
+	}
+	t.Disclosed, _ = node.DisclosuresOf(a.cfg.Data()) // a node without a key has none
+	if t.Letterhead.Logo, err = logo.Read(a.cfg.Data()); err != nil {
+		return err
+	}
+	if !vault.Exists(a.cfg.Data()) {
+		return with(nil)
+	}
+	return a.openVault(ctx, key, with)
 }
 
 func newBookDonorCmd(a *app) *cobra.Command {

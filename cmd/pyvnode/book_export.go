@@ -8,12 +8,14 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
 )
 
 func newBookExportCmd(a *app) *cobra.Command {
 	var f reportFlags
 	var s ledgerSource
 	var q books.ExportQuestion
+	var key keySource
 	cmd := &cobra.Command{
 		Use:   "export BOOK",
 		Short: "Export a book to hledger, beancount, a spreadsheet or 360Giving",
@@ -37,11 +39,15 @@ Outsiders who want to check where the data comes from need: pyvnode export --raw
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			q.Book = args[0]
-			return a.askBooks(cmd.Context(), s, func(b books.Books) error {
+			return a.withNames(cmd.Context(), s, &key, f.private, func(t *treasury.Treasury) error {
+				export := t.Books.Export
+				if f.private {
+					export = t.Export
+				}
 				p := a.showProgress()
 				defer p.stop()
 				write := func(w io.Writer) error {
-					return b.Export(cmd.Context(), q, p.show, func(part string) error {
+					return export(cmd.Context(), q, p.show, func(part string) error {
 						p.stop()
 						_, err := io.WriteString(w, part)
 						return err
@@ -59,6 +65,8 @@ Outsiders who want to check where the data comes from need: pyvnode export --raw
 	flags.StringVar(&q.Category, "category", "", "category of grants (default: grants)")
 	flags.StringVar(&q.Prefix, "prefix", "", "for 360Giving: your publisher's prefix")
 	flags.StringVar(&q.Organisation, "organisation", "", "for 360Giving: identifier of your organisation, such as GB-CHC-1164883")
+	flags.BoolVar(&f.private, "names", false, "add names and the banks' descriptions from the vault")
+	key.addFlags(flags)
 	addPeriod(cmd, &q.Period)
 	cmd.Flags().StringVarP(&f.output, "output", "o", "", "file to write (default: standard output)")
 	cmd.Flags().BoolVar(&f.force, "force", false, "replace an existing file")

@@ -23,7 +23,7 @@ type privateData struct {
 	key              keySource
 	donor, recipient string
 	named            bool
-	papers           []string
+	papers, receipts []string
 }
 
 const aboutPeople = `
@@ -41,7 +41,8 @@ func (b *privateData) addPerson(cmd *cobra.Command, who string) {
 		return
 	}
 	flags.BoolVar(&b.named, "named", false, "publish the name permanently, and store nothing in the vault")
-	flags.StringArrayVar(&b.papers, "paper", nil, "receipt or invoice: the vault stores its name and its SHA-256; repeat for more")
+	flags.StringArrayVar(&b.papers, "paper", nil, "document of which the vault stores only the name and SHA-256; repeat for more")
+	flags.StringArrayVar(&b.receipts, "receipt", nil, "photo or PDF to attach, which the vault stores; repeat for more")
 	b.key.addFlags(flags)
 }
 
@@ -64,7 +65,7 @@ func (b *privateData) name(ctx context.Context, a *app, given, word string) (nam
 // read returns the data to store in the vault, or nil if there is none. With --named, names go into
 // the record instead.
 func (b *privateData) read(ctx context.Context, a *app, act *books.BookAct) (*treasury.Private, error) {
-	if b.donor == "" && b.recipient == "" && len(b.papers) == 0 {
+	if b.donor == "" && b.recipient == "" && len(b.papers)+len(b.receipts) == 0 {
 		return nil, nil
 	}
 	if err := oneInput(b.donor, b.recipient, b.key.passphrase.File); err != nil {
@@ -102,7 +103,14 @@ func (b *privateData) read(ctx context.Context, a *app, act *books.BookAct) (*tr
 		}
 		of.Papers = append(of.Papers, paper)
 	}
-	if of.Donor == nil && of.Recipient == nil && len(of.Papers) == 0 {
+	if len(b.receipts) > 0 && act.Pledge != nil {
+		return nil, terminal.UsageError("a pledge cannot have a receipt", "attach it to the donation")
+	}
+	var err error
+	if of.Receipts, err = readReceipts(b.receipts); err != nil {
+		return nil, err
+	}
+	if of.Donor == nil && of.Recipient == nil && len(of.Papers)+len(of.Receipts) == 0 {
 		return nil, nil
 	}
 	return of, nil

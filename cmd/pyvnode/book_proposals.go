@@ -1,37 +1,70 @@
 package main
 
 import (
-	"context"
+	"cmp"
 	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem"
 )
 
 func newBookProposalsCmd(a *app) *cobra.Command {
-	return newBookList(a, &cobra.Command{
+	var s ledgerSource
+	var key keySource
+	var names bool
+	cmd := &cobra.Command{
 		Use:   "proposals [BOOK]",
 		Short: "List pending proposals",
 		Long: `Lists proposals that are not booked yet, in one book or in all: their state, recipient, purpose and fund. Those that
-this node can approve come first.`,
-		Example: `  pyvnode book proposals
+this node can approve come first.
+
+With --names it also shows each payee and the number of invoices: the treasurer's node has them in its vault, and the
+approver's node fetches them from there. Save the invoices with "pyvnode book receipts".`,
+		Example: `  pyvnode book proposals --names
   pyvnode book approve "Relief fund" 4f1d22`,
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
-	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) ([]books.ProposalOf, error) {
-		return books.Proposals(ctx, b, strings.Join(args, ""), p)
-	}, func(w io.Writer, all []books.ProposalOf) error {
-		var rows [][]string
-		for _, p := range all {
-			state := string(p.State)
-			if p.Yours {
-				state = "waits for you"
-			}
-			rows = append(rows, []string{p.BookProposal.ID.String()[:8], state, p.Title, p.What})
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return a.withNames(cmd.Context(), s, &key, names, func(t *treasury.Treasury) error {
+				p := a.showProgress()
+				defer p.stop()
+				all, err := t.Proposals(cmd.Context(), strings.Join(args, ""), p.show)
+				p.stop()
+				if err != nil {
+					return err
+				}
+				return a.Buffered(func(w io.Writer) error {
+					if a.JSON() {
+						return terminal.EachJSON(w, all)
+					}
+					return printProposals(w, all, names)
+				})
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&names, "names", false, "show private payees and invoices")
+	s.addFlags(cmd.Flags())
+	key.addFlags(cmd.Flags())
+	return cmd
+}
+
+func printProposals(w io.Writer, all []treasury.Proposal, names bool) error {
+	var rows [][]string
+	for _, p := range all {
+		state, what := string(p.State), p.What
+		if p.Yours {
+			state = "waits for you"
 		}
-		return terminal.RowsOrNone(w, []int{8, 13, 20, 0}, []string{"PROPOSAL", "STATE", "BOOK", "WHAT"}, rows)
-	})
+		if names && p.Recipient != "" {
+			what = strings.Replace(what, p.Recipient, cmp.Or(p.Payee, "not available here"), 1)
+		}
+		if names && len(p.Receipts) > 0 {
+			what += "; " + problem.Plural(len(p.Receipts), "invoice", "invoices")
+		}
+		rows = append(rows, []string{p.BookProposal.ID.String()[:8], state, p.Title, what})
+	}
+	return terminal.RowsOrNone(w, []int{8, 13, 20, 0}, []string{"PROPOSAL", "STATE", "BOOK", "WHAT"}, rows)
 }

@@ -176,7 +176,7 @@ func (a *app) printBookAct(done *books.BookActed) error {
 		rows := [][2]string{{"book", done.Book.Title}}
 		if done.DryRun {
 			rows = append([][2]string{{"dry run", "nothing was written"}}, rows...)
-		} else {
+		} else if done.Put != nil {
 			rows = append(rows, [2]string{"id", done.ID.String()}, [2]string{"written", string(done.Action) + ", " + placeText(*done.Put.Origin, *done.Put.Seq)})
 		}
 		if done.What != "" {
@@ -191,7 +191,7 @@ func (a *app) printBookAct(done *books.BookActed) error {
 		for _, warning := range done.Warnings {
 			rows = append(rows, [2]string{"warning", warning})
 		}
-		if err := terminal.Pairs(w, rows...); err != nil || !done.DryRun {
+		if err := terminal.Pairs(w, rows...); err != nil || !done.DryRun || done.Payload == nil {
 			return err
 		}
 		text, err := prettyRecord(done.Payload)

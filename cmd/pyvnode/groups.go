@@ -35,10 +35,11 @@ var bookGroups = []commandGroup{
 	{"Record payments and transfers", "pay fee transfer exchange change-fund post"},
 	{"Record debts and loans", "bill repay borrow earn invoice collect lend"},
 	{"Record pledges and commitments", "pledge commit settle release"},
-	{"Refund and correct", "refund correct"},
+	{"Refund and correct", "refund amend correct"},
+	{"Keep receipts", "attach receipts audit-pack verify-pack"},
 	{"Approve large payments", "propose proposals approve reject"},
 	{"Reconcile with the bank", "import rules assert check close-period"},
-	{"Report", "list balance statement report trace export"},
+	{"Report", "list entries balance statement report trace export"},
 	{"Manage donors", "donors donor acknowledge statements tax-claim"},
 	{"Continue or upgrade a book", "continue upgrade bring-forward compare-opening"},
 }

@@ -63,6 +63,7 @@ const (
 	fieldExcept         = "except"
 	fieldFrom           = "from"
 	fieldFund           = "fund"
+	fieldHappened       = "happened"
 	fieldHash           = "hash"
 	fieldIn             = "in"
 	fieldIncome         = "income"
@@ -84,6 +85,7 @@ const (
 	fieldRef            = "ref"
 	fieldRefuse         = "refuse"
 	fieldRenews         = "renews"
+	fieldReplaces       = "replaces"
 	fieldRestricted     = "restricted"
 	fieldRules          = "rules"
 	fieldSeq            = "seq"
@@ -443,13 +445,24 @@ func (f *fields) transaction() *Transaction {
 		t.Source = &Place{sub.Origin(fieldOrigin), uint64(sub.Number(fieldSeq, 0, ledger.MaxSeq, nil)), sub.Hash(fieldHash)}
 		f.take(sub)
 	}
-	if f.Has(fieldSettles) { // early releases ignore this field, so a bad value must not invalidate the transaction
-		said := newFields(f.Dict)
-		if id := said.ID(fieldSettles); said.Why == "" {
-			t.Settles = &id
-		}
+	t.Settles, t.Replaces = f.lenientID(fieldSettles), f.lenientID(fieldReplaces)
+	if t.Replaces != nil {
+		t.Happened = newFields(f.Dict).date(fieldHappened, false) // 0 if it is invalid
 	}
 	return t
+}
+
+// lenientID reads an optional content ID, and returns nil if it is invalid. It is for fields that
+// earlier releases ignore, which therefore must not make a record malformed.
+func (f *fields) lenientID(key string) *record.ContentID {
+	if !f.Has(key) {
+		return nil
+	}
+	lenient := newFields(f.Dict)
+	if id := lenient.ID(key); lenient.Why == "" {
+		return &id
+	}
+	return nil
 }
 
 // typeOf interns a transaction type, to save memory in large books.
@@ -473,6 +486,7 @@ func (f *fields) proposal() *Proposal {
 	if said := newFields(f.Dict); said.describe(p) != "" {
 		p.Category, p.Purpose, p.Recipient, p.Commits = "", "", "", nil
 	}
+	p.Replaces = f.lenientID(fieldReplaces)
 	return p
 }
 

@@ -30,7 +30,7 @@
 //	verdicts.go                      the catalogue of verdicts
 //	domain.go                        how much of a forked log counts
 //	rules.go                         rule versions
-//	notes.go                         templates, plans, rates and bookings, which change no balance
+//	notes.go                         templates, plans, rates, bookings and attachments, which change no balance
 //	forward.go                       balances brought forward from an earlier network
 //	books.go                         event processing, branches and authorization
 //	judge.go                         validation, in the order of the refusal reasons

@@ -235,6 +235,10 @@ type Transaction struct {
 	// Settles is the transaction that created the debt paid here. It affects reports but not
 	// verdicts.
 	Settles *record.ContentID
+	// Replaces is the reversed transaction in whose place this one was booked. Happened is the date
+	// on which the money moved, if a closed period forced a later Date. No verdict depends on either.
+	Replaces *record.ContentID
+	Happened Date
 
 	packed ledger.Hash      // hash of the packed PayLoad
 	source record.ContentID // content ID of Source, once resolved
@@ -278,6 +282,7 @@ type Proposal struct {
 	Purpose   string
 	Recipient string
 	Commits   []ledger.Hash
+	Replaces  *record.ContentID
 
 	// Continues is the last entry of the old book to carry over into the new one, or nil for a
 	// transaction.

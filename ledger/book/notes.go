@@ -24,16 +24,23 @@ const (
 	ActionRate     Action = "rate"     // *Rate
 	ActionBooking  Action = "booking"  // *Booking
 	ActionForward  Action = "forward"  // *BroughtForward
+	ActionAttach   Action = "attach"   // *Attachment
 	ActionCompare  Action = "compare"  // *OpeningCompared, by a party other than the writer
 )
 
 // isNote reports whether a body is that of a note.
 func isNote(body any) bool {
 	switch body.(type) {
-	case *Template, *Plan, *Rate, *Booking, *BroughtForward, *OpeningCompared:
+	case *Template, *Plan, *Rate, *Booking, *Attachment, *BroughtForward, *OpeningCompared:
 		return true
 	}
 	return false
+}
+
+// Attachment ties documents, such as receipts, to a transaction or a proposal.
+type Attachment struct {
+	Of      record.ContentID
+	Commits []ledger.Hash // a salted commitment to each document's name and SHA-256
 }
 
 // Template describes a recurring transaction, such as wages. The newest template with a given label
@@ -121,6 +128,12 @@ func (f *fields) note(a Action) any {
 		return f.booking()
 	case ActionForward:
 		return &BroughtForward{f.Hash(fieldNetwork), f.ID(fieldOf), Place{f.Origin(fieldOrigin), uint64(f.Number(fieldSeq, 0, ledger.MaxSeq, nil)), f.Hash(fieldHash)}}
+	case ActionAttach:
+		attachment := &Attachment{f.ID(fieldOf), f.commits()}
+		if len(attachment.Commits) == 0 {
+			f.Bad("an attachment requires a commitment")
+		}
+		return attachment
 	case ActionCompare:
 		return &OpeningCompared{f.ID(fieldOf)}
 	case ActionTemplate:
@@ -164,6 +177,8 @@ func noteFields(body any) (a Action, p payload) {
 		return ActionBooking, p.id(fieldAccount, &b.Holder).text(fieldSince, string(b.Since)).text(fieldUntil, string(b.Until)).text(fieldLabel, b.What).text(fieldPurpose, b.Purpose)
 	case *BroughtForward:
 		return ActionForward, p.text(fieldNetwork, b.Network.String()).id(fieldOf, &b.Book).text(fieldOrigin, b.UpTo.Origin.String()).number(fieldSeq, int64(b.UpTo.Seq)).text(fieldHash, b.UpTo.Hash.String())
+	case *Attachment:
+		return ActionAttach, p.id(fieldOf, &b.Of).list(fieldCommits, texts(b.Commits, ledger.Hash.String))
 	case *OpeningCompared:
 		return ActionCompare, p.id(fieldOf, &b.Of)
 	case *Template:

@@ -108,7 +108,8 @@ func fieldsOf(body any) (a Action, p payload) {
 			return ActionPropose, p.part(fieldContinues, newPayload().number(fieldSeq, int64(c.Seq)).text(fieldHash, c.Hash.String()))
 		}
 		return ActionPropose, p.text(fieldType, string(b.Type)).moves(b.Moves).id(fieldTarget, b.Target).
-			text(fieldCategory, b.Category).text(fieldPurpose, b.Purpose).text(fieldRecipient, b.Recipient).list(fieldCommits, texts(b.Commits, ledger.Hash.String))
+			text(fieldCategory, b.Category).text(fieldPurpose, b.Purpose).text(fieldRecipient, b.Recipient).list(fieldCommits, texts(b.Commits, ledger.Hash.String)).
+			id(fieldReplaces, b.Replaces)
 	case *Approval:
 		return ActionApprove, p.id(fieldProposal, &b.Proposal)
 	case *Rejection:
@@ -151,7 +152,8 @@ func (t *Transaction) payload() payload {
 	p := newPayload().text(fieldRef, t.Ref).text(fieldDate, t.Date.String()).text(fieldType, string(t.Type)).moves(t.Moves).
 		id(fieldTarget, t.Target).id(fieldPromise, t.Promise).id(fieldProposal, t.Proposal).id(fieldApproval, t.Approval).id(fieldPays, t.Pays).
 		text(fieldCategory, t.Category).text(fieldPurpose, t.Purpose).text(fieldDonor, t.Donor).text(fieldRecipient, t.Recipient).text(fieldRate, t.Rate).
-		list(fieldCommits, texts(t.Commits, ledger.Hash.String)).id(fieldSettles, t.Settles)
+		list(fieldCommits, texts(t.Commits, ledger.Hash.String)).id(fieldSettles, t.Settles).
+		id(fieldReplaces, t.Replaces).text(fieldHappened, t.Happened.String())
 	if t.Source != nil {
 		p.part(fieldSource, newPayload().text(fieldOrigin, t.Source.Origin.String()).number(fieldSeq, int64(t.Source.Seq)).text(fieldHash, t.Source.Hash.String()))
 	}

@@ -21,6 +21,7 @@ import (
 	"pyvnode/node/ballots/roll"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
+	"pyvnode/node/books/disclosure"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/health"
 	"pyvnode/node/original"
@@ -246,8 +247,16 @@ type (
 
 // From package [pyvnode/node/books].
 type (
-	BatchedAct  = books.BatchedAct
-	BookForward = books.BookForward
+	BatchedAct      = books.BatchedAct
+	BookForward     = books.BookForward
+	BookEntries     = books.BookEntries
+	BookEntry       = books.BookEntry
+	EntryFlow       = books.Flow
+	EntriesQuestion = books.EntriesQuestion
+	NewAttachment   = books.NewAttachment
+	NewCorrection   = books.NewCorrection
+	PrivateDetails  = books.PrivateDetails
+	PrivateMatches  = books.PrivateMatches
 )
 
 // From package [pyvnode/node/books/bank].
@@ -257,11 +266,20 @@ type (
 	BankMapping = bank.Mapping
 )
 
+// DisclosureReader is from package [pyvnode/node/books/disclosure].
+type DisclosureReader = disclosure.Reader
+
 // From package [pyvnode/node/books/treasury].
 type (
 	TreasuryAnswer       = treasury.Answer
 	TreasuryComparedHeld = treasury.ComparedHeld
 	TreasuryDonors       = treasury.Donors
+	TreasuryEntries      = treasury.Entries
+	TreasuryEntry        = treasury.Entry
+	TreasuryFile         = treasury.File
+	TreasuryLetterhead   = treasury.Letterhead
+	TreasuryProposal     = treasury.Proposal
+	TreasuryReceipt      = treasury.Receipt
 	TreasuryGiftOf       = treasury.GiftOf
 	TreasuryHeldOff      = treasury.HeldOff
 	TreasuryLineSum      = treasury.LineSum

@@ -50,7 +50,7 @@ func (p *Part) archive(ctx context.Context, to *tar.Writer) error {
 			return err
 		}
 		inside, err := filepath.Rel(p.Path, file)
-		if err != nil || !e.Type().IsRegular() || p.Only != nil && !slices.Contains(p.Only, inside) {
+		if err != nil || !e.Type().IsRegular() || p.Only != nil && !slices.Contains(p.Only, inside) && (p.Also == nil || !p.Also(inside)) {
 			return err
 		}
 		return archiveFile(ctx, to, path.Join(p.Name, filepath.ToSlash(inside)), file)

@@ -49,6 +49,8 @@ type Part struct {
 	Name string   // name in a data directory
 	Path string   // source path; it may be missing
 	Only []string // for a directory, the files to include; nil means all
+	// Also, if not nil, selects further files of a directory, by their paths within it.
+	Also func(path string) bool
 	// During, if not nil, calls copying while it blocks changes to the part.
 	During func(ctx context.Context, copying func() error) error
 }

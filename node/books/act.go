@@ -10,6 +10,8 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/google/uuid"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/count"
@@ -30,6 +32,9 @@ func (k *localBooks) Act(ctx context.Context, a BookAct, p problem.Progress) (*B
 	}
 	if a.Batch != nil {
 		return k.actBatch(ctx, &a, p)
+	}
+	if a.Correct != nil {
+		return k.correct(ctx, &a, p)
 	}
 	if done, err := k.writtenBefore(ctx, &a); done != nil || err != nil {
 		return done, err
@@ -71,6 +76,17 @@ func (a *BookAct) ensureHeader() error {
 	header, err := record.NewHeader(time.Now(), rand.Reader)
 	a.Header = &header
 	return err
+}
+
+// partHeader derives the header of one of several records that a request writes, so that repeating
+// the request writes none of them twice.
+func partHeader(of *uuid.UUID, part int) *uuid.UUID {
+	if of == nil {
+		return nil
+	}
+	header := *of
+	header[len(header)-1] ^= byte(part) // the last bytes are random
+	return &header
 }
 
 // writtenBefore returns the result of an earlier write with the act's header, or nil if there was

@@ -91,7 +91,7 @@ func (k *localBooks) simulateBatch(ctx context.Context, a *BookAct, out *BookAct
 
 // planNext plans one record of a batch.
 func (v *bookView) planNext(plan *BookActed, own ledger.Origin, a *BookAct, play func(book.Event) book.Outcome) (toMake records.ToMake, err error) {
-	if a.Create != nil || a.Continue != nil || a.Upgrade || a.Approve != "" || a.Reject != nil || a.Batch != nil {
+	if a.Create != nil || a.Continue != nil || a.Upgrade || a.Approve != "" || a.Reject != nil || a.Batch != nil || a.Correct != nil {
 		return toMake, problem.Refuse(problem.ClassUsage, "usage", "write it by itself", "a batch can contain only records by the writer of a single book")
 	}
 	if err := a.ensureHeader(); err != nil {

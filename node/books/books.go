@@ -1,6 +1,7 @@
 package books
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -121,6 +122,11 @@ type BookProposal struct {
 	// Opening marks an item that is not a real proposal: it asks the trustees to verify the opening
 	// balances brought forward from an earlier network.
 	Opening bool `json:"opening,omitempty"`
+
+	// Corrects is the reference of the entry that the proposal reverses or replaces.
+	Corrects string        `json:"corrects,omitempty"`
+	Commits  []ledger.Hash `json:"commits,omitempty"`  // as in a [BookTransaction]
+	Attached []ledger.Hash `json:"attached,omitempty"` // likewise
 }
 
 // ProposalState is the approval state of a proposal.
@@ -420,7 +426,19 @@ type BookTransaction struct {
 	Refunded  []AssetBalance   `json:"refunded,omitempty"`
 	Used      []BookPart       `json:"used,omitempty"` // as in a [BookTrace], if requested
 	Left      []BookPart       `json:"left,omitempty"` // likewise
+
+	// Attached are the commitments to its receipts, including those of its proposal and of the
+	// transactions that it replaces.
+	Attached []ledger.Hash `json:"attached,omitempty"`
+	// Replaces are the references of its earlier, corrected versions, newest first.
+	Replaces []string `json:"replaces,omitempty"`
+	// Happened is the date on which the money moved, if a closed period forced a later Date.
+	Happened book.Date `json:"happened,omitempty"`
 }
+
+// Day returns the date on which the money moved. Donors' statements and tax claims use it, whereas
+// the accounts use Date.
+func (t *BookTransaction) Day() book.Date { return cmp.Or(t.Happened, t.Date) }
 
 // BookMove is a double-entry posting: an amount moved from one account to another.
 type BookMove struct {
@@ -498,6 +516,10 @@ type BookAct struct {
 	Cancel   string        `json:"cancel,omitempty"` // the booking to cancel
 	Close    string        `json:"close,omitempty"`  // the last day of the period to close
 
+	Attach *NewAttachment `json:"attach,omitempty"`
+	// Correct reverses a transaction and books the right one, which takes two records.
+	Correct *NewCorrection `json:"correct,omitempty"`
+
 	// Forward names the book of an earlier network that this book continues. Compared records that
 	// another party has verified the opening balances. [Forwarding] writes both.
 	Forward  *BookForward `json:"forward,omitempty"`
@@ -507,6 +529,8 @@ type BookAct struct {
 	// before any is written. A dry run reports the outcome of each. Otherwise the first refusal is
 	// returned as the error, and nothing is written.
 	Batch []BookAct `json:"batch,omitempty"`
+
+	prepared *preparedBody // set for the parts of a correction
 }
 
 // MaxBatch is the maximum number of records in a batch. It is also the maximum number of lines in a
@@ -518,7 +542,7 @@ func (a *BookAct) kind() string {
 	switch {
 	case a.Reject != nil:
 		return book.KindRejection
-	case a.Template != nil || a.Plan != nil || a.Rate != nil || a.Booking != nil || a.Cancel != "" || a.Forward != nil || a.Compared:
+	case a.Template != nil || a.Plan != nil || a.Rate != nil || a.Booking != nil || a.Cancel != "" || a.Forward != nil || a.Compared || a.Attach != nil:
 		return book.KindNote
 	}
 	return book.Kind

@@ -46,7 +46,7 @@ func readAmounts(texts []string) (all []book.Amount, err error) {
 	for _, text := range texts {
 		text = strings.TrimSpace(text)
 		at := strings.LastIndexByte(text, ' ')
-		asset, err := book.ParseAsset(text[at+1:])
+		asset, err := book.ParseAsset(withPlaces(text[at+1:]))
 		if err != nil || at < 0 {
 			return nil, problem.Refuse(problem.ClassUsage, "usage", "write the amount, a space and the asset, such as \"500.00 USD/2\"", "%q is not an amount followed by an asset", record.Shorten(text))
 		}
@@ -81,8 +81,14 @@ func (n *NewFund) fund() (*book.Fund, error) {
 // bodyOf builds the record body for an act by the book's writer.
 func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 	switch {
+	case a.prepared != nil:
+		plan.MustCite = append(plan.MustCite, a.prepared.cites...)
+		return a.prepared.body, nil
+	case a.Attach != nil:
+		return v.attach(plan, a.Attach)
 	case a.Account != nil:
-		n := a.Account
+		n := *a.Account
+		n.Asset = withPlaces(n.Asset)
 		if err := v.refuseTaken(n.Label, v.accounts(book.Asset(n.Asset))); err != nil {
 			return nil, err
 		}
@@ -111,6 +117,7 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 			return nil, err
 		}
 		v.matchFundTerms(t)
+		v.linkByReference(plan, t)
 		return t, nil
 	case a.Propose != nil && v.Definition().Approver == (ledger.Origin{}):
 		return nil, problem.Refuse(problem.ClassUsage, "no-approver", "book it", "the book %q has no approver, so nothing in it needs an approval", v.Title).Try(problem.BookTransaction, v.Short())

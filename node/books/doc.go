@@ -13,6 +13,10 @@
 //	books.go               request and result types
 //	local.go, lookup.go    the in-process implementation; resolving names
 //	list.go                transactions, the inbox, and items to review
+//	search.go              finding entries, with their totals
+//	setup.go               starting a book with the usual accounts
+//	corrections.go         correcting an entry in one step
+//	attachments.go         commitments to receipts
 //	act.go, batch.go       turning a request into a record, singly or in a batch
 //	definitions.go         books, accounts, funds, promises and other non-transactions
 //	transactions.go        building transactions and filling in defaults

@@ -88,6 +88,10 @@ func (b *withEarlier) Transactions(ctx context.Context, q TransactionsQuestion, 
 	return err
 }
 
+func (b *withEarlier) Search(ctx context.Context, q EntriesQuestion, p problem.Progress) (*BookEntries, error) {
+	return firstWithBook(b, func(r Reader) (*BookEntries, error) { return Search(ctx, r, q, p) })
+}
+
 // Inbox implements [Reader].
 func (b *withEarlier) Inbox(ctx context.Context, q BookQuestion, p problem.Progress) ([]BookIncoming, error) {
 	return firstWithBook(b, func(r Reader) ([]BookIncoming, error) { return r.Inbox(ctx, q, p) })

@@ -41,6 +41,25 @@ type ExportQuestion struct {
 	Category     string `json:"category,omitempty"`
 	Prefix       string `json:"prefix,omitempty"`
 	Organisation string `json:"organisation,omitempty"`
+	// Private adds details from the vault, by reference, to journals and tables.
+	Private map[string]PrivateDetails `json:"private,omitempty"`
+}
+
+// PrivateDetails are the parts of an entry that only the vault has.
+type PrivateDetails struct {
+	Who  string `json:"who,omitempty"`  // the donor or the payee
+	Text string `json:"text,omitempty"` // what the bank statement says
+}
+
+// journalDetails returns the private details as one text for each reference.
+func (q *ExportQuestion) journalDetails() map[string]string {
+	all := make(map[string]string, len(q.Private))
+	for ref, d := range q.Private {
+		if all[ref] = d.Who + d.Text; d.Who != "" && d.Text != "" {
+			all[ref] = d.Who + ": " + d.Text
+		}
+	}
+	return all
 }
 
 // Journal implements [Books].
@@ -59,11 +78,11 @@ func (k *localBooks) Export(ctx context.Context, q ExportQuestion, p problem.Pro
 	if err := k.view(ctx, q.Book, p, func(v *bookView) error {
 		switch q.As {
 		case "", AsHledger:
-			return report.WriteHledger(&out, v.Book)
+			return report.WriteHledgerWith(&out, v.Book, q.journalDetails())
 		case AsBeancount:
-			return report.WriteBeancount(&out, v.Book)
+			return report.WriteBeancountWith(&out, v.Book, q.journalDetails())
 		case AsTable:
-			return v.writeTable(&out, days)
+			return v.writeTable(&out, days, q.Private)
 		case AsGrants, AsGrantsCSV:
 			return v.writeGrants(&out, &q, days)
 		}
@@ -82,9 +101,13 @@ func (k *localBooks) Export(ctx context.Context, q ExportQuestion, p problem.Pro
 }
 
 // writeTable writes two CSV rows per posting, one for each account. A transaction's amounts sum to
-// zero, and an account's amounts sum to its balance.
-func (v *bookView) writeTable(to io.Writer, days Days) error {
-	w, err := sheet.New(to, "date", "reference", "type", "account", "class", "fund", "debit", "credit", "amount", "currency", "category", "purpose", "with", "reverses", "entry")
+// zero, and an account's amounts sum to its balance. Private details get two more columns.
+func (v *bookView) writeTable(to io.Writer, days Days, private map[string]PrivateDetails) error {
+	headings := []string{"date", "reference", "type", "account", "class", "fund", "debit", "credit", "amount", "currency", "category", "purpose", "with", "reverses", "entry"}
+	if len(private) > 0 {
+		headings = append(headings, "name", "statement text")
+	}
+	w, err := sheet.New(to, headings...)
 	if err != nil {
 		return err
 	}
@@ -113,8 +136,9 @@ func (v *bookView) writeTable(to io.Writer, days Days) error {
 				if end.units < 0 {
 					debit, credit = "", a.Asset.Text(-end.units)
 				}
-				if err := w.Row(t.Date.String(), t.Ref, typeText(t.Type, v.earned(number, &of)), v.Label(end.account), string(a.Class), v.Label(m.Fund), debit, credit, a.Asset.Text(end.units), a.Asset.Name(),
-					of.Category, of.Purpose, with, reverses, t.ID.String()); err != nil {
+				row := []string{t.Date.String(), t.Ref, typeText(t.Type, v.earned(number, &of)), v.Label(end.account), string(a.Class), v.Label(m.Fund), debit, credit, a.Asset.Text(end.units), a.Asset.Name(),
+					of.Category, of.Purpose, with, reverses, t.ID.String(), private[of.Ref].Who, private[of.Ref].Text}
+				if err := w.Row(row[:len(headings)]...); err != nil {
 					return err
 				}
 			}

@@ -112,6 +112,9 @@ func (v *bookView) useApproval(plan *BookActed, t *book.Transaction, name string
 		return problem.Refuse(problem.ClassFailure, "not-approved", "the approver has to approve it first", "nobody has approved proposal %s yet", p.ID.String()[:records.ShortBallot]).
 			Try(problem.ApproveProposal, v.Short(), p.ID.String()[:records.ShortBallot])
 	}
+	if p.Replaces != nil {
+		return problem.Refuse(problem.ClassUsage, "usage", "make the correction again, which now uses the approval", "this proposal belongs to the correction of another entry")
+	}
 	t.Type, t.Moves, t.Target, t.Proposal, t.Approval, t.Rate = p.Type, p.Moves, p.Target, &p.ID, p.Approval, v.exchangeRate(p.Type, p.Moves)
 	plan.cite(p.Approved)
 	return v.applyApprovedDetails(t, p.Proposal)

@@ -47,7 +47,10 @@ func (k *localBooks) Transactions(ctx context.Context, q TransactionsQuestion, p
 // toTransaction converts a posted transaction to its API form.
 func (v *bookView) toTransaction(number int, t *book.Posted) BookTransaction {
 	out := BookTransaction{ID: t.ID, Place: records.Place(t.Place), Ref: t.Ref, Date: t.Date, Type: t.Type, Income: v.earned(number, t), Moves: v.toMoves(t.Moves), Category: t.Category, Purpose: t.Purpose,
-		Donor: t.Donor, Recipient: t.Recipient, Commits: t.Commits, Reversed: t.Reversed}
+		Donor: t.Donor, Recipient: t.Recipient, Commits: t.Commits, Reversed: t.Reversed, Attached: v.attachedTo(t), Happened: t.Happened}
+	for earlier := range v.replaced(t.Replaces) {
+		out.Replaces = append(out.Replaces, earlier.Ref)
+	}
 	given := map[book.Asset]int64{}
 	for _, m := range t.Moves {
 		if a := v.Account(m.From); a.Class == book.Income && (t.Type == book.Donation || t.Type == book.InKind) && v.EarnedBy(number, m.From) == "" {

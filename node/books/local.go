@@ -78,6 +78,8 @@ type bookView struct {
 	newest  func(*book.Definition) (why string)  // sets the newest rules on a definition, or returns why it cannot
 	alike   amountIndex
 	words   paper.Words
+
+	attachments map[record.ContentID][]ledger.Hash // by transaction or proposal; nil until it is needed
 }
 
 // view looks up a book by name and calls look with it.

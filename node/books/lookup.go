@@ -78,6 +78,8 @@ func (v *bookView) findOne(what, option, name string, all []record.ContentID) (i
 	switch {
 	case len(found) == 0 && name == "":
 		return id, problem.Refuse(problem.ClassFailure, "no-such-"+what, "add one", "the book has no %s yet%s", what, missingSuffixes[option]).Try(addTasks[what], v.Short())
+	case len(found) == 0 && v.labelOfID(name) != "":
+		return id, problem.Refuse(problem.ClassNotFound, "no-such-"+what, "choose another one", "the %s %q cannot be used here", what, v.labelOfID(name))
 	case len(found) == 0:
 		see, where := "balance", problem.ShowBalance
 		if what == "proposal" {
@@ -88,6 +90,15 @@ func (v *bookView) findOne(what, option, name string, all []record.ContentID) (i
 		return id, problem.Refuse(problem.ClassUsage, "usage", "name one", "there are several to choose from: %s", strings.Join(labels, ", ")).Try(problem.GiveOption, option)
 	}
 	return id, problem.Refuse(problem.ClassUsage, "ambiguous", "give the first digits of its ID", "%q names several: %s", record.Shorten(name), strings.Join(labels, ", "))
+}
+
+// labelOfID returns the label of the account or fund whose whole ID is text, or "".
+func (v *bookView) labelOfID(text string) string {
+	id, err := record.ParseContentID(text)
+	if err != nil {
+		return ""
+	}
+	return v.Label(id)
 }
 
 // accounts returns the accounts that are not retired, optionally filtered by asset and class.
@@ -115,6 +126,16 @@ func (v *bookView) asset(account record.ContentID) book.Asset {
 		return a.Asset
 	}
 	return ""
+}
+
+// findTransaction returns the transaction with a reference.
+func (v *bookView) findTransaction(ref string) (book.Posted, error) {
+	i, ok := v.Find(ref)
+	if !ok {
+		return book.Posted{}, problem.Refuse(problem.ClassNotFound, "no-such-transaction", v.See("transactions"), "the book has no transaction %q", record.Shorten(ref)).
+			Try(problem.ShowTransactions, v.Short())
+	}
+	return v.Transaction(i), nil
 }
 
 func (v *bookView) hasRef(ref string) bool { _, ok := v.Find(ref); return ok }

@@ -157,12 +157,10 @@ func (v *bookView) template(plan *BookActed, n *NewTemplate) (any, error) {
 		plan.What = "the template " + out.Label + " is no longer used"
 		return out, nil
 	case n.Entry != "":
-		i, ok := v.Find(n.Entry)
-		if !ok {
-			return nil, problem.Refuse(problem.ClassNotFound, "no-such-transaction", v.See("transactions"), "the book has no transaction %q", record.Shorten(n.Entry)).
-				Try(problem.ShowTransactions, v.Short())
+		of, err := v.findTransaction(n.Entry)
+		if err != nil {
+			return nil, err
 		}
-		of := v.Transaction(i)
 		out.Type, out.Moves, out.Category, out.Purpose = of.Type, of.Moves, cmp.Or(n.Category, of.Category), cmp.Or(n.Purpose, of.Purpose)
 		if !IsPrivateID(of.Recipient) {
 			out.Recipient = cmp.Or(n.Recipient, of.Recipient)

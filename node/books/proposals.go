@@ -21,7 +21,13 @@ func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 			continue
 		}
 		one := BookProposal{ID: p.ID, Place: records.Place(p.Place), What: v.describeBody(p.Proposal), Type: p.Type, Moves: v.toMoves(v.movesOf(p.Proposal)),
-			Category: p.Category, Purpose: p.Purpose, Recipient: p.Recipient, State: ProposalWaits, Needed: 1}
+			Category: p.Category, Purpose: p.Purpose, Recipient: p.Recipient, State: ProposalWaits, Needed: 1,
+			Commits: p.Commits, Attached: v.attachedTo(&book.Posted{Transaction: &book.Transaction{Replaces: p.Replaces}, ID: p.ID})}
+		if id := cmp.Or(p.Replaces, p.Target); id != nil && (p.Replaces != nil || p.Type == book.Correction) {
+			if i, ok := v.FindID(*id); ok {
+				one.Corrects = v.Transaction(i).Ref
+			}
+		}
 		switch {
 		case p.Approval != nil:
 			one.State, one.Approvals = ProposalApproved, 1

@@ -128,12 +128,10 @@ func (v *bookView) filterByAmount(accounts []record.ContentID, amount string) []
 
 // refundOrCorrect builds a refund or a reversal of another transaction.
 func (v *bookView) refundOrCorrect(t *book.Transaction, n *NewTransaction) error {
-	i, ok := v.Find(n.Target)
-	if !ok {
-		return problem.Refuse(problem.ClassNotFound, "no-such-transaction", v.See("transactions"), "the book has no transaction %q", record.Shorten(n.Target)).
-			Try(problem.ShowTransactions, v.Short())
+	of, err := v.findTransaction(n.Target)
+	if err != nil {
+		return err
 	}
-	of := v.Transaction(i)
 	t.Target = &of.ID
 	if t.Type == book.Correction {
 		if n.hasAmount() {

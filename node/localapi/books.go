@@ -18,17 +18,22 @@ var (
 	checkBook        = unaryRPC("/v1/books/check", books.Books.Check)
 	actInBook        = unaryRPC("/v1/books/act", books.Books.Act).upTo(maxBatch)
 	bookJournal      = streamRPC("/v1/books/journal", books.Books.Journal)
-	exportBook       = streamRPC("/v1/books/export", books.Books.Export)
+	exportBook       = streamRPC("/v1/books/export", books.Books.Export).upTo(maxBatch)
+	searchBook       = unaryRPC("/v1/books/search", searchBooks).upTo(maxBatch)
 	bookTransactions = streamRPC("/v1/books/transactions", books.Books.Transactions)
 
 	bookQuestions = []servable[books.Books]{
-		listBooks, bookBalance, bookStatement, bookReport, bookTrace, bookInbox, checkBook, actInBook, bookJournal, exportBook, bookTransactions,
+		listBooks, bookBalance, bookStatement, bookReport, bookTrace, bookInbox, checkBook, actInBook, bookJournal, exportBook, bookTransactions, searchBook,
 	}
 )
 
 // maxBatch is the maximum size in bytes of one write to a book. A bank statement has up to
 // [books.MaxBatch] records of about 600 bytes each.
 const maxBatch = 128 << 20
+
+func searchBooks(b books.Books, ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*books.BookEntries, error) {
+	return books.Search(ctx, b, q, p)
+}
 
 // remoteBooks implements [books.Books] by calling the running node.
 type remoteBooks struct{ c *Client }
@@ -78,4 +83,8 @@ func (b remoteBooks) Export(ctx context.Context, q books.ExportQuestion, p probl
 
 func (b remoteBooks) Transactions(ctx context.Context, q books.TransactionsQuestion, p problem.Progress, each func(*books.BookTransaction) error) error {
 	return bookTransactions.askEach(ctx, b.c, q, p, each)
+}
+
+func (b remoteBooks) Search(ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*books.BookEntries, error) {
+	return searchBook.ask(ctx, b.c, q, p)
 }

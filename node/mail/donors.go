@@ -18,7 +18,7 @@ import (
 // donors returns the audience of a book's mailing: a target per donor for statements, and per gift
 // for acknowledgements.
 func (s *Service) donors(ctx context.Context, v *vault.Vault, m *Mailing, spoken language.Tag) (*audience, error) {
-	t := &treasury.Treasury{Books: s.o.Books, Vault: v}
+	t := &treasury.Treasury{Books: s.o.Books, Vault: v, Letterhead: treasury.Letterhead{Public: s.o.Status().Public}}
 	letters, err := t.DonorLetters(ctx, books.BookQuestion{Book: m.Of}, m.Period, nil)
 	if err != nil {
 		return nil, err

@@ -45,6 +45,7 @@
 //	mark.json   the number of acknowledged writes, to detect a rollback to an older copy
 //	sealed.old  the previous sealed file after a rewrite, until it has been overwritten
 //	outbox*     email that was sent or waits, with its codes; see [Outbox]
+//	files/      receipts, each encrypted with a key that its entry holds; see [NewFile]
 //	lock        an empty file, locked during each write
 //
 // docs/formats.md specifies the formats. A write appends a frame and syncs it. [Vault.Forget] and
@@ -67,6 +68,8 @@
 //	sealed.go      the file formats
 //	rewrite.go     erasing entries and rotating the key
 //	outbox.go      the encrypted log of email
+//	files.go       encrypted files, such as receipts
+//	match.go       a fast search of names and notes
 //	copy.go        handing a vault over to another node
 //	key.go         passphrases and key files
 //	person.go      the fields of a person

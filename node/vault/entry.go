@@ -57,6 +57,8 @@ type Details struct {
 	Member uuid.UUID `json:"member,omitzero"`
 	// Weight is a member's voting weight. It is 0 if none was given.
 	Weight int64 `json:"weight,omitzero"`
+	// FileKey encrypts the entry's file. It is zero if there is none; see [NewFile].
+	FileKey Salt `json:"file_key,omitzero"`
 }
 
 // MemberList is the value of [Entry.Ballot] for the organisation's own list of members. It is the

@@ -50,8 +50,11 @@ func (v *Vault) Replace(ctx context.Context, ids []uuid.UUID, add []Entry) (over
 			}
 			kept, added[e.ID] = append(kept, e.stored()), true
 		}
-		overwritten, err = v.rewrite(v.file.derivation, v.wrapping, kept)
-		return err
+		files := slices.DeleteFunc(slices.Clone(ids), func(id uuid.UUID) bool { return v.byID[id].FileKey == Salt{} })
+		if overwritten, err = v.rewrite(v.file.derivation, v.wrapping, kept); err != nil {
+			return err
+		}
+		return v.removeFiles(files)
 	})
 	return overwritten, err
 }

@@ -64,6 +64,7 @@ type memEntry struct {
 	person []byte // canonical
 	commit ledger.Hash
 	Details
+	folded []byte // cached by [Vault.Match]
 }
 
 func (h *memEntry) entry() (Entry, error) {
@@ -165,6 +166,7 @@ func (v *Vault) Close() error {
 func (v *Vault) forgetAll() {
 	for _, h := range v.order {
 		clear(h.person)
+		clear(h.folded)
 		*h = memEntry{}
 	}
 	v.file, v.sealer, v.size, v.writes = nil, nil, 0, 0
@@ -210,7 +212,7 @@ func Destroy(ctx context.Context, data string) error {
 				errs = append(errs, err)
 			}
 		}
-		return errors.Join(errs...)
+		return errors.Join(append(errs, os.RemoveAll(filepath.Join(data, Dir, filesDir)))...)
 	})
 }
 
@@ -364,7 +366,7 @@ func (v *Vault) readFrames(f *os.File, acknowledged uint64) error {
 // take adds entries to the in-memory indexes.
 func (v *Vault) take(entries []storedEntry) {
 	for _, e := range entries {
-		h := &memEntry{e.ID, e.Ballot, e.Salt, e.Person, commitment(v.network, e.ID, e.Salt, e.Person), e.Details}
+		h := &memEntry{e.ID, e.Ballot, e.Salt, e.Person, commitment(v.network, e.ID, e.Salt, e.Person), e.Details, nil}
 		if n := len(v.order); n > 0 && v.order[n-1].ballot == h.ballot {
 			h.ballot = v.order[n-1].ballot // share one string
 		}
@@ -550,6 +552,12 @@ func (v *Vault) Of(ballots ...string) iter.Seq2[Entry, error] {
 	return v.filter(func(h *memEntry) bool { return slices.Contains(ballots, h.ballot) })
 }
 
+// Named is like [Vault.Of], but yields only the entries with exactly the given name. It does not
+// decode the others.
+func (v *Vault) Named(name string, ballots ...string) iter.Seq2[Entry, error] {
+	return v.filter(func(h *memEntry) bool { return string(h.field(nameKey)) == name && slices.Contains(ballots, h.ballot) })
+}
+
 func (v *Vault) filter(keep func(*memEntry) bool) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		var ids []uuid.UUID
@@ -591,6 +599,9 @@ func (v *Vault) filter(keep func(*memEntry) bool) iter.Seq2[Entry, error] {
 		}
 	}
 }
+
+// DataDir returns the data directory that holds the vault.
+func (v *Vault) DataDir() string { return filepath.Dir(v.dir) }
 
 // Network returns the ID of the vault's network.
 func (v *Vault) Network() ledger.Hash { return v.network }

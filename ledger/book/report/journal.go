@@ -16,17 +16,29 @@ type journal struct {
 	*bufio.Writer
 	*Names
 	bean bool
+	// details maps references to text from outside the ledger, such as names.
+	details map[string]string
 }
 
 // WriteHledger writes a book as an hledger journal with the same balances. Each account and fund
 // pair becomes one hledger account, named by [Names].
-func WriteHledger(to io.Writer, v *book.Book) error { return writeJournal(to, v, false) }
+func WriteHledger(to io.Writer, v *book.Book) error { return writeJournal(to, v, false, nil) }
 
 // WriteBeancount is like WriteHledger, for beancount.
-func WriteBeancount(to io.Writer, v *book.Book) error { return writeJournal(to, v, true) }
+func WriteBeancount(to io.Writer, v *book.Book) error { return writeJournal(to, v, true, nil) }
 
-func writeJournal(to io.Writer, v *book.Book, bean bool) error {
-	w := &journal{bufio.NewWriter(to), NamesOf(v), bean}
+// WriteHledgerWith is like WriteHledger, and adds details, given by reference, to the transactions.
+func WriteHledgerWith(to io.Writer, v *book.Book, details map[string]string) error {
+	return writeJournal(to, v, false, details)
+}
+
+// WriteBeancountWith is like WriteHledgerWith, for beancount.
+func WriteBeancountWith(to io.Writer, v *book.Book, details map[string]string) error {
+	return writeJournal(to, v, true, details)
+}
+
+func writeJournal(to io.Writer, v *book.Book, bean bool, details map[string]string) error {
+	w := &journal{bufio.NewWriter(to), NamesOf(v), bean, details}
 	w.comment("%s, up to entry %d of %v", v.Definition().Title, v.Newest().Seq, v.Newest().Origin)
 	if bean {
 		w.printf("option \"title\" %s\n", quoted(v.Definition().Title))
@@ -126,6 +138,9 @@ func (w *journal) transaction(i int) {
 		i, _ := w.v.FindID(*t.Target) // an accepted correction's target exists
 		of := w.v.Transaction(i)
 		moves, sign, what = of.Moves, -1, "reverses "+of.Ref
+	}
+	if details := w.details[t.Ref]; details != "" {
+		what += " (" + details + ")"
 	}
 	w.printf("\n")
 	if w.bean {

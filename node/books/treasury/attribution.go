@@ -89,7 +89,7 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 	if err != nil {
 		return nil, err
 	}
-	people, named := map[string]*vault.Entry{}, map[string]uuid.UUID{}
+	people, named := map[string]*vault.Entry{}, attributions{}
 	if t.Vault != nil {
 		if named, err = t.attributions(b); err != nil {
 			return nil, err
@@ -102,14 +102,11 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 		}
 	}
 	err = t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q}, p, func(one *books.BookTransaction) error {
-		if len(givenBy(one)) == 0 || one.Date < days.Since || one.Date > days.Until {
+		if len(givenBy(one)) == 0 || one.Day() < days.Since || one.Day() > days.Until {
 			return nil
 		}
-		gift := GiftOf{Ref: one.Ref, Date: one.Date, Asset: one.Given[0].Asset, Amount: one.Given[0].Balance}
-		donor := one.Donor
-		if id, ok := named[one.Ref]; ok {
-			donor = id.String()
-		}
+		gift := GiftOf{Ref: one.Ref, Date: one.Day(), Asset: one.Given[0].Asset, Amount: one.Given[0].Balance}
+		donor := named.of(one, one.Donor)
 		if e := people[donor]; e != nil {
 			gift.Donor, gift.entry, gift.Declared = e.Person, e.ID, declared[donor]
 		} else if !books.IsPrivateID(donor) {

@@ -36,6 +36,15 @@ func (s *statement) classify(l *bank.Line) {
 	mentions := s.mentions(l)
 	proposed, why := s.propose(l, rule, mentions, answered)
 	askFund := mentions.proposeFund(&proposed, rule)
+	if approved := s.approvedNamed(answer.Settles); approved != nil {
+		proposed, askFund = approved.answer(l.Who), false
+	} else if approved, certain := s.matchApproved(l, answered); approved != nil {
+		proposed, askFund, why, rule = approved.answer(l.Who), false, "", nil
+		if told.Remark = "it is the approved payment " + proposed.Settles; !certain {
+			why = "it has the amount of the approved payment " + proposed.Settles + ", but not its payee's name. Confirm the line if it is that payment; otherwise clear what it settles"
+			told.Doubt, told.Like, told.Remark = DoubtApproved, proposed.Settles, ""
+		}
+	}
 	if !answered {
 		answer, told.Rule = proposed, rule != nil && proposed.What == cmp.Or(rule.What, proposed.What) && proposed.Fund == cmp.Or(rule.Fund, proposed.Fund)
 		if s.in.LeaveRest {
@@ -44,15 +53,19 @@ func (s *statement) classify(l *bank.Line) {
 	}
 	taken := answered && answer.isUnchanged()
 	if answered || answer.What == AsSkipped {
-		why = ""
-	} else if why == "" {
-		why, told.Remark = twin.doubt()
+		why, told.Doubt, told.Like = "", "", ""
+	} else if why == "" && told.Remark == "" {
+		if why, told.Remark = twin.doubt(); why != "" {
+			told.Doubt, told.Like = DoubtDuplicate, twin.refs
+		}
 	}
 	if (taken || !answered && why == "") && len(s.answered) > 0 && s.isIncomplete(answer, l) {
 		s.borrow(&answer, l, ref, mentions)
 	}
 	if answer.needsFund() && answer.Fund == "" && (askFund || mentions.restricted()) { // the default fund must not answer this
-		why = cmp.Or(why, mentions.question())
+		if why == "" {
+			why, told.Doubt = mentions.question(), DoubtFund
+		}
 		s.complete(&answer)
 		answer.Fund = ""
 	} else if option, fit := s.complete(&answer); option != "" && why == "" {
@@ -83,10 +96,17 @@ func (s *statement) classify(l *bank.Line) {
 	default:
 		post := s.transaction(l, &answer, told.Ref)
 		told.Fee, told.Promise = answer.What == AsFee, settledBy(post)
+		private := answer
+		if approved := s.approvedNamed(answer.Settles); approved != nil && answer.What == AsPayment {
+			post, told.Promise = &books.NewTransaction{Ref: post.Ref, Date: post.Date, Proposal: approved.BookProposal.ID.String()}, ""
+			if approved.Recipient != "" { // the approved payee stays
+				private.Who = ""
+			}
+		}
 		if answer.What == AsTransfer {
 			told.Transfer = answer.Account
 		}
-		act, entries := books.BookAct{Post: post}, s.private(l, &answer, told.Ref)
+		act, entries := books.BookAct{Post: post}, s.private(l, &private, told.Ref)
 		publish(&act, entries, s.Vault.Network())
 		s.acts = append(s.acts, bankAct{at: len(s.out.Lines), post: act.Post, entries: entries, learned: learned})
 	}
@@ -320,7 +340,7 @@ func (s *statement) private(l *bank.Line, a *Answer, ref string) (all []privateE
 		}
 	}
 	if l.Text != "" {
-		add(asPaper, vault.Person{Name: "bank statement", Notes: l.Text})
+		add(asPaper, vault.Person{Name: statementNote, Notes: l.Text})
 	}
 	return all
 }

@@ -1,5 +1,5 @@
-// Package treasury implements the bookkeeping tasks that need private data from the vault: donor
-// records and bank statement import.
+// Package treasury implements the bookkeeping tasks that need private data from the vault: names,
+// receipts, donor records and bank statement import.
 //
 // This package is internal to pyvnode, and can change with every release.
 //
@@ -10,6 +10,9 @@
 // # Files
 //
 //	treasury.go      a book together with the vault
+//	entries.go       entries with their names, for lists, searches and exports
+//	receipts.go      attaching and reading receipts
+//	approvals.go     proposals with their payees; matching approved payments on a statement
 //	statement.go     importing a bank statement
 //	imports.go       recording and reversing whole imports
 //	order.go         the order in which its lines are published

@@ -26,6 +26,7 @@ type Donated struct {
 	Language language.Tag `json:"-"`
 
 	person *vault.Person // provides the address on the letter
+	head   Letterhead
 }
 
 // DonatedGift is a gift that was not fully refunded.
@@ -48,7 +49,7 @@ type DonatedGift struct {
 func givenBy(gift *books.BookTransaction) (all []DonatedGift) {
 	for _, given := range gift.Given {
 		if units := gift.KeptUnits(given.Asset); units > 0 {
-			all = append(all, DonatedGift{gift.Ref, gift.Date, gift.Moves[0].Fund, given.Asset, given.Balance, gift.Kept(given.Asset), gift.Type == book.InKind, false, units})
+			all = append(all, DonatedGift{gift.Ref, gift.Day(), gift.Moves[0].Fund, given.Asset, given.Balance, gift.Kept(given.Asset), gift.Type == book.InKind, false, units})
 		}
 	}
 	return all
@@ -64,7 +65,7 @@ func (t *Treasury) Donated(ctx context.Context, q books.BookQuestion, who string
 	if err != nil {
 		return nil, err
 	}
-	out := &Donated{BookName: found.BookName, Days: days, Donor: vault.Clean(who), Gifts: []DonatedGift{}, Totals: []books.AssetBalance{}}
+	out := &Donated{BookName: found.BookName, Days: days, Donor: vault.Clean(who), Gifts: []DonatedGift{}, Totals: []books.AssetBalance{}, head: t.Letterhead}
 	if len(found.Entries) > 0 {
 		out.Donor = mergeEntries(found.Entries).Name
 	}
@@ -73,7 +74,7 @@ func (t *Treasury) Donated(ctx context.Context, q books.BookQuestion, who string
 	}
 	for i := range found.Transactions {
 		gift := &found.Transactions[i]
-		if gift.Date < days.Since || gift.Date > days.Until {
+		if gift.Day() < days.Since || gift.Day() > days.Until {
 			continue
 		}
 		out.Gifts = append(out.Gifts, givenBy(gift)...)
@@ -93,6 +94,8 @@ type Acknowledged struct {
 	Person *vault.Person         `json:"person,omitempty"` // from the vault
 	// Language is the language of the letter; see [Acknowledged.Page].
 	Language language.Tag `json:"-"`
+
+	head Letterhead
 }
 
 // Acknowledge returns the acknowledgement of the gift with the given reference.
@@ -105,7 +108,7 @@ func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p pro
 	if err != nil {
 		return nil, err
 	}
-	out := &Acknowledged{BookName: balance.BookName}
+	out := &Acknowledged{BookName: balance.BookName, head: t.Letterhead}
 	gifts := 0
 	if err := t.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: q.BookQuestion}, p, func(one *books.BookTransaction) error {
 		if len(one.Given) > 0 {
@@ -133,12 +136,10 @@ func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p pro
 	if err != nil {
 		return nil, err
 	}
-	id, known := named[q.Ref]
-	if !known {
-		if id, err = uuid.Parse(out.Gift.Donor); err != nil {
-			out.Donor = out.Gift.Donor
-			return out, nil
-		}
+	id, err := uuid.Parse(named.of(&out.Gift, out.Gift.Donor))
+	if err != nil {
+		out.Donor = out.Gift.Donor
+		return out, nil
 	}
 	if t.Vault == nil {
 		return out, nil

@@ -27,6 +27,8 @@ type Givers struct {
 	Unnamed int `json:"unnamed,omitempty"`
 	// Language is the language of the letters; see [Donated.Page].
 	Language language.Tag `json:"-"`
+
+	head Letterhead
 }
 
 // Giver is a donor with their gifts.
@@ -44,7 +46,7 @@ func (t *Treasury) Givers(ctx context.Context, q books.BookQuestion, of books.Pe
 	if err != nil {
 		return nil, err
 	}
-	out := &Givers{BookName: all.BookName, Days: all.Days, Givers: []Giver{}}
+	out := &Givers{BookName: all.BookName, Days: all.Days, Givers: []Giver{}, head: t.Letterhead}
 	byName := map[string][]int{}
 	for i := range all.Gifts {
 		gift := &all.Gifts[i]
@@ -94,7 +96,7 @@ func (g *Givers) Page() *paper.Page { return g.PageIn(paper.Words{}) }
 
 // PageIn is like Page but formats dates and amounts with w.
 func (g *Givers) PageIn(w paper.Words) *paper.Page {
-	p := &paper.Page{Title: "Statements for donors of " + g.Title, About: [][2]string{{"period", g.Days.In(w)}, {"donors", strconv.Itoa(len(g.Givers))}}}
+	p := &paper.Page{Logo: g.head.Logo, Title: "Statements for donors of " + g.Title, About: [][2]string{{"period", g.Days.In(w)}, {"donors", strconv.Itoa(len(g.Givers))}}}
 	if g.Unnamed > 0 {
 		p.About = append(p.About, [2]string{"unnamed", problem.Plural(g.Unnamed, "gift", "gifts") + " of donors whom nobody knows"})
 	}
@@ -117,7 +119,7 @@ func (g *Givers) PageIn(w paper.Words) *paper.Page {
 			}
 			p.Rows = append(p.Rows, append(row, strconv.Itoa(n), w.Amount(total.Balance), total.Asset.Name(), first, last))
 		}
-		letter := (&Donated{BookName: g.BookName, Days: g.Days, Donor: one.Person.Name, Gifts: one.Gifts, Totals: one.Totals, Language: g.Language, person: &one.Person}).Page()
+		letter := (&Donated{BookName: g.BookName, Days: g.Days, Donor: one.Person.Name, Gifts: one.Gifts, Totals: one.Totals, Language: g.Language, person: &one.Person, head: g.head}).Page()
 		p.Sheets = append(p.Sheets, letter)
 	}
 	return p

@@ -54,12 +54,12 @@ func (s *statement) postingRef(ref string) string {
 
 // importRecords calls each for the records of all imports into a book, oldest first.
 func (t *Treasury) importRecords(b *books.BookBalance, each func(id string, r importRecord)) error {
-	for e, err := range t.entriesOf(b) {
+	for e, err := range t.Vault.Named(importNote, vaultKeys(b)...) {
 		if err != nil {
 			return err
 		}
 		var r importRecord
-		if e.Person.Name == importNote && json.Unmarshal([]byte(e.Person.Notes), &r) == nil {
+		if json.Unmarshal([]byte(e.Person.Notes), &r) == nil {
 			each(e.Person.Number, r)
 		}
 	}

@@ -3,6 +3,7 @@ package treasury
 import (
 	"cmp"
 	"embed"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -26,6 +27,12 @@ var letterTexts = sync.OnceValue(func() *locale.Catalogue {
 	return all
 })
 
+// Letterhead is what letters to donors show besides the book's data.
+type Letterhead struct {
+	Logo   []byte // a PNG; nil for none
+	Public string // the address of the public pages; "" for none
+}
+
 // letter formats a letter to a donor. Without a language it uses English, with dates and amounts in
 // file format.
 type letter struct {
@@ -43,6 +50,25 @@ func letterIn(tag language.Tag) letter {
 
 func (l letter) say(key string, pairs ...any) string { return l.Plain("letter."+key, pairs...) }
 
+func isTranslated(tag language.Tag) bool { return tag != language.Und && tag != language.English }
+
+// notes returns the closing sentences, and labels a translation.
+func (l letter) notes(tag language.Tag, sentences ...string) []string {
+	if isTranslated(tag) {
+		sentences = append(sentences, l.say("machine"))
+	}
+	return sentences
+}
+
+// Link returns the address at which the donor can follow the gift, or "" without public pages. The
+// gift's ID is in the fragment, which browsers do not send.
+func (a *Acknowledged) Link() string {
+	if a.head.Public == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s/%v/books/%v/my-gift#%v", a.head.Public, cmp.Or(a.Language, language.English), a.ID, a.Gift.ID)
+}
+
 // postalOf returns a postal address on one line.
 func postalOf(who *vault.Person) string {
 	return strings.Join(slices.DeleteFunc([]string{who.Address, who.Address2, strings.TrimSpace(who.Zip + " " + who.City), who.Country}, func(s string) bool { return s == "" }), ", ")
@@ -55,7 +81,8 @@ func (d *Donated) Page() *paper.Page {
 	if l.written.Format != nil {
 		days = l.written.Day(d.Days.Since) + " – " + l.written.Day(d.Days.Until)
 	}
-	p := &paper.Page{Language: d.Language, Title: l.say("gifts-to", "Title", d.Title), About: [][2]string{{l.say("donor"), d.Donor}, {l.say("period"), days}}, Notes: []string{l.say("kept-note")}}
+	p := &paper.Page{Language: d.Language, Title: l.say("gifts-to", "Title", d.Title), About: [][2]string{{l.say("donor"), d.Donor}, {l.say("period"), days}},
+		Logo: d.head.Logo, Notes: l.notes(d.Language, l.say("thanks"), l.say("kept-note"))}
 	if d.person != nil {
 		if address := postalOf(d.person); address != "" {
 			p.About = slices.Insert(p.About, 1, [2]string{l.say("address"), address})
@@ -63,6 +90,9 @@ func (d *Donated) Page() *paper.Page {
 	}
 	for _, key := range []string{"date", "reference", "fund", "given", "kept", "asset"} {
 		p.Heads = append(p.Heads, paper.Head{Name: l.say(key), Amount: key == "given" || key == "kept"})
+		if !isTranslated(d.Language) {
+			p.Heads[len(p.Heads)-1].Column = key
+		}
 	}
 	for _, sum := range d.Totals {
 		p.About = append(p.About, [2]string{l.say("in-all"), l.written.Amount(sum.Balance) + " " + sum.Asset.Name()})
@@ -76,7 +106,7 @@ func (d *Donated) Page() *paper.Page {
 // Page returns the acknowledgement as a printable page.
 func (a *Acknowledged) Page() *paper.Page {
 	g, l := &a.Gift, letterIn(a.Language)
-	p := &paper.Page{Language: a.Language, Title: l.say("gift", "Number", a.Number),
+	p := &paper.Page{Language: a.Language, Logo: a.head.Logo, Scan: a.Link(), Title: l.say("gift", "Number", a.Number),
 		About: [][2]string{{l.say("received-by"), cmp.Or(a.By, a.Title)}, {l.say("donor"), cmp.Or(a.Donor, l.say("private"))}}}
 	add := func(key, value string) {
 		if value != "" {
@@ -95,12 +125,13 @@ func (a *Acknowledged) Page() *paper.Page {
 	if g.Type == book.InKind {
 		add("in-kind", l.say("yes"))
 	}
-	add("date", l.written.Day(g.Date))
+	add("date", l.written.Day(g.Day()))
 	add("for", g.Moves[0].Fund)
 	add("purpose", g.Purpose)
 	add("book", a.Title+", "+a.Short())
 	add("reference", g.Ref)
 	add("content-id", g.ID.String())
-	p.Notes = []string{l.say("public")}
+	add("follow", a.Link())
+	p.Notes = l.notes(a.Language, l.say("thanks"), l.say("public"))
 	return p
 }

@@ -13,14 +13,14 @@ import (
 	"pyvnode/node/vault"
 )
 
-// donorNote is the Name of a vault entry that attributes a gift to a donor after the fact. Its
-// Number is the gift's reference, and its Notes hold the ID of the donor's entry. The published
-// gift does not change.
+// donorNote is the Name of a vault entry that names a transaction's donor or payee after the fact.
+// Its Number is the reference, and its Notes hold the ID of the person's entry. The published
+// transaction does not change.
 const donorNote = "donor of a gift"
 
-// entriesOf yields the vault entries of a book and its predecessors, including one in an earlier
-// network, oldest first.
-func (t *Treasury) entriesOf(book *books.BookBalance) iter.Seq2[vault.Entry, error] {
+// vaultKeys returns the IDs under which the vault has entries of a book: its own and those of its
+// predecessors, including one in an earlier network.
+func vaultKeys(book *books.BookBalance) []string {
 	all := []string{book.ID.String()}
 	for _, id := range book.Before {
 		all = append(all, id.String())
@@ -28,7 +28,12 @@ func (t *Treasury) entriesOf(book *books.BookBalance) iter.Seq2[vault.Entry, err
 	if book.Forward != nil {
 		all = append(all, book.Forward.Book.String())
 	}
-	return t.Vault.Of(all...)
+	return all
+}
+
+// entriesOf yields the vault entries of a book, oldest first.
+func (t *Treasury) entriesOf(book *books.BookBalance) iter.Seq2[vault.Entry, error] {
+	return t.Vault.Of(vaultKeys(book)...)
 }
 
 // Whom returns one person's vault entries for a book and its predecessors, oldest first. The
@@ -100,22 +105,56 @@ func (t *Treasury) person(book *books.BookBalance, who string) (*vault.Person, e
 	return p, err
 }
 
-// attributions returns the entry IDs of donors that were added or corrected afterwards, by gift
-// reference.
-func (t *Treasury) attributions(book *books.BookBalance) (map[string]uuid.UUID, error) {
-	all := map[string]uuid.UUID{}
+// attributions maps the references of entries to the vault IDs of people who were named or
+// corrected afterwards.
+type attributions map[string]uuid.UUID
+
+// of returns the private ID of the person named afterwards for a transaction or an earlier version
+// of it, or else published.
+func (a attributions) of(t *books.BookTransaction, published string) string {
+	for _, ref := range append([]string{t.Ref}, t.Replaces...) {
+		if id, ok := a[ref]; ok {
+			return id.String()
+		}
+	}
+	return published
+}
+
+func (t *Treasury) attributions(book *books.BookBalance) (attributions, error) {
+	all := attributions{}
 	if t.Vault == nil {
 		return all, nil
 	}
-	for e, err := range t.entriesOf(book) {
+	for e, err := range t.Vault.Named(donorNote, vaultKeys(book)...) {
 		if err != nil {
 			return nil, err
 		}
-		if id, err := uuid.Parse(e.Person.Notes); e.Person.Name == donorNote && err == nil {
+		if id, err := uuid.Parse(e.Person.Notes); err == nil {
 			all[e.Person.Number] = id
 		}
 	}
 	return all, nil
+}
+
+// Rename names or corrects the donor or payee of an entry. Only the vault changes.
+func (t *Treasury) Rename(ctx context.Context, q books.BookQuestion, ref, name string, p problem.Progress) error {
+	if t.Vault == nil {
+		return vault.ErrNoVault
+	}
+	b, err := t.Books.Balance(ctx, q, p)
+	if err != nil {
+		return err
+	}
+	if _, err := books.Search(ctx, t.Books, books.EntriesQuestion{BookQuestion: q, Ref: ref}, p); err != nil {
+		return err
+	}
+	person, err := t.person(b, name)
+	if err != nil {
+		return err
+	}
+	e := vault.NewEntry(b.ID.String(), *person)
+	_, err = t.Vault.Put(ctx, e, vault.NewEntry(e.Ballot, vault.Person{Name: donorNote, Number: ref, Notes: e.ID.String()}))
+	return err
 }
 
 // OfPerson holds a person's vault entries and transactions in a book.
@@ -149,10 +188,7 @@ func (t *Treasury) Of(ctx context.Context, q books.BookQuestion, who string, p p
 		ask.People = nil
 	}
 	err = t.Books.Transactions(ctx, ask, p, func(one *books.BookTransaction) error {
-		donor := one.Donor
-		if id, ok := named[one.Ref]; ok {
-			donor = id.String()
-		}
+		donor := named.of(one, one.Donor)
 		if donor != "" && slices.Contains(people, donor) || one.Recipient != "" && slices.Contains(people, one.Recipient) {
 			of.Transactions = append(of.Transactions, *one)
 		}

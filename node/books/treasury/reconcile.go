@@ -103,10 +103,7 @@ func (s *statement) withParties(ctx context.Context, p problem.Progress, each fu
 		return err
 	}
 	return s.Books.Transactions(ctx, books.TransactionsQuestion{BookQuestion: s.in.BookQuestion}, p, func(one *books.BookTransaction) error {
-		who := cmp.Or(one.Donor, one.Recipient)
-		if id, ok := corrected[one.Ref]; ok {
-			who = id.String()
-		}
+		who := corrected.of(one, cmp.Or(one.Donor, one.Recipient))
 		each(one, cmp.Or(names[who], who))
 		return nil
 	})

@@ -47,6 +47,13 @@ const (
 	LineWrong   = "wrong"   // refused by the book, or needs an answer
 )
 
+// Values of [ImportedLine.Doubt].
+const (
+	DoubtDuplicate = "duplicate" // is the line already in the book?
+	DoubtApproved  = "approved"  // is it the payment that was approved?
+	DoubtFund      = "fund"      // which fund does it belong to?
+)
+
 // ImportedStatement is the result of importing a statement.
 type ImportedStatement struct {
 	books.BookName
@@ -88,6 +95,10 @@ type ImportedLine struct {
 	Remark   string    `json:"remark,omitempty"`   // explains the proposal
 	Breaches []string  `json:"breaches,omitempty"` // breaches that booking it causes, given the preceding lines
 	Said     string    `json:"-"`                  // the bank's counterparty and description
+	// Doubt is set if Why is a question with fixed answers. Like is the reference of the entry, or the
+	// ID of the proposal, that the line may be.
+	Doubt string `json:"doubt,omitempty"`
+	Like  string `json:"like,omitempty"`
 
 	bankRef string // its own reference, even if it is a likely duplicate
 	mark    string // hash of the proposed answer
@@ -114,6 +125,8 @@ type statement struct {
 	elsewhere map[int64][]otherPosting // postings in the other holding accounts, by negated amount
 	settled   []refundable             // candidates for refunds
 	open      []books.ReportLine       // open debts that no line settles yet
+	approved  []Proposal               // approved payments that are not in the book
+	matched   map[*Proposal]bool       // those that a line books
 	out       *ImportedStatement
 	acts      []bankAct
 	account   books.BookAccount
@@ -186,6 +199,9 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 		return nil, err
 	}
 	if err := s.listOwed(ctx, p); err != nil {
+		return nil, err
+	}
+	if err := s.listApproved(ctx, p); err != nil {
 		return nil, err
 	}
 	// Not using read below lets its lines be freed once they are classified.

@@ -10,7 +10,9 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/book"
 	"pyvnode/node/books"
+	"pyvnode/node/books/disclosure"
 	"pyvnode/node/problem"
 	"pyvnode/node/vault"
 )
@@ -21,6 +23,10 @@ import (
 type Treasury struct {
 	Books books.Books
 	Vault *vault.Vault // nil if no names are needed
+
+	// Disclosed, if not nil, has the details that other parties sent with their proposals.
+	Disclosed  *disclosure.Reader
+	Letterhead Letterhead
 }
 
 // Private is the data about a transaction that stays in the vault. Only commitments to it are
@@ -32,6 +38,8 @@ type Private struct {
 	// Papers are supporting documents such as receipts, invoices or bank statement lines. Each has
 	// a name, and a number or notes.
 	Papers []vault.Person
+	// Receipts are attached to the transaction or proposal once it is written.
+	Receipts []File
 	// Deriver derives the entries from the transaction's reference, so that a repeated import
 	// yields the same ones. If it is nil, they are random.
 	Deriver *vault.Deriver
@@ -39,7 +47,26 @@ type Private struct {
 
 // Act writes a transaction or a pledge like [books.Books.Act], and stores its private data in the
 // vault. A refused act leaves nothing in the vault.
+//
+// The payee and receipts of a proposal are also encrypted for the book's approver.
 func (t *Treasury) Act(ctx context.Context, a books.BookAct, of Private, p problem.Progress) (*books.BookActed, error) {
+	if err := checkFiles(of.Receipts); err != nil {
+		return nil, err
+	}
+	done, err := t.act(ctx, a, of, p)
+	if err != nil || a.DryRun {
+		return done, err
+	}
+	q := books.BookQuestion{Book: done.Book.ID.String()}
+	if len(of.Receipts) > 0 {
+		_, err = t.Attach(ctx, q, cmp.Or(done.Ref, done.ID.String()), of.Receipts, p)
+	} else if done.Action == book.ActionPropose {
+		err = t.Disclose(ctx, q, p)
+	}
+	return done, err
+}
+
+func (t *Treasury) act(ctx context.Context, a books.BookAct, of Private, p problem.Progress) (*books.BookActed, error) {
 	b, err := t.Books.Balance(ctx, books.BookQuestion{Book: a.Book}, p)
 	if err != nil {
 		return nil, err

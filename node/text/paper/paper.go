@@ -7,6 +7,7 @@ package paper
 import (
 	"cmp"
 	_ "embed"
+	"encoding/base64"
 	"html/template"
 	"io"
 	"slices"
@@ -25,6 +26,7 @@ type Page struct {
 	Title string
 	// Language is the language of the page. The default is English.
 	Language language.Tag
+	Logo     []byte      // a PNG at the top of every sheet; nil for none
 	About    [][2]string // labels and values above the table
 	Heads    []Head
 	Rows     [][]string // one cell per column
@@ -50,6 +52,11 @@ func (p *Page) Spoken() string { return cmp.Or(p.Language, language.English).Str
 // Direction returns the page's writing direction: "ltr" or "rtl".
 func (p *Page) Direction() string { return locale.Direction(p.Language) }
 
+// LogoURL returns the logo as a data URL.
+func (p *Page) LogoURL() template.URL {
+	return template.URL("data:image/png;base64," + base64.StdEncoding.EncodeToString(p.Logo))
+}
+
 // Exact is a titled block of preformatted text.
 type Exact struct{ Title, Text string }
 
@@ -65,8 +72,9 @@ func (p *Page) QR() (template.HTML, error) {
 // Head is a column heading.
 type Head struct {
 	Name   string
-	Amount bool // the cells are numbers, aligned to the right
-	Spare  bool // omit the column if it is empty, except in CSV
+	Column string // replaces Name in CSV, where programs depend on it; optional
+	Amount bool   // the cells are numbers, aligned to the right
+	Spare  bool   // omit the column if it is empty, except in CSV
 }
 
 // Heads parses comma-separated column names. A leading # marks an amount column.
@@ -123,7 +131,7 @@ func (p *Page) CSV(to io.Writer) error {
 	}
 	names := make([]string, len(heads))
 	for i, h := range heads {
-		names[i] = h.Name
+		names[i] = cmp.Or(h.Column, h.Name)
 	}
 	w, err := sheet.New(to, names...)
 	if err != nil {
