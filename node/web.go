@@ -20,6 +20,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/books"
+	"pyvnode/node/books/disclosure"
 	"pyvnode/node/health"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
@@ -232,7 +233,8 @@ func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server
 	}
 	return console.Listen(ctx, o, console.Options{
 		Node: consoleNode{r}, Data: r.o.Data, Settings: r.o.Settings, Journal: r.journal, Tail: r.tail, Mail: r.mail,
-		Deriver: func() (vault.Deriver, error) { return DeriverOf(r.o.Data) },
+		Deriver:     func() (vault.Deriver, error) { return DeriverOf(r.o.Data) },
+		Disclosures: func() (*disclosure.Reader, error) { return DisclosuresOf(r.o.Data) },
 	})
 }
 

@@ -1,6 +1,7 @@
 // What needs an approval: a treasurer proposes it at one node, and the board answers at another.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { choose, fill, press, tab, write } from "./bookkeeping.mjs";
 import { login, looked, open, reauthenticate, visitor } from "./browser.mjs";
 import { found, until, user } from "./nodes.mjs";
 
@@ -23,21 +24,18 @@ after(async () => {
   await network?.end();
 });
 
-const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
-const choose = (page, name) => page.getByRole("link", { name, exact: true }).click();
-
 // propose proposes a payment with the form of the book.
 async function propose(page, amount, recipient, purpose) {
   await page.goto(new URL("books", treasurer.ready.web).href);
   await choose(page, "Relief fund");
-  await choose(page, "Propose a payment");
-  await page.getByLabel("Amount").fill(amount);
-  await page.getByLabel("Who gets it").fill(recipient);
-  await page.getByLabel("Purpose").fill(purpose);
-  await page.getByLabel("Publish the name for ever").check();
-  await press(page, "Preview");
-  await press(page, "Write it into the book");
-  await page.getByRole("heading", { name: "About this book" }).waitFor();
+  await choose(page, "New entry");
+  await choose(page, "Ask for approval");
+  await fill(page, { Amount: amount, "Paid to": recipient, Description: purpose });
+  await page.getByText("More options").click();
+  await page.getByLabel("Publish the name permanently").check();
+  await press(page, "Review");
+  await press(page, "Send for approval");
+  await page.getByRole("heading", { name: "Approvals" }).waitFor();
 }
 
 test("the board sees what waits, and approves or rejects it with one button", async () => {
@@ -55,66 +53,73 @@ test("the board sees what waits, and approves or rejects it with one button", as
   await reauthenticate(answering, ben.code);
   await until("both proposals are there", async () => {
     await answering.goto(board.ready.web);
-    return (await answering.getByRole("link", { name: /^Approve [69]/ }).count()) === 2;
+    return (await answering.getByRole("link", { name: /^Review [69]/ }).count()) === 2;
   });
-  const waits = answering.getByRole("listitem").filter({ hasText: "Hill Street Shop: two pumps" });
-  await waits.getByText("Relief fund").waitFor();
+  await answering.getByRole("listitem").filter({ hasText: "Hill Street Shop: two pumps" }).getByText("Relief fund").waitFor();
   await looked(answering, "waiting");
   await choose(answering, "Books");
   const pumps = answering.locator("section", { hasText: "two pumps" });
   for (const text of ["650.00 USD", "Hill Street Shop", "Wells", "Bank → Aid", "Relief fund"]) await pumps.getByText(text).first().waitFor();
-  await looked(answering, "proposal");
-  await choose(answering, "Home");
-  await waits.getByRole("link", { name: "Approve 650.00 USD" }).click();
-  await press(answering, "Preview");
-  await press(answering, "Write it into the book");
-  await answering.getByRole("heading", { name: "About this book" }).waitFor();
-  await choose(answering, "Books");
+  await looked(answering, "books");
+  await press(answering, "Approve 650.00 USD");
   const van = answering.locator("section", { hasText: "a van" });
-  await van.getByLabel("Reason (public)").fill("three offers are missing");
-  await van.getByRole("button", { name: "Reject" }).click();
-  await answering.getByRole("heading", { name: "About this book" }).waitFor();
+  await pumps.getByText("Approved", { exact: true }).waitFor();
+  await van.getByText("Do not approve").click();
+  await van.getByLabel("Reason").fill("three offers are missing");
+  await press(answering, "Reject this payment");
+  await van.getByText("Rejected", { exact: true }).waitFor();
   await choose(answering, "Books");
   assert.equal(await answering.locator("section").count(), 0, "something waits still");
   await answering.leave();
 
   await until("the treasurer has the answers", async () => {
-    await page.goto(new URL("books", treasurer.ready.web).href);
-    await choose(page, "Relief fund");
-    await choose(page, "To do");
-    return (await page.getByText("three offers are missing").isVisible()) && (await page.getByRole("link", { name: "Book an approved payment" }).isVisible());
+    await page.reload();
+    return (await page.getByText("three offers are missing").isVisible()) && (await page.getByRole("link", { name: "Add it by hand" }).isVisible());
   });
   await looked(page, "proposal-answered");
-  await choose(page, "Book an approved payment");
-  await press(page, "Preview");
-  await press(page, "Write it into the book");
-  await page.getByText("1,350.00 USD in all").waitFor();
-  await page.getByText("two pumps").waitFor();
+  await choose(page, "Add it by hand");
+  await write(page);
+  await page.locator(".figures").getByText("1,350.00 USD").waitFor();
+
+  // Correcting an approved payment needs another approval, and changes nothing until then.
+  await choose(page, "Hill Street Shop");
+  await page.getByText("Correct this entry").click();
+  await fill(page, { "Amount (USD)": "640" });
+  await press(page, "Save correction");
+  await page.getByText("This correction needs approval.").waitFor();
+  await until("the board approves it", async () => {
+    const { proposal } = JSON.parse((await board.run(["--format", "json", "book", "proposals"])).split("\n")[0]);
+    return (await board.run(["book", "proposals"])).includes("waits for you") && board.json("book", "approve", "Relief fund", proposal);
+  });
+  await page.locator(".back").click();
+  await page.locator(".figures").getByText("1,350.00 USD").waitFor();
+  await until("the approval has arrived", async () => {
+    await tab(page, "To do");
+    return page.getByRole("link", { name: "Finish the correction" }).isVisible();
+  });
+  await choose(page, "Finish the correction");
+  await press(page, "Save correction");
+  await page.getByRole("heading", { name: "640.00 USD paid to Hill Street Shop" }).waitFor();
   await page.leave();
 });
 
 test("the board continues the book of a treasurer who is lost", async () => {
+  await until("the board has the correction", async () => (await board.json("book", "balance", "Relief fund")).held[0].balance === "1360.00");
   const page = await visitor(browser);
   await login(page, board, ben);
   await choose(page, "Books");
   await choose(page, "Relief fund");
-  await page.getByText("If the party that keeps this book is lost").click();
+  await tab(page, "Funds and accounts");
+  await page.getByText("If the treasurer’s computer is lost").click();
   await looked(page, "book-lost");
-  const write = async (shows) => {
-    await press(page, "Preview");
-    await page.getByText(shows).first().waitFor();
-    await looked(page, `continue-${shows.length}`);
-    await press(page, "Write it into the book");
-    await page.getByRole("heading", { name: "About this book" }).waitFor();
-  };
-  await choose(page, "Propose to continue this book");
-  await write("Board continues this book after transaction");
-  for (const step of ["Approve who continues the book", "Create the book that goes on"]) {
+  await choose(page, "Ask to continue this book");
+  await write(page);
+  for (const step of ["Approve the new treasurer", "Take over the book"]) {
     await choose(page, "Home");
     await choose(page, step);
-    await write("Board continues this book after transaction");
+    await write(page);
   }
-  await page.getByText("1,350.00 USD in all").waitFor(); // with all that was in the old one
-  await choose(page, "Enter a gift");
+  await page.locator(".figures").getByText("1,360.00 USD").waitFor(); // with all that was in the old one
+  await choose(page, "New entry");
   await page.leave();
 });

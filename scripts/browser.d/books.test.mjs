@@ -1,164 +1,264 @@
-// A month of a small charity, kept in a browser.
+// A year of a small charity, kept in a browser, with a board that approves large payments on its own node.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
+import path from "node:path";
 import { after, before, test } from "node:test";
-import { accessible, login, looked, open, visitor } from "./browser.mjs";
-import { found, user } from "./nodes.mjs";
+import { addStatement, choose, fill, press, tab, upload, write } from "./bookkeeping.mjs";
+import { login, looked, open, visitor } from "./browser.mjs";
+import { found, Node, until, user } from "./nodes.mjs";
 
-let network, browser, tina;
+const passphrase = "a well for every village";
+const names = ["Amina Haddad", "Ida Marsh", "Ben Okafor", "Sample Glazing", "Example Timber", "Fran Testa"];
+let network, browser, treasurer, board, tina, page, book, receipt;
 
 before(async () => {
-  network = await found("Relief", ["Relief Society"]);
-  tina = await user(network.nodes[0], "tina", "treasurer");
+  network = await found("Gardens", { cosigners: ["Garden Society", "Board"] }, "--web-public-listen", "127.0.0.1:0");
+  [treasurer, board] = network.nodes;
+  tina = await user(treasurer, "tina", "treasurer");
   browser = await open();
+  page = await visitor(browser, { viewport: { width: 1280, height: 800 } });
+  const paper = await visitor(browser, { viewport: { width: 300, height: 200 } });
+  await paper.setContent("<pre>\n  SAMPLE RECEIPT 2291\n\n  Boards and glass\n  Delivery\n\n  PAID, THANK YOU</pre>");
+  receipt = { name: "receipt-2291.png", mimeType: "image/png", buffer: await paper.screenshot() };
+  await paper.leave();
+  await login(page, treasurer, tina);
 });
 after(async () => {
   await browser?.close();
   await network?.end();
 });
 
-const press = (page, name) => page.getByRole("button", { name }).click();
-
-// fill fills in the form that is there, by the names of its fields, and looks at what would change.
-async function fill(page, fields) {
-  for (const [name, value] of Object.entries(fields)) {
-    const field = page.getByLabel(name, { exact: true });
-    if (await field.evaluate((element) => element.tagName === "SELECT")) await field.selectOption(value);
-    else await field.fill(value);
-  }
-  await press(page, "Preview");
+/** @type {(click: () => Promise<unknown>) => Promise<string>} */
+async function download(click) {
+  const [file] = await Promise.all([page.waitForEvent("download"), click()]);
+  const saved = path.join(network.home, file.suggestedFilename());
+  await file.saveAs(saved);
+  return saved;
 }
 
-// write does the same, and writes it.
-async function write(page, fields) {
-  await fill(page, fields);
-  await press(page, "Write it into the book");
-  await page.getByRole("heading", { name: "About this book" }).waitFor();
-}
+/** @type {(on: import("playwright-core").Page) => Promise<void>} */
+const showsReceipt = (on) => until("the receipt is shown", () => on.getByRole("img", { name: "Picture of the receipt" }).evaluate((image) => image.naturalWidth === 300));
 
-const choose = (page, name) => page.getByRole("link", { name, exact: true }).click();
-
-test("a charity keeps its book for a month", async () => {
-  const page = await visitor(browser);
-  await login(page, network.nodes[0], tina);
+test("a book is started with one form", async () => {
   await choose(page, "Books");
-  await accessible(page);
   await choose(page, "Start a book");
-  await write(page, { Title: "Relief fund" });
+  await fill(page, { "Name of the book": "Society accounts", Currency: "pounds", "Money in the bank": "2,000.00", "On this date": "2024-12-31", "Approved by": "Board", "Approval needed above": "500" });
+  await page.getByRole("checkbox", { name: "Board" }).check();
+  await press(page, "Start the book");
+  await page.getByRole("alert").getByText("Enter a currency code").waitFor();
+  await fill(page, { Currency: "GBP" });
   await looked(page, "book-new");
-  for (const [name, use] of [["Cash", "holding"], ["Gifts", "income"], ["Aid", "spending"]]) {
-    await page.getByRole("link", { name: "Add it" }).first().click();
-    assert.equal(await page.getByLabel("Type").inputValue(), use);
-    if (use === "holding") await page.getByLabel("Can never be overdrawn, like a cash box").check();
-    await write(page, { Name: name, "Currency or unit": "USD/2" });
-  }
-  for (const name of ["General", "Wells"]) {
-    await choose(page, "Add a fund");
-    await write(page, { Name: name });
-  }
-  await choose(page, "Enter a gift");
-  await write(page, { Amount: "1,250.00", Fund: "Wells", Purpose: "wells in the north" });
-  await choose(page, "Enter a gift");
-  await write(page, { Amount: "300", Fund: "General" });
-  await choose(page, "Enter a payment");
-  await fill(page, { Amount: "480.50", Fund: "Wells", Purpose: "two pumps" });
-  await page.getByText("769.50 USD").waitFor();
-  await looked(page, "book-entry");
-  await press(page, "Write it into the book");
-  await choose(page, "Enter a payment");
-  await fill(page, { Amount: "2000", Fund: "Wells" });
-  await page.getByRole("alert").getByText("Cash has 769.50 USD available").waitFor();
-  await looked(page, "book-refused");
-  await page.locator(".back").click();
-  await page.getByText("1,069.50 USD in all").waitFor();
-  await looked(page, "book");
-  await choose(page, "To do");
-  await accessible(page);
-  await choose(page, "Bank's statement");
-  await accessible(page);
-  await choose(page, "Reports");
-  await accessible(page);
-  await choose(page, "Receipts and payments");
-  await looked(page, "book-report");
-  await choose(page, "Book");
-  await page.getByRole("link", { name: "1", exact: true }).click();
-  await page.getByText("Money has no colour.").waitFor();
-  await looked(page, "book-trace");
-  await page.leave();
+  await press(page, "Start the book");
+  await page.locator(".figures").getByText("2,000.00 GBP").waitFor();
+  book = page.url();
+  await tab(page, "Funds and accounts");
+  await choose(page, "Add a fund");
+  await page.getByLabel("Restricted").check();
+  await write(page, { Name: "Greenhouse" });
+  await choose(page, "Add an account");
+  await write(page, { Name: "Stripe", Currency: "GBP" });
+  await looked(page, "book-accounts");
 });
 
-test("a bank's statement is booked after a look at every line", async () => {
-  const [node] = network.nodes;
-  await writeFile(`${node.data}-passphrase.txt`, "a well for every village\n");
-  await node.run(["vault", "init", "--passphrase-file", `${node.data}-passphrase.txt`]);
-  const page = await visitor(browser);
-  await login(page, node, tina);
-  await choose(page, "Books");
-  await choose(page, "Relief fund");
-  await choose(page, "Bank's statement");
-  await page.getByLabel("Passphrase of the vault").fill("a well for every village");
-  await press(page, "Unlock the vault");
-  const check = async (name, lines) => {
-    await page.getByLabel("Statement from your bank (CSV, CAMT.053, MT940, OFX, QIF)").setInputFiles({ name, mimeType: "text/csv", buffer: Buffer.from(`date,payee,description,amount\n${lines}`) });
-    await page.locator("#fund").selectOption("General");
-    await press(page, "Check the statement");
-    await page.getByText(/lines? would be booked/).waitFor();
-  };
-  await check("november.csv", "2026-11-02,Ben Okafor,as promised,300.00\n2026-11-03,Hill Street Shop,40 blankets,-180.00\n2026-11-04,Bank,fee,-4.50\n");
-  // The answer to a line is typed by keyboard alone.
-  const shop = page.getByRole("row", { name: "Hill Street Shop" });
-  await shop.locator("summary").focus();
+test("donations and payments are entered, with names and a receipt", async () => {
+  await choose(page, "New entry");
+  await looked(page, "book-kinds");
+  await choose(page, "Donation");
+  await fill(page, { Amount: "900", Fund: "Greenhouse", Donor: "Amina Haddad", Date: "2025-02-03" });
+  await press(page, "Review");
+  await page.locator("#passphrase").fill(passphrase);
+  await page.locator("#again").fill(passphrase);
   await page.keyboard.press("Enter");
-  await looked(page, "book-statement");
-  while (!(await shop.getByLabel("Category").evaluate((field) => field === document.activeElement))) await page.keyboard.press("Tab");
-  await page.keyboard.type("bedding");
+  await press(page, "Add to the book");
+  await choose(page, "New entry");
+  await choose(page, "Payment");
+  await fill(page, { Amount: "186", "Paid from": "Cash", "Paid to": "Example Timber", Date: "2025-02-19", Description: "Boards for raised beds" });
+  await press(page, "Review");
+  await page.locator("#amount-error").getByText("Cash has 0.00 GBP available").waitFor();
+  await looked(page, "book-refused");
+  await fill(page, { "Paid from": "Bank" });
+  await press(page, "Review");
+  await page.getByLabel("Receipt or invoice").setInputFiles(receipt);
+  await looked(page, "book-review");
+  await press(page, "Add to the book");
+  await choose(page, "Example Timber");
+  await showsReceipt(page);
+  await page.getByText("Correct this entry").click();
+  await looked(page, "book-entry");
+});
+
+test("the board sees the payee and the invoice, even after the treasurer has gone offline", async () => {
+  await page.goto(`${book}/do/pay`);
+  await fill(page, { Amount: "780", Fund: "Greenhouse", "Paid to": "Sample Glazing", Description: "Greenhouse glass" });
+  await press(page, "Review");
+  await press(page, "Ask for approval");
+  await page.getByLabel("Receipt or invoice").setInputFiles(receipt);
+  await press(page, "Send for approval");
+  await page.getByText("Waiting for approval").waitFor();
+
+  const theirs = await visitor(browser, { viewport: { width: 1280, height: 800 } });
+  await login(theirs, board, await user(board, "ben", "treasurer"));
+  await until("the board has the invoice", async () => (await board.json("book", "proposals", "--names")).receipts[0].name);
+  await treasurer.stop();
+  await theirs.goto(board.ready.web);
+  await choose(theirs, "Review 780.00 GBP");
+  await theirs.getByText("Sample Glazing").waitFor();
+  await showsReceipt(theirs);
+  await looked(theirs, "proposal");
+  await press(theirs, "Approve 780.00 GBP");
+  await theirs.getByText("Approved", { exact: true }).waitFor();
+  await theirs.leave();
+
+  const offline = page;
+  await treasurer.peers(board);
+  await treasurer.start();
+  book = new URL(new URL(book).pathname, treasurer.ready.web).href;
+  page = await visitor(browser, { viewport: { width: 1280, height: 800 } });
+  await offline.context().close();
+  await login(page, treasurer, tina);
+  await until("the approval has arrived", async () => (await treasurer.json("book", "proposals")).state === "approved" && (await treasurer.json("status")).signing === "ready");
+  await page.goto(book);
+  assert.doesNotMatch(await page.locator("main").innerText(), /Amina/);
+  await looked(page, "book-locked");
+  await press(page, "Unlock private details");
+  await page.locator("#passphrase").fill(passphrase);
   await page.keyboard.press("Enter");
-  await shop.getByText("bedding").waitFor();
-  await press(page, "Write it into the book");
-  await page.getByText("3 lines were booked.").waitFor();
-  // The next month it is there already.
-  await check("december.csv", "2026-12-03,Hill Street Shop,12 blankets,-54.00\n");
-  await shop.getByText("bedding").waitFor();
-  await press(page, "Write it into the book");
-  await page.getByText("1 line was booked.").waitFor();
-  await looked(page, "book-rules");
-  // At the end of the year, all donors get a letter.
-  await choose(page, "Reports");
-  await choose(page, "Letters to donors");
-  await page.getByLabel("From", { exact: true }).fill("2026-01-01");
-  await page.getByLabel("To", { exact: true }).fill("2026-12-31");
-  await press(page, "Show");
-  await page.getByRole("row", { name: "Ben Okafor" }).getByText("300.00").waitFor();
+  await page.getByRole("link", { name: "Amina Haddad" }).waitFor();
+});
+
+test("a Stripe export and bank statements are imported", async () => {
+  await upload(page, "Stripe", `balance_transaction_id,created_utc,currency,gross,fee,net,reporting_category,description,customer_name
+txn_1,2025-06-20 10:00:00,gbp,45.00,1.00,44.00,charge,gift,Ida Marsh
+txn_2,2025-06-23 10:00:00,gbp,-44.00,0.00,-44.00,payout,,
+`);
+  await page.getByText("Recognised as: Stripe").waitFor();
+  await press(page, "Yes, continue");
+  const payout = page.locator("section", { hasText: "payout" });
+  await payout.getByLabel("Type").selectOption("Transfer between your accounts");
+  await payout.getByLabel("Account").selectOption("Bank");
+  await addStatement(page, 3);
+
+  await upload(page, "Bank", `date,payee,description,amount,balance
+2025-02-03,A Haddad,greenhouse,900.00,2900.00
+2025-02-20,EXAMPLE TIMBER,INV 2291,-186.00,2714.00
+2025-03-02,Fran Testa,not greenhouse,120.00,2834.00
+2025-03-05,SG LTD,INV 310,-780.00,2054.00
+2025-04-11,Ben Okafor,seeds repaid,-23.40,2030.60
+`);
+  await looked(page, "statement-check");
+  await press(page, "Yes, continue");
+  await page.getByRole("heading", { name: "2 lines need your answer" }).waitFor();
+  await looked(page, "statement-answer");
+  await press(page, "Add to the book");
+  await page.getByRole("alert").getByText("Some lines still need an answer").waitFor();
+  await page.getByRole("radio", { name: "General" }).check();
+  await page.getByRole("group", { name: "Is this the payment that was approved?" }).getByRole("radio", { name: "Yes" }).check();
+  await addStatement(page, 3);
+  await page.getByRole("row", { name: "Sample Glazing" }).getByText("Attached").waitFor();
+
+  await upload(page, "Bank", "date,payee,description,amount,balance\n2025-06-24,Stripe,payout,44.00,2074.60\n2025-11-30,Ben Okafor,twine,-4.60,2070.00\n");
+  await press(page, "Yes, continue");
+  await page.getByText("The bank and the book both have 2,070.00").waitFor();
+  await addStatement(page, 1);
+  await looked(page, "book");
+  await choose(page, "Import statement");
+  await looked(page, "statement-upload");
+});
+
+test("entries are found by name, and a missing receipt is attached", async () => {
+  await page.goto(book);
+  await page.getByRole("searchbox", { name: "Search entries" }).fill("okafor");
+  await page.keyboard.press("Enter");
+  await page.getByText("Total of 2 entries").waitFor();
+  assert.equal(page.url(), book);
+  await tab(page, "No receipt 2");
+  await choose(page, "Receipt missing");
+  await page.getByLabel("Photo or PDF").setInputFiles({ name: "twine.pdf", mimeType: "application/pdf", buffer: Buffer.from("%PDF-1.4 twine") });
+  await press(page, "Attach receipt");
+  assert.equal(await readFile(await download(() => choose(page, "twine.pdf")), "utf8"), "%PDF-1.4 twine");
+});
+
+test("a donation that is corrected after the close stays in its year", async () => {
+  await page.goto(`${book}/accounts`);
+  await choose(page, "Close a period");
+  await write(page, { "Last day of the period": "2025-12-31" });
+  await tab(page, "Entries");
+  await choose(page, "Fran Testa");
+  await page.getByText("Correct this entry").click();
+  await fill(page, { Fund: "Greenhouse", Reason: "It was meant for the greenhouse" });
+  await press(page, "Save correction");
+  await page.getByText("The correction is in the book.").waitFor();
+  await looked(page, "book-corrected");
+  await choose(page, "Letter for the donor");
+  await page.getByText("2 March 2025").waitFor();
+  await looked(page, "book-letter");
+  const link = await page.getByText("/my-gift#").innerText();
+  const donor = await visitor(browser);
+  await donor.goto(link);
+  await donor.getByText("120.00 GBP").first().waitFor();
+  await donor.leave();
+
+  await page.goto(`${book}/report/donors?since=2025-01-01&until=2025-12-31`);
+  await page.getByRole("row", { name: "Fran Testa" }).getByText("120.00").waitFor();
   await looked(page, "donors");
   const letters = page.waitForEvent("popup");
-  await press(page, "Letters to print");
-  await (await letters).getByText("31 December 2026").first().waitFor();
+  await press(page, "Print all letters");
+  await (await letters).getByText("31 December 2025").first().waitFor();
   await (await letters).close();
-  const [merge] = await Promise.all([page.waitForEvent("download"), press(page, "File for a mail merge")]);
-  assert.match(await readFile(await merge.path(), "utf8"), /Ben Okafor.*300\.00/);
-  await choose(page, "Who gave what");
+  await choose(page, "Donors");
   await looked(page, "donors-named");
-  const [table] = await Promise.all([page.waitForEvent("download"), choose(page, "Save the table")]);
-  const renamed = (await readFile(await table.path(), "utf8")).replace("Ben Okafor", "Ben A. Okafor");
-  await page.getByLabel("The changed table").setInputFiles({ name: "donors.csv", mimeType: "text/csv", buffer: Buffer.from(renamed) });
-  await press(page, "Take over the changes");
-  await page.getByText("1 gift has other details of its donor now.").waitFor();
-  await page.getByText("Ben A. Okafor").waitFor();
+  const table = await download(() => choose(page, "Download the table"));
+  await writeFile(table, (await readFile(table, "utf8")).replace("Ida Marsh", "Ida B. Marsh"));
+  await page.getByLabel("Your edited table").setInputFiles(table);
+  await press(page, "Update donors");
+  await page.getByText("The donor of 1 donation was updated.").waitFor();
   await choose(page, "Tax claim");
   await looked(page, "tax-claim");
+  await choose(page, "Receipts and payments");
+  await looked(page, "book-report");
+  await page.goto(`${book}/report/statement?of=Bank`);
+  await page.getByRole("row", { name: "Ben Okafor: twine" }).waitFor();
+  await looked(page, "book-statement");
+  await page.goto(book);
+  await choose(page, "Amina Haddad");
+  await choose(page, "See how it was used");
+  await looked(page, "book-trace");
+});
+
+test("the audit pack verifies, hledger and beancount agree, and no name is public", async () => {
+  await page.goto(book);
+  await page.locator(".figures").getByText("2,070.00 GBP").waitFor();
+  await tab(page, "Export");
+  await looked(page, "book-export");
+  const pack = await download(() => press(page, "Download audit pack"));
+  const verified = await new Node(network.home, "Auditor", "auditor").json("book", "verify-pack", pack, "--genesis", path.join(board.data, "genesis.json"));
+  assert.deepEqual([verified.receipts, verified.no_receipt.length, verified.withheld, verified.held[0].balance], [3, 1, [], "2070.00"]);
+
+  const run = (program, ...args) => execFileSync(program, args, { encoding: "utf8", env: { ...process.env, LANG: "C.UTF-8" } }).trim().split("\n").at(-1);
+  const journal = await download(() => press(page, "hledger"));
+  assert.match(await readFile(journal, "utf8"), /Amina Haddad/);
+  assert.match(run("hledger", "-f", journal, "balance", "Assets", "-O", "csv"), /^"total","2070\.00 /);
+  assert.equal(run("bean-query", "-f", "csv", await download(() => press(page, "beancount")), "SELECT sum(number) WHERE account ~ '^Assets'").trim(), "2070.00");
+
+  const open = [await treasurer.run(["export"]), await readFile(treasurer.log, "utf8"), await readFile(board.log, "utf8")];
+  for (const below of ["", "/gifts/all"]) {
+    const answer = await page.context().request.get(`${treasurer.ready.web_public}/en${new URL(book).pathname}${below}`);
+    assert.ok(answer.ok());
+    open.push(await answer.text());
+  }
+  for (const secret of [...names, "INV 310", "twine"]) assert.ok(!open.some((text) => new RegExp(`\\b${secret}\\b`, "i").test(text)), `${secret} is public`);
   await page.leave();
 });
 
 test("without JavaScript a payment is entered by keyboard", async () => {
   const page = await visitor(browser, { javaScriptEnabled: false });
-  await login(page, network.nodes[0], tina);
-  await choose(page, "Books");
-  await choose(page, "Relief fund");
-  await choose(page, "Enter a payment");
+  await login(page, treasurer, tina);
+  await page.goto(`${book}/do/pay`);
   await page.locator("#amount:focus").waitFor();
   await page.keyboard.type("20");
   await page.keyboard.press("Enter");
-  await page.getByRole("button", { name: "Write it into the book" }).press("Enter");
-  await page.getByRole("heading", { name: "Newest entries" }).waitFor();
+  await page.getByRole("button", { name: "Add to the book" }).press("Enter");
+  await page.locator(".figures").getByText("2,050.00 GBP").waitFor();
   await page.leave();
 });

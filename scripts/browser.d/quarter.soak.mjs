@@ -5,6 +5,7 @@ import { execFileSync } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
+import { addStatement, choose, fill, press, tab, upload, write } from "./bookkeeping.mjs";
 import { login, open, visitor } from "./browser.mjs";
 import { Node, found, until, user } from "./nodes.mjs";
 
@@ -27,18 +28,6 @@ after(async () => {
   await network?.end();
 });
 
-const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
-const choose = (page, name) => page.getByRole("link", { name, exact: true }).click();
-async function write(page, fields) {
-  for (const [name, value] of Object.entries(fields)) {
-    const field = page.getByLabel(name, { exact: true });
-    if (await field.evaluate((element) => element.tagName === "SELECT")) await field.selectOption(value);
-    else await field.fill(value);
-  }
-  await press(page, "Preview");
-  await press(page, "Write it into the book");
-  await page.getByRole("heading", { name: "About this book" }).waitFor();
-}
 const cents = (n) => (n / 100).toFixed(2);
 
 test("a quarter, the end of the year, and the next treasurer", async () => {
@@ -50,21 +39,20 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
     await login(page, node, people.get(node));
   }
   const page = pages.get(treasurer);
-  await choose(page, "Voters");
-  await page.getByLabel("Choose a passphrase").fill(passphrase);
-  await page.getByLabel("Repeat it").fill(passphrase);
-  await press(page, "Create the vault");
+  await page.goto(new URL("unlock", treasurer.ready.web).href);
+  await page.locator("#passphrase").fill(passphrase);
+  await page.locator("#again").fill(passphrase);
+  await page.keyboard.press("Enter");
+  await page.getByRole("heading", { name: "Home" }).waitFor();
   await choose(page, "Books");
   await choose(page, "Start a book");
-  await write(page, { Title: "Relief fund", "Trustees, one per line": "Board\nAuditors" });
-  for (const name of ["Bank", "Gifts", "Aid"]) {
-    await page.getByRole("link", { name: "Add it" }).first().click();
-    await write(page, { Name: name, "Currency or unit": "USD/2" });
-  }
-  for (const name of ["General", "Wells"]) {
-    await choose(page, "Add a fund");
-    await write(page, { Name: name });
-  }
+  await fill(page, { "Name of the book": "Relief fund", Currency: "USD" });
+  for (const name of ["Board", "Auditors"]) await page.getByRole("checkbox", { name }).check();
+  await press(page, "Start the book");
+  await tab(page, "Funds and accounts");
+  await choose(page, "Add a fund");
+  await write(page, { Name: "Wells" });
+  await tab(page, "Entries");
   const book = page.url();
 
   // 40 lines of the bank in each month, and ten entries by hand.
@@ -79,35 +67,28 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
       held.General += units;
       lines.push(`${day},${who},${what} ${month} ${i},${cents(units)}`);
     }
-    await page.goto(`${book}/import`);
-    if (await page.getByLabel("Passphrase of the vault").isVisible()) {
-      await page.getByLabel("Passphrase of the vault").fill(passphrase);
-      await press(page, "Unlock the vault");
-    }
-    const file = path.join(network.home, `${month}.csv`);
-    await writeFile(file, `date,payee,description,amount\n${lines.join("\n")}\n`);
-    await page.getByLabel("Statement from your bank (CSV, CAMT.053, MT940, OFX, QIF)").setInputFiles(file);
-    await page.locator("#fund").selectOption("General");
-    await press(page, "Check the statement");
-    await page.getByText("40 lines would be booked").waitFor();
-    await press(page, "Write it into the book");
-    await page.getByText("40 lines were booked.").waitFor();
+    await page.goto(book);
+    await upload(page, "Bank", `date,payee,description,amount\n${lines.join("\n")}\n`);
+    await press(page, "Yes, continue");
+    await addStatement(page, 40);
     for (let i = 0; i < 10; i++) {
       await page.goto(book);
       const gift = i % 3 !== 2;
       const units = 3000 + 111 * i;
       held.Wells += gift ? units : -Math.floor(units / 2);
-      await choose(page, gift ? "Enter a gift" : "Enter a payment");
-      await write(page, { Amount: cents(gift ? units : Math.floor(units / 2)), Fund: "Wells", Day: `${month}-${String(10 + i)}`, Purpose: gift ? "wells in the north" : "pump parts" });
+      await choose(page, "New entry");
+      await choose(page, gift ? "Donation" : "Payment");
+      await write(page, { Amount: cents(gift ? units : Math.floor(units / 2)), Fund: "Wells", Date: `${month}-${String(10 + i)}`, Description: gift ? "wells in the north" : "pump parts" });
     }
     entries += 50;
   }
   const all = cents(held.General + held.Wells);
   const shown = Number(all).toLocaleString("en-GB", { minimumFractionDigits: 2 });
   await page.goto(book);
-  await page.getByText(`${shown} USD in all`).waitFor();
+  await page.locator(".figures").getByText(`${shown} USD`).waitFor();
 
   // The year ends: the books are closed, donors get their statements, and other programs agree.
+  await tab(page, "Funds and accounts");
   await choose(page, "Close a period");
   await write(page, { "Last day of the period": "2026-11-30" });
   const journal = async (as) => {
@@ -156,7 +137,7 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
   });
   await press(hers, "Continue this book");
   await press(hers, "Continue this book");
-  await hers.getByText(`${shown} USD in all`).waitFor();
+  await hers.locator(".figures").getByText(`${shown} USD`).waitFor();
   const new_book = hers.url();
   const [copy] = await Promise.all([page.waitForEvent("download"), page.goto(new URL("voters/vault", treasurer.ready.web).href).catch(() => {})]);
   await hers.goto(new URL("earlier", next.ready.web).href);
@@ -168,10 +149,10 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
     const page = pages.get(node);
     await until(`${node.name} is asked to compare`, async () => {
       await page.goto(node.ready.web);
-      return page.getByRole("link", { name: "Compare the opening" }).isVisible();
+      return page.getByRole("link", { name: "Check the opening balances" }).isVisible();
     });
-    await choose(page, "Compare the opening");
-    await press(page, "Confirm the opening");
+    await choose(page, "Check the opening balances");
+    await press(page, "Confirm the opening balances");
   }
   await until("both have confirmed it", async () => {
     await hers.goto(`${new_book}/opening`);

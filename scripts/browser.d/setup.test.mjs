@@ -225,12 +225,12 @@ test("the treasurer leaves, and another party goes on with the book in a new net
   // Others compare it with their own copy.
   await until("it waits for the others", async () => {
     await page.goto(elm.ready.web);
-    return page.getByRole("link", { name: "Compare the opening" }).isVisible();
+    return page.getByRole("link", { name: "Check the opening balances" }).isVisible();
   });
-  await page.getByRole("link", { name: "Compare the opening" }).click();
-  await page.getByText("The book opens with exactly what the earlier network had.").waitFor();
+  await page.getByRole("link", { name: "Check the opening balances" }).click();
+  await page.getByText("The opening balances match the earlier book.").waitFor();
   await looked(page, "opening");
-  await page.getByRole("button", { name: "Confirm the opening" }).click();
+  await page.getByRole("button", { name: "Confirm the opening balances" }).click();
   await until("the next treasurer sees it", async () => {
     await theirs.goto(`${book}/opening`);
     return theirs.getByText(`Confirmed by ${elm.name}`).isVisible();

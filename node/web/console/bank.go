@@ -2,16 +2,14 @@ package console
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
 
-	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
@@ -23,58 +21,7 @@ import (
 	"pyvnode/node/web"
 )
 
-// bankData is the data of the page "bank", which imports a bank statement.
-type bankData struct {
-	bookData
-	Open      bool // the vault is unlocked
-	VaultMade bool // a vault exists
-	Job       *job // the import job
-	Typed     treasury.Importing
-	Read      bank.Mapping
-	Map       string // the column mapping, as typed
-	Transfers string // the transfer rules, as typed
-	Problem   *problem.Problem
-	Question  *bank.Question              // how to read the statement, if that is open
-	answered  bank.Mapping                // the answers to earlier questions about this statement
-	Found     *treasury.ImportedStatement // the preview of each line; nil without a statement
-	List      string                      // the statement in base64; the form returns it, so it is never stored
-	Waiting   int                         // lines that need an answer before they can be booked
-	Asks      bool                        // ask whether to book the other lines
-	Imports   []treasury.PastImport       // the latest ones that can be reversed
-	Rules     []shownRule                 // the saved rules
-}
-
-// shownLine and shownRule add text keys to a line and a rule.
-type (
-	shownLine struct {
-		treasury.ImportedLine
-		Text string
-	}
-	shownRule struct {
-		treasury.Rule
-		Text, WayText string
-	}
-	// kind is a classification of a line, with its text key.
-	kind struct{ Name, Text string }
-)
-
-var kinds = []kind{{treasury.AsGift, "bank.gift"}, {treasury.AsIncome, "bank.no-gift"}, {treasury.AsPayment, "bank.payment"}, {treasury.AsFee, "bank.bank-fee"}, {treasury.AsTransfer, "bank.own-transfer"},
-	{treasury.AsExchange, "bank.exchange"}, {treasury.AsRefund, "bank.refund"}, {treasury.AsOwed, "bank.owed"}, {treasury.AsSkipped, "bank.skip"}}
-
-// textOf returns the text key of a classification, or "" for an unknown one.
-func textOf(what string) string {
-	for _, k := range kinds {
-		if k.Name == what {
-			return k.Text
-		}
-	}
-	return ""
-}
-
-const (
-	linesShown   = 200 // lines that can be edited at once; the others are booked as proposed
-	importsShown = 12
-)
+const importsShown = 12
 
 // importing names the job that books a statement.
 func importing(book record.ContentID) string { return "statement " + book.String() }
@@ -87,7 +34,7 @@ func (c *console) readBankPage(x *web.Exchange) (any, error) {
 	if !b.Own {
 		return nil, web.ErrNoPage
 	}
-	return &bankData{bookData: b, Open: !c.vault.Locked(), VaultMade: vault.Exists(c.Data), Job: c.job(importing(b.ID))}, nil
+	return &bankData{bookData: b, Job: c.job(importing(b.ID))}, nil
 }
 
 func (c *console) showBank(x *web.Exchange) error {
@@ -96,9 +43,14 @@ func (c *console) showBank(x *web.Exchange) error {
 		return err
 	}
 	data, _ := read.(*bankData)
-	if data.Open {
-		err = c.vault.Use(func(open *vault.Vault) error {
-			t, q := &treasury.Treasury{Books: c.books(x), Vault: open}, books.BookQuestion{Book: data.ID.String()}
+	return c.showBankWith(x, data, nil)
+}
+
+// showBankWith shows the upload form, with the latest imports and the rules if the vault is unlocked.
+func (c *console) showBankWith(x *web.Exchange, data *bankData, form *web.Form) (err error) {
+	if data.Form, data.Unlock = form, c.unlockPrompt(form); data.Unlock == nil {
+		err = c.withTreasury(x, func(t *treasury.Treasury) error {
+			q := data.question()
 			rules, err := t.Rules(x.Context(), q, nil)
 			if err != nil {
 				return err
@@ -117,7 +69,7 @@ func (c *console) showBank(x *web.Exchange) error {
 	if err != nil && !errors.Is(err, vault.ErrLocked) {
 		return err
 	}
-	return x.ShowPage("bank", data)
+	return x.ShowPageAs(form.Status(), "bank", data)
 }
 
 func (c *console) followBank(x *web.Exchange) error {
@@ -139,6 +91,22 @@ func rowsTyped(x *web.Exchange, prefix string, names ...string) (rows []map[stri
 
 func answerTyped(row map[string]string) treasury.Answer {
 	return treasury.Answer{What: row["what"], Who: row["who"], Account: row["account"], Fund: row["fund"], Category: row["category"], Settles: row["settles"]}
+}
+
+// applyChoice applies the answer to a line's question to its row. It reports false if the question
+// was not answered, so that it is asked again.
+func applyChoice(row map[string]string, choice string) bool {
+	switch doubt := row["doubt"]; {
+	case doubt == treasury.DoubtFund:
+		row["fund"] = cmp.Or(choice, row["fund"])
+	case doubt == treasury.DoubtDuplicate && choice == "yes":
+		row["what"] = treasury.AsSkipped
+	case doubt == treasury.DoubtApproved && choice == "no":
+		row["settles"] = ""
+	case doubt != "":
+		return choice != "" || row["what"] == treasury.AsSkipped
+	}
+	return true
 }
 
 // readStatementForm reads the import options from the form.
@@ -165,7 +133,10 @@ func (c *console) readStatementForm(x *web.Exchange) (*bankData, error) {
 		return nil, web.BadRequest("choose the file again", "the answers came back incomplete")
 	}
 	data.Read.AnyDate, data.Read.Profiles = x.PostFormValue("any-date") != "", filepath.Join(c.Data, bank.ProfilesDir)
-	for _, row := range rowsTyped(x, "line-", "ref", "mark", "what", "who", "account", "fund", "category", "settles") {
+	for _, row := range rowsTyped(x, "line-", "ref", "mark", "what", "who", "account", "fund", "category", "settles", "doubt") {
+		if !applyChoice(row, x.PostFormValue("choice-"+row["ref"])) {
+			continue
+		}
 		if data.Typed.Answers == nil {
 			data.Typed.Answers = map[string]treasury.Answer{}
 		}
@@ -176,7 +147,7 @@ func (c *console) readStatementForm(x *web.Exchange) (*bankData, error) {
 
 // fieldFor names the form field that corresponds to an import option, for use in hints.
 func fieldFor(x *web.Exchange, o problem.Option, values []string) string {
-	label, value := map[problem.Option]string{bank.SayColumns: "bank.map", bank.SayOut: "bank.left", bank.SayDecimal: "bank.decimal", bank.SayDates: "list.dates", bank.SayNumber: "bank.number", bank.SayTransfer: "bank.transfer",
+	label, value := map[problem.Option]string{bank.SayColumns: "bank.map", bank.SayOut: "bank.left", bank.SayDecimal: "bank.decimal", bank.SayDates: "bank.dates", bank.SayNumber: "bank.number", bank.SayTransfer: "bank.transfer",
 		bank.SayAnyDate: "bank.any-date", treasury.SayAlike: "bank.also-alike", treasury.SayReverse: "bank.reverse"}[o], strings.Join(values, "; ")
 	if label == "" { // only a question's buttons give this option
 		return value
@@ -238,10 +209,18 @@ func (c *console) checkStatement(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
+	form := x.TypedForm()
+	if hasUpload(x) { // later steps have the file in a field, and are repeated after unlocking
+		c.unlockWith(x, form)
+	}
 	raw, err := c.statementSent(x)
 	if err != nil {
-		return err
+		form.FailWith("list", err)
 	}
+	if form.Failed() {
+		return c.showBankWith(x, data, form)
+	}
+	data.Answering = form.Has("step", "answer")
 	return c.tryStatement(x, data, raw)
 }
 
@@ -249,9 +228,10 @@ func (c *console) checkStatement(x *web.Exchange) error {
 func (c *console) tryStatement(x *web.Exchange, data *bankData, raw []byte) (err error) {
 	data.List, data.Typed.DryRun = base64.StdEncoding.EncodeToString(raw), true
 	if data.Found, err = c.importStatement(x.Context(), data, c.books(x), raw, nil); err != nil {
-		if data.Problem = explain.Error(err); data.Problem.Class == problem.ClassFailure && !errors.As(err, new(*problem.RefusedError)) && !errors.Is(err, vault.ErrLocked) {
+		if !isInputError(err) {
 			return err
 		}
+		data.Problem = explain.Error(err)
 	}
 	if errors.As(err, &data.Question) {
 		data.Problem = nil
@@ -259,6 +239,11 @@ func (c *console) tryStatement(x *web.Exchange, data *bankData, raw []byte) (err
 	if data.Found != nil && data.Found.Planned() {
 		if data.Waiting = data.Found.Sum().Wrong; data.Waiting > 0 {
 			data.Problem = nil
+		}
+	}
+	if data.Answering = data.Answering && data.Found != nil && data.Problem == nil; data.Answering {
+		if err := c.withTreasury(x, func(t *treasury.Treasury) error { return data.describeLikes(x, t) }); err != nil {
+			return err
 		}
 	}
 	return x.ShowPage("bank", data)
@@ -278,14 +263,12 @@ func (c *console) bookStatement(x *web.Exchange) error {
 	if c.vault.Locked() {
 		return vault.ErrLocked
 	}
-	if len(data.Typed.Answers) > 0 {
-		data.Typed.DryRun = true
-		if found, err := c.importStatement(x.Context(), data, c.books(x), raw, nil); err != nil && (found == nil || x.PostFormValue("do") != "others") {
-			data.Asks = found != nil
-			return c.tryStatement(x, data, raw)
-		}
-		data.Typed.DryRun = false
+	data.Typed.DryRun = true
+	if found, err := c.importStatement(x.Context(), data, c.books(x), raw, nil); err != nil && (found == nil || x.PostFormValue("do") != "others") {
+		data.Asks, data.Answering = found != nil, true
+		return c.tryStatement(x, data, raw)
 	}
+	data.Typed.DryRun = false
 	books := c.Node.Books(c.writer(x))
 	err = c.startJob(importing(data.ID), c.jobWithJournal(x, "book import", data.ID.String(), func(ctx context.Context, p problem.Progress) (any, error) {
 		return c.importStatement(ctx, data, books, raw, p)
@@ -319,14 +302,6 @@ func (c *console) reverseImport(x *web.Exchange) error {
 	return x.Redirect("/books/" + b.ID.String() + "/import")
 }
 
-// unlockVaultForStatement unlocks the vault, which receives the statement's personal data.
-func (c *console) unlockVaultForStatement(x *web.Exchange) error {
-	if err := c.unlock(x); err != nil {
-		return err
-	}
-	return x.Redirect("/books/" + x.PathValue("book") + "/import")
-}
-
 // changeRules replaces all rules with those of the form.
 func (c *console) changeRules(x *web.Exchange) error {
 	b, err := c.bookOf(x, "bank")
@@ -346,8 +321,8 @@ func (c *console) changeRules(x *web.Exchange) error {
 		rules = append(rules, r)
 	}
 	err = c.withJournal(x, "book rules", b.ID.String(), "", func() error {
-		return c.vault.Use(func(open *vault.Vault) error {
-			_, err := (&treasury.Treasury{Books: c.books(x), Vault: open}).SetRules(x.Context(), books.BookQuestion{Book: b.ID.String()}, rules, nil)
+		return c.withTreasury(x, func(t *treasury.Treasury) error {
+			_, err := t.SetRules(x.Context(), b.question(), rules, nil)
 			return err
 		})
 	})
@@ -355,119 +330,4 @@ func (c *console) changeRules(x *web.Exchange) error {
 		return err
 	}
 	return x.Redirect("/books/" + b.ID.String() + "/import")
-}
-
-// Booked returns how many lines of a statement would be booked, or were.
-func (*bankData) Booked(s *treasury.ImportedStatement) int { return s.Sum().Booked }
-
-// Shown returns the lines that the page lists, in the statement's order. If not all fit, it prefers
-// those that the form has answers for, which would otherwise be lost, and then those that need one.
-func (d *bankData) Shown() (lines []shownLine) {
-	var ranks [4][]int
-	for i := range d.Found.Lines {
-		l, rank := &d.Found.Lines[i], 2
-		switch _, answered := d.Typed.Answers[l.BankRef()]; {
-		case l.State == treasury.LineKnown:
-			rank = 3
-		case answered:
-			rank = 0
-		case l.State != treasury.LineBooked:
-			rank = 1
-		}
-		ranks[rank] = append(ranks[rank], i)
-	}
-	shown := slices.Concat(ranks[:]...)
-	shown = shown[:min(len(shown), linesShown)]
-	slices.Sort(shown)
-	for _, i := range shown {
-		lines = append(lines, shownLine{d.Found.Lines[i], textOf(d.Found.Lines[i].Answer.What)})
-	}
-	return lines
-}
-
-// More returns the number of lines that are not listed.
-func (d *bankData) More() int { return max(0, len(d.Found.Lines)-linesShown) }
-
-// Answered returns the answers so far and any further ones, encoded for a form.
-func (d *bankData) Answered(more ...bank.Mapping) (string, error) {
-	all := d.answered
-	for _, m := range more {
-		all = all.With(m)
-	}
-	raw, err := json.Marshal(all)
-	return string(raw), err
-}
-
-// Kinds returns the possible classifications of a line.
-func (*bankData) Kinds() []kind { return kinds }
-
-// accountGroup is an option group of accounts of one class.
-type accountGroup struct {
-	Text   string
-	Labels []string
-}
-
-// Others returns the possible counter-accounts of a line.
-func (d *bankData) Others() (groups []accountGroup) {
-	for _, of := range []struct {
-		class book.Class
-		text  string
-	}{{book.Income, "bank.income"}, {book.Spending, "bank.spending"}, {book.Holding, "bank.holding"}, {book.Payable, "bank.payable"}, {book.Liability, "bank.liability"}, {book.Receivable, "bank.receivable"}} {
-		g := accountGroup{Text: of.text}
-		for _, a := range d.Accounts {
-			if a.Class == of.class && !a.Retired && a.ID.String() != d.Typed.Account && !slices.Contains(g.Labels, a.Label) {
-				g.Labels = append(g.Labels, a.Label)
-			}
-		}
-		if len(g.Labels) > 0 {
-			groups = append(groups, g)
-		}
-	}
-	return groups
-}
-
-// rowChoice holds the options of an account or fund selector in a row.
-type rowChoice struct {
-	Name, ID, Chosen string
-	Accounts         []accountGroup
-	Funds            []books.BookFund
-}
-
-// Choice returns the options of a row's selector.
-func (d *bankData) Choice(name string, row int, chosen string) rowChoice {
-	return rowChoice{Name: name, ID: fmt.Sprintf("%s-%d", name, row), Chosen: chosen, Accounts: d.Others(), Funds: d.Funds}
-}
-
-// Categories returns the categories from the funds' terms and from the statement's lines.
-func (d *bankData) Categories() (all []string) {
-	for _, f := range d.Funds {
-		if f.Terms != nil {
-			all = append(all, f.Terms.Categories...)
-		}
-	}
-	if d.Found != nil {
-		for _, l := range d.Found.Lines {
-			all = append(all, l.Answer.Category)
-		}
-	}
-	slices.Sort(all)
-	return slices.DeleteFunc(slices.Compact(all), func(text string) bool { return text == "" })
-}
-
-// Made returns the result of the last import, or nil.
-func (d *bankData) Made() *treasury.ImportedStatement {
-	if d.Job == nil || !d.Job.Over {
-		return nil
-	}
-	made, _ := d.Job.Made.(*treasury.ImportedStatement)
-	return made
-}
-
-// Reversed returns the import that the last job reversed, or nil.
-func (d *bankData) Reversed() *treasury.PastImport {
-	if d.Job == nil || !d.Job.Over || d.Job.Problem != nil {
-		return nil
-	}
-	reversed, _ := d.Job.Made.(*treasury.PastImport)
-	return reversed
 }

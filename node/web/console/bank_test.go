@@ -18,7 +18,7 @@ func TestStatementQuestions(t *testing.T) {
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("tina", users.Treasurer|users.Officer)
 	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
-	book := s.EnterForm(c, "/books/new", nil, "title", "Relief")
+	book := s.EmptyBook("Relief")
 	for label, class := range map[string]string{"Bank": "holding", "Gifts": "income", "Aid": "spending"} {
 		s.EnterForm(c, book+"/do/account", nil, "label", label, "class", class, "asset", "USD/2")
 	}
@@ -44,6 +44,6 @@ func TestStatementQuestions(t *testing.T) {
 	webtest.CheckPage(t, page, text)
 	text = s.Post(c, page, press(text)...).Want(t, http.StatusOK, "2 to book (170.00 net), 0 left out, 0 to answer").Text
 	s.Post(c, page+"/write", press(text)...).Want(t, http.StatusSeeOther)
-	s.WaitFor(c, page, "2 lines were booked.")
+	s.WaitFor(c, page, "2 lines were added to the book.")
 	s.Upload(c, page, headings+"3/5/2026,Eve,7.00,debit\n", "account", account).Want(t, http.StatusOK, "1 to book (7.00 net)")
 }

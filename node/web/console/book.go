@@ -1,7 +1,7 @@
 package console
 
 import (
-	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -15,6 +15,9 @@ type bookData struct {
 	*books.BookBalance
 	Here string // name of the page
 	Own  bool   // this node writes it
+
+	// The counts on the tabs; see [console.bookWithTabs].
+	NoReceipt, ToDo int
 }
 
 func (c *console) bookOf(x *web.Exchange, page string) (bookData, error) {
@@ -22,47 +25,57 @@ func (c *console) bookOf(x *web.Exchange, page string) (bookData, error) {
 	if err != nil {
 		return bookData{}, err
 	}
-	own, _ := c.Node.Reader().Own()
-	return bookData{b, page, b.Writer == own && len(b.After) == 0 && !b.Ended}, nil
-}
-
-// bookPageData is what the page "book" shows.
-type bookPageData struct {
-	bookData
-	Newest  []books.BookTransaction // the newest first
-	Waiting int                     // the number of items in the inbox
-}
-
-func (c *console) readBookPage(x *web.Exchange) (any, error) {
-	b, err := c.bookOf(x, "book")
-	if err != nil {
-		return nil, err
-	}
-	data := &bookPageData{bookData: b}
-	of := books.BookQuestion{Book: b.ID.String()}
-	waiting, err := c.books(x).Inbox(x.Context(), of, nil)
-	if err != nil {
-		return nil, err
-	}
-	data.Waiting = len(waiting)
-	err = c.books(x).Transactions(x.Context(), books.TransactionsQuestion{BookQuestion: of, Newest: web.DefaultRows}, nil, func(t *books.BookTransaction) error {
-		data.Newest = append(data.Newest, *t)
-		return nil
+	slices.SortStableFunc(b.Funds, func(a, b books.BookFund) int { // so that forms do not start with a restricted fund
+		last := map[bool]int{true: 1}
+		return cmp.Or(last[a.Restricted]-last[b.Restricted], strings.Compare(a.Label, b.Label))
 	})
-	slices.Reverse(data.Newest)
-	return data, err
+	own, _ := c.Node.Reader().Own()
+	return bookData{BookBalance: b, Here: page, Own: b.Writer == own && len(b.After) == 0 && !b.Ended}, nil
 }
 
-func (c *console) showBook(x *web.Exchange) error {
-	data, err := c.readBookPage(x)
+// bookWithTabs is like bookOf, for the pages that have the book's tabs.
+func (c *console) bookWithTabs(x *web.Exchange, page string) (bookData, error) {
+	b, err := c.bookOf(x, page)
 	if err != nil {
-		return err
+		return b, err
 	}
-	return x.ShowPage("book", data)
+	missing, err := books.Search(x.Context(), c.books(x), books.EntriesQuestion{BookQuestion: b.question(), NoReceipt: true, Limit: 1}, nil)
+	if err != nil {
+		return b, err
+	}
+	incoming, err := c.books(x).Inbox(x.Context(), b.question(), nil)
+	if err != nil {
+		return b, err
+	}
+	proposals, err := books.Proposals(x.Context(), c.books(x), "", nil)
+	b.NoReceipt, b.ToDo = missing.NoReceipt, len(incoming)
+	for i := range proposals {
+		if p := &proposals[i]; p.BookName.ID == b.ID && (p.Yours || b.Own && p.State == books.ProposalApproved) {
+			b.ToDo++
+		}
+	}
+	return b, err
 }
 
-func (c *console) followBook(x *web.Exchange) error {
-	return c.followParts(x, "book", c.readBookPage, "standing")
+// showBookPage returns the handler of a page that needs only a [bookData].
+func (c *console) showBookPage(page string) func(*web.Exchange) error {
+	return func(x *web.Exchange) error {
+		b, err := c.bookWithTabs(x, page)
+		if err != nil {
+			return err
+		}
+		return x.ShowPage(page, b)
+	}
+}
+
+func (b bookData) question() books.BookQuestion { return books.BookQuestion{Book: b.ID.String()} }
+
+// Path returns the path of the book's page.
+func (b bookData) Path() string { return bookPath(b.ID) }
+
+// ActiveFunds returns the funds that are not retired.
+func (b bookData) ActiveFunds() []books.BookFund {
+	return slices.DeleteFunc(slices.Clone(b.Funds), func(f books.BookFund) bool { return f.Retired })
 }
 
 // BalancesOf returns the balances of accounts of some classes.
@@ -104,56 +117,35 @@ func (b bookData) Steps() []nextStep {
 	return steps
 }
 
-// sendBookJournal exports a book, by default in hledger's format.
-func (c *console) sendBookJournal(x *web.Exchange) error {
-	var all bytes.Buffer
-	q := x.URL.Query()
-	ask := books.ExportQuestion{BookQuestion: books.BookQuestion{Book: x.PathValue("book")}, Period: books.Period{Since: q.Get("since"), Until: q.Get("until")}, As: q.Get("as"), Category: q.Get("category"), Prefix: q.Get("prefix"), Organisation: q.Get("organisation")}
-	err := c.books(x).Export(x.Context(), ask, nil, func(part string) error {
-		all.WriteString(part)
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	switch ask.As {
-	case books.AsTable:
-		return x.SendFile("ledger.csv", "text/csv; charset=utf-8", all.Bytes())
-	case books.AsGrantsCSV:
-		return x.SendFile("grants.csv", "text/csv; charset=utf-8", all.Bytes())
-	case books.AsGrants:
-		return x.SendFile("grants.json", "application/json", all.Bytes())
-	case books.AsBeancount:
-		return x.SendFile("book.beancount", "text/plain; charset=utf-8", all.Bytes())
-	}
-	return x.SendFile("book.journal", "text/plain; charset=utf-8", all.Bytes())
-}
+// Groups of forms, by the text keys of their titles.
+const (
+	dailyForms   = "newentry.daily"
+	accountForms = "accounts.change"
+	periodForms  = "accounts.periods"
+)
 
-// dailyForms is the group of forms shown at the top of a book's page.
-const dailyForms = "daily"
-
-// formGroups lists the other groups in display order, by the text keys of their titles.
-var formGroups = []string{"book.money", "book.owing", "book.promising", "book.bookings", "book.accounts", "book.periods"}
+// entryGroups are the groups that the page "newentry" lists below the daily forms.
+var entryGroups = []string{"newentry.money", "newentry.owing", "newentry.promising", "newentry.bookings"}
 
 func (f *entryForm) group() string {
 	if f.debt {
-		return "book.owing"
+		return "newentry.owing"
 	}
 	switch f.Name {
-	case "donate", "pay", "several", "fee", "transfer":
+	case "donate", "pay", "income", "transfer", "propose":
 		return dailyForms
-	case "create", "accept", "approve", "reject", "continue", "take-over":
+	case "accept", "approve", "reject", "proposed", "continue", "take-over":
 		return "" // other pages have them
-	case "pledge", "commit", "settle", "release", "propose", "proposed":
-		return "book.promising"
+	case "pledge", "commit", "settle", "release":
+		return "newentry.promising"
 	case "booking", "cancel":
-		return "book.bookings"
+		return "newentry.bookings"
 	case "account", "fund", "opening", "rename", "retire":
-		return "book.accounts"
-	case "template", "plan", "rate", "assert", "close-period", "upgrade":
-		return "book.periods"
+		return accountForms
+	case "plan", "rate", "assert", "close-period", "upgrade":
+		return periodForms
 	}
-	return "book.money"
+	return "newentry.money"
 }
 
 // Daily returns the most frequently used forms.
@@ -162,14 +154,20 @@ func (b bookData) Daily() []entryForm { return b.forms(dailyForms) }
 // formGroup is a titled group of forms.
 type formGroup struct {
 	Title string // key of its text
+	Path  string // of the book
 	Forms []entryForm
 }
 
-// FormGroups returns all other forms that the book can use.
-func (b bookData) FormGroups() (all []formGroup) {
-	for _, title := range formGroups {
+// EntryGroups returns the other forms for entries.
+func (b bookData) EntryGroups() []formGroup { return b.groups(entryGroups...) }
+
+// SetupGroups returns the forms for accounts, funds and periods.
+func (b bookData) SetupGroups() []formGroup { return b.groups(accountForms, periodForms) }
+
+func (b bookData) groups(titles ...string) (all []formGroup) {
+	for _, title := range titles {
 		if forms := b.forms(title); len(forms) > 0 {
-			all = append(all, formGroup{title, forms})
+			all = append(all, formGroup{title, b.Path(), forms})
 		}
 	}
 	return all
@@ -177,7 +175,7 @@ func (b bookData) FormGroups() (all []formGroup) {
 
 func (b bookData) forms(group string) (some []entryForm) {
 	for _, f := range entryForms {
-		if f.group() == group && b.canUse(&f) {
+		if b.Own && f.group() == group && b.canUse(&f) {
 			some = append(some, f)
 		}
 	}
@@ -189,6 +187,10 @@ func (b bookData) canUse(f *entryForm) bool {
 	switch f.Name {
 	case "upgrade":
 		return b.Rules < book.OwedRulesVersion
+	case "propose":
+		return b.Approver != nil
+	case "settle", "release":
+		return len(b.Promises) > 0
 	case "income":
 		return b.earns()
 	case "booking":

@@ -23,9 +23,10 @@ func TestBooks(t *testing.T) {
 	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
 	s.Get(c, "/books").Want(t, http.StatusOK, "There are no books yet.")
 	webtest.CheckPage(t, "/books/new", s.Get(c, "/books/new").Want(t, http.StatusOK).Text)
-	book := s.EnterForm(c, "/books/new", []string{"Without trustees", "begins, and only"}, "title", webtest.PlantedTitle)
+	book := s.EmptyBook(webtest.PlantedTitle)
 	do := book + "/do/"
-	s.Get(c, book).Want(t, http.StatusOK, "Before you start", "There is no money in this book yet.")
+	s.Get(c, book).Want(t, http.StatusOK, "Before you start")
+	s.Get(c, do+"opening").Want(t, http.StatusOK, "no account for opening balances")
 	for label, class := range map[string]string{"Cash": "holding", "Gifts": "income", "Aid": "spending"} {
 		s.EnterForm(c, do+"account", nil, "label", label, "class", class, "asset", "USD/2", "refuse", map[string]string{"Cash": "on"}[label])
 	}
@@ -35,27 +36,27 @@ func TestBooks(t *testing.T) {
 	}
 	s.EnterForm(c, do+"donate", []string{"1,250.00 USD"}, "amount", "1,250.00", "donor", webtest.PlantedName)
 	s.EnterForm(c, do+"pay", []string{"1,050.00 USD"}, "amount", "200", "purpose", "two pumps", "category", "poor")
-	s.Post(c, do+"pay", "amount", "2000", "do", "preview").Want(t, http.StatusOK, "Cash has 1,050.00 USD available", "Take less", `value="2000"`)
-	s.Post(c, do+"pay", "amount", "1,250", "do", "preview").Want(t, http.StatusOK, `role="alert"`)
+	s.Post(c, do+"pay", "amount", "2000", "do", "preview").Want(t, http.StatusUnprocessableEntity, `id="amount-error"`, "Cash has 1,050.00 USD available", "Take less", `value="2000"`)
+	s.Post(c, do+"pay", "amount", "1,250", "do", "preview").Want(t, http.StatusUnprocessableEntity, `role="alert"`)
 	s.Post(c, do+"pay", "amount", "1", "do", "write").Want(t, http.StatusBadRequest)
-	s.Post(c, do+"approve", "do", "preview").Want(t, http.StatusOK, `role="alert"`)
+	s.Post(c, do+"approve", "do", "preview").Want(t, http.StatusUnprocessableEntity, `role="alert"`)
 	today, written := time.Now().Format(time.DateOnly), time.Now().Format("2 January 2006")
 	s.Post(c, do+"assert", "account", "Cash", "date", today, "amount", "1050", "do", "preview").Want(t, http.StatusOK, "Cash had 1,050.00 USD at the end of "+written+", and so it has in the book.")
 	s.Post(c, do+"assert", "account", "Cash", "date", today, "amount", "1,000.00", "do", "preview").Want(t, http.StatusOK, "and in the book 1,050.00 USD: they differ by -50.00 USD")
 	s.Post(c, do+"close-period", "close", today, "do", "preview").Want(t, http.StatusOK, "with a date up to "+written+"; 2 transactions of this book have such a date.")
 	s.Get(c, do+"nothing").Want(t, http.StatusNotFound)
 	s.Get(c, do+"create").Want(t, http.StatusNotFound)
-	if n := strings.Count(s.Get(c, book).Want(t, http.StatusOK, "1,050.00 USD</bdi> in all", "two pumps").Text, ">donation<"); n != 1 {
+	if n := strings.Count(s.Get(c, book).Want(t, http.StatusOK, "1,050.00 USD", "two pumps").Text, "Zephyrine"); n != 1 {
 		t.Errorf("one gift that was sent twice is there %d times", n)
 	}
-	for _, path := range []string{"/books", book, book + "/inbox", do + "donate", do + "fund", book + "/report/balances", book + "/report/receipts", book + "/report/spending?since=2020-01-01",
+	for _, path := range []string{"/books", book, book + "/inbox", book + "/accounts", book + "/new", book + "/export", book + "/entry?ref=1", do + "donate", do + "fund", book + "/report/balances", book + "/report/receipts", book + "/report/spending?since=2020-01-01",
 		book + "/report/statement?of=Cash", book + "/report/trace?ref=1", book + "/report/trace?ref=2"} {
 		page := s.Get(c, path).Want(t, http.StatusOK).Text
 		webtest.CheckPage(t, path, page)
 		webtest.CheckWritten(t, path, page)
 	}
 	s.Get(c, book+"/report/trace?ref=1").Want(t, http.StatusOK, "used by", "200.00", "1,050.00 USD", "<path")
-	s.Get(c, book+"/report/acknowledgement?ref=1").Want(t, http.StatusOK, "gift no. 1", "Zephyrine &lt;b&gt;")
+	s.Get(c, book+"/report/acknowledgement?ref=1").Want(t, http.StatusOK, "receipt no. 1", "Zephyrine &lt;b&gt;")
 	s.Get(c, book+"/report/acknowledgement?ref=2").Want(t, http.StatusNotFound)
 	s.Get(c, book+"/report/receipts?as=csv").Want(t, http.StatusOK, "1250.00")
 	s.Get(c, book+"/report/statement?as=html&of=Cash").Want(t, http.StatusOK, "1,250.00")
@@ -65,9 +66,12 @@ func TestBooks(t *testing.T) {
 	s.Get(c, book+"/journal?as=csv").Want(t, http.StatusOK, "two pumps")
 	keepsDebts(t, s, c, book)
 	s.Post(c, "/voters/lock").Want(t, http.StatusSeeOther)
-	s.Post(c, do+"donate", "amount", "5", "donor", webtest.PlantedName, "do", "preview").Want(t, http.StatusOK, `role="alert"`, "Unlock it to enter a name")
-	s.Post(c, do+"donate/vault", "passphrase", "not the passphrase").Want(t, http.StatusOK, `role="alert"`)
-	s.Post(c, do+"donate/vault", "passphrase", "a boat for every member").Want(t, http.StatusSeeOther)
+	if page := s.Get(c, book).Want(t, http.StatusOK, "Names and receipts are locked."); strings.Contains(page.Text, "Zephyrine") {
+		t.Error("a name is shown while the vault is locked")
+	}
+	gift := []string{"amount", "5", "donor", webtest.PlantedName, "do", "preview"}
+	s.Post(c, do+"donate", gift...).Want(t, http.StatusOK, `name="passphrase"`)
+	s.Post(c, do+"donate", append(gift, "unlock-first", "1", "passphrase", "a boat for every member")...).Want(t, http.StatusOK, "Add to the book", "Zephyrine")
 	s.KeepsSecret("Plantagenet", url.QueryEscape("Plantagenet"), "a boat for every member")
 	other := s.Officer("olga", users.Officer)
 	s.Get(other, "/books").Want(t, http.StatusForbidden)
@@ -118,7 +122,7 @@ func TestBankStatement(t *testing.T) {
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("tina", users.Treasurer|users.Officer)
 	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
-	book := s.EnterForm(c, "/books/new", nil, "title", "Relief")
+	book := s.EmptyBook("Relief")
 	for label, class := range map[string]string{"Bank": "holding", "Till": "holding", "Gifts": "income", "Aid": "spending"} {
 		s.EnterForm(c, book+"/do/account", nil, "label", label, "class", class, "asset", "USD/2")
 	}
@@ -126,38 +130,39 @@ func TestBankStatement(t *testing.T) {
 	page := book + "/import"
 	account := regexp.MustCompile(`<option value="([0-9a-f]{64})">Bank<`).FindStringSubmatch(s.Get(c, page).Want(t, http.StatusOK).Text)[1]
 	const wrong = "date,payee,description,amount\n2026-12-02," + webtest.PlantedName + ",a gift,30.00\n2026-12-02,Shop,bread,five\n"
-	s.Upload(c, page, wrong, "account", account).Want(t, http.StatusOK, `role="alert"`, "Its amount cannot be read")
+	s.Upload(c, page, wrong, "account", account).Want(t, http.StatusOK, "Its amount cannot be read")
 	good := strings.Replace(wrong, "five", "-5.00", 1) + "2026-12-03,Bank,fee,-1.00\n"
-	checked := s.Upload(c, page, good, "account", account).Want(t, http.StatusOK, "3 lines would be booked", "Fee of the bank, ", `/import" aria-current="page"`)
+	checked := s.Upload(c, page, good, "account", account, "step", "answer").Want(t, http.StatusOK, "3 lines are ready", "Bank charge, ")
 	webtest.CheckPage(t, page, checked.Text)
 	list := html.UnescapeString(regexp.MustCompile(`name="list" value="([^"]+)"`).FindStringSubmatch(checked.Text)[1])
 	s.Upload(c, page+"/write", "", "account", account, "list", list).Want(t, http.StatusSeeOther)
-	s.WaitFor(c, page, "3 lines were booked.")
-	s.Get(c, book).Want(t, http.StatusOK, "24.00 USD</bdi> in all")
-	s.Upload(c, page, good, "account", account).Want(t, http.StatusOK, "0 lines would be booked", "was imported before")
+	s.WaitFor(c, page, "3 lines were added to the book.")
+	s.Get(c, book).Want(t, http.StatusOK, "24.00 USD")
+	s.Upload(c, page, good, "account", account, "step", "answer").Want(t, http.StatusOK, "0 lines are ready", "Already imported.")
 	odd := "date,payee,status,worth,balance\n2026-12-05,Bank box,booked,5.00,105.00\n2026-12-06,Shop,pending,-7.00,\n2026-12-07,Shop,booked,-1.00,%s\n"
-	s.Upload(c, page, strings.Replace(odd, "%s", "104.00", 1), "account", account, "map", "worth=amount", "transfer", "bank box=Till").Want(t, http.StatusOK, "pending or failed: <bdi>line 3<", "Transfer between your accounts, <bdi>Till<")
+	s.Upload(c, page, strings.Replace(odd, "%s", "104.00", 1), "account", account, "map", "worth=amount", "transfer", "bank box=Till").Want(t, http.StatusOK, "pending or failed: <bdi>line 3<")
+	s.Upload(c, page, strings.Replace(odd, "%s", "104.00", 1), "account", account, "map", "worth=amount", "transfer", "bank box=Till", "step", "answer").Want(t, http.StatusOK, "Transfer between your accounts, <bdi>Till<")
 	s.Upload(c, page, strings.Replace(odd, "%s", "103.00", 1), "account", account, "map", "worth=amount").Want(t, http.StatusOK, `role="alert"`, "a line is missing here")
 	// What is answered once is proposed for the next line that says the same, until it is forgotten.
 	const energy = "date,payee,description,amount\n2026-%s-08," + webtest.PlantedName + ",power,-6.00\n"
-	asked := s.Upload(c, page, strings.Replace(energy, "%s", "11", 1), "account", account).Want(t, http.StatusOK, "1 line would be booked").Text
+	asked := s.Upload(c, page, strings.Replace(energy, "%s", "11", 1), "account", account, "step", "answer").Want(t, http.StatusOK, "1 line is ready").Text
 	answers := []string{"account", account, "line-what", "payment", "line-account", "Aid", "line-fund", "General", "line-category", "energy", "line-who", webtest.PlantedName}
 	for _, name := range []string{"list", "line-ref", "line-mark"} {
 		answers = append(answers, name, html.UnescapeString(regexp.MustCompile(`name="` + name + `" value="([^"]+)"`).FindStringSubmatch(asked)[1]))
 	}
-	s.Post(c, page+"/write", append(answers, "line-settles", "no such promise")...).Want(t, http.StatusOK, `role="alert"`, "no such promise", "Book the others")
+	s.Post(c, page+"/write", append(answers, "line-settles", "no such promise")...).Want(t, http.StatusOK, `role="alert"`, "no such promise", "Add only the lines that are ready")
 	s.Post(c, page+"/write", answers...).Want(t, http.StatusSeeOther)
-	s.WaitFor(c, page, "1 line was booked.")
-	s.Upload(c, page, strings.Replace(energy, "%s", "12", 1), "account", account).Want(t, http.StatusOK, "as last time", `value="energy"`)
+	s.WaitFor(c, page, "1 line was added to the book.")
+	s.Upload(c, page, strings.Replace(energy, "%s", "12", 1), "account", account, "step", "answer").Want(t, http.StatusOK, "as last time", `value="energy"`)
 	s.Get(c, page).Want(t, http.StatusOK, "Remembered answers", "Plantagenet")
 	s.Post(c, page+"/rules", "rule-says", "", "rule-way", "out", "rule-what", "payment").Want(t, http.StatusSeeOther)
 	if forgotten := s.Get(c, page).Want(t, http.StatusOK); strings.Contains(forgotten.Text, "Remembered answers") {
 		t.Errorf("an answer is still remembered:\n%s", forgotten.Text)
 	}
 	s.Post(c, "/voters/lock").Want(t, http.StatusSeeOther)
-	s.Get(c, page).Want(t, http.StatusOK, "The vault is locked")
-	s.Upload(c, page+"/write", "", "account", account, "list", list).Want(t, http.StatusOK, "Unlock private details")
-	s.Post(c, page+"/vault", "passphrase", "a boat for every member").Want(t, http.StatusSeeOther)
+	s.Upload(c, page, good, "account", account, "passphrase", "not the passphrase").Want(t, http.StatusUnprocessableEntity, `id="passphrase-error"`)
+	s.Post(c, page+"/write", "account", account, "list", list).Want(t, http.StatusOK, "Unlock private details")
+	s.Upload(c, page, good, "account", account, "passphrase", "a boat for every member").Want(t, http.StatusOK, "Yes, continue")
 	s.KeepsSecret("Plantagenet", url.QueryEscape("Plantagenet"))
 }
 
@@ -167,7 +172,7 @@ func TestLongStatement(t *testing.T) {
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("tina", users.Treasurer|users.Officer)
 	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(t, http.StatusSeeOther)
-	book := s.EnterForm(c, "/books/new", nil, "title", "Relief")
+	book := s.EmptyBook("Relief")
 	for label, class := range map[string]string{"Bank": "holding", "Gifts": "income", "Aid": "spending", "Office": "spending"} {
 		s.EnterForm(c, book+"/do/account", nil, "label", label, "class", class, "asset", "USD/2")
 	}
@@ -178,13 +183,13 @@ func TestLongStatement(t *testing.T) {
 		return html.UnescapeString(regexp.MustCompile(`name="` + name + `" value="([^"]+)"`).FindStringSubmatch(text)[1])
 	}
 	file := "date,payee,amount\n" + strings.Repeat("2026-11-02,Ann,1.00\n", 230) + "2026-11-03,Corner Shop,-5.00\n"
-	checked := s.Upload(c, page, file, "account", account).Want(t, http.StatusOK, "1 line needs your answer", "230 others", "Corner Shop").Text
+	checked := s.Upload(c, page, file, "account", account, "step", "answer").Want(t, http.StatusOK, "1 line needs your answer", "230 other lines", "Corner Shop").Text
 	s.Post(c, page+"/write", "account", account, "list", field(checked, "list"), "do", "others",
 		"line-ref", field(checked, "line-ref"), "line-what", "gift").Want(t, http.StatusSeeOther)
-	s.WaitFor(c, page, "230 lines were booked.")
-	done := s.Get(c, page).Want(t, http.StatusOK, "1 line is not booked yet", "Reverse this import").Text
+	s.WaitFor(c, page, "230 lines were added to the book.")
+	done := s.Get(c, page).Want(t, http.StatusOK, "1 line still needs an answer", "Undo this import").Text
 	webtest.CheckPage(t, page, done)
 	s.Post(c, page+"/reverse", "import", field(done, "import")).Want(t, http.StatusSeeOther)
-	s.WaitFor(c, page, "230 lines were reversed.")
-	s.Upload(c, page, file, "account", account).Want(t, http.StatusOK, "230 others")
+	s.WaitFor(c, page, "230 lines were cancelled.")
+	s.Upload(c, page, file, "account", account, "step", "answer").Want(t, http.StatusOK, "230 other lines")
 }

@@ -22,6 +22,7 @@ import (
 	"pyvnode/node/backup"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
+	"pyvnode/node/books/disclosure"
 	"pyvnode/node/health"
 	"pyvnode/node/mail"
 	"pyvnode/node/network/founding"
@@ -113,6 +114,8 @@ type Options struct {
 	Tail     *LogTail // of the node's log
 	// Deriver derives private IDs, so that a repeated import gets the same ones.
 	Deriver func() (vault.Deriver, error)
+	// Disclosures reads the payees and invoices that other parties sent with their proposals.
+	Disclosures func() (*disclosure.Reader, error)
 }
 
 // console is the site for a node's operators and officers.

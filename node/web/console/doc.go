@@ -91,6 +91,8 @@
 //	ballot.go          a ballot's status and next steps
 //	step.go            confirmation of irreversible actions
 //	keypart.go         this party's key share of a secret ballot
+//	defineread.go      converts the form into a draft
+//	votetasks.go       the task list of a vote
 //	count.go           a ballot's tally and its files
 //	checks.go          possible duplicates in a ballot
 //	desk.go            voting at a desk
@@ -102,7 +104,12 @@
 //	voters.go          people in the vault; person.go shows one
 //	vault.go           creating, unlocking and locking the vault
 //	books.go           the list of books
-//	book.go            a book's overview
+//	newbook.go         starting a book
+//	book.go            what the pages about a book share, and its accounts
+//	entries.go         a book's entries, and their search
+//	transaction.go     one entry, and correcting it
+//	receipts.go        attaching and sending receipts
+//	bookexport.go      exports and the audit pack
 //	entry.go           the handlers of the forms that write to a book
 //	entryforms.go      the table of those forms
 //	entryfields.go     their kinds of fields, and the options of each
@@ -111,7 +118,7 @@
 //	inbox.go           the treasurer's inbox
 //	report.go          reports; flow.go draws the flow of money
 //	donors.go          donors' letters and names, and tax claims
-//	bank.go            importing a bank statement
+//	bank.go            importing a bank statement; bankpage.go prepares its page
 //	earlier.go         carrying data over from the predecessor network
 //	mailbox.go         email settings and notices; mailapi.go has the API for email
 //	mailing.go         emailing voters and donors; mailtasks.go adds that to a vote's tasks

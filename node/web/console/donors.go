@@ -7,32 +7,13 @@ import (
 
 	"golang.org/x/text/language"
 
-	"pyvnode/node/access/users"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
-	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/text/locale"
 	printed "pyvnode/node/text/paper"
-	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )
-
-// donorRoutes returns the routes of reports that name donors. Names appear only in request and
-// response bodies.
-func (c *console) donorRoutes() []web.Route {
-	routes := []web.Route{
-		{Pattern: "POST /books/{book}/report/{report}/vault", Handle: c.unlockVaultForReport},
-		{Pattern: "POST /books/{book}/donor", Handle: c.sendDonorLetter},
-		{Pattern: "POST /books/{book}/donors", MaxBody: web.MaxUpload, Handle: c.nameDonors},
-		{Pattern: "POST /books/{book}/tax-claim", MaxBody: web.MaxUpload, Handle: c.sendOtherClaim},
-		{Pattern: "GET /books/{book}/schemes/{scheme}", Handle: c.sendScheme},
-	}
-	for i := range routes {
-		routes[i].Needs = users.Treasurer
-	}
-	return routes
-}
 
 // Reports about donors.
 const (
@@ -56,11 +37,7 @@ func spokenIn(tag string) language.Tag {
 
 // donors builds a report that names donors. It needs the vault to be unlocked.
 func (c *console) donors(x *web.Exchange, d *reportData, of books.BookQuestion) (sheet *printed.Page, err error) {
-	if d.Locked = c.vault.Locked(); d.Locked {
-		return &printed.Page{Title: "Donors"}, nil
-	}
-	err = c.vault.Use(func(open *vault.Vault) error {
-		t := &treasury.Treasury{Books: c.books(x), Vault: open}
+	err = c.withTreasury(x, func(t *treasury.Treasury) error {
 		switch d.Kind {
 		case statementsReport:
 			all, err := t.Givers(x.Context(), of, d.Period, nil)
@@ -82,22 +59,9 @@ func (c *console) donors(x *web.Exchange, d *reportData, of books.BookQuestion) 
 	return sheet, err
 }
 
-// unlockVaultForReport unlocks or creates the vault, and returns to the report.
-func (c *console) unlockVaultForReport(x *web.Exchange) error {
-	if err := c.unlock(x); err != nil {
-		return err
-	}
-	return x.Redirect("/books/" + x.PathValue("book") + "/report/" + x.PathValue("report"))
-}
-
-// withTreasury calls do with the treasury. It fails if the vault is locked.
-func (c *console) withTreasury(x *web.Exchange, do func(*treasury.Treasury) error) error {
-	return c.vault.Use(func(open *vault.Vault) error { return do(&treasury.Treasury{Books: c.books(x), Vault: open}) })
-}
-
 // sendDonorLetter responds with a printable letter that lists one donor's gifts.
 func (c *console) sendDonorLetter(x *web.Exchange) error {
-	of := books.Period{Since: x.PostFormValue("since"), Until: x.PostFormValue("until")}
+	of := periodOf(x)
 	var out bytes.Buffer
 	err := c.withTreasury(x, func(t *treasury.Treasury) error {
 		given, err := t.Donated(x.Context(), books.BookQuestion{Book: x.PathValue("book")}, x.PostFormValue("name"), of, nil)
@@ -115,11 +79,11 @@ func (c *console) sendDonorLetter(x *web.Exchange) error {
 
 // nameDonors imports an edited table of gifts, to add or correct donors.
 func (c *console) nameDonors(x *web.Exchange) error {
-	b, err := c.bookOf(x, "report")
+	b, err := c.bookWithTabs(x, "report")
 	if err != nil {
 		return err
 	}
-	data := reportData{bookData: b, Kind: giftsReport, VaultMade: true, words: printed.Words{Format: x.Format()}}
+	data := reportData{bookData: b, text: x.Text, Kind: giftsReport, words: printed.Words{Format: x.Format()}}
 	raw, err := c.readUpload(x, "table")
 	if err == nil {
 		err = c.withJournal(x, "book donors", b.ID.String(), "", func() error {
@@ -132,10 +96,11 @@ func (c *console) nameDonors(x *web.Exchange) error {
 			})
 		})
 	}
+	if err != nil && !isInputError(err) {
+		return err
+	}
 	if err != nil {
-		if data.Problem = explain.Error(err); data.Problem.Class == problem.ClassFailure {
-			return err
-		}
+		data.Problem = explain.Error(err)
 	}
 	if data.Sheet, err = c.donors(x, &data, books.BookQuestion{Book: b.ID.String()}); err != nil {
 		return err
@@ -154,7 +119,7 @@ func (c *console) sendOtherClaim(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	of := books.Period{Since: x.PostFormValue("since"), Until: x.PostFormValue("until")}
+	of := periodOf(x)
 	var out bytes.Buffer
 	err = c.withTreasury(x, func(t *treasury.Treasury) error {
 		claim, err := t.Claim(x.Context(), books.BookQuestion{Book: x.PathValue("book")}, of, scheme, nil)

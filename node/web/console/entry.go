@@ -2,11 +2,13 @@ package console
 
 import (
 	"errors"
+	"net/http"
 	"slices"
 	"strings"
 
 	"github.com/google/uuid"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem"
@@ -16,60 +18,55 @@ import (
 	"pyvnode/node/web"
 )
 
-// entryData is what the page "entry" shows: a form, and a preview of its effect.
+// entryData is what the page "entry" shows: a form, or the review of its effect.
 type entryData struct {
 	entryForm
-	Book      *bookData // nil for a new one
-	Typed     map[string]string
-	Vault     bool // the vault is unlocked, so the form can name people
-	VaultMade bool // a vault exists
-	Problem   *problem.Problem
-	Waiting   []books.BookProposal // loaded if the form offers proposals
-	Open      []books.ReportLine   // loaded if the form offers open items
-	Preview   *books.BookActed     // nil until there is one
-	Header    uuid.UUID
-	words     printed.Words // formats dates and amounts
+	Book          bookData
+	Typed         map[string]string
+	Form          *web.Form            // the same values, with their errors
+	Problem       *problem.Problem     // an error of no field
+	NeedsApproval bool                 // the payment is above the book's limit
+	Waiting       []books.BookProposal // loaded if the form offers proposals
+	Open          []books.ReportLine   // loaded if the form offers open items
+	Preview       *books.BookActed     // nil until there is one
+	Locked        bool                 // a receipt can be attached only after unlocking the vault
+	Header        uuid.UUID
+	words         printed.Words // formats dates and amounts
 }
 
 // readEntryForm returns the form that the path names, with the submitted values.
 func (c *console) readEntryForm(x *web.Exchange) (*entryData, error) {
-	name, ofBook := x.PathValue("entry"), x.PathValue("book") != ""
-	if !ofBook {
-		name = "create"
-	}
-	i := slices.IndexFunc(entryForms, func(f entryForm) bool { return f.Name == name })
-	if i < 0 || ofBook == (name == "create") {
+	i := slices.IndexFunc(entryForms, func(f entryForm) bool { return f.Name == x.PathValue("entry") })
+	if i < 0 {
 		return nil, web.ErrNoPage
 	}
-	data := &entryData{entryForm: entryForms[i], Typed: map[string]string{"named": x.FormValue("named")}, Vault: !c.vault.Locked(), VaultMade: vault.Exists(c.Data), words: printed.Words{Format: x.Format()}}
+	b, err := c.bookOf(x, "entry")
+	if err != nil {
+		return nil, err
+	}
+	data := &entryData{entryForm: entryForms[i], Book: b, Typed: map[string]string{"named": x.FormValue("named")}, Form: web.NewForm(), Locked: c.vault.Locked(), words: printed.Words{Format: x.Format()}}
 	for _, f := range data.Fields {
 		data.Typed[f.Name] = strings.TrimSpace(x.FormValue(f.Name))
+		data.Form.Values.Set(f.Name, data.Typed[f.Name])
 	}
-	if ofBook {
-		b, err := c.bookOf(x, "entry")
+	if data.has(kindProposal) {
+		found, err := c.books(x).Check(x.Context(), b.question(), nil)
 		if err != nil {
 			return nil, err
 		}
-		data.Book = &b
-		if data.has(kindProposal) {
-			found, err := c.books(x).Check(x.Context(), books.BookQuestion{Book: b.ID.String()}, nil)
-			if err != nil {
-				return nil, err
-			}
-			data.Waiting = found.Proposed
-		}
-		if data.has(kindOpenItem) {
-			found, err := c.owed(x, books.ReportQuestion{BookQuestion: books.BookQuestion{Book: b.ID.String()}})
-			if err != nil {
-				return nil, err
-			}
-			data.Open = found.Lines
-		}
-		if data.has(kindParts) {
-			data.readParts(x)
-		}
-		data.Fields = slices.DeleteFunc(slices.Clone(data.Fields), func(f entryField) bool { return f.Kind == kindPromise && !f.Must && len(b.Promises) == 0 })
+		data.Waiting = found.Proposed
 	}
+	if data.has(kindOpenItem) {
+		found, err := c.owed(x, books.ReportQuestion{BookQuestion: b.question()})
+		if err != nil {
+			return nil, err
+		}
+		data.Open = found.Lines
+	}
+	if data.has(kindParts) {
+		data.readParts(x)
+	}
+	data.Fields = slices.DeleteFunc(slices.Clone(data.Fields), func(f entryField) bool { return f.Kind == kindPromise && !f.Must && len(b.Promises) == 0 })
 	return data, nil
 }
 
@@ -81,62 +78,157 @@ func (c *console) showEntry(x *web.Exchange) error {
 	return x.ShowPage("entry", data)
 }
 
-// submitEntry shows a preview, and writes the record when the form is sent again.
+// submitEntry shows the review, and writes the record when that is confirmed.
 func (c *console) submitEntry(x *web.Exchange) error {
 	data, err := c.readEntryForm(x)
 	if err != nil {
 		return err
 	}
-	if x.PostFormValue("do") == rowsField {
-		return x.ShowPage("entry", data)
+	do := x.PostFormValue("do")
+	if do == "unlock" && data.Locked {
+		return vault.ErrLocked
+	}
+	if do == rowsField || do == "change" || !data.checkRequired(x) {
+		return x.ShowPageAs(data.Form.Status(), "entry", data)
 	}
 	act, private := data.act()
-	if act.DryRun = x.PostFormValue("do") != "write"; !act.DryRun {
+	if act.DryRun = do != "write"; !act.DryRun {
 		if act.Header, err = c.formHeader(x); err != nil {
+			return err
+		}
+		if private.Receipts, err = uploadedReceipts(x); err != nil {
 			return err
 		}
 	}
 	done, err := c.writeEntry(x, act, private)
-	if err != nil {
-		data.Problem = explain.Error(err)
-		if data.Problem.Class == problem.ClassFailure && !errors.As(err, new(*problem.RefusedError)) {
-			return err
-		}
-		return x.ShowPage("entry", data)
+	if err == nil && !act.DryRun {
+		return x.Redirect(data.pageAfter(done))
 	}
-	if !act.DryRun {
-		return x.Redirect("/books/" + done.Book.ID.String())
+	if err != nil && explain.Error(err).Reason == badReceipt { // the review has the file's field
+		data.Form.FailWith(receiptField, err)
+		act.DryRun, private.Receipts = true, nil
+		done, err = c.writeEntry(x, act, private)
+	}
+	if err != nil {
+		return data.showError(x, err)
 	}
 	data.Preview = done
 	if data.Header, err = newRecordHeader(); err != nil {
 		return err
 	}
-	return x.ShowPage("entry", data)
+	return x.ShowPageAs(data.Form.Status(), "entry", data)
 }
 
 // writeEntry writes a record into a book, and private data into the vault.
-func (c *console) writeEntry(x *web.Exchange, act books.BookAct, private *treasury.Private) (done *books.BookActed, err error) {
-	if private == nil {
+func (c *console) writeEntry(x *web.Exchange, act books.BookAct, private treasury.Private) (done *books.BookActed, err error) {
+	if private.Donor == nil && private.Recipient == nil && len(private.Receipts) == 0 {
 		return c.books(x).Act(x.Context(), act, nil)
 	}
-	err = c.vault.Use(func(open *vault.Vault) error {
-		done, err = (&treasury.Treasury{Books: c.books(x), Vault: open}).Act(x.Context(), act, *private, nil)
+	err = c.withTreasury(x, func(t *treasury.Treasury) error {
+		done, err = t.Act(x.Context(), act, private, nil)
 		return err
 	})
 	return done, err
 }
 
-// unlockVaultForEntry unlocks the vault, so that the form can name people.
-func (c *console) unlockVaultForEntry(x *web.Exchange) error {
-	data, err := c.readEntryForm(x)
-	if err != nil {
+// checkRequired records an error for each required field that is empty, and reports whether there
+// is none.
+func (d *entryData) checkRequired(x *web.Exchange) bool {
+	for _, f := range d.Fields {
+		if f.Must && d.Typed[f.Name] == "" {
+			d.Form.Fail(f.Name, x.Text("entry.missing", "Field", x.Text(f.Text)))
+		}
+	}
+	return !d.Form.Failed()
+}
+
+// showError shows the form again with an error, at its field if it has one.
+func (d *entryData) showError(x *web.Exchange, err error) error {
+	if !isInputError(err) {
 		return err
 	}
-	if err := c.unlock(x); err != nil {
-		data.Problem = explain.Error(err)
-		return x.ShowPage("entry", data)
+	p := explain.Error(err)
+	d.NeedsApproval = p.Reason == string(book.ReasonNotApproved) && d.Name == "pay"
+	if field := fieldOfError(err, d.Form.Values.Has); field != "" {
+		d.Form.FailWith(field, err)
+	} else {
+		d.Problem = p
 	}
-	return x.Redirect("/books/" + data.Book.ID.String() + "/do/" + data.Name)
+	return x.ShowPageAs(http.StatusUnprocessableEntity, "entry", d)
+}
+
+// isInputError reports whether the user can fix err by changing the form.
+func isInputError(err error) bool {
+	if errors.Is(err, vault.ErrLocked) || errors.Is(err, vault.ErrNoVault) {
+		return false
+	}
+	return explain.Error(err).Class != problem.ClassFailure || errors.As(err, new(*problem.RefusedError))
+}
+
+const badReceipt = "bad-receipt"
+
+// errorFields lists, for the reasons of refusals, the fields that can cause them.
+var errorFields = map[string][]string{
+	"bad-amount": {"amount"}, string(book.ReasonInsufficient): {"amount"}, string(book.ReasonExceedsGift): {"amount"}, string(book.ReasonNotApproved): {"amount"},
+	string(book.ReasonClosedPeriod): {"date"}, string(book.ReasonRefConflict): {"ref"}, string(book.ReasonDuplicate): {"ref"},
+	"no-such-transaction": {"target", "after"}, string(book.ReasonNotRefundable): {"target"}, "already": {"label", "close"}, "not-empty": {"retire"},
+	"ambiguous": nameFields,
+}
+
+var nameFields = []string{donorField.Name, recipientField.Name, "who"}
+
+// fieldOfError returns the field that caused err, among those that the form has, or "".
+func fieldOfError(err error, has func(name string) bool) string {
+	p := explain.Error(err)
+	fields := errorFields[p.Reason]
+	switch {
+	case errors.As(err, new(*vault.FieldError)):
+		fields = nameFields
+	case strings.Contains(p.Message, "is not a date"):
+		fields = []string{"date", "due", "close"}
+	case strings.Contains(p.Message, "is not an asset"):
+		fields = []string{"asset"}
+	}
+	if i := slices.IndexFunc(fields, has); i >= 0 {
+		return fields[i]
+	}
+	return ""
+}
+
+// pageAfter returns the page that shows what was written.
+func (d *entryData) pageAfter(done *books.BookActed) string {
+	path := bookPath(done.Book.ID)
+	switch group := d.group(); {
+	case done.Action == book.ActionPost, done.Action == book.ActionCreate:
+		return path
+	case group == "", d.Name == "propose", d.Name == "assert":
+		return path + "/inbox"
+	case d.Name == "template":
+		return path + "/new"
+	case d.Name == "plan":
+		return path + "/report/" + books.BudgetReport
+	case group == "newentry.bookings":
+		return path + "/report/" + calendarReport
+	}
+	return path + "/accounts"
+}
+
+// TakesReceipt reports whether a receipt can be attached to what the form writes.
+func (d *entryData) TakesReceipt() bool {
+	return d.Preview.Action == book.ActionPost || d.Name == "propose"
+}
+
+// LacksEquity reports whether the form needs an account for opening balances, and the book has none.
+func (d *entryData) LacksEquity() bool {
+	return slices.Contains([]string{"opening", "change-fund", "exchange"}, d.Name) && len(d.accountsIn([]accountSet{equityAccounts})) == 0
+}
+
+// Person returns the name that stays in the vault, or "".
+func (d *entryData) Person() string {
+	if i := slices.IndexFunc(d.Fields, func(f entryField) bool { return f.Kind == kindPerson }); i >= 0 && d.Typed["named"] == "" {
+		return d.Typed[d.Fields[i].Name]
+	}
+	return ""
 }
 
 // NamesPeople reports whether the form has a field for a person.
@@ -146,3 +238,28 @@ func (d *entryData) NamesPeople() bool { return d.has(kindPerson) }
 func (d *entryData) has(kind fieldKind) bool {
 	return slices.ContainsFunc(d.Fields, func(f entryField) bool { return f.Kind == kind })
 }
+
+// shownField is the data of the part "entry-field".
+type shownField struct {
+	entryField
+	Page  *entryData
+	First bool
+}
+
+// Shown returns the fields that most entries need or, if rare is set, the others.
+func (d *entryData) Shown(rare bool) (fields []shownField) {
+	for i, f := range d.Fields {
+		if f.rare == rare {
+			fields = append(fields, shownField{f, d, i == 0 && !d.Form.Failed()})
+		}
+	}
+	return fields
+}
+
+// RareInUse reports whether one of the folded fields has a value.
+func (d *entryData) RareInUse() bool {
+	return d.Typed["named"] != "" || slices.ContainsFunc(d.Fields, func(f entryField) bool { return f.rare && d.Typed[f.Name] != "" })
+}
+
+// Definition returns the field for [entryData.Choices].
+func (f shownField) Definition() entryField { return f.entryField }

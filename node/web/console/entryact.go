@@ -12,7 +12,7 @@ import (
 
 // act converts the form into a request to the book. A person's name is returned as private data,
 // unless the user chose to publish it.
-func (d *entryData) act() (a books.BookAct, private *treasury.Private) {
+func (d *entryData) act() (a books.BookAct, private treasury.Private) {
 	in := entryInput{values: map[string]string{}}
 	for _, f := range d.Fields {
 		switch text := d.Typed[f.Name]; {
@@ -23,7 +23,7 @@ func (d *entryData) act() (a books.BookAct, private *treasury.Private) {
 			in.values["fund"], in.values[f.accountName], in.values[f.Name] = text[:idDigits], text[idDigits:2*idDigits], text[2*idDigits:]
 		case f.Kind == kindPerson && d.Typed["named"] == "":
 			who := &vault.Person{Name: vault.Clean(text)}
-			if private = new(treasury.Private); f.Name == donorField.Name {
+			if f.Name == donorField.Name {
 				private.Donor = who
 			} else {
 				private.Recipient = who
@@ -35,9 +35,7 @@ func (d *entryData) act() (a books.BookAct, private *treasury.Private) {
 		}
 	}
 	a = d.build(in)
-	if d.Book != nil {
-		a.Book = d.Book.ID.String()
-	}
+	a.Book = d.Book.ID.String()
 	return a, private
 }
 
@@ -119,8 +117,6 @@ func buildProposal(in entryInput) books.BookAct {
 func buildPledge(in entryInput) books.BookAct { return books.BookAct{Pledge: in.promise()} }
 
 func buildCommit(in entryInput) books.BookAct { return books.BookAct{Commit: in.promise()} }
-
-func buildCreate(in entryInput) books.BookAct { return books.BookAct{Create: new(in.book())} }
 
 func buildContinue(in entryInput) books.BookAct {
 	return books.BookAct{Continue: &books.Continuing{After: in.value("after"), NewBook: in.book()}}

@@ -1,20 +1,22 @@
 package console
 
 import (
+	"pyvnode/node/books"
 	"reflect"
 	"testing"
 )
 
 // A field that its form's builder does not read would silently drop the user's input.
 func TestEveryEntryFieldIsUsed(t *testing.T) {
+	in := bookData{BookBalance: new(books.BookBalance)}
 	for _, form := range entryForms {
-		empty, _ := (&entryData{entryForm: form}).act()
+		empty, _ := (&entryData{entryForm: form, Book: in}).act()
 		for _, f := range form.Fields {
 			typed := map[string]string{f.Name: "x", "named": "on"}
 			if f.Kind == kindParts {
 				typed[rowsField], typed[partCell("amount", 0)] = "1", "5"
 			}
-			if act, _ := (&entryData{entryForm: form, Typed: typed}).act(); reflect.DeepEqual(act, empty) {
+			if act, _ := (&entryData{entryForm: form, Book: in, Typed: typed}).act(); reflect.DeepEqual(act, empty) {
 				t.Errorf("form %s ignores its field %s", form.Name, f.Name)
 			}
 		}

@@ -17,6 +17,7 @@ type entryField struct {
 	Must bool   // the field is required
 	Hint string // text key of its hint, if any
 
+	rare        bool                  // the field is folded away
 	accounts    []accountSet          // kindAccount and kindOpenItem: the accounts to offer, in order
 	accountName string                // kindOpenItem: the input that receives the item's account
 	states      []books.ProposalState // kindProposal: the proposals to offer
@@ -42,6 +43,7 @@ const (
 	kindClass    fieldKind = "class" // an account class
 	kindFund     fieldKind = "fund"
 	kindIncome   fieldKind = "income"    // an income type
+	kindItem     fieldKind = "item"      // an account or a fund
 	kindOpenItem fieldKind = "open-item" // an unsettled debt or receivable
 	kindPromise  fieldKind = "promise"
 	kindProposal fieldKind = "proposal"
@@ -50,7 +52,7 @@ const (
 
 // Chosen reports whether the field offers a list of options.
 func (f entryField) Chosen() bool {
-	return f.Long() || slices.Contains([]fieldKind{kindAccount, kindFund, kindIncome, kindPromise, kindType}, f.Kind)
+	return f.Long() || slices.Contains([]fieldKind{kindAccount, kindFund, kindIncome, kindItem, kindPromise, kindType}, f.Kind)
 }
 
 // Long reports whether the field's options are long enough to need a row of their own.
@@ -146,6 +148,8 @@ func (d *entryData) Choices(f entryField) (all []fieldChoice) {
 		all = d.openItemsIn(f.accounts)
 	case kindFund:
 		all = d.FundChoices("")
+	case kindItem:
+		all = append(d.AccountChoices(""), d.FundChoices("")...)
 	case kindBooking:
 		for _, b := range d.Book.Bookings {
 			add(b.ID.String(), b.String())
@@ -176,11 +180,19 @@ func (d *entryData) accountsIn(sets []accountSet) (all []fieldChoice) {
 		}
 		for _, a := range d.Book.Accounts {
 			if !a.Retired && accountSetOf(&a) == set {
-				all = append(all, fieldChoice{Value: a.ID.String(), Text: a.Label + " (" + a.Asset.Name() + ")"})
+				all = append(all, fieldChoice{Value: a.ID.String(), Text: d.accountText(&a)})
 			}
 		}
 	}
 	return all
+}
+
+// accountText returns an account's label, with its currency if the book has several.
+func (d *entryData) accountText(a *books.BookAccount) string {
+	if unit := d.Book.Unit(a.Asset); unit != "" {
+		return a.Label + " (" + unit + ")"
+	}
+	return a.Label
 }
 
 // openItemsIn returns the open items in accounts of the given sets as options.

@@ -19,10 +19,10 @@ var (
 	amountField    = entryField{Name: "amount", Text: "entry.amount", Kind: kindText, Must: true, Hint: "entry.amount-hint"}
 	fundField      = entryField{Name: "fund", Text: "entry.for-fund", Kind: kindFund}
 	dateField      = entryField{Name: "date", Text: "entry.date", Kind: kindDate, Hint: "entry.date-hint"}
-	refField       = entryField{Name: "ref", Text: "entry.ref", Kind: kindText, Hint: "entry.ref-hint"}
+	refField       = entryField{Name: "ref", Text: "entry.ref", Kind: kindText, Hint: "entry.ref-hint", rare: true}
 	purposeField   = entryField{Name: "purpose", Text: "entry.purpose", Kind: kindText, Hint: "entry.purpose-hint"}
-	categoryField  = entryField{Name: "category", Text: "entry.category", Kind: kindText}
-	promiseField   = entryField{Name: "promise", Text: "entry.promise", Kind: kindPromise}
+	categoryField  = entryField{Name: "category", Text: "entry.category", Kind: kindText, Hint: "entry.category-hint"}
+	promiseField   = entryField{Name: "promise", Text: "entry.promise", Kind: kindPromise, rare: true}
 	donorField     = entryField{Name: "donor", Text: "entry.donor", Kind: kindPerson, Hint: "entry.person-hint"}
 	recipientField = entryField{Name: "recipient", Text: "entry.recipient", Kind: kindPerson, Hint: "entry.person-hint"}
 	lenderField    = entryField{Name: "recipient", Text: "entry.lender", Kind: kindPerson, Hint: "entry.person-hint"}
@@ -121,9 +121,6 @@ var entryForms = []entryForm{
 	{Name: "refund", Text: "entry.refund", build: buildPost(book.Refund), Fields: []entryField{
 		targetField, partField, dateField, refField,
 	}},
-	{Name: "correct", Text: "entry.correct", build: buildPost(book.Correction), Fields: []entryField{
-		targetField, dateField, refField,
-	}},
 	{Name: "income", Text: "entry.enter-income", build: buildEarnedIncome, Fields: []entryField{
 		amountField, fundField, accountField("to", "entry.into", holdingAccounts),
 		accountField("from", "entry.gift-of", earnedAccounts), payerField, dateField, purposeField, refField,
@@ -181,17 +178,17 @@ var entryForms = []entryForm{
 		labelField,
 		{Name: "purpose", Text: "entry.fund-purpose", Kind: kindText},
 		{Name: "restricted", Text: "entry.restricted", Kind: kindCheckbox},
-		{Name: "categories", Text: "entry.categories", Kind: kindLines},
-		{Name: "administration", Text: "entry.administration", Kind: kindText},
-		{Name: "cap", Text: "entry.cap", Kind: kindText},
-		{Name: "budget", Text: "entry.budget", Kind: kindLines},
+		{Name: "categories", Text: "entry.categories", Kind: kindLines, rare: true},
+		{Name: "administration", Text: "entry.administration", Kind: kindText, rare: true},
+		{Name: "cap", Text: "entry.cap", Kind: kindText, rare: true},
+		{Name: "budget", Text: "entry.budget", Kind: kindLines, rare: true},
 	}},
 	{Name: "rename", Text: "entry.rename", build: buildRename, Fields: []entryField{
-		{Name: "of", Text: "entry.of", Kind: kindText, Must: true},
+		{Name: "of", Text: "entry.of", Kind: kindItem, Must: true},
 		labelField,
 	}},
 	{Name: "retire", Text: "entry.retire", build: buildRetire, Fields: []entryField{
-		{Name: "retire", Text: "entry.of", Kind: kindText, Must: true},
+		{Name: "retire", Text: "entry.of", Kind: kindItem, Must: true},
 	}},
 	{Name: "assert", Text: "entry.assert", build: buildAssert, Fields: []entryField{
 		accountField("account", "entry.of-account", holdingAccounts, payableAccounts, liabilityAccounts, receivableAccounts),
@@ -223,11 +220,5 @@ var entryForms = []entryForm{
 		{Name: "amount", Text: "entry.inexact", Kind: kindText},
 		fundField, accountField("to", "entry.into", holdingAccounts),
 		accountField("from", "entry.gift-of", giftAccounts), dateField, refField,
-	}},
-	{Name: "create", Text: "entry.create", build: buildCreate, Fields: []entryField{
-		{Name: "title", Text: "entry.title", Kind: kindText, Must: true},
-		{Name: "trustees", Text: "entry.trustees", Kind: kindLines, Hint: "entry.trustees-hint"},
-		{Name: "approver", Text: "entry.approver", Kind: kindText},
-		{Name: "above", Text: "entry.above", Kind: kindLines, Hint: "entry.above-hint"},
 	}},
 }

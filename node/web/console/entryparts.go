@@ -106,7 +106,7 @@ func (d *entryData) AccountChoices(chosen string) []fieldChoice {
 	all := []fieldChoice{emptyChoice}
 	for _, a := range d.Book.Accounts {
 		if !a.Retired && a.Class != book.Equity {
-			all = append(all, fieldChoice{Value: a.ID.String(), Text: a.Label + " (" + a.Asset.Name() + ")", Chosen: a.ID.String() == chosen})
+			all = append(all, fieldChoice{Value: a.ID.String(), Text: d.accountText(&a), Chosen: a.ID.String() == chosen})
 		}
 	}
 	return all

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/url"
@@ -14,7 +15,9 @@ import (
 	"pyvnode/node/ballots/members"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/records"
+	printed "pyvnode/node/text/paper"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )
@@ -23,7 +26,7 @@ import (
 type findData struct {
 	What   string
 	Found  []findResult
-	Locked bool // voters' names were not searched
+	Locked bool // names were not searched
 	Hasty  bool // the search timed out
 }
 
@@ -36,9 +39,10 @@ type findResult struct {
 }
 
 const (
-	findTime   = 3 * time.Second
-	findLength = 200 // characters
-	findVoters = 20
+	findTime    = 3 * time.Second
+	findLength  = 200 // characters
+	findVoters  = 20
+	findEntries = 20 // per book
 )
 
 // find searches the ballots, books, voters, votes, gifts and records that the user may see. The
@@ -165,24 +169,33 @@ func (c *console) findStory(ctx context.Context, x *web.Exchange, d *findData) e
 	return nil
 }
 
-// findBooks finds books by title, and gifts and payments by number.
+// findBooks finds books by title, and entries by reference, name, description or amount.
 func (c *console) findBooks(ctx context.Context, x *web.Exchange, d *findData) error {
-	b := c.books(x)
-	all, err := b.List(ctx, books.ListBooks{}, nil)
-	if err != nil {
-		return err
-	}
-	for _, one := range all {
-		path := "/books/" + one.ID.String()
-		if d.has(one.Title, one.ID.String()) {
-			d.Found = append(d.Found, findResult{"find.book", one.Title, "", path})
-		}
-		_, err := b.Trace(ctx, books.TraceQuestion{BookQuestion: books.BookQuestion{Book: one.ID.String()}, Ref: d.What}, nil)
-		if err == nil {
-			d.Found = append(d.Found, findResult{"find.transaction", d.What, one.Title, path + "/report/trace?ref=" + url.QueryEscape(d.What)})
-		} else if errors.Is(err, context.DeadlineExceeded) {
+	d.Locked = d.Locked || c.namesLocked()
+	return c.withNames(x, func(t *treasury.Treasury) error {
+		all, err := t.Books.List(ctx, books.ListBooks{}, nil)
+		if err != nil {
 			return err
 		}
-	}
-	return nil
+		words := printed.Words{Format: x.Format()}
+		for _, one := range all {
+			if d.has(one.Title, one.ID.String()) {
+				d.Found = append(d.Found, findResult{"find.book", one.Title, "", bookPath(one.ID)})
+			}
+			if one.Continued { // its successor has the same entries
+				continue
+			}
+			found, err := t.Search(ctx, books.EntriesQuestion{BookQuestion: books.BookQuestion{Book: one.ID.String()}, Text: d.What, Corrected: true, Limit: findEntries}, nil)
+			if err != nil {
+				return err
+			}
+			for i := range found.Entries {
+				if e := &found.Entries[i]; !e.Reversed || strings.EqualFold(e.Ref, d.What) {
+					about := strings.Join([]string{amountsOf(words, e.Moves), words.Day(e.Day()), one.Title}, " · ")
+					d.Found = append(d.Found, findResult{"find.transaction", cmp.Or(e.Summary(), e.Ref), about, entryPath(one.ID, e.Ref)})
+				}
+			}
+		}
+		return nil
+	})
 }

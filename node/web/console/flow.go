@@ -1,9 +1,9 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"pyvnode/node/books"
 	"pyvnode/node/text/paper"
@@ -60,8 +60,18 @@ func drawFlow(w paper.Words, t *books.BookTrace) *moneyFlow {
 		f.Streams = append(f.Streams, flowStream{
 			Path: fmt.Sprintf("M%d %.1fC%d %.1f %d %.1f %d %.1fl0 %.1fC%d %.1f %d %.1f %d %.1fz", flowFrom, from-wide/2, middle, from-wide/2, middle, to-wide/2, flowTo, to-wide/2,
 				wide, middle, to+wide/2, middle, from+wide/2, flowFrom, from+wide/2),
-			Y: int(to) + 4, What: strings.TrimSpace(string(p.Type) + " " + p.Ref), Amount: w.Amount(p.Amount) + " " + p.Asset.Name(), Left: p.Ref == "",
+			Y: int(to) + 4, What: flowLabel(&p), Amount: w.Amount(p.Amount) + " " + p.Asset.Name(), Left: p.Ref == "",
 		})
 	}
 	return f
+}
+
+// flowLabel returns what a part paid for, short enough to stay clear of its amount.
+func flowLabel(p *books.BookPart) string {
+	const longest = 17 // characters
+	label := []rune(cmp.Or(p.Purpose, p.Category, string(p.Type)))
+	if len(label) > longest {
+		return string(label[:longest-1]) + "…"
+	}
+	return string(label)
 }

@@ -2,8 +2,13 @@ package console
 
 import (
 	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/google/uuid"
 
 	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
 	printed "pyvnode/node/text/paper"
 	"pyvnode/node/web"
 )
@@ -11,32 +16,38 @@ import (
 // inboxData is the data of the page "inbox": the treasurer's pending items and warnings.
 type inboxData struct {
 	bookData
-	Waiting []books.BookIncoming
-	Found   *books.BookCheck
-	words   printed.Words // formats amounts
+	Waiting   []books.BookIncoming
+	Found     *books.BookCheck
+	Proposals []shownProposal // those that are not booked yet
+	Form      *web.Form       // the errors of an upload
+	Locked    bool            // unlocking the vault would show more
 }
 
-// Proposals returns the proposals that are not booked yet.
-func (d inboxData) Proposals() (all []shownProposal) {
-	for _, p := range d.Found.Proposed {
-		all = append(all, shownProposal{books.ProposalOf{BookName: d.BookName, BookProposal: p}, d.Own, d.words})
-	}
-	return all
-}
+func (c *console) showInbox(x *web.Exchange) error { return c.showInboxWith(x, nil) }
 
-func (c *console) showInbox(x *web.Exchange) error {
-	b, err := c.bookOf(x, "inbox")
+func (c *console) showInboxWith(x *web.Exchange, form *web.Form) error {
+	b, err := c.bookWithTabs(x, "inbox")
 	if err != nil {
 		return err
 	}
-	data, of := inboxData{bookData: b, words: printed.Words{Format: x.Format()}}, books.BookQuestion{Book: b.ID.String()}
-	if data.Waiting, err = c.books(x).Inbox(x.Context(), of, nil); err != nil {
+	data := inboxData{bookData: b, Form: form}
+	if data.Waiting, err = c.books(x).Inbox(x.Context(), b.question(), nil); err != nil {
 		return err
 	}
-	if data.Found, err = c.books(x).Check(x.Context(), of, nil); err != nil {
+	if data.Found, err = c.books(x).Check(x.Context(), b.question(), nil); err != nil {
 		return err
 	}
-	return x.ShowPage("inbox", data)
+	if data.Proposals, err = c.shownProposals(x, b.ID.String(), func(*books.BookProposal) bool { return true }); err != nil {
+		return err
+	}
+	if b.Own && len(data.Proposals) > 0 {
+		data.Locked = c.namesLocked()
+		// Proposals from before a restore, or made with the vault locked, have no envelopes yet.
+		if err := c.withNames(x, func(t *treasury.Treasury) error { return t.Disclose(x.Context(), b.question(), nil) }); err != nil {
+			return err
+		}
+	}
+	return x.ShowPageAs(form.Status(), "inbox", data)
 }
 
 // NothingToDo reports whether there is nothing to do.
@@ -45,3 +56,57 @@ func (d inboxData) NothingToDo() bool {
 	off := slices.ContainsFunc(f.Assertions, func(a books.BookAssertion) bool { return a.Off != "" && a.Explained == "" })
 	return len(d.Waiting)+len(f.Breaches)+len(f.Doubtful)+len(f.NearLimit)+len(f.Proposals)+len(f.Successors) == 0 && !off
 }
+
+// shownProposal is a proposal, and what the user can do with it.
+type shownProposal struct {
+	books.ProposalOf
+	Payee    string
+	Amounts  string
+	Receipts shownReceipts
+	Own      bool // this node writes the book
+}
+
+// shownProposals returns some of the proposals of a book, or of all books if name is empty.
+func (c *console) shownProposals(x *web.Exchange, name string, keep func(*books.BookProposal) bool) (shown []shownProposal, err error) {
+	own, _ := c.Node.Reader().Own()
+	err = c.withNames(x, func(t *treasury.Treasury) error {
+		all, err := books.Proposals(x.Context(), t.Books, name, nil)
+		if err != nil {
+			return err
+		}
+		for _, p := range all {
+			if !keep(&p.BookProposal) {
+				continue
+			}
+			private, err := t.Proposal(&p)
+			if err != nil {
+				return err
+			}
+			one := shownProposal{ProposalOf: p, Payee: private.Payee, Amounts: amountsOf(printed.Words{Format: x.Format()}, p.Moves), Own: p.Writer == own}
+			of := bookData{BookBalance: &books.BookBalance{BookName: p.BookName}, Own: one.Own}
+			if one.Receipts, err = c.shownReceipts(t, of, p.Attached, "proposal", p.BookProposal.ID.String()); err != nil {
+				return err
+			}
+			one.Receipts.ID += "-" + strconv.Itoa(len(shown))
+			one.Receipts.Own = one.Own && one.Receipts.Unlock == nil // the page offers to unlock the vault
+			shown = append(shown, one)
+		}
+		return nil
+	})
+	return shown, err
+}
+
+// Header returns a new record header for the form, so that a second click writes nothing.
+func (shownProposal) Header() (uuid.UUID, error) { return newRecordHeader() }
+
+// Funds returns the funds that would pay.
+func (p shownProposal) Funds() string {
+	var all []string
+	for _, m := range p.Moves {
+		all = append(all, m.Fund)
+	}
+	return strings.Join(slices.Compact(all), ", ")
+}
+
+// Private reports whether the ledger has only a private ID for the payee.
+func (p shownProposal) Private() bool { return books.IsPrivateID(p.Recipient) }

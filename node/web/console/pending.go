@@ -77,15 +77,14 @@ func (c *console) waitingApprovals(ctx context.Context, x *web.Exchange, _ *heal
 		if !p.Yours {
 			continue
 		}
-		shown := shownProposal{ProposalOf: p, words: printed.Words{Format: x.Format()}}
 		w := pendingTask{Do: x.Text("proposal.approve-writer"), What: p.What, Of: p.Title, Path: path + "/do/approve?approve=" + p.BookProposal.ID.String()}
 		if p.Opening {
 			w.Do, w.Path = x.Text("opening.title"), path+"/opening"
 		}
 		if len(p.Moves) > 0 {
-			w.Do = x.Text("proposal.approve", "Amount", shown.Amounts())
+			w.Do, w.Path = x.Text("proposal.review", "Amount", amountsOf(printed.Words{Format: x.Format()}, p.Moves)), path+"/inbox"
 			recipient := p.Recipient
-			if shown.Private() {
+			if books.IsPrivateID(recipient) { // tasks are also sent by email
 				recipient = ""
 			}
 			w.What = strings.Join(slices.DeleteFunc([]string{recipient, p.Purpose}, func(text string) bool { return text == "" }), ": ")

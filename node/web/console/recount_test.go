@@ -78,7 +78,7 @@ func TestFind(t *testing.T) {
 	nodetest.Must(t, err)
 	t.Cleanup(c.Close)
 	treasurer := s.Officer("tina", users.Treasurer)
-	s.EnterForm(treasurer, "/books/new", nil, "title", "Roof fund")
+	s.EmptyBook("Roof fund")
 	if to := s.Post(treasurer, "/find", "q", "roof").Want(t, http.StatusSeeOther).Header.Get("Location"); !strings.HasPrefix(to, "/books/") {
 		t.Errorf("the book is not found, but %s", to)
 	}

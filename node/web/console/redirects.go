@@ -10,6 +10,7 @@ import (
 // redirects lists the former paths of pages, for bookmarks. The old path is an [http.ServeMux]
 // pattern, and the new one may use its wildcards.
 var redirects = []struct{ old, now string }{
+	{"/books/{book}/do/correct", "/books/{book}"},
 	{"/elections", "/votes"},
 	{"/elections/new", "/votes/new"},
 	{"/settings", "/administration"},

@@ -3,13 +3,13 @@ package console
 import (
 	"bytes"
 	"slices"
+	"strings"
 	"time"
 
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem"
 	printed "pyvnode/node/text/paper"
-	"pyvnode/node/vault"
 	"pyvnode/node/web"
 )
 
@@ -32,7 +32,7 @@ type reportData struct {
 	Ref      string // the transaction to trace
 	Currency string // the currency to convert totals to; empty to keep them separate
 	Scheme   string // the scheme of a tax claim
-	Locked   bool   // the vault has to be opened first
+	Locked   bool   // unlocking the vault would show names
 	By       string // the budget's interval: month, year or empty
 	In       string // language of a letter to a donor; empty for English
 	Sheet    *printed.Page
@@ -40,25 +40,24 @@ type reportData struct {
 	Flow     *moneyFlow
 	Gift     bool // it traces a gift, not a payment
 
-	VaultMade bool // there is a vault
-	Renamed   bool // an edited table of donors was uploaded
-	Changed   int  // the number of gifts whose donor changed
-	Problem   *problem.Problem
-	words     printed.Words // formats dates and amounts
+	Renamed bool // an edited table of donors was uploaded
+	Changed int  // the number of gifts whose donor changed
+	Problem *problem.Problem
+	text    func(key string, pairs ...any) string
+	words   printed.Words // formats dates and amounts
 }
 
 // showReport shows a report, or answers with a file: ?as=csv, or ?as=html to print.
 func (c *console) showReport(x *web.Exchange) error {
-	b, err := c.bookOf(x, "report")
+	b, err := c.bookWithTabs(x, "report")
 	if err != nil {
 		return err
 	}
 	q := x.URL.Query()
-	data := reportData{bookData: b, Kind: x.PathValue("report"), Period: books.Period{Since: q.Get("since"), Until: q.Get("until")}, Of: q.Get("of"), Ref: q.Get("ref"), In: q.Get("language"), Currency: q.Get("currency"), By: q.Get("by"), Scheme: q.Get("scheme")}
+	data := reportData{bookData: b, text: x.Text, Kind: x.PathValue("report"), Period: books.Period{Since: q.Get("since"), Until: q.Get("until")}, Of: q.Get("of"), Ref: q.Get("ref"), In: q.Get("language"), Currency: q.Get("currency"), By: q.Get("by"), Scheme: q.Get("scheme")}
 	if named := data.Kind == statementsReport || data.Kind == claimReport; named && !q.Has("since") && !q.Has("until") {
 		data.Period = lastYear(time.Now())
 	}
-	data.VaultMade = vault.Exists(c.Data)
 	if q.Get("as") != "csv" {
 		data.words.Format = x.Format()
 	}
@@ -118,44 +117,66 @@ func (c *console) readReport(x *web.Exchange, d *reportData) error {
 	default:
 		err = web.ErrNoPage
 	}
-	return err
+	if err != nil || d.Kind != "statement" && d.Kind != "trace" {
+		return err
+	}
+	d.Locked = d.Own && c.namesLocked()
+	return c.withNames(x, func(t *treasury.Treasury) error {
+		return t.AddNames(x.Context(), books.EntriesQuestion{BookQuestion: of}, d.Sheet, nil)
+	})
 }
 
 // owed lists the open items, with names if the vault is unlocked.
 func (c *console) owed(x *web.Exchange, of books.ReportQuestion) (out *books.BookReport, err error) {
-	t := &treasury.Treasury{Books: c.books(x)}
-	ask := func(open *vault.Vault) error {
-		t.Vault = open
+	err = c.withNames(x, func(t *treasury.Treasury) error {
 		out, err = t.Owed(x.Context(), of, nil)
 		return err
-	}
-	if c.vault.Locked() {
-		return out, ask(nil)
-	}
-	return out, c.vault.Use(ask)
+	})
+	return out, err
 }
 
 // Schemes returns the built-in tax schemes.
 func (reportData) Schemes() []string { return treasury.Schemes() }
 
-// acknowledgement is the letter to a donor. It has the name if the vault is open.
-func (c *console) acknowledgement(x *web.Exchange, of books.TraceQuestion, in string) (*printed.Page, error) {
-	t := &treasury.Treasury{Books: c.books(x)}
-	var letter *treasury.Acknowledged
-	write := func(open *vault.Vault) (err error) {
-		t.Vault = open
-		if letter, err = t.Acknowledge(x.Context(), of, nil); err == nil {
+// acknowledgement is the letter to a donor.
+func (c *console) acknowledgement(x *web.Exchange, of books.TraceQuestion, in string) (page *printed.Page, err error) {
+	err = c.withAllNames(x, func(t *treasury.Treasury) error {
+		letter, err := t.Acknowledge(x.Context(), of, nil)
+		if err == nil {
 			letter.Language = spokenIn(in)
+			page = letter.Page()
 		}
 		return err
+	})
+	return page, err
+}
+
+// reportWords maps the terms of printed reports, which commands share, to the keys of the console's.
+var reportWords = map[string]string{
+	"asset": "report.currency-column", "class": "report.type", "of": "report.detail", "gifts": "report.donations", "addr1": "report.address", "addr2": "report.address", "zip": "report.postcode",
+	"in all": "report.total", "holding": "report.money", "equity": "entry.equity", "payable": "report.card", "liability": "accounts.by-us", "receivable": "accounts.to-us",
+}
+
+// Heading returns the console's word for a report's heading or an account class.
+func (d reportData) Heading(term string) string {
+	if key, ok := reportWords[term]; ok {
+		return d.text(key)
 	}
-	var err error
-	if c.vault.Locked() {
-		err = write(nil)
-	} else {
-		err = c.vault.Use(write)
+	return strings.TrimSuffix(web.Sentence(term), ".")
+}
+
+// Imported reports whether a reference was derived from a statement's line, and means nothing to
+// the user.
+func (reportData) Imported(ref string) bool { return strings.HasPrefix(ref, "b-") && len(ref) > 20 }
+
+// Lead returns the index of the column that names a row on a phone.
+func (d reportData) Lead() int {
+	for _, name := range []string{"who and what", "name", "who", "account", "category", "what"} {
+		if i := slices.IndexFunc(d.Sheet.Heads, func(h printed.Head) bool { return h.Name == name }); i >= 0 {
+			return i
+		}
 	}
-	return printed.Of(letter, err)
+	return 0
 }
 
 // Reports returns the reports that the page links to.

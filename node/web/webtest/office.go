@@ -21,6 +21,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
+	"pyvnode/node/books"
 	"pyvnode/node/localapi"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/records"
@@ -29,12 +30,12 @@ import (
 // EnterForm previews and submits a book's form. It returns the redirect target.
 func (s *Site) EnterForm(c *http.Client, path string, wants []string, pairs ...string) string {
 	s.T.Helper()
-	a := s.Post(c, path, append(pairs, "do", "preview")...).Want(s.T, http.StatusOK, append(wants, "Nothing is written yet.")...)
+	a := s.Post(c, path, append(pairs, "do", "preview")...).Want(s.T, http.StatusOK, append(wants, "Nothing has been added to the book yet.")...)
 	CheckPage(s.T, path, a.Text)
 	form := []string{"do", "write"}
-	first, _, _ := strings.Cut(a.Text, `id="form"`)
+	first, _, _ := strings.Cut(a.Text, `id="again"`)
 	if !strings.Contains(first, "<p><bdi>") {
-		s.T.Errorf("%s does not say what will stand there:\n%s", path, first)
+		s.T.Errorf("%s does not describe the record:\n%s", path, first)
 	}
 	for _, m := range regexp.MustCompile(`<input type="hidden" name="([^"]+)" value="([^"]*)">`).FindAllStringSubmatch(first, -1) {
 		form = append(form, m[1], html.UnescapeString(m[2]))
@@ -42,6 +43,17 @@ func (s *Site) EnterForm(c *http.Client, path string, wants []string, pairs ...s
 	to := s.Post(c, path, form...).Want(s.T, http.StatusSeeOther).Header.Get("Location")
 	s.Post(c, path, form...).Want(s.T, http.StatusSeeOther) // submitting twice writes one record
 	return to
+}
+
+// EmptyBook creates a book without accounts, and returns the path of its page.
+func (s *Site) EmptyBook(title string) string {
+	s.T.Helper()
+	c, err := localapi.Dial(s.T.Context(), s.Dir)
+	nodetest.Must(s.T, err)
+	defer c.Close()
+	done, err := c.Books().Act(s.T.Context(), books.BookAct{Create: &books.NewBook{Title: title}}, nil)
+	nodetest.Must(s.T, err)
+	return "/books/" + done.ID.String()
 }
 
 // Officer returns a browser logged in as a new user with the given roles.

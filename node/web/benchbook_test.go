@@ -1,0 +1,49 @@
+package web_test
+
+import (
+	"fmt"
+	"html"
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/node/access/users"
+	"pyvnode/node/web"
+	"pyvnode/node/web/webtest"
+)
+
+// BenchmarkNamedBook times a book's page and searches by name, in a book imported from a statement
+// of PYVNODE_ENTRIES lines. Each line has a name and a text in the vault.
+func BenchmarkNamedBook(b *testing.B) {
+	entries := ledgertest.Number(b, "PYVNODE_ENTRIES", 20_000)
+	s := webtest.NewSite(b, web.Options{})
+	c := s.Officer("tina", users.Treasurer|users.Officer)
+	s.Post(c, "/voters/vault", "passphrase", "a boat for every member", "again", "a boat for every member").Want(b, http.StatusSeeOther)
+	book := s.Post(c, "/books/new", "title", "Relief", "currency", "GBP", "header", s.Get(c, "/books/new").Value(b, "header")).Want(b, http.StatusSeeOther).Header.Get("Location")
+	account := html.UnescapeString(regexp.MustCompile(`value="(\w+)">Bank<`).FindStringSubmatch(s.Get(c, book+"/import").Text)[1])
+	var file strings.Builder
+	file.WriteString("date,payee,description,amount\n")
+	for i := range entries {
+		day, amount := time.Date(2025, 1, 1+i*365/entries, 0, 0, 0, 0, time.UTC), 10+i%90
+		if i%4 == 3 {
+			amount = -5
+		}
+		fmt.Fprintf(&file, "%s,Amina Haddad%04d,order %d,%d.00\n", day.Format(time.DateOnly), i%5000, i, amount)
+	}
+	c.Timeout = 0
+	s.Upload(c, book+"/import/write", file.String(), "account", account).Want(b, http.StatusSeeOther)
+	for strings.Contains(s.Get(c, book+"/import").Text, "<progress") {
+		time.Sleep(2 * time.Second)
+	}
+	s.Get(c, book).Want(b, http.StatusOK, fmt.Sprintf("Total of %d,%03d entries", entries/1000, entries%1000))
+	for _, one := range []struct{ name, query string }{{"page", ""}, {"one-name", "haddad0017"}, {"every-name", "amina"}} {
+		b.Run(one.name, func(b *testing.B) {
+			for b.Loop() {
+				s.Post(c, book, "q", one.query).Want(b, http.StatusOK, "Amina Haddad")
+			}
+		})
+	}
+}

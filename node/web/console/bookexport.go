@@ -1,0 +1,88 @@
+package console
+
+import (
+	"bytes"
+	"net/http"
+	"time"
+
+	"pyvnode/node/books"
+	"pyvnode/node/books/auditpack"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/vault"
+	"pyvnode/node/web"
+)
+
+func periodOf(x *web.Exchange) books.Period {
+	return books.Period{Since: x.FormValue("since"), Until: x.FormValue("until")}
+}
+
+// withAllNames is like withNames, but asks for the passphrase if there is a vault.
+func (c *console) withAllNames(x *web.Exchange, do func(*treasury.Treasury) error) error {
+	if vault.Exists(c.Data) {
+		return c.withTreasury(x, do)
+	}
+	return c.withNames(x, do)
+}
+
+// sendBookJournal exports a book, by default in hledger's format. With ?names= it has private details.
+func (c *console) sendBookJournal(x *web.Exchange) (err error) {
+	var all bytes.Buffer
+	q := x.URL.Query()
+	ask := books.ExportQuestion{BookQuestion: books.BookQuestion{Book: x.PathValue("book")}, Period: periodOf(x), As: q.Get("as"), Category: q.Get("category"), Prefix: q.Get("prefix"), Organisation: q.Get("organisation")}
+	collect := func(part string) error {
+		all.WriteString(part)
+		return nil
+	}
+	if q.Get("names") == "" {
+		err = c.books(x).Export(x.Context(), ask, nil, collect)
+	} else {
+		err = c.withAllNames(x, func(t *treasury.Treasury) error { return t.Export(x.Context(), ask, nil, collect) })
+	}
+	if err != nil {
+		return err
+	}
+	switch ask.As {
+	case books.AsTable:
+		return x.SendFile("ledger.csv", "text/csv; charset=utf-8", all.Bytes())
+	case books.AsGrantsCSV:
+		return x.SendFile("grants.csv", "text/csv; charset=utf-8", all.Bytes())
+	case books.AsGrants:
+		return x.SendFile("grants.json", "application/json", all.Bytes())
+	case books.AsBeancount:
+		return x.SendFile("book.beancount", "text/plain; charset=utf-8", all.Bytes())
+	}
+	return x.SendFile("book.journal", "text/plain; charset=utf-8", all.Bytes())
+}
+
+// packDownload starts the download at the first write, so that an earlier error still gets its page.
+type packDownload struct {
+	x       *web.Exchange
+	started bool
+}
+
+func (d *packDownload) Write(part []byte) (int, error) {
+	if !d.started {
+		d.started = true
+		d.x.SetFileHeaders("audit-pack.zip", "application/zip")
+	}
+	return d.x.LongAnswer().Write(part)
+}
+
+// sendAuditPack streams an audit pack, which is too large for memory and too private for the disk.
+func (c *console) sendAuditPack(x *web.Exchange) error {
+	b, err := c.bookOf(x, "export")
+	if err != nil {
+		return err
+	}
+	to := &packDownload{x: x}
+	err = c.withAllNames(x, func(t *treasury.Treasury) error {
+		return c.withJournal(x, "book audit-pack", b.ID.String(), "", func() error {
+			return auditpack.Write(x.Context(), to, t, c.Node.Reader(), b.question(), periodOf(x), nil)
+		})
+	})
+	if err != nil && to.started {
+		c.log.Warn("an audit pack was cut off", x.LogAttr(), "error", err)
+		return http.NewResponseController(x.Answer).SetWriteDeadline(time.Now()) // so that the download fails
+	}
+	return err
+}

@@ -1,0 +1,99 @@
+package console
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/node/books"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/web"
+)
+
+// newBookData is the data of the page "newbook".
+type newBookData struct {
+	Form     *web.Form
+	Partners []ledger.Origin
+	Names    ledger.Parties
+	Header   uuid.UUID
+}
+
+func (c *console) showNewBook(x *web.Exchange) error {
+	return c.showNewBookWith(x, web.NewForm("date", time.Now().Format(time.DateOnly)))
+}
+
+func (c *console) showNewBookWith(x *web.Exchange, form *web.Form) (err error) {
+	own, _ := c.Node.Reader().Own()
+	parties := c.Node.Reader().Genesis().Parties
+	data := newBookData{Form: form, Names: parties, Partners: slices.DeleteFunc(slices.Collect(maps.Keys(parties)), func(o ledger.Origin) bool { return o == own })}
+	slices.SortFunc(data.Partners, func(a, b ledger.Origin) int { return cmp.Compare(parties[a], parties[b]) })
+	if data.Header, err = newRecordHeader(); err != nil {
+		return err
+	}
+	return x.ShowPageAs(form.Status(), "newbook", data)
+}
+
+// readSetup reads the form of a new book, and records its errors.
+func readSetup(x *web.Exchange, form *web.Form) books.Setup {
+	s := books.Setup{Currency: strings.ToUpper(form.Value("currency")), Opening: form.Value("opening"), Date: form.Value("date")}
+	s.NewBook = books.NewBook{Title: validUTF8(form.Value("title")), Trustees: form.Values["trustees"], Approver: form.Value("approver")}
+	if s.Title == "" {
+		form.Fail("title", x.Text("newbook.title-missing"))
+	}
+	if strings.Contains(s.Currency, "/") { // a unit such as rice-kg/0
+		s.Currency = form.Value("currency")
+	}
+	asset, err := books.ParseCurrency(s.Currency)
+	if err != nil {
+		form.Fail("currency", x.Text("newbook.currency-wrong"))
+		return s
+	}
+	if _, err := s.OpeningEntry(asset); err != nil {
+		form.FailWith("opening", err)
+	}
+	if _, err := book.ParseDate(s.Date); err != nil && s.Date != "" {
+		form.FailWith("date", err)
+	}
+	above := form.Value("above")
+	switch _, err := asset.Units(above); {
+	case s.Approver == "" && above == "":
+	case s.Approver == "":
+		form.Fail("approver", x.Text("newbook.approver-missing"))
+	case above == "":
+		form.Fail("above", x.Text("newbook.above-missing"))
+	case err != nil:
+		form.FailWith("above", err)
+	default:
+		s.Above = []string{above + " " + string(asset)}
+	}
+	return s
+}
+
+func (c *console) startBook(x *web.Exchange) (err error) {
+	form := x.TypedForm()
+	setup := readSetup(x, form)
+	if form.Failed() {
+		return c.showNewBookWith(x, form)
+	}
+	if setup.Header, err = c.formHeader(x); err != nil {
+		return err
+	}
+	done, err := books.Start(x.Context(), c.books(x), setup, nil)
+	switch {
+	case err == nil:
+		return x.Redirect(bookPath(done.Book.ID))
+	case !isInputError(err):
+		return err
+	case explain.Error(err).Reason == "already":
+		form.FailWith("title", err)
+	default:
+		form.FailWith("", err)
+	}
+	return c.showNewBookWith(x, form)
+}
