@@ -28,8 +28,11 @@ var tampering = map[string]func(a *Archive){
 		a.Voters[i].Vote, a.Voters[j].Vote = a.Voters[j].Vote, a.Voters[i].Vote
 	},
 	"a vote left out":  func(a *Archive) { a.Voters[a.voted(0)].Vote = nil },
-	"a weight changed": func(a *Archive) { a.Voters[a.voted(0)].Weight++ },
-	"a share changed":  func(a *Archive) { a.Shares[0].Share = slices.Clone(a.Shares[1].Share) },
+	"a weight changed": func(a *Archive) { a.Weights = true; a.Voters[a.voted(0)].Weight++ },
+	"a share changed": func(a *Archive) { // its first two points swap places
+		share := a.Shares[0].Share
+		a.Shares[0].Share = slices.Concat(share[32:64], share[:32], share[64:])
+	},
 	"another sum": func(a *Archive) {
 		sum := a.Election.NewSum()
 		for _, v := range a.Voters {
