@@ -43,6 +43,7 @@
 //	records.go       streaming records into the node's log, client and server
 //	confirmation.go  confirmation states and receipts, client and server
 //	rpc.go           typed RPCs, shared by client and server
+//	address.go       the public address, client and server
 //	elections.go     the RPCs for ballots
 //	books.go         the RPCs for books
 //	mail.go          the RPCs for email

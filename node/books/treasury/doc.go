@@ -33,6 +33,7 @@
 //	claims.go        tax claims; see the schemes directory
 //	attribution.go   naming or correcting a gift's donor afterwards
 //	letters.go       localised letters to donors; see the texts directory
+//	donorletters.go  letters with their recipients, for sending by email
 //	pages.go         other printable pages
 //	outcomes.go      the reader's questions, and the totals of an import
 package treasury

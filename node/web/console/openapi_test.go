@@ -91,18 +91,18 @@ var described = map[string]struct {
 
 // parameters are those of queries.
 var parameters = map[string]string{
-	"after":  "Where to go on: the next of the page before, or the id of the last news.",
-	"at":     "An entry, by its hash or its place: only what is in its past counts.",
-	"class":  "Only events of this class.",
-	"from":   "Only records made at this time or later, such as 2026-11-22 or 2026-11-22T18:00:00Z.",
-	"kind":   "Only records of this kind.",
-	"page":   "For pages: a page of which parts are sent in place of values.",
+	"after":    "Where to go on: the next of the page before, or the id of the last news.",
+	"at":       "An entry, by its hash or its place: only what is in its past counts.",
+	"class":    "Only events of this class.",
+	"from":     "Only records made at this time or later, such as 2026-11-22 or 2026-11-22T18:00:00Z.",
+	"kind":     "Only records of this kind.",
+	"page":     "For pages: a page of which parts are sent in place of values.",
 	"rankings": "With true, also the counted votes of ranked questions.",
-	"reason": "Only events with this reason.",
-	"rows":   "How many rows, at most.",
-	"to":     "Only records made before this time; a date includes the day.",
-	"topics": "Some of records, standings (of the newest ones), log (for administrators), replicator (its log), replication, pace (records that came in), status and search, with commas between them.",
-	"what":   "A voter ID; the beginning of the content ID of a registration or an event; or a place.",
+	"reason":   "Only events with this reason.",
+	"rows":     "How many rows, at most.",
+	"to":       "Only records made before this time; a date includes the day.",
+	"topics":   "Some of records, standings (of the newest ones), log (for administrators), replicator (its log), replication, pace (records that came in), status and search, with commas between them.",
+	"what":     "A voter ID; the beginning of the content ID of a registration or an event; or a place.",
 }
 
 type object = map[string]any
