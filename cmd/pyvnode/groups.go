@@ -17,7 +17,7 @@ var rootGroups = []commandGroup{
 	{"Verify the ledger", "audit diff frontier evidence receipt verify"},
 	{"Back up and move data", "backup restore export import legacy"},
 	{"Monitor a node", "status doctor peers links loglevel journal"},
-	{"Manage users and settings", "user web config"},
+	{"Manage users and settings", "user web logo config"},
 	{"Other commands", "bench version man completion help"},
 }
 

@@ -138,6 +138,41 @@ func newMailStatusCmd(a *app) *cobra.Command {
 	}
 }
 
+func newMailListCmd(a *app) *cobra.Command {
+	var f mailingFlags
+	return newMailingCmd(a, &f, &cobra.Command{
+		Use:   "list KIND BALLOT|BOOK",
+		Short: "Show the state of each recipient",
+		Long: `Lists the recipients of a mailing, each as not-sent, queued, accepted, refused or cancelled, with the reason.
+Accepted means that the mail server took the message. If it bounces later, the report goes to the mailbox.`,
+		Example: "  pyvnode mail list card 4f1d22",
+	}, func(_ context.Context, send mailer) error {
+		f.DryRun = true
+		report, err := send(f.Mailing)
+		if err != nil {
+			return err
+		}
+		return a.printStates(report)
+	})
+}
+
+func newMailCancelCmd(a *app) *cobra.Command {
+	var f mailingFlags
+	return newMailingCmd(a, &f, &cobra.Command{
+		Use:     "cancel KIND BALLOT|BOOK",
+		Short:   "Cancel the messages of a mailing that are still queued",
+		Long:    `Cancels the queued messages and lists the recipients. A later "pyvnode mail send" includes them again.`,
+		Example: "  pyvnode mail cancel reminder 4f1d22",
+	}, func(ctx context.Context, send mailer) error {
+		f.Cancel = true
+		report, err := a.journalMailing(ctx, send, f.Mailing)
+		if err != nil {
+			return err
+		}
+		return a.printStates(report)
+	})
+}
+
 func newMailResumeCmd(a *app) *cobra.Command {
 	var source keySource
 	cmd := &cobra.Command{

@@ -31,7 +31,8 @@ func listOf(t *testing.T, file string) *vault.Vault {
 	}
 	v := must(vault.Open(t.Context(), dir, ledger.Hash{1}, key))
 	t.Cleanup(func() { _ = v.Close() })
-	if err := compare(v, file).Apply(t.Context(), v, "", false); err != nil {
+	u := compare(v, file)
+	if err := u.Apply(t.Context(), v, u.Token, false); err != nil {
 		t.Fatal(err)
 	}
 	return v
@@ -80,7 +81,7 @@ func TestCompare(t *testing.T) {
 			if got := describe(u); got != c.want || u.Wrong > 0 {
 				t.Fatalf("differences are %q, want %q; findings: %v", got, c.want, u.Findings)
 			}
-			if err := u.Apply(t.Context(), v, "", true); err != nil {
+			if err := u.Apply(t.Context(), v, u.Token, true); err != nil {
 				t.Fatal(err)
 			}
 			if again := compare(v, c.file); !again.Empty() {
