@@ -7,7 +7,7 @@ import (
 )
 
 // bulkMemory is the soft memory limit of commands that import a large file.
-const bulkMemory = 288 << 20
+const bulkMemory = 328 << 20
 
 // limitBulkMemory keeps a bulk import within bulkMemory, unless the user tunes the collector. Such a
 // command holds the whole file, so garbagePercent would triple a heap that is already large.

@@ -105,6 +105,7 @@ func TestNoCommandsBelow(t *testing.T) {
 		"relay/code.go",   // "pyvnode relay token" separates the domain of a MAC
 		"setup.en.json",   // a relay runs on another machine, which has no console
 		"node/api/api.go", // it keeps a constant of releases
+		"export.html",     // an auditor checks the pack on a machine that has no console
 	}
 	flags := flagsOf(newRootCmd(new(app)))
 	seen := 0

@@ -218,6 +218,8 @@ type (
 
 // From package [pyvnode/node/ballots/cards].
 type (
+	CardCode     = cards.Held
+	CardLayout   = cards.Layout
 	CardAbout    = cards.About
 	CardParty    = cards.Party
 	CardQuestion = cards.Question
@@ -228,6 +230,7 @@ type (
 
 // From package [pyvnode/node/ballots/registry].
 type (
+	Printout       = registry.Printout
 	MovedVoters    = registry.Moved
 	Proxies        = registry.Proxies
 	Proxy          = registry.Proxy
@@ -271,6 +274,8 @@ type DisclosureReader = disclosure.Reader
 
 // From package [pyvnode/node/books/treasury].
 type (
+	DonorLetter          = treasury.DonorLetter
+	DonorLetters         = treasury.DonorLetters
 	TreasuryAnswer       = treasury.Answer
 	TreasuryComparedHeld = treasury.ComparedHeld
 	TreasuryDonors       = treasury.Donors
@@ -294,7 +299,7 @@ type (
 	AddressKind        = health.AddressKind
 	AddressOffer       = health.AddressOffer
 	AddressProblem     = health.AddressProblem
-	AddressCertificate = health.Certificate
+	AddressCertificate = health.AddressCertificate
 	Connection         = health.Connection
 )
 
@@ -345,6 +350,8 @@ type (
 
 // From package [pyvnode/node/vault].
 type (
+	VaultDetails     = vault.Details
+	VaultOutbox      = vault.Outbox
 	StoredVaultEntry = vault.Entry
 	Vault            = vault.Vault
 	VaultDeriver     = vault.Deriver

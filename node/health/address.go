@@ -31,8 +31,8 @@ type Address struct {
 	Tested   time.Time `json:"tested,omitzero"`
 	TestedBy string    `json:"tested_by,omitempty"`
 	// Arrived is when another device last opened a page at this address.
-	Arrived     time.Time    `json:"arrived,omitzero"`
-	Certificate *Certificate `json:"certificate,omitempty"`
+	Arrived     time.Time           `json:"arrived,omitzero"`
+	Certificate *AddressCertificate `json:"certificate,omitempty"`
 	// Previous is the former URL, if it changed while voting was open.
 	Previous string `json:"previous,omitempty"`
 	// Offers are the public addresses of other parties and relays.
@@ -50,8 +50,8 @@ type AddressProblem struct {
 	Detail  string `json:"detail,omitempty"` // the underlying error
 }
 
-// Certificate describes the TLS certificate of a public address.
-type Certificate struct {
+// AddressCertificate describes the TLS certificate of a public address.
+type AddressCertificate struct {
 	Issued  time.Time `json:"issued"`
 	Expires time.Time `json:"expires"`
 	// Renewal says why the last attempt to renew it failed.

@@ -18,7 +18,7 @@ func TestCertificateWarnings(t *testing.T) {
 		{6 * day, day, ""}, {6 * day, 5 * day, "certificate-expiring"},
 	} {
 		w := &warnings{now: issued.Add(c.age)}
-		w.ofAddress(&Address{Certificate: &Certificate{Issued: issued, Expires: issued.Add(c.lifetime), Renewal: &AddressProblem{Message: "port closed"}}})
+		w.ofAddress(&Address{Certificate: &AddressCertificate{Issued: issued, Expires: issued.Add(c.lifetime), Renewal: &AddressProblem{Message: "port closed"}}})
 		got := ""
 		if len(w.all) == 1 && strings.HasSuffix(w.all[0].Message, "port closed") {
 			got = w.all[0].Reason

@@ -175,7 +175,7 @@ func (m *certificates) describe(a *health.Address) {
 	defer m.mu.Unlock()
 	switch c := m.current(); {
 	case c != nil:
-		a.Certificate = &health.Certificate{Issued: c.Leaf.NotBefore, Expires: c.Leaf.NotAfter, Renewal: m.failure}
+		a.Certificate = &health.AddressCertificate{Issued: c.Leaf.NotBefore, Expires: c.Leaf.NotAfter, Renewal: m.failure}
 	case m.attempt != nil:
 		a.Pending, a.Problem = true, nil
 	default:

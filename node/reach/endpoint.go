@@ -147,7 +147,7 @@ func (e *endpoint) describe(a *health.Address) {
 	}
 	if e.files != nil {
 		if c, err := e.files(nil); err == nil {
-			a.Certificate = &health.Certificate{Issued: c.Leaf.NotBefore, Expires: c.Leaf.NotAfter}
+			a.Certificate = &health.AddressCertificate{Issued: c.Leaf.NotBefore, Expires: c.Leaf.NotAfter}
 		}
 	}
 }

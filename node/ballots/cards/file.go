@@ -42,7 +42,7 @@ func Write(to io.Writer, about *About, voters []Voter) error {
 		}
 		err := t.Row(p.Name, p.Address, p.Address2, p.Zip, p.City, p.Territory, p.Country, p.Email, p.Number,
 			v.by(), code, about.Text(v), v.VoterID, strconv.FormatInt(v.Weight, 10), about.Title, about.ballotOf(v).String(), v.Entry.String(), spokenIn(v.Language), v.Holder, strings.Join(v.Holds, "; "),
-			about.Link(v))
+			about.shortLink(v))
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package cards
 
 import (
+	"cmp"
 	"strings"
 
 	"golang.org/x/text/language"
@@ -19,9 +20,12 @@ func Link(page string, lang language.Tag, code election.Code, network ledger.Has
 
 // Link returns a voter's link, which their QR code holds too. It is the card's full text if the
 // page might not read short links, or if there is no page or no code.
-func (a *About) Link(v *Voter) string {
+func (a *About) Link(v *Voter) string { return cmp.Or(a.shortLink(v), a.Text(v)) }
+
+// shortLink returns a voter's short link, or "" if they have none.
+func (a *About) shortLink(v *Voter) string {
 	if !a.ShortLinks || a.Page == "" || v.Code.IsZero() {
-		return a.Text(v)
+		return ""
 	}
 	return Link(a.Page, a.spokenBy(v), v.Code, a.Network, a.ballotOf(v))
 }

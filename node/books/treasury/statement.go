@@ -322,7 +322,7 @@ func (s *statement) moves(changes []books.BalanceChange, units int64) bool {
 
 // linesPerWrite bounds the memory for records on their way into the ledger. Every write replays the
 // book, so much smaller parts would be slow.
-const linesPerWrite = 5000
+const linesPerWrite = 10_000
 
 // partProgress reports the progress of one part of a write as that of the whole.
 func partProgress(p problem.Progress, before, total int) problem.Progress {

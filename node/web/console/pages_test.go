@@ -43,7 +43,8 @@ func TestParties(t *testing.T) {
 	nodetest.Must(t, err)
 	s := webtest.RunSite(t, north, web.Options{}, webtest.Alone)
 	c := s.Login("anna", s.AddUser("anna", users.Administrator))
-	s.Get(c, "/").Want(t, http.StatusOK, "North &lt;b&gt;", "South", "not connected to this node", "Alone: no other node is connected.", "writing")
+	s.Get(c, "/").Want(t, http.StatusOK, "1 partner is offline.", "Alone: no other node is connected.")
+	s.Get(c, "/network").Want(t, http.StatusOK, "North &lt;b&gt;", "South")
 
 	_, err = node.JoinNetwork(t.Context(), south, g, s.Node.Status().Listen...)
 	nodetest.Must(t, err)
@@ -52,13 +53,15 @@ func TestParties(t *testing.T) {
 	other, err := node.Run(t.Context(), node.RunOptions{Options: node.Options{Data: south}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Peers: []peer.AddrInfo{*first}}})
 	nodetest.Must(t, err)
 	s.Store("vote", "name", "Ana")
-	s.WaitFor(c, "/", "the same as here")
-	s.Get(c, "/network").Want(t, http.StatusOK, "same records", "There is none.")
+	s.WaitFor(c, "/network", "same records")
+	if home := s.Get(c, "/").Text; strings.Contains(home, "is offline") {
+		t.Errorf("the partner is connected, but the home page says otherwise:\n%s", home)
+	}
 	nodetest.Must(t, other.Close())
-	s.WaitFor(c, "/", "not connected to this node")
+	s.WaitFor(c, "/", "1 partner is offline.")
 
 	s.Accuse(g, key)
-	s.Get(c, "/").Want(t, http.StatusOK, "signed two histories", "South signed contradictory statements")
+	s.Get(c, "/").Want(t, http.StatusOK, "South signed contradictory statements")
 	page := s.Get(c, "/network").Want(t, http.StatusOK, "signed two different entries")
 	file := regexp.MustCompile(`/network/evidence/[0-9a-f]+`).FindString(page.Text)
 	_, err = records.VerifyEvidence(strings.NewReader(s.Get(c, file).Want(t, http.StatusOK).Text), "evidence", g)

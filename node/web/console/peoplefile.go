@@ -37,6 +37,9 @@ func (c *console) readPeopleFile(x *web.Exchange) (f peopleFile, raw []byte, err
 	if err != nil {
 		return f, nil, err
 	}
+	if len(raw) > web.MaxUpload { // the route allows more, for a file that comes back in base64
+		return f, nil, &http.MaxBytesError{Limit: web.MaxUpload}
+	}
 	if len(raw) == 0 {
 		f.Form.Fail("list", x.Text("list.no-file"))
 	}

@@ -3,6 +3,8 @@ package console
 import (
 	"cmp"
 	"slices"
+	"strings"
+	"unicode"
 
 	"github.com/google/uuid"
 
@@ -74,7 +76,24 @@ func correctionForm(day book.Date, moves []books.BookMove, category, purpose, wh
 	if len(moves) == 1 {
 		m = moves[0]
 	}
-	return web.NewForm("date", day.String(), "amount", m.Amount, "fund", m.Fund, "from", m.From, "to", m.To, "category", category, "purpose", purpose, "who", who)
+	form := web.NewForm("date", day.String(), "amount", m.Amount, "fund", m.Fund, "from", m.From, "to", m.To, "category", category, "purpose", purpose, "who", who)
+	for _, values := range form.Values {
+		values[0] = fieldText(values[0])
+	}
+	return form
+}
+
+// FieldText is [fieldText] for the template.
+func (*transactionData) FieldText(text string) string { return fieldText(text) }
+
+// fieldText removes control characters, which a form field would hide or which would reorder its text.
+func fieldText(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
+			return -1
+		}
+		return r
+	}, text)
 }
 
 // showTransaction shows an entry. With ?approved= it fills in the correction that was approved.
@@ -106,10 +125,10 @@ func (d *transactionData) correction(typed *web.Form) *books.NewCorrection {
 		}
 		return nil
 	}
-	text := func(name string) string { return *cmp.Or(changed(name), new(string)) }
+	value := func(name string) string { return *cmp.Or(changed(name), new(string)) }
 	return &books.NewCorrection{
 		Ref: d.Entry.Ref, Reason: validUTF8(typed.Value("reason")), Cancel: typed.Has("do", "cancel"),
-		Date: text("date"), Amount: text("amount"), Fund: text("fund"), From: text("from"), To: text("to"), Category: changed("category"), Purpose: changed("purpose"),
+		Date: value("date"), Amount: value("amount"), Fund: value("fund"), From: value("from"), To: value("to"), Category: changed("category"), Purpose: changed("purpose"),
 	}
 }
 
