@@ -239,7 +239,7 @@ test("the treasurer leaves, and another party goes on with the book in a new net
   // Everybody finds the election of before, and its result.
   await theirs.goto((await next.json("status")).web_public);
   await theirs.getByRole("link", { name: "City election", exact: true }).click();
-  await theirs.getByRole("heading", { name: "City election", exact: true }).waitFor();
+  await theirs.getByRole("link", { name: "City council" }).waitFor();
   await looked(theirs, "earlier-public");
   await theirs.getByRole("link", { name: "City council" }).click();
   await theirs.getByText("Ana").first().waitFor();
