@@ -351,6 +351,7 @@ type (
 // From package [pyvnode/node/vault].
 type (
 	VaultDetails     = vault.Details
+	VaultMatch       = vault.Match
 	VaultOutbox      = vault.Outbox
 	StoredVaultEntry = vault.Entry
 	Vault            = vault.Vault

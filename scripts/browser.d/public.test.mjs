@@ -217,7 +217,7 @@ async function register(draft, voters) {
   await writeFile(file, JSON.stringify(draft));
   const { ballot: id } = (await office.json("election", "define", file)).ballot;
   const texts = [];
-  for (let n = 1; n <= voters; n++) texts.push((await office.json("election", "register", id, "--voter", `voter-${n}`, "--new-card", "--commit", `${n}`.repeat(64))).card_text);
+  for (let n = 1; n <= voters; n++) texts.push((await office.json("election", "register", id, "--voter", `voter-${n}`, "--new-card", "--commit", `${n}`.repeat(64), "--wait", "backed")).card_text);
   return { id, texts, codes: texts.map((text) => /code=([^&]*)/.exec(text)[1]) };
 }
 
