@@ -65,9 +65,11 @@ func (a *app) withNames(ctx context.Context, s ledgerSource, key *keySource, pri
 		return with(nil)
 	}
 	t.Disclosed, _ = node.DisclosuresOf(a.cfg.Data()) // a node without a key has none
-	if t.Letterhead.Logo, err = logo.Read(a.cfg.Data()); err != nil {
+	png, err := logo.Read(a.cfg.Data())
+	if err != nil {
 		return err
 	}
+	t.Letterhead.Logo = string(png)
 	if !vault.Exists(a.cfg.Data()) {
 		return with(nil)
 	}

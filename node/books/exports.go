@@ -41,8 +41,9 @@ type ExportQuestion struct {
 	Category     string `json:"category,omitempty"`
 	Prefix       string `json:"prefix,omitempty"`
 	Organisation string `json:"organisation,omitempty"`
-	// Private adds details from the vault, by reference, to journals and tables.
-	Private map[string]PrivateDetails `json:"private,omitempty"`
+	// Private adds details from the vault, by reference, to journals and tables. It is a pointer
+	// so that questions stay comparable.
+	Private *map[string]PrivateDetails `json:"private,omitempty"`
 }
 
 // PrivateDetails are the parts of an entry that only the vault has.
@@ -51,10 +52,18 @@ type PrivateDetails struct {
 	Text string `json:"text,omitempty"` // what the bank statement says
 }
 
+// private returns the details from the vault, if any.
+func (q *ExportQuestion) private() map[string]PrivateDetails {
+	if q.Private == nil {
+		return nil
+	}
+	return *q.Private
+}
+
 // journalDetails returns the private details as one text for each reference.
 func (q *ExportQuestion) journalDetails() map[string]string {
-	all := make(map[string]string, len(q.Private))
-	for ref, d := range q.Private {
+	all := make(map[string]string, len(q.private()))
+	for ref, d := range q.private() {
 		if all[ref] = d.Who + d.Text; d.Who != "" && d.Text != "" {
 			all[ref] = d.Who + ": " + d.Text
 		}
@@ -82,7 +91,7 @@ func (k *localBooks) Export(ctx context.Context, q ExportQuestion, p problem.Pro
 		case AsBeancount:
 			return report.WriteBeancountWith(&out, v.Book, q.journalDetails())
 		case AsTable:
-			return v.writeTable(&out, days, q.Private)
+			return v.writeTable(&out, days, q.private())
 		case AsGrants, AsGrantsCSV:
 			return v.writeGrants(&out, &q, days)
 		}

@@ -71,7 +71,7 @@ func (m *manifest) transactions(ctx context.Context, b books.Reader, p problem.P
 
 // writeReport writes a report with the private details that the proofs reveal.
 func (m *manifest) writeReport(ctx context.Context, w io.Writer, b books.Reader, as string, details map[string]books.PrivateDetails) error {
-	q := books.ExportQuestion{BookQuestion: books.BookQuestion{Book: m.Book.String()}, Period: m.Period, As: as, Private: details}
+	q := books.ExportQuestion{BookQuestion: books.BookQuestion{Book: m.Book.String()}, Period: m.Period, As: as, Private: &details}
 	return b.Export(ctx, q, nil, func(part string) error {
 		_, err := io.WriteString(w, part)
 		return err

@@ -143,10 +143,11 @@ func (t *Treasury) Export(ctx context.Context, q books.ExportQuestion, p problem
 	if err != nil {
 		return err
 	}
-	q.Private = map[string]books.PrivateDetails{}
+	private := map[string]books.PrivateDetails{}
+	q.Private = &private
 	for i := range all.Entries {
 		if e := &all.Entries[i]; e.PrivateDetails != (books.PrivateDetails{}) {
-			q.Private[e.Ref] = e.PrivateDetails
+			private[e.Ref] = e.PrivateDetails
 		}
 	}
 	return t.Books.Export(ctx, q, p, each)

@@ -29,7 +29,7 @@ var letterTexts = sync.OnceValue(func() *locale.Catalogue {
 
 // Letterhead is what letters to donors show besides the book's data.
 type Letterhead struct {
-	Logo   []byte // a PNG; nil for none
+	Logo   string // the bytes of a PNG, or ""; a string keeps [Treasury] comparable
 	Public string // the address of the public pages; "" for none
 }
 
@@ -82,7 +82,7 @@ func (d *Donated) Page() *paper.Page {
 		days = l.written.Day(d.Days.Since) + " – " + l.written.Day(d.Days.Until)
 	}
 	p := &paper.Page{Language: d.Language, Title: l.say("gifts-to", "Title", d.Title), About: [][2]string{{l.say("donor"), d.Donor}, {l.say("period"), days}},
-		Logo: d.head.Logo, Notes: l.notes(d.Language, l.say("thanks"), l.say("kept-note"))}
+		Logo: []byte(d.head.Logo), Notes: l.notes(d.Language, l.say("thanks"), l.say("kept-note"))}
 	if d.person != nil {
 		if address := postalOf(d.person); address != "" {
 			p.About = slices.Insert(p.About, 1, [2]string{l.say("address"), address})
@@ -106,7 +106,7 @@ func (d *Donated) Page() *paper.Page {
 // Page returns the acknowledgement as a printable page.
 func (a *Acknowledged) Page() *paper.Page {
 	g, l := &a.Gift, letterIn(a.Language)
-	p := &paper.Page{Language: a.Language, Logo: a.head.Logo, Scan: a.Link(), Title: l.say("gift", "Number", a.Number),
+	p := &paper.Page{Language: a.Language, Logo: []byte(a.head.Logo), Scan: a.Link(), Title: l.say("gift", "Number", a.Number),
 		About: [][2]string{{l.say("received-by"), cmp.Or(a.By, a.Title)}, {l.say("donor"), cmp.Or(a.Donor, l.say("private"))}}}
 	add := func(key, value string) {
 		if value != "" {

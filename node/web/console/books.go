@@ -92,9 +92,11 @@ func (c *console) useTreasury(x *web.Exchange, open *vault.Vault, do func(*treas
 	if t.Disclosed, err = c.Disclosures(); err != nil {
 		return err
 	}
-	if t.Letterhead.Logo, err = logo.Read(c.Data); err != nil {
+	png, err := logo.Read(c.Data)
+	if err != nil {
 		return err
 	}
+	t.Letterhead.Logo = string(png)
 	return do(t)
 }
 
