@@ -217,7 +217,10 @@ async function register(draft, voters) {
   await writeFile(file, JSON.stringify(draft));
   const { ballot: id } = (await office.json("election", "define", file)).ballot;
   const texts = [];
-  for (let n = 1; n <= voters; n++) texts.push((await office.json("election", "register", id, "--voter", `voter-${n}`, "--new-card", "--commit", `${n}`.repeat(64), "--wait", "backed")).card_text);
+  for (let n = 1; n <= voters; n++) {
+    const lines = await office.run(["--format", "json", "election", "register", id, "--voter", `voter-${n}`, "--new-card", "--commit", `${n}`.repeat(64), "--wait", "backed"]);
+    texts.push(JSON.parse(lines.split("\n")[0]).card_text); // the second line reports the wait
+  }
   return { id, texts, codes: texts.map((text) => /code=([^&]*)/.exec(text)[1]) };
 }
 
