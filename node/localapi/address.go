@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"pyvnode/node/health"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
 
@@ -32,25 +33,27 @@ var (
 	verifyAddress = unaryRPC("/v1/address/verify", func(s *Server, ctx context.Context, _ struct{}, _ problem.Progress) (struct{}, error) {
 		return struct{}{}, s.o.Address.Verify(ctx)
 	})
+
+	addressRPCs = operations.Table[*Server]{showAddress.Entry, chooseAddress.Entry, testAddress.Entry, verifyAddress.Entry}
 )
 
 // Address returns the state of the node's public address.
 func (c *Client) Address(ctx context.Context) (*health.Address, error) {
-	return showAddress.ask(ctx, c, struct{}{}, nil)
+	return call(ctx, c, showAddress, struct{}{}, nil)
 }
 
 // ChooseAddress changes the public address and tests it.
 func (c *Client) ChooseAddress(ctx context.Context, address string) (*health.Address, error) {
-	return chooseAddress.ask(ctx, c, address, nil)
+	return call(ctx, c, chooseAddress, address, nil)
 }
 
 // TestAddress tests the public address.
 func (c *Client) TestAddress(ctx context.Context) (*health.Address, error) {
-	return testAddress.ask(ctx, c, struct{}{}, nil)
+	return call(ctx, c, testAddress, struct{}{}, nil)
 }
 
 // VerifyAddress returns an error if cards with the public address would lead nowhere.
 func (c *Client) VerifyAddress(ctx context.Context) error {
-	_, err := verifyAddress.ask(ctx, c, struct{}{}, nil)
+	_, err := call(ctx, c, verifyAddress, struct{}{}, nil)
 	return err
 }

@@ -42,10 +42,10 @@
 //	client.go        the client; snapshot.go reads remote snapshots
 //	records.go       streaming records into the node's log, client and server
 //	confirmation.go  confirmation states and receipts, client and server
-//	rpc.go           typed RPCs, shared by client and server
+//	rpc.go           serving and calling the operations of package operations
 //	address.go       the public address, client and server
-//	elections.go     the RPCs for ballots
-//	books.go         the RPCs for books
+//	elections.go     the client for ballots
+//	books.go         the client for books
 //	mail.go          the RPCs for email
 //	errors.go        encoding errors
 //	endpoint.go      the socket or port, and how clients find it

@@ -9,6 +9,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/mail"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/vault"
@@ -49,8 +50,8 @@ type emailedCard struct {
 }
 
 // mailRPC returns an RPC whose errors keep their reasons and hints.
-func mailRPC[In, Out any](route string, answer func(*mail.Service, context.Context, In) (Out, error)) rpc[*mail.Service, In, Out] {
-	return unaryRPC(route, func(s *mail.Service, ctx context.Context, in In, _ problem.Progress) (Out, error) {
+func mailRPC[In, Out any](route string, answer func(*mail.Service, context.Context, In) (Out, error)) operations.Operation[*mail.Service, In, Out] {
+	return operations.Unary(func(s *mail.Service, ctx context.Context, in In, _ problem.Progress) (Out, error) {
 		out, err := answer(s, ctx, in)
 		if err != nil {
 			p := explain.Error(err)
@@ -58,11 +59,11 @@ func mailRPC[In, Out any](route string, answer func(*mail.Service, context.Conte
 			refused.ToDo, err = p.ToDo, refused
 		}
 		return out, err
-	})
+	}, operations.Spec{Socket: route, MaxBody: 2 * mail.MaxCards})
 }
 
 // mailAction returns an RPC that answers with the status after an action.
-func mailAction[In any](route string, act func(*mail.Service, context.Context, In) error) rpc[*mail.Service, In, mail.Status] {
+func mailAction[In any](route string, act func(*mail.Service, context.Context, In) error) operations.Operation[*mail.Service, In, mail.Status] {
 	return mailRPC(route, func(s *mail.Service, ctx context.Context, in In) (mail.Status, error) {
 		err := act(s, ctx, in)
 		return s.Status(), err
@@ -85,7 +86,7 @@ var (
 			return err
 		})
 		return report, err
-	}).upTo(2 * mail.MaxCards)
+	})
 	emailedCards = mailRPC("/v1/mail/cards", func(s *mail.Service, ctx context.Context, in unlockedBallot) (all []emailedCard, err error) {
 		err = in.withVault(ctx, s, func(v *vault.Vault) error {
 			held, err := s.Codes(ctx, v, in.Ballot)
@@ -97,7 +98,10 @@ var (
 		return all, err
 	})
 
-	mailRPCs = []servable[*mail.Service]{mailStatus, configureMail, removeMailbox, testMail, subscribe, resumeMail, sendMail, emailedCards}
+	mailRPCs = operations.Table[*mail.Service]{
+		mailStatus.Entry, configureMail.Entry, removeMailbox.Entry, testMail.Entry, subscribe.Entry, resumeMail.Entry,
+		sendMail.Entry, emailedCards.Entry,
+	}
 )
 
 // Mail is a client of the running node's [mail.Service].
@@ -108,42 +112,42 @@ func (c *Client) Mail() Mail { return Mail{c} }
 
 // Status calls [mail.Service.Status].
 func (m Mail) Status(ctx context.Context) (mail.Status, error) {
-	return mailStatus.ask(ctx, m.c, struct{}{}, nil)
+	return call(ctx, m.c, mailStatus, struct{}{}, nil)
 }
 
 // Configure calls [mail.Service.Configure].
 func (m Mail) Configure(ctx context.Context, setup mail.Setup) (mail.Status, error) {
-	return configureMail.ask(ctx, m.c, setup, nil)
+	return call(ctx, m.c, configureMail, setup, nil)
 }
 
 // RemoveMailbox calls [mail.Service.RemoveMailbox].
 func (m Mail) RemoveMailbox(ctx context.Context) (mail.Status, error) {
-	return removeMailbox.ask(ctx, m.c, struct{}{}, nil)
+	return call(ctx, m.c, removeMailbox, struct{}{}, nil)
 }
 
 // Test calls [mail.Service.Test].
 func (m Mail) Test(ctx context.Context, address string) (mail.Status, error) {
-	return testMail.ask(ctx, m.c, address, nil)
+	return call(ctx, m.c, testMail, address, nil)
 }
 
 // Subscribe calls [mail.Service.Subscribe].
 func (m Mail) Subscribe(ctx context.Context, sub mail.Subscription) (mail.Status, error) {
-	return subscribe.ask(ctx, m.c, sub, nil)
+	return call(ctx, m.c, subscribe, sub, nil)
 }
 
 // Resume calls [mail.Service.Resume].
 func (m Mail) Resume(ctx context.Context, key vault.Key) (mail.Status, error) {
-	return resumeMail.ask(ctx, m.c, unlocked(key, mail.Mailing{}), nil)
+	return call(ctx, m.c, resumeMail, unlocked(key, mail.Mailing{}), nil)
 }
 
 // Send calls [mail.Service.Send].
 func (m Mail) Send(ctx context.Context, key vault.Key, mailing mail.Mailing) (*mail.Report, error) {
-	return sendMail.ask(ctx, m.c, unlocked(key, mailing), nil)
+	return call(ctx, m.c, sendMail, unlocked(key, mailing), nil)
 }
 
 // Codes calls [mail.Service.Codes].
 func (m Mail) Codes(ctx context.Context, key vault.Key, ballot record.ContentID) (all []cards.Held, err error) {
-	emailed, err := emailedCards.ask(ctx, m.c, unlockedBallot{unlocked(key, mail.Mailing{}), ballot}, nil)
+	emailed, err := call(ctx, m.c, emailedCards, unlockedBallot{unlocked(key, mail.Mailing{}), ballot}, nil)
 	for _, e := range emailed {
 		code, err := election.ParseCode(e.Code)
 		if err != nil {

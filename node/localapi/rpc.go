@@ -9,43 +9,16 @@ import (
 	"net/http"
 	"time"
 
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
-
-// maxRequest is the default size limit of a request in bytes. A ballot draft is the largest.
-const maxRequest = 2 << 20
 
 // progressEvery is the minimum interval between progress reports.
 const progressEvery = 100 * time.Millisecond
 
-// rpc describes a method of the service T, a node's elections or books. Server and client share the
-// description, so their routes and types cannot diverge.
-type rpc[T, In, Out any] struct {
-	route  string
-	most   int64 // maximum encoded size of In, in bytes
-	answer func(T, context.Context, In, problem.Progress, func(Out) error) error
-}
-
-// unaryRPC returns an RPC with a single result.
-func unaryRPC[T, In, Out any](route string, answer func(T, context.Context, In, problem.Progress) (Out, error)) rpc[T, In, Out] {
-	return streamRPC(route, func(of T, ctx context.Context, in In, p problem.Progress, each func(Out) error) error {
-		out, err := answer(of, ctx, in, p)
-		if err != nil {
-			return err
-		}
-		return each(out)
-	})
-}
-
-// streamRPC returns an RPC with a stream of results.
-func streamRPC[T, In, Out any](route string, answer func(T, context.Context, In, problem.Progress, func(Out) error) error) rpc[T, In, Out] {
-	return rpc[T, In, Out]{route, maxRequest, answer}
-}
-
-// upTo returns the RPC with a different request size limit.
-func (q rpc[T, In, Out]) upTo(most int64) rpc[T, In, Out] {
-	q.most = most
-	return q
+// unaryRPC returns an operation with one result that only the socket offers.
+func unaryRPC[T, In, Out any](path string, method func(T, context.Context, In, problem.Progress) (Out, error)) operations.Operation[T, In, Out] {
+	return operations.Unary(method, operations.Spec{Socket: path})
 }
 
 // responseLine is one line of an RPC's response.
@@ -56,25 +29,22 @@ type responseLine[Out any] struct {
 	End   bool          `json:"end,omitempty"`
 }
 
-// servable is an RPC with any request and result types.
-type servable[T any] interface {
-	serve(s *Server, of T) (pattern string, handler func(http.ResponseWriter, *http.Request) error)
-}
-
-// serveRPCs registers all RPCs of a service. of is nil if the node does not offer the service.
-func serveRPCs[T any](s *Server, handle func(string, func(http.ResponseWriter, *http.Request) error), of T, questions []servable[T]) {
-	for _, q := range questions {
-		handle(q.serve(s, of))
+// serveRPCs registers the operations of a service, which is nil if the node does not offer it.
+func serveRPCs[T any](s *Server, handle func(string, func(http.ResponseWriter, *http.Request) error), service T, table operations.Table[T]) {
+	for _, op := range table {
+		if op.Socket != "" {
+			handle("POST "+op.Socket, rpcHandler(s, service, op))
+		}
 	}
 }
 
-func (q rpc[T, In, Out]) serve(s *Server, of T) (string, func(http.ResponseWriter, *http.Request) error) {
-	return "POST " + q.route, func(w http.ResponseWriter, r *http.Request) error {
-		if any(of) == nil {
+func rpcHandler[T any](s *Server, service T, op operations.Entry[T]) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if any(service) == nil {
 			return errors.ErrUnsupported
 		}
-		var in In
-		if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, q.most)).Decode(&in); err != nil {
+		in := op.NewInput()
+		if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, op.MaxBody)).Decode(in); err != nil {
 			return &requestError{err}
 		}
 		out, end, err := s.stream(w, r)
@@ -86,32 +56,32 @@ func (q rpc[T, In, Out]) serve(s *Server, of T) (string, func(http.ResponseWrite
 		progress := func(work problem.Work) {
 			if now := time.Now(); len(work.Awaited) > 0 || now.Sub(last) >= progressEvery {
 				last = now
-				_ = out.send(responseLine[Out]{Work: &work}) // a disconnected client is detected at the end
+				_ = out.send(responseLine[any]{Work: &work}) // a disconnected client is detected at the end
 			}
 		}
-		err = q.answer(of, out.ctx, in, progress, func(item Out) error { return out.enc.Encode(responseLine[Out]{Item: &item}) })
-		return errors.Join(err, out.send(responseLine[Out]{End: true, Error: carry(err)}))
+		err = op.Call(service, out.ctx, in, progress, func(item any) error { return out.enc.Encode(responseLine[any]{Item: &item}) })
+		return errors.Join(err, out.send(responseLine[any]{End: true, Error: carry(err)}))
 	}
 }
 
-// ask calls a unary RPC on the running node.
-func (q rpc[T, In, Out]) ask(ctx context.Context, c *Client, in In, p problem.Progress) (out Out, err error) {
-	err = q.askEach(ctx, c, in, p, func(item Out) error {
+// call runs a unary operation on the running node.
+func call[T, In, Out any](ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress) (out Out, err error) {
+	err = callEach(ctx, c, op, in, p, func(item Out) error {
 		out = item
 		return nil
 	})
 	return out, err
 }
 
-// askEach calls a streaming RPC on the running node.
-func (q rpc[T, In, Out]) askEach(ctx context.Context, c *Client, in In, p problem.Progress, each func(Out) error) error {
+// callEach runs a streaming operation on the running node.
+func callEach[T, In, Out any](ctx context.Context, c *Client, op operations.Operation[T, In, Out], in In, p problem.Progress, each func(Out) error) error {
 	raw, err := json.Marshal(in)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	answer, err := c.send(ctx, http.MethodPost, q.route, bytes.NewReader(raw))
+	answer, err := c.send(ctx, http.MethodPost, op.Socket, bytes.NewReader(raw))
 	if err != nil {
 		return err
 	}

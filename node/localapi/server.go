@@ -27,6 +27,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/health"
 	"pyvnode/node/mail"
+	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -197,9 +198,9 @@ func (s *Server) routes() http.Handler {
 	if s.o.Mail != nil {
 		serveRPCs(s, handle, s.o.Mail, mailRPCs)
 	}
-	serveRPCs(s, handle, s.o.Elections, electionQuestions)
-	serveRPCs(s, handle, s.o.Books, bookQuestions)
-	serveRPCs(s, handle, s, []servable[*Server]{showAddress, chooseAddress, testAddress, verifyAddress})
+	serveRPCs(s, handle, s.o.Elections, operations.Elections())
+	serveRPCs(s, handle, s.o.Books, operations.Books())
+	serveRPCs(s, handle, s, addressRPCs)
 	return mux
 }
 

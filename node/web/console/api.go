@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	_ "embed"
 	"errors"
 	"math"
@@ -12,7 +11,6 @@ import (
 	"time"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
@@ -57,16 +55,11 @@ func (c *console) apiRoutes() []web.Route {
 		{Pattern: "DELETE /api/v1/audit", Handle: c.apiStopAudit},
 		{Pattern: "GET /api/v1/journal", Query: "after rows", Needs: users.Admin, Handle: c.apiJournal},
 		{Pattern: "GET /api/v1/users", Needs: users.Admin, Handle: c.apiUsers},
-
-		{Pattern: "GET /api/v1/elections", Handle: c.apiElections},
-		{Pattern: "POST /api/v1/elections", Handle: c.apiElectionAct},
-		{Pattern: "GET /api/v1/elections/{ballot}", Handle: c.apiBallot},
-		{Pattern: "GET /api/v1/elections/{ballot}/tally", Query: "at rankings", Handle: c.apiTally},
-		{Pattern: "GET /api/v1/elections/{ballot}/events", Query: "at class reason after rows", Handle: c.apiBallotEvents},
-		{Pattern: "GET /api/v1/elections/{ballot}/explain", Query: "at what", Handle: c.apiExplain},
-		{Pattern: "GET /api/v1/elections/{ballot}/certificate", Query: "at", Handle: c.apiCertificate},
 	}
 	routes = append(routes, c.mailAPIRoutes()...)
+	for _, op := range c.operationRoutes() {
+		routes = append(routes, op.Route)
+	}
 	for i := range routes {
 		r := &routes[i]
 		do := r.Handle
@@ -310,94 +303,6 @@ func (c *console) apiUsers(x *web.Exchange) error {
 func (c *console) elections(x *web.Exchange) ballots.Elections {
 	x.AllowMoreTime()
 	return c.Node.Elections(c.writer(x))
-}
-
-func (c *console) ballotQuestion(x *web.Exchange) ballots.BallotQuestion {
-	return ballots.BallotQuestion{Ballot: x.PathValue("ballot"), At: x.URL.Query().Get("at")}
-}
-
-func (c *console) apiElections(x *web.Exchange) error {
-	all, err := c.elections(x).List(x.Context(), ballots.ListBallots{}, nil)
-	if err != nil {
-		return err
-	}
-	return x.SendRows(all)
-}
-
-func (c *console) apiElectionAct(x *web.Exchange) error {
-	var in ballots.Act
-	if err := x.ReadJSON(&in); err != nil {
-		return err
-	}
-	a, err := c.elections(x).Act(x.Context(), in, nil)
-	if err != nil {
-		return err
-	}
-	return x.SendJSON(a.With(c.commands))
-}
-
-func (c *console) apiBallot(x *web.Exchange) error {
-	a, err := c.elections(x).Status(x.Context(), c.ballotQuestion(x), nil)
-	if err != nil {
-		return err
-	}
-	return x.SendJSON(a)
-}
-
-func (c *console) apiTally(x *web.Exchange) error {
-	rankings, err := strconv.ParseBool(cmp.Or(x.URL.Query().Get("rankings"), "false"))
-	if err != nil {
-		return web.BadRequest("", "rankings is neither true nor false")
-	}
-	a, err := c.elections(x).Tally(x.Context(), ballots.TallyQuestion{BallotQuestion: c.ballotQuestion(x), Rankings: rankings}, nil)
-	if err != nil {
-		return err
-	}
-	return x.SendJSON(a)
-}
-
-func (c *console) apiExplain(x *web.Exchange) error {
-	a, err := c.elections(x).Explain(x.Context(), ballots.ExplainQuestion{BallotQuestion: c.ballotQuestion(x), What: x.URL.Query().Get("what")}, nil)
-	if err != nil {
-		return err
-	}
-	return x.SendJSON(a)
-}
-
-func (c *console) apiCertificate(x *web.Exchange) error {
-	a, err := c.elections(x).Certificate(x.Context(), c.ballotQuestion(x), nil)
-	if err != nil {
-		return err
-	}
-	return x.SendJSON(a)
-}
-
-// apiBallotEvents lists the events of a ballot by ID, an order that never changes.
-func (c *console) apiBallotEvents(x *web.Exchange) error {
-	p, err := x.ReadPaging()
-	if err != nil {
-		return err
-	}
-	var after ledger.Hash
-	if p.After != "" {
-		if after, err = ledger.ParseHash(p.After); err != nil {
-			return web.BadRequest("use the next value of the previous page, or omit it", "after is not an event of this list")
-		}
-	}
-	q := ballots.EventsQuestion{BallotQuestion: c.ballotQuestion(x), Class: count.Class(x.URL.Query().Get("class")), Reason: count.Reason(x.URL.Query().Get("reason")), After: after, Rows: p.Rows + 1}
-	page := web.Rows[ballots.ToldEvent]{Rows: []ballots.ToldEvent{}}
-	err = c.elections(x).Events(x.Context(), q, nil, func(e *ballots.ToldEvent) error {
-		if len(page.Rows) == p.Rows {
-			page.Next = page.Rows[p.Rows-1].Event.String()
-			return nil
-		}
-		page.Rows = append(page.Rows, *e)
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	return x.SendJSON(page)
 }
 
 // journalRows are lines of the journal, the newest first.

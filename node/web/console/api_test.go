@@ -73,6 +73,9 @@ func TestAPI(t *testing.T) {
 	officer.Send("GET", ballot+"/events?rows=1", "").Want(t, http.StatusOK)
 	officer.Send("GET", ballot+"/explain?what=nobody", "").Want(t, http.StatusNotFound)
 	officer.Send("GET", ballot+"/certificate", "")
+	officer.Send("GET", ballot+"/voters", "").Want(t, http.StatusOK, `{"rows":[]}`)
+	anybody.Send("GET", ballot+"/voters", "").Want(t, http.StatusForbidden, `"reason":"role-needed"`)
+	officer.Send("GET", "elections/nothing/voters", "").Want(t, http.StatusNotFound, `"reason"`)
 	officer.Send("GET", "elections/nothing", "").Want(t, http.StatusNotFound)
 
 	for _, path := range []string{"journal", "users"} {
@@ -82,6 +85,47 @@ func TestAPI(t *testing.T) {
 	reading := s.Program("olga", true)
 	reading.Send("GET", "status", "").Want(t, http.StatusOK)
 	reading.Send("POST", "records", gift).Want(t, http.StatusForbidden, `"reason":"read-only-token"`)
+}
+
+// TestBooksAPI keeps a book as a treasurer's program does.
+func TestBooksAPI(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	treasurer, officer := s.As("tina", users.Treasurer), s.As("olga", users.Officer)
+
+	treasurer.Send("GET", "books", "").Want(t, http.StatusOK, `{"rows":[]}`)
+	officer.Send("POST", "books", `{"create": {"title": "Kitchen"}}`).Want(t, http.StatusForbidden, `"reason":"role-needed"`)
+	treasurer.Send("POST", "books", `{"create": {"title": "Kitchen"}}`).Want(t, http.StatusOK)
+	treasurer.Send("POST", "books", `{"book": "Kitchen", "batch": [
+		{"account": {"label": "bank", "class": "holding", "asset": "GBP/2"}},
+		{"account": {"label": "gifts", "class": "income", "asset": "GBP/2"}},
+		{"fund": {"label": "general"}}]}`).Want(t, http.StatusOK)
+	const gift = `{"book": "Kitchen", "header": "37e108b0-e613-11f1-aa1b-02fc00000003",
+		"post": {"type": "donation", "ref": "g1", "date": "2026-03-01", "amount": "25.00"}}`
+	treasurer.Send("POST", "books", gift).Want(t, http.StatusOK, `"status":"stored"`)
+	treasurer.Send("POST", "books", gift).Want(t, http.StatusOK, `"status":"duplicate"`)
+	treasurer.Send("POST", "books", `{"book": "Kitchen", "post": {"type": "donation", "ref": "g2", "date": "2026-04-01", "amount": "5.00"}}`).Want(t, http.StatusOK)
+
+	for path, want := range map[string]string{
+		"":                                        "Kitchen",
+		"/Kitchen":                                "30.00",
+		"/Kitchen/statement?of=bank":              "g2",
+		"/Kitchen/reports/receipts":               "3000",
+		"/Kitchen/trace?ref=g1":                   "2500",
+		"/Kitchen/inbox":                          `{"rows":[]}`,
+		"/Kitchen/check":                          "Kitchen",
+		"/Kitchen/entries?until=2026-03-31":       `"total":1`,
+		"/Kitchen/transactions?traced=true":       "g2",
+		"/Kitchen/export?as=beancount":            "25.00 GBP",
+		"/Kitchen/entries?limit=1&corrected=true": `"total":2`,
+	} {
+		treasurer.Send("GET", "books"+path, "").Want(t, http.StatusOK, want)
+		officer.Send("GET", "books"+path, "").Want(t, http.StatusForbidden, `"reason":"role-needed"`)
+	}
+	for _, path := range []string{"entries?limit=-1", "entries?corrected=perhaps", "entries?private=x", "export?as=nothing"} {
+		treasurer.Send("GET", "books/Kitchen/"+path, "").Want(t, http.StatusBadRequest)
+	}
+	treasurer.Send("GET", "books/nothing/transactions", "").Want(t, http.StatusNotFound, `"reason"`)
 }
 
 // TestPaging goes through lists page by page: all rows come, each once, in every order.

@@ -54,27 +54,13 @@ func (c *console) sendBookJournal(x *web.Exchange) (err error) {
 	return x.SendFile("book.journal", "text/plain; charset=utf-8", all.Bytes())
 }
 
-// packDownload starts the download at the first write, so that an earlier error still gets its page.
-type packDownload struct {
-	x       *web.Exchange
-	started bool
-}
-
-func (d *packDownload) Write(part []byte) (int, error) {
-	if !d.started {
-		d.started = true
-		d.x.SetFileHeaders("audit-pack.zip", "application/zip")
-	}
-	return d.x.LongAnswer().Write(part)
-}
-
 // sendAuditPack streams an audit pack, which is too large for memory and too private for the disk.
 func (c *console) sendAuditPack(x *web.Exchange) error {
 	b, err := c.bookOf(x, "export")
 	if err != nil {
 		return err
 	}
-	to := &packDownload{x: x}
+	to := &lazyResponse{x: x, begin: func() { x.SetFileHeaders("audit-pack.zip", "application/zip") }}
 	err = c.withAllNames(x, func(t *treasury.Treasury) error {
 		return c.withJournal(x, "book audit-pack", b.ID.String(), "", func() error {
 			return auditpack.Write(x.Context(), to, t, c.Node.Reader(), b.question(), periodOf(x), nil)

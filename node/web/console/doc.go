@@ -68,6 +68,7 @@
 //	console.go         the routes, and the interface to the node
 //	menu.go            the navigation; redirects.go has the former paths of pages
 //	api.go             the API; openapi.json describes it
+//	apioperations.go   the routes that it shares with the local socket
 //	overview.go        the home page
 //	live.go            live view of both logs and new records
 //	replicator.go      the replicator's log

@@ -9,6 +9,7 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -19,7 +20,6 @@ import (
 
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/election"
-	"pyvnode/node/ballots"
 	"pyvnode/node/health"
 	"pyvnode/node/mail"
 	"pyvnode/node/problem"
@@ -36,14 +36,43 @@ type listed[T any] struct {
 	Rows []T `json:"rows"`
 }
 
-// described says of each route of the API what the file says of it, beside its parameters: a line
-// for people, what it takes, and what it answers with.
-var described = map[string]struct {
+// description documents a route, apart from its parameters.
+type description struct {
 	summary       string
 	takes, answer any
 	status        string // of the answer; 200 if it is empty
 	media         string // JSON if it is empty
-}{
+	input         reflect.Type
+}
+
+// describe documents a route from a table of operations.
+func describe(op operationRoute) description {
+	d, out := description{summary: op.summary, input: op.input}, op.output
+	if op.Needs != 0 {
+		d.summary += " Needs the role " + strings.Join(op.Needs.Names(), " or ") + "."
+	}
+	if strings.HasPrefix(op.Pattern, "POST ") {
+		d.takes = reflect.Zero(op.input).Interface()
+	}
+	switch {
+	case op.streams && out.Kind() == reflect.String:
+		d.media = "text/plain"
+		return d
+	case out.Kind() == reflect.Pointer:
+		out = out.Elem()
+	}
+	if op.streams {
+		out = reflect.SliceOf(out)
+	}
+	if out.Kind() == reflect.Slice {
+		out = reflect.StructOf([]reflect.StructField{{Name: "Rows", Type: out, Tag: `json:"rows"`}})
+	}
+	d.answer = reflect.Zero(out).Interface()
+	return d
+}
+
+// described documents the routes that are in no table of operations.
+var described = map[string]description{
 	"GET /api/v1/openapi.json": {summary: "This file.", answer: map[string]any{}},
 	"GET /api/v1/status":       {summary: "How the node is.", answer: health.Status{}},
 	"GET /api/v1/events": {summary: "What is new, as a stream of server-sent events of which each has this JSON as its data. With \"Accept: application/json\", " +
@@ -61,48 +90,60 @@ var described = map[string]struct {
 		answer: web.Rows[records.Listed]{}},
 	"POST /api/v1/records": {summary: "Store a record, or make one of a payload and store it. It answers 201 once the record is durable, and 200 if it was held before.",
 		takes: intake.PutRequest{}, answer: records.PutResult{}, status: "201"},
-	"GET /api/v1/records/{ref}":                  {summary: "All entries of the records with a header or a content ID.", answer: listed[records.Found]{}},
-	"GET /api/v1/records/{origin}/{seq}":         {summary: "The entry at a place.", answer: listed[records.Found]{}},
-	"GET /api/v1/records/{origin}/{seq}/raw":     {summary: "The record at a place, as the original protocol has it.", media: "application/octet-stream"},
-	"GET /api/v1/search":                         {summary: "The search that is under way, or the last one.", answer: records.Search{}},
-	"POST /api/v1/search":                        {summary: "Search all records for a text, in the background. Only one search goes on at a time.", takes: searchFor{}, answer: records.Search{}, status: "202"},
-	"DELETE /api/v1/search":                      {summary: "Stop the search.", answer: records.Search{}},
-	"GET /api/v1/audit":                          {summary: "The last audit, and the one that is under way.", answer: auditing{}},
-	"POST /api/v1/audit":                         {summary: "Check everything anew, in the background.", answer: auditing{}, status: "202"},
-	"DELETE /api/v1/audit":                       {summary: "Stop the audit.", answer: auditing{}},
-	"GET /api/v1/journal":                        {summary: "What was done in the party's name, the newest first. For administrators.", answer: journalRows{}},
-	"GET /api/v1/users":                          {summary: "Users and their roles. For administrators.", answer: listed[apiUser]{}},
-	"POST /api/v1/elections/{ballot}/cards":      {summary: "The voting cards again, with the same codes and the current address: HTML to print, or CSV. For officers; the vault must be unlocked.", takes: printRequest{}, media: "text/html"},
-	"GET /api/v1/mail":                           {summary: "The mailbox and the queue of emails.", answer: mail.Status{}},
-	"PUT /api/v1/mail":                           {summary: "Set the mailbox. For administrators.", takes: mail.Setup{}, answer: mail.Status{}},
-	"DELETE /api/v1/mail":                        {summary: "Remove the mailbox and its password. For administrators.", answer: mail.Status{}},
-	"POST /api/v1/mail/test":                     {summary: "Send a test message.", takes: mailAddress{}, answer: mail.Status{}},
-	"PUT /api/v1/mail/notices":                   {summary: "Set the address for your own notices. An empty address stops them.", takes: mailAddress{}, answer: mail.Status{}},
-	"POST /api/v1/mail/unlock":                   {summary: "Unlock the vault, which mailings need, and continue sending after a restart.", takes: vaultPassphrase{}, answer: mail.Status{}},
-	"POST /api/v1/mail/send":                     {summary: "Email voters (for officers) or donors (for treasurers). With dry_run, report each recipient's state and a preview.", takes: mail.Mailing{}, answer: mail.Report{}},
-	"GET /api/v1/elections":                      {summary: "Ballots.", answer: listed[ballots.ListedBallot]{}},
-	"POST /api/v1/elections":                     {summary: "Write one record of an officer or a desk, if the count would not refuse it.", takes: ballots.Act{}, answer: ballots.Acted{}},
-	"GET /api/v1/elections/{ballot}":             {summary: "How far a ballot is. It is named by the beginning of its content ID, or its title.", answer: ballots.BallotStatus{}},
-	"GET /api/v1/elections/{ballot}/tally":       {summary: "The count.", answer: ballots.Tally{}},
-	"GET /api/v1/elections/{ballot}/events":      {summary: "What the count says of every event.", answer: web.Rows[ballots.ToldEvent]{}},
-	"GET /api/v1/elections/{ballot}/explain":     {summary: "The story of one voter, registration or event.", answer: ballots.Story{}},
-	"GET /api/v1/elections/{ballot}/certificate": {summary: "The result document with the signed results of cosigners.", answer: ballots.Certificate{}},
+	"GET /api/v1/records/{ref}":              {summary: "All entries of the records with a header or a content ID.", answer: listed[records.Found]{}},
+	"GET /api/v1/records/{origin}/{seq}":     {summary: "The entry at a place.", answer: listed[records.Found]{}},
+	"GET /api/v1/records/{origin}/{seq}/raw": {summary: "The record at a place, as the original protocol has it.", media: "application/octet-stream"},
+	"GET /api/v1/search":                     {summary: "The search that is under way, or the last one.", answer: records.Search{}},
+	"POST /api/v1/search":                    {summary: "Search all records for a text, in the background. Only one search goes on at a time.", takes: searchFor{}, answer: records.Search{}, status: "202"},
+	"DELETE /api/v1/search":                  {summary: "Stop the search.", answer: records.Search{}},
+	"GET /api/v1/audit":                      {summary: "The last audit, and the one that is under way.", answer: auditing{}},
+	"POST /api/v1/audit":                     {summary: "Check everything anew, in the background.", answer: auditing{}, status: "202"},
+	"DELETE /api/v1/audit":                   {summary: "Stop the audit.", answer: auditing{}},
+	"GET /api/v1/journal":                    {summary: "What was done in the party's name, the newest first. For administrators.", answer: journalRows{}},
+	"GET /api/v1/users":                      {summary: "Users and their roles. For administrators.", answer: listed[apiUser]{}},
+	"POST /api/v1/elections/{ballot}/cards":  {summary: "The voting cards again, with the same codes and the current address: HTML to print, or CSV. For officers; the vault must be unlocked.", takes: printRequest{}, media: "text/html"},
+	"GET /api/v1/mail":                       {summary: "The mailbox and the queue of emails.", answer: mail.Status{}},
+	"PUT /api/v1/mail":                       {summary: "Set the mailbox. For administrators.", takes: mail.Setup{}, answer: mail.Status{}},
+	"DELETE /api/v1/mail":                    {summary: "Remove the mailbox and its password. For administrators.", answer: mail.Status{}},
+	"POST /api/v1/mail/test":                 {summary: "Send a test message.", takes: mailAddress{}, answer: mail.Status{}},
+	"PUT /api/v1/mail/notices":               {summary: "Set the address for your own notices. An empty address stops them.", takes: mailAddress{}, answer: mail.Status{}},
+	"POST /api/v1/mail/unlock":               {summary: "Unlock the vault, which mailings need, and continue sending after a restart.", takes: vaultPassphrase{}, answer: mail.Status{}},
+	"POST /api/v1/mail/send":                 {summary: "Email voters (for officers) or donors (for treasurers). With dry_run, report each recipient's state and a preview.", takes: mail.Mailing{}, answer: mail.Report{}},
 }
 
 // parameters are those of queries.
 var parameters = map[string]string{
-	"after":    "Where to go on: the next of the page before, or the id of the last news.",
-	"at":       "An entry, by its hash or its place: only what is in its past counts.",
-	"class":    "Only events of this class.",
-	"from":     "Only records made at this time or later, such as 2026-11-22 or 2026-11-22T18:00:00Z.",
-	"kind":     "Only records of this kind.",
-	"page":     "For pages: a page of which parts are sent in place of values.",
-	"rankings": "With true, also the counted votes of ranked questions.",
-	"reason":   "Only events with this reason.",
-	"rows":     "How many rows, at most.",
-	"to":       "Only records made before this time; a date includes the day.",
-	"topics":   "Some of records, standings (of the newest ones), log (for administrators), replicator (its log), replication, pace (records that came in), status and search, with commas between them.",
-	"what":     "A voter ID; the beginning of the content ID of a registration or an event; or a place.",
+	"after":        "Where to go on: the next of the page before, or the id of the last news.",
+	"at":           "An entry, by its hash or its place: only what is in its past counts.",
+	"class":        "Only events of this class.",
+	"from":         "Only records made at this time or later, such as 2026-11-22 or 2026-11-22T18:00:00Z.",
+	"kind":         "Only records of this kind.",
+	"page":         "For pages: a page of which parts are sent in place of values.",
+	"rankings":     "With true, also the counted votes of ranked questions.",
+	"reason":       "Only events with this reason.",
+	"rows":         "How many rows, at most.",
+	"to":           "Only records made before this time; a date includes the day.",
+	"topics":       "Some of records, standings (of the newest ones), log (for administrators), replicator (its log), replication, pace (records that came in), status and search, with commas between them.",
+	"as":           "hledger (the default), beancount, csv, 360giving or 360giving-csv.",
+	"by":           "Break a budget report down by month or year.",
+	"category":     "The spending category of grants.",
+	"corrected":    "With true, also reversed entries and their reversals.",
+	"currency":     "Convert all amounts to this currency, at the book's exchange rates.",
+	"fund":         "Only entries of this fund.",
+	"limit":        "At most this many entries. By default, all.",
+	"newest":       "Only this many of the newest transactions.",
+	"no_receipt":   "With true, only payments without a receipt.",
+	"of":           "An account or a fund.",
+	"organisation": "The organisation's identifier in a list of grants, such as GB-CHC-1164883.",
+	"prefix":       "The publisher's 360Giving prefix.",
+	"ref":          "A transaction's reference.",
+	"since":        "The first day, as YYYY-MM-DD.",
+	"skip":         "Leave out this many of the newest entries.",
+	"text":         "An amount, or words from an entry's public texts.",
+	"traced":       "With true, also how much of each transaction is used and left.",
+	"until":        "The last day, as YYYY-MM-DD.",
+	"voter":        "Only the voter with this ID.",
+	"what":         "A voter ID; the beginning of the content ID of a registration or an event; or a place.",
 }
 
 type object = map[string]any
@@ -111,13 +152,26 @@ type object = map[string]any
 // writes it.
 func TestOpenAPI(t *testing.T) {
 	t.Parallel()
-	s := schemas{all: object{}, comments: map[string]string{}, read: map[string]bool{}}
-	paths := object{}
+	s := schemas{t: t, types: map[string]reflect.Type{}, all: object{}, comments: map[string]string{}, read: map[string]bool{}}
+	paths, described := object{}, maps.Clone(described)
+	for _, op := range new(console).operationRoutes() {
+		described[op.Pattern] = describe(op)
+	}
 	for _, r := range new(console).apiRoutes() {
 		d, ok := described[r.Pattern]
 		if !ok {
 			t.Errorf("%s is not described", r.Pattern)
 			continue
+		}
+		for _, name := range strings.Fields(r.Query) {
+			if parameters[name] == "" {
+				t.Errorf("%s: parameter %s is not described", r.Pattern, name)
+			}
+			if d.input != nil && !slices.ContainsFunc(reflect.VisibleFields(d.input), func(f reflect.StructField) bool {
+				return strings.HasPrefix(f.Tag.Get("json")+",", name+",")
+			}) {
+				t.Errorf("%s: parameter %s sets no field", r.Pattern, name)
+			}
 		}
 		method, path, _ := strings.Cut(r.Pattern, " ")
 		if paths[path] == nil {
@@ -160,7 +214,9 @@ func TestOpenAPI(t *testing.T) {
 
 // schemas makes JSON schemas of types. Their descriptions are the comments in the source.
 type schemas struct {
-	all      object // by name
+	t        *testing.T
+	types    map[string]reflect.Type // by name
+	all      object                  // by name
 	comments map[string]string
 	read     map[string]bool // packages whose comments were read
 }
@@ -284,7 +340,11 @@ func (s *schemas) ofStruct(t reflect.Type) object {
 		name = strings.ToUpper(pkg[:1]) + pkg[1:] + name
 	}
 	name = releasedNames.Replace(name)
+	if other := s.types[name]; other != nil && other != t {
+		s.t.Errorf("%v and %v would share the schema %s", other, t, name)
+	}
 	if s.all[name] == nil {
+		s.types[name] = t
 		s.all[name] = object{} // it may hold itself
 		s.all[name] = s.object(t)
 	}

@@ -1,0 +1,83 @@
+package operations
+
+import (
+	"context"
+	"errors"
+
+	"pyvnode/node/access/users"
+	"pyvnode/node/ballots"
+	"pyvnode/node/problem"
+)
+
+var elections Table[ballots.Elections]
+
+// Elections returns the operations on ballots.
+func Elections() Table[ballots.Elections] { return elections }
+
+// The operations on ballots.
+var (
+	ListBallots = add(&elections, Unary(ballots.Elections.List, Spec{
+		Socket: "/v1/elections/list", Route: "GET /elections",
+		Summary: "Ballots.",
+	}))
+	ActInBallot = add(&elections, Unary(ballots.Elections.Act, Spec{
+		Socket: "/v1/elections/act", Route: "POST /elections",
+		Summary: "Write one record of an officer or a desk, if the count would not refuse it.",
+	}))
+	BallotStatus = add(&elections, Unary(ballots.Elections.Status, Spec{
+		Socket: "/v1/elections/status", Route: "GET /elections/{ballot}",
+		Summary: "A ballot's progress. It is named by the beginning of its content ID, or its title.",
+	}))
+	Tally = add(&elections, Unary(ballots.Elections.Tally, Spec{
+		Socket: "/v1/elections/tally", Route: "GET /elections/{ballot}/tally", Query: "at rankings",
+		Summary: "The count.",
+	}))
+	Explain = add(&elections, Unary(ballots.Elections.Explain, Spec{
+		Socket: "/v1/elections/explain", Route: "GET /elections/{ballot}/explain", Query: "at what",
+		Summary: "The history of one voter, registration or event.",
+	}))
+	Certificate = add(&elections, Unary(ballots.Elections.Certificate, Spec{
+		Socket: "/v1/elections/certificate", Route: "GET /elections/{ballot}/certificate", Query: "at",
+		Summary: "The result document with the signed results of cosigners.",
+	}))
+	Voters = add(&elections, Stream(ballots.Elections.Voters, Spec{
+		Socket: "/v1/elections/voters", Route: "GET /elections/{ballot}/voters", Query: "at voter", Needs: users.Officer,
+		Summary: "The whole roll, in order of registration, and whether each voter has voted. It has no names.",
+	}))
+	Events = add(&elections, Stream(ballots.Elections.Events, Spec{Socket: "/v1/elections/events"}))
+	_      = add(&elections, Unary(pageOfEvents, Spec{
+		Route: "GET /elections/{ballot}/events", Query: "at class reason after rows",
+		Summary: "The verdict on every event.",
+	}))
+	Strays  = add(&elections, Unary(ballots.Elections.Strays, Spec{Socket: "/v1/elections/strays"}))
+	Enroll  = add(&elections, Unary(ballots.Elections.Enroll, Spec{Socket: "/v1/elections/enroll"}))
+	Archive = add(&elections, Stream(archive, Spec{Socket: "/v1/elections/archive"}))
+)
+
+// page is a part of a list. Next is the cursor of the following page, and is empty at the end.
+type page[T any] struct {
+	Rows []T    `json:"rows"`
+	Next string `json:"next,omitempty"`
+}
+
+// pageOfEvents returns up to q.Rows events. They are ordered by ID, so a cursor stays valid.
+func pageOfEvents(e ballots.Elections, ctx context.Context, q ballots.EventsQuestion, p problem.Progress) (page[ballots.ToldEvent], error) {
+	out, rows := page[ballots.ToldEvent]{Rows: []ballots.ToldEvent{}}, q.Rows
+	q.Rows++ // to learn whether there is another page
+	err := e.Events(ctx, q, p, func(event *ballots.ToldEvent) error {
+		if len(out.Rows) == rows {
+			out.Next = out.Rows[rows-1].Event.String()
+		} else {
+			out.Rows = append(out.Rows, *event)
+		}
+		return nil
+	})
+	return out, err
+}
+
+func archive(e ballots.Elections, ctx context.Context, q ballots.BallotQuestion, p problem.Progress, each func([]byte) error) error {
+	if a, ok := e.(ballots.Archiver); ok {
+		return a.Archive(ctx, q, p, each)
+	}
+	return errors.ErrUnsupported
+}
