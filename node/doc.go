@@ -65,6 +65,7 @@
 //	nice_linux.go, nice_other.go  lowering the priority of background work
 //	founding.go                   founding or joining the network chosen in the console
 //	succession.go, earlier.go     replacing a network, and serving its predecessors' ledgers
+//	chain.go                      the chain of networks in a data directory
 //	witness.go                    writing witness entries and tracking confirmations
 //	write.go                      waiting until the node may sign, and the node's own records
 //	mail.go                       sending email
