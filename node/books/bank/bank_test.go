@@ -79,7 +79,7 @@ func TestRead(t *testing.T) {
 		"any date":      {in: plain + "2062-12-17,,1\n", Mapping: Mapping{AnyDate: true}, want: "2 2062-12-17 100 | 0\n"},
 		"said decimals": {in: plain + "2026-12-17,,\"1,250\"\n", Mapping: Mapping{Decimal: "."}, want: "2 2026-12-17 125000 | 0\n"},
 		"wrong lines": {in: plain + "2026-02-30,,1\n,,1\n2026-12-17,,one\n2026-12-17,,1.2345\n2026-12-17,,1\n2026-12-17,carried over,\n2026-12-17,\"a\"b,1\n2026-12-17,,99999999999999999\n", want: "6 2026-12-17 100 | 0\n2: its date cannot be read: there is no such day; correct it, or remove the line if it is a total or pending\n" +
-			"3: it has an amount and no date; write it, or remove the line if it is a total or pending\n4: its amount cannot be read; write it as a number, such as 1250.00\n5: its amount cannot be read; write it as a number, such as 1250.00\n8: its quotation marks are not valid CSV\n9: its amount is too large\n"},
+			"3: it has an amount and no date; write it, or remove the line if it is a total or pending\n4: its amount cannot be read; write it as a number, such as 1250.00\n5: its amount has more than the 2 decimals of USD; round it as the bank booked it\n8: its quotation marks are not valid CSV\n9: its amount is too large\n"},
 	} {
 		s, err := Read(strings.NewReader(c.in), "USD/2", c.With(Mapping{Today: 2027_01_31}))
 		if err != nil {

@@ -2,6 +2,7 @@ package bank
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -115,8 +116,11 @@ func (r *parser) units(text string) (int64, string) {
 		}
 	}
 	places := r.asset.Places()
-	if spare := strings.TrimRight(decimals, "0"); len(spare) > places || !grouped().MatchString(whole) {
+	if !grouped().MatchString(whole) {
 		return 0, noAmount
+	}
+	if len(strings.TrimRight(decimals, "0")) > places {
+		return 0, fmt.Sprintf("its amount has more than the %d decimals of %s; round it as the bank booked it", places, r.asset.Name())
 	}
 	whole = groups.Replace(whole)
 	decimals = (decimals + strings.Repeat("0", places))[:places]

@@ -14,8 +14,10 @@ import (
 
 var clock = sheet.Pattern(`(?i)(,? +|T)\d{1,2}:\d{2}(:\d{2}(\.\d+)?)?( ?[AP]M)?( ?Z| ?[+-]\d{2}(:?\d{2})?| ?UTC| ?[A-Z]{2,3}T)?$`)
 
-// readDate parses a line's date. It accepts two-digit years and ignores a time of day.
+// readDate parses a line's date. It accepts two-digit years, and ignores a time of day and a value
+// date that follows "as of".
 func readDate(text string) (sheet.Date, sheet.BadDate) {
+	text, _, _ = strings.Cut(text, " as of ")
 	if text = strings.TrimSpace(vault.ASCIIDigits(text)); strings.Contains(text, ":") {
 		text = clock().ReplaceAllString(text, "")
 	}

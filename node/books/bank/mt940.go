@@ -17,8 +17,9 @@ var (
 	// value date, entry date, mark, third letter of the currency, amount, kind, references (SWIFT MT 940, field 61)
 	mt940Entry = sheet.Pattern(`^(\d{6})(\d{4})?(R?[CD]|E[CD])([A-Z])?(\d[\d,]*)([SNF][A-Z0-9]{3})?`)
 	// German transaction codes for returned direct debits and transfers, or the Dutch tag for a return
-	mt940Return  = sheet.Pattern(`^(108|109|159)\?|/RTRN/`)
-	mt940Balance = sheet.Pattern(`^([CD])(\d{6})([A-Z]{3})([\d,]+)`)
+	mt940Return = sheet.Pattern(`^(108|109|159)\?|/RTRN/`)
+	// mark, date, currency and amount; some German programs omit the currency
+	mt940Balance = sheet.Pattern(`^([CD])(\d{6})([A-Z]{3})?([\d,]+)`)
 )
 
 // mt940 parses MT940, and MT942, which has no balances.
@@ -80,7 +81,7 @@ func (r *parser) mt940(text string) error {
 				r.wrong(f.line, "its balance cannot be read; save the file from your bank's website again")
 				break
 			}
-			currency = m[3]
+			currency = cmp.Or(m[3], currency)
 			p.currency = cmp.Or(p.currency, currency)
 			at := &rawBalance{f.line, map[string]string{"C": "+", "D": "-"}[m[1]] + m[4]}
 			if f.name[:2] == "60" {

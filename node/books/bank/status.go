@@ -3,6 +3,7 @@ package bank
 import (
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // state says whether a row moved money. Banks also list pending and failed payments.
@@ -50,7 +51,7 @@ func (r *parser) markRows() {
 		switch {
 		case of.state == unmoved:
 			of.label = ""
-		case !isDay(date) && (of.label != "" || r.isTotal(of)), of.label != "" && mark == Skipped:
+		case !isDay(date) && (of.label != "" || r.isTotal(of) || r.isRemark(of)), of.label != "" && mark == Skipped:
 			of.state = summary
 		case mark == Booked, !balances:
 			of.label = ""
@@ -102,7 +103,18 @@ func (r *parser) labelOf(of *row) string {
 	return ""
 }
 
-// isTotal reports whether a row without a date calls itself a total.
+// isTotal reports whether a row without a date calls itself a total. In place of the date, one word
+// suffices, as in "Transactions Total".
 func (r *parser) isTotal(of *row) bool {
-	return slices.ContainsFunc(of.cells, func(cell string) bool { return totals()[word(shown(cell))] })
+	is := func(text string) bool { return totals()[word(shown(text))] }
+	return slices.ContainsFunc(of.cells, is) || slices.ContainsFunc(strings.Fields(r.cell(of, Date)), is)
+}
+
+// isRemark reports whether a row has words in place of a date and no digit in place of an amount,
+// as a bank's footer does.
+func (r *parser) isRemark(of *row) bool {
+	isNumeric := func(c Column) bool { return strings.ContainsFunc(r.cell(of, c), unicode.IsDigit) }
+	date := r.cell(of, Date)
+	_, bad := readDate(date)
+	return bad != "" && strings.ContainsFunc(date, unicode.IsLetter) && !slices.ContainsFunc([]Column{Amount, In, Out, Fee, Net}, isNumeric)
 }
