@@ -115,7 +115,7 @@ func (r *Record) hashText() ([]byte, error) {
 	for _, val := range r.sorted(notInHash).All() {
 		values = append(values, val)
 	}
-	return AppendPack(nil, values)
+	return AppendPack(make([]byte, 0, usualRecord), values)
 }
 
 // ComputeProof returns the correct value of _Proof for the current _PowRand: the hex SHA-256 of
@@ -133,7 +133,7 @@ func (r *Record) ComputeProof() (string, error) {
 
 func (r *Record) proofText() ([]byte, error) {
 	d := r.sorted(notInProof)
-	if _, err := AppendPack(nil, d); err != nil {
+	if _, err := AppendPack(make([]byte, 0, usualRecord), d); err != nil {
 		return nil, err // PythonStr accepts values that cannot be packed
 	}
 	var text []byte

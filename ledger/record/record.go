@@ -136,7 +136,7 @@ func Parse(packed []byte) (*Record, error) {
 // top-level key is not text, the error is an [*Error] with reason [NotRecord]; other errors are
 // those of [AppendPack] and [Record.Normal].
 func FromDict(d *Dict) (*Record, error) {
-	if _, err := AppendPack(nil, d); err != nil {
+	if _, err := AppendPack(make([]byte, 0, usualRecord), d); err != nil {
 		return nil, err
 	}
 	if err := checkKeys(d); err != nil {
