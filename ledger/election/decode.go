@@ -62,8 +62,8 @@ func decode(kind string, content record.ContentID, f *fields) Event {
 		}
 	}
 	e.action(f)
-	if e.Action == ActionDecide {
-		return e.withDecision(f)
+	if e.Action.hasSubject() {
+		return e.withSubject(f)
 	}
 	switch e.Action {
 	case ActionDefine, ActionShut, ActionView: // these do not refer to their ballot in that field
@@ -97,9 +97,9 @@ func (e *Event) action(f *fields) {
 	if e.Kind == KindVote && e.Action == actionUnregister {
 		e.Action = ActionWithdraw
 	}
-	// With a ballot field, a decision is an unknown action, as it was in release 0.1.0: the verdicts
+	// With a ballot field, these are unknown actions, as they were in release 0.1.0: the verdicts
 	// of existing ballots must not change.
-	if e.Action == ActionDecide && e.Kind == KindBallot && !e.NamesBallot {
+	if e.Action.hasSubject() && e.Kind == KindBallot && !e.NamesBallot {
 		return
 	}
 	switch e.Action.kindOf() {
@@ -128,6 +128,8 @@ func (e *Event) body(f *fields) {
 		return
 	case ActionOpen:
 		e.Open, e.OpenKey = &Open{f.Number(fieldRegistered, 0, maxCount, nil), f.Number(fieldWeight, 0, maxCount, nil)}, f.openKey()
+	case ActionClosing:
+		e.Stop = f.decidesNothing(fieldStop)
 	case ActionReschedule:
 		e.Schedule = &Schedule{f.Text(fieldCloses, MaxName, true), f.decidesNothing(fieldAutoclose)}
 	case ActionResult:

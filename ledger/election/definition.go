@@ -84,6 +84,7 @@ type Definition struct {
 	Meeting   *Meeting          // set if the ballot is the roll of a meeting
 	Item      *record.ContentID // the meeting of which the ballot is an item, or nil
 	Members   int64             // for an item: the number or weight of all members; see [OfMembers]
+	Number    string            // for an item: its place on the agenda, such as 2a; informational
 	// Version is the version of the counting rules. Zero means the oldest version that supports all
 	// of the ballot's features.
 	Version int
@@ -97,14 +98,10 @@ func (d *Definition) Replaces(old *Definition) bool {
 }
 
 // KeepsSecrecy reports whether votes in this ballot are at least as secret as in another one. If
-// that one is secret, so is this one, with no new trustee and no lower threshold.
+// that one is secret, so is this one, with no new trustee and no lower threshold. If that one is a
+// meeting, so is this one, with the same weights and items that are at least as secret.
 func (d *Definition) KeepsSecrecy(old *Definition) bool {
-	if old.Sealed == nil {
-		return true
-	}
-	isNew := func(trustee ledger.Origin) bool { return old.Trustee(trustee) == 0 }
-	return d.Sealed != nil && d.Sealed.Threshold >= old.Sealed.Threshold &&
-		!slices.ContainsFunc(d.Sealed.Trustees, isNew)
+	return (old.Meeting == nil || d.keepsMeeting(old)) && (old.Sealed == nil || d.Sealed != nil && d.Sealed.within(old.Sealed))
 }
 
 // Question is one question on a ballot.

@@ -62,7 +62,8 @@
 //	outcome.go                            outcomes, and whether doubtful voters could have changed them
 //	doubtful.go                           the same analysis for each option
 //	ties.go, decision.go                  the outcome once ties are settled; lots and casting votes
-//	meeting.go                            the fields that rules 4 add
+//	meeting.go                            meetings and items: their fields and records
+//	attendance.go, meetinglog.go          who is present at a meeting, and which items are valid
 //	statutes.go                           rules versions; motions, majorities and turnout
 //	ranking.go                            ranked questions, which package ranked counts
 //	verdicts.go, fate.go, summary.go      verdicts, and the details reported with the sums

@@ -30,6 +30,10 @@ const (
 	ActionReschedule Action = "reschedule"
 	// ActionDecide settles a tie after the close. It is not an event of any count; see [Decision].
 	ActionDecide Action = "decide"
+	// ActionAttend and ActionConsent concern a meeting, and are not events of any count either; see
+	// [Attend] and [ConsentPayload].
+	ActionAttend  Action = "attend"
+	ActionConsent Action = "consent"
 )
 
 // The actions of a sealed ballot's trustees, also in ballot records; see package ceremony.
@@ -53,6 +57,11 @@ const (
 
 // actionUnregister is the original clients' name for a withdrawal.
 const actionUnregister = "unregister"
+
+// hasSubject reports whether an action's record names its ballot in the field subject.
+func (a Action) hasSubject() bool {
+	return a == ActionDecide || a == ActionAttend || a == ActionConsent
+}
 
 // kindOf returns the record kind that an action belongs to, or "" if the action is unknown.
 func (a Action) kindOf() string {
@@ -84,7 +93,11 @@ type Event struct {
 	Closings     []ledger.Hash // for shut and view; also set if they are malformed, so that they can be listed
 	Result       *ResultClaim
 	Schedule     *Schedule
+	Stop         bool // for a closing: it abandons an item; see [StopPayload]
 	Decision     *Decision
+	Note         *MeetingNote
+	Attend       *Attend
+	Consent      *record.ContentID  // the meeting
 	Trustee      ceremony.Statement // a trustee's statement in a sealed ballot, or nil
 	Registration *Registration
 	Vote         *Vote       // by a desk, a registrar or an original client

@@ -40,6 +40,8 @@ type Events struct {
 	closings map[ledger.Hash]*closingIndex
 	serves   map[uint32][]uint32 // by log
 
+	remarked count.Set // entries with a remark
+
 	curve *cryptoCache
 }
 
@@ -51,6 +53,8 @@ type ballotIndex struct {
 	said       []uint32    // subset: results and challenges
 	trustees   []uint32    // subset: trustee statements
 	official   []count.ID  // entries that define it in its registrar's log
+	items      []uint32    // for a meeting: the numbers of the official ballots that name it in item
+	remarks    []remark    // for a meeting
 }
 
 // regIndex indexes the votes that refer to one registration ID.
@@ -136,6 +140,7 @@ func (ev *Events) Prepare(e *Event) {
 // Add adds the event of a graph entry. The events of the entry's dependencies must be added first.
 // Only ballot and vote entries have events.
 func (ev *Events) Add(id count.ID, hash ledger.Hash, e *Event) {
+	ev.addRemark(id, hash, e)
 	free := e.Kind == KindVote && !e.NamesBallot && e.BUUID != "" // may belong to a ballot that the desk serves
 	if ev.known(id) || !e.NamesBallot && e.Definition == nil && len(e.Closings) == 0 && !free {
 		return
@@ -152,6 +157,9 @@ func (ev *Events) Add(id count.ID, hash ledger.Hash, e *Event) {
 	}
 	if e.Kind == KindVote {
 		p.flags |= vote
+	}
+	if e.Stop {
+		p.flags |= stops
 	}
 	if e.NamesBallot {
 		p.ballot = ev.ballotNumber(e.Ballot)
@@ -322,7 +330,10 @@ func (ev *Events) define(i uint32, d *Definition) {
 	b := ev.ballots[p.ballot]
 	b.definition, b.events = d, append(b.events, i)
 	if ev.g.Origin(p.id) == d.Registrar && ev.g.Sound(p.id) {
-		b.official = append(b.official, p.id)
+		if b.official = append(b.official, p.id); d.Item != nil && len(b.official) == 1 {
+			meeting := ev.ballotNumber(*d.Item)
+			ev.ballots[meeting].items = append(ev.ballots[meeting].items, p.ballot)
+		}
 	}
 }
 

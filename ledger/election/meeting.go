@@ -3,6 +3,7 @@ package election
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"pyvnode/ledger/record"
 )
@@ -13,6 +14,94 @@ type Meeting struct {
 	Sealed *Sealed // the trustees of secret items; nil if there can be none
 	Secret bool    // every item must be secret
 	Quorum int64   // number or weight of members who must be present; 0 for no quorum
+}
+
+// MaxNumber is the length limit of an item's number, in bytes.
+const MaxNumber = 16
+
+// CheckItem checks the conditions of an item's validity that depend only on its definition and that
+// of the meeting d. Voters' devices check them too. [MeetingLog] checks the others.
+func (d *Definition) CheckItem(item *Definition) error {
+	switch {
+	case d.Meeting == nil || item.Item == nil || *item.Item != d.ID:
+		return errors.New("it is not an item of this meeting")
+	case item.Registrar != d.Registrar:
+		return errors.New("it has another registrar than the meeting")
+	case item.Weights != d.Weights || item.Proxies != d.Proxies:
+		return errors.New("it has other rules for weights or proxies than the meeting")
+	case item.Voters != ByCard:
+		return errors.New("it takes votes without a card")
+	case len(item.Amends) > 0:
+		return errors.New("it amends another ballot")
+	case item.Sealed == nil && d.Meeting.Secret:
+		return errors.New("it is not secret, and the meeting allows only secret votes")
+	case item.Sealed != nil && (d.Meeting.Sealed == nil || !item.Sealed.within(d.Meeting.Sealed)):
+		return errors.New("it has a trustee that the meeting does not have, or a lower threshold")
+	}
+	return nil
+}
+
+// SameVoter reports whether an item's registration copies that of a member of the meeting d.
+func (d *Definition) SameVoter(member, r *Registration) bool {
+	return member.VoterID == r.VoterID && member.Weight == r.Weight && member.Commit == r.Commit &&
+		member.Card == r.Card && d.Holder(member) == d.Holder(r)
+}
+
+// Trustees returns the trustees of a secret ballot or of a meeting's secret items, or nil.
+func (d *Definition) Trustees() *Sealed {
+	if d.Meeting != nil && d.Sealed == nil {
+		return d.Meeting.Sealed
+	}
+	return d.Sealed
+}
+
+// keepsMeeting reports whether the items of this ballot are at least as secret as those of a meeting.
+func (d *Definition) keepsMeeting(old *Definition) bool {
+	m, was := d.Meeting, old.Meeting
+	return m != nil && (m.Secret || !was.Secret) && d.Weights == old.Weights &&
+		(was.Sealed == nil || m.Sealed != nil && m.Sealed.within(was.Sealed))
+}
+
+// ConsentPayload returns the payload of the record in which a trustee's officer agrees that its node
+// takes part in all secret items of a meeting.
+func ConsentPayload(meeting record.ContentID) (*record.Dict, error) {
+	return act(ActionConsent).text(fieldSubject, meeting.String()).checked(KindBallot)
+}
+
+// StopPayload returns the payload of a closing that abandons an item.
+func StopPayload(item record.ContentID) (*record.Dict, error) {
+	return act(ActionClosing).text(fieldBallot, item.String()).flag(fieldStop, true).checked(KindBallot)
+}
+
+// MeetingNote is a remark for the minutes, such as that a motion was withdrawn. Its record is a
+// decide that has only a note.
+type MeetingNote struct {
+	Meeting record.ContentID
+	Text    string
+}
+
+// Payload returns the payload of the record that states the note.
+func (n *MeetingNote) Payload() (*record.Dict, error) {
+	return act(ActionDecide).text(fieldSubject, n.Meeting.String()).text(fieldNote, n.Text).checked(KindBallot)
+}
+
+// withSubject returns the event of a record that names its ballot in the field subject.
+func (e Event) withSubject(f *fields) Event {
+	decoded := e
+	switch {
+	case e.Action == ActionAttend:
+		decoded.Attend = f.attend()
+	case e.Action == ActionConsent:
+		decoded.Consent = new(f.ID(fieldSubject))
+	case !slices.ContainsFunc([]string{fieldDigest, fieldQuestion, fieldBy, fieldOptions}, f.Has):
+		decoded.Note = &MeetingNote{f.ID(fieldSubject), f.Text(fieldNote, MaxNote, true)}
+	default:
+		return e.withDecision(f)
+	}
+	if e.Malformed = f.Why; f.Why != "" {
+		return e
+	}
+	return decoded
 }
 
 // inMeeting reports whether the ballot is a meeting or an item of one. Members arrive and leave
@@ -50,6 +139,7 @@ func (f *fields) meetingFields(d *Definition) {
 	if f.Has(fieldItem) {
 		d.Item = new(f.ID(fieldItem))
 	}
+	d.Number = f.lenientText(fieldNumber, MaxNumber)
 	d.Members = f.NumberOr(fieldMembers, 1, maxCount, 0)
 	for _, q := range d.Questions {
 		for _, h := range []*Threshold{q.Threshold, q.Turnout} {
@@ -82,6 +172,7 @@ func (p payload) meetingFields(d *Definition) {
 	if d.Item != nil {
 		p.text(fieldItem, d.Item.String())
 	}
+	p.optional(fieldNumber, d.Number)
 	if d.Members != 0 {
 		p.number(fieldMembers, d.Members)
 	}

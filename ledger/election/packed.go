@@ -45,6 +45,7 @@ const (
 	original        // a vote without reg, as original clients write it
 	uncertain       // has labels or a buuid that must still be compared with the registration and definition
 	vote            // has kind vote
+	stops           // a closing that abandons an item
 )
 
 func (e *event) is(f flags) bool { return e.flags&f != 0 }

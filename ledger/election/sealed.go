@@ -43,6 +43,12 @@ func (s *Sealed) validate() error {
 	return (&sealed.Ceremony{Trustees: len(s.Trustees), Threshold: s.Threshold}).Validate()
 }
 
+// within reports whether s has no trustee that other lacks, and at least its threshold.
+func (s *Sealed) within(other *Sealed) bool {
+	isNew := func(trustee ledger.Origin) bool { return !slices.Contains(other.Trustees, trustee) }
+	return s.Threshold >= other.Threshold && !slices.ContainsFunc(s.Trustees, isNew)
+}
+
 // SoleTrustee reports whether the ballot is secret and one trustee holds the whole key.
 func (d *Definition) SoleTrustee() bool { return d.Sealed != nil && len(d.Sealed.Trustees) == 1 }
 

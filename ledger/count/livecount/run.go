@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"pyvnode/ledger"
@@ -31,7 +32,9 @@ type Options struct {
 	WitnessAfter time.Duration
 	// Vouch writes a witness entry that cites each given log at or after the given sequence number.
 	// If it is nil, Run only counts.
-	Vouch  func(ctx context.Context, cite map[ledger.Origin]uint64) error
+	Vouch func(ctx context.Context, cite map[ledger.Origin]uint64) error
+	// Haste can shorten WitnessAfter for a while. It may be nil.
+	Haste  *Haste
 	Logger *slog.Logger
 }
 
@@ -72,10 +75,51 @@ func (l *Ledger) Run(ctx context.Context, o Options) error {
 				return nil
 			}
 		case <-ring:
+		case <-o.Haste.woken():
 		case <-ctx.Done():
 			return nil
 		}
 	}
+}
+
+// Haste is a temporary limit on [Options.WitnessAfter]. It is safe for concurrent use.
+type Haste struct {
+	after time.Duration
+	until atomic.Pointer[time.Time]
+	wake  chan struct{}
+}
+
+// NewHaste returns a limit that is not yet in force.
+func NewHaste(after time.Duration) *Haste {
+	h := &Haste{after: after, wake: make(chan struct{}, 1)}
+	h.until.Store(new(time.Time))
+	return h
+}
+
+// Until puts the limit in force until the given time.
+func (h *Haste) Until(end time.Time) {
+	if now := time.Now(); !h.until.Swap(&end).After(now) && end.After(now) {
+		select {
+		case h.wake <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// woken returns a channel that receives when the limit comes into force.
+func (h *Haste) woken() <-chan struct{} {
+	if h == nil {
+		return nil
+	}
+	return h.wake
+}
+
+// limit returns d, or less while the limit is in force.
+func (h *Haste) limit(d time.Duration, now time.Time) time.Duration {
+	if h == nil || !h.until.Load().After(now) {
+		return d
+	}
+	return min(h.after, d)
 }
 
 // runLoop is the loop state of [Ledger.Run].
@@ -113,7 +157,7 @@ func (r *runLoop) turn(ctx context.Context) (again time.Time, err error) {
 	look := r.review(time.Now())
 	for r.Vouch != nil {
 		now := time.Now()
-		due, next := r.due(&r.pace, now, r.WitnessAfter)
+		due, next := r.due(&r.pace, now, r.Haste.limit(r.WitnessAfter, now))
 		if due == nil {
 			again = next
 			break
@@ -126,7 +170,7 @@ func (r *runLoop) turn(ctx context.Context) (again time.Time, err error) {
 		if err := r.Vouch(ctx, due.cite); err != nil {
 			// The store may not be allowed to sign yet, or a required citation became disputed.
 			r.Logger.Debug("no witness entry could be written", "error", err)
-			again = now.Add(r.WitnessAfter)
+			again = now.Add(r.Haste.limit(r.WitnessAfter, now))
 			break
 		}
 		if _, err := r.Update(ctx, time.Now()); err != nil {

@@ -43,11 +43,12 @@ type fact struct {
 // ballot is an official ballot.
 type ballot struct {
 	*election.Definition
-	defined []count.ID             // defining entries; several if the registrar's log forked
-	serving map[ledger.Origin]bool // desks that announced they serve it
-	marks   []*mark
-	moved   []fact // the registrar's reschedule events
-	decided []fact // the registrar's decisions on ties
+	defined  []count.ID             // defining entries; several if the registrar's log forked
+	serving  map[ledger.Origin]bool // desks that announced they serve it
+	consents map[ledger.Origin]bool // for a meeting: trustees whose officers consented
+	marks    []*mark
+	moved    []fact // the registrar's reschedule events
+	decided  []fact // the registrar's decisions on ties
 }
 
 // mark is an open, closing or close in the registrar's log.
@@ -83,7 +84,7 @@ func (b *board) add(g *count.Graph, f fact) {
 	}
 	if d := f.event.Definition; d != nil {
 		b.defined = append(b.defined, Ballot{ID: d.ID, Title: d.Title, UUID: d.UUID, Registrar: d.Registrar, Test: d.Test, At: f.at,
-			Standing: b.standing(d, f.at.Origin), id: f.id})
+			Standing: b.standing(d, f.at.Origin), IsMeeting: d.Meeting != nil, ItemOf: d.Item, id: f.id})
 	}
 	if b.apply(g, f) {
 		b.facts = append(b.facts, f)
@@ -138,7 +139,7 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 			return false
 		}
 		if b.ballots[e.Content] == nil {
-			b.ballots[e.Content] = &ballot{Definition: e.Definition, serving: map[ledger.Origin]bool{}}
+			b.ballots[e.Content] = &ballot{Definition: e.Definition, serving: map[ledger.Origin]bool{}, consents: map[ledger.Origin]bool{}}
 			if o == b.own {
 				b.parts[e.Content] = true
 			}
@@ -151,7 +152,12 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 		return true
 	case election.ActionShut, election.ActionView:
 		return b.answered(g, f)
+	case election.ActionConsent:
+		return b.consented(f)
 	case election.ActionDecide:
+		if e.Decision == nil { // a note
+			return false
+		}
 		of := b.ballots[e.Decision.Ballot]
 		if of == nil || o != of.Registrar {
 			return false

@@ -25,6 +25,7 @@
 //	results.go         queries and cached counts
 //	course.go          a ballot's progress
 //	decisions.go       the decisions on ties that count for a result
+//	meetings.go        attendance, items and consents; the faster pace of a meeting
 //	outlook.go         whether the count can still refuse a vote
 //	signaturecache.go  persistent cache of verified card signatures
 //	board.go           ballot state that needs no counting

@@ -56,11 +56,17 @@ func (b *board) due(o *dutyContext) (steps []step, again time.Time) {
 		return nil, again
 	}
 	var ready []*closing
+	pace := o.pace
 	for _, c := range inOrder(b.unviewed) {
 		if !b.citable(o, c) {
 			continue
 		}
-		if until := c.joined.Add(o.viewAfter); until.After(o.now) && len(c.unshut(o.held)) > 0 {
+		wait, waits := o.viewAfter, len(c.unshut(o.held)) > 0
+		if c.ballot.inMeeting() {
+			wait, waits = min(wait, ItemViewAfter), true
+			pace = min(pace, wait)
+		}
+		if until := c.joined.Add(wait); until.After(o.now) && waits {
 			later(until)
 		} else if len(ready) < o.most {
 			ready = append(ready, c)
@@ -69,7 +75,7 @@ func (b *board) due(o *dutyContext) (steps []step, again time.Time) {
 	if len(ready) == 0 {
 		return nil, again
 	}
-	if next := o.viewed.Add(o.pace); next.After(o.now) {
+	if next := o.viewed.Add(pace); next.After(o.now) {
 		later(next)
 		return nil, again
 	}

@@ -45,6 +45,7 @@ type Elections struct {
 	counts     map[countKey]*ballotCount
 	results    map[record.ContentID]*cachedResult
 	finals     map[finalKey]*cachedResult
+	meetings   map[record.ContentID]*meetingLog
 	confirmed  map[ledger.Hash]bool // closes that were ever confirmed
 	version    uint64               // incremented by every update
 	generation uint64               // incremented when entries leave or rejoin the domain
@@ -62,7 +63,8 @@ func New(s *store.Store, counted *livecount.Ledger, own ledger.Origin) *Election
 		store: s, counted: counted, own: own, strangers: rate.NewLimiter(rate.Every(strangerEvery), strangerBurst), asked: make(chan struct{}),
 		turn: make(chan struct{}, 1), building: make(chan struct{}, 1), reporting: make(chan struct{}, 1),
 		graph: g, events: election.NewEvents(g, s.Genesis().Network()), board: newBoard(rules, own), counts: map[countKey]*ballotCount{},
-		results: map[record.ContentID]*cachedResult{}, finals: map[finalKey]*cachedResult{}, confirmed: map[ledger.Hash]bool{}, changed: make(chan struct{}),
+		meetings: map[record.ContentID]*meetingLog{},
+		results:  map[record.ContentID]*cachedResult{}, finals: map[finalKey]*cachedResult{}, confirmed: map[ledger.Hash]bool{}, changed: make(chan struct{}),
 	}
 	e.awaited.Store(new([]Awaited))
 	return e

@@ -387,6 +387,9 @@ func (e *Elections) Card(ctx context.Context, ballot record.ContentID, card elec
 	}
 	e.mu.Lock()
 	counted := e.counts[countKey{ballot: ballot}] != nil
+	if of := e.board.ballots[ballot]; of != nil && of.Item != nil && e.board.phase(e.graph, ballot) == election.PhaseOpen {
+		counted = true // a whole hall asks for it at once
+	}
 	e.mu.Unlock()
 	if !counted && !e.strangers.Allow() {
 		return s, &BusyError{ballot}
@@ -655,6 +658,9 @@ type Ballot struct {
 	Phase election.Phase
 	// Newest is the latest amendment of an official ballot, or the ballot itself.
 	Newest record.ContentID
+	// IsMeeting is set for a meeting, and ItemOf for an item of one.
+	IsMeeting bool
+	ItemOf    *record.ContentID
 
 	id count.ID
 }

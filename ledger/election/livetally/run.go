@@ -27,6 +27,9 @@ type Options struct {
 	// WitnessAfter is the minimum interval between views; 0 means [livecount.DefaultWitnessAfter].
 	// Nodes need not agree on either duration.
 	WitnessAfter time.Duration
+	// Haste, if not nil, is put in force while an item of a meeting is in progress; see
+	// [ItemWitnessAfter].
+	Haste *livecount.Haste
 	// Write appends a record to this node's log. The entry cites each log in cite at the given
 	// sequence number or later. If Write is nil, the node writes nothing automatically.
 	Write func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error
@@ -104,6 +107,7 @@ func (r *runLoop) turn(ctx context.Context) (again time.Time, err error) {
 	if err := r.follow(ctx); err != nil {
 		return again, err
 	}
+	r.hurry()
 	r.warm(ctx)
 	steps, again := r.due()
 	if r.Write == nil || len(steps) == 0 {
@@ -132,13 +136,25 @@ func (r *runLoop) turn(ctx context.Context) (again time.Time, err error) {
 	return again, nil
 }
 
+// hurry shortens the delay of witness entries while an item of a meeting is in progress.
+func (r *runLoop) hurry() {
+	if r.Haste == nil {
+		return
+	}
+	r.mu.Lock()
+	until := r.board.hurryUntil(r.graph, time.Now())
+	r.mu.Unlock()
+	r.Haste.Until(until)
+}
+
 // warm starts a background count for an unclosed ballot in which this node has a role, and evicts
 // unused counts.
 func (r *runLoop) warm(ctx context.Context) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for id := range r.board.parts {
-		if r.board.phase(r.graph, id) == election.PhaseClosed {
+		phase := r.board.phase(r.graph, id)
+		if phase == election.PhaseClosed || phase == election.PhaseDefined && r.board.ballots[id].Item != nil { // it may never open
 			continue
 		}
 		if c := r.counts[countKey{ballot: id}]; c != nil && !c.live.Anew() {
