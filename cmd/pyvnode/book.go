@@ -26,7 +26,7 @@ func newBookCmd(a *app) *cobra.Command {
 		cmd.AddCommand(newTransactionCmd(a, &transactionCmds[i]))
 	}
 	cmd.AddCommand(
-		newBookCreateCmd(a), newBookAccountCmd(a), newBookFundCmd(a), newBookRenameCmd(a), newBookRetireCmd(a), newBookTemplateCmd(a), newBookTemplatesCmd(a), newBookPlanCmd(a), newBookRateCmd(a),
+		newBookCreateCmd(a), newBookAccountCmd(a), newBookFundCmd(a), newBookRenameCmd(a), newBookRetireCmd(a), newBookTemplateCmd(a), newBookTemplatesCmd(a), newBookPlanCmd(a), newBookRateCmd(a), newBookYearCmd(a),
 		newBookPledgeCmd(a), newBookCommitCmd(a), newBookReleaseCmd(a), newBookUpgradeCmd(a), newBookProposalsCmd(a), newBookApproveCmd(a), newBookRejectCmd(a), newBookContinueCmd(a), newBookBringForwardCmd(a), newBookCompareOpeningCmd(a), newBookAssertCmd(a), newBookCloseCmd(a),
 		newBookListCmd(a), newBookBalanceCmd(a), newBookStatementCmd(a), newBookReportCmd(a), newBookTraceCmd(a), newBookExportCmd(a), newBookInboxCmd(a), newBookCheckCmd(a),
 		newBookEntriesCmd(a), newBookAmendCmd(a), newBookAttachCmd(a), newBookReceiptsCmd(a), newBookAuditPackCmd(a), newBookVerifyPackCmd(a),
@@ -107,7 +107,7 @@ func newBookCloseCmd(a *app) *cobra.Command {
 		Use:   "close-period BOOK DATE",
 		Short: "Close a period",
 		Long: `Closes the period up to a day for good: new transactions need a later date. Mistakes in it are corrected in the open
-period.`,
+period. Enter its exchange rates and budgets first, because later ones do not apply to it.`,
 		Example: `  pyvnode book close-period "Relief fund" 2026-11-30`,
 	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], Close: args[1]} })
 }
@@ -165,8 +165,8 @@ Spending, Opening balances, Unpaid bills and Owed to us.`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			s.Title, s.DryRun = args[0], w.dryRun
-			if s.Currency == "" && s.Opening+s.Date != "" {
-				return terminal.UsageError("--opening and --date require --currency", "")
+			if s.Currency == "" && s.Opening+s.Date+s.YearStart != "" {
+				return terminal.UsageError("--opening, --date and --year-start require --currency", "")
 			}
 			if s.Currency == "" {
 				return a.actInBook(cmd, &w, books.BookAct{Create: &s.NewBook})
@@ -180,6 +180,7 @@ Spending, Opening balances, Unpaid bills and Owed to us.`,
 	flags.StringVar(&s.Currency, "currency", "", "currency of the usual accounts, such as GBP (default: create no accounts)")
 	flags.StringVar(&s.Opening, "opening", "", "opening balance of the account Bank")
 	flags.StringVar(&s.Date, "date", "", "date of the opening balance, YYYY-MM-DD (default: today)")
+	flags.StringVar(&s.YearStart, "year-start", "", "first day of the financial year, MM-DD (default: 01-01)")
 	addBookFlags(flags, &s.NewBook)
 	w.actionFlags.addFlags(flags)
 	return cmd
@@ -307,7 +308,7 @@ plan for the same replaces it, and 0 ends it.`,
   pyvnode book plan "Relief fund" 20,000.00 --fund General --income Gifts --for 2027`,
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&n.For, "for", "", "year or month, such as 2027 or 2027-01")
+	flags.StringVar(&n.For, "for", "", "financial year or month, such as 2027 or 2027-01")
 	flags.StringVar(&n.Fund, "fund", "", "fund that it belongs to (default: the only one)")
 	flags.StringVar(&n.Category, "category", "", "category of spending")
 	flags.StringVar(&n.Income, "income", "", "income account that it is to come from")
@@ -333,6 +334,17 @@ that anybody can compute the same sums. It changes no balance.`,
 		n.Of, n.Worth, n.In = args[1], args[2], args[3]
 		return books.BookAct{Book: args[0], Rate: &n}
 	})
+}
+
+func newBookYearCmd(a *app) *cobra.Command {
+	return newBookWriting(a, &cobra.Command{
+		Use:   "year BOOK MM-DD",
+		Short: "Set the first day of the financial year",
+		Long: `Sets the day on which the financial year begins. The default is 1 January. Annual reports, budgets and Gift Aid claims
+use it. A year is named after the calendar year in which it begins, so with 04-06, "--year 2026" is 6 April 2026 to
+5 April 2027. Existing budgets keep their dates.`,
+		Example: `  pyvnode book year "Relief fund" 04-06`,
+	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], YearStart: args[1]} })
 }
 
 func newBookRetireCmd(a *app) *cobra.Command {

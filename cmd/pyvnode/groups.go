@@ -30,7 +30,7 @@ var electionGroups = []commandGroup{
 }
 
 var bookGroups = []commandGroup{
-	{"Set up a book", "create account fund rename retire template templates plan rate"},
+	{"Set up a book", "create account fund rename retire template templates year plan rate"},
 	{"Record income", "donate in-kind income inbox accept adopt"},
 	{"Record payments and transfers", "pay fee transfer exchange change-fund post"},
 	{"Record debts and loans", "bill repay borrow earn invoice collect lend"},

@@ -108,7 +108,13 @@ func printPage(p *paper.Page, w io.Writer) error {
 	if err := terminal.RowsOrNone(w, widths, align(names), rows); err != nil {
 		return err
 	}
-	return printNotes(p, w)
+	if err := printNotes(p, w); err != nil || p.Annex == nil {
+		return err
+	}
+	if _, err := io.WriteString(w, "\n"+p.Annex.Title+"\n"); err != nil {
+		return err
+	}
+	return printPage(p.Annex, w)
 }
 
 func printNotes(p *paper.Page, w io.Writer) error {

@@ -47,6 +47,7 @@ const (
 	fieldApprovals      = "approvals"
 	fieldApprover       = "approver"
 	fieldAsset          = "asset"
+	fieldBegins         = "begins"
 	fieldBook           = "book"
 	fieldBudget         = "budget"
 	fieldCancels        = "cancels"
@@ -88,6 +89,7 @@ const (
 	fieldReplaces       = "replaces"
 	fieldRestricted     = "restricted"
 	fieldRules          = "rules"
+	fieldSeals          = "seals"
 	fieldSeq            = "seq"
 	fieldSince          = "since"
 	fieldSettles        = "settles"
@@ -208,7 +210,7 @@ func (f *fields) body(a Action) any {
 	case ActionAssert:
 		return &Assertion{f.ID(fieldAccount), f.date(fieldDate, true), f.Number(fieldAmount, -1<<62, 1<<62, nil)}
 	case ActionClose:
-		return &Close{f.date(fieldDate, true)}
+		return &Close{f.date(fieldDate, true), newFields(f.Dict).Flag(fieldSeals)} // false if it is invalid
 	}
 	f.Bad("unknown action %q", record.Shorten(string(a)))
 	return nil

@@ -31,6 +31,7 @@
 //	domain.go                        how much of a forked log counts
 //	rules.go                         rule versions
 //	notes.go                         templates, plans, rates, bookings and attachments, which change no balance
+//	periods.go                       financial years; which notes a closed period excludes
 //	forward.go                       balances brought forward from an earlier network
 //	books.go                         event processing, branches and authorization
 //	judge.go                         validation, in the order of the refusal reasons

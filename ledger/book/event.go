@@ -313,7 +313,12 @@ type Assertion struct {
 }
 
 // Close closes an accounting period. Later transactions must be dated after it.
-type Close struct{ Date Date }
+type Close struct {
+	Date Date
+	// Seals reports that later rates and plans do not apply to the period either. Release 0.1.0 did
+	// not set it, so the reports on its books stay as they were.
+	Seals bool
+}
 
 // Unbooked is a gift recorded by an original client.
 type Unbooked struct {
@@ -337,6 +342,25 @@ func ParseDate(text string) (Date, error) {
 
 // DateOf returns the day of a time.
 func DateOf(t time.Time) Date { return Date(t.Year()*10000 + int(t.Month())*100 + t.Day()) }
+
+// Time returns the start of the day in UTC.
+func (d Date) Time() time.Time {
+	return time.Date(int(d/10000), time.Month(d/100%100), int(d%100), 0, 0, 0, 0, time.UTC)
+}
+
+// AddDays returns the date n days later.
+func (d Date) AddDays(n int) Date { return DateOf(d.Time().AddDate(0, 0, n)) }
+
+// AddMonths returns the same day n months later, or that month's last day if it is shorter.
+func (d Date) AddMonths(n int) Date {
+	first := time.Date(int(d/10000), time.Month(int(d/100%100)+n), 1, 0, 0, 0, 0, time.UTC)
+	return min(DateOf(first)+d%100-1, DateOf(first.AddDate(0, 1, -1)))
+}
+
+// Sub returns the number of days from earlier to d.
+func (d Date) Sub(earlier Date) int {
+	return int((d.Time().Unix() - earlier.Time().Unix()) / (24 * 60 * 60))
+}
 
 func (d Date) String() string {
 	if d == 0 {

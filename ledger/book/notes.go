@@ -25,13 +25,14 @@ const (
 	ActionBooking  Action = "booking"  // *Booking
 	ActionForward  Action = "forward"  // *BroughtForward
 	ActionAttach   Action = "attach"   // *Attachment
+	ActionYear     Action = "year"     // *YearStart
 	ActionCompare  Action = "compare"  // *OpeningCompared, by a party other than the writer
 )
 
 // isNote reports whether a body is that of a note.
 func isNote(body any) bool {
 	switch body.(type) {
-	case *Template, *Plan, *Rate, *Booking, *Attachment, *BroughtForward, *OpeningCompared:
+	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *BroughtForward, *OpeningCompared:
 		return true
 	}
 	return false
@@ -134,6 +135,12 @@ func (f *fields) note(a Action) any {
 			f.Bad("an attachment requires a commitment")
 		}
 		return attachment
+	case ActionYear:
+		start, err := ParseYearStart(f.Text(fieldBegins, MaxName, true))
+		if err != nil {
+			f.Bad("%v", err)
+		}
+		return &start
 	case ActionCompare:
 		return &OpeningCompared{f.ID(fieldOf)}
 	case ActionTemplate:
@@ -179,6 +186,8 @@ func noteFields(body any) (a Action, p payload) {
 		return ActionForward, p.text(fieldNetwork, b.Network.String()).id(fieldOf, &b.Book).text(fieldOrigin, b.UpTo.Origin.String()).number(fieldSeq, int64(b.UpTo.Seq)).text(fieldHash, b.UpTo.Hash.String())
 	case *Attachment:
 		return ActionAttach, p.id(fieldOf, &b.Of).list(fieldCommits, texts(b.Commits, ledger.Hash.String))
+	case *YearStart:
+		return ActionYear, p.text(fieldBegins, b.String())
 	case *OpeningCompared:
 		return ActionCompare, p.id(fieldOf, &b.Of)
 	case *Template:
@@ -195,14 +204,32 @@ func noteFields(body any) (a Action, p payload) {
 // Notes yields the content ID and body of each of the writer's notes in log order, starting with
 // those of the book's predecessors.
 func (v *Book) Notes() iter.Seq2[record.ContentID, any] {
-	b := v.books
 	return func(yield func(record.ContentID, any) bool) {
-		for _, id := range slices.Backward(append([]record.ContentID{v.ID}, v.Predecessors()...)) {
-			writer := b.g.Origin(b.events[b.books[id].creates[0]].id)
-			for _, i := range b.notes[id] {
-				if e := &b.events[i]; b.g.Origin(e.id) == writer && v.domain.Counts(e.id) && !yield(e.content, e.body) {
+		for _, id := range v.lineage() {
+			for i := range v.notesOf(id) {
+				if e := &v.books.events[i]; !yield(e.content, e.body) {
 					return
 				}
+			}
+		}
+	}
+}
+
+// lineage returns the book's predecessors, oldest first, and then the book itself.
+func (v *Book) lineage() []record.ContentID {
+	all := append([]record.ContentID{v.ID}, v.Predecessors()...)
+	slices.Reverse(all)
+	return all
+}
+
+// notesOf yields the event indexes of the notes that a book's writer wrote on it.
+func (v *Book) notesOf(id record.ContentID) iter.Seq[uint32] {
+	b := v.books
+	writer := b.g.Origin(b.events[b.books[id].creates[0]].id)
+	return func(yield func(uint32) bool) {
+		for _, i := range b.notes[id] {
+			if e := &b.events[i]; b.g.Origin(e.id) == writer && v.domain.Counts(e.id) && !yield(i) {
+				return
 			}
 		}
 	}

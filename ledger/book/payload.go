@@ -117,7 +117,7 @@ func fieldsOf(body any) (a Action, p payload) {
 	case *Assertion:
 		return ActionAssert, p.id(fieldAccount, &b.Account).text(fieldDate, b.Date.String()).number(fieldAmount, b.Units)
 	case *Close:
-		return ActionClose, p.text(fieldDate, b.Date.String())
+		return ActionClose, p.text(fieldDate, b.Date.String()).flag(fieldSeals, b.Seals)
 	}
 	panic(fmt.Sprintf("%T is not an event body", body))
 }

@@ -31,6 +31,7 @@ type state struct {
 	sums     map[Asset]int64 // running totals of all amounts, to detect overflow
 	usage    map[usageKey]usage
 	closed   Date
+	seals    []seal // in log order
 	asserted []loggedAssertion
 	breaches []breach
 
@@ -145,6 +146,9 @@ func (s *state) apply(i uint32, e *event) (breached bool) {
 		s.asserted = append(s.asserted, loggedAssertion{body, i, len(s.journal)})
 	case *Close:
 		s.closed = max(s.closed, body.Date)
+		if body.Seals {
+			s.seals = append(s.seals, seal{i, max(body.Date, s.sealedBefore(i))})
+		}
 	}
 	s.done[e.content] = true
 	return false

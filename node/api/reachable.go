@@ -250,6 +250,8 @@ type (
 
 // From package [pyvnode/node/books].
 type (
+	AnnualAccounts  = books.AnnualAccounts
+	AnnualLine      = books.AnnualLine
 	BatchedAct      = books.BatchedAct
 	BookForward     = books.BookForward
 	BookEntries     = books.BookEntries

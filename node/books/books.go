@@ -150,7 +150,8 @@ type BookBalance struct {
 	UpTo      records.Place      `json:"up_to"` // the latest entry that changed the book
 	Rules     int                `json:"rules"` // version of the book's accounting rules
 	Closed    book.Date          `json:"closed,omitempty"`
-	Before    []record.ContentID `json:"continues,omitempty"` // the book's predecessors, nearest first
+	YearStart book.YearStart     `json:"year_start,omitempty"` // the first day of the financial year, if it was set
+	Before    []record.ContentID `json:"continues,omitempty"`  // the book's predecessors, nearest first
 	After     []record.ContentID `json:"continued_by,omitempty"`
 	Forward   *BookForward       `json:"forward,omitempty"`  // set if brought forward from an earlier network
 	Ended     bool               `json:"ended,omitempty"`    // the book's network has ended; see [WithEarlier]
@@ -297,6 +298,7 @@ const (
 	SpendingReport = "spending" // spending per category, and the remaining balance
 	BudgetReport   = "budget"   // planned, actual and remaining amounts per category
 	OwedReport     = "owed"     // payables and receivables at the end of the period, with counterparty and date
+	AnnualReport   = "annual"   // the accounts of all funds for a year, beside those of the year before
 )
 
 // Accounting bases. They differ by the amounts earned or spent but not yet paid, which each report
@@ -316,19 +318,23 @@ type ReportQuestion struct {
 	Kind     string `json:"kind"`
 	Currency string `json:"currency,omitempty"` // convert all amounts to this currency, using the book's exchange rates
 	By       string `json:"by,omitempty"`       // break a [BudgetReport] down by "month" or "year"
+	// Year selects the financial year that begins in this calendar year, instead of Period. Without
+	// either, an [AnnualReport] covers the last year that has ended.
+	Year string `json:"year,omitempty"`
 }
 
 // BookReport summarises a period. In a receipts report, outflows are negative.
 type BookReport struct {
 	BookName
 	Days
-	UpTo     records.Place `json:"up_to"`
-	Kind     string        `json:"kind"`
-	Basis    string        `json:"basis"`              // [CashBasis] or [AccrualBasis]
-	Lines    []ReportLine  `json:"lines"`              // by fund and asset
-	Planned  []PlannedLine `json:"planned,omitempty"`  // [BudgetReport] only
-	Currency book.Asset    `json:"currency,omitempty"` // the currency of all amounts that could be converted
-	Rates    []BookRate    `json:"rates,omitempty"`    // the exchange rates used
+	UpTo     records.Place   `json:"up_to"`
+	Kind     string          `json:"kind"`
+	Basis    string          `json:"basis"`              // [CashBasis] or [AccrualBasis]
+	Lines    []ReportLine    `json:"lines"`              // by fund and asset
+	Planned  []PlannedLine   `json:"planned,omitempty"`  // [BudgetReport] only
+	Annual   *AnnualAccounts `json:"annual,omitempty"`   // [AnnualReport] only
+	Currency book.Asset      `json:"currency,omitempty"` // the currency of all amounts that could be converted
+	Rates    []BookRate      `json:"rates,omitempty"`    // the exchange rates used
 }
 
 // ReportLine is one total in a report.
@@ -501,20 +507,21 @@ type BookAct struct {
 	Approve string          `json:"approve,omitempty"` // the proposal to approve
 	Reject  *NewRejection   `json:"reject,omitempty"`
 	// Continue takes over a book that another node has written so far.
-	Continue *Continuing   `json:"continue,omitempty"`
-	Upgrade  bool          `json:"upgrade,omitempty"` // continue the book under the newest rules
-	Pledge   *NewPromise   `json:"pledge,omitempty"`
-	Commit   *NewPromise   `json:"commit,omitempty"`
-	Release  string        `json:"release,omitempty"` // the promise to release
-	Rename   *NewLabel     `json:"rename,omitempty"`
-	Retire   string        `json:"retire,omitempty"` // the account or fund to retire
-	Assert   *NewAssertion `json:"assert,omitempty"`
-	Template *NewTemplate  `json:"template,omitempty"`
-	Plan     *NewPlan      `json:"plan,omitempty"`
-	Rate     *NewRate      `json:"rate,omitempty"`
-	Booking  *NewBooking   `json:"booking,omitempty"`
-	Cancel   string        `json:"cancel,omitempty"` // the booking to cancel
-	Close    string        `json:"close,omitempty"`  // the last day of the period to close
+	Continue  *Continuing   `json:"continue,omitempty"`
+	Upgrade   bool          `json:"upgrade,omitempty"` // continue the book under the newest rules
+	Pledge    *NewPromise   `json:"pledge,omitempty"`
+	Commit    *NewPromise   `json:"commit,omitempty"`
+	Release   string        `json:"release,omitempty"` // the promise to release
+	Rename    *NewLabel     `json:"rename,omitempty"`
+	Retire    string        `json:"retire,omitempty"` // the account or fund to retire
+	Assert    *NewAssertion `json:"assert,omitempty"`
+	Template  *NewTemplate  `json:"template,omitempty"`
+	Plan      *NewPlan      `json:"plan,omitempty"`
+	Rate      *NewRate      `json:"rate,omitempty"`
+	Booking   *NewBooking   `json:"booking,omitempty"`
+	Cancel    string        `json:"cancel,omitempty"`     // the booking to cancel
+	Close     string        `json:"close,omitempty"`      // the last day of the period to close
+	YearStart string        `json:"year_start,omitempty"` // the first day of the financial year, as MM-DD or a date
 
 	Attach *NewAttachment `json:"attach,omitempty"`
 	// Correct reverses a transaction and books the right one, which takes two records.
@@ -542,7 +549,8 @@ func (a *BookAct) kind() string {
 	switch {
 	case a.Reject != nil:
 		return book.KindRejection
-	case a.Template != nil || a.Plan != nil || a.Rate != nil || a.Booking != nil || a.Cancel != "" || a.Forward != nil || a.Compared || a.Attach != nil:
+	case a.Template != nil || a.Plan != nil || a.Rate != nil || a.Booking != nil || a.Cancel != "" || a.Forward != nil || a.Compared || a.Attach != nil ||
+		a.YearStart != "":
 		return book.KindNote
 	}
 	return book.Kind

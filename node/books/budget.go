@@ -21,7 +21,7 @@ type NewPlan struct {
 	Fund     string `json:"fund,omitempty"`
 	Category string `json:"category,omitempty"` // spending category; if empty, all spending without a plan of its own
 	Income   string `json:"income,omitempty"`   // the income account, for planned income
-	For      string `json:"for,omitempty"`      // YYYY or YYYY-MM, instead of Period
+	For      string `json:"for,omitempty"`      // a financial year (YYYY) or a month (YYYY-MM), instead of Period
 	Period
 }
 
@@ -31,7 +31,7 @@ type PlannedLine struct {
 	Fund    string           `json:"fund"`
 	Income  bool             `json:"income,omitempty"` // income rather than spending
 	Of      string           `json:"of,omitempty"`     // the category or the income account
-	In      string           `json:"in,omitempty"`     // YYYY-MM or YYYY, if the report is by month or year
+	In      string           `json:"in,omitempty"`     // if the report is by month or year: such as 2026-04, 2026, 2026/27, or a first day
 	Asset   book.Asset       `json:"asset"`
 	Planned string           `json:"planned"`
 	Actual  string           `json:"actual"` // spent or earned
@@ -52,10 +52,10 @@ func (m Month) days() (book.Date, book.Date) {
 	return book.DateOf(first), book.DateOf(first.AddDate(0, 1, -1))
 }
 
-// readFor parses YYYY or YYYY-MM and returns its first and last day.
-func readFor(text string) (since, until book.Date, err error) {
-	if at, err := time.Parse("2006", text); err == nil && at.Year() > 0 {
-		return book.DateOf(at), book.DateOf(at.AddDate(1, 0, -1)), nil
+// readFor parses a financial year (YYYY) or a month (YYYY-MM) and returns its first and last day.
+func (v *bookView) readFor(text string) (since, until book.Date, err error) {
+	if year, err := v.financialYear(text); err == nil {
+		return year.Since, year.Until, nil
 	}
 	if at, err := time.Parse("2006-01", text); err == nil && at.Year() > 0 {
 		since, until = MonthOf(book.DateOf(at)).days()
@@ -97,7 +97,7 @@ func (v *bookView) plan(plan *BookActed, n *NewPlan) (any, error) {
 		}
 	}
 	if n.For != "" {
-		out.Since, out.Until, err = readFor(n.For)
+		out.Since, out.Until, err = v.readFor(n.For)
 	} else {
 		var days Days
 		days, err = n.Days()
@@ -107,6 +107,13 @@ func (v *bookView) plan(plan *BookActed, n *NewPlan) (any, error) {
 	}
 	if err != nil {
 		return nil, err
+	}
+	if out.Until <= v.Closed() {
+		return nil, v.refuseClosed()
+	}
+	if out.Since <= v.Closed() {
+		plan.Warnings = append(plan.Warnings, fmt.Sprintf("the book is closed until %s, so only the share for the remaining days applies: %s",
+			v.words.Day(v.Closed()), v.money(out.Asset, out.Units-plannedUpTo(out, v.Closed()))))
 	}
 	what := cmp.Or(out.Category, "everything else")
 	if out.Account != nil {
@@ -135,89 +142,121 @@ func keyOf(p *book.Plan) plannedKey {
 // maxPlans is the number of most recent plans considered per budget line.
 const maxPlans = 1000
 
-// plans returns the plans in effect, grouped by budget line. For each period, the newest plan wins.
-func (v *bookView) plans() map[plannedKey][]*book.Plan {
-	newest, all := map[book.Plan]int{}, map[plannedKey][]*book.Plan{}
-	periodOf := func(p *book.Plan) book.Plan { // the plan's key and period, without the amount
-		k := keyOf(p)
-		return book.Plan{Fund: k.fund, Category: k.category + k.account.String(), Asset: k.asset, Since: p.Since, Until: p.Until}
-	}
-	n := 0
-	for _, note := range v.Notes() {
-		if p, ok := note.(*book.Plan); ok {
-			n++
-			newest[periodOf(p)] = n
+// planSpan is a run of days to which one plan applies.
+type planSpan struct {
+	Days
+	plan *book.Plan
+}
+
+// writtenPlan is a plan with the last day that was closed when it was written.
+type writtenPlan struct {
+	*book.Plan
+	closed book.Date
+}
+
+// plans returns the days to which each plan applies, in date order, by budget line.
+func (v *bookView) plans() map[plannedKey][]planSpan {
+	written := map[plannedKey][]writtenPlan{}
+	for note, closed := range v.NotesAfterClose() {
+		if p, ok := note.(*book.Plan); ok && p.Until > closed && v.Fund(p.Fund) != nil {
+			written[keyOf(p)] = append(written[keyOf(p)], writtenPlan{p, closed})
 		}
 	}
-	n = 0
-	for _, note := range v.Notes() {
-		if p, ok := note.(*book.Plan); ok {
-			if n++; newest[periodOf(p)] == n && p.Units > 0 && v.Fund(p.Fund) != nil {
-				k := keyOf(p)
-				all[k] = append(all[k], p)
-				all[k] = all[k][max(0, len(all[k])-maxPlans):]
+	all := map[plannedKey][]planSpan{}
+	for k, plans := range written {
+		plans = plans[max(0, len(plans)-maxPlans):]
+		var starts []book.Date // the days on which another plan may take over
+		for _, p := range plans {
+			starts = append(starts, p.Since, p.Until.AddDays(1))
+			if p.closed >= p.Since {
+				starts = append(starts, p.closed.AddDays(1))
+			}
+		}
+		slices.Sort(starts)
+		starts = slices.Compact(starts)
+		for i, day := range starts[:len(starts)-1] {
+			if p := planOn(plans, day); p != nil {
+				all[k] = append(all[k], planSpan{Days{day, starts[i+1].AddDays(-1)}, p})
 			}
 		}
 	}
 	return all
 }
 
-// plannedFor returns the amount planned for a month. If several plans cover it, the shortest wins.
-// A plan's amount is spread evenly over its months.
-func plannedFor(plans []*book.Plan, m Month) int64 {
-	var best *book.Plan
-	for _, p := range plans {
-		if first, last := MonthOf(p.Since), MonthOf(p.Until); first <= m && m <= last && (best == nil || last-first <= MonthOf(best.Until)-MonthOf(best.Since)) {
-			best = p
+// planOn returns the plan that applies to a day, or nil. A plan replaces older ones for the same
+// period, except on days that were closed by then. Of the rest, the shortest wins.
+func planOn(plans []writtenPlan, day book.Date) (best *book.Plan) {
+	months := func(p *book.Plan) Month { return MonthOf(p.Until) - MonthOf(p.Since) }
+	replaced := map[Days]bool{}
+	for _, p := range slices.Backward(plans) {
+		period := Days{p.Since, p.Until}
+		if day < p.Since || day > p.Until || day <= p.closed || replaced[period] {
+			continue
+		}
+		if replaced[period] = true; p.Units > 0 && (best == nil || months(p.Plan) < months(best)) {
+			best = p.Plan
 		}
 	}
-	if best == nil {
-		return 0
-	}
-	first, months := MonthOf(best.Since), int64(MonthOf(best.Until)-MonthOf(best.Since)+1)
-	share := func(n int64) int64 { return best.Units/months*n + best.Units%months*n/months }
-	n := int64(m - first)
-	return share(n+1) - share(n)
+	return best
 }
 
-// planned fills in a [BudgetReport], comparing planned and actual amounts over whole months.
+// plannedUpTo returns a plan's amount up to the end of a day. It is spread evenly over the plan's
+// months, and within a month over its days. A plan that is not for whole months is spread by days.
+func plannedUpTo(p *book.Plan, day book.Date) int64 {
+	share := func(units int64, n, of int) int64 {
+		return units/int64(of)*int64(n) + units%int64(of)*int64(n)/int64(of)
+	}
+	next, months := day.AddDays(1), Days{p.Since, p.Until}.wholeMonths()
+	if months == 0 {
+		return share(p.Units, next.Sub(p.Since), p.Until.Sub(p.Since)+1)
+	}
+	n := monthsFrom(p.Since, next)
+	before, first := share(p.Units, n, months), p.Since.AddMonths(n)
+	return before + share(share(p.Units, n+1, months)-before, next.Sub(first), p.Since.AddMonths(n+1).Sub(first))
+}
+
+// planned fills in a [BudgetReport], comparing planned and actual amounts.
 func (v *bookView) planned(out *BookReport, by string) error {
 	plans := v.plans()
 	if len(plans) == 0 {
 		return problem.Refuse(problem.ClassFailure, "no-plan", "plan something first", "nothing is planned in the book %q", v.Title).Try(problem.PlanBook, v.Short())
 	}
-	first, last := MonthOf(out.Since), MonthOf(out.Until)
-	since, until := book.Date(endOfDays), book.Date(0)
-	for _, all := range plans {
-		for _, p := range all {
-			since, until = min(since, p.Since), max(until, p.Until)
-		}
+	all := Days{Since: endOfDays}
+	for _, spans := range plans {
+		all = Days{min(all.Since, spans[0].Since), max(all.Until, spans[len(spans)-1].Until)}
 	}
 	if out.Since == 0 {
-		first = MonthOf(since)
+		out.Since = min(all.Since, out.Until)
 	}
 	if out.Until == endOfDays {
-		last = MonthOf(until)
+		out.Until = max(all.Until, out.Since)
 	}
-	if last-first >= maxMonths {
-		return problem.Refuse(problem.ClassUsage, "usage", "name a shorter one", "the period has %d months, and at most %d are compared", last-first+1, maxMonths)
+	if months := monthsFrom(out.Since, out.Until) + 1; months > maxMonths {
+		return problem.Refuse(problem.ClassUsage, "usage", "name a shorter one", "the period has %d months, and at most %d are compared", months, maxMonths)
 	}
-	out.Since, _ = first.days()
-	_, out.Until = last.days()
 	out.Planned = []PlannedLine{}
-	switch by {
-	case "":
-		v.addPlanned(out, plans, first, last, "")
-	case "month":
-		for m := first; m <= last; m++ {
-			v.addPlanned(out, plans, m, m, m.String())
-		}
-	case "year":
-		for m := first; m <= last; m = (m/12 + 1) * 12 {
-			v.addPlanned(out, plans, m, min(last, m/12*12+11), m.String()[:len("2006")])
-		}
-	default:
+	step, ok := map[string]int{"month": 1, "year": 12}[by]
+	switch {
+	case by == "":
+		v.addPlanned(out, plans, out.Days, "")
+		return nil
+	case !ok:
 		return problem.Refuse(problem.ClassUsage, "usage", "want month or year", "cannot break a budget down by %q", record.Shorten(by))
+	}
+	// A period such as 6 April to 5 April brings its own months, whatever the book's year is.
+	origin, _ := v.YearStart().Around(out.Since)
+	if out.Since.Time().Day() != 1 && out.wholeMonths() > 0 {
+		origin = out.Since
+	}
+	for n := monthsFrom(origin, out.Since) / step * step; origin.AddMonths(n) <= out.Until; n += step {
+		first := origin.AddMonths(n)
+		label := first.String()
+		if by == "year" {
+			label = yearName(first)
+		} else if first.Time().Day() == 1 {
+			label = MonthOf(first).String()
+		}
+		v.addPlanned(out, plans, Days{max(first, out.Since), min(origin.AddMonths(n+step).AddDays(-1), out.Until)}, label)
 	}
 	return nil
 }
@@ -225,23 +264,24 @@ func (v *bookView) planned(out *BookReport, by string) error {
 // maxMonths limits the period of a budget report.
 const maxMonths = 600
 
-// addPlanned adds the report lines for a range of months. Spending in a category without its own
-// plan goes to the fund's catch-all line, if there is one.
-func (v *bookView) addPlanned(out *BookReport, plans map[plannedKey][]*book.Plan, first, last Month, label string) {
+// addPlanned adds the report lines for a period. Spending in a category without its own plan for
+// that period goes to the fund's catch-all line, if there is one.
+func (v *bookView) addPlanned(out *BookReport, plans map[plannedKey][]planSpan, d Days, label string) {
 	planned, actual, labels := map[plannedKey]int64{}, map[plannedKey]int64{}, map[plannedKey]string{}
-	for k, all := range plans {
-		p := all[0]
-		labels[k] = p.Category
-		if p.Account != nil {
-			labels[k] = v.Label(*p.Account)
-		}
-		for m := first; m <= last; m++ {
-			planned[k] += plannedFor(all, m)
+	for k, spans := range plans {
+		for _, s := range spans {
+			if s.Until < d.Since || s.Since > d.Until {
+				continue
+			}
+			if s.plan.Account != nil {
+				labels[k] = v.Label(*s.plan.Account)
+			} else {
+				labels[k] = spans[0].plan.Category
+			}
+			planned[k] += plannedUpTo(s.plan, min(s.Until, d.Until)) - plannedUpTo(s.plan, max(s.Since, d.Since).AddDays(-1))
 		}
 	}
-	since, _ := first.days()
-	_, until := last.days()
-	for _, s := range report.Spending(v.Book, since, until) {
+	for _, s := range report.Spending(v.Book, d.Since, d.Until) {
 		k := plannedKey{fund: s.Fund, category: strings.ToLower(s.Category), asset: s.Asset}
 		if _, own := planned[k]; !own {
 			if rest := (plannedKey{fund: s.Fund, asset: s.Asset}); labels[rest] == "" && planned[rest] != 0 {
@@ -252,7 +292,7 @@ func (v *bookView) addPlanned(out *BookReport, plans map[plannedKey][]*book.Plan
 		}
 		actual[k] += s.Units
 	}
-	for _, s := range report.Activity(v.Book, since, until) {
+	for _, s := range report.Activity(v.Book, d.Since, d.Until) {
 		if s.Way == report.Received || s.Way == report.Earned {
 			k := plannedKey{fund: s.Fund, account: s.Of, asset: s.Asset}
 			labels[k] = v.Label(s.Of)
@@ -273,6 +313,14 @@ func (v *bookView) addPlanned(out *BookReport, plans map[plannedKey][]*book.Plan
 	})
 }
 
+// period formats the line's month or year.
+func (l *PlannedLine) period(w paper.Words) string {
+	if first, err := book.ParseDate(l.In); err == nil {
+		return "from " + w.Date(first)
+	}
+	return w.Month(l.In)
+}
+
 // plannedPage fills in the page of a [BudgetReport].
 func (r *BookReport) plannedPage(w paper.Words, p *paper.Page) *paper.Page {
 	p.Title, p.Heads = "Planned, spent and left", paper.Heads("in,fund,what,#planned,#so far,#left,asset")
@@ -283,7 +331,7 @@ func (r *BookReport) plannedPage(w paper.Words, p *paper.Page) *paper.Page {
 		if l.Income {
 			what = "income: " + l.Of
 		}
-		p.Rows = append(p.Rows, []string{w.Month(l.In), l.Fund, what, w.Amount(l.Planned), w.Amount(l.Actual), w.Amount(l.Left), l.Asset.Name()})
+		p.Rows = append(p.Rows, []string{l.period(w), l.Fund, what, w.Amount(l.Planned), w.Amount(l.Actual), w.Amount(l.Left), l.Asset.Name()})
 	}
 	return p
 }

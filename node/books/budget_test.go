@@ -100,3 +100,32 @@ func TestOneCurrency(t *testing.T) {
 		t.Errorf("by the later rate: %s", got)
 	}
 }
+
+// TestBudgetFromAnyDay checks that a year from 6 April has twelve equal months and no other days.
+func TestBudgetFromAnyDay(t *testing.T) {
+	t.Parallel()
+	b := nodetest.TreasuryOf(t).Books
+	refusedFor(t, b, books.BookAct{Book: "Relief", YearStart: "02-29"}, "not a day of every year")
+	actAll(t, b,
+		books.BookAct{YearStart: "2020-04-06"},
+		books.BookAct{Plan: &books.NewPlan{Amount: "1200", Category: "rent", For: "2025"}},
+		books.BookAct{Plan: &books.NewPlan{Amount: "20", Category: "fair", Period: books.Period{Since: "2025-05-01", Until: "2025-05-10"}}},
+		post("donation", "500", "2024-01-01"), spend("100", "rent", "2025-04-05"), spend("70", "rent", "2025-04-06"), spend("9", "rent", "2026-04-06"))
+	lines := func(q books.ReportQuestion) (all []string) {
+		q.Kind = books.BudgetReport
+		for _, l := range reportOf(t, b, q).Planned {
+			all = append(all, strings.TrimSpace(fmt.Sprintln(l.In, l.Of, l.Planned, l.Actual)))
+		}
+		return all
+	}
+	if got := strings.Join(lines(books.ReportQuestion{Year: "2025", By: "year"}), "; "); got != "2025/26 fair 20.00 0.00; 2025/26 rent 1200.00 70.00" {
+		t.Errorf("by year: %s", got)
+	}
+	months := lines(books.ReportQuestion{By: "month"})
+	if len(months) != 14 || strings.Join(months[:3], "; ") != "2025-04-06 fair 10.00 0.00; 2025-04-06 rent 100.00 70.00; 2025-05-06 fair 10.00 0.00" || months[13] != "2026-03-06 rent 100.00 0.00" {
+		t.Errorf("by month: %q", months)
+	}
+	if got := lines(books.ReportQuestion{Period: books.Period{Since: "2025-04-06", Until: "2025-04-20"}}); fmt.Sprint(got) != "[rent 50.00 70.00]" {
+		t.Errorf("half a month: %s", got)
+	}
+}

@@ -161,7 +161,7 @@ func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err e
 	}
 	reversal := &book.Transaction{Type: book.Correction, Target: &of.ID, Ref: v.freeRef(of.Ref + "/corrected"), Date: of.Date, Purpose: n.Reason}
 	if of.Date <= v.Closed() {
-		reversal.Date = max(book.DateOf(time.Now()), dayAfter(v.Closed()))
+		reversal.Date = max(book.DateOf(time.Now()), v.Closed().AddDays(1))
 	}
 	all := []*book.Transaction{reversal}
 	if !n.Cancel {
@@ -190,10 +190,6 @@ func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err e
 }
 
 func sameID(a, b *record.ContentID) bool { return a == b || a != nil && b != nil && *a == *b }
-
-func dayAfter(d book.Date) book.Date {
-	return book.DateOf(time.Date(int(d/10000), time.Month(d/100%100), int(d%100)+1, 0, 0, 0, 0, time.UTC))
-}
 
 // replacement builds the corrected copy of a transaction. It has the date open if its own date is
 // in a closed period.

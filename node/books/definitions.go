@@ -199,6 +199,8 @@ func (v *bookView) otherBodyOf(plan *BookActed, a *BookAct) (any, error) {
 		return v.plan(plan, a.Plan)
 	case a.Rate != nil:
 		return v.rate(plan, a.Rate)
+	case a.YearStart != "":
+		return v.yearStart(plan, a.YearStart)
 	case a.Booking != nil:
 		return v.booking(plan, a.Booking)
 	case a.Cancel != "":
@@ -212,7 +214,7 @@ func (v *bookView) otherBodyOf(plan *BookActed, a *BookAct) (any, error) {
 		if err == nil && date <= v.Closed() {
 			err = problem.Refuse(problem.ClassFailure, "already", v.See("balance"), "the book is closed until %s already", v.words.Day(v.Closed())).Try(problem.ShowBalance, v.Short())
 		}
-		return &book.Close{Date: date}, err
+		return &book.Close{Date: date, Seals: true}, err
 	}
 	return nil, problem.Refuse(problem.ClassUsage, "usage", "", "there is nothing to write")
 }

@@ -33,6 +33,8 @@
 //	earlier.go             showing earlier networks' books beside the current ones
 //	rates.go               exchange rates and currency conversion
 //	budget.go              budgets: planned versus actual amounts
+//	years.go               financial years
+//	annual.go              the annual report
 //	exports.go             exports for accounting programs, auditors and 360Giving
 //	reports.go, trace.go   reports; tracing the use of a gift
 //	pages.go               printable pages

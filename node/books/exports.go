@@ -5,7 +5,9 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"unicode"
@@ -16,6 +18,7 @@ import (
 	"pyvnode/ledger/book/report"
 	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
+	"pyvnode/node/records"
 	"pyvnode/node/text/sheet"
 )
 
@@ -218,9 +221,14 @@ func (v *bookView) writeGrants(to io.Writer, q *ExportQuestion, days Days) error
 func grantCategory(q *ExportQuestion) string { return cmp.Or(q.Category, "grants") }
 
 func (v *bookView) grants(q *ExportQuestion, days Days) (all []grant) {
+	ids := grantIDs{}
 	for i := range v.Transactions() {
 		t := v.Transaction(i)
-		if t.Type != book.Payment || t.Reversed || t.Date < days.Since || t.Date > days.Until || t.Recipient == "" || IsPrivateID(t.Recipient) || !strings.EqualFold(t.Category, grantCategory(q)) {
+		if t.Type != book.Payment || t.Recipient == "" || IsPrivateID(t.Recipient) {
+			continue
+		}
+		id := ids.assign(v, &t) // before the filters, so that every export gives a grant the same ID
+		if t.Reversed || t.Date < days.Since || t.Date > days.Until || !strings.EqualFold(t.Category, grantCategory(q)) {
 			continue
 		}
 		awarded, fund := map[book.Asset]int64{}, ""
@@ -233,7 +241,8 @@ func (v *bookView) grants(q *ExportQuestion, days Days) (all []grant) {
 		for _, back := range t.Refunded {
 			awarded[back.Asset] -= back.Units
 		}
-		for a, units := range awarded {
+		for _, a := range slices.Sorted(maps.Keys(awarded)) {
+			units := awarded[a]
 			unit, err := currency.ParseISO(a.Name())
 			if err != nil || units <= 0 {
 				continue
@@ -242,11 +251,30 @@ func (v *bookView) grants(q *ExportQuestion, days Days) (all []grant) {
 			if title == "" {
 				title = "Grant to " + t.Recipient
 			}
-			all = append(all, grant{ID: q.Prefix + "-" + idPart(t.Ref), Title: title, Description: title + ", from the fund " + fund, Currency: unit.String(), Awarded: json.Number(a.Text(units)), Date: t.Date.String(),
+			all = append(all, grant{ID: q.Prefix + "-" + id[a], Title: title, Description: title + ", from the fund " + fund, Currency: unit.String(), Awarded: json.Number(a.Text(units)), Date: t.Date.String(),
 				Recipient: []organisation{{q.Prefix + "-org:" + idPart(t.Recipient), t.Recipient}}, Funder: []organisation{{q.Organisation, v.Title}}, Programme: []programme{{fund}}})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b grant) int { return strings.Compare(a.Date, b.Date) })
+	return all
+}
+
+// grantIDs holds the identifiers that earlier payments have taken.
+type grantIDs map[string]bool
+
+// assign returns a payment's identifier for each of its assets. The first payment keeps the one that
+// its reference suggests. Later ones, such as g-1 after G/1, get a suffix from their content ID.
+func (taken grantIDs) assign(v *bookView, t *book.Posted) map[book.Asset]string {
+	all := map[book.Asset]string{}
+	for _, m := range t.Moves {
+		if a := v.asset(m.From); all[a] == "" {
+			id := idPart(t.Ref)
+			for n := 1; id == "" || taken[id]; n++ {
+				id = fmt.Sprintf("%s_%s_%d", idPart(t.Ref), t.ID.String()[:records.ShortBallot], n)
+			}
+			all[a], taken[id] = id, true
+		}
+	}
 	return all
 }
 

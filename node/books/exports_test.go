@@ -3,6 +3,9 @@ package books_test
 import (
 	"encoding/csv"
 	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -51,5 +54,29 @@ func TestExports(t *testing.T) {
 	grants.As = books.AsGrantsCSV
 	if table := export(grants); !strings.Contains(table, "Amount Awarded") || !strings.Contains(table, "250.00,2026-11-02,360G-relief-org:hill-choir,Hill Choir") {
 		t.Errorf("table of grants: %s", table)
+	}
+}
+
+// TestGrantIdentifiers checks that identifiers are unique, and the same in every export.
+func TestGrantIdentifiers(t *testing.T) {
+	t.Parallel()
+	b := nodetest.TreasuryOf(t).Books
+	actAll(t, b, post("donation", "100", "2026-01-01"))
+	for i, ref := range []string{"G/1", "g-1", "G 1", "#", "?"} {
+		grant := spend("1", "grants", fmt.Sprint("2026-02-0", i+1))
+		grant.Post.Ref, grant.Post.Recipient = ref, "Hill School"
+		actAll(t, b, grant)
+	}
+	ids := func(since string) (all []string) {
+		q := books.ExportQuestion{BookQuestion: books.BookQuestion{Book: "Relief"}, Period: books.Period{Since: since}, As: books.AsGrantsCSV, Prefix: "360G-x", Organisation: "GB-CHC-1"}
+		nodetest.Must(t, b.Export(t.Context(), q, nil, func(part string) error {
+			all = append(all, regexp.MustCompile(`(?m)^360G-x-[^,]+`).FindAllString(part, -1)...)
+			return nil
+		}))
+		return all
+	}
+	all, later := ids(""), ids("2026-02-02")
+	if len(slices.Compact(slices.Sorted(slices.Values(all)))) != 5 || all[0] != "360G-x-g-1" || !slices.Equal(all[1:], later) {
+		t.Errorf("all: %q; later: %q", all, later)
 	}
 }

@@ -388,6 +388,9 @@ func (r *remainder) entries() (all []BookAct) {
 			}
 		}
 	}
+	if start := old.YearStart(); start != 0 && now.YearStart == 0 {
+		all = append(all, BookAct{YearStart: start.String()})
+	}
 	if closed := old.Closed(); closed > now.Closed {
 		all = append(all, BookAct{Close: closed.String()})
 	}

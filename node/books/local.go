@@ -124,7 +124,7 @@ func (k *localBooks) List(ctx context.Context, _ ListBooks, p problem.Progress) 
 // Balance implements [Books].
 func (k *localBooks) Balance(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookBalance, err error) {
 	err = k.view(ctx, q.Book, p, func(v *bookView) error {
-		out = &BookBalance{BookName: v.BookName, UpTo: records.Place(v.Newest()), Rules: v.Definition().RulesOf(), Closed: v.Closed(), Before: v.Predecessors(), After: v.Successors(), Accounts: []BookAccount{}, Balances: []FundBalance{}, Promises: v.promises(), Templates: v.toTemplates(), Bookings: v.bookings(), Trustees: v.Definition().Trustees}
+		out = &BookBalance{BookName: v.BookName, UpTo: records.Place(v.Newest()), Rules: v.Definition().RulesOf(), Closed: v.Closed(), YearStart: v.YearStart(), Before: v.Predecessors(), After: v.Successors(), Accounts: []BookAccount{}, Balances: []FundBalance{}, Promises: v.promises(), Templates: v.toTemplates(), Bookings: v.bookings(), Trustees: v.Definition().Trustees}
 		if approver := v.Definition().Approver; approver != (ledger.Origin{}) {
 			out.Approver = &approver
 		}

@@ -187,6 +187,8 @@ func (r *BookReport) PageIn(w paper.Words) *paper.Page {
 		}
 	}
 	switch r.Kind {
+	case AnnualReport:
+		return r.annualPage(w, p)
 	case BudgetReport:
 		return r.plannedPage(w, p)
 	case IncomeReport:

@@ -135,6 +135,19 @@ func (s *totals) add(v *bookView, t *book.Posted, account bool, units int64) {
 	}
 }
 
+// reportDays returns the period of a report, given the dates in its question.
+func (v *bookView) reportDays(q *ReportQuestion, given Days) (Days, error) {
+	switch {
+	case q.Year != "" && q.Period != (Period{}):
+		return given, problem.Refuse(problem.ClassUsage, "usage", "give one of them", "the request has both a year and dates")
+	case q.Year != "":
+		return v.financialYear(q.Year)
+	case q.Kind == AnnualReport:
+		return v.annualDays(given)
+	}
+	return given, nil
+}
+
 // Report implements [Books].
 func (k *localBooks) Report(ctx context.Context, q ReportQuestion, p problem.Progress) (out *BookReport, err error) {
 	days, err := q.Days()
@@ -142,6 +155,9 @@ func (k *localBooks) Report(ctx context.Context, q ReportQuestion, p problem.Pro
 		return nil, err
 	}
 	err = k.view(ctx, q.Book, p, func(v *bookView) error {
+		if days, err = v.reportDays(&q, days); err != nil {
+			return err
+		}
 		out = &BookReport{BookName: v.BookName, Days: days, UpTo: records.Place(v.Newest()), Kind: q.Kind, Lines: []ReportLine{}}
 		add := func(fund record.ContentID, what, of string, a book.Asset, units int64) {
 			out.Lines = append(out.Lines, ReportLine{FundID: fund, Fund: v.Label(fund), What: what, Of: of, Asset: a, Amount: a.Text(units), Units: units})
@@ -174,13 +190,15 @@ func (k *localBooks) Report(ctx context.Context, q ReportQuestion, p problem.Pro
 			}
 		case BudgetReport:
 			return v.planned(out, q.By)
+		case AnnualReport:
+			return v.annual(out, q.Currency)
 		case OwedReport:
 			if out.Lines = v.owedLines(days.Until); q.Currency != "" {
 				return v.convertReport(out, q.Currency)
 			}
 			return nil
 		default:
-			return problem.Refuse(problem.ClassUsage, "usage", "", "there is no report %q; want %s, %s, %s, %s or %s", record.Shorten(q.Kind), ReceiptsReport, IncomeReport, SpendingReport, BudgetReport, OwedReport)
+			return problem.Refuse(problem.ClassUsage, "usage", "", "there is no report %q; want %s, %s, %s, %s, %s or %s", record.Shorten(q.Kind), AnnualReport, ReceiptsReport, IncomeReport, SpendingReport, BudgetReport, OwedReport)
 		}
 		slices.SortStableFunc(out.Lines, func(a, b ReportLine) int {
 			return cmp.Or(strings.Compare(a.Fund, b.Fund), cmp.Compare(a.Asset, b.Asset))

@@ -16,11 +16,12 @@ import (
 // Setup describes a new book with the usual accounts and a general fund.
 type Setup struct {
 	NewBook
-	Currency string // such as GBP
-	Opening  string // the balance of the bank account; empty or 0 for none
-	Date     string // of the opening balance; default: today
-	DryRun   bool
-	Header   *uuid.UUID // as in a [BookAct]
+	Currency  string // such as GBP
+	Opening   string // the balance of the bank account; empty or 0 for none
+	Date      string // of the opening balance; default: today
+	YearStart string // as in a [BookAct]; default: 1 January
+	DryRun    bool
+	Header    *uuid.UUID // as in a [BookAct]
 }
 
 // The labels of the usual accounts that [Start] refers to, and of the first fund.
@@ -88,6 +89,9 @@ func Start(ctx context.Context, b Books, s Setup, p problem.Progress) (*BookActe
 	if err == nil && s.Date != "" {
 		_, err = readDate(s.Date)
 	}
+	if err == nil && s.YearStart != "" {
+		_, err = ParseYearStart(s.YearStart)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -109,6 +113,9 @@ func Start(ctx context.Context, b Books, s Setup, p problem.Progress) (*BookActe
 		if account.Asset = string(asset); is.Rules >= book.OwedRulesVersion || !book.Class(account.Class).Owed() {
 			rest.Batch = append(rest.Batch, BookAct{Account: &account})
 		}
+	}
+	if s.YearStart != "" {
+		rest.Batch = append(rest.Batch, BookAct{YearStart: s.YearStart})
 	}
 	if opening != nil {
 		rest.Batch = append(rest.Batch, BookAct{Post: opening})

@@ -36,8 +36,8 @@ var (
 		Summary: "The movements of one account or fund.",
 	}))
 	Report = add(&bookkeeping, Unary(books.Books.Report, Spec{
-		Socket: "/v1/books/report", Route: "GET /books/{book}/reports/{kind}", Query: "since until currency by", Needs: users.Treasurer,
-		Summary: "A report, such as receipts, income, spending, budget or owed.",
+		Socket: "/v1/books/report", Route: "GET /books/{book}/reports/{kind}", Query: "since until year currency by", Needs: users.Treasurer,
+		Summary: "A report, such as annual, receipts, income, spending, budget or owed.",
 	}))
 	Trace = add(&bookkeeping, Unary(books.Books.Trace, Spec{
 		Socket: "/v1/books/trace", Route: "GET /books/{book}/trace", Query: "ref", Needs: users.Treasurer,

@@ -181,12 +181,7 @@ func Spending(v *book.Book, since, until book.Date) (all []Spent) {
 		case to.Class != book.Spending:
 			return
 		}
-		category := t.of.Category
-		if t.of.Type == book.Refund { // a refund reduces the original's category
-			of, _ := v.FindID(*t.of.Target)
-			category = v.Transaction(of).Category
-		}
-		spent[Spent{m.Fund, from.Asset, category, 0}] += units
+		spent[Spent{m.Fund, from.Asset, t.category(v), 0}] += units
 	})
 	for of, units := range spent {
 		if of.Units = units; units != 0 {
@@ -205,6 +200,15 @@ type datedTransaction struct {
 	of     book.Posted
 	number int
 	date   book.Date
+}
+
+// category returns the transaction's spending category. A refund reduces the original's.
+func (t *datedTransaction) category(v *book.Book) string {
+	if t.of.Type != book.Refund {
+		return t.of.Category
+	}
+	of, _ := v.FindID(*t.of.Target)
+	return v.Transaction(of).Category
 }
 
 // each calls do for every move dated up to until. A correction yields the reversed moves with

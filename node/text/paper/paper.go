@@ -25,14 +25,17 @@ import (
 type Page struct {
 	Title string
 	// Language is the language of the page. The default is English.
-	Language language.Tag
-	Logo     []byte      // a PNG at the top of every sheet; nil for none
-	About    [][2]string // labels and values above the table
-	Heads    []Head
-	Rows     [][]string // one cell per column
-	Notes    []string   // sentences after the table
-	Scan     string     // optional content of a QR code beside the heading
-	Exact    []Exact    // verbatim blocks at the end
+	Language   language.Tag
+	Logo       []byte      // a PNG at the top of every sheet; nil for none
+	About      [][2]string // labels and values above the table
+	Heads      []Head
+	Rows       [][]string   // one cell per column
+	Strong     map[int]bool // the rows, by index, that are headings or totals
+	Annex      *Page        // a second table with its title, which CSV omits; optional
+	Signatures []string     // the labels of lines to sign on
+	Notes      []string     // sentences after the table
+	Scan       string       // optional content of a QR code beside the heading
+	Exact      []Exact      // verbatim blocks at the end
 	// Sheets, such as letters, are printed instead of this page, each on its own sheet. CSV output
 	// still uses the table.
 	Sheets []*Page
@@ -55,6 +58,11 @@ func (p *Page) Direction() string { return locale.Direction(p.Language) }
 // LogoURL returns the logo as a data URL.
 func (p *Page) LogoURL() template.URL {
 	return template.URL("data:image/png;base64," + base64.StdEncoding.EncodeToString(p.Logo))
+}
+
+// IsHeading reports whether the row at an index introduces a section.
+func (p *Page) IsHeading(row int) bool {
+	return p.Strong[row] && strings.Join(p.Rows[row][1:], "") == ""
 }
 
 // Exact is a titled block of preformatted text.
@@ -94,6 +102,9 @@ var page = sync.OnceValue(func() *template.Template { return template.Must(templ
 // Bare returns a copy of the page without its empty Spare columns.
 func (p *Page) Bare() *Page {
 	bare := *p
+	if p.Annex != nil {
+		bare.Annex = p.Annex.Bare()
+	}
 	bare.Heads, bare.Rows = nil, make([][]string, len(p.Rows))
 	for i, h := range p.Heads {
 		if h.Spare && !slices.ContainsFunc(p.Rows, func(row []string) bool { return row[i] != "" }) {

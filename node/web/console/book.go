@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
@@ -72,6 +73,12 @@ func (b bookData) question() books.BookQuestion { return books.BookQuestion{Book
 
 // Path returns the path of the book's page.
 func (b bookData) Path() string { return bookPath(b.ID) }
+
+// ThisYear returns the current financial year.
+func (b bookData) ThisYear() (d books.Days) {
+	d.Since, d.Until = b.YearStart.Around(book.DateOf(time.Now()))
+	return d
+}
 
 // ActiveFunds returns the funds that are not retired.
 func (b bookData) ActiveFunds() []books.BookFund {
@@ -142,7 +149,7 @@ func (f *entryForm) group() string {
 		return "newentry.bookings"
 	case "account", "fund", "opening", "rename", "retire":
 		return accountForms
-	case "plan", "rate", "assert", "close-period", "upgrade":
+	case "year", "plan", "rate", "assert", "close-period", "upgrade":
 		return periodForms
 	}
 	return "newentry.money"

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/text/language"
 
+	"pyvnode/ledger/book"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem/explain"
@@ -22,11 +23,11 @@ const (
 	claimReport      = "tax-claim" // for a tax office
 )
 
-// lastYear returns the default year for donors' letters: the previous one until the end of June,
-// then the current one.
-func lastYear(now time.Time) books.Period {
-	year := now.AddDate(0, -6, 0).Format("2006")
-	return books.Period{Since: year + "-01-01", Until: year + "-12-31"}
+// lastYear returns the default year for letters and claims: the previous one for six months after
+// its end, then the current one.
+func lastYear(start book.YearStart, now time.Time) books.Period {
+	first, last := start.Around(book.DateOf(now).AddMonths(-6))
+	return books.Period{Since: first.String(), Until: last.String()}
 }
 
 // spokenIn parses a language tag, defaulting to English.

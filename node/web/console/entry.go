@@ -170,9 +170,9 @@ const badReceipt = "bad-receipt"
 // errorFields lists, for the reasons of refusals, the fields that can cause them.
 var errorFields = map[string][]string{
 	"bad-amount": {"amount"}, string(book.ReasonInsufficient): {"amount"}, string(book.ReasonExceedsGift): {"amount"}, string(book.ReasonNotApproved): {"amount"},
-	string(book.ReasonClosedPeriod): {"date"}, string(book.ReasonRefConflict): {"ref"}, string(book.ReasonDuplicate): {"ref"},
+	string(book.ReasonClosedPeriod): {"date", "for"}, string(book.ReasonRefConflict): {"ref"}, string(book.ReasonDuplicate): {"ref"},
 	"no-such-transaction": {"target", "after"}, string(book.ReasonNotRefundable): {"target"}, "already": {"label", "close"}, "not-empty": {"retire"},
-	"ambiguous": nameFields,
+	"ambiguous": nameFields, "bad-year-start": {"year_start"},
 }
 
 var nameFields = []string{donorField.Name, recipientField.Name, "who"}

@@ -130,6 +130,10 @@ func buildCancel(in entryInput) books.BookAct { return books.BookAct{Cancel: in.
 
 func buildClose(in entryInput) books.BookAct { return books.BookAct{Close: in.value("close")} }
 
+func buildYearStart(in entryInput) books.BookAct {
+	return books.BookAct{YearStart: in.value("year_start")}
+}
+
 func buildRelease(in entryInput) books.BookAct { return books.BookAct{Release: in.value("release")} }
 
 func buildRetire(in entryInput) books.BookAct { return books.BookAct{Retire: in.value("retire")} }

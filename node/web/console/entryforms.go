@@ -101,6 +101,9 @@ var entryForms = []entryForm{
 		fundField, categoryField,
 		{Name: "income", Text: "entry.planned-income", Kind: kindAccount, accounts: []accountSet{noAccount, giftAccounts, earnedAccounts}},
 	}},
+	{Name: "year", Text: "entry.year", build: buildYearStart, Fields: []entryField{
+		{Name: "year_start", Text: "entry.year-start", Kind: kindDate, Must: true, Hint: "entry.year-start-hint"},
+	}},
 	{Name: "rate", Text: "entry.rate", build: buildRate, Fields: []entryField{
 		{Name: "of", Text: "entry.rate-of", Kind: kindText, Must: true},
 		{Name: "worth", Text: "entry.rate-is", Kind: kindText, Must: true, Hint: "entry.rate-hint"},

@@ -57,7 +57,7 @@ func readMailingPage(x *web.Exchange) (mailingPage, error) {
 		now := time.Now()
 		usual := books.Period{Since: now.AddDate(0, -1, 0).Format(time.DateOnly), Until: now.Format(time.DateOnly)}
 		if p.Kind == mail.Statement {
-			usual = lastYear(now)
+			usual = lastYear(0, now)
 		}
 		p.Since, p.Until, p.Language = cmp.Or(q.Get("since"), usual.Since), cmp.Or(q.Get("until"), usual.Until), q.Get("language")
 	}

@@ -41,7 +41,7 @@ func (c *console) showNewBookWith(x *web.Exchange, form *web.Form) (err error) {
 
 // readSetup reads the form of a new book, and records its errors.
 func readSetup(x *web.Exchange, form *web.Form) books.Setup {
-	s := books.Setup{Currency: strings.ToUpper(form.Value("currency")), Opening: form.Value("opening"), Date: form.Value("date")}
+	s := books.Setup{Currency: strings.ToUpper(form.Value("currency")), Opening: form.Value("opening"), Date: form.Value("date"), YearStart: form.Value("year_start")}
 	s.NewBook = books.NewBook{Title: validUTF8(form.Value("title")), Trustees: form.Values["trustees"], Approver: form.Value("approver")}
 	if s.Title == "" {
 		form.Fail("title", x.Text("newbook.title-missing"))
@@ -59,6 +59,9 @@ func readSetup(x *web.Exchange, form *web.Form) books.Setup {
 	}
 	if _, err := book.ParseDate(s.Date); err != nil && s.Date != "" {
 		form.FailWith("date", err)
+	}
+	if _, err := books.ParseYearStart(s.YearStart); err != nil && s.YearStart != "" {
+		form.FailWith("year_start", err)
 	}
 	above := form.Value("above")
 	switch _, err := asset.Units(above); {

@@ -8,6 +8,7 @@ import (
 
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
+	"pyvnode/node/logo"
 	"pyvnode/node/problem"
 	printed "pyvnode/node/text/paper"
 	"pyvnode/node/web"
@@ -15,7 +16,7 @@ import (
 
 // reports are the reports on a book. Those without a text are linked from other pages.
 var reports = []report{
-	{"balances", "report.balances"}, {books.ReceiptsReport, "report.receipts"}, {books.IncomeReport, "report.income"}, {books.SpendingReport, "report.spending"}, {books.BudgetReport, "report.budget"}, {books.OwedReport, "report.owed"}, {statementsReport, "report.donors"}, {giftsReport, "report.gifts"}, {claimReport, "report.tax-claim"}, {calendarReport, "report.calendar"}, {"statement", ""}, {"trace", ""}, {"acknowledgement", ""},
+	{"balances", "report.balances"}, {books.AnnualReport, "report.annual"}, {books.ReceiptsReport, "report.receipts"}, {books.IncomeReport, "report.income"}, {books.SpendingReport, "report.spending"}, {books.BudgetReport, "report.budget"}, {books.OwedReport, "report.owed"}, {statementsReport, "report.donors"}, {giftsReport, "report.gifts"}, {claimReport, "report.tax-claim"}, {calendarReport, "report.calendar"}, {"statement", ""}, {"trace", ""}, {"acknowledgement", ""},
 }
 
 // calendarReport is the report for books that manage a resource.
@@ -56,7 +57,10 @@ func (c *console) showReport(x *web.Exchange) error {
 	q := x.URL.Query()
 	data := reportData{bookData: b, text: x.Text, Kind: x.PathValue("report"), Period: books.Period{Since: q.Get("since"), Until: q.Get("until")}, Of: q.Get("of"), Ref: q.Get("ref"), In: q.Get("language"), Currency: q.Get("currency"), By: q.Get("by"), Scheme: q.Get("scheme")}
 	if named := data.Kind == statementsReport || data.Kind == claimReport; named && !q.Has("since") && !q.Has("until") {
-		data.Period = lastYear(time.Now())
+		data.Period = lastYear(0, time.Now())
+		if data.Kind == claimReport && data.Scheme != "ireland" { // whose claims are by calendar year
+			data.Period = lastYear(b.YearStart, time.Now())
+		}
 	}
 	if q.Get("as") != "csv" {
 		data.words.Format = x.Format()
@@ -68,7 +72,8 @@ func (c *console) showReport(x *web.Exchange) error {
 	switch as := q.Get("as"); as {
 	case "":
 		data.Sheet = data.Sheet.Bare()
-		if data.More = max(0, len(data.Sheet.Rows)-web.MaxRows); data.More > 0 {
+		if data.Kind != books.AnnualReport {
+			data.More = max(0, len(data.Sheet.Rows)-web.MaxRows)
 			data.Sheet.Rows = data.Sheet.Rows[data.More:] // the newest rows are last
 		}
 		return x.ShowPage("report", data)
@@ -97,6 +102,8 @@ func (c *console) readReport(x *web.Exchange, d *reportData) error {
 	switch d.Kind {
 	case "balances":
 		d.Sheet = d.BookBalance.PageIn(d.words)
+	case books.AnnualReport:
+		err = c.readAnnualReport(x, d)
 	case books.OwedReport:
 		d.Sheet, err = d.words.Of(c.owed(x, books.ReportQuestion{BookQuestion: of, Period: d.Period, Currency: d.Currency}))
 	case books.ReceiptsReport, books.IncomeReport, books.SpendingReport, books.BudgetReport:
@@ -124,6 +131,19 @@ func (c *console) readReport(x *web.Exchange, d *reportData) error {
 	return c.withNames(x, func(t *treasury.Treasury) error {
 		return t.AddNames(x.Context(), books.EntriesQuestion{BookQuestion: of}, d.Sheet, nil)
 	})
+}
+
+// readAnnualReport reads the annual report, and shows its dates in the form if it chose them.
+func (c *console) readAnnualReport(x *web.Exchange, d *reportData) error {
+	r, err := c.books(x).Report(x.Context(), books.ReportQuestion{BookQuestion: d.question(), Period: d.Period, Kind: d.Kind, Currency: d.Currency}, nil)
+	if err != nil {
+		return err
+	}
+	d.Period, d.Sheet = books.Period{Since: r.Since.String(), Until: r.Until.String()}, r.PageIn(d.words)
+	if d.Own {
+		d.Sheet.Logo, err = logo.Read(c.Data)
+	}
+	return err
 }
 
 // owed lists the open items, with names if the vault is unlocked.
@@ -200,7 +220,7 @@ func (d reportData) Currencies() (all []string) {
 		all = append(all, a.Asset.Name())
 	}
 	slices.Sort(all)
-	if all = slices.Compact(all); len(all) < 2 || !slices.Contains([]string{books.ReceiptsReport, books.IncomeReport, books.SpendingReport, books.OwedReport}, d.Kind) {
+	if all = slices.Compact(all); len(all) < 2 || !slices.Contains([]string{books.AnnualReport, books.ReceiptsReport, books.IncomeReport, books.SpendingReport, books.OwedReport}, d.Kind) {
 		return nil
 	}
 	return all

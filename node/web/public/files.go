@@ -107,7 +107,7 @@ func (s *server) sendBookFile(x *web.Exchange) error {
 	switch name := x.PathValue("name"); name {
 	case "balances.csv":
 		return table(func(ctx context.Context) (*printed.Page, error) { return printed.Of(held.Balance(ctx, of, nil)) })
-	case "receipts.csv", "income.csv", "spending.csv", "owed.csv":
+	case "annual.csv", "receipts.csv", "income.csv", "spending.csv", "owed.csv":
 		return table(func(ctx context.Context) (*printed.Page, error) {
 			return printed.Of(held.Report(ctx, books.ReportQuestion{BookQuestion: of, Kind: strings.TrimSuffix(name, ".csv")}, nil))
 		})
