@@ -17,6 +17,7 @@
 //	addresses.json  the public addresses of other nodes; see package reach
 //	certificates/   the certificate of the public address, and its ACME account
 //	cosigned.json   the checkpoints that the node signed; see package cosign
+//	checkpoints.json  cosigned checkpoints, for receipts after the network has ended
 //	accounts.json   user accounts; see package users
 //	journal.jsonl   the audit log of actions in the party's name; see package journal
 //	last-backup.json, restored, config.json  backup state; see [Backup] and [Restore]
@@ -66,6 +67,7 @@
 //	founding.go                   founding or joining the network chosen in the console
 //	succession.go, earlier.go     replacing a network, and serving its predecessors' ledgers
 //	chain.go                      the chain of networks in a data directory
+//	history.go                    reading the predecessors' ledgers
 //	witness.go                    writing witness entries and tracking confirmations
 //	write.go                      waiting until the node may sign, and the node's own records
 //	mail.go                       sending email

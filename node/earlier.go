@@ -8,112 +8,38 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/count/livecount"
 	"pyvnode/ledger/durable"
-	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
-	"pyvnode/node/ballots"
-	"pyvnode/node/books"
-	"pyvnode/node/health"
 	"pyvnode/node/network/earlier"
-	"pyvnode/node/problem"
 	"pyvnode/node/records"
-	"pyvnode/node/tlog/tiles"
-	"pyvnode/node/web/public"
-	"pyvnode/p2p"
 )
-
-// earlierNetwork is the read-only ledger of a predecessor network.
-type earlierNetwork struct {
-	*Node
-	own   ledger.Origin
-	live  *livecount.Ledger
-	tiles *tiles.Logs
-
-	elections ballots.Reader
-	books     books.Books // read-only
-}
-
-// earlierCache is the database cache size for each earlier ledger, in bytes.
-const earlierCache = 8 << 20
 
 // openEarlier opens the ledgers of all predecessor networks, newest first, and serves them to
 // peers. If one is missing, the node fetches it and restarts.
 func (r *Running) openEarlier(ctx context.Context) {
 	o := earlier.Options{Host: r.net.Host(), Ledgers: map[ledger.Hash]earlier.Ledger{}, Log: r.log}
-	for before := r.node.Genesis().Predecessor; before != nil; {
-		e, err := openPredecessor(ctx, r.o.Data, before, *r.node.own)
-		if err != nil {
-			r.log.Info("the previous network's ledger is missing; requesting it from other parties", "network", before.Network.Short(), "reason", err)
-			o.Missing, o.Take = &before.Network, func(ctx context.Context, in io.Reader) error {
-				err := r.importEarlier(ctx, in, before)
-				if err == nil {
-					r.log.Info("received the previous network's ledger", "network", before.Network.Short())
-					r.restart()
-				}
-				return err
+	if before, why := r.openHistory(ctx); before != nil {
+		r.log.Info("the previous network's ledger is missing; requesting it from other parties", "network", before.Network.Short(), "reason", why)
+		o.Missing, o.Take = &before.Network, func(ctx context.Context, in io.Reader) error {
+			err := r.importEarlier(ctx, in, before)
+			if err == nil {
+				r.log.Info("received the previous network's ledger", "network", before.Network.Short())
+				r.restart()
 			}
-			for _, party := range r.node.Genesis().Named() {
-				o.Parties = append(o.Parties, party.PeerID())
-			}
-			break
+			return err
 		}
-		r.earlier = append(r.earlier, e)
-		o.Ledgers[before.Network] = e
-		before = e.Genesis().Predecessor
+		for _, party := range r.node.Genesis().Named() {
+			o.Parties = append(o.Parties, party.PeerID())
+		}
+	}
+	for _, e := range r.earlier {
+		o.Ledgers[e.Genesis().Network()] = e
 	}
 	if r.node.Genesis().Predecessor != nil {
 		r.handing = earlier.Start(o)
 	}
-}
-
-// openPredecessor opens an earlier ledger and checks it against the digest that its successor
-// names.
-func openPredecessor(ctx context.Context, data string, before *ledger.Predecessor, own ledger.Origin) (*earlierNetwork, error) {
-	n, err := OpenForReading(ctx, Options{Data: EarlierData(data, before.Network), CacheBytes: earlierCache, Frugal: true})
-	if err != nil {
-		return nil, err
-	}
-	if held := n.Holding(); held.Network != before.Network || held.Digest != before.Digest {
-		return nil, errors.Join(fmt.Errorf("this node's copy has the digest %s, and its successor names %s", held.Digest.Beside(before.Digest), before.Digest.Beside(held.Digest)), n.Close())
-	}
-	e := &earlierNetwork{Node: n, own: own, live: livecount.New(n.store, own), elections: n.Elections(nil), books: books.NewBooks(n.Reader, nil, nil, nil)}
-	e.tiles = tiles.New(n.store, func(context.Context, ledger.Origin, uint64) (*proof.Signed, error) { return nil, errEnded }, func(ledger.Origin) uint64 { return 0 })
-	return e, nil
-}
-
-var errEnded = problem.New(problem.ClassFailure, "network-ended", "this network has ended, so nobody signs new receipts in it", "export the ledger: whoever has it can check every record")
-
-// endedNode adapts an earlier network for the public pages.
-type endedNode struct{ e *earlierNetwork }
-
-func (n endedNode) Ledger() public.Ledger     { return n.e.Reader }
-func (n endedNode) Elections() ballots.Reader { return n.e.elections }
-func (n endedNode) Books() books.Reader       { return n.e.books }
-func (n endedNode) Tiles() *tiles.Logs        { return n.e.tiles }
-func (n endedNode) PublicPages() string       { return "" }
-func (n endedNode) Partners(string) []string  { return nil }
-func (n endedNode) CastingPage() string       { return "" }
-
-func (n endedNode) Status() health.Status {
-	g, held := n.e.Genesis(), n.e.Holding()
-	s := health.Status{Name: g.Name, Parties: g.Parties, Network: held.Network, Overview: p2p.Overview{Digest: held.Digest, Entries: held.Entries, Logs: len(held.Logs)}}
-	s.Named = slices.DeleteFunc(health.PartiesOf(n.e.store, n.e.live, n.e.own, &s.Overview, nil, nil), func(p health.Party) bool { return !g.Names(p.Origin) })
-	return s
-}
-
-func (n endedNode) Standings(ctx context.Context, places []records.Place) ([]records.Standing, error) {
-	all, err := n.e.Reader.Standings(ctx, places)
-	some := make([]records.Standing, 0, len(all))
-	for _, s := range all {
-		if s != nil {
-			some = append(some, *s)
-		}
-	}
-	return some, err
 }
 
 // importEarlier imports an entry file from a peer, and keeps the ledger if it matches the digest
@@ -141,7 +67,7 @@ func (r *Running) importEarlier(ctx context.Context, in io.Reader, before *ledge
 	if err := importFile(ctx, fresh, file, r.o.MinFree); err != nil {
 		return err
 	}
-	e, err := openPredecessor(ctx, r.o.Data, before, *r.node.own)
+	e, err := openPredecessor(ctx, r.o.Data, before)
 	if err == nil { // the ledger arrived by other means meanwhile
 		return e.Close()
 	}

@@ -41,7 +41,7 @@ func defaultNetworkName(own ledger.Origin) string { return "network-" + own.Shor
 var ErrDecided = errors.New("the node must restart")
 
 // boundFiles are the files in a data directory that belong to the network rather than the node.
-var boundFiles = []string{store.WatermarkFile, RememberedFile, CosignedFile, CheckedFile, health.AuditFile, health.BackupFile}
+var boundFiles = []string{store.WatermarkFile, RememberedFile, CosignedFile, CheckpointsFile, CheckedFile, health.AuditFile, health.BackupFile}
 
 // Settle moves the node into the network chosen in the console, if it is not there yet. Unless the
 // choice is a successor, it does nothing if the current network was chosen deliberately or has
@@ -264,6 +264,9 @@ func (r *Running) found(ctx context.Context, force bool) error {
 	}
 	if err != nil {
 		return err
+	}
+	if s != nil {
+		r.keepCheckpoints(ctx)
 	}
 	return r.decide(doc, peers...)
 }

@@ -72,6 +72,7 @@ type Node struct {
 	desk     *intake.Desk // this node as a voting desk; nil without a key
 	secrets  *trustee.Secrets
 	rules    records.Counts // rules that other parties supported when last seen; nil if unknown
+	before   *predecessor   // nil in a first network
 	close    func() error
 }
 
@@ -160,6 +161,7 @@ func open(ctx context.Context, o Options, key ed25519.PrivateKey, opts store.Opt
 		return nil, records.MissingLedger(o.Data, err)
 	}
 	n := assemble(d.Store, key, recovery, d.Close)
+	n.linkPredecessor(o.Data)
 	n.secrets = trustee.In(o.Data)
 	n.rules = KnownBallotRules(o.Data)
 	return n, nil
@@ -414,6 +416,7 @@ func openSnapshot(ctx context.Context, o Options, locked error) (*Node, error) {
 	}
 	key, _ := ReadIdentity(o.Data)
 	n := assemble(s, key, recovery, func() error { return errors.Join(s.Close(), closing()) })
+	n.linkPredecessor(o.Data)
 	n.VouchedBy(c) // reuse the running node's confirmation states
 	return n, nil
 }

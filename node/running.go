@@ -94,6 +94,7 @@ type Running struct {
 	books      *livebook.Books
 	acting     sync.Mutex                          // serialises election actions
 	lostShares atomic.Pointer[[]ballots.ShareLoss] // as of the scheduler's last check
+	keptShares atomic.Pointer[[]keptShare]
 	founding   *founding.Service
 	earlier    []*earlierNetwork // predecessors, newest first
 	handing    *earlier.Service  // serves their ledgers; nil if there are none
@@ -291,9 +292,6 @@ func (r *Running) Close() error {
 		}
 		if r.users != nil {
 			errs = append(errs, r.users.Close())
-		}
-		for _, e := range r.earlier {
-			errs = append(errs, e.Close())
 		}
 		if r.node != nil {
 			errs = append(errs, r.node.Close())

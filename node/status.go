@@ -103,6 +103,7 @@ func (r *Running) Status() health.Status {
 	if losses := r.lostShares.Load(); losses != nil {
 		s.Warnings = append(s.Warnings, shareWarnings(*losses, g.Parties)...)
 	}
+	s.Warnings = append(s.Warnings, r.keptShareWarnings()...)
 	health.SortWarnings(s.Warnings)
 	return s
 }

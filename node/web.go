@@ -96,7 +96,7 @@ func (n consoleNode) Tiles() *tiles.Logs { return n.r.tiles }
 
 func (n consoleNode) Earlier() (all []console.Earlier) {
 	for _, e := range n.r.earlier {
-		all = append(all, console.Earlier{Genesis: e.Genesis(), Data: EarlierData(n.r.o.Data, e.Genesis().Network()), Ballots: e.elections, Books: e.books})
+		all = append(all, console.Earlier{Genesis: e.Genesis(), Data: e.Data, Ballots: endedNode{e}.Elections(), Books: books.NewBooks(e.Reader, nil, e.Books, nil)})
 	}
 	return all
 }
@@ -222,6 +222,7 @@ func (r *Running) listenPages(ctx context.Context) error {
 func (r *Running) withNode(o web.Options) web.Options {
 	o.Genesis, o.Users, o.Log, o.Commands = r.node.Genesis(), r.users, part(r.o.Logger, settings.PartWeb), r.o.Commands
 	o.Own, _ = r.node.Reader.Own()
+	o.Former = r.formerParties()
 	o.Data, o.Unnamed = r.o.Data, provisional(o.Genesis)
 	return o
 }

@@ -51,7 +51,8 @@ func (r *Running) vouch() {
 func (r *Running) cosign(key crypto.Signer) {
 	r.cosigning = cosign.Serve(cosign.Options{
 		Host: r.net.Host(), Genesis: r.node.Genesis(), Own: *r.node.own, Key: key, Store: r.node.store, Live: r.live,
-		MaySign: r.net.MaySign, File: filepath.Join(r.o.Data, CosignedFile), Log: part(r.o.Logger, settings.PartAPI),
+		MaySign: r.net.MaySign, File: filepath.Join(r.o.Data, CosignedFile), Saved: filepath.Join(r.o.Data, CheckpointsFile),
+		Log: part(r.o.Logger, settings.PartAPI),
 	})
 	r.tiles = tiles.New(r.node.store, r.cosigning.Checkpoint, r.cosigning.Covered)
 }

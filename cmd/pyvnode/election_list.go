@@ -25,7 +25,7 @@ separately.`,
 			return a.askElections(cmd.Context(), s, func(e ballots.Elections) error {
 				p := a.showProgress()
 				defer p.stop()
-				ballots, err := e.List(cmd.Context(), ballots.ListBallots{}, p.show)
+				ballots, err := e.List(cmd.Context(), ballots.ListBallots{Earlier: true}, p.show)
 				p.stop()
 				if err != nil {
 					return err
@@ -54,7 +54,9 @@ func (a *app) printBallots(w io.Writer, ballots []ballots.ListedBallot) error {
 		if b.Test {
 			title += " (a rehearsal)"
 		}
-		if b.Hidden {
+		if b.Interrupted() {
+			title += " (interrupted when the parties changed)"
+		} else if b.Hidden {
 			title += " (secret; its count is not open)"
 		}
 		cells := []string{b.Short(), string(b.Phase), fmt.Sprint(b.Registered), fmt.Sprint(b.Voted), title}

@@ -9,6 +9,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/node"
 	"pyvnode/node/ballots"
 	"pyvnode/node/localapi"
 	"pyvnode/node/records"
@@ -62,6 +63,11 @@ func (a *app) paper(ctx context.Context, s ledgerSource, q ballots.BallotQuestio
 	print := func(e ballots.Elections, g *ledger.Genesis) error {
 		p := a.showProgress()
 		defer p.stop()
+		if status, err := e.Status(ctx, q, p.show); err == nil && !status.Ended.IsZero() {
+			if g, err = records.OwnGenesis(node.EarlierData(cmp.Or(s.in, a.cfg.Data()), status.Ended)); err != nil {
+				return err
+			}
+		}
 		raw, err = public.Paper(ctx, e, g, q, name, spoken, p.show)
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
+	"pyvnode/node"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/problem"
@@ -142,9 +143,14 @@ func (a *app) keyPart(ctx context.Context, name string) (s *ballots.BallotStatus
 		s, err = e.Status(ctx, ballots.BallotQuestion{Ballot: name}, p.show)
 		return err
 	})
-	if err == nil {
-		part, err = ballots.KeyPartOf(s, trustee.In(a.cfg.Data()))
+	if err != nil {
+		return nil, nil, err
 	}
+	data := a.cfg.Data()
+	if !s.Ended.IsZero() {
+		data = node.EarlierData(data, s.Ended)
+	}
+	part, err = ballots.KeyPartOf(s, trustee.In(data))
 	return s, part, err
 }
 

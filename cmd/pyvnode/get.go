@@ -98,6 +98,9 @@ func (a *app) printFound(w io.Writer, i int, f records.Found, packed bool) error
 		{"kind", f.Kind},
 		{"status", status},
 	}
+	if !f.Ended.IsZero() {
+		rows = append(rows, [2]string{"network", f.Ended.String() + " (before the parties changed)"})
+	}
 	if f.Standing != nil {
 		rows = append(rows, [2]string{"vouched", f.Standing.String()})
 	}

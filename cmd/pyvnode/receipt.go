@@ -42,7 +42,7 @@ A receipt is available as soon as the record is confirmed. The node must be runn
 			if err != nil {
 				return err
 			}
-			return a.makeReceipt(cmd, ref, kind, &out)
+			return a.makeReceipt(cmd, ledger.Hash{}, ref, kind, &out)
 		},
 	}
 	cmd.Flags().StringVar(&kind, "kind", "", "look only among records of this kind")
@@ -73,7 +73,7 @@ everything in the log that is confirmed by now.`,
 			if err != nil {
 				return err
 			}
-			return a.makeReceipt(cmd, ref, "", &out)
+			return a.makeReceipt(cmd, old.Network, ref, "", &out)
 		},
 	}
 	out.addFlags(cmd)
@@ -109,11 +109,17 @@ func (o *receiptOutput) addFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&o.print, "print", false, "write a page to print (HTML), with the record, a QR code to look it up, and the receipt")
 }
 
-// makeReceipt asks the running node to collect the cosignatures, and writes the receipt.
-func (a *app) makeReceipt(cmd *cobra.Command, ref records.Reference, kind string, out *receiptOutput) error {
+// makeReceipt asks the running node to collect the cosignatures, and writes the receipt. The
+// search starts in the given network, or in the current one if that is zero.
+func (a *app) makeReceipt(cmd *cobra.Command, network ledger.Hash, ref records.Reference, kind string, out *receiptOutput) error {
 	return a.running(cmd.Context(), func(c *localapi.Client) error {
 		return a.reading(cmd.Context(), func(r *records.Reader) error {
-			receipt, err := r.Receipt(cmd.Context(), ref, kind, c.Receipt)
+			r = records.InNetwork(cmd.Context(), r, network)
+			found, err := r.Find(cmd.Context(), ref, kind)
+			if err != nil {
+				return err
+			}
+			receipt, err := r.Receipt(cmd.Context(), ref, kind, localapi.EarlierReceipts(c, found[0].Ended))
 			if err != nil {
 				return err
 			}

@@ -77,6 +77,7 @@ var commands = map[problem.Task]string{
 	problem.MoveEnd:          "election reschedule BALLOT TIME",
 	problem.OpenBallot:       "election open BALLOT",
 	problem.ReissueCard:      "election reissue BALLOT VOTER --output FILE",
+	problem.ForgetTrustee:    "election trustee forget BALLOT",
 	problem.RestoreTrustee:   "election trustee restore BALLOT FILE",
 	problem.SaveTrustee:      "election trustee save BALLOT FILE",
 	problem.ServeBallot:      "election serve BALLOT",

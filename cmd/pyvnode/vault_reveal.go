@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
 	"pyvnode/node/vault"
 )
 
@@ -19,20 +20,27 @@ func newVaultRevealCmd(a *app) *cobra.Command {
 		Short: "Reveal one entry, with proof that it matches what was published",
 		Long: `Writes one entry with its salt to a file, so that the recipient can check it against its published commitment with
 "pyvnode vault verify", without the vault. Other entries stay hidden. You cannot take back what was revealed: give the
-file only to those who may know it. The journal records the ID.`,
+file only to those who may know it. The journal records the ID.
+
+For a commitment that was published before the parties changed, give that commitment instead of the ID.`,
 		Example: `  pyvnode vault reveal 6f1c0c1e-0d5c-4b67-9d0e-0c1f2a3b4c5d --output revelation.json`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			id, err := parseEntryID(args[0])
+			find, err := entryFinder(args[0])
 			if err != nil {
 				return err
 			}
 			return a.openVault(cmd.Context(), &key, func(v *vault.Vault) error {
-				var r vault.Revelation
+				e, err := find(v)
+				if err != nil {
+					return err
+				}
+				r := e.Reveal(v.Network())
 				// The file name may identify the person, so it is left out of the journal.
-				err := a.noteInJournal(cmd.Context(), "vault reveal", id.String(), "", func() error {
-					e, err := v.Get(id)
-					r = e.Reveal(v.Network())
+				err = a.noteInJournal(cmd.Context(), "vault reveal", e.ID.String(), "", func() (err error) {
+					if commit, notHash := ledger.ParseHash(args[0]); notHash == nil {
+						r, err = v.Reveal(commit)
+					}
 					return err
 				})
 				if err != nil {

@@ -29,6 +29,7 @@
 //	exposure.go            warnings that the totals of a secret ballot can reveal votes
 //	outlook.go             whether the count can still refuse a vote
 //	order.go               the order in which registrations are published
+//	earlier.go             the ballots of earlier networks
 //	keyparts.go            saving, restoring and destroying a trustee's key share
 //	lostshares.go          reporting and warning of lost key shares
 //	secrecy.go             a tally that is still encrypted; trackers; the Belenios archive

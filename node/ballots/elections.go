@@ -16,7 +16,7 @@ import (
 )
 
 // Reader answers queries about a ledger's ballots. A ballot is identified by its title or a prefix
-// of its content ID. Refusals are of type [*problem.RefusedError]. Slow calls report their
+// of its content ID, and is also looked up in earlier networks. Refusals are of type [*problem.RefusedError]. Slow calls report their
 // progress.
 type Reader interface {
 	// List returns the stored ballots: the official ones in order of definition, then the
@@ -55,6 +55,8 @@ type ListBallots struct {
 	// Deciding limits the list to ballots that may need a decision from this node's officer as a
 	// trustee. It is much faster.
 	Deciding bool `json:"deciding,omitempty"`
+	// Earlier starts the list with the ballots that were opened before the parties last changed.
+	Earlier bool `json:"earlier,omitempty"`
 }
 
 // BallotName names a ballot.
@@ -86,6 +88,8 @@ type ListedBallot struct {
 	Hidden   bool        `json:"hidden,omitempty"` // the votes are secret and the tally is not decrypted yet
 	// Decides is the decision pending for this node's officer as a trustee: key-offer or count-sum.
 	Decides election.Action `json:"decides,omitempty"`
+	// Ended is the ID of the ballot's network if the parties have changed since, and otherwise zero.
+	Ended ledger.Hash `json:"ended,omitzero"`
 }
 
 // BallotQuestion identifies a ballot and, optionally, the entry as of which to count it.
@@ -237,6 +241,7 @@ type BallotStatus struct {
 	Warnings   []string       `json:"warnings"` // problems that need attention
 	// Sealed is the progress of a secret ballot's trustees. It is nil for an open ballot.
 	Sealed *SealedStatus `json:"sealed,omitempty"`
+	Ended  ledger.Hash   `json:"ended,omitzero"` // as in a [ListedBallot]
 }
 
 // Finality says how far a count can be relied on.

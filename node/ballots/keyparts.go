@@ -82,7 +82,7 @@ func (k *KeyPart) another(secret *trustee.Secret) error {
 }
 
 // Needed reports whether the count still needs the secret.
-func (k *KeyPart) Needed() bool { return !k.of.Sealed.Over(k.of.Final) }
+func (k *KeyPart) Needed() bool { return k.of.Ended.IsZero() && !k.of.Sealed.Over(k.of.Final) }
 
 // Forget destroys the secret, along with those of the ballots that this one superseded. It refuses
 // while the count needs the secret, unless anyway is set.

@@ -146,7 +146,7 @@ func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ba
 		return nil, nil, problem.Refuse(problem.ClassNotFound, "no-official-ballot", "an official ballot is in the log of its registrar, who must be named in the genesis document",
 			"%q names no official ballot: this copy of it is in the log of %v, and its registrar is %v", record.Shorten(name), others[0].At.Origin, others[0].Registrar)
 	}
-	return nil, nil, problem.Refuse(problem.ClassNotFound, "no-such-ballot", "see which ballots there are", "there is no ballot %q here", record.Shorten(name)).Try(problem.ListBallots)
+	return nil, nil, problem.Refuse(problem.ClassNotFound, noSuchBallot, "see which ballots there are", "there is no ballot %q here", record.Shorten(name)).Try(problem.ListBallots)
 }
 
 // ballotState is the state of a ballot against which actions are validated.
@@ -313,7 +313,7 @@ func (o *office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, er
 	}
 	o.acting.Lock()
 	defer o.acting.Unlock()
-	if err := o.countHeld(ctx, p); err != nil {
+	if err := o.refuseEnded(ctx, a.Ballot, p); err != nil {
 		return nil, err
 	}
 	if done, err := o.writtenBefore(ctx, &a); done != nil || err != nil {

@@ -137,6 +137,10 @@ func (each parts) Write(part []byte) (int, error) { return len(part), each(part)
 
 // Archive implements [Archiver].
 func (o *office) Archive(ctx context.Context, q BallotQuestion, p problem.Progress, each func([]byte) error) error {
+	o, err := o.holder(ctx, q.Ballot, p)
+	if err != nil {
+		return err
+	}
 	s, r, _, err := o.resultFor(ctx, q, p)
 	if err != nil {
 		return err

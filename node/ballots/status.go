@@ -27,6 +27,13 @@ func (o *office) List(ctx context.Context, q ListBallots, p problem.Progress) ([
 		return nil, err
 	}
 	list := make([]ListedBallot, 0, len(all))
+	if q.Earlier {
+		earlier, err := o.listEarlier(ctx, p)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, earlier...)
+	}
 	for _, b := range all {
 		if q.Deciding {
 			if may, err := o.mayDecide(ctx, &b); err != nil || !may {
@@ -40,6 +47,7 @@ func (o *office) List(ctx context.Context, q ListBallots, p problem.Progress) ([
 			continue // superseded
 		}
 		l := ListedBallot{BallotName: BallotName{ID: b.ID, Title: b.Title, UUID: b.UUID, Test: b.Test}, Registrar: b.Registrar, Official: b.Standing == livetally.Official, At: records.Place(b.At)}
+		l.Ended = records.Ended(o.r)
 		switch b.Standing {
 		case livetally.Copied:
 			l.Why = fmt.Sprintf("a copy in the log of %v; its registrar is %v", b.At.Origin, b.Registrar)
@@ -85,7 +93,8 @@ func rollOf(r *election.Result) (roll Roll) {
 
 // Status implements [Elections].
 func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progress) (*BallotStatus, error) {
-	if err := o.countHeld(ctx, p); err != nil {
+	o, err := o.holder(ctx, q.Ballot, p)
+	if err != nil {
 		return nil, err
 	}
 	s, err := o.loadState(ctx, q.Ballot, p)
@@ -138,6 +147,7 @@ func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 		b.Warnings = append(b.Warnings, warning)
 	}
 	b.Warnings = append(b.Warnings, b.Definition.reversalWarnings()...)
+	o.markEnded(b)
 	return b, o.warnOfNamedSum(ctx, b, s)
 }
 
@@ -339,7 +349,8 @@ func (b *BallotStatus) Certifies(t *Tally) bool { return b.Quorum > 0 && len(b.S
 
 // Tally implements [Elections].
 func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress) (*Tally, error) {
-	if err := o.countHeld(ctx, p); err != nil {
+	o, err := o.holder(ctx, q.Ballot, p)
+	if err != nil {
 		return nil, err
 	}
 	s, err := o.loadState(ctx, q.Ballot, p)
@@ -416,6 +427,10 @@ func (o *office) resultFor(ctx context.Context, q BallotQuestion, p problem.Prog
 
 // Certificate implements [Elections].
 func (o *office) Certificate(ctx context.Context, q BallotQuestion, p problem.Progress) (*Certificate, error) {
+	o, err := o.holder(ctx, q.Ballot, p)
+	if err != nil {
+		return nil, err
+	}
 	s, r, _, err := o.resultFor(ctx, q, p)
 	if err != nil {
 		return nil, err

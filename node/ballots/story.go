@@ -200,7 +200,8 @@ func (o *office) Events(ctx context.Context, q EventsQuestion, p problem.Progres
 		return problem.Refuse(problem.ClassUsage, "usage", "see which classes and reasons there are", "no event can have the verdict %q",
 			strings.TrimSpace(string(q.Class)+" "+string(q.Reason))).Try(problem.ShowEvents, q.Ballot)
 	}
-	if err := o.countHeld(ctx, p); err != nil {
+	o, err := o.holder(ctx, q.Ballot, p)
+	if err != nil {
 		return err
 	}
 	s, err := o.loadState(ctx, q.Ballot, p)
@@ -259,7 +260,8 @@ func (o *office) eventsFor(ctx context.Context, s *ballotState, q *EventsQuestio
 
 // Explain implements [Elections].
 func (o *office) Explain(ctx context.Context, q ExplainQuestion, p problem.Progress) (*Story, error) {
-	if err := o.countHeld(ctx, p); err != nil {
+	o, err := o.holder(ctx, q.Ballot, p)
+	if err != nil {
 		return nil, err
 	}
 	s, err := o.loadState(ctx, q.Ballot, p)

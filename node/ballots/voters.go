@@ -42,7 +42,8 @@ type Voter struct {
 
 // Voters implements [Elections].
 func (o *office) Voters(ctx context.Context, q VotersQuestion, p problem.Progress, each func(*Voter) error) error {
-	if err := o.countHeld(ctx, p); err != nil {
+	o, err := o.holder(ctx, q.Ballot, p)
+	if err != nil {
 		return err
 	}
 	s, err := o.loadState(ctx, q.Ballot, p)
@@ -132,7 +133,7 @@ func (o *office) Enroll(ctx context.Context, e Enrolling, p problem.Progress) (*
 	}
 	o.acting.Lock()
 	defer o.acting.Unlock()
-	if err := o.countHeld(ctx, p); err != nil {
+	if err := o.refuseEnded(ctx, e.Ballot, p); err != nil {
 		return nil, err
 	}
 	s, err := o.loadState(ctx, e.Ballot, p)

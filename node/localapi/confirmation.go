@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -94,12 +95,22 @@ func (c *Client) await(ctx context.Context, q standingRequest) (s records.Standi
 	return s, nil
 }
 
+// receiptRequest asks for the receipt of an entry.
+type receiptRequest struct {
+	store.Ref
+	Ended ledger.Hash `json:"ended,omitzero"` // the entry's network, if it is an earlier one
+}
+
 func (s *Server) receipt(w http.ResponseWriter, r *http.Request) error {
-	var at store.Ref
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&at); err != nil {
+	var q receiptRequest
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&q); err != nil {
 		return &requestError{err}
 	}
-	receipt, err := s.o.Receipts(r.Context(), at)
+	receipts := s.o.Receipts
+	if !q.Ended.IsZero() {
+		receipts = s.o.EarlierReceipts(q.Ended)
+	}
+	receipt, err := receipts(r.Context(), q.Ref)
 	if err != nil {
 		return err
 	}
@@ -110,4 +121,13 @@ func (s *Server) receipt(w http.ResponseWriter, r *http.Request) error {
 func (c *Client) Receipt(ctx context.Context, at store.Ref) (receipt []byte, err error) {
 	err = c.call(ctx, http.MethodPost, "/v1/receipts", at, &receipt)
 	return receipt, err
+}
+
+// EarlierReceipts returns the receipts of an earlier network from a running node. With a zero ID
+// it returns [Client.Receipt].
+func EarlierReceipts(c *Client, ended ledger.Hash) records.Receipts {
+	return func(ctx context.Context, at store.Ref) (receipt []byte, err error) {
+		err = c.call(ctx, http.MethodPost, "/v1/receipts", receiptRequest{at, ended}, &receipt)
+		return receipt, err
+	}
 }

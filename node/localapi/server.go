@@ -20,6 +20,7 @@ import (
 
 	ds "github.com/ipfs/go-datastore"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/legacy/replicate"
@@ -83,6 +84,8 @@ type Options struct {
 	// Welcome returns the setup link for the first administrator, or "" if there already is one.
 	Welcome  func() string
 	Receipts records.Receipts
+	// EarlierReceipts returns the receipts of an earlier network.
+	EarlierReceipts func(network ledger.Hash) records.Receipts
 	// Note, if not nil, records an operator's action in the journal.
 	Note func(ctx context.Context, what, detail string) error
 	// Count, if not nil, is called after each request, for metrics.

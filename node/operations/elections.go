@@ -17,8 +17,8 @@ func Elections() Table[ballots.Elections] { return elections }
 // The operations on ballots.
 var (
 	ListBallots = add(&elections, Unary(ballots.Elections.List, Spec{
-		Socket: "/v1/elections/list", Route: "GET /elections",
-		Summary: "Ballots.",
+		Socket: "/v1/elections/list", Route: "GET /elections", Query: "earlier",
+		Summary: "Ballots. With earlier, also those from before the parties last changed.",
 	}))
 	ActInBallot = add(&elections, Unary(ballots.Elections.Act, Spec{
 		Socket: "/v1/elections/act", Route: "POST /elections",

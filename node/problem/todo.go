@@ -92,6 +92,7 @@ const (
 	MoveEnd          Task = "move-end"
 	OpenBallot       Task = "open-ballot"
 	ReissueCard      Task = "reissue-card" // the voter
+	ForgetTrustee    Task = "forget-trustee"
 	RestoreTrustee   Task = "restore-trustee"
 	SaveTrustee      Task = "save-trustee"
 	ServeBallot      Task = "serve-ballot"

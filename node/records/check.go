@@ -27,6 +27,21 @@ func (r *Reader) Check(ctx context.Context, at store.Ref) ([]Checked, error) {
 	if err != nil {
 		return nil, err
 	}
+	return r.check(ctx, e.Entry), nil
+}
+
+// CheckFound is like [Reader.Check] for an entry that r found, which may be on a disputed branch or
+// in an earlier network.
+func CheckFound(ctx context.Context, r *Reader, f *Found) ([]Checked, error) {
+	r = InNetwork(ctx, r, f.Ended)
+	e, err := r.s.Exact(ctx, store.Ref{Origin: f.Origin, Seq: f.Seq}, f.Hash)
+	if err != nil {
+		return nil, err
+	}
+	return r.check(ctx, e), nil
+}
+
+func (r *Reader) check(ctx context.Context, e *ledger.Entry) []Checked {
 	g := r.s.Genesis()
 	steps := recordSteps(e.Record, g.StrengthOf(e.Header.Kind))
 	add := func(what, good string, err error) {
@@ -38,7 +53,7 @@ func (r *Reader) Check(ctx context.Context, at store.Ref) ([]Checked, error) {
 	}
 	checker := ledger.Checker{Genesis: g}
 	add("Its node may write here", "the genesis document lets it", checker.CheckHeader(&e.Header))
-	_, err = checker.Check(e.Entry)
+	_, err := checker.Check(e)
 	add("The entry names this record", "its hash and length are in the signed header", err)
 	add("Its node signed it", "the Ed25519 signature is good", e.CheckSignature())
 	add("It follows the entry before it", fmt.Sprintf("it names the hash of entry %d", max(e.Header.Seq, 1)-1), r.checkPrevious(ctx, e))
@@ -51,10 +66,10 @@ func (r *Reader) Check(ctx context.Context, at store.Ref) ([]Checked, error) {
 		}
 	}
 	add("What it cites is here", problem.Plural(len(e.Header.Seen), "entry of another log", "entries of other logs"), err)
-	return steps, nil
+	return steps
 }
 
-func (r *Reader) checkPrevious(ctx context.Context, e *store.Stored) error {
+func (r *Reader) checkPrevious(ctx context.Context, e *ledger.Entry) error {
 	h := &e.Header
 	if h.Seq == 0 {
 		if !h.Prev.IsZero() {
@@ -62,7 +77,11 @@ func (r *Reader) checkPrevious(ctx context.Context, e *store.Stored) error {
 		}
 		return nil
 	}
-	before, err := r.s.Get(ctx, store.Ref{Origin: h.Origin, Seq: h.Seq - 1})
+	previous := store.Ref{Origin: h.Origin, Seq: h.Seq - 1}
+	if _, err := r.s.Exact(ctx, previous, h.Prev); err == nil {
+		return nil
+	}
+	before, err := r.s.Get(ctx, previous)
 	if err == nil && before.Hash != h.Prev {
 		err = fmt.Errorf("it names %s, and entry %d is %s", h.Prev.Beside(before.Hash), h.Seq-1, before.Hash.Beside(h.Prev))
 	}

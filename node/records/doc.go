@@ -11,6 +11,7 @@
 // # Files
 //
 //	reader.go, find.go, list.go        the ledger's content; lookup; ordered listing
+//	history.go, disputed.go            lookup in earlier networks and in frozen logs
 //	shortid.go                         lengths of abbreviated IDs
 //	arrivals.go, newest.go, paging.go  new entries; pagination
 //	search.go, kinds.go                full-text search; record counts by kind

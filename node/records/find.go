@@ -76,26 +76,18 @@ type Found struct {
 	Hops       uint32           `json:"hops"`
 	Disputed   bool             `json:"disputed,omitempty"`
 	Standing   *Standing        `json:"standing,omitempty"` // omitted if the network has no cosigners
+	Ended      ledger.Hash      `json:"ended,omitzero"`     // the earlier network that holds it, if not the current one
 	Record     json.RawMessage  `json:"record"`
 	Packed     []byte           `json:"-"` // the record in the original protocol's packed form
 }
 
 // Find returns the entries that match a reference, in canonical order, restricted to kind if it is
-// not empty. It returns [store.ErrNotFound] if there are none.
+// not empty. If this ledger has none, it searches earlier networks, newest first. It returns
+// [store.ErrNotFound] if there are none.
 func (r *Reader) Find(ctx context.Context, ref Reference, kind string) ([]Found, error) {
-	places, err := r.places(ctx, ref, kind)
+	r, entries, err := r.locate(ctx, ref, kind)
 	if err != nil {
 		return nil, err
-	}
-	var entries []*store.Stored
-	for _, at := range places {
-		e, err := r.s.Get(ctx, at)
-		if err != nil {
-			return nil, err
-		}
-		if kind == "" || e.Header.Kind == kind {
-			entries = append(entries, e)
-		}
 	}
 	if len(entries) == 0 {
 		return nil, fmt.Errorf("%s: %w", ref, store.ErrNotFound)
@@ -129,18 +121,12 @@ type Presence struct {
 // not empty.
 func (r *Reader) Have(ctx context.Context, ref Reference, kind string) (Presence, error) {
 	p := Presence{Ref: ref.String(), Kinds: []string{}}
-	places, err := r.places(ctx, ref, kind)
+	_, entries, err := r.locate(ctx, ref, kind)
 	if err != nil {
 		return p, err
 	}
-	for _, at := range places {
-		e, err := r.s.Get(ctx, at)
-		if err != nil {
-			return p, err
-		}
-		if kind == "" || e.Header.Kind == kind {
-			p.Kinds = append(p.Kinds, e.Header.Kind)
-		}
+	for _, e := range entries {
+		p.Kinds = append(p.Kinds, e.Header.Kind)
 	}
 	slices.Sort(p.Kinds)
 	p.Kinds = slices.Compact(p.Kinds)
@@ -148,13 +134,48 @@ func (r *Reader) Have(ctx context.Context, ref Reference, kind string) (Presence
 	return p, nil
 }
 
+// locate returns the newest ledger in which a reference matches, and the matching entries.
+func (r *Reader) locate(ctx context.Context, ref Reference, kind string) (*Reader, []*store.Stored, error) {
+	entries, err := r.matches(ctx, ref, kind)
+	if err != nil || len(entries) > 0 {
+		return r, entries, err
+	}
+	for e := range History(ctx, r) {
+		if entries, err := e.matches(ctx, ref, kind); err != nil || len(entries) > 0 {
+			return e.Reader, entries, err
+		}
+	}
+	return r, nil, nil
+}
+
+// matches returns the entries of this ledger that match a reference.
+func (r *Reader) matches(ctx context.Context, ref Reference, kind string) ([]*store.Stored, error) {
+	places, err := r.places(ctx, ref, kind)
+	if err != nil {
+		return nil, err
+	}
+	entries, err := r.s.GetAll(ctx, places)
+	if err != nil {
+		return nil, err
+	}
+	disputed, err := r.disputed.find(ctx, r.s, ref)
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range disputed {
+		if !slices.ContainsFunc(entries, func(e *store.Stored) bool { return e.Hash == d.Hash }) {
+			entries = append(entries, d)
+		}
+	}
+	return slices.DeleteFunc(entries, func(e *store.Stored) bool { return kind != "" && e.Header.Kind != kind }), nil
+}
+
 // places returns the positions of the entries that may match a reference. A reference by position
 // may yield an entry of a different kind.
 func (r *Reader) places(ctx context.Context, ref Reference, kind string) ([]store.Ref, error) {
 	switch {
 	case ref.Place != nil:
-		row, ok := r.s.Frontier().Row(ref.Place.Origin)
-		if !ok || ref.Place.Seq > row.Seq {
+		if ref.Place.Seq >= r.s.Held().Undisputed(ref.Place.Origin) {
 			return nil, nil
 		}
 		return []store.Ref{*ref.Place}, nil
@@ -187,6 +208,7 @@ func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
 		Fate: Held, Kind: h.Kind, Header: h.RecordUUID, ContentID: id, Origin: h.Origin, Seq: h.Seq, Hash: e.Hash, Height: h.Height,
 		Time: problem.Moment{Time: ledger.EntryTime(h)}, RecordTime: problem.Moment{Time: record.HeaderTime(h.RecordUUID)},
 		Position: e.Position, Hops: e.Hops, Packed: e.Record, Disputed: r.s.Disputed(store.Ref{Origin: h.Origin, Seq: h.Seq}),
+		Ended: r.ended,
 	}
 	if f.Record, err = parsed.MarshalJSON(); err != nil {
 		return Found{}, err

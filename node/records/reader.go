@@ -22,12 +22,16 @@ type Reader struct {
 	s        *store.Store
 	own      *ledger.Origin
 	vouching Vouching // nil if the network has no cosigners
+	disputed *disputedIndex
+
+	predecessor func(context.Context) *Earlier // may be nil
+	ended       ledger.Hash                    // see [Ended]
 }
 
 // NewReader returns a reader for a store. own is the origin of the data directory's key, or nil if
 // there is no usable key.
 func NewReader(s *store.Store, own *ledger.Origin) *Reader {
-	r := &Reader{s: s, own: own}
+	r := &Reader{s: s, own: own, disputed: new(disputedIndex)}
 	if s.Genesis().Quorum > 0 {
 		r.vouching = &localVouching{l: livecount.New(s, ledger.Origin{}), asked: true}
 	}

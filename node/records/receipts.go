@@ -62,7 +62,8 @@ type Cosigned struct {
 	Time   problem.Moment `json:"time"`
 }
 
-// Receipt returns a receipt for the first copy of the record that matches a reference.
+// Receipt returns a receipt for the first copy of the record that matches a reference. receipts must
+// serve the network that holds the record; see [Found.Ended].
 func (r *Reader) Receipt(ctx context.Context, ref Reference, kind string, receipts Receipts) (*Receipt, error) {
 	found, err := r.Find(ctx, ref, kind)
 	if err != nil {
@@ -75,8 +76,12 @@ func (r *Reader) Receipt(ctx context.Context, ref Reference, kind string, receip
 	if err != nil {
 		return nil, err
 	}
-	return CheckReceipt(r.Genesis(), raw) // never hand out a receipt that does not verify
+	return CheckReceipt(InNetwork(ctx, r, found[0].Ended).Genesis(), raw) // never hand out a receipt that does not verify
 }
+
+// ReceiptsPath returns the URL path below which a network's receipts are served by their places.
+// Each network numbers its logs from zero, so the path names the network.
+func ReceiptsPath(network ledger.Hash) string { return "/receipts/" + network.Short() + "/" }
 
 // Page returns the printable form of the receipt. record is the human-readable record, and public
 // is the base URL of the public pages, or empty.
@@ -90,7 +95,7 @@ func (r *Receipt) Page(record, public string) *paper.Page {
 			"It needs the text at the end as a file, and the genesis document of the network."},
 	}
 	if public != "" {
-		p.Scan = public + "/receipts/" + place
+		p.Scan = public + ReceiptsPath(r.Network) + place
 	}
 	for _, c := range r.Cosigned {
 		p.About = append(p.About, [2]string{"vouched for by", cmp.Or(c.Party, c.Origin.String())})

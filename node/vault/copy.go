@@ -43,18 +43,18 @@ func WithCopy(data string, network ledger.Hash, from io.Reader, use func() error
 	if err != nil && err != io.EOF {
 		return err
 	}
+	v, err := in(data, network)
+	if err != nil {
+		return err
+	}
 	file, err := parsePreamble(start)
 	switch {
 	case err != nil:
 		return ErrCopy
-	case file.Network != network:
+	case !v.belongs(file.Network):
 		return ErrNetwork
 	case Exists(data):
 		return use()
-	}
-	v, err := in(data, network)
-	if err != nil {
-		return err
 	}
 	if err = v.writeCopy(buffered); err == nil {
 		err = use()

@@ -71,6 +71,7 @@
 //	files.go       encrypted files, such as receipts
 //	match.go       a fast search of names and notes
 //	copy.go        handing a vault over to another node
+//	networks.go    commitments across changes of parties
 //	key.go         passphrases and key files
 //	person.go      the fields of a person
 //	entry.go       entries, commitments and revelations

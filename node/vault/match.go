@@ -30,7 +30,7 @@ func (h *memEntry) field(key []byte) []byte {
 	return nil
 }
 
-// Match is an entry that [Vault.Match] found.
+// Match is an entry that [Vault.Match] found, with its commitment in one network of the chain.
 type Match struct {
 	ID     uuid.UUID
 	Commit ledger.Hash
@@ -64,6 +64,9 @@ func (v *Vault) Match(text, byNotes string, ballots ...string) (found []Match, e
 			}
 			if !slices.ContainsFunc(words, func(word []byte) bool { return !bytes.Contains(h.folded, word) }) {
 				found = append(found, Match{h.id, h.commit})
+				for _, network := range v.earlier {
+					found = append(found, Match{h.id, commitment(network, h.id, h.salt, h.person)})
+				}
 			}
 		}
 		return nil

@@ -43,6 +43,7 @@ const (
 type Vault struct {
 	dir     string // absolute path
 	network ledger.Hash
+	earlier []ledger.Hash // the networks before it
 
 	mu       sync.Mutex // guards the remaining fields
 	wrapping []byte     // the wrapping key, valid across rewrites
@@ -125,7 +126,8 @@ func in(data string, network ledger.Hash) (*Vault, error) {
 		return nil, err
 	}
 	disableCoreDumps()
-	return &Vault{dir: dir, network: network}, nil
+	earlier, err := earlierNetworks(data, network)
+	return &Vault{dir: dir, network: network, earlier: earlier}, err
 }
 
 // Open opens the vault in a data directory, reading and authenticating all of it. In addition to
@@ -265,7 +267,7 @@ func (v *Vault) readOpening(f *os.File) (*preamble, error) {
 	if err != nil {
 		return nil, v.damaged(Sealed, err)
 	}
-	if file.Network != v.network {
+	if !v.belongs(file.Network) {
 		return nil, ErrNetwork
 	}
 	return file, nil
@@ -371,6 +373,9 @@ func (v *Vault) take(entries []storedEntry) {
 			h.ballot = v.order[n-1].ballot // share one string
 		}
 		v.byID[h.id], v.byCommit[h.commit] = h, h
+		for _, network := range v.earlier {
+			v.byCommit[commitment(network, h.id, h.salt, h.person)] = h
+		}
 		v.order = append(v.order, h)
 	}
 }

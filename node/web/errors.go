@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -23,8 +24,11 @@ type Refusal struct {
 
 func (r *Refusal) Error() string { return r.Reason }
 
-// MovedError redirects a localized page to its new path.
-type MovedError struct{ Path string }
+// MovedError redirects a request to its new path.
+type MovedError struct {
+	Path string  // without the language
+	Site *Server // nil for the same site
+}
 
 func (e *MovedError) Error() string { return "moved to " + e.Path }
 
@@ -70,7 +74,15 @@ func statusOf(err error, p *problem.Problem) int {
 // is redirected to the login page and returns afterwards.
 func (x *Exchange) sendError(err error) {
 	if moved := (*MovedError)(nil); errors.As(err, &moved) {
-		_ = x.Redirect("/" + x.Language + moved.Path)
+		path := moved.Path
+		if x.route.Localized {
+			path = "/" + x.Language + path
+		}
+		if x.URL.RawQuery != "" {
+			path += "?" + x.URL.RawQuery
+		}
+		x.Answer.Header().Set("Location", cmp.Or(moved.Site, x.server).Href(path))
+		x.Answer.WriteHeader(http.StatusSeeOther)
 		return
 	}
 	status, p := 0, &problem.Problem{}

@@ -40,6 +40,7 @@ type Options struct {
 	// Set by the node.
 	Data    string          // the data directory, which may have a logo
 	Genesis *ledger.Genesis // names the network and its parties
+	Former  ledger.Parties  // the parties of earlier networks
 	// Commands supplies command lines for tasks that have no page, and for the API's hints.
 	Commands problem.Commands
 	Own      ledger.Origin   // of the node

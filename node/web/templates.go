@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"pyvnode/ledger"
 	"pyvnode/node/problem"
 )
 
@@ -109,6 +110,9 @@ func (s *Server) HasPart(page, part string) bool {
 
 // functions returns the template functions of every site.
 func (s *Server) functions(w *texts) template.FuncMap {
+	parties := ledger.Parties{}
+	maps.Copy(parties, s.o.Former)
+	maps.Copy(parties, s.o.Genesis.Parties)
 	all := w.functions()
 	maps.Copy(all, template.FuncMap{
 		"href":  s.Href,
@@ -117,7 +121,7 @@ func (s *Server) functions(w *texts) template.FuncMap {
 		"hint": func(text string, do *problem.ToDo) template.HTML {
 			return s.hint(text, do, string(w.htmlOrKey("layout.show-all")))
 		},
-		"party": func(value any) template.HTML { return partyText(s.o.Genesis.Parties, fmt.Sprint(value)) },
+		"party": func(value any) template.HTML { return partyText(parties, fmt.Sprint(value)) },
 	})
 	return all
 }

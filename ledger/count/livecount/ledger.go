@@ -21,6 +21,7 @@ type Ledger struct {
 	soundness *store.Soundness // guarded by updating, as is reached
 	reached   *store.Held      // target of an interrupted update
 	progress  func(counted, of uint64)
+	final     bool // see Finalize
 
 	needed chan struct{} // closed by Need
 	need   sync.Once
@@ -70,6 +71,11 @@ func (l *Ledger) Rules() *ledger.Rules { return l.rules }
 // ShowProgress sets a function that updates call after each batch of entries and on completion. It
 // must be called before the first update.
 func (l *Ledger) ShowProgress(show func(counted, of uint64)) { l.progress = show }
+
+// Finalize declares that a quorum has signed this ledger as its network's last state. No other branch
+// can be backed any more, so backed entries are reported as confirmed. It must be called before the
+// first update.
+func (l *Ledger) Finalize() { l.final = true }
 
 // batchSize is the number of entries counted per batch. Queries are served between batches.
 const batchSize = 1024
@@ -312,6 +318,7 @@ func (l *Ledger) standing(o ledger.Origin, seq uint64, hash ledger.Hash) EntrySt
 		return EntryStatus{}
 	}
 	s := EntryStatus{Standing: l.counter.Standing(id), Counted: true}
+	s.Confirmed = s.Confirmed || l.final && s.Backed
 	s.Lapsed = !s.Confirmed && l.wider != nil && l.wider.Standing(id).Confirmed
 	return s
 }

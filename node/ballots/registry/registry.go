@@ -241,7 +241,9 @@ func (r *Registry) byCommitment() (map[string]*vault.Entry, error) {
 		if err != nil {
 			return nil, err
 		}
-		entries[e.Commitment(r.Vault.Network()).String()] = &e
+		for _, commit := range r.Vault.Commitments(&e) {
+			entries[commit.String()] = &e
+		}
 	}
 	return entries, nil
 }
@@ -257,7 +259,9 @@ func (r *Registry) searchVault(text string) (map[string]*vault.Entry, error) {
 	all, _, err := r.Vault.Search(text, "", vault.MaxFound)
 	entries := make(map[string]*vault.Entry, len(all))
 	for i := range all {
-		entries[all[i].Commitment(r.Vault.Network()).String()] = &all[i]
+		for _, commit := range r.Vault.Commitments(&all[i]) {
+			entries[commit.String()] = &all[i]
+		}
 	}
 	return entries, err
 }

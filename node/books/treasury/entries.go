@@ -125,9 +125,9 @@ func DetailsOf(who string, revealed []vault.Revelation) (d books.PrivateDetails)
 // neither has it.
 func (t *Treasury) Reveal(commit ledger.Hash) (*vault.Revelation, error) {
 	if t.Vault != nil {
-		e, err := t.Vault.ByCommitment(commit)
+		r, err := t.Vault.Reveal(commit)
 		if err == nil {
-			return new(e.Reveal(t.Vault.Network())), nil
+			return &r, nil
 		}
 		if !errors.Is(err, vault.ErrNoEntry) {
 			return nil, err

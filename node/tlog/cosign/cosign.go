@@ -42,7 +42,10 @@ type Options struct {
 	// File stores the sizes of the checkpoints that this node has cosigned. If empty, they are kept
 	// only in memory.
 	File string
-	Log  *slog.Logger
+	// Saved is the file in which checkpoints are saved for the time after the network ends. It may be
+	// empty.
+	Saved string
+	Log   *slog.Logger
 }
 
 // Service cosigns other nodes' checkpoints and collects cosignatures for its own.
@@ -58,24 +61,29 @@ type Service struct {
 	running   sync.WaitGroup
 	newest    map[ledger.Origin]*proof.Signed // newest checkpoint of each log with a quorum of cosignatures
 	last      *signedSizes
+	ended     map[ledger.Hash]*Ended // by network
 }
 
 // Serve starts a service.
 func Serve(o Options) *Service {
 	s := &Service{o: o, streams: make(chan struct{}, maxStreams), asking: make(chan struct{}, maxStreams), gathering: make(chan struct{}, 1), newest: map[ledger.Origin]*proof.Signed{}}
+	s.ended = map[ledger.Hash]*Ended{}
 	s.last = &signedSizes{file: o.File, rules: &o.Genesis.Rules}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	o.Host.SetStreamHandler(ProtocolID, s.serve)
 	return s
 }
 
-// Close resets all streams and waits for their handlers to return.
+// Close resets all streams and waits for their handlers to return. It saves the newest checkpoints.
 func (s *Service) Close() {
 	s.o.Host.RemoveStreamHandler(ProtocolID)
 	s.mu.Lock()
 	s.stop()
 	s.mu.Unlock()
 	s.running.Wait()
+	if err := s.saveNewest(); err != nil {
+		s.o.Log.Warn("cannot save the newest checkpoints", "error", err)
+	}
 }
 
 // serve handles one stream.
@@ -127,6 +135,8 @@ func (s *Service) answer(ctx context.Context, stream network.Stream) (*proof.Sig
 		return nil, err
 	}
 	switch {
+	case q.Ended != nil && q.Sign == nil && q.Of == nil:
+		return s.savedCheckpoint(ctx, q.Ended)
 	case q.Sign != nil && q.Of == nil:
 		c, err := proof.OpenCheckpoint(s.o.Genesis, q.Sign)
 		if err != nil {
@@ -340,13 +350,18 @@ func (s *Service) gatherFrom(ctx context.Context, c *proof.Signed) (*proof.Signe
 
 // ask sends a request to another node and returns the checkpoint in its response.
 func (s *Service) ask(ctx context.Context, o ledger.Origin, q *request) (*proof.Signed, error) {
+	return s.askIn(ctx, o.PeerID(), s.o.Genesis, q)
+}
+
+// askIn is like ask for a checkpoint of the network g.
+func (s *Service) askIn(ctx context.Context, id peer.ID, g *ledger.Genesis, q *request) (*proof.Signed, error) {
 	raw, err := json.Marshal(q)
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()
-	stream, err := s.o.Host.NewStream(ctx, peer.ID(o.PeerID()), ProtocolID)
+	stream, err := s.o.Host.NewStream(ctx, id, ProtocolID)
 	if err != nil {
 		return nil, fmt.Errorf("unreachable: %w", err)
 	}
@@ -363,5 +378,5 @@ func (s *Service) ask(ctx context.Context, o ledger.Origin, q *request) (*proof.
 	if a.Refused != "" {
 		return nil, fmt.Errorf("refused: %.300s", a.Refused)
 	}
-	return proof.OpenCheckpoint(s.o.Genesis, a.Checkpoint)
+	return proof.OpenCheckpoint(g, a.Checkpoint)
 }

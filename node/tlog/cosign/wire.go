@@ -25,6 +25,13 @@ type request struct {
 	Sign []byte `json:"sign,omitempty"`
 	// Of asks for a checkpoint with a quorum of cosignatures that covers this entry.
 	Of *entry `json:"of,omitempty"`
+	// Ended asks for a saved checkpoint of an earlier network that covers this entry.
+	Ended *endedEntry `json:"ended,omitempty"`
+}
+
+type endedEntry struct {
+	Network ledger.Hash `json:"network"`
+	entry
 }
 
 type entry struct {

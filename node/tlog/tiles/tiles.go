@@ -1,6 +1,7 @@
 package tiles
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -33,7 +34,9 @@ type Cosigned func(ctx context.Context, o ledger.Origin, seq uint64) (*proof.Sig
 type Logs struct {
 	store     *store.Store
 	cosigned  Cosigned
-	confirmed func(ledger.Origin) uint64
+	confirmed func(ledger.Origin) uint64 // nil if the network has ended
+	earlier   *Logs                      // of the previous network; may be nil
+	certified bool                       // a quorum signed this network's successor
 
 	mu    sync.Mutex
 	names map[ledger.Hash]ledger.Origin
@@ -46,9 +49,57 @@ func New(s *store.Store, cosigned Cosigned, confirmed func(ledger.Origin) uint64
 	return &Logs{store: s, cosigned: cosigned, confirmed: confirmed, names: map[ledger.Hash]ledger.Origin{}, nodes: map[ledger.Origin]*proof.Nodes{}}
 }
 
+// AddEarlier appends the final logs of an earlier network. Call it for the newest network first, and
+// before l is used. It returns the added logs.
+func (l *Logs) AddEarlier(s *store.Store, cosigned Cosigned, certified bool) *Logs {
+	for l.earlier != nil {
+		l = l.earlier
+	}
+	l.earlier = New(s, cosigned, nil)
+	l.earlier.certified = certified
+	return l.earlier
+}
+
+// in returns the logs of this or an earlier network, by its ID or abbreviated ID. The error is
+// [store.ErrNotFound].
+func (l *Logs) in(network string) (*Logs, error) {
+	for ; l != nil; l = l.earlier {
+		if id := l.store.Genesis().Network(); network == id.String() || network == id.Short() {
+			return l, nil
+		}
+	}
+	return nil, fmt.Errorf("network %.80q: %w", network, store.ErrNotFound)
+}
+
+// holding returns the logs that a place without a network refers to. Across handovers that is the
+// oldest network with such an entry, so that an address that was printed never changes its meaning.
+// Across an uncertified link the newer network wins, as it did in release 0.1.0.
+func (l *Logs) holding(at store.Ref) *Logs {
+	info, ok := l.store.LogInfo(at.Origin)
+	here := ok && at.Seq <= info.Seq
+	if l.earlier != nil && (!here || l.earlier.certified) {
+		if older := l.earlier.holding(at); older != nil {
+			return older
+		}
+	}
+	if here {
+		return l
+	}
+	return nil
+}
+
 // Name returns the name of a log.
 func Name(network ledger.Hash, o ledger.Origin) ledger.Hash {
 	return sha256.Sum256([]byte(proof.PartyName(network, o)))
+}
+
+// Locate is like [Logs.Find], but also searches earlier networks. It returns the logs that have it.
+func (l *Logs) Locate(name string) (*Logs, ledger.Origin, error) {
+	o, err := l.Find(name)
+	if err != nil && l.earlier != nil {
+		return l.earlier.Locate(name)
+	}
+	return l, o, err
 }
 
 // Find returns the log with a name, or [store.ErrNotFound].
@@ -113,7 +164,7 @@ func (l *Logs) Receipt(ctx context.Context, at store.Ref) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if at.Seq >= l.confirmed(at.Origin) {
+	if l.confirmed != nil && at.Seq >= l.confirmed(at.Origin) {
 		return nil, &records.UnconfirmedError{Origin: at.Origin, Seq: at.Seq}
 	}
 	c, err := l.cosigned(ctx, at.Origin, at.Seq)
@@ -128,18 +179,43 @@ func (l *Logs) Receipt(ctx context.Context, at store.Ref) ([]byte, error) {
 	return r.Append(nil), nil
 }
 
-// ReceiptOf is like Receipt but takes the origin and sequence number as text, as in a URL path.
+// ReceiptsIn returns the receipts of this or an earlier network.
+func (l *Logs) ReceiptsIn(network ledger.Hash) records.Receipts {
+	return func(ctx context.Context, at store.Ref) ([]byte, error) {
+		in, err := l.in(network.String())
+		if err != nil {
+			return nil, err
+		}
+		return in.Receipt(ctx, at)
+	}
+}
+
+// ReceiptOf is like Receipt but takes the origin and sequence number as text.
 func (l *Logs) ReceiptOf(ctx context.Context, origin, seq string) ([]byte, error) {
+	return l.ReceiptAt(ctx, l.store.Genesis().Network().String(), origin, seq)
+}
+
+// ReceiptAt returns the receipt that the parts of a URL path name, in this or an earlier network.
+// The network may be empty.
+func (l *Logs) ReceiptAt(ctx context.Context, network, origin, seq string) ([]byte, error) {
 	ref, err := records.ParseReference(origin + "/" + seq)
 	if err != nil || ref.Place == nil {
 		return nil, fmt.Errorf("entry %s/%s: %w", record.Shorten(origin), record.Shorten(seq), store.ErrNotFound)
+	}
+	if network == "" {
+		l = cmp.Or(l.holding(*ref.Place), l)
+	} else if l, err = l.in(network); err != nil {
+		return nil, err
 	}
 	return l.Receipt(ctx, *ref.Place)
 }
 
 // Checkpoint returns a checkpoint of the confirmed part of a log. Errors are as for [Logs.Receipt].
 func (l *Logs) Checkpoint(ctx context.Context, o ledger.Origin) ([]byte, error) {
-	size := l.confirmed(o)
+	size := uint64(1) // an ended network has one checkpoint of each log
+	if l.confirmed != nil {
+		size = l.confirmed(o)
+	}
 	if size == 0 {
 		return nil, fmt.Errorf("no checkpoint of %v, which has no confirmed entries yet: %w", o, store.ErrNotFound)
 	}

@@ -181,6 +181,7 @@ func (c *console) routes() []web.Route {
 			{Pattern: "GET /record", Handle: c.showRecord},
 			{Pattern: "GET /record/file", Handle: c.sendRecord},
 			{Pattern: "GET /receipts/{origin}/{seq}", Handle: c.sendReceipt},
+			{Pattern: "GET /receipts/{network}/{origin}/{seq}", Handle: c.sendReceipt},
 			{Pattern: "GET /records/search", Handle: c.showSearch},
 			{Pattern: "POST /records/search", Handle: c.startSearch},
 			{Pattern: "POST /records/search/stop", Handle: c.stopSearch},

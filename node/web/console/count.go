@@ -5,11 +5,11 @@ import (
 	"cmp"
 	"errors"
 	"io"
-	"strconv"
 	"strings"
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/sealed"
+	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/text/locale"
 	"pyvnode/node/web"
@@ -110,13 +110,13 @@ func (c *console) sendBallotFile(x *web.Exchange) error {
 	file := x.PathValue("file")
 	switch file {
 	case "genesis.json":
-		return x.SendFile(file, "application/json", c.Node.Reader().Genesis().Bytes())
+		return x.SendFile(file, "application/json", c.genesisOfBallot(x, q).Bytes())
 	case "ballot.receipt":
 		s, err := c.elections(x).Status(x.Context(), q, nil)
 		if err != nil {
 			return err
 		}
-		raw, err := c.Node.Tiles().ReceiptOf(x.Context(), s.Defined.Origin.String(), strconv.FormatUint(s.Defined.Seq, 10))
+		raw, err := c.Node.Tiles().ReceiptsIn(c.genesisOf(x, s.Ended).Network())(x.Context(), store.Ref{Origin: s.Defined.Origin, Seq: s.Defined.Seq})
 		if err != nil {
 			return err
 		}
@@ -141,7 +141,7 @@ func (c *console) sendBallotFile(x *web.Exchange) error {
 		return x.SendFile(file, "application/json", c.Bytes)
 	}
 	if paper, ok := strings.CutSuffix(file, ".html"); ok && (paper == public.Minutes || paper == public.Certificate) {
-		raw, err := public.Paper(x.Context(), c.elections(x), c.Node.Reader().Genesis(), q, paper, locale.Spoken(x.URL.Query().Get("language")), nil)
+		raw, err := public.Paper(x.Context(), c.elections(x), c.genesisOfBallot(x, q), q, paper, locale.Spoken(x.URL.Query().Get("language")), nil)
 		if err != nil {
 			return err
 		}

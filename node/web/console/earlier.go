@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
+	"pyvnode/node/records"
 	printed "pyvnode/node/text/paper"
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
@@ -52,6 +53,31 @@ type earlierData struct {
 
 // hasEarlier reports whether the node's network succeeds another one.
 func (c *console) hasEarlier() bool { return c.Node.Reader().Genesis().Predecessor != nil }
+
+// dataOf returns the data directory of an earlier network, or the node's own for a zero ID.
+func (c *console) dataOf(ended ledger.Hash) string {
+	for _, e := range c.Node.Earlier() {
+		if e.Genesis.Network() == ended {
+			return e.Data
+		}
+	}
+	return c.Data
+}
+
+// genesisOf returns the genesis document of an earlier network, or the current one for a zero ID.
+func (c *console) genesisOf(x *web.Exchange, ended ledger.Hash) *ledger.Genesis {
+	return records.InNetwork(x.Context(), c.Node.Reader(), ended).Genesis()
+}
+
+// genesisOfBallot returns the genesis document of a ballot's network, or the current one if the
+// ballot is unknown.
+func (c *console) genesisOfBallot(x *web.Exchange, q ballots.BallotQuestion) *ledger.Genesis {
+	var ended ledger.Hash
+	if s, err := c.elections(x).Status(x.Context(), q, nil); err == nil {
+		ended = s.Ended
+	}
+	return c.genesisOf(x, ended)
+}
 
 func (c *console) earlierData(x *web.Exchange) (data earlierData, err error) {
 	before := c.Node.Reader().Genesis().Predecessor

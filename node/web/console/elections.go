@@ -37,7 +37,7 @@ type votesData struct {
 }
 
 func (c *console) showVotes(x *web.Exchange) error {
-	all, err := c.elections(x).List(x.Context(), ballots.ListBallots{}, nil)
+	all, err := c.elections(x).List(x.Context(), ballots.ListBallots{Earlier: true}, nil)
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func (c *console) showVotes(x *web.Exchange) error {
 		switch {
 		case !b.Official:
 			data.Others = append(data.Others, b)
-		case b.Phase == election.PhaseClosed:
+		case b.Phase == election.PhaseClosed || b.Interrupted():
 			data.Closed = append(data.Closed, b)
 		default:
 			data.Current = append(data.Current, b)

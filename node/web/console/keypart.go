@@ -36,7 +36,7 @@ func (c *console) keyPartOf(x *web.Exchange) (*keyPartData, error) {
 		return nil, err
 	}
 	data := &keyPartData{ballotData: b}
-	if data.KeyPart, err = ballots.KeyPartOf(b.BallotStatus, trustee.In(c.Data)); err != nil {
+	if data.KeyPart, err = ballots.KeyPartOf(b.BallotStatus, trustee.In(c.dataOf(b.Ended))); err != nil {
 		return nil, err
 	}
 	data.Kept, err = data.KeyPart.Kept()

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
@@ -20,6 +19,7 @@ type recordData struct {
 
 type foundRecord struct {
 	records.Found
+	Network  ledger.Hash
 	Steps    []records.Checked
 	Sound    bool
 	Fields   []field
@@ -45,28 +45,37 @@ func (c *console) showRecord(x *web.Exchange) error {
 	if err != nil {
 		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: err.Error()}
 	}
-	r := c.Node.Reader()
-	found, err := r.Find(x.Context(), ref, "")
+	found, err := c.readerFor(x).Find(x.Context(), ref, "")
 	if err != nil {
 		return err
 	}
 	data := recordData{Ref: text}
 	for _, f := range found[:min(len(found), maxEntriesShown)] {
 		one := foundRecord{Found: f, Sound: true, Place: f.Origin.String() + "/" + strconv.FormatUint(f.Seq, 10)}
-		if one.Steps, err = r.Check(x.Context(), store.Ref{Origin: f.Origin, Seq: f.Seq}); err != nil {
+		if one.Steps, err = records.CheckFound(x.Context(), c.Node.Reader(), &f); err != nil {
 			return err
 		}
 		for _, s := range one.Steps {
 			one.Sound = one.Sound && s.OK
 		}
 		one.Fields = payloadFields(f.Record)
-		vouch := c.Node.Vouchers(f.Origin, f.Seq)
-		for _, o := range r.Genesis().Cosigners {
-			one.Vouchers = append(one.Vouchers, voucher{o, vouch[o]})
+		g := c.genesisOf(x, f.Ended)
+		one.Network = g.Network()
+		if f.Ended.IsZero() { // nobody vouches in an earlier network any more
+			vouch := c.Node.Vouchers(f.Origin, f.Seq)
+			for _, o := range g.Cosigners {
+				one.Vouchers = append(one.Vouchers, voucher{o, vouch[o]})
+			}
 		}
 		data.Found = append(data.Found, one)
 	}
 	return x.ShowPage("record", data)
+}
+
+// readerFor returns the reader of the network that the query names, or of the current one.
+func (c *console) readerFor(x *web.Exchange) *records.Reader {
+	network, _ := ledger.ParseHash(x.URL.Query().Get("network")) // zero if there is none
+	return records.InNetwork(x.Context(), c.Node.Reader(), network)
 }
 
 // payloadFields returns the fields of a payload in their order. Values other than text are JSON.
@@ -104,7 +113,7 @@ func (c *console) sendRecord(x *web.Exchange) error {
 	if err != nil || ref.Place == nil {
 		return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "ref is not the place of an entry"}
 	}
-	found, err := c.Node.Reader().Find(x.Context(), ref, "")
+	found, err := c.readerFor(x).Find(x.Context(), ref, "")
 	if err != nil {
 		return err
 	}
@@ -121,7 +130,7 @@ func (c *console) sendRecord(x *web.Exchange) error {
 
 // sendReceipt answers with a receipt of an entry, which proves to anybody that it is in the ledger.
 func (c *console) sendReceipt(x *web.Exchange) error {
-	raw, err := c.Node.Tiles().ReceiptOf(x.Context(), x.PathValue("origin"), x.PathValue("seq"))
+	raw, err := c.Node.Tiles().ReceiptAt(x.Context(), x.PathValue("network"), x.PathValue("origin"), x.PathValue("seq"))
 	if err != nil {
 		return err
 	}

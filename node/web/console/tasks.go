@@ -43,6 +43,7 @@ var taskPages = map[problem.Task]string{
 	problem.MoveEnd:         "/elections/{ballot}",
 	problem.OpenBallot:      "/elections/{ballot}",
 	problem.ReissueCard:     "/elections/{ballot}/voters",
+	problem.ForgetTrustee:   "/elections/{ballot}/key",
 	problem.RestoreTrustee:  "/elections/{ballot}/key",
 	problem.SaveTrustee:     "/elections/{ballot}/key",
 	problem.ServeBallot:     "/elections/{ballot}",

@@ -22,6 +22,7 @@ import (
 )
 
 // ballotOf returns the ballot that the path names. Only its full ID works, so that each page has one address.
+// A ballot of an earlier network comes with a redirect to that network's site.
 func (s *server) ballotOf(x *web.Exchange) (*published.Published, error) {
 	unknown := &web.Refusal{Status: http.StatusNotFound, Reason: "no-such-ballot", Text: "error.ballot"}
 	id, err := record.ParseContentID(x.PathValue("ballot"))
@@ -32,13 +33,16 @@ func (s *server) ballotOf(x *web.Exchange) (*published.Published, error) {
 	if err != nil && explain.Error(err).Class == problem.ClassNotFound {
 		return nil, unknown
 	}
-	return p, err
+	if err != nil {
+		return nil, err
+	}
+	return p, s.movedTo(x, p.Status.Ended)
 }
 
 // languageOfBallot returns the language of the ballot in the path, or [language.Und].
 func (s *server) languageOfBallot(x *web.Exchange) language.Tag {
-	p, err := s.ballotOf(x)
-	if err != nil {
+	p, _ := s.ballotOf(x)
+	if p == nil {
 		return language.Und
 	}
 	return locale.Spoken(p.Status.Language)

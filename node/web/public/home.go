@@ -24,7 +24,7 @@ type homeData struct {
 }
 
 func (s *server) showHome(x *web.Exchange) error {
-	all, err := s.node.Elections().List(x.Context(), ballots.ListBallots{}, nil)
+	all, err := s.node.Elections().List(x.Context(), ballots.ListBallots{Earlier: s.after == nil}, nil)
 	if err != nil {
 		return err
 	}

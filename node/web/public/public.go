@@ -52,7 +52,7 @@ type Options struct {
 	Node Node
 	Dir  string // a directory used only for generated downloads
 	// Earlier lists the predecessor networks, newest first. Each gets its own site below this one.
-	Earlier []Node
+	Earlier []EarlierNode
 }
 
 //go:embed templates/*.html texts/*.json
@@ -61,9 +61,10 @@ var files embed.FS
 // server serves the public pages.
 type server struct {
 	*web.Server
-	node   Node
-	before []*server // sites of earlier networks
-	after  *server   // the successor network's site; nil for the current one
+	node     Node
+	before   []*server // sites of earlier networks
+	after    *server   // the successor network's site; nil for the current one
+	approved bool      // see [EarlierNode]
 
 	ballots       *countCache[published.Published]
 	books         *countCache[published.PublishedBook]
@@ -125,6 +126,7 @@ func (s *server) routes() []web.Route {
 		{Pattern: "GET /files/" + VerifierName, Open: true, Shared: true, Handle: s.sendVerifier},
 		{Pattern: "GET /files/chain.entries", Open: true, Handle: s.sendChain},
 		{Pattern: "GET /receipts/{origin}/{seq}", Open: true, Handle: s.sendReceipt},
+		{Pattern: "GET /receipts/{network}/{origin}/{seq}", Open: true, Handle: s.sendReceipt},
 		{Pattern: "GET /tlog/{log}/checkpoint", Open: true, Shared: true, Handle: s.sendCheckpoint},
 		{Pattern: "GET /tlog/{log}/tile/{tile...}", Open: true, Handle: s.sendTile},
 		{Pattern: "GET /tlog/{log}/record/{seq}", Open: true, Handle: s.sendTiledRecord},

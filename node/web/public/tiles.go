@@ -12,7 +12,7 @@ import (
 // Receipts, and logs for tools that read transparency logs: see package tiles.
 
 func (s *server) sendReceipt(x *web.Exchange) error {
-	raw, err := s.node.Tiles().ReceiptOf(x.Context(), x.PathValue("origin"), x.PathValue("seq"))
+	raw, err := s.node.Tiles().ReceiptAt(x.Context(), x.PathValue("network"), x.PathValue("origin"), x.PathValue("seq"))
 	if err != nil {
 		return err
 	}
@@ -20,11 +20,11 @@ func (s *server) sendReceipt(x *web.Exchange) error {
 }
 
 func (s *server) sendCheckpoint(x *web.Exchange) error {
-	o, err := s.node.Tiles().Find(x.PathValue("log"))
+	logs, o, err := s.node.Tiles().Locate(x.PathValue("log"))
 	if err != nil {
 		return err
 	}
-	note, err := s.node.Tiles().Checkpoint(x.Context(), o)
+	note, err := logs.Checkpoint(x.Context(), o)
 	if err != nil {
 		return err
 	}
@@ -32,11 +32,11 @@ func (s *server) sendCheckpoint(x *web.Exchange) error {
 }
 
 func (s *server) sendTile(x *web.Exchange) error {
-	o, err := s.node.Tiles().Find(x.PathValue("log"))
+	logs, o, err := s.node.Tiles().Locate(x.PathValue("log"))
 	if err != nil {
 		return err
 	}
-	tile, err := s.node.Tiles().Tile(x.Context(), o, x.PathValue("tile"))
+	tile, err := logs.Tile(x.Context(), o, x.PathValue("tile"))
 	if err != nil {
 		return err
 	}
@@ -45,11 +45,11 @@ func (s *server) sendTile(x *web.Exchange) error {
 
 // sendTiledRecord answers with a record in its normal form. Its hash is in the header of its entry.
 func (s *server) sendTiledRecord(x *web.Exchange) error {
-	o, err := s.node.Tiles().Find(x.PathValue("log"))
+	logs, o, err := s.node.Tiles().Locate(x.PathValue("log"))
 	if err != nil {
 		return err
 	}
-	record, err := s.node.Tiles().Record(x.Context(), o, x.PathValue("seq"))
+	record, err := logs.Record(x.Context(), o, x.PathValue("seq"))
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,114 @@
+package ballots
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"pyvnode/ledger/election"
+	"pyvnode/node/ballots/trustee"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+)
+
+// noSuchBallot is the reason code for an unknown ballot.
+const noSuchBallot = "no-such-ballot"
+
+// errEnded refuses an action on a ballot of an earlier network.
+var errEnded = problem.Refuse(problem.ClassFailure, "network-ended", "if it was not counted, define it again",
+	"this ballot is from before the parties changed, and can only be read")
+
+// earlierOffice returns the read-only ballots of an earlier ledger.
+func earlierOffice(e *records.Earlier) *office {
+	return newOffice(e.Reader, ElectionOptions{Follows: e.Ballots, Secrets: trustee.In(e.Data)})
+}
+
+// holder returns the office of the newest ledger that has a ballot with the given name, or o if none
+// has. Each query of one ballot starts here.
+func (o *office) holder(ctx context.Context, name string, p problem.Progress) (*office, error) {
+	if err := o.countHeld(ctx, p); err != nil || o.r.Genesis().Predecessor == nil || o.knows(ctx, name) {
+		return o, err
+	}
+	for e := range records.History(ctx, o.r) {
+		earlier := earlierOffice(e)
+		if err := earlier.countHeld(ctx, p); err != nil || earlier.knows(ctx, name) {
+			return earlier, err
+		}
+	}
+	return o, nil
+}
+
+// knows reports whether name matches anything in this ledger, if only ambiguously.
+func (o *office) knows(ctx context.Context, name string) bool {
+	_, _, err := o.find(ctx, name)
+	refused, ok := errors.AsType[*problem.RefusedError](err)
+	return !ok || refused.Reason != noSuchBallot
+}
+
+// refuseEnded returns errEnded if name is a ballot of an earlier network.
+func (o *office) refuseEnded(ctx context.Context, name string, p problem.Progress) error {
+	of, err := o.holder(ctx, name, p)
+	if err == nil && of != o && name != "" {
+		return errEnded
+	}
+	return err
+}
+
+// listEarlier returns the official ballots of earlier networks that were opened, oldest first.
+func (o *office) listEarlier(ctx context.Context, p problem.Progress) (all []ListedBallot, err error) {
+	for e := range records.History(ctx, o.r) {
+		some, err := earlierOffice(e).List(ctx, ListBallots{}, p)
+		if err != nil {
+			return nil, err
+		}
+		all = append(slices.DeleteFunc(some, func(b ListedBallot) bool { return !b.Official || b.Phase == election.PhaseDefined }), all...)
+	}
+	return all, nil
+}
+
+// Interrupted reports whether the ballot's network ended before the ballot was closed and counted.
+func (b ListedBallot) Interrupted() bool {
+	return !b.Ended.IsZero() && (b.Phase != election.PhaseClosed || b.Hidden)
+}
+
+// Interrupted reports whether the ballot's network ended before the ballot was closed and counted.
+func (b *BallotStatus) Interrupted() bool {
+	return !b.Ended.IsZero() && (b.Phase != election.PhaseClosed || b.Sealed != nil && b.Sealed.Hides())
+}
+
+// markEnded notes in the status of an earlier network's ballot that nothing more can happen to it.
+func (o *office) markEnded(b *BallotStatus) {
+	if b.Ended = records.Ended(o.r); b.Ended.IsZero() {
+		return
+	}
+	b.Awaited = []Awaited{}
+	if b.Interrupted() {
+		b.Roles = []string{}
+		b.Warnings = []string{"interrupted: the parties changed before this ballot was counted, so it has to be defined again"}
+	}
+}
+
+// DestroySpentShares destroys this node's key shares of the ballots that were counted in an earlier
+// network, or that its final ledger lacks. It returns the ballots whose shares it kept.
+func DestroySpentShares(ctx context.Context, e *records.Earlier) (kept []BallotName, err error) {
+	o := earlierOffice(e)
+	ids, err := o.o.Secrets.Ballots()
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range ids {
+		s, err := o.Status(ctx, BallotQuestion{Ballot: id.String()}, nil)
+		refused, _ := errors.AsType[*problem.RefusedError](err)
+		switch {
+		case err != nil && (refused == nil || refused.Class != problem.ClassNotFound):
+			return nil, err
+		case err == nil && s.ID == id && s.Interrupted():
+			kept = append(kept, s.BallotName)
+		default:
+			if err := o.o.Secrets.Forget(ctx, id); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return kept, nil
+}
