@@ -200,9 +200,9 @@ type Rows[T any] struct {
 // SendRows responds with a short list in a single page.
 func (x *Exchange) SendRows(all any) error { return x.SendJSON(map[string]any{"rows": all}) }
 
-// untilStop returns a request context that is also cancelled when the node stops, for long-lived
+// UntilStop returns a request context that is also cancelled when the node stops, for long-lived
 // responses.
-func (x *Exchange) untilStop() (context.Context, context.CancelFunc) {
+func (x *Exchange) UntilStop() (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(x.Context())
 	unlink := context.AfterFunc(x.server.stopping, cancel)
 	return ctx, func() {

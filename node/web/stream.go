@@ -28,7 +28,7 @@ func (x *Exchange) OpenStream() (*EventStream, error) {
 	if !ok {
 		return nil, errStreams
 	}
-	ctx, cancel := x.untilStop()
+	ctx, cancel := x.UntilStop()
 	s := &EventStream{Context: ctx, x: x, rc: http.NewResponseController(x.Answer), stop: func() { cancel(); free() }}
 	h := x.Answer.Header()
 	h.Set("Content-Type", "text/event-stream")

@@ -80,8 +80,10 @@ function show(live, topic, html) {
   const into = live.querySelector(`[data-topic="${topic}"]`);
   if (into && !rows.includes(topic)) {
     const opened = [...into.querySelectorAll('details')].map((details) => details.open);
-    fragment(into, html);
-    into.querySelectorAll('details').forEach((details, i) => (details.open = opened[i] ?? details.open));
+    const now = into.cloneNode(false);
+    fragment(now, html);
+    now.querySelectorAll('details').forEach((details, i) => (details.open = opened[i] ?? details.open));
+    if (!now.isEqualNode(into)) into.replaceChildren(...now.childNodes); // otherwise it keeps what was typed
     return;
   }
   const news = (into ?? live).cloneNode(false);

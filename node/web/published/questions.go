@@ -16,9 +16,11 @@ type Question struct {
 	Options []Option
 	Weights bool
 	Closed  bool
-	Rounds  []Round // for a ranked question
-	Valid   int64   // valid votes, or their weight in a weighted ballot
-	Figures ballots.Figures
+	// InMeeting marks a question of an item, whose roll is the members who are present.
+	InMeeting bool
+	Rounds    []Round // for a ranked question
+	Valid     int64   // valid votes, or their weight in a weighted ballot
+	Figures   ballots.Figures
 
 	Outcome   election.QuestionOutcome
 	Decisions []Decision
