@@ -5,11 +5,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { looked, open, visitor } from "./browser.mjs";
+import { looked, meter, open, visitor } from "./browser.mjs";
 import { Node, until } from "./nodes.mjs";
 import { received } from "./voting.mjs";
-
-/** @typedef {import("playwright-core").Page} Page */
 
 const budget = { screens: 12, clicks: 20, taps: 3 };
 let home, node, browser, page, link;
@@ -24,24 +22,6 @@ after(async () => {
   await node?.stop();
   if (home) await rm(home, { recursive: true });
 });
-
-/**
- * meter counts in the browser itself: every page that a node shows, in any tab, and every press of the mouse.
- * A page counts again on each return to it. Typing is not counted.
- * @param {Page} page
- * @returns {Promise<{screens: string[], clicks: number}>}
- */
-async function meter(page) {
-  const used = { screens: [], clicks: 0 };
-  await page.context().exposeFunction("countClick", () => used.clicks++);
-  await page.context().addInitScript(() => addEventListener("pointerdown", () => globalThis.countClick(), true));
-  page.context().on("response", (response) => {
-    const request = response.request();
-    if (!request.isNavigationRequest() || !request.url().startsWith("http") || Math.floor(response.status() / 100) === 3) return;
-    used.screens.push(new URL(request.url()).pathname.replace(/[0-9a-f]{64}/, "ID"));
-  });
-  return used;
-}
 
 /**
  * cardLink returns the link in a card's QR code, from the mail merge of the same cards.

@@ -105,3 +105,21 @@ export async function looked(page, name) {
   await page.emulateMedia({ colorScheme: "light" });
   await page.setViewportSize(size);
 }
+
+/**
+ * meter counts in the browser itself: every page that a node shows, in any tab, and every press of the mouse.
+ * A page counts again on each return to it. Typing is not counted.
+ * @param {import("playwright-core").Page} page
+ * @returns {Promise<{screens: string[], clicks: number}>}
+ */
+export async function meter(page) {
+  const used = { screens: [], clicks: 0 };
+  await page.context().exposeFunction("countClick", () => used.clicks++);
+  await page.context().addInitScript(() => addEventListener("pointerdown", () => globalThis.countClick(), true));
+  page.context().on("response", (response) => {
+    const request = response.request();
+    if (!request.isNavigationRequest() || !request.url().startsWith("http") || Math.floor(response.status() / 100) === 3) return;
+    used.screens.push(new URL(request.url()).pathname.replace(/[0-9a-f]{64}/, "ID"));
+  });
+  return used;
+}

@@ -53,7 +53,17 @@ export class BallotBox {
    */
   async lookUp(code, printed) {
     const keys = cardKey(code, this.network, printed);
-    return { printed, keys, paper: await this.request(`cards/${printed}/${keys.card}`) };
+    return { printed, keys, paper: await this.paper(printed, keys.card) };
+  }
+
+  /**
+   * paper fetches the paper of a card's public key in a ballot.
+   * @param {string} ballot
+   * @param {string} card
+   * @returns {Promise<any>}
+   */
+  paper(ballot, card) {
+    return this.request(`cards/${ballot}/${card}`);
   }
 
   /**

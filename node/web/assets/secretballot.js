@@ -10,8 +10,8 @@ const ballotKind = 'ballot';
 // readSecretBallot returns the title, the questions and the trustees of a ballot, as the record says that the
 // ID on the card names, or that took the place of that one: its registrar says so, who is the same. If the ballot is open, it has the election to which votes are encrypted too: every
 // trustee has signed that it is the one of this network, ballot and questions.
-export async function readSecretBallot(network, named, { definition_entry: defined, former, election: document, ready }) {
-  const { id: ballot, title, questions, sealed } = await readBallot(named, { definition_entry: defined, former });
+export async function readSecretBallot(network, named, { definition_entry: defined, former, meeting, election: document, ready }) {
+  const { id: ballot, title, questions, sealed } = await readBallot(named, { definition_entry: defined, former, meeting });
   const definition = { title, questions, sealed };
   if (!document) return { definition };
   const election = readElection(document);
