@@ -2,10 +2,12 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,7 +16,9 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/node"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
@@ -24,7 +28,7 @@ import (
 
 func newAuditCmd(a *app) *cobra.Command {
 	var noSignatures bool
-	var against, network string
+	var against, network, genesis string
 	cmd := &cobra.Command{
 		Use:   "audit [PATH]",
 		Short: "Check a ledger from scratch, trusting nothing",
@@ -40,6 +44,10 @@ nothing is wrong here but the two differ.
 The genesis document says who may write, and an entry file or a directory brings its own. As an auditor, get the
 network's hash from somebody other than the sender of the file, and give it with --network: any other document is
 refused. Without it, the audit uses the network that the file names, and says so.
+
+If the parties have changed, --network also accepts the ID of the first network. A data directory has the chain of
+handovers that proves the connection; for an entry file, give handovers.json with --genesis. For the ledger of an earlier
+network, the audit also says whether it is the final one that the successor names.
 
 If a node is running, the audit reads a snapshot of its entries and indexes, not the files that store them.`,
 		Example: `  pyvnode audit
@@ -61,7 +69,15 @@ If a node is running, the audit reads a snapshot of its entries and indexes, not
 					return err
 				}
 			}
-			report, runs, err := a.audit(cmd.Context(), path, want, noSignatures)
+			chain, err := auditChain(path, genesis)
+			if err != nil {
+				return err
+			}
+			own, err := expectedNetwork(path, chain, want, genesis != "")
+			if err != nil {
+				return err
+			}
+			report, runs, err := a.audit(cmd.Context(), path, own, noSignatures)
 			if err != nil {
 				return err
 			}
@@ -70,7 +86,7 @@ If a node is running, the audit reads a snapshot of its entries and indexes, not
 					a.Log.Warn("the result of this audit was not stored", "error", err)
 				}
 			}
-			if err := a.printReport(path, want != nil, report); err != nil {
+			if err := a.printReport(path, want != nil, chain, report); err != nil {
 				return err
 			}
 			var differ error
@@ -83,10 +99,60 @@ If a node is running, the audit reads a snapshot of its entries and indexes, not
 			return differ
 		},
 	}
-	cmd.Flags().StringVar(&network, "network", "", "hash that the genesis document must have")
+	cmd.Flags().StringVar(&network, "network", "", "ID that the network must have, or have had before approved changes of its parties")
+	cmd.Flags().StringVar(&genesis, "genesis", "", "chain of handovers, or genesis document, that must contain the ledger's network")
 	cmd.Flags().StringVar(&against, "against", "", "also compare with the running node at this address")
 	cmd.Flags().BoolVar(&noSignatures, "no-signatures", false, "skip signatures")
 	return cmd
+}
+
+// auditChain returns the chain of handovers in the file genesis or else in the directory path. It
+// returns nil if there is none.
+func auditChain(path, genesis string) (*handover.Chain, error) {
+	if genesis != "" {
+		return records.ReadChain(genesis)
+	}
+	chain, _ := node.ReadChain(path) // the audit reports a damaged or missing genesis document
+	return chain, nil
+}
+
+// expectedNetwork returns the ID that the audited ledger's network must have, or nil if any will do.
+// That is want, unless certified handovers connect want with the ledger's own network. If strict is
+// set, that network must be in the chain.
+func expectedNetwork(path string, chain *handover.Chain, want *ledger.Hash, strict bool) (*ledger.Hash, error) {
+	if chain == nil {
+		return want, nil
+	}
+	g, err := records.OwnGenesis(path)
+	if err != nil {
+		g, err = records.ReadGenesis(path)
+	}
+	if err != nil {
+		if strict {
+			return new(chain.Last().Network()), nil // the audit explains what is wrong with path
+		}
+		return want, nil
+	}
+	own := chain.Index(g.Network())
+	switch {
+	case own < 0:
+		return nil, &records.WrongGenesisError{Where: "that of " + path, Is: g.Network(), Want: chain.Last().Network()}
+	case want == nil && !strict:
+		return nil, nil
+	case want == nil || chain.Index(*want) >= 0 && chain.Root(chain.Index(*want)) == chain.Root(own):
+		return new(g.Network()), nil
+	}
+	return want, nil
+}
+
+// isFinal reports whether the audited ledger is the one that its successor in the chain names. It
+// returns nil if there is no successor.
+func isFinal(chain *handover.Chain, r *audit.Report) *bool {
+	i := chain.Index(r.Network)
+	if i < 0 || i == len(chain.Links) || r.Digest == nil {
+		return nil
+	}
+	return new(chain.At(i+1).Predecessor.Digest == *r.Digest)
 }
 
 // parseNetwork parses the value of --network.
@@ -158,9 +224,35 @@ func auditResult(r *audit.Report) string {
 	return "nothing found: everything is as it must be"
 }
 
-func (a *app) printReport(path string, networkAsked bool, r *audit.Report) error {
+// mergeObjects encodes two values as one JSON object. Embedding cannot do that for a value with its own
+// MarshalJSON method.
+func mergeObjects(first, second any) (json.RawMessage, error) {
+	head, err := json.Marshal(first)
+	if err != nil {
+		return nil, err
+	}
+	tail, err := json.Marshal(second)
+	if err != nil || string(tail) == "{}" {
+		return head, err
+	}
+	return slices.Concat(head[:len(head)-1], []byte(","), tail[1:]), nil
+}
+
+func (a *app) printReport(path string, networkAsked bool, chain *handover.Chain, r *audit.Report) error {
+	var from lineage
+	var final *bool
+	if chain != nil {
+		from, final = lineageOf(chain, r.Network), isFinal(chain, r)
+	}
 	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, r)
+		raw, err := mergeObjects(r, struct {
+			lineage
+			Final *bool `json:"final,omitempty"`
+		}{from, final})
+		if err != nil {
+			return err
+		}
+		return terminal.PrintJSON(a.Stdout, raw)
 	}
 	return a.Buffered(func(w io.Writer) error {
 		rate := float64(r.Entries) / max(r.Duration.Seconds(), 1e-6)
@@ -171,7 +263,7 @@ func (a *app) printReport(path string, networkAsked bool, r *audit.Report) error
 			if networkAsked {
 				whence = "matches --network"
 			}
-			rows = append(rows, [2]string{"", whence})
+			rows = append(append(rows, from.rows()...), [2]string{"", whence})
 		}
 		rows = append(rows,
 			[2]string{"entries", fmt.Sprint(r.Entries)},
@@ -193,6 +285,11 @@ func (a *app) printReport(path string, networkAsked bool, r *audit.Report) error
 		}
 		if r.Digest != nil {
 			rows = append(rows, [2]string{"digest", r.Digest.String()})
+		}
+		if final != nil && *final {
+			rows = append(rows, [2]string{"", "this is the final ledger that the successor network names"})
+		} else if final != nil {
+			rows = append(rows, [2]string{"", "this is NOT the final ledger that the successor network names"})
 		}
 		rows = append(rows, [2]string{"time", fmt.Sprintf("%v (%.0f entries/s)", r.Duration.Round(time.Millisecond), rate)})
 		if err := terminal.Pairs(w, rows...); err != nil {

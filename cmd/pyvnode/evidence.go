@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -14,7 +13,6 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/proof"
-	"pyvnode/ledger/store"
 	"pyvnode/node/records"
 )
 
@@ -167,14 +165,11 @@ It prints what the evidence proves; the exit code is 4 when it proves nothing.`,
 
 // genesis reads the genesis document from file, or from the data directory if file is empty.
 func (a *app) genesis(file string) (*ledger.Genesis, error) {
-	if file != "" {
-		return records.ReadGenesis(file)
+	chain, err := a.chainFrom(file)
+	if err != nil {
+		return nil, err
 	}
-	g, err := store.ReadGenesisFile(a.cfg.Data())
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, terminal.UsageError(err.Error(), "name the genesis document of the network with --genesis")
-	}
-	return g, err
+	return chain.Last(), nil
 }
 
 func (a *app) verifyEvidence(file string, g *ledger.Genesis) (ev *proof.Evidence, err error) {

@@ -13,6 +13,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots"
@@ -61,11 +62,11 @@ everything in the log that is confirmed by now.`,
 		Example: `  pyvnode receipt refresh gift.receipt --output gift-2030.receipt`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			g, err := a.genesis("")
+			chain, err := a.chainFrom("")
 			if err != nil {
 				return err
 			}
-			old, err := a.readReceipt(args[0], g)
+			old, err := a.readReceipt(args[0], chain)
 			if err != nil {
 				return err
 			}
@@ -209,11 +210,11 @@ func (a *app) receiptPage(ctx context.Context, c *localapi.Client, receipt *reco
 }
 
 // readReceipt reads and verifies a receipt.
-func (a *app) readReceipt(file string, g *ledger.Genesis) (receipt *records.Receipt, err error) {
+func (a *app) readReceipt(file string, chain *handover.Chain) (receipt *records.Receipt, err error) {
 	check := func(r io.Reader) error {
 		raw, err := io.ReadAll(io.LimitReader(r, proof.MaxReceipt+1))
 		if err == nil {
-			receipt, err = records.CheckReceipt(g, raw)
+			receipt, err = records.CheckReceipt(genesisFor(chain, raw), raw)
 		}
 		return err
 	}

@@ -26,7 +26,7 @@ type ledgerSource struct{ in, genesis string }
 
 func (s *ledgerSource) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&s.in, "in", "", "read this entry file, after checking it, or this data directory")
-	flags.StringVar(&s.genesis, "genesis", "", "with --in: the expected genesis document")
+	flags.StringVar(&s.genesis, "genesis", "", "with --in: the expected genesis document, or a chain of handovers")
 }
 
 // openSource calls there if a node is running on the source. Otherwise it opens the source and
@@ -72,17 +72,18 @@ func (a *app) openSource(ctx context.Context, s ledgerSource, there func(*locala
 	})
 }
 
-// check returns an error if g differs from the document given with --genesis.
+// check returns an error unless g is the document given with --genesis, or one of its chain.
 func (s *ledgerSource) check(g *ledger.Genesis) error {
 	if s.genesis == "" {
 		return nil
 	}
-	want, err := records.ReadGenesis(s.genesis)
+	chain, err := records.ReadChain(s.genesis)
 	if err != nil {
 		return err
 	}
-	if is, want := g.Network(), want.Network(); is != want {
-		return &records.WrongGenesisError{Where: "what " + s.in + " brings", Is: is, Want: want}
+	// An uncertified link proves nothing, so the first network must vouch for g.
+	if i := chain.Index(g.Network()); i < 0 || chain.Root(i) != chain.First {
+		return &records.WrongGenesisError{Where: "what " + s.in + " brings", Is: g.Network(), Want: chain.First.Network()}
 	}
 	return nil
 }

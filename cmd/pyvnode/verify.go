@@ -2,6 +2,7 @@ package main
 
 import (
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -20,29 +21,34 @@ an entry file, or that of the data directory. It prints the record, its place in
 The exit code is 4 when the receipt is not valid.
 
 You need not trust whoever gave you the receipt. But the genesis document names who signs: compare its network ID with
-one that you have from elsewhere.`,
+one that you have from elsewhere. If the parties have changed, give handovers.json instead. The command then checks
+every handover, and also prints the ID of the first network.`,
 		Example: `  pyvnode verify gift.receipt --genesis genesis.json`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(_ *cobra.Command, args []string) error {
-			g, err := a.genesis(genesis)
+			chain, err := a.chainFrom(genesis)
 			if err != nil {
 				return err
 			}
-			receipt, err := a.readReceipt(args[0], g)
+			receipt, err := a.readReceipt(args[0], chain)
 			if err != nil {
 				return err
 			}
+			from := lineageOf(chain, receipt.Network)
 			if a.JSON() {
-				return terminal.PrintJSON(a.Stdout, receipt)
+				return terminal.PrintJSON(a.Stdout, struct {
+					*records.Receipt
+					lineage
+				}{receipt, from})
 			}
-			return a.Buffered(func(w io.Writer) error { return printReceipt(w, g, receipt) })
+			return a.Buffered(func(w io.Writer) error { return printReceipt(w, chain.Find(receipt.Network), from, receipt) })
 		},
 	}
-	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis document, or entry file (default: of the data directory)")
+	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis document, chain of handovers or entry file (default: of the data directory)")
 	return cmd
 }
 
-func printReceipt(w io.Writer, g *ledger.Genesis, r *records.Receipt) error {
+func printReceipt(w io.Writer, g *ledger.Genesis, from lineage, r *records.Receipt) error {
 	rows := [][2]string{
 		{"receipt", "holds: " + signedBy(r)},
 		{"network", g.Name + ", " + r.Network.String()},
@@ -51,6 +57,7 @@ func printReceipt(w io.Writer, g *ledger.Genesis, r *records.Receipt) error {
 		{"content", r.ContentID.String()},
 		{"place", placeText(r.Place.Origin, r.Place.Seq)},
 	}
+	rows = slices.Insert(rows, 2, from.rows()...)
 	if r.Party != "" {
 		rows = append(rows, [2]string{"log of", r.Party})
 	}

@@ -4,6 +4,7 @@
 ledger/proof/testdata/receipts.json is such a file, and shows the form. A case has a receipt, an export, a certificate or the archive of a secret
 ballot, perhaps with its certificate, all but the first in base64. Of a receipt the reason has to be the very same one; of the others it only matters whether there is one.
 A case can also have the definition of a ballot, alone or with the outcome to compute, which may come from an export.
+The reason of a chain of handovers is "genesis", or the first network of each of its networks.
 """
 
 import base64
@@ -35,9 +36,18 @@ def ballot_reason(case: dict) -> str:
     return "" if same == [True] * len(case["outcome"]) else f"the outcome is {found}"
 
 
+def chain_reason(text: str) -> str:
+    try:
+        return " ".join(g.first.network.hex() for g in verify.read_chain(text.encode()))
+    except verify.Fault as fault:
+        return fault.reason
+
+
 def reason(case, genesis):
     if "definition" in case or "outcome" in case:
         return ballot_reason(case)
+    if "chain" in case:
+        return chain_reason(case["chain"])
     g = verify.Genesis(case.get("genesis", genesis).encode())
     try:
         if "archive" in case:
@@ -65,7 +75,7 @@ def main():
             vectors = json.load(file)
         for case in vectors["cases"]:
             got, want, tried = reason(case, vectors.get("genesis")), case["reason"], tried + 1
-            if got != want and ("receipt" in case or not got or not want):
+            if got != want and ("receipt" in case or "chain" in case or not got or not want):
                 failed += 1
                 print(f"{case['name']}: got {got!r}, want {want!r}")
     print(f"{tried} cases, {failed} failed")

@@ -9,6 +9,8 @@
     verify.py outcome FILE --result FILE [--blt FILE]…
                                                     who is elected, from a whole ledger and a result document
 
+GENESIS is a genesis document, or the chain of handovers (handovers.json) of a network whose parties changed.
+
 It is written from docs/formats.md, and its parts stand in the same order. It needs Python 3.9 or newer and
 the package "cryptography". The exit code is 0 if all holds, 4 if something does not, 2 for a wrong call and
 1 if a file cannot be read.
@@ -43,6 +45,7 @@ MAX_ITEM = 139265  # of an entry file, with its kind
 MAX_RECEIPT = 157013
 MAX_CHECKPOINT = 65536
 MAX_CERTIFICATE = 16 << 20
+MAX_CHAIN = 16 << 20
 
 
 class Fault(Exception):
@@ -239,6 +242,8 @@ class Genesis:
             need(good(doc[name]) if name in doc else missing is not None, "genesis", f"the field {name} is missing, or not as it may be")
             setattr(self, name, doc.get(name, missing))
         self.network = sha256(raw)
+        self.chain = [self]  # the networks that were read with it, oldest first
+        self.first = self  # the earliest of them from which only certified links lead here
         self.members, self.cosigners = [key_of(text) for text in self.members], [key_of(text) for text in self.cosigners]
         majority = self.quorum <= len(self.cosigners) < 2 * self.quorum or not self.cosigners and not self.quorum
         need(majority, "genesis", "the quorum is not a majority of the cosigners")
@@ -253,6 +258,54 @@ class Genesis:
     def who(self, key):
         party = self.parties.get(peer_id(key))
         return f"{python_repr(party)}, {peer_id(key)}" if party else peer_id(key)
+
+
+# --- Chain of handovers -----------------------------------------------------------------------------------
+
+
+def read_chain(raw: bytes) -> list[Genesis]:
+    """Return the networks of a chain, oldest first. A genesis document is a chain of one."""
+    try:
+        doc = json.loads(raw.decode()) if len(raw) <= MAX_CHAIN else None
+    except (ValueError, RecursionError):
+        doc = None
+    if not isinstance(doc, dict) or "handovers" not in doc:
+        return [Genesis(raw)]
+    need(doc.keys() == {"handovers", "first", "links"} and type(doc["handovers"]) is int and doc["handovers"] == 1
+         and isinstance(doc["links"], list), "genesis", "this is not a chain of handovers of version 1")
+    chain = [read_document(doc["first"])]
+    for link in doc["links"]:
+        need(isinstance(link, dict) and link.keys() == {"genesis", "signatures"} and isinstance(link["signatures"], dict)
+             and all(text is None or isinstance(text, str) for text in link["signatures"].values()), "genesis", "a link is malformed")
+        old, new = chain[-1], read_document(link["genesis"])
+        need(new.predecessor.get("network") == old.network.hex(), "genesis", "a link does not succeed the network before it")
+        if is_certified(old, new, link["signatures"]):
+            new.first = old.first
+        chain.append(new)
+    for g in chain:
+        g.chain = chain
+    return chain
+
+
+def read_document(text: object) -> Genesis:
+    need(isinstance(text, str) and text.isascii(), "genesis", "a genesis document of the chain is not in base64")
+    return Genesis(unbase64(str(text).encode(), "genesis"))
+
+
+def is_certified(old: Genesis, new: Genesis, signatures: dict[str, Optional[str]]) -> bool:
+    """Report whether a quorum of a network's signers signed its successor."""
+    signers, quorum = (old.cosigners, old.quorum) if old.cosigners else (old.members, len(old.members))
+    message = b"pyvnode/handover/1\n" + old.network + b"sign\n" + new.network
+    texts = {key: signatures.get(peer_id(key)) or "" for key in signers}
+    valid = [key for key, text in texts.items() if re.fullmatch("[0-9a-f]{128}", text) and signed(key, message, bytes.fromhex(text))]
+    return 0 < quorum <= len(valid)
+
+
+def expected(g: Genesis, wanted: Optional[Genesis]) -> Genesis:
+    """Return the document that an export brings as it stands in the chain of wanted, if that is given."""
+    found = [g] if wanted is None else [other for other in wanted.chain if other.network == g.network]
+    need(found, "network", f"it is of the network {g.network.hex()}")
+    return found[0]
 
 
 # --- Entry ------------------------------------------------------------------------------------------------
@@ -789,8 +842,7 @@ def tell_receipt(file, g):
 
 def tell_export(file, wanted):
     export = check_export(file)
-    g = export.genesis
-    need(wanted is None or wanted.network == g.network, "network", f"it is of the network {g.network.hex()}")
+    g = expected(export.genesis, wanted)
     yield "ledger", f"holds: {export.entries} entries in {len(export.logs)} logs"
     yield from tell_network(g)
     for key, log in sorted(export.logs.items()):
@@ -841,7 +893,7 @@ def tell_outcome(file: BinaryIO, result: str, blt: list[str], wanted: Optional[G
             texts.append(votes.read())
     with open(result, "rb") as document:
         g, found, all_outcomes = check_outcome(file, document.read(MAX_CERTIFICATE + 1), texts)
-    need(wanted is None or wanted.network == g.network, "network", f"it is of the network {g.network.hex()}")
+    g = expected(g, wanted)
     yield "outcome", "follows from this result and the registrar's decisions. The votes were not counted here."
     yield from tell_network(g)
     yield "digest", found.digest
@@ -857,13 +909,28 @@ def tell_outcome(file: BinaryIO, result: str, blt: list[str], wanted: Optional[G
 
 def tell_network(g):
     yield "network", f"{python_repr(g.name)}, {g.network.hex()}"
+    if g.first is not g:
+        yield "first", f"{python_repr(g.first.name)}, {g.first.network.hex()}, whose parties approved each change since"
+    if g.first is not g.chain[0]:
+        yield "WARNING", f"the parties of the network before {g.first.network.hex()} did not approve its successor"
+
+
+def network_named(raw: bytes, chain: list[Genesis]) -> Genesis:
+    """Return the network of the chain that a receipt or a certificate names, or else the newest."""
+    receipt, certificate = RECEIPT.fullmatch(raw), re.search(rb'"network":"([0-9a-f]{64})"', raw)
+    if receipt:
+        leaf = unbase64(receipt[2], "form")
+        named = Entry(leaf[:-64], leaf[-64:]).network
+    else:
+        named = certificate and bytes.fromhex(certificate[1].decode())
+    return next((g for g in chain if g.network == named), chain[-1])
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("what", choices=["receipt", "export", "certificate", "count", "outcome"])
     parser.add_argument("file")
-    parser.add_argument("--genesis", help="genesis document; an export has its own, which is then compared")
+    parser.add_argument("--genesis", help="genesis document or chain of handovers; an export has its own, which is then compared")
     parser.add_argument("--certificate", help="of a count: the certificate, which says which votes count")
     parser.add_argument("--result", help='of an outcome: the result document, from "pyvnode election result"')
     parser.add_argument("--blt", action="append", default=[], help="of an outcome: the votes of a ranked question; repeat for each, in order")
@@ -881,7 +948,11 @@ def main():
         g = None
         if args.genesis:
             with open(args.genesis, "rb") as file:
-                g = Genesis(file.read(MAX_GENESIS + 1))
+                chain = read_chain(file.read(MAX_CHAIN + 1))
+            g = chain[-1]
+            if len(chain) > 1 and args.what not in ("export", "outcome"):
+                with open(args.certificate or args.file, "rb") as file:
+                    g = network_named(file.read(MAX_CERTIFICATE + 1), chain)
         certificate = None
         if args.certificate:
             with open(args.certificate, "rb") as file:

@@ -19,6 +19,8 @@ type Case struct {
 	Export      []byte `json:"export,omitempty"`
 	Certificate []byte `json:"certificate,omitempty"`
 	Archive     []byte `json:"archive,omitempty"`
+	// Chain is a chain of handovers. Its Reason is "genesis", or the first network of each network.
+	Chain string `json:"chain,omitempty"`
 }
 
 // Verifier runs the Python verifier in docs/verifier on cases, and fails the test if it disagrees

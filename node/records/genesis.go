@@ -12,6 +12,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/p2p"
@@ -92,6 +94,24 @@ func ReadGenesis(file string) (*ledger.Genesis, error) {
 		return nil, &GenesisError{fmt.Errorf("%s: %w", file, err)}
 	}
 	return g, nil
+}
+
+// ReadChain reads a chain of handovers from a file. A genesis document or an entry file is a chain of
+// one network.
+func ReadChain(file string) (*handover.Chain, error) {
+	g, err := ReadGenesis(file)
+	if err == nil {
+		return handover.NewChain(g), nil
+	}
+	raw, failed := durable.ReadFile(file, handover.MaxChain)
+	if failed != nil || !handover.IsChain(raw) {
+		return nil, err
+	}
+	chain, err := handover.ParseChain(raw)
+	if err != nil {
+		return nil, &GenesisError{fmt.Errorf("%s: %w", file, err)}
+	}
+	return chain, nil
 }
 
 // WrongGenesisError reports a genesis document that belongs to a different network than expected.

@@ -119,6 +119,7 @@ var parameters = map[string]string{
 	"from":         "Only records made at this time or later, such as 2026-11-22 or 2026-11-22T18:00:00Z.",
 	"kind":         "Only records of this kind.",
 	"page":         "For pages: a page of which parts are sent in place of values.",
+	"earlier":      "With true, also the ballots from before the parties last changed.",
 	"rankings":     "With true, also the counted votes of ranked questions.",
 	"reason":       "Only events with this reason.",
 	"rows":         "How many rows, at most.",

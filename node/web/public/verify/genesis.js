@@ -38,9 +38,9 @@ export function readGenesis(raw) {
   };
   field('nonce', '', (value) => isHex(value, 32));
   field('max_hops', 0, from0to(greatest.hops));
-  field('predecessor', undefined, (value) => value === undefined || isPredecessor(value));
+  const predecessor = field('predecessor', undefined, (value) => value === undefined || isPredecessor(value))?.get('network');
   must([...fields.keys()].every((name) => taken.has(name)));
-  return genesis;
+  return { ...genesis, predecessor };
 }
 
 const distinct = (values) => new Set(values).size === values.length;

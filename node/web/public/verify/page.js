@@ -2,10 +2,10 @@
 import { hex, utf8 } from '../assets/bytes.js';
 import { bdi, code, element, row, seen, when } from '../assets/elements.js';
 import { peerID } from '../assets/form.js';
-import { sha256 } from '../assets/noble.js';
 import { Dict } from '../assets/pack.js';
 import { checkCertificate, isCertificate } from './certificate.js';
-import { check } from './receipt.js';
+import { networksOf } from './chain.js';
+import { check, networkOfReceipt, part } from './receipt.js';
 import { texts } from './tables.js';
 
 const find = (selector) => document.querySelector(selector);
@@ -47,15 +47,24 @@ function moment(milliseconds) {
 const told = (how, first, ...more) => element('div', { class: `answer ${how}` }, element('b', {}, first), element('p', {}, more.flat()));
 const facts = (name, ...rows) => element('table', {}, element('caption', {}, say(name)), element('tbody', {}, rows.flat()));
 
+/**
+ * trust says how far the founding document can be believed.
+ * @param {boolean} compared whether the reader entered a fingerprint
+ * @param {import('./chain.js').Network} network
+ */
+function trust(compared, { first, unapproved }) {
+  return [...(unapproved ? [...say('unapproved'), ' '] : []), ...(compared ? say('compared') : [...say('not-compared'), ' ', code(first)])];
+}
+
 // held says what a receipt proves. Without the number of the network from elsewhere that is half the truth.
-function held({ genesis, header, dict, content, cosigned }, compared) {
+function held({ genesis, header, dict, content, cosigned }, compared, network) {
   const { cosigners } = genesis;
   const party = (origin) => seen(genesis.parties.get(origin) ?? peerID(origin));
   const values = { Network: seen(genesis.name), Time: moment(header.time), Party: party(header.origin), Signed: cosigned.length, Cosigners: cosigners.length };
   const print = element('button', { type: 'button', class: 'plain' }, say('print'));
   print.addEventListener('click', () => window.print());
   return [
-    told(compared && cosigners.length > 0 ? 'good' : 'warn', cosigners.length > 0 ? say('holds', values) : say('holds-alone', values), compared ? say('compared') : [say('not-compared'), ' ', code(genesis.network)]),
+    told(compared && !network.unapproved && cosigners.length > 0 ? 'good' : 'warn', cosigners.length > 0 ? say('holds', values) : say('holds-alone', values), trust(compared, network)),
     facts('content', dict.get('PayLoad').pairs.map(([key, value]) => row(shown(key), shown(value)))),
     cosigners.length > 0 ? facts('vouch', cosigners.map((cosigner) => {
       const signature = cosigned.find(({ origin }) => origin === cosigner);
@@ -76,12 +85,12 @@ function held({ genesis, header, dict, content, cosigned }, compared) {
 }
 
 // certified says what a certificate proves. It names questions and options by their IDs; the receipt of the ballot says what they are called.
-function certified({ genesis, document, digest, signed }, ballot, compared) {
+function certified({ genesis, document, digest, signed }, ballot, compared, network) {
   const party = (origin) => seen(genesis.parties.get(origin) ?? peerID(origin));
   const questions = ballot?.get('questions').map((question) => [question.get('text') || ballot.get('title'), new Map(question.get('options').map((option) => [option.get('id'), option.get('label')]))]);
   const values = { Signed: signed.length, Cosigners: genesis.cosigners.length, Network: seen(genesis.name) };
   return [
-    told(compared ? 'good' : 'warn', say('certified', values), compared ? say('compared') : [say('not-compared'), ' ', code(genesis.network)]),
+    told(compared && !network.unapproved ? 'good' : 'warn', say('certified', values), trust(compared, network)),
     element('h2', {}, ballot ? seen(ballot.get('title')) : code(document.ballot)),
     document.test === 1 ? element('p', {}, say('rehearsal')) : '',
     ballot ? '' : element('p', {}, say('unnamed')),
@@ -124,16 +133,20 @@ function refused(reason, { line, party, signed, quorum }) {
 async function judge() {
   if (!(given.receipt || given.certificate) || !given.genesis) return ['missing', () => [told('warn', say('missing'))]];
   const number = find('#network').value.toLowerCase().replace(/\s/g, '');
-  const network = hex(sha256(given.genesis));
-  if (number && !number.startsWith(network)) return ['told', () => [told('bad', say('refused'), say('bad-told'), ' ', code(network))]];
   try {
-    if (given.certificate) {
-      const proven = await checkCertificate(given.certificate, given.genesis);
-      const ballot = given.receipt && (await check(given.receipt, given.genesis));
-      return ['holds', () => certified(proven, ballot?.content === proven.document.ballot ? ballot.dict.get('PayLoad') : undefined, Boolean(number))];
+    const networks = await part('genesis', () => networksOf(given.genesis));
+    const named = given.certificate ? /"network":"([0-9a-f]{64})"/.exec(new TextDecoder().decode(given.certificate))?.[1] : networkOfReceipt(given.receipt);
+    const network = networks.find(({ id }) => id === named) ?? networks[networks.length - 1];
+    if (number && !networks.some(({ id, first }) => first === network.first && number.startsWith(id))) {
+      return ['told', () => [told('bad', say('refused'), say('bad-told'), ' ', code(network.first))]];
     }
-    const proven = await check(given.receipt, given.genesis);
-    return ['holds', () => held(proven, Boolean(number))];
+    if (given.certificate) {
+      const proven = await checkCertificate(given.certificate, network.document);
+      const ballot = given.receipt && (await check(given.receipt, network.document));
+      return ['holds', () => certified(proven, ballot?.content === proven.document.ballot ? ballot.dict.get('PayLoad') : undefined, Boolean(number), network)];
+    }
+    const proven = await check(given.receipt, network.document);
+    return ['holds', () => held(proven, Boolean(number), network)];
   } catch (error) {
     return [error.reason, () => refused(error.reason, error.values)];
   }

@@ -36,6 +36,19 @@ export async function check(receipt, document) {
   return { genesis, header, dict, content, size, cosigned };
 }
 
+/**
+ * networkOfReceipt returns the ID of the network that a receipt names, if it can be read.
+ * @param {Uint8Array} receipt
+ * @returns {string | undefined}
+ */
+export function networkOfReceipt(receipt) {
+  try {
+    return readReceipt(receipt).header.network;
+  } catch {
+    return undefined;
+  }
+}
+
 // part does one step of a check, and says which one failed.
 export async function part(reason, step) {
   try {

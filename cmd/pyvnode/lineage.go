@@ -1,0 +1,78 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"regexp"
+
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/proof"
+	"pyvnode/node"
+	"pyvnode/node/records"
+)
+
+// chainFrom returns the chain of handovers in file, which may also be a genesis document or an entry
+// file. If file is empty, it returns the chain of the data directory.
+func (a *app) chainFrom(file string) (*handover.Chain, error) {
+	if file != "" {
+		return records.ReadChain(file)
+	}
+	chain, err := node.ReadChain(a.cfg.Data())
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, terminal.UsageError(err.Error(), "name the genesis document of the network with --genesis")
+	}
+	return chain, err
+}
+
+// networkField matches the network ID in a certificate, which is canonical JSON.
+var networkField = regexp.MustCompile(`"network":"([0-9a-f]{64})"`)
+
+// genesisFor returns the document of the network that a receipt or a certificate names. If the chain
+// lacks it, it returns the newest, against which the file then fails its check.
+func genesisFor(chain *handover.Chain, raw []byte) *ledger.Genesis {
+	var network ledger.Hash
+	if r, err := proof.ParseReceipt(raw); err == nil {
+		network = r.Entry.Header.Network
+	} else if found := networkField.FindSubmatch(raw); found != nil {
+		network, _ = ledger.ParseHash(string(found[1])) // the pattern admits only hashes
+	}
+	return cmp.Or(chain.Find(network), chain.Last())
+}
+
+// lineage tells the reader of a verified file which network ID to compare.
+type lineage struct {
+	// First is the earliest network from which only certified handovers lead to the file's network.
+	// It is zero if that is the file's network itself.
+	First ledger.Hash `json:"first_network,omitzero"`
+	// Uncertified is set if the chain has an uncertified link before that.
+	Uncertified bool `json:"uncertified,omitempty"`
+
+	root *ledger.Genesis
+}
+
+// lineageOf returns the lineage of a network in a chain.
+func lineageOf(chain *handover.Chain, network ledger.Hash) lineage {
+	i := chain.Index(network)
+	if i < 0 {
+		return lineage{}
+	}
+	l := lineage{root: chain.Root(i)}
+	if l.Uncertified = l.root != chain.First; l.root.Network() != network {
+		l.First = l.root.Network()
+	}
+	return l
+}
+
+func (l lineage) rows() (rows [][2]string) {
+	if !l.First.IsZero() {
+		rows = append(rows, [2]string{"first network", fmt.Sprintf("%s, %v; its parties approved each change since", l.root.Name, l.First)})
+	}
+	if l.Uncertified {
+		rows = append(rows, [2]string{"WARNING", fmt.Sprintf("the parties of the network before %v did not approve its successor", l.root.Network())})
+	}
+	return rows
+}
