@@ -22,6 +22,7 @@ import (
 	"pyvnode/node/health"
 	"pyvnode/node/logo"
 	"pyvnode/node/mail"
+	"pyvnode/node/records"
 	"pyvnode/node/settings"
 	"pyvnode/node/vault"
 )
@@ -75,12 +76,11 @@ func (o *BackupOptions) secretParts() []backup.Part {
 		}})
 }
 
-// earlierVaults returns the vault files of earlier networks. Only this node has them, whereas other
-// parties have the ledgers.
+// earlierVaults returns the vault files and saved checkpoints of earlier networks.
 func (o *BackupOptions) earlierVaults() []string {
 	all := []string{}
-	for _, name := range []string{vault.Sealed, vault.Mark} {
-		found, _ := durable.Glob(filepath.Join(o.Data, EarlierDir), "*/"+vault.Dir+"/"+name) // the pattern is valid
+	for _, name := range []string{vault.Dir + "/" + vault.Sealed, vault.Dir + "/" + vault.Mark, CheckpointsFile} {
+		found, _ := durable.Glob(filepath.Join(o.Data, EarlierDir), "*/"+name) // the pattern is valid
 		for _, file := range found {
 			inside, _ := filepath.Rel(filepath.Join(o.Data, EarlierDir), file)
 			all = append(all, inside)
@@ -98,7 +98,14 @@ func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Manifest, er
 	}
 	o.Logger = part(o.Logger, settings.PartNode)
 	o.Least = 2 * o.MinFree // stay above the threshold of the low-disk warning
-	m, err := backup.Write(ctx, dir, backup.Node{Store: n.store, Data: o.Data, Origin: n.own, Open: o.openParts(), Secrets: o.secretParts()}, o.Options)
+	of := backup.Node{Store: n.store, Data: o.Data, Origin: n.own, Open: o.openParts(), Secrets: o.secretParts()}
+	if of.Predecessors, err = predecessors(o.Data, n.Genesis()); err != nil {
+		return nil, err
+	}
+	for e := range records.History(ctx, n.Reader) {
+		of.Earlier = append(of.Earlier, e.Reader)
+	}
+	m, err := backup.Write(ctx, dir, of, o.Options)
 	if err != nil {
 		return nil, err
 	}
@@ -106,6 +113,23 @@ func Backup(ctx context.Context, n *Node, o BackupOptions) (*backup.Manifest, er
 		o.Logger.Warn("the backup is complete, but could not be recorded in the data directory", "error", err)
 	}
 	return m, nil
+}
+
+// predecessors returns the IDs of the known networks before g, the network of a data directory.
+func predecessors(data string, g *ledger.Genesis) (all []ledger.Hash, err error) {
+	if g.Predecessor == nil {
+		return nil, nil
+	}
+	chain, err := ReadChain(data)
+	if err != nil {
+		return nil, err
+	}
+	for i := range len(chain.Links) + 1 {
+		if before := chain.At(i).Predecessor; before != nil {
+			all = append(all, before.Network)
+		}
+	}
+	return all, nil
 }
 
 // RestoreOptions configures [Restore].
@@ -121,6 +145,7 @@ func Restore(ctx context.Context, from string, o RestoreOptions) (*backup.Manife
 	every := BackupOptions{Config: SettingsFile}
 	return backup.Restore(ctx, from, o.Data, backup.RestoreOptions{
 		Unlock: o.Unlock, Open: names(every.openParts()), Secrets: names(every.secretParts()), Ledger: o.store(store.Options{}), Progress: o.Progress,
+		EarlierData: EarlierData,
 		Finish: func(dir string, m *backup.Manifest) error {
 			if key, err := ReadIdentity(dir); err == nil && m.Origin != nil && ledger.OriginOf(key) != *m.Origin {
 				return &IdentityError{Path: from, Detail: fmt.Sprintf("it belongs to %v, but the backup is of %v", ledger.OriginOf(key), m.Origin)}

@@ -18,6 +18,7 @@
 //	backup.go    writing a backup
 //	manifest.go  the manifest, and verifying files against it
 //	archive.go   the encrypted archive of secrets
+//	networks.go  backups across changes of parties
 //	restore.go   restoring a data directory
 //	pack.go      a backup as a single file
 package backup
@@ -42,6 +43,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
+	"pyvnode/node/records"
 )
 
 // Part is a file or directory to back up.
@@ -62,6 +64,10 @@ type Node struct {
 	Origin  *ledger.Origin // nil without a key
 	Open    []Part         // small files that are not secret
 	Secrets []Part
+	// Predecessors are the IDs of the networks before the node's, and Earlier their final ledgers as far
+	// as the node has them.
+	Predecessors []ledger.Hash
+	Earlier      []*records.Reader
 }
 
 // Options configures [Write].
@@ -89,6 +95,7 @@ type writer struct {
 // are durable and verified. On error the previous backup is unchanged. If another backup is
 // running, Write waits up to 30 seconds and then returns an error that wraps [durable.ErrLocked].
 func Write(ctx context.Context, dir string, n Node, o Options) (m *Manifest, err error) {
+	dir = dirFor(dir, &n)
 	if _, err := os.Lstat(filepath.Join(dir, ManifestFile)); o.Expected && err != nil {
 		return nil, &problem.Problem{Reason: "no-backup", Message: fmt.Sprintf("the backup that was in %s is not there: %v", dir, err),
 			Hint: "check that its disk is mounted, or begin a new backup there", ToDo: problem.Do(problem.BackUp, dir)}
@@ -136,8 +143,8 @@ func (w *writer) write(ctx context.Context, held *store.Held) error {
 		number = w.last.Number + 1
 	}
 	w.next = Manifest{Format: manifestFormat, Time: time.Now().UTC().Truncate(time.Second), Name: w.Store.Genesis().Name, Origin: w.Origin,
-		Entries: held.Entries, Number: number, Held: w.Store.Watermark(held)}
-	for _, write := range []func(context.Context, *store.Held) error{w.ledger, w.open, w.secrets} {
+		Entries: held.Entries, Number: number, Predecessors: len(w.Predecessors), Held: w.Store.Watermark(held)}
+	for _, write := range []func(context.Context, *store.Held) error{w.ledger, w.earlier, w.open, w.secrets} {
 		if err := write(ctx, held); err != nil {
 			return errors.Join(err, w.undo())
 		}

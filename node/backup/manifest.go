@@ -38,6 +38,8 @@ type Manifest struct {
 	Entries uint64         `json:"entries"`
 	Number  int            `json:"number"` // the backup's sequence number, used in the names of its new files
 	Files   []File         `json:"files"`
+	// Predecessors is the number of networks before this one.
+	Predecessors int `json:"predecessors,omitempty"`
 	// Held is the ledger state that importing all segments reproduces.
 	Held *store.Watermark `json:"held"`
 	// Sum is the SHA-256 of this document with Sum set to zero.

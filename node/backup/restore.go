@@ -11,6 +11,7 @@ import (
 
 	"filippo.io/age"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
@@ -26,6 +27,8 @@ type RestoreOptions struct {
 	Open    []string // names of [Node.Open]
 	Secrets []string // names of [Node.Secrets]
 	Ledger  store.DirOptions
+	// EarlierData returns the directory of an earlier network within a data directory.
+	EarlierData func(data string, network ledger.Hash) string
 	// Finish is called with the complete directory before it is moved into place.
 	Finish   func(dir string, m *Manifest) error
 	Progress func(done, total uint64) // called as entries are imported; may be nil
@@ -36,8 +39,9 @@ type RestoreOptions struct {
 const unfinished = "restore" + durable.Unfinished + "1"
 
 // Restore creates a data directory from a backup. The directory must be empty or missing, and is
-// left empty on error.
+// left empty on error. If from has backups of several networks, it restores the newest.
 func Restore(ctx context.Context, from, data string, o RestoreOptions) (*Manifest, error) {
+	from = newestDir(from)
 	m, err := Read(from)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, &problem.Problem{Class: problem.ClassNotFound, Reason: "no-backup", Message: fmt.Sprintf("there is no backup in %s: it has no %s", from, ManifestFile),
@@ -86,6 +90,8 @@ func restore(ctx context.Context, m *Manifest, from, to string, o *RestoreOption
 		case part == secrets && o.Unlock != nil:
 			err = decrypt(ctx, path, to, o.Secrets, o.Unlock)
 		case part == secrets:
+		case isEarlier(part) && o.EarlierData != nil:
+			err = restoreEarlier(ctx, path, to, o)
 		case slices.Contains(o.Open, part):
 			var raw []byte
 			if raw, err = durable.ReadFile(path, maxOpen); err == nil {
