@@ -21,6 +21,7 @@ import (
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/books"
 	"pyvnode/node/books/disclosure"
+	"pyvnode/node/books/motions"
 	"pyvnode/node/health"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
@@ -45,6 +46,11 @@ const DownloadsDir = "downloads"
 // administrator.
 const WelcomeFile = "setup.html"
 
+// bookkeeping returns the running node's books. If w is nil, they are read-only.
+func (r *Running) bookkeeping(w records.Writer) books.Books {
+	return motions.Check(books.NewBooks(r.node.Reader, w, r.books, r.counts(p2p.BooksProtocolID)), r.office(nil))
+}
+
 // consoleNode adapts a running node for the console.
 type consoleNode struct{ r *Running }
 
@@ -59,7 +65,7 @@ func (n consoleNode) Replication(ctx context.Context) ([]replicate.HostInfo, err
 func (n consoleNode) Writer() *intake.Writer                       { return n.r.node.Writer }
 func (n consoleNode) Elections(w *intake.Writer) ballots.Elections { return n.r.office(w) }
 func (n consoleNode) Books(w *intake.Writer) books.Books {
-	return books.NewBooks(n.r.node.Reader, w, n.r.books, n.r.counts(p2p.BooksProtocolID))
+	return n.r.bookkeeping(w)
 }
 func (n consoleNode) Audits() *health.Audits   { return n.r.audits }
 func (n consoleNode) Levels() *settings.Levels { return n.r.o.Levels }
@@ -135,7 +141,7 @@ type publicNode struct{ r *Running }
 func (n publicNode) Ledger() public.Ledger     { return n.r.node.Reader }
 func (n publicNode) Status() health.Status     { return n.r.Status() }
 func (n publicNode) Elections() ballots.Reader { return n.r.office(nil) }
-func (n publicNode) Books() books.Reader       { return books.NewBooks(n.r.node.Reader, nil, n.r.books, nil) }
+func (n publicNode) Books() books.Reader       { return n.r.bookkeeping(nil) }
 func (n publicNode) Tiles() *tiles.Logs        { return n.r.tiles }
 
 func (n publicNode) Standings(ctx context.Context, places []records.Place) ([]records.Standing, error) {

@@ -47,6 +47,7 @@ const (
 	fieldApprovals      = "approvals"
 	fieldApprover       = "approver"
 	fieldAsset          = "asset"
+	fieldBallot         = "ballot"
 	fieldBegins         = "begins"
 	fieldBook           = "book"
 	fieldBudget         = "budget"
@@ -71,15 +72,18 @@ const (
 	fieldLabel          = "label"
 	fieldLeast          = "least"
 	fieldLimit          = "limit"
+	fieldMotion         = "motion"
 	fieldMoves          = "moves"
 	fieldNetwork        = "network"
 	fieldOf             = "of"
 	fieldOrigin         = "origin"
+	fieldPayout         = "payout"
 	fieldPays           = "pays"
 	fieldPromise        = "promise"
 	fieldProposal       = "proposal"
 	fieldPurpose        = "purpose"
 	fieldPurposes       = "purposes"
+	fieldQuestion       = "question"
 	fieldRate           = "rate"
 	fieldReason         = "reason"
 	fieldRecipient      = "recipient"
@@ -188,7 +192,8 @@ func (f *fields) body(a Action) any {
 		return f.account()
 	case ActionFund:
 		return &Fund{Label: f.Text(fieldLabel, MaxLabel, true), Purpose: f.Text(fieldPurpose, MaxText, false),
-			Restricted: f.Flag(fieldRestricted), Terms: f.terms()}
+			Restricted: f.Flag(fieldRestricted), Terms: f.terms(),
+			Payout: int(newFields(f.Dict).NumberOr(fieldPayout, 0, MaxPayoutDays, 0))} // 0 if it is invalid
 	case ActionRename:
 		return &Rename{f.ID(fieldOf), f.Text(fieldLabel, MaxLabel, true), f.income()}
 	case ActionRetire:
@@ -448,6 +453,7 @@ func (f *fields) transaction() *Transaction {
 		f.take(sub)
 	}
 	t.Settles, t.Replaces = f.lenientID(fieldSettles), f.lenientID(fieldReplaces)
+	t.Motion = f.lenientCitation()
 	if t.Replaces != nil {
 		t.Happened = newFields(f.Dict).date(fieldHappened, false) // 0 if it is invalid
 	}
@@ -488,7 +494,7 @@ func (f *fields) proposal() *Proposal {
 	if said := newFields(f.Dict); said.describe(p) != "" {
 		p.Category, p.Purpose, p.Recipient, p.Commits = "", "", "", nil
 	}
-	p.Replaces = f.lenientID(fieldReplaces)
+	p.Replaces, p.Motion = f.lenientID(fieldReplaces), f.lenientCitation()
 	return p
 }
 

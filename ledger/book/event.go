@@ -169,6 +169,7 @@ type Fund struct {
 	Purpose    string
 	Restricted bool
 	Terms      Terms
+	Payout     int // as Days in a [Payout] note; no verdict depends on it
 }
 
 // Terms are the restrictions on spending from a fund. A transaction that breaks them still counts,
@@ -239,6 +240,8 @@ type Transaction struct {
 	// on which the money moved, if a closed period forced a later Date. No verdict depends on either.
 	Replaces *record.ContentID
 	Happened Date
+	// Motion is the vote that authorised a payment, or nil. No verdict depends on it.
+	Motion *Citation
 
 	packed ledger.Hash      // hash of the packed PayLoad
 	source record.ContentID // content ID of Source, once resolved
@@ -283,6 +286,7 @@ type Proposal struct {
 	Recipient string
 	Commits   []ledger.Hash
 	Replaces  *record.ContentID
+	Motion    *Citation
 
 	// Continues is the last entry of the old book to carry over into the new one, or nil for a
 	// transaction.

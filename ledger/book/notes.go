@@ -26,13 +26,15 @@ const (
 	ActionForward  Action = "forward"  // *BroughtForward
 	ActionAttach   Action = "attach"   // *Attachment
 	ActionYear     Action = "year"     // *YearStart
+	ActionPayout   Action = "payout"   // *Payout
+	ActionCite     Action = "cite"     // *Cited
 	ActionCompare  Action = "compare"  // *OpeningCompared, by a party other than the writer
 )
 
 // isNote reports whether a body is that of a note.
 func isNote(body any) bool {
 	switch body.(type) {
-	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *BroughtForward, *OpeningCompared:
+	case *Template, *Plan, *Rate, *Booking, *Attachment, *YearStart, *Payout, *Cited, *BroughtForward, *OpeningCompared:
 		return true
 	}
 	return false
@@ -62,8 +64,9 @@ type Plan struct {
 	Account      *record.ContentID // the income account; nil for spending
 	Category     string            // the spending category; "" covers all categories without their own plan
 	Asset        Asset
-	Units        int64 // 0 withdraws the plan
-	Since, Until Date  // inclusive
+	Units        int64     // 0 withdraws the plan
+	Since, Until Date      // inclusive
+	Motion       *Citation // the vote that adopted it; optional
 }
 
 // Rate is the exchange rate between two assets on a day.
@@ -141,6 +144,10 @@ func (f *fields) note(a Action) any {
 			f.Bad("%v", err)
 		}
 		return &start
+	case ActionPayout:
+		return &Payout{f.ID(fieldFund), int(f.Number(fieldPayout, 0, MaxPayoutDays, nil))}
+	case ActionCite:
+		return &Cited{f.ID(fieldOf), f.citation()}
 	case ActionCompare:
 		return &OpeningCompared{f.ID(fieldOf)}
 	case ActionTemplate:
@@ -152,7 +159,7 @@ func (f *fields) note(a Action) any {
 		return t
 	case ActionPlan:
 		p := &Plan{Fund: f.ID(fieldFund), Account: f.optional(fieldAccount), Category: f.Text(fieldCategory, MaxLabel, false), Asset: f.asset(),
-			Units: f.Number(fieldAmount, 0, MaxUnits, nil), Since: f.date(fieldSince, true), Until: f.date(fieldUntil, true)}
+			Units: f.Number(fieldAmount, 0, MaxUnits, nil), Since: f.date(fieldSince, true), Until: f.date(fieldUntil, true), Motion: f.lenientCitation()}
 		if p.Since > p.Until {
 			f.Bad("the period ends before it begins")
 		}
@@ -188,13 +195,17 @@ func noteFields(body any) (a Action, p payload) {
 		return ActionAttach, p.id(fieldOf, &b.Of).list(fieldCommits, texts(b.Commits, ledger.Hash.String))
 	case *YearStart:
 		return ActionYear, p.text(fieldBegins, b.String())
+	case *Payout:
+		return ActionPayout, p.id(fieldFund, &b.Fund).number(fieldPayout, int64(b.Days))
+	case *Cited:
+		return ActionCite, p.id(fieldOf, &b.Of).citation(&b.Motion)
 	case *OpeningCompared:
 		return ActionCompare, p.id(fieldOf, &b.Of)
 	case *Template:
 		return ActionTemplate, p.text(fieldLabel, b.Label).text(fieldType, string(b.Type)).moves(b.Moves).text(fieldCategory, b.Category).text(fieldPurpose, b.Purpose).text(fieldRecipient, b.Recipient)
 	case *Plan:
 		return ActionPlan, p.id(fieldFund, &b.Fund).id(fieldAccount, b.Account).text(fieldCategory, b.Category).text(fieldAsset, string(b.Asset)).
-			number(fieldAmount, b.Units).text(fieldSince, b.Since.String()).text(fieldUntil, b.Until.String())
+			number(fieldAmount, b.Units).text(fieldSince, b.Since.String()).text(fieldUntil, b.Until.String()).citation(b.Motion)
 	case *Rate:
 		return ActionRate, p.text(fieldDate, b.Date.String()).text(fieldAsset, string(b.Of)).text(fieldIn, string(b.In)).text(fieldRate, b.Quantity).text(fieldSource, b.Source)
 	}

@@ -72,18 +72,31 @@ func (s *state) sealedBefore(event uint32) Date {
 // NotesAfterClose is like [Book.Notes], but yields each note with the last day that was sealed when
 // it was written. A note must not affect reports on that day or earlier ones.
 func (v *Book) NotesAfterClose() iter.Seq2[any, Date] {
-	b := v.books
 	return func(yield func(any, Date) bool) {
+		for position, note := range v.placedNotes() {
+			if !yield(note, v.sealedBefore(position)) {
+				return
+			}
+		}
+	}
+}
+
+// afterTakeover is the position of a former writer's note that follows the takeover of their book.
+// It has no order relative to the successor's events, so it is placed after all of them.
+const afterTakeover = math.MaxUint32
+
+// placedNotes is like [Book.Notes], but yields each note with its position among the book's events.
+func (v *Book) placedNotes() iter.Seq2[uint32, any] {
+	b := v.books
+	return func(yield func(uint32, any) bool) {
 		lineage := v.lineage()
 		for n, id := range lineage {
-			for i := range v.notesOf(id) {
-				e, position := &b.events[i], i
-				// A former writer's note after the takeover has no order relative to the successor's
-				// closes, so all of them bind it.
+			for position := range v.notesOf(id) {
+				e := &b.events[position]
 				if n+1 < len(lineage) && !b.g.Precedes(e.id, b.heirs[b.books[lineage[n+1]].creates[0]].at) {
-					position = math.MaxUint32
+					position = afterTakeover
 				}
-				if !yield(e.body, v.sealedBefore(position)) {
+				if !yield(position, e.body) {
 					return
 				}
 			}

@@ -26,6 +26,7 @@ import (
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/books"
+	"pyvnode/node/books/motions"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
@@ -670,10 +671,11 @@ func NewBallotTable(ctx context.Context, e Elections, q BallotQuestion, name str
 // NewBooks returns the [Books] of an open ledger. If w is nil, they are read-only. If follows is
 // nil, the ledger is read on demand. See [books.NewBooks].
 func NewBooks(r *Reader, w *Writer, follows *livebook.Books) Books {
+	votes := ballots.NewElections(r, ballots.ElectionOptions{})
 	if w == nil { // a nil *Writer would make a non-nil interface
-		return books.NewBooks(r, nil, follows, nil)
+		return motions.Check(books.NewBooks(r, nil, follows, nil), votes)
 	}
-	return books.NewBooks(r, w, follows, nil)
+	return motions.Check(books.NewBooks(r, w, follows, nil), votes)
 }
 
 // NewDesk returns the desk for a node. See [intake.NewDesk].

@@ -253,6 +253,14 @@ type (
 	AnnualAccounts  = books.AnnualAccounts
 	AnnualLine      = books.AnnualLine
 	BatchedAct      = books.BatchedAct
+	CitedAmount     = books.CitedAmount
+	CitedMotion     = books.CitedMotion
+	Motion          = books.Motion
+	MotionState     = books.MotionState
+	NewCitation     = books.NewCitation
+	NewPayout       = books.NewPayout
+	OverdueMoney    = books.OverdueMoney
+	PayoutStatus    = books.PayoutStatus
 	BookForward     = books.BookForward
 	BookEntries     = books.BookEntries
 	BookEntry       = books.BookEntry

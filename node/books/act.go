@@ -30,6 +30,10 @@ func (k *localBooks) Act(ctx context.Context, a BookAct, p problem.Progress) (*B
 	if err := k.update(ctx, p); err != nil {
 		return nil, err
 	}
+	k, err := k.withNamedMotions(ctx, &a, p)
+	if err != nil {
+		return nil, err
+	}
 	if a.Batch != nil {
 		return k.actBatch(ctx, &a, p)
 	}

@@ -124,9 +124,10 @@ type BookProposal struct {
 	Opening bool `json:"opening,omitempty"`
 
 	// Corrects is the reference of the entry that the proposal reverses or replaces.
-	Corrects string        `json:"corrects,omitempty"`
-	Commits  []ledger.Hash `json:"commits,omitempty"`  // as in a [BookTransaction]
-	Attached []ledger.Hash `json:"attached,omitempty"` // likewise
+	Corrects string         `json:"corrects,omitempty"`
+	Commits  []ledger.Hash  `json:"commits,omitempty"`  // as in a [BookTransaction]
+	Attached []ledger.Hash  `json:"attached,omitempty"` // likewise
+	Motion   *book.Citation `json:"motion,omitempty"`   // likewise
 }
 
 // ProposalState is the approval state of a proposal.
@@ -195,6 +196,7 @@ type BookFund struct {
 	Retired    bool             `json:"retired,omitempty"`
 	Terms      *BookTerms       `json:"terms,omitempty"`
 	Held       []HeldAmount     `json:"held"`
+	Payout     int              `json:"payout,omitempty"` // it promises to pay money out within this many days
 }
 
 // BookTerms are the restrictions that spending from a fund is checked against.
@@ -234,12 +236,14 @@ type BookCheck struct {
 	BookName
 	UpTo       records.Place   `json:"up_to"`
 	Breaches   []BookBreach    `json:"breaches"`
-	Assertions []BookAssertion `json:"assertions"` // balances reported by outside sources
-	Doubtful   []string        `json:"doubtful"`   // references of transactions that accept payments which are no longer valid
-	NearLimit  []string        `json:"near_limit"` // descriptions of payments just below the approval threshold, per recipient
-	Proposals  []string        `json:"proposals"`  // descriptions of pending proposals
-	Proposed   []BookProposal  `json:"proposed"`   // the same proposals, structured
-	Successors []string        `json:"successors"` // books that continue this one; more than one is an alarm
+	Assertions []BookAssertion `json:"assertions"`        // balances reported by outside sources
+	Doubtful   []string        `json:"doubtful"`          // references of transactions that accept payments which are no longer valid
+	NearLimit  []string        `json:"near_limit"`        // descriptions of payments just below the approval threshold, per recipient
+	Proposals  []string        `json:"proposals"`         // descriptions of pending proposals
+	Proposed   []BookProposal  `json:"proposed"`          // the same proposals, structured
+	Successors []string        `json:"successors"`        // books that continue this one; more than one is an alarm
+	Motions    []CitedMotion   `json:"motions,omitempty"` // the motions that payments, proposals and budgets cite
+	Overdue    []OverdueMoney  `json:"overdue,omitempty"` // money that funds hold for longer than they promised
 }
 
 // BookBreach is an overdraft or a violation of a fund's terms.
@@ -440,6 +444,9 @@ type BookTransaction struct {
 	Replaces []string `json:"replaces,omitempty"`
 	// Happened is the date on which the money moved, if a closed period forced a later Date.
 	Happened book.Date `json:"happened,omitempty"`
+	// Motion is the vote that a payment cites. [BookCheck] says whether it holds.
+	Motion *book.Citation `json:"motion,omitempty"`
+	Payout *PayoutStatus  `json:"payout,omitempty"` // as in a [BookTrace], if requested
 }
 
 // Day returns the date on which the money moved. Donors' statements and tax claims use it, whereas
@@ -471,17 +478,19 @@ type BookTrace struct {
 	Taken  []BookPart    `json:"taken"`            // the receipts that funded it
 	Left   []BookPart    `json:"left"`             // the unspent remainder, by fund
 	Undone string        `json:"undone,omitempty"` // why there is no trace: it was corrected, or is a correction
+	Payout *PayoutStatus `json:"payout,omitempty"` // for money that is used up, or has a deadline
 }
 
 // BookPart is a slice of a traced amount.
 type BookPart struct {
 	// These fields describe the other transaction. Ref is empty if the slice is unspent or not yet
 	// covered.
-	Ref      string    `json:"ref,omitempty"`
-	Date     book.Date `json:"date,omitempty"`
-	Type     book.Type `json:"type,omitempty"`
-	Category string    `json:"category,omitempty"`
-	Purpose  string    `json:"purpose,omitempty"`
+	Ref      string         `json:"ref,omitempty"`
+	Date     book.Date      `json:"date,omitempty"`
+	Type     book.Type      `json:"type,omitempty"`
+	Category string         `json:"category,omitempty"`
+	Purpose  string         `json:"purpose,omitempty"`
+	Motion   *book.Citation `json:"motion,omitempty"`
 
 	Fund   string     `json:"fund"`
 	Asset  book.Asset `json:"asset"`
@@ -523,6 +532,8 @@ type BookAct struct {
 	Close     string        `json:"close,omitempty"`      // the last day of the period to close
 	YearStart string        `json:"year_start,omitempty"` // the first day of the financial year, as MM-DD or a date
 
+	Cite   *NewCitation   `json:"cite,omitempty"`
+	Payout *NewPayout     `json:"payout,omitempty"`
 	Attach *NewAttachment `json:"attach,omitempty"`
 	// Correct reverses a transaction and books the right one, which takes two records.
 	Correct *NewCorrection `json:"correct,omitempty"`
@@ -550,7 +561,7 @@ func (a *BookAct) kind() string {
 	case a.Reject != nil:
 		return book.KindRejection
 	case a.Template != nil || a.Plan != nil || a.Rate != nil || a.Booking != nil || a.Cancel != "" || a.Forward != nil || a.Compared || a.Attach != nil ||
-		a.YearStart != "":
+		a.YearStart != "" || a.Cite != nil || a.Payout != nil:
 		return book.KindNote
 	}
 	return book.Kind
@@ -590,6 +601,8 @@ type NewFund struct {
 	Budget         []string `json:"budget,omitempty"`         // amounts with their assets, such as 500.00 USD/2
 	Administration string   `json:"administration,omitempty"` // the spending category that Cap limits
 	Cap            string   `json:"cap,omitempty"`            // maximum fraction of the fund's income, such as 1/8
+	// Payout is as Days in a [NewPayout]. If it is empty, only a fund for Zakat makes a promise.
+	Payout string `json:"payout,omitempty"`
 }
 
 // NewTransaction describes a transaction to post: one or more postings, a correction, a transfer
@@ -621,6 +634,7 @@ type NewTransaction struct {
 	Template string    `json:"template,omitempty"`
 	Settles  string    `json:"settles,omitempty"` // reference of the transaction that created the debt being paid
 	Holder   string    `json:"holder,omitempty"`  // for a resource: [HolderGives] or [HolderGets]; that side cannot be the pool
+	Motion   string    `json:"motion,omitempty"`  // as in a [NewCitation]
 
 	// Public identifiers of people, and commitments to private data and documents.
 	// [treasury.Treasury.Act] fills them in.

@@ -23,6 +23,7 @@ type NewPlan struct {
 	Income   string `json:"income,omitempty"`   // the income account, for planned income
 	For      string `json:"for,omitempty"`      // a financial year (YYYY) or a month (YYYY-MM), instead of Period
 	Period
+	Motion string `json:"motion,omitempty"` // as in a [NewCitation]
 }
 
 // PlannedLine compares a planned amount with the actual one.
@@ -120,6 +121,7 @@ func (v *bookView) plan(plan *BookActed, n *NewPlan) (any, error) {
 		what = "income from " + v.Label(account)
 	}
 	plan.What = fmt.Sprintf("a plan, which changes no balance: %s for %s, %s, %s to %s", v.money(out.Asset, out.Units), what, v.Label(out.Fund), v.words.Day(out.Since), v.words.Day(out.Until))
+	v.citeInPlan(plan, out, n.Motion)
 	return out, nil
 }
 

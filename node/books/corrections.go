@@ -174,7 +174,7 @@ func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err e
 	for i, t := range all {
 		part := BookAct{Header: partHeader(a.Header, i), prepared: &preparedBody{body: t}}
 		proposal := BookAct{Header: partHeader(a.Header, len(all)+i), prepared: &preparedBody{body: &book.Proposal{
-			Type: t.Type, Moves: t.Moves, Target: t.Target, Category: t.Category, Purpose: t.Purpose, Recipient: t.Recipient, Commits: t.Commits, Replaces: t.Replaces,
+			Type: t.Type, Moves: t.Moves, Target: t.Target, Category: t.Category, Purpose: t.Purpose, Recipient: t.Recipient, Commits: t.Commits, Replaces: t.Replaces, Motion: t.Motion,
 		}}}
 		for _, p := range v.Proposals() {
 			if p.Used || p.Rejection != nil || p.Type != t.Type || !slices.Equal(p.Moves, t.Moves) || !sameID(p.Target, t.Target) || !sameID(p.Replaces, t.Replaces) {
@@ -196,6 +196,7 @@ func sameID(a, b *record.ContentID) bool { return a == b || a != nil && b != nil
 func (v *bookView) replacement(of *book.Posted, n *NewCorrection, open book.Date) (_ *book.Transaction, err error) {
 	t := *of.Transaction
 	t.Proposal, t.Approval, t.Replaces, t.Moves = nil, nil, &of.ID, slices.Clone(of.Moves)
+	t.Motion = v.citationOf(of)
 	base, version := splitVersion(of.Ref)
 	if !v.hasRef(base) { // a reference such as 2026/17
 		base, version = of.Ref, 1

@@ -74,6 +74,9 @@ func (n *NewFund) fund() (*book.Fund, error) {
 		}
 	}
 	var err error
+	if f.Payout, err = n.payoutDays(); err != nil {
+		return nil, err
+	}
 	f.Terms.Budget, err = readAmounts(n.Budget)
 	return f, err
 }
@@ -118,7 +121,7 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 		}
 		v.matchFundTerms(t)
 		v.linkByReference(plan, t)
-		return t, nil
+		return t, v.citeMotion(plan, t, a.Post.Motion)
 	case a.Propose != nil && v.Definition().Approver == (ledger.Origin{}):
 		return nil, problem.Refuse(problem.ClassUsage, "no-approver", "book it", "the book %q has no approver, so nothing in it needs an approval", v.Title).Try(problem.BookTransaction, v.Short())
 	case a.Propose != nil:
@@ -127,7 +130,10 @@ func (v *bookView) bodyOf(plan *BookActed, a *BookAct) (any, error) {
 			return nil, err
 		}
 		v.matchFundTerms(t)
-		return &book.Proposal{Type: t.Type, Moves: t.Moves, Target: t.Target, Category: t.Category, Purpose: t.Purpose, Recipient: t.Recipient, Commits: t.Commits}, nil
+		if err := v.citeMotion(plan, t, a.Propose.Motion); err != nil {
+			return nil, err
+		}
+		return &book.Proposal{Type: t.Type, Moves: t.Moves, Target: t.Target, Category: t.Category, Purpose: t.Purpose, Recipient: t.Recipient, Commits: t.Commits, Motion: t.Motion}, nil
 	}
 	return v.otherBodyOf(plan, a)
 }
@@ -201,6 +207,10 @@ func (v *bookView) otherBodyOf(plan *BookActed, a *BookAct) (any, error) {
 		return v.rate(plan, a.Rate)
 	case a.YearStart != "":
 		return v.yearStart(plan, a.YearStart)
+	case a.Cite != nil:
+		return v.citeLater(plan, a.Cite)
+	case a.Payout != nil:
+		return v.payout(plan, a.Payout)
 	case a.Booking != nil:
 		return v.booking(plan, a.Booking)
 	case a.Cancel != "":

@@ -65,6 +65,7 @@ func (v *bookView) describeBody(body any) string {
 		s.addField("category", b.Category)
 		s.addParty("who gave it", b.Donor)
 		s.addParty("who gets it", b.Recipient)
+		s.addField("motion", v.describeMotion(b.Motion))
 	case *book.Proposal:
 		s.add("%s", v.describeMoves(b))
 		if b.Recipient != "" {
@@ -73,6 +74,7 @@ func (v *bookView) describeBody(body any) string {
 		if b.Purpose != "" {
 			s.add("purpose %s", b.Purpose)
 		}
+		s.addField("motion", v.describeMotion(b.Motion))
 	case *book.Account:
 		s.add("an account %q begins, of the class %s, in %s", b.Label, b.Class, b.Asset)
 		if b.Limit.Refuse {
@@ -93,6 +95,9 @@ func (v *bookView) describeBody(body any) string {
 			s.add("at most %d/%d of it for %s", b.Terms.Cap[0], b.Terms.Cap[1], b.Terms.Administration)
 		}
 		s.addField("at most", amountsText(v.words, b.Terms.Budget))
+		if b.Payout > 0 {
+			s.add("it %s", promiseText(b.Payout))
+		}
 	case *book.Promise:
 		asset, what := b.Asset, "pledged"
 		if b.Account != nil {

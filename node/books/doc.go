@@ -35,6 +35,8 @@
 //	budget.go              budgets: planned versus actual amounts
 //	years.go               financial years
 //	annual.go              the annual report
+//	motions.go             payments and budgets that cite a motion
+//	payout.go              promises to pay out, and overdue money
 //	exports.go             exports for accounting programs, auditors and 360Giving
 //	reports.go, trace.go   reports; tracing the use of a gift
 //	pages.go               printable pages

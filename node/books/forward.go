@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pyvnode/ledger"
@@ -311,6 +312,7 @@ func (r *remainder) accounts() (all []BookAct) {
 // fundForward returns a copy of a fund, with its budget reduced by the amount spent.
 func (v *bookView) fundForward(id record.ContentID, f *book.Fund) *NewFund {
 	n := &NewFund{Label: v.Label(id), Purpose: f.Purpose, Restricted: f.Restricted, Categories: f.Terms.Categories, Purposes: f.Terms.Purposes, Administration: f.Terms.Administration}
+	n.Payout = strconv.Itoa(v.Payouts().Days(id))
 	if f.Terms.Administration != "" {
 		n.Cap = fmt.Sprintf("%d/%d", f.Terms.Cap[0], f.Terms.Cap[1])
 	}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/big"
 	"slices"
+	"time"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
@@ -47,7 +48,7 @@ func (k *localBooks) Transactions(ctx context.Context, q TransactionsQuestion, p
 // toTransaction converts a posted transaction to its API form.
 func (v *bookView) toTransaction(number int, t *book.Posted) BookTransaction {
 	out := BookTransaction{ID: t.ID, Place: records.Place(t.Place), Ref: t.Ref, Date: t.Date, Type: t.Type, Income: v.earned(number, t), Moves: v.toMoves(t.Moves), Category: t.Category, Purpose: t.Purpose,
-		Donor: t.Donor, Recipient: t.Recipient, Commits: t.Commits, Reversed: t.Reversed, Attached: v.attachedTo(t), Happened: t.Happened}
+		Donor: t.Donor, Recipient: t.Recipient, Commits: t.Commits, Reversed: t.Reversed, Attached: v.attachedTo(t), Happened: t.Happened, Motion: v.citationOf(t)}
 	for earlier := range v.replaced(t.Replaces) {
 		out.Replaces = append(out.Replaces, earlier.Ref)
 	}
@@ -124,6 +125,7 @@ func (k *localBooks) Inbox(ctx context.Context, q BookQuestion, p problem.Progre
 
 // Check implements [Books].
 func (k *localBooks) Check(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookCheck, err error) {
+	var uses []motionUse
 	err = k.view(ctx, q.Book, p, func(v *bookView) error {
 		out = &BookCheck{BookName: v.BookName, UpTo: records.Place(v.Newest()), Breaches: []BookBreach{}, Assertions: []BookAssertion{},
 			Doubtful: []string{}, NearLimit: []string{}, Proposals: []string{}, Successors: []string{}}
@@ -159,6 +161,7 @@ func (k *localBooks) Check(ctx context.Context, q BookQuestion, p problem.Progre
 			out.NearLimit = append(out.NearLimit, fmt.Sprintf("%d payments, %s together, %s", n.Payments, v.money(n.Amount.Asset, n.Amount.Units), to))
 		}
 		out.Breaches = append(out.Breaches, v.notAsApproved()...)
+		out.Overdue, uses = v.overdue(book.DateOf(time.Now())), v.motionUses()
 		own, _ := k.r.Own()
 		out.Proposed = v.proposals(own)
 		for i := range out.Proposed {
@@ -169,7 +172,10 @@ func (k *localBooks) Check(ctx context.Context, q BookQuestion, p problem.Progre
 		}
 		return nil
 	})
-	return out, err
+	if err != nil {
+		return nil, err
+	}
+	return out, k.checkMotions(ctx, out, uses, p)
 }
 
 // UnbookedGifts totals the gifts in one currency that original-protocol clients recorded and that

@@ -26,6 +26,9 @@ type localBooks struct {
 
 	counts records.Counts // nil if this node has no peers
 	words  paper.Words    // formats dates and amounts in messages
+
+	motions Motions            // nil if ballots cannot be looked up
+	named   map[string]*Motion // the motions that the current act cites, by the names that it gives
 }
 
 // In returns a copy of b that formats the dates and amounts in human-readable text with w. Other
@@ -79,7 +82,10 @@ type bookView struct {
 	alike   amountIndex
 	words   paper.Words
 
-	attachments map[record.ContentID][]ledger.Hash // by transaction or proposal; nil until it is needed
+	attachments map[record.ContentID][]ledger.Hash  // by transaction or proposal; nil until it is needed
+	cited       map[record.ContentID]*book.Citation // by transaction; likewise
+	named       map[string]*Motion                  // as in localBooks
+	all         func() []*book.Book                 // the books of the ledger
 }
 
 // view looks up a book by name and calls look with it.
@@ -91,7 +97,15 @@ func (k *localBooks) view(ctx context.Context, name string, p problem.Progress, 
 	k.b.View(func(books *book.Books, d *book.Domain) {
 		var v *bookView
 		if v, err = findBook(books, d, k.r.Genesis().Parties, name); err == nil {
-			v.newest, v.words = k.newestRules, k.words
+			v.newest, v.words, v.named = k.newestRules, k.words, k.named
+			v.all = func() (all []*book.Book) {
+				for _, id := range books.All(d) {
+					if one, err := books.Book(d, id); err == nil {
+						all = append(all, one)
+					}
+				}
+				return all
+			}
 			err = look(v)
 		}
 	})
@@ -177,9 +191,9 @@ func (v *bookView) heldAmounts() ([]HeldAmount, []BookFund) {
 		add(all, a.Asset, b)
 		add(byFund[at.Fund], a.Asset, b)
 	}
-	funds := []BookFund{}
+	funds, payouts := []BookFund{}, v.Payouts()
 	for id, f := range v.Funds() {
-		funds = append(funds, BookFund{id, v.Label(id), f.Purpose, f.Restricted, v.Retired(id), termsOf(&f.Terms), heldOf(byFund[id])})
+		funds = append(funds, BookFund{id, v.Label(id), f.Purpose, f.Restricted, v.Retired(id), termsOf(&f.Terms), heldOf(byFund[id]), payouts.Days(id)})
 	}
 	return heldOf(all), funds
 }

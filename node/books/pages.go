@@ -147,6 +147,7 @@ func (t *BookTrace) PageIn(w paper.Words) *paper.Page {
 	if t.Undone != "" {
 		p.About = append(p.About, [2]string{"no trace", t.Undone})
 	}
+	p.About = append(p.About, t.Payout.facts(w)...)
 	add := func(how string, parts []BookPart) {
 		for _, part := range parts {
 			what, ref := how, part.Ref

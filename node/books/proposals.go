@@ -22,7 +22,7 @@ func (v *bookView) proposals(own ledger.Origin) []BookProposal {
 		}
 		one := BookProposal{ID: p.ID, Place: records.Place(p.Place), What: v.describeBody(p.Proposal), Type: p.Type, Moves: v.toMoves(v.movesOf(p.Proposal)),
 			Category: p.Category, Purpose: p.Purpose, Recipient: p.Recipient, State: ProposalWaits, Needed: 1,
-			Commits: p.Commits, Attached: v.attachedTo(&book.Posted{Transaction: &book.Transaction{Replaces: p.Replaces}, ID: p.ID})}
+			Commits: p.Commits, Motion: p.Motion, Attached: v.attachedTo(&book.Posted{Transaction: &book.Transaction{Replaces: p.Replaces}, ID: p.ID})}
 		if id := cmp.Or(p.Replaces, p.Target); id != nil && (p.Replaces != nil || p.Type == book.Correction) {
 			if i, ok := v.FindID(*id); ok {
 				one.Corrects = v.Transaction(i).Ref
@@ -158,7 +158,7 @@ func (v *bookView) applyApprovedDetails(t *book.Transaction, p *book.Proposal) e
 		}
 		*one.is = cmp.Or(*one.is, *one.said)
 	}
-	t.Commits = slices.Concat(p.Commits, t.Commits)
+	t.Commits, t.Motion = slices.Concat(p.Commits, t.Commits), p.Motion
 	return nil
 }
 

@@ -3,6 +3,7 @@ package books
 import (
 	"context"
 	"slices"
+	"time"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
@@ -44,6 +45,7 @@ func (k *localBooks) Trace(ctx context.Context, q TraceQuestion, p problem.Progr
 				out.Left = append(out.Left, v.restToPart(c, r))
 			}
 		}
+		out.Payout = v.payoutStatuses(trace, book.DateOf(time.Now()))[of]
 		return nil
 	})
 	return out, err
@@ -63,6 +65,10 @@ func (v *bookView) addTraces(all []BookTransaction, numbers []int) {
 			all[at].Left = append(all[at].Left, v.restToPart(c, r))
 		}
 	}
+	statuses := v.payoutStatuses(trace, book.DateOf(time.Now()))
+	for at, number := range numbers {
+		all[at].Payout = statuses[number]
+	}
 }
 
 // sourceOf returns the number of the transaction that funded a slice, or -1 if the slice is not yet
@@ -81,6 +87,7 @@ func (v *bookView) toPart(other int, s *book.Slice) BookPart {
 	if other >= 0 {
 		t := v.Transaction(other)
 		p.Ref, p.Date, p.Type, p.Category, p.Purpose = t.Ref, t.Date, t.Type, t.Category, t.Purpose
+		p.Motion = v.citationOf(&t)
 	}
 	return p
 }

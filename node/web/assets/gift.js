@@ -6,23 +6,26 @@ import { say } from './words.js';
 
 const root = document.querySelector('[data-my-gift]');
 const find = (selector) => root.querySelector(selector);
-const { bits, gifts, receipts } = root.dataset;
+const { bits, gifts, receipts, votes } = root.dataset;
 
 const money = ({ asset, balance, amount = balance }) => `${written(amount)} ${asset.split('/')[0]}`;
 const all = (amounts) => bdi(amounts.map(money).join(' + '));
 const plain = (key) => say(key).map(({ textContent }) => textContent).join('');
 
 // sentence sums it up in one sentence.
-function sentence({ given, date, refunded = [], reversed, used = [], left = [], spent, unused, standing }) {
+function sentence({ given, date, happened = date, replaces, payout = {}, refunded = [], reversed, used = [], left = [], spent, unused, standing }) {
   if (reversed) return note('warn', say('reversed', { amount: all(given) }));
   const pending = standing && standing.state !== 'confirmed';
   const what = [...new Set(used.filter(({ moved, type }) => !moved && type !== 'refund').map(({ purpose, category }) => purpose || category))];
   const named = what.length <= 3 && !what.includes(undefined);
   const funds = [...new Set(left.map(({ fund }) => fund))];
-  return note(pending ? 'warn' : 'good', say('recorded', { amount: all(given), day: day(date) }),
+  return note(pending || payout.overdue ? 'warn' : 'good', say('recorded', { amount: all(given), day: day(happened) }),
+    replaces ? say('corrected') : '',
     [spent.length > 0 ? [say(named ? 'went-to' : 'spent', { amount: all(spent), what: bdi(what.join(', ')) }), ' '] : '',
       unused.length > 0 ? [say(funds.length === 1 ? 'in-fund' : 'there', { amount: all(unused), fund: bdi(funds[0]) }), ' '] : '',
       refunded.length > 0 ? say('back', { amount: all(refunded) }) : ''],
+    payout.spent ? say('took', { day: day(payout.spent), days: String(payout.days) }) : '',
+    payout.due ? say(payout.overdue ? 'overdue' : 'due', { day: day(payout.due) }) : '',
     standing ? say(pending ? 'so-far' : 'confirmed', { backers: String(standing.backers), cosigners: String(standing.cosigners) }) : '');
 }
 
@@ -56,12 +59,15 @@ function picture(parts) {
 }
 
 // parts lists what was paid with a gift, and what is left.
-function parts({ used = [], left = [], more }) {
+function parts({ used = [], left = [], more, authorities = [] }) {
+  /** @type {(part: {ref?: string}) => HTMLElement[]} */
+  const authority = ({ ref }) => authorities.filter((one) => one.ref === ref)
+    .map(({ ballot, text }) => element('small', {}, element('a', { href: `${votes}${ballot}` }, say('authorised', { motion: text }))));
   const whatOf = ({ ref: by, type, purpose, category }) => (by ? [bdi(purpose || category || ''), ' ', element('small', {}, say(type), ' ', bdi(by))] : say('unused'));
   return element('div', { class: 'card' }, element('table', { class: 'wrap' },
     element('thead', {}, element('tr', {}, ['trace', 'date', 'fund', 'amount'].map((key) => element('th', { scope: 'col', class: key === 'amount' ? 'n' : undefined }, say(key))))),
     element('tbody', {},
-      [...used, ...left].map((part) => element('tr', {}, element('th', { scope: 'row' }, whatOf(part)), element('td', { class: 'day' }, part.date ? day(part.date, 'long') : ''),
+      [...used, ...left].map((part) => element('tr', {}, element('th', { scope: 'row' }, whatOf(part), authority(part)), element('td', { class: 'day' }, part.date ? day(part.date, 'long') : ''),
         element('td', { 'data-label': plain('fund') }, bdi(part.fund)), element('td', { class: 'n' }, bdi(money(part))))),
       more ? element('tr', {}, element('td', { colspan: 4 }, say('more', { more: String(more) }))) : [])));
 }

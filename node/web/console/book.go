@@ -141,13 +141,13 @@ func (f *entryForm) group() string {
 	switch f.Name {
 	case "donate", "pay", "income", "transfer", "propose":
 		return dailyForms
-	case "accept", "approve", "reject", "proposed", "continue", "take-over":
+	case "accept", "approve", "reject", "proposed", "continue", "take-over", "cite":
 		return "" // other pages have them
 	case "pledge", "commit", "settle", "release":
 		return "newentry.promising"
 	case "booking", "cancel":
 		return "newentry.bookings"
-	case "account", "fund", "opening", "rename", "retire":
+	case "account", "fund", "payout", "opening", "rename", "retire":
 		return accountForms
 	case "year", "plan", "rate", "assert", "close-period", "upgrade":
 		return periodForms

@@ -10,6 +10,7 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
+	"pyvnode/node/books/motions"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
@@ -28,6 +29,7 @@ type entryData struct {
 	NeedsApproval bool                 // the payment is above the book's limit
 	Waiting       []books.BookProposal // loaded if the form offers proposals
 	Open          []books.ReportLine   // loaded if the form offers open items
+	Motions       []books.Motion       // loaded if the form offers motions
 	Preview       *books.BookActed     // nil until there is one
 	Locked        bool                 // a receipt can be attached only after unlocking the vault
 	Header        uuid.UUID
@@ -63,10 +65,17 @@ func (c *console) readEntryForm(x *web.Exchange) (*entryData, error) {
 		}
 		data.Open = found.Lines
 	}
+	if data.has(kindCarried) {
+		if data.Motions, err = (motions.Finder{Ballots: c.Node.Elections(nil)}).Carried(x.Context()); err != nil {
+			return nil, err
+		}
+	}
 	if data.has(kindParts) {
 		data.readParts(x)
 	}
-	data.Fields = slices.DeleteFunc(slices.Clone(data.Fields), func(f entryField) bool { return f.Kind == kindPromise && !f.Must && len(b.Promises) == 0 })
+	data.Fields = slices.DeleteFunc(slices.Clone(data.Fields), func(f entryField) bool {
+		return !f.Must && (f.Kind == kindPromise && len(b.Promises) == 0 || f.Kind == kindCarried && len(data.Motions) == 0)
+	})
 	return data, nil
 }
 
@@ -172,7 +181,7 @@ var errorFields = map[string][]string{
 	"bad-amount": {"amount"}, string(book.ReasonInsufficient): {"amount"}, string(book.ReasonExceedsGift): {"amount"}, string(book.ReasonNotApproved): {"amount"},
 	string(book.ReasonClosedPeriod): {"date", "for"}, string(book.ReasonRefConflict): {"ref"}, string(book.ReasonDuplicate): {"ref"},
 	"no-such-transaction": {"target", "after"}, string(book.ReasonNotRefundable): {"target"}, "already": {"label", "close"}, "not-empty": {"retire"},
-	"ambiguous": nameFields, "bad-year-start": {"year_start"},
+	"ambiguous": nameFields, "bad-year-start": {"year_start"}, "bad-days": {"payout"}, "no-motion-amount": {"motion"}, string(books.NotCarried): {"motion"},
 }
 
 var nameFields = []string{donorField.Name, recipientField.Name, "who"}
@@ -201,6 +210,8 @@ func (d *entryData) pageAfter(done *books.BookActed) string {
 	switch group := d.group(); {
 	case done.Action == book.ActionPost, done.Action == book.ActionCreate:
 		return path
+	case d.Name == "cite":
+		return entryPath(done.Book.ID, d.Typed["target"])
 	case group == "", d.Name == "propose", d.Name == "assert":
 		return path + "/inbox"
 	case d.Name == "template":

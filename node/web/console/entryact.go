@@ -71,7 +71,7 @@ func (in entryInput) transaction(t book.Type) *books.NewTransaction {
 		Category: in.value("category"), Purpose: in.value("purpose"),
 		Donor: in.value("donor"), Recipient: in.value("recipient"),
 		Target: in.value("target"), Promise: in.value("promise"), Proposal: in.value("proposal"),
-		Settles: in.value("settles"), Source: in.value("source"),
+		Settles: in.value("settles"), Source: in.value("source"), Motion: in.value("motion"),
 	}
 }
 
@@ -149,8 +149,16 @@ func buildFund(in entryInput) books.BookAct {
 	return books.BookAct{Fund: &books.NewFund{
 		Label: in.value("label"), Purpose: in.value("purpose"), Restricted: in.checked("restricted"),
 		Categories: in.lines("categories"), Budget: in.lines("budget"),
-		Administration: in.value("administration"), Cap: in.value("cap"),
+		Administration: in.value("administration"), Cap: in.value("cap"), Payout: in.value("payout"),
 	}}
+}
+
+func buildPayout(in entryInput) books.BookAct {
+	return books.BookAct{Payout: &books.NewPayout{Fund: in.value("fund"), Days: in.value("payout")}}
+}
+
+func buildCitation(in entryInput) books.BookAct {
+	return books.BookAct{Cite: &books.NewCitation{Ref: in.value("target"), Motion: in.value("motion")}}
 }
 
 func buildTemplate(in entryInput) books.BookAct {
@@ -163,7 +171,7 @@ func buildTemplate(in entryInput) books.BookAct {
 func buildPlan(in entryInput) books.BookAct {
 	return books.BookAct{Plan: &books.NewPlan{
 		Amount: in.value("amount"), For: in.value("for"), Fund: in.value("fund"),
-		Category: in.value("category"), Income: in.value("income"),
+		Category: in.value("category"), Income: in.value("income"), Motion: in.value("motion"),
 	}}
 }
 

@@ -44,6 +44,7 @@ const (
 	kindFund     fieldKind = "fund"
 	kindIncome   fieldKind = "income"    // an income type
 	kindItem     fieldKind = "item"      // an account or a fund
+	kindCarried  fieldKind = "motion"    // a carried motion
 	kindOpenItem fieldKind = "open-item" // an unsettled debt or receivable
 	kindPromise  fieldKind = "promise"
 	kindProposal fieldKind = "proposal"
@@ -57,7 +58,7 @@ func (f entryField) Chosen() bool {
 
 // Long reports whether the field's options are long enough to need a row of their own.
 func (f entryField) Long() bool {
-	return slices.Contains([]fieldKind{kindBooking, kindClass, kindOpenItem, kindProposal}, f.Kind)
+	return slices.Contains([]fieldKind{kindBooking, kindClass, kindCarried, kindOpenItem, kindProposal}, f.Kind)
 }
 
 // accountSet selects accounts of a book. It is an account class, except that income is split into
@@ -158,6 +159,11 @@ func (d *entryData) Choices(f entryField) (all []fieldChoice) {
 		all = append(all, emptyChoice)
 		for _, p := range d.Book.Promises {
 			add(p.ID.String(), d.words.Amount(p.Open)+" "+p.Asset.Name()+", "+p.Fund)
+		}
+	case kindCarried:
+		all = append(all, emptyChoice)
+		for _, m := range d.Motions {
+			add(m.Name(), m.Title+": "+m.Text)
 		}
 	case kindProposal:
 		for _, p := range d.Waiting {

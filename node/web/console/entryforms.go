@@ -33,6 +33,7 @@ var (
 	boardField     = entryField{Name: "recipient", Text: "entry.recipient", Kind: kindPerson, Hint: "entry.board-hint"}
 	targetField    = entryField{Name: "target", Text: "entry.target", Kind: kindText, Must: true}
 	labelField     = entryField{Name: "label", Text: "entry.label", Kind: kindText, Must: true}
+	motionField    = entryField{Name: "motion", Text: "entry.motion", Kind: kindCarried, Hint: "entry.motion-hint"}
 	dueField       = entryField{Name: "due", Text: "entry.due", Kind: kindDate}
 )
 
@@ -46,7 +47,7 @@ var entryForms = []entryForm{
 	{Name: "pay", Text: "entry.pay", build: buildPost(book.Payment), Fields: []entryField{
 		amountField, fundField, accountField("from", "entry.out-of", holdingAccounts, payableAccounts),
 		accountField("to", "entry.spent-on", spendingAccounts, payableAccounts), recipientField, dateField,
-		purposeField, categoryField, promiseField, refField,
+		purposeField, categoryField, motionField, promiseField, refField,
 	}},
 	{Name: "fee", Text: "entry.fee", build: buildPost(book.Fee), Fields: []entryField{
 		amountField, fundField, accountField("from", "entry.out-of", holdingAccounts),
@@ -59,7 +60,7 @@ var entryForms = []entryForm{
 	{Name: "bill", Text: "entry.bill", build: buildDebt(books.DebtBill), debt: true, Fields: []entryField{
 		amountField, fundField, accountField("to", "entry.spent-on", spendingAccounts),
 		accountField("from", "entry.owed-in", liabilityAccounts, payableAccounts), recipientField, dateField,
-		purposeField, categoryField, refField,
+		purposeField, categoryField, motionField, refField,
 	}},
 	{Name: "repay", Text: "entry.repay", build: buildDebt(books.DebtRepay), debt: true, Fields: []entryField{
 		openItemField("to", liabilityAccounts, payableAccounts), partField,
@@ -100,6 +101,7 @@ var entryForms = []entryForm{
 		{Name: "for", Text: "entry.for", Kind: kindText, Must: true, Hint: "entry.for-hint"},
 		fundField, categoryField,
 		{Name: "income", Text: "entry.planned-income", Kind: kindAccount, accounts: []accountSet{noAccount, giftAccounts, earnedAccounts}},
+		motionField,
 	}},
 	{Name: "year", Text: "entry.year", build: buildYearStart, Fields: []entryField{
 		{Name: "year_start", Text: "entry.year-start", Kind: kindDate, Must: true, Hint: "entry.year-start-hint"},
@@ -164,7 +166,7 @@ var entryForms = []entryForm{
 	{Name: "propose", Text: "entry.propose", build: buildProposal, Fields: []entryField{
 		amountField, fundField, accountField("from", "entry.out-of", holdingAccounts),
 		accountField("to", "entry.spent-on", spendingAccounts, payableAccounts), boardField, purposeField,
-		categoryField,
+		categoryField, motionField,
 	}},
 	{Name: "proposed", Text: "entry.proposed", build: buildPost(""), Fields: []entryField{
 		{Name: "proposal", Text: "entry.proposal", Kind: kindProposal, states: []books.ProposalState{books.ProposalApproved}, Must: true},
@@ -181,10 +183,19 @@ var entryForms = []entryForm{
 		labelField,
 		{Name: "purpose", Text: "entry.fund-purpose", Kind: kindText},
 		{Name: "restricted", Text: "entry.restricted", Kind: kindCheckbox},
+		{Name: "payout", Text: "entry.payout-days", Kind: kindText, Hint: "entry.payout-hint"},
 		{Name: "categories", Text: "entry.categories", Kind: kindLines, rare: true},
 		{Name: "administration", Text: "entry.administration", Kind: kindText, rare: true},
 		{Name: "cap", Text: "entry.cap", Kind: kindText, rare: true},
 		{Name: "budget", Text: "entry.budget", Kind: kindLines, rare: true},
+	}},
+	{Name: "payout", Text: "entry.payout", build: buildPayout, Fields: []entryField{
+		fundField,
+		{Name: "payout", Text: "entry.payout-days", Kind: kindText, Hint: "entry.payout-change"},
+	}},
+	{Name: "cite", Text: "entry.cite", build: buildCitation, Fields: []entryField{
+		targetField,
+		{Name: "motion", Text: "entry.motion", Kind: kindCarried, Must: true, Hint: "entry.cite-hint"},
 	}},
 	{Name: "rename", Text: "entry.rename", build: buildRename, Fields: []entryField{
 		{Name: "of", Text: "entry.of", Kind: kindItem, Must: true},

@@ -54,7 +54,7 @@ func (c *console) showInboxWith(x *web.Exchange, form *web.Form) error {
 func (d inboxData) NothingToDo() bool {
 	f := d.Found
 	off := slices.ContainsFunc(f.Assertions, func(a books.BookAssertion) bool { return a.Off != "" && a.Explained == "" })
-	return len(d.Waiting)+len(f.Breaches)+len(f.Doubtful)+len(f.NearLimit)+len(f.Proposals)+len(f.Successors) == 0 && !off
+	return len(d.Waiting)+len(f.Breaches)+len(f.Overdue)+len(f.Doubtful)+len(f.NearLimit)+len(f.Proposals)+len(f.Successors) == 0 && !off
 }
 
 // shownProposal is a proposal, and what the user can do with it.
@@ -63,6 +63,7 @@ type shownProposal struct {
 	Payee    string
 	Amounts  string
 	Receipts shownReceipts
+	Cited    *books.CitedMotion
 	Own      bool // this node writes the book
 }
 
@@ -85,6 +86,9 @@ func (c *console) shownProposals(x *web.Exchange, name string, keep func(*books.
 			one := shownProposal{ProposalOf: p, Payee: private.Payee, Amounts: amountsOf(printed.Words{Format: x.Format()}, p.Moves), Own: p.Writer == own}
 			of := bookData{BookBalance: &books.BookBalance{BookName: p.BookName}, Own: one.Own}
 			if one.Receipts, err = c.shownReceipts(t, of, p.Attached, "proposal", p.BookProposal.ID.String()); err != nil {
+				return err
+			}
+			if one.Cited, err = c.citedMotion(x, p.BookName.ID, p.Motion); err != nil {
 				return err
 			}
 			one.Receipts.ID += "-" + strconv.Itoa(len(shown))

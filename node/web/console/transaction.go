@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem/explain"
@@ -24,6 +25,7 @@ type transactionData struct {
 	Entry    *treasury.Entry
 	Amount   string
 	Standing *records.Standing
+	Motion   *books.CitedMotion // the motion that it cites, or nil
 	Receipts shownReceipts
 	Locked   bool      // unlocking the vault would show more
 	Done     string    // what the user has just done
@@ -57,6 +59,9 @@ func (c *console) readTransaction(x *web.Exchange) (*transactionData, error) {
 	}
 	e := data.Entry
 	data.Amount, data.Locked = amountsOf(printed.Words{Format: x.Format()}, e.Moves), b.Own && c.namesLocked() && len(e.Commits)+len(e.Attached) > 0
+	if data.Motion, err = c.citedMotion(x, b.ID, e.Motion); err != nil {
+		return nil, err
+	}
 	if !b.Ended {
 		standings, err := c.Node.Reader().Standings(x.Context(), []records.Place{e.Place})
 		if err != nil {
@@ -69,6 +74,18 @@ func (c *console) readTransaction(x *web.Exchange) (*transactionData, error) {
 	data.Form = correctionForm(e.Day(), e.Moves, e.Category, e.Purpose, e.Who)
 	data.Header, err = newRecordHeader()
 	return data, err
+}
+
+// citedMotion returns the motion that a book cites, or nil if cited is nil.
+func (c *console) citedMotion(x *web.Exchange, id record.ContentID, cited *book.Citation) (*books.CitedMotion, error) {
+	if cited == nil {
+		return nil, nil
+	}
+	found, err := c.books(x).Check(x.Context(), books.BookQuestion{Book: id.String()}, nil)
+	if err != nil {
+		return nil, err
+	}
+	return found.MotionOf(cited), nil
 }
 
 func correctionForm(day book.Date, moves []books.BookMove, category, purpose, who string) *web.Form {

@@ -58,7 +58,8 @@ func (b *countCache[T]) get(ctx context.Context, id string) (*T, error) {
 		b.all[id] = p
 	}
 	p.used = time.Now()
-	old := p.now == nil || p.digest != digest && time.Since(p.at) > countShare*p.took
+	changed := p.digest != digest || p.at.YearDay() != p.used.YearDay() // money becomes overdue without an entry
+	old := p.now == nil || changed && time.Since(p.at) > countShare*p.took
 	if old && p.done == nil && b.s.Stopping().Err() == nil {
 		p.done = make(chan struct{})
 		b.s.Go(func() { b.recount(id, p, digest) })

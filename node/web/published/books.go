@@ -1,6 +1,7 @@
 package published
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -52,8 +53,25 @@ type PublishedGift struct {
 	Spent  []books.AssetBalance `json:"spent"`          // the total spent
 	Unused []books.AssetBalance `json:"unused"`         // the total remaining
 	More   int                  `json:"more,omitempty"` // the number of uses that are not listed
+	// Authorities lists the carried motions that cover its uses.
+	Authorities []Authority `json:"authorities,omitempty"`
 	// Standing is its confirmation state, if the network has cosigners.
 	Standing *records.Standing `json:"standing,omitempty"`
+}
+
+// Authority is the carried motion that covers a payment.
+type Authority struct {
+	Ref    string           `json:"ref"`
+	Ballot record.ContentID `json:"ballot"`
+	Text   string           `json:"text"`
+}
+
+// AuthorityFor returns the motion that covers one of the gift's uses, or nil.
+func (g *PublishedGift) AuthorityFor(use books.BookPart) *Authority {
+	if i := slices.IndexFunc(g.Authorities, func(a Authority) bool { return a.Ref == use.Ref }); i >= 0 {
+		return &g.Authorities[i]
+	}
+	return nil
 }
 
 const (
@@ -102,17 +120,38 @@ func PublishBook(ctx context.Context, b books.Reader, name string) (*PublishedBo
 	p.Newest = p.Newest[max(0, len(p.Newest)-publishedNewest):]
 	slices.Reverse(p.Newest)
 	p.Months = months.months()
+	p.addAuthorities()
 	p.nameGifts()
 	p.cut()
 	return p, err
 }
 
+// addAuthorities links the uses of gifts to their motions, except where the check found a breach.
+func (p *PublishedBook) addAuthorities() {
+	uncovered := map[string]bool{}
+	for _, b := range p.Found.Breaches {
+		uncovered[b.Ref] = uncovered[b.Ref] || b.Kind == books.NotCarried || b.Kind == books.OverMotion
+	}
+	for i := range p.gifts {
+		g := &p.gifts[i]
+		for _, use := range g.Used {
+			if use.Motion == nil || uncovered[use.Ref] || g.AuthorityFor(use) != nil {
+				continue
+			}
+			if m := p.Found.MotionOf(use.Motion); m != nil && m.State == books.MotionCarried {
+				g.Authorities = append(g.Authorities, Authority{use.Ref, m.Ballot, cmp.Or(m.Text, m.Title)})
+			}
+		}
+	}
+}
+
 // cut truncates lists that would make the page too long. Of the findings, it keeps the newest.
 func (p *PublishedBook) cut() {
 	f := p.Found
-	p.Cut = slices.Max([]int{len(p.Funds), len(p.Flows), len(p.Spent), len(p.Promises), len(f.Breaches), len(f.Assertions), len(f.Doubtful), len(f.Successors)}) > publishedLines
+	p.Cut = slices.Max([]int{len(p.Funds), len(p.Flows), len(p.Spent), len(p.Promises), len(f.Breaches), len(f.Assertions), len(f.Doubtful), len(f.Successors), len(f.Motions), len(f.Overdue)}) > publishedLines
 	p.Funds, p.Flows, p.Spent, p.Promises, f.Successors = first(p.Funds), first(p.Flows), first(p.Spent), first(p.Promises), first(f.Successors)
 	f.Breaches, f.Assertions, f.Doubtful = last(f.Breaches), last(f.Assertions), last(f.Doubtful)
+	f.Motions, f.Overdue = last(f.Motions), last(f.Overdue)
 }
 
 func first[T any](all []T) []T { return all[:min(len(all), publishedLines)] }
@@ -193,9 +232,15 @@ func addAmount(sums []books.AssetBalance, a book.Asset, units int64) []books.Ass
 }
 
 // nameGifts indexes gifts by the values on their acknowledgements (number, reference and ID) and by
-// the donor's private ID.
+// the donor's private ID. Those of a corrected gift lead to its newest version.
 func (p *PublishedBook) nameGifts() {
 	known, donors := map[publishedName]bool{}, map[string]int{}
+	newest := map[string]int{} // by the reference of an earlier version
+	for i := range p.gifts {
+		for _, ref := range p.gifts[i].Replaces {
+			newest[ref] = i
+		}
+	}
 	for i := range p.gifts {
 		g := &p.gifts[i]
 		names := []string{strconv.Itoa(g.Number), strings.ToLower(strings.TrimSpace(g.Ref)), g.ID.String()}
@@ -204,7 +249,7 @@ func (p *PublishedBook) nameGifts() {
 			names = append(names, strings.ToLower(g.Donor))
 		}
 		for _, name := range names {
-			known[publishedName{nameOfID(name), int32(i)}] = true
+			known[publishedName{nameOfID(name), int32(cmp.Or(newest[g.Ref], i))}] = true
 		}
 	}
 	p.names = make(publishedNames, 0, len(known))

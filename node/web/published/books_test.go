@@ -90,3 +90,25 @@ func TestGiftBuckets(t *testing.T) {
 		t.Errorf("one private ID in all gifts makes an answer of %d", len(found))
 	}
 }
+
+// TestCorrectedGift checks that the link on an old letter leads to the corrected entry.
+func TestCorrectedGift(t *testing.T) {
+	t.Parallel()
+	y := nodetest.TreasuryOf(t)
+	for _, a := range []books.BookAct{
+		{Post: &books.NewTransaction{Type: "donation", Amount: "21", Ref: "G4"}},
+		{Correct: &books.NewCorrection{Ref: "G4", Amount: "13"}}, {Correct: &books.NewCorrection{Ref: "G4/2", Amount: "12"}},
+	} {
+		a.Book = "Relief"
+		_, err := y.Books.Act(t.Context(), a, nil)
+		nodetest.Must(t, err)
+	}
+	p, err := PublishBook(t.Context(), y.Books, "Relief")
+	nodetest.Must(t, err)
+	all, _ := p.Bucket("")
+	name := publishedName{name: nameOfID(p.Gift(1).ID.String())}.String()
+	all = slices.DeleteFunc(all, func(g PublishedGift) bool { return g.Name != name })
+	if len(all) != 1 || all[0].Reversed || all[0].Given[0].Balance != "12.00" {
+		t.Errorf("found %+v", all)
+	}
+}
