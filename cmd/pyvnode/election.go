@@ -34,7 +34,8 @@ func newElectionCmd(a *app) *cobra.Command {
 		newElectionCastCmd(a), newElectionUncastCmd(a), newElectionWithdrawCmd(a), newElectionChallengeCmd(a),
 		newElectionRescheduleCmd(a), newElectionClosingCmd(a), newElectionCloseCmd(a),
 		newElectionListCmd(a), newElectionStatusCmd(a), newElectionTallyCmd(a), newElectionDecideCmd(a), newElectionExplainCmd(a),
-		newElectionEventsCmd(a), newElectionResultCmd(a), newElectionCertificateCmd(a), newElectionMinutesCmd(a),
+		newElectionEventsCmd(a), newElectionResultCmd(a), newElectionSummaryCmd(a), newElectionCertifyCmd(a),
+		newElectionCertificateCmd(a), newElectionMinutesCmd(a),
 		newElectionCheckCmd(a), newElectionCheckSealedCmd(a), newElectionExportCmd(a),
 	)
 	groupCommands(cmd, electionGroups)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/problem"
@@ -18,7 +19,7 @@ func newElectionCertificateCmd(a *app) *cobra.Command {
 	var (
 		s             ledgerSource
 		q             ballots.BallotQuestion
-		force         bool
+		force, whole  bool
 		output, check string
 		toPrint, in   string
 	)
@@ -27,6 +28,9 @@ func newElectionCertificateCmd(a *app) *cobra.Command {
 		Short: "Write or check the result document with the cosigners' signatures",
 		Long: `Writes the result document together with the signatures of the cosigners that came to the same result. There is a
 certificate once as many of them have signed as the network requires. They can sign the result of a secret ballot once its count is open.
+
+The certificate of a meeting holds its whole summary, with labels, decisions and outcomes (pyvnode election certify).
+--summary writes that kind for a single ballot.
 
 --print writes it as a page for people, with the names of those elected and how anybody can check it.
 
@@ -64,7 +68,7 @@ names.`,
 			return a.askElections(cmd.Context(), s, func(e ballots.Elections) error {
 				p := a.showProgress()
 				defer p.stop()
-				c, err := e.Certificate(cmd.Context(), q, p.show)
+				c, err := certificateOf(cmd.Context(), e, q, whole, p.show)
 				p.stop()
 				if err != nil {
 					return err
@@ -81,6 +85,7 @@ names.`,
 	flags.StringVarP(&output, "output", "o", "", "file to write (default: standard output)")
 	flags.BoolVar(&force, "force", false, "replace an existing file")
 	flags.StringVar(&q.At, "at", "", "count as of this entry, if the ballot is not closed")
+	flags.BoolVar(&whole, "summary", false, "write the certificate of the summary, as for a meeting")
 	flags.StringVar(&check, "check", "", "check this file")
 	flags.StringVar(&toPrint, "print", "", "write a printable HTML page to this file")
 	addLanguageFlag(flags, &in, "that page", ofBallot)
@@ -89,11 +94,39 @@ names.`,
 	return cmd
 }
 
+func certificateOf(ctx context.Context, e ballots.Reader, q ballots.BallotQuestion, summary bool, p problem.Progress) (*ballots.Certificate, error) {
+	if summary {
+		return ballots.SummaryCertificate(ctx, e, q, p)
+	}
+	return e.Certificate(ctx, q, p)
+}
+
+func (a *app) printCheckedSummary(g *ledger.Genesis, c *ballots.CheckedSummary) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, c)
+	}
+	rows := [][2]string{{"certificate", "holds"}, {"network", g.Name + ", " + g.Network().String()}}
+	rows = append(rows, ballots.DescribeSummary(c.Document, g.Parties)...)
+	for _, o := range c.Signed {
+		rows = append(rows, [2]string{"signed by", g.Parties.Of(o)})
+	}
+	quorum := fmt.Sprintf("%d of %d cosigners", g.Quorum, len(g.Cosigners))
+	if ballots.OneParty(&g.Rules) {
+		quorum = "none: this is the word of the office, the only party"
+	}
+	return a.Buffered(func(w io.Writer) error { return terminal.Pairs(w, append(rows, [2]string{"quorum", quorum})...) })
+}
+
 // checkCertificate verifies a certificate and prints its contents.
 func (a *app) checkCertificate(ctx context.Context, file string, s ledgerSource) error {
 	g, err := a.genesis(s.genesis)
 	if err != nil {
 		return err
+	}
+	if summary, err := ballots.CheckSummaryCertificate(g, file); err != nil {
+		return err
+	} else if summary != nil {
+		return a.printCheckedSummary(g, summary)
 	}
 	c, err := ballots.CheckCertificate(g, file)
 	if err != nil {

@@ -25,11 +25,13 @@ func newElectionMinutesCmd(a *app) *cobra.Command {
 		in     string
 	)
 	cmd := &cobra.Command{
-		Use:   "minutes BALLOT",
+		Use:   "minutes {BALLOT | MEETING}",
 		Short: "Write the minutes of an election, to be signed",
 		Long: `Writes the minutes of an election that is over: what was asked, and which majority it took; the roll and the turnout; the
 result of each question, with the rounds in which rankings were counted; objections, and what was not counted and why; and
 which parties signed the result. There is room for the result of a lot, for remarks, and for signatures.
+
+The minutes of a meeting have its attendance, every item with its result, and the chair's notes.
 
 The file is HTML that needs no other. Open it in a browser to print it on A4, or in a word processor to add to it. Every
 party makes the same minutes from its own copy of the records.`,

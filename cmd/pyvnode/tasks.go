@@ -85,6 +85,7 @@ var commands = map[problem.Task]string{
 	problem.ShowBallotDraft:  "election amend BALLOT --draft",
 	problem.ShowDraft:        "election define --example",
 	problem.ShowEvents:       "election events BALLOT",
+	problem.CertifySummary:   "election certify BALLOT",
 	problem.StateResult:      "election result BALLOT --sign",
 	problem.StateResultAt:    "election result BALLOT --at ENTRY --sign",
 	problem.VoteInPerson:     "election proxy BALLOT VOTER --in-person --output FILE",

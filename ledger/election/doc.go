@@ -72,5 +72,7 @@
 //	subjects.go                           selected verdicts without a full scan
 //	card.go, cardstate.go                 cards and their state
 //	document.go, certificate.go           the result document and its certificate
+//	minutes.go, summarise.go              the summary of a meeting or ballot, and computing it
+//	summarycertificate.go                 the certificate of a summary
 //	catalogue.go                          the catalogue of verdicts
 package election

@@ -34,6 +34,8 @@ const (
 	// [Attend] and [ConsentPayload].
 	ActionAttend  Action = "attend"
 	ActionConsent Action = "consent"
+	// ActionCertify signs a [Summary]. It is not an event of any count either.
+	ActionCertify Action = "certify"
 )
 
 // The actions of a sealed ballot's trustees, also in ballot records; see package ceremony.
@@ -60,7 +62,7 @@ const actionUnregister = "unregister"
 
 // hasSubject reports whether an action's record names its ballot in the field subject.
 func (a Action) hasSubject() bool {
-	return a == ActionDecide || a == ActionAttend || a == ActionConsent
+	return a == ActionDecide || a == ActionAttend || a == ActionConsent || a == ActionCertify
 }
 
 // kindOf returns the record kind that an action belongs to, or "" if the action is unknown.
@@ -87,24 +89,25 @@ type Event struct {
 	NamesBallot bool
 	BUUID       string // the ballot's uuid, which original clients use; "" if absent
 
-	Definition   *Definition
-	Open         *Open
-	OpenKey      *OpenKey      // for an opening that refers to a key
-	Closings     []ledger.Hash // for shut and view; also set if they are malformed, so that they can be listed
-	Result       *ResultClaim
-	Schedule     *Schedule
-	Stop         bool // for a closing: it abandons an item; see [StopPayload]
-	Decision     *Decision
-	Note         *MeetingNote
-	Attend       *Attend
-	Consent      *record.ContentID  // the meeting
-	Trustee      ceremony.Statement // a trustee's statement in a sealed ballot, or nil
-	Registration *Registration
-	Vote         *Vote       // by a desk, a registrar or an original client
-	Statement    *Statement  // by a card; its Network is not part of the record
-	statementID  ledger.Hash // set by Events.Prepare
-	signature    signature   // whether the card's signature was verified
-	Labels       Labels      // redundant labels of a Vote or Statement
+	Definition    *Definition
+	Open          *Open
+	OpenKey       *OpenKey      // for an opening that refers to a key
+	Closings      []ledger.Hash // for shut and view; also set if they are malformed, so that they can be listed
+	Result        *ResultClaim
+	Schedule      *Schedule
+	Stop          bool // for a closing: it abandons an item; see [StopPayload]
+	Decision      *Decision
+	Note          *MeetingNote
+	Attend        *Attend
+	Consent       *record.ContentID // the meeting
+	Certification *Certification
+	Trustee       ceremony.Statement // a trustee's statement in a sealed ballot, or nil
+	Registration  *Registration
+	Vote          *Vote       // by a desk, a registrar or an original client
+	Statement     *Statement  // by a card; its Network is not part of the record
+	statementID   ledger.Hash // set by Events.Prepare
+	signature     signature   // whether the card's signature was verified
+	Labels        Labels      // redundant labels of a Vote or Statement
 }
 
 // Signed reports whether the event is a card's statement with a verified signature.

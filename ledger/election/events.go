@@ -91,21 +91,38 @@ func (ev *Events) Snapshot(g *count.Graph, ballot record.ContentID) *Events {
 			s.ballots[i] = &now
 		}
 	}
-	number, known := ev.ballotNumbers[ballot]
-	if !known {
-		return s
+	s.include(ev, ballot)
+	return s
+}
+
+// SnapshotMeeting is like [Events.Snapshot], for counting a meeting and all its items.
+func (ev *Events) SnapshotMeeting(g *count.Graph, meeting record.ContentID) *Events {
+	s := ev.Snapshot(g, meeting)
+	if number := ev.ballotNumbers[meeting]; number != 0 {
+		for _, item := range ev.ballots[number].items {
+			s.include(ev, ev.ballots[item].definition.ID)
+		}
 	}
-	s.ballotNumbers[ballot] = number
-	b := s.ballots[number]
+	return s
+}
+
+// include copies the indexes that counting a ballot needs from the events of which ev is a snapshot.
+func (ev *Events) include(from *Events, ballot record.ContentID) {
+	number, known := from.ballotNumbers[ballot]
+	if !known {
+		return
+	}
+	ev.ballotNumbers[ballot] = number
+	b := ev.ballots[number]
 	if b.definition != nil {
-		s.byUUID[b.definition.UUID] = ev.byUUID[b.definition.UUID]
+		ev.byUUID[b.definition.UUID] = from.byUUID[b.definition.UUID]
 	}
 	copied := func(h ledger.Hash) *closingIndex {
-		if s.closings[h] == nil {
-			now := *ev.closings[h]
-			s.closings[h] = &now
+		if ev.closings[h] == nil {
+			now := *from.closings[h]
+			ev.closings[h] = &now
 		}
-		return s.closings[h]
+		return ev.closings[h]
 	}
 	for _, i := range b.events {
 		if e := &ev.list[i]; e.action == doesClosing {
@@ -116,7 +133,6 @@ func (ev *Events) Snapshot(g *count.Graph, ballot record.ContentID) *Events {
 			}
 		}
 	}
-	return s
 }
 
 // Grow preallocates space for the given number of events.

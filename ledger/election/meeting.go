@@ -91,6 +91,8 @@ func (e Event) withSubject(f *fields) Event {
 	switch {
 	case e.Action == ActionAttend:
 		decoded.Attend = f.attend()
+	case e.Action == ActionCertify:
+		decoded.Certification = &Certification{f.ID(fieldSubject), f.Hash(fieldDigest), f.Hash(fieldAt)}
 	case e.Action == ActionConsent:
 		decoded.Consent = new(f.ID(fieldSubject))
 	case !slices.ContainsFunc([]string{fieldDigest, fieldQuestion, fieldBy, fieldOptions}, f.Has):

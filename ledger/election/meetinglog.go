@@ -21,8 +21,8 @@ type MeetingLog struct {
 	Items           []Item        // the opened items, in the order of their openings
 	Notes           []RecordedNote
 
-	roll      *tally // only its walk is used
-	checkedIn map[string]bool
+	roll      *tally          // only its walk is used
+	checkedIn map[string]bool // false for those who have left
 	answered  map[ledger.Hash]bool
 	items     map[uint32]*itemLog // by ballot number
 	read      map[uint32]int      // by ballot number: how many of its events were read
@@ -199,7 +199,9 @@ func (m *MeetingLog) applyRemark(r *remark) {
 		}
 	}
 	for _, id := range r.attend.Out {
-		delete(m.checkedIn, id)
+		if m.checkedIn[id] {
+			m.checkedIn[id] = false
+		}
 	}
 	for _, h := range r.attend.Answers {
 		m.answered[h] = true
@@ -302,6 +304,17 @@ func (m *MeetingLog) Attendance() Attendance {
 		}
 	}
 	a.QuorumMet = a.Present.Measure(m.Definition.Weights) >= a.Quorum
+	return a
+}
+
+// Attended counts the members who were present at any time, in person or by their current proxy.
+func (m *MeetingLog) Attended() (a Amount) {
+	for r := range m.Members() {
+		_, came := m.checkedIn[r.VoterID]
+		if _, represented := m.checkedIn[m.Definition.Holder(r)]; came || represented {
+			a.Add(Amount{1, r.Weight})
+		}
+	}
 	return a
 }
 

@@ -18,6 +18,7 @@
 //	labels.go              comparing labels
 //	schedule.go            parsing and validating a ballot's times
 //	figures.go             the shares and the turnout that decide a question
+//	summary*.go            the summary of a meeting or ballot, its description, and signing it
 //	outcomes.go, decide.go who is elected once ties are settled; recording a lot or a casting vote
 //	blt.go                 ranked votes in the BLT format
 //	reschedule.go          the planned end, and moving it

@@ -70,6 +70,9 @@ type BallotName struct {
 	// Amends lists the ballots that this one superseded before it opened, oldest first. Their cards
 	// remain valid.
 	Amends []record.ContentID `json:"amends,omitempty"`
+	// IsMeeting is set for a meeting, and ItemOf for an item of one.
+	IsMeeting bool              `json:"is_meeting,omitempty"`
+	ItemOf    *record.ContentID `json:"item_of,omitempty"`
 }
 
 // ListedBallot is an item in a list of ballots.
@@ -143,7 +146,7 @@ type Act struct {
 	Chosen   []string     `json:"chosen,omitempty"`   // cast: [QUESTION=]OPTION[,OPTION …]; none is blank
 	Code     string       `json:"code,omitempty"`     // challenge: the code on the slip
 	Text     string       `json:"text,omitempty"`     // challenge
-	At       string       `json:"at,omitempty"`       // result and count-sum, for a ballot that has no close
+	At       string       `json:"at,omitempty"`       // result and count-sum, for a ballot that has no close; certify
 	NoWait   bool         `json:"no_wait,omitempty"`  // close: do not wait for views
 
 	// RegistrarLost lets count-sum name an entry although the end was never announced. Once enough

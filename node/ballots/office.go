@@ -93,7 +93,8 @@ func (o *office) countHeld(ctx context.Context, p problem.Progress) error {
 func (n BallotName) Short() string { return n.ID.String()[:records.ShortBallot] }
 
 func nameOf(d *election.Definition) BallotName {
-	return BallotName{ID: d.ID, Title: d.Title, UUID: d.UUID, Test: d.Test, Language: d.Language, Amends: d.Amends}
+	return BallotName{ID: d.ID, Title: d.Title, UUID: d.UUID, Test: d.Test, Language: d.Language, Amends: d.Amends,
+		IsMeeting: d.Meeting != nil, ItemOf: d.Item}
 }
 
 // find looks up an official ballot by name. If that ballot was superseded, find returns the current
@@ -441,6 +442,8 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 		err = o.close(ctx, p, s)
 	case election.ActionResult:
 		err = o.stateResult(ctx, p, s, a.At)
+	case election.ActionCertify:
+		err = o.certify(ctx, p, s, a.At, progress)
 	case election.ActionDecide:
 		err = o.decide(ctx, p, s, a.Decide)
 	case election.ActionKeyOffer:

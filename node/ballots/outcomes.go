@@ -59,6 +59,11 @@ func (o *office) addOutcomes(ctx context.Context, t *Tally, r *election.Result, 
 		}
 		upTo = &place
 	}
+	return o.addOutcomesUpTo(ctx, t, r, upTo)
+}
+
+// addOutcomesUpTo is like [office.addOutcomes], with the entry as a place or nil.
+func (o *office) addOutcomesUpTo(ctx context.Context, t *Tally, r *election.Result, upTo *election.Place) error {
 	decisions, err := o.b.Decisions(ctx, r, t.Digest, upTo)
 	if err != nil {
 		return err

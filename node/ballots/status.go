@@ -435,6 +435,9 @@ func (o *office) Certificate(ctx context.Context, q BallotQuestion, p problem.Pr
 	if err != nil {
 		return nil, err
 	}
+	if s.Meeting != nil {
+		return SummaryCertificate(ctx, o, q, p)
+	}
 	if r.Domain == (election.Place{}) {
 		return nil, problem.Refuse(problem.ClassFailure, "not-closed", "if officers agreed on a result without the registrar, name the entry up to which they counted; see it",
 			"the ballot is %s: there is no result yet", s.phase()).Try(problem.ShowBallot, nameOf(s.Definition).Short())
@@ -552,9 +555,14 @@ func CheckCertificate(g *ledger.Genesis, file string) (*CheckedCertificate, erro
 	}
 	doc, signed, err := election.CheckCertificate(g, raw)
 	if err != nil {
-		return nil, problem.Refuse(problem.ClassBad, "bad-certificate", "do not rely on it; ask whoever gave it to you, and other parties, for theirs", "%s proves nothing: %v", file, err)
+		return nil, badCertificate(file, err)
 	}
 	c := &CheckedCertificate{Document: doc, Signed: signed}
 	c.SetDefinition(nil)
 	return c, nil
+}
+
+func badCertificate(file string, err error) error {
+	return problem.Refuse(problem.ClassBad, "bad-certificate", "do not rely on it; ask whoever gave it to you, and other parties, for theirs",
+		"%s proves nothing: %v", file, err)
 }

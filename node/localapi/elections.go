@@ -58,3 +58,8 @@ func (e remoteElections) Voters(ctx context.Context, q ballots.VotersQuestion, p
 func (e remoteElections) Archive(ctx context.Context, q ballots.BallotQuestion, p problem.Progress, each func([]byte) error) error {
 	return callEach(ctx, e.c, operations.Archive, q, p, each)
 }
+
+// Summary implements [ballots.Summariser].
+func (e remoteElections) Summary(ctx context.Context, q ballots.BallotQuestion, p problem.Progress) (*ballots.Summary, error) {
+	return call(ctx, e.c, operations.Summary, q, p)
+}

@@ -40,6 +40,10 @@ var (
 		Socket: "/v1/elections/certificate", Route: "GET /elections/{ballot}/certificate", Query: "at",
 		Summary: "The result document with the signed results of cosigners.",
 	}))
+	Summary = add(&elections, Unary(summary, Spec{
+		Socket: "/v1/elections/summary", Route: "GET /elections/{ballot}/summary", Query: "at",
+		Summary: "The summary of a meeting or ballot, which officers sign with the action certify, and its certificate.",
+	}))
 	Voters = add(&elections, Stream(ballots.Elections.Voters, Spec{
 		Socket: "/v1/elections/voters", Route: "GET /elections/{ballot}/voters", Query: "at voter", Needs: users.Officer,
 		Summary: "The whole roll, in order of registration, and whether each voter has voted. It has no names.",
@@ -73,6 +77,10 @@ func pageOfEvents(e ballots.Elections, ctx context.Context, q ballots.EventsQues
 		return nil
 	})
 	return out, err
+}
+
+func summary(e ballots.Elections, ctx context.Context, q ballots.BallotQuestion, p problem.Progress) (*ballots.Summary, error) {
+	return ballots.SummaryOf(ctx, e, q, p)
 }
 
 func archive(e ballots.Elections, ctx context.Context, q ballots.BallotQuestion, p problem.Progress, each func([]byte) error) error {

@@ -100,6 +100,7 @@ const (
 	ShowBallotDraft  Task = "show-ballot-draft"
 	ShowDraft        Task = "show-draft"
 	ShowEvents       Task = "show-events"
+	CertifySummary   Task = "certify-summary"
 	StateResult      Task = "state-result"
 	StateResultAt    Task = "state-result-at" // the entry that was counted
 	VoteInPerson     Task = "vote-in-person"  // the voter, whose vote a proxy holds

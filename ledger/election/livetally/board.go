@@ -43,12 +43,13 @@ type fact struct {
 // ballot is an official ballot.
 type ballot struct {
 	*election.Definition
-	defined  []count.ID             // defining entries; several if the registrar's log forked
-	serving  map[ledger.Origin]bool // desks that announced they serve it
-	consents map[ledger.Origin]bool // for a meeting: trustees whose officers consented
-	marks    []*mark
-	moved    []fact // the registrar's reschedule events
-	decided  []fact // the registrar's decisions on ties
+	defined   []count.ID             // defining entries; several if the registrar's log forked
+	serving   map[ledger.Origin]bool // desks that announced they serve it
+	consents  map[ledger.Origin]bool // for a meeting: trustees whose officers consented
+	marks     []*mark
+	certified []fact // the certify records of those who can sign its summary
+	moved     []fact // the registrar's reschedule events
+	decided   []fact // the registrar's decisions on ties
 }
 
 // mark is an open, closing or close in the registrar's log.
@@ -152,6 +153,8 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 		return true
 	case election.ActionShut, election.ActionView:
 		return b.answered(g, f)
+	case election.ActionCertify:
+		return b.certified(f)
 	case election.ActionConsent:
 		return b.consented(f)
 	case election.ActionDecide:

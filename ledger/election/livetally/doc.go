@@ -26,6 +26,7 @@
 //	course.go          a ballot's progress
 //	decisions.go       the decisions on ties that count for a result
 //	meetings.go        attendance, items and consents; the faster pace of a meeting
+//	summaries.go       the summaries that minutes render, and who has signed them
 //	outlook.go         whether the count can still refuse a vote
 //	signaturecache.go  persistent cache of verified card signatures
 //	board.go           ballot state that needs no counting

@@ -46,9 +46,11 @@ type Elections struct {
 	results    map[record.ContentID]*cachedResult
 	finals     map[finalKey]*cachedResult
 	meetings   map[record.ContentID]*meetingLog
-	confirmed  map[ledger.Hash]bool // closes that were ever confirmed
-	version    uint64               // incremented by every update
-	generation uint64               // incremented when entries leave or rejoin the domain
+	summaries  *summaries
+	forkHashes map[count.ID]ledger.Hash // of the entries that joined a forked log
+	confirmed  map[ledger.Hash]bool     // closes that were ever confirmed
+	version    uint64                   // incremented by every update
+	generation uint64                   // incremented when entries leave or rejoin the domain
 	awaited    atomic.Pointer[[]Awaited]
 	changed    chan struct{} // closed by the next change
 }
@@ -63,8 +65,8 @@ func New(s *store.Store, counted *livecount.Ledger, own ledger.Origin) *Election
 		store: s, counted: counted, own: own, strangers: rate.NewLimiter(rate.Every(strangerEvery), strangerBurst), asked: make(chan struct{}),
 		turn: make(chan struct{}, 1), building: make(chan struct{}, 1), reporting: make(chan struct{}, 1),
 		graph: g, events: election.NewEvents(g, s.Genesis().Network()), board: newBoard(rules, own), counts: map[countKey]*ballotCount{},
-		meetings: map[record.ContentID]*meetingLog{},
-		results:  map[record.ContentID]*cachedResult{}, finals: map[finalKey]*cachedResult{}, confirmed: map[ledger.Hash]bool{}, changed: make(chan struct{}),
+		meetings: map[record.ContentID]*meetingLog{}, forkHashes: map[count.ID]ledger.Hash{},
+		results: map[record.ContentID]*cachedResult{}, finals: map[finalKey]*cachedResult{}, confirmed: map[ledger.Hash]bool{}, changed: make(chan struct{}),
 	}
 	e.awaited.Store(new([]Awaited))
 	return e
@@ -411,6 +413,9 @@ func (e *Elections) join(a *decodedEntry) {
 		e.generation++ // the entry is rejoining
 	}
 	e.highest = max(e.highest, id)
+	if len(e.graph.Chains(e.graph.Log(id))) > 1 {
+		e.forkHashes[id] = a.Hash
+	}
 	if a.event != nil {
 		e.events.Add(id, a.Hash, a.event)
 		if a.event.Kind == election.KindBallot {

@@ -133,6 +133,12 @@ func (c *console) sendBallotFile(x *web.Exchange) error {
 			return err
 		}
 		return x.SendFile(file, "application/json", document)
+	case "summary.json":
+		s, err := ballots.SummaryOf(x.Context(), c.elections(x), q, nil)
+		if err != nil {
+			return err
+		}
+		return x.SendFile(file, "application/json", s.Bytes)
 	case "certificate.json":
 		c, err := c.elections(x).Certificate(x.Context(), q, nil)
 		if err != nil {

@@ -48,6 +48,7 @@ var taskPages = map[problem.Task]string{
 	problem.SaveTrustee:     "/elections/{ballot}/key",
 	problem.ServeBallot:     "/elections/{ballot}",
 	problem.ShowBallot:      "/elections/{ballot}",
+	problem.CertifySummary:  "/elections/{ballot}",
 	problem.StateResult:     "/elections/{ballot}",
 	problem.WithdrawVoter:   "/elections/{ballot}/voters",
 

@@ -44,7 +44,7 @@
 //	check.go      how to verify the ledger yourself
 //	election.go   an election's result
 //	explanation.go the wording of a motion, and candidates' statements
-//	papers.go     an election's printable minutes and certificate
+//	papers.go     an election's printable minutes and certificate; meetingminutes.go has a meeting's
 //	myvote.go     looking up one's own vote
 //	votes.go      the list of voters
 //	openbook.go   a book's overview

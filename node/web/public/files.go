@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pyvnode/ledger/election"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
@@ -65,6 +66,15 @@ func (s *server) sendElectionFile(x *web.Exchange) error {
 			return err
 		}
 		return x.SendFile(name, "text/plain; charset=utf-8", raw)
+	case "summary.json":
+		if p.Status.Phase != election.PhaseClosed || p.Status.ItemOf != nil {
+			return errNoPaper
+		}
+		summary, err := ballots.SummaryOf(x.Context(), e, ballots.BallotQuestion{Ballot: id}, nil)
+		if err != nil {
+			return err
+		}
+		return x.SendFile(name, "application/json", summary.Bytes)
 	case "certificate.json":
 		c, err := e.Certificate(x.Context(), ballots.BallotQuestion{Ballot: id}, nil)
 		if err != nil {

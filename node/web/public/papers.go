@@ -69,16 +69,27 @@ func (p *paperData) Definition() *ballots.BallotDraft { return p.Status.Definiti
 // errNoPaper says that there is no result to print yet.
 var errNoPaper = &web.Refusal{Status: http.StatusNotFound, Reason: "not-closed", Text: "error.unfinished"}
 
-// paperOf returns the data for one of a ballot's documents.
-func (s *server) paperOf(p *published.Published, name string) (*paperData, error) {
+// paperOf returns the page and the data of one of a ballot's documents. link is the document's name
+// for a page with links, and empty for a standalone file.
+func (s *server) paperOf(ctx context.Context, p *published.Published, name, link string) (page string, data any, err error) {
 	if p.Status.Phase != election.PhaseClosed || p.Tally.Sealed.Hides() {
-		return nil, errNoPaper
+		return "", nil, errNoPaper
 	}
-	paper := newPaper(s.node.Ledger().Genesis(), p.Status, p.Tally)
-	if name == Certificate && !paper.Certified {
-		return nil, errNoCertificate
+	g, certified := s.node.Ledger().Genesis(), false
+	if p.Status.IsMeeting {
+		m, err := newMeetingMinutes(ctx, s.node.Elections(), g, p.Status, "", nil)
+		if err != nil {
+			return "", nil, err
+		}
+		m.Page, page, data, certified = link, meetingMinutesPage, m, m.Certified
+	} else {
+		paper := newPaper(g, p.Status, p.Tally)
+		paper.Page, page, data, certified = link, name, paper, paper.Certified
 	}
-	return paper, nil
+	if name == Certificate && !certified {
+		return "", nil, errNoCertificate
+	}
+	return page, data, nil
 }
 
 func (s *server) showMinutes(x *web.Exchange) error { return s.showPaper(x, Minutes) }
@@ -90,12 +101,11 @@ func (s *server) showPaper(x *web.Exchange, name string) error {
 	if err != nil {
 		return err
 	}
-	paper, err := s.paperOf(p, name)
+	page, data, err := s.paperOf(x.Context(), p, name, name)
 	if err != nil {
 		return err
 	}
-	paper.Page = name
-	return x.ShowPage(name, paper)
+	return x.ShowPage(page, data)
 }
 
 // sendPaper responds with a document as a download. For example, minutes-de is the minutes in
@@ -106,29 +116,45 @@ func (s *server) sendPaper(x *web.Exchange, p *published.Published, file string)
 	if name != Minutes && name != Certificate || tag.String() != spoken {
 		return web.ErrNoPage
 	}
-	paper, err := s.paperOf(p, name)
+	page, data, err := s.paperOf(x.Context(), p, name, "")
 	if err != nil {
 		return err
 	}
-	raw, err := printPaper(paper, name, tag)
+	raw, err := printPaper(s.node.Ledger().Genesis(), page, data, tag)
 	if err != nil {
 		return err
 	}
 	return x.SendFile(file+".html", "text/html; charset=utf-8", raw)
 }
 
-func printPaper(p *paperData, name string, tag language.Tag) ([]byte, error) {
-	return web.Paper(web.Site{Files: files}, p.Network, tag, name, p)
+func printPaper(g *ledger.Genesis, page string, data any, tag language.Tag) ([]byte, error) {
+	return web.Paper(web.Site{Files: files}, g, tag, page, data)
 }
 
 // Paper returns a ballot's [Minutes] or [Certificate] as a standalone file. The language defaults
 // to the ballot's.
 func Paper(ctx context.Context, e ballots.Reader, g *ledger.Genesis, q ballots.BallotQuestion, name string, tag language.Tag, p problem.Progress) ([]byte, error) {
-	t, err := e.Tally(ctx, ballots.TallyQuestion{BallotQuestion: q}, p)
+	s, err := e.Status(ctx, ballots.BallotQuestion{Ballot: q.Ballot}, p)
 	if err != nil {
 		return nil, err
 	}
-	s, err := e.Status(ctx, ballots.BallotQuestion{Ballot: t.ID.String()}, p)
+	if tag == language.Und {
+		tag = locale.Spoken(s.Language)
+	}
+	if tag == language.Und {
+		tag = language.English
+	}
+	if s.IsMeeting {
+		m, err := newMeetingMinutes(ctx, e, g, s, q.At, p)
+		if err == nil && name == Certificate {
+			_, err = m.Summary.AsCertificate()
+		}
+		if err != nil {
+			return nil, err
+		}
+		return printPaper(g, meetingMinutesPage, m, tag)
+	}
+	t, err := e.Tally(ctx, ballots.TallyQuestion{BallotQuestion: q}, p)
 	if err != nil {
 		return nil, err
 	}
@@ -144,11 +170,5 @@ func Paper(ctx context.Context, e ballots.Reader, g *ledger.Genesis, q ballots.B
 		return nil, problem.Refuse(problem.ClassFailure, "no-certificate", "officers of cosigners have to state the result",
 			"there is no certificate yet: %d of the %d cosigners that are needed stated this result", len(s.Signed(t)), s.Quorum).Try(problem.StateResult, t.Short())
 	}
-	if tag == language.Und {
-		tag = locale.Spoken(t.Language)
-	}
-	if tag == language.Und {
-		tag = language.English
-	}
-	return printPaper(paper, name, tag)
+	return printPaper(g, name, paper, tag)
 }

@@ -1,0 +1,175 @@
+package livetally
+
+import (
+	"context"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/count"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/store"
+)
+
+// maxSummaries is the number of summaries that are cached.
+const maxSummaries = 4
+
+// summaries caches the summaries of one meeting or ballot. Only the holder of [Elections.reporting]
+// uses it.
+type summaries struct {
+	election.Summariser
+	generation uint64
+	known      map[ledger.Hash]*election.Summarised // by the entry as of which they were computed
+}
+
+// Summary is a summary, and how it compares with everything that this node holds.
+type Summary struct {
+	*election.Summarised
+	// Lacks describes something that this node holds and the summary does not report. It is empty if
+	// there is nothing.
+	Lacks string
+}
+
+// Summary summarises a meeting or a single ballot as of an entry of its office's log. If at is nil,
+// it takes the last entry that matters, on which all parties agree once the meeting has ended. The
+// caller must not modify the result. The errors are those of [election.Summariser.At].
+func (e *Elections) Summary(ctx context.Context, ballot record.ContentID, at *election.Place, progress func(done, total uint64)) (*Summary, error) {
+	def, err := e.Definition(ctx, ballot)
+	if err != nil {
+		return nil, err
+	}
+	if err := acquire(ctx, e.reporting); err != nil {
+		return nil, err
+	}
+	defer func() { <-e.reporting }()
+	e.mu.Lock()
+	tip, _, found := e.tipOf(def.Registrar)
+	g := new(count.Graph)
+	e.graph.Snapshot(g)
+	now := &ballotSnapshot{graph: g, events: e.events.SnapshotMeeting(g, ballot), domain: e.domain.Clone(), generation: e.generation}
+	e.mu.Unlock()
+	if !found {
+		return nil, &election.UnknownBallotError{Ballot: ballot}
+	}
+	summarise := func(at election.Place) (*election.Summarised, error) {
+		return e.summariser(ballot, now.generation).at(now, at, tellOf(ctx, progress))
+	}
+	place, err := e.placeBefore(ctx, g, tip, g.Seq(tip))
+	if err != nil {
+		return nil, err
+	}
+	newest, err := summarise(place)
+	if err != nil {
+		return nil, err
+	}
+	if at != nil {
+		place = *at
+	} else if newest.Ended {
+		if place, err = e.placeBefore(ctx, g, tip, newest.Last); err != nil {
+			return nil, err
+		}
+	}
+	s := new(Summary)
+	if s.Summarised, err = summarise(place); err != nil {
+		return nil, err
+	}
+	if id, _ := g.Find(place.Origin, place.Seq, place.Hash); place.Seq < newest.Last || !g.Precedes(id, tip) {
+		s.Lacks = "later entries of the office"
+	}
+	for i, r := range newest.Results {
+		if r == nil || newest.Items[i].State != election.StateUnfinished {
+			continue
+		}
+		if r, err = e.open(r, now); err != nil {
+			return nil, err
+		} else if r.Known() {
+			s.Lacks = "a decryption that the office has not cited yet"
+		}
+	}
+	return s, nil
+}
+
+// summariser returns the cache for a ballot, replacing that of any other.
+func (e *Elections) summariser(ballot record.ContentID, generation uint64) *summaries {
+	if s := e.summaries; s == nil || s.Ballot != ballot || s.generation != generation {
+		e.summaries = &summaries{
+			Summariser: election.Summariser{Rules: e.board.rules, Ballot: ballot, Decisions: e.decisionsUpTo},
+			generation: generation, known: map[ledger.Hash]*election.Summarised{},
+		}
+	}
+	return e.summaries
+}
+
+func (s *summaries) at(now *ballotSnapshot, at election.Place, tell election.Tell) (*election.Summarised, error) {
+	if known := s.known[at.Hash]; known != nil {
+		return known, nil
+	}
+	made, err := s.At(now.graph, now.events, at, tell)
+	if err != nil {
+		return nil, err
+	}
+	if len(s.known) >= maxSummaries {
+		clear(s.known)
+	}
+	s.known[at.Hash] = made
+	return made, nil
+}
+
+func (e *Elections) decisionsUpTo(r *election.Result, digest ledger.Hash, at election.Place) (all []election.Decision, last uint64) {
+	for _, d := range e.decisions(r, digest, &at) {
+		all, last = append(all, d.Decision), d.At.Seq
+	}
+	return all, last
+}
+
+// placeBefore returns the entry at a position on the branch that ends with tip. The graph keeps only
+// half of each hash, and the store finds only its main branch by position.
+func (e *Elections) placeBefore(ctx context.Context, g *count.Graph, tip count.ID, seq uint64) (election.Place, error) {
+	id := tip
+	for g.Seq(id) > seq {
+		id, _ = g.Prev(id)
+	}
+	e.mu.Lock()
+	hash, ok := e.forkHashes[id]
+	e.mu.Unlock()
+	if !ok {
+		stored, err := e.store.Get(ctx, store.Ref{Origin: g.Origin(id), Seq: seq})
+		if err != nil {
+			return election.Place{}, err
+		}
+		hash = stored.Hash
+	}
+	return election.Place{Origin: g.Origin(id), Seq: seq, Hash: hash}, nil
+}
+
+// Certification is a certify record and its entry.
+type Certification struct {
+	election.Certification
+	Entry election.Place
+}
+
+// Certifications returns the certify records about a ballot from the parties that can sign its
+// summary.
+func (e *Elections) Certifications(ballot record.ContentID) (all []Certification) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if b := e.board.ballots[ballot]; b != nil {
+		for _, f := range b.certified {
+			all = append(all, Certification{*f.event.Certification, f.at})
+		}
+	}
+	return all
+}
+
+// certified processes a certify record, and reports whether its party can sign the summary.
+func (b *board) certified(f fact) bool {
+	of := b.ballots[f.event.Certification.Ballot]
+	if of == nil {
+		return false
+	}
+	if parties, _ := election.Certifiers(b.rules, of.Registrar); !slices.Contains(parties, f.at.Origin) {
+		return false
+	}
+	of.certified = append(of.certified, f)
+	return true
+}

@@ -1,0 +1,259 @@
+package ballots
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
+	"pyvnode/ledger/store"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+)
+
+// Summary is the summary of a meeting or of a single ballot, with the parties that have signed it.
+type Summary struct {
+	BallotName
+	Parties  ledger.Parties    `json:"parties,omitempty"`
+	Document *election.Summary `json:"document"`
+	Bytes    []byte            `json:"bytes"`  // the document
+	Digest   ledger.Hash       `json:"digest"` // of the document
+	At       records.Place     `json:"at"`     // the entry as of which it was computed
+	Final    Finality          `json:"final"`
+	Ended    bool              `json:"ended"` // the meeting or ballot is closed
+	// Lacks describes something that this node holds and the summary does not report, if anything.
+	Lacks string        `json:"lacks,omitempty"`
+	Items []SummaryItem `json:"items"` // in the order of the document's items
+
+	Signers []ledger.Origin `json:"signers"` // the parties that can sign
+	Signed  []ledger.Origin `json:"signed"`  // those that signed this summary
+	Differ  []ledger.Origin `json:"differ"`  // those that signed a different summary as of the same entry
+	Needed  int             `json:"needed"`  // signatures for a certificate; 0 if the network can have none
+	Alone   bool            `json:"alone"`   // the office is the only party
+	// Certificate is the certificate of format 2. It is empty until enough parties have signed.
+	Certificate []byte `json:"certificate,omitempty"`
+}
+
+// SummaryItem holds the details of an item that minutes show beside the signed summary.
+type SummaryItem struct {
+	Invalid string         `json:"invalid,omitempty"` // the reason
+	Opened  problem.Moment `json:"opened,omitzero"`   // by the office's clock; zero without a close
+	Tally   *Tally         `json:"tally,omitempty"`   // nil unless the item is counted
+}
+
+// Certified reports whether enough parties have signed the summary.
+func (s *Summary) Certified() bool { return len(s.Certificate) > 0 }
+
+// Summariser is implemented by the [Elections] of this release.
+type Summariser interface {
+	// Summary recounts a meeting with all its items, or a single ballot. Without q.At, it does so as
+	// of the last entry of the office that matters, on which all parties agree.
+	Summary(ctx context.Context, q BallotQuestion, p problem.Progress) (*Summary, error)
+}
+
+// SummaryOf calls [Summariser.Summary].
+func SummaryOf(ctx context.Context, e Reader, q BallotQuestion, p problem.Progress) (*Summary, error) {
+	if s, ok := e.(Summariser); ok {
+		return s.Summary(ctx, q, p)
+	}
+	return nil, errors.ErrUnsupported
+}
+
+// Summary implements [Summariser].
+func (o *office) Summary(ctx context.Context, q BallotQuestion, p problem.Progress) (*Summary, error) {
+	o, err := o.holder(ctx, q.Ballot, p)
+	if err != nil {
+		return nil, err
+	}
+	b, _, err := o.find(ctx, q.Ballot)
+	if err != nil {
+		return nil, err
+	}
+	def, err := o.b.Definition(ctx, b.ID)
+	if err != nil {
+		return nil, err
+	}
+	made, err := o.summarise(ctx, def, q.At, p)
+	if err != nil {
+		return nil, err
+	}
+	g := o.r.Genesis()
+	s := &Summary{
+		BallotName: nameOf(def), Parties: g.Parties, Document: made.Summary, At: records.Place(made.Place), Ended: made.Ended,
+		Final: o.b.Certainty(made.Place), Lacks: made.Lacks, Items: make([]SummaryItem, len(made.Items)), Alone: OneParty(&g.Rules),
+	}
+	if !made.Ended && g.Quorum > 0 {
+		s.Final = Provisional
+	}
+	if s.Bytes, err = made.Bytes(); err != nil {
+		return nil, err
+	}
+	s.Digest = sha256.Sum256(s.Bytes)
+	for i, item := range made.Items {
+		if r := made.Results[i]; r != nil {
+			if s.Items[i].Opened.Time, err = o.timeOf(ctx, *r.Opened); err != nil {
+				return nil, err
+			}
+		}
+		if s.Items[i].Invalid = made.Faults[i]; item.State == election.StateCounted {
+			if s.Items[i].Tally, err = o.tallyIn(ctx, s, made.Results[i], item.Document); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return s, o.addSignatures(ctx, s)
+}
+
+// summarise computes a summary as of the named entry, or of the usual one if at is empty.
+func (o *office) summarise(ctx context.Context, def *election.Definition, at string, p problem.Progress) (*livetally.Summary, error) {
+	var place *election.Place
+	if at != "" {
+		entry, err := o.entry(ctx, at)
+		if err != nil {
+			return nil, err
+		}
+		place = &entry
+	}
+	s, err := o.b.Summary(ctx, def.ID, place, p.Counting)
+	switch {
+	case errors.Is(err, election.ErrItemSummary):
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "name the meeting, "+def.Item.String()[:records.ShortBallot], "%v", err)
+	case place != nil && errors.As(err, new(*election.UnknownBallotError)):
+		return nil, problem.Refuse(problem.ClassUsage, "usage", "name an entry of the registrar's log that follows the definition",
+			"there is no summary as of entry %s", placeText(*place))
+	}
+	return s, err
+}
+
+// tallyIn returns the count of an item as of a summary's entry.
+func (o *office) tallyIn(ctx context.Context, s *Summary, r *election.Result, d *election.Document) (t *Tally, err error) {
+	t = &Tally{
+		BallotName: nameOf(r.Definition), Parties: s.Parties, Phase: r.Phase, Final: s.Final, Weights: r.Definition.Weights,
+		Definition: DraftOf(r.Definition), Document: d, Beside: []string{},
+	}
+	if t.Digest, err = d.Digest(); err != nil {
+		return nil, err
+	}
+	t.Warnings = t.Definition.reversalWarnings()
+	if err := o.addOutcomesUpTo(ctx, t, r, new(election.Place(s.At))); err != nil {
+		return nil, err
+	}
+	t.addFigures()
+	return t, nil
+}
+
+// addSignatures adds the parties that have signed, and the certificate if they suffice.
+func (o *office) addSignatures(ctx context.Context, s *Summary) error {
+	g := o.r.Genesis()
+	signers, needed := election.Certifiers(&g.Rules, s.Document.Office)
+	s.Signers, s.Needed = append([]ledger.Origin{}, signers...), needed
+	s.Signed, s.Differ = []ledger.Origin{}, []ledger.Origin{}
+	var entries []*ledger.Entry
+	for _, c := range o.b.Certifications(s.ID) {
+		switch party := c.Entry.Origin; {
+		case c.At != s.At.Hash, slices.Contains(s.Signed, party), slices.Contains(s.Differ, party):
+		case c.Digest != s.Digest:
+			s.Differ = append(s.Differ, party)
+		default:
+			e, err := o.r.Store().Exact(ctx, store.Ref{Origin: party, Seq: c.Entry.Seq}, c.Entry.Hash)
+			if err != nil {
+				return err
+			}
+			s.Signed, entries = append(s.Signed, party), append(entries, e)
+		}
+	}
+	if needed == 0 || len(entries) < needed {
+		return nil
+	}
+	c, err := election.NewSummaryCertificate(g, s.Document, entries)
+	if err == nil {
+		s.Certificate, err = c.Bytes()
+	}
+	return err
+}
+
+// SummaryCertificate returns the certificate of a summary, or a refusal if there is none yet.
+func SummaryCertificate(ctx context.Context, e Reader, q BallotQuestion, p problem.Progress) (*Certificate, error) {
+	s, err := SummaryOf(ctx, e, q, p)
+	if err != nil {
+		return nil, err
+	}
+	return s.AsCertificate()
+}
+
+// AsCertificate returns the summary's certificate, or a refusal if there is none yet.
+func (s *Summary) AsCertificate() (*Certificate, error) {
+	if !s.Certified() {
+		return nil, problem.Refuse(problem.ClassFailure, "no-certificate", "officers have to sign the summary", "there is no certificate yet: %v",
+			&election.NoQuorumError{Have: len(s.Signed), Need: s.Needed}).Try(problem.CertifySummary, s.Short())
+	}
+	return &Certificate{BallotName: s.BallotName, Signed: len(s.Signed), Bytes: s.Certificate}, nil
+}
+
+// CheckedSummary is the certificate of a summary that passed verification.
+type CheckedSummary struct {
+	Document *election.Summary `json:"summary"`
+	Signed   []ledger.Origin   `json:"signed"`
+}
+
+// CheckSummaryCertificate is like [CheckCertificate] for the certificate of a summary. It returns nil
+// if the file does not claim to be one.
+func CheckSummaryCertificate(g *ledger.Genesis, file string) (*CheckedSummary, error) {
+	raw, err := durable.ReadFile(file, election.MaxCertificate)
+	if err != nil || !election.IsSummaryCertificate(raw) {
+		return nil, err
+	}
+	s, signed, err := election.CheckSummaryCertificate(g, raw)
+	if err != nil {
+		return nil, badCertificate(file, err)
+	}
+	return &CheckedSummary{s, signed}, nil
+}
+
+// certify plans the record with which an officer signs a summary.
+func (o *office) certify(ctx context.Context, p *recordPlan, b *ballotState, at string, progress problem.Progress) error {
+	s, err := o.Summary(ctx, BallotQuestion{Ballot: b.ID.String(), At: at}, progress)
+	if err != nil {
+		return err
+	}
+	wait := func(format string, args ...any) error {
+		return problem.Refuse(problem.ClassFailure, "not-final", "try again in a moment", format, args...).Try(problem.ShowBallot, s.Short())
+	}
+	switch {
+	case !slices.Contains(s.Signers, b.own):
+		return problem.Refuse(problem.ClassDenied, "not-a-cosigner", "officers of cosigners can; see who they are",
+			"this node, %s, is not a cosigner, so its signature does not count", b.parties.Of(b.own)).Try(problem.ShowNetwork)
+	case !s.Ended:
+		return problem.Refuse(problem.ClassFailure, "not-closed", "close it first", "%q has not ended, so there is nothing to sign yet", s.Title).
+			Try(problem.ShowBallot, s.Short())
+	case s.Lacks != "" && at != "":
+		return problem.Refuse(problem.ClassFailure, "incomplete", "name no entry", "the summary as of that entry lacks %s", s.Lacks)
+	case s.Lacks != "":
+		return wait("the summary lacks %s", s.Lacks)
+	case s.Final == Provisional:
+		return wait("cosigners have not confirmed entry %s yet", placeText(election.Place(s.At)))
+	case slices.Contains(s.Signed, b.own):
+		return problem.Refuse(problem.ClassFailure, "already", "", "this node has signed this summary already")
+	}
+	if p.payload, err = (&election.Certification{Ballot: s.ID, Digest: s.Digest, At: s.At.Hash}).Payload(); err != nil {
+		return err
+	}
+	p.cites(b.own, election.Place(s.At))
+	p.changes("this node says that it computed the summary with digest %s", s.Digest)
+	p.changes("its officer attests that attendance, lots and casting votes were as the summary says")
+	for i, item := range s.Document.Items {
+		switch {
+		case item.State == election.StateUnfinished:
+			p.warns("%q has no result", item.Title)
+		case item.State == election.StateInvalid:
+			p.warns("%q is invalid: %s", item.Title, s.Items[i].Invalid)
+		case slices.ContainsFunc(item.Outcome, func(o election.SummaryOutcome) bool { return len(o.Tied) > 0 }):
+			p.warns("%q has a tie that is not settled; a later decision needs new signatures", item.Title)
+		}
+	}
+	return nil
+}
