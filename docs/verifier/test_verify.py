@@ -4,6 +4,7 @@
 ledger/proof/testdata/receipts.json is such a file, and shows the form. A case has a receipt, an export, a certificate or the archive of a secret
 ballot, perhaps with its certificate, all but the first in base64. Of a receipt the reason has to be the very same one; of the others it only matters whether there is one.
 A case can also have the definition of a ballot, alone or with the outcome to compute, which may come from an export.
+A case with an export can have a summary to check against it, in base64.
 The reason of a chain of handovers is "genesis", or the first network of each of its networks.
 """
 
@@ -55,6 +56,8 @@ def reason(case, genesis):
             verify.check_count(io.BytesIO(base64.b64decode(case["archive"])), certificate, g)
         elif "receipt" in case:
             verify.check_receipt(case["receipt"].encode(), g)
+        elif "summary" in case:
+            verify.check_summary(io.BytesIO(base64.b64decode(case["export"])), base64.b64decode(case["summary"]), [])
         elif "export" in case:
             verify.check_export(io.BytesIO(base64.b64decode(case["export"])))
         else:

@@ -8,6 +8,8 @@
                                                     the count of a secret ballot, from "pyvnode election export --as belenios"
     verify.py outcome FILE --result FILE [--blt FILE]…
                                                     who is elected, from a whole ledger and a result document
+    verify.py summary FILE --result FILE [--blt FILE]…
+                                                    attendance, valid items and outcomes of a meeting, from a whole ledger and its summary
 
 GENESIS is a genesis document, or the chain of handovers (handovers.json) of a network whose parties changed.
 
@@ -35,6 +37,7 @@ import definitions
 import outcomes
 import records
 import sealed
+import summaries
 from records import MAX_RECORD, is_digest, python_repr
 
 MAX_ENTRY = 65536
@@ -719,25 +722,31 @@ def check_certificate(raw, g):
     """The result document of a certificate, and who signed that it came to the same."""
     need(len(raw) <= MAX_CERTIFICATE, "form", "the certificate is too long")
     certificate = parse_json(raw, "form")
-    need(canonical(certificate) == raw and certificate.keys() == {"certificate", "document", "results"} and certificate["certificate"] == 1,
-         "form", "this is not a certificate of version 1 in its one form")
+    need(canonical(certificate) == raw and certificate.keys() == {"certificate", "document", "results"} and certificate["certificate"] in (1, 2),
+         "form", "this is not a certificate of version 1 or 2 in its one form")
     document, results = certificate["document"], certificate["results"]
     need(isinstance(document, dict) and isinstance(results, list), "form", "the certificate has no document or no results")
     need(document.get("network") == g.network.hex(), "network", "it is of another network")
     need(is_digest(document.get("ballot")), "form", "the document names no ballot")
-    signers = []
+    signers, (parties, needed) = [], (g.cosigners, max(g.quorum, 1))
+    stated = {"Action": "result", "ballot": document.get("ballot"), "at": document.get("domain")}
+    if certificate["certificate"] == 2:
+        stated = {"Action": "certify", "subject": document.get("ballot"), "at": document.get("at")}
+        if not g.cosigners and [peer_id(key) for key in g.members] == [document.get("office")]:
+            parties = g.members
+    need(("items" in document) == (certificate["certificate"] == 2), "form", "the document is not of the certificate's format")
     for text in results:
         need(isinstance(text, str), "form", "a result is not an entry")
         e = Entry(**decode(unbase64(text.encode(), "form"), ENTRY))
         check_header(e, g)
         need(e.is_signed(), "entry", "its origin did not sign a result")
         says = check_entry_record(e, g)["PayLoad"]
-        need(e.kind == "ballot" and says.get("Action") == "result" and says.get("ballot") == document.get("ballot")
-             and says.get("at") == document.get("domain") and says.get("digest") == sha256(canonical(document)).hex(),
+        need(e.kind == "ballot" and all(says.get(name) == value for name, value in stated.items())
+             and ("ballot" in stated or not is_digest(says.get("ballot"))) and says.get("digest") == sha256(canonical(document)).hex(),
              "result", f"{g.who(e.origin)} stated another result")
-        need(e.origin in g.cosigners and e.origin not in signers, "result", f"{g.who(e.origin)} does not cosign, or stands there twice")
+        need(e.origin in parties and e.origin not in signers, "result", f"{g.who(e.origin)} does not cosign, or stands there twice")
         signers.append(e.origin)
-    need(len(signers) >= max(g.quorum, 1), "quorum", f"{len(signers)} of the {max(g.quorum, 1)} cosigners that are needed stated the result")
+    need(len(signers) >= needed, "quorum", f"{len(signers)} of the {needed} cosigners that are needed stated the result")
     return document, signers
 
 
@@ -755,6 +764,9 @@ def check_count(file: BinaryIO, certificate: Optional[bytes], g: Optional[Genesi
         count, signers = sealed.check_archive(file), []
         if certificate is not None and g is not None:
             document, signers = check_certificate(certificate, g)
+            for item in document.get("items", []):
+                if item["document"] and item["document"].get("sealed", {}).get("election") == count.election.hash:
+                    document = item["document"]
             sealed.check_document(count, document)
         return count, signers
     except sealed.Invalid as error:
@@ -814,6 +826,51 @@ def check_outcome(file: BinaryIO, result: bytes, blt_files: list[str]) -> tuple[
         raise Fault("form", "this is not the result document of a well-formed ballot") from None
 
 
+# --- Summary of a meeting ----------------------------------------------------------------------------------
+
+
+class OfficeLog:
+    """Collects the entries of an office's log from an export, with the views and partial decryptions in their pasts."""
+
+    def __init__(self, office: str) -> None:
+        self.office = office
+        self.pasts: dict[bytes, summaries.Facts] = {}
+        self.steps: dict[bytes, tuple[bytes, summaries.Step]] = {}  # by entry: the entry before it, and what it says
+
+    def visit(self, e: Entry, record: dict, disputed: bool) -> None:
+        says = record["PayLoad"] if e.kind in ("ballot", "vote") else {}
+        past = self.pasts.get(e.prev, frozenset())
+        for more in [self.pasts[c.hash] for c in e.seen] + [summaries.fact_of(peer_id(e.origin), says if e.kind == "ballot" else {})]:
+            past = past if more <= past else past | more
+        self.pasts[e.hash] = past
+        if peer_id(e.origin) == self.office:
+            self.steps[e.hash] = e.prev, summaries.Step(e.hash.hex(), e.kind, records.content_id(record), says, past)
+
+    def up_to(self, at: bytes) -> list[summaries.Step]:
+        """Return the branch of the log that ends with an entry, oldest first."""
+        branch = []
+        while at in self.steps:
+            at, step = self.steps[at]
+            branch.append(step)
+        need(branch, "summary", "the office's log lacks the entry of this summary")
+        return branch[::-1]
+
+
+def check_summary(file: BinaryIO, raw: bytes, blt_files: list[str]) -> tuple[Genesis, dict]:
+    """Check a summary against a ledger. Its result documents are taken as they are: the votes are not counted here."""
+    summary = parse_json(raw, "form")
+    try:
+        log = OfficeLog(summary["office"])
+        g = check_export(file, log.visit).genesis
+        need(summary["network"] == g.network.hex(), "network", "the summary is of another network")
+        summaries.check(summary, log.up_to(bytes.fromhex(summary["at"])), [peer_id(key) for key in g.cosigners], g.quorum, blt_files)
+        return g, summary
+    except ValueError as error:
+        raise Fault("summary", str(error)) from None
+    except (KeyError, TypeError, AttributeError, ZeroDivisionError):
+        raise Fault("form", "this is not the summary of a well-formed meeting or ballot") from None
+
+
 # --- Command line -----------------------------------------------------------------------------------------
 
 
@@ -854,12 +911,16 @@ def tell_export(file, wanted):
 
 def tell_certificate(file, g):
     document, signers = check_certificate(file.read(MAX_CERTIFICATE + 1), g)
-    yield "result", f"holds: {len(signers)} cosigners say that they computed it, and {g.quorum} are enough. The votes were not counted here."
+    who = f"{len(signers)} cosigners say that they computed it, and {g.quorum} are enough" if g.quorum else "the office, the only party, signed it"
+    yield "result", f"holds: {who}. The votes were not counted here."
     yield from tell_network(g)
     yield "ballot", document["ballot"]
     for key in signers:
         yield "signed by", g.who(key)
     try:
+        if "items" in document:
+            yield from tell_items(document)
+            return
         for question in document["questions"]:
             yield "question", python_repr(question["id"])
             for name in ("elected", "tied", "passed"):
@@ -886,13 +947,40 @@ def tell_count(file: BinaryIO, certificate: Optional[bytes], g: Optional[Genesis
             yield "", f"{total} for {answer}" if answer != "blank" else f"{total} blank"
 
 
-def tell_outcome(file: BinaryIO, result: str, blt: list[str], wanted: Optional[Genesis]) -> Iterator[tuple[str, str]]:
+def read_texts(names: list[str]) -> list[str]:
     texts = []
-    for name in blt:
-        with open(name, encoding="utf-8", errors="replace") as votes:
-            texts.append(votes.read())
+    for name in names:
+        with open(name, encoding="utf-8", errors="replace") as file:
+            texts.append(file.read())
+    return texts
+
+
+def tell_items(summary: dict) -> Iterator[tuple[str, str]]:
+    for item in summary["items"]:
+        yield "item", f"{python_repr(item['title'])}: {python_repr(item['state'])}"
+        if item["attendance"] and not item["attendance"]["quorum_met"]:
+            yield "", "there was no quorum"
+        for index, outcome in enumerate(item["outcome"]):
+            options = item["document"]["questions"][index]["all"]["options"]
+            for option, label in zip(options, item["questions"][index]["labels"]):
+                marks = [name for name in ("elected", "tied", "run_off") if option["id"] in outcome[name] and not outcome["motion"]]
+                yield "", ", ".join([f"weight {option['weight']:d} for {python_repr(label)}", *marks])
+            if outcome["motion"]:
+                yield "motion", python_repr(outcome["motion"])
+
+
+def tell_summary(file: BinaryIO, result: str, blt: list[str], wanted: Optional[Genesis]) -> Iterator[tuple[str, str]]:
     with open(result, "rb") as document:
-        g, found, all_outcomes = check_outcome(file, document.read(MAX_CERTIFICATE + 1), texts)
+        g, summary = check_summary(file, document.read(MAX_CERTIFICATE + 1), read_texts(blt))
+    yield "summary", "attendance, items, decisions and outcomes follow from the ledger. The votes were not counted here."
+    yield from tell_network(expected(g, wanted))
+    yield "digest", sha256(canonical(summary)).hex()
+    yield from tell_items(summary)
+
+
+def tell_outcome(file: BinaryIO, result: str, blt: list[str], wanted: Optional[Genesis]) -> Iterator[tuple[str, str]]:
+    with open(result, "rb") as document:
+        g, found, all_outcomes = check_outcome(file, document.read(MAX_CERTIFICATE + 1), read_texts(blt))
     g = expected(g, wanted)
     yield "outcome", "follows from this result and the registrar's decisions. The votes were not counted here."
     yield from tell_network(g)
@@ -928,29 +1016,30 @@ def network_named(raw: bytes, chain: list[Genesis]) -> Genesis:
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("what", choices=["receipt", "export", "certificate", "count", "outcome"])
+    parser.add_argument("what", choices=["receipt", "export", "certificate", "count", "outcome", "summary"])
     parser.add_argument("file")
     parser.add_argument("--genesis", help="genesis document or chain of handovers; an export has its own, which is then compared")
     parser.add_argument("--certificate", help="of a count: the certificate, which says which votes count")
-    parser.add_argument("--result", help='of an outcome: the result document, from "pyvnode election result"')
+    parser.add_argument("--result", help='of an outcome: the result document, from "pyvnode election result"; of a summary: that')
     parser.add_argument("--blt", action="append", default=[], help="of an outcome: the votes of a ranked question; repeat for each, in order")
     args = parser.parse_args()
-    if (args.what == "outcome") != bool(args.result) or args.blt and not args.result:
-        parser.error("an outcome is checked with --result, and nothing else takes --result or --blt")
+    if (args.what in ("outcome", "summary")) != bool(args.result) or args.blt and not args.result:
+        parser.error("an outcome or a summary is checked with --result, and nothing else takes --result or --blt")
     if not args.genesis and (args.what in ("receipt", "certificate") or args.certificate):
         parser.error(f"a {'certificate' if args.certificate else args.what} is checked with --genesis")
     if args.certificate and args.what != "count":
         parser.error("--certificate goes with count")
     tell = {"receipt": tell_receipt, "export": tell_export, "certificate": tell_certificate,
             "count": lambda file, g: tell_count(file, certificate, g),
-            "outcome": lambda file, g: tell_outcome(file, args.result, args.blt, g)}[args.what]
+            "outcome": lambda file, g: tell_outcome(file, args.result, args.blt, g),
+            "summary": lambda file, g: tell_summary(file, args.result, args.blt, g)}[args.what]
     try:
         g = None
         if args.genesis:
             with open(args.genesis, "rb") as file:
                 chain = read_chain(file.read(MAX_CHAIN + 1))
             g = chain[-1]
-            if len(chain) > 1 and args.what not in ("export", "outcome"):
+            if len(chain) > 1 and args.what not in ("export", "outcome", "summary"):
                 with open(args.certificate or args.file, "rb") as file:
                     g = network_named(file.read(MAX_CERTIFICATE + 1), chain)
         certificate = None

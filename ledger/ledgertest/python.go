@@ -19,6 +19,7 @@ type Case struct {
 	Export      []byte `json:"export,omitempty"`
 	Certificate []byte `json:"certificate,omitempty"`
 	Archive     []byte `json:"archive,omitempty"`
+	Summary     []byte `json:"summary,omitempty"` // checked against Export
 	// Chain is a chain of handovers. Its Reason is "genesis", or the first network of each network.
 	Chain string `json:"chain,omitempty"`
 }

@@ -1,37 +1,45 @@
 // Checks a certificate with the genesis document and nothing else, as package ledger/election does in Go.
 import { hex, utf8 } from '../assets/bytes.js';
 import { readHeader, splitEntry } from '../assets/entry.js';
-import { must, textOf, unbase64 } from '../assets/form.js';
+import { must, peerID, textOf, unbase64 } from '../assets/form.js';
 import { sha256 } from '../assets/noble.js';
 import { readGenesis } from './genesis.js';
 import { checkHeader, checkRecordOf, part } from './receipt.js';
 
 export const isCertificate = (text) => text.startsWith('{"certificate":');
 
-// checkCertificate returns the result document of a certificate, and who signed it, or fails with a Wrong.
+/**
+ * isSummary reports whether the document of a certificate is the summary of a meeting or ballot.
+ * @param {object} document
+ */
+export const isSummary = (document) => 'items' in document;
+
+// checkCertificate returns the result document or the summary of a certificate, and who signed it, or fails with a Wrong.
 export async function checkCertificate(raw, founding) {
   const genesis = await part('genesis', () => readGenesis(founding));
   const { document, results } = await part('certificate', () => readCertificate(raw));
   await part('certificate', () => must(document.network === genesis.network));
   const digest = hex(sha256(utf8(canonical(document))));
+  const alone = isSummary(document) && genesis.quorum === 0 && genesis.members.length === 1 && peerID(genesis.members[0]) === document.office;
+  const [parties, quorum] = alone ? [genesis.members, 1] : [genesis.cosigners, genesis.quorum];
   const signed = await part('certificate', async () => {
     const all = [];
     for (const result of results) {
       const header = await signedResult(unbase64(result), genesis, document, digest);
-      must(genesis.cosigners.includes(header.origin) && all.every(({ origin }) => origin !== header.origin));
+      must(parties.includes(header.origin) && all.every(({ origin }) => origin !== header.origin));
       all.push(header);
     }
     return all;
   });
-  await part('quorum', () => must(genesis.quorum > 0 && signed.length >= genesis.quorum, { signed: signed.length, quorum: genesis.quorum }));
-  return { genesis, document, digest, signed };
+  await part('quorum', () => must(quorum > 0 && signed.length >= quorum, { signed: signed.length, quorum }));
+  return { genesis, document, digest, signed, alone };
 }
 
 // readCertificate reads a certificate, which is written in one way only (RFC 8785).
 function readCertificate(raw) {
   const text = textOf(raw);
   const read = JSON.parse(text);
-  must(canonical(read) === text && read.certificate === 1 && Object.keys(read).length === 3);
+  must(canonical(read) === text && read.certificate === (isSummary(read.document) ? 2 : 1) && Object.keys(read).length === 3);
   must(read.document.sealed === undefined || read.document.sealed.opened === 1); // otherwise there is no result in it
   return read;
 }
@@ -50,6 +58,7 @@ async function signedResult(raw, genesis, document, digest) {
   must(header.network === genesis.network && header.kind === 'ballot' && signature.length === 64);
   await checkHeader(header, signature, genesis);
   const said = checkRecordOf(header, record, genesis).dict.get('PayLoad');
-  for (const [name, value] of [['Action', 'result'], ['ballot', document.ballot], ['at', document.domain], ['digest', digest]]) must(said.get(name) === value);
+  const stated = isSummary(document) ? { Action: 'certify', subject: document.ballot, at: document.at } : { Action: 'result', ballot: document.ballot, at: document.domain };
+  for (const [name, value] of Object.entries({ ...stated, digest })) must(said.get(name) === value);
   return header;
 }

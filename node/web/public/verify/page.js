@@ -3,7 +3,7 @@ import { hex, utf8 } from '../assets/bytes.js';
 import { bdi, code, element, row, seen, when } from '../assets/elements.js';
 import { peerID } from '../assets/form.js';
 import { Dict } from '../assets/pack.js';
-import { checkCertificate, isCertificate } from './certificate.js';
+import { checkCertificate, isCertificate, isSummary } from './certificate.js';
 import { networksOf } from './chain.js';
 import { check, networkOfReceipt, part } from './receipt.js';
 import { texts } from './tables.js';
@@ -85,23 +85,65 @@ function held({ genesis, header, dict, content, cosigned }, compared, network) {
 }
 
 // certified says what a certificate proves. It names questions and options by their IDs; the receipt of the ballot says what they are called.
-function certified({ genesis, document, digest, signed }, ballot, compared, network) {
+function certified({ genesis, document, digest, signed, alone }, ballot, compared, network) {
   const party = (origin) => seen(genesis.parties.get(origin) ?? peerID(origin));
-  const questions = ballot?.get('questions').map((question) => [question.get('text') || ballot.get('title'), new Map(question.get('options').map((option) => [option.get('id'), option.get('label')]))]);
   const values = { Signed: signed.length, Cosigners: genesis.cosigners.length, Network: seen(genesis.name) };
   return [
-    told(compared && !network.unapproved ? 'good' : 'warn', say('certified', values), trust(compared, network)),
+    told(compared && !network.unapproved ? 'good' : 'warn', alone ? say('certified-alone', values) : say('certified', values), trust(compared, network)),
+    ...(isSummary(document) ? summaryShown(document) : resultShown(document, ballot)),
+    facts('vouch', signed.map(({ origin, time }) => row(party(origin), ...say('signed'), ' ', moment(time)))),
+    element('table', {}, element('tbody', {}, row(say('ballot'), code(document.ballot)), row(say('digest'), code(digest)), row(say('number'), code(genesis.network)))),
+  ];
+}
+
+/**
+ * resultShown shows a result document.
+ * @param {any} document
+ * @param {Dict | undefined} ballot its definition, if the reader added the receipt
+ */
+function resultShown(document, ballot) {
+  const questions = ballot?.get('questions').map((question) => [question.get('text') || ballot.get('title'), new Map(question.get('options').map((option) => [option.get('id'), option.get('label')]))]);
+  return [
     element('h2', {}, ballot ? seen(ballot.get('title')) : code(document.ballot)),
     document.test === 1 ? element('p', {}, say('rehearsal')) : '',
     ballot ? '' : element('p', {}, say('unnamed')),
     ...document.questions.map((question, i) => {
       const [text, labels] = questions?.[i] ?? [question.id, new Map()];
-      return element('table', {}, element('caption', {}, seen(text), ' ', outcomes(question)), element('tbody', {}, question.all.options.map((option, position) =>
-        row(seen(labels.get(option.id) ?? option.id), ...votesOf(option), ' ', question.motion ? roleOf(position) : question.elected.includes(option.id) ? element('b', {}, say('elected')) : '', question.tied.includes(option.id) ? element('b', {}, say('tied')) : ''))));
+      return totalsShown(text, question.all.options.map((option) => ({ ...option, label: labels.get(option.id) ?? option.id })), question);
     }),
-    facts('vouch', signed.map(({ origin, time }) => row(party(origin), ...say('signed'), ' ', moment(time)))),
-    element('table', {}, element('tbody', {}, row(say('ballot'), code(document.ballot)), row(say('digest'), code(digest)), row(say('number'), code(genesis.network)))),
   ];
+}
+
+/**
+ * summaryShown shows every item of a summary, with its outcome.
+ * @param {any} summary
+ */
+function summaryShown({ title, test, meeting, items }) {
+  return [
+    element('h2', {}, seen(title)),
+    test ? element('p', {}, say('rehearsal')) : '',
+    ...items.flatMap(({ number, title, attendance, state, questions, document, outcome }) => [
+      meeting ? element('h3', {}, seen(number ? `${number}. ${title}` : title)) : '',
+      attendance ? element('p', {}, say('present', { Present: attendance.present.number, Members: attendance.members.number })) : '',
+      attendance?.quorum_met === false ? element('p', {}, element('b', {}, say('no-quorum'))) : '',
+      state === 'counted' ? '' : element('p', {}, say('no-result')),
+      ...outcome.map((decided, i) => totalsShown(
+        questions[i].text || title,
+        document.questions[i].all.options.map((option, position) => ({ ...option, label: questions[i].labels[position] })),
+        { ...decided, tied: [...decided.tied, ...decided.run_off] })),
+    ]),
+  ];
+}
+
+/**
+ * totalsShown shows the votes for the options of a question.
+ * @param {string} text
+ * @param {{id: string, label: string, number?: number, weight: number}[]} options
+ * @param {{motion?: string, elected: string[], tied: string[]}} outcome
+ */
+function totalsShown(text, options, outcome) {
+  return element('table', {}, element('caption', {}, seen(text), ' ', outcomes(outcome)), element('tbody', {}, options.map((option, position) =>
+    row(seen(option.label), ...votesOf(option), ' ', outcome.motion ? roleOf(position) : outcome.elected.includes(option.id) ? element('b', {}, say('elected')) : '', outcome.tied.includes(option.id) ? element('b', {}, say('tied')) : ''))));
 }
 
 const outcomes = ({ motion }) => (motion ? element('b', {}, motion === 'carried' ? say('carried') : say('rejected')) : '');
