@@ -21,8 +21,12 @@ func newBookDonorsCmd(a *app) *cobra.Command {
 		Long: `Lists gifts with their donors from the vault.
 
 To name or correct donors, write the table with --as csv --output, change names and addresses in a spreadsheet, and read
-it back with --read. Gifts with the same name belong to one person, so give two spellings the same name to make them one
-donor. The next statement import knows the bank's spelling. The book does not change: it has a random ID for each gift.
+it back with --read. Gifts with the same name belong to one person unless their addresses or numbers differ, so give two
+spellings the same name to make them one donor. The next statement import knows the bank's spelling. The book does not
+change: it has a random ID for each gift.
+
+For tax claims, put the date of a donor's declaration under "declaration". "declared from" and "declared until" limit the
+days that it covers, and a reason under "not claimable" keeps one gift out.
 
 ` + aboutVault,
 		Example: `  pyvnode book donors "Relief fund" --since 2026-01-01 --as csv --output donors.csv

@@ -11,32 +11,54 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/problem"
+	"pyvnode/node/text/paper"
 )
 
 func newBookTaxClaimCmd(a *app) *cobra.Command {
 	var days books.Period
 	var scheme string
+	var leftOut bool
 	cmd := &cobra.Command{
 		Use:   "tax-claim BOOK --scheme SCHEME",
 		Short: "List donors for a tax claim, such as Gift Aid",
 		Long: `Lists donors and amounts with the columns that a tax office wants: ` + strings.Join(treasury.Schemes(), ", ") + `. For another country, write a file like
 those in node/books/treasury/schemes, and give its name.
 
-Only donors who made a declaration are in it. Enter its date in the column "declaration" of the table that
-"pyvnode book donors" writes and reads. Gifts in kind, and those that were corrected or returned, are left out.`,
+A gift is claimed only if a declaration covers it. Enter declarations in the table that "pyvnode book donors" writes and
+reads. Gift Aid follows HMRC's rules for names, addresses, accounting periods and time limits.
+
+Every gift that is left out is listed with the reason. A CSV file holds only the claim; --left-out writes that list instead.`,
 		Example: `  pyvnode book tax-claim "Relief fund" --scheme gift-aid --since 2026-04-06 --until 2027-04-05 --as csv --output claim.csv`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 	}
 	addPeriod(cmd, &days)
 	cmd.Flags().StringVar(&scheme, "scheme", "", "tax scheme: "+strings.Join(treasury.Schemes(), ", ")+", or a file of your own")
-	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*treasury.Claim, error) {
+	cmd.Flags().BoolVar(&leftOut, "left-out", false, "list only the gifts that are left out, with the reasons")
+	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (printable, error) {
 		s, err := schemeOf(scheme)
 		if err != nil {
 			return nil, err
 		}
-		return t.Claim(ctx, books.BookQuestion{Book: args[0]}, days, s, p)
+		claim, err := t.Claim(ctx, books.BookQuestion{Book: args[0]}, days, s, p)
+		if err != nil {
+			return nil, err
+		}
+		if leftOut {
+			return omittedGifts{claim}, nil
+		}
+		if cmd.Flag("as").Value.String() == "csv" {
+			for _, text := range claim.Warnings() {
+				a.Talk("%s", terminal.Printable(text))
+			}
+		}
+		return claim, nil
 	})
 }
+
+// omittedGifts is a claim whose page lists the gifts that it leaves out.
+type omittedGifts struct{ *treasury.Claim }
+
+func (o omittedGifts) Page() *paper.Page { return o.OmittedPage(paper.Words{}) }
 
 // schemeOf returns the named built-in scheme, or reads one from a .json file.
 func schemeOf(name string) (s *treasury.Scheme, err error) {

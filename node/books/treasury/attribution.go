@@ -33,9 +33,15 @@ type GiftOf struct {
 	Public bool         `json:"public,omitempty"`
 	// Declared is the date on which the donor declared that tax can be claimed back on their gifts.
 	Declared string `json:"declared,omitempty"`
+	// DeclaredFrom and DeclaredUntil limit the days that the declaration covers, as a cancellation does.
+	DeclaredFrom  string `json:"declared_from,omitempty"`
+	DeclaredUntil string `json:"declared_until,omitempty"`
+	// NotClaimable says why no tax can be claimed on this gift, such as a benefit to the donor.
+	NotClaimable string `json:"not_claimable,omitempty"`
 
-	entry uuid.UUID
-	given []DonatedGift
+	entry    uuid.UUID
+	given    []DonatedGift
+	received bool // the money reached a holding account, unlike that of an invoice
 }
 
 // donorHeadings are the person fields that the table shows.
@@ -89,6 +95,14 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 	if err != nil {
 		return nil, err
 	}
+	terms, err := t.claimTerms(b)
+	if err != nil {
+		return nil, err
+	}
+	holding := map[string]bool{}
+	for _, a := range b.Accounts {
+		holding[a.Label] = holding[a.Label] || a.Class == book.Holding
+	}
 	people, named := map[string]*vault.Entry{}, attributions{}
 	if t.Vault != nil {
 		if named, err = t.attributions(b); err != nil {
@@ -112,7 +126,8 @@ func (t *Treasury) Donors(ctx context.Context, q books.BookQuestion, of books.Pe
 		} else if !books.IsPrivateID(donor) {
 			gift.Donor.Name, gift.Public = donor, donor != ""
 		}
-		gift.given = givenBy(one)
+		gift.given, gift.received = givenBy(one), slices.ContainsFunc(one.Moves, func(m books.BookMove) bool { return holding[m.To] })
+		terms.fill(&gift, one)
 		out.Gifts = append(out.Gifts, gift)
 		return nil
 	})
@@ -126,7 +141,7 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 	if t.Vault == nil {
 		return nil, vault.ErrNoVault
 	}
-	rows, err := readTable(in, refHeading, "name")
+	rows, headings, err := readColumns(in, refHeading, "name")
 	if err != nil {
 		return nil, err
 	}
@@ -161,6 +176,11 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 		if bad != "" {
 			return nil, problem.Refuse(problem.ClassBad, "bad-table", "write it as YYYY-MM-DD; nothing was changed", "row %d of the table, declaration: %s", i+2, bad)
 		}
+		notes, bad := editClaimTerms(now.ID.String(), gift, row, headings, order)
+		if bad != "" {
+			return nil, problem.Refuse(problem.ClassBad, "bad-table", "write it as YYYY-MM-DD; nothing was changed", "row %d of the table, %s", i+2, bad)
+		}
+		entries = append(entries, notes...)
 		if donor == gift.Donor {
 			if said != gift.Declared && gift.Donor.Name != "" {
 				id := gift.entry
@@ -171,6 +191,8 @@ func (t *Treasury) NameDonors(ctx context.Context, q books.BookQuestion, in io.R
 				}
 				entries = append(entries, vault.NewEntry(now.ID.String(), vault.Person{Name: declarationNote, Number: said, Notes: id.String()}))
 				gift.Declared = said
+				changed.Gifts = append(changed.Gifts, *gift)
+			} else if len(notes) > 0 {
 				changed.Gifts = append(changed.Gifts, *gift)
 			}
 			continue
@@ -257,13 +279,20 @@ func (d *Donors) PageIn(w paper.Words) *paper.Page {
 		p.Heads = append(p.Heads, paper.Head{Name: heading, Spare: heading != donorHeadings[0]})
 	}
 	p.Heads = append(p.Heads, paper.Head{Name: declaredHeading, Spare: true})
+	for _, c := range termColumns {
+		p.Heads = append(p.Heads, paper.Head{Name: c.heading, Spare: true})
+	}
 	for i := range d.Gifts {
 		g := &d.Gifts[i]
 		row := []string{w.Date(g.Date), w.Amount(g.Amount), g.Asset.Name(), g.Ref}
 		for _, field := range donorFields(&g.Donor) {
 			row = append(row, *field)
 		}
-		p.Rows = append(p.Rows, append(row, g.Declared))
+		row = append(row, g.Declared)
+		for _, c := range termColumns {
+			row = append(row, *c.field(g))
+		}
+		p.Rows = append(p.Rows, row)
 	}
 	return p
 }

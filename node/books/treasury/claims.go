@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -34,6 +35,7 @@ type Scheme struct {
 	Columns  [][2]string `json:"columns"`         // pairs of heading and field name; see donorTotal.fields
 	Date     string      `json:"date"`            // a Go date layout, such as 02/01/2006
 	Needs    []string    `json:"needs"`           // donor fields that must not be empty
+	Rules    string      `json:"rules,omitempty"` // "hmrc" adds the rules of Gift Aid; see giftaid.go
 }
 
 // Schemes returns the names of the built-in schemes.
@@ -78,6 +80,9 @@ func ReadScheme(in io.Reader) (*Scheme, error) {
 	if s.Name == "" || s.Currency == "" || len(s.Columns) == 0 || s.Date == "" {
 		return nil, refuse("it needs a name, a currency, columns and a date format")
 	}
+	if s.Rules != "" && s.Rules != hmrcRules {
+		return nil, refuse("unknown rules %q", record.Shorten(s.Rules))
+	}
 	for _, field := range s.fields() {
 		if _, ok := (&donorTotal{}).fields(s)[field]; !ok {
 			return nil, refuse("unknown field %q", field)
@@ -98,116 +103,196 @@ func (s *Scheme) fields() []string {
 type Claim struct {
 	books.BookName
 	books.Days
-	Scheme  *Scheme            `json:"scheme"`
-	Rows    [][]string         `json:"rows"` // one cell per column
-	Total   books.AssetBalance `json:"total"`
-	LeftOut []string           `json:"left_out"` // reasons for omitting donors, with counts
+	Scheme   *Scheme            `json:"scheme"`
+	Rows     [][]string         `json:"rows"` // one cell per column
+	Total    books.AssetBalance `json:"total"`
+	Earliest book.Date          `json:"earliest,omitempty"` // the date of the first gift that is claimed
+	LeftOut  []string           `json:"left_out"`           // reasons for omitting donors, with counts
+	Omitted  []OmittedGift      `json:"omitted"`            // every gift of the period that is not claimed
 }
 
-// donorTotal is one donor's total for a claim.
+// OmittedGift is a gift that a claim leaves out.
+type OmittedGift struct {
+	DonatedGift
+	Donor  string `json:"donor,omitempty"`
+	Reason string `json:"reason"`
+}
+
+// donorTotal is one row of a claim.
 type donorTotal struct {
-	*Giver
-	last  book.Date
-	units int64
-	asset book.Asset
+	person   vault.Person
+	declared string
+	gifts    []DonatedGift // by date, in one asset
 }
-
-// honorifics are titles that precede a name.
-var honorifics = []string{"mr", "mrs", "ms", "miss", "mx", "dr", "prof", "rev", "sir", "dame", "lady", "lord"}
 
 // fields returns the values that a scheme's columns can refer to, by field name.
 func (c *donorTotal) fields(s *Scheme) map[string]string {
-	if c.Giver == nil {
-		c.Giver = &Giver{}
+	p, name := &c.person, splitName(c.person.Name)
+	all := map[string]string{
+		"": "", "title": name.title, "first": name.first, "last": name.last, "name": p.Name,
+		"house": houseOf(p.Address), "address": addressOf(p), "addr1": p.Address, "addr2": p.Address2, "zip": strings.ToUpper(p.Zip), "city": p.City, "country": p.Country,
+		"phone": p.Phone, "email": p.Email, "number": p.Number, "born": p.Born, "declared": c.declared, "date": "", "year": "", "amount": "",
 	}
-	p := &c.Person
-	title, names := "", strings.Fields(strings.ReplaceAll(p.Name, "-", " "))
-	if len(names) > 1 && slices.Contains(honorifics, strings.ToLower(strings.Trim(names[0], "."))) {
-		title, names = strings.Trim(names[0], "."), names[1:]
+	if len(c.gifts) > 0 {
+		last := c.gifts[len(c.gifts)-1].Date.Time()
+		all["date"], all["year"], all["amount"] = last.Format(s.Date), last.Format("2006"), totalOf(c.gifts)[0].Balance
 	}
-	first, last := "", ""
-	if len(names) > 0 {
-		first, last = strings.Join(names[:len(names)-1], " "), names[len(names)-1]
-	}
-	if i := strings.LastIndex(p.Name, " "); i >= 0 && strings.Contains(p.Name[i:], "-") { // keep a hyphenated surname together
-		parts := strings.Fields(strings.ReplaceAll(p.Name[i:], "-", " "))
-		first, last = strings.Join(names[:max(0, len(names)-len(parts))], " "), strings.Join(parts, " ")
-	}
-	house, _, _ := strings.Cut(p.Address, ",")
-	if number, _, more := strings.Cut(house, " "); more && strings.ContainsAny(number[:1], "0123456789") {
-		house = number
-	}
-	date := ""
-	if c.last != 0 {
-		date = time.Date(int(c.last/10000), time.Month(c.last/100%100), int(c.last%100), 0, 0, 0, 0, time.UTC).Format(s.Date)
-	}
-	year, amount := "", ""
-	if c.asset != "" {
-		year, amount = c.last.String()[:4], c.asset.Text(c.units)
-	}
-	return map[string]string{"": "", "title": title, "first": first, "last": last, "name": p.Name, "house": house, "address": addressOf(p), "addr1": p.Address, "addr2": p.Address2, "zip": strings.ToUpper(p.Zip),
-		"city": p.City, "country": p.Country, "phone": p.Phone, "email": p.Email, "number": p.Number, "born": p.Born, "declared": c.Declared, "date": date, "year": year, "amount": amount}
+	return all
 }
 
 func addressOf(p *vault.Person) string {
 	return strings.Join(slices.DeleteFunc([]string{p.Address, p.Address2, p.City}, func(s string) bool { return s == "" }), ", ")
 }
 
-// Claim lists, for a tax office, the monetary gifts of each donor who has made the required
-// declaration.
+// fieldWords names the fields that a scheme can require, where the field's own name is unclear.
+var fieldWords = map[string]string{"first": "first name", "last": "name", "house": "address", "addr1": "address", "zip": "postcode", "born": "date of birth"}
+
+// claimBuilder applies a scheme's rules to a book's gifts.
+type claimBuilder struct {
+	*Claim
+	year    book.YearStart
+	today   book.Date
+	leftOut map[string]map[*donorGroup]bool // by reason
+}
+
+// Claim lists, for a tax office, the monetary gifts that a declaration of their donor covers, and
+// why the others are left out.
 func (t *Treasury) Claim(ctx context.Context, q books.BookQuestion, of books.Period, s *Scheme, p problem.Progress) (*Claim, error) {
 	if t.Vault == nil {
 		return nil, vault.ErrNoVault
 	}
-	all, err := t.Givers(ctx, q, of, p)
+	days, err := of.Days()
 	if err != nil {
 		return nil, err
 	}
-	out := &Claim{BookName: all.BookName, Days: all.Days, Scheme: s, Rows: [][]string{}, LeftOut: []string{}}
-	why := map[string]int{}
-	for i := range all.Givers {
-		g := &all.Givers[i]
-		c := &donorTotal{Giver: g}
-		for _, gift := range g.Gifts {
-			if strings.EqualFold(gift.Asset.Name(), s.Currency) && !gift.InKind {
-				c.asset, c.units, c.last = gift.Asset, c.units+gift.units, max(c.last, gift.Date)
-			}
-		}
-		if c.units == 0 {
-			continue
-		}
-		out.Total.Asset = c.asset
-		reason, fields := "", c.fields(s)
-		for _, need := range s.Needs {
-			if fields[need] == "" {
-				reason = "without " + map[string]string{"last": "name", "house": "address", "zip": "postcode", "number": "number"}[need]
-			}
-		}
-		if least, err := c.asset.Units(cmp.Or(s.Least, "1")); err == nil && s.Least != "" && c.units < least {
-			reason = fmt.Sprintf("with less than %s %s", s.Least, s.Currency)
-		}
-		if g.Declared == "" {
-			reason = "without a declaration"
-		}
-		if reason != "" {
-			why[reason]++
-			continue
-		}
-		var row []string
-		for _, column := range s.Columns {
-			row = append(row, fields[column[1]])
-		}
-		out.Rows = append(out.Rows, row)
-		out.Total.Units += c.units
+	balance, err := t.Books.Balance(ctx, q, p)
+	if err != nil {
+		return nil, err
 	}
-	if out.Total.Asset != "" {
-		out.Total = books.BalanceOf(out.Total.Asset, out.Total.Units)
+	all, err := t.Donors(ctx, q, books.Period{}, p) // a declaration may be noted on a gift of another year
+	if err != nil {
+		return nil, err
 	}
-	for reason, n := range why {
-		out.LeftOut = append(out.LeftOut, problem.Plural(n, "donor", "donors")+" "+reason)
+	out := &Claim{BookName: all.BookName, Days: days, Scheme: s, Rows: [][]string{}, LeftOut: []string{}, Omitted: []OmittedGift{}}
+	b := claimBuilder{out, balance.YearStart, book.DateOf(time.Now()), map[string]map[*donorGroup]bool{}}
+	for _, donor := range groupByDonor(all.Gifts) {
+		b.addDonor(donor)
+	}
+	for i := range all.Gifts {
+		if g := &all.Gifts[i]; g.Donor.Name == "" && g.within(days) {
+			b.omit(&donorGroup{}, "without a name", g.given...)
+		}
+	}
+	for reason, donors := range b.leftOut {
+		out.LeftOut = append(out.LeftOut, problem.Plural(len(donors), "donor", "donors")+" "+reason)
 	}
 	slices.Sort(out.LeftOut)
 	return out, nil
+}
+
+// omit leaves out gifts. The reason completes the phrase "1 donor".
+func (b *claimBuilder) omit(donor *donorGroup, reason string, gifts ...DonatedGift) {
+	if b.leftOut[reason] == nil {
+		b.leftOut[reason] = map[*donorGroup]bool{}
+	}
+	b.leftOut[reason][donor] = true
+	for _, gift := range gifts {
+		b.Omitted = append(b.Omitted, OmittedGift{gift, donor.person.Name, "a donor " + reason})
+	}
+}
+
+// addDonor adds a donor's rows. Gift Aid needs one for each accounting period.
+func (b *claimBuilder) addDonor(donor *donorGroup) {
+	declarations, declared := declarationsOf(donor.gifts), ""
+	rows := map[book.Date][]DonatedGift{}
+	for _, g := range donor.gifts {
+		if declared = max(declared, g.Declared); !g.within(b.Days) {
+			continue
+		}
+		for _, gift := range g.given {
+			if reason := b.giftFault(donor, declarations, g, &gift); reason != "" {
+				b.omit(donor, reason, gift)
+				continue
+			}
+			var period book.Date
+			if b.Scheme.Rules == hmrcRules {
+				period, _ = b.year.Around(gift.Date)
+			}
+			rows[period] = append(rows[period], gift)
+		}
+	}
+	for _, period := range slices.Sorted(maps.Keys(rows)) {
+		slices.SortStableFunc(rows[period], func(a, b DonatedGift) int { return cmp.Compare(a.Date, b.Date) })
+		b.addRow(donor, &donorTotal{donor.person, declared, rows[period]})
+	}
+}
+
+// giftFault returns why a gift cannot be claimed, or "".
+func (b *claimBuilder) giftFault(donor *donorGroup, declarations []declaration, g *GiftOf, gift *DonatedGift) string {
+	years := 0
+	if b.Scheme.Rules == hmrcRules {
+		years = hmrcYears
+	}
+	_, periodEnd := b.year.Around(gift.Date)
+	switch {
+	case gift.InKind:
+		return "with a gift in kind"
+	case !strings.EqualFold(gift.Asset.Name(), b.Scheme.Currency) || b.Total.Asset != "" && gift.Asset != b.Total.Asset:
+		return "with a gift that is not in " + b.Scheme.Currency
+	case !g.received || gift.Date > b.today:
+		return "with a gift that this entry does not show as received"
+	case g.NotClaimable != "":
+		return "with a gift marked as not claimable: " + g.NotClaimable
+	case donor.unclear:
+		return "who could be one of several with this name: add the address"
+	case !slices.ContainsFunc(declarations, func(d declaration) bool { return d.made <= b.today }):
+		return "without a declaration"
+	case !slices.ContainsFunc(declarations, func(d declaration) bool { return d.made <= b.today && d.covers(gift.Date, years) }):
+		return "whose declaration does not cover the date"
+	case years > 0 && periodEnd.AddMonths(12*years) < b.today:
+		return "with a gift whose time limit has passed"
+	}
+	b.Total.Asset = gift.Asset
+	return ""
+}
+
+// addRow adds a row, or omits its gifts if the donor's details do not meet the scheme's rules.
+func (b *claimBuilder) addRow(donor *donorGroup, c *donorTotal) {
+	s, total := b.Scheme, totalOf(c.gifts)[0]
+	fields, reason := c.fields(s), ""
+	if s.Rules == hmrcRules {
+		reason = fitForHMRC(&c.person, fields)
+	}
+	for _, need := range s.Needs {
+		if fields[need] == "" {
+			reason = cmp.Or(reason, "without "+cmp.Or(fieldWords[need], need))
+		}
+	}
+	if least, err := total.Asset.Units(s.Least); err == nil && total.Units < least {
+		reason = fmt.Sprintf("with less than %s %s", s.Least, s.Currency)
+	}
+	if reason != "" {
+		b.omit(donor, reason, c.gifts...)
+		b.Total = books.BalanceOf(total.Asset, b.Total.Units)
+		return
+	}
+	var row []string
+	for _, column := range s.Columns {
+		row = append(row, fields[column[1]])
+	}
+	b.Rows, b.Total = append(b.Rows, row), books.BalanceOf(total.Asset, b.Total.Units+total.Units)
+	b.Earliest = min(c.gifts[0].Date, cmp.Or(b.Earliest, c.gifts[0].Date))
+}
+
+// Warnings returns what a user who takes only the rows must be told.
+func (c *Claim) Warnings() (all []string) {
+	for _, text := range c.LeftOut {
+		all = append(all, "left out: "+text)
+	}
+	if c.tooLong() {
+		all = append(all, tooManyRows)
+	}
+	return all
 }
 
 // Page returns the claim as a printable page.
@@ -215,9 +300,15 @@ func (c *Claim) Page() *paper.Page { return c.PageIn(paper.Words{}) }
 
 // PageIn is like Page but formats dates and amounts with w.
 func (c *Claim) PageIn(w paper.Words) *paper.Page {
-	p := &paper.Page{Title: c.Scheme.Name + " claim", About: [][2]string{{"book", c.Title}, {"period", c.Days.In(w)}}}
+	p := &paper.Page{Title: c.Scheme.Name + " claim", About: [][2]string{{"book", c.Title}, {"period", c.Days.In(w)}}, Rows: c.Rows}
 	if c.Total.Asset != "" {
 		p.About = append(p.About, [2]string{"in all", w.Amount(c.Total.Balance) + " " + c.Total.Asset.Name()})
+	}
+	if c.Earliest != 0 {
+		p.About = append(p.About, [2]string{"earliest", w.Day(c.Earliest)})
+	}
+	if c.tooLong() {
+		p.About = append(p.About, [2]string{"warning", tooManyRows})
 	}
 	for _, text := range c.LeftOut {
 		p.About = append(p.About, [2]string{"left out", text})
@@ -225,6 +316,17 @@ func (c *Claim) PageIn(w paper.Words) *paper.Page {
 	for _, column := range c.Scheme.Columns {
 		p.Heads = append(p.Heads, paper.Head{Name: column[0], Amount: column[1] == "amount"})
 	}
-	p.Rows = c.Rows
+	if len(c.Omitted) > 0 {
+		p.Annex = c.OmittedPage(w)
+	}
+	return p
+}
+
+// OmittedPage returns the gifts that the claim leaves out, with the reasons.
+func (c *Claim) OmittedPage(w paper.Words) *paper.Page {
+	p := &paper.Page{Title: "Left out", Heads: paper.Heads("date,reference,name,#amount,asset,why")}
+	for _, o := range c.Omitted {
+		p.Rows = append(p.Rows, []string{w.Date(o.Date), o.Ref, o.Donor, w.Amount(o.Kept), o.Asset.Name(), o.Reason})
+	}
 	return p
 }

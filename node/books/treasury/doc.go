@@ -30,7 +30,10 @@
 //	people.go        finding a person's vault entries
 //	donors.go        a donor's statement, and gift acknowledgements
 //	givers.go        statements for all donors at once
+//	namesakes.go     telling donors with the same name apart
 //	claims.go        tax claims; see the schemes directory
+//	declarations.go  the gifts that a donor's declaration covers
+//	giftaid.go       HMRC's rules for names and addresses
 //	attribution.go   naming or correcting a gift's donor afterwards
 //	letters.go       localised letters to donors; see the texts directory
 //	donorletters.go  letters with their recipients, for sending by email

@@ -72,9 +72,13 @@ func (t *Treasury) Donated(ctx context.Context, q books.BookQuestion, who string
 	if len(found.Transactions) == 0 {
 		return nil, problem.Refuse(problem.ClassNotFound, "no-such-donor", "give the name as the vault has it, or the private ID of a gift", "the book has no entries for this person")
 	}
+	others, err := t.giftsOfNamesakes(ctx, q, who, found, p)
+	if err != nil {
+		return nil, err
+	}
 	for i := range found.Transactions {
 		gift := &found.Transactions[i]
-		if gift.Day() < days.Since || gift.Day() > days.Until {
+		if others[gift.Ref] || gift.Day() < days.Since || gift.Day() > days.Until {
 			continue
 		}
 		out.Gifts = append(out.Gifts, givenBy(gift)...)
@@ -82,6 +86,36 @@ func (t *Treasury) Donated(ctx context.Context, q books.BookQuestion, who string
 	slices.SortStableFunc(out.Gifts, func(a, b DonatedGift) int { return cmp.Compare(a.Date, b.Date) })
 	out.Totals = totalOf(out.Gifts)
 	return out, nil
+}
+
+// giftsOfNamesakes returns the references of the gifts that were found by name but belong to other
+// people. If there are any, who must be the ID of an entry.
+func (t *Treasury) giftsOfNamesakes(ctx context.Context, q books.BookQuestion, who string, found *OfPerson, p problem.Progress) (map[string]bool, error) {
+	if len(found.Entries) < 2 {
+		return nil, nil
+	}
+	all, err := t.Donors(ctx, q, books.Period{}, p)
+	if err != nil {
+		return nil, err
+	}
+	refs := map[string]bool{}
+	for i := range found.Transactions {
+		refs[found.Transactions[i].Ref] = true
+	}
+	donors := groupByDonor(slices.DeleteFunc(all.Gifts, func(g GiftOf) bool { return !refs[g.Ref] }))
+	if len(donors) < 2 {
+		return nil, nil
+	}
+	for _, donor := range donors {
+		if slices.ContainsFunc(donor.gifts, func(g *GiftOf) bool { return g.entry.String() == who }) {
+			for _, g := range donor.gifts {
+				delete(refs, g.Ref)
+			}
+			return refs, nil
+		}
+	}
+	return nil, problem.Refuse(problem.ClassUsage, "ambiguous", "give the ID of an entry; if it is one donor who has moved, give all their gifts the new address",
+		"donors at different addresses have this name, among them those of the entries %v and %v", donors[0].gifts[0].entry, donors[1].gifts[0].entry).Try(problem.SearchVault)
 }
 
 // Acknowledged is the acknowledgement of a gift that is sent to its donor.
@@ -147,7 +181,9 @@ func (t *Treasury) Acknowledge(ctx context.Context, q books.TraceQuestion, p pro
 	if e, err := t.Vault.Get(id); err == nil {
 		out.Person = &e.Person
 		if all, err := t.Whom(balance, id.String()); err == nil && len(all) > 0 { // entries from bank statements have no address
-			out.Person = mergeEntries(append(all, e))
+			if merged := mergeEntries(append(all, e)); !slices.ContainsFunc(all, func(other vault.Entry) bool { return !sameDonor(merged, &other.Person) }) {
+				out.Person = merged
+			}
 		}
 		out.Donor = out.Person.Name
 	}

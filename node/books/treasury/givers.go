@@ -5,12 +5,10 @@ import (
 	"context"
 	"slices"
 	"strconv"
-	"strings"
 
 	"golang.org/x/text/language"
 
 	"pyvnode/ledger/book"
-	"pyvnode/node/ballots/roll"
 	"pyvnode/node/books"
 	"pyvnode/node/problem"
 	"pyvnode/node/text/paper"
@@ -39,43 +37,40 @@ type Giver struct {
 	Totals   []books.AssetBalance `json:"totals"`
 }
 
-// Givers groups gifts by donor. Gifts under the same name belong to one person unless their numbers
-// or dates of birth differ.
+// Givers groups gifts by donor. Gifts under the same name belong to one person unless their
+// numbers, dates of birth or addresses differ.
 func (t *Treasury) Givers(ctx context.Context, q books.BookQuestion, of books.Period, p problem.Progress) (*Givers, error) {
-	all, err := t.Donors(ctx, q, of, p)
+	days, err := of.Days()
 	if err != nil {
 		return nil, err
 	}
-	out := &Givers{BookName: all.BookName, Days: all.Days, Givers: []Giver{}, head: t.Letterhead}
-	byName := map[string][]int{}
+	all, err := t.Donors(ctx, q, books.Period{}, p) // gifts of other years also tell who is who
+	if err != nil {
+		return nil, err
+	}
+	out := &Givers{BookName: all.BookName, Days: days, Givers: []Giver{}, head: t.Letterhead}
 	for i := range all.Gifts {
-		gift := &all.Gifts[i]
-		if gift.Donor.Name == "" {
+		if gift := &all.Gifts[i]; gift.Donor.Name == "" && gift.within(days) {
 			out.Unnamed++
-			continue
 		}
-		key := roll.PersonKey(gift.Donor.Name)
-		at := slices.IndexFunc(byName[key], func(n int) bool { return samePerson(&out.Givers[n].Person, &gift.Donor) })
-		if at < 0 {
-			at, byName[key] = len(byName[key]), append(byName[key], len(out.Givers))
-			out.Givers = append(out.Givers, Giver{})
-		}
-		g := &out.Givers[byName[key][at]]
-		person := gift.Donor // the newest entry wins; older ones fill in its gaps
-		for n, field := range person.Fields() {
-			*field.Text = cmp.Or(*field.Text, *g.Person.Fields()[n].Text)
-		}
-		g.Person, g.Declared = person, max(g.Declared, gift.Declared)
-		g.Gifts = append(g.Gifts, gift.given...)
 	}
-	for i := range out.Givers {
-		g := &out.Givers[i]
-		slices.SortStableFunc(g.Gifts, func(a, b DonatedGift) int { return cmp.Compare(a.Date, b.Date) })
-		g.Totals = totalOf(g.Gifts)
+	for _, donor := range groupByDonor(all.Gifts) {
+		g := Giver{Person: donor.person}
+		for _, gift := range donor.gifts {
+			if g.Declared = max(g.Declared, gift.Declared); gift.within(days) {
+				g.Gifts = append(g.Gifts, gift.given...)
+			}
+		}
+		if len(g.Gifts) > 0 {
+			slices.SortStableFunc(g.Gifts, func(a, b DonatedGift) int { return cmp.Compare(a.Date, b.Date) })
+			g.Totals = totalOf(g.Gifts)
+			out.Givers = append(out.Givers, g)
+		}
 	}
-	slices.SortStableFunc(out.Givers, func(a, b Giver) int { return strings.Compare(vault.Fold(a.Person.Name), vault.Fold(b.Person.Name)) })
 	return out, nil
 }
+
+func (g *GiftOf) within(d books.Days) bool { return g.Date >= d.Since && g.Date <= d.Until }
 
 // totalOf sums the net amounts by asset.
 func totalOf(gifts []DonatedGift) []books.AssetBalance {

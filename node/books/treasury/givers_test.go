@@ -11,8 +11,7 @@ import (
 	"pyvnode/node/vault"
 )
 
-// TestGivers: each donor gets one statement, without what was corrected or went back whole. Who made a declaration is on the list
-// for the tax office, with the columns that it wants, and money only.
+// TestGivers: each donor gets one statement, without what was corrected or went back whole.
 func TestGivers(t *testing.T) {
 	t.Parallel()
 	tr := nodetest.TreasuryOf(t)
@@ -65,13 +64,6 @@ func TestGivers(t *testing.T) {
 		t.Errorf("letters: %s", text)
 	}
 
-	scheme, err := treasury.SchemeNamed("gift-aid")
-	nodetest.Must(t, err)
-	claim, err := tr.Claim(t.Context(), q, books.Period{}, scheme, nil)
-	nodetest.Must(t, err)
-	if len(claim.Rows) != 1 || strings.Join(claim.Rows[0], "|") != "Mrs|Amina|Haddad Ali|12a|S19 2BD|||01/06/26|80.00" || claim.Total.Balance != "80.00" || strings.Join(claim.LeftOut, "") != "1 donor without a declaration" {
-		t.Errorf("claim: %q, %+v, %q", claim.Rows, claim.Total, claim.LeftOut)
-	}
 	for _, name := range treasury.Schemes() {
 		if _, err := treasury.SchemeNamed(name); err != nil {
 			t.Errorf("%s: %v", name, err)

@@ -99,10 +99,19 @@ func (t *Treasury) person(book *books.BookBalance, who string) (*vault.Person, e
 		return nil, err
 	}
 	known, err := t.Whom(book, who)
-	if len(known) > 0 {
-		p = mergeEntries(known)
+	if len(known) == 0 {
+		return p, err
 	}
-	return p, err
+	merged := mergeEntries(known)
+	if !slices.ContainsFunc(known, func(e vault.Entry) bool { return !sameDonor(merged, &e.Person) }) {
+		return merged, nil
+	}
+	// The name has several addresses. Copying one could give this gift to a namesake.
+	if id, err := uuid.Parse(who); err == nil {
+		e, err := t.Vault.Get(id)
+		return &e.Person, err
+	}
+	return &vault.Person{Name: merged.Name}, nil
 }
 
 // attributions maps the references of entries to the vault IDs of people who were named or

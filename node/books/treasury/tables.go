@@ -25,6 +25,12 @@ const (
 // with any separator. It returns each row as a map from heading to cell. The needed headings must
 // be present.
 func readTable(in io.Reader, needed ...string) ([]map[string]string, error) {
+	rows, _, err := readColumns(in, needed...)
+	return rows, err
+}
+
+// readColumns is like readTable, but also returns the headings.
+func readColumns(in io.Reader, needed ...string) ([]map[string]string, []string, error) {
 	refuse := func(message, hint string) error {
 		return problem.Refuse(problem.ClassBad, "bad-table", hint, "%s", message)
 	}
@@ -34,10 +40,10 @@ func readTable(in io.Reader, needed ...string) ([]map[string]string, error) {
 		text, _, err = sheet.Text(raw, "")
 	}
 	if bad := new(sheet.FileError); errors.As(err, &bad) {
-		return nil, refuse(bad.Message, bad.Hint)
+		return nil, nil, refuse(bad.Message, bad.Hint)
 	}
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	said, text := sheet.Separator(text)
 	for _, separator := range sheet.Separators {
@@ -58,11 +64,11 @@ func readTable(in io.Reader, needed ...string) ([]map[string]string, error) {
 		}
 		rows, err := rowsBy(headings, c)
 		if err != nil {
-			return nil, refuse(err.Error(), "save it from the spreadsheet again")
+			return nil, nil, refuse(err.Error(), "save it from the spreadsheet again")
 		}
-		return rows, nil
+		return rows, headings, nil
 	}
-	return nil, refuse("this table does not have the columns "+strings.Join(needed, " and "), "leave the first line and its headings as they were written")
+	return nil, nil, refuse("this table does not have the columns "+strings.Join(needed, " and "), "leave the first line and its headings as they were written")
 }
 
 // cellDate parses a date in any form that a spreadsheet saves, including a two-digit year, which

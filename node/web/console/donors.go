@@ -51,7 +51,7 @@ func (c *console) donors(x *web.Exchange, d *reportData, of books.BookQuestion) 
 			sheet, err = d.words.Of(t.Donors(x.Context(), of, d.Period, nil))
 			return err
 		}
-		scheme, err := treasury.SchemeNamed(cmp.Or(d.Scheme, treasury.Schemes()[0]))
+		scheme, err := d.scheme()
 		if err == nil {
 			sheet, err = d.words.Of(t.Claim(x.Context(), of, d.Period, scheme, nil))
 		}

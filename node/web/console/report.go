@@ -2,6 +2,7 @@ package console
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -58,7 +59,7 @@ func (c *console) showReport(x *web.Exchange) error {
 	data := reportData{bookData: b, text: x.Text, Kind: x.PathValue("report"), Period: books.Period{Since: q.Get("since"), Until: q.Get("until")}, Of: q.Get("of"), Ref: q.Get("ref"), In: q.Get("language"), Currency: q.Get("currency"), By: q.Get("by"), Scheme: q.Get("scheme")}
 	if named := data.Kind == statementsReport || data.Kind == claimReport; named && !q.Has("since") && !q.Has("until") {
 		data.Period = lastYear(0, time.Now())
-		if data.Kind == claimReport && data.Scheme != "ireland" { // whose claims are by calendar year
+		if scheme, err := data.scheme(); err == nil && data.Kind == claimReport && scheme.ByFinancialYear() {
 			data.Period = lastYear(b.YearStart, time.Now())
 		}
 	}
@@ -67,6 +68,9 @@ func (c *console) showReport(x *web.Exchange) error {
 	}
 	if err := c.readReport(x, &data); err != nil {
 		return err
+	}
+	if q.Get("as") == "csv" && q.Has("left-out") && data.Sheet.Annex != nil {
+		data.Sheet, data.Kind = data.Sheet.Annex, "left-out"
 	}
 	var out bytes.Buffer
 	switch as := q.Get("as"); as {
@@ -153,6 +157,19 @@ func (c *console) owed(x *web.Exchange, of books.ReportQuestion) (out *books.Boo
 		return err
 	})
 	return out, err
+}
+
+// scheme returns the chosen tax scheme.
+func (d reportData) scheme() (*treasury.Scheme, error) {
+	return treasury.SchemeNamed(cmp.Or(d.Scheme, treasury.Schemes()[0]))
+}
+
+// LeftOut returns the first rows of the gifts that a claim leaves out.
+func (d reportData) LeftOut() [][]string {
+	if d.Sheet.Annex == nil {
+		return nil
+	}
+	return d.Sheet.Annex.Rows[:min(len(d.Sheet.Annex.Rows), web.MaxRows)]
 }
 
 // Schemes returns the built-in tax schemes.
