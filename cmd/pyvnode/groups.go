@@ -25,7 +25,7 @@ var electionGroups = []commandGroup{
 	{"Prepare a ballot", "define amend serve trustee"},
 	{"Manage voters", "roll register voters cards reissue move proxy withdraw remind"},
 	{"Run the vote", "open cast uncast challenge reschedule closing close"},
-	{"Count and publish the result", "tally decide result certificate minutes export"},
+	{"Count and publish the result", "tally decide result summary certify certificate minutes export"},
 	{"Inspect and check", "list status events explain check check-sealed"},
 }
 
