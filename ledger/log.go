@@ -199,6 +199,8 @@ type Draft struct {
 	// MustCite maps each log that the entry must cite to the minimum sequence number to cite. It
 	// may list at most [MaxSeen] logs besides the entry's own.
 	MustCite map[Origin]uint64
+	// CiteNothing keeps the entry from citing, and so vouching for, any other log.
+	CiteNothing bool
 }
 
 // Draft normalizes a packed record and validates it for the given kind, as [Checker.Check] would in

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"os"
 	"path/filepath"
 	"sync"
 	"time"
@@ -19,6 +20,8 @@ type backups struct {
 
 	mu     sync.Mutex
 	failed error // error of the last attempt
+
+	nextKeyTried bool // owned by saveNextKey
 }
 
 // last returns the last backup if it is in the configured backup directory, and nil otherwise.
@@ -47,6 +50,29 @@ func (b *backups) once(ctx context.Context) error {
 	}
 	b.r.log.Info("backed up", "dir", o.Dir, "entries", m.Entries, "files", len(m.Files), "bytes", m.Size(), "took", time.Since(began).Round(time.Millisecond))
 	return nil
+}
+
+// nextKeyCheck is the interval at which a node looks for a new next key.
+const nextKeyCheck = 5 * time.Second
+
+// saveNextKey backs up at once when a next key appears. An older backup would restore a key that the
+// network is about to retire.
+func (b *backups) saveNextKey(ctx context.Context) error {
+	if b.nextKeyTried || !nextKeyUnsaved(b.r.o.Data) {
+		return nil
+	}
+	b.nextKeyTried = true
+	return b.once(ctx)
+}
+
+// nextKeyUnsaved reports whether a data directory has a next key that is newer than its last backup.
+func nextKeyUnsaved(data string) bool {
+	info, err := os.Stat(filepath.Join(data, NextIdentityFile))
+	if err != nil {
+		return false
+	}
+	last, err := health.LastBackup(data)
+	return err != nil || last == nil || last.Time.Before(info.ModTime().Truncate(time.Second))
 }
 
 // state returns the backup status, or nil if the node has no backup and none is scheduled.

@@ -14,6 +14,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
@@ -55,7 +56,9 @@ func BackupOptionsOf(c *settings.Config, logger *slog.Logger) BackupOptions {
 // openParts returns the non-secret files to back up besides the ledger.
 func (o *BackupOptions) openParts() []backup.Part {
 	parts := []backup.Part{{Name: settings.BootstrapFile, Path: filepath.Join(o.Data, settings.BootstrapFile)}}
-	parts = append(parts, backup.Part{Name: logo.File, Path: filepath.Join(o.Data, logo.File)})
+	for _, name := range []string{logo.File, handover.ChainFile} {
+		parts = append(parts, backup.Part{Name: name, Path: filepath.Join(o.Data, name)})
+	}
 	if o.Config != "" {
 		parts = append(parts, backup.Part{Name: SettingsFile, Path: o.Config})
 	}
@@ -66,7 +69,7 @@ func (o *BackupOptions) openParts() []backup.Part {
 // who reads one can vote with it.
 func (o *BackupOptions) secretParts() []backup.Part {
 	parts := []backup.Part{{Name: settings.LegacyDirName, Path: o.LegacyDir}}
-	for _, name := range []string{IdentityFile, users.File, journal.File, mail.File, bank.MappingsFile, bank.ProfilesDir} {
+	for _, name := range []string{IdentityFile, NextIdentityFile, DeriverFile, users.File, journal.File, mail.File, bank.MappingsFile, bank.ProfilesDir} {
 		parts = append(parts, backup.Part{Name: name, Path: filepath.Join(o.Data, name)})
 	}
 	parts = append(parts, backup.Part{Name: EarlierDir, Path: filepath.Join(o.Data, EarlierDir), Only: o.earlierVaults(), Also: vault.IsFile})

@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
+	"pyvnode/node/network/change"
 )
 
 // ReadChain returns the chain of networks that ends with the network in a data directory.
@@ -45,6 +46,20 @@ func ReadChain(data string) (*handover.Chain, error) {
 	}
 	slices.Reverse(links)
 	return &handover.Chain{First: g, Links: links}, nil
+}
+
+// completeChain is like [ReadChain], and also stores the chain if it has gained uncertified links, so
+// that backups include them.
+func completeChain(data string) (*handover.Chain, error) {
+	c, err := ReadChain(data)
+	if err != nil || len(c.Links) == 0 {
+		return c, err
+	}
+	stored, err := readStoredChain(data)
+	if err == nil && (stored == nil || stored.Index(c.Last().Network()) < 0) {
+		err = change.WriteChain(data, c)
+	}
+	return c, err
 }
 
 // readStoredChain reads the chain file, which ends beyond the directory's network while the node

@@ -98,6 +98,7 @@ func (r *Running) beginChores() {
 			last = b.Time
 		}
 		r.chores.begin(due(last, every), every, r.backups.once)
+		r.chores.begin(nextKeyCheck, nextKeyCheck, r.backups.saveNextKey)
 	}
 	if every := r.o.AuditEvery; every > 0 {
 		r.chores.begin(max(due(r.audits.Since(), every), min(every, auditAfter)), every, func(context.Context) error { return r.beginAudit(1) })

@@ -9,6 +9,8 @@
 // A data directory contains
 //
 //	identity.pem    the node's Ed25519 key, which signs its entries; see [CreateIdentity]
+//	identity.next.pem, import.key  the next key, and a secret that outlives key rotations
+//	handovers.json  the chain of networks; handover/ holds a change in progress
 //	genesis.json    the network's genesis document
 //	ledger/         the ledger; see package store
 //	watermark.json  the ledger's state at the last close, to detect a rollback
@@ -66,6 +68,8 @@
 //	nice_linux.go, nice_other.go  lowering the priority of background work
 //	founding.go                   founding or joining the network chosen in the console
 //	succession.go, earlier.go     replacing a network, and serving its predecessors' ledgers
+//	parties.go, invitations.go    changing the parties, and inviting new keys
+//	switch.go, rekey.go           switching to a certified successor, and to the next key
 //	chain.go                      the chain of networks in a data directory
 //	history.go                    reading the predecessors' ledgers
 //	witness.go                    writing witness entries and tracking confirmations

@@ -9,17 +9,21 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/libp2p/go-libp2p/core/peer"
+
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/network/earlier"
 	"pyvnode/node/records"
+	"pyvnode/p2p"
 )
 
 // openEarlier opens the ledgers of all predecessor networks, newest first, and serves them to
 // peers. If one is missing, the node fetches it and restarts.
 func (r *Running) openEarlier(ctx context.Context) {
-	o := earlier.Options{Host: r.net.Host(), Ledgers: map[ledger.Hash]earlier.Ledger{}, Log: r.log}
+	o := earlier.Options{Host: r.net.Host(), Ledgers: map[ledger.Hash]earlier.Ledger{}, Log: r.log,
+		Cut: r.parties.ExportCut, Neighbours: func() []peer.ID { return r.neighbours(p2p.EarlierProtocolID) }}
 	if before, why := r.openHistory(ctx); before != nil {
 		r.log.Info("the previous network's ledger is missing; requesting it from other parties", "network", before.Network.Short(), "reason", why)
 		o.Missing, o.Take = &before.Network, func(ctx context.Context, in io.Reader) error {
@@ -30,16 +34,12 @@ func (r *Running) openEarlier(ctx context.Context) {
 			}
 			return err
 		}
-		for _, party := range r.node.Genesis().Named() {
-			o.Parties = append(o.Parties, party.PeerID())
-		}
+		r.missingEarlier = true
 	}
 	for _, e := range r.earlier {
 		o.Ledgers[e.Genesis().Network()] = e
 	}
-	if r.node.Genesis().Predecessor != nil {
-		r.handing = earlier.Start(o)
-	}
+	r.handing = earlier.Start(o)
 }
 
 // importEarlier imports an entry file from a peer, and keeps the ledger if it matches the digest
@@ -131,10 +131,15 @@ func replaceLedger(from, to string) error {
 		return err
 	}
 	old := filepath.Join(to, store.LedgerDir)
+	if exists(old + ".own") { // old is then a damaged copy from a peer
+		if err := os.RemoveAll(old); err != nil {
+			return err
+		}
+	}
 	if err := os.Rename(old, old+".own"); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	for _, name := range []string{store.WatermarkFile, store.LedgerDir, store.GenesisFile} {
+	for _, name := range []string{store.WatermarkFile, store.GenesisFile, store.LedgerDir} {
 		if err := os.Rename(filepath.Join(from, name), filepath.Join(to, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

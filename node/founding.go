@@ -43,10 +43,13 @@ var ErrDecided = errors.New("the node must restart")
 // boundFiles are the files in a data directory that belong to the network rather than the node.
 var boundFiles = []string{store.WatermarkFile, RememberedFile, CosignedFile, CheckpointsFile, CheckedFile, health.AuditFile, health.BackupFile}
 
-// Settle moves the node into the network chosen in the console, if it is not there yet. Unless the
-// choice is a successor, it does nothing if the current network was chosen deliberately or has
+// Settle completes the switch to a certified successor, and then moves the node into the network
+// chosen in the console, if it is not there yet. Unless the choice is a successor, it does nothing if the current network was chosen deliberately or has
 // entries.
 func Settle(ctx context.Context, dir string, log *slog.Logger) error {
+	if err := followChain(ctx, dir, log); err != nil {
+		return err
+	}
 	state, err := founding.Read(dir)
 	if err != nil {
 		return nil // treat as undecided; founding.Start logs the error
@@ -229,7 +232,7 @@ func samePorts(listen []string, h host.Host) []string {
 // The succession is nil if the network is the node's first.
 func (r *Running) plannedGenesis(ctx context.Context) (doc ledger.GenesisDoc, peers []string, s *Succession, err error) {
 	plan := r.founding.State().Plan
-	if plan == nil || !r.vacant() && (plan.Succeeds == nil || *plan.Succeeds != r.node.Genesis().Network()) {
+	if plan == nil || plan.Handover || !r.vacant() && (plan.Succeeds == nil || *plan.Succeeds != r.node.Genesis().Network()) {
 		return doc, nil, nil, founding.ErrInUse
 	}
 	doc = DefaultGenesis()
@@ -300,6 +303,7 @@ func (r *Running) startFounding() error {
 	if err == nil {
 		r.founding = founding.Start(founding.Options{
 			Dir: r.o.Data, Key: key, Host: r.net.Host(), Network: r.node.Genesis().Network(), Vacant: r.vacant, Log: part(r.o.Logger, settings.PartNode),
+			KeyFor: r.keyFor, PartyAddrs: r.partyAddrs,
 			Addrs: func() []string { return withoutLoopback(r.net.Overview().Listen) },
 		})
 	}

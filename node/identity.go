@@ -15,7 +15,6 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/node/books/disclosure"
 	"pyvnode/node/problem"
-	"pyvnode/node/vault"
 )
 
 // IdentityFile is the name of the node's key in its data directory: an Ed25519 key in PKCS #8 and
@@ -58,8 +57,10 @@ func (e *IdentityError) Explain() *problem.Problem {
 
 // ReadIdentity reads the node's key. It may return [ErrNoIdentity], a [*durable.PermissionError] or
 // an [*IdentityError].
-func ReadIdentity(dir string) (ed25519.PrivateKey, error) {
-	file := filepath.Join(dir, IdentityFile)
+func ReadIdentity(dir string) (ed25519.PrivateKey, error) { return readKey(dir, IdentityFile) }
+
+func readKey(dir, name string) (ed25519.PrivateKey, error) {
+	file := filepath.Join(dir, name)
 	f, err := os.Open(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s: %w", file, ErrNoIdentity)
@@ -117,10 +118,14 @@ func parseIdentity(raw []byte) (ed25519.PrivateKey, error) {
 // CreateIdentity generates the node's key in dir, creating the directory if necessary. An existing
 // key is never overwritten: it is returned with created set to false.
 func CreateIdentity(dir string, rand io.Reader) (key ed25519.PrivateKey, created bool, err error) {
+	return createKey(dir, IdentityFile, rand)
+}
+
+func createKey(dir, name string, rand io.Reader) (key ed25519.PrivateKey, created bool, err error) {
 	if err := durable.MkdirAll(dir); err != nil {
 		return nil, false, err
 	}
-	if key, err := ReadIdentity(dir); !errors.Is(err, ErrNoIdentity) {
+	if key, err := readKey(dir, name); !errors.Is(err, ErrNoIdentity) {
 		return key, false, err
 	}
 	_, key, err = ed25519.GenerateKey(rand)
@@ -132,7 +137,7 @@ func CreateIdentity(dir string, rand io.Reader) (key ed25519.PrivateKey, created
 		return nil, false, err
 	}
 	// Unlike a rename, a hard link never replaces a key that another process created meanwhile.
-	file := filepath.Join(dir, IdentityFile)
+	file := filepath.Join(dir, name)
 	fresh := file + ".new"
 	if err := durable.WriteFile(fresh, pem.EncodeToMemory(&pem.Block{Type: identityBlock, Bytes: der}), 0o600); err != nil {
 		return nil, false, err
@@ -150,18 +155,8 @@ func CreateIdentity(dir string, rand io.Reader) (key ed25519.PrivateKey, created
 	if err := durable.SyncDir(dir); err != nil {
 		return nil, false, err
 	}
-	key, err = ReadIdentity(dir) // reread it, in case two processes raced
+	key, err = readKey(dir, name) // reread it, in case two processes raced
 	return key, created, err
-}
-
-// DeriverOf returns the deriver that gives re-imported data the same private IDs. It is seeded from
-// the node's key, so it survives a restore.
-func DeriverOf(dir string) (d vault.Deriver, err error) {
-	key, err := ReadIdentity(dir)
-	if err != nil {
-		return d, err
-	}
-	return vault.NewDeriver(key.Seed())
 }
 
 // DisclosuresOf returns the reader for the payees and invoices that other parties sent to a node.

@@ -24,6 +24,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/localapi"
+	"pyvnode/node/network/change"
 	"pyvnode/node/original"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -70,6 +71,7 @@ type Node struct {
 	store    *store.Store
 	own      *ledger.Origin
 	desk     *intake.Desk // this node as a voting desk; nil without a key
+	gate     *change.Gate // refuses writes during a handover; nil without a key
 	secrets  *trustee.Secrets
 	rules    records.Counts // rules that other parties supported when last seen; nil if unknown
 	before   *predecessor   // nil in a first network
@@ -147,7 +149,15 @@ func openOwn(ctx context.Context, o Options, g *ledger.Genesis, key ed25519.Priv
 			return nil, err
 		}
 	}
-	return open(ctx, o, key, opts)
+	chain, err := readStoredChain(o.Data)
+	if err != nil {
+		return nil, err
+	}
+	n, err := open(ctx, o, key, opts)
+	if err == nil && certifiedSuccessor(chain, g) != nil {
+		n.gate.End()
+	}
+	return n, err
 }
 
 func open(ctx context.Context, o Options, key ed25519.PrivateKey, opts store.Options) (*Node, error) {
@@ -184,9 +194,9 @@ func assemble(s *store.Store, key ed25519.PrivateKey, recovery *store.Recovery, 
 	n := &Node{Recovery: recovery, store: s, own: originOf(key), close: closing}
 	n.Reader, n.Importer = records.NewReader(s, n.own), intake.NewImporter(s)
 	if n.own != nil {
-		n.desk = intake.NewDesk(s, *n.own)
+		n.desk, n.gate = intake.NewDesk(s, *n.own), change.NewGate(s, *n.own)
 	}
-	n.submitTo(s.Submit)
+	n.submitTo(n.gated(s.Submit))
 	return n
 }
 

@@ -73,40 +73,42 @@ func join(ctx context.Context, o p2p.Options) (network, error) {
 // Running is a running node: its ledger is open and locked, it is connected to its network, and it
 // serves the local API.
 type Running struct {
-	o          RunOptions
-	node       *Node
-	net        network
-	api        *localapi.Server
-	where      localapi.Endpoint
-	metrics    *metricsServer
-	originals  *original.Server
-	pages      pages
-	address    *reach.Service
-	site       *addressSite     // served at the address
-	tail       *console.LogTail // recent log lines; nil without a console
-	casting    *casting.Server
-	cosigning  *cosign.Service
-	tiles      *tiles.Logs
-	users      *users.Accounts
-	journal    *journal.Journal
-	live       *livecount.Ledger
-	elections  *livetally.Elections
-	books      *livebook.Books
-	acting     sync.Mutex                          // serialises election actions
-	lostShares atomic.Pointer[[]ballots.ShareLoss] // as of the scheduler's last check
-	keptShares atomic.Pointer[[]keptShare]
-	founding   *founding.Service
-	earlier    []*earlierNetwork // predecessors, newest first
-	handing    *earlier.Service  // serves their ledgers; nil if there are none
-	listened   []string          // the listen addresses given to the host
-	wanted     []string          // the configured listen addresses, before ports were pinned for a restart
-	again      chan struct{}     // restart request; capacity 1
-	mail       *mail.Service
-	audits     *health.Audits
-	backups    *backups
-	chores     *chores
-	started    time.Time
-	log        *slog.Logger
+	o              RunOptions
+	node           *Node
+	net            network
+	api            *localapi.Server
+	where          localapi.Endpoint
+	metrics        *metricsServer
+	originals      *original.Server
+	pages          pages
+	address        *reach.Service
+	site           *addressSite     // served at the address
+	tail           *console.LogTail // recent log lines; nil without a console
+	casting        *casting.Server
+	cosigning      *cosign.Service
+	tiles          *tiles.Logs
+	users          *users.Accounts
+	journal        *journal.Journal
+	live           *livecount.Ledger
+	elections      *livetally.Elections
+	books          *livebook.Books
+	acting         sync.Mutex                          // serialises election actions
+	lostShares     atomic.Pointer[[]ballots.ShareLoss] // as of the scheduler's last check
+	keptShares     atomic.Pointer[[]keptShare]
+	founding       *founding.Service
+	earlier        []*earlierNetwork // predecessors, newest first
+	handing        *earlier.Service  // serves their ledgers, and cuts
+	missingEarlier bool              // one of those ledgers is being fetched
+	parties        *parties
+	listened       []string      // the listen addresses given to the host
+	wanted         []string      // the configured listen addresses, before ports were pinned for a restart
+	again          chan struct{} // restart request; capacity 1
+	mail           *mail.Service
+	audits         *health.Audits
+	backups        *backups
+	chores         *chores
+	started        time.Time
+	log            *slog.Logger
 
 	serving sync.WaitGroup
 	failed  chan error // errors of listeners that failed
@@ -186,6 +188,9 @@ func (r *Running) start(ctx context.Context) error {
 		r.log.Warn("repaired after a crash", "what", what)
 	}
 
+	if r.parties, err = r.newParties(key); err != nil {
+		return err
+	}
 	own := r.node.own.PeerID()
 	o := r.networkOptions(key, own)
 	if registry != nil {
@@ -221,6 +226,7 @@ func (r *Running) start(ctx context.Context) error {
 	if err := r.serveAll(ctx, registry); err != nil {
 		return err
 	}
+	r.parties.start()
 	r.beginChores()
 	r.startMail()
 	if registry != nil {
@@ -253,6 +259,9 @@ func (r *Running) Wait(ctx context.Context) error {
 func (r *Running) Close() error {
 	r.close.Do(func() {
 		var errs []error
+		if r.parties != nil {
+			r.parties.close()
+		}
 		if r.stopVouching != nil {
 			r.stopVouching()
 		}

@@ -159,7 +159,7 @@ func (r *Running) networkOptions(key ed25519.PrivateKey, own peer.ID) p2p.Option
 	o := r.o.Network
 	o.Store, o.Key, o.Logger = r.node.store, key, part(r.o.Logger, settings.PartP2P)
 	o.Alone, o.PeersFile = r.o.Alone, filepath.Join(r.o.Data, RememberedFile)
-	o.Vacant = r.vacant
+	o.Vacant, o.OtherNetwork, o.Earlier = r.vacant, r.parties.otherNetwork, r.parties.earlierNetworks()
 	forget := func() {
 		if err := forgetRestored(r.o.Data); err != nil {
 			r.log.Warn("the node will ask others again when it starts next", "error", err)

@@ -34,6 +34,7 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 		Elections: r.office(writer),
 		Books:     books.NewBooks(r.node.Reader, writer, r.books, r.counts(p2p.BooksProtocolID)),
 		Mail:      r.mail,
+		Parties:   r.parties,
 		Importer:  r.node.Importer, Vouching: records.Counting(r.live), Snapshot: r.node.store.Snapshot,
 		Status: r.Status, Peers: r.peers, Links: r.net.Links, Replication: r.replication,
 		Address: r.address, Welcome: r.WelcomeLink, Levels: r.o.Levels, Log: part(r.o.Logger, settings.PartAPI), Receipts: r.tiles.Receipt,

@@ -26,6 +26,10 @@ func (r *Running) overview() p2p.Overview {
 			s.SigningWhy += "; " + restartHint
 		}
 	}
+	var sealed *p2p.NotReadyError
+	if s.Signing == p2p.SigningReady && errors.As(r.node.gate.Check(context.Background()), &sealed) {
+		s.Signing, s.SigningWhy = sealed.State, sealed.Why
+	}
 	return s
 }
 
@@ -104,6 +108,7 @@ func (r *Running) Status() health.Status {
 		s.Warnings = append(s.Warnings, shareWarnings(*losses, g.Parties)...)
 	}
 	s.Warnings = append(s.Warnings, r.keptShareWarnings()...)
+	s.Warnings = append(s.Warnings, r.parties.Warnings(context.Background())...)
 	health.SortWarnings(s.Warnings)
 	return s
 }

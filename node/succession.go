@@ -23,9 +23,9 @@ import (
 	"pyvnode/node/vault"
 )
 
-// A network's parties are fixed. To change them, the parties found a successor network, whose
-// genesis document names the old network and its final digest. Each node sets the old ledger aside
-// read-only, and its elections and books can still be counted.
+// A network that has lost its quorum cannot approve a handover. The remaining parties then found an
+// uncertified successor, whose genesis document names the old network and its final digest. Each
+// node sets the old ledger aside read-only, and its elections and books can still be counted.
 
 // EarlierDir is the subdirectory that holds a data directory for each predecessor network, named by
 // a prefix of its hash.
@@ -40,13 +40,23 @@ func EarlierData(data string, network ledger.Hash) string {
 // node.
 var boundDirs = []string{vault.Dir, trustee.Dir}
 
-// setAside moves the current network to [EarlierDir] if it is the predecessor before, and otherwise
-// does nothing. The genesis document moves last, so the next call resumes an interrupted move.
+// setAside moves the current network to [EarlierDir] for an uncertified successor, if it is that
+// network's predecessor before. Otherwise it does nothing.
 func setAside(dir string, before *ledger.Predecessor) error {
 	now, err := store.ReadGenesisFile(dir)
 	if before == nil || err != nil || now.Network() != before.Network {
 		return nil // nothing to set aside; a damaged genesis document is reported when the ledger is opened or created
 	}
+	if c, _ := readStoredChain(dir); certifiedSuccessor(c, now) != nil { // a damaged chain must not block the way out
+		return problem.Refuse(problem.ClassDisagree, "already-succeeded", "start the node, which switches to it",
+			"the parties of %q have already approved a successor", now.Name).Try(problem.RunNode, dir)
+	}
+	return moveToEarlier(dir, now, nil)
+}
+
+// moveToEarlier moves the files of the network now to [EarlierDir], except those in keep. The genesis
+// document moves last, so the next call resumes an interrupted move.
+func moveToEarlier(dir string, now *ledger.Genesis, keep []string) error {
 	unlock, err := durable.LockDir(filepath.Join(dir, store.LedgerDir), false)
 	if err == nil {
 		err = unlock() // some systems cannot move open files
@@ -59,6 +69,9 @@ func setAside(dir string, before *ledger.Predecessor) error {
 		return err
 	}
 	for _, name := range slices.Concat(boundFiles, boundDirs, []string{store.LedgerDir, store.GenesisFile}) {
+		if slices.Contains(keep, name) {
+			continue
+		}
 		if err := os.Rename(filepath.Join(dir, name), filepath.Join(to, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

@@ -10,16 +10,37 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/access/authority"
+	"pyvnode/node/network/change"
 	"pyvnode/node/records"
 	"pyvnode/p2p"
 )
 
 // mayWrite returns an error if the node cannot write its own records now.
-func (r *Running) mayWrite() error { return cmp.Or(r.net.MaySign(), r.node.store.Taking()) }
+func (r *Running) mayWrite() error {
+	return cmp.Or(r.net.MaySign(), r.node.store.Taking(), r.node.gate.Check(context.Background()))
+}
 
-// submit appends to the node's own log. After startup the node first asks its peers for the head of
-// that log; writes wait for the answer, so that callers need not retry.
+// gated returns a function that submits records unless the network is changing its parties.
+func (n *Node) gated(submit change.Submit) change.Submit {
+	if n.gate == nil {
+		return submit
+	}
+	return func(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error) {
+		return n.gate.Submit(ctx, submit, drafts...)
+	}
+}
+
+// submit appends to the node's own log.
 func (r *Running) submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error) {
+	if err := r.awaitHeadCheck(ctx); err != nil {
+		return store.Pending{}, err
+	}
+	return r.node.gate.Submit(ctx, r.net.Submit, drafts...)
+}
+
+// awaitHeadCheck waits while a node that has just started asks its peers for the head of its log, so
+// that writers need not retry.
+func (r *Running) awaitHeadCheck(ctx context.Context) error {
 	returned := r.node.store.OwnLog().Returned
 	for time.Since(r.started) < r.o.Patience {
 		var notYet *p2p.NotReadyError
@@ -29,13 +50,13 @@ func (r *Running) submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pe
 		select {
 		case <-time.After(100 * time.Millisecond):
 		case <-ctx.Done():
-			return store.Pending{}, ctx.Err()
+			return ctx.Err()
 		}
 		if r.node.store.OwnLog().Returned != returned {
-			return store.Pending{}, notYet // the drafts may conflict with entries just recovered from peers
+			return notYet // the drafts may conflict with entries just recovered from peers
 		}
 	}
-	return r.net.Submit(ctx, drafts...)
+	return nil
 }
 
 // write appends a record authored by the node itself.

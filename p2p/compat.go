@@ -42,7 +42,9 @@ const upgradeYours = "your node is too old to exchange data with this one: upgra
 var (
 	errTooOld = errors.New("its release of pyvnode is too old for this node: its operator has to upgrade it")
 	errTooNew = errors.New("its release of pyvnode is too new for this node: upgrade this one")
-	errNoNode = errors.New("the peer is not a node: it does not support the sync protocol")
+	// errLeftBehind is sent to a node of release 0.1.0, which shows it in its list of peers.
+	errLeftBehind = errors.New("the network has changed its parties: upgrade pyvnode, or follow with pyvnode network join")
+	errNoNode     = errors.New("the peer is not a node: it does not support the sync protocol")
 )
 
 // compatibility holds the reason why a peer is incompatible with this node, or nil.

@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -166,13 +167,37 @@ func (n *Network) savePeers() {
 		return
 	}
 	slices.SortFunc(file.Peers, func(a, b peer.AddrInfo) int { return slices.Compare([]byte(a.ID), []byte(b.ID)) })
-	raw, err := json.MarshalIndent(file, "", "  ")
-	if err == nil {
-		err = durable.WriteFile(n.o.PeersFile, append(raw, '\n'), 0o600)
-	}
-	if err != nil {
+	if err := file.write(n.o.PeersFile); err != nil {
 		n.log.Warn("cannot save the peers file", "file", n.o.PeersFile, "error", err)
 	}
+}
+
+// UpdatePeersFile prepares a peers file for a successor network. It moves the addresses of replaced
+// keys to their replacements, and adds those of new parties.
+func UpdatePeersFile(name string, replaced map[peer.ID]peer.ID, added []peer.AddrInfo) error {
+	file, _ := readPeersFile(name) // a missing or damaged file is an empty cache
+	if file.Last == nil {
+		file.Last = map[string]ma.Multiaddr{}
+	}
+	for i, p := range file.Peers {
+		file.Peers[i].ID = cmp.Or(replaced[p.ID], p.ID)
+	}
+	for from, to := range replaced {
+		if addr := file.Last[from.String()]; addr != nil && file.Last[to.String()] == nil {
+			file.Last[to.String()] = addr
+		}
+		delete(file.Last, from.String())
+	}
+	file.Peers = slices.Concat(added, file.Peers)
+	return file.write(name)
+}
+
+func (f *peersFile) write(name string) error {
+	raw, err := json.MarshalIndent(f, "", "  ")
+	if err != nil {
+		return err
+	}
+	return durable.WriteFile(name, append(raw, '\n'), 0o600)
 }
 
 // maxPeersFile is the maximum size of the peers file in bytes.

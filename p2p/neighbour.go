@@ -170,6 +170,9 @@ func (b *neighbour) compare() (err error) {
 	}
 	s.until = time.Now().Add(rowsTime)
 	theirs, err := s.have(&own, b.rows)
+	if errors.Is(err, store.ErrOtherNetwork) && n.o.OtherNetwork != nil && n.o.OtherNetwork(b.ctx, b.id, theirs.network) {
+		return err
+	}
 	// While a network is being founded, its parties are still in networks of their own.
 	if errors.Is(err, store.ErrOtherNetwork) && (n.parties.news[b.id] != nil || n.relays.has(b.id) || n.relayToken() != "") {
 		return err

@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"context"
 	"crypto/ed25519"
 	"log/slog"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/p2p/relay"
 )
@@ -37,6 +39,11 @@ type Options struct {
 	// Vacant, if not nil, reports whether the node is still free to join a network. It then keeps
 	// connections to nodes of other networks, and lets a founder use it as a relay.
 	Vacant func() bool
+	// OtherNetwork, if not nil, is called when a neighbour reports another network. If it returns
+	// true, the neighbour is not dropped: one of the two is about to follow the other.
+	OtherNetwork func(ctx context.Context, id peer.ID, theirs ledger.Hash) (related bool)
+	// Earlier lists the networks that this one succeeds.
+	Earlier []ledger.Hash
 	// Visits limits connections from clients that are not nodes. The zero value admits a few.
 	Visits Visits
 	// PeersFile is the file that stores peer addresses between runs. If empty, none are stored.

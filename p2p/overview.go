@@ -69,6 +69,8 @@ const (
 	SigningBehind SigningState = "behind"
 	// This node's log has been forked: another signer is using its key.
 	SigningStopped SigningState = "stopped"
+	// The network is changing its parties. The node signs again in the successor.
+	SigningSealed SigningState = "sealed"
 	// Not a member, or no key.
 	SigningNever SigningState = "no-rights"
 )

@@ -34,6 +34,8 @@ type partiesMessage struct {
 	Ballots  []peer.ID `json:"ballots,omitempty"`
 	Ballots4 []peer.ID `json:"ballots4,omitempty"`
 	Books    []peer.ID `json:"books,omitempty"`
+	// Handover likewise lists those that support [HandoverProtocolID].
+	Handover []peer.ID `json:"handover,omitempty"`
 	// Relayed lists the connected parties that the sender reaches only through a relay. Relays lists
 	// the relays, other than parties, through which the sender can be reached.
 	Relayed []peer.ID `json:"relayed,omitempty"`
@@ -448,7 +450,7 @@ func (p *parties) away() (all []Away) {
 
 // counts maps each of [rulesProtocols] to the message's list of parties that support it.
 func (m *partiesMessage) counts() map[protocol.ID]*[]peer.ID {
-	return map[protocol.ID]*[]peer.ID{BallotsProtocolID: &m.Ballots, Ballots4ProtocolID: &m.Ballots4, BooksProtocolID: &m.Books}
+	return map[protocol.ID]*[]peer.ID{BallotsProtocolID: &m.Ballots, Ballots4ProtocolID: &m.Ballots4, BooksProtocolID: &m.Books, HandoverProtocolID: &m.Handover}
 }
 
 func (n *Network) speaks(id peer.ID, name protocol.ID) bool {

@@ -44,8 +44,11 @@ const (
 	// See package founding.
 	InviteProtocolID = "/pyvnode/invite/1"
 	// EarlierProtocolID fetches the ledger of a predecessor network. The client sends that
-	// network's 32-byte hash and receives an entry file or nothing.
+	// network's 32-byte hash, or the digest of a cut, and receives an entry file or nothing.
 	EarlierProtocolID = "/pyvnode/earlier/1"
+	// HandoverProtocolID serves the chain of networks to any peer, like [GenesisProtocolID]. It also
+	// advertises support for handovers. See package change.
+	HandoverProtocolID = "/pyvnode/handover/1"
 	// DisclosureProtocolID fetches the encrypted payee or invoice of a proposed payment. The approver
 	// sends a 32-byte commitment and receives its envelope. See package disclosure.
 	DisclosureProtocolID = "/pyvnode/disclosure/1"
@@ -59,7 +62,7 @@ const (
 )
 
 // rulesProtocols advertise the counting rules that a node supports.
-var rulesProtocols = []protocol.ID{BallotsProtocolID, Ballots4ProtocolID, BooksProtocolID}
+var rulesProtocols = []protocol.ID{BallotsProtocolID, Ballots4ProtocolID, BooksProtocolID, HandoverProtocolID}
 
 // syncProtocols lists the supported sync protocols in order of preference.
 var syncProtocols = []protocol.ID{ProtocolID, OlderProtocolID}

@@ -51,7 +51,7 @@ func (n *Network) serve(s network.Stream) {
 			if errors.Is(err, errTooOld) {
 				why = upgradeYours
 			}
-			refused := errors.Is(err, errFrame) || errors.Is(err, errBusy) || errors.Is(err, errTooOld)
+			refused := errors.Is(err, errFrame) || errors.Is(err, errBusy) || errors.Is(err, errTooOld) || errors.Is(err, errLeftBehind)
 			if refused && f.send(frameError, []byte(why)) == nil {
 				_ = s.Close() // a reset would discard the error frame
 			} else {
@@ -189,6 +189,9 @@ func (n *Network) answerHave(a *serverStream, body []byte) error {
 		if err := n.checkCompatible(n.ctx, from); err != nil {
 			return err
 		}
+	}
+	if slices.Contains(n.o.Earlier, theirs.network) && n.isNode(from) && !n.speaks(from, HandoverProtocolID) {
+		return errLeftBehind
 	}
 	if n.neighbour(from) == nil {
 		n.updateNeighbour(from) // otherwise this have message would be lost

@@ -96,7 +96,7 @@ func (a *app) runNode(ctx context.Context, load func() (*settings.Config, error)
 			if !errors.Is(err, node.ErrDecided) {
 				break
 			}
-			a.Talk("restarting, as requested in the console")
+			a.Talk("restarting, to apply new settings or to switch networks")
 			r, err = r.Again(ctx, func() (node.RunOptions, error) {
 				if a.cfg, err = load(); err != nil {
 					return node.RunOptions{}, err

@@ -105,6 +105,43 @@ func (c *Chain) Root(i int) *ledger.Genesis {
 	return c.At(i)
 }
 
+// Merge returns c with everything that another chain adds to it: earlier networks, certificates for
+// its links, and certified links beyond its end. It returns c itself if there is nothing to add.
+func (c *Chain) Merge(other *Chain) *Chain {
+	merged, changed := &Chain{First: c.First}, false
+	if i := other.Index(c.First.Network()); i > 0 {
+		merged.First, merged.Links, changed = other.First, slices.Clone(other.Links[:i]), true
+	}
+	for _, link := range c.Links {
+		if i := other.Index(link.Genesis.Network()); !link.Certified && i > 0 && other.Links[i-1].Certified {
+			link, changed = other.Links[i-1], true
+		}
+		merged.Links = append(merged.Links, link)
+	}
+	for i := other.Index(c.Last().Network()); i >= 0 && i < len(other.Links) && other.Links[i].Certified; i++ {
+		merged.Links, changed = append(merged.Links, other.Links[i]), true
+	}
+	if !changed {
+		return c
+	}
+	return merged
+}
+
+// Rival returns a network that the other chain certifies as the successor of one that has a
+// different certified successor in c, or nil. It proves that too many signers are Byzantine.
+func (c *Chain) Rival(other *Chain) *ledger.Genesis {
+	for i, link := range c.Links {
+		j := other.Index(c.At(i).Network())
+		if !link.Certified || j < 0 || j == len(other.Links) {
+			continue
+		}
+		if theirs := other.Links[j]; theirs.Certified && theirs.Genesis.Network() != link.Genesis.Network() {
+			return theirs.Genesis
+		}
+	}
+	return nil
+}
+
 // IsChain reports whether raw is meant as a chain rather than a genesis document.
 func IsChain(raw []byte) bool {
 	var fields map[string]json.RawMessage

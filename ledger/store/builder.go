@@ -286,7 +286,7 @@ func (b *builder) append(d *draft) (Ack, error) {
 	if h, ok := b.logs[s.origin]; ok {
 		log = &h.Log
 	}
-	seen, err := b.citations(d.MustCite)
+	seen, err := b.citations(d.Draft)
 	if err != nil {
 		return Ack{}, err
 	}

@@ -101,8 +101,9 @@ type logPrefix struct {
 // first, then logs with uncited entries: members and cosigners before others, least recently cited
 // first. It cites each log's newest durable, verified and undisputed entry, so a log is cited even
 // while it is still syncing, and so is the undisputed part of a frozen log.
-func (b *builder) citations(must map[ledger.Origin]uint64) ([]ledger.Citation, error) {
-	if len(must) == 0 && len(b.citing.news) == 0 {
+func (b *builder) citations(d *ledger.Draft) ([]ledger.Citation, error) {
+	must := d.MustCite
+	if d.CiteNothing || len(must) == 0 && len(b.citing.news) == 0 {
 		return nil, nil
 	}
 	parts, err := b.mustCite(must)

@@ -37,12 +37,12 @@ func (n *NewBook) definition(own ledger.Origin, parties ledger.Parties) (*book.D
 		}
 	}
 	var err error
-	d.Above, err = readAmounts(n.Above)
+	d.Above, err = ParseAmounts(n.Above)
 	return d, err
 }
 
-// readAmounts parses amounts with their assets, such as "500.00 USD/2".
-func readAmounts(texts []string) (all []book.Amount, err error) {
+// ParseAmounts parses amounts with their assets, such as "500.00 USD/2".
+func ParseAmounts(texts []string) (all []book.Amount, err error) {
 	for _, text := range texts {
 		text = strings.TrimSpace(text)
 		at := strings.LastIndexByte(text, ' ')
@@ -77,7 +77,7 @@ func (n *NewFund) fund() (*book.Fund, error) {
 	if f.Payout, err = n.payoutDays(); err != nil {
 		return nil, err
 	}
-	f.Terms.Budget, err = readAmounts(n.Budget)
+	f.Terms.Budget, err = ParseAmounts(n.Budget)
 	return f, err
 }
 

@@ -96,7 +96,7 @@ func Start(ctx context.Context, b Books, s Setup, p problem.Progress) (*BookActe
 		return nil, err
 	}
 	for _, above := range s.Above {
-		if limit, err := readAmounts([]string{above}); err == nil && limit[0].Asset != asset && strings.EqualFold(limit[0].Asset.Name(), asset.Name()) {
+		if limit, err := ParseAmounts([]string{above}); err == nil && limit[0].Asset != asset && strings.EqualFold(limit[0].Asset.Name(), asset.Name()) {
 			return nil, problem.Refuse(problem.ClassUsage, "usage", "write both the same way", "the currency is %s, but the approval limit is in %s", asset, limit[0].Asset)
 		}
 	}

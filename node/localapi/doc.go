@@ -40,6 +40,7 @@
 //
 //	server.go        routing and handlers
 //	client.go        the client; snapshot.go reads remote snapshots
+//	parties.go       changing the parties
 //	records.go       streaming records into the node's log, client and server
 //	confirmation.go  confirmation states and receipts, client and server
 //	rpc.go           serving and calling the operations of package operations

@@ -28,6 +28,7 @@ import (
 	"pyvnode/node/books"
 	"pyvnode/node/health"
 	"pyvnode/node/mail"
+	"pyvnode/node/network/change"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -72,6 +73,7 @@ type Options struct {
 	Elections   ballots.Elections // nil if not offered
 	Books       books.Books       // nil if not offered
 	Address     Address
+	Parties     change.Service
 	Mail        *mail.Service
 	Snapshot    func() (store.Snapshot, error)
 	Status      func() health.Status
@@ -204,6 +206,7 @@ func (s *Server) routes() http.Handler {
 	serveRPCs(s, handle, s.o.Elections, operations.Elections())
 	serveRPCs(s, handle, s.o.Books, operations.Books())
 	serveRPCs(s, handle, s, addressRPCs)
+	serveRPCs(s, handle, s.o.Parties, partiesRPCs)
 	return mux
 }
 

@@ -14,6 +14,7 @@ import (
 	"io/fs"
 	"maps"
 	"net/netip"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -210,6 +211,30 @@ func (s *Service) updateConfig(change func(*config) error) error {
 	}
 	s.config.Store(c)
 	return nil
+}
+
+// Rekey encrypts the settings in a data directory for the node's next key. It does nothing if the old
+// secret does not open them, as when it is called again.
+func Rekey(data string, old, next []byte) (err error) {
+	s := &Service{o: Options{Data: data}}
+	if s.aead, err = configCipher(old); err != nil {
+		return err
+	}
+	if _, err := os.Lstat(filepath.Join(data, File)); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	c, err := s.readConfig()
+	if errors.As(err, new(*durable.DamageError)) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	s.config.Store(c)
+	if s.aead, err = configCipher(next); err != nil {
+		return err
+	}
+	return s.updateConfig(func(*config) error { return nil })
 }
 
 // Configure stores the mailbox settings. Waiting messages are sent through the new mailbox.

@@ -88,6 +88,33 @@ func SetPeer(dir string, id peer.ID, addr string) error {
 	return changePeers(dir, outdated, []string{addr + suffix})
 }
 
+// ReplacePeers moves the addresses of replaced keys to their replacements, in the peer list of a
+// data directory.
+func ReplacePeers(dir string, replaced map[peer.ID]peer.ID) error {
+	peers, err := ReadPeers(filepath.Join(dir, BootstrapFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	var pairs []string
+	for from, to := range replaced {
+		pairs = append(pairs, from.String(), to.String())
+	}
+	replacer := strings.NewReplacer(pairs...)
+	outdated := func(addr string) bool { return replacer.Replace(addr) != addr } // also if its relay was replaced
+	var addrs []string
+	for _, p := range peers {
+		for _, addr := range p.Addrs {
+			if text := addr.String() + "/p2p/" + p.ID.String(); outdated(text) {
+				addrs = append(addrs, replacer.Replace(text))
+			}
+		}
+	}
+	if len(addrs) == 0 {
+		return err
+	}
+	return changePeers(dir, outdated, addrs)
+}
+
 func changePeers(dir string, remove func(addr string) bool, addrs []string) error {
 	file := filepath.Join(dir, BootstrapFile)
 	var doc peersDoc

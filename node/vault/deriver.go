@@ -32,6 +32,17 @@ func NewDeriver(secret []byte) (Deriver, error) {
 	return Deriver{key}, err
 }
 
+// Key returns the deriver's secret key, to be stored for [DeriverWithKey].
+func (d Deriver) Key() []byte { return d.key }
+
+// DeriverWithKey returns the Deriver whose [Deriver.Key] is key.
+func DeriverWithKey(key []byte) (Deriver, error) {
+	if len(key) != keySize {
+		return Deriver{}, fmt.Errorf("the key for imports has %d bytes instead of %d", len(key), keySize)
+	}
+	return Deriver{key}, nil
+}
+
 // sum returns the HMAC-SHA256 of texts, each prefixed with its length as 8 big-endian bytes.
 func (d Deriver) sum(texts ...string) []byte {
 	h := hmac.New(sha256.New, d.key)

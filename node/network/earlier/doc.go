@@ -4,5 +4,6 @@
 // This package is internal to pyvnode, and can change with every release.
 //
 // The client sends a network's hash and receives an entry file. The server is not trusted: the
-// client's own genesis document names the digest that the ledger must have.
+// client's own genesis document names the digest that the ledger must have. During a handover, the
+// client sends the digest of the cut instead.
 package earlier

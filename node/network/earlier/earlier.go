@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"sync"
@@ -18,10 +19,10 @@ import (
 )
 
 const (
-	maxStreams = 2               // served concurrently
+	maxStreams = 4               // served concurrently
 	idleTime   = 2 * time.Minute // idle timeout of a stream
-	askSoon    = 2 * time.Second // initial retry interval
-	askLater   = 10 * time.Minute
+	askSoon    = time.Second     // initial retry interval
+	askLater   = time.Minute
 )
 
 // Ledger is a ledger that can be served to peers.
@@ -33,12 +34,14 @@ type Ledger interface {
 type Options struct {
 	Host    host.Host
 	Ledgers map[ledger.Hash]Ledger // the earlier ledgers to serve
-	// Missing is the network whose ledger to fetch from Parties, or nil. Take validates and stores
-	// it.
+	// Missing is the network whose ledger to fetch, or nil. Take validates and stores it.
 	Missing *ledger.Hash
-	Parties []peer.ID
-	Take    func(context.Context, io.Reader) error
-	Log     *slog.Logger
+	// Neighbours returns the peers to ask, in order.
+	Neighbours func() []peer.ID
+	Take       func(context.Context, io.Reader) error
+	// Cut writes the cut with a digest, or nothing. It serves requests that Ledgers does not.
+	Cut func(ctx context.Context, digest ledger.Hash, w io.Writer) error
+	Log *slog.Logger
 }
 
 // Service serves earlier ledgers and fetches a missing one.
@@ -118,6 +121,8 @@ func (s *Service) send(stream idleStream) error {
 		if _, err := l.ExportEntries(s.ctx, stream, nil); err != nil {
 			return err
 		}
+	} else if err := s.o.Cut(s.ctx, wanted, stream); err != nil {
+		return err
 	}
 	return stream.Close()
 }
@@ -139,7 +144,7 @@ func (p idleStream) Read(b []byte) (int, error) {
 	return p.Stream.Read(b)
 }
 
-// fetch polls the parties, with backoff, until one sends the ledger.
+// fetch polls the neighbours, with backoff, until one sends the missing ledger.
 func (s *Service) fetch() {
 	for pause := askSoon; ; pause = min(2*pause, askLater) {
 		select {
@@ -147,35 +152,45 @@ func (s *Service) fetch() {
 		case <-s.ctx.Done():
 			return
 		}
-		for _, party := range s.o.Parties {
-			if party == s.o.Host.ID() || s.o.Host.Network().Connectedness(party) != network.Connected {
-				continue
-			}
-			err := s.ask(party)
-			if err == nil {
-				return
-			}
-			if s.ctx.Err() == nil {
-				s.o.Log.Info("fetching the earlier network's ledger failed", "peer", party, "error", err)
-			}
+		err := s.Fetch(s.ctx, *s.o.Missing, s.o.Take)
+		if err == nil || s.ctx.Err() != nil {
+			return
 		}
+		s.o.Log.Debug("fetching the earlier network's ledger failed", "error", err)
 	}
 }
 
-func (s *Service) ask(party peer.ID) error {
-	stream, err := s.o.Host.NewStream(network.WithNoDial(s.ctx, "connected"), party, p2p.EarlierProtocolID)
+// Fetch asks the neighbours for the ledger of a network, or for the cut with a digest, until take
+// accepts one.
+func (s *Service) Fetch(ctx context.Context, wanted ledger.Hash, take func(context.Context, io.Reader) error) error {
+	errs := []error{errors.New("no neighbour sent the ledger")}
+	for _, id := range s.o.Neighbours() {
+		err := s.ask(ctx, id, wanted, take)
+		if err == nil {
+			return nil
+		}
+		errs = append(errs, fmt.Errorf("%v: %w", id, err))
+	}
+	return errors.Join(errs...)
+}
+
+func (s *Service) ask(ctx context.Context, id peer.ID, wanted ledger.Hash, take func(context.Context, io.Reader) error) error {
+	stream, err := s.o.Host.NewStream(network.WithNoDial(ctx, "connected"), id, p2p.EarlierProtocolID)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = stream.Reset() }() // the response has been read by then
-	defer context.AfterFunc(s.ctx, func() { _ = stream.Reset() })()
+	defer context.AfterFunc(ctx, func() { _ = stream.Reset() })()
 	in := idleStream{stream}
-	if _, err := in.Write(s.o.Missing[:]); err != nil {
+	if _, err := in.Write(wanted[:]); err != nil {
 		return err
 	}
 	var first [1]byte
 	if _, err := io.ReadFull(in, first[:]); err != nil {
 		return errors.New("the peer does not have it")
 	}
-	return s.o.Take(s.ctx, io.MultiReader(bytes.NewReader(first[:]), in))
+	if err = take(ctx, io.MultiReader(bytes.NewReader(first[:]), in)); err != nil && ctx.Err() == nil {
+		s.o.Log.Info("a ledger from a peer was not accepted", "peer", id, "error", err)
+	}
+	return err
 }

@@ -27,6 +27,7 @@
 //	service.go     the operations used by the console and at startup
 //	guest.go       the guest's side of the protocol
 //	founder.go     the founder's side of the protocol
+//	handover.go    invitations for the new keys of a handover
 //	wire.go        the messages
 //	limits.go      limits on untrusted input
 package founding

@@ -99,7 +99,11 @@ func (s *Service) exchange(stream network.Stream) error {
 	if err := s.take(from, first, second, own); err != nil {
 		return err
 	}
-	return send(stream, new(answer))
+	last := new(answer)
+	if plan := s.State().Plan; plan != nil && plan.Handover {
+		last.Peers = someAddrs(s.o.PartyAddrs())
+	}
+	return send(stream, last)
 }
 
 // guest returns the guest with the given token, or nil.
@@ -172,7 +176,7 @@ func (s *Service) take(from peer.ID, first, second *request, own nonce) error {
 			return refusedError{RefusedUnknown}
 		case g.Answer != nil && (g.Answer.Node != from || g.Answer.Same):
 			return refusedError{RefusedAnswered}
-		case checkName(second.Party, now.Plan.named(g)) != nil:
+		case checkName(second.Party, now.Plan.named(g)) != nil, now.Plan.Handover && second.Party != g.Name:
 			return refusedError{RefusedName}
 		case slices.ContainsFunc(now.Plan.Guests, func(one *Guest) bool { return one != g && one.Answer != nil && one.Answer.Node == from }):
 			return refusedError{RefusedAnswered}

@@ -2,6 +2,7 @@ package founding
 
 import (
 	"context"
+	"crypto/ed25519"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -23,13 +24,13 @@ var ErrInUse = problem.New(problem.ClassDenied, "network-chosen", "this node has
 
 // ask opens a stream to the inviting node. It connects as a client, not as a peer, because the two
 // are in different networks.
-func (s *Service) ask(ctx context.Context, i *Invitation, exchange func(network.Stream) error) (err error) {
+func (s *Service) ask(ctx context.Context, i *Invitation, key ed25519.PrivateKey, exchange func(network.Stream) error) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, exchangeTime)
 	defer cancel()
 	h, to := s.o.Host, i.info()
 	// A founder that cannot be dialled connects to this node instead, and uses it as its relay.
-	if !s.o.Vacant() || h.Network().Connectedness(to.ID) != network.Connected {
-		if h, err = p2p.NewClientHostOf(s.o.Key); err != nil {
+	if !s.o.Vacant() || !key.Equal(s.o.Key) || h.Network().Connectedness(to.ID) != network.Connected {
+		if h, err = p2p.NewClientHostOf(key); err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, h.Close()) }()
@@ -60,7 +61,9 @@ func readAnswer(in *lines) (*answer, error) {
 
 // Answer answers an invitation under a party's name. The phrase can then be compared.
 func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error {
-	party = strings.TrimSpace(party)
+	if party = strings.TrimSpace(party); i.Handover {
+		party = i.To // the proposer and the approvers know the party by this name
+	}
 	if err := checkName(party, []string{i.From}); err != nil {
 		return err
 	}
@@ -72,10 +75,21 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 	}
 	var own nonce
 	_, _ = rand.Read(own[:]) // never fails
-	self := s.o.Host.ID()
+	key := s.o.Key
+	if i.Handover {
+		var err error
+		if key, err = s.o.KeyFor(i); err != nil {
+			return err
+		}
+	}
+	joining := &Joining{Invitation: i, Party: party, Key: ledger.OriginOf(key)}
+	self := joining.Key.PeerID()
+	addrs := someAddrs(s.o.Addrs())
+	for n, addr := range addrs {
+		addrs[n] = strings.TrimSuffix(addr, s.o.Host.ID().String()) + self.String()
+	}
 	sealed := commit(i.Node, self, party, own)
-	var phrase Phrase
-	err := s.ask(ctx, i, func(stream network.Stream) error {
+	err := s.ask(ctx, i, key, func(stream network.Stream) error {
 		in := readLines(stream, maxRequest)
 		if err := send(stream, &request{Token: i.Token, Commit: sealed[:]}); err != nil {
 			return err
@@ -87,19 +101,19 @@ func (s *Service) Answer(ctx context.Context, i *Invitation, party string) error
 		if len(a.Nonce) != len(own) {
 			return errors.New("invalid nonce in the founder's answer")
 		}
-		phrase = phraseOf(i, self, party, own, nonce(a.Nonce))
-		if err := send(stream, &request{Nonce: own[:], Party: party, Addrs: someAddrs(s.o.Addrs())}); err != nil {
+		joining.Phrase = phraseOf(i, self, party, own, nonce(a.Nonce))
+		if err := send(stream, &request{Nonce: own[:], Party: party, Addrs: addrs}); err != nil {
 			return err
 		}
-		_, err = readAnswer(in)
+		if a, err = readAnswer(in); err == nil {
+			joining.Peers = a.Peers
+		}
 		return err
 	})
 	if err != nil {
 		return s.explain(i, err)
 	}
-	return s.change(func(now *State) error {
-		return s.begin(now, nil, &Joining{Invitation: i, Party: party, Phrase: phrase})
-	})
+	return s.change(func(now *State) error { return s.begin(now, nil, joining) })
 }
 
 // explain converts a failure to answer an invitation into a problem for the user.
@@ -146,7 +160,7 @@ func (s *Service) follow() {
 	for {
 		state := s.State()
 		var again <-chan time.Time
-		if j := state.Joining; j != nil && j.Same && !j.Withdrawn && state.Decided == nil {
+		if j := state.Joining; j != nil && !j.Invitation.Handover && j.Same && !j.Withdrawn && state.Decided == nil {
 			err := s.fetch(j)
 			if failed++; err == nil {
 				failed = 0
@@ -169,7 +183,7 @@ func (s *Service) follow() {
 // fetch requests the genesis document, and commits to it if it matches the invitation.
 func (s *Service) fetch(j *Joining) error {
 	var a *answer
-	err := s.ask(s.ctx, j.Invitation, func(stream network.Stream) error {
+	err := s.ask(s.ctx, j.Invitation, s.o.Key, func(stream network.Stream) error {
 		err := send(stream, &request{Token: j.Invitation.Token})
 		if err == nil {
 			a, err = readAnswer(readLines(stream, maxMessage))
@@ -178,12 +192,7 @@ func (s *Service) fetch(j *Joining) error {
 	})
 	var refused refusedError
 	if errors.As(err, &refused) && refused.why == RefusedUnknown {
-		return s.change(func(now *State) error {
-			if now.Joining != nil {
-				now.Joining.Withdrawn = true
-			}
-			return nil
-		})
+		return s.Expire()
 	}
 	if err != nil || a.Genesis == nil {
 		return err
@@ -196,6 +205,16 @@ func (s *Service) fetch(j *Joining) error {
 	peers := slices.Concat(j.Invitation.Addrs, peersOf(g, a.Peers))
 	slices.Sort(peers)
 	return s.Decide(g, slices.Compact(peers)...)
+}
+
+// Expire records that the invitation that this node answered can no longer lead anywhere.
+func (s *Service) Expire() error {
+	return s.change(func(now *State) error {
+		if now.Joining != nil {
+			now.Joining.Withdrawn = true
+		}
+		return nil
+	})
 }
 
 // check parses a genesis document and verifies that it matches the invitation.

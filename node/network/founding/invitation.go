@@ -29,6 +29,9 @@ type Invitation struct {
 	Founded *ledger.Hash `json:"founded,omitempty"`
 	// Succeeds is the hash of the new network's predecessor, to which guests may already belong.
 	Succeeds *ledger.Hash `json:"succeeds,omitempty"`
+	// Handover means that the inviting party proposes a change of the parties of Succeeds. The guest
+	// only proves that it holds its key, and joins once the change is certified.
+	Handover bool `json:"handover,omitempty"`
 }
 
 // An invitation is JSON in base64 between scheme and end.
@@ -82,7 +85,7 @@ func Parse(text string) (*Invitation, error) {
 }
 
 func (i *Invitation) check() error {
-	if i.Node.Validate() != nil || i.Network == "" || len(i.Network) > ledger.MaxName {
+	if i.Handover && (i.Succeeds == nil || i.Founded != nil) || i.Node.Validate() != nil || i.Network == "" || len(i.Network) > ledger.MaxName {
 		return errors.New("a field is missing")
 	}
 	if i.Founded == nil && (len(i.Token) != tokenSize || ledger.CheckParty(i.From) != nil || ledger.CheckParty(i.To) != nil) {

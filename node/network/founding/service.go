@@ -31,7 +31,11 @@ type Options struct {
 	// Vacant reports whether any network can replace the current one. Otherwise only its successor
 	// can.
 	Vacant func() bool
-	Log    *slog.Logger
+	// KeyFor returns the key with which this node answers an invitation to a handover.
+	KeyFor func(*Invitation) (ed25519.PrivateKey, error)
+	// PartyAddrs returns the addresses of the other parties, at which a guest learns of the handover.
+	PartyAddrs func() []string
+	Log        *slog.Logger
 }
 
 // Service runs the founding protocol for a node, as founder or guest.
@@ -115,7 +119,7 @@ var errDecided = usage("load the page again", "this node has its network already
 // Active reports whether this node is in the process of founding or joining a network.
 func (s *Service) Active() bool {
 	state := s.State()
-	return !s.settled(state) && state.Decided == nil && (state.Plan != nil || state.Joining != nil)
+	return state.Decided == nil && (state.Plan != nil && !state.Plan.Handover || state.Joining != nil && !state.Joining.Invitation.Handover)
 }
 
 // settled reports whether the node already runs in the chosen network, so that a new plan can
@@ -257,7 +261,8 @@ func (s *Service) Invitation(id string) *Invitation {
 	}
 	for _, g := range state.Plan.Guests {
 		if g.ID() == id {
-			return &Invitation{Network: state.Plan.Network, From: state.Plan.Party, To: g.Name, Node: s.o.Host.ID(), Addrs: someAddrs(s.o.Addrs()), Token: g.Token, Succeeds: state.Plan.Succeeds}
+			return &Invitation{Network: state.Plan.Network, From: state.Plan.Party, To: g.Name, Node: s.o.Host.ID(), Addrs: someAddrs(s.o.Addrs()), Token: g.Token, Succeeds: state.Plan.Succeeds,
+				Handover: state.Plan.Handover}
 		}
 	}
 	return nil

@@ -45,6 +45,8 @@ type Plan struct {
 	Guests  []*Guest `json:"guests"`
 	// Succeeds is the predecessor network, or nil.
 	Succeeds *ledger.Hash `json:"succeeds,omitempty"`
+	// Handover means that the guests are the new keys for a change of the parties of Succeeds.
+	Handover bool `json:"handover,omitempty"`
 }
 
 // Guest is an invited party.
@@ -75,6 +77,9 @@ type Joining struct {
 	Phrase     Phrase      `json:"phrase"`
 	Same       bool        `json:"same,omitempty"`
 	Withdrawn  bool        `json:"withdrawn,omitempty"` // the founder has revoked the invitation
+	// For a handover, Key is the key that answered, and Peers are addresses of the network's nodes.
+	Key   ledger.Origin `json:"key,omitzero"`
+	Peers []string      `json:"peers,omitempty"`
 }
 
 // Ready reports whether all guests have answered and their phrases match.

@@ -194,6 +194,8 @@ func explainSigning(e *p2p.NotReadyError) *problem.Problem {
 	switch e.State {
 	case p2p.SigningNever:
 		return (&problem.NotMemberError{}).Explain()
+	case p2p.SigningSealed:
+		return problem.Because(problem.ClassFailure, "not-ready", "try again in a minute, when the change is complete").Try(problem.ShowChange)
 	case p2p.SigningStopped:
 		return problem.Because(problem.ClassDisagree, "own-log-forked", "before anything else, find out who else has this node's key").Try(problem.ShowStatus)
 	}

@@ -1,0 +1,56 @@
+package change
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover/livehandover"
+	"pyvnode/ledger/store"
+	"pyvnode/p2p"
+)
+
+// Submit queues records for the node's own log.
+type Submit func(context.Context, ...*ledger.Draft) (store.Pending, error)
+
+// Gate enforces R3: a node that has sealed, or holds a justified seal, accepts no writes. Every
+// write except those of the protocol itself must pass through it.
+type Gate struct {
+	reader *livehandover.Reader
+	own    ledger.Origin
+	// order is held exclusively while a handover record is written, so that no other write can pass
+	// the check before a seal and be queued after it.
+	order sync.RWMutex
+	ended atomic.Bool
+}
+
+// NewGate returns the gate for the log of own in s.
+func NewGate(s *store.Store, own ledger.Origin) *Gate {
+	return &Gate{reader: livehandover.New(s), own: own}
+}
+
+// End closes the gate for good, because the network has a certified successor.
+func (g *Gate) End() { g.ended.Store(true) }
+
+// Check returns a [*p2p.NotReadyError] if the gate is closed.
+func (g *Gate) Check(ctx context.Context) error {
+	s, err := g.reader.State(ctx)
+	if err != nil {
+		return err
+	}
+	if g.ended.Load() || s.Justified != nil || s.HasSealed(g.own) {
+		return &p2p.NotReadyError{State: p2p.SigningSealed, Why: "the network is changing its parties"}
+	}
+	return nil
+}
+
+// Submit calls submit unless the gate is closed.
+func (g *Gate) Submit(ctx context.Context, submit Submit, drafts ...*ledger.Draft) (store.Pending, error) {
+	g.order.RLock()
+	defer g.order.RUnlock()
+	if err := g.Check(ctx); err != nil {
+		return store.Pending{}, err
+	}
+	return submit(ctx, drafts...)
+}
