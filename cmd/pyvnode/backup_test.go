@@ -64,7 +64,7 @@ func TestBackupKilled(t *testing.T) {
 		case err := <-ended:
 			t.Fatalf("it ended before it was killed: %v", err)
 		case <-time.After(time.Millisecond):
-			_, err := os.Stat(filepath.Join(to, "pyvnode-000002-ledger.entries"))
+			_, err := os.Stat(filepath.Join(to, "pyvnode-000002-ledger.entries.zst"))
 			begun = err == nil
 		}
 	}

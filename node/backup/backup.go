@@ -2,7 +2,7 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// Each run adds a segment: an entry file with the new entries. [Write] verifies the existing files,
+// Each run adds a segment: a compressed entry file with the new entries. [Write] verifies the existing files,
 // writes the new ones and reads them back. It then atomically replaces the manifest, which lists
 // all files with their sizes and hashes. Until then the previous backup stays intact. If a segment
 // is damaged, the whole ledger is written again.
@@ -17,6 +17,7 @@
 //
 //	backup.go    writing a backup
 //	manifest.go  the manifest, and verifying files against it
+//	compress.go  compressing entry files, and reading them
 //	archive.go   the encrypted archive of secrets
 //	networks.go  backups across changes of parties
 //	restore.go   restoring a data directory
@@ -210,7 +211,7 @@ func (w *writer) ledger(ctx context.Context, held *store.Held) error {
 	if len(w.next.Files) > 0 && w.next.Held.Digest == w.last.Held.Digest {
 		return nil
 	}
-	return w.add(ctx, segment, func(out io.Writer) error { return w.segment(ctx, out, before, held) })
+	return w.add(ctx, segment+compressedSuffix, compressed(func(out io.Writer) error { return w.segment(ctx, out, before, held) }))
 }
 
 // segment writes an entry file with the evidence and entries added since before.

@@ -115,7 +115,7 @@ func TestLiars(t *testing.T) {
 				restored, _, err := store.Open(t.Context(), store.NewMemory(), n.Store.Genesis(), store.Options{})
 				must(t, err)
 				for _, f := range w.next.of(segment) {
-					_, err := importSegment(t.Context(), restored, filepath.Join(dir, f.Name), func(uint64) {})
+					_, err := importSegment(t.Context(), restored, &f, dir, func(uint64) {})
 					must(t, err)
 				}
 				if is := restored.Held().Digest; is != held.Digest {
@@ -141,7 +141,7 @@ func TestGrows(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(dir, "of somebody else"), nil, 0o600))
 	put(t, n.Store, 3, 5)
 	m := write(t, dir, n, own.Recipient(), key(t).Recipient())
-	want := []string{durable.LockFile, ManifestFile, "of somebody else", "pyvnode-000001-ledger.entries", "pyvnode-000001-settings", "pyvnode-000003-ledger.entries", "pyvnode-000003-secrets.tar.age"}
+	want := []string{durable.LockFile, ManifestFile, "of somebody else", "pyvnode-000001-ledger.entries.zst", "pyvnode-000001-settings", "pyvnode-000003-ledger.entries.zst", "pyvnode-000003-secrets.tar.age"}
 	if got := files(t, dir); !slices.Equal(got, want) || m.Entries != 5 {
 		t.Errorf("there is %q with %d entries, want %q with 5", got, m.Entries, want)
 	}

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"time"
 
 	"pyvnode/ledger"
@@ -24,7 +25,10 @@ import (
 const ManifestFile = "backup.json"
 
 const (
-	manifestFormat = "pyvnode-backup-1"
+	manifestFormat = "pyvnode-backup-2"
+	// uncompressedFormat is that of release 0.1.0, which must not continue a backup whose segments it
+	// cannot read.
+	uncompressedFormat = "pyvnode-backup-1"
 	// maxManifest is the maximum size of a manifest in bytes. It has a row for each log.
 	maxManifest = 1 << 30
 )
@@ -69,7 +73,7 @@ func nameOf(number int, part string) string { return fmt.Sprintf("pyvnode-%06d-%
 // part returns the part name in the file's name.
 func (f *File) part() string {
 	if found := fileName.FindStringSubmatch(f.Name); found != nil {
-		return found[1]
+		return strings.TrimSuffix(found[1], compressedSuffix)
 	}
 	return ""
 }
@@ -117,7 +121,7 @@ func (m Manifest) encode() ([]byte, error) {
 // damaged returns the error for a corrupt backup file.
 func damaged(path, detail string) error {
 	return &problem.Problem{Class: problem.ClassBad, Reason: "damaged-backup", Message: fmt.Sprintf("%s is damaged: %s", path, detail),
-		Hint: "use another copy of the backup; or import its undamaged .entries files one by one, the oldest first", ToDo: problem.Do(problem.ImportFile)}
+		Hint: "use another copy of the backup; or unpack its undamaged .entries.zst files with \"zstd -d\", and import them one by one, the oldest first", ToDo: problem.Do(problem.ImportFile)}
 }
 
 // Read reads and verifies a backup's manifest. If there is none, the error wraps [fs.ErrNotExist].
@@ -132,7 +136,7 @@ func Read(dir string) (*Manifest, error) {
 	if bytes.Count(raw, []byte(",")) > len(raw)/8+1000 || json.Unmarshal(raw, m) != nil {
 		return nil, damaged(file, "it is not a list of a backup's files")
 	}
-	if m.Format != manifestFormat {
+	if m.Format != manifestFormat && m.Format != uncompressedFormat {
 		return nil, damaged(file, fmt.Sprintf("its format is %q; this version of pyvnode reads %q", m.Format, manifestFormat))
 	}
 	if again, err := m.encode(); err != nil || !bytes.Equal(again, raw) {

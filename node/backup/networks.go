@@ -11,7 +11,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/store"
-	"pyvnode/node/records"
 )
 
 // A backup holds one network. When the parties change, backups continue in a subdirectory that is
@@ -65,10 +64,10 @@ func (w *writer) earlier(ctx context.Context, _ *store.Held) error {
 			w.next.Files = append(w.next.Files, there[0])
 			continue
 		}
-		if err := w.add(ctx, part, func(out io.Writer) error {
+		if err := w.add(ctx, part+compressedSuffix, compressed(func(out io.Writer) error {
 			_, err := r.ExportEntries(ctx, out, nil)
 			return err
-		}); err != nil {
+		})); err != nil {
 			return err
 		}
 	}
@@ -78,8 +77,8 @@ func (w *writer) earlier(ctx context.Context, _ *store.Held) error {
 func isEarlier(part string) bool { return strings.HasPrefix(part, earlierPrefix) }
 
 // restoreEarlier imports an earlier network's ledger. The node checks its digest when it opens it.
-func restoreEarlier(ctx context.Context, file, data string, o *RestoreOptions) (err error) {
-	g, err := records.ReadGenesis(file)
+func restoreEarlier(ctx context.Context, f *File, from, data string, o *RestoreOptions) (err error) {
+	g, err := f.genesis(from)
 	if err != nil {
 		return err
 	}
@@ -93,6 +92,6 @@ func restoreEarlier(ctx context.Context, file, data string, o *RestoreOptions) (
 	if err != nil {
 		return err
 	}
-	_, err = importSegment(ctx, d.Store, file, func(uint64) {})
+	_, err = importSegment(ctx, d.Store, f, from, func(uint64) {})
 	return errors.Join(err, d.Close())
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -15,7 +16,6 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
-	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
 )
 
@@ -91,7 +91,7 @@ func restore(ctx context.Context, m *Manifest, from, to string, o *RestoreOption
 			err = decrypt(ctx, path, to, o.Secrets, o.Unlock)
 		case part == secrets:
 		case isEarlier(part) && o.EarlierData != nil:
-			err = restoreEarlier(ctx, path, to, o)
+			err = restoreEarlier(ctx, &f, from, to, o)
 		case slices.Contains(o.Open, part):
 			var raw []byte
 			if raw, err = durable.ReadFile(path, maxOpen); err == nil {
@@ -114,7 +114,7 @@ func restore(ctx context.Context, m *Manifest, from, to string, o *RestoreOption
 // nodes.
 func (m *Manifest) importLedger(ctx context.Context, from, to string, o *RestoreOptions) (err error) {
 	segments := m.of(segment)
-	g, err := records.ReadGenesis(filepath.Join(from, segments[0].Name))
+	g, err := segments[0].genesis(from)
 	if err != nil {
 		return err
 	}
@@ -129,7 +129,7 @@ func (m *Manifest) importLedger(ctx context.Context, from, to string, o *Restore
 	defer func() { err = errors.Join(err, d.Close()) }()
 	var before uint64
 	for _, s := range segments {
-		taken, err := importSegment(ctx, d.Store, filepath.Join(from, s.Name), func(done uint64) {
+		taken, err := importSegment(ctx, d.Store, &s, from, func(done uint64) {
 			if o.Progress != nil {
 				o.Progress(before+done, m.Entries)
 			}
@@ -145,17 +145,13 @@ func (m *Manifest) importLedger(ctx context.Context, from, to string, o *Restore
 	return nil
 }
 
-func importSegment(ctx context.Context, s *store.Store, path string, progress func(done uint64)) (uint64, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return 0, err
-	}
-	defer func() { _ = f.Close() }()
-	sum, err := intake.RestoreEntries(ctx, s, f, func(p intake.ImportProgress) { progress(uint64(p.Entries)) })
-	if err != nil {
-		return 0, fmt.Errorf("%s: %w", path, err)
-	}
-	return uint64(sum.New), nil
+func importSegment(ctx context.Context, s *store.Store, f *File, dir string, progress func(done uint64)) (added uint64, err error) {
+	err = f.read(dir, func(in io.Reader) error {
+		sum, err := intake.RestoreEntries(ctx, s, in, func(p intake.ImportProgress) { progress(uint64(p.Entries)) })
+		added = uint64(sum.New)
+		return err
+	})
+	return added, err
 }
 
 // PutInPlace moves the contents of the staging directory up into data, replacing files of the same
