@@ -2,6 +2,7 @@ package sealed
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"filippo.io/edwards25519"
@@ -99,4 +100,59 @@ func BenchmarkMultiples(b *testing.B) {
 			new(point).VarTimeDoubleScalarBaseMult(s, p, s)
 		}
 	})
+}
+
+// BenchmarkMultiples does the arithmetic that verifies one choice of a vote, with multiples.go and
+// with package edwards25519 alone: two subgroup checks, and four encoded commitments. Each iteration
+// does 1,000 choices.
+func BenchmarkMultiples(b *testing.B) {
+	const choices = 1000
+	scalarOf := func(seed byte) *scalar {
+		var wide [64]byte
+		_, _ = rand.NewChaCha8([32]byte{seed}).Read(wide[:]) // never fails
+		return reduce(wide[:])
+	}
+	pointOf := func(seed byte) *point { return new(point).ScalarBaseMult(scalarOf(seed)) }
+	key, alpha, beta, challenge, response := pointOf(1), pointOf(2), pointOf(3), scalarOf(4), scalarOf(5)
+	keyBase, g := newFixedBase(key), edwards25519.NewGeneratorPoint()
+	ours := func() []Point {
+		var m multiplesPair
+		c, r := encodeScalar(challenge), encodeScalar(response)
+		if !m.alpha.of(alpha).inGroup() || !m.beta.of(beta).inGroup() {
+			return nil
+		}
+		all := make([]extended, 4)
+		for i := 0; i < len(all); i += 2 {
+			m.alpha.times(digitsOf(&c), &all[i])
+			generatorBase().addTo(&all[i], &r, false)
+			m.beta.times(digitsOf(&c), &all[i+1])
+			keyBase.addTo(&all[i+1], &r, false)
+		}
+		generatorBase().addTo(&all[3], &c, true)
+		return encodeAll(all)
+	}
+	library := func() (all []Point) {
+		for _, p := range []*point{alpha, beta} {
+			if new(point).VarTimeDoubleScalarBaseMult(number(-1), p, new(scalar)).Equal(new(point).Negate(p)) != 1 {
+				return nil
+			}
+		}
+		for _, claimed := range []*point{beta, new(point).Subtract(beta, g)} {
+			all = append(all, encodePoint(new(point).VarTimeDoubleScalarBaseMult(challenge, alpha, response)),
+				encodePoint(new(point).VarTimeMultiScalarMult([]*scalar{challenge, response}, []*point{claimed, key})))
+		}
+		return all
+	}
+	if got := ours(); got == nil || !slices.Equal(got, library()) {
+		b.Fatal("the commitments differ")
+	}
+	for name, commitments := range map[string]func() []Point{"multiples": ours, "edwards25519": library} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				for range choices {
+					commitments()
+				}
+			}
+		})
+	}
 }
