@@ -256,7 +256,7 @@ func (r *Running) listenPublic(ctx context.Context, o web.Options) (*web.Server,
 
 // publicOptions returns the options of the public pages, which keep their downloads in dir.
 func (r *Running) publicOptions(dir string) public.Options {
-	site := public.Options{Node: publicNode{r}, Dir: dir}
+	site := public.Options{Node: publicNode{r}, Dir: dir, Chain: r.parties.chain}
 	for _, e := range r.earlier {
 		site.Earlier = append(site.Earlier, endedNode{e})
 	}

@@ -78,7 +78,7 @@ func printChangeStatus(w io.Writer, s *change.Status) error {
 }
 
 func approvalRow(p change.Period) [2]string {
-	if !*p.Certified {
+	if p.Unapproved() {
 		return [2]string{"warning", "not approved by the earlier parties"}
 	}
 	return [2]string{"signed by", strings.Join(p.SignedBy, ", ")}
@@ -94,7 +94,7 @@ func outcomeRows(o change.Outcome) [][2]string {
 		if p.Was != "" {
 			text += " (formerly " + p.Was + ")"
 		}
-		if !p.Cosigner && o.Cosigners > 0 && p.Change != "removed" {
+		if !p.Cosigner && o.Cosigners > 0 && p.Change != change.Removed {
 			text += " (not a cosigner)"
 		}
 		rows = append(rows, [2]string{strings.ReplaceAll(cmp.Or(p.Change, "party"), "-", " "), text})

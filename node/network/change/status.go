@@ -101,11 +101,18 @@ func (o *Outcome) Summary() string {
 	return cmp.Or(strings.Join(changes, ", "), "the same parties")
 }
 
+// The values of [PartyChange.Change].
+const (
+	Added   = "added"
+	Removed = "removed"
+	NewKey  = "new-key"
+)
+
 // PartyChange is a party of a network or of its predecessor.
 type PartyChange struct {
 	Name     string        `json:"name"`
 	Key      ledger.Origin `json:"key"`
-	Change   string        `json:"change,omitempty"` // "added", "removed", "new-key", or empty
+	Change   string        `json:"change,omitempty"` // Added, Removed, NewKey, or empty
 	Was      string        `json:"was,omitempty"`    // its former name, if that differs
 	Cosigner bool          `json:"cosigner"`
 }
@@ -119,6 +126,9 @@ type Period struct {
 	Certified *bool    `json:"certified,omitempty"`
 	SignedBy  []string `json:"signed_by,omitempty"`
 }
+
+// Unapproved reports whether the network succeeds another without its parties' signatures.
+func (p Period) Unapproved() bool { return p.Certified != nil && !*p.Certified }
 
 // Status returns the party's status. The node completes it with what only it knows.
 func (p *Party) Status(ctx context.Context) (*Status, error) {
@@ -247,13 +257,13 @@ func outcomeOf(old, next *ledger.Genesis, keys map[ledger.Origin]ledger.Origin) 
 		was, replaced := before[o]
 		switch {
 		case replaced:
-			party.Change = "new-key"
+			party.Change = NewKey
 		case old != nil && !old.Names(o):
-			party.Change = "added"
+			party.Change = Added
 		default:
 			was = o
 		}
-		if old != nil && old.Parties[was] != next.Parties[o] && party.Change != "added" {
+		if old != nil && old.Parties[was] != next.Parties[o] && party.Change != Added {
 			party.Was = old.Parties[was]
 		}
 		out.Parties = append(out.Parties, party)
@@ -263,7 +273,7 @@ func outcomeOf(old, next *ledger.Genesis, keys map[ledger.Origin]ledger.Origin) 
 	}
 	for _, o := range partiesOf(old) {
 		if _, replaced := keys[o]; !replaced && !next.Names(o) {
-			out.Parties = append(out.Parties, PartyChange{Name: old.Parties.Of(o), Key: o, Change: "removed"})
+			out.Parties = append(out.Parties, PartyChange{Name: old.Parties.Of(o), Key: o, Change: Removed})
 		}
 	}
 	return out

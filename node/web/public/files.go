@@ -1,6 +1,7 @@
 package public
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"net/http"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
@@ -18,6 +20,15 @@ import (
 
 func (s *server) sendGenesis(x *web.Exchange) error {
 	return x.SendFile("genesis.json", "application/json", s.node.Ledger().Genesis().Bytes())
+}
+
+// sendHandovers sends the chain that leads from the first network to the current one.
+func (s *server) sendHandovers(x *web.Exchange) error {
+	chain := cmp.Or(s.after, s).chain
+	if chain == nil {
+		chain = handover.NewChain(s.node.Ledger().Genesis())
+	}
+	return x.SendFile(handover.ChainFile, "application/json", chain.Bytes())
 }
 
 func (s *server) sendVerifier(x *web.Exchange) error {

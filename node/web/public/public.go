@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
@@ -53,6 +54,8 @@ type Options struct {
 	Dir  string // a directory used only for generated downloads
 	// Earlier lists the predecessor networks, newest first. Each gets its own site below this one.
 	Earlier []EarlierNode
+	// Chain ends with the node's network. It may be nil if that has no predecessor.
+	Chain *handover.Chain
 }
 
 //go:embed templates/*.html texts/*.json
@@ -62,6 +65,7 @@ var files embed.FS
 type server struct {
 	*web.Server
 	node     Node
+	chain    *handover.Chain
 	before   []*server // sites of earlier networks
 	after    *server   // the successor network's site; nil for the current one
 	approved bool      // see [EarlierNode]
@@ -79,6 +83,7 @@ func Listen(ctx context.Context, w web.Options, o Options) (*web.Server, error) 
 		return nil, err
 	}
 	s := newServer(o.Node)
+	s.chain = o.Chain
 	var err error
 	if s.Server, err = web.Listen(ctx, w, s.site(o.Dir)); err != nil {
 		return nil, err
@@ -122,6 +127,7 @@ func (s *server) routes() []web.Route {
 		{Pattern: "GET /elections/{ballot}/my-vote", Open: true, Localized: true, Shared: true, Spoken: s.languageOfBallot, Handle: s.showMyVote},
 		{Pattern: "GET /elections/{ballot}/voters/{range}", Open: true, Localized: true, Shared: true, Spoken: s.languageOfBallot, Handle: s.showVotes},
 		{Pattern: "GET /api/v1/elections/{ballot}/voters/{bucket}", Open: true, Handle: s.sendVoterBucket},
+		{Pattern: "GET /files/handovers.json", Open: true, Shared: true, Handle: s.sendHandovers},
 		{Pattern: "GET /files/genesis.json", Open: true, Shared: true, Handle: s.sendGenesis},
 		{Pattern: "GET /files/" + VerifierName, Open: true, Shared: true, Handle: s.sendVerifier},
 		{Pattern: "GET /files/chain.entries", Open: true, Handle: s.sendChain},
