@@ -102,10 +102,10 @@ func BenchmarkMultiples(b *testing.B) {
 	})
 }
 
-// BenchmarkMultiples does the arithmetic that verifies one choice of a vote, with multiples.go and
+// BenchmarkChoice does the arithmetic that verifies one choice of a vote, with multiples.go and
 // with package edwards25519 alone: two subgroup checks, and four encoded commitments. Each iteration
 // does 1,000 choices.
-func BenchmarkMultiples(b *testing.B) {
+func BenchmarkChoice(b *testing.B) {
 	const choices = 1000
 	scalarOf := func(seed byte) *scalar {
 		var wide [64]byte
