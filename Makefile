@@ -2,7 +2,7 @@
 
 .DEFAULT_GOAL := build
 GO ?= go
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
+VERSION ?= $(shell scripts/version)
 REVISION = $(shell git rev-parse HEAD 2>/dev/null)
 # As in what we release, so that Go compiles a package once for tests, lint, demos and releases, in whichever clone.
 export CGO_ENABLED ?= 0

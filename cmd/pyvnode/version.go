@@ -3,9 +3,11 @@ package main
 import (
 	"cmp"
 	"crypto/sha256"
+	_ "embed"
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -31,16 +33,20 @@ type build struct {
 // in other builds.
 var version, revision string
 
+// lastRelease is the version of the last release, followed by a line break.
+//
+//go:embed VERSION
+var lastRelease string
+
 func thisBuild() build {
 	b := build{
-		Version: "unknown", Revision: revision, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH,
+		Version: cmp.Or(version, strings.TrimSpace(lastRelease)+"+source"), Revision: revision, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH,
 		StoreFormat: store.FormatVersion, BallotRules: election.MeetingRulesVersion,
 	}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return b
 	}
-	b.Version = cmp.Or(version, info.Main.Version, b.Version)
 	for _, s := range info.Settings {
 		switch s.Key {
 		case "vcs.revision":
