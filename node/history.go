@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/books"
+	"pyvnode/node/books/motions"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -211,8 +212,12 @@ func (r *Running) keptShareWarnings() (all []health.Warning) {
 // endedNode adapts an earlier network for the public pages.
 type endedNode struct{ e *earlierNetwork }
 
-func (n endedNode) Ledger() public.Ledger    { return n.e.Reader }
-func (n endedNode) Books() books.Reader      { return books.NewBooks(n.e.Reader, nil, n.e.Books, nil) }
+func (n endedNode) Ledger() public.Ledger { return n.e.Reader }
+func (n endedNode) bookkeeping() books.Books {
+	return motions.Check(books.NewBooks(n.e.Reader, nil, n.e.Books, nil), n.Elections())
+}
+
+func (n endedNode) Books() books.Reader      { return n.bookkeeping() }
 func (n endedNode) Certified() bool          { return n.e.Certified() }
 func (n endedNode) Tiles() *tiles.Logs       { return n.e.tiles }
 func (n endedNode) PublicPages() string      { return "" }

@@ -13,7 +13,6 @@ import (
 	"pyvnode/legacy/replicate"
 	"pyvnode/node/access/journal"
 	"pyvnode/node/ballots"
-	"pyvnode/node/books"
 	"pyvnode/node/localapi"
 	"pyvnode/node/original"
 	"pyvnode/node/records"
@@ -32,7 +31,7 @@ func (r *Running) serveAll(ctx context.Context, registry *prometheus.Registry) e
 	o := localapi.Options{
 		Writer:    writer,
 		Elections: r.office(writer),
-		Books:     books.NewBooks(r.node.Reader, writer, r.books, r.counts(p2p.BooksProtocolID)),
+		Books:     r.bookkeeping(writer),
 		Mail:      r.mail,
 		Parties:   r.parties,
 		Importer:  r.node.Importer, Vouching: records.Counting(r.live), Snapshot: r.node.store.Snapshot,

@@ -102,7 +102,7 @@ func (n consoleNode) Tiles() *tiles.Logs { return n.r.tiles }
 
 func (n consoleNode) Earlier() (all []console.Earlier) {
 	for _, e := range n.r.earlier {
-		all = append(all, console.Earlier{Genesis: e.Genesis(), Data: e.Data, Ballots: endedNode{e}.Elections(), Books: books.NewBooks(e.Reader, nil, e.Books, nil)})
+		all = append(all, console.Earlier{Genesis: e.Genesis(), Data: e.Data, Ballots: endedNode{e}.Elections(), Books: endedNode{e}.bookkeeping()})
 	}
 	return all
 }

@@ -10,6 +10,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
+	"pyvnode/node/books/motions"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -26,7 +27,7 @@ func newBookCmd(a *app) *cobra.Command {
 		cmd.AddCommand(newTransactionCmd(a, &transactionCmds[i]))
 	}
 	cmd.AddCommand(
-		newBookCreateCmd(a), newBookAccountCmd(a), newBookFundCmd(a), newBookRenameCmd(a), newBookRetireCmd(a), newBookTemplateCmd(a), newBookTemplatesCmd(a), newBookPlanCmd(a), newBookRateCmd(a), newBookYearCmd(a),
+		newBookCreateCmd(a), newBookAccountCmd(a), newBookFundCmd(a), newBookRenameCmd(a), newBookRetireCmd(a), newBookTemplateCmd(a), newBookTemplatesCmd(a), newBookPlanCmd(a), newBookRateCmd(a), newBookYearCmd(a), newBookPayoutCmd(a), newBookCiteCmd(a),
 		newBookPledgeCmd(a), newBookCommitCmd(a), newBookReleaseCmd(a), newBookUpgradeCmd(a), newBookProposalsCmd(a), newBookApproveCmd(a), newBookRejectCmd(a), newBookContinueCmd(a), newBookBringForwardCmd(a), newBookCompareOpeningCmd(a), newBookAssertCmd(a), newBookCloseCmd(a),
 		newBookListCmd(a), newBookBalanceCmd(a), newBookStatementCmd(a), newBookReportCmd(a), newBookTraceCmd(a), newBookExportCmd(a), newBookInboxCmd(a), newBookCheckCmd(a),
 		newBookEntriesCmd(a), newBookAmendCmd(a), newBookAttachCmd(a), newBookReceiptsCmd(a), newBookAuditPackCmd(a), newBookVerifyPackCmd(a),
@@ -38,7 +39,7 @@ func newBookCmd(a *app) *cobra.Command {
 
 // askBooks calls do with read access to the books of a ledger.
 func (a *app) askBooks(ctx context.Context, s ledgerSource, do func(books.Books) error) error {
-	return a.openSource(ctx, s, func(c *localapi.Client) error { return do(c.Books()) }, func(r *records.Reader) error { return do(books.NewBooks(r, nil, nil, nil)) })
+	return a.openSource(ctx, s, func(c *localapi.Client) error { return do(c.Books()) }, func(r *records.Reader) error { return do(motions.Books(r, nil)) })
 }
 
 func newBookPledgeCmd(a *app) *cobra.Command {
@@ -258,7 +259,10 @@ func newBookFundCmd(a *app) *cobra.Command {
 		Long: `Adds a fund: what money is for. Each amount in a book belongs to one fund, so a book needs at least one.
 
 A fund can have terms: categories, purposes, a budget, a cap on administration. Spending that breaks them is still
-booked, since it happened, and reports mark it.`,
+booked, since it happened, and reports mark it.
+
+With --payout, the fund promises to pay out its money within that many days; see "pyvnode book payout". A fund with Zakat
+in its name promises 354 days unless you give another number, or 0.`,
 		Example: `  pyvnode book fund "Relief fund" General
   pyvnode book fund "Relief fund" Wells --purpose "wells in the north" --restricted
   pyvnode book fund "Relief fund" Zakat --restricted --category poor --category needy --administration amil --cap 1/8`,
@@ -270,6 +274,7 @@ booked, since it happened, and reports mark it.`,
 	flags.StringArrayVar(&n.Purposes, "for", nil, "purpose that payments may have; repeat for more (default: any)")
 	flags.StringArrayVar(&n.Budget, "budget", nil, "spending limit, such as \"500.00 USD/2\"; repeat for other assets")
 	flags.StringVar(&n.Administration, "administration", "", "category of administration, which --cap limits")
+	flags.StringVar(&n.Payout, "payout", "", "days within which it promises to pay out its money (default: 354 for Zakat, otherwise no promise)")
 	flags.StringVar(&n.Cap, "cap", "", "largest share of its income that may go to administration, such as 1/8")
 	return newBookWriting(a, cmd, &w, func(args []string) books.BookAct {
 		n.Label = args[1]
@@ -312,6 +317,7 @@ plan for the same replaces it, and 0 ends it.`,
 	flags.StringVar(&n.Fund, "fund", "", "fund that it belongs to (default: the only one)")
 	flags.StringVar(&n.Category, "category", "", "category of spending")
 	flags.StringVar(&n.Income, "income", "", "income account that it is to come from")
+	flags.StringVar(&n.Motion, "motion", "", aboutMotion)
 	addPeriod(cmd, &n.Period)
 	return newBookWriting(a, cmd, new(bookFlags), func(args []string) books.BookAct {
 		n.Amount = args[1]
@@ -345,6 +351,40 @@ use it. A year is named after the calendar year in which it begins, so with 04-0
 5 April 2027. Existing budgets keep their dates.`,
 		Example: `  pyvnode book year "Relief fund" 04-06`,
 	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], YearStart: args[1]} })
+}
+
+func newBookPayoutCmd(a *app) *cobra.Command {
+	return newBookWriting(a, &cobra.Command{
+		Use:   "payout BOOK FUND [DAYS]",
+		Short: "Promise that a fund pays out its money within a period",
+		Long: `Promises that the fund pays out each gift within DAYS of receiving it. The default for a fund with Zakat in its name is 354,
+a lunar year. The promise covers the money that is already there. "pyvnode book check" and the public page show overdue
+money; no balance changes. A longer period, or 0 for no promise, applies only to later gifts.`,
+		Example: `  pyvnode book payout "Relief fund" Wells 180`,
+	}, new(bookFlags), func(args []string) books.BookAct {
+		n := books.NewPayout{Fund: args[1]}
+		if len(args) > 2 {
+			n.Days = args[2]
+		}
+		return books.BookAct{Book: args[0], Payout: &n}
+	})
+}
+
+const aboutMotion = "carried motion that authorised it: a ballot, or BALLOT/QUESTION if that has several motions"
+
+func newBookCiteCmd(a *app) *cobra.Command {
+	return newBookWriting(a, &cobra.Command{
+		Use:   "cite BOOK REFERENCE MOTION",
+		Short: "Cite the motion that authorised a payment",
+		Long: `Links a payment in the book, such as an imported one, to the motion that authorised it. For a new payment or budget, use
+--motion instead. MOTION is a ballot's title or ID, followed by /QUESTION if the ballot has several motions.
+
+The motion must be final and carried, and its wording must state an amount in the payment's currency. If it states several,
+the smallest is the limit. "pyvnode book check" and the public page report payments that exceed it; no balance changes.`,
+		Example: `  pyvnode book cite "Relief fund" 17 "New roof"`,
+	}, new(bookFlags), func(args []string) books.BookAct {
+		return books.BookAct{Book: args[0], Cite: &books.NewCitation{Ref: args[1], Motion: args[2]}}
+	})
 }
 
 func newBookRetireCmd(a *app) *cobra.Command {
@@ -447,11 +487,11 @@ holding account. It has no donor, gets no acknowledgement, and reports list it b
 	{use: "in-kind BOOK AMOUNT", short: "Book a gift in kind", preset: preset(book.InKind), flags: ofMoves + "promise donor",
 		long:    `Books a gift of things, such as rice or coats: an amount moves from an income account to a holding account.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book in-kind "Relief fund" "40 rice-kg" --donor -`},
-	{use: "pay BOOK AMOUNT", short: "Book a payment", preset: preset(book.Payment), flags: ofMoves + "category promise pays recipient",
+	{use: "pay BOOK AMOUNT", short: "Book a payment", preset: preset(book.Payment), flags: ofMoves + "category promise pays recipient motion",
 		long: `Books a payment: an amount moves from a holding account to spending.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book pay "Relief fund" 80.00 --fund Wells --category tools
   pyvnode book pay "Relief fund" 40 --recipient - --receipt receipt.pdf`},
-	{use: "bill BOOK AMOUNT", short: "Book a bill that is paid later", preset: owing(books.DebtBill), flags: ofMoves + "category with",
+	{use: "bill BOOK AMOUNT", short: "Book a bill that is paid later", preset: owing(books.DebtBill), flags: ofMoves + "category with motion",
 		long:    `Books a bill that is not paid yet: it is spending now, and stands in an account of class liability until "pyvnode book repay" pays it.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book bill "Relief fund" 240.00 --from "Unpaid bills" --ref B12 --with "Hill Street Shop" --named`},
 	{use: "repay BOOK [AMOUNT]", short: "Pay a bill, a loan, a deposit or withheld tax", preset: owing(books.DebtRepay), flags: ofMoves + "settles with",
@@ -484,7 +524,7 @@ holding account. It has no donor, gets no acknowledgement, and reports list it b
 		long: `Exchanges an amount of one asset for an amount of another, as on the receipt: the rate follows from both. The book needs
 an equity account for each asset. You can write an asset after its amount.` + aboutAmounts,
 		example: `  pyvnode book exchange "Relief fund" "100.00 USD" "92.50 EUR" --fund General`},
-	{use: "post BOOK [AMOUNT]", short: "Book a transaction of any type, with one or more parts", flags: ofMoves + "type category promise pays proposal donor recipient part template",
+	{use: "post BOOK [AMOUNT]", short: "Book a transaction of any type, with one or more parts", flags: ofMoves + "type category promise pays proposal donor recipient part template motion",
 		long: `Books an amount that moves from one account to another. The type is donation, in-kind, payment, fee, transfer, or
 opening, which brings in what was there before the book. With --proposal it books what was proposed and approved, and
 takes no AMOUNT.
@@ -507,7 +547,7 @@ AMOUNT, all of it is refunded.`,
 	{use: "change-fund BOOK AMOUNT", short: "Move money to another fund", preset: preset(book.FundChange), flags: ofMoves + "to-fund",
 		long:    `Moves an amount to another fund. The book needs an equity account for its asset.` + aboutAmounts,
 		example: `  pyvnode book change-fund "Relief fund" 300.00 --fund General --to-fund Wells --from Bank`},
-	{use: "settle BOOK PROMISE [AMOUNT]", short: "Settle a pledge or a commitment", flags: ofMoves + "category donor recipient",
+	{use: "settle BOOK PROMISE [AMOUNT]", short: "Settle a pledge or a commitment", flags: ofMoves + "category donor recipient motion",
 		long: `Books the gift that a pledge promised, or the payment for which a commitment set money aside. Without AMOUNT it books
 all that is left. PROMISE is the beginning of its ID, as shown by "pyvnode book balance".`,
 		example: `  pyvnode book settle "Relief fund" 4f1d22
@@ -523,7 +563,7 @@ all that is left. PROMISE is the beginning of its ID, as shown by "pyvnode book 
 AMOUNT.`,
 		example: `  pyvnode book inbox "Relief fund"
   pyvnode book adopt "Relief fund" 12D3KooW…/12 25.00 --to Cash`},
-	{use: "propose BOOK [AMOUNT]", short: "Propose a transaction that needs an approval", preset: preset(book.Payment), flags: "type from to fund to-fund of gets category purpose recipient part template", proposes: true,
+	{use: "propose BOOK [AMOUNT]", short: "Propose a transaction that needs an approval", preset: preset(book.Payment), flags: "type from to fund to-fund of gets category purpose recipient part template motion", proposes: true,
 		long: `Proposes a payment of more than the writer may book alone; with --type a fee, a refund, a correction or an exchange. The
 approver approves or rejects it. Once it is approved, book it with "pyvnode book post BOOK --proposal ID", once and
 exactly as proposed.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -18,7 +19,8 @@ func newBookCheckCmd(a *app) *cobra.Command {
 		Short: "Find problems in a book",
 		Long: `Lists what needs attention: overdrawn accounts, broken terms of funds, bank balances that the book does not match,
 payments that depend on others which no longer count, pending proposals, payments just small enough to need no approval,
-and whether somebody is continuing the book.`,
+money that is overdue for paying out, payments and budgets that their motions do not cover, and whether somebody is
+continuing the book.`,
 		Example: `  pyvnode book check "Relief fund"`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (*books.BookCheck, error) {
@@ -31,7 +33,10 @@ and whether somebody is continuing the book.`,
 			}
 		}
 		for _, b := range c.Breaches {
-			rows = append(rows, [2]string{"breach", b.Ref + ": " + b.Text})
+			rows = append(rows, [2]string{"breach", strings.TrimPrefix(b.Ref+": "+b.Text, ": ")})
+		}
+		for _, o := range c.Overdue {
+			rows = append(rows, [2]string{"overdue", fmt.Sprintf("%s %s in %s, the oldest of it due by %v", o.Amount, o.Asset.Name(), o.Fund, o.Due)})
 		}
 		for _, said := range c.Assertions {
 			text := fmt.Sprintf("%s on %v: %s %s, ", said.Account, said.Date, said.Asserted, said.Asset.Name())
@@ -57,8 +62,26 @@ and whether somebody is continuing the book.`,
 		if len(rows) == 2 {
 			rows = append(rows, [2]string{"found", "nothing needs attention"})
 		}
+		for i := range c.Motions {
+			add("motion", describeCitations(&c.Motions[i]))
+		}
 		return terminal.Pairs(w, rows...)
 	})
+}
+
+// describeCitations returns a line for each currency in which a motion is cited.
+func describeCitations(m *books.CitedMotion) (lines []string) {
+	for _, a := range m.Amounts {
+		text := fmt.Sprintf("%v, %s: %s %s paid", &m.Motion, m.State, a.Paid, a.Asset.Name())
+		if a.Planned != "" {
+			text += " and " + a.Planned + " planned"
+		}
+		if a.Limit != "" {
+			text += ", of " + a.Limit
+		}
+		lines = append(lines, text)
+	}
+	return lines
 }
 
 // newBookQuestion builds a command that runs a query on books and prints the result.

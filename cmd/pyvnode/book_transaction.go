@@ -11,6 +11,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node"
 	"pyvnode/node/books"
+	"pyvnode/node/books/motions"
 	"pyvnode/node/books/treasury"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
@@ -58,6 +59,7 @@ func transactionFields(t *books.NewTransaction) map[string]transactionField {
 		"settles":  {&t.Settles, "reference of the entry that recorded the debt"},
 		"of":       {&t.Target, "reference of the transaction that is refunded or corrected"},
 		"gets":     {&t.Gets, "amount received in an exchange"},
+		"motion":   {&t.Motion, aboutMotion},
 		"proposal": {&t.Proposal, "ID prefix of the approved proposal"},
 	}
 }
@@ -164,7 +166,7 @@ func (a *app) writingBooks(ctx context.Context, w *actionFlags, do func(books.Bo
 	}
 	return a.putAndWait(ctx, &w.waiting, func() error {
 		return a.openForActing(ctx, func(c *localapi.Client) error { return do(c.Books()) },
-			func(n *node.Node, w *intake.Writer) error { return do(books.NewBooks(n.Reader, w, nil, nil)) })
+			func(n *node.Node, w *intake.Writer) error { return do(motions.Books(n.Reader, w)) })
 	})
 }
 

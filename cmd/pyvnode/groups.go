@@ -30,14 +30,14 @@ var electionGroups = []commandGroup{
 }
 
 var bookGroups = []commandGroup{
-	{"Set up a book", "create account fund rename retire template templates year plan rate"},
+	{"Set up a book", "create account fund rename retire template templates year plan rate payout"},
 	{"Record income", "donate in-kind income inbox accept adopt"},
 	{"Record payments and transfers", "pay fee transfer exchange change-fund post"},
 	{"Record debts and loans", "bill repay borrow earn invoice collect lend"},
 	{"Record pledges and commitments", "pledge commit settle release"},
 	{"Refund and correct", "refund amend correct"},
 	{"Keep receipts", "attach receipts audit-pack verify-pack"},
-	{"Approve large payments", "propose proposals approve reject"},
+	{"Approve and authorise payments", "propose proposals approve reject cite"},
 	{"Reconcile with the bank", "import rules assert check close-period"},
 	{"Report", "list entries balance statement report trace export"},
 	{"Manage donors", "donors donor acknowledge statements tax-claim"},

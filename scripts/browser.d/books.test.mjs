@@ -10,6 +10,7 @@ import { found, Node, until, user } from "./nodes.mjs";
 
 const passphrase = "a well for every village";
 const names = ["Amina Haddad", "Ida Marsh", "Ben Okafor", "Sample Glazing", "Example Timber", "Fran Testa"];
+const motion = "Spend up to £800 on greenhouse glass";
 let network, browser, treasurer, board, tina, page, book, receipt;
 
 before(async () => {
@@ -55,7 +56,7 @@ test("a book is started with one form", async () => {
   await tab(page, "Funds and accounts");
   await choose(page, "Add a fund");
   await page.getByLabel("Restricted").check();
-  await write(page, { Name: "Greenhouse" });
+  await write(page, { Name: "Greenhouse", "Days within which money is paid out": "90" });
   await choose(page, "Add an account");
   await write(page, { Name: "Stripe", Currency: "GBP" });
   await looked(page, "book-accounts");
@@ -88,9 +89,15 @@ test("donations and payments are entered, with names and a receipt", async () =>
   await looked(page, "book-entry");
 });
 
+test("the members carry a motion", async () => {
+  const { ballot } = (await treasurer.json("election", "define", "--title", "Glass", "--question", motion, "--motion", "--desk", "this")).ballot;
+  const steps = [["serve"], ["register", "--commit", "9f".repeat(32), "--desk", "this", "--voter", "v1"], ["open"], ["cast", "v1", "yes", "--wait", "confirmed"], ["closing"], ["close", "--wait", "confirmed"]];
+  for (const [step, ...args] of steps) await treasurer.run(["election", step, ballot, ...args]);
+});
+
 test("the board sees the payee and the invoice, even after the treasurer has gone offline", async () => {
   await page.goto(`${book}/do/pay`);
-  await fill(page, { Amount: "780", Fund: "Greenhouse", "Paid to": "Sample Glazing", Description: "Greenhouse glass" });
+  await fill(page, { Amount: "780", Fund: "Greenhouse", "Paid to": "Sample Glazing", Description: "Greenhouse glass", "Authorised by": `Glass: ${motion}` });
   await press(page, "Review");
   await press(page, "Ask for approval");
   await page.getByLabel("Receipt or invoice").setInputFiles(receipt);
@@ -104,6 +111,7 @@ test("the board sees the payee and the invoice, even after the treasurer has gon
   await theirs.goto(board.ready.web);
   await choose(theirs, "Review 780.00 GBP");
   await theirs.getByText("Sample Glazing").waitFor();
+  await theirs.getByText(motion).first().waitFor();
   await showsReceipt(theirs);
   await looked(theirs, "proposal");
   await press(theirs, "Approve 780.00 GBP");
@@ -179,17 +187,34 @@ test("entries are found by name, and a missing receipt is attached", async () =>
   assert.equal(await readFile(await download(() => choose(page, "twine.pdf")), "utf8"), "%PDF-1.4 twine");
 });
 
+/** Opens the annual report of 2025, and returns it as a spreadsheet.
+ * @type {() => Promise<string>} */
+async function annualReport() {
+  await page.goto(book);
+  await tab(page, "Reports");
+  await choose(page, "Annual report");
+  await fill(page, { From: "2025-01-01", To: "2025-12-31" });
+  await press(page, "Show");
+  await page.getByRole("heading", { name: "Annual report 2025" }).waitFor();
+  return readFile(await download(() => press(page, "Download spreadsheet")), "utf8");
+}
+
 test("a donation that is corrected after the close stays in its year", async () => {
   await page.goto(`${book}/accounts`);
   await choose(page, "Close a period");
   await write(page, { "Last day of the period": "2025-12-31" });
   await tab(page, "Entries");
+  const signed = await annualReport();
+  await page.goto(book);
   await choose(page, "Fran Testa");
   await page.getByText("Correct this entry").click();
   await fill(page, { Fund: "Greenhouse", Reason: "It was meant for the greenhouse" });
   await press(page, "Save correction");
   await page.getByText("The correction is in the book.").waitFor();
   await looked(page, "book-corrected");
+  const corrected = page.url();
+  assert.equal(await annualReport(), signed);
+  await page.goto(corrected);
   await choose(page, "Letter for the donor");
   await page.getByText("2 March 2025").waitFor();
   await looked(page, "book-letter");
@@ -209,11 +234,13 @@ test("a donation that is corrected after the close stays in its year", async () 
   await choose(page, "Donors");
   await looked(page, "donors-named");
   const table = await download(() => choose(page, "Download the table"));
-  await writeFile(table, (await readFile(table, "utf8")).replace("Ida Marsh", "Ida B. Marsh"));
+  await writeFile(table, (await readFile(table, "utf8")).replace("Ida Marsh,,,,,,,,,", "Ida B. Marsh,4 Mill Lane,,ab12cd,,,,,,2025-06-01"));
   await page.getByLabel("Your edited table").setInputFiles(table);
   await press(page, "Update donors");
   await page.getByText("The donor of 1 donation was updated.").waitFor();
-  await choose(page, "Tax claim");
+  await page.goto(`${book}/report/tax-claim?since=2025-01-01&until=2025-12-31`);
+  await page.getByRole("row", { name: "Fran Testa" }).getByText("without a declaration").waitFor();
+  assert.match(await readFile(await download(() => choose(page, "Download all that are left out")), "utf8"), /Amina Haddad,900\.00,GBP,a donor without a declaration/);
   await looked(page, "tax-claim");
   await choose(page, "Receipts and payments");
   await looked(page, "book-report");
@@ -224,6 +251,50 @@ test("a donation that is corrected after the close stays in its year", async () 
   await choose(page, "Amina Haddad");
   await choose(page, "See how it was used");
   await looked(page, "book-trace");
+});
+
+test("the annual report can be printed and downloaded", async () => {
+  const lines = (await annualReport()).split("\r\n");
+  const wanted = [
+    "Total income,165.00,900.00,1065.00,0.00", "Total spending,215.00,780.00,995.00,0.00", "Brought forward,2000.00,0.00,2000.00,0.00",
+    "Greenhouse,0.00,120.00,120.00,0.00", "Total funds,1950.00,120.00,2070.00,2000.00", "Net assets,1950.00,120.00,2070.00,2000.00",
+  ];
+  assert.deepEqual(lines.filter((line) => wanted.includes(line)), wanted);
+  await looked(page, "book-annual");
+  const [printed] = await Promise.all([page.waitForEvent("popup"), press(page, "Print for signing")]);
+  await printed.getByText("Approved by the board on").waitFor();
+  assert.doesNotMatch(await printed.locator("main").innerText(), /draft/);
+  await printed.screenshot({ path: path.join(process.env.PICTURES, "book-annual-print.png"), fullPage: true });
+  await printed.close();
+});
+
+test("a donor follows a gift to its payment and the vote on the board's node, and sees what is overdue", async () => {
+  await page.goto(book);
+  await choose(page, "Sample Glazing");
+  await page.getByText("780.00 of 800.00 GBP has been paid.").waitFor();
+  await looked(page, "book-cited");
+  await page.goto(`${book}/inbox`);
+  await page.getByText("240.00 GBP in Greenhouse").waitFor();
+  await looked(page, "book-overdue");
+
+  const donor = await visitor(browser, { viewport: { width: 1280, height: 800 } });
+  const shown = (language, below = "") => `${board.ready.web_public}/${language}${new URL(book).pathname}${below}`;
+  await until("the board has the correction", async () => (await donor.goto(shown("en"))) && donor.getByText("240.00 GBP in Greenhouse is overdue").isVisible());
+  await donor.getByText("780.00 of 800.00 GBP has been paid.").waitFor();
+  await looked(donor, "book-public");
+  await donor.goto(shown("ar"));
+  await looked(donor, "book-public-ar");
+  await donor.goto(shown("ar", "/my-gift#1"));
+  await donor.getByRole("link", { name: motion }).waitFor();
+  await looked(donor, "book-gift-ar");
+  await donor.goto(shown("en", "/my-gift#1"));
+  await donor.locator("[data-found]").getByText("It is overdue: the fund promised to pay it out by").waitFor();
+  await looked(donor, "book-gift");
+  await donor.getByRole("link", { name: motion }).click();
+  await donor.getByRole("heading", { name: "Glass", exact: true }).waitFor();
+  await donor.goto(shown("en", "/my-gift#3")); // the number on the letter from before the correction
+  await donor.locator("[data-found]").getByText("This entry was corrected.").waitFor();
+  await donor.leave();
 });
 
 test("the audit pack verifies, hledger and beancount agree, and no name is public", async () => {
@@ -239,15 +310,28 @@ test("the audit pack verifies, hledger and beancount agree, and no name is publi
   const journal = await download(() => press(page, "hledger"));
   assert.match(await readFile(journal, "utf8"), /Amina Haddad/);
   assert.match(run("hledger", "-f", journal, "balance", "Assets", "-O", "csv"), /^"total","2070\.00 /);
-  assert.equal(run("bean-query", "-f", "csv", await download(() => press(page, "beancount")), "SELECT sum(number) WHERE account ~ '^Assets'").trim(), "2070.00");
+  const beans = await download(() => press(page, "beancount"));
+  const beanSum = (accounts) => run("bean-query", "-f", "csv", beans, `SELECT sum(number) WHERE account ~ '${accounts}'`).trim();
+  assert.equal(beanSum("^Assets"), "2070.00");
+  const { balances } = await treasurer.json("book", "balance", "Society accounts");
+  const used = balances.filter((one) => one.balance !== "0.00" && one.class !== "equity");
+  assert.ok(used.length >= 6);
+  for (const { account, fund, balance, class: kind } of used) {
+    const [name, signed] = [`:${account}:${fund}$`, kind === "income" ? `-${balance}` : balance];
+    assert.equal(beanSum(name), signed, name);
+    assert.ok(run("hledger", "-f", journal, "balance", name, "-O", "csv").startsWith(`"total","${signed} `), name);
+  }
 
   const open = [await treasurer.run(["export"]), await readFile(treasurer.log, "utf8"), await readFile(board.log, "utf8")];
-  for (const below of ["", "/gifts/all"]) {
-    const answer = await page.context().request.get(`${treasurer.ready.web_public}/en${new URL(book).pathname}${below}`);
-    assert.ok(answer.ok());
+  const at = new URL(book).pathname;
+  const files = ["annual.csv", "balances.csv", "receipts.csv", "spending.csv", "owed.csv", "ledger.csv", "book.journal", "book.beancount"];
+  for (const address of [...["", "/my-gift", "/gifts/all"].map((below) => `/en${at}${below}`), `/api/v1${at}/gifts/b`, ...files.map((name) => `/files${at}/${name}`)]) {
+    const answer = await page.context().request.get(`${treasurer.ready.web_public}${address}`);
+    assert.ok(answer.ok(), address);
     open.push(await answer.text());
   }
-  for (const secret of [...names, "INV 310", "twine"]) assert.ok(!open.some((text) => new RegExp(`\\b${secret}\\b`, "i").test(text)), `${secret} is public`);
+  assert.match(open[0], /Greenhouse glass/); // the export is readable, so a name would show
+  for (const secret of [...names, "Ida B. Marsh", "Mill Lane", "INV 310", "twine"]) assert.ok(!open.some((text) => new RegExp(`\\b${secret}\\b`, "i").test(text)), `${secret} is public`);
   await page.leave();
 });
 

@@ -193,3 +193,26 @@ func TestLongStatement(t *testing.T) {
 	s.WaitFor(c, page, "230 lines were cancelled.")
 	s.Upload(c, page, file, "account", account, "step", "answer").Want(t, http.StatusOK, "230 other lines")
 }
+
+// TestSettingUpABook covers a book without the usual accounts, and the forms for its year and promises.
+func TestSettingUpABook(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	c := s.Officer("tina", users.Treasurer)
+	book := s.EmptyBook("Relief")
+	for label, class := range map[string]string{"Bank": "holding", "Gifts": "income", "Aid": "spending"} {
+		s.EnterForm(c, book+"/do/account", nil, "label", label, "class", class, "asset", "GBP")
+	}
+	s.EnterForm(c, book+"/do/fund", nil, "label", "Zakat")
+	s.Get(c, book+"/do/opening").Want(t, http.StatusOK, "This book has no account for opening balances yet.")
+	s.Get(c, book+"/accounts").Want(t, http.StatusOK, "354")
+
+	s.Post(c, book+"/do/year", "year_start", "2024-02-29").Want(t, http.StatusUnprocessableEntity, `id="year_start-error"`)
+	s.EnterForm(c, book+"/do/year", nil, "year_start", "2024-04-06")
+	s.Post(c, book+"/do/payout", "payout", "soon").Want(t, http.StatusUnprocessableEntity, `id="payout-error"`)
+	s.EnterForm(c, book+"/do/payout", nil, "payout", "30")
+	s.EnterForm(c, book+"/do/donate", nil, "amount", "20", "date", "2024-05-01")
+	s.Get(c, book+"/inbox").Want(t, http.StatusOK, "Overdue for paying out", "31 May 2024")
+	webtest.CheckPage(t, book, s.Get(c, book+"/report/annual").Want(t, http.StatusOK, `-04-06"`, `-04-05"`, "the period is not closed").Text)
+	s.Post(c, book+"/do/cite", "target", "1", "motion", "").Want(t, http.StatusUnprocessableEntity, `id="motion-error"`)
+}
