@@ -23,6 +23,7 @@
 //	accounts.json   user accounts; see package users
 //	journal.jsonl   the audit log of actions in the party's name; see package journal
 //	last-backup.json, restored, config.json  backup state; see [Backup] and [Restore]
+//	foreign-entries.json  the alarm that someone else used the key; see package health
 //	mailbox         the encrypted email settings; see package mail
 //	vault/          encrypted private data; see package vault
 //	trustees/       this node's key shares for secret ballots; see package trustee
@@ -59,6 +60,8 @@
 //	running.go, runoptions.go     starting and stopping a node, and its options
 //	services.go, listen.go        the servers of a running node, and their fallback ports
 //	relay.go                      running a relay that is not a node
+//	carry.go                      continuing books after a handover, and the records that missed it
+//	stolenkey.go                  the alarm for entries that the node did not write; revoking a key
 //	samekey.go                    refusing to run beside a node with the same key
 //	status.go, metrics.go         the node's status and Prometheus metrics
 //	reload.go                     reloading settings on SIGHUP

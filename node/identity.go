@@ -59,6 +59,9 @@ func (e *IdentityError) Explain() *problem.Problem {
 // an [*IdentityError].
 func ReadIdentity(dir string) (ed25519.PrivateKey, error) { return readKey(dir, IdentityFile) }
 
+// ReadKeyFile is like [ReadIdentity] for a copy of a key under any name.
+func ReadKeyFile(file string) (ed25519.PrivateKey, error) { return readKey(filepath.Split(file)) }
+
 func readKey(dir, name string) (ed25519.PrivateKey, error) {
 	file := filepath.Join(dir, name)
 	f, err := os.Open(file)

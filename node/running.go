@@ -30,6 +30,7 @@ import (
 	"pyvnode/node/mail"
 	"pyvnode/node/network/earlier"
 	"pyvnode/node/network/founding"
+	"pyvnode/node/network/unconfirmed"
 	"pyvnode/node/original"
 	"pyvnode/node/reach"
 	"pyvnode/node/records"
@@ -92,8 +93,10 @@ type Running struct {
 	live           *livecount.Ledger
 	elections      *livetally.Elections
 	books          *livebook.Books
-	acting         sync.Mutex                          // serialises election actions
-	lostShares     atomic.Pointer[[]ballots.ShareLoss] // as of the scheduler's last check
+	acting         sync.Mutex                           // serialises election actions
+	lostShares     atomic.Pointer[[]ballots.ShareLoss]  // as of the scheduler's last check
+	carryFailed    atomic.Pointer[error]                // as of the last attempt
+	unconfirmed    atomic.Pointer[[]unconfirmed.Record] // as of the start
 	keptShares     atomic.Pointer[[]keptShare]
 	founding       *founding.Service
 	earlier        []*earlierNetwork // predecessors, newest first
@@ -116,7 +119,8 @@ type Running struct {
 	closed  error
 
 	stopVouching func()
-	runs         bool // startup completed
+	runs         bool        // startup completed
+	opened       atomic.Bool // node is set
 	listens      atomic.Bool
 }
 
@@ -175,9 +179,11 @@ func (r *Running) start(ctx context.Context) error {
 		registry = newRegistry(r.o.Version)
 		r.o.committed = countCommits(registry)
 	}
+	r.watchOwnLog()
 	if r.node, err = openOwn(ctx, r.o.Options, g, key, r.o.Progress); err != nil {
 		return err
 	}
+	r.opened.Store(true)
 	if err := durable.RemoveUnfinished(data, RememberedFile, CosignedFile, settings.StartedFile); err != nil {
 		r.log.Warn("cannot remove the temporary files of a killed process", "error", err)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -107,7 +108,7 @@ func (r *Running) Status() health.Status {
 	if losses := r.lostShares.Load(); losses != nil {
 		s.Warnings = append(s.Warnings, shareWarnings(*losses, g.Parties)...)
 	}
-	s.Warnings = append(s.Warnings, r.keptShareWarnings()...)
+	s.Warnings = slices.Concat(s.Warnings, r.keptShareWarnings(), r.carryWarnings(), r.unconfirmedWarnings(), health.ForeignWarnings(r.o.Data, *r.node.own))
 	s.Warnings = append(s.Warnings, r.parties.Warnings(context.Background())...)
 	health.SortWarnings(s.Warnings)
 	return s

@@ -83,6 +83,9 @@ func (s *headCheck) wait() {
 }
 
 func frozenWhy(ev *proof.Evidence) string {
+	if ev.IsRevocation() {
+		return "its key was revoked. Another party has to propose a new key for it"
+	}
 	return fmt.Sprintf("its own log is frozen at entry %d: %s. Find out who else has this node's key (a copied or restored directory, or a thief), "+
 		"and continue with a new identity", ev.Seq(), ev)
 }

@@ -4,11 +4,14 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/election"
 	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/problem"
@@ -90,7 +93,7 @@ names.`,
 	flags.StringVar(&toPrint, "print", "", "write a printable HTML page to this file")
 	addLanguageFlag(flags, &in, "that page", ofBallot)
 	s.addFlags(flags)
-	flags.Lookup("genesis").Usage = "with --in or --check: the expected genesis document"
+	flags.Lookup("genesis").Usage = "with --in or --check: the expected genesis document, or a chain of handovers"
 	return cmd
 }
 
@@ -101,12 +104,15 @@ func certificateOf(ctx context.Context, e ballots.Reader, q ballots.BallotQuesti
 	return e.Certificate(ctx, q, p)
 }
 
-func (a *app) printCheckedSummary(g *ledger.Genesis, c *ballots.CheckedSummary) error {
+func (a *app) printCheckedSummary(g *ledger.Genesis, from lineage, c *ballots.CheckedSummary) error {
 	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, c)
+		return terminal.PrintJSON(a.Stdout, struct {
+			*ballots.CheckedSummary
+			lineage
+		}{c, from})
 	}
 	rows := [][2]string{{"certificate", "holds"}, {"network", g.Name + ", " + g.Network().String()}}
-	rows = append(rows, ballots.DescribeSummary(c.Document, g.Parties)...)
+	rows = slices.Concat(rows, from.rows(), ballots.DescribeSummary(c.Document, g.Parties))
 	for _, o := range c.Signed {
 		rows = append(rows, [2]string{"signed by", g.Parties.Of(o)})
 	}
@@ -119,20 +125,23 @@ func (a *app) printCheckedSummary(g *ledger.Genesis, c *ballots.CheckedSummary) 
 
 // checkCertificate verifies a certificate and prints its contents.
 func (a *app) checkCertificate(ctx context.Context, file string, s ledgerSource) error {
-	g, err := a.genesis(s.genesis)
+	chain, err := a.chainFrom(s.genesis)
 	if err != nil {
 		return err
 	}
+	raw, _ := durable.ReadFile(file, election.MaxCertificate) // the check below reports a failure
+	g := genesisFor(chain, raw)
+	from := lineageOf(chain, g.Network())
 	if summary, err := ballots.CheckSummaryCertificate(g, file); err != nil {
 		return err
 	} else if summary != nil {
-		return a.printCheckedSummary(g, summary)
+		return a.printCheckedSummary(g, from, summary)
 	}
 	c, err := ballots.CheckCertificate(g, file)
 	if err != nil {
 		return err
 	}
-	if here, err := store.ReadGenesisFile(a.cfg.Data()); s.in != "" || err == nil && here.Network() == g.Network() {
+	if here, err := store.ReadGenesisFile(a.cfg.Data()); s.in != "" || err == nil && chain.Index(here.Network()) >= 0 {
 		if s.in == "" {
 			s.genesis = ""
 		}
@@ -148,11 +157,15 @@ func (a *app) checkCertificate(ctx context.Context, file string, s ledgerSource)
 		}
 	}
 	if a.JSON() {
-		return terminal.PrintJSON(a.Stdout, c)
+		return terminal.PrintJSON(a.Stdout, struct {
+			*ballots.CheckedCertificate
+			lineage
+		}{c, from})
 	}
 	return a.Buffered(func(w io.Writer) error {
 		d := c.Document
 		rows := [][2]string{{"certificate", "holds"}, {"network", g.Name + ", " + d.Network.String()}, {"ballot", d.Ballot.String()}}
+		rows = slices.Insert(rows, 2, from.rows()...)
 		if d.Test == 1 {
 			rows = append(rows, [2]string{"test", "this was a rehearsal"})
 		}

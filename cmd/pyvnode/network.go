@@ -18,7 +18,7 @@ func newNetworkCmd(a *app) *cobra.Command {
 	}
 	cmd.AddCommand(newNetworkCreateCmd(a), newNetworkShowCmd(a), newNetworkJoinCmd(a), newNetworkPolicyCmd(a))
 	cmd.AddCommand(newNetworkStatusCmd(a), newNetworkInviteCmd(a), newNetworkAnswerCmd(a), newNetworkProposeCmd(a),
-		newNetworkApproveCmd(a), newNetworkWithdrawCmd(a), newNetworkFinishCmd(a))
+		newNetworkApproveCmd(a), newNetworkWithdrawCmd(a), newNetworkFinishCmd(a), newNetworkUnconfirmedCmd(a))
 	return cmd
 }
 

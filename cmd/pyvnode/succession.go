@@ -93,6 +93,7 @@ func (a *app) localSuccession(ctx context.Context, named *ledger.Predecessor) (*
 // confirmSuccession names the network that ends and, on a terminal, asks whether to go ahead.
 func (a *app) confirmSuccession(ctx context.Context, s *node.Succession, next *ledger.GenesisDoc, force bool) (bool, error) {
 	a.Talk("This ends the network %q (%s).", s.Old.Name, s.Old.Network().Short())
+	a.Talk("Its parties did not approve the successor: nobody signs it, and other nodes do not follow by themselves.")
 	for _, warning := range s.Warnings(next) {
 		a.Talk("Warning: %s.", warning)
 	}

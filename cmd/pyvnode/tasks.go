@@ -25,6 +25,8 @@ var commands = map[problem.Task]string{
 	problem.RunRelay:         "relay",
 	problem.SaveGenesis:      "network show --document",
 	problem.SetUpMail:        "mail setup --from ADDRESS",
+	problem.ListUnconfirmed:  "network unconfirmed",
+	problem.RevokeKey:        "identity --revoke",
 	problem.ShowEvidence:     "evidence show ID",
 	problem.ShowEvidenceList: "evidence list",
 	problem.ShowHeld:         "frontier",

@@ -40,7 +40,8 @@ func (v *Book) Assertions() []Asserted {
 	tell := func(to int) {
 		for ; next < len(v.asserted) && v.asserted[next].before <= to; next++ {
 			a := &v.asserted[next]
-			all = append(all, Asserted{a.Assertion, v.books.place(a.event), a.Units - accounts[a.Account].upTo(a.Date), -1})
+			_, at, _ := v.eventAt(a.event)
+			all = append(all, Asserted{a.Assertion, at, a.Units - accounts[a.Account].upTo(a.Date), -1})
 		}
 	}
 	v.Moves(func(i int, at Cell, units int64) {

@@ -26,6 +26,7 @@ type Books struct {
 	incoming []uint32                      // payments to other books, and legacy gifts that can be adopted
 	heirs    map[uint32]predecessorRef     // by create event: the book that it continues
 	pasts    map[uint32]*Domain            // by chain: cached causal past of its last queried event
+	joined   map[record.ContentID]*Book    // the last result of [Book.Join] for each book
 }
 
 type event struct {

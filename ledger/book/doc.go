@@ -34,6 +34,7 @@
 //	periods.go                       financial years; which notes a closed period excludes
 //	citation.go                      citations of motions, and the amount that a motion states
 //	payout.go                        a fund's promise to pay out within a period
+//	join.go                          showing such a book and its predecessor as one
 //	forward.go                       balances brought forward from an earlier network
 //	books.go                         event processing, branches and authorization
 //	judge.go                         validation, in the order of the refusal reasons

@@ -31,7 +31,7 @@ type Forward struct {
 // Forward returns the book's predecessor in an earlier network, or nil. Only the writer's first
 // such note counts.
 func (v *Book) Forward() *Forward {
-	for id, note := range v.Notes() {
+	for id, note := range v.Unjoined().Notes() {
 		if of, ok := note.(*BroughtForward); ok {
 			return &Forward{id, of, v.comparedBy(id)}
 		}

@@ -216,11 +216,9 @@ func noteFields(body any) (a Action, p payload) {
 // those of the book's predecessors.
 func (v *Book) Notes() iter.Seq2[record.ContentID, any] {
 	return func(yield func(record.ContentID, any) bool) {
-		for _, id := range v.lineage() {
-			for i := range v.notesOf(id) {
-				if e := &v.books.events[i]; !yield(e.content, e.body) {
-					return
-				}
+		for n := range v.allNotes() {
+			if !yield(n.id, n.body) {
+				return
 			}
 		}
 	}

@@ -87,16 +87,32 @@ const afterTakeover = math.MaxUint32
 
 // placedNotes is like [Book.Notes], but yields each note with its position among the book's events.
 func (v *Book) placedNotes() iter.Seq2[uint32, any] {
-	b := v.books
 	return func(yield func(uint32, any) bool) {
+		for n := range v.allNotes() {
+			if !yield(n.position, n.body) {
+				return
+			}
+		}
+	}
+}
+
+// allNotes yields the notes from earlier networks, from the book's predecessors and from the book.
+func (v *Book) allNotes() iter.Seq[placedNote] {
+	b := v.books
+	return func(yield func(placedNote) bool) {
+		for n := range v.earlierNotes() {
+			if !yield(n) {
+				return
+			}
+		}
 		lineage := v.lineage()
 		for n, id := range lineage {
-			for position := range v.notesOf(id) {
-				e := &b.events[position]
+			for i := range v.notesOf(id) {
+				e, position := &b.events[i], i+v.offset()
 				if n+1 < len(lineage) && !b.g.Precedes(e.id, b.heirs[b.books[lineage[n+1]].creates[0]].at) {
 					position = afterTakeover
 				}
-				if !yield(position, e.body) {
+				if !yield(placedNote{position, e.content, e.body}) {
 					return
 				}
 			}

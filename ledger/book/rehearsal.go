@@ -11,15 +11,25 @@ func (v *Book) Rehearse(f func(copied *Book, play func(Event) Outcome)) {
 		b.events = b.events[:written]
 	}()
 	copied := &Book{ID: v.ID, books: b, domain: v.domain, state: b.replay(b.books[v.ID], newest.id)}
-	f(copied, func(e Event) Outcome {
-		o := copied.Try(e)
+	shown := copied
+	if h := v.history; h != nil {
+		if joined, _ := copied.join(h.earlier, h.network); joined != nil {
+			shown = joined
+		}
+	}
+	f(shown, func(e Event) Outcome {
+		o := shown.Try(e)
 		if o.Class == Refused {
 			return o
 		}
 		played := newest // borrow the newest event's position
 		played.content, played.body = e.Content, e.Body
 		b.events = append(b.events, played)
-		copied.apply(uint32(len(b.events)-1), &played)
+		i := uint32(len(b.events) - 1)
+		if copied.apply(i, &played); shown != copied {
+			shown.apply(i+shown.offset(), &played)
+			shown.last = i
+		}
 		return o
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"iter"
 	"slices"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 )
 
@@ -22,6 +23,7 @@ type Book struct {
 	books  *Books
 	domain *Domain
 	*state
+	history *history // nil unless it is joined
 }
 
 // All returns the IDs of the books created in a domain, oldest first.
@@ -184,6 +186,7 @@ type Posted struct {
 	Place    Place
 	Reversed bool
 	Refunded []Amount
+	Ended    ledger.Hash // in a joined book, its network if that is an earlier one
 }
 
 // Transactions returns the number of accepted transactions.
@@ -192,7 +195,8 @@ func (v *Book) Transactions() int { return len(v.journal) }
 // Transaction returns the i-th accepted transaction in log order, counting from 0.
 func (v *Book) Transaction(i int) Posted {
 	p := &v.journal[i]
-	return Posted{p.Transaction, v.books.events[p.event].content, v.books.place(p.event), p.reversed, p.refunded}
+	id, at, ended := v.eventAt(p.event)
+	return Posted{p.Transaction, id, at, p.reversed, p.refunded, ended}
 }
 
 // Find returns the number of a transaction by its reference.
@@ -329,9 +333,12 @@ type Accepted struct {
 
 // Accepted returns the accepted payments from other books.
 func (v *Book) Accepted() (all []Accepted) {
+	if v.history != nil {
+		all = slices.Clone(v.history.accepted)
+	}
 	for i := range v.journal {
 		p := &v.journal[i]
-		if p.Source == nil || p.reversed {
+		if p.Source == nil || p.reversed || p.event < v.offset() {
 			continue
 		}
 		id, _ := v.books.g.Find(p.Source.Origin, p.Source.Seq, p.Source.Hash)
@@ -459,6 +466,11 @@ type Moved struct {
 func (v *Book) Try(e Event) Outcome {
 	if e.Body == nil {
 		return Outcome{Words: Catalogue[malformed]}
+	}
+	if v.history != nil { // the ledger judges the unjoined book
+		if o := v.history.own.Try(e); o.Class == Refused {
+			return o
+		}
 	}
 	out := v.judge(&evalContext{Books: v.books, book: v.ID, content: e.Content, past: func() *Domain { return v.domain }}, e.Body)
 	t, ok := e.Body.(*Transaction)

@@ -70,6 +70,7 @@
 //	inclusion.go           Merkle inclusion proofs; nodes.go builds them from a cached tree
 //	evidence.go            constructing and verifying each kind of evidence
 //	evidence_encoding.go   its canonical encoding, on the wire and in files
+//	revocation.go          evidence with which an owner revokes their own key
 //	signing.go             checkpoint signers and verifiers, for origins and cosigners
 //	checkpoint.go          signed checkpoints
 //	receipt.go             encoding, parsing and verifying receipts

@@ -327,7 +327,7 @@ func (b *builder) ingest(r *request) error {
 		}
 		b.add(e, r.verified)
 		if e.Header.Origin == b.s.origin {
-			b.s.own.returned.Add(1)
+			b.s.own.countReturned(e.Header.Seq)
 		}
 		r.result.Joined++
 	}

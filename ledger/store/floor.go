@@ -32,6 +32,8 @@ type OwnLog struct {
 	Signed uint64
 	// Returned is the number of this node's own entries received from elsewhere since then.
 	Returned uint64
+	// FirstReturned and LastReturned are the positions of the first and last of them.
+	FirstReturned, LastReturned uint64
 	// Missing is an entry that this node's key has signed but this ledger lacks, or nil if none is
 	// known.
 	Missing *ledger.Citation
@@ -39,11 +41,21 @@ type OwnLog struct {
 
 // ownLog holds the counters for [OwnLog]. The builder counts an entry when it is signed, before it
 // is durable.
-type ownLog struct{ signed, returned atomic.Uint64 }
+type ownLog struct{ signed, returned, firstReturned, lastReturned atomic.Uint64 }
+
+// countReturned counts an entry of this node's log that came from elsewhere.
+func (l *ownLog) countReturned(seq uint64) {
+	if l.returned.Load() == 0 {
+		l.firstReturned.Store(seq)
+	}
+	l.lastReturned.Store(seq)
+	l.returned.Add(1)
+}
 
 // OwnLog returns the status of this node's own log.
 func (s *Store) OwnLog() OwnLog {
 	own := OwnLog{Signed: s.own.signed.Load(), Returned: s.own.returned.Load()}
+	own.FirstReturned, own.LastReturned = s.own.firstReturned.Load(), s.own.lastReturned.Load()
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	if s.floor != nil {

@@ -294,6 +294,7 @@ type (
 	TreasuryFile         = treasury.File
 	TreasuryLetterhead   = treasury.Letterhead
 	TreasuryProposal     = treasury.Proposal
+	RoleChange           = books.RoleChange
 	TreasuryReceipt      = treasury.Receipt
 	TreasuryGiftOf       = treasury.GiftOf
 	TreasuryHeldOff      = treasury.HeldOff

@@ -138,7 +138,9 @@ func (k *localBooks) planBook(ctx context.Context, plan *BookActed, own ledger.O
 	if len(def.Trustees) == 0 {
 		plan.Warnings = append(plan.Warnings, "without trustees nobody can continue the book if this node's key is lost")
 	}
-	if why := k.newestRules(def); why != "" {
+	if a.prepared != nil { // a book that is carried keeps its rules, without waiting for absent parties
+		def = a.prepared.body.(*book.Definition)
+	} else if why := k.newestRules(def); why != "" {
 		plan.Warnings = append(plan.Warnings, "the book is counted by older rules, which have no accounts for loans, grants in advance and invoices; for the newest, "+why+". It can be upgraded later")
 	}
 	plan.Book, plan.What = BookName{Title: def.Title, Writer: own}, describeBook(k.words, def, k.r.Genesis().Parties)
@@ -186,6 +188,9 @@ func (v *bookView) planRecord(plan *BookActed, own ledger.Origin, a *BookAct, tr
 
 // planBody checks that this node may perform the act, and builds the record's body.
 func (v *bookView) planBody(plan *BookActed, own ledger.Origin, a *BookAct) (any, error) {
+	if err := v.refuseEnded(); err != nil {
+		return nil, err
+	}
 	switch {
 	case a.Approve != "":
 		return v.approve(plan, own, a.Approve)

@@ -58,7 +58,7 @@ func (k *localBooks) simulateBatch(ctx context.Context, a *BookAct, out *BookAct
 	err = k.view(ctx, a.Book, nil, func(v *bookView) error {
 		out.Book = v.BookName
 		v.Rehearse(func(copied *book.Book, play func(book.Event) book.Outcome) {
-			ahead := &bookView{Book: copied, BookName: v.BookName, parties: v.parties, other: v.other, words: v.words, named: v.named, all: v.all}
+			ahead := &bookView{Book: copied, BookName: v.BookName, shelf: v.shelf, link: v.link, parties: v.parties, other: v.other, words: v.words, named: v.named, all: v.all}
 			for i := range a.Batch {
 				one := a.Batch[i] // copied, because it is given a header
 				var done *BookActed

@@ -74,7 +74,10 @@ type Books interface {
 }
 
 // ListBooks is the request to list all books.
-type ListBooks struct{}
+type ListBooks struct {
+	// Earlier adds the books from before the parties changed that have not been continued.
+	Earlier bool `json:"earlier,omitempty"`
+}
 
 // BookName identifies a book.
 type BookName struct {
@@ -101,6 +104,7 @@ type ListedBook struct {
 	// Proposals lists the proposals that have not been booked, oldest first.
 	Proposals []BookProposal `json:"proposals,omitempty"`
 	Continued bool           `json:"continued,omitempty"` // the book has a successor
+	Ended     ledger.Hash    `json:"ended,omitzero"`      // the book's network, if that has ended
 }
 
 // BookProposal is a request for approval: either a transaction proposed by the book's writer, or
@@ -143,6 +147,9 @@ const (
 // BookQuestion selects a book.
 type BookQuestion struct {
 	Book string `json:"book"`
+	// Unjoined limits a book that spans a change of parties to the network in which it has this name or
+	// ID. It then starts with the opening that was brought forward.
+	Unjoined bool `json:"unjoined,omitempty"`
 }
 
 // BookBalance is the current state of a book: its accounts, funds and balances.
@@ -155,7 +162,8 @@ type BookBalance struct {
 	Before    []record.ContentID `json:"continues,omitempty"`  // the book's predecessors, nearest first
 	After     []record.ContentID `json:"continued_by,omitempty"`
 	Forward   *BookForward       `json:"forward,omitempty"`  // set if brought forward from an earlier network
-	Ended     bool               `json:"ended,omitempty"`    // the book's network has ended; see [WithEarlier]
+	Ended     bool               `json:"ended,omitempty"`    // the book's network has ended
+	EndedIn   ledger.Hash        `json:"ended_in,omitzero"`  // that network's ID
 	Trustees  []ledger.Origin    `json:"trustees,omitempty"` // a majority of them can let another party continue the book
 	Approver  *ledger.Origin     `json:"approver,omitempty"` // approves large payments
 	Accounts  []BookAccount      `json:"accounts"`
@@ -417,6 +425,8 @@ type TransactionsQuestion struct {
 
 // BookTransaction is a valid transaction of a book.
 type BookTransaction struct {
+	// Ended is the network that holds the transaction, if the parties have changed since.
+	Ended     ledger.Hash      `json:"ended,omitzero"`
 	ID        record.ContentID `json:"id"`
 	Place     records.Place    `json:"place"`
 	Ref       string           `json:"ref"`
@@ -548,7 +558,7 @@ type BookAct struct {
 	// returned as the error, and nothing is written.
 	Batch []BookAct `json:"batch,omitempty"`
 
-	prepared *preparedBody // set for the parts of a correction
+	prepared *preparedBody // set for the parts of a correction, and for a book that is carried
 }
 
 // MaxBatch is the maximum number of records in a batch. It is also the maximum number of lines in a

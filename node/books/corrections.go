@@ -155,7 +155,7 @@ func closedPeriodWarning(t *book.Transaction) string {
 // propose it. That act is empty if the proposal is already waiting.
 func (v *bookView) correctionActs(a *BookAct) (parts, proposals []BookAct, err error) {
 	n := a.Correct
-	of, err := v.findTransaction(n.Ref)
+	of, err := v.findOpenTransaction(n.Ref)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -30,7 +30,8 @@
 //	describe.go            describing an act before it is written
 //	succession.go          taking over another writer's book
 //	forward.go             bringing a book forward from an earlier network
-//	earlier.go             showing earlier networks' books beside the current ones
+//	earlier.go             finding books in earlier networks, and deciding whether two are one book
+//	carry.go, roles.go     continuing books after a handover, and their roles then
 //	rates.go               exchange rates and currency conversion
 //	budget.go              budgets: planned versus actual amounts
 //	years.go               financial years

@@ -1,103 +1,227 @@
 package books
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/livebook"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
+	"pyvnode/node/records"
 )
 
-// withEarlier reads the books of several networks, and writes only to those of the current one.
-type withEarlier struct {
-	Books
-	earlier []Reader
+// shelf holds the books of one network. It is valid only during a call to [localBooks.shelves].
+type shelf struct {
+	genesis *ledger.Genesis
+	books   *book.Books
+	domain  *book.Domain
+	ended   ledger.Hash     // the network's ID if it has ended
+	terms   *handover.Terms // of the handover that ended it; nil if its successor is uncertified
+	before  *shelf          // nil if there is no earlier network, or this node lacks its ledger
 }
 
-// WithEarlier returns a Books that falls back to earlier networks when a book's ID or title is not
-// found. List returns only the current network's books.
-func WithEarlier(now Books, earlier ...Reader) Books {
-	if len(earlier) == 0 {
-		return now
+// shelves calls look with the books of k's ledger, which lead to those of earlier networks.
+func (k *localBooks) shelves(ctx context.Context, p problem.Progress, look func(*shelf) error) error {
+	if err := k.update(ctx, p); err != nil {
+		return err
 	}
-	return &withEarlier{now, earlier}
+	all, followed := []*shelf{{genesis: k.r.Genesis(), ended: records.Ended(k.r)}}, []*livebook.Books{k.b}
+	for e := range records.History(ctx, k.r) {
+		if err := (&localBooks{b: e.Books}).update(ctx, p); err != nil {
+			return err
+		}
+		s := &shelf{genesis: e.Genesis(), ended: e.Genesis().Network(), terms: e.Terms}
+		all[len(all)-1].before = s
+		all, followed = append(all, s), append(followed, e.Books)
+	}
+	var lock func(i int) error // newest first, as everywhere
+	lock = func(i int) (err error) {
+		if i == len(all) {
+			return look(all[0])
+		}
+		followed[i].View(func(books *book.Books, d *book.Domain) {
+			all[i].books, all[i].domain = books, d
+			err = lock(i + 1)
+		})
+		return err
+	}
+	return lock(0)
 }
 
-// firstWithBook queries each ledger in turn until one has the book.
-func firstWithBook[T any](b *withEarlier, ask func(Reader) (T, error)) (T, error) {
-	out, err := ask(b.Books)
-	for _, r := range b.earlier {
-		if !unknownBook(err) {
-			return out, err
-		}
-		if older, failed := ask(r); !unknownBook(failed) {
-			return older, failed
+// all returns the shelf's books, oldest first.
+func (s *shelf) all() (all []*book.Book) {
+	for _, id := range s.books.All(s.domain) {
+		if b, err := s.books.Book(s.domain, id); err == nil {
+			all = append(all, b)
 		}
 	}
-	return out, err
+	return all
+}
+
+// find looks a book up by name, here and then in earlier networks. If joined is set, a book that was
+// brought forward appears as one book with its earlier part, under its old ID too.
+func (s *shelf) find(name string, joined bool) (*bookView, error) {
+	at := s
+	v, err := findBook(at, name)
+	for unknownBook(err) && at.before != nil {
+		at = at.before
+		v, err = findBook(at, name)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if joined && at != s {
+		if later, l := s.carried(v.Book.ID, at); l != nil {
+			v = later.view(l.own)
+		}
+	}
+	if v.link = v.shelf.link(v.Book); joined {
+		v.Book = v.link.shown()
+	}
+	return v, nil
 }
 
 func unknownBook(err error) bool {
-	refused := new(problem.RefusedError)
-	return errors.As(err, &refused) && refused.Reason == noSuchBook
+	refused, ok := errors.AsType[*problem.RefusedError](err)
+	return ok && refused.Reason == noSuchBook
 }
 
-// done is the result type of calls that return only an error.
-type done = struct{}
-
-// Balance implements [Reader].
-func (b *withEarlier) Balance(ctx context.Context, q BookQuestion, p problem.Progress) (*BookBalance, error) {
-	return firstWithBook(b, func(r Reader) (*BookBalance, error) {
-		out, err := r.Balance(ctx, q, p)
-		if err == nil {
-			out.Ended = r != Reader(b.Books)
+// carried returns the newest book, in the networks from s back to the one after from, that is one
+// book with the book id of from. The link is nil if there is none.
+func (s *shelf) carried(id record.ContentID, from *shelf) (*shelf, *link) {
+	for ; s != from; s = s.before {
+		for _, b := range slices.Backward(s.all()) {
+			if l := s.link(b); l.joined != nil && slices.Contains(l.joined.Earlier(), id) {
+				return s, l
+			}
 		}
-		return out, err
-	})
+	}
+	return nil, nil
 }
 
-// Statement implements [Reader].
-func (b *withEarlier) Statement(ctx context.Context, q StatementQuestion, p problem.Progress) (*BookStatement, error) {
-	return firstWithBook(b, func(r Reader) (*BookStatement, error) { return r.Statement(ctx, q, p) })
+// link is the relation of a book to the one that it was brought forward from.
+type link struct {
+	own    *book.Book
+	first  *book.Book // the book of own's network that was brought forward: own or a predecessor
+	joined *book.Book // nil unless the two are one book
+	from   *shelf     // the earlier book's; nil if own was not brought forward, or the ledger is missing
+
+	named       bool            // terms name the writer, so no trustee has to agree
+	rolesMatch  bool            // and the roles are those of the terms
+	deciding    []ledger.Origin // without terms, the old trustees that remain, while too few have agreed
+	differences []string
+	changes     []RoleChange // oldest first
 }
 
-// Report implements [Reader].
-func (b *withEarlier) Report(ctx context.Context, q ReportQuestion, p problem.Progress) (*BookReport, error) {
-	return firstWithBook(b, func(r Reader) (*BookReport, error) { return r.Report(ctx, q, p) })
+// noEarlierLedger is the difference of a book that cannot be compared.
+const noEarlierLedger = "this node lacks the ledger of the earlier network"
+
+// shown returns the joined book if there is one.
+func (l *link) shown() *book.Book { return cmp.Or(l.joined, l.own) }
+
+// link compares a book with the one that it was brought forward from.
+func (s *shelf) link(b *book.Book) *link {
+	l := s.compare(b)
+	if l.joined == nil {
+		return l
+	}
+	// A writer that brings a book forward twice must not show its gifts in two books.
+	for _, other := range s.all() {
+		if other.ID == l.first.ID {
+			break
+		}
+		if f := other.Forward(); f != nil && f.Book == b.Forward().Book && other.Definition().Writer == l.first.Definition().Writer && s.compare(other).joined != nil {
+			l.joined, l.differences = nil, []string{"another book continues the earlier book"}
+			break
+		}
+	}
+	return l
 }
 
-// Journal implements [Reader].
-func (b *withEarlier) Journal(ctx context.Context, q BookQuestion, p problem.Progress, each func(string) error) error {
-	_, err := firstWithBook(b, func(r Reader) (done, error) { return done{}, r.Journal(ctx, q, p, each) })
-	return err
+func (s *shelf) compare(b *book.Book) *link {
+	l, f := &link{own: b, first: b}, b.Forward()
+	if f == nil {
+		return l
+	}
+	for _, id := range b.Predecessors() {
+		if before, err := s.books.Book(s.domain, id); err == nil && before.Forward() != nil {
+			l.first = before
+		}
+	}
+	from := s.before
+	for from != nil && from.ended != f.Network {
+		from = from.before
+	}
+	if from == nil {
+		l.differences = []string{noEarlierLedger}
+		return l
+	}
+	old, err := from.books.Book(from.domain, f.Book)
+	if err != nil {
+		l.differences = []string{"the earlier network has no such book"}
+		return l
+	}
+	if _, between := s.before.carried(old.ID, from); between != nil {
+		l.differences = []string{"the earlier book was continued in a later network"}
+		return l
+	}
+	l.from = from
+	older, has := from.link(old), rolesOf(l.first.Definition())
+	l.changes = append(older.changes, rolesOf(old.Definition()).changesTo(has, from.genesis.Parties, s.genesis.Parties)...)
+	want, named := s.rolesFor(old, from)
+	l.joined, l.differences = b.Join(older.shown())
+	switch l.named, l.rolesMatch = named, has.equal(want); {
+	case named && !l.rolesMatch:
+		l.differences = append(l.differences, "its writer, trustees or approver are not those that the parties approved")
+	case named:
+	case len(want.Trustees) == 0 && has.Writer != want.Writer:
+		l.differences = append(l.differences, "neither the writer nor any trustee of the earlier book remains to agree to its new writer")
+	case len(want.Trustees) > 0:
+		agreed := append(l.first.Forward().ComparedBy, has.Writer)
+		if waiting := slices.DeleteFunc(slices.Clone(want.Trustees), func(o ledger.Origin) bool { return slices.Contains(agreed, o) }); 2*len(waiting) >= len(want.Trustees) {
+			l.deciding = waiting
+		}
+	}
+	if len(l.differences)+len(l.deciding) > 0 {
+		l.joined = nil
+	}
+	if l.joined == nil {
+		l.changes = nil
+	}
+	return l
 }
 
-// Export implements [Reader].
-func (b *withEarlier) Export(ctx context.Context, q ExportQuestion, p problem.Progress, each func(string) error) error {
-	_, err := firstWithBook(b, func(r Reader) (done, error) { return done{}, r.Export(ctx, q, p, each) })
-	return err
+// rolesFor returns the roles that a book of the earlier network from has in the network of s, and
+// whether the terms of certified handovers name its writer there.
+func (s *shelf) rolesFor(old *book.Book, from *shelf) (roles Roles, named bool) {
+	if s == from {
+		return rolesOf(old.Definition()), true
+	}
+	roles, named = s.before.rolesFor(old, from)
+	roles, _ = roles.After(old.ID, s.before.terms, s.genesis) // invalid assignments have no effect
+	return roles, named && s.before.terms != nil && roles.Writer != (ledger.Origin{})
 }
 
-// Trace implements [Reader].
-func (b *withEarlier) Trace(ctx context.Context, q TraceQuestion, p problem.Progress) (*BookTrace, error) {
-	return firstWithBook(b, func(r Reader) (*BookTrace, error) { return r.Trace(ctx, q, p) })
+// refuseEnded returns an error if the book cannot be written because its network has ended.
+func (v *bookView) refuseEnded() error {
+	if v.shelf.ended.IsZero() {
+		return nil
+	}
+	return problem.Refuse(problem.ClassFailure, "network-ended", "its writer's node continues it by itself; if the writer has left, bring it forward",
+		"the book %q is from before the parties changed, and has not been continued yet", v.Title).Try(problem.BringForward, v.Short())
 }
 
-// Transactions implements [Reader].
-func (b *withEarlier) Transactions(ctx context.Context, q TransactionsQuestion, p problem.Progress, each func(*BookTransaction) error) error {
-	_, err := firstWithBook(b, func(r Reader) (done, error) { return done{}, r.Transactions(ctx, q, p, each) })
-	return err
-}
-
-func (b *withEarlier) Search(ctx context.Context, q EntriesQuestion, p problem.Progress) (*BookEntries, error) {
-	return firstWithBook(b, func(r Reader) (*BookEntries, error) { return Search(ctx, r, q, p) })
-}
-
-// Inbox implements [Reader].
-func (b *withEarlier) Inbox(ctx context.Context, q BookQuestion, p problem.Progress) ([]BookIncoming, error) {
-	return firstWithBook(b, func(r Reader) ([]BookIncoming, error) { return r.Inbox(ctx, q, p) })
-}
-
-// Check implements [Reader].
-func (b *withEarlier) Check(ctx context.Context, q BookQuestion, p problem.Progress) (*BookCheck, error) {
-	return firstWithBook(b, func(r Reader) (*BookCheck, error) { return r.Check(ctx, q, p) })
+// findOpenTransaction is like findTransaction for the target of a correction or refund.
+func (v *bookView) findOpenTransaction(ref string) (book.Posted, error) {
+	t, err := v.findTransaction(ref)
+	if err == nil && !t.Ended.IsZero() {
+		err = problem.Refuse(problem.ClassFailure, "network-ended", "book a new transaction that makes up for it",
+			"transaction %s is from before the parties changed, so it cannot be corrected or refunded", t.Ref).Try(problem.BookTransaction, v.Short())
+	}
+	return t, err
 }

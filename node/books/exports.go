@@ -87,7 +87,7 @@ func (k *localBooks) Export(ctx context.Context, q ExportQuestion, p problem.Pro
 		return err
 	}
 	var out bytes.Buffer // buffered, so that a slow reader does not hold the lock
-	if err := k.view(ctx, q.Book, p, func(v *bookView) error {
+	if err := k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		switch q.As {
 		case "", AsHledger:
 			return report.WriteHledgerWith(&out, v.Book, q.journalDetails())

@@ -63,6 +63,16 @@ type BookForward struct {
 	Trustees   int             `json:"trustees"` // number of trustees in ComparedBy
 	Needed     int             `json:"needed"`
 	Yours      bool            `json:"yours,omitempty"` // this node's verification is pending
+	// Joined reports that the two are shown as one book. Otherwise Differences says why not, or Awaited
+	// lists the trustees of the earlier book that may still agree.
+	Joined      bool            `json:"joined,omitempty"`
+	Differences []string        `json:"differences,omitempty"`
+	Awaited     []ledger.Origin `json:"awaited,omitempty"`
+	Approved    bool            `json:"approved,omitempty"` // the parties approved its writer in a handover
+	// Changes describes each change of roles, oldest first, and Earlier lists the IDs that the book had
+	// in earlier networks. Both are set only for a joined book.
+	Changes []RoleChange       `json:"changes,omitempty"`
+	Earlier []record.ContentID `json:"earlier,omitempty"`
 }
 
 // forwardStatus returns the book that this one was brought forward from, or nil if there is none.
@@ -78,17 +88,18 @@ func (v *bookView) forwardStatus(own ledger.Origin) *BookForward {
 		}
 	}
 	out.Yours = slices.Contains(v.Definition().Trustees, own) && !slices.Contains(f.ComparedBy, own)
+	if l := v.link; l != nil {
+		out.Joined, out.Differences, out.Awaited, out.Approved = l.joined != nil, l.differences, l.deciding, l.named && l.rolesMatch
+		out.Changes, out.Earlier = l.changes, l.shown().Earlier()
+		out.Yours = out.Yours || slices.Contains(l.deciding, own)
+	}
 	return out
 }
-
-// carriedClasses are the account classes whose balances carry over to a new book. Income and
-// spending start from zero.
-var carriedClasses = []book.Class{book.Holding, book.Receivable, book.Liability, book.Payable}
 
 // opening returns the balances that this book carries over to the next one.
 func (v *bookView) opening() (all []OpeningBalance) {
 	for at, b := range v.Balances() {
-		if a := v.Account(at.Account); b.Units != 0 && slices.Contains(carriedClasses, a.Class) {
+		if a := v.Account(at.Account); b.Units != 0 && a.Class.Carried() {
 			all = append(all, OpeningBalance{v.Label(at.Account), v.Label(at.Fund), a.Asset, accountText(a, b.Units), a.Class, b.Units})
 		}
 	}
@@ -104,15 +115,17 @@ type Forwarding struct {
 	Before Reader // reads the earlier ledger; must be in-process
 	Here   *ledger.Genesis
 	Own    ledger.Origin
+
+	definition *book.Definition // of the new book, if a handover has settled it
 }
 
 // viewEarlier calls look with a book of the earlier network.
-func (f *Forwarding) viewEarlier(ctx context.Context, name string, p problem.Progress, look func(*localBooks, *bookView) error) error {
+func (f *Forwarding) viewEarlier(ctx context.Context, name string, p problem.Progress, look func(*bookView) error) error {
 	k, ok := f.Before.(*localBooks)
 	if !ok {
 		return errors.ErrUnsupported
 	}
-	return k.view(ctx, name, p, func(v *bookView) error { return look(k, v) })
+	return k.unjoinedIf(true).view(ctx, name, p, look)
 }
 
 // Bring creates a book on this node that continues a book of the earlier network. It is idempotent,
@@ -120,7 +133,7 @@ func (f *Forwarding) viewEarlier(ctx context.Context, name string, p problem.Pro
 func (f *Forwarding) Bring(ctx context.Context, n NewForward, p problem.Progress) (*Forwarded, error) {
 	out := &Forwarded{DryRun: n.DryRun, Trustees: []string{}, Opening: []OpeningBalance{}, Warnings: []string{}}
 	rules := 0
-	err := f.viewEarlier(ctx, n.Book, p, func(_ *localBooks, v *bookView) error {
+	err := f.viewEarlier(ctx, n.Book, p, func(v *bookView) error {
 		rules = v.Definition().RulesOf()
 		if heirs := v.Successors(); len(heirs) > 0 {
 			return problem.Refuse(problem.ClassFailure, "continued", "bring that one forward", "another book continues %q already: %s", v.Title, heirs[0].String()[:records.ShortVoter])
@@ -197,12 +210,16 @@ func (f *Forwarding) create(ctx context.Context, n *NewForward, from record.Cont
 		return BookName{}, err
 	}
 	if mine == nil {
-		created, err := f.Now.Act(ctx, BookAct{DryRun: true, Create: &n.NewBook}, p)
-		if err == nil {
+		act := BookAct{DryRun: true, Create: &n.NewBook}
+		if f.definition != nil {
+			act.Create, act.prepared = &NewBook{Title: n.Title}, &preparedBody{body: f.definition}
+		}
+		created, err := f.Now.Act(ctx, act, p)
+		if err == nil && f.definition == nil {
 			err = checkRules(created, rules)
 		}
-		if err == nil && !n.DryRun {
-			created, err = f.Now.Act(ctx, BookAct{Create: &n.NewBook}, p)
+		if act.DryRun = false; err == nil && !n.DryRun {
+			created, err = f.Now.Act(ctx, act, p)
 		}
 		if err != nil {
 			return BookName{}, err
@@ -239,7 +256,7 @@ type remainder struct {
 
 // write writes the records of one step that the new book still lacks.
 func (f *Forwarding) write(ctx context.Context, out *Forwarded, p problem.Progress, step func(*remainder) []BookAct) (int, error) {
-	q := BookQuestion{Book: out.Book.ID.String()}
+	q := BookQuestion{Book: out.Book.ID.String(), Unjoined: true}
 	there, err := f.Now.Balance(ctx, q, p)
 	if err != nil {
 		return 0, err
@@ -249,8 +266,8 @@ func (f *Forwarding) write(ctx context.Context, out *Forwarded, p problem.Progre
 		return 0, err
 	}
 	var batch []BookAct
-	err = f.viewEarlier(ctx, out.From.ID.String(), p, func(k *localBooks, v *bookView) error {
-		batch = step(&remainder{v, k.r.Genesis().Network(), there, refs})
+	err = f.viewEarlier(ctx, out.From.ID.String(), p, func(v *bookView) error {
+		batch = step(&remainder{v, v.shelf.genesis.Network(), there, refs})
 		return nil
 	})
 	if err != nil || len(batch) == 0 {
@@ -268,7 +285,7 @@ func ownBook(ctx context.Context, now Books, title string, p problem.Progress) (
 	}
 	for _, b := range all {
 		if b.Own && !b.Continued && strings.EqualFold(b.Title, title) {
-			return now.Balance(ctx, BookQuestion{Book: b.ID.String()}, p)
+			return now.Balance(ctx, BookQuestion{Book: b.ID.String(), Unjoined: true}, p)
 		}
 	}
 	return nil, nil
@@ -323,14 +340,6 @@ func (v *bookView) fundForward(id record.ContentID, f *book.Fund) *NewFund {
 	return n
 }
 
-// openingRef returns the reference of the i-th opening entry: "opening", "opening-2" and so on.
-func openingRef(i int) string {
-	if i == 0 {
-		return "opening"
-	}
-	return fmt.Sprintf("opening-%d", i+1)
-}
-
 // entries returns the records that depend on the accounts: opening balances, promises, templates
 // and the closing date.
 func (r *remainder) entries() (all []BookAct) {
@@ -359,14 +368,17 @@ func (r *remainder) entries() (all []BookAct) {
 	}
 	i := 0
 	for some := range slices.Chunk(parts, book.MaxMoves) {
-		if ref := openingRef(i); !r.refs[ref] {
+		if ref := book.OpeningRef(i); !r.refs[ref] {
 			all = append(all, BookAct{Post: &NewTransaction{Type: string(book.Opening), Ref: ref, Date: date.String(), Purpose: "brought forward", Parts: some}})
 		}
 		i++
 	}
-	if len(now.Promises) == 0 {
+	if written := len(now.Promises); now.Forward == nil || len(now.Forward.Differences) > 0 {
 		for p := range old.Promises() {
 			if p.Open == 0 {
+				continue
+			}
+			if written--; written >= 0 { // an interrupted call wrote them in this order
 				continue
 			}
 			n := &NewPromise{Amount: p.Asset.Text(p.Open), Asset: string(p.Asset), Fund: funds[old.Label(p.Fund)], Due: p.Due.String(), Donor: p.Donor}
@@ -422,7 +434,7 @@ func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p probl
 	}
 	out := &OpeningChecked{BookName: b.BookName, DryRun: dry, Differences: []string{}}
 	has := map[[3]string]int64{}
-	err = f.Now.Transactions(ctx, TransactionsQuestion{BookQuestion: BookQuestion{Book: b.ID.String()}}, p, func(t *BookTransaction) error {
+	err = f.Now.Transactions(ctx, TransactionsQuestion{BookQuestion: BookQuestion{Book: b.ID.String(), Unjoined: true}}, p, func(t *BookTransaction) error {
 		if t.Type == book.Opening && !t.Reversed {
 			for _, m := range t.Moves {
 				has[[3]string{m.To, m.Fund, string(m.Asset)}] += m.Units
@@ -435,11 +447,11 @@ func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p probl
 		return nil, err
 	}
 	for _, a := range b.Accounts {
-		if !slices.Contains(carriedClasses, a.Class) {
+		if !a.Class.Carried() {
 			maps.DeleteFunc(has, func(at [3]string, _ int64) bool { return at[0] == a.Label && at[2] == string(a.Asset) })
 		}
 	}
-	err = f.viewEarlier(ctx, b.Forward.Book.String(), p, func(_ *localBooks, v *bookView) error {
+	err = f.viewEarlier(ctx, b.Forward.Book.String(), p, func(v *bookView) error {
 		out.From, out.Opening = v.BookName, v.opening()
 		if newest := records.Place(v.Newest()); newest != b.Forward.UpTo {
 			out.Differences = append(out.Differences, fmt.Sprintf("the book goes on after the entry from which it was brought forward: the newest is %v/%d, and not %v/%d", newest.Origin, newest.Seq, b.Forward.UpTo.Origin, b.Forward.UpTo.Seq))
@@ -461,7 +473,9 @@ func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p probl
 			out.Differences = append(out.Differences, fmt.Sprintf("%s, %s: nothing before, and %s %s now", at[0], at[1], a.Text(units), a.Name()))
 		}
 	}
-	slices.Sort(out.Differences)
+	if slices.Sort(out.Differences); len(out.Differences) == 0 && !slices.Contains(b.Forward.Differences, noEarlierLedger) {
+		out.Differences = append(out.Differences, b.Forward.Differences...)
+	}
 	if len(out.Differences) > 0 || dry {
 		return out, nil
 	}

@@ -17,7 +17,7 @@ import (
 // Transactions implements [Books].
 func (k *localBooks) Transactions(ctx context.Context, q TransactionsQuestion, p problem.Progress, each func(*BookTransaction) error) error {
 	var all []BookTransaction // buffered, so that a slow reader does not hold the lock
-	err := k.view(ctx, q.Book, p, func(v *bookView) error {
+	err := k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		people := map[string]bool{}
 		for _, who := range q.People {
 			people[who] = true
@@ -49,6 +49,7 @@ func (k *localBooks) Transactions(ctx context.Context, q TransactionsQuestion, p
 func (v *bookView) toTransaction(number int, t *book.Posted) BookTransaction {
 	out := BookTransaction{ID: t.ID, Place: records.Place(t.Place), Ref: t.Ref, Date: t.Date, Type: t.Type, Income: v.earned(number, t), Moves: v.toMoves(t.Moves), Category: t.Category, Purpose: t.Purpose,
 		Donor: t.Donor, Recipient: t.Recipient, Commits: t.Commits, Reversed: t.Reversed, Attached: v.attachedTo(t), Happened: t.Happened, Motion: v.citationOf(t)}
+	out.Ended = t.Ended
 	for earlier := range v.replaced(t.Replaces) {
 		out.Replaces = append(out.Replaces, earlier.Ref)
 	}
@@ -105,7 +106,7 @@ func (v *bookView) promises() []OpenPromise {
 // Inbox implements [Books].
 func (k *localBooks) Inbox(ctx context.Context, q BookQuestion, p problem.Progress) ([]BookIncoming, error) {
 	all := []BookIncoming{}
-	err := k.view(ctx, q.Book, p, func(v *bookView) error {
+	err := k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		for _, in := range v.Inbox() {
 			one := BookIncoming{Place: records.Place(in.Place), Kind: book.Kind, Paid: []AssetBalance{}, Backed: in.Backed}
 			if in.Unbooked != nil {
@@ -126,7 +127,7 @@ func (k *localBooks) Inbox(ctx context.Context, q BookQuestion, p problem.Progre
 // Check implements [Books].
 func (k *localBooks) Check(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookCheck, err error) {
 	var uses []motionUse
-	err = k.view(ctx, q.Book, p, func(v *bookView) error {
+	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		out = &BookCheck{BookName: v.BookName, UpTo: records.Place(v.Newest()), Breaches: []BookBreach{}, Assertions: []BookAssertion{},
 			Doubtful: []string{}, NearLimit: []string{}, Proposals: []string{}, Successors: []string{}}
 		for b := range v.Breaches() {

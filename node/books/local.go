@@ -24,8 +24,9 @@ type localBooks struct {
 	w records.Writer // nil if read-only
 	b *livebook.Books
 
-	counts records.Counts // nil if this node has no peers
-	words  paper.Words    // formats dates and amounts in messages
+	unjoined bool           // see [BookQuestion]
+	counts   records.Counts // nil if this node has no peers
+	words    paper.Words    // formats dates and amounts in messages
 
 	motions Motions            // nil if ballots cannot be looked up
 	named   map[string]*Motion // the motions that the current act cites, by the names that it gives
@@ -76,6 +77,8 @@ func (k *localBooks) update(ctx context.Context, p problem.Progress) error {
 type bookView struct {
 	*book.Book
 	BookName
+	shelf   *shelf
+	link    *link // nil in a view of another book
 	parties ledger.Parties
 	other   func(name string) (*bookView, error) // looks up another book
 	newest  func(*book.Definition) (why string)  // sets the newest rules on a definition, or returns why it cannot
@@ -88,56 +91,62 @@ type bookView struct {
 	all         func() []*book.Book                 // the books of the ledger
 }
 
-// view looks up a book by name and calls look with it.
-func (k *localBooks) view(ctx context.Context, name string, p problem.Progress, look func(*bookView) error) error {
-	if err := k.update(ctx, p); err != nil {
-		return err
+// unjoinedIf returns k, or a copy that shows each network's part of a book by itself.
+func (k *localBooks) unjoinedIf(unjoined bool) *localBooks {
+	if !unjoined {
+		return k
 	}
-	var err error
-	k.b.View(func(books *book.Books, d *book.Domain) {
-		var v *bookView
-		if v, err = findBook(books, d, k.r.Genesis().Parties, name); err == nil {
-			v.newest, v.words, v.named = k.newestRules, k.words, k.named
-			v.all = func() (all []*book.Book) {
-				for _, id := range books.All(d) {
-					if one, err := books.Book(d, id); err == nil {
-						all = append(all, one)
-					}
-				}
-				return all
-			}
-			err = look(v)
+	other := *k
+	other.unjoined = true
+	return &other
+}
+
+// view looks up a book by name, also in earlier networks, and calls look with it.
+func (k *localBooks) view(ctx context.Context, name string, p problem.Progress, look func(*bookView) error) error {
+	return k.shelves(ctx, p, func(s *shelf) error {
+		v, err := s.find(name, !k.unjoined)
+		if err != nil {
+			return err
 		}
+		v.newest, v.words, v.named = k.newestRules, k.words, k.named
+		v.all = func() (all []*book.Book) {
+			for _, b := range v.shelf.all() {
+				all = append(all, v.shelf.link(b).shown())
+			}
+			return all
+		}
+		return look(v)
 	})
-	return err
 }
 
 // List implements [Books].
-func (k *localBooks) List(ctx context.Context, _ ListBooks, p problem.Progress) ([]ListedBook, error) {
-	if err := k.update(ctx, p); err != nil {
-		return nil, err
-	}
+func (k *localBooks) List(ctx context.Context, q ListBooks, p problem.Progress) ([]ListedBook, error) {
 	all := []ListedBook{}
 	own, _ := k.r.Own()
-	var err error
-	k.b.View(func(books *book.Books, d *book.Domain) {
-		for _, id := range books.All(d) {
-			var v *book.Book
-			if v, err = books.Book(d, id); err != nil {
-				return
+	err := k.shelves(ctx, p, func(now *shelf) error {
+		for s := now; s != nil && (s == now || q.Earlier); s = s.before {
+			for _, b := range s.all() {
+				v := s.view(b)
+				v.link, v.words = s.link(b), k.words
+				v.Book = v.link.shown()
+				one := ListedBook{BookName: v.BookName, Party: v.parties[v.Writer], Official: s.genesis.Names(v.Writer), Transactions: v.Transactions(), Continued: len(v.Successors()) > 0}
+				if s == now {
+					one.Own, one.Proposals = v.Writer == own, v.proposals(own)
+				} else if _, carried := now.carried(b.ID, s); carried != nil || one.Continued || v.link.unfinished() {
+					continue
+				}
+				one.Ended = s.ended
+				all = append(all, one)
 			}
-			def := v.Definition()
-			name := BookName{id, def.Title, def.Writer}
-			proposals := (&bookView{Book: v, BookName: name, parties: k.r.Genesis().Parties, words: k.words}).proposals(own)
-			all = append(all, ListedBook{name, k.r.Genesis().Parties[def.Writer], def.Writer == own, k.r.Genesis().Names(def.Writer), v.Transactions(), proposals, len(v.Successors()) > 0})
 		}
+		return nil
 	})
 	return all, err
 }
 
 // Balance implements [Books].
 func (k *localBooks) Balance(ctx context.Context, q BookQuestion, p problem.Progress) (out *BookBalance, err error) {
-	err = k.view(ctx, q.Book, p, func(v *bookView) error {
+	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		out = &BookBalance{BookName: v.BookName, UpTo: records.Place(v.Newest()), Rules: v.Definition().RulesOf(), Closed: v.Closed(), YearStart: v.YearStart(), Before: v.Predecessors(), After: v.Successors(), Accounts: []BookAccount{}, Balances: []FundBalance{}, Promises: v.promises(), Templates: v.toTemplates(), Bookings: v.bookings(), Trustees: v.Definition().Trustees}
 		if approver := v.Definition().Approver; approver != (ledger.Origin{}) {
 			out.Approver = &approver
@@ -165,6 +174,7 @@ func (k *localBooks) Balance(ctx context.Context, q BookQuestion, p problem.Prog
 		out.Held, out.Funds = v.heldAmounts()
 		own, _ := k.r.Own()
 		out.Forward = v.forwardStatus(own)
+		out.EndedIn, out.Ended = v.shelf.ended, !v.shelf.ended.IsZero()
 		return nil
 	})
 	return out, err

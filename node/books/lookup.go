@@ -5,24 +5,27 @@ import (
 	"slices"
 	"strings"
 
-	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
 
-func findBook(books *book.Books, d *book.Domain, parties ledger.Parties, name string) (*bookView, error) {
-	other := func(name string) (*bookView, error) { return findBook(books, d, parties, name) }
+// view returns the unjoined view of one of the shelf's books.
+func (s *shelf) view(b *book.Book) *bookView {
+	def := b.Definition()
+	return &bookView{
+		Book: b, BookName: BookName{ID: b.ID, Title: def.Title, Writer: def.Writer}, shelf: s, parties: s.genesis.Parties,
+		other: func(name string) (*bookView, error) { return findBook(s, name) },
+	}
+}
+
+// findBook looks a book up by name in one network.
+func findBook(s *shelf, name string) (*bookView, error) {
 	var found []*bookView
-	for _, id := range books.All(d) {
-		v, err := books.Book(d, id)
-		if err != nil {
-			return nil, err
-		}
-		def := v.Definition()
-		if Names(name, id, def.Title) {
-			found = append(found, &bookView{Book: v, BookName: BookName{ID: id, Title: def.Title, Writer: def.Writer}, parties: parties, other: other})
+	for _, b := range s.all() {
+		if Names(name, b.ID, b.Definition().Title) {
+			found = append(found, s.view(b))
 		}
 	}
 	if len(found) > 1 { // a title refers to the successor of a continued book

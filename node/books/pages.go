@@ -44,7 +44,7 @@ func (b *BookBalance) PageIn(w paper.Words) *paper.Page {
 		p.About = append(p.About, [2]string{"closed", "up to " + w.Day(b.Closed)})
 	}
 	if f := b.Forward; f != nil {
-		p.About = append(p.About, [2]string{"opening", fmt.Sprintf("brought forward from an earlier network; %d of %d trustees needed have compared it", min(f.Trustees, f.Needed), f.Needed)})
+		p.About = append(p.About, f.about()...)
 	}
 	for _, id := range b.After {
 		p.About = append(p.About, [2]string{"continued by", id.String()[:records.ShortVoter]})
@@ -207,4 +207,21 @@ func (r *BookReport) PageIn(w paper.Words) *paper.Page {
 		p.Rows = append(p.Rows, []string{l.Fund, l.What, of, w.Amount(l.Amount), l.Asset.Name()})
 	}
 	return p
+}
+
+// about describes how a book relates to the one that it was brought forward from.
+func (f *BookForward) about() (rows [][2]string) {
+	if f.Joined {
+		rows = append(rows, [2]string{"history", "one book with the one before the parties changed"})
+	}
+	for _, change := range f.Changes {
+		rows = append(rows, [2]string{"changed", fmt.Sprintf("%s: %s (before: %s)", change.Role, cmp.Or(change.After, "none"), cmp.Or(change.Before, "none"))})
+	}
+	if !f.Joined || !f.Approved {
+		rows = append(rows, [2]string{"opening", fmt.Sprintf("brought forward from an earlier network; %d of %d trustees needed have compared it", min(f.Trustees, f.Needed), f.Needed)})
+	}
+	for _, why := range f.Differences {
+		rows = append(rows, [2]string{"separate", why})
+	}
+	return rows
 }

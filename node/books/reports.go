@@ -67,7 +67,7 @@ func (k *localBooks) Statement(ctx context.Context, q StatementQuestion, p probl
 	if err != nil {
 		return nil, err
 	}
-	err = k.view(ctx, q.Book, p, func(v *bookView) error {
+	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		all := []record.ContentID{}
 		for id := range v.Accounts() {
 			all = append(all, id)
@@ -154,7 +154,7 @@ func (k *localBooks) Report(ctx context.Context, q ReportQuestion, p problem.Pro
 	if err != nil {
 		return nil, err
 	}
-	err = k.view(ctx, q.Book, p, func(v *bookView) error {
+	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		if days, err = v.reportDays(&q, days); err != nil {
 			return err
 		}

@@ -13,7 +13,7 @@ import (
 
 // Trace implements [Books].
 func (k *localBooks) Trace(ctx context.Context, q TraceQuestion, p problem.Progress) (out *BookTrace, err error) {
-	err = k.view(ctx, q.Book, p, func(v *bookView) error {
+	err = k.unjoinedIf(q.Unjoined).view(ctx, q.Book, p, func(v *bookView) error {
 		of, ok := v.Find(q.Ref)
 		if !ok {
 			return problem.Refuse(problem.ClassNotFound, "no-such-transaction", v.See("transactions"), "the book has no transaction %q", record.Shorten(q.Ref)).

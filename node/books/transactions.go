@@ -128,7 +128,7 @@ func (v *bookView) filterByAmount(accounts []record.ContentID, amount string) []
 
 // refundOrCorrect builds a refund or a reversal of another transaction.
 func (v *bookView) refundOrCorrect(t *book.Transaction, n *NewTransaction) error {
-	of, err := v.findTransaction(n.Target)
+	of, err := v.findOpenTransaction(n.Target)
 	if err != nil {
 		return err
 	}

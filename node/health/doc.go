@@ -16,6 +16,7 @@
 //	audits.go       the last audit, and background audits
 //	address.go      the public address, and its certificate
 //	backups.go      the last backup
+//	foreign.go      the alarm that someone else used the node's key
 //	refused.go      rejected records from original servers
 //	invitation.go   the details that another party needs to join
 package health

@@ -234,7 +234,12 @@ func (w *warnings) partyNames(ids []peer.ID) string {
 
 func (w *warnings) ofEvidence(held []*proof.Evidence, own string) {
 	for _, ev := range held {
-		if o := ev.Origin(); o.String() != own { // ofWriting reports a fork of the node's own log
+		switch o := ev.Origin(); {
+		case o.String() == own: // ofWriting reports a fork of the node's own log
+		case ev.IsRevocation():
+			w.warn("frozen-log", "ask them for a new key, and propose it as the replacement",
+				"the key of %s was revoked: its log is frozen from entry %d on", w.parties.Of(o), ev.Seq()).try(problem.ShowNetwork)
+		default:
 			w.warn("frozen-log", "ask them what happened, and show others the evidence",
 				"%s signed contradictory statements: its log is frozen, and its entries from %d on are disputed", w.parties.Of(o), ev.Seq()).
 				try(problem.ShowEvidence, ev.ID().Short())

@@ -28,6 +28,8 @@ const (
 	RunRelay         Task = "run-relay"    // on a server with a public address
 	SaveGenesis      Task = "save-genesis" // extracts the genesis document from the ledger
 	SetUpMail        Task = "set-up-mail"
+	ListUnconfirmed  Task = "list-unconfirmed"
+	RevokeKey        Task = "revoke-key"
 	ShowEvidence     Task = "show-evidence" // the ID
 	ShowEvidenceList Task = "show-evidence-list"
 	ShowHeld         Task = "show-held" // shows how much of each log is stored

@@ -118,7 +118,7 @@ type Result struct {
 // Verify checks the pack against b, which must read the ledger from [Pack.ExtractLedger]. Every file
 // must be proven by the ledger or follow from it.
 func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Progress) (*Result, error) {
-	q := books.BookQuestion{Book: p.Book.String()}
+	q := books.BookQuestion{Book: p.Book.String(), Unjoined: true}
 	balance, err := b.Balance(ctx, q, progress)
 	if err != nil {
 		return nil, err

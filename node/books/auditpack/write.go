@@ -61,7 +61,7 @@ func (m *manifest) transactions(ctx context.Context, b books.Reader, p problem.P
 	if err != nil {
 		return err
 	}
-	return b.Transactions(ctx, books.TransactionsQuestion{BookQuestion: books.BookQuestion{Book: m.Book.String()}}, p, func(t *books.BookTransaction) error {
+	return b.Transactions(ctx, books.TransactionsQuestion{BookQuestion: books.BookQuestion{Book: m.Book.String(), Unjoined: true}}, p, func(t *books.BookTransaction) error {
 		if t.Date < days.Since || t.Date > days.Until {
 			return nil
 		}
@@ -71,7 +71,7 @@ func (m *manifest) transactions(ctx context.Context, b books.Reader, p problem.P
 
 // writeReport writes a report with the private details that the proofs reveal.
 func (m *manifest) writeReport(ctx context.Context, w io.Writer, b books.Reader, as string, details map[string]books.PrivateDetails) error {
-	q := books.ExportQuestion{BookQuestion: books.BookQuestion{Book: m.Book.String()}, Period: m.Period, As: as, Private: &details}
+	q := books.ExportQuestion{BookQuestion: books.BookQuestion{Book: m.Book.String(), Unjoined: true}, Period: m.Period, As: as, Private: &details}
 	return b.Export(ctx, q, nil, func(part string) error {
 		_, err := io.WriteString(w, part)
 		return err
@@ -89,14 +89,15 @@ type writer struct {
 
 // Write writes the pack for a book and a period. The reader must be that of t's ledger. Receipts
 // that are no longer in the vault are left out, which [Pack.Verify] reports.
+//
+// A pack holds one ledger, so it covers the part of the book in one network.
 func Write(ctx context.Context, to io.Writer, t *treasury.Treasury, r *records.Reader, q books.BookQuestion, of books.Period, p problem.Progress) error {
+	q.Unjoined = true
 	before, err := t.Books.Balance(ctx, q, p)
 	if err != nil {
 		return err
 	}
-	if before.Ended {
-		return problem.Refuse(problem.ClassUsage, "usage", "make it from that network's data directory", "this book belongs to an earlier network")
-	}
+	r = records.InNetwork(ctx, r, before.EndedIn)
 	w := &writer{Treasury: t, manifest: manifest{Format: format, Version: version, Book: before.ID, Period: of, Proofs: []proof{}},
 		zip: zip.NewWriter(to), details: map[string]books.PrivateDetails{}, files: map[ledger.Hash]string{}}
 	if err := w.transactions(ctx, t.Books, p, w.addEntry); err != nil {

@@ -74,7 +74,7 @@ func (t *Treasury) privateMatches(b *books.BookBalance, text string, named attri
 	}
 	for _, m := range found {
 		out.Commits, out.Refs = append(out.Commits, m.Commit), append(out.Refs, refs[m.ID]...)
-		if b.Ended { // its commitments were made for another network
+		if b.Ended || b.Forward != nil { // after an uncertified link, the vault may not know the earlier network
 			out.People = append(out.People, m.ID.String())
 		}
 	}

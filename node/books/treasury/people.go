@@ -27,6 +27,11 @@ func vaultKeys(book *books.BookBalance) []string {
 	}
 	if book.Forward != nil {
 		all = append(all, book.Forward.Book.String())
+		for _, id := range book.Forward.Earlier {
+			if id != book.Forward.Book {
+				all = append(all, id.String())
+			}
+		}
 	}
 	return all
 }

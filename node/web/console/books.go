@@ -66,12 +66,7 @@ func entryPath(book record.ContentID, ref string) string {
 // books returns the bookkeeping service, acting as the request's user.
 func (c *console) books(x *web.Exchange) books.Books {
 	x.AllowMoreTime()
-	w := printed.Words{Format: x.Format()}
-	var earlier []books.Reader
-	for _, e := range c.Node.Earlier() {
-		earlier = append(earlier, books.In(e.Books, w))
-	}
-	return books.WithEarlier(books.In(c.Node.Books(c.writer(x)), w), earlier...)
+	return books.In(c.Node.Books(c.writer(x)), printed.Words{Format: x.Format()})
 }
 
 // withTreasury calls do with the treasury. It fails if the vault is locked.

@@ -89,6 +89,8 @@ type Node interface {
 	// a vacant node with a backup; alone declares that no other node has its ledger.
 	BackUp(ctx context.Context, dir string, to []age.Recipient, p problem.Progress) (*backup.Manifest, error)
 	Restore(ctx context.Context, from string, alone bool, unlock func(passphrase bool) ([]age.Identity, error), p problem.Progress) error
+	// Revocation prepares an entry file that revokes the node's key once it is imported.
+	Revocation() (file []byte, warnings []string, err error)
 	// Restart restarts the node with the settings chosen in the console.
 	Restart()
 }

@@ -121,6 +121,8 @@
 //	donors.go          donors' letters and names, and tax claims
 //	bank.go            importing a bank statement; bankpage.go prepares its page
 //	earlier.go         carrying data over from the predecessor network
+//	unconfirmed.go     resubmitting records that missed a change of parties
+//	stolenkey.go       the alarm about the node's key, and revoking it
 //	mailbox.go         email settings and notices; mailapi.go has the API for email
 //	mailing.go         emailing voters and donors; mailtasks.go adds that to a vote's tasks
 //	tasks.go           the pages that hints link to

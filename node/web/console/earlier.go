@@ -25,7 +25,7 @@ type Earlier struct {
 }
 
 func (c *console) earlierRoutes() []web.Route {
-	return []web.Route{
+	return slices.Concat(c.stolenKeyRoutes(), c.unconfirmedRoutes(), []web.Route{
 		{Pattern: "GET /earlier", Needs: users.Officer | users.Treasurer, Handle: c.showEarlier},
 		{Pattern: "POST /earlier/books/{book}", Needs: users.Treasurer, Handle: c.bringForward},
 		{Pattern: "POST /earlier/vault", MaxBody: 2 * web.MaxUpload, Needs: users.Officer | users.Treasurer, Handle: c.adoptVault},
@@ -33,7 +33,7 @@ func (c *console) earlierRoutes() []web.Route {
 		{Pattern: "GET /voters/vault", Needs: users.Officer, Handle: func(x *web.Exchange) error { return c.sendVault(x, c.Data) }},
 		{Pattern: "GET /books/{book}/opening", Needs: users.Treasurer, Handle: c.showOpening},
 		{Pattern: "POST /books/{book}/opening", Needs: users.Treasurer, Handle: c.confirmOpening},
-	}
+	})
 }
 
 // earlierData is the data of the page "earlier": the predecessor network and what can be carried
@@ -45,6 +45,7 @@ type earlierData struct {
 	Public    string // its public pages; empty without any
 	Ballots   []ballots.ListedBallot
 	Books     []books.ListedBook
+	Certified bool
 	Treasurer bool
 	Kept      bool // its vault is on this node
 	Adopted   int  // the number of people just imported
@@ -53,6 +54,14 @@ type earlierData struct {
 
 // hasEarlier reports whether the node's network succeeds another one.
 func (c *console) hasEarlier() bool { return c.Node.Reader().Genesis().Predecessor != nil }
+
+// lastLinkCertified reports whether the previous network's parties approved this one.
+func (c *console) lastLinkCertified(x *web.Exchange) bool {
+	for e := range records.History(x.Context(), c.Node.Reader()) {
+		return e.Certified()
+	}
+	return false
+}
 
 // dataOf returns the data directory of an earlier network, or the node's own for a zero ID.
 func (c *console) dataOf(ended ledger.Hash) string {
@@ -91,7 +100,7 @@ func (c *console) earlierData(x *web.Exchange) (data earlierData, err error) {
 	}
 	x.AllowMoreTime()
 	e := all[0]
-	data.Genesis, data.Kept = e.Genesis, vault.Exists(e.Data)
+	data.Genesis, data.Kept, data.Certified = e.Genesis, vault.Exists(e.Data), c.lastLinkCertified(x)
 	if public := c.Node.Status().Public; public != "" {
 		data.Public = public + "/earlier/" + e.Genesis.Network().Short()
 	}
@@ -104,8 +113,8 @@ func (c *console) earlierData(x *web.Exchange) (data earlierData, err error) {
 			data.Ballots = append(data.Ballots, b)
 		}
 	}
-	data.Books, err = e.Books.List(x.Context(), books.ListBooks{}, nil)
-	data.Books = slices.DeleteFunc(data.Books, func(b books.ListedBook) bool { return b.Continued })
+	data.Books, err = c.books(x).List(x.Context(), books.ListBooks{Earlier: true}, nil)
+	data.Books = slices.DeleteFunc(data.Books, func(b books.ListedBook) bool { return b.Ended.IsZero() })
 	return data, err
 }
 
@@ -197,6 +206,9 @@ func (c *console) sendEarlierVault(x *web.Exchange) error {
 	all := c.Node.Earlier()
 	if len(all) == 0 {
 		return web.ErrNoPage
+	}
+	if c.lastLinkCertified(x) { // the vault stayed in place
+		return c.sendVault(x, c.Data)
 	}
 	return c.sendVault(x, all[0].Data)
 }

@@ -198,7 +198,7 @@ func (c *console) recountBooks(ctx context.Context, r *records.Reader, found *re
 		if !b.Official || len(found.Books) == recounted {
 			continue
 		}
-		q := books.BookQuestion{Book: b.ID.String()}
+		q := books.BookQuestion{Book: b.ID.String(), Unjoined: true} // the copy is of one network
 		balance, err := copied.Balance(ctx, q, nil)
 		if err != nil {
 			return err

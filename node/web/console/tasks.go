@@ -10,6 +10,8 @@ var taskPages = map[problem.Task]string{
 	problem.Invite:           "/network/invite",
 	problem.ResumeMail:       "/mail",
 	problem.SetUpMail:        "/mail",
+	problem.ListUnconfirmed:  "/network/unconfirmed",
+	problem.RevokeKey:        "/network/key",
 	problem.ShowEvidence:     "/network",
 	problem.ShowEvidenceList: "/network",
 	problem.ShowNetwork:      "/network",

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/record"
 	"pyvnode/node/books"
@@ -25,6 +26,7 @@ type transactionData struct {
 	Entry    *treasury.Entry
 	Amount   string
 	Standing *records.Standing
+	Network  ledger.Hash        // that holds the entry
 	Motion   *books.CitedMotion // the motion that it cites, or nil
 	Receipts shownReceipts
 	Locked   bool      // unlocking the vault would show more
@@ -62,15 +64,12 @@ func (c *console) readTransaction(x *web.Exchange) (*transactionData, error) {
 	if data.Motion, err = c.citedMotion(x, b.ID, e.Motion); err != nil {
 		return nil, err
 	}
-	if !b.Ended {
-		standings, err := c.Node.Reader().Standings(x.Context(), []records.Place{e.Place})
-		if err != nil {
-			return nil, err
-		}
-		if len(standings) > 0 {
-			data.Standing = standings[0]
-		}
+	r := records.InNetwork(x.Context(), c.Node.Reader(), cmp.Or(e.Ended, b.EndedIn))
+	standings, err := r.Standings(x.Context(), []records.Place{e.Place})
+	if err != nil {
+		return nil, err
 	}
+	data.Standing, data.Network = standings[0], r.Genesis().Network()
 	data.Form = correctionForm(e.Day(), e.Moves, e.Category, e.Purpose, e.Who)
 	data.Header, err = newRecordHeader()
 	return data, err
@@ -198,12 +197,12 @@ func (c *console) correctTransaction(x *web.Exchange) error {
 
 // CanCorrect reports whether the book would accept a reversal of the entry.
 func (d *transactionData) CanCorrect() bool {
-	return d.Own && !d.Entry.Reversed && d.Entry.Type != book.Correction && !slices.ContainsFunc(d.Entry.Refunded, func(a books.AssetBalance) bool { return a.Units > 0 })
+	return d.Own && d.Entry.Ended.IsZero() && !d.Entry.Reversed && d.Entry.Type != book.Correction && !slices.ContainsFunc(d.Entry.Refunded, func(a books.AssetBalance) bool { return a.Units > 0 })
 }
 
 // CanRefund reports whether the entry is a gift or a payment that can be refunded.
 func (d *transactionData) CanRefund() bool {
-	return d.Own && !d.Entry.Reversed && len(d.Entry.Moves) == 1 && slices.Contains([]book.Type{book.Donation, book.InKind, book.Payment}, d.Entry.Type)
+	return d.Own && d.Entry.Ended.IsZero() && !d.Entry.Reversed && len(d.Entry.Moves) == 1 && slices.Contains([]book.Type{book.Donation, book.InKind, book.Payment}, d.Entry.Type)
 }
 
 // InClosedPeriod reports whether the money moved in a period that is closed.

@@ -55,10 +55,18 @@ func (s *server) genesis() *ledger.Genesis { return s.node.Ledger().Genesis() }
 // movedTo returns a redirect to the same path on the site of an earlier network, or nil if ended is
 // zero or names this site's own network.
 func (s *server) movedTo(x *web.Exchange, ended ledger.Hash) error {
-	for _, site := range cmp.Or(s.after, s).before {
-		if site != s && site.genesis().Network() == ended {
-			return &web.MovedError{Site: site.Server, Path: x.URL.Path}
-		}
+	if site := s.siteOf(ended); site != s {
+		return &web.MovedError{Site: site.Server, Path: x.URL.Path}
 	}
 	return nil
+}
+
+// siteOf returns the site of an earlier network, or s if there is none with that ID.
+func (s *server) siteOf(ended ledger.Hash) *server {
+	for _, site := range cmp.Or(s.after, s).before {
+		if site.genesis().Network() == ended {
+			return site
+		}
+	}
+	return s
 }

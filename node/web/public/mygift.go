@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
@@ -16,11 +17,14 @@ func (s *server) showMyGift(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	return x.ShowPage("mygift", myGiftData{b})
+	return x.ShowPage("mygift", myGiftData{b, s.genesis().Network()})
 }
 
 // myGiftData is what the page "mygift" shows.
-type myGiftData struct{ *published.PublishedBook }
+type myGiftData struct {
+	*published.PublishedBook
+	Network ledger.Hash
+}
 
 // Types returns all types of entries.
 func (myGiftData) Types() []book.Type { return book.Types }
@@ -36,17 +40,14 @@ func (s *server) sendGiftBucket(x *web.Exchange) error {
 	if !ok || !fits {
 		return &web.Refusal{Status: http.StatusNotFound, Reason: "no-such-bucket", Text: "error.page"}
 	}
-	places := make([]records.Place, len(found))
 	for i := range found {
-		places[i] = found[i].Place
-	}
-	standings, err := s.standings(x, places)
-	if err != nil {
-		return err
-	}
-	for i := range standings {
-		if standings[i].Cosigners > 0 {
-			found[i].Standing = &standings[i]
+		// The gifts of a book that spans a change of parties are in several networks.
+		standings, err := s.siteOf(found[i].Ended).standings(x, []records.Place{found[i].Place})
+		if err != nil {
+			return err
+		}
+		if standings[0].Cosigners > 0 {
+			found[i].Standing = &standings[0]
 		}
 	}
 	return x.SendJSON(web.Rows[published.PublishedGift]{Rows: found})

@@ -36,7 +36,10 @@ func (s *server) bookOf(x *web.Exchange) (*published.PublishedBook, error) {
 	if err != nil && explain.Error(err).Class == problem.ClassNotFound {
 		return nil, unknown
 	}
-	return b, err
+	if err != nil {
+		return nil, err
+	}
+	return b, s.movedTo(x, b.EndedIn)
 }
 
 // openBookData is what the page "openbook" shows.

@@ -1,8 +1,8 @@
 // Reads a chain of handovers as docs/formats.md describes it, and as package handover does in Go.
-import { hex, joined, unhex, utf8 } from '../assets/bytes.js';
-import { isSigned } from '../assets/entry.js';
-import { must, peerID, textOf, unbase64 } from '../assets/form.js';
-import { sha256 } from '../assets/noble.js';
+import { hex, joined, unhex, utf8 } from '../../assets/bytes.js';
+import { isSigned } from '../../assets/entry.js';
+import { must, peerID, textOf, unbase64 } from '../../assets/form.js';
+import { sha256 } from '../../assets/noble.js';
 import { readGenesis } from './genesis.js';
 
 const maxChain = 16 << 20;

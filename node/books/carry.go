@@ -1,0 +1,175 @@
+package books
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/record"
+	"pyvnode/node/problem"
+)
+
+// Carry does a node's part in continuing books after a certified handover. It brings forward the books
+// whose writer the node is, and confirms the openings of those whose trustee it is, if they match. It
+// is idempotent, and reports whether it still waits for another party.
+func Carry(ctx context.Context, b Books) (waiting bool, err error) {
+	k, ok := b.(*localBooks)
+	if !ok {
+		return false, errors.ErrUnsupported
+	}
+	own, _ := k.r.Own()
+	var failed []error
+	for tried := map[record.ContentID]bool{}; ; {
+		var next *duty
+		err := k.shelves(ctx, nil, func(s *shelf) error {
+			next, waiting = s.nextDuty(own, tried)
+			return nil
+		})
+		if err != nil || next == nil {
+			return waiting, errors.Join(append(failed, err)...)
+		}
+		tried[next.old] = true
+		if err := next.do(ctx, k, own); err != nil {
+			failed = append(failed, fmt.Errorf("the book %q: %w", next.title, err))
+		}
+	}
+}
+
+// duty is a step that a node owes to a book of an earlier network.
+type duty struct {
+	old   record.ContentID
+	title string
+	// Either the node confirms the opening of a book, or it creates one.
+	confirm record.ContentID
+	create  *book.Definition
+}
+
+// nextDuty returns the next duty of own for a book that is not in skip, or nil. It also reports
+// whether own waits to confirm a book.
+func (s *shelf) nextDuty(own ledger.Origin, skip map[record.ContentID]bool) (next *duty, waiting bool) {
+	for from := s.before; from != nil; from = from.before {
+		for _, old := range from.all() {
+			roles, named := s.rolesFor(old, from)
+			trustee := slices.Contains(roles.Trustees, own)
+			if skip[old.ID] || !named || roles.Writer != own && !trustee || len(old.Successors()) > 0 || from.link(old).unfinished() {
+				continue
+			}
+			d := &duty{old: old.ID, title: old.Definition().Title}
+			switch at, l := s.carried(old.ID, from); {
+			case l == nil && trustee:
+				waiting = true
+			case l == nil:
+				d.create = &book.Definition{Writer: own, Title: s.titleFor(old, roles), Trustees: roles.Trustees, Approver: roles.Approver, Above: roles.Above, Rules: old.Definition().Rules}
+				return d, waiting
+			case trustee && at == s && l.from == from && !slices.Contains(l.first.Forward().ComparedBy, own):
+				d.confirm = l.first.ID
+				return d, waiting
+			}
+		}
+	}
+	return nil, waiting
+}
+
+// unfinished reports whether the book is a copy that was still being brought forward when its own
+// network ended. The original is then continued instead.
+func (l *link) unfinished() bool {
+	b := l.own
+	for i := range b.Transactions() {
+		if b.Transaction(i).Ref != book.OpeningRef(i) {
+			return false
+		}
+	}
+	return b.Forward() != nil && l.joined == nil && (l.from == nil || l.named && l.rolesMatch)
+}
+
+// titleFor returns the title under which old is brought forward: its own, unless the new writer has
+// another book by that name.
+func (s *shelf) titleFor(old *book.Book, roles Roles) string {
+	books := s.all()
+	for n, title := 2, old.Definition().Title; ; n++ {
+		taken := slices.ContainsFunc(books, func(b *book.Book) bool {
+			if def := b.Definition(); def.Writer != roles.Writer || !strings.EqualFold(def.Title, title) {
+				return false
+			}
+			f := b.Forward()
+			resumes := f != nil && f.Book == old.ID || f == nil && len(b.Made()) == 0
+			return !resumes || !roles.equal(rolesOf(b.Definition()))
+		})
+		if !taken {
+			return title
+		}
+		title = fmt.Sprintf("%s (%d)", old.Definition().Title, n)
+	}
+}
+
+func (d *duty) do(ctx context.Context, k *localBooks, own ledger.Origin) error {
+	if d.create == nil {
+		_, err := k.Act(ctx, BookAct{Book: d.confirm.String(), Compared: true}, nil)
+		return err
+	}
+	f := &Forwarding{Now: k, Before: k, Here: k.r.Genesis(), Own: own, definition: d.create}
+	done, err := f.Bring(ctx, NewForward{Book: d.old.String(), NewBook: NewBook{Title: d.create.Title}}, nil)
+	if err != nil {
+		return err
+	}
+	b, err := k.Balance(ctx, BookQuestion{Book: done.Book.ID.String()}, nil)
+	if err == nil && !b.Forward.Joined {
+		err = fmt.Errorf("it continues as another book: %s", strings.Join(b.Forward.Differences, "; "))
+	}
+	return err
+}
+
+// Repost returns the act that books a transaction again, after it missed the end of its book's network,
+// and a description of the transaction. b must be in-process.
+func Repost(ctx context.Context, b Reader, old record.ContentID, t *book.Transaction) (act *BookAct, says string, err error) {
+	k, ok := b.(*localBooks)
+	if !ok {
+		return nil, "", errors.ErrUnsupported
+	}
+	says = fmt.Sprintf("%s %s of %v", t.Type, t.Ref, t.Date)
+	refuse := func(why string) error {
+		return problem.Refuse(problem.ClassFailure, "enter-again", "", "%s, so it has to be entered again", why)
+	}
+	// Commitments are bound to their network, so they are left out. Names still resolve through the vault.
+	n := &NewTransaction{Type: string(t.Type), Ref: t.Ref, Date: t.Date.String(), Category: t.Category, Purpose: t.Purpose, Donor: t.Donor, Recipient: t.Recipient}
+	err = k.shelves(ctx, nil, func(s *shelf) error {
+		was, err := s.find(old.String(), false)
+		if err != nil {
+			return err
+		}
+		for _, m := range t.Moves {
+			if was.Account(m.From) == nil || was.Account(m.To) == nil || was.Fund(m.Fund) == nil {
+				return refuse("its account or fund is missing too")
+			}
+			asset := was.asset(m.From)
+			n.Parts = append(n.Parts, NewPart{Amount: asset.Text(m.Units), From: was.Label(m.From), To: was.Label(m.To), Fund: was.Label(m.Fund)})
+			says += fmt.Sprintf(", %s %s", asset.Text(m.Units), asset.Name())
+		}
+		says += " in " + was.Title
+		if t.Target != nil || t.Promise != nil || t.Proposal != nil || t.Pays != nil || t.Source != nil {
+			return refuse("it refers to another record of the earlier network")
+		}
+		now, err := s.find(old.String(), true)
+		if err != nil {
+			return err
+		}
+		// References that start with "b-" are derived from a line of a bank statement.
+		if i, taken := now.Find(t.Ref); taken && strings.HasPrefix(t.Ref, "b-") {
+			return problem.Refuse(problem.ClassFailure, "already", "", "the book has it already, from a statement of %v", now.Transaction(i).Date)
+		} else if taken {
+			n.Ref = now.freeRef(t.Ref + "/late")
+		}
+		if t.Settles != nil {
+			if i, ok := now.FindID(*t.Settles); ok {
+				n.Settles = now.Transaction(i).Ref
+			}
+		}
+		act = &BookAct{Book: now.BookName.ID.String(), Post: n}
+		return now.refuseEnded()
+	})
+	return act, says, err
+}
