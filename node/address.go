@@ -34,8 +34,10 @@ func (r *Running) newAddress() *reach.Service {
 		relays = append(relays, p.ID)
 	}
 	r.site = &addressSite{r: r}
+	config := r.o.Address
+	config.ExtraConnections = r.extraConnections
 	return reach.New(reach.Options{
-		Config: r.o.Address, Dir: r.o.Data, Host: r.net.Host(), Parties: parties, Relays: relays,
+		Config: config, Dir: r.o.Data, Host: r.net.Host(), Parties: parties, Relays: relays,
 		Site: r.site, Votes: r.o.Cast, Voting: r.voting, Log: part(r.o.Logger, settings.PartWeb),
 		Separate: func() (voting, pages string) {
 			_, pages, voting = r.pages.addresses()

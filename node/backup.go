@@ -19,6 +19,7 @@ import (
 	"pyvnode/node/access/journal"
 	"pyvnode/node/access/users"
 	"pyvnode/node/backup"
+	"pyvnode/node/ballots"
 	"pyvnode/node/books/bank"
 	"pyvnode/node/health"
 	"pyvnode/node/logo"
@@ -69,7 +70,7 @@ func (o *BackupOptions) openParts() []backup.Part {
 // who reads one can vote with it.
 func (o *BackupOptions) secretParts() []backup.Part {
 	parts := []backup.Part{{Name: settings.LegacyDirName, Path: o.LegacyDir}}
-	for _, name := range []string{IdentityFile, NextIdentityFile, DeriverFile, users.File, journal.File, mail.File, bank.MappingsFile, bank.ProfilesDir} {
+	for _, name := range []string{IdentityFile, NextIdentityFile, DeriverFile, users.File, journal.File, mail.File, bank.MappingsFile, bank.ProfilesDir, ballots.AgendaDir} {
 		parts = append(parts, backup.Part{Name: name, Path: filepath.Join(o.Data, name)})
 	}
 	parts = append(parts, backup.Part{Name: EarlierDir, Path: filepath.Join(o.Data, EarlierDir), Only: o.earlierVaults(), Also: vault.IsFile})

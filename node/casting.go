@@ -28,7 +28,7 @@ func (r *Running) serveCards(registry *prometheus.Registry) {
 	}
 	o := casting.Options{
 		Host: r.net.Host(), Genesis: r.node.Genesis(), Counts: casting.Counted(r.elections, r.node.store), Vouching: records.Counting(r.live),
-		Writer: r.node.Writer, Forward: r.forwardVotesTo, Count: counted, Log: part(r.o.Logger, settings.PartCast),
+		Writer: r.node.Writer, Forward: r.forwardVotesTo, Count: counted, Crowd: r.node.venue.Crowd, Log: part(r.o.Logger, settings.PartCast),
 		Entry: func(ctx context.Context, ref store.Ref) (*ledger.Entry, error) {
 			e, err := r.node.store.Get(ctx, ref)
 			if err != nil {

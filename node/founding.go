@@ -17,6 +17,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/election"
 	"pyvnode/ledger/store"
 	"pyvnode/node/health"
 	"pyvnode/node/network/founding"
@@ -235,7 +236,7 @@ func (r *Running) plannedGenesis(ctx context.Context) (doc ledger.GenesisDoc, pe
 	if plan == nil || plan.Handover || !r.vacant() && (plan.Succeeds == nil || *plan.Succeeds != r.node.Genesis().Network()) {
 		return doc, nil, nil, founding.ErrInUse
 	}
-	doc = DefaultGenesis()
+	doc = consoleGenesis()
 	if doc.Parties, peers, err = plan.Members(); err != nil {
 		return doc, nil, nil, err
 	}
@@ -279,7 +280,7 @@ func (r *Running) foundAlone(network, party string) error {
 	if !r.vacant() {
 		return founding.ErrInUse
 	}
-	doc := DefaultGenesis()
+	doc := consoleGenesis()
 	doc.Name, doc.Parties = network, ledger.Parties{*r.node.own: party}
 	return r.decide(doc)
 }
@@ -295,6 +296,14 @@ func (r *Running) decide(doc ledger.GenesisDoc, peers ...string) error {
 // DefaultGenesis returns the default parameters of a new network.
 func DefaultGenesis() ledger.GenesisDoc {
 	return ledger.GenesisDoc{Strength: ledger.DefaultStrength, PrivateKinds: []string{"voter"}, MaxHops: 1}
+}
+
+// consoleGenesis returns the parameters of a network that is founded in the console. Votes and
+// registrations need no proof of work, because each item of a meeting copies the whole roll.
+func consoleGenesis() ledger.GenesisDoc {
+	doc := DefaultGenesis()
+	doc.KindStrength = map[string]int{election.KindVote: 0}
+	return doc
 }
 
 // startFounding starts the service that sends and answers invitations.

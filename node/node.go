@@ -73,6 +73,7 @@ type Node struct {
 	desk     *intake.Desk // this node as a voting desk; nil without a key
 	gate     *change.Gate // refuses writes during a handover; nil without a key
 	secrets  *trustee.Secrets
+	venue    *ballots.Venue
 	rules    records.Counts // rules that other parties supported when last seen; nil if unknown
 	before   *predecessor   // nil in a first network
 	close    func() error
@@ -172,7 +173,7 @@ func open(ctx context.Context, o Options, key ed25519.PrivateKey, opts store.Opt
 	}
 	n := assemble(d.Store, key, recovery, d.Close)
 	n.linkPredecessor(o.Data)
-	n.secrets = trustee.In(o.Data)
+	n.secrets, n.venue = trustee.In(o.Data), ballots.NewVenue(o.Data)
 	n.rules = KnownBallotRules(o.Data)
 	return n, nil
 }
@@ -216,7 +217,7 @@ func originOf(key ed25519.PrivateKey) *ledger.Origin {
 
 // Elections returns the ledger's ballots. If w is nil, they are read-only.
 func (n *Node) Elections(w records.Writer) ballots.Elections {
-	return ballots.NewElections(n.Reader, ballots.ElectionOptions{Writer: w, NodeWrite: n.writeAsNode, Secrets: n.secrets, Rules: n.rules})
+	return ballots.NewElections(n.Reader, ballots.ElectionOptions{Writer: w, NodeWrite: n.writeAsNode, Secrets: n.secrets, Venue: n.venue, Rules: n.rules})
 }
 
 // OpenEntries opens an entry file for reading; see [intake.OpenEntries].

@@ -16,3 +16,9 @@ func (r *Running) attend(ctx context.Context) {
 		LostShares: func(losses []ballots.ShareLoss) { r.lostShares.Store(&losses) },
 	})
 }
+
+// conduct does the node's automatic work in meetings until ctx is done.
+func (r *Running) conduct(ctx context.Context) {
+	writer := r.node.Noting(r.journal, journal.Entry{Way: journal.Itself, Who: "node"})
+	ballots.RunMeetings(ctx, ballots.SchedulerOptions{Elections: r.office(writer), MaySign: r.mayWrite, Logger: r.log})
+}

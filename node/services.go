@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 
+	libp2pnet "github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -89,8 +90,19 @@ func (r *Running) office(w records.Writer) ballots.Elections {
 	return ballots.NewElections(r.node.Reader, ballots.ElectionOptions{
 		Writer: w, NodeWrite: r.write, Follows: r.elections, ViewAfter: r.o.ViewAfter, Acting: &r.acting, Secrets: r.node.secrets,
 		Rules: r.counts(p2p.BallotsProtocolID), Rules4: r.counts(p2p.Ballots4ProtocolID),
+		Venue: r.node.venue, Reachable: r.reachable,
 	})
 }
+
+// reachable reports whether this node is connected to a party, directly or through a relay.
+func (r *Running) reachable(party ledger.Origin) bool {
+	h := r.net.Host()
+	return h != nil && h.Network().Connectedness(party.PeerID()) != libp2pnet.NotConnected
+}
+
+// extraConnections returns how many more connections the voting page accepts during meetings. Each
+// phone holds one to wait for the next item, and needs another to vote.
+func (r *Running) extraConnections() int { return 2 * r.node.venue.Crowd().Present }
 
 // counts reports, for each party, whether its node advertises the protocol for the newest ballot or
 // book rules.

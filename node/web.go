@@ -246,7 +246,7 @@ func (r *Running) listenConsole(ctx context.Context, o web.Options) (*web.Server
 }
 
 func (r *Running) listenVoting(ctx context.Context, o web.Options) (*web.Server, error) {
-	o.Wrap = r.address.Observe
+	o.Wrap, o.ExtraConnections = r.address.Observe, r.extraConnections
 	return public.ListenForVotes(ctx, o, public.Options{Node: publicNode{r}}, ballotBox{r})
 }
 

@@ -30,21 +30,22 @@ func (r *Running) vouch() {
 	r.node.VouchedBy(records.Counting(r.live))
 	ctx, stop := context.WithCancel(context.Background())
 	r.stopVouching = stop
-	log := r.log
+	log, haste := r.log, livecount.NewHaste(livetally.ItemWitnessAfter)
 	r.serving.Go(func() {
 		// If this fails, the node keeps serving.
-		if err := r.live.Run(ctx, livecount.Options{WitnessAfter: r.witnessAfter(), Vouch: r.witness, Logger: log}); err != nil {
+		if err := r.live.Run(ctx, livecount.Options{WitnessAfter: r.witnessAfter(), Vouch: r.witness, Haste: haste, Logger: log}); err != nil {
 			log.Error("confirmation tracking has stopped", "error", err)
 		}
 	})
 	r.serving.Go(func() {
-		err := r.elections.Run(ctx, livetally.Options{ViewAfter: r.o.ViewAfter, WitnessAfter: r.witnessAfter(), Write: r.write, MaySign: r.mayWrite, Logger: log})
+		err := r.elections.Run(ctx, livetally.Options{ViewAfter: r.o.ViewAfter, WitnessAfter: r.witnessAfter(), Haste: haste, Write: r.write, MaySign: r.mayWrite, Logger: log})
 		if err != nil {
 			log.Error("election tracking has stopped", "error", err)
 		}
 	})
 	r.serving.Go(func() { r.beTrustee(ctx) })
 	r.serving.Go(func() { r.attend(ctx) })
+	r.serving.Go(func() { r.conduct(ctx) })
 }
 
 // cosign starts signing checkpoints: the node's own and, if it is a cosigner, those of others.

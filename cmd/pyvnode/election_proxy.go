@@ -25,16 +25,18 @@ passed on. VOTER is a voter ID, the beginning of the ID of a registration, or th
 
 Before the opening this can be changed as often as necessary, and cards stay valid. After it nobody can hold another vote, but every
 voter can still vote in person (--in-person). A voter with a card gets a new one for that (--output), because somebody else has the old
-one. A vote that the holder has cast counts until the voter votes.`,
+one. A vote that the holder has cast counts until the voter votes.
+
+In a meeting, a proxy can also be granted after the opening. The holder then gets a new card for it (--output).`,
 		Example: `  pyvnode election proxy 4f1d22 10231 --holder 10240
   pyvnode election proxy 4f1d22 10231 --in-person --output card.html`,
 		Args: terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if (of.Holder == "") != of.InPerson || of.Holder != "" && output != "" {
-				return terminal.UsageError("give either --holder, or --in-person with an optional --output", terminal.HelpHint(cmd))
+			if (of.Holder == "") != of.InPerson {
+				return terminal.UsageError("give either --holder or --in-person", terminal.HelpHint(cmd))
 			}
 			if of.Ballot, of.Voter, of.DryRun = args[0], args[1], w.dryRun; output != "" {
-				return a.reissue(cmd.Context(), &r, &w, registry.Reissue{Ballot: of.Ballot, Voter: of.Voter, InPerson: true, DryRun: of.DryRun}, output)
+				return a.reissue(cmd.Context(), &r, &w, registry.Reissue{Ballot: of.Ballot, Voter: of.Voter, InPerson: of.InPerson, Holder: of.Holder, DryRun: of.DryRun}, output)
 			}
 			return a.giveProxy(cmd.Context(), &r, &w, of)
 		},

@@ -12,7 +12,7 @@ type commandGroup struct{ title, commands string }
 
 var rootGroups = []commandGroup{
 	{"Set up and run a node", "init open run network invite identity service address relay"},
-	{"Hold elections and keep books", "members election vote card book resource vault mail"},
+	{"Hold elections and keep books", "members election meeting vote card book resource vault mail"},
 	{"Store and read records", "put mint get have list log"},
 	{"Verify the ledger", "audit diff frontier evidence receipt verify"},
 	{"Back up and move data", "backup restore export import legacy"},
@@ -27,6 +27,12 @@ var electionGroups = []commandGroup{
 	{"Run the vote", "open cast uncast challenge reschedule closing close"},
 	{"Count and publish the result", "tally decide result summary certify certificate minutes export"},
 	{"Inspect and check", "list status events explain check check-sealed"},
+}
+
+var meetingGroups = []commandGroup{
+	{"Prepare a meeting", "define consent add edit move remove"},
+	{"Record who is present", "start check-in check-out door attendance"},
+	{"Take the votes", "open close stop amend run-off withdraw note end status"},
 }
 
 var bookGroups = []commandGroup{

@@ -136,7 +136,7 @@ Start a node with "pyvnode run", store a record with "pyvnode put", and check ev
 		newInitCmd(a), newIdentityCmd(a), newNetworkCmd(a), newUserCmd(a), newWebCmd(a), newLogoCmd(a), newVaultCmd(a), newMailCmd(a), newJournalCmd(a),
 		newMintCmd(a), newPutCmd(a), newCardCmd(a), newVoteCmd(a),
 		newGetCmd(a), newHaveCmd(a), newReceiptCmd(a), newVerifyCmd(a), newListCmd(a), newLogCmd(a), newFrontierCmd(a),
-		newMembersCmd(a), newElectionCmd(a), newBookCmd(a), newResourceCmd(a),
+		newMembersCmd(a), newElectionCmd(a), newMeetingCmd(a), newBookCmd(a), newResourceCmd(a),
 		newAuditCmd(a), newDiffCmd(a), newEvidenceCmd(a), newExportCmd(a), newImportCmd(a), newBackupCmd(a), newRestoreCmd(a),
 		newOriginalCmd(a),
 		newServiceCmd(a), newConfigCmd(a), newVersionCmd(a), newManCmd(),

@@ -33,6 +33,7 @@ type voteCommand struct {
 	ballot, network         string
 	nodes, choices          []string
 	blank, uncast, withdraw bool
+	checkIn, leave          bool // for a meeting
 	challenge               string
 	status                  bool
 	yes, dryRun             bool
@@ -51,7 +52,7 @@ type voteCommand struct {
 func newVoteCmd(a *app) *cobra.Command {
 	v := &voteCommand{app: a}
 	cmd := &cobra.Command{
-		Use:   "vote [CARD] [--choice QUESTION=OPTION[,OPTION …] … | --blank | --uncast | --withdraw | --challenge[=TEXT] | --status]",
+		Use:   "vote [CARD] [--choice QUESTION=OPTION[,OPTION …] … | --blank | --uncast | --withdraw | --challenge[=TEXT] | --status | --check-in | --leave]",
 		Short: "Vote by card at any node",
 		Long: `Votes with the code of a card, from any machine: you need no data directory, only the address of a node. CARD is a file
 with the card's text or its code, or - for standard input; without it, the code is asked for and not shown. A code is
@@ -65,6 +66,8 @@ The questions are asked one after the other, unless you give --choice or --blank
 blank. The command then shows exactly what it will sign, asks, signs it and sends it. A new vote replaces the previous
 one, --uncast takes the vote back, and --withdraw ends the registration for good. --challenge says in public: this is
 not what I did. It changes no count.
+
+The card of a meeting votes in its current item. --check-in says that you are present, and --leave that you have left.
 
 Sending the same vote again does not vote twice, but shows the state of the first vote. A vote is safe when it, its
 registration and the opening are confirmed, and the count accepts it. --wait safe waits for that; if the time is up
@@ -97,6 +100,8 @@ program beforehand that it is checked.`,
 	flags.BoolVar(&v.withdraw, "withdraw", false, "end the registration and its vote, for good")
 	flags.StringVar(&v.challenge, "challenge", "", "publicly dispute the recorded vote, optionally with your own text")
 	flags.Lookup("challenge").NoOptDefVal = "this is not what I did"
+	flags.BoolVar(&v.checkIn, "check-in", false, "in a meeting: say that you are present")
+	flags.BoolVar(&v.leave, "leave", false, "in a meeting: say that you have left")
 	flags.BoolVar(&v.status, "status", false, "send nothing; show the state of the card's last vote")
 	flags.StringVar(&v.opened, "check", "", "in a secret ballot: write the vote's contents to this file for an audit, instead of sending it")
 	flags.BoolVar(&v.yes, "yes", false, "do not ask before signing")
@@ -116,6 +121,7 @@ func (v *voteCommand) check(cmd *cobra.Command) error {
 	}{
 		{len(v.choices) > 0, election.ActionCast}, {v.blank, election.ActionCast}, {v.uncast, election.ActionUncast},
 		{v.withdraw, election.ActionWithdraw}, {cmd.Flags().Changed("challenge"), election.ActionChallenge}, {v.status, ""},
+		{v.checkIn, election.ActionCast}, {v.leave, election.ActionUncast},
 	} {
 		if one.given {
 			given++
@@ -123,7 +129,10 @@ func (v *voteCommand) check(cmd *cobra.Command) error {
 		}
 	}
 	if given > 1 {
-		return terminal.UsageError("give one of: --choice, --blank, --uncast, --withdraw, --challenge, --status", terminal.HelpHint(cmd))
+		return terminal.UsageError("give one of: --choice, --blank, --uncast, --withdraw, --challenge, --status, --check-in, --leave", terminal.HelpHint(cmd))
+	}
+	if v.checkIn {
+		v.choices = []string{election.AttendancePresent}
 	}
 	if v.opened != "" && (v.action != election.ActionCast || v.dryRun) {
 		return terminal.UsageError("--check is for a vote that would be sent", "give --choice or --blank, and neither --dry-run nor another action")
@@ -375,7 +384,33 @@ func (v *voteCommand) askNode(ctx context.Context, c *casting.Client) (*casting.
 		err = &casting.RefusedError{Refusal: casting.Refusal{Reason: casting.RefusedNotRegistered,
 			Message: fmt.Sprintf("no registration of this ballot that it knows names the card %v", election.CardKeyOf(key))}}
 	}
+	if err == nil {
+		p, err = v.inMeeting(ctx, c, p, election.CardKeyOf(key))
+	}
 	return p, key, err
+}
+
+// inMeeting returns the ballot in which the card acts. For a meeting that is its latest item, unless
+// the member checks in or leaves.
+func (v *voteCommand) inMeeting(ctx context.Context, c *casting.Client, p *casting.Paper, card election.CardKey) (*casting.Paper, error) {
+	attends := v.checkIn || v.leave
+	switch {
+	case p.Definition.Meeting == nil && attends:
+		return nil, terminal.UsageError("--check-in and --leave need the card of a meeting", "")
+	case p.Definition.Meeting == nil || attends || p.Item == nil && v.action == election.ActionChallenge:
+		return p, nil
+	}
+	item, err := c.Item(ctx, p, card)
+	switch {
+	case err != nil || item.Registration != nil:
+		return item, err
+	case v.action == election.ActionChallenge: // for example, against being left off the roll
+		return p, nil
+	case !item.Open:
+		return nil, &casting.RefusedError{Refusal: casting.Refusal{Reason: casting.RefusedBeforeOpen, Message: "the item is not open here yet"}}
+	}
+	return nil, &terminal.Failure{Code: terminal.ExitDenied, Reason: "not-present", Message: fmt.Sprintf("the card is not on the roll of %q", item.Definition.Title),
+		Hint: "check in with --check-in or at the door, and try again in a moment"}
 }
 
 // learnNetwork accepts the network that the node reports, if it matches the card's link or the voter

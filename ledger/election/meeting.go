@@ -106,9 +106,9 @@ func (e Event) withSubject(f *fields) Event {
 	return decoded
 }
 
-// inMeeting reports whether the ballot is a meeting or an item of one. Members arrive and leave
+// InMeeting reports whether the ballot is a meeting or an item of one. Members arrive and leave
 // during those, so proxies can change after the opening.
-func (d *Definition) inMeeting() bool { return d.Meeting != nil || d.Item != nil }
+func (d *Definition) InMeeting() bool { return d.Meeting != nil || d.Item != nil }
 
 // needsSealedRoll reports whether registrations must be fit for a secret ballot. A meeting's must be,
 // so that every item can copy them.

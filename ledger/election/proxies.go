@@ -82,7 +82,7 @@ func (t *tally) mayHold(r *Registration, old int32) fate {
 	n := t.active(holder)
 	faults := ProxyGrant{
 		Limit:             t.def.Proxies,
-		Opened:            t.opened != nil && !t.def.inMeeting(),
+		Opened:            t.opened != nil && !t.def.InMeeting(),
 		Self:              holder == r.VoterID,
 		GrantorHolds:      t.holds[r.VoterID],
 		HolderUnknown:     n < 0,

@@ -1,6 +1,7 @@
 package ballots
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,6 +29,9 @@ func (o *office) amend(ctx context.Context, s *ballotState, d *BallotDraft, prog
 			"the ballot was opened with entry %s, so people may have voted, and it can no longer be changed", placeText(*s.word.Opened)).Try(problem.MoveEnd, ballot)
 	case len(s.Amends) == election.MaxAmends:
 		return nil, problem.Refuse(problem.ClassFailure, "amended-often", "define another ballot", "the ballot was amended %d times, which is the limit", election.MaxAmends)
+	}
+	if (s.Meeting == nil) != (d.Meeting == nil) {
+		return nil, problem.Refuse(problem.ClassUsage, "not-a-meeting", "define a new one instead", "an amendment cannot turn a ballot into a meeting, or the reverse")
 	}
 	draft, err := o.inherited(ctx, s, d)
 	if err != nil {
@@ -107,6 +111,9 @@ func (o *office) inherited(ctx context.Context, s *ballotState, d *BallotDraft) 
 	out, old := *d, s.draft()
 	if out.Sealed != nil && len(out.Sealed.Trustees) == 0 && old.Sealed != nil {
 		out.Sealed = old.Sealed
+	}
+	if m := out.Meeting; m != nil && !m.Recorded && len(m.Trustees) == 0 {
+		out.Meeting = &DraftMeeting{Quorum: m.Quorum, Secret: m.Secret, Trustees: old.Meeting.Trustees, Threshold: cmp.Or(m.Threshold, old.Meeting.Threshold)}
 	}
 	out.Questions = slices.Clone(d.Questions)
 	for i := range out.Questions {

@@ -89,6 +89,11 @@ func changesOf(before, after *BallotDraft, parties ledger.Parties) []Change {
 	d.add(ChangedContact, before.Contact, after.Contact)
 	d.add(ChangedDesks, partyNames(before.Desks, parties), partyNames(after.Desks, parties))
 	d.add(ChangedTrustees, trusteeNames(before.Sealed, parties), trusteeNames(after.Sealed, parties))
+	if before.Meeting != nil && after.Meeting != nil {
+		was, is := before.Meeting, after.Meeting
+		d.add(ChangedTrustees, trusteeNames(was.sealed(), parties), trusteeNames(is.sealed(), parties))
+		d.rest([]any{was.Quorum, was.Secret}, []any{is.Quorum, is.Secret})
+	}
 	rest := func(b *BallotDraft) any {
 		return []any{b.Voters, b.Weights, b.Late, b.Original, b.Personal, b.Test, b.Autoclose, b.Proxies, b.Language, b.Unopposed, *b.Overwrite}
 	}

@@ -1,6 +1,7 @@
 package ballots
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -46,7 +47,11 @@ func (o *office) awaitViews(ctx context.Context, ballot string, p problem.Progre
 		if len(s.course.Views) < s.course.Quorum && start.After(since) {
 			since = start
 		}
-		left := time.Until(since.Add(waitsFactor * o.o.ViewAfter))
+		patience := waitsFactor * o.o.ViewAfter
+		if s.InMeeting() && len(s.course.Views) >= s.course.Quorum {
+			patience = itemWaitsFactor * o.itemPause()
+		}
+		left := time.Until(since.Add(patience))
 		if left <= 0 {
 			return nil
 		}
@@ -166,7 +171,7 @@ func (o *office) stateResult(ctx context.Context, p *recordPlan, s *ballotState,
 		return problem.Refuse(problem.ClassFailure, "not-closed", o.withoutRegistrar(beside.Results), "the ballot is %s: there is no result yet", s.phase()).
 			Try(problem.StateResultAt, p.Ballot.Short(), agreedEntry(beside.Results))
 	}
-	if err := o.refuseEarlyResult(r); err != nil {
+	if err := cmp.Or(o.refuseEarlyResult(r), o.refuseVoid(ctx, r)); err != nil {
 		return err
 	}
 	if err := o.refuseHidden(ctx, s, r, "there is no result to state"); err != nil {

@@ -40,5 +40,15 @@
 //	status.go              a ballot's status, tally and certificate
 //	story.go               the history of a voter, registration or event
 //	events.go, tables.go   lists of events and voters, and their export
+//	meetings.go            the interface of meetings, with its requests and responses
+//	meetingdraft.go        defining a meeting, and consenting to it
+//	sitting.go             a meeting's state, and the progress of its items
+//	meetingstate.go        the state that phones wait for
+//	venue.go, agenda.go    the office's local agenda: storing and editing it; amendments and run-offs
+//	attendance.go          checking members in and out
+//	chair.go               opening and closing items
+//	itemroll.go            copying the members present to an item
+//	itemkeys.go            choosing an item's trustees, and joining its key generation
+//	conductor.go           the work that a node does automatically in a meeting
 //	strays.go              votes that belong to no ballot
 package ballots

@@ -47,6 +47,12 @@ type BallotDraft struct {
 	Sealed    *DraftSealed    `json:"sealed,omitempty"`   // votes are secret
 	// Unopposed lets a candidate be elected without a single vote if there are enough seats.
 	Unopposed bool `json:"unopposed,omitempty"`
+
+	Meeting *DraftMeeting `json:"meeting,omitempty"` // the ballot is a meeting
+	// Item, Members and Number describe an item of a meeting. Only the meeting sets them.
+	Item    *record.ContentID `json:"item,omitempty"`
+	Members int64             `json:"members,omitempty"`
+	Number  string            `json:"number,omitempty"`
 }
 
 // DraftQuestion is a question of a draft.
@@ -92,7 +98,7 @@ func (q DraftQuestion) LotLabels() (labels []string) {
 
 // DraftThreshold is the share that an option must exceed (More) or reach (Least), and its base.
 type DraftThreshold struct {
-	Of    election.ThresholdOf `json:"of,omitempty"` // for a turnout, only registered is valid
+	Of    election.ThresholdOf `json:"of,omitempty"` // for a turnout, only registered or, in a meeting, members
 	More  [2]int64             `json:"more,omitzero"`
 	Least [2]int64             `json:"least,omitzero"`
 }
@@ -244,6 +250,9 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 			return nil, bad("%v", err)
 		}
 		def.Questions = append(def.Questions, q)
+	}
+	if err := d.addMeeting(def, parties); err != nil {
+		return nil, bad("%v", err)
 	}
 	if d.Original && slices.ContainsFunc(def.Questions, func(q election.Question) bool { return slices.ContainsFunc(q.Options, isNone) }) {
 		return nil, bad("an option is called None, which is a blank vote to the original server's programs: give it another label, such as None of them")
@@ -401,16 +410,11 @@ func DraftOf(def *election.Definition) *BallotDraft {
 	d := &BallotDraft{
 		Title: def.Title, UUID: def.UUID, Voters: string(def.Voters), Opens: def.Opens, Closes: def.Closes, Zone: def.Zone,
 		Weights: def.Weights, Late: def.Late, Original: def.Original, Personal: def.Personal, Test: def.Test, Proxies: def.Proxies, Autoclose: def.Autoclose, Overwrite: &def.Overwrite, Contact: def.Contact, Language: def.Language,
-		Unopposed: !def.NeedsVote,
+		Unopposed: !def.NeedsVote, Sealed: draftSealed(def.Sealed),
+		Meeting: draftMeeting(def.Meeting), Item: def.Item, Members: def.Members, Number: def.Number,
 	}
 	for _, o := range def.Desks {
 		d.Desks = append(d.Desks, o.String())
-	}
-	if def.Sealed != nil {
-		d.Sealed = &DraftSealed{Threshold: def.Sealed.Threshold}
-		for _, o := range def.Sealed.Trustees {
-			d.Sealed.Trustees = append(d.Sealed.Trustees, o.String())
-		}
 	}
 	for _, q := range def.Questions {
 		out := DraftQuestion{ID: q.ID, Text: q.Text, Min: q.Min, Max: q.Max, Seats: q.Seats,

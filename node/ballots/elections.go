@@ -20,7 +20,7 @@ import (
 // progress.
 type Reader interface {
 	// List returns the stored ballots: the official ones in order of definition, then the
-	// unofficial ones.
+	// unofficial ones. It leaves out the items of meetings, unless they await a decision.
 	List(ctx context.Context, _ ListBallots, p problem.Progress) ([]ListedBallot, error)
 	// Status returns a ballot's progress and the parties it is waiting for.
 	Status(ctx context.Context, q BallotQuestion, p problem.Progress) (*BallotStatus, error)
@@ -89,7 +89,7 @@ type ListedBallot struct {
 	// zero until the key is generated.
 	Election ledger.Hash `json:"election,omitzero"`
 	Hidden   bool        `json:"hidden,omitempty"` // the votes are secret and the tally is not decrypted yet
-	// Decides is the decision pending for this node's officer as a trustee: key-offer or count-sum.
+	// Decides is the decision pending for this node's officer as a trustee: key-offer, count-sum or consent.
 	Decides election.Action `json:"decides,omitempty"`
 	// Ended is the ID of the ballot's network if the parties have changed since, and otherwise zero.
 	Ended ledger.Hash `json:"ended,omitzero"`
@@ -244,6 +244,7 @@ type BallotStatus struct {
 	Warnings   []string       `json:"warnings"` // problems that need attention
 	// Sealed is the progress of a secret ballot's trustees. It is nil for an open ballot.
 	Sealed *SealedStatus `json:"sealed,omitempty"`
+	Item   *ItemFacts    `json:"item,omitempty"` // set for an item of a meeting
 	Ended  ledger.Hash   `json:"ended,omitzero"` // as in a [ListedBallot]
 }
 
@@ -334,6 +335,7 @@ type Tally struct {
 	// Sealed is the progress of a secret ballot's trustees, and nil for an open ballot. Until the
 	// tally is decrypted, the document holds only the turnout.
 	Sealed *SealedStatus `json:"sealed,omitempty"`
+	Item   *ItemFacts    `json:"item,omitempty"` // set for an item of a meeting
 }
 
 // Certificate is a result document with the signed results of cosigners.

@@ -47,7 +47,7 @@ func (o *office) warnOfClosing(ctx context.Context, p *recordPlan, s *ballotStat
 func (o *office) exposure(ctx context.Context, s *ballotState, closing time.Time) (trustee.Exposure, int, error) {
 	weights, err := o.weights(ctx, s, func(r *election.RegState) bool { return r.Decides && r.Stands == election.ActionCast })
 	return trustee.Turnout{
-		Weighted: s.Weights, Weights: weights, Roll: int(rollOf(s.word).Registered.Number),
+		Item: s.Item != nil, Weighted: s.Weights, Weights: weights, Roll: int(rollOf(s.word).Registered.Number),
 		Closing: closing, PlannedEnd: s.course.Plan.Closes,
 	}.Exposure(), len(weights), err
 }

@@ -142,7 +142,7 @@ func (w *shareWatcher) check(ctx context.Context) (losses []ShareLoss, err error
 		return nil, err
 	}
 	for _, b := range all {
-		if b.Standing != livetally.Official || b.Newest != b.ID || slices.Contains(w.finished, b.ID) {
+		if b.Standing != livetally.Official || b.Newest != b.ID || b.ItemOf != nil || slices.Contains(w.finished, b.ID) {
 			continue
 		}
 		loss, err := w.checkBallot(ctx, &b)

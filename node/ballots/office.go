@@ -1,6 +1,7 @@
 package ballots
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,6 +50,10 @@ type ElectionOptions struct {
 	Rules records.Counts
 	// Rules4 is like Rules for [election.MeetingRulesVersion].
 	Rules4 records.Counts
+	// Venue holds the local state of meetings. If it is nil, there are no agendas.
+	Venue *Venue
+	// Reachable reports whether this node is connected to a party. If it is nil, it is to none.
+	Reachable func(ledger.Origin) bool
 	// NodeWrite writes a record on the node's own behalf. If it is nil, the node cannot be a sole
 	// trustee.
 	NodeWrite func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error
@@ -68,6 +73,9 @@ func newOffice(r *records.Reader, o ElectionOptions) *office {
 	}
 	if o.Acting == nil {
 		o.Acting = new(sync.Mutex)
+	}
+	if o.Venue == nil {
+		o.Venue = NewVenue("")
 	}
 	return &office{r: r, w: o.Writer, b: b, o: o, acting: o.Acting}
 }
@@ -121,7 +129,7 @@ func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ba
 	}
 	current := func(b livetally.Ballot) bool { return b.Newest == b.ID }
 	if len(official) == 0 {
-		official = titled
+		official = latestItems(titled)
 		if slices.ContainsFunc(titled, current) { // superseded ballots may have had the same title
 			official = slices.DeleteFunc(titled, func(b livetally.Ballot) bool { return !current(b) })
 		}
@@ -148,6 +156,19 @@ func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ba
 			"%q names no official ballot: this copy of it is in the log of %v, and its registrar is %v", record.Shorten(name), others[0].At.Origin, others[0].Registrar)
 	}
 	return nil, nil, problem.Refuse(problem.ClassNotFound, noSuchBallot, "see which ballots there are", "there is no ballot %q here", record.Shorten(name)).Try(problem.ListBallots)
+}
+
+// latestItems drops the items that were defined again later, as for a repeated vote.
+func latestItems(all []livetally.Ballot) (kept []livetally.Ballot) {
+	for i, b := range all {
+		again := func(later livetally.Ballot) bool {
+			return later.ItemOf != nil && *later.ItemOf == *b.ItemOf && later.UUID == b.UUID
+		}
+		if b.ItemOf == nil || !slices.ContainsFunc(all[i+1:], again) {
+			kept = append(kept, b)
+		}
+	}
+	return kept
 }
 
 // ballotState is the state of a ballot against which actions are validated.
@@ -320,10 +341,18 @@ func (o *office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, er
 	if done, err := o.writtenBefore(ctx, &a); done != nil || err != nil {
 		return done, err
 	}
+	if err := o.refuseItemAct(ctx, &a); err != nil {
+		return nil, err
+	}
 	if a.Action == ActionAmend && a.Draft == nil {
 		return o.finishAmending(ctx, &a, p)
 	}
-	plan, err := o.plan(ctx, &a, p)
+	return o.perform(ctx, &a, p)
+}
+
+// perform validates an act and writes its record. The caller holds acting.
+func (o *office) perform(ctx context.Context, a *Act, p problem.Progress) (*Acted, error) {
+	plan, err := o.plan(ctx, a, p)
 	if err != nil {
 		return nil, err
 	}
@@ -436,7 +465,7 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 		err = o.challenge(ctx, p, s, a)
 	case election.ActionClosing:
 		if err = o.closing(p, s); err == nil {
-			err = o.warnOfClosing(ctx, p, s)
+			err = cmp.Or(o.refuseOpenItem(ctx, s), o.warnOfClosing(ctx, p, s))
 		}
 	case election.ActionClose:
 		err = o.close(ctx, p, s)
@@ -446,6 +475,8 @@ func (o *office) plan(ctx context.Context, a *Act, progress problem.Progress) (*
 		err = o.certify(ctx, p, s, a.At, progress)
 	case election.ActionDecide:
 		err = o.decide(ctx, p, s, a.Decide)
+	case election.ActionConsent:
+		err = o.consent(p, s)
 	case election.ActionKeyOffer:
 		err = o.accept(ctx, p, s)
 	case election.ActionCountSum:
@@ -506,7 +537,9 @@ func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 		p.Drawn = append(p.Drawn, "uuid")
 	}
 	p.Next, p.ToDo = "register the voters, then open the ballot. Each desk has to say on its own node that it serves the ballot", problem.Do(problem.ServeBallot)
-	if def.SoleTrustee() {
+	if def.Meeting != nil {
+		o.planMeeting(p, def)
+	} else if def.SoleTrustee() {
 		o.planSoleTrustee(p)
 	} else if def.Sealed != nil {
 		p.Next, p.ToDo = "the officer of each trustee accepts on their own node; when the key of the ballot is made, register the voters", problem.Do(problem.AcceptTrustee)
@@ -581,9 +614,6 @@ func (o *office) open(ctx context.Context, p *recordPlan, s *ballotState) (err e
 	if s.word.Opened != nil {
 		return problem.Refuse(problem.ClassFailure, "already", "check its status", "the ballot was opened already, with entry %s", placeText(*s.word.Opened)).Try(problem.ShowBallot, p.Ballot.Short())
 	}
-	if s.Meeting != nil || s.Item != nil {
-		return problem.Refuse(problem.ClassFailure, "newer-ballot", "upgrade pyvnode", "the definition has fields that this release cannot act on")
-	}
 	if err := p.checkEndAtOpening(s); err != nil {
 		return err
 	}
@@ -615,6 +645,11 @@ func (o *office) open(ctx context.Context, p *recordPlan, s *ballotState) (err e
 	}
 	if err != nil {
 		return err
+	}
+	if s.Meeting != nil {
+		p.changes("%s can check in; more can be added, but none removed", problem.Plural(uint64(roll.Registered), "member", "members"))
+		p.next("check members in, then open the first item", problem.ShowBallot)
+		return nil
 	}
 	p.changes("the roll is fixed: %s with the weight %d", problem.Plural(uint64(roll.Registered), "voter", "voters"), roll.Weight)
 	p.changes("votes count from then on; the registrar can no longer remove voters or votes")

@@ -51,6 +51,9 @@ func (d *RecordedDecision) setEffect(q *DraftQuestion, elected []string) {
 // addOutcomes adds the outcomes of a count and the decisions about it. at names the entry up to which
 // decisions count; if it is empty, all confirmed ones do.
 func (o *office) addOutcomes(ctx context.Context, t *Tally, r *election.Result, at string) error {
+	if t.hasNoOutcome() {
+		return nil
+	}
 	var upTo *election.Place
 	if at != "" {
 		place, err := o.entry(ctx, at)
@@ -92,6 +95,9 @@ func (o *office) addOutcomesUpTo(ctx context.Context, t *Tally, r *election.Resu
 	return nil
 }
 
+// hasNoOutcome reports whether the ballot decides nothing: it is a meeting, or a void item of one.
+func (t *Tally) hasNoOutcome() bool { return t.IsMeeting || t.Item.Void() }
+
 // OutcomeOf returns the outcome of the question at an index. It is the zero value if there is none: the
 // totals are encrypted, or the tally comes from a node of release 0.1.0.
 func (t *Tally) OutcomeOf(question int) election.QuestionOutcome {
@@ -105,6 +111,9 @@ func (t *Tally) OutcomeOf(question int) election.QuestionOutcome {
 // document's winners, ties and rounds. Everything that shows a result to people uses it.
 func (t *Tally) ResultOf(question int) *election.QuestionResult {
 	r := t.Document.Questions[question]
+	if t.hasNoOutcome() {
+		r.Elected, r.Tied, r.Motion, r.Ranked, r.Threshold, r.OutcomeDepends = nil, nil, "", nil, nil, 0
+	}
 	if question >= len(t.Outcomes) {
 		return &r
 	}

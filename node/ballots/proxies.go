@@ -42,9 +42,13 @@ func (a *activeRoll) mayHold(r *election.Registration) error {
 	if r.Proxy == "" || old != nil && old.Proxy == r.Proxy {
 		return nil
 	}
+	if a.Meeting != nil && a.word.Opened != nil && old != nil && old.Card == r.Card {
+		return problem.Refuse(problem.ClassUsage, "same-card", "give the holder a new card for this vote",
+			"the meeting is open, and voter %s could go on voting with their card", r.VoterID).Try(problem.GiveProxy, nameOf(a.Definition).Short())
+	}
 	faults := election.ProxyGrant{
 		Limit:             a.Proxies,
-		Opened:            a.word.Opened != nil,
+		Opened:            a.word.Opened != nil && !a.InMeeting(),
 		Self:              r.Proxy == r.VoterID,
 		GrantorHolds:      a.holds[r.VoterID],
 		HolderUnknown:     holder == nil,

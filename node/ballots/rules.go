@@ -88,8 +88,8 @@ func checkRules4(supports records.Counts, genesis *ledger.Genesis, d *election.D
 	if len(genesis.Cosigners)-len(behind) >= genesis.Quorum {
 		behind = nil
 	}
-	if d.Sealed != nil && behind == nil {
-		older, unknown = supports.Behind(d.Registrar, d.Sealed.Trustees...)
+	if s := d.Trustees(); s != nil && behind == nil {
+		older, unknown = supports.Behind(d.Registrar, s.Trustees...)
 		behind = slices.Concat(older, unknown)
 	}
 	if len(behind) == 0 {

@@ -106,7 +106,7 @@ func (a *scheduler) turn(ctx context.Context) (next time.Time) {
 	}
 	for i := range all {
 		b := &all[i]
-		if b.Standing != livetally.Official || b.Newest != b.ID || b.Phase == election.PhaseClosed {
+		if b.Standing != livetally.Official || b.Newest != b.ID || b.ItemOf != nil || b.Phase == election.PhaseClosed {
 			continue
 		}
 		act, at, err := a.due(ctx, b)

@@ -38,6 +38,11 @@ func (s *DraftSealed) UnmarshalJSON(text []byte) error {
 
 // withTrustees fills in a secret draft's default trustees and threshold.
 func (d *BallotDraft) withTrustees(rules *ledger.Rules) *BallotDraft {
+	if d.Meeting != nil {
+		filled := *d
+		filled.Meeting = d.Meeting.withTrustees(rules)
+		return &filled
+	}
 	if d.Sealed == nil {
 		return d
 	}
@@ -84,6 +89,18 @@ func (s *DraftSealed) trustees(own ledger.Origin, parties ledger.Parties) (*elec
 	return out, nil
 }
 
+// draftSealed is the inverse of [DraftSealed.trustees].
+func draftSealed(s *election.Sealed) *DraftSealed {
+	if s == nil {
+		return nil
+	}
+	d := &DraftSealed{Threshold: s.Threshold}
+	for _, o := range s.Trustees {
+		d.Trustees = append(d.Trustees, o.String())
+	}
+	return d
+}
+
 // SealedStatus is the progress of a secret ballot's trustees.
 type SealedStatus struct {
 	Threshold int                 `json:"threshold"` // the number of trustees needed to decrypt the tally
@@ -96,8 +113,11 @@ type SealedStatus struct {
 	// Election is the hash of the document that votes are encrypted to. It is zero until the key is
 	// generated.
 	Election ledger.Hash `json:"election,omitzero"`
-	// Destroyed is set if this node was the sole trustee, and destroyed the key after the count.
+	// Destroyed is set if this node destroyed its key after the count, as a sole trustee and every
+	// trustee of an item does.
 	Destroyed bool `json:"destroyed,omitempty"`
+	// Void is set for an item that is never decrypted, because it was stopped or is invalid.
+	Void bool `json:"void,omitempty"`
 }
 
 // TrusteeStatus is the progress of one trustee.
@@ -136,6 +156,9 @@ func (o *office) sealedStatus(ctx context.Context, s *ballotState, r *election.R
 			if st.Count == ceremony.AwaitsSum && r.Close != nil && s.worth == Provisional { // the close must be confirmed first
 				st.Officers, waits = false, nil
 			}
+			if st.Void = c.Void; c.Void {
+				st.Officers, waits = false, nil
+			}
 		}
 	}
 	lost, err := o.reportedLost(ctx, s.Definition)
@@ -154,7 +177,7 @@ func (o *office) sealedStatus(ctx context.Context, s *ballotState, r *election.R
 				return nil, err
 			}
 		}
-		if one.Own && one.Lost && one.Problem == "" && s.SoleTrustee() && s.closed != nil && s.closed.Known() {
+		if one.Own && one.Lost && one.Problem == "" && (s.SoleTrustee() || s.Item != nil) && s.closed != nil && (s.closed.Known() || st.Void) {
 			one.Lost, st.Destroyed = false, true
 		}
 		st.Trustees = append(st.Trustees, one)
@@ -201,7 +224,7 @@ func (s *SealedStatus) Own() int {
 
 // Over reports whether the trustees' secrets are no longer needed, given the finality of the count.
 func (s *SealedStatus) Over(worth Finality) bool {
-	return s.Key == ceremony.Failed || s.Count == ceremony.Opened && worth != Provisional
+	return s.Key == ceremony.Failed || s.Void || s.Count == ceremony.Opened && worth != Provisional
 }
 
 // TrusteeState summarises a trustee's progress.

@@ -47,6 +47,8 @@ func (s *SealedStatus) secrecy(parties ledger.Parties) string {
 		by = fmt.Sprintf("these %d parties together", len(s.Trustees))
 	}
 	switch {
+	case s.Void:
+		return "the votes are secret, and are never decrypted: the item was stopped or is invalid"
 	case s.Sole() && s.Closed() && s.Officers:
 		return fmt.Sprintf("the votes are secret; the totals are decrypted once the officer of %s approves", parties.List(s.Origins()))
 	case s.Sole():

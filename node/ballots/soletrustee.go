@@ -29,7 +29,7 @@ func (s *SealedStatus) Sole() bool { return s != nil && len(s.Trustees) == 1 }
 // refuseSoleTrustee returns a refusal if a ballot has a sole trustee although the key could be shared.
 func (o *office) refuseSoleTrustee(d *election.Definition) error {
 	own, _ := o.r.Own()
-	if !d.SoleTrustee() || OneParty(&o.r.Genesis().Rules) && d.Trustee(own) > 0 {
+	if s := d.Trustees(); s == nil || len(s.Trustees) > 1 || OneParty(&o.r.Genesis().Rules) && s.Trustees[0] == own {
 		return nil
 	}
 	return problem.Refuse(problem.ClassUsage, "sole-trustee", "name at least two trustees",

@@ -43,8 +43,8 @@ func (o *office) List(ctx context.Context, q ListBallots, p problem.Progress) ([
 				continue
 			}
 		}
-		if b.Standing == livetally.Official && b.Newest != b.ID {
-			continue // superseded
+		if b.Standing == livetally.Official && (b.Newest != b.ID || b.ItemOf != nil && !q.Deciding) {
+			continue // superseded, or listed by its meeting
 		}
 		l := ListedBallot{BallotName: BallotName{ID: b.ID, Title: b.Title, UUID: b.UUID, Test: b.Test}, Registrar: b.Registrar, Official: b.Standing == livetally.Official, At: records.Place(b.At)}
 		l.Ended = records.Ended(o.r)
@@ -72,6 +72,9 @@ func (o *office) List(ctx context.Context, q ListBallots, p problem.Progress) ([
 			}
 			if sealed != nil {
 				l.Election, l.Decides = sealed.Election, sealed.decides()
+			}
+			if o.owesConsent(s.Definition, l.Phase) {
+				l.Decides = election.ActionConsent
 			}
 			l.Registered, l.Voted, l.Hidden = roll.Registered.Number, roll.Voted.Number, !r.Known()
 		}
@@ -140,6 +143,12 @@ func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 	}
 	if b.Sealed, err = o.sealedStatus(ctx, s, s.closed); err != nil {
 		return nil, err
+	}
+	if b.Item, err = o.itemFacts(ctx, s.word); err != nil {
+		return nil, err
+	}
+	if warning := b.Item.Warning(); warning != "" {
+		b.Warnings = append(b.Warnings, warning)
 	}
 	o.addAwaited(b, s)
 	b.warn(r)
@@ -380,6 +389,12 @@ func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 		t.Digest = sha256.Sum256(t.Bytes)
 	}
 	t.Weights, t.Warnings = s.Weights, t.Definition.reversalWarnings()
+	if t.Item, err = o.itemFacts(ctx, r); err != nil {
+		return nil, err
+	}
+	if warning := t.Item.Warning(); warning != "" {
+		t.Warnings = append(t.Warnings, warning)
+	}
 	if err := o.addOutcomes(ctx, t, r, q.At); err != nil {
 		return nil, err
 	}

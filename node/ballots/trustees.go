@@ -1,6 +1,7 @@
 package ballots
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -54,6 +55,11 @@ func (o *office) accept(ctx context.Context, p *recordPlan, s *ballotState) erro
 	}
 	if err := o.refuseSoleTrustee(s.Definition); err != nil {
 		return err
+	}
+	if s.Item != nil {
+		if err := o.refuseItemKey(ctx, s.Definition); err != nil {
+			return err
+		}
 	}
 	key, err := o.b.Key(ctx, s.ID)
 	if err != nil {
@@ -126,7 +132,7 @@ func (o *office) decideCount(ctx context.Context, p *recordPlan, s *ballotState,
 	if err := s.refuseWhileVoting(r, a.RegistrarLost); err != nil {
 		return err
 	}
-	if err := o.refuseEarlyResult(r); err != nil {
+	if err := cmp.Or(o.refuseEarlyResult(r), o.refuseVoid(ctx, r)); err != nil {
 		return err
 	}
 	c, err := trustee.CountOf(ctx, o.b, r, worth == Final)
@@ -232,10 +238,16 @@ func (o *office) refuseEarlyResult(r *election.Result) error {
 // trustee.
 func (o *office) mayDecide(ctx context.Context, b *livetally.Ballot) (bool, error) {
 	own, _ := o.r.Own()
-	if b.Standing != livetally.Official || b.Phase != election.PhaseDefined && b.Phase != election.PhaseClosed {
+	if b.Standing != livetally.Official || b.Phase != election.PhaseClosed && b.ItemOf != nil {
 		return false, nil
 	}
 	def, err := o.b.Definition(ctx, b.ID)
+	if err == nil && b.IsMeeting {
+		return o.owesConsent(def, b.Phase), nil
+	}
+	if b.Phase != election.PhaseDefined && b.Phase != election.PhaseClosed {
+		return false, err
+	}
 	if err != nil || def.Trustee(own) == 0 {
 		return false, err
 	}
@@ -312,7 +324,7 @@ func ShareElsewhere(ctx context.Context, r *records.Reader, secrets *trustee.Sec
 			return nil, err
 		}
 	}
-	if c == nil || c.Opening.Stage != ceremony.AwaitsShares || c.Opening.Sum != c.Sum {
+	if c == nil || c.Void || c.Opening.Stage != ceremony.AwaitsShares || c.Opening.Sum != c.Sum {
 		return nil, problem.Refuse(problem.ClassFailure, "too-early", "see how far the count is", "no count is waiting for the trustees: it is already open, or too few of them are ready to open it").
 			Try(problem.ShowBallot, nameOf(s.Definition).Short())
 	}

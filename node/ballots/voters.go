@@ -136,6 +136,9 @@ func (o *office) Enroll(ctx context.Context, e Enrolling, p problem.Progress) (*
 	if err := o.refuseEnded(ctx, e.Ballot, p); err != nil {
 		return nil, err
 	}
+	if err := o.refuseItemAct(ctx, &Act{Action: election.ActionRegister, Ballot: e.Ballot}); err != nil {
+		return nil, err
+	}
 	s, err := o.loadState(ctx, e.Ballot, p)
 	if err != nil {
 		return nil, err

@@ -204,6 +204,7 @@ func (s *Server) routes() http.Handler {
 		serveRPCs(s, handle, s.o.Mail, mailRPCs)
 	}
 	serveRPCs(s, handle, s.o.Elections, operations.Elections())
+	serveRPCs(s, handle, ballots.MeetingsOf(s.o.Elections), operations.Meetings())
 	serveRPCs(s, handle, s.o.Books, operations.Books())
 	serveRPCs(s, handle, s, addressRPCs)
 	serveRPCs(s, handle, s.o.Parties, partiesRPCs)

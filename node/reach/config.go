@@ -12,6 +12,9 @@ import (
 
 // Config holds the settings of a public address.
 type Config struct {
+	// ExtraConnections, if set, raises the limit on connections; see [web.LimitConnections].
+	ExtraConnections func() int
+
 	Address settings.Address
 	Fixed   bool     // the operator set Address, so it cannot be changed at run time
 	Listen  string   // HOST:PORT; if empty, it follows from the address

@@ -16,6 +16,7 @@
 //	certificate.go  obtaining and renewing certificates
 //	problems.go     explanations of failures
 //	test.go         testing and watching the address
+//	polls.go        long polls through a relay
 //	probe.go        the HTTP request of a test, and where it may go
 //	peers.go        the protocol for exchanging and testing addresses
 //	gateway.go      both ends of forwarding through a relay

@@ -32,6 +32,7 @@ const (
 // endpoint serves HTTP or HTTPS on one listener.
 type endpoint struct {
 	listener net.Listener
+	extra    func() int // see Config.ExtraConnections
 	http     *http.Server
 	acme     *certificates                                        // nil unless the certificate comes from ACME
 	files    func(*tls.ClientHelloInfo) (*tls.Certificate, error) // nil unless it comes from files
@@ -65,7 +66,7 @@ func (c *Config) open(a settings.Address, dir string, h http.Handler, log *slog.
 	if failure != nil {
 		return nil, failure
 	}
-	e := &endpoint{listener: l, http: web.NewHTTPServer(c.checkHost(a, h), log)}
+	e := &endpoint{listener: l, extra: c.ExtraConnections, http: web.NewHTTPServer(c.checkHost(a, h), log)}
 	switch {
 	case a.LAN || a.URL.Scheme == "http" || c.TLS == settings.TLSByProxy:
 	case c.TLS == settings.TLSByFiles:
@@ -122,7 +123,7 @@ func (e *endpoint) serve(log *slog.Logger) {
 		serve = func(l net.Listener) error { return e.http.ServeTLS(l, "", "") }
 	}
 	e.running.Go(func() {
-		if err := serve(web.LimitConnections(e.listener)); !errors.Is(err, http.ErrServerClosed) {
+		if err := serve(web.LimitConnections(e.listener, e.extra)); !errors.Is(err, http.ErrServerClosed) {
 			log.Error("the public address stopped accepting connections", "error", err)
 		}
 	})

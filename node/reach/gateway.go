@@ -78,7 +78,9 @@ func StartGateway(o GatewayOptions) (*Gateway, error) {
 	}
 	if o.Address.URL != nil {
 		var failure *health.AddressProblem
-		if g.endpoint, failure = o.open(o.Address, o.Dir, g.proxy(), o.Log); failure != nil {
+		polls := new(sharedPolls)
+		o.ExtraConnections = polls.extraConnections
+		if g.endpoint, failure = o.open(o.Address, o.Dir, g.proxy(polls), o.Log); failure != nil {
 			return nil, Err(&health.Address{Problem: failure})
 		}
 	}
@@ -100,8 +102,8 @@ func dialBackend(h host.Host) func(context.Context, string, string) (net.Conn, e
 	}
 }
 
-func (g *Gateway) proxy() http.Handler {
-	proxy := &httputil.ReverseProxy{
+func (g *Gateway) proxy(polls *sharedPolls) http.Handler {
+	polls.next = &httputil.ReverseProxy{
 		Transport: g.transport,
 		Rewrite: func(r *httputil.ProxyRequest) {
 			g.mu.Lock()
@@ -119,7 +121,7 @@ func (g *Gateway) proxy() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		control := http.NewResponseController(w)
 		_ = control.SetWriteDeadline(time.Now().Add(forwardTime)) // on failure the old deadline stays
-		proxy.ServeHTTP(steadyWriter{w, control}, r)
+		polls.ServeHTTP(steadyWriter{w, control}, r)
 	})
 }
 

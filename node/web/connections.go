@@ -11,6 +11,7 @@ import (
 // that has no request in progress, so a client that opens many slow connections loses only its own.
 type connections struct {
 	net.Listener
+	extra func() int // raises the limit; may be nil
 
 	mu   sync.Mutex
 	open map[*connection]bool
@@ -43,7 +44,11 @@ func (l *connections) Accept() (net.Conn, error) {
 func (l *connections) add(accepted net.Conn) *connection {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.open) >= maxConnections {
+	limit := maxConnections
+	if l.extra != nil {
+		limit += l.extra()
+	}
+	if len(l.open) >= limit {
 		var oldest *connection
 		for c := range l.open {
 			if c.busy == 0 && (oldest == nil || c.order < oldest.order) {

@@ -49,6 +49,8 @@ type Options struct {
 	WelcomeFile string
 	// Wrap, if set, wraps the handler of the listener.
 	Wrap func(http.Handler) http.Handler
+	// ExtraConnections, if set, raises the limit on connections; see [LimitConnections].
+	ExtraConnections func() int
 	// Unnamed is set until a network has been chosen for the node.
 	Unnamed bool
 	// Kept is the previous server's state after a restart, or nil.
@@ -208,7 +210,7 @@ func Listen(ctx context.Context, o Options, site Site) (*Server, error) {
 	if err := s.checkReach(); err != nil {
 		return nil, errors.Join(err, s.listener.Close())
 	}
-	s.listener = LimitConnections(s.listener)
+	s.listener = LimitConnections(s.listener, o.ExtraConnections)
 	s.http = NewHTTPServer(s, o.Log)
 	if o.Wrap != nil {
 		s.http.Handler = o.Wrap(s)

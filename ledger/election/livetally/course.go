@@ -25,6 +25,7 @@ type Course struct {
 	Closes    []election.Place
 	Moved     []MovedEnd        // reschedules before the closing
 	Plan      election.Schedule // the planned end in force now, or at the closing
+	Decided   int               // the number of the registrar's decisions on ties, whether they count or not
 	cosigners []ledger.Origin
 }
 
@@ -59,6 +60,7 @@ func (e *Elections) Course(ctx context.Context, ballot record.ContentID) (*Cours
 			break // only the first closing after the opening counts
 		}
 	}
+	c.Decided = len(b.decided)
 	c.Plan = election.Schedule{Closes: b.Closes, Autoclose: b.Autoclose}
 	for _, f := range b.moved {
 		if answered == nil || !e.graph.Precedes(answered.id, f.id) {

@@ -62,7 +62,7 @@ func (b *board) due(o *dutyContext) (steps []step, again time.Time) {
 			continue
 		}
 		wait, waits := o.viewAfter, len(c.unshut(o.held)) > 0
-		if c.ballot.inMeeting() {
+		if c.ballot.InMeeting() {
 			wait, waits = min(wait, ItemViewAfter), true
 			pace = min(pace, wait)
 		}

@@ -126,6 +126,38 @@ func (e *Elections) Item(ctx context.Context, def *election.Definition) (item *e
 	return item, ignoreMissing(err)
 }
 
+// ItemOf returns the state of the opened item that r counts. If the office's log has forked, it follows
+// the branch of r's close. An item that its meeting does not list is reported as invalid.
+func (e *Elections) ItemOf(ctx context.Context, r *election.Result) (*election.Item, error) {
+	def := r.Definition
+	e.mu.Lock()
+	log, _ := e.graph.LogOf(def.Registrar)
+	forked := len(e.graph.Chains(log)) > 1
+	e.mu.Unlock()
+	item, err := e.Item(ctx, def)
+	if err == nil && forked && r.Close != nil {
+		var m *election.MeetingLog
+		if m, err = e.MeetingAt(ctx, *def.Item, *r.Close); err == nil {
+			item = m.Item(def.ID)
+		} else if item = nil; errors.Is(err, election.ErrNotMeeting) || ignoreMissing(err) == nil {
+			err = nil
+		}
+	}
+	if item == nil || r.Opened == nil || item.Opened != *r.Opened {
+		item = &election.Item{Definition: def, Fault: "no meeting of its registrar lists it"}
+	}
+	return item, err
+}
+
+// PlaceOf returns the place of a stored entry.
+func (e *Elections) PlaceOf(ctx context.Context, o ledger.Origin, seq uint64) (election.Place, error) {
+	stored, err := e.store.Get(ctx, store.Ref{Origin: o, Seq: seq})
+	if err != nil {
+		return election.Place{}, err
+	}
+	return election.Place{Origin: o, Seq: seq, Hash: stored.Hash}, nil
+}
+
 // CheckIns returns the members' own statements in a meeting, without requiring cosigners.
 func (e *Elections) CheckIns(ctx context.Context, meeting record.ContentID) (all []election.CheckIn, err error) {
 	err = e.count(ctx, countKey{meeting, true}, nil, func(l *election.Live) (err error) {
@@ -159,9 +191,6 @@ func (b *board) consented(f fact) bool {
 	of.consents[f.at.Origin] = true
 	return true
 }
-
-// inMeeting reports whether the ballot is a meeting or an item.
-func (of *ballot) inMeeting() bool { return of.Meeting != nil || of.Item != nil }
 
 // hurryUntil returns the time until which an item needs prompt witness entries.
 func (b *board) hurryUntil(g *count.Graph, now time.Time) (until time.Time) {

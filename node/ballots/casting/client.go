@@ -129,6 +129,8 @@ type Paper struct {
 	// none.
 	Registration *election.Registration
 	Ended        RefusalReason // why the card can no longer vote, according to the node
+	// Item is the latest item of a meeting, according to the node; see [Client.Item].
+	Item *record.ContentID
 	// Known are statements that the card signed, highest number first. The node may know others.
 	Known []Known
 }
@@ -166,6 +168,22 @@ func (c *Client) CardOf(ctx context.Context, network ledger.Hash, id record.Cont
 		}
 	}
 	return p, key, nil
+}
+
+// Item requests the latest item of a meeting, and the same card in it. It verifies that the item is as
+// secret as the meeting promises. The errors are those of [Client.Ballot].
+func (c *Client) Item(ctx context.Context, meeting *Paper, card election.CardKey) (*Paper, error) {
+	if meeting.Item == nil {
+		return nil, &RefusedError{*refuse(RefusedBeforeOpen, "no item of the meeting has been opened yet")}
+	}
+	p, err := c.Card(ctx, meeting.Genesis.Network(), *meeting.Item, card)
+	if err != nil {
+		return nil, err
+	}
+	if err := meeting.Definition.CheckItem(p.Definition); err != nil {
+		return nil, &LieError{fmt.Sprintf("it offers ballot %v as an item of the meeting, but %v", p.Definition.ID, err)}
+	}
+	return p, nil
 }
 
 func (c *Client) paper(ctx context.Context, network ledger.Hash, id record.ContentID, card *election.CardKey) (*Paper, error) {
@@ -226,7 +244,7 @@ func readPaper(a *Answer, network ledger.Hash, id record.ContentID, card *electi
 	if err != nil {
 		return nil, err
 	}
-	p := &Paper{Genesis: g, Definition: b.definition, Defined: definition, Open: b.open != nil, Registration: b.registration, Ended: a.Ended}
+	p := &Paper{Genesis: g, Definition: b.definition, Defined: definition, Open: b.open != nil, Registration: b.registration, Ended: a.Ended, Item: a.Item}
 	switch registrar := b.definition.Registrar; {
 	case b.definition.ID != id:
 		return nil, fmt.Errorf("it was asked for ballot %v, but sent the definition of %v", id, b.definition.ID)

@@ -45,6 +45,11 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 	if h.Ended, err = c.ended(ctx, def, key, &state); err != nil {
 		return nil, err
 	}
+	if def.InMeeting() && state.Opened != nil {
+		if offered, err := c.addMeeting(ctx, def, h); err != nil || !offered {
+			return nil, err
+		}
+	}
 	for _, one := range []struct {
 		to *(*ledger.Entry)
 		at *election.Place
@@ -78,6 +83,32 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 		h.Statements = append(h.Statements, k)
 	}
 	return h, nil
+}
+
+// addMeeting applies the rules of meetings to an opened meeting or item. It reports false for an
+// invalid item, which nodes do not offer.
+func (c *counted) addMeeting(ctx context.Context, def *election.Definition, h *Held) (offered bool, err error) {
+	var closing *election.Place
+	if def.Item != nil {
+		item, err := c.elections.Item(ctx, def)
+		if err != nil || item == nil || item.Invalid(item.Closing) != "" {
+			return false, err
+		}
+		closing = item.Closing
+	} else {
+		err = c.elections.Meeting(ctx, def.ID, func(m *election.MeetingLog) {
+			closing = m.Closing
+			for i := range m.Items {
+				if item := &m.Items[i]; item.Invalid(item.Closing) == "" {
+					h.Item = &item.Definition.ID
+				}
+			}
+		})
+	}
+	if closing != nil { // cosigners write their views a second later
+		h.Ended = RefusedClosed
+	}
+	return true, err
 }
 
 // amended returns the state of a superseded ballot whose cards now vote in its successor, and nil

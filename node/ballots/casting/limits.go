@@ -8,6 +8,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"pyvnode/ledger/record"
+	"pyvnode/node/ballots"
 	"pyvnode/p2p"
 )
 
@@ -39,6 +40,10 @@ const (
 	addressRate, addressBurst = 16, 1024
 	// The token bucket of a registration: stored statements per second, and the burst.
 	registrationRate, registrationBurst = 1.0 / 60, 8
+	// itemRequests is the number of extra requests that an address may send for each member present
+	// at a meeting, anew with every item. Each member also adds one to the limits on streams and to
+	// the queue.
+	itemRequests = 4
 	// limitedNames is the maximum number of token buckets of each kind.
 	limitedNames = 1 << 14
 )
@@ -67,6 +72,10 @@ type limiter struct {
 	open, waiting counter
 	addresses     map[p2p.Address]*rate.Limiter
 	registrations map[record.ContentID]*rate.Limiter
+
+	crowd    func() ballots.Crowd
+	extra    map[p2p.Address]int // extra requests since the last item opened
+	openings int
 }
 
 func newLimiter() *limiter {
@@ -75,6 +84,8 @@ func newLimiter() *limiter {
 		waiting:       newCounter(allWaiting, addressWaiting),
 		addresses:     map[p2p.Address]*rate.Limiter{},
 		registrations: map[record.ContentID]*rate.Limiter{},
+		crowd:         func() ballots.Crowd { return ballots.Crowd{} },
+		extra:         map[p2p.Address]int{},
 	}
 }
 
@@ -82,7 +93,19 @@ func newLimiter() *limiter {
 func (l *limiter) asks(a p2p.Address) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return p2p.Bucket(l.addresses, limitedNames, a, addressRate, addressBurst).AllowN(time.Now(), 1)
+	if p2p.Bucket(l.addresses, limitedNames, a, addressRate, addressBurst).AllowN(time.Now(), 1) {
+		return true
+	}
+	crowd := l.crowd()
+	if crowd.Openings != l.openings {
+		l.openings = crowd.Openings
+		clear(l.extra)
+	}
+	if used, known := l.extra[a]; used >= itemRequests*crowd.Present || !known && len(l.extra) >= limitedNames {
+		return false
+	}
+	l.extra[a]++
+	return true
 }
 
 // stores takes a token for storing a registration's statement, and reports whether one was
@@ -97,7 +120,7 @@ func (l *limiter) stores(reg record.ContentID) bool {
 func (l *limiter) enter(c *counter, a p2p.Address) (leave func(), ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if c.all == c.most || c.of[a] == c.mostOf {
+	if more := l.crowd().Present; c.all >= c.most+more || c.of[a] >= c.mostOf+more {
 		return nil, false
 	}
 	c.all++

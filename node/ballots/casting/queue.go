@@ -31,6 +31,8 @@ func (b *ballot) refuseUseless(st *election.Statement, h *Held) *Refusal {
 	switch {
 	case st.Action == election.ActionChallenge:
 		return nil // always allowed, even for a replaced card
+	case st.Action == election.ActionWithdraw && b.definition.InMeeting():
+		return refuse(RefusedMalformed, "a card cannot be withdrawn in a meeting: take the vote back, or leave")
 	case h.Ended != "":
 		return refuse(h.Ended, "%s", cmp.Or(ended[h.Ended], string(h.Ended)))
 	case votes && b.open == nil:
@@ -134,8 +136,8 @@ func (w *statementQueue) begin(id ledger.Hash, st *election.Statement, b *ballot
 		return nil, false, refused
 	}
 	switch {
-	case w.waiting == queue:
-		return nil, false, refuse(RefusedBusy, "%d others wait to be stored", queue)
+	case w.waiting >= queue+w.s.limits.crowd().Present:
+		return nil, false, refuse(RefusedBusy, "%d others wait to be stored", w.waiting)
 	case !w.s.limits.stores(b.registration.ID):
 		return nil, false, refuse(RefusedTooMany, "this card was used too often in a short time")
 	}

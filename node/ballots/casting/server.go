@@ -19,6 +19,7 @@ import (
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/store"
+	"pyvnode/node/ballots"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/p2p"
@@ -35,7 +36,9 @@ type Options struct {
 	// Forward, if not nil, returns the parties that store statements for this node. It returns none
 	// if the node may write them itself.
 	Forward func() []peer.ID
-	Log     *slog.Logger
+	// Crowd, if not nil, describes the open meetings, for which the limits are raised.
+	Crowd func() ballots.Crowd
+	Log   *slog.Logger
 	// Count, if not nil, is called for each submitted statement, with the reason for any refusal
 	// and whether this request stored it.
 	Count func(refused RefusalReason, stored bool)
@@ -61,6 +64,8 @@ type Held struct {
 	// AmendedBy is the ballot that superseded this one, if any. Only Definition is set in that
 	// case.
 	AmendedBy *record.ContentID
+	// Item is the latest valid item of a meeting, or nil.
+	Item *record.ContentID
 	// Ended is the reason why the card can no longer vote, or empty if it can.
 	Ended RefusalReason
 	// Spent is whether the card's vote was replaced as often as the ballot allows.
@@ -87,6 +92,9 @@ type Server struct {
 // Serve starts a server.
 func Serve(o Options) *Server {
 	s := &Server{o: o, limits: newLimiter()}
+	if o.Crowd != nil {
+		s.limits.crowd = o.Crowd
+	}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	s.storing = newStatementQueue(s)
 	o.Host.SetStreamHandler(ProtocolID, s.serve)
@@ -233,7 +241,7 @@ func (s *Server) ballotAnswer(q *Request, h *Held) *Answer {
 	if h.AmendedBy != nil && q.Rules < election.StatutesRulesVersion { // such a client would report that the ballot is not open
 		return &Answer{Refused: refuse(RefusedRules, "the ballot was amended, and your program is too old to find the new version: get the newest one, or vote in a browser")}
 	}
-	a := &Answer{Genesis: s.o.Genesis.Bytes(), AmendedBy: h.AmendedBy, Ended: h.Ended, Statements: h.Statements}
+	a := &Answer{Genesis: s.o.Genesis.Bytes(), AmendedBy: h.AmendedBy, Item: h.Item, Ended: h.Ended, Statements: h.Statements}
 	for _, e := range []struct {
 		to *[]byte
 		of *ledger.Entry

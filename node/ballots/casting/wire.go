@@ -70,6 +70,8 @@ type Answer struct {
 	// AmendedBy is the ballot that superseded the requested one. Of the entries, only Definition is
 	// then set.
 	AmendedBy *record.ContentID `json:"amended_by,omitempty"`
+	// Item is the latest item of the requested meeting, in which the same card votes.
+	Item *record.ContentID `json:"item,omitempty"`
 	// Ended is the reason why this card can no longer vote, or empty if it can.
 	Ended RefusalReason `json:"ended,omitempty"`
 	// Statements are those of the card, highest number first.

@@ -295,7 +295,9 @@ type Reissue struct {
 	Key    string // a public key that the voter generated; if empty, a new card is generated
 	// InPerson revokes the voter's proxy.
 	InPerson bool
-	DryRun   bool
+	// Holder names the voter who gets the new card as a proxy, in the same way as Voter.
+	Holder string
+	DryRun bool
 }
 
 // Reissue replaces a voter's card. It calls keep with the new card before registering it; keep must
@@ -323,13 +325,20 @@ func (r *Registry) Reissue(ctx context.Context, of Reissue, p problem.Progress, 
 		return nil, problem.Refuse(problem.ClassUsage, "bad-card", "the voter's computer shows it when the card is made", "%v", err).Try(problem.MakeCard)
 	}
 	act := ballots.Act{Action: election.ActionRegister, Ballot: about.ID.String(), DryRun: true, Register: &ballots.Registering{Card: key, Replaces: voter.Reg.String(), InPerson: of.InPerson}}
+	if of.Holder != "" {
+		holder, err := r.voterNamed(ctx, of.Ballot, of.Holder, p)
+		if err != nil {
+			return nil, err
+		}
+		act.Register.Proxy = holder.VoterID
+	}
 	plan, err := r.Elections.Act(ctx, act, p) // validate before saving a card
 	if err != nil || of.DryRun {
 		return plan, err
 	}
 	given := map[string]string{}
-	if of.InPerson {
-		given[card.VoterID] = ""
+	if of.InPerson || of.Holder != "" {
+		given[card.VoterID] = act.Register.Proxy
 	}
 	made := []cards.Voter{card}
 	if err := r.sayProxies(ctx, b, made, given, p); err != nil {

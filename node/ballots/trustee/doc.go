@@ -24,5 +24,6 @@
 //	secrets.go   a trustee's secret for each ballot
 //	next.go      choosing and building its next message
 //	exposure.go  when the totals could reveal votes, so that its officer decides
+//	items.go     the items of a meeting: which are decrypted, and when their keys are destroyed
 //	run.go       the loop that publishes the messages
 package trustee

@@ -9,6 +9,10 @@ import (
 // LeastVotes is the smallest group of votes that a node decrypts without asking its officer.
 const LeastVotes = 10
 
+// LeastItemVotes replaces [LeastVotes] for the items of a meeting, to which the officer has consented
+// as a whole. Weights and turnout do not matter there.
+const LeastItemVotes = 3
+
 // earlyBy is how long before the planned end a closing counts as early. It allows for clocks.
 const earlyBy = time.Minute
 
@@ -27,6 +31,7 @@ func (e Exposure) Any() bool { return e.FewVotes || len(e.RareWeights) > 0 || e.
 
 // Turnout is what an [Exposure] depends on.
 type Turnout struct {
+	Item       bool      // the ballot is an item of a meeting
 	Weighted   bool      // votes count by weight
 	Weights    []int64   // of the votes that count, one for each
 	Roll       int       // how many voters there are
@@ -37,6 +42,9 @@ type Turnout struct {
 // Exposure applies the rules for automatic decryption.
 func (t Turnout) Exposure() Exposure {
 	votes := len(t.Weights)
+	if t.Item {
+		return Exposure{FewVotes: votes < LeastItemVotes}
+	}
 	e := Exposure{FewVotes: votes < LeastVotes}
 	if t.Weighted {
 		e.RareWeights = RareWeights(t.Weights)

@@ -29,7 +29,13 @@ type Count struct {
 	Exposure  Exposure
 	Opening   *ceremony.CountState
 
-	sum *sealed.Sum
+	Void bool // it belongs to an item that was stopped or is invalid, and is never decrypted
+
+	// first is the trustee whose partial decryption the others wait for, or 0. If an item needs all its
+	// trustees, the office must not be last: it could learn the result, withhold its share and
+	// repeat the vote.
+	first int
+	sum   *sealed.Sum
 }
 
 // CountOf returns the encrypted sum of a result. It returns nil unless the ballot is secret and has
@@ -46,7 +52,7 @@ func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, co
 	if err != nil {
 		return nil, err
 	}
-	t := Turnout{Weighted: r.Definition.Weights, Roll: len(r.Sealed.Voters), PlannedEnd: course.Plan.Closes}
+	t := Turnout{Weighted: r.Definition.Weights, Roll: len(r.Sealed.Voters), PlannedEnd: course.Plan.Closes, Item: r.Definition.Item != nil}
 	for _, v := range r.Sealed.Voters {
 		if v.Vote != nil {
 			t.Weights = append(t.Weights, v.Weight)
@@ -60,11 +66,22 @@ func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, co
 	if r.Close != nil && r.Definition.SoleTrustee() && e.Certainty(*r.Close) == livetally.OnePartysWord {
 		confirmed = true // the close is durable, and nobody else could confirm it
 	}
-	return &Count{sum.Hash(), sum.Votes, confirmed, t.Exposure(), r.Sealed.Opening, sum}, nil
+	c := &Count{Sum: sum.Hash(), Votes: sum.Votes, Confirmed: confirmed, Exposure: t.Exposure(), Opening: r.Sealed.Opening, sum: sum}
+	if t.Item {
+		err = c.addItem(ctx, e, r)
+	}
+	return c, err
 }
 
 // ByNodes reports whether trustees' nodes name the sum by themselves. Otherwise their officers decide.
-func (c *Count) ByNodes() bool { return c.Confirmed && !c.Exposure.Any() }
+func (c *Count) ByNodes() bool { return c.Confirmed && !c.Void && !c.Exposure.Any() }
+
+// Awaits reports whether the sum is agreed, and it is a trustee's turn to publish its partial decryption.
+func (c *Count) Awaits(trustee int) bool {
+	waits := c.Opening.Waits
+	return !c.Void && c.Opening.Stage == ceremony.AwaitsShares && c.Opening.Sum == c.Sum && slices.Contains(waits, trustee) &&
+		(trustee == c.first || !slices.Contains(waits, c.first))
+}
 
 // Step is a trustee's next message. Count is set if the message concerns a sum.
 type Step struct {
@@ -95,7 +112,7 @@ func Next(seen *Seen, secret *Secret) Step {
 func (own sentMessages) opens(counts []Count, secret *Secret) Step {
 	for i := range counts {
 		c := &counts[i]
-		if c.Opening.Stage == ceremony.AwaitsShares && c.Opening.Sum == c.Sum && slices.Contains(c.Opening.Waits, secret.Trustee) && own.mayGive(c.Sum, secret) {
+		if c.Awaits(secret.Trustee) && own.mayGive(c.Sum, secret) {
 			return Step{election.ActionCountShare, c}
 		}
 	}

@@ -112,7 +112,7 @@ func (r *runner) ballot(ctx context.Context, id record.ContentID) error {
 	r.Secrets.stepping.Lock()
 	defer r.Secrets.stepping.Unlock()
 	for {
-		if destroyed, err := r.destroySpentKey(ctx, id); destroyed || err != nil {
+		if done, err := r.destroySpentKey(ctx, id); done || err != nil {
 			return err
 		}
 		secret, err := r.Secrets.Of(id)
@@ -158,11 +158,22 @@ func (r *runner) ballot(ctx context.Context, id record.ContentID) error {
 
 // destroySpentKey destroys a sole trustee's key once the ledger holds its decryption of the totals,
 // along with the keys of the ballots that this one superseded. It does not read the key, which a crash
-// may have left half erased.
-func (r *runner) destroySpentKey(ctx context.Context, id record.ContentID) (destroyed bool, err error) {
+// may have left half erased. Every trustee destroys its share of an item's key. It reports whether
+// nothing else is to be done now.
+func (r *runner) destroySpentKey(ctx context.Context, id record.ContentID) (done bool, err error) {
 	def, err := r.Elections.Definition(ctx, id)
 	if errors.As(err, new(*election.UnknownBallotError)) {
 		return false, nil
+	}
+	if err == nil && def.Item != nil {
+		spent, idle, err := r.itemState(ctx, def)
+		if err != nil || !spent {
+			return idle, err
+		}
+		if err := r.Secrets.Forget(ctx, id); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return false, fmt.Errorf("destroy the key share: %w", err)
+		}
+		return true, nil
 	}
 	if err != nil || !def.SoleTrustee() {
 		return false, err
@@ -206,7 +217,7 @@ func (r *runner) nextStep(ctx context.Context, secret *Secret) (*election.Defini
 		return nil, Step{}, nil, err
 	}
 	if seen.decrypted() {
-		r.over[secret.Ballot] = !def.SoleTrustee() // whose key is yet to be destroyed
+		r.over[secret.Ballot] = !def.SoleTrustee() && def.Item == nil // whose keys are yet to be destroyed
 		return def, Step{}, seen, nil
 	}
 	return def, Next(seen, secret), seen, nil

@@ -30,6 +30,7 @@ type operationRoute struct {
 func (c *console) operationRoutes() []operationRoute {
 	return slices.Concat(
 		routesOf(c, operations.Elections(), c.elections),
+		routesOf(c, operations.Meetings(), func(x *web.Exchange) ballots.Meetings { return ballots.MeetingsOf(c.elections(x)) }),
 		routesOf(c, operations.Books(), c.books),
 	)
 }

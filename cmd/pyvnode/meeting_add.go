@@ -1,0 +1,76 @@
+package main
+
+import (
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+func newMeetingAddCmd(a *app) *cobra.Command {
+	var d draftFlags
+	c := ballots.Chairing{Action: ballots.ChairAdd}
+	cmd := &cobra.Command{
+		Use:   "add MEETING {FILE … | --title TITLE …}",
+		Short: "Add items to the agenda",
+		Long: `Adds items to the agenda, before or during the meeting. The agenda is kept on this node. An item is published when it is prepared, shortly
+before it is opened.
+
+Each FILE is a draft as for "pyvnode election define", of which title, questions, sealed, unopposed and overwrite are used. An item with
+one question needs no file. A threshold or turnout of "registered" refers to the members present, and one of "members" to all members.`,
+		Example: `  pyvnode meeting add 4f1d22 --title "Approve the accounts" --motion
+  pyvnode meeting add 4f1d22 --title "New statutes" --motion --threshold 1/2:members
+  pyvnode meeting add 4f1d22 --title "Chair" --option Ana --option Ben --sealed --before 2`,
+		Args: terminal.Arguments(cobra.MinimumNArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			c.Meeting = args[0]
+			if c.Drafts, err = d.readItems(a, cmd, args[1:]); err != nil {
+				return err
+			}
+			return a.chair(cmd.Context(), c)
+		},
+	}
+	d.addItemFlags(cmd.Flags())
+	cmd.Flags().StringVar(&c.Before, "before", "", "item that follows them (default: none)")
+	return cmd
+}
+
+func newMeetingEditCmd(a *app) *cobra.Command {
+	var d draftFlags
+	cmd := &cobra.Command{
+		Use:     "edit MEETING ITEM {FILE | --title TITLE …}",
+		Short:   "Replace an item on the agenda",
+		Long:    `Replaces the whole of an item that is waiting for its vote. The file and the flags are those of "pyvnode meeting add".`,
+		Example: `  pyvnode meeting edit 4f1d22 3 --title "Chair" --option Ana --option Ben --option Chloe --sealed`,
+		Args:    terminal.Arguments(cobra.RangeArgs(2, 3)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			drafts, err := d.readItems(a, cmd, args[2:])
+			if err != nil {
+				return err
+			}
+			return a.chair(cmd.Context(), ballots.Chairing{Meeting: args[0], Action: ballots.ChairEdit, Item: args[1], Drafts: drafts})
+		},
+	}
+	d.addItemFlags(cmd.Flags())
+	return cmd
+}
+
+// addItemFlags adds the flags that describe an item of a meeting.
+func (d *draftFlags) addItemFlags(flags *pflag.FlagSet) {
+	d.addQuestionFlags(flags)
+	flags.BoolVar(&d.sealed, "sealed", false, "encrypt votes: only the totals are decrypted, by the meeting's trustees")
+	flags.VisitAll(func(f *pflag.Flag) { d.says = append(d.says, f.Name) })
+}
+
+// readItems returns the drafts in the files or, without any, the one that the flags describe.
+func (d *draftFlags) readItems(a *app, cmd *cobra.Command, files []string) (drafts []ballots.BallotDraft, err error) {
+	for i := range max(len(files), 1) {
+		draft, err := d.read(a, cmd, files[i:min(i+1, len(files))])
+		if err != nil {
+			return nil, err
+		}
+		drafts = append(drafts, *draft)
+	}
+	return drafts, nil
+}

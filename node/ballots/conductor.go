@@ -1,0 +1,182 @@
+package ballots
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
+	"pyvnode/ledger/record"
+	"pyvnode/node/problem"
+	"slices"
+	"time"
+)
+
+const (
+	// The conductor pauses for meetingPause between turns. While the ledger does not change, it takes a
+	// turn every meetingTick. Without an unfinished meeting, it uses the scheduler's slower pace.
+	meetingPause = 100 * time.Millisecond
+	meetingTick  = time.Second
+	// prepareAfter is how long after an opening the office leaves the machine to the phones, before it
+	// prepares the next item.
+	prepareAfter = 5 * time.Second
+	// maxPreparations limits how often an item is defined ahead. Each edit and each new member
+	// outdates the definition and its roll.
+	maxPreparations = 3
+)
+
+// RunMeetings does a node's automatic work in meetings until ctx is done. As the office, it checks
+// members in, copies arrivals to the open item, closes items and prepares the next one. As a trustee, it
+// joins the key generation of items. Due work is derived from the ledger and the agenda, so it resumes
+// after a crash. It uses the Elections, MaySign and Logger of o.
+func RunMeetings(ctx context.Context, o SchedulerOptions) {
+	of, _ := o.Elections.(*office) // the type that NewElections returns
+	c := &conductor{office: of, maySign: o.MaySign, log: o.Logger, told: map[record.ContentID]string{}}
+	for {
+		changed, edited := c.b.Changed(), c.o.Venue.agendaChanged()
+		wait, tick := pause, DefaultInterval
+		if active, busy := c.turn(ctx); busy {
+			wait, tick = meetingPause, 0
+		} else if active {
+			wait, tick = meetingPause, meetingTick
+		}
+		select {
+		case <-changed:
+		case <-edited:
+		case <-time.After(tick):
+		case <-ctx.Done():
+		}
+		select {
+		case <-time.After(wait):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// conductor holds the state of [RunMeetings] between turns.
+type conductor struct {
+	*office
+	maySign func() error
+	log     *slog.Logger
+	told    map[record.ContentID]string // the last error logged for each meeting
+}
+
+// turn does the work that is due. It reports whether a meeting is unfinished, and whether more work
+// follows shortly.
+func (c *conductor) turn(ctx context.Context) (active, busy bool) {
+	if c.r.Store().Count(election.KindBallot) == 0 {
+		return false, false
+	}
+	all, err := c.b.Ballots(ctx)
+	if err != nil {
+		return false, false
+	}
+	closing := map[record.ContentID]bool{} // meetings with an item that awaits its close
+	for _, b := range all {
+		if b.ItemOf != nil && b.Phase == election.PhaseClosing {
+			closing[*b.ItemOf] = true
+		}
+	}
+	var crowd Crowd
+	for i := range all {
+		b := &all[i]
+		if !b.IsMeeting || b.Standing != livetally.Official || b.Newest != b.ID || b.Phase == election.PhaseClosed && !closing[b.ID] {
+			continue
+		}
+		if active = true; b.Phase == election.PhaseDefined {
+			continue
+		}
+		m, err := c.loadLog(ctx, b)
+		if err == nil {
+			crowd.Present, crowd.Openings = crowd.Present+int(m.attendance.Present.Number), crowd.Openings+len(m.items)
+			var more bool
+			more, err = c.conduct(ctx, m)
+			busy = busy || more && err == nil
+		}
+		c.logFailure(ctx, b.ID, err)
+	}
+	c.o.Venue.crowd.Store(&crowd)
+	return active, busy
+}
+
+// conduct does this node's work in one meeting, and reports whether more follows shortly.
+func (c *conductor) conduct(ctx context.Context, m *sitting) (more bool, err error) {
+	item := m.prepared()
+	joins := item != nil && item.Trustee(m.own) > 0 && m.closing == nil && c.b.Consented(m.ID, m.own)
+	if !joins && !m.isOffice() {
+		return false, nil
+	}
+	if err := c.maySign(); err != nil {
+		return false, err
+	}
+	if joins {
+		c.acting.Lock()
+		if err = c.countHeld(ctx, nil); err == nil {
+			err = c.joinKey(ctx, item)
+		}
+		c.acting.Unlock()
+	}
+	if !m.isOffice() {
+		return false, err
+	}
+	failed := c.asOffice(ctx, m.ID.String(), nil, func(m *sitting) (err error) {
+		more, err = c.runOffice(ctx, m)
+		return err
+	})
+	return more, errors.Join(err, failed)
+}
+
+// runOffice takes the office's next steps, the most urgent first.
+func (c *conductor) runOffice(ctx context.Context, m *sitting) (more bool, err error) {
+	closes, err := c.closeDue(ctx, m.ID)
+	if err != nil || m.mustBeOpen() != nil {
+		return closes, err
+	}
+	if err := c.admitArrivals(ctx, m); err != nil {
+		return false, err
+	}
+	if answered, err := c.answerCheckIns(ctx, m); err != nil || answered || closes {
+		return true, err
+	}
+	next, err := c.toPrepare(ctx, m)
+	if err != nil || next == nil {
+		return false, err
+	}
+	step, err := c.prepare(ctx, m, next, nil)
+	return step == preparation{}, err
+}
+
+// toPrepare returns the item to prepare ahead now, or nil.
+func (c *conductor) toPrepare(ctx context.Context, m *sitting) (*AgendaItem, error) {
+	next := m.next()
+	if next == nil || c.o.Venue.opening.Load() > 0 || m.attendance.Present.Number == 0 || m.undecidedAmendment(next) != nil {
+		return nil, nil
+	}
+	if len(m.items) > 0 {
+		last := &m.items[len(m.items)-1]
+		count, err := c.countItem(ctx, last)
+		if err != nil || count.phase == ItemCounting && !count.needsApproval {
+			return nil, err
+		}
+		opened, err := c.timeOf(ctx, last.Opened)
+		if err != nil || count.phase == ItemOpen && time.Since(opened).Abs() < prepareAfter {
+			return nil, err
+		}
+	}
+	times := len(slices.DeleteFunc(slices.Clone(m.defined), func(d *election.Definition) bool { return d.UUID != next.ID }))
+	if times >= maxPreparations {
+		return nil, nil
+	}
+	return next, nil
+}
+
+// logFailure logs an error, unless it repeats the meeting's previous one.
+func (c *conductor) logFailure(ctx context.Context, meeting record.ContentID, err error) {
+	if err == nil || ctx.Err() != nil {
+		delete(c.told, meeting)
+	} else if text := problem.MessageOf(err); text != c.told[meeting] {
+		c.told[meeting] = text
+		c.log.Warn("a step of a meeting failed; will retry", "meeting", meeting, "error", err)
+	}
+}

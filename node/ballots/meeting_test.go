@@ -1,0 +1,218 @@
+package ballots_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"pyvnode/ledger"
+	"pyvnode/ledger/count/livecount"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/record"
+	"pyvnode/node/access/authority"
+	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/casting"
+	"pyvnode/node/ballots/trustee"
+	"pyvnode/node/nodetest"
+	"pyvnode/node/records"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+var errKilled = errors.New("killed")
+
+// mortalOffice is a one-party node that is not running. It fails from a chosen record on, and then
+// starts again with nothing but its ledger and its files.
+type mortalOffice struct {
+	*testing.T
+	records.Writer
+	party *nodetest.Party
+	data  string
+	left  int // records until it is killed; negative for never
+	e     ballots.Elections
+	id    record.ContentID
+}
+
+func (o *mortalOffice) restart() {
+	write := func(ctx context.Context, kind string, payload *record.Dict, cite map[ledger.Origin]uint64) error {
+		if err := o.survives(); err != nil {
+			return err
+		}
+		_, err := o.party.Writer.By(authority.Node()).WriteOne(ctx, records.Make(ctx, o.Genesis(), records.ToMake{Kind: kind, Payload: payload, MustCite: cite}))
+		return err
+	}
+	o.e = ballots.NewElections(o.party.Reader, ballots.ElectionOptions{Writer: o, NodeWrite: write, Secrets: trustee.In(o.data), Venue: ballots.NewVenue(o.data)})
+}
+
+func (o *mortalOffice) survives() error {
+	if o.left == 0 {
+		return errKilled
+	}
+	o.left--
+	return nil
+}
+
+func (o *mortalOffice) WriteOne(ctx context.Context, in records.Input) (records.Outcome, error) {
+	if in.Admitted != nil && o.left == 0 { // the key share is stored before its offer
+		nodetest.Must(o.T, in.Admitted(ctx))
+	}
+	if err := o.survives(); err != nil {
+		return records.Outcome{}, err
+	}
+	return o.Writer.WriteOne(ctx, in)
+}
+
+func (o *mortalOffice) Write(ctx context.Context, inputs iter.Seq2[records.Input, error], _ bool, report func(records.Outcome) error) (s records.Summary, _ error) {
+	for in, err := range inputs {
+		var out records.Outcome
+		if err == nil {
+			out, err = o.WriteOne(ctx, in)
+		}
+		if err = cmp.Or(err, report(out)); err != nil {
+			return s, err
+		}
+	}
+	return s, nil
+}
+
+func (o *mortalOffice) NotedOnce(_ context.Context, _ string, do func(records.Writer) (string, error)) error {
+	_, err := do(o)
+	return err
+}
+
+// chair performs an action, killing the node after every record and repeating the action until it is
+// done. It returns how often the node was killed.
+func (o *mortalOffice) chair(c ballots.Chairing) (s *ballots.MeetingStatus, kills int) {
+	o.Helper()
+	for c.Meeting = o.id.String(); kills < 100; kills++ {
+		o.left = 1
+		o.restart()
+		s, err := ballots.MeetingsOf(o.e).Chair(o.Context(), c, nil)
+		if o.left = -1; err == nil {
+			return s, kills
+		} else if !errors.Is(err, errKilled) {
+			o.Fatalf("%s: %v", c.Action, err)
+		}
+	}
+	o.Fatalf("%s makes no progress", c.Action)
+	return nil, kills
+}
+
+// vote writes the secret votes of the first members.
+func (o *mortalOffice) vote(item record.ContentID, options ...string) {
+	o.Helper()
+	counts := livetally.New(o.party.S, livecount.New(o.party.S, o.party.Own), o.party.Own)
+	def, err := counts.Definition(o.Context(), item)
+	nodetest.Must(o.T, err)
+	key, err := counts.Key(o.Context(), item)
+	nodetest.Must(o.T, err)
+	for i, option := range options {
+		regs, err := counts.Find(o.Context(), item, fmt.Sprint("v", i))
+		nodetest.Must(o.T, err)
+		paper := casting.Paper{Genesis: o.Genesis(), Definition: def, Registration: regs[0].Registration, Key: &casting.Key{Election: key.Election}}
+		card := ledgertest.Key(regs[0].VoterID)
+		s, _, err := paper.Next(card, election.ActionCast, election.Choices{"q1": {option}}, "", time.Now())
+		nodetest.Must(o.T, err)
+		nodetest.Must(o.T, s.Sign(card))
+		payload, err := s.Payload(def, paper.Registration)
+		nodetest.Must(o.T, err)
+		_, err = o.WriteOne(o.Context(), records.Make(o.Context(), o.Genesis(), records.ToMake{Kind: election.KindVote, Payload: payload}))
+		nodetest.Must(o.T, err)
+	}
+}
+
+func (o *mortalOffice) attend(in, out []string) {
+	o.Helper()
+	_, err := ballots.MeetingsOf(o.e).Attend(o.Context(), ballots.Attending{Meeting: o.id.String(), In: in, Out: out}, nil)
+	nodetest.Must(o.T, err)
+}
+
+// newMortalOffice opens a meeting of v0 to v5, in which v0 holds the proxy of v5. Nobody is present.
+func newMortalOffice(t *testing.T) *mortalOffice {
+	t.Helper()
+	p := nodetest.NewNode(t)
+	o := &mortalOffice{T: t, Writer: p.Writer, party: p, data: t.TempDir(), left: -1}
+	o.restart()
+	draft := &ballots.BallotDraft{Title: "Meeting", Proxies: 1, Meeting: &ballots.DraftMeeting{Secret: true}}
+	o.id = nodetest.Act(t, o.e, ballots.Act{Action: election.ActionDefine, Draft: draft}).Ballot.ID
+	for i := range 6 {
+		in := &ballots.Registering{VoterID: fmt.Sprint("v", i), Commit: fmt.Sprint(i), Card: election.CardKeyOf(ledgertest.Key(fmt.Sprint("v", i))).String()}
+		if i == 5 {
+			in.Proxy = "v0"
+		}
+		nodetest.Act(t, o.e, ballots.Act{Action: election.ActionRegister, Ballot: "Meeting", Register: in})
+	}
+	nodetest.Act(t, o.e, ballots.Act{Action: election.ActionOpen, Ballot: "Meeting"})
+	return o
+}
+
+func chairElection() ballots.Chairing {
+	q := ballots.DraftQuestion{Options: []ballots.DraftOption{{Label: "Ana"}, {Label: "Ben"}, {Label: "Cy"}}}
+	return ballots.Chairing{Action: ballots.ChairAdd, Drafts: []ballots.BallotDraft{{Title: "Chair", Questions: []ballots.DraftQuestion{q}}}}
+}
+
+func TestMeetingResumesAfterEveryRecord(t *testing.T) {
+	t.Parallel()
+	o := newMortalOffice(t)
+	o.attend([]string{"v0", "v1", "v2", "v3"}, nil)
+	o.chair(chairElection())
+	s, opening := o.chair(ballots.Chairing{Action: ballots.ChairOpen})
+	o.vote(s.Item.Ballot, "ana", "ana", "ben", "ben")
+	_, closing := o.chair(ballots.Chairing{Action: ballots.ChairClose})
+	s, runOff := o.chair(ballots.Chairing{Action: ballots.ChairRunOff})
+	o.vote(s.Item.Ballot, "ben", "ana", "ben")
+	o.chair(ballots.Chairing{Action: ballots.ChairClose})
+	s, _ = o.chair(ballots.Chairing{Action: ballots.ChairEnd})
+	if opening < 8 || closing < 3 || runOff < 9 {
+		t.Errorf("the node was killed only %d, %d and %d times", opening, closing, runOff)
+	}
+	if len(s.Agenda) != 2 || s.Phase != election.PhaseClosed || s.Item.Registered != 5 || !slices.Equal(s.Result.Outcomes[0].Elected, []string{"ben"}) {
+		t.Errorf("the meeting ends as %+v with %+v", s, s.Result.Outcomes)
+	}
+	written := map[election.Action]int{}
+	for e, err := range o.party.S.Chain(t.Context()) {
+		nodetest.Must(t, err)
+		if r, err := record.Parse(e.Record); err == nil {
+			written[election.Decode(e.Header.Kind, r).Action]++
+		}
+	}
+	for action, want := range map[election.Action]int{
+		election.ActionDefine: 3, election.ActionRegister: 6 + 2*5, election.ActionKeyOffer: 2, election.ActionCountShare: 2, election.ActionDecide: 1,
+	} {
+		if written[action] != want {
+			t.Errorf("%s was written %d times, want %d", action, written[action], want)
+		}
+	}
+	wantShares(t, trustee.In(o.data))
+}
+
+// TestPreparedRollFollowsAttendance changes who is present after the roll was copied.
+func TestPreparedRollFollowsAttendance(t *testing.T) {
+	t.Parallel()
+	o := newMortalOffice(t)
+	o.attend([]string{"v0", "v1", "v2"}, nil)
+	o.chair(chairElection())
+	o.left = 1 + 3 + 4 // the definition, the key and the roll, but not the opening
+	if _, err := ballots.MeetingsOf(o.e).Chair(t.Context(), ballots.Chairing{Meeting: "Meeting", Action: ballots.ChairOpen}, nil); !errors.Is(err, errKilled) {
+		t.Fatal(err)
+	}
+	o.left = -1
+	o.attend([]string{"v4"}, []string{"v1"})
+	card := election.CardKeyOf(ledgertest.Key("new")).String()
+	nodetest.Act(t, o.e, ballots.Act{Action: election.ActionRegister, Ballot: "Meeting", Register: &ballots.Registering{Replaces: "v0", Card: card}})
+	s, _ := o.chair(ballots.Chairing{Action: ballots.ChairOpen})
+	var roll []string
+	nodetest.Must(t, o.e.Voters(t.Context(), ballots.VotersQuestion{Ballot: "Chair"}, nil, func(v *ballots.Voter) error {
+		roll = append(roll, v.VoterID+" "+string(v.Class))
+		return nil
+	}))
+	const want = "v0 withdrawn-before-open, v1 withdrawn-before-open, v2 roll, v5 withdrawn-before-open, v0 roll, v4 roll, v5 roll"
+	if got := strings.Join(roll, ", "); got != want || s.Item == nil || s.Item.Phase != ballots.ItemOpen {
+		t.Errorf("the roll is %s, and the item %+v", got, s.Item)
+	}
+}
