@@ -67,6 +67,13 @@ func (r *Running) newParties(key ed25519.PrivateKey) (*parties, error) {
 // Parties returns the service that changes the network's parties.
 func (r *Running) Parties() change.Service { return r.parties }
 
+func (n consoleNode) Parties() change.Service { return n.r.parties }
+
+func (n consoleNode) CreateNextKey() error {
+	_, _, err := CreateNextIdentity(n.r.o.Data)
+	return err
+}
+
 // start begins the automatic steps.
 func (p *parties) start() {
 	p.exchange = change.NewExchange(p.Party, p.r.net.Host(), p.adopt)

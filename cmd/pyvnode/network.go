@@ -1,12 +1,9 @@
 package main
 
 import (
-	"maps"
-
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
-	"pyvnode/node/problem"
 )
 
 func newNetworkCmd(a *app) *cobra.Command {
@@ -20,14 +17,4 @@ func newNetworkCmd(a *app) *cobra.Command {
 	cmd.AddCommand(newNetworkStatusCmd(a), newNetworkInviteCmd(a), newNetworkAnswerCmd(a), newNetworkProposeCmd(a),
 		newNetworkApproveCmd(a), newNetworkWithdrawCmd(a), newNetworkFinishCmd(a), newNetworkUnconfirmedCmd(a))
 	return cmd
-}
-
-func init() {
-	maps.Copy(commands, map[problem.Task]string{
-		problem.CreateNextKey:  "identity --next",
-		problem.FollowChange:   "network finish --follow",
-		problem.InviteParty:    "network invite PARTY",
-		problem.ShowChange:     "network status",
-		problem.WithdrawChange: "network withdraw",
-	})
 }

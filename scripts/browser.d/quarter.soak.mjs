@@ -105,8 +105,7 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
 
   // The treasurer leaves. The board founds the next network with Nadia, and the auditors.
   const theirs = pages.get(board);
-  await choose(theirs, "Network");
-  await choose(theirs, "Change the parties");
+  await theirs.goto(new URL("setup?next", board.ready.web).href);
   const plan = theirs.locator("section", { hasText: "We invite the others" });
   await plan.getByLabel("Name of the network").fill("Relief 2027");
   await plan.getByLabel("Name of your organisation").fill("Board");

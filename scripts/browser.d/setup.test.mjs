@@ -192,8 +192,9 @@ test("the treasurer leaves, and another party goes on with the book in a new net
   const theirs = await administrator(next);
   const page = pages.get(elm);
   const change = async (on, node) => {
-    await on.goto(new URL("network", node.ready.web).href);
-    await on.getByRole("link", { name: "Change partners" }).click();
+    await on.goto(new URL("parties", node.ready.web).href);
+    await on.getByText("Too many partners are gone for good").click();
+    await on.getByRole("link", { name: "Start a new shared record" }).click();
   };
   await change(page, elm);
   await looked(page, "setup-next");

@@ -25,6 +25,7 @@ import (
 	"pyvnode/node/books/disclosure"
 	"pyvnode/node/health"
 	"pyvnode/node/mail"
+	"pyvnode/node/network/change"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/problem"
 	"pyvnode/node/reach"
@@ -73,6 +74,9 @@ type Node interface {
 	CastingPage() string
 	// Address is the public address, at which voters vote.
 	Address() *reach.Service
+	// Parties changes the network's parties. CreateNextKey creates the key that is to replace this node's.
+	Parties() change.Service
+	CreateNextKey() error
 	// Founding is the node's part in founding a network with others.
 	Founding() *founding.Service
 	// RelayCode lets a founder use this node as its relay. It is empty unless the node is vacant.
@@ -197,6 +201,7 @@ func (c *console) routes() []web.Route {
 			{Pattern: "POST /audit/stop", Handle: c.stopAudit},
 		},
 		c.setupRoutes(),
+		c.partiesRoutes(),
 		c.addressRoutes(),
 		c.printRoutes(),
 		c.backupRoutes(),

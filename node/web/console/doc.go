@@ -74,6 +74,7 @@
 //	replicator.go      the replicator's log
 //	pace.go            the rate of new records
 //	start.go           the first start
+//	parties.go         changing the network's parties, and their history
 //	setup.go           founding or joining a network
 //	addresses.go       the node's addresses and relay
 //	publicaddress.go   choosing and testing the public address; addressapi.go is its API

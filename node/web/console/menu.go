@@ -26,5 +26,5 @@ func (c *console) menu() []web.MenuEntry {
 var sections = map[string]string{
 	"address": "votes",
 	"record":  "records", "setup": "network", "invited": "network", "invitation": "network",
-	"backup": "administration", "recount": "audit", "earlier": "network",
+	"backup": "administration", "recount": "audit", "earlier": "network", "parties": "network",
 }

@@ -66,10 +66,12 @@ func (c *console) readSetup(*web.Exchange) (any, error) { return c.setupData(), 
 func (c *console) setupData() setupData {
 	state, s := c.Node.Founding().State(), c.Node.Status()
 	data := setupData{Plan: state.Plan, Joining: state.Joining, Job: c.job(restoreJob), Reach: c.reachData(&s, "/setup")}
+	if !c.Node.Founding().Active() { // they describe the current network, or a change of its parties
+		data.Plan, data.Joining = nil, nil
+	}
 	if !c.Node.Vacant() {
 		data.Now = s.Name
 		if !c.Node.Founding().Active() {
-			data.Plan, data.Joining = nil, nil // they describe the current network
 			data.Form = partiesNow(s)
 		}
 	}
@@ -375,6 +377,9 @@ func (c *console) answerInvitation(x *web.Exchange) error {
 			data.RelayCode = c.Node.RelayCode()
 		}
 		return x.ShowPage("invited", data)
+	}
+	if i.Handover {
+		return x.Redirect("/parties")
 	}
 	return x.Redirect("/setup")
 }

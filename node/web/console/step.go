@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots"
+	"pyvnode/node/network/change"
 	"pyvnode/node/problem"
 	"pyvnode/node/web"
 )
@@ -32,6 +33,7 @@ type stepData struct {
 
 	Ballot *ballots.BallotDraft // the ballot that is about to open; usually nil
 	Tally  *ballots.Tally       // the result that is about to be signed; usually nil
+	Change *change.Proposal     // the change of parties that is about to be approved; usually nil
 }
 
 // isConfirmed reports whether the user has confirmed the page "step".

@@ -1,0 +1,183 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/store"
+	"pyvnode/node/mail"
+	"pyvnode/node/network/change"
+	"pyvnode/node/problem"
+	"pyvnode/node/settings"
+)
+
+// shortTempDir returns a directory whose path is short enough for a socket.
+func shortTempDir(t *testing.T) string {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "s")
+	must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	return dir
+}
+
+// copyData copies the data directory of a stopped node.
+func copyData(t *testing.T, from, to string) {
+	t.Helper()
+	must(t, os.CopyFS(to, os.DirFS(from)))
+	must(t, filepath.WalkDir(to, func(path string, _ os.DirEntry, err error) error { return errors.Join(err, os.Chmod(path, 0o700)) }))
+}
+
+// TestSwitchResumes interrupts a key rotation after each step of the switch.
+func TestSwitchResumes(t *testing.T) {
+	t.Parallel()
+	ctx, dir := t.Context(), shortTempDir(t)
+	old, _, err := FoundNetwork(ctx, dir, ledger.GenesisDoc{Name: "Relief", Strength: 1, Parties: ledger.Parties{{}: "Board"}})
+	must(t, err)
+	putNote(t, dir)
+	next, _, err := CreateNextIdentity(dir)
+	must(t, err)
+	deriver, err := DeriverOf(dir)
+	must(t, err)
+	p := runParty(t, dir)
+	must(t, p.Mail().Configure(mail.Setup{Mailbox: mail.Mailbox{From: "board@example.org", Host: "127.0.0.1", Port: 1}}))
+	_, err = p.Parties().Propose(ctx, change.Plan{Replace: []string{"Board"}})
+	must(t, err)
+	if err := p.Wait(ctx); !errors.Is(err, ErrDecided) {
+		t.Fatal(err)
+	}
+	must(t, p.Close())
+	chain, err := readStoredChain(dir)
+	must(t, err)
+
+	_, _, err = FoundNetwork(ctx, dir, ledger.GenesisDoc{Predecessor: chain.Last().Predecessor})
+	if refused, ok := errors.AsType[*problem.RefusedError](err); !ok || refused.Reason != "already-succeeded" {
+		t.Errorf("founding another successor: %v", err)
+	}
+
+	earlier, cut := EarlierData(dir, old.Network()), change.CutDir(dir, chain.Last().Predecessor.Digest)
+	move := func(from, to, name string) func() error {
+		return func() error { return os.Rename(filepath.Join(from, name), filepath.Join(to, name)) }
+	}
+	for i, step := range []func() error{
+		func() error { return os.MkdirAll(earlier, 0o700) },
+		move(dir, earlier, store.WatermarkFile),
+		move(dir, earlier, store.LedgerDir),
+		func() error { return moveToEarlier(dir, old, keptInHandover) },
+		func() error { return keepDeriver(dir) },
+		func() error { return installNextKey(dir, chain) },
+		func() error { return store.CreateDir(ctx, dir, chain.Last()) },
+		func() error { return os.Rename(filepath.Join(earlier, store.LedgerDir), filepath.Join(earlier, "ledger.own")) },
+		move(cut, earlier, store.WatermarkFile),
+		move(cut, earlier, store.GenesisFile),
+		move(cut, earlier, store.LedgerDir),
+	} {
+		must(t, step())
+		t.Run(fmt.Sprint("after step ", i), func(t *testing.T) {
+			killed := filepath.Join(shortTempDir(t), "d")
+			copyData(t, dir, killed)
+			p := runParty(t, killed)
+			if p.node.Genesis().Network() != chain.Last().Network() || *p.node.own != ledger.OriginOf(next) || len(p.earlier) != 1 {
+				t.Fatalf("it runs as %v in %v, with %d earlier ledgers", p.node.own, p.node.Genesis().Network(), len(p.earlier))
+			}
+			if exists(filepath.Join(killed, NextIdentityFile)) || exists(filepath.Join(killed, change.Dir)) {
+				t.Error("files of the handover are left")
+			}
+			if now, err := DeriverOf(killed); err != nil || !bytes.Equal(now.Key(), deriver.Key()) {
+				t.Errorf("the deriver has changed: %v", err)
+			}
+			if p.Mail().Status().Mailbox == nil {
+				t.Error("the mailbox is lost")
+			}
+			if text := page(t, p.Status().Public+"/files/"+handover.ChainFile); !strings.HasSuffix(text, string(chain.Bytes())) {
+				t.Errorf("the public chain is %s", text)
+			}
+		})
+	}
+}
+
+// eventually waits for a condition on running nodes.
+func eventually(t *testing.T, what string, holds func() bool) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	for !holds() {
+		select {
+		case <-time.After(50 * time.Millisecond):
+		case <-ctx.Done():
+			t.Fatalf("timed out: %s", what)
+		}
+	}
+}
+
+// TestRestoredNodeFollowsTwoHandovers replaces the key of a party and then renames the network, while
+// that party's node is lost. Its backup then catches up, through a party that has a new key too.
+func TestRestoredNodeFollowsTwoHandovers(t *testing.T) {
+	t.Parallel()
+	ctx, home := t.Context(), shortTempDir(t)
+	dir := func(name string) string { return filepath.Join(home, name) }
+	doc := ledger.GenesisDoc{Name: "Relief", Parties: ledger.Parties{{}: "a"}}
+	for _, name := range []string{"b", "c"} {
+		key, _, err := CreateIdentity(dir(name), rand.Reader)
+		must(t, err)
+		doc.Members, doc.Parties[ledger.OriginOf(key)] = append(doc.Members, ledger.OriginOf(key)), name
+	}
+	first, _, err := FoundNetwork(ctx, dir("a"), doc)
+	must(t, err)
+	a := runParty(t, dir("a"))
+	join := func(name string) *party {
+		_, err := JoinNetwork(ctx, dir(name), first, a.Status().Listen...)
+		must(t, err)
+		return runParty(t, dir(name))
+	}
+	b, c := join("b"), join("c")
+	invitation, err := a.Parties().Invite(ctx, "c")
+	must(t, err)
+	answered, err := c.Parties().Answer(ctx, invitation)
+	must(t, err)
+	must(t, c.Close())
+	must(t, os.WriteFile(filepath.Join(dir("c"), RestoredFile), nil, 0o600))
+	must(t, settings.AddPeers(dir("c"), b.Status().Listen...))
+	_, _, err = CreateNextIdentity(dir("a"))
+	must(t, err)
+
+	for _, plan := range []change.Plan{{Replace: []string{"a", "c"}}, {Name: "Relief 2"}} {
+		var proposal *change.Proposal
+		eventually(t, "a proposes", func() bool {
+			proposal, err = a.Parties().Propose(ctx, plan)
+			return err == nil
+		})
+		eventually(t, "b approves", func() bool {
+			_, err := b.Parties().Approve(ctx, change.Approval{Proposal: proposal.ID.String()})
+			return err == nil
+		})
+		a.again(t)
+		b.again(t)
+	}
+
+	c = runParty(t, dir("c"))
+	for len(c.earlier) < 2 {
+		c.again(t)
+	}
+	status, err := c.Parties().Status(ctx)
+	must(t, err)
+	if *c.node.own != answered.Key || c.node.Genesis().Name != "Relief 2" || status.First != first.Network() || status.State != change.Active {
+		t.Errorf("it runs as %v in %q, with the status %+v", c.node.own, c.node.Genesis().Name, status)
+	}
+	peers, err := settings.ReadPeers(filepath.Join(dir("c"), settings.BootstrapFile))
+	must(t, err)
+	if !slices.Contains(addrsOf(peers...), a.Status().Listen[0]) {
+		t.Errorf("its peers are %v, without the new key of a", peers)
+	}
+	eventually(t, "c may write", func() bool { return c.mayWrite() == nil })
+}

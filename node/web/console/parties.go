@@ -1,0 +1,233 @@
+package console
+
+import (
+	"slices"
+	"strings"
+
+	"pyvnode/node/access/users"
+	"pyvnode/node/books"
+	"pyvnode/node/network/change"
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/web"
+)
+
+func (c *console) partiesRoutes() []web.Route {
+	return []web.Route{
+		{Pattern: "GET /parties", Camera: true, Handle: c.showParties},
+		{Pattern: "GET /api/parts/parties", Quiet: true, Handle: c.followParties},
+		{Pattern: "POST /parties/invite", Needs: users.Admin, Handle: c.inviteParty},
+		{Pattern: "POST /parties/propose", Needs: users.Admin, Handle: c.proposeChange},
+		{Pattern: "POST /parties/approve", Needs: users.Admin, Handle: c.approveChange},
+		{Pattern: "POST /parties/withdraw", Needs: users.Admin, Handle: c.withdrawChange},
+		{Pattern: "POST /parties/finish", Needs: users.Admin, Handle: c.finishChange},
+	}
+}
+
+// partiesData is the data of the page "parties": pending changes, their forms, and the history.
+type partiesData struct {
+	*change.Status
+	Form    *web.Form
+	Admin   bool
+	Now     change.Period
+	Own     change.PartyChange // zero if this node is not a party
+	Guests  []partyGuest
+	Nearby  string // key of a warning, if not everybody can reach this node
+	Books   []books.ListedBook
+	Holders []string // the parties that could hold a role in a book
+}
+
+// partyGuest is an invitation for a new key.
+type partyGuest struct {
+	change.Invited
+	Text     string
+	Replaces bool // the guest is a party already
+}
+
+// MayPropose reports whether the user can invite keys and propose changes now.
+func (d partiesData) MayPropose() bool {
+	return d.Admin && d.Signer && (d.State == change.Active || d.State == change.Carrying) &&
+		!slices.ContainsFunc(d.Proposals, func(p *change.Proposal) bool { return p.Own })
+}
+
+// Unnamed reports whether this node's party has no name yet.
+func (d partiesData) Unnamed() bool { return d.Own.Name == d.Own.Key.String() }
+
+func (c *console) partiesData(x *web.Exchange) (d partiesData, err error) {
+	if d.Status, err = c.Node.Parties().Status(x.Context()); err != nil {
+		return d, err
+	}
+	d.Admin, d.Now = x.HasRole(users.Admin), d.History[len(d.History)-1]
+	d.Now.Parties = slices.DeleteFunc(slices.Clone(d.Now.Parties), func(p change.PartyChange) bool { return p.Change == change.Removed })
+	slices.Reverse(d.History)
+	own, _ := c.Node.Reader().Own()
+	for _, p := range d.Now.Parties {
+		if d.Holders = append(d.Holders, p.Name); p.Key == own {
+			d.Own = p
+		}
+	}
+	if !d.MayPropose() {
+		return d, nil
+	}
+	for _, invited := range d.Invited {
+		guest := partyGuest{Invited: invited, Replaces: slices.Contains(d.Holders, invited.Party)}
+		if i := c.Node.Founding().Invitation(invited.ID); i != nil {
+			guest.Text = i.String()
+			_, d.Nearby = reachedAt(i.Addrs)
+		}
+		if d.Guests = append(d.Guests, guest); guest.Key != nil && !guest.Replaces {
+			d.Holders = append(d.Holders, guest.Party)
+		}
+	}
+	d.Books, err = c.Node.Books(nil).List(x.Context(), books.ListBooks{}, nil)
+	d.Books = slices.DeleteFunc(d.Books, func(b books.ListedBook) bool { return !b.Official || b.Continued })
+	return d, err
+}
+
+func (c *console) showParties(x *web.Exchange) error {
+	d, err := c.partiesData(x)
+	if err != nil {
+		return err
+	}
+	return x.ShowPage("parties", d)
+}
+
+func (c *console) followParties(x *web.Exchange) error {
+	return c.followParts(x, "parties", func(x *web.Exchange) (any, error) { return c.partiesData(x) }, "changes", "guests", "plan", "history")
+}
+
+// backToParties returns to the page after an action, and shows the action's error there.
+func (c *console) backToParties(x *web.Exchange, failed error) error {
+	if failed == nil {
+		return x.Redirect("/parties")
+	}
+	if p := explain.Error(failed); p.Class == problem.ClassFailure && p.Hint == "" {
+		return failed
+	}
+	d, err := c.partiesData(x)
+	if err != nil {
+		return err
+	}
+	d.Form = x.TypedForm()
+	d.Form.FailWith("", failed)
+	return x.ShowPageAs(d.Form.Status(), "parties", d)
+}
+
+func (c *console) inviteParty(x *web.Exchange) error {
+	name := x.PostFormValue("name")
+	err := c.withJournal(x, "party invited", name, "", func() error {
+		_, err := c.Node.Parties().Invite(x.Context(), name)
+		return err
+	})
+	if err == nil {
+		err = c.becomeReachable(x)
+	}
+	return c.backToParties(x, err)
+}
+
+// readPlan reads the form that proposes a change.
+func readPlan(x *web.Exchange) change.Plan {
+	form := x.TypedForm()
+	plan := change.Plan{
+		Add: x.PostForm["add"], Replace: x.PostForm["replace"], Remove: x.PostForm["remove"], Abandon: x.PostForm["abandon"],
+		Party: form.Value("party"), Force: form.Value("force") != "",
+	}
+	for _, id := range x.PostForm["book"] {
+		b := change.BookRoles{Book: id, Writer: form.Value("writer-" + id), Trustees: x.PostForm["trustee-"+id], Approver: form.Value("approver-" + id)}
+		if above := form.Value("above-" + id); above != "" {
+			b.Above = []string{above}
+		}
+		if b.Writer+b.Approver != "" || len(b.Trustees)+len(b.Above) > 0 {
+			plan.Books = append(plan.Books, b)
+		}
+	}
+	return plan
+}
+
+func (c *console) proposeChange(x *web.Exchange) error {
+	plan := readPlan(x)
+	if x.PostFormValue("rotate") != "" {
+		if err := c.withJournal(x, "key created", "", "", c.Node.CreateNextKey); err != nil {
+			return err
+		}
+		own, _ := c.Node.Reader().Own()
+		plan.Replace = append(slices.Clone(plan.Replace), own.String())
+	}
+	return c.confirmProposal(x, "parties.propose", "change of parties proposed", func(dryRun bool) (*change.Proposal, error) {
+		plan.DryRun = dryRun
+		return c.Node.Parties().Propose(x.Context(), plan)
+	})
+}
+
+func (c *console) approveChange(x *web.Exchange) error {
+	return c.confirmProposal(x, "parties.approve", "change of parties approved", func(dryRun bool) (*change.Proposal, error) {
+		return c.Node.Parties().Approve(x.Context(), change.Approval{Proposal: x.PostFormValue("proposal"), Force: x.PostFormValue("force") != "", DryRun: dryRun})
+	})
+}
+
+// needsForce returns the message of a refusal that the user may override, or "".
+func needsForce(err error) string {
+	if err == nil {
+		return ""
+	}
+	p := explain.Error(err)
+	if p.ToDo == nil || p.ToDo.Task != problem.GiveOption || p.ToDo.On[0] != "force" {
+		return ""
+	}
+	return p.Message + ": " + p.Hint
+}
+
+// confirmProposal shows a change, and proposes or approves it once the user has confirmed.
+func (c *console) confirmProposal(x *web.Exchange, title, what string, act func(dryRun bool) (*change.Proposal, error)) error {
+	p, err := act(true)
+	if warning := needsForce(err); warning != "" {
+		return c.showStep(x, stepData{Do: "parties.insist", Of: x.Text("parties.title"), Back: "/parties", Warnings: []string{warning}, Fields: []field{{"force", "yes"}}})
+	}
+	if err != nil {
+		return c.backToParties(x, err)
+	}
+	if x.PostFormValue("seen") == "" || !c.isConfirmed(x) {
+		x.PostForm.Del(confirmedField) // it confirmed the insisting only
+		step := stepData{Do: title, Of: x.Text("parties.title"), Back: "/parties", Kept: true, Change: p, Fields: []field{{"seen", "yes"}},
+			Changes: []string{x.Text("parties.means", "Count", p.Needed)}}
+		if len(p.Outdated) > 0 {
+			step.Changes = append(step.Changes, x.Text("parties.outdated", "Parties", strings.Join(p.Outdated, ", ")))
+		}
+		if !p.Own {
+			step.Warnings = []string{x.Text("parties.phone", "Party", p.Proposer)}
+		}
+		return c.showStep(x, step)
+	}
+	err = c.withJournal(x, what, p.Summary(), "", func() (err error) {
+		p, err = act(false)
+		return err
+	})
+	if err == nil && len(p.ApprovedBy) >= p.Needed && len(p.Waiting)+len(p.LooseEnds) == 0 {
+		return c.redirectAfterRestart(x, "/parties")
+	}
+	return c.backToParties(x, err)
+}
+
+func (c *console) withdrawChange(x *web.Exchange) error {
+	if !c.isConfirmed(x) {
+		return c.showStep(x, stepData{Do: "parties.withdraw", Of: x.Text("parties.title"), Back: "/parties", Changes: []string{x.Text("parties.withdraw-means")}})
+	}
+	return c.backToParties(x, c.withJournal(x, "change of parties withdrawn", "", "", func() error {
+		_, err := c.Node.Parties().Withdraw(x.Context())
+		return err
+	}))
+}
+
+func (c *console) finishChange(x *web.Exchange) error {
+	f := change.Finishing{By: x.PostFormValue("by"), Follow: x.PostFormValue("follow") != ""}
+	if !c.isConfirmed(x) {
+		step := stepData{Do: "parties.finish", Of: x.Text("parties.title"), Back: "/parties", Warnings: []string{x.Text("parties.finish-means")}}
+		if f.Follow {
+			step.Do, step.Warnings = "parties.follow", []string{x.Text("parties.follow-means")}
+		} else if f.By != "" {
+			step.Do, step.Warnings = "parties.take-over", []string{x.Text("parties.take-over-means", "Party", f.By)}
+		}
+		return c.showStep(x, step)
+	}
+	return c.backToParties(x, c.withJournal(x, "change of parties finished", f.By, "", func() error { return c.Node.Parties().Finish(x.Context(), f) }))
+}
