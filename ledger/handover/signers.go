@@ -33,15 +33,16 @@ type Signature [ed25519.SignatureSize]byte
 // Sign signs an action in a network. The subject is the successor's network ID for [ActionSign],
 // and otherwise the proposal ID.
 func Sign(key ed25519.PrivateKey, network ledger.Hash, action Action, subject ledger.Hash) Signature {
-	return Signature(ed25519.Sign(key, message(network, action, subject)))
+	return Signature(ed25519.Sign(key, Message(network, action, subject)))
 }
 
 // Verify reports whether by made the signature, according to ZIP 215.
 func (s Signature) Verify(by ledger.Origin, network ledger.Hash, action Action, subject ledger.Hash) bool {
-	return ed25519consensus.Verify(by[:], message(network, action, subject), s[:])
+	return ed25519consensus.Verify(by[:], Message(network, action, subject), s[:])
 }
 
-func message(network ledger.Hash, action Action, subject ledger.Hash) []byte {
+// Message returns the bytes that are signed for an action.
+func Message(network ledger.Hash, action Action, subject ledger.Hash) []byte {
 	return slices.Concat([]byte("pyvnode/handover/1\n"), network[:], []byte(action+"\n"), subject[:])
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/proof"
 )
@@ -77,6 +78,7 @@ func TestSignedTextsDiffer(t *testing.T) {
 	if _, err := c.Cosign(g, key.origin(), key, ledgertest.Start); err != nil {
 		t.Fatal(err)
 	}
+	signed.note(handover.Message(g.Network(), handover.ActionSign, ledger.Hash{}))
 	connect(t, signed)
 
 	lines := documented(t)
