@@ -1,6 +1,7 @@
 package vault
 
 import (
+	"archive/tar"
 	"bytes"
 	"errors"
 	"os"
@@ -35,5 +36,45 @@ func TestCopyCannotAskForGigabytes(t *testing.T) {
 	}
 	if _, err := decodeStored([]byte("[" + strings.Repeat("{},", MaxBatch) + "{}]")); err == nil {
 		t.Error("a frame with too many entries is accepted")
+	}
+}
+
+func TestArchiveCarriesFiles(t *testing.T) {
+	t.Parallel()
+	old, from, _ := made(t, "Ana")
+	receipt := NewFile("", "pumps.pdf", []byte("two pumps"))
+	must(t, old.PutFile(t.Context(), receipt, []byte("two pumps")))
+	raw, err := ReadCopy(t.Context(), from)
+	must(t, err)
+	var archive bytes.Buffer
+	must(t, WriteArchive(&archive, from, raw))
+
+	to, succeed := t.TempDir(), func() error { return nil }
+	escaping := new(bytes.Buffer)
+	w := tar.NewWriter(escaping)
+	for _, name := range []string{Sealed, "files/../../outside"} {
+		must(t, w.WriteHeader(&tar.Header{Name: name, Size: int64(len(raw))}))
+		_, err = w.Write(raw)
+		must(t, err)
+	}
+	for _, bad := range [][]byte{escaping.Bytes(), archive.Bytes()[:archive.Len()-2000]} {
+		err := WithCopy(to, network, bytes.NewReader(bad), succeed)
+		if left, _ := os.ReadDir(to); !errors.Is(err, ErrCopy) || len(left) > 0 {
+			t.Fatalf("%v; left behind: %v", err, left)
+		}
+	}
+
+	// The names can arrive first, and the files later.
+	now, _, _ := made(t)
+	for _, c := range []struct {
+		sent []byte
+		want error
+	}{{raw, ErrNoFile}, {archive.Bytes(), nil}} {
+		must(t, WithCopy(to, network, bytes.NewReader(c.sent), succeed))
+		_, err = now.Adopt(t.Context(), opened(t, to, first))
+		must(t, err)
+		if content, err := now.ReadFile(receipt); !errors.Is(err, c.want) || err == nil && string(content) != "two pumps" {
+			t.Errorf("got %q, %v; want %v", content, err, c.want)
+		}
 	}
 }

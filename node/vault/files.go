@@ -22,9 +22,10 @@ const (
 	// MaxFile is the maximum size of a stored file in bytes.
 	MaxFile = 20 << 20
 
-	filesDir   = "files"
-	fileUnit   = 16 << 10 // a file's plaintext is padded to a multiple of this
-	fileDomain = "pyvnode/vault/file/1\n"
+	filesDir      = "files"
+	fileUnit      = 16 << 10 // a file's plaintext is padded to a multiple of this
+	maxStoredFile = MaxFile + fileUnit + frameExtra
+	fileDomain    = "pyvnode/vault/file/1\n"
 )
 
 // ErrNoFile indicates that the vault has an entry for a file, but not the file.
@@ -51,6 +52,13 @@ func (p *Person) Describes(content []byte) bool { return p.Number == fileDigest(
 
 func (v *Vault) filePath(id uuid.UUID) string { return filepath.Join(v.dir, filesDir, id.String()) }
 
+func (v *Vault) writeFile(id uuid.UUID, sealed []byte) error {
+	if err := durable.MkdirAll(v.path(filesDir)); err != nil {
+		return err
+	}
+	return durable.WriteFile(v.filePath(id), sealed, 0o600)
+}
+
 // PutFile stores an entry from [NewFile] with its content. Forgetting the entry erases the file.
 func (v *Vault) PutFile(ctx context.Context, e Entry, content []byte) error {
 	if len(content) > MaxFile {
@@ -65,12 +73,7 @@ func (v *Vault) PutFile(ctx context.Context, e Entry, content []byte) error {
 	binary.BigEndian.PutUint32(plain, uint32(len(content)))
 	copy(plain[framed:], content)
 	// The file comes first: a crash then leaves only a file that nobody can decrypt.
-	err = v.update(ctx, func() error {
-		if err := durable.MkdirAll(v.path(filesDir)); err != nil {
-			return err
-		}
-		return durable.WriteFile(v.filePath(e.ID), appendSealed(nil, aead, plain, []byte(fileDomain)), 0o600)
-	})
+	err = v.update(ctx, func() error { return v.writeFile(e.ID, appendSealed(nil, aead, plain, []byte(fileDomain))) })
 	if err != nil {
 		return err
 	}
@@ -83,7 +86,7 @@ func (v *Vault) PutFile(ctx context.Context, e Entry, content []byte) error {
 // ReadFile returns an entry's file, after checking it against the entry's SHA-256. It returns
 // [ErrNoFile] if there is none.
 func (v *Vault) ReadFile(e Entry) ([]byte, error) {
-	raw, err := durable.ReadFile(v.filePath(e.ID), MaxFile+fileUnit+frameExtra)
+	raw, err := durable.ReadFile(v.filePath(e.ID), maxStoredFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, ErrNoFile
 	}
