@@ -66,6 +66,14 @@ var commands = map[problem.Task]string{
 	problem.RotateVault:  "vault rotate",
 	problem.SearchVault:  "vault search",
 
+	problem.AddItem:        "meeting add MEETING FILE",
+	problem.CheckIn:        "meeting check-in MEETING VOTER",
+	problem.CloseItem:      "meeting close MEETING",
+	problem.ConsentMeeting: "meeting consent MEETING",
+	problem.OpenItem:       "meeting open MEETING",
+	problem.ShowMeeting:    "meeting status MEETING",
+	problem.StartMeeting:   "meeting start MEETING",
+
 	problem.AcceptTrustee:    "election trustee accept BALLOT",
 	problem.AmendBallot:      "election amend BALLOT FILE",
 	problem.AnnounceClosing:  "election closing BALLOT",

@@ -130,9 +130,9 @@ func (m *sitting) mayOpen(withoutQuorum bool) error {
 	switch a, open := m.attendance, m.openItem(); {
 	case open != nil:
 		return problem.Refuse(problem.ClassFailure, "item-open", "close or stop it first", "item %s is open", open.Definition.Number).
-			Try(problem.ShowBallot, m.short())
+			Try(problem.CloseItem, m.short())
 	case a.Present.Number == 0:
-		return problem.Refuse(problem.ClassFailure, "no-voters", "check members in first", "nobody is present").Try(problem.ShowBallot, m.short())
+		return problem.Refuse(problem.ClassFailure, "no-voters", "check members in first", "nobody is present").Try(problem.CheckIn, m.short())
 	case !a.QuorumMet && !withoutQuorum:
 		return problem.Refuse(problem.ClassFailure, "no-quorum", "wait for more members, or open it anyway: the result will say that there was no quorum",
 			"the meeting has no quorum: it needs %d, and has %d", a.Quorum, a.Present.Measure(m.Weights)).Try(problem.GiveOption, "without-quorum")
@@ -166,7 +166,7 @@ func (o *office) openItem(ctx context.Context, c *Chairing, p problem.Progress) 
 			}
 			if first := m.undecidedAmendment(item); first != nil {
 				return problem.Refuse(problem.ClassFailure, "amendment-first", "finish or withdraw that first", "amendment %s to this motion is %s", first.Number, first.Phase).
-					Try(problem.ShowBallot, m.short())
+					Try(problem.ShowMeeting, m.short())
 			}
 			c.Item = item.ID
 			if step, err = o.prepare(ctx, m, item, p); err != nil || step.ready == nil {
@@ -292,7 +292,7 @@ func (o *office) endItem(ctx context.Context, m *sitting, c *Chairing) (*record.
 		item = &m.items[len(m.items)-1]
 	}
 	if item == nil {
-		return nil, problem.Refuse(problem.ClassFailure, "not-open", "see the agenda", "no item is open").Try(problem.ShowBallot, m.short())
+		return nil, problem.Refuse(problem.ClassFailure, "not-open", "see the agenda", "no item is open").Try(problem.ShowMeeting, m.short())
 	}
 	row, err := m.named(cmp.Or(c.Item, item.Definition.UUID))
 	switch {
@@ -301,7 +301,7 @@ func (o *office) endItem(ctx context.Context, m *sitting, c *Chairing) (*record.
 	case row.Phase == ItemCounting && c.Action == ChairClose:
 		return row.Ballot, nil
 	case row.ID != item.Definition.UUID || item.Closing != nil:
-		return nil, problem.Refuse(problem.ClassFailure, "not-open", "see the agenda", "item %s is %s", row.Number, row.Phase).Try(problem.ShowBallot, m.short())
+		return nil, problem.Refuse(problem.ClassFailure, "not-open", "see the agenda", "item %s is %s", row.Number, row.Phase).Try(problem.ShowMeeting, m.short())
 	case c.Action == ChairStop:
 		return row.Ballot, o.stopItem(ctx, row)
 	}

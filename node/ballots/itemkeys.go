@@ -74,7 +74,7 @@ func (o *office) availableTrustees(m *sitting) (available []ledger.Origin, err e
 	}
 	if needed := m.Meeting.Sealed.Threshold; len(available) < needed {
 		err = problem.Refuse(problem.ClassFailure, "no-key", "each trustee's officer consents once, and keeps their node running",
-			"a secret item needs %d trustees, but %s", needed, strings.Join(missing, ", and ")).Try(problem.ShowBallot, m.short())
+			"a secret item needs %d trustees, but %s", needed, strings.Join(missing, ", and ")).Try(problem.ConsentMeeting, m.short())
 	}
 	return available, err
 }
@@ -146,7 +146,7 @@ func (o *office) refuseItemKey(ctx context.Context, item *election.Definition) e
 	}
 	if own, _ := o.r.Own(); !o.b.Consented(*item.Item, own) {
 		return problem.Refuse(problem.ClassFailure, "no-consent", "consent to the whole meeting", "the ballot is an item of a meeting").
-			Try(problem.ShowBallot, BallotName{ID: *item.Item}.Short())
+			Try(problem.ConsentMeeting, BallotName{ID: *item.Item}.Short())
 	}
 	return nil
 }

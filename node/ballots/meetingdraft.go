@@ -114,7 +114,7 @@ func (o *office) consent(p *recordPlan, s *ballotState) (err error) {
 		return notMeeting(s.Title)
 	case !isMeetingTrustee(s.Definition, s.own):
 		return problem.Refuse(problem.ClassDenied, "not-a-trustee", "do it on the node of a trustee; see who they are",
-			"this node, %s, is not a trustee of the meeting", s.parties.Of(s.own)).Try(problem.ShowBallot, p.Ballot.Short())
+			"this node, %s, is not a trustee of the meeting", s.parties.Of(s.own)).Try(problem.ShowMeeting, p.Ballot.Short())
 	case o.b.Consented(s.ID, s.own):
 		return problem.Refuse(problem.ClassFailure, "already", "", "this node has consented to the meeting already")
 	}

@@ -648,7 +648,7 @@ func (o *office) open(ctx context.Context, p *recordPlan, s *ballotState) (err e
 	}
 	if s.Meeting != nil {
 		p.changes("%s can check in; more can be added, but none removed", problem.Plural(uint64(roll.Registered), "member", "members"))
-		p.next("check members in, then open the first item", problem.ShowBallot)
+		p.next("check members in, then open the first item", problem.OpenItem)
 		return nil
 	}
 	p.changes("the roll is fixed: %s with the weight %d", problem.Plural(uint64(roll.Registered), "voter", "voters"), roll.Weight)

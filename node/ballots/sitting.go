@@ -155,16 +155,16 @@ func (m *sitting) named(name string) (*AgendaItem, error) {
 		}
 	}
 	if name == "" {
-		return nil, problem.Refuse(problem.ClassNotFound, "no-such-item", "add one", "no item is left on the agenda").Try(problem.ShowBallot, m.short())
+		return nil, problem.Refuse(problem.ClassNotFound, "no-such-item", "add one", "no item is left on the agenda").Try(problem.AddItem, m.short())
 	}
-	return nil, problem.Refuse(problem.ClassNotFound, "no-such-item", "see the agenda", "there is no item %q", record.Shorten(name)).Try(problem.ShowBallot, m.short())
+	return nil, problem.Refuse(problem.ClassNotFound, "no-such-item", "see the agenda", "there is no item %q", record.Shorten(name)).Try(problem.ShowMeeting, m.short())
 }
 
 // pending is like named, but refuses an item that is not waiting for a vote.
 func (m *sitting) pending(name string) (*AgendaItem, error) {
 	item, err := m.named(name)
 	if err == nil && !item.isPending() {
-		err = problem.Refuse(problem.ClassFailure, "already", "see the agenda", "item %s is %s", item.Number, item.Phase).Try(problem.ShowBallot, m.short())
+		err = problem.Refuse(problem.ClassFailure, "already", "see the agenda", "item %s is %s", item.Number, item.Phase).Try(problem.ShowMeeting, m.short())
 	}
 	return item, err
 }
@@ -177,7 +177,7 @@ func (m *sitting) isOffice() bool { return m.own == m.Registrar }
 func (m *sitting) mustBeOpen() error {
 	switch {
 	case m.opened == nil:
-		return problem.Refuse(problem.ClassFailure, "not-open", "open it first", "the meeting is not open yet").Try(problem.ShowBallot, m.short())
+		return problem.Refuse(problem.ClassFailure, "not-open", "open it first", "the meeting is not open yet").Try(problem.StartMeeting, m.short())
 	case m.closing != nil:
 		return problem.Refuse(problem.ClassFailure, "closed", "", "the meeting has ended")
 	}
@@ -301,7 +301,7 @@ func (o *office) refuseItemAct(ctx context.Context, a *Act) error {
 			return err
 		}
 		return problem.Refuse(problem.ClassUsage, "meeting-item", hint, "%q is an item of a meeting", b.Title).
-			Try(problem.ShowBallot, BallotName{ID: *b.ItemOf}.Short())
+			Try(problem.ShowMeeting, BallotName{ID: *b.ItemOf}.Short())
 	}
 	return nil
 }

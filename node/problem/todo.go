@@ -118,6 +118,17 @@ const (
 	WithdrawVoter    Task = "withdraw-voter"  // the voter
 )
 
+// Tasks for meetings. The first argument is the meeting.
+const (
+	AddItem        Task = "add-item"
+	CheckIn        Task = "check-in"
+	CloseItem      Task = "close-item"
+	ConsentMeeting Task = "consent-meeting"
+	OpenItem       Task = "open-item"
+	ShowMeeting    Task = "show-meeting"
+	StartMeeting   Task = "start-meeting"
+)
+
 // Tasks for voters with a card or a desk slip.
 const (
 	ChallengeSlip Task = "challenge-slip" // the ballot
