@@ -175,6 +175,28 @@ func TestSummary(t *testing.T) {
 	ledgertest.Verifier(t, h.net.Genesis, append(cases, h.certificates(after.Summary)...))
 }
 
+// TestSummaryOfForkedOffice forks the office's log. Each summary reports only the branch of its entry.
+func TestSummaryOfForkedOffice(t *testing.T) {
+	t.Parallel()
+	h := newHall(t, nil)
+	note := func(text string) *ledger.Entry { // signs the next entry without advancing the log
+		payload, err := (&election.MeetingNote{Meeting: h.d.ID, Text: text}).Payload()
+		h.must(err)
+		checker := ledger.Checker{Genesis: h.net.Genesis}
+		draft, err := checker.Draft(election.KindBallot, ledgertest.Fresh(t, payload))
+		h.must(err)
+		e, err := h.net.Log("registrar").Sign(h.net.Genesis, ledgertest.Key("registrar"), draft, nil, ledgertest.Start.UnixMilli(), nil)
+		h.must(err)
+		return e
+	}
+	one, other := note("one"), note("other")
+	for want, entries := range map[string][]*ledger.Entry{"one": {other, one}, "other": {one, other}} {
+		if notes := h.summary(slices.Concat(h.net.Entries, entries)).Meeting.Notes; !slices.Equal(notes, []string{want}) {
+			t.Errorf("the branch of %q has the notes %q", want, notes)
+		}
+	}
+}
+
 // certificates lets parties sign a summary, checks the certificates that can be made of that, and
 // returns them as cases for the second verifier.
 func (h *hall) certificates(s *election.Summary) (cases []ledgertest.Case) {
