@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -229,16 +230,28 @@ func (p *parties) pendingPayments(ctx context.Context) (loose []string, err erro
 	return loose, err
 }
 
-func (p *parties) FindBook(ctx context.Context, name string, above []string) (id record.ContentID, title string, thresholds []handover.Amount, err error) {
+func (p *parties) FindBook(ctx context.Context, name string, above []string) (id record.ContentID, thresholds []handover.Amount, err error) {
 	b, err := p.books().Balance(ctx, books.BookQuestion{Book: name}, nil)
 	if err != nil {
-		return id, "", nil, err
+		return id, nil, err
 	}
 	amounts, err := books.ParseAmounts(above)
 	for _, a := range amounts {
 		thresholds = append(thresholds, handover.Amount{Asset: string(a.Asset), Units: a.Units})
 	}
-	return b.ID, b.Title, thresholds, err
+	return b.ID, thresholds, err
+}
+
+func (p *parties) BookChanges(ctx context.Context, t *handover.Terms, next *ledger.Genesis) (all []change.BookChange, err error) {
+	planned, err := books.PlanRoles(ctx, p.r.node.Reader, p.r.books, t, next)
+	for _, b := range planned {
+		c := change.BookChange{Book: b.ID, Title: b.Title, Ignored: b.Ignored}
+		for _, role := range b.Changes {
+			c.Roles = append(c.Roles, fmt.Sprintf("%s %s (before: %s)", role.Role, cmp.Or(role.After, "none"), cmp.Or(role.Before, "none")))
+		}
+		all = append(all, c)
+	}
+	return all, err
 }
 
 // Warnings adds the warnings that package change cannot see.

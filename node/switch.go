@@ -67,6 +67,55 @@ func followChain(ctx context.Context, dir string, log *slog.Logger) error {
 	return completeSwitch(ctx, dir, c)
 }
 
+// JoinChain is like [JoinNetwork] for the last network of a chain. If certified links lead there from
+// the network in dir, it switches as a running node would.
+func JoinChain(ctx context.Context, dir string, c *handover.Chain, peers ...string) (own ledger.Origin, err error) {
+	extended := Extension(dir, c)
+	if extended == nil {
+		if own, err = JoinNetwork(ctx, dir, c.Last(), peers...); err != nil || len(c.Links) == 0 {
+			return own, err
+		}
+		known, err := ReadChain(dir)
+		if err != nil {
+			return own, err
+		}
+		return own, change.WriteChain(dir, known.Merge(c))
+	}
+	if len(peers) > 0 {
+		if err := settings.AddPeers(dir, peers...); err != nil {
+			return own, err
+		}
+	}
+	if err := change.WriteChain(dir, extended); err != nil {
+		return own, err
+	}
+	if err := followChain(ctx, dir, slog.New(slog.DiscardHandler)); err != nil {
+		return own, err
+	}
+	key, err := ReadIdentity(dir)
+	if err != nil {
+		return own, err
+	}
+	return ledger.OriginOf(key), nil
+}
+
+// Extension returns the chain of a data directory, extended by certified links to the last network of
+// c. It returns nil if there are no such links.
+func Extension(dir string, c *handover.Chain) *handover.Chain {
+	now, err := ReadChain(dir)
+	if err != nil {
+		return nil
+	}
+	extended := now
+	if stored, _ := readStoredChain(dir); stored != nil { // ReadChain has reported any error
+		extended = extended.Merge(stored)
+	}
+	if extended = extended.Merge(c); extended.Index(c.Last().Network()) <= extended.Index(now.Last().Network()) {
+		return nil
+	}
+	return extended
+}
+
 func exists(path string) bool {
 	_, err := os.Lstat(path)
 	return err == nil

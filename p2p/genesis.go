@@ -9,8 +9,10 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/protocol"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 )
 
 // serveGenesis handles one stream of the genesis protocol.
@@ -37,7 +39,16 @@ func (n *Network) serveGenesis(s network.Stream) {
 // [ledger.MaxGenesis] bytes long and is not validated: the caller must compare its SHA-256 with the
 // network ID or trust the peer. The error is an [*UnreachableError] or describes the peer's
 // protocol violation.
-func FetchGenesis(ctx context.Context, from peer.AddrInfo) (raw []byte, err error) {
+func FetchGenesis(ctx context.Context, from peer.AddrInfo) ([]byte, error) {
+	return fetchDocument(ctx, from, GenesisProtocolID, "genesis document", ledger.MaxGenesis)
+}
+
+// FetchChain is like [FetchGenesis] for the node's chain of networks.
+func FetchChain(ctx context.Context, from peer.AddrInfo) ([]byte, error) {
+	return fetchDocument(ctx, from, HandoverProtocolID, "chain", handover.MaxChain)
+}
+
+func fetchDocument(ctx context.Context, from peer.AddrInfo, name protocol.ID, what string, limit int) (raw []byte, err error) {
 	ctx, cancel := context.WithTimeout(ctx, ioTimeout)
 	defer cancel()
 	h, err := NewClientHost()
@@ -48,21 +59,21 @@ func FetchGenesis(ctx context.Context, from peer.AddrInfo) (raw []byte, err erro
 	if err := h.Connect(ctx, from); err != nil {
 		return nil, &UnreachableError{from, err}
 	}
-	s, err := h.NewStream(network.WithNoDial(ctx, "connected"), from.ID, GenesisProtocolID)
+	s, err := h.NewStream(network.WithNoDial(ctx, "connected"), from.ID, name)
 	if err != nil {
 		return nil, &UnreachableError{from, err}
 	}
 	stop := context.AfterFunc(ctx, func() { _ = s.Reset() })
 	defer stop()
 	_ = s.CloseWrite() // fails over QUIC if the node has already answered and stopped reading
-	raw, err = io.ReadAll(io.LimitReader(s, ledger.MaxGenesis+1))
+	raw, err = io.ReadAll(io.LimitReader(s, int64(limit)+1))
 	switch {
 	case ctx.Err() != nil:
-		err = &UnreachableError{from, fmt.Errorf("no genesis document received: %w", context.Cause(ctx))}
+		err = &UnreachableError{from, fmt.Errorf("no %s received: %w", what, context.Cause(ctx))}
 	case err != nil:
 		err = &UnreachableError{from, err}
-	case len(raw) > ledger.MaxGenesis:
-		err = fmt.Errorf("%w: genesis document exceeds %d bytes", errFrame, ledger.MaxGenesis)
+	case len(raw) > limit:
+		err = fmt.Errorf("%w: %s exceeds %d bytes", errFrame, what, limit)
 	}
 	_ = s.Reset() // the response is complete
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/node"
 	"pyvnode/node/records"
 	"pyvnode/node/records/compare"
@@ -40,32 +41,33 @@ func (a *app) joinNetwork(cmd *cobra.Command, j joinFlags) error {
 			return err
 		}
 	}
-	var g *ledger.Genesis
+	var chain *handover.Chain
 	var err error
 	switch {
 	case j.from == "":
-		if g, err = records.ReadGenesis(j.file); err == nil && network != nil && g.Network() != *network {
-			err = &records.WrongGenesisError{Where: j.file, Is: g.Network(), Want: *network}
+		if chain, err = records.ReadChain(j.file); err == nil && network != nil && !chain.Continues(*network) {
+			err = &records.WrongGenesisError{Where: j.file, Is: chain.Last().Network(), Want: *network}
 		}
 	case network == nil && !j.trust:
 		return terminal.UsageError("cannot verify which network the node at --from belongs to",
 			"give the network's hash with --network, as somebody you trust reads it out from \"pyvnode network show\"; or trust the node, with --trust-peer")
 	default:
-		g, err = records.FetchGenesis(cmd.Context(), *compare.PeerOf(j.from), network)
+		chain, err = records.FetchChain(cmd.Context(), *compare.PeerOf(j.from), network)
 	}
 	if err != nil {
 		return err
 	}
+	g := chain.Last()
 	ended, err := a.localSuccession(cmd.Context(), g.Predecessor)
 	if err != nil {
 		return err
 	}
-	if ended != nil {
+	if ended != nil && node.Extension(a.cfg.Data(), chain) == nil {
 		if proceed, err := a.confirmSuccession(cmd.Context(), ended, &g.GenesisDoc, false); err != nil || !proceed {
 			return err
 		}
 	}
-	own, err := node.JoinNetwork(cmd.Context(), a.cfg.Data(), g, j.peers...)
+	own, err := node.JoinChain(cmd.Context(), a.cfg.Data(), chain, j.peers...)
 	if err != nil {
 		return err
 	}
@@ -81,12 +83,13 @@ func newNetworkJoinCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "join {FILE | --from ADDR} [PEER …]",
 		Short: "Join an existing network",
-		Long: `Creates the data directory for a network: that of the genesis document in FILE, which may also be an entry file; or,
-with --from, that of a running node, which sends the document.
+		Long: `Creates the data directory for a network: that of the genesis document in FILE, which may also be an entry file or
+handovers.json; or, with --from, that of a running node, which sends the document.
 
 The document says who may write, so it must be the right one. With --network, it is refused unless it has this hash, 64
 hex digits, which "pyvnode network show" prints on every node: have somebody you trust read it out to you. A node of
-which you know only the address could send any document; --trust-peer accepts it.
+which you know only the address could send any document; --trust-peer accepts it. The hash from before an
+approved change of the parties works too.
 
 Each PEER is the address of a node of that network, as that node prints it when it starts. They are added, with the one
 of --from, to the list of peers to which this node connects when it runs.

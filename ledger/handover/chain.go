@@ -105,6 +105,11 @@ func (c *Chain) Root(i int) *ledger.Genesis {
 	return c.At(i)
 }
 
+// Continues reports whether the last network is the given one, or follows it by certified links.
+func (c *Chain) Continues(network ledger.Hash) bool {
+	return c.Index(network) >= c.Index(c.Root(len(c.Links)).Network())
+}
+
 // Merge returns c with everything that another chain adds to it: earlier networks, certificates for
 // its links, and certified links beyond its end. It returns c itself if there is nothing to add.
 func (c *Chain) Merge(other *Chain) *Chain {

@@ -2,6 +2,7 @@ package books
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,8 +10,10 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/book/livebook"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/record"
+	"pyvnode/node/records"
 )
 
 // Roles are the parties that keep a book. The writer and the approver are zero if there is none.
@@ -126,4 +129,36 @@ func (r Roles) changesTo(now Roles, old, next ledger.Parties) (all []RoleChange)
 		{"threshold", limits(r.Above), limits(now.Above)},
 	}
 	return slices.DeleteFunc(all, func(c RoleChange) bool { return c.Before == c.After })
+}
+
+// PlannedRoles describes how a proposed change of parties affects a book.
+type PlannedRoles struct {
+	BookName
+	Changes []RoleChange `json:"changes"`
+	Ignored string       `json:"ignored,omitempty"` // why an assignment in the terms has no effect
+}
+
+// PlanRoles returns the books whose roles the terms would change, or try to, in the successor next.
+func PlanRoles(ctx context.Context, r *records.Reader, follows *livebook.Books, terms *handover.Terms, next *ledger.Genesis) (all []PlannedRoles, err error) {
+	k := &localBooks{r: r, b: follows}
+	err = k.shelves(ctx, nil, func(now *shelf) error {
+		for s := now; s != nil; s = s.before {
+			for _, b := range s.all() {
+				if _, carried := now.carried(b.ID, s); s != now && carried != nil || len(b.Successors()) > 0 {
+					continue
+				}
+				before, _ := now.rolesFor(b, s)
+				after, ignored := before.After(b.ID, terms, next)
+				planned := PlannedRoles{BookName: s.view(b).BookName, Changes: before.changesTo(after, now.genesis.Parties, next.Parties)}
+				if ignored != nil {
+					planned.Ignored = ignored.Error()
+				}
+				if len(planned.Changes) > 0 || ignored != nil {
+					all = append(all, planned)
+				}
+			}
+		}
+		return nil
+	})
+	return all, err
 }

@@ -167,3 +167,24 @@ func FetchGenesis(ctx context.Context, from peer.AddrInfo, network *ledger.Hash)
 	}
 	return g, nil
 }
+
+// FetchChain is like [FetchGenesis], but returns the chain that ends with the node's network. The hash
+// may also be that of an earlier network, if certified links lead from it.
+func FetchChain(ctx context.Context, from peer.AddrInfo, network *ledger.Hash) (*handover.Chain, error) {
+	g, err := FetchGenesis(ctx, from, network)
+	wrong, other := errors.AsType[*WrongGenesisError](err)
+	if err != nil && !other {
+		return nil, err
+	}
+	if other || g.Predecessor != nil {
+		raw, _ := p2p.FetchChain(ctx, from) // release 0.1.0 has none
+		c, invalid := handover.ParseChain(raw)
+		if invalid == nil && (other && c.Last().Network() == wrong.Is && c.Continues(*network) || !other && c.Last().Network() == g.Network()) {
+			return c, nil
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return handover.NewChain(g), nil
+}

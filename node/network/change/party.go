@@ -61,7 +61,9 @@ type Node interface {
 	// LooseEnds describes the results and payments that nobody can complete after a handover.
 	LooseEnds(ctx context.Context) ([]string, error)
 	// FindBook resolves a book's title or ID, and approval thresholds for it.
-	FindBook(ctx context.Context, name string, above []string) (id record.ContentID, title string, _ []handover.Amount, _ error)
+	FindBook(ctx context.Context, name string, above []string) (record.ContentID, []handover.Amount, error)
+	// BookChanges describes the effects of the terms on the roles of books.
+	BookChanges(ctx context.Context, t *handover.Terms, next *ledger.Genesis) ([]BookChange, error)
 	// Invited returns the invitations for new keys that this node has issued.
 	Invited() []Invited
 	// BeforeSeal is called just before the node seals its log.

@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"maps"
 	"slices"
-	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
@@ -34,24 +33,10 @@ type Plan struct {
 // BookRoles assigns the roles of a book to parties of the successor.
 type BookRoles struct {
 	Book     string   `json:"book"`
-	Title    string   `json:"title,omitempty"` // only in a status
 	Writer   string   `json:"writer,omitempty"`
 	Trustees []string `json:"trustees,omitempty"`
 	Approver string   `json:"approver,omitempty"`
 	Above    []string `json:"above,omitempty"` // approval thresholds, such as "500 EUR"
-}
-
-// String describes the roles in one line.
-func (b BookRoles) String() string {
-	var roles []string
-	for _, role := range [][2]string{
-		{"writer", b.Writer}, {"trustees", strings.Join(b.Trustees, ", ")}, {"approver", b.Approver}, {"approval above", strings.Join(b.Above, ", ")},
-	} {
-		if role[1] != "" {
-			roles = append(roles, role[0]+" "+role[1])
-		}
-	}
-	return cmp.Or(b.Title, b.Book) + ": " + strings.Join(roles, "; ")
 }
 
 // Invited is an invitation for a new key.
@@ -98,7 +83,15 @@ func (p *Party) termsOf(ctx context.Context, plan *Plan) (*handover.Terms, error
 	}
 	slices.SortFunc(t.Abandon, ledger.Origin.Compare)
 	t.Abandon = slices.Compact(t.Abandon)
-	t.Books, err = p.bookRoles(ctx, next, plan.Books)
+	if t.Books, err = p.bookRoles(ctx, next, plan.Books); err != nil {
+		return nil, err
+	}
+	changes, err := p.o.Node.BookChanges(ctx, t, next)
+	for _, c := range changes {
+		if c.Ignored != "" {
+			return nil, usage("a change can only fill a role that is empty, or whose holder leaves", "the book %q cannot get these roles: %s", c.Title, c.Ignored)
+		}
+	}
 	return t, err
 }
 
@@ -206,7 +199,7 @@ func findParty(g *ledger.Genesis, name string) (ledger.Origin, error) {
 func (p *Party) bookRoles(ctx context.Context, next *ledger.Genesis, books []BookRoles) (map[record.ContentID]handover.Roles, error) {
 	all := map[record.ContentID]handover.Roles{}
 	for _, b := range books {
-		id, _, above, err := p.o.Node.FindBook(ctx, b.Book, b.Above)
+		id, above, err := p.o.Node.FindBook(ctx, b.Book, b.Above)
 		if err != nil {
 			return nil, err
 		}

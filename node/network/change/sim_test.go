@@ -150,8 +150,12 @@ func (n *simNode) OpenBallots(_ context.Context, except []ledger.Origin) (titles
 
 func (n *simNode) LooseEnds(context.Context) ([]string, error) { return n.sim.loose, nil }
 
-func (n *simNode) FindBook(context.Context, string, []string) (record.ContentID, string, []handover.Amount, error) {
-	return record.ContentID{}, "", nil, store.ErrNotFound
+func (n *simNode) FindBook(context.Context, string, []string) (record.ContentID, []handover.Amount, error) {
+	return record.ContentID{}, nil, store.ErrNotFound
+}
+
+func (n *simNode) BookChanges(context.Context, *handover.Terms, *ledger.Genesis) ([]BookChange, error) {
+	return nil, nil
 }
 
 // Invited reports that the newcomer e has answered, and so has b with a new key.

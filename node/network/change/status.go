@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/book"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/handover/livehandover"
+	"pyvnode/ledger/record"
 	"pyvnode/node/health"
 )
 
@@ -62,9 +62,9 @@ type Proposal struct {
 	Own       bool        `json:"own"`
 	Withdrawn bool        `json:"withdrawn,omitempty"`
 	Outcome
-	Rules   []string    `json:"rules,omitempty"` // other changes to the genesis document
-	Books   []BookRoles `json:"books,omitempty"`
-	Abandon []string    `json:"abandon,omitempty"` // parties whose unfinished ballots are interrupted
+	Rules   []string     `json:"rules,omitempty"` // other changes to the genesis document
+	Books   []BookChange `json:"books,omitempty"`
+	Abandon []string     `json:"abandon,omitempty"` // parties whose unfinished ballots are interrupted
 
 	Needed     int      `json:"needed"` // approvals, seals and signatures
 	ApprovedBy []string `json:"approved_by"`
@@ -79,6 +79,23 @@ type Proposal struct {
 	// LooseEnds cannot be completed after the change. The proposer must accept that with Finish.
 	LooseEnds []string `json:"loose_ends,omitempty"`
 	Outdated  []string `json:"outdated,omitempty"` // nodes that are not known to support handovers
+}
+
+// BookChange describes how a proposal changes the roles of a book.
+type BookChange struct {
+	Book    record.ContentID `json:"book"`
+	Title   string           `json:"title"`
+	Roles   []string         `json:"roles"`
+	Ignored string           `json:"ignored,omitempty"` // why an assignment in the terms has no effect
+}
+
+// String describes the change in one line.
+func (c BookChange) String() string {
+	text := c.Title + ": " + cmp.Or(strings.Join(c.Roles, "; "), "no change")
+	if c.Ignored != "" {
+		text += "; without effect, because " + c.Ignored
+	}
+	return text
 }
 
 // Outcome describes a network's parties in comparison with its predecessor's.
@@ -183,7 +200,10 @@ func (p *Party) describe(ctx context.Context, s *livehandover.State, of *handove
 		Outcome: outcomeOf(old, of.Proposed, t.Keys), Rules: ruleChanges(old, of.Proposed), Abandon: namesOf(old, t.Abandon),
 		Needed: s.Quorum, ApprovedBy: namesOf(old, approvers), SealedBy: namesOf(old, handover.Undisputed(of.Seals)), SignedBy: []string{},
 		Approved: slices.Contains(approvers, p.own), UnderWay: p.sealedProposal(s) == of, Assembler: old.Parties.Of(p.assembler(of)),
-		Books: p.describeBooks(ctx, of), Outdated: p.o.Node.Outdated(),
+		Outdated: p.o.Node.Outdated(),
+	}
+	if d.Books, err = p.o.Node.BookChanges(ctx, t, of.Proposed); err != nil {
+		return nil, err
 	}
 	for _, signing := range firstSignings(s) {
 		if signing.Of == of {
@@ -200,33 +220,6 @@ func (p *Party) describe(ctx context.Context, s *livehandover.State, of *handove
 		d.LooseEnds, err = p.o.Node.LooseEnds(ctx)
 	}
 	return d, err
-}
-
-func (p *Party) describeBooks(ctx context.Context, of *handover.Proposal) (all []BookRoles) {
-	name := func(o ledger.Origin) string {
-		if o == (ledger.Origin{}) {
-			return ""
-		}
-		return of.Proposed.Parties.Of(o)
-	}
-	for id, r := range of.Terms.Books {
-		b := BookRoles{Book: id.String(), Writer: name(r.Writer), Trustees: namesOf(of.Proposed, r.Trustees), Approver: name(r.Approver)}
-		_, b.Title, _, _ = p.o.Node.FindBook(ctx, b.Book, nil) // an unknown book is shown by its ID
-		for _, a := range r.Above {
-			b.Above = append(b.Above, formatAmount(a))
-		}
-		all = append(all, b)
-	}
-	slices.SortFunc(all, func(a, b BookRoles) int { return strings.Compare(a.Book, b.Book) })
-	return all
-}
-
-func formatAmount(a handover.Amount) string {
-	asset, err := book.ParseAsset(a.Asset)
-	if err != nil {
-		return fmt.Sprintf("%d units of %q", a.Units, a.Asset)
-	}
-	return asset.Text(a.Units) + " " + asset.Name()
 }
 
 func namesOf(g *ledger.Genesis, origins []ledger.Origin) []string {
