@@ -8,7 +8,7 @@ REVISION = $(shell git rev-parse HEAD 2>/dev/null)
 export CGO_ENABLED ?= 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 
-.PHONY: help build test lint docs race package bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab browser pictures genservice instservice
+.PHONY: help build test lint docs race package bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab platforms browser pictures genservice instservice
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-13s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
@@ -66,6 +66,9 @@ releases: build ## nodes of released versions and today's in one network; builds
 
 natlab: build ## real nodes behind simulated routers, in network namespaces; needs root, iproute2 and nftables
 	scripts/natlab bin/pyvnode
+
+platforms: ## the programs for linux/arm64 and Windows, under qemu-user and Wine; the first time it needs root and debootstrap
+	scripts/platforms
 
 browser: build ## the pages of real nodes in a real browser; needs Node.js, Chromium and, the first time, npm's packages
 	scripts/browser bin/pyvnode
