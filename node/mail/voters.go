@@ -179,6 +179,8 @@ func (bm *ballotMailing) blocked(kind Kind) *problem.Problem {
 	switch {
 	case !b.Is("registrar"):
 		return refuse("not-registrar", "another organisation runs this vote", "only its organiser can email the members")
+	case b.IsMeeting && kind != Card:
+		return refuse("is-meeting", "only the cards of a meeting can be emailed", "send members the link to its result page yourself")
 	case kind == Result && b.Phase != election.PhaseClosed:
 		return refuse("not-closed", "there is no result yet", "send it once voting has closed")
 	case kind == Result && b.Sealed != nil && b.Sealed.Hides():
@@ -256,16 +258,26 @@ func (bm *ballotMailing) cardLetter(l voterLetter, sample bool) *Letter {
 	d := bm.ballot.Definition
 	c := bm.begin(l, "card.subject", l.voter.Name())
 	sentences := []string{c.text("card.invitation", "Organisation", bm.organisation, "Title", bm.ballot.Title)}
+	opens, secrecy := "opens", "card.recorded"
+	switch m := d.Meeting; {
+	case d.Sealed != nil, m != nil && m.Secret:
+		secrecy = "card.secret"
+	case m != nil && !m.Recorded:
+		secrecy = "card.mixed"
+	}
+	if d.Meeting != nil {
+		opens = "card.meeting-starts"
+	}
 	if d.Opens != "" && bm.ballot.Phase == election.PhaseDefined {
-		sentences = append(sentences, c.text("opens", "When", c.When(d.Opens, d.Zone)))
+		sentences = append(sentences, c.text(opens, "When", c.When(d.Opens, d.Zone)))
 	}
 	if d.Closes != "" {
 		sentences = append(sentences, c.text("closes", "When", c.When(d.Closes, d.Zone)))
 	}
 	c.add(Block{Text: strings.Join(sentences, " ")})
 	bm.addLink(c, l, sample)
-	c.sayIf(d.Sealed != nil, "card.secret")
-	c.sayIf(d.Sealed == nil, "card.recorded")
+	c.sayIf(d.Meeting != nil, "card.meeting")
+	c.say(secrecy)
 	c.sayIf(d.Contact != "", "contact", "Contact", d.Contact)
 	return c.Letter
 }

@@ -149,6 +149,25 @@ func TestSmallCards(t *testing.T) {
 	}
 }
 
+func TestMeetingCards(t *testing.T) {
+	t.Parallel()
+	about, voters := sample()
+	about.Meeting, about.Mixed = true, true
+	var letter, small bytes.Buffer
+	must(t, Sheets(&letter, about, voters[:1]))
+	must(t, Small.Write(&small, about, voters[:1]))
+	for _, want := range []string{"every vote in the meeting", "The meeting starts", "check in", "In a recorded vote"} {
+		if !strings.Contains(letter.String(), want) {
+			t.Errorf("the letter lacks %q", want)
+		}
+	}
+	for _, text := range []string{letter.String(), small.String()} {
+		if strings.Contains(text, "This is a") || !strings.Contains(text, "Each question says whether") {
+			t.Errorf("a card must not say that every item is secret, or that none is:\n%s", text)
+		}
+	}
+}
+
 func TestShortLink(t *testing.T) {
 	t.Parallel()
 	about, voters := sample()

@@ -58,6 +58,9 @@ type About struct {
 	Secret         bool // votes are encrypted
 	Test           bool // this is a rehearsal
 	Overwrite      int  // how often a vote may be replaced; -1 means unlimited
+	// Meeting marks the cards of a meeting, which has no Questions. Secret then applies to all of its
+	// items, and Mixed says that each can be secret or not.
+	Meeting, Mixed bool `json:",omitempty"`
 
 	Network     ledger.Hash
 	NetworkName string

@@ -22,6 +22,10 @@ func describeBallot(a *cards.About, b *ballots.BallotStatus) {
 	if d.Overwrite != nil {
 		a.Overwrite = *d.Overwrite
 	}
+	if a.Meeting, a.Mixed = d.Meeting != nil, false; a.Meeting { // its only question is attendance
+		a.Secret, a.Mixed = d.Meeting.Secret, !d.Meeting.Secret && !d.Meeting.Recorded
+		return
+	}
 	for _, q := range d.Questions {
 		asked := cards.Question{Text: q.Text}
 		for _, o := range q.Options {
