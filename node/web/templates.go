@@ -102,6 +102,9 @@ func (s *Server) RenderPart(out io.Writer, lang, page, part string, data any) er
 	return s.templates[lang].render(out, page, part, data)
 }
 
+// Speaks reports whether the site has the language with the given tag.
+func (s *Server) Speaks(lang string) bool { return s.templates[lang] != nil }
+
 // HasPart reports whether a page defines the named template.
 func (s *Server) HasPart(page, part string) bool {
 	t, err := s.templates[s.site.Languages[0].String()].page(page)

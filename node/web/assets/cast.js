@@ -1,5 +1,6 @@
 // The voting page: choose, review, done. The card's code and the keys derived from it stay in the browser, and so do
 // the choices of a secret ballot.
+import { Attendee } from './attendee.js';
 import { BallotBox, Refused } from './ballotbox.js';
 import { CardError, eventID, nextNumber, parseCard, signed, signedText } from './card.js';
 import { fact } from './components.js';
@@ -8,6 +9,7 @@ import { bdi, code, element, seen, when } from './elements.js';
 import { choicesIn, chosenText, questionOf, summaryOf } from './questions.js';
 import { clearItself, nextVoter } from './tablet.js';
 import { showTracker } from './tracker.js';
+import { keepCards, keptCards } from './wallet.js';
 import { carries, knows, say } from './words.js';
 import { Sealer } from './worker.js';
 
@@ -24,10 +26,12 @@ let step = 'card';
 let given = ''; // the card as it was entered, for the same page in another language
 let card, printed, keys; // the card, the ballot ID that its keys derive from, and those keys
 let ballot, paper, statement;
+let outgoing; // that statement with its signature, once it may have been sent
 let last = 0; // number of the newest statement: each is used once, also if it was not sent
 let sealer, tracker; // of a secret ballot
 let unsent = false; // whether leaving the page would lose something
 let guard;
+let attendee, arriving; // at a meeting: the member, and a card whose holder is being asked about the phone
 
 // only shows the elements whose attribute lists one of the names, and hides the others.
 function only(attribute, ...names) {
@@ -38,6 +42,7 @@ function only(attribute, ...names) {
 function show(name) {
   step = name;
   only('data-step', name);
+  only('data-at', attendee ? 'meeting' : 'single');
   find('[data-problem]').hidden = true;
   const heading = all(`[data-step=${name}] h1`).find((one) => !one.closest('[hidden]'));
   document.title = heading.textContent;
@@ -79,7 +84,8 @@ async function enter(text) {
 
 // take checks a card's paper against the signed definition, and shows the questions or why there are none.
 async function take(found) {
-  const { id, sealed } = await readBallot(found.printed, found.paper);
+  const { id, sealed, meeting } = await readBallot(found.printed, found.paper);
+  if (meeting && found.paper.ended !== 'card-replaced') return arrive(found);
   sealer?.end();
   sealer = sealed && new Sealer();
   if (sealer) await readSecret(found);
@@ -88,12 +94,13 @@ async function take(found) {
   const { definition: { title, test, questions, overwrite = -1, weights }, known, ended, open, votes, weight } = paper;
   find('[name=card]').value = '';
   only('data-secrecy', ...(sealed ? ['secret', ...(paper.risks ?? [])] : ['open']));
-  only('data-if', test && 'test', sealed && 'sealed', ended ? 'ended' : 'early', paper.amended && 'amended');
+  only('data-if', test && 'test', sealed && 'sealed', ended ? 'ended' : 'early', paper.amended && 'amended',
+    sealed ? 'secret' : 'recorded');
   fill('[data-title]', () => [bdi(title)]);
   fill('[data-ended]', () => (ended ? say(ended) : []));
-  fill('[data-questions]', () => questions.map((question) => questionOf(question, { title, seed: keys.seed, shared: atDesk })));
+  fill('[data-questions]', () => questions.map((question) => questionOf(question, { title, seed: keys.seed, shared: atDesk || attendee?.shared })));
   const before = [];
-  if (known.length > 0) before.push([says(known[0]), known[0].action === 'cast' && !ended ? [' ', say('replaces')] : '']);
+  if (known.length > 0 && !meeting) before.push([says(known[0]), known[0].action === 'cast' && !ended ? [' ', say('replaces')] : '']);
   if (!ended && overwrite >= 0 && votes > overwrite) before.push(say('limit'));
   if (weights) before.push(say('weight', { weight: String(weight) }));
   const lines = before.map((line) => element('p', {}, line));
@@ -101,10 +108,69 @@ async function take(found) {
   for (const note of all('[data-before]')) note.parentNode.hidden = lines.length === 0;
   for (const link of all('[data-finder]')) link.href = `${link.dataset.finder}/elections/${ballot}/my-vote`;
   show(open && !ended ? 'choose' : 'wait');
-  if (!open && !ended) awaitOpening();
+  if (!open && !ended && !attendee) awaitOpening();
 }
 
-const refresh = async () => take(await box.lookUp(card.code, printed));
+const refresh = async () => (attendee ? attendee.resume() : take(await box.lookUp(card.code, printed)));
+
+// arrive takes a card for a meeting. Only a member's own phone keeps cards, so it asks about every new card but a proxy's.
+async function arrive(found) {
+  const kept = keptCards().filter((other) => [found.paper.ballot, found.printed].includes(other.printed));
+  arriving = { code: card.code, found };
+  find('[name=card]').value = given = '';
+  card = undefined;
+  if (atDesk) return join(true);
+  if (found.paper.ended || kept.some(({ code }) => code === arriving.code) || (kept.length > 0 && found.paper.proxy)) return join(false);
+  return show('own');
+}
+
+// join starts to follow the meeting with the card that has arrived and, on the member's own phone, the kept ones.
+async function join(shared) {
+  const cards = [arriving];
+  for (const { code, printed: other } of shared ? [] : keptCards()) {
+    if (code === arriving.code) continue;
+    const found = await box.lookUp(code, other).catch((error) => {
+      if (error.message !== 'not-registered' && error.message !== 'no-such-ballot') throw error;
+    });
+    if (found?.paper.ballot === arriving.found.paper.ballot && !found.paper.ended) cards.push({ code, found });
+  }
+  arriving = undefined;
+  attendee = new Attendee(root, box, { step: () => step, showStep: show, showItem: take, only, fill, attempt, abandon, forget }, shared);
+  show('loading');
+  for (const { code, found } of cards) attendee.add(code, found);
+  if (shared && !atDesk) clearWhenIdle();
+}
+
+// addCard adds a proxy's card, or one that replaces a lost card, on the member's own phone.
+async function addCard() {
+  const field = find('[name=other]');
+  const other = parseCard(field.value);
+  const found = (await box.find(other)).find((one) => one.paper.ballot === attendee.meeting);
+  if (!found) throw new Refused('not-registered');
+  await readBallot(found.printed, found.paper);
+  field.value = '';
+  field.closest('details').open = false;
+  await attendee.add(other.code, found);
+}
+
+// abandon ends the vote in progress when its item has closed, and reports whether the vote is lost. If nobody knows
+// whether it arrived, sending it again finds out.
+function abandon() {
+  if (step === 'failed' && unsent) send();
+  if (!['choose', 'review', 'opened', 'wait'].includes(step)) return false;
+  statement = undefined;
+  unsent = false;
+  return true;
+}
+
+// forget drops everything that a shared device could vote with, or show of a secret vote.
+function forget() {
+  keys = keys && { card: keys.card };
+  sealer?.end();
+  sealer = undefined;
+  find('[data-questions]').replaceChildren();
+  find('[data-said]').replaceChildren();
+}
 
 // awaitOpening shows the questions when voting opens, unless the voter is busy with something else.
 async function awaitOpening() {
@@ -115,8 +181,8 @@ async function awaitOpening() {
 }
 
 // readSecret takes what the voter reads of a secret ballot from what was checked, not from the node's word.
-async function readSecret({ printed: named, paper: { definition, definition_entry, former, election, ready, trustees } }) {
-  const { title, questions, sealed } = await sealer.do('ballot', network, named, { definition_entry, former, election, ready });
+async function readSecret({ printed: named, paper: { definition, definition_entry, former, meeting, election, ready, trustees } }) {
+  const { title, questions, sealed } = await sealer.do('ballot', network, named, { definition_entry, former, meeting, election, ready });
   const visible = (text) => seen(text).textContent;
   Object.assign(definition, {
     title: visible(title),
@@ -145,7 +211,8 @@ async function review(action) {
   tracker = undefined;
   Object.assign(next, secret ? { sealed: await encrypt(choices, next.n) } : { choices });
   if (action === 'challenge') next.text = find('[name=text]').value.trim();
-  statement = next;
+  if (attendee && !attendee.voting) return; // the item closed while the vote was being encrypted
+  [statement, outgoing] = [next, undefined];
   fill('[data-said]', () => (action === 'cast'
     ? questions.map((question) => summaryOf(question, choices, title))
     : [element('h2', { class: 'hint' }, bdi(title)), element('p', {}, element('b', {}, say(`do-${action}`))), element('p', {}, next.text === undefined ? say(`${action}-help`) : bdi(next.text))]));
@@ -204,14 +271,17 @@ function fail(error) {
 }
 
 async function send() {
-  const sent = signed(statement, keys.seed);
+  const sent = (outgoing = outgoing ?? signed(statement, keys.seed));
   show('sending'); // which has no way back to the test: a vote that may have been sent must not be opened
   try {
     await sealer?.do('forget');
     if (confirm(await box.send(sent, keys.card, 'recorded')) === 'recorded') follow(sent);
+    attendee?.sent(keys.card, sent, tracker);
   } catch (error) {
     fail(error);
+    if (!unsent && error.message === 'closed') attendee?.missed(paper.definition.title);
   }
+  attendee?.advance(); // the next item may have opened meanwhile
 }
 
 // confirm shows a receipt, and returns how safe the statement is.
@@ -242,15 +312,20 @@ function confirm({ standing, level, time, party, place, header, content_id: cont
 // The reasons why a vote that was recorded turns out not to count.
 const uncounted = ['overwrite-limit', 'number-used', 'withdrawn', 'closed', 'count-started'];
 
-// follow asks again and again until the vote is safe: the node answers when it is, or after a while.
+// follow asks again and again until the vote is safe: the node answers when it is, or after a while. At a meeting it
+// goes on after the page has moved to another card or item.
 async function follow(sent) {
-  const followed = statement;
-  for (let pause = 1000; statement === followed; pause = Math.min(2 * pause, 30_000)) {
+  const [followed, key, { title }] = [statement, keys.card, paper.definition];
+  const shown = () => statement === followed && step === 'done';
+  for (let pause = 1000; statement === followed || attendee; pause = Math.min(2 * pause, 30_000)) {
     try {
-      const receipt = await box.send(sent, keys.card, 'safe');
-      if (statement !== followed || confirm(receipt) !== 'recorded') return;
+      const receipt = await box.send(sent, key, 'safe');
+      if (shown() ? confirm(receipt) !== 'recorded' : receipt.level === 'safe') return;
     } catch (error) {
-      if (error instanceof Refused && uncounted.includes(error.message) && statement === followed) return fail(error);
+      if (error instanceof Refused && uncounted.includes(error.message)) {
+        if (error.message === 'closed') attendee?.missed(title);
+        return shown() ? fail(error) : undefined;
+      }
       // It stays recorded. The node is offline or busy, and is asked again.
     }
     await new Promise((wake) => setTimeout(wake, pause));
@@ -273,6 +348,8 @@ function leave() {
   nextVoter();
 }
 
+const clearWhenIdle = () => clearItself((soon) => { find('[data-soon]').hidden = !soon; }, leave);
+
 onSubmit('card', () => enter(find('[name=card]').value));
 onSubmit('choose', () => review('cast'));
 onSubmit('review', send);
@@ -282,6 +359,16 @@ onClick('[data-check]', audit);
 onClick('[data-back]', back);
 onClick('[data-refresh]', refresh);
 onClick('[data-again]', nextVoter);
+onClick('[data-own]', ({ dataset }) => join(dataset.own === 'no'));
+onClick('[data-attend]', ({ dataset }) => attendee.attend(dataset.attend === 'in'));
+onClick('[data-forget]', () => {
+  keepCards([]);
+  leave();
+});
+find('[data-add-card]').addEventListener('submit', (event) => {
+  event.preventDefault();
+  attempt(event.target.querySelector('button'), addCard);
+});
 addEventListener('popstate', () => ['review', 'opened'].includes(step) && !fromLink() && back());
 addEventListener('beforeprint', () => (find('[data-receipt]').parentNode.open = true));
 addEventListener('beforeunload', (event) => {
@@ -296,11 +383,15 @@ const fromLink = () => (location.hash === '#main' ? '' : location.hash.slice(1))
 carries(() => given);
 root.hidden = false;
 document.querySelector('[data-no-script]').hidden = true; // it is for browsers that cannot run this, for whatever reason
-if (atDesk) clearItself((soon) => { find('[data-soon]').hidden = !soon; }, leave);
+if (atDesk) clearWhenIdle();
 addEventListener('hashchange', () => fromLink() && location.reload()); // another card was scanned into this page
 if (fromLink()) {
   const link = fromLink();
   history.replaceState(null, '', location.pathname); // nor does it stay in the history
   show('loading');
   attempt(undefined, () => enter((find('[name=card]').value = decodeURIComponent(link))));
+} else if (!atDesk && keptCards().length > 0) {
+  [card] = keptCards();
+  show('loading');
+  attempt(undefined, async () => take(await box.lookUp(card.code, card.printed)));
 }

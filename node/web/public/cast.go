@@ -32,6 +32,7 @@ type BallotBox interface {
 
 // castingServer serves the page on which cards vote.
 type castingServer struct {
+	*web.Server
 	node Node
 	box  BallotBox
 }
@@ -40,7 +41,9 @@ type castingServer struct {
 // are those of package casting.
 func ListenForVotes(ctx context.Context, w web.Options, o Options, box BallotBox) (*web.Server, error) {
 	s := &castingServer{node: o.Node, box: box}
-	return web.Listen(ctx, w, web.Site{Name: "casting page", Public: true, Languages: locale.Languages(), Routes: s.routes(), Files: files})
+	var err error
+	s.Server, err = web.Listen(ctx, w, web.Site{Name: "casting page", Public: true, Languages: locale.Languages(), Routes: s.routes(), Files: files})
+	return s.Server, err
 }
 
 // CastingRoutes returns the routes of the casting page.
@@ -52,6 +55,8 @@ func (s *castingServer) routes() []web.Route {
 		{Pattern: "GET /{$}", Open: true, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showCast},
 		{Pattern: "GET " + DeskTablet, Open: true, Localized: true, Shared: true, Camera: true, Spoken: s.languageOfVoters, Handle: s.showCastAtDesk},
 		{Pattern: "GET /" + ballots.OwnCardPage, Open: true, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showOwnCard},
+		{Pattern: "GET /meetings/{ballot}", Open: true, Localized: true, Shared: true, Spoken: s.languageOfVoters, Handle: s.showProjector},
+		{Pattern: "GET /api/v1/meetings/{ballot}", Open: true, Query: "after language view", Handle: s.sendHall},
 		{Pattern: "GET /api/v1/ballots", Open: true, Shared: true, Handle: s.sendBallots},
 		{Pattern: "GET /api/v1/ballots/{ballot}", Open: true, Handle: s.sendBallot},
 		{Pattern: "GET /api/v1/cards/{ballot}/{card}", Open: true, Handle: s.sendCard},
@@ -151,6 +156,9 @@ type cardPaper struct {
 	Weight int64                 `json:"weight"`
 	Votes  int                   `json:"votes"` // known ones, see [casting.Paper.Votes]
 	Known  []knownStatement      `json:"known"` // the newest first
+	// In a meeting: whether the member is present, and whether a proxy holds the card.
+	Present bool `json:"present,omitempty"`
+	Proxy   bool `json:"proxy,omitempty"`
 }
 
 // knownStatement is a statement that a card has signed.
@@ -221,7 +229,17 @@ func (s *castingServer) sendCard(x *web.Exchange) error {
 	case p.Registration == nil:
 		return &casting.RefusedError{Refusal: casting.Refusal{Reason: casting.RefusedNotRegistered, Message: "no registration that is held here names this card"}}
 	}
-	return x.SendPublicJSON(cardPaperOf(p))
+	out := cardPaperOf(p)
+	if p.Definition.Meeting != nil {
+		found, err := ballots.MeetingsOf(s.node.Elections()).Attendees(x.Context(), ballots.AttendeesQuestion{Meeting: p.Definition.ID.String(), Card: &card}, nil)
+		if err != nil {
+			return err
+		}
+		for _, member := range found { // none if the card was replaced
+			out.Present, out.Proxy = member.Present, member.Proxy != ""
+		}
+	}
+	return x.SendPublicJSON(out)
 }
 
 // escapeBallotTexts makes invisible characters in the texts of a ballot visible. IDs are signed, so they stay as they

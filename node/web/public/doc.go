@@ -43,6 +43,7 @@
 //	earlier.go    the sites of predecessor networks
 //	check.go      how to verify the ledger yourself
 //	election.go   an election's result
+//	meeting.go    a meeting's results
 //	explanation.go the wording of a motion, and candidates' statements
 //	papers.go     an election's printable minutes and certificate; meetingminutes.go has a meeting's
 //	myvote.go     looking up one's own vote
@@ -51,6 +52,7 @@
 //	mygift.go     looking up one's own gift
 //	gifts.go      the list of gifts
 //	cast.go       the casting page
+//	hall.go       the long poll that phones follow in a meeting, and the projector page
 //	owncard.go    generating a card in the voter's browser
 //	device.go     auditing a device that encrypts votes
 //	files.go      downloads of elections, books and the whole ledger

@@ -21,17 +21,18 @@ import (
 	"pyvnode/node/web/published"
 )
 
+var errNoBallot = &web.Refusal{Status: http.StatusNotFound, Reason: "no-such-ballot", Text: "error.ballot"}
+
 // ballotOf returns the ballot that the path names. Only its full ID works, so that each page has one address.
 // A ballot of an earlier network comes with a redirect to that network's site.
 func (s *server) ballotOf(x *web.Exchange) (*published.Published, error) {
-	unknown := &web.Refusal{Status: http.StatusNotFound, Reason: "no-such-ballot", Text: "error.ballot"}
 	id, err := record.ParseContentID(x.PathValue("ballot"))
 	if err != nil {
-		return nil, unknown
+		return nil, errNoBallot
 	}
 	p, err := s.ballots.get(x.Context(), id.String())
 	if err != nil && explain.Error(err).Class == problem.ClassNotFound {
-		return nil, unknown
+		return nil, errNoBallot
 	}
 	if err != nil {
 		return nil, err
@@ -118,6 +119,9 @@ func (s *server) showElection(x *web.Exchange) error {
 	p, err := s.pageOf(x)
 	if err != nil {
 		return err
+	}
+	if p.Status.IsMeeting {
+		return s.showMeeting(x, p)
 	}
 	data := electionData{Published: p, Questions: questionsShown(p.Tally), Refused: refusedOf(p.Tally), Later: p.Status.Challenges - len(p.Tally.Document.Challenges)}
 	data.Certified, data.Signers = p.Status.Certifies(p.Tally), signersOf(s.genesis(), p.Status, p.Tally)

@@ -13,7 +13,7 @@ import (
 // homeData is what the page "home" shows.
 type homeData struct {
 	Ballots []ballots.ListedBallot // official ones, the newest first
-	Secret  bool                   // some ballot is secret
+	Secret  bool                   // some ballot is secret, or may have secret items
 	Books   []books.ListedBook     // official ones, the newest first
 	Parties []health.Party
 	Agree   int // connected parties that have the same records
@@ -36,7 +36,7 @@ func (s *server) showHome(x *web.Exchange) error {
 	for _, b := range slices.Backward(all) {
 		if b.Official {
 			data.Ballots = append(data.Ballots, b)
-			data.Secret = data.Secret || !b.Election.IsZero()
+			data.Secret = data.Secret || b.IsMeeting || !b.Election.IsZero()
 		}
 	}
 	books, err := s.node.Books().List(x.Context(), books.ListBooks{}, nil)

@@ -2,11 +2,13 @@ package public
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
+	"pyvnode/ledger/record"
 	"pyvnode/node/ballots"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
@@ -20,6 +22,9 @@ type myVoteData struct {
 	Verdicts []election.Words
 	Cast     string
 	Desks    bool // votes can be cast at desks
+	// Printed are the IDs that the cards of this ballot can have on them: those of all its versions,
+	// or of its meeting's.
+	Printed []record.ContentID
 }
 
 func (s *server) showMyVote(x *web.Exchange) error {
@@ -27,8 +32,18 @@ func (s *server) showMyVote(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
+	if p.Status.IsMeeting { // each item has its own page
+		return x.Redirect("/" + x.Language + "/elections/" + p.Status.ID.String())
+	}
 	data := myVoteData{Published: p, Network: s.node.Ledger().Genesis().Network(), Verdicts: election.Catalogue, Desks: len(p.Status.Desks) > 0}
 	data.Cast = linksFor(x, s.node).cast
+	issuer := p
+	if of := p.Status.ItemOf; of != nil {
+		if issuer, err = s.ballots.get(x.Context(), of.String()); err != nil {
+			return err
+		}
+	}
+	data.Printed = append(slices.Clone(issuer.Status.Amends), issuer.Status.ID)
 	return x.ShowPage("myvote", data)
 }
 

@@ -131,6 +131,7 @@ func Questions(t *ballots.Tally) (all []Question) {
 		r, q := t.ResultOf(i), t.Definition.Questions[i]
 		c := Question{DraftQuestion: q, Result: r, Weights: t.Definition.Weights, Closed: t.Document.Close != nil, Rounds: roundsOf(&q, r.Ranked)}
 		c.Valid, c.Figures = r.All.Valid.Measure(c.Weights), t.FiguresOf(i)
+		c.InMeeting = t.ItemOf != nil
 		c.addOutcome(t, i)
 		for n, o := range c.Figures.Options {
 			c.Options = append(c.Options, Option{

@@ -1,0 +1,10 @@
+// Keeps the projector page up to date.
+import { followHall } from './hall.js';
+import { fragment } from './page.js';
+
+const pause = 250; // ms between requests while votes pour in
+
+const board = /** @type {HTMLElement} */ (document.querySelector('[data-hall]'));
+const offline = /** @type {HTMLElement} */ (document.querySelector('[data-offline]'));
+
+followHall(() => ({ address: String(board.dataset.hall), pause }), ({ html }) => fragment(board, html), (connected) => (offline.hidden = connected));

@@ -1,0 +1,116 @@
+package public
+
+import (
+	"cmp"
+	"net/http"
+	"strings"
+
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/node/ballots"
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/web"
+)
+
+// ProjectorPath returns the path of a meeting's projector page on the casting site.
+func ProjectorPath(meeting record.ContentID) string { return "/meetings/" + meeting.String() }
+
+// hallData is what phones and the projector show of a meeting.
+type hallData struct {
+	*ballots.MeetingState
+	Questions []shownQuestion // the current item's result, once it is counted
+}
+
+// readHall returns the state of the meeting in the path. If after is its current step or version,
+// readHall first waits for a change.
+func (s *castingServer) readHall(x *web.Exchange, after string) (hallData, error) {
+	id, err := record.ParseContentID(x.PathValue("ballot"))
+	if err != nil {
+		return hallData{}, errNoBallot
+	}
+	ctx, cancel := x.UntilStop()
+	defer cancel()
+	state, err := ballots.MeetingsOf(s.node.Elections()).State(ctx, ballots.MeetingQuestion{Meeting: id.String(), After: after}, nil)
+	switch {
+	case ctx.Err() != nil:
+		return hallData{}, problem.ErrStopping
+	case err != nil && (explain.Error(err).Class == problem.ClassNotFound || explain.Error(err).Reason == "not-a-meeting"):
+		return hallData{}, errNoBallot
+	case err != nil:
+		return hallData{}, err
+	}
+	data := hallData{MeetingState: state}
+	if state.Item != nil && state.Item.Phase == ballots.ItemCounted && state.Result != nil {
+		data.Questions = questionsShown(state.Result)
+	}
+	return data, nil
+}
+
+// Asked returns the current item's questions, without results.
+func (d hallData) Asked() (all []shownQuestion) {
+	for _, q := range d.Item.Definition.Questions {
+		var shown shownQuestion
+		shown.DraftQuestion, shown.Weights, shown.InMeeting = q, d.Item.Definition.Weights, true
+		all = append(all, shown)
+	}
+	return all
+}
+
+// Upcoming returns the next item between two votes, if this node knows it.
+func (d hallData) Upcoming() *ballots.UpcomingItem {
+	if d.Phase != election.PhaseOpen || d.Item != nil && d.Item.Phase == ballots.ItemOpen {
+		return nil
+	}
+	return d.Next
+}
+
+func (s *castingServer) showProjector(x *web.Exchange) error {
+	data, err := s.readHall(x, "")
+	if err != nil {
+		return err
+	}
+	return x.ShowPage("projector", data)
+}
+
+// hallUpdate is the answer to a long poll.
+type hallUpdate struct {
+	Tag     string            `json:"tag"` // for the next request's "after"
+	Phase   election.Phase    `json:"status"`
+	Open    *record.ContentID `json:"open,omitempty"` // the item that is taking votes
+	Present int64             `json:"present"`
+	Roll    int64             `json:"roll"` // voters of the open item
+	Door    bool              `json:"door,omitempty"`
+	HTML    string            `json:"html"`
+}
+
+// sendHall answers a long poll. By default it wakes only when the meeting moves on, so that a vote
+// does not cause a request from every phone. The views "door" and "projector" wake at every change.
+func (s *castingServer) sendHall(x *web.Exchange) error {
+	query := x.URL.Query()
+	language := cmp.Or(query.Get("language"), "en") // not the browser's: a relay shares answers by URL
+	if !s.Speaks(language) {
+		return &web.Refusal{Status: http.StatusNotFound, Reason: "no-such-language", Text: "error.page"}
+	}
+	data, err := s.readHall(x, query.Get("after"))
+	if err != nil {
+		return err
+	}
+	out := hallUpdate{Tag: data.Step, Phase: data.Phase, Present: data.Attendance.Present.Number, Door: data.Door}
+	if item := data.Item; item != nil && item.Phase == ballots.ItemOpen {
+		out.Open, out.Roll = &item.Ballot, item.Registered
+	}
+	page, part := "cast", "board"
+	switch query.Get("view") {
+	case "projector":
+		out.Tag, page, part = data.Version, "projector", "stage"
+	case "door":
+		out.Tag = data.Version
+	}
+	var html strings.Builder
+	if err := s.RenderPart(&html, language, page, part, data); err != nil {
+		return err
+	}
+	out.HTML = html.String()
+	return x.SendJSON(out)
+}
