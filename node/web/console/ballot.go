@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
@@ -18,8 +19,9 @@ import (
 // ballotData is the data shared by all pages about a ballot.
 type ballotData struct {
 	*ballots.BallotStatus
-	Here          string // name of the page
-	Officer, Desk bool   // the user's roles in this ballot
+	Meeting       *ballots.MeetingStatus // nil unless the ballot is a meeting
+	Here          string                 // name of the page
+	Officer, Desk bool                   // the user's roles in this ballot
 	Node          ledger.Origin
 	names         map[ledger.Origin]string // see deskNames
 }
@@ -44,7 +46,19 @@ func (c *console) ballotNamed(x *web.Exchange, page, name string) (ballotData, e
 		return ballotData{}, err
 	}
 	own, _ := c.Node.Reader().Own()
-	return ballotData{s, page, x.HasRole(users.Officer), x.HasRole(users.Desk) && (len(s.Desks) > 0 || s.Sealed != nil), own, c.deskNames(x)}, nil
+	b := ballotData{
+		BallotStatus: s, Here: page, Officer: x.HasRole(users.Officer), Node: own, names: c.deskNames(x),
+		Desk: x.HasRole(users.Desk) && (len(s.Desks) > 0 || s.Sealed != nil),
+	}
+	return b, b.readMeeting(x.Context(), c.meetings(x))
+}
+
+// readMeeting sets Meeting if the ballot is one.
+func (b *ballotData) readMeeting(ctx context.Context, m ballots.Meetings) (err error) {
+	if b.IsMeeting {
+		b.Meeting, err = m.Meeting(ctx, ballots.MeetingQuestion{Meeting: b.ID.String()}, nil)
+	}
+	return err
 }
 
 // Path returns the path of the ballot's task list. Its other pages are below it.
@@ -112,7 +126,7 @@ type ballotPageData struct {
 
 // WithoutRegistrar reports whether this party's officer can state a result that does not need the registrar.
 func (b ballotPageData) WithoutRegistrar() bool {
-	return b.Officer && b.Is("cosigner") && !b.Is("registrar") && b.Opened != nil && b.Phase != election.PhaseClosed
+	return b.Officer && !b.IsMeeting && b.Is("cosigner") && !b.Is("registrar") && b.Opened != nil && b.Phase != election.PhaseClosed
 }
 
 // awaitedParty is a partner that the ballot is waiting for.
@@ -144,7 +158,7 @@ func (b ballotPageData) AwaitedParties() (all []awaitedParty) {
 
 // Reschedules reports whether the user can move the planned end on this node.
 func (b ballotData) Reschedules() bool {
-	return b.Registers() && (b.Phase == election.PhaseDefined || b.Phase == election.PhaseOpen)
+	return b.Registers() && !b.IsMeeting && (b.Phase == election.PhaseDefined || b.Phase == election.PhaseOpen)
 }
 
 // LocalEnd formats the planned end for a datetime-local input, in the ballot's time zone or UTC.
@@ -173,6 +187,9 @@ func (c *console) showBallot(x *web.Exchange) error {
 	data, err := c.readBallotPage(x)
 	if err != nil {
 		return err
+	}
+	if b := data.(ballotPageData); b.ItemOf != nil { // the chair's page runs it
+		return x.Redirect(b.ItemPath())
 	}
 	return x.ShowPage("ballot", data)
 }

@@ -247,8 +247,8 @@ var templateFunctions = template.FuncMap{
 }
 
 // uncountedQuestion wraps a question of a draft for the templates that results use too.
-func uncountedQuestion(q ballots.DraftQuestion, weights bool) published.Question {
-	return published.Question{DraftQuestion: q, Weights: weights}
+func uncountedQuestion(q ballots.DraftQuestion, of *ballots.BallotDraft) published.Question {
+	return published.Question{DraftQuestion: q, Weights: of.Weights, InMeeting: of.Item != nil}
 }
 
 // replaceableText describes how often a vote may be replaced. It is empty if there is no limit.

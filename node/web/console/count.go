@@ -39,6 +39,7 @@ type tieData struct {
 	Decides bool   // the user can record a decision
 	Picks   int    // how many options a decision names
 	Ways    []tieWay
+	RunOff  *runOffForm // nil outside a meeting
 }
 
 // tieWay is a way to settle a tie. Text is the key of its label.
@@ -47,17 +48,26 @@ type tieWay struct {
 	Text string
 }
 
-// Tie returns the data of the part "tie" for the question at an index.
-func (d countData) Tie(index int, q published.Question) tieData {
+var runOffWay = tieWay{election.ByRunOff, "count.tie-run-off"}
+
+// runOffForm is the button that opens the run-off of a meeting's item.
+type runOffForm struct{ Path, Item string }
+
+func newTie(index int, q published.Question, path string, several, decides bool) tieData {
 	tie := tieData{
-		Question: q, Index: index, Path: d.Path(), Several: len(d.Definition.Questions) > 1,
-		Decides: d.Officer && d.Is("registrar"), Picks: max(q.Outcome.TiedSeats, 1),
+		Question: q, Index: index, Path: path, Several: several, Decides: decides, Picks: max(q.Outcome.TiedSeats, 1),
 		Ways: []tieWay{{election.ByLot, "count.tie-lot"}, {election.ByChair, "count.tie-chair"}},
 	}
 	if !q.Motion {
-		tie.Ways = append(tie.Ways, tieWay{election.ByRunOff, "count.tie-run-off"})
+		tie.Ways = append(tie.Ways, runOffWay)
 	}
 	return tie
+}
+
+// Tie returns the data of the part "tie" for the question at an index. An item's ties are settled
+// on the chair's page.
+func (d countData) Tie(index int, q published.Question) tieData {
+	return newTie(index, q, d.Path(), len(d.Definition.Questions) > 1, d.Registers() && d.ItemOf == nil)
 }
 
 // sendRankings answers with the BLT file that has the given name.
@@ -84,14 +94,27 @@ func (c *console) readCountPage(x *web.Exchange) (any, error) {
 		return nil, err
 	}
 	t, err := c.elections(x).Tally(x.Context(), ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}, Sums: true}, nil)
-	data := countData{ballotData: b, Tally: t}
-	if site := c.status().Public; site != "" {
-		data.PublicPage = site + "/" + cmp.Or(b.Language, "en") + "/elections/" + b.ID.String()
+	return countData{ballotData: b, Tally: t, PublicPage: c.resultPage(b)}, err
+}
+
+// resultPage returns the URL of a ballot's public page, or "" if this node serves none.
+func (c *console) resultPage(b ballotData) string {
+	site := c.status().Public
+	if site == "" {
+		return ""
 	}
-	return data, err
+	return site + "/" + cmp.Or(b.Language, "en") + "/elections/" + b.ID.String()
 }
 
 func (c *console) showCount(x *web.Exchange) error {
+	switch b, err := c.ballotOf(x, "minutes"); {
+	case err != nil:
+		return err
+	case b.IsMeeting:
+		return c.showMinutes(x, b)
+	case b.Item != nil && (b.Item.Stopped || b.Item.Invalid != ""): // it has no outcome
+		return x.Redirect(b.ItemPath())
+	}
 	data, err := c.readCountPage(x)
 	if err != nil {
 		return err

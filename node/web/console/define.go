@@ -16,6 +16,7 @@ import (
 )
 
 // defineData is what the page "define" shows: the form for a new or amended ballot, and a preview.
+// The same form edits an item of a meeting's agenda. A meeting itself has the page "newmeeting".
 type defineData struct {
 	Form    *web.Form
 	Stored  *ballots.BallotDraft // the ballot being amended; empty for a new one
@@ -27,6 +28,9 @@ type defineData struct {
 	// notices, which the form sends back to confirm them.
 	Notices  []string
 	Reviewed string
+
+	Meeting *ballots.MeetingStatus // the meeting whose item is edited; otherwise nil
+	Item    string                 // the ID of that item; empty for a new one
 
 	Parties []health.Party
 	CanSeal bool // a secret ballot is possible: there are enough cosigners, or this is the only party
@@ -53,6 +57,9 @@ func (c *console) showDefine(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
+	if data.Stored.Meeting != nil {
+		return c.showMeetingForm(x, data)
+	}
 	header, err := newRecordHeader()
 	if err != nil {
 		return err
@@ -75,7 +82,13 @@ func (c *console) showDefine(x *web.Exchange) error {
 
 // show renders the form with a preview of its current values, which may be incomplete.
 func (d *defineData) show(x *web.Exchange) error {
+	if d.Stored.Meeting != nil {
+		return x.ShowPageAs(d.Form.Status(), "newmeeting", d)
+	}
 	d.Preview = readDraft(x, &web.Form{Values: d.Form.Values}, d)
+	if d.Meeting != nil {
+		d.Preview.Item = &d.Meeting.ID
+	}
 	for i := range d.Preview.Questions {
 		q := &d.Preview.Questions[i]
 		q.Options = q.Answers(d.Preview.Language)
@@ -83,26 +96,33 @@ func (d *defineData) show(x *web.Exchange) error {
 	return x.ShowPageAs(d.Form.Status(), "define", d)
 }
 
-// submitDefine handles all buttons of the form.
 func (c *console) submitDefine(x *web.Exchange) error {
 	data, err := c.newDefinePage(x)
 	if err != nil {
 		return err
 	}
-	data.Form = x.TypedForm()
-	switch form := data.Form; {
+	if data.Stored.Meeting != nil {
+		return c.submitMeetingForm(x, data)
+	}
+	return data.submit(x, c.saveDraft)
+}
+
+// submit handles all buttons of the form. It calls save with a complete draft.
+func (d *defineData) submit(x *web.Exchange, save func(*web.Exchange, *defineData, *ballots.BallotDraft) error) error {
+	d.Form = x.TypedForm()
+	switch form := d.Form; {
 	case form.Value("add-question") != "":
-		data.Focus = addQuestion(form, form.Value("add-question"))
+		d.Focus = addQuestion(form, form.Value("add-question"))
 	case form.Value("add-candidate") != "":
-		data.Focus = addCandidate(form, form.Value("add-candidate"))
+		d.Focus = addCandidate(form, form.Value("add-candidate"))
 	case form.Value("remove-question") != "":
 		removeQuestion(form, form.Value("remove-question"))
 	case form.Value("save") != "":
-		if draft := readDraft(x, form, data); !form.Failed() {
-			return c.saveDraft(x, data, draft)
+		if draft := readDraft(x, form, d); !form.Failed() {
+			return save(x, d, draft)
 		}
 	}
-	return data.show(x)
+	return d.show(x)
 }
 
 // saveDraft writes a ballot. If there are warnings, or it is an amendment, the officer first has to
@@ -147,8 +167,10 @@ var fieldOfReason = map[string]string{"bad-time": "closes", "secrecy-weakened": 
 
 // draftNotices returns the notices that an officer has to read before a draft is saved.
 func draftNotices(x *web.Exchange, plan *ballots.Acted) []string {
-	// The form itself shows this warning, beside the choice.
-	notices := slices.DeleteFunc(slices.Clone(plan.Warnings), func(w string) bool { return w == ballots.SoleTrusteeWarning })
+	// The form itself shows these warnings, beside the choice.
+	notices := slices.DeleteFunc(slices.Clone(plan.Warnings), func(w string) bool {
+		return w == ballots.SoleTrusteeWarning || w == ballots.ConsentNotice
+	})
 	if plan.Action != ballots.ActionAmend {
 		return append(notices, plan.Changes...)
 	}
@@ -197,10 +219,13 @@ func (d *defineData) Desks() []health.Party { return withOthers(d.Parties, d.Sto
 // Trustees returns the nodes that can be trustees: the cosigners, and any other node that is one already.
 func (d *defineData) Trustees() []health.Party {
 	cosigners := slices.DeleteFunc(slices.Clone(d.Parties), func(p health.Party) bool { return !p.Cosigner })
-	if d.Stored.Sealed == nil {
-		return cosigners
+	switch {
+	case d.Stored.Meeting != nil:
+		return withOthers(cosigners, d.Stored.Meeting.Trustees)
+	case d.Stored.Sealed != nil:
+		return withOthers(cosigners, d.Stored.Sealed.Trustees)
 	}
-	return withOthers(cosigners, d.Stored.Sealed.Trustees)
+	return cosigners
 }
 
 // TrusteesChanged reports whether the form leaves out a trustee, or has an error about them.

@@ -48,6 +48,7 @@ var namedMajorities = []namedMajority{
 	{"simple", true, ballots.DraftThreshold{Of: election.OfForAndAgainst, More: [2]int64{1, 2}}},
 	{"two-thirds", true, ballots.DraftThreshold{Of: election.OfForAndAgainst, Least: [2]int64{2, 3}}},
 	{"members", true, ballots.DraftThreshold{Of: election.OfRegistered, More: [2]int64{1, 2}}},
+	{"all-members", true, ballots.DraftThreshold{Of: election.OfMembers, More: [2]int64{1, 2}}},
 	{"absolute", false, ballots.DraftThreshold{Of: election.OfCast, More: [2]int64{1, 2}}},
 }
 
@@ -154,6 +155,9 @@ func fillQuestion(set func(name, value string), q ballots.DraftQuestion, d *ball
 		}
 	}
 	if t := q.Turnout; t != nil {
+		if t.Of == election.OfMembers {
+			set("turnout-of", string(t.Of))
+		}
 		if set("turnout", formShare(t)); t.Least[1] == 0 {
 			set("turnout-more", "on")
 		}

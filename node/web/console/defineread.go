@@ -52,7 +52,7 @@ func readDraft(x *web.Exchange, form *web.Form, page *defineData) *ballots.Ballo
 	d.Proxies = r.number("proxies", 0, election.MaxProxies)
 	maxOverwrite := math.MaxInt32
 	if r.Value("votes") == votesSecret {
-		r.secrecy(d, stored, page.Sole)
+		r.secrecy(d, page)
 		maxOverwrite = election.MaxSealedOverwrite
 	}
 	if r.Value("overwrite") != "" {
@@ -88,16 +88,11 @@ func (r draftReader) times(d, stored *ballots.BallotDraft) {
 	}
 }
 
-func (r draftReader) secrecy(d, stored *ballots.BallotDraft, sole bool) {
-	was := cmp.Or(stored.Sealed, new(ballots.DraftSealed))
-	d.Sealed = &ballots.DraftSealed{Trustees: keepOrder(r.Values["trustee"], was.Trustees)}
-	switch {
-	case sole:
-		d.Sealed.Trustees = nil // the default is this node
-	case len(d.Sealed.Trustees) < sealed.MinTrustees:
-		r.fail("votes", "define.few-trustees", "Least", sealed.MinTrustees)
-	default:
-		d.Sealed.Threshold = r.number("threshold", len(d.Sealed.Trustees)/2+1, len(d.Sealed.Trustees))
+func (r draftReader) secrecy(d *ballots.BallotDraft, page *defineData) {
+	was := cmp.Or(page.Stored.Sealed, new(ballots.DraftSealed))
+	d.Sealed = new(ballots.DraftSealed)
+	if page.Meeting == nil { // an item has its meeting's trustees
+		d.Sealed.Trustees, d.Sealed.Threshold = r.trustees(was.Trustees, page.Sole)
 	}
 	if slices.ContainsFunc(d.Questions, func(q ballots.DraftQuestion) bool { return q.Rule != "" }) {
 		r.fail("votes", "define.secret-ranked")
@@ -105,6 +100,19 @@ func (r draftReader) secrecy(d, stored *ballots.BallotDraft, sole bool) {
 	if len(d.Desks) > 0 || d.Original {
 		r.fail("votes", "define.secret-desks")
 	}
+}
+
+// trustees reads the trustees and their threshold. Was lists the stored ones.
+func (r draftReader) trustees(was []string, sole bool) (trustees []string, threshold int) {
+	trustees = keepOrder(r.Values["trustee"], was)
+	switch {
+	case sole:
+		return nil, 0 // the default is this node
+	case len(trustees) < sealed.MinTrustees:
+		r.fail("votes", "define.few-trustees", "Least", sealed.MinTrustees)
+		return trustees, 0
+	}
+	return trustees, r.number("threshold", len(trustees)/2+1, len(trustees))
 }
 
 // question reads a question. Was is its stored version, or empty.
@@ -123,7 +131,7 @@ func (r draftReader) question(key string, was ballots.DraftQuestion, language st
 		q.Threshold = r.share(key+"-share", election.ThresholdOf(r.Value(key+"-of")))
 	}
 	if r.Value(key+"-turnout") != "" {
-		q.Turnout = r.share(key+"-turnout", election.OfRegistered)
+		q.Turnout = r.share(key+"-turnout", cmp.Or(election.ThresholdOf(r.Value(key+"-turnout-of")), election.OfRegistered))
 	}
 	return q
 }

@@ -95,6 +95,12 @@
 //	keypart.go         this party's key share of a secret ballot
 //	defineread.go      converts the form into a draft
 //	votetasks.go       the task list of a vote
+//	meetings.go        the routes of meetings; meetingform.go creates or amends one
+//	meetingtasks.go    the task list of a meeting
+//	agenda.go          a meeting's agenda, and the form for an item
+//	chair.go           opening, closing and amending items
+//	attendance.go      checking members in and out
+//	minutes.go         a meeting's results, minutes and certificate
 //	count.go           a ballot's tally and its files
 //	checks.go          possible duplicates in a ballot
 //	desk.go            voting at a desk

@@ -26,7 +26,7 @@ func (c *console) electionRoutes() []web.Route {
 		{Pattern: "GET /api/parts/elections/{ballot}/count", Needs: both, Quiet: true, Handle: c.followCount},
 		{Pattern: "GET /elections/{ballot}/files/{file}", Needs: both, Handle: c.sendBallotFile},
 		{Pattern: "GET /elections/{ballot}/checks", Needs: users.Officer, Handle: c.showChecks},
-	}, c.rollRoutes(), c.deskRoutes(), c.keyPartRoutes())
+	}, c.meetingRoutes(), c.rollRoutes(), c.deskRoutes(), c.keyPartRoutes())
 }
 
 // votesData is what the page "votes" shows, newest first.

@@ -24,7 +24,7 @@ func (c *console) menu() []web.MenuEntry {
 
 // sections maps a page to its menu entry, if its path does not begin with that of the entry.
 var sections = map[string]string{
-	"address": "votes",
-	"record":  "records", "setup": "network", "invited": "network", "invitation": "network",
+	"address": "votes", "newmeeting": "votes",
+	"record": "records", "setup": "network", "invited": "network", "invitation": "network",
 	"backup": "administration", "recount": "audit", "earlier": "network", "parties": "network",
 }

@@ -122,7 +122,11 @@ func (c *console) waitingBallots(ctx context.Context, x *web.Exchange, s *health
 			return all, err
 		}
 		kept := x.Text("overview.kept", "Party", b.Parties.Of(b.Registrar))
-		for _, task := range c.taskList(x, ballotData{BallotStatus: b, Officer: true, Node: own}) {
+		data := ballotData{BallotStatus: b, Officer: true, Node: own}
+		if err := data.readMeeting(ctx, ballots.MeetingsOf(e)); err != nil {
+			return all, err
+		}
+		for _, task := range c.taskList(x, data) {
 			if task.Urgent && len(task.Actions) > 0 {
 				all = append(all, pendingTask{Do: task.Actions[0].Label, Path: task.Actions[0].Path, What: kept, Of: b.Title})
 			}

@@ -55,6 +55,9 @@ func (c *console) showRoll(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
+	if b.IsMeeting {
+		return x.Redirect(b.Path() + "/attendance")
+	}
 	data := rollData{ballotData: b, Find: x.TypedForm().Value("find"), NotVoted: x.FormValue("show") == "not-voted"}
 	return c.withRegistry(x, func(r *registry.Registry) error {
 		all, err := r.Voters(x.Context(), registry.OfVoters{Ballot: b.ID.String(), NotVoted: data.NotVoted, Find: data.Find}, nil)

@@ -12,13 +12,14 @@ import (
 // The steps of the first start that follow the question of what the user wants to do.
 const (
 	stepVote     = "vote"     // who will check the votes
+	stepMeeting  = "meeting"  // the same, before a meeting
 	stepBooks    = "books"    // who will check the books
 	stepPartners = "partners" // the names of the partners to invite
 	stepJoin     = "join"
 	stepRestore  = "restore"
 )
 
-var startSteps = []string{stepVote, stepBooks, stepPartners, stepJoin, stepRestore}
+var startSteps = []string{stepVote, stepMeeting, stepBooks, stepPartners, stepJoin, stepRestore}
 
 // restartTimeout bounds the wait for a restart that has been requested.
 const restartTimeout = 5 * time.Second
@@ -35,13 +36,16 @@ func (c *console) showStartStep(x *web.Exchange) error {
 }
 
 // start takes the answer to who will check the records. Alone, the organisation gets a network of
-// its own at once, and goes on to its first vote or book.
+// its own at once, and goes on to its first vote, meeting or book.
 func (c *console) start(x *web.Exchange) error {
 	data, form := c.setupData(), x.TypedForm()
 	data.Form, data.Step = form, stepVote
 	next := "/votes/new"
-	if form.Value("for") == stepBooks {
+	switch form.Value("for") {
+	case stepBooks:
 		data.Step, next = stepBooks, "/books/new"
+	case stepMeeting:
+		data.Step, next = stepMeeting, "/meetings/new"
 	}
 	name, alone := form.Value("party"), form.Has("who", "alone")
 	if !alone && !form.Has("who", "partners") {

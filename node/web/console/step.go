@@ -62,7 +62,7 @@ func (c *console) showStep(x *web.Exchange, q stepData) error {
 // stepTexts are the actions that need a confirmation, with the keys of their titles. The last one concerns one voter.
 var stepTexts = map[election.Action]string{
 	election.ActionServe: "step.serve", election.ActionOpen: "step.open", election.ActionClosing: "step.closing", election.ActionClose: "step.close", election.ActionReschedule: "step.reschedule",
-	election.ActionKeyOffer: "step.accept", election.ActionCountSum: "step.count", election.ActionResult: "step.result", election.ActionDecide: "step.decide", election.ActionWithdraw: "step.withdraw",
+	election.ActionConsent: "step.consent", election.ActionCertify: "step.certify", election.ActionKeyOffer: "step.accept", election.ActionCountSum: "step.count", election.ActionResult: "step.result", election.ActionDecide: "step.decide", election.ActionWithdraw: "step.withdraw",
 }
 
 // readAct returns the action that a request names.
@@ -106,7 +106,9 @@ func (c *console) confirmStep(x *web.Exchange) error {
 		q.Fields = append(q.Fields, field{"closes", a.Closes}, field{"zone", a.Zone}, field{"autoclose", x.FormValue("autoclose")})
 	}
 	if b := a.Decide; b != nil {
-		q.Back += "/count"
+		if plan.Ballot.ItemOf == nil {
+			q.Back += "/count"
+		}
 		q.Fields = append(q.Fields, field{"question", b.Question}, field{"by", string(b.By)}, field{"exclude", b.Exclude}, field{"note", b.Note})
 		for _, id := range b.Order {
 			q.Fields = append(q.Fields, field{"winner", id})
@@ -139,6 +141,10 @@ func (c *console) describeStep(x *web.Exchange, a ballots.Act, q *stepData) erro
 		return err
 	}
 	held := b.Held
+	if b.IsMeeting && a.Action == election.ActionOpen {
+		q.Do, q.Changes = "meeting.start", []string{x.Text("tasks.members-added", "Count", held.Registered.Number), x.Text("meeting.start-means")}
+		return nil
+	}
 	switch a.Action {
 	case election.ActionServe:
 		q.Changes = []string{x.Text("step.serve-means")}
@@ -211,8 +217,14 @@ func (c *console) performStep(x *web.Exchange) error {
 	case election.ActionWithdraw:
 		back += "/voter/" + done.Reg
 	case election.ActionResult, election.ActionDecide:
-		if a.At == "" {
+		if a.At == "" && done.Ballot.ItemOf == nil {
 			back += "/count"
+		}
+	case election.ActionCertify:
+		back += "/count"
+	case election.ActionOpen:
+		if done.Ballot.IsMeeting {
+			back += "/chair"
 		}
 	}
 	return x.Redirect(back)

@@ -22,11 +22,12 @@ func (c *console) voterName(x *web.Exchange, a *ballots.Acted) (name string, err
 // voterData is what the page "voter" shows: what happened to one voter.
 type voterData struct {
 	ballotData
-	Story *ballots.Story
-	Reg   string
-	Voter *registry.NamedVoter // nil if the voter was taken off the roll
-	Page  string               // the casting page's URL
-	Sheet string               // file with the card that was just made; empty without one
+	Story   *ballots.Story
+	Reg     string
+	Voter   *registry.NamedVoter // nil if the voter was taken off the roll
+	Page    string               // the casting page's URL
+	Sheet   string               // file with the card that was just made; empty without one
+	Present bool                 // at the meeting, if the ballot is one
 	registry.Proxies
 }
 
@@ -57,6 +58,13 @@ func (c *console) showVoter(x *web.Exchange) error {
 		if err != nil {
 			return err
 		}
+		if data.Voter != nil && b.IsMeeting {
+			found, err := c.meetings(x).Attendees(x.Context(), ballots.AttendeesQuestion{Meeting: b.ID.String(), Card: data.Voter.Card}, nil)
+			if err != nil {
+				return err
+			}
+			data.Present = len(found) == 1 && found[0].Present
+		}
 		if data.Voter != nil {
 			if data.Proxies, err = r.ProxiesOf(x.Context(), b.BallotStatus, data.Voter.VoterID, data.Voter.Proxy); err != nil {
 				return err
@@ -67,7 +75,7 @@ func (c *console) showVoter(x *web.Exchange) error {
 }
 
 // giveProxy grants or revokes a proxy. A card voter who revokes one after the opening gets a new
-// card, because the holder has the old one.
+// card, because the holder has the old one. In a meeting, so does the new holder of a proxy.
 func (c *console) giveProxy(x *web.Exchange) error {
 	b, err := c.ballotOf(x, "voter")
 	if err != nil {
@@ -81,6 +89,9 @@ func (c *console) giveProxy(x *web.Exchange) error {
 		}
 		if holder == "" && b.Opened != nil && voter.Card != nil {
 			return c.reissue(x, r, registry.Reissue{Ballot: b.ID.String(), Voter: voter.Reg.String(), InPerson: true}, "voter.in-person")
+		}
+		if b.InSession() {
+			return c.reissue(x, r, registry.Reissue{Ballot: b.ID.String(), Voter: voter.Reg.String(), Holder: holder}, "voter.give")
 		}
 		of := registry.Proxy{Ballot: b.ID.String(), Voter: voter.Reg.String(), InPerson: holder == "", DryRun: !c.isConfirmed(x)}
 		do := "voter.in-person"

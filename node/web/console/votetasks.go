@@ -79,7 +79,11 @@ type voteProgress struct {
 
 // taskList returns this node's tasks in a vote.
 func (c *console) taskList(x *web.Exchange, b ballotData) (list []voteTask) {
-	for _, describe := range voteTasks {
+	tasks := voteTasks
+	if b.Meeting != nil {
+		tasks = meetingTasks
+	}
+	for _, describe := range tasks {
 		t := describe(voteProgress{b, c, x})
 		if t == nil {
 			continue
