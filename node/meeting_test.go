@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/records"
 	"slices"
 	"strings"
@@ -43,6 +44,12 @@ func TestMeetingOnOneNode(t *testing.T) {
 	if s := r.status(0); s.Unassisted != 1 {
 		t.Errorf("%d voters may have no phone, want the one from the tablet", s.Unassisted)
 	}
+	client := r.nodes[0].casting.Client(hallAddress)
+	promised, err := client.Ballot(t.Context(), r.genesis().Network(), r.id)
+	must(t, err)
+	promised.Definition.Meeting.Secret = true // as if a node offered this item to the card of a secret meeting
+	_, err = client.Item(t.Context(), promised, election.CardKeyOf(r.key(voterID(0))))
+	r.refused(err, "node-lies")
 	_, err = r.tryChair(ballots.Chairing{Action: ballots.ChairEnd})
 	r.refused(err, "item-open")
 	accounts := r.close()
@@ -188,6 +195,32 @@ func TestMeetingOnThreeNodes(t *testing.T) {
 	r.until("the trustee has caught up", func() bool { return r.status(2).Phase == election.PhaseClosed })
 	if agenda := r.status(2).Agenda; len(agenda) != 3 {
 		t.Errorf("the partner knows the items %+v", agenda)
+	}
+}
+
+func TestStalledTrusteeIsOmitted(t *testing.T) {
+	t.Parallel()
+	r := newMeetingRig(t, 3, true)
+	writeFile(t, r.options[2].Data, trustee.Dir, "a file, so that no key share can be stored")
+	r.convene(ballots.BallotDraft{Meeting: new(ballots.DraftMeeting)}, 7, nil)
+	r.attend(voterIDs(0, 7), nil)
+	r.add(motion("Committee", true))
+	if s := r.open().Definition.Sealed; len(s.Trustees) != 2 || s.Threshold != 2 || slices.Contains(s.Trustees, r.nodes[2].node.own.String()) {
+		t.Errorf("the item has %+v", s)
+	}
+	r.vote(2, "yes", voterIDs(0, 7)...)
+	r.want(r.close(), "yes 7, no 0, abstain 0 of 7: carried")
+
+	// Both trustees are needed, so the partner's share must follow the office's.
+	var shares []ledger.Origin
+	for e, err := range r.nodes[1].node.store.Chain(t.Context()) {
+		must(t, err)
+		if rec, err := record.Parse(e.Record); err == nil && election.Decode(e.Header.Kind, rec).Action == election.ActionCountShare {
+			shares = append(shares, e.Header.Origin)
+		}
+	}
+	if !slices.Equal(shares, []ledger.Origin{*r.nodes[0].node.own, *r.nodes[1].node.own}) {
+		t.Errorf("the partial decryptions came from %v", shares)
 	}
 }
 

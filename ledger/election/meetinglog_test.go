@@ -270,3 +270,23 @@ func TestSecrecyOfItemsAndAmendedMeetings(t *testing.T) {
 		}
 	}
 }
+
+// TestMeetingRecordsAreNoEvents checks that the new records leave an existing ballot's result alone.
+func TestMeetingRecordsAreNoEvents(t *testing.T) {
+	t.Parallel()
+	s := newSecret(t, func(d *election.Definition) { d.Sealed = nil })
+	s.register("ana", nil)
+	s.vouch()
+	before := canonical(s.count())
+	for _, payload := range []func() (*record.Dict, error){
+		(&election.Attend{Meeting: s.d.ID, In: []string{"ana"}}).Payload,
+		(&election.MeetingNote{Meeting: s.d.ID, Text: "note"}).Payload,
+		func() (*record.Dict, error) { return election.ConsentPayload(s.d.ID) },
+	} {
+		p, err := payload()
+		s.say("registrar", election.KindBallot, p, err)
+	}
+	if s.vouch(); canonical(s.count()) != before {
+		t.Errorf("the result changes from %s to %s", before, canonical(s.count()))
+	}
+}

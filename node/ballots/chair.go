@@ -203,7 +203,20 @@ func (m *sitting) definitionOf(item *AgendaItem) (*election.Definition, error) {
 			return nil, badAgenda("item %s is secret, but the meeting has no trustees", item.Number)
 		}
 	}
-	return d.Definition(m.Registrar, m.parties)
+	def, err := d.Definition(m.Registrar, m.parties)
+	if err != nil {
+		return nil, err
+	}
+	// Return it as it would be read back, so that it can be compared with a prepared definition.
+	payload, err := def.Payload()
+	if err != nil {
+		return nil, err
+	}
+	r, err := record.FromDict(new(record.Dict).Set(record.Text(record.KeyPayload), payload))
+	if err != nil {
+		return nil, err
+	}
+	return election.Decode(election.KindBallot, r).Definition, nil
 }
 
 // prepared returns the newest item if it is unopened, and nil otherwise. Older unopened items are

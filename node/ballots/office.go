@@ -129,7 +129,8 @@ func (o *office) find(ctx context.Context, name string) (b, former *livetally.Ba
 	}
 	current := func(b livetally.Ballot) bool { return b.Newest == b.ID }
 	if len(official) == 0 {
-		official = latestItems(titled)
+		titled = latestItems(titled)
+		official = titled
 		if slices.ContainsFunc(titled, current) { // superseded ballots may have had the same title
 			official = slices.DeleteFunc(titled, func(b livetally.Ballot) bool { return !current(b) })
 		}

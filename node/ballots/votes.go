@@ -183,6 +183,9 @@ func (s *ballotState) actingFor(p *recordPlan, r *election.Registration, in *Reg
 	if in.Desk == "" && s.Voters == election.ByDesk {
 		return problem.Refuse(problem.ClassFailure, "desks-only", "name the voter's desk", "the ballot takes votes at desks only").Try(problem.GiveOption, "desk")
 	}
+	if s.Meeting != nil && !s.Weights && r.Weight != 1 {
+		return problem.Refuse(problem.ClassUsage, "bad-weight", "leave it out", "voter %s has a weight, and in a meeting without weights nobody does", r.VoterID)
+	}
 	if in.Desk != "" && s.Voters == election.ByCard {
 		return problem.Refuse(problem.ClassFailure, "cards-only", "give the voter a card", "the ballot takes votes by card only").Try(problem.GiveOption, "new-card")
 	}
