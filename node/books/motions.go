@@ -52,11 +52,14 @@ const (
 	MotionRejected  MotionState = "not-carried" // or its vote was abandoned
 	MotionPending   MotionState = "not-final"
 	MotionRehearsal MotionState = "rehearsal"
-	MotionUnknown   MotionState = "unknown" // the ledger has no such motion
+	MotionAmendment MotionState = "amendment" // it only rewords another motion of a meeting
+	MotionNoQuorum  MotionState = "no-quorum" // a meeting voted on it without its quorum
+	MotionUnknown   MotionState = "unknown"   // the ledger has no such motion
 )
 
 var motionFaults = map[MotionState]string{
 	MotionRejected: "was not carried", MotionPending: "has no final result yet", MotionRehearsal: "was only a rehearsal", MotionUnknown: "is not in this ledger",
+	MotionAmendment: "only amends another motion", MotionNoQuorum: "was put to a meeting without a quorum",
 }
 
 // Name returns the name by which a request cites the motion.

@@ -7,6 +7,7 @@ package motions
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/election"
@@ -52,6 +53,12 @@ func stateOf(t *ballots.Tally, question int) books.MotionState {
 	switch {
 	case t.Test:
 		return books.MotionRehearsal
+	case t.Item.Void():
+		return books.MotionRejected
+	case t.Item != nil && isAmendment(t.Item.Number):
+		return books.MotionAmendment
+	case t.Item != nil && t.Phase == election.PhaseClosed && !t.Item.Attendance.QuorumMet:
+		return books.MotionNoQuorum
 	case t.Phase != election.PhaseClosed, t.Final == ballots.Provisional, t.Sealed.Hides():
 		return books.MotionPending
 	case t.OutcomeOf(question).Motion == election.Carried:
@@ -60,7 +67,11 @@ func stateOf(t *ballots.Tally, question int) books.MotionState {
 	return books.MotionRejected
 }
 
-// maxOffered is the number of closed ballots that [Finder.Carried] counts.
+// isAmendment reports whether a motion's number derives from another, as 2a does. The ledger has no
+// other sign of an amendment, and run-offs, which are numbered alike, are never motions.
+func isAmendment(number string) bool { return strings.Trim(number, "0123456789") != "" }
+
+// maxOffered is the number of meetings and closed ballots that [Finder.Carried] counts.
 const maxOffered = 50
 
 // Carried returns the carried motions of the most recent ballots, newest first.
@@ -69,13 +80,37 @@ func (f Finder) Carried(ctx context.Context) (all []books.Motion, err error) {
 	if err != nil {
 		return nil, err
 	}
-	listed = slices.DeleteFunc(listed, func(b ballots.ListedBallot) bool { return !b.Official || b.Test || b.Phase != election.PhaseClosed })
+	listed = slices.DeleteFunc(listed, func(b ballots.ListedBallot) bool {
+		return !b.Official || b.Test || b.Phase != election.PhaseClosed && !b.IsMeeting
+	})
 	for _, b := range slices.Backward(listed[max(0, len(listed)-maxOffered):]) {
-		some, err := f.Of(ctx, b.ID.String(), nil)
+		some, err := f.decidedIn(ctx, &b)
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, some...)
 	}
 	return slices.DeleteFunc(all, func(m books.Motion) bool { return m.State != books.MotionCarried }), nil
+}
+
+// decidedIn returns the motions of a ballot, or those of a meeting's counted items.
+func (f Finder) decidedIn(ctx context.Context, b *ballots.ListedBallot) (all []books.Motion, err error) {
+	if !b.IsMeeting {
+		return f.Of(ctx, b.ID.String(), nil)
+	}
+	m, err := ballots.MeetingsOf(f.Ballots).Meeting(ctx, ballots.MeetingQuestion{Meeting: b.ID.String()}, nil)
+	if err != nil {
+		return nil, err
+	}
+	for _, item := range m.Agenda {
+		if item.Result == nil {
+			continue
+		}
+		some, err := f.Of(ctx, item.Result.ID.String(), nil)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, some...)
+	}
+	return all, nil
 }
