@@ -19,8 +19,8 @@ func newVaultImportCmd(a *app) *cobra.Command {
 		Use:   "import [FILE]",
 		Short: "Import the people from the previous network's vault",
 		Long: `Takes over everybody in the vault of the network that this one succeeds. If this node kept that vault, it is there. If
-somebody else did, FILE is a copy of it: the file vault/sealed in their data directory. It is encrypted, and is opened
-with the passphrase that they used.
+somebody else did, FILE is a copy of it: the file vault/sealed in their data directory, or the archive with receipts that their
+console offers. It is encrypted, and is opened with the passphrase that they used.
 
 Without a vault, one is created with the same passphrase. Set your own with "pyvnode vault rotate".`,
 		Example: `  pyvnode vault import

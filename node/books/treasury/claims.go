@@ -314,7 +314,7 @@ func (c *Claim) PageIn(w paper.Words) *paper.Page {
 		p.About = append(p.About, [2]string{"left out", text})
 	}
 	for _, column := range c.Scheme.Columns {
-		p.Heads = append(p.Heads, paper.Head{Name: column[0], Amount: column[1] == "amount"})
+		p.Heads = append(p.Heads, paper.Head{Name: column[0], Amount: column[1] == "amount", Spare: column[1] == ""})
 	}
 	if len(c.Omitted) > 0 {
 		p.Annex = c.OmittedPage(w)

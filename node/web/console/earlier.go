@@ -1,6 +1,7 @@
 package console
 
 import (
+	"net/http"
 	"slices"
 
 	"pyvnode/ledger"
@@ -223,7 +224,15 @@ func (c *console) sendVault(x *web.Exchange, data string) error {
 	if err != nil {
 		return err
 	}
-	return x.SendFile("people.vault", "application/octet-stream", raw)
+	if !x.URL.Query().Has("receipts") {
+		return x.SendFile("people.vault", "application/octet-stream", raw)
+	}
+	x.SetFileHeaders("people.tar", "application/x-tar")
+	if err := vault.WriteArchive(x.LongAnswer(), data, raw); err != nil {
+		c.log.Warn("the receipts were not sent completely", x.LogAttr(), "error", err)
+		panic(http.ErrAbortHandler) // so that the browser notices
+	}
+	return nil
 }
 
 // openingData is what the page "opening" shows: how a book that was brought forward compares with the earlier ledger.
