@@ -81,6 +81,7 @@ func due(last time.Time, every time.Duration) time.Duration {
 // beginChores schedules backups and audits, and starts exchanging the details of proposals.
 func (r *Running) beginChores() {
 	r.chores.running.Go(func() { r.listUnconfirmed(r.chores.ctx) })
+	r.chores.running.Go(func() { r.fetchCheckpoints(r.chores.ctx) })
 	r.chores.running.Go(func() { r.carryBooks(r.chores.ctx) })
 	r.chores.running.Go(func() { r.destroySpentShares(r.chores.ctx) })
 	if h := r.net.Host(); h != nil && !r.node.Genesis().OnlyWriter(*r.node.own) {

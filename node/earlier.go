@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/node/network/earlier"
+	"pyvnode/node/network/unconfirmed"
 	"pyvnode/node/records"
 	"pyvnode/p2p"
 )
@@ -130,13 +131,13 @@ func replaceLedger(from, to string) error {
 	if err := durable.MkdirAll(to); err != nil {
 		return err
 	}
-	old := filepath.Join(to, store.LedgerDir)
-	if exists(old + ".own") { // old is then a damaged copy from a peer
+	old, own := filepath.Join(to, store.LedgerDir), filepath.Join(to, unconfirmed.OwnLedger)
+	if exists(own) { // old is then a damaged copy from a peer
 		if err := os.RemoveAll(old); err != nil {
 			return err
 		}
 	}
-	if err := os.Rename(old, old+".own"); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := os.Rename(old, own); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	for _, name := range []string{store.WatermarkFile, store.GenesisFile, store.LedgerDir} {

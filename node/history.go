@@ -20,6 +20,7 @@ import (
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
+	"pyvnode/node/tlog/cosign"
 	"pyvnode/node/tlog/tiles"
 	"pyvnode/node/web/public"
 	"pyvnode/p2p"
@@ -131,7 +132,8 @@ func openPredecessor(ctx context.Context, data string, before *ledger.Predecesso
 // earlierNetwork is a running node's view of an earlier network.
 type earlierNetwork struct {
 	*records.Earlier
-	tiles *tiles.Logs
+	tiles       *tiles.Logs
+	checkpoints *cosign.Ended
 }
 
 // openHistory opens the ledgers of all earlier networks into r.earlier. If one is missing, it returns
@@ -143,7 +145,7 @@ func (r *Running) openHistory(ctx context.Context) (missing *ledger.Predecessor,
 			return p.successor.Predecessor, p.err
 		}
 		saved := r.cosigning.AddEnded(e.Store(), filepath.Join(e.Data, CheckpointsFile))
-		r.earlier = append(r.earlier, &earlierNetwork{e, r.tiles.AddEarlier(e.Store(), saved.Checkpoint, e.Certified())})
+		r.earlier = append(r.earlier, &earlierNetwork{e, r.tiles.AddEarlier(e.Store(), saved.Checkpoint, e.Certified()), saved})
 	}
 	return nil, nil
 }
@@ -167,6 +169,20 @@ func (r *Running) keepCheckpoints(ctx context.Context) {
 	defer cancel()
 	if err := r.cosigning.SaveAll(ctx); err != nil {
 		r.log.Warn("cannot save the checkpoints for later receipts", "error", err)
+	}
+}
+
+// fetchCheckpoints gets the checkpoints of earlier networks that this node lacks from its peers. Some
+// may exist nowhere, so it doubles the pause after each attempt and gives up after about an hour.
+func (r *Running) fetchCheckpoints(ctx context.Context) {
+	missing := slices.Clone(r.earlier)
+	for pause := 2 * time.Second; len(missing) > 0 && pause < time.Hour; pause *= 2 {
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return
+		}
+		missing = slices.DeleteFunc(missing, func(e *earlierNetwork) bool { return e.checkpoints.Fetch(ctx) })
 	}
 }
 

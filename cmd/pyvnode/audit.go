@@ -263,7 +263,7 @@ func (a *app) printReport(path string, networkAsked bool, chain *handover.Chain,
 			if networkAsked {
 				whence = "matches --network"
 			}
-			rows = append(append(rows, from.rows()...), [2]string{"", whence})
+			rows = append(append(rows, [2]string{"", whence}), from.rows()...)
 		}
 		rows = append(rows,
 			[2]string{"entries", fmt.Sprint(r.Entries)},

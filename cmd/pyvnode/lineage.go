@@ -69,10 +69,10 @@ func lineageOf(chain *handover.Chain, network ledger.Hash) lineage {
 
 func (l lineage) rows() (rows [][2]string) {
 	if !l.First.IsZero() {
-		rows = append(rows, [2]string{"first network", fmt.Sprintf("%s, %v; its parties approved each change since", l.root.Name, l.First)})
+		rows = append(rows, [2]string{"first network", l.First.String()}, [2]string{"", l.root.Name + "; its parties approved each change since"})
 	}
 	if l.Uncertified {
-		rows = append(rows, [2]string{"WARNING", fmt.Sprintf("the parties of the network before %v did not approve its successor", l.root.Network())})
+		rows = append(rows, [2]string{"WARNING", fmt.Sprintf("not approved by the earlier parties: %q replaced their network without their signatures", l.root.Name)})
 	}
 	return rows
 }

@@ -55,7 +55,7 @@ func (s *shelf) nextDuty(own ledger.Origin, skip map[record.ContentID]bool) (nex
 		for _, old := range from.all() {
 			roles, named := s.rolesFor(old, from)
 			trustee := slices.Contains(roles.Trustees, own)
-			if skip[old.ID] || !named || roles.Writer != own && !trustee || len(old.Successors()) > 0 || from.link(old).unfinished() {
+			if skip[old.ID] || !named || roles.Writer != own && !trustee || len(old.Successors()) > 0 || from.unfinished(old) {
 				continue
 			}
 			d := &duty{old: old.ID, title: old.Definition().Title}
@@ -74,16 +74,27 @@ func (s *shelf) nextDuty(own ledger.Origin, skip map[record.ContentID]bool) (nex
 	return nil, waiting
 }
 
-// unfinished reports whether the book is a copy that was still being brought forward when its own
-// network ended. The original is then continued instead.
-func (l *link) unfinished() bool {
-	b := l.own
+// unfinished reports whether a book is a copy that was still being brought forward when its own network
+// ended. The original is then continued instead.
+func (s *shelf) unfinished(b *book.Book) bool {
 	for i := range b.Transactions() {
 		if b.Transaction(i).Ref != book.OpeningRef(i) {
 			return false
 		}
 	}
-	return b.Forward() != nil && l.joined == nil && (l.from == nil || l.named && l.rolesMatch)
+	if b.Forward() != nil {
+		l := s.link(b)
+		return l.joined == nil && (l.from == nil || l.named && l.rolesMatch)
+	}
+	for from := s.before; from != nil && len(b.Made()) == 0; from = from.before { // not even the note was written
+		for _, old := range from.all() {
+			roles, named := s.rolesFor(old, from)
+			if _, l := s.carried(old.ID, from); l == nil && named && roles.Writer == b.Definition().Writer && s.titleFor(old, roles) == b.Definition().Title {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // titleFor returns the title under which old is brought forward: its own, unless the new writer has

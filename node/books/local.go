@@ -132,7 +132,7 @@ func (k *localBooks) List(ctx context.Context, q ListBooks, p problem.Progress) 
 				one := ListedBook{BookName: v.BookName, Party: v.parties[v.Writer], Official: s.genesis.Names(v.Writer), Transactions: v.Transactions(), Continued: len(v.Successors()) > 0}
 				if s == now {
 					one.Own, one.Proposals = v.Writer == own, v.proposals(own)
-				} else if _, carried := now.carried(b.ID, s); carried != nil || one.Continued || v.link.unfinished() {
+				} else if _, carried := now.carried(b.ID, s); carried != nil || one.Continued || s.unfinished(b) {
 					continue
 				}
 				one.Ended = s.ended

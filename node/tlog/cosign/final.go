@@ -196,3 +196,16 @@ func (e *Ended) Checkpoint(ctx context.Context, o ledger.Origin, seq uint64) (*p
 	}
 	return nil, ErrEnded
 }
+
+// Fetch asks peers for the checkpoints of named parties' logs that this node lacks, so that receipts
+// outlive the peers that have them. It reports whether none is missing any more.
+func (e *Ended) Fetch(ctx context.Context) (complete bool) {
+	complete = true
+	for _, o := range e.store.Genesis().Named() {
+		if e.store.Held().Undisputed(o) > 0 {
+			_, err := e.Checkpoint(ctx, o, 0)
+			complete = complete && err == nil
+		}
+	}
+	return complete
+}
