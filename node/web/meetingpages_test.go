@@ -124,6 +124,7 @@ func TestMeetingPages(t *testing.T) {
 	open(items[1])
 	s.Post(c, chair, "action", "close", "item", items[1].ID).Want(t, http.StatusSeeOther)
 	s.WaitFor(c, chair, "Fewer than three members voted")
+	s.WaitFor(c, "/", "Agree to decrypt the totals")
 	submit("/elections/"+agenda()[1].Ballot.String()+"/do/count-sum").Want(t, http.StatusSeeOther)
 	s.WaitFor(c, chair+"?item="+items[1].ID, "Details and downloads")
 

@@ -274,7 +274,7 @@ async function send() {
   const sent = (outgoing = outgoing ?? signed(statement, keys.seed));
   show('sending'); // which has no way back to the test: a vote that may have been sent must not be opened
   try {
-    await sealer?.do('forget');
+    sealer?.do('forget').catch(() => {}); // not awaited: a shared device may end the worker meanwhile
     if (confirm(await box.send(sent, keys.card, 'recorded')) === 'recorded') follow(sent);
     attendee?.sent(keys.card, sent, tracker);
   } catch (error) {

@@ -171,6 +171,9 @@ func draftNotices(x *web.Exchange, plan *ballots.Acted) []string {
 	notices := slices.DeleteFunc(slices.Clone(plan.Warnings), func(w string) bool {
 		return w == ballots.SoleTrusteeWarning || w == ballots.ConsentNotice
 	})
+	if plan.Action != ballots.ActionAmend && plan.Definition.Meeting != nil {
+		return notices // its task list says what follows
+	}
 	if plan.Action != ballots.ActionAmend {
 		return append(notices, plan.Changes...)
 	}

@@ -116,6 +116,15 @@ func (c *console) waitingBallots(ctx context.Context, x *web.Exchange, s *health
 	listed = slices.DeleteFunc(listed, func(b ballots.ListedBallot) bool { return !b.Official })
 	slices.SortFunc(listed, func(a, b ballots.ListedBallot) int { return cmp.Compare(b.UUID, a.UUID) })
 	own, _ := c.Node.Reader().Own()
+	deciding, err := e.List(ctx, ballots.ListBallots{Deciding: true}, nil)
+	if err != nil {
+		return nil, err
+	}
+	for _, item := range deciding { // the items of a meeting are not listed, and have no task list
+		if item.ItemOf != nil && item.Decides == election.ActionCountSum {
+			all = append(all, pendingTask{Do: x.Text("step.count"), Path: "/elections/" + item.ID.String() + "/do/count-sum", What: x.Text("chair.approval"), Of: item.Title})
+		}
+	}
 	for _, one := range listed[:min(len(listed), waitingBallots)] {
 		b, err := e.Status(ctx, ballots.BallotQuestion{Ballot: one.ID.String()}, nil)
 		if err != nil {
