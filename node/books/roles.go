@@ -141,6 +141,13 @@ type PlannedRoles struct {
 // PlanRoles returns the books whose roles the terms would change, or try to, in the successor next.
 func PlanRoles(ctx context.Context, r *records.Reader, follows *livebook.Books, terms *handover.Terms, next *ledger.Genesis) (all []PlannedRoles, err error) {
 	k := &localBooks{r: r, b: follows}
+	names := ledger.Parties{} // a party that is only renamed keeps its roles
+	for _, o := range r.Genesis().Named() {
+		names[o] = r.Genesis().Parties[o]
+		if key := terms.KeyOf(o); next.Names(key) {
+			names[o] = next.Parties.Of(key)
+		}
+	}
 	err = k.shelves(ctx, nil, func(now *shelf) error {
 		for s := now; s != nil; s = s.before {
 			for _, b := range s.all() {
@@ -149,7 +156,7 @@ func PlanRoles(ctx context.Context, r *records.Reader, follows *livebook.Books, 
 				}
 				before, _ := now.rolesFor(b, s)
 				after, ignored := before.After(b.ID, terms, next)
-				planned := PlannedRoles{BookName: s.view(b).BookName, Changes: before.changesTo(after, now.genesis.Parties, next.Parties)}
+				planned := PlannedRoles{BookName: s.view(b).BookName, Changes: before.changesTo(after, names, next.Parties)}
 				if ignored != nil {
 					planned.Ignored = ignored.Error()
 				}

@@ -65,7 +65,7 @@ test("a newcomer answers an invitation, and is added", async () => {
   await ours.getByRole("group", { name: "Trustees" }).getByLabel("Oak Party").check();
   await looked(ours, "parties-plan");
   await press(ours, "Review the change");
-  await ours.getByText("trustees Oak Party").waitFor();
+  await ours.getByText("trustees Oak Party (before: none)").waitFor();
   await press(ours, "Propose the change");
   await ours.getByText("Change signed by").waitFor();
   await switched(1);

@@ -46,7 +46,8 @@ type partyGuest struct {
 
 // MayPropose reports whether the user can invite keys and propose changes now.
 func (d partiesData) MayPropose() bool {
-	return d.Admin && d.Signer && (d.State == change.Active || d.State == change.Carrying) &&
+	joining := d.Answered != nil && !d.Answered.Expired && d.Answered.ID != d.Network
+	return d.Admin && d.Signer && !joining && (d.State == change.Active || d.State == change.Carrying) &&
 		!slices.ContainsFunc(d.Proposals, func(p *change.Proposal) bool { return p.Own })
 }
 
