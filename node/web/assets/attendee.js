@@ -104,6 +104,7 @@ export class Attendee {
     if (this.voting && this.voting.item !== hall.open) this.interrupt();
     if (this.shared && before.open !== hall.open) this.forget(); // whoever scanned the card may have gone
     if (hall.status === 'closed' && !this.shared) keepCards([]);
+    if (before.status === 'open' && hall.status !== 'open' && this.page.step() === 'done') this.wait();
     if (before.status !== hall.status) this.recheck(soon);
     else if (before.present !== hall.present || before.roll !== hall.roll) this.recheck(later);
     this.advance();
