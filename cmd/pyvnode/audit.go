@@ -224,14 +224,17 @@ func auditResult(r *audit.Report) string {
 	return "nothing found: everything is as it must be"
 }
 
-// mergeObjects encodes two values as one JSON object. Embedding cannot do that for a value with its own
-// MarshalJSON method.
-func mergeObjects(first, second any) (json.RawMessage, error) {
-	head, err := json.Marshal(first)
+// auditJSON encodes a report and its network's place in the chain as one object. Embedding cannot do
+// that, because the report has its own MarshalJSON method.
+func auditJSON(r *audit.Report, from lineage, final *bool) (json.RawMessage, error) {
+	head, err := json.Marshal(r)
 	if err != nil {
 		return nil, err
 	}
-	tail, err := json.Marshal(second)
+	tail, err := json.Marshal(struct {
+		lineage
+		Final *bool `json:"final,omitempty"`
+	}{from, final})
 	if err != nil || string(tail) == "{}" {
 		return head, err
 	}
@@ -245,10 +248,7 @@ func (a *app) printReport(path string, networkAsked bool, chain *handover.Chain,
 		from, final = lineageOf(chain, r.Network), isFinal(chain, r)
 	}
 	if a.JSON() {
-		raw, err := mergeObjects(r, struct {
-			lineage
-			Final *bool `json:"final,omitempty"`
-		}{from, final})
+		raw, err := auditJSON(r, from, final)
 		if err != nil {
 			return err
 		}
