@@ -74,6 +74,9 @@ func (r *Running) Status() health.Status {
 	}
 	if s.Records = s.Entries; s.Vouched != nil {
 		s.Records = s.Vouched.Events.Entries
+		if s.Signing == p2p.SigningSealed { // sealed cosigners are silent by design
+			s.Vouched.Silent, s.Vouched.CutOff = s.Vouched.Silent[:0], nil
+		}
 	}
 	if err := r.node.store.Failure(); err != nil {
 		s.Stopped = err.Error()

@@ -77,8 +77,9 @@ func TestSucceed(t *testing.T) {
 	must(t, a.founding.Confirm(guest.ID(), b.founding.State().Joining.Phrase))
 	must(t, a.found(t.Context(), false))
 	a.again(t)
-	b.again(t) // in the new network
-	b.again(t) // with the ledger of before
+	for len(b.earlier) == 0 { // in the new network, and then with its chain and the earlier ledger
+		b.again(t)
+	}
 	for _, one := range []*party{a, b} {
 		g := one.node.Genesis()
 		if g.Name != "Relief 2027" || g.Predecessor == nil || *g.Predecessor != (ledger.Predecessor{Network: old.Network(), Digest: held.Digest}) {

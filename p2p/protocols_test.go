@@ -13,7 +13,7 @@ func TestProtocolNames(t *testing.T) {
 		{ProtocolID, "sync/2"}, {OlderProtocolID, "sync/1"}, {LinkProtocolID, "link/1"},
 		{GenesisProtocolID, "genesis/1"}, {PartiesProtocolID, "parties/1"}, {CastProtocolID, "cast/1"},
 		{BallotsProtocolID, "ballots/3"}, {Ballots4ProtocolID, "ballots/4"}, {BooksProtocolID, "books/2"}, {CosignProtocolID, "cosign/1"},
-		{InviteProtocolID, "invite/1"}, {EarlierProtocolID, "earlier/1"}, {DisclosureProtocolID, "disclosure/1"},
+		{HandoverProtocolID, "handover/1"}, {InviteProtocolID, "invite/1"}, {EarlierProtocolID, "earlier/1"}, {DisclosureProtocolID, "disclosure/1"},
 		{relay.ProtocolID, "relay/1"}, {entriesTopic, "entries/1/"}, {evidenceTopic, "evidence/1/"},
 	} {
 		if want := "/pyvnode/" + c.want; c.got != want {

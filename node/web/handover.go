@@ -15,12 +15,13 @@ import (
 type Handover struct {
 	listener *net.TCPListener
 	sessions *sessionStore
+	cookie   string // its name comes from the node's key, which the restart may replace
 }
 
 // Keep returns the state to pass to the next server. Call it before [Server.Shutdown].
 func (s *Server) Keep() *Handover {
 	s.lasting.kept.Store(true)
-	return &Handover{s.lasting.TCPListener, s.sessions.store}
+	return &Handover{s.lasting.TCPListener, s.sessions.store, s.sessions.plain.Cookie.Name}
 }
 
 // Close releases a listener that no server has taken over. It does nothing if k is nil.

@@ -166,7 +166,11 @@ func newServer(o Options, site Site) (*Server, error) {
 		loginCodes: newLoginCodes(), shared: sharedAnswers{byPath: map[string]*sharedAnswer{}}, streams: NewSlots(maxStreams, sessionStreams),
 	}
 	if !site.Public {
-		s.sessions = newSessions(o.Users, cookieName(o.Own))
+		cookie := cookieName(o.Own)
+		if o.Kept != nil {
+			cookie = o.Kept.cookie
+		}
+		s.sessions = newSessions(o.Users, cookie)
 	}
 	if o.URL != nil { // some proxies drop the port from Host
 		if err := s.origins.AddTrustedOrigin(o.URL.Scheme + "://" + o.URL.Host); err != nil {

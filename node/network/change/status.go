@@ -312,7 +312,9 @@ func History(c *handover.Chain) []Period {
 			}
 		}
 		period := Period{Network: next.Network(), Outcome: outcomeOf(old, next, keys), Certified: &link.Certified}
-		period.SignedBy = namesOf(old, slices.Collect(maps.Keys(link.Signatures)))
+		for o := range link.Signatures {
+			period.SignedBy = append(period.SignedBy, cmp.Or(old.Parties[o], next.Parties.Of(o)))
+		}
 		slices.Sort(period.SignedBy)
 		all = append(all, period)
 	}
