@@ -74,6 +74,7 @@ func TestMeetingPages(t *testing.T) {
 	s.Post(c, path+"/attendance", "door", "on").Want(t, http.StatusOK, "Let members check in")
 	s.Post(c, path+"/attendance", "in", members[0].VoterID).Want(t, http.StatusOK, "is checked in")
 	s.Post(c, path+"/voter/"+members[1].VoterID+"/proxy", "holder", members[0].VoterID, "sure", "yes").Want(t, http.StatusSeeOther)
+	s.Get(c, path+"/voter/"+members[0].VoterID).Want(t, http.StatusOK, "Present", "Also votes for")
 	s.Get(c, path+"/attendance?show=present").Want(t, http.StatusOK, "1 by proxy", "Holds 1 proxy", "No quorum")
 
 	open := func(item ballots.AgendaItem) {
