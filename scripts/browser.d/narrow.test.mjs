@@ -11,7 +11,7 @@ const telephone = { viewport: { width: 375, height: 720 } };
 const long = "Donaudampfschifffahrtsgesellschaftskapitänswitwenrentenauszahlungsstelle"; // one word, and a real one
 const passphrase = "a boat for every member";
 const seen = new Set(); // names of pages
-let network, node, fresh, browser, ballots, book;
+let network, node, fresh, browser, ballots, meeting, book;
 
 before(async () => {
   network = await found(long, [`${long} 2`], "--legacy-listen", "127.0.0.1:0", "--web-public-listen", "127.0.0.1:0", "--web-cast-listen", "127.0.0.1:0", "--view-after", "1", "--web-hosts", plain);
@@ -36,6 +36,12 @@ before(async () => {
       await until("it is closed", () => node.run(["election", "close", ballot]));
     }
   }
+  const plan = path.join(network.home, "meeting.json");
+  await writeFile(plan, JSON.stringify({ title: `${long} meeting`, meeting: { quorum: 2 } }));
+  meeting = (await node.json("election", "define", plan)).ballot.ballot;
+  await writeFile(members, `Name;Number\n${long};M-1\n`);
+  await node.run(["election", "roll", members, "--ballot", meeting, "--passphrase-file", secret, "--cards", path.join(network.home, "meeting")]);
+  await node.run(["election", "open", meeting]);
   const keep = (...args) => node.json("book", ...args);
   book = (await keep("create", long)).book.book;
   for (const use of ["holding", "income", "spending"]) await keep("account", book, `${long} ${use}`, "--class", use, "--asset", "USD/2");
@@ -159,7 +165,8 @@ test("no page for everybody is wider than a telephone", async () => {
   const page = await visitor(browser, telephone);
   const wrong = [];
   const device = `${node.ready.web_public}/en/check-device`; // the first page links to it only if a ballot is secret
-  for (const site of [node.ready.web_public, node.ready.web_cast]) wrong.push(...(await follow(page, `${site}/en`, device))); // which links to all languages
+  const projector = `${node.ready.web_cast}/en/meetings/${meeting}`;
+  for (const site of [node.ready.web_public, node.ready.web_cast]) wrong.push(...(await follow(page, `${site}/en`, device, projector))); // which links to all languages
   assert.deepEqual(wrong, []);
   await page.leave();
 });
