@@ -36,26 +36,6 @@ one question needs no file. A threshold or turnout of "registered" refers to the
 	return cmd
 }
 
-func newMeetingEditCmd(a *app) *cobra.Command {
-	var d draftFlags
-	cmd := &cobra.Command{
-		Use:     "edit MEETING ITEM {FILE | --title TITLE …}",
-		Short:   "Replace an item on the agenda",
-		Long:    `Replaces the whole of an item that is waiting for its vote. The file and the flags are those of "pyvnode meeting add".`,
-		Example: `  pyvnode meeting edit 4f1d22 3 --title "Chair" --option Ana --option Ben --option Chloe --sealed`,
-		Args:    terminal.Arguments(cobra.RangeArgs(2, 3)),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			drafts, err := d.readItems(a, cmd, args[2:])
-			if err != nil {
-				return err
-			}
-			return a.chair(cmd.Context(), ballots.Chairing{Meeting: args[0], Action: ballots.ChairEdit, Item: args[1], Drafts: drafts})
-		},
-	}
-	d.addItemFlags(cmd.Flags())
-	return cmd
-}
-
 // addItemFlags adds the flags that describe an item of a meeting.
 func (d *draftFlags) addItemFlags(flags *pflag.FlagSet) {
 	d.addQuestionFlags(flags)
