@@ -356,7 +356,7 @@ func TestLyingNode(t *testing.T) {
 	} {
 		a := ask(card)
 		lie.change(a)
-		_, err := readPaper(a, w.g.Network(), w.ballot.ID, &card)
+		_, err := new(paperCache).read(a, w.g.Network(), w.ballot.ID, &card)
 		if err == nil || !strings.Contains(err.Error(), lie.why) {
 			t.Errorf("%s: %v, want %q", name, err, lie.why)
 		}

@@ -4,11 +4,14 @@ import (
 	"bytes"
 	"context"
 	"crypto/ed25519"
+	"crypto/sha256"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/host"
@@ -35,13 +38,14 @@ type Client struct {
 	host host.Host
 	to   peer.AddrInfo
 	// here handles requests in this process. It is nil for a remote node.
-	here func(raw []byte) *Answer
+	here   func(raw []byte) *Answer
+	papers *paperCache // nil for a remote node
 }
 
 // Client returns an in-process client for a voter who reaches the node other than by [ProtocolID],
 // for example through a web page. The same limits apply to their address. It need not be closed.
 func (s *Server) Client(from netip.Addr) *Client {
-	return &Client{here: func(raw []byte) (a *Answer) {
+	return &Client{papers: &s.papers, here: func(raw []byte) (a *Answer) {
 		_ = s.exchange(p2p.AddressIn(from), func() (*Request, *Refusal) { return readRequest(bytes.NewReader(raw)) },
 			func(answer *Answer) error { a = answer; return nil })
 		return a
@@ -117,6 +121,7 @@ func (c *Client) exchange(ctx context.Context, raw []byte) (*Answer, error) {
 }
 
 // Paper is a node's answer about a ballot and a card, verified by the client as far as possible.
+// Papers can share their definition and key, which must not be modified.
 type Paper struct {
 	Genesis    *ledger.Genesis
 	Definition *election.Definition
@@ -193,7 +198,7 @@ func (c *Client) paper(ctx context.Context, network ledger.Hash, id record.Conte
 		if err != nil {
 			return nil, err
 		}
-		p, err := readPaper(a, network, asked, card)
+		p, err := c.papers.read(a, network, asked, card)
 		if err != nil {
 			return nil, &LieError{err.Error()}
 		}
@@ -213,8 +218,57 @@ func (c *Client) paper(ctx context.Context, network ledger.Hash, id record.Conte
 	}
 }
 
-// readPaper verifies an answer as far as possible.
-func readPaper(a *Answer, network ledger.Hash, id record.ContentID, card *election.CardKey) (*Paper, error) {
+// paperCache keeps the verified parts of answers that are the same for every card. In a meeting, all
+// phones ask for one ballot at once, and verifying its key for each would delay the last by seconds.
+// A nil cache keeps nothing.
+type paperCache struct {
+	mu     sync.Mutex
+	papers map[ledger.Hash]*Paper // by the hash of those parts
+}
+
+// read verifies an answer as far as possible.
+func (c *paperCache) read(a *Answer, network ledger.Hash, id record.ContentID, card *election.CardKey) (*Paper, error) {
+	shared, err := c.shared(a, network, id)
+	if err != nil {
+		return nil, err
+	}
+	p := *shared
+	p.Ended, p.Item = a.Ended, a.Item
+	if err := p.addCard(a, card); err != nil {
+		return nil, err
+	}
+	return &p, nil
+}
+
+// shared is [readShared] with the cache.
+func (c *paperCache) shared(a *Answer, network ledger.Hash, id record.ContentID) (*Paper, error) {
+	if c == nil {
+		return readShared(a, network, id)
+	}
+	h := sha256.New()
+	for _, part := range append([][]byte{network[:], id[:], a.Genesis, a.Definition, a.Open, []byte(a.Election)}, a.Ready...) {
+		h.Write(binary.AppendUvarint(nil, uint64(len(part))))
+		h.Write(part)
+	}
+	key := ledger.Hash(h.Sum(nil))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if p := c.papers[key]; p != nil {
+		return p, nil
+	}
+	p, err := readShared(a, network, id)
+	if err != nil {
+		return nil, err
+	}
+	if c.papers == nil || len(c.papers) == mostDecoded {
+		c.papers = map[ledger.Hash]*Paper{}
+	}
+	c.papers[key] = p
+	return p, nil
+}
+
+// readShared verifies the parts of an answer that do not depend on the card.
+func readShared(a *Answer, network ledger.Hash, id record.ContentID) (*Paper, error) {
 	g, err := ledger.ParseGenesis(a.Genesis)
 	if err != nil {
 		return nil, fmt.Errorf("the genesis document: %w", err)
@@ -233,18 +287,17 @@ func readPaper(a *Answer, network ledger.Hash, id record.ContentID, card *electi
 	}
 	definition := entry("definition", election.KindBallot, a.Definition)
 	open := entry("opening", election.KindBallot, a.Open)
-	registration := entry("registration", election.KindVote, a.Registration)
 	if err != nil {
 		return nil, err
 	}
 	if definition == nil {
 		return nil, errors.New("it sends no definition")
 	}
-	b, err := readBallot(definition, open, registration, eventOf)
+	b, err := readBallot(definition, open, nil, eventOf)
 	if err != nil {
 		return nil, err
 	}
-	p := &Paper{Genesis: g, Definition: b.definition, Defined: definition, Open: b.open != nil, Registration: b.registration, Ended: a.Ended, Item: a.Item}
+	p := &Paper{Genesis: g, Definition: b.definition, Defined: definition, Open: b.open != nil}
 	switch registrar := b.definition.Registrar; {
 	case b.definition.ID != id:
 		return nil, fmt.Errorf("it was asked for ballot %v, but sent the definition of %v", id, b.definition.ID)
@@ -252,8 +305,6 @@ func readPaper(a *Answer, network ledger.Hash, id record.ContentID, card *electi
 		return nil, fmt.Errorf("the definition is in the log of %v, not in that of its registrar %v", definition.Header.Origin, registrar)
 	case !g.Names(registrar):
 		return nil, fmt.Errorf("the registrar %v is not named in the genesis document", registrar)
-	case b.registration != nil && (card == nil || b.registration.Card != *card):
-		return nil, fmt.Errorf("the registration names the card %v, which was not asked for", b.registration.Card)
 	}
 	if p.Open {
 		p.Voters = b.open.Registered
@@ -263,15 +314,38 @@ func readPaper(a *Answer, network ledger.Hash, id record.ContentID, card *electi
 			return nil, err
 		}
 	}
+	return p, nil
+}
+
+// addCard verifies and adds the registration and the statements in an answer.
+func (p *Paper) addCard(a *Answer, card *election.CardKey) error {
+	if len(a.Registration) > 0 {
+		registration, err := decodeEntry(&ledger.Checker{Genesis: p.Genesis}, a.Registration, election.KindVote)
+		if err != nil {
+			return fmt.Errorf("the registration: %w", err)
+		}
+		b, err := readBallot(p.Defined, nil, registration, func(e *ledger.Entry) (election.Event, error) {
+			if e == p.Defined {
+				return election.Event{Definition: p.Definition}, nil
+			}
+			return eventOf(e)
+		})
+		if err != nil {
+			return err
+		}
+		if p.Registration = b.registration; card == nil || p.Registration.Card != *card {
+			return fmt.Errorf("the registration names the card %v, which was not asked for", p.Registration.Card)
+		}
+	}
 	for _, k := range a.Statements {
 		s := &k.Statement
-		if card == nil || s.Network != g.Network() || s.Ballot != id || !s.Check(*card) {
-			return nil, fmt.Errorf("a statement with number %d is not one that the card signed for this ballot", s.N)
+		if card == nil || s.Network != p.Genesis.Network() || s.Ballot != p.Definition.ID || !s.Check(*card) {
+			return fmt.Errorf("a statement with number %d is not one that the card signed for this ballot", s.N)
 		}
 		p.Known = append(p.Known, k)
 	}
 	sortKnown(p.Known)
-	return p, nil
+	return nil
 }
 
 // Next returns the card's next statement, unsigned, with its choices in canonical form. Its number

@@ -19,7 +19,7 @@ func opened(tb testing.TB) (raw []byte, tracker string) {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	p, err := readPaper(w.server.ballotAnswer(&Request{Rules: election.SealedRulesVersion}, h), w.g.Network(), w.ballot.ID, &card)
+	p, err := new(paperCache).read(w.server.ballotAnswer(&Request{Rules: election.SealedRulesVersion}, h), w.g.Network(), w.ballot.ID, &card)
 	if err != nil {
 		tb.Fatal(err)
 	}

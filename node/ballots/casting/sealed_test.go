@@ -216,11 +216,11 @@ func TestLyingAboutKey(t *testing.T) {
 	} {
 		a := ask()
 		lie.change(a)
-		if p, err := readPaper(a, w.g.Network(), w.ballot.ID, &card); err == nil || !strings.Contains(err.Error(), lie.why) {
+		if p, err := new(paperCache).read(a, w.g.Network(), w.ballot.ID, &card); err == nil || !strings.Contains(err.Error(), lie.why) {
 			t.Errorf("%s: %+v, %v, want %q", name, p, err, lie.why)
 		}
 	}
-	if p, err := readPaper(ask(), w.g.Network(), w.ballot.ID, &card); err != nil || p.Key.Election.Hash() != e.Hash() {
+	if p, err := new(paperCache).read(ask(), w.g.Network(), w.ballot.ID, &card); err != nil || p.Key.Election.Hash() != e.Hash() {
 		t.Errorf("the truth: %+v, %v", p, err)
 	}
 }

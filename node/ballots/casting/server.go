@@ -84,6 +84,7 @@ type Server struct {
 	limits  *limiter
 	storing *statementQueue
 	ballots decodedBallots
+	papers  paperCache // for in-process clients
 
 	mu      sync.Mutex // prevents starting work after Close
 	running sync.WaitGroup
