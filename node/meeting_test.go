@@ -1,7 +1,9 @@
 package node
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
@@ -47,7 +49,8 @@ func TestMeetingOnOneNode(t *testing.T) {
 	client := r.nodes[0].casting.Client(hallAddress)
 	promised, err := client.Ballot(t.Context(), r.genesis().Network(), r.id)
 	must(t, err)
-	promised.Definition.Meeting.Secret = true // as if a node offered this item to the card of a secret meeting
+	promised.Definition = new(*promised.Definition)
+	promised.Definition.Meeting = &election.Meeting{Secret: true} // as if a node offered this item to the card of a secret meeting
 	_, err = client.Item(t.Context(), promised, election.CardKeyOf(r.key(voterID(0))))
 	r.refused(err, "node-lies")
 	_, err = r.tryChair(ballots.Chairing{Action: ballots.ChairEnd})
@@ -267,8 +270,11 @@ func TestModifiedOffice(t *testing.T) {
 	register(honest.Ballot, "stranger", "x")
 	notOffered(honest.Ballot)
 	r.act(0, ballots.Act{Action: election.ActionClosing, Ballot: honest.Ballot.String()})
-	r.keysDestroyed()
-	for i := range r.nodes {
+	for i, n := range r.nodes {
+		r.until("the key share is destroyed", func() bool { // others remain: the office prepares the item again
+			_, err := n.node.secrets.Of(honest.Ballot)
+			return errors.Is(err, fs.ErrNotExist)
+		})
 		r.until("the item is closed", func() bool {
 			tally, err := r.elections(i).Tally(t.Context(), ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: honest.Ballot.String()}}, nil)
 			if must(t, err); !tally.Sealed.Hides() {
