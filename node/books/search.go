@@ -3,6 +3,7 @@ package books
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"maps"
 	"slices"
@@ -110,7 +111,7 @@ func (v *bookView) search(q *EntriesQuestion) (*BookEntries, error) {
 		day    book.Date
 		number int
 	}
-	var hits []hit
+	hits := make([]hit, 0, v.Transactions())
 	var total flowSum
 	for i := range v.Transactions() {
 		t := v.Transaction(i)
@@ -229,14 +230,17 @@ type entryFilter struct {
 	amounts  map[record.ContentID]int64 // the text as an amount, by account
 	accounts map[record.ContentID]bool  // those whose label has the words
 	people   map[string]bool
-	commits  map[ledger.Hash]bool
+	commits  map[uint64]bool // by [commitKey]
 	refs     map[string]bool
 }
 
 func (v *bookView) newFilter(q *EntriesQuestion) (f *entryFilter, err error) {
 	f = &entryFilter{
 		v: v, ref: q.Ref, words: strings.Fields(strings.ToLower(q.Text)), amounts: map[record.ContentID]int64{}, accounts: map[record.ContentID]bool{},
-		people: setOf(q.Private.People), commits: setOf(q.Private.Commits), refs: setOf(q.Private.Refs),
+		people: setOf(q.Private.People), commits: make(map[uint64]bool, len(q.Private.Commits)), refs: setOf(q.Private.Refs),
+	}
+	for _, commit := range q.Private.Commits {
+		f.commits[commitKey(commit)] = true
 	}
 	if f.days, err = q.Days(); err != nil {
 		return nil, err
@@ -268,6 +272,10 @@ func (v *bookView) newFilter(q *EntriesQuestion) (f *entryFilter, err error) {
 	return f, nil
 }
 
+// commitKey shortens a commitment to a map key that is quick to look up. Commitments are random, and
+// a collision would only show one more entry.
+func commitKey(h ledger.Hash) uint64 { return binary.LittleEndian.Uint64(h[:]) }
+
 func setOf[T comparable](all []T) map[T]bool {
 	set := make(map[T]bool, len(all))
 	for _, one := range all {
@@ -287,7 +295,7 @@ func (f *entryFilter) matches(t *book.Posted) bool {
 }
 
 func (f *entryFilter) matchesPrivate(t *book.Posted) bool {
-	if f.people[t.Donor] || f.people[t.Recipient] || f.refs[t.Ref] || slices.ContainsFunc(t.Commits, func(h ledger.Hash) bool { return f.commits[h] }) {
+	if f.people[t.Donor] || f.people[t.Recipient] || f.refs[t.Ref] || slices.ContainsFunc(t.Commits, func(h ledger.Hash) bool { return f.commits[commitKey(h)] }) {
 		return true
 	}
 	for earlier := range f.v.replaced(t.Replaces) {

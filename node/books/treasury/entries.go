@@ -72,6 +72,7 @@ func (t *Treasury) privateMatches(b *books.BookBalance, text string, named attri
 	for ref, id := range named {
 		refs[id] = append(refs[id], ref)
 	}
+	out.Commits = make([]ledger.Hash, 0, len(found))
 	for _, m := range found {
 		out.Commits, out.Refs = append(out.Commits, m.Commit), append(out.Refs, refs[m.ID]...)
 		if b.Ended || b.Forward != nil { // after an uncertified link, the vault may not know the earlier network

@@ -36,11 +36,20 @@ func (c *console) bookOf(x *web.Exchange, page string) (bookData, error) {
 
 // bookWithTabs is like bookOf, for the pages that have the book's tabs.
 func (c *console) bookWithTabs(x *web.Exchange, page string) (bookData, error) {
-	b, err := c.bookOf(x, page)
+	b, err := c.bookWithToDo(x, page)
 	if err != nil {
 		return b, err
 	}
 	missing, err := books.Search(x.Context(), c.books(x), books.EntriesQuestion{BookQuestion: b.question(), NoReceipt: true, Limit: 1}, nil)
+	if err == nil {
+		b.NoReceipt = missing.NoReceipt
+	}
+	return b, err
+}
+
+// bookWithToDo is like bookWithTabs without NoReceipt, for a page that scans the entries anyway.
+func (c *console) bookWithToDo(x *web.Exchange, page string) (bookData, error) {
+	b, err := c.bookOf(x, page)
 	if err != nil {
 		return b, err
 	}
@@ -49,7 +58,7 @@ func (c *console) bookWithTabs(x *web.Exchange, page string) (bookData, error) {
 		return b, err
 	}
 	proposals, err := books.Proposals(x.Context(), c.books(x), "", nil)
-	b.NoReceipt, b.ToDo = missing.NoReceipt, len(incoming)
+	b.ToDo = len(incoming)
 	for i := range proposals {
 		if p := &proposals[i]; p.BookName.ID == b.ID && (p.Yours || b.Own && p.State == books.ProposalApproved) {
 			b.ToDo++

@@ -24,7 +24,7 @@ type bookPageData struct {
 // readBookPage reads the page's data with t. The search is in the query or, since it may be a name,
 // in the request body.
 func (c *console) readBookPage(x *web.Exchange, t *treasury.Treasury) (*bookPageData, error) {
-	b, err := c.bookWithTabs(x, "book")
+	b, err := c.bookWithToDo(x, "book")
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +46,13 @@ func (c *console) readBookPage(x *web.Exchange, t *treasury.Treasury) (*bookPage
 	}
 	if data.Found, err = t.Search(x.Context(), q, nil); err != nil && isInputError(err) {
 		form.FailWith("", err)
-		data.Found, err = new(treasury.Entries), nil
+		data.Found = new(treasury.Entries)
+		tabs, err := c.bookWithTabs(x, data.Here)
+		data.NoReceipt = tabs.NoReceipt
+		return data, err
+	}
+	if err == nil {
+		data.NoReceipt = data.Found.NoReceipt
 	}
 	return data, err
 }
