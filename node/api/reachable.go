@@ -285,6 +285,7 @@ type DisclosureReader = disclosure.Reader
 // From package [pyvnode/node/books/treasury].
 type (
 	DonorLetter          = treasury.DonorLetter
+	OmittedGift          = treasury.OmittedGift
 	DonorLetters         = treasury.DonorLetters
 	TreasuryAnswer       = treasury.Answer
 	TreasuryComparedHeld = treasury.ComparedHeld
@@ -377,9 +378,10 @@ type (
 
 // From package [pyvnode/node/web/published].
 type (
-	BookMonth   = published.BookMonth
-	BookMonths  = published.BookMonths
-	TurnoutPart = published.TurnoutPart
+	BookMonth     = published.BookMonth
+	BookMonths    = published.BookMonths
+	GiftAuthority = published.Authority
+	TurnoutPart   = published.TurnoutPart
 )
 
 // From package [pyvnode/p2p].
