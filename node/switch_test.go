@@ -77,7 +77,9 @@ func TestSwitchResumes(t *testing.T) {
 		func() error { return keepDeriver(dir) },
 		func() error { return installNextKey(dir, chain) },
 		func() error { return store.CreateDir(ctx, dir, chain.Last()) },
-		func() error { return os.Rename(filepath.Join(earlier, store.LedgerDir), filepath.Join(earlier, "ledger.own")) },
+		func() error {
+			return os.Rename(filepath.Join(earlier, store.LedgerDir), filepath.Join(earlier, "ledger.own"))
+		},
 		move(cut, earlier, store.WatermarkFile),
 		move(cut, earlier, store.GenesisFile),
 		move(cut, earlier, store.LedgerDir),

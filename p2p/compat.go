@@ -43,7 +43,7 @@ var (
 	errTooOld = errors.New("its release of pyvnode is too old for this node: its operator has to upgrade it")
 	errTooNew = errors.New("its release of pyvnode is too new for this node: upgrade this one")
 	// errLeftBehind is sent to a node of release 0.1.0, which shows it in its list of peers.
-	errLeftBehind = errors.New("the network has changed its parties: upgrade pyvnode, or follow with pyvnode network join")
+	errLeftBehind = errors.New("the network has changed its parties: upgrade this node, or follow with network join")
 	errNoNode     = errors.New("the peer is not a node: it does not support the sync protocol")
 )
 

@@ -34,7 +34,7 @@ func (p *Party) Adopt(theirs *handover.Chain) error {
 	if merged == p.chain {
 		return nil
 	}
-	if merged.Last() != p.chain.Last() {
+	if merged.Last().Network() != p.chain.Last().Network() {
 		p.o.Gate.End()
 	}
 	if p.signedByOthers(merged) {
