@@ -155,7 +155,7 @@ func TestStrangers(t *testing.T) {
 	i := begin(t, founder, "Oak", "Elm")[0]
 	before := founder.State()
 	tell := func(what string) (answer string) {
-		must(t, stranger.ask(t.Context(), i, func(s network.Stream) error {
+		must(t, stranger.ask(t.Context(), i, stranger.o.Key, func(s network.Stream) error {
 			if _, err := io.WriteString(s, what); err != nil {
 				return err
 			}
