@@ -71,7 +71,7 @@ type Revocation struct {
 //
 // A revoked signer counts as offline, so Revoke refuses unless a quorum of signers remains to
 // approve the replacement.
-func (n *Node) Revoke(key ed25519.PrivateKey, running *health.Status) (*Revocation, error) {
+func Revoke(n *Node, key ed25519.PrivateKey, running *health.Status) (*Revocation, error) {
 	g, origin := n.Genesis(), ledger.OriginOf(key)
 	if !g.MayWrite(origin) {
 		return nil, &problem.NotMemberError{Origin: origin, Network: g.Name}
@@ -128,7 +128,7 @@ func (n consoleNode) Revocation() (file []byte, warnings []string, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	r, err := n.r.node.Revoke(key, new(n.r.Status()))
+	r, err := Revoke(n.r.node, key, new(n.r.Status()))
 	if err != nil {
 		return nil, nil, err
 	}

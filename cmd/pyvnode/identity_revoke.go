@@ -36,7 +36,7 @@ func (a *app) revokeKey(ctx context.Context, f revokeFlags) error {
 	var r *node.Revocation
 	var party string
 	err = a.readingNode(ctx, func(n *node.Node) (err error) {
-		if r, err = n.Revoke(key, running); err == nil {
+		if r, err = node.Revoke(n, key, running); err == nil {
 			party = n.Genesis().Parties.Of(r.Origin)
 		}
 		return err
