@@ -1,0 +1,124 @@
+// Pages about a stolen key and about earlier networks: one approved change, and one that nobody approved.
+import assert from "node:assert/strict";
+import { readFile, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { after, before, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { login, looked, open, visitor } from "./browser.mjs";
+import { found, until, user } from "./nodes.mjs";
+
+let network, office, north, south, browser, ours, anna, first, book;
+
+before(async () => {
+  network = await found("Relief", ["Office", "North", "South"], "--web-public-listen", "127.0.0.1:0");
+  [office, north, south] = network.nodes;
+  first = (await office.json("status")).network;
+  await office.json("book", "create", "Wells", "--trustee", "North", "--trustee", "South");
+  await office.json("book", "fund", "Wells", "General");
+  await office.json("book", "account", "Wells", "Bank", "--class", "holding", "--asset", "USD/2");
+  await office.json("book", "account", "Wells", "Gifts", "--class", "income", "--asset", "USD/2");
+  await office.run(["book", "donate", "Wells", "100", "--ref", "G1", "--wait", "confirmed"]);
+  book = (await office.json("book", "balance", "Wells")).book;
+  browser = await open();
+  ours = await visitor(browser);
+  anna = await user(office, "anna", "admin", "treasurer");
+  await login(ours, office, anna);
+});
+after(async () => {
+  await browser?.close();
+  await network?.end();
+});
+
+const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+const visit = (page, node, to) => page.goto(new URL(to, node.ready.web).href);
+
+test("the owner of a stolen key sees the alarm, and revokes the key", async () => {
+  await south.stop();
+  const thief = await south.copy("thief");
+  await thief.start();
+  await until("the thief has written", () => thief.run(["put", "--kind", "note", "by=thief", "--wait", "confirmed"]).catch(() => null));
+  await thief.stop();
+  await south.start();
+  await until("the alarm is raised", async () => (await south.json("status")).warnings.some(({ reason }) => reason === "foreign-entries"));
+
+  const page = await visitor(browser);
+  const sam = await user(south, "sam", "admin");
+  await login(page, south, sam);
+  await visit(page, south, "network/key");
+  await page.getByText("Someone else has used this computer’s key.").waitFor();
+  await looked(page, "history-stolen-key");
+  await page.locator("input[name=code]").fill(await sam.code());
+  await page.getByLabel("I understand").check();
+  await press(page, "Revoke the key");
+  await page.getByText("This key no longer counts.").waitFor();
+  await page.leave();
+  await until("the office knows", async () => (await office.run(["status"])).includes("was revoked"));
+  await south.stop();
+});
+
+test("the book, its gifts and their receipts span an approved change", async () => {
+  const { id } = await office.json("network", "propose", "--remove", "South");
+  await until("North has approved", () => north.json("network", "approve", id).catch(() => null));
+  await until("the book is carried", async () => (await office.json("book", "balance", "Wells").catch(() => null))?.forward?.trustees === 1);
+
+  await visit(ours, office, `books/${book}/accounts`);
+  await ours.getByText("This book continued when the partners changed.").waitFor();
+  await looked(ours, "history-book");
+  await visit(ours, office, `books/${book}/entry?ref=G1`);
+  await ours.getByText("cannot be corrected or refunded").waitFor();
+
+  const page = await visitor(browser);
+  const site = (await office.json("status")).web_public;
+  await page.goto(`${site}/ar/books/${book}`);
+  await looked(page, "history-public-book-ar");
+  await page.goto(`${site}/en/books/${book}/my-gift`);
+  await page.getByRole("textbox").fill("G1");
+  await page.keyboard.press("Enter");
+  const link = await page.locator(`a[href*="/receipts/${first}/"]`).getAttribute("href");
+  const receipt = await (await fetch(new URL(link, site))).text();
+
+  // The offline page checks a receipt of the later network against the first ID.
+  const { header } = await office.json("put", "--kind", "note", "text=later");
+  const later = await until("it has a receipt", () => office.run(["receipt", header]).catch(() => null));
+  const file = path.join(network.home, "verify.html");
+  await writeFile(file, await office.run(["receipt", "page"]));
+  for (const text of [receipt, later]) {
+    await page.goto(pathToFileURL(file).href);
+    await page.locator("#receipt").fill(text);
+    await page.locator("#genesis").fill(await readFile(path.join(office.data, "handovers.json"), "utf8"));
+    await page.locator("#network").fill(first);
+    await press(page, "Check");
+    await page.locator("[data-answer=holds] .answer.good").waitFor();
+  }
+  await page.leave();
+});
+
+test("after a change that nobody approved, late records wait for the administrator", async () => {
+  await north.stop();
+  const { header } = await office.json("put", "--kind", "note", "text=too late");
+  await office.stop();
+  await north.json("network", "create", "--name", "Relief again", "--party", "North", "--member", `Office=${office.ready.id}`, "--successor-of", north.data);
+  await office.json("network", "join", path.join(north.data, "genesis.json"));
+  await north.start();
+  await office.peers(north);
+  await office.start();
+  await until("the record is reported", async () => {
+    const status = await office.json("status").catch(() => null);
+    return status?.signing === "ready" && status.warnings.some(({ reason }) => reason === "unconfirmed-records");
+  });
+
+  await login(ours, office, anna);
+  await visit(ours, office, "network/unconfirmed");
+  await ours.getByLabel("too late").first().waitFor();
+  await looked(ours, "history-unconfirmed");
+  await press(ours, "Record them now");
+  await ours.getByText("1 entry was recorded.").waitFor();
+  assert.equal((await office.json("get", header)).ended, undefined);
+
+  await visit(ours, office, "earlier");
+  await ours.getByText("The earlier partners did not approve this change.").waitFor();
+  await looked(ours, "history-unapproved");
+  await ours.goto(`${(await office.json("status")).web_public}/en`);
+  await ours.getByText("Its partners did not approve the change.").waitFor();
+  await looked(ours, "history-public-home");
+});
