@@ -51,6 +51,7 @@ type (
 	SilentCosigner  = livecount.Silent
 	VouchingAhead   = livecount.Ahead
 	VouchingAlarm   = livecount.Alarm
+	VouchingHaste   = livecount.Haste
 	VouchingOptions = livecount.Options
 	VouchingSince   = livecount.Since
 )
@@ -203,6 +204,8 @@ type (
 	BallotAmendment  = ballots.Amendment
 	BallotChange     = ballots.Change
 	BallotChangeKind = ballots.Changed
+	DraftMeeting     = ballots.DraftMeeting
+	ItemFacts        = ballots.ItemFacts
 	ResultFigures    = ballots.Figures
 	MotionAnswers    = ballots.MotionAnswers
 	OptionFigures    = ballots.OptionFigures
