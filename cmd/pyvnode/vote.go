@@ -24,6 +24,7 @@ import (
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
 	"pyvnode/node/problem"
+	"pyvnode/node/records"
 	"pyvnode/node/settings"
 )
 
@@ -359,10 +360,17 @@ func (v *voteCommand) dialNext(ctx context.Context) (*casting.Client, error) {
 		return nil, terminal.UsageError("--node "+err.Error(), "")
 	}
 	c, err := casting.Dial(ctx, peers[0])
-	if err == nil {
-		v.dialled = append(v.dialled, c)
+	if err != nil {
+		return nil, err
 	}
-	return c, err
+	v.dialled = append(v.dialled, c)
+	// Pages show the first network's ID, so --network may name one whose parties have changed since.
+	if v.network != "" {
+		if chain, err := records.FetchChain(ctx, peers[0], &v.card.Network); err == nil {
+			v.card.Network = chain.Last().Network()
+		}
+	}
+	return c, nil
 }
 
 // hangUp closes all connections.

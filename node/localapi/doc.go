@@ -46,6 +46,7 @@
 //	rpc.go           serving and calling the operations of package operations
 //	address.go       the public address, client and server
 //	elections.go     the client for ballots
+//	meetings.go      the client for meetings
 //	books.go         the client for books
 //	mail.go          the RPCs for email
 //	errors.go        encoding errors
