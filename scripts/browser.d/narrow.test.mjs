@@ -42,6 +42,12 @@ before(async () => {
   await writeFile(members, `Name;Number\n${long};M-1\n`);
   await node.run(["election", "roll", members, "--ballot", meeting, "--passphrase-file", secret, "--cards", path.join(network.home, "meeting")]);
   await node.run(["election", "open", meeting]);
+  const held = `${long} held`;
+  await node.run(["meeting", "define", "--title", held]);
+  await node.run(["election", "register", held, "--voter", "v1", "--commit", "0".repeat(64), "--new-card"]);
+  for (const [step, ...more] of [["add", "--title", long, "--motion"], ["start"], ["check-in", "v1"], ["open"], ["close"], ["note", long], ["end"]]) {
+    await node.run(["meeting", step, held, ...more]);
+  }
   const keep = (...args) => node.json("book", ...args);
   book = (await keep("create", long)).book.book;
   for (const use of ["holding", "income", "spending"]) await keep("account", book, `${long} ${use}`, "--class", use, "--asset", "USD/2");
@@ -186,7 +192,7 @@ test("a page that came by plain HTTP copies too", async () => {
 
 test("that was every page", async () => {
   const sites = await Promise.all([".", "console", "public"].map((site) => readdir(path.join(process.env.PAGES, site, "templates"))));
-  const others = ["layout", "paper", "forms", "certificate", "keypart", "earlier", "opening"]; // the last four take several parties, or networks: public, sealed and setup.test.mjs have some
+  const others = ["layout", "paper", "forms", "certificate", "keypart", "earlier", "opening", "unconfirmed"]; // the last five take several parties, or networks: public, sealed, setup and history.test.mjs have some
   const all = sites.flat().map((file) => path.basename(file, ".html")).filter((name) => !others.includes(name) && !name.startsWith("parts"));
   assert.deepEqual(all.filter((name) => !seen.has(name)), []);
 });
