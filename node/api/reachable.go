@@ -201,22 +201,24 @@ type (
 
 // From package [pyvnode/node/ballots].
 type (
-	BallotAmendment  = ballots.Amendment
-	BallotChange     = ballots.Change
-	BallotChangeKind = ballots.Changed
-	DraftMeeting     = ballots.DraftMeeting
-	ItemFacts        = ballots.ItemFacts
-	ResultFigures    = ballots.Figures
-	MotionAnswers    = ballots.MotionAnswers
-	OptionFigures    = ballots.OptionFigures
-	Turnout          = ballots.Turnout
-	BallotMovedEnd   = ballots.MovedEnd
-	TrusteeState     = ballots.TrusteeState
-	TieBreak         = ballots.TieBreak
-	RecordedDecision = ballots.RecordedDecision
-	DecisionState    = ballots.DecisionState
-	Ranking          = ballots.Ranking
-	LiveDecision     = livetally.Decision
+	BallotAmendment   = ballots.Amendment
+	BallotChange      = ballots.Change
+	BallotChangeKind  = ballots.Changed
+	DraftMeeting      = ballots.DraftMeeting
+	ItemFacts         = ballots.ItemFacts
+	ResultFigures     = ballots.Figures
+	MotionAnswers     = ballots.MotionAnswers
+	OptionFigures     = ballots.OptionFigures
+	Turnout           = ballots.Turnout
+	BallotMovedEnd    = ballots.MovedEnd
+	TrusteeState      = ballots.TrusteeState
+	TieBreak          = ballots.TieBreak
+	RecordedDecision  = ballots.RecordedDecision
+	DecisionState     = ballots.DecisionState
+	Ranking           = ballots.Ranking
+	LiveDecision      = livetally.Decision
+	LiveCertification = livetally.Certification
+	LiveSummary       = livetally.Summary
 )
 
 // From package [pyvnode/node/ballots/cards].

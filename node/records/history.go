@@ -41,13 +41,13 @@ func NewEarlier(r *Reader, data string, terms *handover.Terms) *Earlier {
 func (e *Earlier) Certified() bool { return e.Terms != nil }
 
 // SetPredecessor sets the function that returns the ledger before r, or nil if it is not available.
-func SetPredecessor(r *Reader, open func(context.Context) *Earlier) { r.predecessor = open }
+func SetPredecessor(r *Reader, open func(context.Context) *Earlier) { r.predecessor = &open }
 
 // History yields the ledgers before r, newest first. It stops at one that this node lacks.
 func History(ctx context.Context, r *Reader) iter.Seq[*Earlier] {
 	return func(yield func(*Earlier) bool) {
 		for at := r; at.predecessor != nil; {
-			e := at.predecessor(ctx)
+			e := (*at.predecessor)(ctx)
 			if e == nil || !yield(e) {
 				return
 			}

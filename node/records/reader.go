@@ -24,8 +24,8 @@ type Reader struct {
 	vouching Vouching // nil if the network has no cosigners
 	disputed *disputedIndex
 
-	predecessor func(context.Context) *Earlier // may be nil
-	ended       ledger.Hash                    // see [Ended]
+	predecessor *func(context.Context) *Earlier // may be nil; a pointer, so that readers stay comparable
+	ended       ledger.Hash                     // see [Ended]
 }
 
 // NewReader returns a reader for a store. own is the origin of the data directory's key, or nil if

@@ -1,11 +1,11 @@
 // The page that checks receipts: a file on disk, in a browser that reaches nothing.
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { looked, open, visitor } from "./browser.mjs";
-import { found, until } from "./nodes.mjs";
+import { Node, found, until } from "./nodes.mjs";
 
 let network, browser, file, receipt, genesis, number;
 
@@ -73,6 +73,37 @@ test("a receipt of a real node holds, and a changed one does not, in both langua
   assert.match(await page.said(), /The signature of (Treasurer|Oak Party|Maple Party|Observers) does not match/);
   await page.locator("#network").fill(number.replace(/^./, (c) => (c === "0" ? "1" : "0")));
   assert.equal(await page.judge(), "told");
+  await page.leave();
+});
+
+test("the certificate of a meeting holds, and shows what its minutes say", async () => {
+  const club = new Node(network.home, "Club", "club");
+  await club.run(["network", "create", "--name", "Club", "--party", "Club", "--strength", "1"]);
+  await club.run(["meeting", "define", "--title", "AGM", "--quorum", "2"]);
+  await club.run(["election", "register", "AGM", "--voter", "ana", "--commit", "0".repeat(64), "--new-card"]);
+  const opening = ["open", "--without-quorum"];
+  for (const [step, ...more] of [["add", "--title", "Fee <b>", "--motion"], ["start"], ["check-in", "ana"], opening, ["stop"], opening, ["close"], ["note", "No other business"], ["end"]]) {
+    await club.run(["meeting", step, "AGM", ...more]);
+  }
+  await club.run(["election", "certify", "AGM"]);
+  const certificate = await club.run(["election", "certificate", "AGM"]);
+
+  const page = await reader();
+  await page.give("certificate", certificate);
+  await page.give("genesis", await readFile(path.join(club.data, "genesis.json"), "utf8"));
+  assert.equal(await page.judge(), "holds");
+  assert.match(await page.said(), /^Club signed this result\. No partner confirms it[^]*Fee <b>\s+Present: 1 of 1\s+There was no quorum[^]*has no result[^]*not carried/);
+  await looked(page, "verify-meeting");
+  await page.give("certificate", certificate.replace('"quorum_met":false', '"quorum_met":true'));
+  assert.equal(await page.judge(), "certificate");
+
+  for (const language of ["en", "ar"]) {
+    const minutes = path.join(network.home, `minutes-${language}.html`);
+    await writeFile(minutes, await club.run(["election", "minutes", "AGM", "--language", language]));
+    await page.goto(pathToFileURL(minutes).href);
+    assert.match(await page.locator("article").innerText(), /Fee <b>[^]*No other business/);
+    await looked(page, `meeting-minutes-${language}`);
+  }
   await page.leave();
 });
 
