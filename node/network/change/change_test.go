@@ -58,7 +58,7 @@ func TestPartyLost(t *testing.T) {
 	t.Parallel()
 	for _, lost := range []string{"a", "b"} {
 		for _, frozen := range []bool{false, true} {
-			for turns := range 10 {
+			for turns := 0; turns < 10; turns += ledgertest.SeedStride {
 				if turns%4 > 2 && lost == "b" { // the last turn of a round changes nothing for it
 					continue
 				}
