@@ -118,8 +118,11 @@ type link struct {
 	changes     []RoleChange // oldest first
 }
 
-// noEarlierLedger is the difference of a book that cannot be compared.
-const noEarlierLedger = "this node lacks the ledger of the earlier network"
+// These reasons keep two books apart, but say nothing against the opening balances.
+const (
+	noEarlierLedger = "this node lacks the ledger of the earlier network"
+	nobodyRemains   = "neither the writer nor any trustee of the earlier book remains to agree to its new writer"
+)
 
 // shown returns the joined book if there is one.
 func (l *link) shown() *book.Book { return cmp.Or(l.joined, l.own) }
@@ -180,7 +183,7 @@ func (s *shelf) compare(b *book.Book) *link {
 		l.differences = append(l.differences, "its writer, trustees or approver are not those that the parties approved")
 	case named:
 	case len(want.Trustees) == 0 && has.Writer != want.Writer:
-		l.differences = append(l.differences, "neither the writer nor any trustee of the earlier book remains to agree to its new writer")
+		l.differences = append(l.differences, nobodyRemains)
 	case len(want.Trustees) > 0:
 		agreed := append(l.first.Forward().ComparedBy, has.Writer)
 		if waiting := slices.DeleteFunc(slices.Clone(want.Trustees), func(o ledger.Origin) bool { return slices.Contains(agreed, o) }); 2*len(waiting) >= len(want.Trustees) {

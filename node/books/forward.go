@@ -473,8 +473,10 @@ func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p probl
 			out.Differences = append(out.Differences, fmt.Sprintf("%s, %s: nothing before, and %s %s now", at[0], at[1], a.Text(units), a.Name()))
 		}
 	}
-	if slices.Sort(out.Differences); len(out.Differences) == 0 && !slices.Contains(b.Forward.Differences, noEarlierLedger) {
-		out.Differences = append(out.Differences, b.Forward.Differences...)
+	if slices.Sort(out.Differences); len(out.Differences) == 0 {
+		out.Differences = slices.DeleteFunc(append(out.Differences, b.Forward.Differences...), func(d string) bool {
+			return d == noEarlierLedger || d == nobodyRemains
+		})
 	}
 	if len(out.Differences) > 0 || dry {
 		return out, nil
