@@ -23,7 +23,7 @@ func newElectionSummaryCmd(a *app) *cobra.Command {
 		Long: `Recounts a meeting from the ledger: who was present, whether each item was valid, its result, and how ties were settled.
 A single ballot has a summary too. Every party gets the same digest, and so does an outsider with an export (--in).
 
---output writes the summary as JSON (RFC 8785), which is what officers sign (pyvnode election certify).`,
+--output writes the summary as JSON (RFC 8785). Officers sign this summary (pyvnode election certify).`,
 		Example: `  pyvnode election summary "Annual meeting"
   pyvnode election summary 4f1d22 --in chain.entries --genesis genesis.json --output summary.json`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

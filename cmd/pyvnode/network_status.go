@@ -20,7 +20,7 @@ func newNetworkStatusCmd(a *app) *cobra.Command {
 		Use:   "status",
 		Short: "Show the history of the parties, and pending changes",
 		Long: `Shows who the network's parties were over time and who approved each change, followed by this node's invitations and
-the pending proposals, with what they are waiting for. The node must be running.`,
+the pending proposals and what each one still needs. The node must be running.`,
 		Example: `  pyvnode network status`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {

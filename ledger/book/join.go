@@ -29,7 +29,7 @@ func OpeningRef(i int) string {
 	return fmt.Sprintf("opening-%d", i+1)
 }
 
-// history is what a joined book has besides its state.
+// history holds the data that a joined book keeps in addition to its state.
 type history struct {
 	own, earlier *Book
 	network      ledger.Hash // of earlier

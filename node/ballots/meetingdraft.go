@@ -88,7 +88,7 @@ func draftMeeting(m *election.Meeting) *DraftMeeting {
 	return d
 }
 
-// ConsentNotice is what a trustee's officer must know before consenting to a meeting.
+// ConsentNotice is shown to a trustee's officer before they consent to a meeting.
 const ConsentNotice = "secret items are decrypted automatically once three votes count. " +
 	"The totals of few votes, or of votes with unequal weights, can show how single people voted"
 

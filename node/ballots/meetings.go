@@ -122,7 +122,7 @@ type ItemState struct {
 	NeedsApproval bool `json:"needs_approval,omitempty"`
 }
 
-// ItemFacts is what a meeting adds to the status and the tally of one of its items.
+// ItemFacts holds the extra status and tally fields of a meeting item.
 type ItemFacts struct {
 	Meeting    record.ContentID `json:"meeting"`
 	Number     string           `json:"number,omitempty"`

@@ -33,7 +33,7 @@ const (
 	maxDecisions  = 4 << 10
 )
 
-// Service is what commands and pages use to change a network's parties.
+// Service changes a network's parties on behalf of commands and pages.
 type Service interface {
 	Status(context.Context) (*Status, error)
 	// Invite returns an invitation for a new party, or for the new key of a party.

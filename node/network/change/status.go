@@ -147,7 +147,7 @@ type Period struct {
 // Unapproved reports whether the network succeeds another without its parties' signatures.
 func (p Period) Unapproved() bool { return p.Certified != nil && !*p.Certified }
 
-// Status returns the party's status. The node completes it with what only it knows.
+// Status returns the party's status. The node fills in the remaining fields.
 func (p *Party) Status(ctx context.Context) (*Status, error) {
 	s, err := p.state(ctx)
 	if err != nil {

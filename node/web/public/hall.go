@@ -16,7 +16,7 @@ import (
 // ProjectorPath returns the path of a meeting's projector page on the casting site.
 func ProjectorPath(meeting record.ContentID) string { return "/meetings/" + meeting.String() }
 
-// hallData is what phones and the projector show of a meeting.
+// hallData holds the view of a meeting for phones and the projector.
 type hallData struct {
 	*ballots.MeetingState
 	Questions []shownQuestion // the current item's result, once it is counted

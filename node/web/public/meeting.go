@@ -8,7 +8,7 @@ import (
 	"pyvnode/node/web/published"
 )
 
-// meetingData is what the page "meeting" shows.
+// meetingData holds the data for the "meeting" template.
 type meetingData struct {
 	*ballots.MeetingStatus
 	Published *published.Published // of the meeting's own ballot
