@@ -9,11 +9,11 @@ import (
 	"testing"
 )
 
-// TestManualRestore runs what the manual says of backups: the ledger that was restored is the one
-// that was.
+// TestManualRestore runs the commands of docs/backup.md, and checks that the restored ledger equals
+// the original.
 func TestManualRestore(t *testing.T) {
 	t.Parallel()
-	texts := shells(t, "docs/manual.md", "Backup and restoring")
+	texts := shells(t, "docs/backup.md", "")
 	script := `export PYVNODE_DATA=$PWD/node
 pyvnode init --strength 1
 pyvnode put --kind ballot choice=yes
