@@ -24,6 +24,8 @@ import (
 
 	"pyvnode/cmd/pyvnode/promisetest"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/web"
+	"pyvnode/node/web/public"
 )
 
 // Releases are kept in testdata/releases: what programs that were written for one rely on. A new one
@@ -43,6 +45,8 @@ var (
 //	setting: NAMES                                in the configuration file
 //	route METHOD: PATHS                           of the console's API
 //	schema {FIELD …}: NAMES                       of what that takes and answers
+//	public: ROUTES                                of the public pages
+//	casting: ROUTES                               of the casting page
 const releasesDir = "testdata/releases"
 
 // promise is one thing that programs rely on: what holds, and for what.
@@ -157,7 +161,16 @@ func promises(t *testing.T) (all []promise) {
 	}
 	root := newRootCmd(new(app))
 	walk(root)
-	return append(append(all, settingPromises(t)...), apiPromises(t)...)
+	return slices.Concat(all, settingPromises(t), apiPromises(t),
+		routePromises("public", public.Routes()), routePromises("casting", public.CastingRoutes()))
+}
+
+// routePromises returns the routes of a site. Printed cards, letters and receipts link to them.
+func routePromises(site string, routes []web.Route) (all []promise) {
+	for _, r := range routes {
+		all = append(all, promise{site, r.Pattern})
+	}
+	return all
 }
 
 // constructor returns the name of the function that made a command.
