@@ -5,12 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"filippo.io/age"
@@ -288,6 +290,45 @@ func TestFails(t *testing.T) {
 		t.Errorf("there is %v besides %v", got, m.Files)
 	}
 	restores(n.Store.Held().Digest)
+}
+
+// TestCompressedInParts covers content that is split among the compressors, and a disk that fills
+// up while they work.
+func TestCompressedInParts(t *testing.T) {
+	t.Parallel()
+	content := make([]byte, 40*window)
+	_, err := rand.NewChaCha8([32]byte{}).Read(content)
+	must(t, err)
+	fill := compressed(func(out io.Writer) error {
+		_, err := out.Write(content)
+		return err
+	})
+	var out bytes.Buffer
+	must(t, fill(&out))
+	dir, f := t.TempDir(), File{Name: nameOf(1, segment+compressedSuffix)}
+	must(t, os.WriteFile(filepath.Join(dir, f.Name), out.Bytes(), 0o600))
+	must(t, f.read(dir, func(in io.Reader) error {
+		got, err := io.ReadAll(in)
+		if !bytes.Equal(got, content) {
+			t.Errorf("read %d bytes that differ from the %d written", len(got), len(content))
+		}
+		return err
+	}))
+	for _, room := range []int{0, window, out.Len() - window} {
+		if err := fill(&smallDisk{room}); !errors.Is(err, syscall.ENOSPC) {
+			t.Errorf("with room for %d bytes: %v", room, err)
+		}
+	}
+}
+
+// smallDisk is a writer that fails once its room is used up.
+type smallDisk struct{ room int }
+
+func (d *smallDisk) Write(p []byte) (int, error) {
+	if d.room -= len(p); d.room < 0 {
+		return 0, syscall.ENOSPC
+	}
+	return len(p), nil
 }
 
 // TestOthers: a backup is not replaced by a ledger that lacks something of it.

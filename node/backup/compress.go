@@ -17,14 +17,22 @@ import (
 // release 0.1.0 or an earlier one wrote them.
 const compressedSuffix = ".zst"
 
-// window is the Zstandard window in bytes. Entries resemble only their neighbours, so more would
-// gain nothing, and readers refuse files that need more.
-const window = 1 << 20
+// Zstandard windows in bytes. Entries resemble only their neighbours, so a larger window would gain
+// nothing, and each compressor buffers several times its size.
+const (
+	window    = 256 << 10
+	maxWindow = 1 << 20 // readers refuse files that need more
+)
+
+// compressors is the number of goroutines that compress while the ledger is read. Reading is about
+// as slow as compressing, so more would only take memory.
+const compressors = 2
 
 // compressed returns a function that writes the compressed output of write.
 func compressed(write func(io.Writer) error) func(io.Writer) error {
 	return func(out io.Writer) error {
-		z, err := zstd.NewWriter(out, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(window))
+		z, err := zstd.NewWriter(out, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(window),
+			zstd.WithConcurrentBlocks(true), zstd.WithEncoderConcurrency(compressors))
 		if err != nil {
 			return err
 		}
@@ -44,7 +52,7 @@ func (f *File) read(dir string, use func(io.Reader) error) error {
 	if strings.HasSuffix(f.Name, compressedSuffix) {
 		// Without concurrency the decoder holds no goroutine, so it needs no Close, which would race
 		// with an import that is still reading ahead.
-		if in, err = zstd.NewReader(file, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(window)); err != nil {
+		if in, err = zstd.NewReader(file, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow)); err != nil {
 			return err
 		}
 	}
