@@ -191,6 +191,36 @@ func TestEntryFile(t *testing.T) {
 	}
 }
 
+// TestEntryFileWithoutChecksum checks that SkipChecksum ignores the trailer's hash and nothing else.
+func TestEntryFileWithoutChecksum(t *testing.T) {
+	t.Parallel()
+	raw := entryFile(t, goldenNetwork(t))
+	raw[len(raw)-1] ^= 1
+	miscounted := bytes.Clone(raw)
+	miscounted[len(raw)-sha256.Size-1] ^= 1
+	for _, c := range []struct {
+		name string
+		raw  []byte
+		want error
+	}{
+		{"wrong hash", raw, io.EOF},
+		{"wrong count", miscounted, ledger.ErrEntryFile},
+		{"truncated", raw[:len(raw)-1], ledger.ErrEntryFile},
+	} {
+		r, err := ledger.NewEntryFileReader(bytes.NewReader(c.raw))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.SkipChecksum()
+		for err == nil {
+			_, _, err = r.Next()
+		}
+		if !errors.Is(err, c.want) {
+			t.Errorf("%s: got %v, want %v", c.name, err, c.want)
+		}
+	}
+}
+
 // TestEntryFileForm: what a file must not hold, though its SHA-256 is right.
 func TestEntryFileForm(t *testing.T) {
 	t.Parallel()

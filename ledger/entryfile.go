@@ -154,7 +154,7 @@ var ErrEntryFile = errors.New("damaged entry file")
 // regardless of the file's contents.
 type EntryFileReader struct {
 	r        *bufio.Reader
-	sum      hash.Hash
+	sum      hash.Hash // nil after SkipChecksum
 	genesis  *Genesis
 	version1 bool
 	last     ItemKind
@@ -193,6 +193,10 @@ func IsEntryFile(start []byte) bool { return bytes.HasPrefix(start, []byte(entry
 
 // Genesis returns the file's genesis document.
 func (f *EntryFileReader) Genesis() *Genesis { return f.genesis }
+
+// SkipChecksum stops hashing the file, so that the SHA-256 in its trailer is not verified. It is
+// for callers that detect corruption by other means. Truncation is still detected.
+func (f *EntryFileReader) SkipChecksum() { f.sum = nil }
 
 // Offset returns how many bytes have been read.
 func (f *EntryFileReader) Offset() int64 { return f.offset }
@@ -248,12 +252,15 @@ func (f *EntryFileReader) trailer() error {
 	if stated := binary.BigEndian.Uint64(count); stated != f.count {
 		return fmt.Errorf("%w: trailer counts %d items, the file has %d", ErrEntryFile, stated, f.count)
 	}
-	want := f.sum.Sum(nil)
+	var want []byte
+	if f.sum != nil {
+		want = f.sum.Sum(nil)
+	}
 	got, err := f.take(sha256.Size)
 	if err != nil {
 		return err
 	}
-	if string(got) != string(want) {
+	if want != nil && string(got) != string(want) {
 		return fmt.Errorf("%w: its SHA-256 is %x, the trailer says %x", ErrEntryFile, want, got)
 	}
 	if _, err := f.r.ReadByte(); err != nil && err != io.EOF {
@@ -293,7 +300,9 @@ func (f *EntryFileReader) take(n int) ([]byte, error) {
 	buf := f.buf[:n]
 	m, err := io.ReadFull(f.r, buf)
 	f.offset += int64(m)
-	f.sum.Write(buf[:m])
+	if f.sum != nil {
+		f.sum.Write(buf[:m])
+	}
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
 		return nil, fmt.Errorf("%w: cut short at byte %d", ErrEntryFile, f.offset)
 	}

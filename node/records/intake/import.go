@@ -140,24 +140,30 @@ func NewImporter(s *store.Store) *Importer { return &Importer{s} }
 // As in sync between nodes, a disputed entry is stored only if an undisputed entry cites it,
 // directly or indirectly.
 func (i *Importer) ImportEntries(ctx context.Context, in io.Reader, progress func(ImportProgress)) (EntrySummary, error) {
-	return i.importEntries(ctx, in, (*store.Pipeline).Add, progress)
+	f, err := ledger.NewEntryFileReader(in)
+	if err != nil {
+		return EntrySummary{}, err
+	}
+	return i.importEntries(ctx, f, (*store.Pipeline).Add, progress)
 }
 
 // RestoreEntries is like [Importer.ImportEntries] for a ledger that has almost none of the file's
 // entries. It verifies each signature immediately, which is faster unless most entries are already
-// stored.
+// stored. It skips the file's checksum, so the caller must check that the file or the resulting
+// ledger is the expected one.
 func RestoreEntries(ctx context.Context, s *store.Store, in io.Reader, progress func(ImportProgress)) (EntrySummary, error) {
-	return NewImporter(s).importEntries(ctx, in, (*store.Pipeline).AddVerified, progress)
+	f, err := ledger.NewEntryFileReader(in)
+	if err != nil {
+		return EntrySummary{}, err
+	}
+	f.SkipChecksum()
+	return NewImporter(s).importEntries(ctx, f, (*store.Pipeline).AddVerified, progress)
 }
 
 // addBatch adds undisputed entries to a pipeline.
 type addBatch func(*store.Pipeline, []*ledger.Entry) error
 
-func (i *Importer) importEntries(ctx context.Context, in io.Reader, add addBatch, progress func(ImportProgress)) (EntrySummary, error) {
-	f, err := ledger.NewEntryFileReader(in)
-	if err != nil {
-		return EntrySummary{}, err
-	}
+func (i *Importer) importEntries(ctx context.Context, f *ledger.EntryFileReader, add addBatch, progress func(ImportProgress)) (EntrySummary, error) {
 	if theirs, ours := f.Genesis(), i.s.Genesis(); theirs.Network() != ours.Network() {
 		return EntrySummary{}, fmt.Errorf("%w: the file belongs to %q (%s), this node to %q (%s)", store.ErrOtherNetwork,
 			theirs.Name, theirs.Network().Beside(ours.Network()), ours.Name, ours.Network().Beside(theirs.Network()))
@@ -179,7 +185,7 @@ func (i *Importer) importEntries(ctx context.Context, in io.Reader, add addBatch
 		return run.sum, failed // the store tracks unverified entries, and the next import verifies them
 	}
 	// Verify the stored entries even if the import failed part way.
-	err = i.s.VerifySignatures(ctx, func(done uint64) { run.reportProgress(done) })
+	err := i.s.VerifySignatures(ctx, func(done uint64) { run.reportProgress(done) })
 	return run.sum, cmp.Or(failed, err)
 }
 
@@ -388,6 +394,7 @@ func readBatches(ctx context.Context, f *ledger.EntryFileReader) iter.Seq[import
 
 // nextBatch reads until the batch is full.
 func nextBatch(f *ledger.EntryFileReader, order *ledger.EntryFileOrder) (b importBatch) {
+	var decoder ledger.Decoder
 	for size := 0; b.end == nil && len(b.evidence)+len(b.entries) < store.RangeEntries && size < store.RangeBytes; {
 		at := f.Offset()
 		kind, raw, err := f.Next()
@@ -411,8 +418,8 @@ func nextBatch(f *ledger.EntryFileReader, order *ledger.EntryFileOrder) (b impor
 				continue
 			}
 		} else {
-			var e *ledger.Entry
-			if e, err = ledger.DecodeEntry(bytes.Clone(raw)); err == nil {
+			e := new(ledger.Entry)
+			if err = decoder.Decode(e, bytes.Clone(raw)); err == nil {
 				err = order.Entry(e)
 			}
 			if err == nil {
