@@ -50,6 +50,9 @@ const CosignedFile = "cosigned.json"
 // CheckedFile is the file in which a node caches verified card signatures.
 const CheckedFile = "checked-cards"
 
+// ProofsFile is the file in which a node caches which secret votes it has verified.
+const ProofsFile = "checked-proofs"
+
 // network is the part of [p2p.Network] that a running node uses.
 type network interface {
 	Submit(ctx context.Context, drafts ...*ledger.Draft) (store.Pending, error)

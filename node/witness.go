@@ -27,6 +27,8 @@ func (r *Running) vouch() {
 	r.books = livebook.New(r.node.store, r.live)
 	r.elections = livetally.New(r.node.store, r.live, *r.node.own)
 	r.elections.Remember(livetally.OpenChecked(filepath.Join(r.o.Data, CheckedFile), r.log))
+	proofs := livetally.NewProofCache(filepath.Join(r.o.Data, ProofsFile), r.log)
+	r.elections.RememberProofs(proofs)
 	r.node.VouchedBy(records.Counting(r.live))
 	ctx, stop := context.WithCancel(context.Background())
 	r.stopVouching = stop
@@ -38,6 +40,7 @@ func (r *Running) vouch() {
 		}
 	})
 	r.serving.Go(func() {
+		defer func() { _ = proofs.Close() }() // losing the cache only costs time
 		err := r.elections.Run(ctx, livetally.Options{ViewAfter: r.o.ViewAfter, WitnessAfter: r.witnessAfter(), Haste: haste, Write: r.write, MaySign: r.mayWrite, Logger: log})
 		if err != nil {
 			log.Error("election tracking has stopped", "error", err)

@@ -28,6 +28,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
+	"pyvnode/node"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/casting"
 )
@@ -61,7 +62,7 @@ func TestScale(t *testing.T) {
 	votes, verifying := s.prepareVotes()
 
 	voting := s.timed("votes", func() { s.cast(votes) })
-	rate, limit := float64(s.voters)/voting.Seconds(), float64(runtime.GOMAXPROCS(0))/verifying.Seconds()/float64(len(s.all))
+	rate, limit := float64(s.voters)/voting.Seconds(), 1/verifying.Seconds()/float64(len(s.all))
 	t.Logf("figure: %.0f votes/s, which is %.0f %% of the %.0f/s at which four nodes can verify them", rate, 100*rate/limit, limit)
 
 	restarted := s.all[len(s.all)-1]
@@ -71,6 +72,12 @@ func TestScale(t *testing.T) {
 		s.startNode(restarted)
 		s.awaitTurnout(restarted)
 	})
+	// The cache gets an ID for every check that runs: one for each card, and one for each vote.
+	proofs, err := os.Stat(filepath.Join(restarted.dir, node.ProofsFile))
+	must(t, err)
+	if checks := int(proofs.Size() / ledger.HashSize); checks != 2*s.voters {
+		t.Errorf("the restarted node has run %d checks, want %d", checks, 2*s.voters)
+	}
 	var digest ledger.Hash
 	s.timed("close to result", func() {
 		s.run(s.office, "election", "closing", scaleTitle)
@@ -177,7 +184,7 @@ func (s *scaleRun) enterRoll() {
 // scaleChoice returns the index of the option that the voter with a number chooses.
 func scaleChoice(voter int) int { return voter % 5 % 3 }
 
-// prepareVotes returns every voter's request, and the time that one core takes to verify one of them.
+// prepareVotes returns every voter's request, and the time per vote when all cores verify them.
 func (s *scaleRun) prepareVotes() ([][]byte, time.Duration) {
 	table, err := os.ReadFile(filepath.Join(s.work, "cards", "cards.csv"))
 	must(s.t, err)
@@ -215,14 +222,15 @@ func (s *scaleRun) prepareVotes() ([][]byte, time.Duration) {
 	}
 	must(s.t, group.Wait())
 
-	sample := make([]casting.Request, min(500, len(votes)))
+	sample := make([]casting.Request, min(5000, len(votes)))
 	for i := range sample {
 		must(s.t, json.Unmarshal(votes[i], &sample[i]))
 	}
 	began := time.Now()
 	for _, r := range sample {
-		must(s.t, paper.Key.Election.CheckVote([32]byte(*r.Card), r.Statement.Sealed))
+		group.Go(func() error { return paper.Key.Election.CheckVote([32]byte(*r.Card), r.Statement.Sealed) })
 	}
+	must(s.t, group.Wait())
 	return votes, time.Since(began) / time.Duration(len(sample))
 }
 

@@ -1,6 +1,8 @@
 package election
 
 import (
+	"crypto/sha256"
+	"iter"
 	"runtime"
 	"slices"
 	"sync"
@@ -16,20 +18,24 @@ import (
 // cryptoCache caches the results of elliptic curve operations, which dominate the cost of a sealed
 // ballot. They do not depend on the domain, so all counts share the cache.
 type cryptoCache struct {
-	mu    sync.Mutex
-	votes map[proofKey]bool
+	mu sync.Mutex
+	// Verification results for the proofs of votes and the keys of cards; see [checkID].
+	checks map[ledger.Hash]bool
+	passed func(ledger.Hash) // see [Events.ResumeChecks]; may be nil
 	// Verification results for partial decryptions, by record and sum. Anyone can write any number
 	// of such records.
 	shares map[shareKey]error
-	cards  map[CardKey]bool
-	keys   map[ledger.Hash]*ceremony.KeyState // by the hash of the opening entry; nil if its key is invalid
+	sums   map[ledger.Hash]func() (*sealed.Sum, error) // by the hash of the votes and their weights
+	keys   map[ledger.Hash]*ceremony.KeyState          // by the hash of the opening entry; nil if its key is invalid
 
 	elections map[record.ContentID]*sealed.Election // by ballot ID, for ballots that some count found opened
 }
 
 func newCryptoCache() *cryptoCache {
-	return &cryptoCache{votes: map[proofKey]bool{}, shares: map[shareKey]error{}, cards: map[CardKey]bool{}, keys: map[ledger.Hash]*ceremony.KeyState{},
-		elections: map[record.ContentID]*sealed.Election{}}
+	return &cryptoCache{
+		checks: map[ledger.Hash]bool{}, shares: map[shareKey]error{}, sums: map[ledger.Hash]func() (*sealed.Sum, error){},
+		keys: map[ledger.Hash]*ceremony.KeyState{}, elections: map[record.ContentID]*sealed.Election{},
+	}
 }
 
 // memoize looks up a key in one of the cache's maps, computing and storing the value on a miss.
@@ -46,9 +52,83 @@ func memoize[K comparable, V any](c *cryptoCache, in map[K]V, of K, find func() 
 	return v
 }
 
-// has reports whether a card's key is a valid point for verifying sealed votes.
-func (c *cryptoCache) has(card CardKey) bool {
-	return memoize(c, c.cards, card, func() bool { return sealed.CheckPoint(sealed.Point(card)) == nil })
+// checkID identifies a check by the hash of all its inputs. Nodes store these IDs, so a release
+// that makes a check stricter must change the version in the prefix.
+func checkID(kind byte, inputs ...[ledger.HashSize]byte) ledger.Hash {
+	b := append(make([]byte, 0, 128), "pyvnode/check/1\n"...)
+	b = append(b, kind)
+	for _, in := range inputs {
+		b = append(b, in[:]...)
+	}
+	return sha256.Sum256(b)
+}
+
+// ResumeChecks lets counts skip the slow checks of sealed ballots that passed in an earlier run:
+// the proofs of votes and the keys of cards. From now on, passed is called with the ID of each
+// further check that passes, possibly from several goroutines at once. The IDs in earlier must come
+// from such calls, because they are trusted. They are valid for any ledger.
+func (ev *Events) ResumeChecks(earlier iter.Seq[ledger.Hash], passed func(ledger.Hash)) {
+	c := ev.curve
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for id := range earlier {
+		c.checks[id] = true
+	}
+	c.passed = passed
+}
+
+// lookup returns the cached result of a check, if there is one.
+func (c *cryptoCache) lookup(id ledger.Hash) (ok, known bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	ok, known = c.checks[id]
+	return ok, known
+}
+
+// store caches the result of a check.
+func (c *cryptoCache) store(id ledger.Hash, ok bool) {
+	c.mu.Lock()
+	_, known := c.checks[id]
+	c.checks[id] = ok
+	passed := c.passed
+	c.mu.Unlock()
+	if ok && !known && passed != nil {
+		passed(id)
+	}
+}
+
+// check returns the result of a check, and runs it only if that is not cached.
+func (c *cryptoCache) check(id ledger.Hash, run func() bool) bool {
+	ok, known := c.lookup(id)
+	if !known {
+		ok = run()
+		c.store(id, ok)
+	}
+	return ok
+}
+
+// validCard reports whether a card's key is a valid point for verifying sealed votes.
+func (c *cryptoCache) validCard(card CardKey) bool {
+	return c.check(checkID('c', card), func() bool { return sealed.CheckPoint(sealed.Point(card)) == nil })
+}
+
+// maxSums is the number of cached sums. A meeting needs one for each secret item.
+const maxSums = 256
+
+// sum returns the sum of the votes with the given hash. Closing a ballot counts the same votes
+// several times, and adding them up is the slowest part of such a count.
+func (c *cryptoCache) sum(votes ledger.Hash, add func() (*sealed.Sum, error)) (*sealed.Sum, error) {
+	c.mu.Lock()
+	once := c.sums[votes]
+	if once == nil {
+		if len(c.sums) >= maxSums {
+			clear(c.sums)
+		}
+		once = sync.OnceValues(add)
+		c.sums[votes] = once
+	}
+	c.mu.Unlock()
+	return once()
 }
 
 // shareKey identifies a trustee's partial decryption of a sum.
@@ -62,21 +142,17 @@ func (c *cryptoCache) checkShare(id record.ContentID, share *ceremony.Share, sum
 	return memoize(c, c.shares, shareKey{id, share.Sum}, func() error { return sum.CheckShare(key, &share.Share) })
 }
 
-// proofKey identifies the proofs of a vote by half of the statement ID, which also determines the
-// card, and half of the election hash.
-type proofKey struct{ statement, election [ledger.HashSize / 2]byte }
-
 // proof is a sealed vote whose zero-knowledge proofs need verifying.
 type proof struct {
-	proofKey
+	id   ledger.Hash
 	in   *sealed.Election
 	card CardKey
 	vote []byte
 }
 
+// proofIn returns the proof of the vote in the statement with the given ID.
 func proofIn(in *sealed.Election, statement ledger.Hash, card CardKey, vote []byte) proof {
-	hash := in.Hash()
-	return proof{proofKey{[ledger.HashSize / 2]byte(statement[:]), [ledger.HashSize / 2]byte(hash[:])}, in, card, vote}
+	return proof{checkID('v', in.Hash(), card, statement), in, card, vote}
 }
 
 func (t *tally) proofOf(r int32, h *candidateEvent) proof {
@@ -85,25 +161,17 @@ func (t *tally) proofOf(r int32, h *candidateEvent) proof {
 
 func (p proof) check() bool { return p.in.CheckVote(sealed.Point(p.card), p.vote) == nil }
 
-func (p proof) holds(c *cryptoCache) bool { return memoize(c, c.votes, p.proofKey, p.check) }
-
-// knows returns the cached verification result for p, if there is one.
-func (c *cryptoCache) knows(p proof) (holds, known bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	holds, known = c.votes[p.proofKey]
-	return holds, known
-}
+func (p proof) holds(c *cryptoCache) bool { return c.check(p.id, p.check) }
 
 // ProofsHold verifies the zero-knowledge proofs of the sealed vote in a card's statement before it
 // is stored. Success is cached for later counts. Failure is not, because any card holder can send
 // unlimited invalid votes. It is safe for concurrent use.
 func (ev *Events) ProofsHold(in *sealed.Election, s *Statement, card CardKey) bool {
 	p := proofIn(in, s.ID(), card, s.Sealed)
-	holds, known := ev.curve.knows(p)
+	holds, known := ev.curve.lookup(p.id)
 	if !known {
 		if holds = p.check(); holds {
-			memoize(ev.curve, ev.curve.votes, p.proofKey, func() bool { return true })
+			ev.curve.store(p.id, true)
 		}
 	}
 	return holds
@@ -149,7 +217,7 @@ func (ev *Events) Unproven(events []*Event) (checks []ProofCheck) {
 			continue
 		}
 		p := proofIn(in, e.statementID, ev.regs[reg].registration.Card, s.Sealed)
-		if _, known := ev.curve.knows(p); !known {
+		if _, known := ev.curve.lookup(p.id); !known {
 			checks = append(checks, ProofCheck{p, ev.curve})
 		}
 	}
@@ -180,6 +248,19 @@ func (t *tally) prove() {
 			return
 		}
 	}
+}
+
+// checkCards validates, in parallel, the card keys of a sealed roll that is about to be counted.
+func (t *tally) checkCards() {
+	if !t.def.needsSealedRoll() {
+		return
+	}
+	onAllCores(len(t.ballot.events), func(i int) {
+		e := &t.ev.list[t.ballot.events[i]]
+		if e.action == doesRegister && !e.is(malformed) && t.g.Log(e.id) == t.log {
+			t.ev.curve.validCard(t.ev.regs[e.reg].registration.Card)
+		}
+	})
 }
 
 // onAllCores calls do for each i below n, in parallel.

@@ -3,6 +3,8 @@ package election
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
 	"errors"
 	"slices"
 	"sync"
@@ -45,6 +47,8 @@ func (t *tally) sealedVotes() *SealedVotes {
 		return nil
 	}
 	s := &SealedVotes{Key: t.key}
+	counted, election := sha256.New(), t.key.Election.Hash()
+	counted.Write(election[:])
 	for v := range t.voters {
 		if t.voters[v].gone {
 			continue
@@ -52,11 +56,16 @@ func (t *tally) sealedVotes() *SealedVotes {
 		newest := &t.regs[t.voters[v].newest]
 		voter := sealed.Voter{Card: sealed.Point(newest.Card), Weight: newest.Weight}
 		if r := &t.regs[t.deciding(int32(v))]; r.standing.last >= 0 && t.ev.list[r.standing.last].action == doesCast {
-			voter.Card, voter.Vote = sealed.Point(r.Card), t.ev.list[r.standing.last].more.sealed
+			e := &t.ev.list[r.standing.last]
+			voter.Card, voter.Vote = sealed.Point(r.Card), e.more.sealed
+			counted.Write(binary.BigEndian.AppendUint64(e.statementID[:], uint64(voter.Weight)))
 		}
 		s.Voters = append(s.Voters, voter)
 	}
-	s.sum = sync.OnceValues(func() (*sealed.Sum, error) { return sumOf(s.Key.Election, s.Voters) })
+	curve, votes := t.ev.curve, ledger.Hash(counted.Sum(nil))
+	s.sum = sync.OnceValues(func() (*sealed.Sum, error) {
+		return curve.sum(votes, func() (*sealed.Sum, error) { return sumOf(s.Key.Election, s.Voters) })
+	})
 	return s
 }
 

@@ -51,7 +51,7 @@ func (t *tally) excluded(e *event) bool {
 	r := t.ev.regs[e.reg].registration
 	byCard := r.Card != CardKey{}
 	return t.def.Voters == ByCard && !byCard || t.def.Voters == ByDesk && byCard ||
-		t.def.needsSealedRoll() && (!t.def.Weights && r.Weight != 1 || !t.ev.curve.has(r.Card))
+		t.def.needsSealedRoll() && (!t.def.Weights && r.Weight != 1 || !t.ev.curve.validCard(r.Card))
 }
 
 // uuidFits reports whether an event's buuid, if it has one, matches the ballot's.

@@ -77,6 +77,7 @@ func (t *tally) recount() {
 	t.chooseBranch()
 	t.sees = t.sees[:0]
 	t.see()
+	t.checkCards()
 	registrations := t.registrations()
 	t.walk = newWalk(t.ev, registrations)
 	t.views, t.shuts, t.viewed = marks{}, marks{}, map[uint32]bool{}

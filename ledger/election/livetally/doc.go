@@ -29,6 +29,7 @@
 //	summaries.go       the summaries that minutes render, and who has signed them
 //	outlook.go         whether the count can still refuse a vote
 //	signaturecache.go  persistent cache of verified card signatures
+//	proofcache.go      persistent cache of verified secret votes
 //	board.go           ballot state that needs no counting
 //	duty.go            this node's duties, and whom a ballot is waiting for
 //	run.go             the background loop

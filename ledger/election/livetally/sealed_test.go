@@ -1,6 +1,10 @@
 package livetally
 
 import (
+	"bytes"
+	"log/slog"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"pyvnode/ledger"
@@ -12,7 +16,7 @@ import (
 )
 
 // TestSealedCount: the result of a sealed ballot is remembered at its close, and opened when trustees say
-// more. Nobody cosigns, so the registrar's word closes it.
+// more. Nobody cosigns, so the registrar's word closes it. After a restart, no proof is verified again.
 func TestSealedCount(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "alice", []string{"alice", "bob"}, 0, 0)
@@ -80,4 +84,32 @@ func TestSealedCount(t *testing.T) {
 	if r := result(); !r.Sealed.Opened() || r.Questions[0].All.Options[1].Number != 1 {
 		t.Errorf("with both shares the totals are %+v", r.Questions[0].All)
 	}
+
+	// Every check that runs is appended to the proof cache, so its size counts them.
+	file := filepath.Join(t.TempDir(), "proofs")
+	restart := func(name string, wantIDs int) []byte {
+		t.Helper()
+		w.reopen()
+		cache := NewProofCache(file, slog.New(slog.DiscardHandler))
+		w.elections.RememberProofs(cache)
+		if r := result(); !r.Sealed.Opened() || r.Questions[0].All.Options[1].Number != 1 {
+			t.Errorf("%s: the totals are %+v", name, r.Questions[0].All)
+		}
+		must(t, cache.Close())
+		raw, err := os.ReadFile(file)
+		must(t, err)
+		if len(raw) != wantIDs*ledger.HashSize {
+			t.Fatalf("%s: the cache has %d bytes, want %d IDs", name, len(raw), wantIDs)
+		}
+		return raw
+	}
+	restart("without a cache", 2) // the card and the vote
+	raw := restart("with a cache", 2)
+	must(t, os.WriteFile(file, raw[:len(raw)-5], 0o600))
+	if !bytes.Equal(restart("with a torn ID", 2), raw) {
+		t.Error("the torn ID was not written again")
+	}
+	raw[0] ^= 1
+	must(t, os.WriteFile(file, raw, 0o600))
+	restart("with a damaged ID", 3)
 }
