@@ -2,6 +2,7 @@ package sealed
 
 import (
 	"archive/tar"
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
@@ -131,17 +133,16 @@ func (a *Archive) Write(to io.Writer) error {
 		Credentials: w.data(mustJSON(a.credentials(voters))),
 	}))
 	size := sizedSum{Sum: sha256.Sum256(a.Sum)}
-	for _, v := range voters {
-		if v.Vote == nil {
-			continue
-		}
-		ballot, err := a.Election.BeleniosBallot(v.Card, v.Vote)
+	for batch := range slices.Chunk(slices.DeleteFunc(voters, func(v Voter) bool { return v.Vote == nil }), ballotBatch) {
+		ballots, err := mapParallel(batch, func(v Voter) ([]byte, error) { return a.Election.BeleniosBallot(v.Card, v.Vote) })
 		if err != nil {
 			return err
 		}
-		w.event(eventBallot, ballot)
-		size.Votes++
-		size.Weight += v.Weight
+		for i, ballot := range ballots {
+			w.event(eventBallot, ballot)
+			size.Votes++
+			size.Weight += batch[i].Weight
+		}
 	}
 	w.event(eventEnd, nil)
 	w.data(a.Sum)
@@ -155,6 +156,21 @@ func (a *Archive) Write(to io.Writer) error {
 	}
 	w.event(eventTotals, mustJSON(result{a.Totals}))
 	return w.err
+}
+
+// ballotBatch is the number of ballots that are encoded or parsed in parallel.
+const ballotBatch = 64
+
+// mapParallel applies f to all values in parallel. It returns the results, or the error of the
+// first value that fails.
+func mapParallel[T, R any](values []T, f func(T) (R, error)) ([]R, error) {
+	results, errs := make([]R, len(values)), make([]error, len(values))
+	var running sync.WaitGroup
+	for i, v := range values {
+		running.Go(func() { results[i], errs[i] = f(v) })
+	}
+	running.Wait()
+	return results, cmp.Or(errs...)
 }
 
 // credentials returns public_credentials of §4.8.
@@ -214,8 +230,9 @@ func ReadArchive(from io.Reader) (*Archive, error) {
 // re-encoding the archive.
 type archiveReader struct {
 	Archive
-	data   [][]byte // since the last event
-	voters map[Point]int
+	data    [][]byte // since the last event
+	ballots [][]byte // not parsed yet
+	voters  map[Point]int
 }
 
 func (r *archiveReader) file(name string, content []byte) error {
@@ -243,11 +260,18 @@ func (r *archiveReader) file(name string, content []byte) error {
 	if n, ok := count[e.Type]; !ok || n != len(data) {
 		return fmt.Errorf("unexpected event %.40q with %d data members", e.Type, len(data))
 	}
+	if e.Type == eventBallot && len(data[0]) > r.Election.maxBallotSize() {
+		return errors.New("the ballot is too long for this election")
+	}
 	switch e.Type {
 	case eventSetup:
 		return r.setup(data[0], data[1], data[2])
 	case eventBallot:
-		return r.ballot(data[0])
+		if r.ballots = append(r.ballots, data[0]); len(r.ballots) == ballotBatch {
+			return r.parseBallots()
+		}
+	case eventEnd:
+		return r.parseBallots()
 	case eventSum:
 		r.Sum = data[0]
 	case eventShare:
@@ -293,16 +317,22 @@ func (r *archiveReader) setup(election, trustees, credentials []byte) (err error
 	return nil
 }
 
-func (r *archiveReader) ballot(raw []byte) error {
-	card, sealed, err := r.Election.ParseBallot(raw)
+func (r *archiveReader) parseBallots() error {
+	votes, err := mapParallel(r.ballots, func(raw []byte) (v Voter, err error) {
+		v.Card, v.Vote, err = r.Election.ParseBallot(raw)
+		return v, err
+	})
 	if err != nil {
 		return err
 	}
-	i, ok := r.voters[card]
-	if !ok || r.Voters[i].Vote != nil {
-		return fmt.Errorf("a vote by %s, who is not a voter or has already voted", card)
+	r.ballots = nil
+	for _, v := range votes {
+		i, ok := r.voters[v.Card]
+		if !ok || r.Voters[i].Vote != nil {
+			return fmt.Errorf("a vote by %s, who is not a voter or has already voted", v.Card)
+		}
+		r.Voters[i].Vote = v.Vote
 	}
-	r.Voters[i].Vote = sealed
 	return nil
 }
 

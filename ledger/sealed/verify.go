@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"sync"
 
 	"filippo.io/edwards25519"
 )
@@ -50,8 +51,13 @@ type equation struct {
 // multiplesPair are the multiples of both points of a ciphertext.
 type multiplesPair struct{ alpha, beta multiples }
 
+// verifiers pools the scratch space, which takes 60 KB.
+var verifiers = sync.Pool{New: func() any { return new(voteVerifier) }}
+
 func (e *Election) check(card Point, v *vote) error {
-	c := &voteVerifier{Election: e}
+	c := verifiers.Get().(*voteVerifier)
+	defer verifiers.Put(c)
+	c.Election, c.commitments, c.equations = e, c.commitments[:0], c.equations[:0]
 	statement := e.fingerprint() + "|" + card.text()
 	for i := range v.answers {
 		if err := c.answer(i, &v.answers[i], statement); err != nil {
