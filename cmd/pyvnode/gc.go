@@ -38,8 +38,12 @@ func collectGarbageOfNode() {
 // collected constantly.
 const leastGarbage = 64 << 20
 
+// ampleGarbage is the heap growth beyond which memory matters more than the collector's time. A
+// large heap may grow by only half of its scannable part.
+const ampleGarbage = 256 << 20
+
 func garbagePercentOf(held, searched uint64) int {
-	room := max(leastGarbage, searched*garbagePercent/100)
+	room := max(leastGarbage, min(searched*garbagePercent/100, ampleGarbage), searched/2)
 	return int(min(garbagePercent, max(1, 100*room/max(1, held))))
 }
 
