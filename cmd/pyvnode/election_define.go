@@ -45,7 +45,7 @@ func newElectionDefineCmd(a *app) *cobra.Command {
 		Use:   "define FILE | define --title TITLE --option LABEL --option LABEL …",
 		Short: "Define a ballot in this node's log",
 		Long: `Defines a ballot: the questions, who can vote, and the rules. This node becomes its registrar, the only one that can register
-voters, open the ballot and close it. A definition never changes. If there is a mistake in it, define another ballot.
+voters, open the ballot and close it. A definition never changes. Until it opens, "election amend" replaces it with a corrected one.
 
 FILE is a draft in JSON; --example prints one with every field. What a draft leaves out gets its default. A ballot of one question
 needs no file: flags are enough. Try it with --dry-run first, which shows the ballot as voters and desks will see it.
