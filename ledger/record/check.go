@@ -169,13 +169,7 @@ func (c *Checker) PayloadSum(payload *Dict) ([sha256.Size]byte, error) {
 
 // PayloadSum returns the SHA-256 of a payload's [AppendPack] encoding, or the error from
 // AppendPack.
-func PayloadSum(payload *Dict) (sum [sha256.Size]byte, err error) {
-	packed, err := AppendPack(make([]byte, 0, usualRecord), payload)
-	if err != nil {
-		return sum, err
-	}
-	return sha256.Sum256(packed), nil
-}
+func PayloadSum(payload *Dict) (sum [sha256.Size]byte, err error) { return packedSum(payload) }
 
 // rebuild is Normalise's slow path. It parses non-canonical input into a tree and reports why
 // invalid input is rejected.

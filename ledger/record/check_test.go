@@ -148,7 +148,7 @@ func TestCheckHashCP437(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"José Núñez", "日本"} {
 		r := newTestRecord(t, new(Dict).Set(Text("name"), Text(name)))
-		text, err := r.hashText()
+		text, err := AppendPack(nil, r.hashedValues())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -160,7 +160,7 @@ func slowCheck(packed []byte, minStrength int) (Facts, error) {
 	if err != nil {
 		return Facts{}, err
 	}
-	text, err := r.hashText()
+	text, err := AppendPack(nil, r.hashedValues())
 	if err != nil {
 		return Facts{}, err
 	}

@@ -83,17 +83,8 @@ func trailingZeros[T ~string | ~[]byte](hex T) int {
 	return n
 }
 
-// usualRecord is a buffer size in bytes that fits most records.
-const usualRecord = 2 << 10
-
 // ContentID returns the record's content ID. Errors are those of [AppendPack].
-func (r *Record) ContentID() (ContentID, error) {
-	packed, err := AppendPack(make([]byte, 0, usualRecord), r.sorted(notInID))
-	if err != nil {
-		return ContentID{}, err
-	}
-	return sha256.Sum256(packed), nil
-}
+func (r *Record) ContentID() (ContentID, error) { return packedSum(r.sorted(notInID)) }
 
 // ComputeHash returns the correct value of _Hash: the hex SHA-256 of the packed list of values in
 // sorted key order, without _Hash, _PrevHash, _Link, _PowRand, _Proof and Replicated
@@ -102,20 +93,16 @@ func (r *Record) ContentID() (ContentID, error) {
 //
 // The text is hashed as UTF-8, as original clients do. Original servers verify it over code page
 // 437 and so reject non-ASCII text; a [Checker] accepts either. Errors are those of [AppendPack].
-func (r *Record) ComputeHash() (string, error) {
-	text, err := r.hashText()
-	if err != nil {
-		return "", err
-	}
-	return hexSum(text), nil
-}
+func (r *Record) ComputeHash() (string, error) { return withPacked(r.hashedValues(), hexSum) }
 
-func (r *Record) hashText() ([]byte, error) {
-	values := List{}
-	for _, val := range r.sorted(notInHash).All() {
+// hashedValues returns the values that _Hash covers.
+func (r *Record) hashedValues() List {
+	d := r.sorted(notInHash)
+	values := make(List, 0, d.Len())
+	for _, val := range d.All() {
 		values = append(values, val)
 	}
-	return AppendPack(make([]byte, 0, usualRecord), values)
+	return values
 }
 
 // ComputeProof returns the correct value of _Proof for the current _PowRand: the hex SHA-256 of
@@ -133,10 +120,11 @@ func (r *Record) ComputeProof() (string, error) {
 
 func (r *Record) proofText() ([]byte, error) {
 	d := r.sorted(notInProof)
-	if _, err := AppendPack(make([]byte, 0, usualRecord), d); err != nil {
+	size, err := packedSize(d)
+	if err != nil {
 		return nil, err // PythonStr accepts values that cannot be packed
 	}
-	var text []byte
+	text := make([]byte, 0, size)
 	for key, val := range d.All() {
 		text = AppendPythonStr(text, key)
 		text = AppendPythonStr(text, val)

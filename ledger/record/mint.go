@@ -81,7 +81,7 @@ func (m Minter) Mint(ctx context.Context, r *Record) error {
 		return err
 	}
 	minted.Set(KeyProof, Text(proof))
-	if _, err := minted.Normal(); err != nil {
+	if err := minted.checkNormal(); err != nil {
 		return err
 	}
 	if prev, ok := minted.text(KeyPrevHash); ok {
@@ -164,10 +164,12 @@ func newSearch(r *Record, strength int, random io.Reader) (*search, error) {
 		*part = AppendPythonStr(*part, val)
 	}
 	// The character set depends on the whole text.
-	p, pok := appendCP437(nil, prefix)
-	q, qok := appendCP437(nil, suffix)
-	if pok && qok {
-		prefix, suffix = p, q
+	if !isASCII(prefix) || !isASCII(suffix) {
+		p, pok := appendCP437(nil, prefix)
+		q, qok := appendCP437(nil, suffix)
+		if pok && qok {
+			prefix, suffix = p, q
+		}
 	}
 	s.prefix, s.suffix = prefix, suffix
 	return s, nil

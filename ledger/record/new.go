@@ -44,7 +44,7 @@ func Make(payload *Dict, header uuid.UUID) (*Record, error) {
 	if now.IsZero() || now.Unix() < 0 {
 		return nil, errorf(BadHeader, "%v has no timestamp from 1970 or later: want a UUID of version 1", header)
 	}
-	content := new(Dict)
+	content := &Dict{pairs: make([]pair, 0, payload.Len()+1)}
 	if _, ok := payload.Get(Text("Default")); !ok {
 		content.Set(Text("Default"), Text("None"))
 	}

@@ -1,10 +1,12 @@
 package record
 
 import (
+	"crypto/sha256"
 	"encoding/base64"
 	"math"
 	"slices"
 	"strconv"
+	"sync"
 	"unicode/utf8"
 )
 
@@ -31,6 +33,36 @@ func AppendPack(dst []byte, items ...Value) ([]byte, error) {
 		return dst, err
 	}
 	return out, nil
+}
+
+// packBuffers holds scratch space for [withPacked]. Creating one record packs it several times, only
+// to hash or measure the result.
+var packBuffers = sync.Pool{New: func() any { return new([]byte) }}
+
+// maxPooledBuffer keeps the buffers of unusually large records out of packBuffers.
+const maxPooledBuffer = 64 << 10
+
+// withPacked packs v and returns the result of use, which must not retain its argument. Errors are
+// those of [AppendPack].
+func withPacked[T any](v Value, use func(packed []byte) T) (result T, err error) {
+	buf := packBuffers.Get().(*[]byte)
+	defer packBuffers.Put(buf)
+	packed, err := AppendPack((*buf)[:0], v)
+	if err != nil {
+		return result, err
+	}
+	if cap(packed) <= maxPooledBuffer {
+		*buf = packed
+	}
+	return use(packed), nil
+}
+
+// packedSum returns the SHA-256 of v's packed form.
+func packedSum(v Value) ([sha256.Size]byte, error) { return withPacked(v, sha256.Sum256) }
+
+// packedSize returns the length in bytes of v's packed form.
+func packedSize(v Value) (int, error) {
+	return withPacked(v, func(packed []byte) int { return len(packed) })
 }
 
 // appendPack also returns how many code points it appended.

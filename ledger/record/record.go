@@ -1,6 +1,7 @@
 package record
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 	"time"
@@ -136,14 +137,14 @@ func Parse(packed []byte) (*Record, error) {
 // top-level key is not text, the error is an [*Error] with reason [NotRecord]; other errors are
 // those of [AppendPack] and [Record.Normal].
 func FromDict(d *Dict) (*Record, error) {
-	if _, err := AppendPack(make([]byte, 0, usualRecord), d); err != nil {
+	if _, err := packedSize(d); err != nil {
 		return nil, err
 	}
 	if err := checkKeys(d); err != nil {
 		return nil, err
 	}
 	r := &Record{*roundedCopy(d).(*Dict)}
-	if _, err := r.Normal(); err != nil {
+	if err := r.checkNormal(); err != nil {
 		return nil, err
 	}
 	return r, nil
@@ -254,13 +255,11 @@ func HeaderTime(id uuid.UUID) time.Time {
 // The error is an [*Error] with reason [TooLarge] if the result exceeds [MaxRecord], or [NotRecord]
 // if a top-level key is not text; other errors are those of [AppendPack].
 func (r *Record) Normal() ([]byte, error) {
-	if err := checkKeys(&r.dict); err != nil {
+	d, err := r.normalDict()
+	if err != nil {
 		return nil, err
 	}
-	d := r.sorted(0)
-	d.Set(Text(KeyReplicated), Int{})
-	d.sort()
-	packed, err := AppendPack(nil, d)
+	packed, err := withPacked(d, bytes.Clone)
 	if err != nil {
 		return nil, err
 	}
@@ -268,6 +267,30 @@ func (r *Record) Normal() ([]byte, error) {
 		return nil, err
 	}
 	return packed, nil
+}
+
+// checkNormal returns the error that [Record.Normal] would return.
+func (r *Record) checkNormal() error {
+	d, err := r.normalDict()
+	if err != nil {
+		return err
+	}
+	size, err := packedSize(d)
+	if err != nil {
+		return err
+	}
+	return checkSize(size)
+}
+
+// normalDict returns the dict whose packed form is the record's normal form.
+func (r *Record) normalDict() (*Dict, error) {
+	if err := checkKeys(&r.dict); err != nil {
+		return nil, err
+	}
+	d := r.sorted(0)
+	d.Set(Text(KeyReplicated), Int{})
+	d.sort()
+	return d, nil
 }
 
 // sorted returns a new dict of the keys whose role is not in without, sorted

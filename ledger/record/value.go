@@ -353,6 +353,9 @@ func roundedCopy(v Value) Value {
 		return Tuple(roundedCopyAll(v))
 	case *Dict:
 		d := new(Dict)
+		if n := v.Len(); n > 0 {
+			d.pairs = make([]pair, 0, n+1) // room for a record's _Hash
+		}
 		for k, e := range v.All() {
 			d.Set(roundedCopy(k), roundedCopy(e))
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"runtime"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -23,6 +24,9 @@ func Draft(ctx context.Context, g *ledger.Genesis, kind string, payload *record.
 	return DraftAs(ctx, g, header, kind, payload, cite, max(1, runtime.GOMAXPROCS(0)/2))
 }
 
+// checkers lets drafts share scratch space, which is several times the size of a record.
+var checkers = sync.Pool{New: func() any { return new(ledger.Checker) }}
+
 // DraftAs is like Draft with an explicit header (see [record.Make]) and number of minting workers.
 func DraftAs(
 	ctx context.Context, g *ledger.Genesis, header uuid.UUID, kind string, payload *record.Dict, cite map[ledger.Origin]uint64, workers int,
@@ -39,7 +43,9 @@ func DraftAs(
 	if err != nil {
 		return nil, err
 	}
-	checker := ledger.Checker{Genesis: g}
+	checker := checkers.Get().(*ledger.Checker)
+	defer checkers.Put(checker)
+	checker.Genesis = g
 	d, err := checker.Draft(kind, packed)
 	if err != nil {
 		return nil, err
