@@ -6,7 +6,6 @@ import (
 	"crypto/rand"
 	"iter"
 	"runtime"
-	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -32,26 +31,38 @@ func Make(ctx context.Context, g *ledger.Genesis, m ToMake) Input {
 	return m.make(ctx, g, max(1, runtime.GOMAXPROCS(0)/2))
 }
 
+// mintAhead is the number of records that [MakeAll] may have minted but not yet yielded. It bounds
+// memory when minting is faster than storing.
+const mintAhead = 256
+
 // MakeAll mints records with their proofs of work on all CPUs and yields them in order.
 func MakeAll(ctx context.Context, g *ledger.Genesis, all []ToMake) iter.Seq2[Input, error] {
 	return func(yield func(Input, error) bool) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		made := make([]chan Input, len(all))
+		made := make([]chan Input, min(mintAhead, len(all))) // a ring: record i goes to made[i%len(made)]
+		todo := make(chan int, len(made))
+		defer close(todo)
 		for i := range made {
 			made[i] = make(chan Input, 1)
+			todo <- i
 		}
-		var next atomic.Int64
 		for range min(runtime.GOMAXPROCS(0), len(all)) {
 			go func() {
-				for i := next.Add(1) - 1; i < int64(len(all)) && ctx.Err() == nil; i = next.Add(1) - 1 {
-					made[i] <- all[i].make(ctx, g, 1)
+				for i := range todo {
+					if ctx.Err() != nil {
+						return
+					}
+					made[i%len(made)] <- all[i].make(ctx, g, 1)
 				}
 			}()
 		}
-		for i := range made {
+		for i := range all {
 			select {
-			case in := <-made[i]:
+			case in := <-made[i%len(made)]:
+				if next := i + len(made); next < len(all) {
+					todo <- next
+				}
 				in.Line = cmp.Or(all[i].Line, i+1)
 				if !yield(in, nil) {
 					return
