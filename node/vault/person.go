@@ -135,8 +135,14 @@ func isDate(text string) bool {
 
 // Canonical returns the bytes that a commitment covers. See the package documentation.
 func (p *Person) Canonical() []byte {
-	out := []byte{'{'}
-	for _, f := range p.Fields() {
+	fields, size := p.Fields(), len("{}")
+	for _, f := range fields {
+		if *f.Text != "" {
+			size += len(`"":"",`) + len(f.Name) + len(*f.Text)
+		}
+	}
+	out := append(make([]byte, 0, size), '{') // an open vault keeps the result, so it must not be oversized
+	for _, f := range fields {
 		if *f.Text == "" {
 			continue
 		}

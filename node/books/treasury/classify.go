@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"pyvnode/ledger/book"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
@@ -15,8 +17,7 @@ import (
 
 // classify decides how to book a line: by the user's answer if there is one, and otherwise by the
 // proposed answer.
-func (s *statement) classify(l *bank.Line) {
-	ref := s.ref(l)
+func (s *statement) classify(l *bank.Line, ref string) {
 	told := ImportedLine{Line: l.Line, Date: l.Date, Amount: s.out.Asset.Text(l.Units), Units: l.Units, State: LineBooked, Ref: s.postingRef(ref), Said: strings.TrimSpace(l.Who + " " + l.Text), bankRef: ref}
 	defer func() { s.out.Lines = append(s.out.Lines, told) }()
 	answer, answered := s.in.Answers[ref]
@@ -107,16 +108,15 @@ func (s *statement) classify(l *bank.Line) {
 			told.Transfer = answer.Account
 		}
 		act, entries := books.BookAct{Post: post}, s.private(l, &private, told.Ref)
-		publish(&act, entries, s.Vault.Network())
+		publish(&act, s.appendEntries(make([]privateEntry, 0, maxLineEntries), entries), s.Vault.Network())
 		s.acts = append(s.acts, bankAct{at: len(s.out.Lines), post: act.Post, entries: entries, learned: learned})
 	}
 }
 
 // takeAnswers turns the user's answers into temporary rules for similar lines in the same statement
 // that have no answer.
-func (s *statement) takeAnswers(lines []bank.Line) {
-	for i := range lines {
-		ref := s.ref(&lines[i])
+func (s *statement) takeAnswers(lines []bank.Line, refs []string) {
+	for i, ref := range refs {
 		if a, ok := s.in.Answers[ref]; ok && !a.isUnchanged() && !s.isIncomplete(a, &lines[i]) && a.What != AsSkipped {
 			a.since = ""
 			if r := learn(&lines[i], ref, a, Answer{}, s.mentions(&lines[i])); r != nil {
@@ -322,25 +322,53 @@ func (s *statement) transaction(l *bank.Line, a *Answer, ref string) *books.NewT
 	return t
 }
 
+// lineEntry is the compact form of a line's vault entry. An import holds those of all lines at once,
+// and a [vault.Entry] is five times as large.
+type lineEntry struct {
+	id       uuid.UUID
+	salt     vault.Salt
+	as, text string // text is the counterparty's name, or for asPaper the bank's description
+}
+
+// maxLineEntries is the number of vault entries that a line can have.
+const maxLineEntries = 2
+
+func (e *lineEntry) person() vault.Person {
+	if e.as == asPaper {
+		return vault.Person{Name: statementNote, Notes: e.text}
+	}
+	return vault.Person{Name: e.text}
+}
+
+// appendEntries appends the full form of a line's entries.
+func (s *statement) appendEntries(all []privateEntry, line []lineEntry) []privateEntry {
+	for i := range line {
+		e := &line[i]
+		all = append(all, privateEntry{vault.Entry{ID: e.id, Ballot: s.bookID, Salt: e.salt, Person: e.person()}, e.as})
+	}
+	return all
+}
+
 // private builds a line's vault entries: the counterparty and the bank's description.
-func (s *statement) private(l *bank.Line, a *Answer, ref string) (all []privateEntry) {
-	add := func(as string, p vault.Person) {
+func (s *statement) private(l *bank.Line, a *Answer, ref string) (all []lineEntry) {
+	add := func(as, text string) {
 		what := as + "0"
-		if as != asPaper && p.Name != l.Who { // a name that differs from the bank's gets its own entry
-			what += " " + p.Name
+		if as != asPaper && text != l.Who { // a name that differs from the bank's gets its own entry
+			what += " " + text
 		}
-		all = append(all, privateEntry{s.deriver.Entry(s.book.ID.String(), ref, what, p), as})
+		derived := s.deriver.Entry(s.bookID, ref, what, vault.Person{})
+		all = append(all, lineEntry{derived.ID, derived.Salt, as, text})
 	}
 	if a.Who != "" {
 		switch a.What {
 		case AsGift:
-			add(asDonor, vault.Person{Name: a.Who})
+			add(asDonor, a.Who)
 		case AsPayment, AsFee, AsOwed, AsIncome:
-			add(asRecipient, vault.Person{Name: a.Who})
+			add(asRecipient, a.Who)
 		}
 	}
 	if l.Text != "" {
-		add(asPaper, vault.Person{Name: statementNote, Notes: l.Text})
+		add(asPaper, l.Text)
 	}
 	return all
 }

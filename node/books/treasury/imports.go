@@ -106,7 +106,7 @@ func (s *statement) record(lines []bankAct) (entries []privateEntry, err error) 
 		if err != nil {
 			return nil, err
 		}
-		e := s.deriver.Entry(s.book.ID.String(), s.id, string(notes), vault.Person{Name: importNote, Number: s.id, Notes: string(notes)})
+		e := s.deriver.Entry(s.bookID, s.id, string(notes), vault.Person{Name: importNote, Number: s.id, Notes: string(notes)})
 		entries = append(entries, privateEntry{Entry: e})
 	}
 	return entries, nil

@@ -115,6 +115,7 @@ type statement struct {
 	rules     []Rule
 	promises  []books.OpenPromise
 	id        string // see importID
+	bookID    string // book.ID as text
 	funds     []fundName
 	known     map[string]bool
 	earlier   map[string]bool          // references of the lines that were booked from this file before
@@ -139,7 +140,7 @@ type statement struct {
 type bankAct struct {
 	at      int // index in ImportedStatement.Lines
 	post    *books.NewTransaction
-	entries []privateEntry
+	entries []lineEntry
 	learned *Rule
 }
 
@@ -176,6 +177,7 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	}
 	s := &statement{Treasury: t, in: in, deriver: d, mapping: m, balance: b, book: of, promises: b.Promises, known: map[string]bool{}, account: account, between: map[string]bool{}, elsewhere: map[int64][]otherPosting{},
 		out: &ImportedStatement{BookName: of.BookName, Account: of.Of, Asset: of.Totals[0].Asset, DryRun: in.DryRun, Profile: read.Profile, Withheld: read.Withheld, LeftOut: read.LeftOut, Unmoved: read.Unmoved, Others: read.Others, Told: read.Told, Unread: read.Unread, Lines: []ImportedLine{}, options: m.Options}}
+	s.bookID = of.ID.String()
 	s.id, s.funds, s.earlier = importID(d, of, digest.Sum(nil)), fundNames(b.Funds), map[string]bool{}
 	if s.rules, _, err = t.rulesOf(b); err != nil {
 		return nil, err
@@ -186,7 +188,11 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	for _, f := range read.Findings {
 		s.out.Lines = append(s.out.Lines, ImportedLine{Line: f.Line, State: LineWrong, Why: f.Message})
 	}
-	if err := s.takeBook(read.Lines); err != nil {
+	refs := make([]string, len(read.Lines))
+	for i := range refs {
+		refs[i] = s.ref(&read.Lines[i])
+	}
+	if err := s.takeBook(refs); err != nil {
 		return nil, err
 	}
 	if err := s.loadParties(ctx, read.Lines, p); err != nil {
@@ -207,9 +213,9 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	// Not using read below lets its lines be freed once they are classified.
 	lines, held, broken := read.Lines, read.Held, len(read.Findings) > 0 && len(read.Lines) == 0
 	s.out.Lines, s.acts = slices.Grow(s.out.Lines, len(lines)), make([]bankAct, 0, len(lines))
-	s.takeAnswers(lines)
+	s.takeAnswers(lines, refs)
 	for i := range lines {
-		s.classify(&lines[i])
+		s.classify(&lines[i], refs[i])
 	}
 	if err := s.checkReading(); err != nil {
 		return nil, err
@@ -230,15 +236,14 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 	return s.out, s.unbooked(broken)
 }
 
-// takeBook collects the book entries that the lines could duplicate. It rejects answers that match
-// none of the lines, since they belong to another statement.
-func (s *statement) takeBook(lines []bank.Line) error {
+// takeBook collects the book entries that the lines, given by reference, could duplicate. It
+// rejects answers that match none of the lines, since they belong to another statement.
+func (s *statement) takeBook(lines []string) error {
 	for i := range s.book.Lines {
 		s.known[s.book.Lines[i].Ref] = true
 	}
 	refs, answered := map[string]bool{}, len(s.in.Answers) == 0
-	for i := range lines {
-		ref := s.ref(&lines[i])
+	for _, ref := range lines {
 		_, of := s.in.Answers[ref]
 		refs[s.postingRef(ref)], answered = true, answered || of
 	}
@@ -271,7 +276,7 @@ func (s *statement) ref(l *bank.Line) string {
 
 // batch returns lines as one act.
 func (s *statement) batch(lines []bankAct, dryRun bool) books.BookAct {
-	act := books.BookAct{Book: s.book.ID.String(), DryRun: dryRun, Batch: make([]books.BookAct, len(lines))}
+	act := books.BookAct{Book: s.bookID, DryRun: dryRun, Batch: make([]books.BookAct, len(lines))}
 	for i := range lines {
 		act.Batch[i] = books.BookAct{Book: act.Book, Post: lines[i].post}
 	}
@@ -322,7 +327,7 @@ func (s *statement) moves(changes []books.BalanceChange, units int64) bool {
 
 // linesPerWrite bounds the memory for records on their way into the ledger. Every write replays the
 // book, so much smaller parts would be slow.
-const linesPerWrite = 10_000
+const linesPerWrite = 2_500
 
 // partProgress reports the progress of one part of a write as that of the whole.
 func partProgress(p problem.Progress, before, total int) problem.Progress {
@@ -341,8 +346,9 @@ func (s *statement) writePart(ctx context.Context, part []bankAct, p problem.Pro
 	if err != nil {
 		return err
 	}
+	private = slices.Grow(private, maxLineEntries*len(part))
 	for i := range part {
-		private = append(private, part[i].entries...)
+		private = s.appendEntries(private, part[i].entries)
 	}
 	fresh, err := s.put(ctx, private)
 	if err != nil {
@@ -389,8 +395,8 @@ func (s *statement) forgetUnwritten(ctx context.Context, part []bankAct, fresh [
 	var gone []uuid.UUID
 	for i := range part {
 		for _, e := range part[i].entries {
-			if !written[part[i].post.Ref] && slices.Contains(fresh, e.ID) {
-				gone = append(gone, e.ID)
+			if !written[part[i].post.Ref] && slices.Contains(fresh, e.id) {
+				gone = append(gone, e.id)
 			}
 		}
 	}
