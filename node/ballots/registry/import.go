@@ -430,6 +430,7 @@ func (e *importer) enter(ctx context.Context) error {
 		}
 	}
 	e.out.Status = "entered"
+	e.rows, e.voters, e.gone, e.ids = nil, nil, nil, nil // the sheets take most of the time, and need only the cards
 	return e.writeSheets(ctx)
 }
 

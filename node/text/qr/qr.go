@@ -6,9 +6,12 @@ package qr
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
+	"sync"
 
 	"rsc.io/qr"
+	"rsc.io/qr/coding"
 )
 
 // Quiet is the width of the quiet zone around a code, in modules (ISO/IEC 18004).
@@ -41,12 +44,32 @@ func PNG(text string, scale int) ([]byte, error) {
 	return code.PNG(), nil
 }
 
-func encode(text string) (*qr.Code, error) {
-	code, err := qr.Encode(text, qr.M)
-	if err != nil {
-		return nil, errors.New("the text is too long for a QR code") // the library's error could quote a secret
+// plans holds the module layout of each QR version. [qr.Encode] would compute it again for every
+// card of a roll, which takes longer than encoding the text.
+var plans = func() (all [coding.MaxVersion + 1]func() (*coding.Plan, error)) {
+	for v := range all {
+		all[v] = sync.OnceValues(func() (*coding.Plan, error) { return coding.NewPlan(coding.Version(v), coding.M, 0) })
 	}
-	return code, nil
+	return all
+}()
+
+// encode returns the smallest code for text at error correction level M.
+func encode(text string) (*qr.Code, error) {
+	modes := []coding.Encoding{coding.Num(text), coding.Alpha(text), coding.String(text)} // the last takes any text
+	data := modes[slices.IndexFunc(modes, func(m coding.Encoding) bool { return m.Check() == nil })]
+	for v := coding.Version(coding.MinVersion); v <= coding.MaxVersion; v++ {
+		if data.Bits(v) > 8*v.DataBytes(coding.M) {
+			continue
+		}
+		plan, err := plans[v]()
+		if err != nil {
+			return nil, err
+		}
+		if code, err := plan.Encode(data); err == nil { // its error could quote a secret
+			return &qr.Code{Bitmap: code.Bitmap, Size: code.Size, Stride: code.Stride}, nil
+		}
+	}
+	return nil, errors.New("the text is too long for a QR code")
 }
 
 // SVG returns the QR code of text as an inline SVG element of class "qr", dark on light regardless
