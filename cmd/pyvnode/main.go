@@ -227,6 +227,8 @@ func needsData(cmd *cobra.Command) bool {
 // options returns the options for opening this node.
 func (a *app) options() node.Options {
 	o := node.OptionsOf(a.cfg, a.Log)
-	o.Frugal = a.bulk
+	if a.bulk {
+		useBulkBuffers(&o)
+	}
 	return o
 }
