@@ -54,6 +54,7 @@ type DirOptions struct {
 	Options
 	CacheBytes   int64         // see PebbleOptions
 	Frugal       bool          // see PebbleOptions
+	Staging      bool          // see PebbleOptions
 	MarkInterval time.Duration // delay before the watermark is updated; 0 means [DefaultMarkInterval]
 }
 
@@ -202,7 +203,8 @@ func OpenDir(ctx context.Context, path string, o DirOptions) (*Dir, *Recovery, e
 			return nil, nil, err
 		}
 	}
-	db, closeDB, err := OpenDatabase(path, PebbleOptions{ReadOnly: o.ReadOnly, MustExist: true, CacheBytes: o.CacheBytes, Frugal: o.Frugal, Logger: o.Logger})
+	db, closeDB, err := OpenDatabase(path, PebbleOptions{ReadOnly: o.ReadOnly, MustExist: true, CacheBytes: o.CacheBytes,
+		Frugal: o.Frugal, Staging: o.Staging, Logger: o.Logger})
 	if err != nil {
 		return nil, nil, err
 	}

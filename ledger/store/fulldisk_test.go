@@ -259,3 +259,32 @@ func TestLeftovers(t *testing.T) {
 		}
 	}
 }
+
+// TestStaging checks that a staging database survives a power failure once Close has succeeded, and
+// that Close fails if the data did not reach the disk.
+func TestStaging(t *testing.T) {
+	t.Parallel()
+	const keys = 2000 // more than the first memtable holds
+	mem, disk := vfs.NewCrashableMem(), &fullDisk{suffix: ".sst", kinds: []errorfs.OpKind{errorfs.OpFileWrite}}
+	stage := func(fs vfs.FS) *store.Pebble {
+		d, err := store.OpenPebble("db", store.PebbleOptions{FS: fs, Staging: true})
+		must(t, err)
+		for from := 0; from < keys; from += 100 {
+			putKeys(t, d, from, from+100, 500)
+		}
+		return d
+	}
+	must(t, stage(mem).Close())
+	d, err := store.OpenPebble("db", store.PebbleOptions{FS: mem.CrashClone(vfs.CrashCloneCfg{}), MustExist: true})
+	must(t, err)
+	if got := countKeys(t, d); got != keys {
+		t.Errorf("%d keys after a power failure, want %d", got, keys)
+	}
+	must(t, d.Close())
+
+	d = stage(errorfs.Wrap(vfs.NewMem(), disk))
+	disk.full.Store(true)
+	if err := soon(t, "close", d.Close); !errors.Is(err, syscall.ENOSPC) {
+		t.Errorf("closing on a full disk: %v", err)
+	}
+}

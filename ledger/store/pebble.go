@@ -32,6 +32,9 @@ type PebbleOptions struct {
 	MustExist bool
 	// Frugal saves memory by using smaller memtables, which are flushed sooner.
 	Frugal bool
+	// Staging is for filling a new database that is discarded unless it closes without error. It
+	// skips the write-ahead log, so writes become durable only when the database is closed.
+	Staging bool
 	// CacheBytes is the minimum size of the block cache; 0 means 32 MiB. The cache also uses any
 	// memtable budget that is free.
 	CacheBytes int64
@@ -50,6 +53,7 @@ type Pebble struct {
 	guard  *guard
 	path   string
 	damage []error
+	write  *pebble.WriteOptions
 }
 
 // Damage returns the damage skipped by a read-only open, as [*LogDamageError] and
@@ -130,7 +134,7 @@ func OpenPebble(path string, o PebbleOptions) (*Pebble, error) {
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	return &Pebble{Datastore: d, cache: cache, guard: g, path: path, damage: damage}, nil
+	return &Pebble{Datastore: d, cache: cache, guard: g, path: path, damage: damage, write: &pebble.WriteOptions{Sync: !o.Staging}}, nil
 }
 
 // tableBytes returns the size of a memtable. There are at most two.
@@ -151,6 +155,7 @@ func (g *guard) open(path string, o PebbleOptions, cache *pebble.Cache) (db *peb
 	opts.FS = g
 	opts.MemTableSize = uint64(o.tableBytes(path))
 	opts.ReadOnly = o.ReadOnly
+	opts.DisableWAL = o.Staging
 	opts.ErrorIfNotExists = o.MustExist
 	opts.Cache = cache
 	opts.Logger = pebbleLogger{o.Logger, g}
@@ -412,7 +417,7 @@ func checkTable(ctx context.Context, path string, opts sstable.ReaderOptions) (e
 // Batch returns a batch whose buffer is reused. It raises Pebble's retention limit, which most
 // batches of a busy ledger would exceed.
 func (p *Pebble) Batch(context.Context) (ds.Batch, error) {
-	return &pebbleBatch{p.DB.NewBatch(pebble.WithMaxRetainedSizeBytes(maxRetained)), p.guard}, nil
+	return &pebbleBatch{p.DB.NewBatch(pebble.WithMaxRetainedSizeBytes(maxRetained)), p}, nil
 }
 
 // maxRetained is the size in bytes of the largest batch buffer that is kept for reuse.
@@ -420,7 +425,7 @@ const maxRetained = 2 * maxBatchBytes
 
 type pebbleBatch struct {
 	b *pebble.Batch
-	g *guard
+	p *Pebble
 }
 
 func (b *pebbleBatch) Put(_ context.Context, key ds.Key, value []byte) error {
@@ -434,20 +439,21 @@ func (b *pebbleBatch) Delete(_ context.Context, key ds.Key) error {
 // Commit commits and syncs the batch in a single guarded call, because each such call starts a
 // goroutine.
 func (b *pebbleBatch) Commit(context.Context) error {
-	return b.g.do(func() error { return errors.Join(b.b.Commit(pebble.Sync), b.b.Close()) })
+	return b.p.guard.do(func() error { return errors.Join(b.b.Commit(b.p.write), b.b.Close()) })
 }
 
-// Sync implements [Datastore]. Writes are already durable, so it only reports an earlier failure.
+// Sync implements [Datastore]. Writes are already durable, except in a staging database, so it only
+// reports an earlier failure.
 func (p *Pebble) Sync(context.Context, ds.Key) error { return p.guard.failure() }
 
 // Put implements [Datastore].
 func (p *Pebble) Put(_ context.Context, key ds.Key, value []byte) error {
-	return p.guard.do(func() error { return p.DB.Set(key.Bytes(), value, pebble.Sync) })
+	return p.guard.do(func() error { return p.DB.Set(key.Bytes(), value, p.write) })
 }
 
 // Delete implements [Datastore].
 func (p *Pebble) Delete(_ context.Context, key ds.Key) error {
-	return p.guard.do(func() error { return p.DB.Delete(key.Bytes(), pebble.Sync) })
+	return p.guard.do(func() error { return p.DB.Delete(key.Bytes(), p.write) })
 }
 
 // Close flushes and closes the database. After a failure it leaves the database untouched and

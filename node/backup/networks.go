@@ -82,13 +82,7 @@ func restoreEarlier(ctx context.Context, f *File, from, data string, o *RestoreO
 	if err != nil {
 		return err
 	}
-	to := o.EarlierData(data, g.Network())
-	if err := store.CreateDir(ctx, to, g); err != nil {
-		return err
-	}
-	options := o.Ledger
-	options.Frugal = true
-	d, _, err := store.OpenDir(ctx, to, options)
+	d, err := stageLedger(ctx, o.EarlierData(data, g.Network()), g, o.Ledger)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,11 +64,6 @@ func Restore(ctx context.Context, from, data string, o RestoreOptions) (*Manifes
 		return nil, &problem.Problem{Reason: "not-empty", Message: fmt.Sprintf("%s is not empty, and was left as it is: there is %s", data, there[0].Name()),
 			Hint: "restore into a new directory", ToDo: problem.Do(problem.GiveOption, "data")}
 	}
-	for i := range m.Files {
-		if err := m.Files[i].check(ctx, from); err != nil {
-			return nil, err
-		}
-	}
 	if err := restore(ctx, m, from, making, &o); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(making))
 	}
@@ -84,9 +80,12 @@ func restore(ctx context.Context, m *Manifest, from, to string, o *RestoreOption
 	}
 	for _, f := range m.Files {
 		path, part := filepath.Join(from, f.Name), f.part()
-		var err error
+		if part == segment {
+			continue
+		}
+		err := f.check(ctx, from)
 		switch {
-		case part == segment:
+		case err != nil:
 		case part == secrets && o.Unlock != nil:
 			err = decrypt(ctx, path, to, o.Secrets, o.Unlock)
 		case part == secrets:
@@ -104,10 +103,30 @@ func restore(ctx context.Context, m *Manifest, from, to string, o *RestoreOption
 			return err
 		}
 	}
-	if err := m.importLedger(ctx, from, to, o); err != nil { // last, because it is slow
+	if err := m.restoreLedger(ctx, from, to, o); err != nil { // last, because it is slow
 		return err
 	}
 	return o.Finish(to, m)
+}
+
+// restoreLedger imports the segments while it verifies their hashes, so that the other cores do not
+// wait for that. A damaged file stops the import, and is reported instead of the import's error.
+func (m *Manifest) restoreLedger(ctx context.Context, from, to string, o *RestoreOptions) error {
+	importing, stop := context.WithCancel(ctx)
+	defer stop()
+	checked := make(chan error, 1)
+	go func() {
+		defer close(checked)
+		for _, f := range m.of(segment) {
+			if err := f.check(ctx, from); err != nil {
+				checked <- err
+				stop()
+				return
+			}
+		}
+	}()
+	err := m.importLedger(importing, from, to, o)
+	return cmp.Or(<-checked, err)
 }
 
 // importLedger imports all segments into a new ledger, validating them like entries from other
@@ -118,11 +137,7 @@ func (m *Manifest) importLedger(ctx context.Context, from, to string, o *Restore
 	if err != nil {
 		return err
 	}
-	if err := store.CreateDir(ctx, to, g); err != nil {
-		return err
-	}
-	o.Ledger.Frugal = true // the machine may have little spare memory
-	d, _, err := store.OpenDir(ctx, to, o.Ledger)
+	d, err := stageLedger(ctx, to, g, o.Ledger)
 	if err != nil {
 		return err
 	}
@@ -143,6 +158,17 @@ func (m *Manifest) importLedger(ctx context.Context, from, to string, o *Restore
 		return damaged(filepath.Join(from, ManifestFile), fmt.Sprintf("the ledger that it names has the digest %v, but its files give %v", m.Held.Digest, is.Digest))
 	}
 	return nil
+}
+
+// stageLedger creates an empty ledger in the staging directory. Its entries are durable once it is
+// closed, which is enough because a failed or killed restore discards the directory.
+func stageLedger(ctx context.Context, dir string, g *ledger.Genesis, o store.DirOptions) (*store.Dir, error) {
+	if err := store.CreateDir(ctx, dir, g); err != nil {
+		return nil, err
+	}
+	o.Staging = true
+	d, _, err := store.OpenDir(ctx, dir, o)
+	return d, err
 }
 
 func importSegment(ctx context.Context, s *store.Store, f *File, dir string, progress func(done uint64)) (added uint64, err error) {
