@@ -30,17 +30,19 @@ var texts = sync.OnceValue(func() *locale.Catalogue {
 	return all
 })
 
-// localizer gives templates the texts of one language.
+// localizer gives templates the texts of one language. It is not safe for concurrent use.
 type localizer struct {
 	*locale.Texts
 	Lang, Direction string
+
+	fixed map[string]template.HTML // caches the texts without values, which are the same on every sheet
 }
 
 func speak(tag language.Tag) localizer {
 	if tag == language.Und {
 		tag = language.English
 	}
-	return localizer{texts().In(tag), tag.String(), locale.Direction(tag)}
+	return localizer{texts().In(tag), tag.String(), locale.Direction(tag), map[string]template.HTML{}}
 }
 
 // Translated reports whether the texts are machine translations.
@@ -48,7 +50,10 @@ func (s localizer) Translated() bool { return s.Lang != language.English.String(
 
 // T returns a translated text with the given values substituted.
 func (s localizer) T(key string, pairs ...any) (template.HTML, error) {
-	return s.HTML(func(value any) template.HTML {
+	if text, ok := s.fixed[key]; ok && len(pairs) == 0 {
+		return text, nil
+	}
+	text, err := s.HTML(func(value any) template.HTML {
 		switch value := value.(type) {
 		case template.HTML:
 			return value
@@ -57,6 +62,10 @@ func (s localizer) T(key string, pairs ...any) (template.HTML, error) {
 		}
 		return template.HTML("<bdi>" + template.HTMLEscapeString(fmt.Sprint(value)) + "</bdi>")
 	}, key, pairs...)
+	if err == nil && len(pairs) == 0 {
+		s.fixed[key] = text
+	}
+	return text, err
 }
 
 // mostParties is how many parties a sheet has room for.

@@ -721,17 +721,20 @@ func (e *importer) writeSheets(ctx context.Context) error {
 		mu     sync.Mutex
 		done   int
 		failed error
-		turn   = make(chan struct{}, runtime.GOMAXPROCS(0))
+		idle   = make(chan *bytes.Buffer, runtime.GOMAXPROCS(0)) // one buffer for each file being written
 	)
+	for range cap(idle) {
+		idle <- new(bytes.Buffer)
+	}
 	for i, part := range parts {
 		path := filepath.Join(e.ask.Cards, fmt.Sprintf(sheetsFile, i+1))
 		e.out.Sheets = append(e.out.Sheets, path)
 		all.Go(func() {
-			turn <- struct{}{}
-			defer func() { <-turn }()
+			buf := <-idle
+			defer func() { idle <- buf }()
 			err := context.Cause(ctx)
 			if err == nil {
-				err = writeSheet(path, e.about, part)
+				err = writeSheet(path, buf, e.about, part)
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -744,10 +747,11 @@ func (e *importer) writeSheets(ctx context.Context) error {
 	return failed
 }
 
-func writeSheet(path string, about *cards.About, voters []cards.Voter) error {
-	var out bytes.Buffer
-	if err := cards.Sheets(&out, about, voters); err != nil {
+// writeSheet writes one file of sheets, using buf as scratch space.
+func writeSheet(path string, buf *bytes.Buffer, about *cards.About, voters []cards.Voter) error {
+	buf.Reset()
+	if err := cards.Sheets(buf, about, voters); err != nil {
 		return err
 	}
-	return durable.WriteFile(path, out.Bytes(), 0o600)
+	return durable.WriteFile(path, buf.Bytes(), 0o600)
 }
