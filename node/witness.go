@@ -27,8 +27,7 @@ func (r *Running) vouch() {
 	r.books = livebook.New(r.node.store, r.live)
 	r.elections = livetally.New(r.node.store, r.live, *r.node.own)
 	r.elections.Remember(livetally.OpenChecked(filepath.Join(r.o.Data, CheckedFile), r.log))
-	proofs := livetally.NewProofCache(filepath.Join(r.o.Data, ProofsFile), r.log)
-	r.elections.RememberProofs(proofs)
+	proofs := livetally.CacheProofs(r.elections, filepath.Join(r.o.Data, ProofsFile), r.log)
 	r.node.VouchedBy(records.Counting(r.live))
 	ctx, stop := context.WithCancel(context.Background())
 	r.stopVouching = stop

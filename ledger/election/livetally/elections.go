@@ -32,7 +32,7 @@ type Elections struct {
 	read      atomic.Uint64 // entries read so far, for Progress
 	strangers *rate.Limiter // limits how often strangers can start a count
 	checked   *Checked      // guarded by turn; nil if there is no cache
-	proofs    *ProofCache   // nil if there is no cache
+	proofs    *proofCache   // nil if there is no cache
 	noticed   time.Time     // guarded by turn, as is reached
 	reached   *store.Held   // target of an interrupted update
 
@@ -75,10 +75,6 @@ func New(s *store.Store, counted *livecount.Ledger, own ledger.Origin) *Election
 
 // Remember sets the cache of verified card signatures. It must be called before any other method.
 func (e *Elections) Remember(c *Checked) { e.checked = c }
-
-// RememberProofs sets the cache of verified secret votes. It must be called before any other
-// method.
-func (e *Elections) RememberProofs(c *ProofCache) { e.proofs = c }
 
 // keepChecked saves the signature cache, unless an update is in progress.
 func (e *Elections) keepChecked() {

@@ -12,12 +12,12 @@ import (
 	"pyvnode/ledger"
 )
 
-// ProofCache stores the IDs of the slow checks of sealed ballots that have passed, so that a node
+// proofCache stores the IDs of the slow checks of sealed ballots that have passed, so that a node
 // does not repeat them after a restart; see [election.Events.ResumeChecks].
 //
 // The file is a plain sequence of IDs, and is never synced. An ID is a hash of its check's inputs,
 // so a damaged or lost one matches no check and only costs time. It is safe for concurrent use.
-type ProofCache struct {
+type proofCache struct {
 	path string
 	log  *slog.Logger
 
@@ -26,19 +26,21 @@ type ProofCache struct {
 	stopped bool     // closed, or a write has failed
 }
 
-// NewProofCache returns a cache in a file, which need not exist.
-func NewProofCache(path string, log *slog.Logger) *ProofCache {
-	return &ProofCache{path: path, log: log}
+// CacheProofs makes e remember verified secret votes in a file, which need not exist. It must be
+// called before any method of e. The caller closes the cache when e has stopped.
+func CacheProofs(e *Elections, path string, log *slog.Logger) io.Closer {
+	e.proofs = &proofCache{path: path, log: log}
+	return e.proofs
 }
 
 // all iterates over the stored IDs.
-func (c *ProofCache) all(yield func(ledger.Hash) bool) {
+func (c *proofCache) all(yield func(ledger.Hash) bool) {
 	if err := c.read(yield); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		c.log.Warn("cannot read the proof cache; secret votes will be verified again", "error", err)
 	}
 }
 
-func (c *ProofCache) read(yield func(ledger.Hash) bool) error {
+func (c *proofCache) read(yield func(ledger.Hash) bool) error {
 	file, err := os.Open(c.path)
 	if err != nil {
 		return err
@@ -59,7 +61,7 @@ func (c *ProofCache) read(yield func(ledger.Hash) bool) error {
 }
 
 // add appends an ID.
-func (c *ProofCache) add(id ledger.Hash) {
+func (c *proofCache) add(id ledger.Hash) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.stopped {
@@ -71,7 +73,7 @@ func (c *ProofCache) add(id ledger.Hash) {
 	}
 }
 
-func (c *ProofCache) write(id ledger.Hash) (err error) {
+func (c *proofCache) write(id ledger.Hash) (err error) {
 	if c.file == nil {
 		if c.file, err = os.OpenFile(c.path, os.O_WRONLY|os.O_CREATE, 0o600); err != nil {
 			return err
@@ -90,7 +92,7 @@ func (c *ProofCache) write(id ledger.Hash) (err error) {
 }
 
 // Close closes the file. Checks that pass later are not stored.
-func (c *ProofCache) Close() error {
+func (c *proofCache) Close() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	file := c.file

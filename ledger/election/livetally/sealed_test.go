@@ -90,8 +90,7 @@ func TestSealedCount(t *testing.T) {
 	restart := func(name string, wantIDs int) []byte {
 		t.Helper()
 		w.reopen()
-		cache := NewProofCache(file, slog.New(slog.DiscardHandler))
-		w.elections.RememberProofs(cache)
+		cache := CacheProofs(w.elections, file, slog.New(slog.DiscardHandler))
 		if r := result(); !r.Sealed.Opened() || r.Questions[0].All.Options[1].Number != 1 {
 			t.Errorf("%s: the totals are %+v", name, r.Questions[0].All)
 		}
