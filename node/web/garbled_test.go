@@ -185,6 +185,11 @@ func (v *visitor) ask(method, path string, fields url.Values) (to []string) {
 		if err != nil {
 			v.T.Errorf("%s %s: %v", method, path, err)
 		}
+	case kind == "text/html" && strings.HasSuffix(a.Header.Get("Content-Security-Policy"), "; sandbox"):
+		// A printout has its styles and images inline, and no links.
+		if strings.Contains(a.Text, "<script") || strings.ContainsAny(a.Text, "\t\x1b\u202c\u202e\u2066") {
+			v.T.Errorf("%s %s has a script or a control character: %q", method, path, a.Text)
+		}
 	case kind == "text/html" && !saved:
 		text := strings.NewReplacer(`"`+v.Node.Status().Public, `"/other`, `"`+v.Node.Status().CastPage, `"/other`).Replace(a.Text)
 		shown := hidden.ReplaceAllString(text, "") // what a form sends back is as it was

@@ -136,6 +136,19 @@ func TestSheets(t *testing.T) {
 	has(sheet(about, voters[0]), true, "Maschinelle Übersetzung")
 }
 
+func TestControlCharacters(t *testing.T) {
+	t.Parallel()
+	about, voters := sample()
+	about.Title = "a\x1bb\u202ec\u2066d\u200ce"
+	for name, write := range map[string]func(io.Writer, *About, []Voter) error{"cards": Sheets, "reminders": ReminderSheets} {
+		var out bytes.Buffer
+		must(t, write(&out, about, voters))
+		if text := out.String(); !strings.Contains(text, "a b c d\u200ce") || strings.ContainsAny(text, "\x1b\u202e\u2066") {
+			t.Errorf("%s: want the title with its joiner and without control characters:\n%q", name, text)
+		}
+	}
+}
+
 func TestSmallCards(t *testing.T) {
 	t.Parallel()
 	about, voters := sample()

@@ -28,6 +28,7 @@
 //	questions.go  fitting the ballot's questions on a sheet
 //	reminder.go   reminders to vote
 //	slip.go       slips, from slip.html
+//	render.go     executing templates without control characters
 package cards
 
 import (

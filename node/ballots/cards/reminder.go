@@ -70,17 +70,17 @@ func WriteReminders(to io.Writer, about *About, voters []Voter) error {
 
 // ReminderSheets writes a letter for each voter, with the address placed for a window envelope.
 func ReminderSheets(to io.Writer, about *About, voters []Voter) error {
-	if err := templates().ExecuteTemplate(to, "head", about); err != nil {
+	if err := render(to, "head", about); err != nil {
 		return err
 	}
 	languages := localizers{}
 	for i := range voters {
 		in := languages.of(about.spokenBy(&voters[i]))
-		if err := templates().ExecuteTemplate(to, "reminder", printedReminder{in, about, &voters[i], about.remind(in, &voters[i])}); err != nil {
+		if err := render(to, "reminder", printedReminder{in, about, &voters[i], about.remind(in, &voters[i])}); err != nil {
 			return err
 		}
 	}
-	return templates().ExecuteTemplate(to, "foot", nil)
+	return render(to, "foot", nil)
 }
 
 // printedReminder is the data for the letter template.

@@ -84,7 +84,7 @@ type sheetData struct {
 
 // Sheets writes an A4 page for each voter.
 func Sheets(to io.Writer, about *About, voters []Voter) error {
-	if err := templates().ExecuteTemplate(to, "head", about); err != nil {
+	if err := render(to, "head", about); err != nil {
 		return err
 	}
 	languages := localizers{}
@@ -93,11 +93,11 @@ func Sheets(to io.Writer, about *About, voters []Voter) error {
 		if err != nil {
 			return err
 		}
-		if err := templates().ExecuteTemplate(to, "sheet", s); err != nil {
+		if err := render(to, "sheet", s); err != nil {
 			return err
 		}
 	}
-	return templates().ExecuteTemplate(to, "foot", nil)
+	return render(to, "foot", nil)
 }
 
 func newSheet(languages localizers, about *About, v *Voter) (s *sheetData, err error) {

@@ -63,7 +63,7 @@ func (s *SlipOf) write(to io.Writer, name string, paper Paper) error {
 	if err != nil {
 		return err
 	}
-	return templates().ExecuteTemplate(to, name, printedSlip{speak(s.Language), s, paper, template.HTML(code)})
+	return render(to, name, printedSlip{speak(s.Language), s, paper, template.HTML(code)})
 }
 
 // printedSlip is the data for the slip template.

@@ -22,7 +22,7 @@ func (l Layout) Write(to io.Writer, about *About, voters []Voter) error {
 	if l != Small {
 		return Sheets(to, about, voters)
 	}
-	if err := templates().ExecuteTemplate(to, "head", about); err != nil {
+	if err := render(to, "head", about); err != nil {
 		return err
 	}
 	languages := localizers{}
@@ -34,9 +34,9 @@ func (l Layout) Write(to io.Writer, about *About, voters []Voter) error {
 				return err
 			}
 		}
-		if err := templates().ExecuteTemplate(to, "small", page); err != nil {
+		if err := render(to, "small", page); err != nil {
 			return err
 		}
 	}
-	return templates().ExecuteTemplate(to, "foot", nil)
+	return render(to, "foot", nil)
 }
