@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"crypto/x509"
 	"encoding/csv"
 	"encoding/json"
@@ -18,6 +19,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -144,7 +146,15 @@ func (s *scaleRun) useTLS() {
 		s.flags = append(s.flags, "--"+flag, file)
 	}
 	s.client = server.Client()
-	s.client.Transport.(*http.Transport).MaxIdleConnsPerHost = scaleClients
+	transport := s.client.Transport.(*http.Transport)
+	transport.MaxIdleConnsPerHost = scaleClients
+	// Nodes limit the requests of an address, so each connection comes from its own, as voters do.
+	var dialed atomic.Uint32
+	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		n := dialed.Add(1)
+		d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 1, byte(n>>8), byte(n))}}
+		return d.DialContext(ctx, network, address)
+	}
 }
 
 // startNode starts a node, and returns the address of its voting page.
