@@ -106,11 +106,11 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
   // The treasurer leaves. The board founds the next network with Nadia, and the auditors.
   const theirs = pages.get(board);
   await theirs.goto(new URL("setup?next", board.ready.web).href);
-  const plan = theirs.locator("section", { hasText: "We invite the others" });
-  await plan.getByLabel("Name of the network").fill("Relief 2027");
+  const plan = theirs.locator("section", { hasText: "Invite your partners" });
+  await plan.getByLabel("Name for your shared record").fill("Relief 2027");
   await plan.getByLabel("Name of your organisation").fill("Board");
-  await plan.getByLabel("The other organisations").fill("Auditors\nNadia");
-  await press(theirs, "Make the invitations");
+  await plan.getByLabel("Partner organisations").fill("Auditors\nNadia");
+  await press(theirs, "Create the invitations");
   for (const guest of [auditors, next]) {
     const page = pages.get(guest);
     await choose(theirs, `Invitation for ${guest.name}`);
@@ -125,8 +125,8 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
     await press(theirs, "The words are the same");
     await theirs.getByText(`Call ${guest.name}`).waitFor({ state: "detached" });
   }
-  await press(theirs, "Found the network");
-  await press(theirs, "Found the network");
+  await press(theirs, "Finish setting up");
+  await press(theirs, "Finish setting up");
 
   // Nadia goes on with the book, and knows the donors.
   const hers = pages.get(next);
@@ -140,10 +140,10 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
   const new_book = hers.url();
   const [copy] = await Promise.all([page.waitForEvent("download"), page.goto(new URL("voters/vault", treasurer.ready.web).href).catch(() => {})]);
   await hers.goto(new URL("earlier", next.ready.web).href);
-  await hers.getByLabel("The file that you got").setInputFiles(await copy.path());
+  await hers.getByLabel("The file they sent").setInputFiles(await copy.path());
   await hers.getByLabel("Its passphrase").fill(passphrase);
-  await press(hers, "Take them over");
-  await hers.getByText("were taken over").waitFor();
+  await press(hers, "Bring them across");
+  await hers.getByText("were brought across").waitFor();
   for (const node of [board, auditors]) {
     const page = pages.get(node);
     await until(`${node.name} is asked to compare`, async () => {
