@@ -119,7 +119,7 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
     await page.goto(new URL("setup?next", guest.ready.web).href);
     await page.getByLabel("Paste the invitation here").fill(invitation);
     await press(page, "Read the invitation");
-    await press(page, "Accept");
+    await press(page, "Accept the invitation");
     await press(page, "The words are the same");
     await theirs.getByText(`Call ${guest.name}`).waitFor();
     await press(theirs, "The words are the same");
