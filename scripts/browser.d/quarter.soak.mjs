@@ -116,7 +116,8 @@ test("a quarter, the end of the year, and the next treasurer", async () => {
     await choose(theirs, `Invitation for ${guest.name}`);
     const invitation = await theirs.getByLabel("The invitation").inputValue();
     await theirs.locator("a.back").click();
-    await page.goto(new URL("setup?next", guest.ready.web).href);
+    await page.goto(new URL(guest === next ? "setup" : "setup?next", guest.ready.web).href);
+    if (guest === next) await page.getByRole("link", { name: "Join by invitation" }).click();
     await page.getByLabel("Paste the invitation here").fill(invitation);
     await press(page, "Read the invitation");
     await press(page, "Accept the invitation");
