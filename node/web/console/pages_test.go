@@ -53,7 +53,7 @@ func TestParties(t *testing.T) {
 	other, err := node.Run(t.Context(), node.RunOptions{Options: node.Options{Data: south}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Peers: []peer.AddrInfo{*first}}})
 	nodetest.Must(t, err)
 	s.Store("vote", "name", "Ana")
-	s.WaitFor(c, "/network", "same records")
+	s.WaitFor(c, "/network", "</span> same records</span>") // the help text has these words too
 	if home := s.Get(c, "/").Text; strings.Contains(home, "is offline") {
 		t.Errorf("the partner is connected, but the home page says otherwise:\n%s", home)
 	}
