@@ -176,11 +176,11 @@ var packing = sync.Pool{New: func() any { return new(record.Fields) }}
 
 func (s *Statement) appendBytes(dst []byte) []byte {
 	if s.Sealed != nil {
-		signed, err := sealed.Statement(s.Network, s.Ballot, s.Reg, min(s.N, MaxN+1), s.Sealed)
+		signed, err := sealed.AppendStatement(dst, s.Network, s.Ballot, s.Reg, min(s.N, MaxN+1), s.Sealed)
 		if err != nil {
 			return nil // unreachable: there is no text that could be invalid
 		}
-		return append(dst, signed...)
+		return signed
 	}
 	f := packing.Get().(*record.Fields)
 	defer packing.Put(f)

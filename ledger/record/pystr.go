@@ -156,7 +156,7 @@ func appendTextRepr[T ~string | ~[]byte](dst []byte, text T) []byte {
 // appendBytesRepr is repr() of bytes.
 func appendBytesRepr(dst, b []byte) []byte {
 	quote := reprQuote(b)
-	dst = append(dst, 'b', quote)
+	dst = append(slices.Grow(dst, 3*len(b)+3), 'b', quote) // random bytes grow almost threefold
 	for _, c := range b {
 		dst = appendEscaped(dst, c, quote)
 	}

@@ -167,7 +167,7 @@ func TestVoteVectors(t *testing.T) {
 			if tracker, err := e.Tracker(Point(want.Card), sealed); tracker != want.Tracker || err != nil {
 				t.Errorf("tracker %s, %v; want %s", tracker, err, want.Tracker)
 			}
-			statement, err := Statement(v.Network, record.ContentID(v.Ballot), record.ContentID(want.Reg), want.N, sealed)
+			statement, err := AppendStatement(nil, v.Network, record.ContentID(v.Ballot), record.ContentID(want.Reg), want.N, sealed)
 			if err != nil {
 				t.Fatal(err)
 			}

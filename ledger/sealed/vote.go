@@ -2,6 +2,7 @@ package sealed
 
 import (
 	"fmt"
+	"sync"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/record"
@@ -103,15 +104,20 @@ func (v *vote) parts() []*[32]byte {
 // statementDomain is the domain separation prefix for casting a sealed vote.
 const statementDomain = "pyvnode/vote/2\n"
 
-// Statement returns the message that a card signs to cast a sealed vote. Its SHA-256 is the event's
-// ID.
-func Statement(network ledger.Hash, ballot, registration record.ContentID, n uint64, sealed []byte) ([]byte, error) {
-	var f record.Fields
+// statementFields pools encoding buffers, because every vote is encoded several times.
+var statementFields = sync.Pool{New: func() any { return new(record.Fields) }}
+
+// AppendStatement appends the message that a card signs to cast a sealed vote. Its SHA-256 is the
+// event's ID.
+func AppendStatement(dst []byte, network ledger.Hash, ballot, registration record.ContentID, n uint64, sealed []byte) ([]byte, error) {
+	f := statementFields.Get().(*record.Fields)
+	defer statementFields.Put(f)
+	f.Reset()
 	f.Text("action", "cast")
 	f.Hex("ballot", ballot[:])
 	f.Int("n", int64(n))
 	f.Hex("network", network[:])
 	f.Hex("reg", registration[:])
 	f.Value("sealed", record.Bytes(sealed))
-	return f.AppendPack([]byte(statementDomain))
+	return f.AppendPack(append(dst, statementDomain...))
 }

@@ -115,7 +115,8 @@ func (m *Merge) fill(ctx context.Context, p *mergePart) error {
 			}
 			n := len(pair.Value)
 			if cap(room)-len(room) < n {
-				room = make([]byte, 0, max(n, min(share, mergeRoom)))
+				left := int(to-p.next) - len(p.ahead) // a live count often reads only a few
+				room = make([]byte, 0, max(n, min(share, mergeRoom, left*n)))
 			}
 			room = append(room, pair.Value...)
 			e, err := decodeNext(&m.decoder, pair.Key, room[len(room)-n:len(room):len(room)])

@@ -2,7 +2,6 @@ package casting
 
 import (
 	"fmt"
-	"sync"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
@@ -69,38 +68,12 @@ func readBallot(definition, open, registration *ledger.Entry, decode func(*ledge
 	return b, nil
 }
 
-// decodedBallots caches decoded ballot records, because all voters of a ballot request the same
-// definition and opening. The cached events must not be modified.
-type decodedBallots struct {
-	mu     sync.Mutex
-	events map[ledger.Hash]election.Event
-}
-
-// mostDecoded is the capacity of the cache.
-const mostDecoded = 32
-
-// eventOf decodes an entry's record, using the cache.
-func (d *decodedBallots) eventOf(e *ledger.Entry) (election.Event, error) {
+// eventOf decodes an entry's record. Definitions and openings are cached, and must not be modified.
+func (s *Server) eventOf(e *ledger.Entry) (election.Event, error) {
 	if e.Header.Kind != election.KindBallot {
 		return eventOf(e)
 	}
-	d.mu.Lock()
-	ev, known := d.events[e.Hash]
-	d.mu.Unlock()
-	if known {
-		return ev, nil
-	}
-	ev, err := eventOf(e)
-	if err != nil {
-		return ev, err
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.events == nil || len(d.events) == mostDecoded {
-		d.events = map[ledger.Hash]election.Event{}
-	}
-	d.events[e.Hash] = ev
-	return ev, nil
+	return s.events.get(e.Hash, func() (election.Event, error) { return eventOf(e) })
 }
 
 // eventOf decodes the record of an entry.

@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/host"
@@ -221,10 +220,7 @@ func (c *Client) paper(ctx context.Context, network ledger.Hash, id record.Conte
 // paperCache keeps the verified parts of answers that are the same for every card. In a meeting, all
 // phones ask for one ballot at once, and verifying its key for each would delay the last by seconds.
 // A nil cache keeps nothing.
-type paperCache struct {
-	mu     sync.Mutex
-	papers map[ledger.Hash]*Paper // by the hash of those parts
-}
+type paperCache struct{ papers ballotCache[*Paper] }
 
 // read verifies an answer as far as possible.
 func (c *paperCache) read(a *Answer, network ledger.Hash, id record.ContentID, card *election.CardKey) (*Paper, error) {
@@ -250,21 +246,7 @@ func (c *paperCache) shared(a *Answer, network ledger.Hash, id record.ContentID)
 		h.Write(binary.AppendUvarint(nil, uint64(len(part))))
 		h.Write(part)
 	}
-	key := ledger.Hash(h.Sum(nil))
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if p := c.papers[key]; p != nil {
-		return p, nil
-	}
-	p, err := readShared(a, network, id)
-	if err != nil {
-		return nil, err
-	}
-	if c.papers == nil || len(c.papers) == mostDecoded {
-		c.papers = map[ledger.Hash]*Paper{}
-	}
-	c.papers[key] = p
-	return p, nil
+	return c.papers.get(ledger.Hash(h.Sum(nil)), func() (*Paper, error) { return readShared(a, network, id) })
 }
 
 // readShared verifies the parts of an answer that do not depend on the card.
@@ -430,7 +412,18 @@ func (c *Client) Send(ctx context.Context, g *ledger.Genesis, s *election.Statem
 	if a.Stored == nil {
 		return nil, &LieError{"it does not say where the statement is stored"}
 	}
-	e, err := decodeEntry(&ledger.Checker{Genesis: g}, a.Stored.Entry, election.KindVote)
+	e := a.Stored.own // this node has checked it already
+	if e == nil {
+		if e, err = readCarrier(g, a.Stored.Entry, s, card); err != nil {
+			return nil, err
+		}
+	}
+	return &Receipt{Entry: e, Standing: a.Stored.Standing, Level: a.Stored.Level(), New: a.Stored.New}, nil
+}
+
+// readCarrier verifies an entry from another node, which must carry the card's statement.
+func readCarrier(g *ledger.Genesis, raw []byte, s *election.Statement, card election.CardKey) (*ledger.Entry, error) {
+	e, err := decodeEntry(&ledger.Checker{Genesis: g}, raw, election.KindVote)
 	if err != nil {
 		return nil, &LieError{fmt.Sprintf("the entry that it names for the statement: %v", err)}
 	}
@@ -441,5 +434,5 @@ func (c *Client) Send(ctx context.Context, g *ledger.Genesis, s *election.Statem
 	if err != nil || ev.Statement == nil || ev.Statement.ID() != s.ID() || !ev.Statement.Check(card) {
 		return nil, &LieError{"the entry that it names does not contain the statement"}
 	}
-	return &Receipt{Entry: e, Standing: a.Stored.Standing, Level: a.Stored.Level(), New: a.Stored.New}, nil
+	return e, nil
 }

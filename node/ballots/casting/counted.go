@@ -14,11 +14,12 @@ import (
 )
 
 // Counted returns a [Counts] backed by a node's live tally.
-func Counted(e *livetally.Elections, s *store.Store) Counts { return &counted{e, s} }
+func Counted(e *livetally.Elections, s *store.Store) Counts { return &counted{elections: e, store: s} }
 
 type counted struct {
 	elections *livetally.Elections
 	store     *store.Store
+	shared    ballotCache[*ledger.Entry]
 }
 
 // Held implements [Counts].
@@ -50,21 +51,23 @@ func (c *counted) Held(ctx context.Context, ballot record.ContentID, card *elect
 			return nil, err
 		}
 	}
-	for _, one := range []struct {
-		to *(*ledger.Entry)
-		at *election.Place
-	}{{&h.Definition, &state.Definition}, {&h.Open, state.Opened}, {&h.Registration, state.Registration}} {
-		if one.at == nil {
-			continue
+	if h.Definition, err = c.ballotEntry(ctx, state.Definition); err != nil {
+		return nil, err
+	}
+	if state.Opened != nil {
+		if h.Open, err = c.ballotEntry(ctx, *state.Opened); err != nil {
+			return nil, err
 		}
-		if *one.to, err = c.entry(ctx, *one.at); err != nil {
+	}
+	if state.Registration != nil {
+		if h.Registration, err = c.entry(ctx, *state.Registration); err != nil {
 			return nil, err
 		}
 	}
 	if state.Election != nil {
 		h.Key = &Key{Election: state.Election}
 		for _, at := range state.Ready {
-			e, err := c.entry(ctx, at)
+			e, err := c.ballotEntry(ctx, at)
 			if err != nil {
 				return nil, err
 			}
@@ -146,6 +149,11 @@ func (c *counted) Outlook(ctx context.Context, ballot record.ContentID, at elect
 
 func (c *counted) entry(ctx context.Context, at election.Place) (*ledger.Entry, error) {
 	return c.store.Exact(ctx, store.Ref{Origin: at.Origin, Seq: at.Seq}, at.Hash)
+}
+
+// ballotEntry reads an entry that every voter of a ballot needs.
+func (c *counted) ballotEntry(ctx context.Context, at election.Place) (*ledger.Entry, error) {
+	return c.shared.get(at.Hash, func() (*ledger.Entry, error) { return c.entry(ctx, at) })
 }
 
 // known reads the statement of a carrier.

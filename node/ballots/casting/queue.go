@@ -101,10 +101,11 @@ func newStatementQueue(s *Server) *statementQueue {
 	return &statementQueue{s: s, prove: make(chan struct{}, atOnce()), mint: make(chan struct{}, 1), flights: map[ledger.Hash]*flight{}}
 }
 
-// store appends a statement to the node's log. Clients retry when they get no answer, so a
-// statement that is in progress or was recently stored is deduplicated.
-func (w *statementQueue) store(ctx context.Context, st *election.Statement, b *ballot, h *Held) (at records.Place, isNew bool, refused *Refusal) {
-	id := st.ID()
+// store appends the statement with the given ID to the node's log. Clients retry when they get no
+// answer, so a statement that is in progress or was recently stored is deduplicated.
+func (w *statementQueue) store(
+	ctx context.Context, id ledger.Hash, st *election.Statement, b *ballot, h *Held,
+) (at records.Place, isNew bool, refused *Refusal) {
 	f, mine, refused := w.begin(id, st, b, h)
 	if refused != nil {
 		return at, false, refused

@@ -83,7 +83,7 @@ type Server struct {
 	stop    context.CancelFunc
 	limits  *limiter
 	storing *statementQueue
-	ballots decodedBallots
+	events  ballotCache[election.Event]
 	papers  paperCache // for in-process clients
 
 	mu      sync.Mutex // prevents starting work after Close
@@ -236,7 +236,7 @@ func (s *Server) statementAnswer(q *Request, stored *stored, refused *Refusal) *
 
 // ballotAnswer builds the answer to a query about a ballot.
 func (s *Server) ballotAnswer(q *Request, h *Held) *Answer {
-	if ev, err := s.ballots.eventOf(h.Definition); err == nil && ev.Definition != nil && ev.Definition.Rules() > max(q.Rules, election.RulesVersion) {
+	if ev, err := s.eventOf(h.Definition); err == nil && ev.Definition != nil && ev.Definition.Rules() > max(q.Rules, election.RulesVersion) {
 		return &Answer{Refused: refuse(RefusedRules, "your program is too old to vote in this ballot: get the newest one, or vote in a browser")}
 	}
 	if h.AmendedBy != nil && q.Rules < election.StatutesRulesVersion { // such a client would report that the ballot is not open
@@ -273,7 +273,7 @@ func (s *Server) storeStatement(ctx context.Context, q *Request, h *Held) (*stor
 	out := &stored{ballot: b, action: q.Statement.Action}
 	if i := slices.IndexFunc(h.Statements, func(k Known) bool { return k.Place != nil && k.Statement.ID() == id }); i >= 0 {
 		out.at = *h.Statements[i].Place
-	} else if out.at, out.New, refused = s.storing.store(ctx, q.Statement, b, h); refused != nil {
+	} else if out.at, out.New, refused = s.storing.store(ctx, id, q.Statement, b, h); refused != nil {
 		return nil, refused
 	}
 	entry, err := s.o.Entry(ctx, store.Ref{Origin: out.at.Origin, Seq: out.at.Seq})
@@ -281,6 +281,9 @@ func (s *Server) storeStatement(ctx context.Context, q *Request, h *Held) (*stor
 		return nil, out.cannotDescribe(err)
 	}
 	out.Entry = entry.Append(nil)
+	if entry.Hash == out.at.Hash { // a forked log may have another entry there
+		out.own = entry
+	}
 	return out, s.addStandings(ctx, out)
 }
 
@@ -297,7 +300,7 @@ func (s *Server) check(q *Request, h *Held) (*ballot, *Refusal) {
 	if own := s.o.Genesis.Network(); st.Network != own {
 		return nil, refuse(RefusedNetwork, "the statement is for network %s, and this is %s (%q)", st.Network.Beside(own), own.Beside(st.Network), s.o.Genesis.Name)
 	}
-	b, err := readBallot(h.Definition, h.Open, h.Registration, s.ballots.eventOf)
+	b, err := readBallot(h.Definition, h.Open, h.Registration, s.eventOf)
 	switch {
 	case err != nil:
 		return nil, refuse(RefusedCannot, "%v", err)

@@ -91,6 +91,8 @@ type Stored struct {
 	Standing records.Standing `json:"standing"`
 	Safe     bool             `json:"safe"` // see [Safe]
 	New      bool             `json:"new"`  // it was stored by this request
+
+	own *ledger.Entry // Entry as read from this process's store; nil in an answer from another node
 }
 
 // Level returns the statement's confirmation level.
