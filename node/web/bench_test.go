@@ -36,7 +36,7 @@ func BenchmarkPages(b *testing.B) {
 		c    *http.Client
 		path string
 	}{
-		{s, c, "live"}, {s, c, "records"}, {s, c, "network"}, {s, c, "audit"}, {s, c, "administration"}, {s, c, "elections"},
+		{s, c, "live"}, {s, c, "records"}, {s, c, "network"}, {s, c, "audit"}, {s, c, "administration"}, {s, c, "votes"},
 		{s, c, ballot}, {s, c, ""}, {s, c, ballot + "/count"}, {s, c, ballot + "/voters"}, {s, c, ballot + "/voter/" + l.VoterID(7)}, {s, c, "api/v1/" + ballot + "/events"},
 		{s, c, "api/v1/records"}, {s, c, book}, {s, c, book + "/report/receipts"},
 		{public, s.Browser(), "en/"}, {public, s.Browser(), "en/" + ballot}, {public, s.Browser(), "en/" + ballot + "/my-vote"},
