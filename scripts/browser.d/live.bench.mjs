@@ -34,7 +34,7 @@ try {
   console.log(`idle node                     ${await idle()}`);
   const page = await visitor(browser);
   await login(page, node, anna);
-  await page.getByRole("navigation").getByRole("link", { name: "Live", exact: true }).click();
+  await page.goto(new URL("live", node.ready.web).href);
   await page.getByRole("heading", { name: "Live" }).waitFor();
   console.log(`the same, with the page open  ${await idle()}`);
 
