@@ -42,8 +42,8 @@ node, "names.csv" says who has which number. Give that file to the people at the
 programs read. Candidates without a vote are marked as withdrawn, unless the ballot lets them be elected.
 
 --as belenios writes the count of a secret ballot into the current directory, once it is open, as a file that ends in .bel. It has the
-votes, still encrypted, and all proofs. So anybody can check the count with belenios-tool, a program that is not ours and knows nothing
-of this ledger. It is in Debian 13. Run these commands in the directory of the file:
+votes, still encrypted, and all proofs. So anybody can check the count with belenios-tool, an independent program. The archive is for
+Belenios 3, which Debian 13 has; version 2 cannot read it. Run these commands in the directory of the file:
 
   export LWT_ASYNC_METHOD=none
   belenios-tool election verify
