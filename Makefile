@@ -83,13 +83,13 @@ instservice: ## as root, after "make build": install the program and its service
 pictures: build ## the same, and the pictures of docs/images anew
 	scripts/browser bin/pyvnode --pictures
 
-bench: build ## the table of docs/benchmarks.md: hours with the election of 100,000; 5 GB of disk
+bench: build ## the tables of docs/benchmarks.md: about 80 minutes, and 5 GB of disk
 	scripts/bench bin/pyvnode
 
 compare: build ## a node and the original server, asked by the same Python client: three minutes; needs Python and, the first time, PyPI
 	scripts/compare bin/pyvnode
 
-soak: build ## kills by the hundred, flips by the thousand, networks, a million records, fuzzing: about 70 minutes
+soak: build ## kills by the hundred, flips by the thousand, networks, a million records, fuzzing: about two hours
 	scripts/soak
 
 fuzz: ## every fuzz target for FUZZTIME (30s)
