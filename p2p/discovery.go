@@ -161,7 +161,8 @@ func (n *Network) savePeers() {
 		}
 	}
 	if len(file.Peers) == 0 {
-		file.Peers = n.savedPeers // keep the previous run's peers rather than none
+		// Keep the previous run's peers rather than none. Sort a copy: discover may be reading them.
+		file.Peers = slices.Clone(n.savedPeers)
 	}
 	if len(file.Peers) == 0 && len(file.Parties) == 0 && len(file.Rules) == 0 {
 		return

@@ -53,7 +53,7 @@ type Network struct {
 	punches    bool // the host listens beyond loopback, so it punches holes
 	parties    *parties
 	saving     sync.Mutex      // held while the peers file is written
-	savedPeers []peer.AddrInfo // peers saved by earlier runs; set before start
+	savedPeers []peer.AddrInfo // peers saved by earlier runs; read-only once loaded
 	links      []*link
 	configured map[peer.ID]bool // configured peers; set before start
 	known      map[peer.ID]bool // configured peers and parties; set before start
