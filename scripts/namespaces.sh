@@ -38,8 +38,8 @@ join_namespaces() {
         ip -n "$space" link set lo up
         ip -n "$space" link set eth0 up
         ip -n "$space" route add default dev eth0 # for multicast
-        runs_in[$name]="ip netns exec $space"
-        listens[$name]="/ip4/10.77.0.$i/tcp/4711,/ip4/10.77.0.$i/udp/4711/quic-v1"
+        node_set "$name" runs_in "ip netns exec $space"
+        node_set "$name" listens "/ip4/10.77.0.$i/tcp/4711,/ip4/10.77.0.$i/udp/4711/quic-v1"
     done
 }
 # end_namespaces ends the nodes too.

@@ -1,15 +1,23 @@
 # What scripts that run nodes share; to be sourced by them. They set pyvnode (the program), and work in a directory of
 # their own. A node is called by the name of its data directory there.
 
-unset "${!PYVNODE_@}" # settings of whoever runs the script are not for these nodes
-declare -A pid=()     # of nodes that run
-declare -A runs_in=() # a command in front of a node's own, such as: ip netns exec NAME
-declare -A listens=() # where a node listens, when it is not a free port of this machine
-declare -A legacy=()  # where a node serves original clients, when it does
+for setting in ${!PYVNODE_*}; do unset "$setting"; done # the user's settings are not for these nodes
 patience=${patience:-200} # seconds to wait for what should happen: longer than the longest pause of a node
 
+# Each property of a node is a variable, because macOS has bash 3.2, which lacks associative arrays:
+#
+#   pid      its process, while it runs
+#   runs_in  a command in front of its own, such as: ip netns exec NAME
+#   listens  where it listens, if not on a free port of this machine
+#   legacy   where it serves original clients, if it does
+node_set() { eval "node_$2_${1//[^a-zA-Z0-9]/_}=\$3"; } # node_set NODE PROPERTY VALUE
+node_get() {                                             # node_get NODE PROPERTY [DEFAULT]
+    local variable=node_$2_${1//[^a-zA-Z0-9]/_}
+    printf '%s' "${!variable:-${3-}}"
+}
+
 end_nodes() {
-    for p in "${pid[@]}"; do kill "$p" 2>/dev/null && kill -CONT "$p" || true; done # one may be halted
+    for p in ${!node_pid_*}; do [ -n "${!p}" ] && kill "${!p}" 2>/dev/null && kill -CONT "${!p}" || true; done # one may be halted
     wait
 }
 
@@ -27,6 +35,8 @@ check() { # check DESCRIPTION GOT WANT
 # The first value of a name in JSON.
 field() { grep -o "\"$1\": *\"\{0,1\}[^\",}]*" | awk 'NR==1' | sed 's/^[^:]*: *"\{0,1\}//' || true; }
 json() { "$pyvnode" --quiet --format json --data "$@"; } # json NODE COMMAND…
+# The SHA-256 of standard input. macOS has only shasum.
+sha256() { if command -v sha256sum >/dev/null; then sha256sum; else shasum -a 256; fi | cut -d ' ' -f 1; }
 # The exit code of a command that may fail.
 code() { local c=0; "$@" >out.txt 2>err.txt || c=$?; echo "$c"; }
 
@@ -43,18 +53,19 @@ start() {
     local name=$1
     shift
     rm -f "$name.ready"
-    # shellcheck disable=SC2086 # a command is several words
-    ${runs_in[$name]:-} "$pyvnode" --quiet --format json --data "$name" run \
-        --listen "${listens[$name]:-/ip4/127.0.0.1/tcp/0}" --legacy-listen "${legacy[$name]:-off}" --web-listen 127.0.0.1:0 "$@" >"$name.ready" 2>>"$name.log" &
-    pid[$name]=$!
+    # shellcheck disable=SC2046 # a command is several words
+    $(node_get "$name" runs_in) "$pyvnode" --quiet --format json --data "$name" run \
+        --listen "$(node_get "$name" listens /ip4/127.0.0.1/tcp/0)" --legacy-listen "$(node_get "$name" legacy off)" \
+        --web-listen 127.0.0.1:0 "$@" >"$name.ready" 2>>"$name.log" &
+    node_set "$name" pid $!
     within "$name listens" listens_or_ended "$name"
     [ -s "$name.ready" ] || fail "$name does not start: $(tail -n 3 "$name.log")"
 }
-listens_or_ended() { [ -s "$1.ready" ] || ! kill -0 "${pid[$1]}"; }
+listens_or_ended() { [ -s "$1.ready" ] || ! kill -0 "$(node_get "$1" pid)"; }
 stop() {
-    kill "${pid[$1]}"
-    wait "${pid[$1]}" || fail "$1 did not stop in order"
-    unset "pid[$1]"
+    kill "$(node_get "$1" pid)"
+    wait "$(node_get "$1" pid)" || fail "$1 did not stop in order"
+    node_set "$1" pid ""
 }
 address() { sed -n 's/.*"listen":\["\([^"]*\)".*/\1/p' "$1.ready"; }
 # within DESCRIPTION COMMAND… waits until a command succeeds.
