@@ -9,11 +9,11 @@ import (
 	"net"
 	"slices"
 	"strings"
-	"syscall"
 
 	"github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
+	"pyvnode/ledger/oserror"
 	"pyvnode/node/settings"
 )
 
@@ -32,7 +32,7 @@ func (e *ListenError) Unwrap() error { return e.Err }
 // unchanged.
 func wrapListenError(setting string, err error) error {
 	var op *net.OpError
-	if errors.As(err, &op) && op.Op == "listen" || addressInUse(err) {
+	if errors.As(err, &op) && op.Op == "listen" || oserror.IsAddressInUse(err) {
 		return &ListenError{setting, err}
 	}
 	return err
@@ -42,16 +42,12 @@ func wrapListenError(setting string, err error) error {
 // a free port and tries again.
 func (r *Running) listenWithFallback(setting string, listen func() error, move func()) error {
 	err := wrapListenError(setting, listen())
-	if !slices.Contains(r.o.FallbackPorts, setting) || !addressInUse(err) {
+	if !slices.Contains(r.o.FallbackPorts, setting) || !oserror.IsAddressInUse(err) {
 		return err
 	}
 	r.log.Warn("another program listens on the default port; this node takes any free one", "setting", setting, "error", err)
 	move()
 	return wrapListenError(setting, listen())
-}
-
-func addressInUse(err error) bool {
-	return errors.Is(err, syscall.EADDRINUSE) || err != nil && strings.Contains(err.Error(), "address already in use") // libp2p does not wrap the errno
 }
 
 // anyPort replaces the port in HOST:PORT with 0.
@@ -95,7 +91,7 @@ func checkFree(ctx context.Context, addrs []string, log *slog.Logger) error {
 		}
 		optional := strings.HasPrefix(kind, "udp") || kind == "tcp6" && manet.IsIPUnspecified(addr)
 		err = &ListenError{settings.Listen, fmt.Errorf("listen on %s: %w", text, err)}
-		if unavailable = append(unavailable, err); !optional || addressInUse(err) || len(unavailable) == len(addrs) {
+		if unavailable = append(unavailable, err); !optional || oserror.IsAddressInUse(err) || len(unavailable) == len(addrs) {
 			return err
 		}
 	}

@@ -6,10 +6,10 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
-	"syscall"
 
 	"pyvnode/cmd/pyvnode/legacycmd"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/oserror"
 	"pyvnode/node"
 	"pyvnode/node/problem"
 	"pyvnode/node/problem/explain"
@@ -75,7 +75,7 @@ func explainListening(e *node.ListenError, set terminal.Setter) *terminal.Failur
 		other += "; --" + flag + " off serves no such pages"
 	}
 	switch {
-	case errors.Is(e, syscall.EADDRINUSE), strings.Contains(e.Error(), "address already in use"): // libp2p does not wrap the errno
+	case oserror.IsAddressInUse(e):
 		return set(terminal.ExitFailure, "address-in-use", "another program listens there, perhaps another node: "+other)
 	case errors.Is(e, fs.ErrPermission):
 		return set(terminal.ExitDenied, "permission", "ports below 1024 need special privileges: "+other)

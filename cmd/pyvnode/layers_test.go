@@ -105,7 +105,7 @@ func TestLayers(t *testing.T) {
 			if keepFiles(path) && slices.Contains(database, dep) {
 				t.Errorf("%s, which only keeps files, imports %s", path, dep)
 			}
-			if path == "pyvnode/ledger/durable" && layer(dep) != "" {
+			if path == "pyvnode/ledger/durable" && layer(dep) != "" && dep != "pyvnode/ledger/oserror" {
 				t.Errorf("%s, which everybody may use, imports %s", path, dep)
 			}
 		}

@@ -9,10 +9,11 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"pyvnode/ledger/oserror"
 )
 
 // ErrLocked is returned when a lock is already held.
@@ -87,7 +88,7 @@ var errInProcess = errors.New("already in use by this process")
 // read-only file system.
 func LockDir(dir string, reading bool) (unlock func() error, err error) {
 	unlock, err = locks.lock(dir, reading)
-	if err != nil && !errors.Is(err, fs.ErrPermission) && !errors.Is(err, syscall.EROFS) {
+	if err != nil && !errors.Is(err, fs.ErrPermission) && !oserror.IsReadOnly(err) {
 		err = fmt.Errorf("%w (%w)", ErrLocked, err)
 	}
 	return unlock, err
@@ -135,7 +136,7 @@ func (l *lockTable) unlock(dir string, state *lockState) error {
 
 // noLock reports whether err means that the lock file is missing or inaccessible.
 func noLock(err error) bool {
-	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS)
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) || oserror.IsReadOnly(err)
 }
 
 // openLock opens a lock file for reading. It returns nil if the file is missing or inaccessible.

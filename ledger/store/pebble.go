@@ -8,6 +8,7 @@ import (
 	"iter"
 	"log/slog"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -278,7 +279,7 @@ func openError(path string, err error) error {
 		return ErrNoDatabase
 	case errors.As(err, new(*LogDamageError)), errors.As(err, new(*durable.DamageError)):
 		return err
-	case errors.As(err, &errno) && errno != syscall.ENOENT:
+	case errors.As(err, &errno) && !errors.Is(errno, os.ErrNotExist):
 		return err
 	}
 	return &DamageError{Key: path, Detail: err.Error()}

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
-	"syscall"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
+	"pyvnode/ledger/oserror"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
@@ -279,9 +279,9 @@ func explainStore(err error) *problem.Problem {
 			"Then run the command again: everything reported as stored is safe and will be recognised")
 	case errors.As(err, new(*store.SpaceError)):
 		return problem.Because(problem.ClassFailure, "disk-full", "free up space, then run the command again; the setting "+settings.MinFree+" says how much of the disk stays free")
-	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
+	case oserror.IsDiskFull(err):
 		return problem.Because(problem.ClassFailure, "disk-full", "free up space, then run the command again; everything reported as stored is safe")
-	case errors.Is(err, syscall.EROFS):
+	case oserror.IsReadOnly(err):
 		return problem.Because(problem.ClassDenied, "read-only", "commands that only read the ledger still work, such as an audit or an export")
 	}
 	return nil

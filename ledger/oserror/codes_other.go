@@ -1,0 +1,12 @@
+//go:build !windows
+
+package oserror
+
+import "syscall"
+
+const readOnly = syscall.EROFS
+
+var (
+	addressInUse = []error{syscall.EADDRINUSE}
+	diskFull     = []error{syscall.ENOSPC, syscall.EDQUOT}
+)

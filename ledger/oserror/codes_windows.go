@@ -1,0 +1,12 @@
+package oserror
+
+import "golang.org/x/sys/windows"
+
+const readOnly = windows.ERROR_WRITE_PROTECT
+
+var (
+	// Windows has no privileged ports. It denies access to a port that another program holds
+	// exclusively or has reserved.
+	addressInUse = []error{windows.WSAEADDRINUSE, windows.WSAEACCES}
+	diskFull     = []error{windows.ERROR_DISK_FULL, windows.ERROR_HANDLE_DISK_FULL, windows.ERROR_DISK_QUOTA_EXCEEDED}
+)
