@@ -1,9 +1,10 @@
 package node
 
 import (
-	"os"
 	"os/exec"
 	"testing"
+
+	"pyvnode/ledger/needtest"
 )
 
 const alertRules = "../docs/alerts.yml"
@@ -11,9 +12,7 @@ const alertRules = "../docs/alerts.yml"
 // TestAlertRules lets Prometheus' own tool judge the rules, and try them on series.
 func TestAlertRules(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("promtool"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("no promtool; Debian has it in the package prometheus")
-	}
+	needtest.Program(t, "promtool")
 	for _, args := range [][]string{{"check", "rules", alertRules}, {"test", "rules", "testdata/alerts.yml"}} {
 		if out, err := exec.CommandContext(t.Context(), "promtool", args...).CombinedOutput(); err != nil {
 			t.Errorf("promtool %v: %v\n%s", args, err, out)

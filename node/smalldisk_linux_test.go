@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem/explain"
 	"pyvnode/node/settings"
@@ -29,15 +30,13 @@ func TestSmallDisk(t *testing.T) {
 		return
 	}
 	t.Parallel()
-	if os.Geteuid() != 0 {
-		t.Skip("only root can mount a file system")
-	}
+	needtest.Root(t)
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSmallDisk$")
 	cmd.Env = append(os.Environ(), smallDiskEnv+"="+shortTemp(t))
 	cmd.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS}
 	out, err := cmd.CombinedOutput()
 	if errors.Is(err, syscall.EPERM) {
-		t.Skip("this root cannot mount a file system")
+		needtest.Skip(t, "permission to mount a file system")
 	}
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)

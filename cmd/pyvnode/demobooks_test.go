@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"pyvnode/ledger/book"
+	"pyvnode/ledger/needtest"
 	"pyvnode/node/books"
 	"pyvnode/node/records"
 )
@@ -66,6 +67,8 @@ func TestDemoResources(t *testing.T) {
 // TestDemoCharity runs the demo of a charity's month. What an outsider comes to is the trace of a gift.
 func TestDemoCharity(t *testing.T) {
 	t.Parallel()
+	// Without hledger the demo leaves out one step, which must be listed as skipped.
+	t.Run("comparison with hledger", func(t *testing.T) { needtest.Program(t, "hledger") })
 	breaks := map[string]string{"pledge": "4", "overdraft": "6", "approval": "9", "stranger": "11", "fork": "13", "outsider": "16"}
 	d := bookDemo{"demo-charity", "charity.entries", "trace.json", breaks, func(b books.Books) (any, error) {
 		return b.Trace(t.Context(), books.TraceQuestion{BookQuestion: books.BookQuestion{Book: "Relief"}, Ref: "A17"}, nil)

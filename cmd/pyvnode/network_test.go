@@ -28,6 +28,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
+	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node"
@@ -671,6 +672,8 @@ func TestStartedTwice(t *testing.T) {
 // namespace is left.
 func TestNamespaces(t *testing.T) {
 	t.Parallel()
+	needtest.Root(t)
+	needtest.Program(t, "ip")
 	pyvnode := filepath.Join(binary(t), "pyvnode")
 	caches, err := exec.CommandContext(t.Context(), "go", "env", "GOCACHE", "GOMODCACHE").Output()
 	must(t, err)
@@ -687,7 +690,7 @@ func TestNamespaces(t *testing.T) {
 			out, err := bash(t, ".", []string{"NETNS_BREAK=" + breakAt, "GOCACHE=" + cache, "GOMODCACHE=" + modules}, fmt.Sprintf("exec ../../scripts/netns %q %q", pyvnode, t.TempDir()))
 			var exit *exec.ExitError
 			if errors.As(err, &exit) && exit.ExitCode() == 77 {
-				t.Skip(strings.TrimSpace(out))
+				needtest.Skip(t, "network namespaces ("+strings.TrimSpace(out)+")")
 			}
 			if (err != nil) != (breakAt != "") || !strings.Contains(out, want) {
 				t.Errorf("%v\n%s", err, out)

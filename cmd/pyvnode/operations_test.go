@@ -4,20 +4,21 @@ package main
 
 import (
 	"fmt"
-	"os/exec"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"pyvnode/ledger/needtest"
 )
 
 // standIns are what a bare Debian machine has, for the one in the directory $root.
 const standIns = `
 unset "${!PYVNODE_@}"
 export PYVNODE_WEB_LISTEN=127.0.0.1:0
-declare -A runs
 apt() {
     case $2 in
-    *pyvnode_*) if [ -n "${runs[$root]:-}" ]; then systemctl try-restart pyvnode; fi ;;
+    *pyvnode_*) if [ -e "$root.pid" ]; then systemctl try-restart pyvnode; fi ;;
     *) mkdir -p "$root/etc/$2" ;;
     esac
 }
@@ -25,11 +26,11 @@ install() { mkdir -p "${!#}"; }
 runuser() { shift 3; "$@"; }
 systemctl() {
     [[ $* = *pyvnode ]] || return 0
-    if [ -n "${runs[$root]:-}" ]; then kill "${runs[$root]}"; wait "${runs[$root]}"; fi
+    if [ -e "$root.pid" ]; then kill "$(<"$root.pid")"; wait "$(<"$root.pid")"; fi
     env $(cat "$root"/etc/systemd/system/pyvnode.service.d/* 2>/dev/null | sed -n 's/^Environment=//p') \
         PYVNODE_DATA="$root/data" XDG_CONFIG_HOME="$root/etc" pyvnode run --quiet &
-    runs[$root]=$!
-    until node status >/dev/null 2>&1; do kill -0 "${runs[$root]}"; sleep 0.1; done
+    echo $! >"$root.pid"
+    until node status >/dev/null 2>&1; do kill -0 "$(<"$root.pid")"; sleep 0.1; done
 }
 `
 
@@ -37,6 +38,7 @@ systemctl() {
 // checks that each command says what is written there.
 func TestOperations(t *testing.T) {
 	t.Parallel()
+	needtest.Program(t, "promtool")
 	const document = "docs/operations.md"
 	docs, err := filepath.Abs("../../docs")
 	if err != nil {
@@ -53,9 +55,6 @@ func TestOperations(t *testing.T) {
 
 	var script strings.Builder
 	script.WriteString(standIns)
-	if _, err := exec.LookPath("promtool"); err != nil {
-		script.WriteString("promtool() { echo 'SUCCESS: 4 rules found'; }\n")
-	}
 	type step struct{ commands, promised string }
 	var steps []step
 	follow := func(section string, machines ...string) {
@@ -82,7 +81,7 @@ func TestOperations(t *testing.T) {
 		follow(section, office)
 	}
 
-	out, err := bash(t, work, []string{"PATH=" + binary(t) + ":/usr/local/bin:/usr/bin:/bin"}, script.String())
+	out, err := bash(t, work, []string{"PATH=" + binary(t) + ":" + os.Getenv("PATH")}, script.String())
 	if err != nil {
 		t.Errorf("%v; all that was said:\n%s", err, out)
 	}

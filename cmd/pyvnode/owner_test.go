@@ -9,15 +9,15 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"pyvnode/ledger/needtest"
 )
 
 // TestRootLeavesNothing gives commands as root on a directory that is somebody else's. Everything in it is his afterwards,
 // and so is the backup: he can go on.
 func TestRootLeavesNothing(t *testing.T) {
 	t.Parallel()
-	if os.Geteuid() != 0 {
-		t.Skip("it takes root")
-	}
+	needtest.Root(t)
 	const nobody = 65534
 	top, err := os.MkdirTemp("", "o") // not in a directory of root alone
 	if err != nil {

@@ -27,6 +27,7 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/access/users"
@@ -51,6 +52,8 @@ func TestMain(m *testing.M) {
 // those of testscript are below.
 func TestScripts(t *testing.T) {
 	t.Parallel()
+	// Without openssl, identity.txtar leaves out some lines, which must be listed as skipped.
+	t.Run("identity with openssl", func(t *testing.T) { needtest.Program(t, "openssl") })
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata/script",
 		RequireExplicitExec: true,

@@ -15,20 +15,14 @@ import (
 	"syscall"
 	"testing"
 	"time"
-)
 
-// needSystemd skips a test where systemd's tools are missing. The gate has them.
-func needSystemd(t *testing.T) {
-	t.Helper()
-	if _, err := exec.LookPath("systemd-analyze"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("no systemd-analyze")
-	}
-}
+	"pyvnode/ledger/needtest"
+)
 
 // TestServiceUnit lets systemd judge the unit: what it means, and how much it leaves open.
 func TestServiceUnit(t *testing.T) {
 	t.Parallel()
-	needSystemd(t)
+	needtest.Program(t, "systemd-analyze")
 	program := filepath.Join(binary(t), "pyvnode") // not where systemd looks
 	text := strings.Replace(string(unitFile()), "ExecStart=pyvnode", "ExecStart="+program, 1)
 	file := filepath.Join(t.TempDir(), "pyvnode.service")
@@ -47,7 +41,7 @@ func TestServiceUnit(t *testing.T) {
 // TestServiceRuns runs the unit's command line as its user, with a stand-in for the service manager.
 func TestServiceRuns(t *testing.T) {
 	t.Parallel()
-	needSystemd(t)
+	needtest.Program(t, "systemd-analyze")
 	s := newStandIn(t)
 
 	// Before anybody has chosen a network, it runs in one that it made up, which is in nobody's way.

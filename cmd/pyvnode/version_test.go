@@ -8,11 +8,14 @@ import (
 	"testing"
 
 	"golang.org/x/mod/semver"
+
+	"pyvnode/ledger/needtest"
 )
 
 // TestVersionOfClone builds the versions of a release commit and a later one from shallow clones, which have no tags.
 func TestVersionOfClone(t *testing.T) {
 	t.Parallel()
+	needtest.Program(t, "git")
 	repository := t.TempDir()
 	run := func(dir, name string, args ...string) string {
 		t.Helper()
@@ -43,5 +46,14 @@ func TestVersionOfClone(t *testing.T) {
 	}
 	if got := "v" + versionAfter("Fix a typo"); semver.Compare(got, "v0.2.0") <= 0 || semver.Compare(got, "v0.2.1") >= 0 {
 		t.Errorf("a later commit has the version %q", got)
+	}
+
+	// A packager unpacks the source inside a repository of their own.
+	archive := filepath.Join(repository, "source")
+	for _, dir := range []string{"scripts", "cmd"} {
+		must(t, os.CopyFS(filepath.Join(archive, dir), os.DirFS(filepath.Join(repository, dir))))
+	}
+	if got := run(archive, "sh", "scripts/version") + run(archive, "sh", "scripts/version", "--revision"); got != "0.2.0" {
+		t.Errorf("an archive inside another repository has the version and revision %q, want only 0.2.0", got)
 	}
 }

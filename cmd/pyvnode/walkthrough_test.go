@@ -4,9 +4,10 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"strings"
 	"testing"
+
+	"pyvnode/ledger/needtest"
 )
 
 // TestElectionWalkthrough runs the election of docs/command-line.md and checks the output shown there.
@@ -19,9 +20,7 @@ func TestElectionWalkthrough(t *testing.T) {
 // TestBookWalkthrough does the same with the book.
 func TestBookWalkthrough(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("hledger"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("the walk-through compares a book with hledger; install it, such as with: apt-get install hledger")
-	}
+	needtest.Program(t, "hledger")
 	path := binary(t) + string(os.PathListSeparator) + os.Getenv("PATH")
 	walk(t, "docs/command-line.md", "A month of a book", []string{"PATH=" + path}, strings.NewReplacer("4712", freePort(t)))
 }

@@ -13,18 +13,19 @@ import (
 
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/book/report"
+	"pyvnode/ledger/needtest"
 )
 
 // program is another accounting program, which computes balances by itself.
 type program struct {
-	name, install string
-	seeds         int // of histories; some programs take a second for each book
-	write         func(io.Writer, *book.Book) error
-	balances      func(t *testing.T, journal string) map[string]string // by account and asset
+	name     string
+	seeds    int // of histories; some programs take a second for each book
+	write    func(io.Writer, *book.Book) error
+	balances func(t *testing.T, journal string) map[string]string // by account and asset
 }
 
 var programs = []program{
-	{"hledger", "apt-get install hledger", 5, report.WriteHledger, func(t *testing.T, journal string) map[string]string {
+	{"hledger", 5, report.WriteHledger, func(t *testing.T, journal string) map[string]string {
 		t.Helper()
 		all := map[string]string{}
 		for _, row := range asked(t, "hledger", "-f", journal, "bal", "--flat", "-E", "-N", "-O", "csv", "--layout", "bare")[1:] {
@@ -32,7 +33,7 @@ var programs = []program{
 		}
 		return all
 	}},
-	{"bean-query", "pip install beancount beanquery", 2, report.WriteBeancount, func(t *testing.T, journal string) map[string]string {
+	{"bean-query", 2, report.WriteBeancount, func(t *testing.T, journal string) map[string]string {
 		t.Helper()
 		all := map[string]string{}
 		for _, row := range asked(t, "bean-query", "-f", "csv", journal, "SELECT account, currency, sum(number) GROUP BY account, currency")[1:] {
@@ -64,13 +65,7 @@ func TestOtherPrograms(t *testing.T) {
 	for _, p := range programs {
 		t.Run(p.name, func(t *testing.T) {
 			t.Parallel()
-			if _, err := exec.LookPath(p.name); err != nil {
-				why := "this test compares books with what " + p.name + " computes; install it, such as with: " + p.install
-				if os.Getenv("CI") != "" {
-					t.Fatal(why)
-				}
-				t.Skip(why)
-			}
+			needtest.Program(t, p.name)
 			books, cells := 0, 0
 			for seed := range uint64(p.seeds) {
 				newHistory(t, seed, 500).eachBookOf(t, func(v *book.Book) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/needtest"
 )
 
 // Case is a test case for the Python verifier in docs/verifier: an export, a certificate, or the
@@ -57,11 +58,7 @@ func VerifierFile(tb testing.TB, file string) {
 		}
 		return
 	}
-	const why = "this test needs Python with the cryptography package; install it, for example with apt-get install python3-cryptography"
-	if os.Getenv("CI") != "" {
-		tb.Fatal(why)
-	}
-	tb.Skip(why)
+	needtest.Missing(tb, "Python with the cryptography package", "apt-get install python3-cryptography")
 }
 
 // root returns the directory of the module.

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"pyvnode/ledger/needtest"
 )
 
 // tampering are ways to change an archive so that all its hashes are right.
@@ -125,7 +127,7 @@ func TestArchive(t *testing.T) {
 func TestBeleniosTool(t *testing.T) {
 	tool := os.Getenv("BELENIOS_TOOL")
 	if tool == "" {
-		t.Skip("BELENIOS_TOOL names no belenios-tool; scripts/belenios does")
+		needtest.Skip(t, "belenios-tool (scripts/belenios installs it and runs them)")
 	}
 	var fresh [8]byte
 	_, _ = rand.Read(fresh[:4])
@@ -151,7 +153,7 @@ func TestBeleniosTool(t *testing.T) {
 func TestBeleniosArchive(t *testing.T) {
 	tool, file := os.Getenv("BELENIOS_TOOL"), os.Getenv("BELENIOS_ARCHIVE")
 	if tool == "" || file == "" {
-		t.Skip("BELENIOS_TOOL and BELENIOS_ARCHIVE name no belenios-tool and no archive; scripts/belenios does")
+		needtest.Skip(t, "belenios-tool and an archive (make belenios provides both)")
 	}
 	raw, err := os.ReadFile(file)
 	if err != nil {

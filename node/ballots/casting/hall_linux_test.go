@@ -16,6 +16,7 @@ import (
 
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/needtest"
 	"pyvnode/p2p"
 	"pyvnode/p2p/p2ptest"
 )
@@ -35,15 +36,13 @@ func TestHall(t *testing.T) {
 		return
 	}
 	t.Parallel()
-	if os.Geteuid() != 0 {
-		t.Skip("only root can make a network namespace")
-	}
+	needtest.Root(t)
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestHall$", "-test.v="+map[bool]string{true: "true", false: "false"}[testing.Verbose()])
 	cmd.Env = append(os.Environ(), hallEnv+"=1")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNET}
 	out, err := cmd.CombinedOutput()
 	if errors.Is(err, syscall.EPERM) {
-		t.Skip("this root cannot make a network namespace")
+		needtest.Skip(t, "permission to make a network namespace")
 	}
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"pyvnode/ledger/needtest"
 	"pyvnode/node/web"
 )
 
@@ -19,9 +20,7 @@ import (
 // constant input and prints its output as JSON.
 func Run(t testing.TB, module string, input, output any) {
 	t.Helper()
-	if _, err := exec.LookPath("node"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("it needs Node.js")
-	}
+	needtest.Program(t, "node")
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
