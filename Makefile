@@ -1,96 +1,106 @@
-# What can be done with a checkout. Go is all it takes; see README.md.
+# "make help" lists the tasks. Building, the demo and the tests need Go and bash; other tasks say what else they need.
 
 .DEFAULT_GOAL := build
 GO ?= go
 VERSION ?= $(shell scripts/version)
-REVISION = $(shell git rev-parse HEAD 2>/dev/null)
-# As in what we release, so that Go compiles a package once for tests, lint, demos and releases, in whichever clone.
+REVISION = $(shell scripts/version --revision)
+# The settings of a release, so that tests, lint and packages share compiled code. In a source archive, Go would
+# stamp the program with the commit of an enclosing repository.
 export CGO_ENABLED ?= 0
-export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath $(if $(wildcard .git),,-buildvcs=false)
 
-.PHONY: help build test lint docs race package bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab platforms browser pictures genservice instservice
+.PHONY: help build test lint docs race race-build package release-check bench compare soak fuzz demo demo-election belenios demo-charity demo-resources interop releases natlab platforms browser pictures genservice instservice
 
-help: ## this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-13s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
+help: ## list the tasks
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-15s %s\n", $$1, $$2 }' $(firstword $(MAKEFILE_LIST))
 
-build: ## bin/pyvnode
-	$(GO) build -ldflags "-X main.version=$(VERSION) -X main.revision=$(REVISION)" -o bin/pyvnode ./cmd/pyvnode
+build: ## build bin/pyvnode
+	GOGC=400 $(GO) build -ldflags "-X main.version=$(VERSION) -X main.revision=$(REVISION)" -o bin/pyvnode ./cmd/pyvnode
 
-test: ## all tests, about five minutes on two cores
-	GOGC=400 $(GO) test -p 4 -vet=off -shuffle=on -timeout 20m ./cmd/pyvnode ./p2p ./... # those that take longest first, which often wait; make lint has vet
+# The slowest packages start first. "make lint" runs vet.
+test: ## run the Go tests, and list any that were skipped; about six minutes on two cores
+	GOGC=400 scripts/test $(GO) test -p 4 -vet=off -shuffle=on -timeout 20m ./cmd/pyvnode ./p2p ./...
 
-# Go 1.26 gives one race context to all timers of a synctest bubble. When two threads fire some of them at once, which they
-# may, the detector itself crashes. Go 1.27 mended that (https://github.com/golang/go/issues/78156).
+# The race detector of Go 1.26 can crash when two timers of a synctest bubble fire at once. Go 1.27 fixes that
+# (https://github.com/golang/go/issues/78156).
 #
-# Under the detector all takes about ten times as long, so it has no tests of packages that run nothing at once. The command
-# line is one of them but for one test, in which real nodes are written to from several sides and killed; its other tests
-# would mostly wait for processes to start. Tests that try one thing often do it less: see ledger/ledgertest/race.go.
-UNRACED = cmd/pyvnode cmd/pyvnode/legacycmd cmd/pyvnode/terminal ledger/count ledger/election ledger/proof ledger/store/raw \
-	legacy/chainfile legacy/client legacy/dataroot legacy/wire node/access/authority node/ballots/roll node/settings
-race: ## tests of what runs at once, under the race detector; fetches a newer Go for it
-	GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO) test -race -vet=off -shuffle=on -timeout 20m \
-		$(filter-out $(UNRACED:%=$(shell $(GO) list -m)/%),$(shell $(GO) list ./...))
-	GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO) test -race -vet=off -run '^TestNodesKilled$$' ./cmd/pyvnode
+# The detector makes tests ten times slower, so packages without concurrency are left out. Of the command line's tests,
+# only one has concurrent writers. Exhaustive tests try fewer cases: see ledger/ledgertest/race.go.
+UNRACED = cmd/pyvnode cmd/pyvnode/legacycmd cmd/pyvnode/promisetest cmd/pyvnode/terminal ledger/book/report ledger/count \
+	ledger/election ledger/election/ranked ledger/handover ledger/proof ledger/sealed/ceremony ledger/store/raw \
+	legacy/chainfile legacy/client legacy/dataroot legacy/wire node/access/authority node/ballots/cards node/ballots/members \
+	node/ballots/roll node/books/bank node/logo node/original/desktop node/settings node/text/% scripts/%
+RACE_GO = GOGC=400 GOTOOLCHAIN=go1.27.3+auto CGO_ENABLED=1 $(GO)
+race: ## run the tests of concurrent code with the race detector; needs a C compiler, and downloads a newer Go
+	$(RACE_GO) test -race -vet=off -p 3 -shuffle=on -timeout 20m ./p2p $(filter-out $(addprefix $(shell $(GO) list -m)/,$(UNRACED)),$(shell $(GO) list ./...))
+	$(RACE_GO) test -race -vet=off -run '^TestNodesKilled$$' ./cmd/pyvnode
 
-lint: ## format, vet, staticcheck, known vulnerabilities
-	scripts/lint
+# CI compiles ahead, while other tests wait.
+race-build:
+	$(RACE_GO) build -race ./...
 
-docs: ## write into docs/ what it takes from the code: the help of commands, the tables of verdicts
+lint: ## run the linters and the API check; needs git, curl, Node.js, Python and shellcheck
+	GOGC=400 scripts/lint
+
+docs: ## regenerate the command reference, openapi.json and the tables of verdicts
 	$(GO) test -run '^TestManual$$' ./cmd/pyvnode -update
 	$(GO) test -run '^TestOpenAPI$$' ./node/web/console -update
 	$(GO) test -run '^TestVerdictTable$$' ./ledger/election ./ledger/book -update-docs
 
-package: ## dist/: archives for every system we support, and Debian packages; needs Debian's dpkg-deb and zip
-	scripts/package
+package: ## build archives, Debian packages and container images in dist/; needs git, dpkg-deb and zip
+	GOGC=400 scripts/package
 
-demo: build ## the main job on real records, each step checked
+release-check: build ## run the checks that CI leaves for a release: all packages and platforms, and older releases; needs root
+	scripts/release-check
+
+demo: build ## run nodes that sync, recover from an outage and catch a cheat
 	scripts/demo bin/pyvnode
 
-demo-election: build ## an election of 300 members on five real nodes, each step checked
+demo-election: build ## hold an election of 300 members on five nodes
 	scripts/demo-election bin/pyvnode
 
-belenios: build ## a secret ballot on four real nodes, whose archive programs of Belenios take, and refuse once it is tampered with
+belenios: build ## hold a secret ballot on four nodes, and check its archive with belenios-tool
 	work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && scripts/demo-secret bin/pyvnode "$$work" && scripts/belenios "$$work"/*.bel
 
-demo-charity: build ## a charity's month on four real nodes, each step checked
+demo-charity: build ## keep a charity's books for a month on four nodes
 	scripts/demo-charity bin/pyvnode
 
-demo-resources: build ## hours of a machine, handed out and used, each step checked
+demo-resources: build ## allocate and use the hours of a shared machine
 	scripts/demo-resources bin/pyvnode
 
-interop: build ## the original server's own programs against nodes; needs Python and, the first time, PyPI
+interop: build ## test the original server's programs against nodes; needs Python
 	scripts/interop bin/pyvnode
 
-releases: build ## nodes of released versions and today's in one network; builds them from history the first time
+releases: build ## test mixed networks with every earlier release, and upgrades from it; needs git
 	scripts/releases bin/pyvnode
 
-natlab: build ## real nodes behind simulated routers, in network namespaces; needs root, iproute2 and nftables
+natlab: build ## test nodes behind simulated routers; needs root, iproute2 and nftables
 	scripts/natlab bin/pyvnode
 
-platforms: ## the programs for linux/arm64 and Windows, under qemu-user and Wine; the first time it needs root and debootstrap
+platforms: ## test the arm64 and Windows builds in emulators; needs qemu-user, and Wine or root and debootstrap
 	scripts/platforms
 
-browser: build ## the pages of real nodes in a real browser; needs Node.js, Chromium and, the first time, npm's packages
+browser: build ## test the pages in a browser; needs Node.js and Chromium
 	scripts/browser bin/pyvnode
 
-genservice: ## print the unit file with which systemd runs a node
+genservice: ## print the systemd unit
 	@$(GO) run ./cmd/pyvnode service print
 
-instservice: ## as root, after "make build": install the program and its service
+instservice: ## install the program and its systemd service; run it as root, after "make build"
 	install -m 755 bin/pyvnode /usr/local/bin/pyvnode
 	/usr/local/bin/pyvnode service install
 
-pictures: build ## the same, and the pictures of docs/images anew
+pictures: build ## run the browser tests and update docs/images
 	scripts/browser bin/pyvnode --pictures
 
-bench: build ## the tables of docs/benchmarks.md: about 80 minutes, and 5 GB of disk
+bench: build ## measure the figures in docs/benchmarks.md; about 80 minutes and 5 GB of disk
 	scripts/bench bin/pyvnode
 
-compare: build ## a node and the original server, asked by the same Python client: three minutes; needs Python and, the first time, PyPI
+compare: build ## compare the speed of a node and the original server; needs Python
 	scripts/compare bin/pyvnode
 
-soak: build ## kills by the hundred, flips by the thousand, networks, a million records, fuzzing: about two hours
+soak: build ## run long tests with kills, corruption, large ledgers and fuzzing; about two hours
 	scripts/soak
 
-fuzz: ## every fuzz target for FUZZTIME (30s)
+fuzz: ## run each fuzz target for FUZZTIME (default 30s)
 	scripts/fuzz
