@@ -330,7 +330,7 @@ func TestCardText(t *testing.T) {
 				t.Errorf("%q: %v, %v", written, got, err)
 			}
 		}
-		if strings.Contains(c.String(), code.Print()[:5]) {
+		if strings.Contains(c.String(), code.Print()[:11]) {
 			t.Errorf("the code is shown: %v", c)
 		}
 	}

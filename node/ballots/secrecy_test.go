@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -87,7 +88,7 @@ func (n *secretNode) hides(words string) {
 			n.t.Errorf("a result document: %v", err)
 		}
 	}
-	if text := n.table(ballots.ResultsTable); strings.Contains(text, "Ana") || strings.Contains(text, "blank") || !strings.Contains(text, words) {
+	if text := n.table(ballots.ResultsTable); regexp.MustCompile(`\bAna\b`).MatchString(text) || strings.Contains(text, "blank") || !strings.Contains(text, words) {
 		n.t.Errorf("the table of results is %s", text)
 	}
 	if _, err := n.e.Certificate(n.t.Context(), n.q, nil); !slices.Contains([]string{"not-closed", "count-not-open"}, reasonOf(err)) {

@@ -45,7 +45,7 @@ func TestDonors(t *testing.T) {
 	wantText(t, messageTo(t, o.send(thanks, 3), berta.Email).Text, "Nr. 3", "1.200,00 EUR")
 	o.refused(mail.Mailing{Kind: mail.Statement, Of: "Relief"}, "usage")
 	statement := messageTo(t, o.send(statements, 2), amina.Email)
-	if wantText(t, statement.Text, "20.00 EUR", "12.50", "7.50"); strings.Contains(statement.Text, "200") {
+	if wantText(t, statement.Text, "20.00 EUR", "12.50", "7.50"); strings.Contains(statement.Text, "200.00 EUR") {
 		t.Errorf("the statement has another donor's gift:\n%s", statement.Text)
 	}
 

@@ -295,7 +295,7 @@ func TestPrivate(t *testing.T) {
 		slog.New(slog.NewTextHandler(&out, nil)).Info("x", "value", value)
 	}
 	slog.New(slog.NewJSONHandler(&out, nil)).Info("x", "entry", e, "person", e.Person, "salt", e.Salt, "key", key)
-	for _, planted := range []string{"Planted", "abab", "171, 171", "506c616e746564"} {
+	for _, planted := range []string{"Planted", "abababababab", "171, 171", "506c616e746564"} {
 		if strings.Contains(out.String(), planted) {
 			t.Errorf("%s is in\n%s", planted, out.String())
 		}

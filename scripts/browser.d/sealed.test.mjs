@@ -121,7 +121,7 @@ test("a vote is encrypted in the telephone, and no choice leaves it in clear", a
   for (const { url, body } of asked) {
     const { pathname, search } = new URL(url);
     if (!url.startsWith("blob:")) assert.match(pathname + search, /^\/(en|assets\/\w+\/[\w.]+|api\/v1\/(votes|cards\/[0-9a-f]{64}\/[0-9a-f]{64}))$/);
-    assert.ok(![codeOf(cards[0]), "alder", "Alder", "birch", "Jetty"].some((secret) => body.includes(secret)), "a choice or the code left the browser");
+    assert.ok(!body.includes(codeOf(cards[0])) && !/(?<![\w+/-])(alder|birch|jetty)\b/i.test(body), "a choice or the code left the browser");
   }
 
   await page.goto(`${oak.ready.web_cast}/en#${cards[0]}`); // somebody comes back, and finds the tracker

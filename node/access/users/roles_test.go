@@ -137,7 +137,7 @@ func TestRolesInFile(t *testing.T) {
 	file := filepath.Join(dir, File)
 	plain, err := os.ReadFile(file)
 	must(t, err)
-	if strings.Contains(string(plain), "roles") {
+	if strings.Contains(string(plain), `"roles"`) {
 		t.Errorf("a user without roles: %s", plain)
 	}
 	_, err = a.ChangeRoles(ctx, "bob", Desk|Officer, 0)

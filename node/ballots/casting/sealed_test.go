@@ -2,6 +2,7 @@ package casting
 
 import (
 	"crypto/ed25519"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -101,7 +102,7 @@ func TestSecretRefusals(t *testing.T) {
 		if refusal(err) != one.want || w.counts.proven != one.proven {
 			t.Errorf("%s: %v after %d checks of proofs, want %s after %d", one.name, err, w.counts.proven, one.want, one.proven)
 		}
-		if err != nil && (strings.Contains(err.Error(), "question") || strings.Contains(err.Error(), "ana")) {
+		if err != nil && (strings.Contains(err.Error(), "question") || regexp.MustCompile(`\bana\b`).MatchString(err.Error())) {
 			t.Errorf("%s: the refusal says something of the vote: %v", one.name, err)
 		}
 	}

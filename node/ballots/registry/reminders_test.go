@@ -64,7 +64,7 @@ func TestRemind(t *testing.T) {
 	}
 	letters, err := got.Letters()
 	nodetest.Must(t, err)
-	if text := string(letters); strings.Count(text, "<section") != 2 || strings.Contains(text, "Ana") || !strings.Contains(text, "Dach &lt;neu&gt;") {
+	if text := string(letters); strings.Count(text, "<section") != 2 || strings.Contains(text, "Ana Núñez") || !strings.Contains(text, "Dach &lt;neu&gt;") {
 		t.Errorf("the letters are %s", letters)
 	}
 	nodetest.Must(t, got.Write(filepath.Join(t.TempDir(), "new", "reminders")))

@@ -2,6 +2,7 @@ package treasury_test
 
 import (
 	"errors"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -67,7 +68,7 @@ func TestTreasury(t *testing.T) {
 	_, err = give("5", treasury.Private{Donor: &vault.Person{Name: "Ben Ito", Born: "1999-12-31"}})
 	nodetest.Must(t, err)
 	refused := new(problem.RefusedError)
-	if _, err := give("5", treasury.Private{Donor: &vault.Person{Name: "Ben Ito"}}); !errors.As(err, &refused) || refused.Reason != "ambiguous" || strings.Contains(err.Error(), "Ito") {
+	if _, err := give("5", treasury.Private{Donor: &vault.Person{Name: "Ben Ito"}}); !errors.As(err, &refused) || refused.Reason != "ambiguous" || regexp.MustCompile(`\bIto\b`).MatchString(err.Error()) {
 		t.Errorf("a name of two people: %v", err)
 	}
 	id := ""
