@@ -1,6 +1,7 @@
 package trustee
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -26,10 +27,11 @@ import (
 const Dir = "trustees"
 
 const (
-	suffix   = ".json"
-	lockFile = "lock"
-	maxFile  = 4 << 10 // bytes
-	version  = 1
+	suffix         = ".json"
+	progressSuffix = ".progress"
+	lockFile       = "lock"
+	maxFile        = 4 << 10 // bytes
+	version        = 1
 )
 
 // Secret is a trustee's private state for a ballot. Anyone with a threshold of secrets can decrypt
@@ -56,14 +58,20 @@ func New(network ledger.Hash, ballot record.ContentID, number int) *Secret {
 
 // secretFile is the file format of a secret.
 type secretFile struct {
-	Version int              `json:"version"`
-	About   string           `json:"about"` // for whoever finds the file
-	Network ledger.Hash      `json:"network"`
-	Ballot  record.ContentID `json:"ballot"`
-	Trustee int              `json:"trustee"`
-	Seed    string           `json:"seed"`
-	Sum     ledger.Hash      `json:"sum,omitzero"`
-	Counted *countedPlace    `json:"counted,omitempty"`
+	Version  int              `json:"version"`
+	About    string           `json:"about"` // for whoever finds the file
+	Network  ledger.Hash      `json:"network"`
+	Ballot   record.ContentID `json:"ballot"`
+	Trustee  int              `json:"trustee"`
+	Seed     string           `json:"seed"`
+	progress                  // in saved copies, and in files written by 0.2.0
+}
+
+// progress is the part of a secret that changes. It has a file of its own, because replacing the
+// seed's file would free its blocks without overwriting them.
+type progress struct {
+	Sum     ledger.Hash   `json:"sum,omitzero"`
+	Counted *countedPlace `json:"counted,omitempty"`
 }
 
 type countedPlace struct {
@@ -76,9 +84,11 @@ const about = "A trustee's secret of a ballot. Show it to nobody. With it a lost
 
 // Bytes encodes the secret in its file format.
 func (s *Secret) Bytes() ([]byte, error) {
-	raw, err := json.MarshalIndent(&secretFile{version, about, s.Network, s.Ballot, s.Trustee, hex.EncodeToString(s.Seed[:]), s.Sum, (*countedPlace)(s.Counted)}, "", "  ")
+	raw, err := json.MarshalIndent(&secretFile{version, about, s.Network, s.Ballot, s.Trustee, hex.EncodeToString(s.Seed[:]), s.progress()}, "", "  ")
 	return append(raw, '\n'), err
 }
+
+func (s *Secret) progress() progress { return progress{s.Sum, (*countedPlace)(s.Counted)} }
 
 // Parse decodes the output of [Secret.Bytes]. Its errors never quote the input.
 func Parse(raw []byte) (*Secret, error) {
@@ -137,6 +147,10 @@ func (s *Secrets) file(ballot record.ContentID) string {
 	return filepath.Join(s.dir, ballot.String()+suffix)
 }
 
+func (s *Secrets) progressFile(ballot record.ContentID) string {
+	return filepath.Join(s.dir, ballot.String()+progressSuffix)
+}
+
 // Ballots returns the sorted IDs of the ballots that have a secret.
 func (s *Secrets) Ballots() (ballots []record.ContentID, err error) {
 	there, err := os.ReadDir(s.dir)
@@ -167,7 +181,29 @@ func (s *Secrets) Of(ballot record.ContentID) (*Secret, error) {
 	if err != nil {
 		return nil, &durable.DamageError{Path: file, Detail: err.Error()}
 	}
+	if err := s.readProgress(secret); err != nil {
+		return nil, err
+	}
 	return secret, nil
+}
+
+// readProgress updates a secret from its progress file, if there is one.
+func (s *Secrets) readProgress(secret *Secret) error {
+	file := s.progressFile(secret.Ballot)
+	raw, err := durable.ReadFile(file, maxFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	var p progress
+	if err := json.Unmarshal(raw, &p); err != nil {
+		return &durable.DamageError{Path: file, Detail: err.Error()}
+	}
+	secret.Sum = cmp.Or(p.Sum, secret.Sum)
+	secret.Counted = (*election.Place)(p.Counted)
+	return nil
 }
 
 // locked runs do while holding the directory's lock.
@@ -192,16 +228,24 @@ func (s *Secrets) Keep(ctx context.Context, secret *Secret) error {
 			}
 			return err
 		}
-		return s.write(secret)
+		raw, err := secret.Bytes()
+		if err != nil {
+			return err
+		}
+		return s.write(s.file(secret.Ballot), raw)
 	})
 }
 
-func (s *Secrets) write(secret *Secret) error {
-	raw, err := secret.Bytes()
+func (s *Secrets) writeProgress(secret *Secret) error {
+	raw, err := json.Marshal(secret.progress())
 	if err != nil {
 		return err
 	}
-	if err := durable.WriteFile(s.file(secret.Ballot), raw, 0o600); err != nil {
+	return s.write(s.progressFile(secret.Ballot), raw)
+}
+
+func (s *Secrets) write(file string, raw []byte) error {
+	if err := durable.WriteFile(file, raw, 0o600); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -230,7 +274,7 @@ func (s *Secrets) Give(ctx context.Context, ballot record.ContentID, sum ledger.
 			return nil
 		case ledger.Hash{}:
 			secret.Sum = sum
-			return s.write(secret)
+			return s.writeProgress(secret)
 		}
 		return &OtherSumError{secret.Sum, sum}
 	})
@@ -251,7 +295,7 @@ func (s *Secrets) Decide(ctx context.Context, ballot record.ContentID, counted *
 			return nil
 		}
 		secret.Counted = counted
-		return s.write(secret)
+		return s.writeProgress(secret)
 	})
 }
 
@@ -268,6 +312,10 @@ func (s *Secrets) Forget(ctx context.Context, ballot record.ContentID) error {
 			if err := erase(file); err != nil {
 				return err
 			}
+		}
+		// The progress goes last: a seed without it could decrypt a second sum.
+		if err := os.Remove(s.progressFile(ballot)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
 		}
 		return durable.SyncDir(s.dir)
 	})

@@ -2,11 +2,13 @@ package trustee
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"reflect"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -103,5 +105,52 @@ func TestDamagedSecrets(t *testing.T) {
 		if what != "far too much" && !errors.As(err, new(*durable.DamageError)) {
 			t.Errorf("%s: %v is not said to be damage", what, err)
 		}
+	}
+}
+
+func TestForgetOverwritesEveryFileThatHeldTheSeed(t *testing.T) {
+	t.Parallel()
+	data, links := t.TempDir(), t.TempDir()
+	s, secret := In(data), New(ledger.Hash{1}, record.ContentID{7}, 1)
+
+	// A hard link shows what a replaced or deleted file leaves in its blocks.
+	var blocks []string
+	after := func(err error) {
+		must(t, err)
+		files, err := durable.Glob(s.dir, "*")
+		must(t, err)
+		for _, file := range files {
+			link := filepath.Join(links, fmt.Sprint(len(blocks)))
+			must(t, os.Link(file, link))
+			blocks = append(blocks, link)
+		}
+	}
+	holdsSeed := func(file string) bool {
+		raw, err := os.ReadFile(file)
+		must(t, err)
+		return strings.Contains(string(raw), fmt.Sprintf("%x", secret.Seed[:]))
+	}
+
+	after(s.Keep(t.Context(), secret))
+	after(s.Decide(t.Context(), secret.Ballot, &election.Place{Seq: 5}))
+	_, err := s.Give(t.Context(), secret.Ballot, ledger.Hash{3})
+	after(err)
+	if !slices.ContainsFunc(blocks, holdsSeed) {
+		t.Fatal("the test cannot see the seed")
+	}
+	must(t, s.Forget(t.Context(), secret.Ballot))
+	if slices.ContainsFunc(blocks, holdsSeed) {
+		t.Error("the seed is still on the disk")
+	}
+}
+
+func TestSumInTheSeedFileStillBinds(t *testing.T) {
+	t.Parallel()
+	s, saved := In(t.TempDir()), New(ledger.Hash{1}, record.ContentID{7}, 1)
+	saved.Sum = ledger.Hash{3}
+	must(t, s.Keep(t.Context(), saved))
+	must(t, s.Decide(t.Context(), saved.Ballot, &election.Place{Seq: 5}))
+	if _, err := s.Give(t.Context(), saved.Ballot, ledger.Hash{4}); !errors.As(err, new(*OtherSumError)) {
+		t.Errorf("decrypting a second sum: got %v, want a refusal", err)
 	}
 }
