@@ -60,7 +60,7 @@ func newTrusteeCountCmd(a *app) *cobra.Command {
 		Long: `Says that this trustee is ready to open the count. Once enough trustees are ready to open the same count, their nodes open it.
 
 A trustee's node decides that by itself when the close is confirmed. It waits for its officer if the totals could show how single
-people voted: fewer than ten votes count, fewer than ten of them have some weight, or voting ended more than a minute before the
+people voted: fewer than ten people voted, fewer than ten voted with some weight, or voting ended more than a minute before the
 planned end while at least half of the voters had not voted. A trustee never helps to open a second count of a ballot.
 
 If the registrar will never close the ballot, officers agree on one entry, and each names it with --at. The announcement of the end,

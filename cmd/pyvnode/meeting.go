@@ -258,7 +258,7 @@ func newMeetingCloseCmd(a *app) *cobra.Command {
 		Short: "Close the open item, and show its result",
 		Long: `Ends the voting for good, and waits up to 20 seconds for the result. A running node finishes by itself, also after a restart.
 
-A secret item with fewer than three votes is decrypted only after "pyvnode election trustee count".`,
+A secret item in which fewer than three people voted is decrypted only after "pyvnode election trustee count".`,
 		Example: "  pyvnode meeting close 4f1d22",
 	})
 	cmd.Flags().BoolVar(&c.NoWait, "no-wait", false, "do not wait for the result")

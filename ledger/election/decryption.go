@@ -22,6 +22,7 @@ import (
 type SealedVotes struct {
 	Key     *ceremony.KeyState
 	Voters  []sealed.Voter       // all eligible voters, each with the vote that counts, if any
+	CastBy  []string             // for each of Voters, the person who casts the vote; see [Definition.CastBy]
 	Opening *ceremony.CountState // progress of the decryption; nil if not computed
 	Settled *Place               // see [Result.Open]; nil until settled; Hash is zero if the entry is not an event
 
@@ -55,12 +56,14 @@ func (t *tally) sealedVotes() *SealedVotes {
 		}
 		newest := &t.regs[t.voters[v].newest]
 		voter := sealed.Voter{Card: sealed.Point(newest.Card), Weight: newest.Weight}
-		if r := &t.regs[t.deciding(int32(v))]; r.standing.last >= 0 && t.ev.list[r.standing.last].action == doesCast {
+		r := &t.regs[t.deciding(int32(v))]
+		if r.standing.last >= 0 && t.ev.list[r.standing.last].action == doesCast {
 			e := &t.ev.list[r.standing.last]
 			voter.Card, voter.Vote = sealed.Point(r.Card), e.more.sealed
 			counted.Write(binary.BigEndian.AppendUint64(e.statementID[:], uint64(voter.Weight)))
 		}
 		s.Voters = append(s.Voters, voter)
+		s.CastBy = append(s.CastBy, t.def.CastBy(r.Registration))
 	}
 	curve, votes := t.ev.curve, ledger.Hash(counted.Sum(nil))
 	s.sum = sync.OnceValues(func() (*sealed.Sum, error) {

@@ -284,7 +284,7 @@ func (m *MeetingLog) Members() iter.Seq2[*Registration, bool] {
 				continue
 			}
 			r := m.roll.regs[v.newest].Registration
-			if !yield(r, m.checkedIn[cmp.Or(m.Definition.Holder(r), r.VoterID)]) {
+			if !yield(r, m.checkedIn[m.Definition.CastBy(r)]) {
 				return
 			}
 		}

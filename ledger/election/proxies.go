@@ -1,5 +1,7 @@
 package election
 
+import "cmp"
+
 // proxies tracks proxy votes according to the registrar's log. A holder casts each such vote with
 // the represented voter's own card or at that voter's desk, so no other rule is affected.
 type proxies struct {
@@ -15,6 +17,10 @@ func (d *Definition) Holder(r *Registration) string {
 	}
 	return r.Proxy
 }
+
+// CastBy returns the voter ID of the person who casts a voter's vote: their proxy holder, or else
+// the voter.
+func (d *Definition) CastBy(r *Registration) string { return cmp.Or(d.Holder(r), r.VoterID) }
 
 // ProxyGrant holds the facts that decide whether a voter, the grantor, may give their vote to another
 // voter, the holder.

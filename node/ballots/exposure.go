@@ -16,8 +16,8 @@ func (o *office) warnOfOpening(ctx context.Context, p *recordPlan, s *ballotStat
 	if s.Sealed == nil || !s.Weights {
 		return nil
 	}
-	weights, err := o.weights(ctx, s, isActive)
-	if rare := trustee.RareWeights(weights); len(rare) > 0 {
+	votes, err := o.publicVotes(ctx, s, isActive)
+	if rare := trustee.RareWeights(votes); len(rare) > 0 {
 		p.warns("fewer than %d voters have %s. Weights are public, so the totals can show how these people voted",
 			trustee.LeastVotes, weightList(rare))
 	}
@@ -45,20 +45,20 @@ func (o *office) warnOfClosing(ctx context.Context, p *recordPlan, s *ballotStat
 // exposure returns how the totals could reveal votes if voting ends at the given time, and the number
 // of votes.
 func (o *office) exposure(ctx context.Context, s *ballotState, closing time.Time) (trustee.Exposure, int, error) {
-	weights, err := o.weights(ctx, s, func(r *election.RegState) bool { return r.Decides && r.Stands == election.ActionCast })
+	votes, err := o.publicVotes(ctx, s, func(r *election.RegState) bool { return r.Decides && r.Stands == election.ActionCast })
 	return trustee.Turnout{
-		Item: s.Item != nil, Weighted: s.Weights, Weights: weights, Roll: int(rollOf(s.word).Registered.Number),
+		Item: s.Item != nil, Weighted: s.Weights, Votes: votes, Roll: int(rollOf(s.word).Registered.Number),
 		Closing: closing, PlannedEnd: s.course.Plan.Closes,
-	}.Exposure(), len(weights), err
+	}.Exposure(), len(votes), err
 }
 
 // warnOfExposure warns of the ways in which the totals could reveal individual votes.
 func (p *recordPlan) warnOfExposure(e trustee.Exposure, votes int) {
 	if e.FewVotes {
-		p.warns("%s only: the totals can show how single people voted", problem.Plural(votes, "vote", "votes"))
+		p.warns("few people voted (%s, including any by proxy): the totals can show how each of them voted", problem.Plural(votes, "vote", "votes"))
 	}
 	if len(e.RareWeights) > 0 {
-		p.warns("fewer than %d of the votes have %s. Weights are public, so the totals can show how these people voted",
+		p.warns("fewer than %d people voted with %s. Weights are public, so the totals can show how these people voted",
 			trustee.LeastVotes, weightList(e.RareWeights))
 	}
 	if e.EarlyClose {
@@ -67,15 +67,15 @@ func (p *recordPlan) warnOfExposure(e trustee.Exposure, votes int) {
 	}
 }
 
-// weights returns the weights of the registrations that match.
-func (o *office) weights(ctx context.Context, s *ballotState, match func(*election.RegState) bool) (weights []int64, err error) {
+// publicVotes returns who casts the vote of each matching registration, and its weight.
+func (o *office) publicVotes(ctx context.Context, s *ballotState, match func(*election.RegState) bool) (votes []trustee.Vote, err error) {
 	registrations, err := o.b.Registrations(ctx, s.ID, "")
 	for i := range registrations {
 		if r := &registrations[i]; match(r) {
-			weights = append(weights, r.Weight)
+			votes = append(votes, trustee.Vote{CastBy: s.CastBy(r.Registration), Weight: r.Weight})
 		}
 	}
-	return weights, err
+	return votes, err
 }
 
 // weightList names some weights in a sentence.

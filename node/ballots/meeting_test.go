@@ -103,7 +103,7 @@ func (o *mortalOffice) chair(c ballots.Chairing) (s *ballots.MeetingStatus, kill
 	return nil, kills
 }
 
-// vote writes the secret votes of the first members.
+// vote writes the secret votes of the first members. An empty option skips a member.
 func (o *mortalOffice) vote(item record.ContentID, options ...string) {
 	o.Helper()
 	counts := livetally.New(o.party.S, livecount.New(o.party.S, o.party.Own), o.party.Own)
@@ -112,6 +112,9 @@ func (o *mortalOffice) vote(item record.ContentID, options ...string) {
 	key, err := counts.Key(o.Context(), item)
 	nodetest.Must(o.T, err)
 	for i, option := range options {
+		if option == "" {
+			continue
+		}
 		regs, err := counts.Find(o.Context(), item, fmt.Sprint("v", i))
 		nodetest.Must(o.T, err)
 		paper := casting.Paper{Genesis: o.Genesis(), Definition: def, Registration: regs[0].Registration, Key: &casting.Key{Election: key.Election}}
@@ -189,6 +192,19 @@ func TestMeetingResumesAfterEveryRecord(t *testing.T) {
 		}
 	}
 	wantShares(t, trustee.In(o.data))
+}
+
+func TestThreeVotesOfTwoPeopleWaitForApproval(t *testing.T) {
+	t.Parallel()
+	o := newMortalOffice(t)
+	o.attend([]string{"v0", "v1", "v2"}, nil)
+	o.chair(chairElection())
+	s, _ := o.chair(ballots.Chairing{Action: ballots.ChairOpen})
+	o.vote(s.Item.Ballot, "ana", "ben", "", "", "", "ana")
+	s, _ = o.chair(ballots.Chairing{Action: ballots.ChairClose})
+	if s.Result != nil || !s.Item.NeedsApproval {
+		t.Errorf("the item is %+v with the result %+v, want it to wait for approval", s.Item, s.Result)
+	}
 }
 
 // TestPreparedRollFollowsAttendance changes who is present after the roll was copied.

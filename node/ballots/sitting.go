@@ -227,7 +227,7 @@ func (o *office) countItem(ctx context.Context, item *election.Item) (*itemCount
 	case s.worth == Provisional:
 		return c, nil
 	case !s.closed.Known():
-		c.needsApproval = c.roll.Voted.Number < trustee.LeastItemVotes
+		c.needsApproval = trustee.Turnout{Item: true, Votes: trustee.VotesOf(s.closed.Sealed)}.Exposure().Any()
 		return c, nil
 	default:
 		if c.tally, err = o.Tally(ctx, TallyQuestion{BallotQuestion: BallotQuestion{Ballot: id.String()}}, nil); err != nil {

@@ -53,11 +53,7 @@ func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, co
 		return nil, err
 	}
 	t := Turnout{Weighted: r.Definition.Weights, Roll: len(r.Sealed.Voters), PlannedEnd: course.Plan.Closes, Item: r.Definition.Item != nil}
-	for _, v := range r.Sealed.Voters {
-		if v.Vote != nil {
-			t.Weights = append(t.Weights, v.Weight)
-		}
-	}
+	t.Votes = VotesOf(r.Sealed)
 	if r.Closing != nil {
 		if t.Closing, err = e.TimeOf(ctx, *r.Closing); err != nil {
 			return nil, err
