@@ -16,6 +16,7 @@
 //	watermark.json  the ledger's state at the last close, to detect a rollback
 //	bootstrap.json  peers to connect to; see package settings
 //	peers.json      peers seen in earlier runs; see package p2p
+//	backlog.json    entries that peers reported and the node lacks; see package p2p
 //	addresses.json  the public addresses of other nodes; see package reach
 //	certificates/   the certificate of the public address, and its ACME account
 //	cosigned.json   the checkpoints that the node signed; see package cosign

@@ -42,7 +42,7 @@ func defaultNetworkName(own ledger.Origin) string { return "network-" + own.Shor
 var ErrDecided = errors.New("the node must restart")
 
 // boundFiles are the files in a data directory that belong to the network rather than the node.
-var boundFiles = []string{store.WatermarkFile, RememberedFile, CosignedFile, CheckpointsFile, CheckedFile, ProofsFile, health.AuditFile, health.BackupFile}
+var boundFiles = []string{store.WatermarkFile, RememberedFile, CosignedFile, CheckpointsFile, CheckedFile, ProofsFile, health.AuditFile, health.BackupFile, health.BacklogFile}
 
 // Settle completes the switch to a certified successor, and then moves the node into the network
 // chosen in the console, if it is not there yet. Unless the choice is a successor, it does nothing if the current network was chosen deliberately or has

@@ -187,7 +187,7 @@ func (r *Running) start(ctx context.Context) error {
 		return err
 	}
 	r.opened.Store(true)
-	if err := durable.RemoveUnfinished(data, RememberedFile, CosignedFile, settings.StartedFile); err != nil {
+	if err := durable.RemoveUnfinished(data, RememberedFile, CosignedFile, health.BacklogFile, settings.StartedFile); err != nil {
 		r.log.Warn("cannot remove the temporary files of a killed process", "error", err)
 	}
 	if r.node.Recovery.Unclean {

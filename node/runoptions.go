@@ -15,6 +15,7 @@ import (
 
 	"pyvnode/legacy"
 	"pyvnode/node/ballots/casting"
+	"pyvnode/node/health"
 	"pyvnode/node/original"
 	"pyvnode/node/problem"
 	"pyvnode/node/reach"
@@ -159,6 +160,7 @@ func (r *Running) networkOptions(key ed25519.PrivateKey, own peer.ID) p2p.Option
 	o := r.o.Network
 	o.Store, o.Key, o.Logger = r.node.store, key, part(r.o.Logger, settings.PartP2P)
 	o.Alone, o.PeersFile = r.o.Alone, filepath.Join(r.o.Data, RememberedFile)
+	o.BacklogFile = filepath.Join(r.o.Data, health.BacklogFile)
 	o.Vacant, o.OtherNetwork, o.Earlier = r.vacant, r.parties.otherNetwork, r.parties.earlierNetworks()
 	forget := func() {
 		if err := forgetRestored(r.o.Data); err != nil {

@@ -170,20 +170,21 @@ func (b *neighbour) compare() (err error) {
 	}
 	s.until = time.Now().Add(rowsTime)
 	theirs, err := s.have(&own, b.rows)
-	if errors.Is(err, store.ErrOtherNetwork) && n.o.OtherNetwork != nil && n.o.OtherNetwork(b.ctx, b.id, theirs.network) {
+	if errors.Is(err, store.ErrOtherNetwork) {
+		b.inOtherNetwork(theirs.network)
 		return err
 	}
-	// While a network is being founded, its parties are still in networks of their own.
-	if errors.Is(err, store.ErrOtherNetwork) && (n.parties.news[b.id] != nil || n.relays.has(b.id) || n.relayToken() != "") {
-		return err
-	}
-	if errors.Is(err, store.ErrOtherNetwork) || errors.Is(err, errFrame) {
+	if errors.Is(err, errFrame) {
 		b.rows = nil
 		n.drop(b.id, err)
 		return err
 	}
 	if err != nil {
 		return err
+	}
+	n.noteNetwork(b.id, theirs.network)
+	if theirs.digest == own.digest {
+		n.backlog.note(b.id, new(want), theirs.entries)
 	}
 	b.hear(&theirs.have)
 	n.headCheck.heard(b)
@@ -209,8 +210,11 @@ func (b *neighbour) compare() (err error) {
 		select {
 		case <-time.After(pullDelay):
 		case <-b.ctx.Done():
-			return b.ctx.Err()
 		}
+	}
+	n.backlog.note(b.id, w, theirs.entries)
+	if err := b.ctx.Err(); err != nil {
+		return err
 	}
 	s.close(nil) // an idle stream would time out while this peer waits for its turn
 	if err = b.fetch(w); errors.Is(err, errFrame) {

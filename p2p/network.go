@@ -1,11 +1,13 @@
 package p2p
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -41,6 +43,7 @@ type Network struct {
 	parked     *parked
 	history    *history
 	headCheck  *headCheck
+	backlog    *backlogTracker
 	run        runID
 	twin       twinReport
 	received   received
@@ -77,6 +80,8 @@ type Network struct {
 	neighbours map[peer.ID]*neighbour
 	met        []peer.AddrInfo       // peers configured after the start
 	dropped    map[peer.ID]time.Time // when each ban expires
+
+	otherNetworks map[peer.ID]ledger.Hash // see noteNetwork; guarded by mu
 }
 
 // New joins a network and returns once the node is listening. The error names the invalid option or
@@ -140,6 +145,8 @@ func New(ctx context.Context, o Options) (*Network, error) {
 	n.turns, n.slowTurns = newTurns(1, pullTurn, n.scores), newTurns(slowPlaces, slowTurn, n.scores)
 	n.servedPulls = newPullLimiter()
 	n.intake = newIntake(n)
+	n.backlog = newBacklogTracker(n)
+	n.otherNetworks = map[peer.ID]ledger.Hash{}
 	n.ctx, n.stop = context.WithCancel(context.WithoutCancel(ctx))
 	if err := n.start(); err != nil {
 		return nil, errors.Join(err, n.Close())
@@ -213,6 +220,7 @@ func (n *Network) Close() error {
 	}
 	errs = append(errs, n.host.Close())
 	n.running.Wait()
+	n.backlog.flush()
 	return errors.Join(errs...)
 }
 
@@ -425,6 +433,7 @@ func (n *Network) ban(id peer.ID, why error) {
 	if more, ok := n.dropLog.mayLog(); ok {
 		n.log.Warn("dropping a peer", "peer", id, "error", why, "others_dropped", more)
 	}
+	n.backlog.discard(id)
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if len(n.dropped) >= limitedNames {
@@ -469,6 +478,12 @@ func (n *Network) Overview() Overview {
 	s.Twin = n.twin.seenBy()
 	s.Received = n.received.load()
 	s.Absent = len(n.absent())
+	backlog := n.backlog.current(held.Entries)
+	s.Missing = backlog.Missing
+	s.MissingFrom = backlog.Peer
+	s.Stalled = backlog.Missing > 0 && n.neighbour(backlog.Peer) == nil
+	s.OtherNetwork = slices.Sorted(maps.Keys(n.networksOfPeers()))
+	s.NoPeers = !n.knowsPeers()
 	s.Away = n.parties.away()
 	s.Relays, s.SinglePoints = n.relays.info(), n.routes.singlePoints()
 	for _, b := range n.allNeighbours() {
@@ -494,6 +509,13 @@ func (n *Network) Peers() []PeerInfo {
 		p := b.status(own)
 		p.Ahead = n.parties.ahead(b.id)
 		all = append(all, p)
+	}
+	networks := n.networksOfPeers()
+	for i := range all {
+		if p := &all[i]; !networks[p.ID].IsZero() {
+			p.Network = networks[p.ID]
+			p.LastError = cmp.Or(n.reach.lastError(p.ID), "the peer belongs to another network, "+p.Network.String())
+		}
 	}
 	slices.SortFunc(all, func(a, b PeerInfo) int {
 		if a.Protected != b.Protected {

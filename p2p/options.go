@@ -48,6 +48,8 @@ type Options struct {
 	Visits Visits
 	// PeersFile is the file that stores peer addresses between runs. If empty, none are stored.
 	PeersFile string
+	// BacklogFile is the file that stores the node's [Backlog]. If empty, it is kept in memory only.
+	BacklogFile string
 	// MDNS enables discovery on the local network. DHT enables discovery through other nodes.
 	MDNS, DHT bool
 	// Alone skips the own-head check: the node signs without first asking peers for the newest

@@ -9,7 +9,7 @@ import (
 )
 
 // PeerInfo describes a connected neighbour or a disconnected configured peer. For the latter, Since
-// is zero and only ID, Addr and LastError are set.
+// is zero and only ID, Addr, Network and LastError are set.
 type PeerInfo struct {
 	ID        peer.ID       `json:"id"`
 	Addr      string        `json:"addr"`       // multiaddr of the oldest connection, or the configured one
@@ -24,6 +24,8 @@ type PeerInfo struct {
 	Agrees    bool          `json:"agrees"`     // Digest equals this node's current digest
 	LastHeard time.Time     `json:"last_heard"` // when Digest was received
 	LastError string        `json:"last_error"` // error of the last exchange, if it failed
+	// Network is set if the peer last reported another network than this node's.
+	Network ledger.Hash `json:"other_network,omitzero"`
 	// Via is the relay through which the peer is connected. It is empty for a direct connection.
 	Via peer.ID `json:"via,omitempty"`
 	// Ahead is how far the peer's clock is ahead of the local one, or nil if unknown.
@@ -101,6 +103,15 @@ type Overview struct {
 	// SinglePoints are the machines through which parties must connect. If one fails, nothing is
 	// confirmed, although enough cosigners still run.
 	SinglePoints []peer.ID `json:"single_points,omitempty"`
+	// Missing is a lower bound on the entries that the peer MissingFrom reported and this node lacks.
+	// Stalled means that this peer has disconnected since.
+	Missing     uint64  `json:"missing,omitempty"`
+	MissingFrom peer.ID `json:"missing_from,omitempty"`
+	Stalled     bool    `json:"stalled,omitempty"`
+	// OtherNetwork lists the parties and configured peers that last reported another network.
+	OtherNetwork []peer.ID `json:"other_network,omitempty"`
+	// NoPeers means that no peer is configured or remembered, so the node dials nobody.
+	NoPeers bool `json:"no_peers,omitempty"`
 }
 
 // Progress reports the progress of a running pull.

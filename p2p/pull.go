@@ -34,16 +34,18 @@ func (w *want) empty() bool { return len(w.logs) == 0 && len(w.ranges) == 0 }
 func (w *want) satisfied(n *Network) bool {
 	for i := range w.missing {
 		own, _ := n.store.Row(w.missing[i].Origin)
-		if missing(&own, &w.missing[i]) > 0 {
+		if missing(&own, w.missing[i].Size()) > 0 {
 			return false
 		}
 	}
-	return len(w.ranges) == 0 && len(w.logs) <= len(w.missing)
+	return !w.sampled()
 }
 
-// missing returns how many entries in the peer's row are neither stored nor disputed locally.
-func missing(own, theirs *ledger.Row) uint64 {
-	limit := theirs.Size()
+// sampled reports whether w.missing may omit logs that are ahead.
+func (w *want) sampled() bool { return len(w.ranges) > 0 || len(w.logs) > len(w.missing) }
+
+// missing returns how many of a log's first limit entries are neither stored nor disputed locally.
+func missing(own *ledger.Row, limit uint64) uint64 {
 	if own.Frozen != nil {
 		limit = min(limit, own.Frozen.Seq)
 	}
@@ -56,7 +58,7 @@ func (w *want) add(n *Network, rows []ledger.Row, ranges []originRange) {
 	for i := range rows {
 		theirs := &rows[i]
 		own, _ := n.store.Row(theirs.Origin)
-		more := missing(&own, theirs)
+		more := missing(&own, theirs.Size())
 		switch {
 		case more > 0:
 			logs = append(logs, theirs.Origin)

@@ -65,6 +65,14 @@ func (n *Network) absent() (all []PeerInfo) {
 	return all
 }
 
+// knowsPeers reports whether the node has any address to dial.
+func (n *Network) knowsPeers() bool {
+	n.mu.Lock()
+	listed := len(n.configured) + len(n.met) + len(n.savedPeers) + len(n.o.Relays)
+	n.mu.Unlock()
+	return listed > 0 || slices.ContainsFunc(n.parties.kept, func(id peer.ID) bool { return len(n.parties.addrs(id)) > 0 })
+}
+
 // isDialBackoff reports whether a dial failed only because of libp2p's backoff after an earlier
 // failure.
 func isDialBackoff(err error) bool {

@@ -193,6 +193,7 @@ func (n *Network) answerHave(a *serverStream, body []byte) error {
 	if slices.Contains(n.o.Earlier, theirs.network) && n.isNode(from) && !n.speaks(from, HandoverProtocolID) {
 		return errLeftBehind
 	}
+	n.noteNetwork(from, theirs.network)
 	if n.neighbour(from) == nil {
 		n.updateNeighbour(from) // otherwise this have message would be lost
 	}

@@ -58,6 +58,7 @@ func WarningsOf(ctx context.Context, held *store.Store, own *ledger.Origin, s *S
 	}
 	w.ofVouching(s.Vouched, w.ofAway(s.Away, &held.Genesis().Rules))
 	w.ofPeers(s, held.Genesis())
+	w.ofBacklog(s)
 	w.ofRoutes(s)
 	w.ofReleases(s)
 	w.ofEvidence(held.Evidence(), s.ID.String())
@@ -195,8 +196,17 @@ func (w *warnings) ofVouching(v *Vouched, gone []ledger.Origin) {
 }
 
 func (w *warnings) ofPeers(s *Status, g *ledger.Genesis) {
+	if n := len(s.OtherNetwork); n > 0 {
+		w.warn("other-network", "correct the peer list, or have the node that is in the wrong network join the right one; compare the network IDs",
+			"%s %s to another network: nothing is exchanged with them", w.partyNames(s.OtherNetwork), problem.PluralWord(n, "belongs", "belong")).try(problem.ShowPeers)
+	}
 	switch {
 	case s.Peers > 0:
+	case len(s.OtherNetwork) > 0 && len(s.OtherNetwork) >= s.Absent:
+		w.warn("alone", "its peers belong to another network", "alone: no other node is connected").try(problem.ShowPeers)
+	case s.NoPeers && (len(s.Named) > 1 || g.Open):
+		w.warn("alone", "ask another node's operator for a peer list, save it as bootstrap.json in the data directory, and restart this node",
+			"alone: no other node is connected, and no peers are configured")
 	case isolated(s):
 		w.warn("alone", "the others may be running but unreachable. Start the machine through which the parties connect; or forward port 4711 "+
 			"to this one, and have them enter its address on their Network page. See why dialling fails", "alone: no other node is connected").try(problem.ShowPeers)
@@ -204,9 +214,6 @@ func (w *warnings) ofPeers(s *Status, g *ledger.Genesis) {
 		w.warn("alone", "the others may be off, behind a firewall, or at another address by now; see why", "alone: no other node is connected").try(problem.ShowPeers)
 	default:
 		w.warn("alone", "invite somebody else to run a node that holds it too", "alone: nobody else holds what is here").try(problem.Invite)
-	}
-	if p := s.Syncing; p != nil && p.Done+behindEntries <= p.Total {
-		w.warn("behind", "wait: it catches up by itself", "behind: %s still to be fetched, from %s", problem.Plural(p.Total-p.Done, "entry", "entries"), w.partyName(p.Peer.String()))
 	}
 }
 
