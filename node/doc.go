@@ -71,6 +71,7 @@
 //	chores.go, autobackup.go      periodic backups and audits
 //	nice_linux.go, nice_other.go  lowering the priority of background work
 //	founding.go                   founding or joining the network chosen in the console
+//	join.go                       leaving an unused network, and the state of the first sync
 //	succession.go, earlier.go     replacing a network, and serving its predecessors' ledgers
 //	parties.go, invitations.go    changing the parties, and inviting new keys
 //	switch.go, rekey.go           switching to a certified successor, and to the next key

@@ -13,7 +13,7 @@ var reloaded = []string{settings.LogLevel, settings.LogLevels, settings.Peers}
 // Reload applies the configuration changes that need no restart: log levels, new peers and TLS
 // certificates. It logs which other changed settings require one. On error nothing changes.
 func (r *Running) Reload(old, c *settings.Config) error {
-	peers, err := readPeerSetting(c)
+	list, err := c.PeerList()
 	if err != nil {
 		return err
 	}
@@ -21,7 +21,7 @@ func (r *Running) Reload(old, c *settings.Config) error {
 	if err := r.o.Levels.Set(append([]string{level}, c.LogLevels()...)...); err != nil {
 		return err
 	}
-	r.net.Meet(peers)
+	r.net.Meet(list.Peers)
 	for _, s := range r.pages.all() {
 		s.RenewCertificate()
 	}

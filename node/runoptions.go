@@ -3,8 +3,6 @@ package node
 import (
 	"context"
 	"crypto/ed25519"
-	"errors"
-	"io/fs"
 	"log/slog"
 	"net/netip"
 	"path/filepath"
@@ -140,19 +138,9 @@ func RunOptionsOf(c *settings.Config, logger *slog.Logger, levels *settings.Leve
 		}
 		o.Network.Relays = append(o.Network.Relays, code)
 	}
-	o.Network.Peers, err = readPeerSetting(c)
+	list, err := c.PeerList()
+	o.Network.Peers = list.Peers
 	return o, err
-}
-
-func readPeerSetting(c *settings.Config) ([]peer.AddrInfo, error) {
-	if file := c.Text(settings.Peers); file != "" {
-		return settings.ReadPeers(file)
-	}
-	peers, err := settings.ReadPeers(filepath.Join(c.Data(), settings.BootstrapFile))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	return peers, err
 }
 
 // networkOptions returns the options for the peer-to-peer layer.

@@ -26,7 +26,7 @@ import (
 // loopback, it also searches with mDNS and the DHT.
 func (n *Network) discover() error {
 	for i, p := range n.o.Peers {
-		if p.ID != n.host.ID() && i < configuredOutbound {
+		if p.ID != n.host.ID() && i < MaxConfigured {
 			n.running.Go(func() { n.keepConnected(p) })
 		}
 	}
@@ -62,7 +62,7 @@ func (n *Network) Meet(peers []peer.AddrInfo) {
 	defer n.mu.Unlock()
 	for _, p := range peers {
 		known := p.ID == n.host.ID() || n.configured[p.ID] || slices.ContainsFunc(n.met, func(m peer.AddrInfo) bool { return m.ID == p.ID })
-		if known || len(n.o.Peers)+len(n.met) >= configuredOutbound || n.ctx.Err() != nil {
+		if known || len(n.o.Peers)+len(n.met) >= MaxConfigured || n.ctx.Err() != nil {
 			continue
 		}
 		n.met = append(n.met, p)

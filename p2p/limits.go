@@ -149,8 +149,8 @@ const (
 	// maxRelays is the maximum number of relays, other than parties, that a node stays connected to.
 	// It lists up to advertisedRelays among its addresses.
 	maxRelays, advertisedRelays = 4, 2
-	// configuredOutbound is the maximum number of configured peers that are kept connected.
-	configuredOutbound = 64
+	// MaxConfigured is the maximum number of configured peers that are kept connected.
+	MaxConfigured = 64
 )
 
 // fewVisits is the default visitor limit. It is enough for auditors and for nodes joining the

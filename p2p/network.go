@@ -508,6 +508,11 @@ func (n *Network) Peers() []PeerInfo {
 	for _, b := range n.allNeighbours() {
 		p := b.status(own)
 		p.Ahead = n.parties.ahead(b.id)
+		if p.Direction == "outbound" && p.Via == "" {
+			p.Listen = p.Addr
+		} else if addrs := n.parties.addrs(b.id); len(addrs) > 0 {
+			p.Listen = addrs[0].String()
+		}
 		all = append(all, p)
 	}
 	networks := n.networksOfPeers()

@@ -9,7 +9,7 @@ import (
 )
 
 // PeerInfo describes a connected neighbour or a disconnected configured peer. For the latter, Since
-// is zero and only ID, Addr, Network and LastError are set.
+// is zero and only ID, Addr, Listen, Network and LastError are set.
 type PeerInfo struct {
 	ID        peer.ID       `json:"id"`
 	Addr      string        `json:"addr"`       // multiaddr of the oldest connection, or the configured one
@@ -24,6 +24,8 @@ type PeerInfo struct {
 	Agrees    bool          `json:"agrees"`     // Digest equals this node's current digest
 	LastHeard time.Time     `json:"last_heard"` // when Digest was received
 	LastError string        `json:"last_error"` // error of the last exchange, if it failed
+	// Listen is an address at which the peer can be dialled, if one is known.
+	Listen string `json:"listen,omitempty"`
 	// Network is set if the peer last reported another network than this node's.
 	Network ledger.Hash `json:"other_network,omitzero"`
 	// Via is the relay through which the peer is connected. It is empty for a direct connection.

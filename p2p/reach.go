@@ -53,12 +53,13 @@ func (n *Network) absent() (all []PeerInfo) {
 	configured := slices.Concat(n.o.Peers, n.met)
 	n.mu.Unlock()
 	for i, p := range configured {
-		if p.ID == n.host.ID() || i >= configuredOutbound || n.neighbour(p.ID) != nil {
+		if p.ID == n.host.ID() || i >= MaxConfigured || n.neighbour(p.ID) != nil {
 			continue
 		}
 		s := PeerInfo{ID: p.ID, Protected: true, LastError: n.reach.lastError(p.ID)}
 		if len(p.Addrs) > 0 {
 			s.Addr = p.Addrs[0].String()
+			s.Listen = s.Addr
 		}
 		all = append(all, s)
 	}

@@ -201,6 +201,9 @@ func (n *Network) answerHave(a *serverStream, body []byte) error {
 	n.history.note(mine)
 	own, b, news := mine.have(), n.neighbour(from), false
 	if b != nil && theirs.network == own.network {
+		if theirs.digest == own.digest {
+			n.backlog.note(from, new(want), theirs.entries)
+		}
 		news = b.hear(&theirs)
 		own = b.have(mine)
 	}

@@ -41,7 +41,7 @@ func newInitCmd(a *app) *cobra.Command {
 
 Without --genesis it creates a new network, as "pyvnode network create" does. With --genesis it joins the network of
 that document, or of an entry file, which includes the document, as "pyvnode network join" does. An existing key is
-used; an existing ledger is never touched.`,
+used, and a ledger that has entries is never replaced.`,
 		Example: `  pyvnode init --name "City election 2026"
   pyvnode init --name "City election 2026" --member 12D3KooW... --member 12D3KooW...
   pyvnode init --genesis genesis.json`,

@@ -32,12 +32,14 @@ the telephone: whoever has the right hash gets the right genesis document.`,
 	}
 }
 
+const loopbackNote = "Only this machine can reach this node: run it with --listen and an address that others can reach."
+
 func (a *app) printInvitation(i health.Invitation) error {
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, i)
 	}
 	if i.Nearby {
-		a.Talk("Only this machine can reach this node: run it with --listen and an address that others can reach.")
+		a.Talk(loopbackNote)
 	}
 	err := a.Buffered(func(w io.Writer) error {
 		err := terminal.Pairs(w, [2]string{"name", i.Name}, [2]string{"network", i.Network.String()}, [2]string{"address", i.Address}, [2]string{"to join"})

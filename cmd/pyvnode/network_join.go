@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 
 	"github.com/spf13/cobra"
@@ -16,11 +17,10 @@ import (
 
 // joinFlags identifies the network to join and the source of its genesis document.
 type joinFlags struct {
-	file    string // file that contains the document
-	from    string // or the address of a node that serves it
-	network string // expected hash of the document in hex, or empty
-	trust   bool   // accept the node's document without a hash
-	peers   []string
+	file  string // a peer list, or a file that contains the document
+	from  string // or the address of a node that serves it
+	trust trustFlags
+	peers []string
 }
 
 // joinNetwork creates a data directory for an existing network.
@@ -34,29 +34,11 @@ func (a *app) joinNetwork(cmd *cobra.Command, j joinFlags) error {
 	if _, err := settings.ParsePeers(j.peers); err != nil {
 		return terminal.UsageError(err.Error(), "a running node prints its addresses, and so does its \"pyvnode status\"")
 	}
-	var network *ledger.Hash
-	if j.network != "" {
-		var err error
-		if network, err = parseNetwork(j.network); err != nil {
-			return err
-		}
-	}
-	var chain *handover.Chain
-	var err error
-	switch {
-	case j.from == "":
-		if chain, err = records.ReadChain(j.file); err == nil && network != nil && !chain.Continues(*network) {
-			err = &records.WrongGenesisError{Where: j.file, Is: chain.Last().Network(), Want: *network}
-		}
-	case network == nil && !j.trust:
-		return terminal.UsageError("cannot verify which network the node at --from belongs to",
-			"give the network's hash with --network, as somebody you trust reads it out from \"pyvnode network show\"; or trust the node, with --trust-peer")
-	default:
-		chain, err = records.FetchChain(cmd.Context(), *compare.PeerOf(j.from), network)
-	}
+	chain, listed, err := a.readOrFetchChain(cmd, j)
 	if err != nil {
 		return err
 	}
+
 	g := chain.Last()
 	ended, err := a.localSuccession(cmd.Context(), g.Predecessor)
 	if err != nil {
@@ -67,15 +49,62 @@ func (a *app) joinNetwork(cmd *cobra.Command, j joinFlags) error {
 			return err
 		}
 	}
-	own, err := node.JoinChain(cmd.Context(), a.cfg.Data(), chain, j.peers...)
+
+	own, err := a.joinChain(cmd.Context(), chain, append(listed, j.peers...))
 	if err != nil {
 		return err
 	}
-	if j.from != "" && network == nil {
-		a.Talk("Only the node at %s says that this is the network. Compare the hash with other members, by telephone for example.", j.from)
+	if j.from != "" && j.trust.peer {
+		a.Talk("Only the node at %s says that this is the network. Compare the hash with other members, by phone for example.", j.from)
 	}
-	noted := a.noteInJournalAfter(cmd.Context(), "network joined", g.Name, g.Network().String())
-	return errors.Join(a.printInitialised(g, own), noted)
+	return errors.Join(a.printInitialised(g, own), a.noteJoined(cmd.Context(), g))
+}
+
+// readOrFetchChain returns the verified chain of networks and, for a peer list, its addresses.
+func (a *app) readOrFetchChain(cmd *cobra.Command, j joinFlags) (chain *handover.Chain, listed []string, err error) {
+	network, err := j.trust.expected(nil)
+	switch {
+	case err != nil:
+	case j.from != "" && !j.trust.given():
+		err = terminal.UsageError("cannot verify which network the node at --from belongs to", trustHint)
+	case j.from != "":
+		chain, err = records.FetchChain(cmd.Context(), *compare.PeerOf(j.from), network)
+	case settings.IsPeerList(j.file):
+		list, err := settings.ReadPeerList(j.file)
+		if err == nil {
+			chain, err = a.fetchChain(cmd.Context(), list, j.trust)
+		}
+		return chain, list.Addrs, err
+	case j.trust.peer:
+		err = terminal.UsageError("--trust-peer requires --from or a peer list", terminal.HelpHint(cmd))
+	default:
+		chain, err = records.ReadChain(j.file)
+		if err == nil && network != nil && !chain.Continues(*network) {
+			err = &records.WrongGenesisError{Where: j.file, Is: chain.Last().Network(), Want: *network}
+		}
+	}
+	return chain, nil, err
+}
+
+// joinChain moves the data directory to the last network of a chain, and saves the peers' addresses.
+func (a *app) joinChain(ctx context.Context, chain *handover.Chain, peers []string) (ledger.Origin, error) {
+	left, err := node.LeaveUnused(ctx, a.cfg.Data(), chain)
+	if err != nil {
+		return ledger.Origin{}, err
+	}
+	if left != nil {
+		a.Talk("Left the network %q, in which this node had stored nothing. The node keeps its key.", left.Name)
+	}
+
+	own, err := node.JoinChain(ctx, a.cfg.Data(), chain, peers...)
+	if err == nil && len(peers) > 0 {
+		err = node.MarkNeverSynced(a.cfg.Data())
+	}
+	return own, err
+}
+
+func (a *app) noteJoined(ctx context.Context, g *ledger.Genesis) error {
+	return a.noteInJournalAfter(ctx, "network joined", g.Name, g.Network().String())
 }
 
 func newNetworkJoinCmd(a *app) *cobra.Command {
@@ -83,41 +112,38 @@ func newNetworkJoinCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "join {FILE | --from ADDR} [PEER …]",
 		Short: "Join an existing network",
-		Long: `Creates the data directory for a network: that of the genesis document in FILE, which may also be an entry file or
-handovers.json; or, with --from, that of a running node, which sends the document.
+		Long: `Sets up the data directory for an existing network, without starting the node. "pyvnode run --peers FILE" does both.
 
-The document says who may write, so it must be the right one. With --network, it is refused unless it has this hash, 64
-hex digits, which "pyvnode network show" prints on every node: have somebody you trust read it out to you. A node of
-which you know only the address could send any document; --trust-peer accepts it. The hash from before an
-approved change of the parties works too.
+FILE is a peer list, a genesis document, an entry file or handovers.json. With a peer list or --from, the genesis
+document and any handovers are fetched from running nodes. Their addresses, and each PEER, are saved for "pyvnode run".
 
-Each PEER is the address of a node of that network, as that node prints it when it starts. They are added, with the one
-of --from, to the list of peers to which this node connects when it runs.
+The genesis document defines who may write, so it is checked against the network ID from --network or the peer list.
+"pyvnode network show" prints the ID; get it from somebody you trust. An ID from before an approved change of parties
+works too. Without an ID, --trust-peer accepts the network that the peers report. A peer list can also be confirmed on
+a terminal.
 
-If the network succeeds the one in the data directory, the old ledger is moved to earlier/. On a terminal the command
-asks first.`,
-		Example: `  pyvnode network join genesis.json /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW...
+A directory that was initialised but never written to leaves its old network and keeps its key. If the new network
+succeeds the old one, the old ledger is moved to earlier/; on a terminal the command asks first.`,
+		Example: `  pyvnode network join bootstrap.json
+  pyvnode network join genesis.json /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW...
   pyvnode network join --from /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW... --network dcd60b6d335c759f...`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			j.peers = args
 			switch {
 			case j.from == "" && len(args) == 0:
-				return terminal.UsageError("name a genesis document, or a node that has it", terminal.HelpHint(cmd))
-			case j.from == "" && j.trust:
-				return terminal.UsageError("--trust-peer requires --from", terminal.HelpHint(cmd))
-			case j.network != "" && j.trust:
-				return terminal.UsageError("--trust-peer cannot be used with --network: the hash already identifies the document", terminal.HelpHint(cmd))
+				return terminal.UsageError("a peer list, a genesis document or --from is required", terminal.HelpHint(cmd))
 			case j.from == "":
-				j.file, j.peers = args[0], args[1:]
-			default:
-				j.peers = args
+				j.file = args[0]
+				j.peers = args[1:]
+			case settings.IsPeerList(j.from):
+				j.file = j.from
+				j.from = ""
 			}
 			return a.joinNetwork(cmd, j)
 		},
 	}
-	flags := cmd.Flags()
-	flags.StringVar(&j.from, "from", "", "address of a node that sends the genesis document")
-	flags.StringVar(&j.network, "network", "", "hash that the genesis document must have")
-	flags.BoolVar(&j.trust, "trust-peer", false, "trust the node of --from")
+	cmd.Flags().StringVar(&j.from, "from", "", "address of a node that sends the genesis document, or a peer list")
+	j.trust.addFlags(cmd.Flags())
 	return cmd
 }

@@ -28,7 +28,7 @@ This is what happens when somebody double-clicks the program.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := localapi.Dial(cmd.Context(), a.cfg.Data())
 			if err != nil {
-				return a.runNode(cmd.Context(), func() (*settings.Config, error) { return a.load(cmd) }, func(r *node.Running) error { return a.openConsole(r.Status().Web, r.WelcomeLink()) })
+				return a.runNode(cmd.Context(), runFlags{}, func() (*settings.Config, error) { return a.load(cmd) }, func(r *node.Running) error { return a.openConsole(r.Status().Web, r.WelcomeLink()) })
 			}
 			defer c.Close()
 			s, err := c.Status(cmd.Context())

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -11,27 +12,61 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
+	"pyvnode/node/settings"
 )
 
 func newPeersCmd(a *app) *cobra.Command {
-	return &cobra.Command{
+	var bootstrap bool
+	cmd := &cobra.Command{
 		Use:   "peers",
-		Short: "List the running node's neighbours",
-		Long: `Lists the nodes that the running node is connected to, configured ones first. SAME shows whether a neighbour had the
-same entries when it last reported. Configured peers that are not connected are listed too, with why the last attempt
-failed. Cosigners are marked, with how long each has been silent although it had entries to vouch for.`,
-		Example: `  pyvnode peers`,
-		Args:    terminal.Arguments(cobra.NoArgs),
+		Short: "List the running node's peers, or print a peer list",
+		Long: `Lists the running node's peers, configured ones first. SAME shows whether a peer had the same entries when it last
+reported. A configured peer that is not connected is listed with the reason, such as a failed dial or another network.
+Cosigners are marked, with how long their next witness entry has been overdue.
+
+With --bootstrap, it prints a peer list for "pyvnode run --peers": the network ID, and the addresses of this node and of
+its peers. The list is not secret, but it decides which network a new node joins, so pass it on in a way you trust.`,
+		Example: `  pyvnode peers
+  pyvnode peers --bootstrap > bootstrap.json`,
+		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.running(cmd.Context(), func(c *localapi.Client) error {
 				peers, err := c.Peers(cmd.Context())
 				if err != nil {
 					return err
 				}
+				if bootstrap {
+					return a.printPeerList(cmd.Context(), c, peers)
+				}
 				return a.Buffered(func(w io.Writer) error { return a.printPeers(w, peers, time.Now()) })
 			})
 		},
 	}
+	cmd.Flags().BoolVar(&bootstrap, "bootstrap", false, "print a peer list from which other nodes can join")
+	return cmd
+}
+
+// printPeerList prints a list that names the node's network, the node itself and its dialable peers.
+func (a *app) printPeerList(ctx context.Context, c *localapi.Client, peers []health.Peer) error {
+	s, err := c.Status(ctx)
+	if err != nil {
+		return err
+	}
+	if s.Invite().Nearby {
+		a.Talk(loopbackNote)
+	}
+
+	list := settings.PeerList{Network: &s.Network, Addrs: append([]string{}, s.Listen...)}
+	for _, p := range peers {
+		if p.Listen != "" && p.Network.IsZero() {
+			list.Addrs = append(list.Addrs, p.Listen+"/p2p/"+p.ID.String())
+		}
+	}
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, list)
+	}
+	_, err = a.Stdout.Write(list.Bytes())
+	return err
 }
 
 func (a *app) printPeers(w io.Writer, peers []health.Peer, now time.Time) error {
@@ -39,6 +74,7 @@ func (a *app) printPeers(w io.Writer, peers []health.Peer, now time.Time) error 
 		return terminal.EachJSON(w, peers)
 	}
 	if len(peers) == 0 {
+		a.Talk("No peer is connected, and no peer list names one. Give a list with: pyvnode run --peers FILE")
 		return terminal.PrintLine(w, "none")
 	}
 	widths := []int{peerIDColumns, 4, 0}
@@ -70,6 +106,9 @@ func peerLines(p health.Peer, now time.Time) (lines []string) {
 	state := "not connected"
 	if !p.Since.IsZero() {
 		state = fmt.Sprintf("%s for %v", p.Direction, now.Sub(p.Since).Round(time.Second))
+	}
+	if !p.Network.IsZero() {
+		state = "in another network"
 	}
 	if p.Protected {
 		state = "configured, " + state

@@ -16,40 +16,57 @@ import (
 	"pyvnode/node/records"
 	"pyvnode/node/service"
 	"pyvnode/node/settings"
+	"pyvnode/p2p"
 )
 
+// runFlags holds the flags of "run" that are not settings.
+type runFlags struct {
+	trust       trustFlags
+	untilSynced bool
+}
+
 func newRunCmd(a *app) *cobra.Command {
+	var f runFlags
 	cmd := &cobra.Command{
 		Use:   "run",
 		Short: "Run a node, which keeps a ledger together with others",
-		Long: `Runs a node until it is stopped (Ctrl-C, SIGTERM). While it runs, the other commands work through it.
+		Long: `Runs a node until it is stopped (Ctrl-C, SIGTERM). While it runs, the other commands work through it. Once it is
+listening, it prints "ready" and its addresses on one line of standard output.
 
-If there is no ledger, it first makes a key and a network of its own, in which this node may write. As long as nobody
-administers the node, it shows a link to the page on which it is set up, with others if you like. It listens on this
-machine only, unless --listen says otherwise. Clients of the original server find it on their usual port, 6666, of this
-machine; their protocol's encryption is weak, so let other machines reach that port only through a tunnel
-(--legacy-listen; "off" turns it off). To take part in an existing network, join it first: pyvnode network join.
+To join a network, give a peer list with --peers. A new node fetches the genesis document and any handovers, checks them
+against the network ID in the list, and syncs the ledger. So does a node that was initialised but never written to. A
+list without an ID needs --network, --trust-peer or your confirmation. Without --peers, a new node uses ./bootstrap.json
+if that names peers and a network. Otherwise it creates a network of its own.
 
-Once it is listening, it prints one line to standard output, "ready", with its addresses.
+The node listens on this machine only, unless you set --listen. Until it has an administrator, it prints a link to its
+setup page. It serves PyvServer clients on port 6666 (--legacy-listen). Their protocol's encryption is weak, so let
+other machines reach that port only through a tunnel.
 
-On SIGHUP it reloads its settings, and applies log levels, new peers and TLS certificates; other changes need a restart.
-It ends with the terminal in which it was started, unless nohup started it.`,
+SIGHUP reloads log levels, new peers and TLS certificates; other settings need a restart. The node stops when its
+terminal closes, unless it was started with nohup.`,
 		Example: `  pyvnode run
+  pyvnode run --peers bootstrap.json
   pyvnode run --listen /ip4/0.0.0.0/udp/4711/quic-v1 --listen /ip4/0.0.0.0/tcp/4711`,
 		Args: terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.runNode(cmd.Context(), func() (*settings.Config, error) { return a.load(cmd) }, nil)
+			return a.runNode(cmd.Context(), f, func() (*settings.Config, error) { return a.load(cmd) }, nil)
 		},
 	}
 	terminal.AddSettings(cmd.Flags(), terminal.OfRun)
+	f.trust.addFlags(cmd.Flags())
+	cmd.Flags().BoolVar(&f.untilSynced, "until-synced", false, "stop once the node has caught up with its peers; fail after a minute without progress")
 	return cmd
 }
 
 // runNode runs a node until it stops. load rereads the settings. If ready is not nil, it is called
 // once the node is running.
-func (a *app) runNode(ctx context.Context, load func() (*settings.Config, error), ready func(*node.Running) error) error {
+func (a *app) runNode(ctx context.Context, f runFlags, load func() (*settings.Config, error), ready func(*node.Running) error) error {
 	collectGarbageOfNode()
 	changed := a.hangups.ofNode()
+	if err := a.joinBeforeRun(ctx, f.trust); err != nil {
+		return err
+	}
+	watch := &syncWatch{stop: f.untilSynced, pending: f.untilSynced || node.SyncPending(a.cfg.Data())}
 	p := a.Progress("computing this node's proof of work", "hashes", 0)
 	options := func() (node.RunOptions, error) {
 		if err := node.Settle(ctx, a.cfg.Data(), a.Log); err != nil {
@@ -70,6 +87,9 @@ func (a *app) runNode(ctx context.Context, load func() (*settings.Config, error)
 	r, err := node.Run(ctx, o)
 	founded := false
 	if errors.As(err, new(*records.NoLedgerError)) && len(o.Network.Peers) == 0 && len(o.Network.Links) == 0 { // with peers, the user means to join their network
+		if f.untilSynced {
+			return errNoPeers
+		}
 		if err := a.foundOwn(ctx); err != nil {
 			return err
 		}
@@ -92,7 +112,7 @@ func (a *app) runNode(ctx context.Context, load func() (*settings.Config, error)
 		now.Store(r)
 		stopping := service.Ready(a.Log, func(ctx context.Context) error { return now.Load().Answers(ctx) })
 		for {
-			err = a.untilEnd(ctx, changed, r, load)
+			err = a.untilEnd(ctx, changed, r, load, watch)
 			if !errors.Is(err, node.ErrDecided) {
 				break
 			}
@@ -115,14 +135,32 @@ func (a *app) runNode(ctx context.Context, load func() (*settings.Config, error)
 	return errors.Join(err, r.Close())
 }
 
-// untilEnd waits for the node to stop, and reloads its settings on request.
-func (a *app) untilEnd(ctx context.Context, changed <-chan struct{}, r *node.Running, load func() (*settings.Config, error)) error {
-	var reloading sync.WaitGroup
-	defer reloading.Wait()
+// untilEnd waits for the node to stop. Meanwhile it reloads its settings on request, and shows the
+// progress of a pending sync.
+func (a *app) untilEnd(ctx context.Context, changed <-chan struct{}, r *node.Running, load func() (*settings.Config, error), watch *syncWatch) error {
+	var background sync.WaitGroup
 	running, end := context.WithCancel(ctx)
-	defer end()
-	reloading.Go(func() { a.reloadWhen(running, changed, r, load) })
-	return r.Wait(ctx)
+	background.Go(func() { a.reloadWhen(running, changed, r, load) })
+
+	var syncErr error
+	if watch.pending {
+		background.Go(func() {
+			syncErr = a.awaitSync(running, r.SyncState, watch.stop)
+			if watch.stop {
+				end()
+			} else if syncErr == nil {
+				watch.pending = false
+			}
+		})
+	}
+
+	err := r.Wait(running)
+	end()
+	background.Wait()
+	if err == nil && watch.stop {
+		return syncErr
+	}
+	return err
 }
 
 // reloadWhen reloads the node's settings on every signal from changed. If they are invalid, the
@@ -167,13 +205,20 @@ func (a *app) printReady(r *node.Running, founded bool) error {
 	if !a.Quiet {
 		_ = terminal.Pairs(a.Stderr, rows...) // informational only
 	}
-	if s.SigningWhy != "" {
+	next := "pyvnode put --kind KIND key=value …"
+	if s.Signing == p2p.SigningNever {
+		next = "pyvnode list"
+		a.Talk("This node is a reader: it keeps and checks the whole ledger, but only the network's parties may write.")
+	} else if s.SigningWhy != "" {
 		a.Talk("It does not write yet: %s", s.SigningWhy)
 	}
 	if welcome != "" {
 		a.Talk("To set this node up, open this link in a browser on this machine: %s", welcome)
 	}
-	a.Talk("Next, in another terminal: pyvnode put --kind KIND key=value …, or pyvnode status. Ctrl-C stops.")
+	if s.NoPeers && len(s.Named) > 1 {
+		a.Talk("No peers are configured: give a peer list with --peers, unless the other nodes connect to this one.")
+	}
+	a.Talk("Next, in another terminal: %s, or pyvnode status. Ctrl-C stops.", next)
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, s)
 	}

@@ -76,6 +76,7 @@ func TestScripts(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits":     exits,
 			"field":     field,
+			"expand":    expand,
 			"cards":     writeCards,
 			"vectors":   vectors,
 			"chainfile": chainFile,
@@ -157,6 +158,13 @@ func field(ts *testscript.TestScript, _ bool, args []string) {
 		ts.Fatalf("no %q in %s", args[1], line)
 	}
 	ts.Setenv(args[0], fmt.Sprint(value))
+}
+
+// expand FILE … replaces the environment variables in files with their values.
+func expand(ts *testscript.TestScript, _ bool, args []string) {
+	for _, name := range args {
+		ts.Check(os.WriteFile(ts.MkAbs(name), []byte(os.Expand(ts.ReadFile(name), ts.Getenv)), 0o644))
+	}
 }
 
 // vectors writes the records that the original server made: valid.txt and variants.txt in packed

@@ -37,11 +37,12 @@ var commands = map[problem.Task]string{
 	problem.ShowStatusThere:  "status",
 	problem.TestAddress:      "address --test",
 
-	problem.CreateNextKey:  "identity --next",
-	problem.FollowChange:   "network finish --follow",
-	problem.InviteParty:    "network invite PARTY",
-	problem.ShowChange:     "network status",
-	problem.WithdrawChange: "network withdraw",
+	problem.CreateNextKey:    "identity --next",
+	problem.FollowChange:     "network finish --follow",
+	problem.AnswerInvitation: "network answer FILE",
+	problem.InviteParty:      "network invite PARTY",
+	problem.ShowChange:       "network status",
+	problem.WithdrawChange:   "network withdraw",
 
 	problem.MakeRecord:     "mint --payload JSON",
 	problem.MakeRecordHard: "mint --payload JSON --strength N",

@@ -10,6 +10,8 @@
 //
 //	status.go       the status of a running node
 //	warnings.go     warnings and hints for the operator
+//	backlog.go      entries that peers reported and the node lacks
+//	syncstate.go    whether a node has caught up with its peers
 //	parties.go      the state of each party in the genesis document
 //	connections.go  direct and relayed connections, and single points of failure
 //	vouched.go      confirmation progress and fault tolerance

@@ -18,7 +18,8 @@ func (e *NotMemberError) Error() string {
 
 // Explain implements [Explained].
 func (e *NotMemberError) Explain() *Problem {
-	return Because(ClassDenied, "not-a-member", "only members that the genesis document lists may write; reading and checking are open to all")
+	return Because(ClassDenied, "not-a-member", "only the network's parties may write. To become one, ask a party to invite this node; "+
+		"a quorum approves the change after you have answered the invitation").Try(AnswerInvitation)
 }
 
 // NeedsNodeError reports that signing requires a running node. If the directory was copied or

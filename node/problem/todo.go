@@ -43,11 +43,12 @@ const (
 
 // Tasks for changing a network's parties.
 const (
-	CreateNextKey  Task = "create-next-key"
-	FollowChange   Task = "follow-change"
-	InviteParty    Task = "invite-party" // the party
-	ShowChange     Task = "show-change"
-	WithdrawChange Task = "withdraw-change"
+	CreateNextKey    Task = "create-next-key"
+	FollowChange     Task = "follow-change"
+	AnswerInvitation Task = "answer-invitation"
+	InviteParty      Task = "invite-party" // the party
+	ShowChange       Task = "show-change"
+	WithdrawChange   Task = "withdraw-change"
 )
 
 // Tasks for records.

@@ -14,13 +14,13 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/multiformats/go-multiaddr"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/record"
 	"pyvnode/p2p/relay"
 )
 
-// BootstrapFile is the name of the peer list in a data directory. Its format is {"peers":
-// ["/ip4/192.0.2.1/tcp/4711/p2p/12D3KooW…"]}.
+// BootstrapFile is the name of the [PeerList] in a data directory.
 const BootstrapFile = "bootstrap.json"
 
 // Limits of a peer list.
@@ -29,35 +29,80 @@ const (
 	MaxPeers     = 1000    // addresses
 )
 
-type peersDoc struct {
-	Peers []string `json:"peers"`
+// PeerList lists nodes to connect to, and may name their network.
+type PeerList struct {
+	Network *ledger.Hash `json:"network,omitempty"`
+	Addrs   []string     `json:"peers"`
+
+	File  string          `json:"-"` // where it was read from
+	Peers []peer.AddrInfo `json:"-"` // Addrs, grouped by peer
 }
 
-// ReadPeers reads a peer list. The error is an [*Error] or a file system error.
+// Bytes returns the list's encoding.
+func (l PeerList) Bytes() []byte {
+	raw, _ := json.MarshalIndent(l, "", "  ") // strings and a hash always encode
+	return append(raw, '\n')
+}
+
+// PeerList reads the configured peer list, or else the one in the data directory. It returns the zero
+// value if there is neither.
+func (c *Config) PeerList() (PeerList, error) {
+	if c.Text(Peers) == "" {
+		return readOwnPeerList(c.Data())
+	}
+	var err error
+	if c.peerList.File == "" { // read it once: it may be a pipe
+		c.peerList, err = ReadPeerList(c.Text(Peers))
+	}
+	return c.peerList, err
+}
+
+func readOwnPeerList(dir string) (PeerList, error) {
+	list, err := ReadPeerList(filepath.Join(dir, BootstrapFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return PeerList{}, nil
+	}
+	return list, err
+}
+
+// IsPeerList reports whether a file is meant as a peer list, valid or not.
+func IsPeerList(file string) bool {
+	raw, err := durable.ReadFile(file, MaxPeersFile)
+	var fields map[string]json.RawMessage
+	return err == nil && json.Unmarshal(record.TrimMark(raw), &fields) == nil && fields["peers"] != nil
+}
+
+// ReadPeers returns the peers of the list in a file.
 func ReadPeers(file string) ([]peer.AddrInfo, error) {
+	list, err := ReadPeerList(file)
+	return list.Peers, err
+}
+
+// ReadPeerList reads a peer list. The error is an [*Error] or a file system error.
+func ReadPeerList(file string) (PeerList, error) {
 	raw, err := durable.ReadFile(file, MaxPeersFile)
 	if err != nil {
-		return nil, fmt.Errorf("peer list %s: %w", file, err)
+		return PeerList{}, fmt.Errorf("peer list %s: %w", file, err)
 	}
-	fail := func(format string, args ...any) ([]peer.AddrInfo, error) {
-		return nil, &Error{Where: "peer list " + file, Detail: fmt.Sprintf(format, args...),
-			Hint: `it should look like {"peers": ["/ip4/192.0.2.1/tcp/4711/p2p/12D3KooW…"]}`}
+	fail := func(detail string) (PeerList, error) {
+		return PeerList{}, &Error{Where: "peer list " + file, Detail: detail,
+			Hint: `it should look like {"peers": ["/ip4/192.0.2.1/tcp/4711/p2p/12D3KooW…"]}, and may have a "network" of 64 hex digits`}
 	}
+
 	raw = record.TrimMark(raw)
 	dec := json.NewDecoder(bytes.NewReader(raw))
 	dec.DisallowUnknownFields()
-	var doc peersDoc
-	if err := dec.Decode(&doc); err != nil {
-		return fail("%s", record.ExplainJSON(raw, err))
+	list := PeerList{File: file}
+	if err := dec.Decode(&list); err != nil {
+		return fail(record.ExplainJSON(raw, err))
 	}
 	if _, err := dec.Token(); err != io.EOF {
 		return fail("text after the JSON object")
 	}
-	peers, err := ParsePeers(doc.Peers)
-	if err != nil {
-		return fail("%v", err)
+	if list.Peers, err = ParsePeers(list.Addrs); err != nil {
+		return fail(err.Error())
 	}
-	return peers, nil
+	return list, nil
 }
 
 // ParsePeers parses up to [MaxPeers] multiaddrs that end in /p2p/PEERID, grouping them by peer.
@@ -72,7 +117,15 @@ func ParsePeers(texts []string) ([]peer.AddrInfo, error) {
 		}
 		addrs[i], _ = multiaddr.NewMultiaddr(text) // validated above
 	}
-	return peer.AddrInfosFromP2pAddrs(addrs...)
+	peers, err := peer.AddrInfosFromP2pAddrs(addrs...)
+	// libp2p groups them in random order, but only the first peers of a long list are dialled.
+	first := map[peer.ID]int{}
+	for i, addr := range slices.Backward(addrs) {
+		_, id := peer.SplitAddr(addr)
+		first[id] = i
+	}
+	slices.SortFunc(peers, func(a, b peer.AddrInfo) int { return first[a.ID] - first[b.ID] })
+	return peers, err
 }
 
 // AddPeers adds addresses to a data directory's peer list, creating it if necessary. The error is
@@ -116,33 +169,20 @@ func ReplacePeers(dir string, replaced map[peer.ID]peer.ID) error {
 }
 
 func changePeers(dir string, remove func(addr string) bool, addrs []string) error {
-	file := filepath.Join(dir, BootstrapFile)
-	var doc peersDoc
-	if _, err := ReadPeers(file); err == nil {
-		raw, err := durable.ReadFile(file, MaxPeersFile)
-		if err == nil {
-			err = json.Unmarshal(record.TrimMark(raw), &doc)
-		}
-		if err != nil {
-			return fmt.Errorf("peer list %s: %w", file, err)
-		}
-	} else if !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	doc.Peers = slices.DeleteFunc(doc.Peers, remove)
-	for _, addr := range addrs {
-		if !slices.Contains(doc.Peers, addr) {
-			doc.Peers = append(doc.Peers, addr)
-		}
-	}
-	if _, err := ParsePeers(doc.Peers); err != nil {
-		return &Error{Where: "peers", Detail: err.Error()}
-	}
-	raw, err := json.MarshalIndent(doc, "", "  ")
+	list, err := readOwnPeerList(dir)
 	if err != nil {
 		return err
 	}
-	return durable.WriteFile(file, append(raw, '\n'), 0o644)
+	list.Addrs = slices.DeleteFunc(list.Addrs, remove)
+	for _, addr := range addrs {
+		if !slices.Contains(list.Addrs, addr) {
+			list.Addrs = append(list.Addrs, addr)
+		}
+	}
+	if _, err := ParsePeers(list.Addrs); err != nil {
+		return &Error{Where: "peers", Detail: err.Error()}
+	}
+	return durable.WriteFile(filepath.Join(dir, BootstrapFile), list.Bytes(), 0o644)
 }
 
 // ListenEverywhere is the value of [Listen] for all of a machine's IPv4 and IPv6 addresses.

@@ -188,7 +188,7 @@ var Table = sync.OnceValue(func() []Setting {
 		{Name: PortMapping, Kind: KindBool, Run: true, Default: "true",
 			Help: "ask the router to forward the ports, by UPnP or NAT-PMP; off if the node listens only on loopback"},
 		{Name: Peers, Kind: KindPath, Run: true, Unset: BootstrapFile + " in the data directory, if it exists",
-			Help: "file that lists peers to connect to"},
+			Help: "peer list: the nodes to connect to, and optionally their network's ID"},
 		{Name: Links, Kind: KindList, Run: true, Unset: "none", parse: checkPeer, Want: "multiaddrs that end in /p2p/PEERID",
 			Help: "peers to push every entry to"},
 		{Name: MDNS, Kind: KindBool, Run: true, Default: "true",
@@ -455,6 +455,8 @@ type Config struct {
 	File   string // the configuration file that was read; empty when there is none
 	values []Value
 	noData error // set if there is no data directory
+
+	peerList PeerList // see [Config.PeerList]
 }
 
 // Error reports an invalid value or key in a source of settings.

@@ -17,6 +17,7 @@ var taskPages = map[problem.Task]string{
 	problem.ShowNetwork:      "/network",
 	problem.ShowChange:       "/parties",
 	problem.FollowChange:     "/parties",
+	problem.AnswerInvitation: "/parties",
 	problem.InviteParty:      "/parties",
 	problem.WithdrawChange:   "/parties",
 	problem.ShowPeers:        "/network",
