@@ -319,7 +319,7 @@ type Assertion struct {
 // Close closes an accounting period. Later transactions must be dated after it.
 type Close struct {
 	Date Date
-	// Seals reports that later rates and plans do not apply to the period either. Release 0.1.0 did
+	// Seals reports that later rates and plans do not replace those of the period. Release 0.1.0 did
 	// not set it, so the reports on its books stay as they were.
 	Seals bool
 }

@@ -69,8 +69,11 @@ func (s *state) sealedBefore(event uint32) Date {
 	return 0
 }
 
+// Sealed returns the last day of the period whose close also binds notes, or 0. See [Close.Seals].
+func (v *Book) Sealed() Date { return v.sealedBefore(math.MaxUint32) }
+
 // NotesAfterClose is like [Book.Notes], but yields each note with the last day that was sealed when
-// it was written. A note must not affect reports on that day or earlier ones.
+// it was written. Reports on that day or earlier ones keep the rates and plans that they had.
 func (v *Book) NotesAfterClose() iter.Seq2[any, Date] {
 	return func(yield func(any, Date) bool) {
 		for position, note := range v.placedNotes() {

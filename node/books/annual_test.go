@@ -105,8 +105,7 @@ func TestAnnualReportInOneCurrency(t *testing.T) {
 	}
 }
 
-// TestClosedPeriod checks that nothing written after a close changes a report on the period, even
-// if it comes from a program that does not refuse it.
+// TestClosedPeriod checks that a report on a closed period keeps its entries, rates and budget.
 func TestClosedPeriod(t *testing.T) {
 	t.Parallel()
 	for _, seals := range []bool{true, false} {
@@ -136,9 +135,10 @@ func TestClosedPeriod(t *testing.T) {
 			write(&book.Close{Date: 20240630}) // as release 0.1.0 does
 		}
 		before := reports()
-		refusedFor(t, b, books.BookAct{Book: "Relief", Rate: &books.NewRate{Of: "EUR", Worth: "2", In: "USD", Date: "2024-06-30"}}, "is closed until")
-		refusedFor(t, b, books.BookAct{Book: "Relief", Plan: &books.NewPlan{Amount: "1", For: "2024-06"}}, "is closed until")
-		write(&book.Rate{Date: 20240630, Of: "EUR/2", In: "USD/2", Quantity: "2"})
+		late := actAll(t, b, books.BookAct{Rate: &books.NewRate{Of: "EUR", Worth: "2", In: "USD", Date: "2024-06-30"}})
+		if len(late.Warnings) != 1 || strings.Contains(late.Warnings[0], "changes the reports") == seals {
+			t.Errorf("seals %v: a late rate warns %q", seals, late.Warnings)
+		}
 		if !seals {
 			if reflect.DeepEqual(before, reports()) {
 				t.Error("a rate that release 0.1.0 applied is ignored")
@@ -152,8 +152,32 @@ func TestClosedPeriod(t *testing.T) {
 			t.Error(diff)
 		}
 		year := reportOf(t, b, books.ReportQuestion{Kind: books.BudgetReport, Period: books.Period{Since: "2024-01-01", Until: "2024-12-31"}})
-		if last := year.Planned[len(year.Planned)-1]; last.Planned != "1800.00" || !strings.Contains(fmt.Sprint(revised.Warnings), "1200.00 USD") {
+		if last := year.Planned[len(year.Planned)-1]; last.Planned != "2400.00" || !strings.Contains(fmt.Sprint(revised.Warnings), "is closed until") {
 			t.Errorf("a budget revised halfway: %+v, %q", last, revised.Warnings)
+		}
+	}
+}
+
+// TestLateBudget checks that the first budget keeps its amount if it is entered after a close, and
+// that the next close fixes it.
+func TestLateBudget(t *testing.T) {
+	t.Parallel()
+	n := nodetest.NewNode(t)
+	b := books.NewBooks(n.Reader, n.Writer, nil, nil)
+	_, err := books.Start(t.Context(), b, books.Setup{NewBook: books.NewBook{Title: "Relief"}, Currency: "USD"}, nil)
+	nodetest.Must(t, err)
+
+	for _, step := range []struct{ closed, amount, quarter, year string }{
+		{"2024-03-31", "1200", "300.00", "1200.00"},
+		{"2024-06-30", "2400", "300.00", "2400.00"},
+		{"2024-12-31", "0", "300.00", "2400.00"},
+	} {
+		actAll(t, b, books.BookAct{Close: step.closed}, books.BookAct{Plan: &books.NewPlan{Amount: step.amount, For: "2024"}})
+		for until, want := range map[string]string{"2024-03-31": step.quarter, "2024-12-31": step.year} {
+			r := reportOf(t, b, books.ReportQuestion{Kind: books.BudgetReport, Period: books.Period{Since: "2024-01-01", Until: until}})
+			if len(r.Planned) != 1 || r.Planned[0].Planned != want {
+				t.Errorf("closed on %s, report until %s: got %+v, want %s", step.closed, until, r.Planned, want)
+			}
 		}
 	}
 }

@@ -109,13 +109,7 @@ func (v *bookView) plan(plan *BookActed, n *NewPlan) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if out.Until <= v.Closed() {
-		return nil, v.refuseClosed()
-	}
-	if out.Since <= v.Closed() {
-		plan.Warnings = append(plan.Warnings, fmt.Sprintf("the book is closed until %s, so only the share for the remaining days applies: %s",
-			v.words.Day(v.Closed()), v.money(out.Asset, out.Units-plannedUpTo(out, v.Closed()))))
-	}
+	v.warnIfClosed(plan, "budget", out.Since)
 	what := cmp.Or(out.Category, "everything else")
 	if out.Account != nil {
 		what = "income from " + v.Label(account)
@@ -150,29 +144,23 @@ type planSpan struct {
 	plan *book.Plan
 }
 
-// writtenPlan is a plan with the last day that was closed when it was written.
-type writtenPlan struct {
-	*book.Plan
-	closed book.Date
-}
-
-// plans returns the days to which each plan applies, in date order, by budget line.
-func (v *bookView) plans() map[plannedKey][]planSpan {
-	written := map[plannedKey][]writtenPlan{}
-	for note, closed := range v.NotesAfterClose() {
-		if p, ok := note.(*book.Plan); ok && p.Until > closed && v.Fund(p.Fund) != nil {
-			written[keyOf(p)] = append(written[keyOf(p)], writtenPlan{p, closed})
-		}
+// plans returns the days to which each plan applies in a report on a period, in date order, by
+// budget line.
+func (v *bookView) plans(period Days) map[plannedKey][]planSpan {
+	overlaps := func(p *book.Plan) bool {
+		return p.Since <= period.Until && p.Until >= period.Since && v.Fund(p.Fund) != nil
 	}
+	written := map[plannedKey][]*book.Plan{}
+	for _, p := range notesFor(v, period.Until, overlaps) {
+		written[keyOf(p)] = append(written[keyOf(p)], p)
+	}
+
 	all := map[plannedKey][]planSpan{}
 	for k, plans := range written {
 		plans = plans[max(0, len(plans)-maxPlans):]
 		var starts []book.Date // the days on which another plan may take over
 		for _, p := range plans {
 			starts = append(starts, p.Since, p.Until.AddDays(1))
-			if p.closed >= p.Since {
-				starts = append(starts, p.closed.AddDays(1))
-			}
 		}
 		slices.Sort(starts)
 		starts = slices.Compact(starts)
@@ -186,17 +174,17 @@ func (v *bookView) plans() map[plannedKey][]planSpan {
 }
 
 // planOn returns the plan that applies to a day, or nil. A plan replaces older ones for the same
-// period, except on days that were closed by then. Of the rest, the shortest wins.
-func planOn(plans []writtenPlan, day book.Date) (best *book.Plan) {
+// period. Of the rest, the shortest wins.
+func planOn(plans []*book.Plan, day book.Date) (best *book.Plan) {
 	months := func(p *book.Plan) Month { return MonthOf(p.Until) - MonthOf(p.Since) }
 	replaced := map[Days]bool{}
 	for _, p := range slices.Backward(plans) {
 		period := Days{p.Since, p.Until}
-		if day < p.Since || day > p.Until || day <= p.closed || replaced[period] {
+		if day < p.Since || day > p.Until || replaced[period] {
 			continue
 		}
-		if replaced[period] = true; p.Units > 0 && (best == nil || months(p.Plan) < months(best)) {
-			best = p.Plan
+		if replaced[period] = true; p.Units > 0 && (best == nil || months(p) < months(best)) {
+			best = p
 		}
 	}
 	return best
@@ -219,7 +207,10 @@ func plannedUpTo(p *book.Plan, day book.Date) int64 {
 
 // planned fills in a [BudgetReport], comparing planned and actual amounts.
 func (v *bookView) planned(out *BookReport, by string) error {
-	plans := v.plans()
+	plans := v.plans(Days{Until: endOfDays})
+	if len(plans) == 0 { // a closed period keeps a plan that was removed later
+		plans = v.plans(out.Days)
+	}
 	if len(plans) == 0 {
 		return problem.Refuse(problem.ClassFailure, "no-plan", "plan something first", "nothing is planned in the book %q", v.Title).Try(problem.PlanBook, v.Short())
 	}
@@ -236,6 +227,7 @@ func (v *bookView) planned(out *BookReport, by string) error {
 	if months := monthsFrom(out.Since, out.Until) + 1; months > maxMonths {
 		return problem.Refuse(problem.ClassUsage, "usage", "name a shorter one", "the period has %d months, and at most %d are compared", months, maxMonths)
 	}
+	plans = v.plans(out.Days)
 	out.Planned = []PlannedLine{}
 	step, ok := map[string]int{"month": 1, "year": 12}[by]
 	switch {

@@ -324,7 +324,7 @@ func (v *bookView) ownMotionUses() (all []motionUse) {
 		}
 	}
 	applied := map[*book.Plan]int64{}
-	for _, spans := range v.plans() {
+	for _, spans := range v.plans(Days{Until: endOfDays}) {
 		for _, s := range spans {
 			applied[s.plan] += plannedUpTo(s.plan, s.Until) - plannedUpTo(s.plan, s.Since.AddDays(-1))
 		}

@@ -71,9 +71,7 @@ func (v *bookView) rate(plan *BookActed, n *NewRate) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.Date <= v.Closed() {
-		return nil, v.refuseClosed()
-	}
+	v.warnIfClosed(plan, "rate", r.Date)
 	if r.Value() == nil {
 		return nil, problem.Refuse(problem.ClassUsage, "bad-amount", "write it with a decimal point, such as 1.0835", "%q is not a rate", record.Shorten(n.Worth))
 	}
@@ -83,11 +81,13 @@ func (v *bookView) rate(plan *BookActed, n *NewRate) (any, error) {
 
 // rateOn returns the latest exchange rate between two assets on or before a day, or nil if there is
 // none. A rate recorded in the opposite direction is inverted. Of two rates for the same day, the
-// one written later wins, unless that day was closed by then.
+// one written later wins.
 func (v *bookView) rateOn(of, in book.Asset, on book.Date) (value *big.Rat, said BookRate) {
-	for note, closed := range v.NotesAfterClose() {
-		r, ok := note.(*book.Rate)
-		if !ok || r.Date <= closed || r.Date > on || r.Date < said.Date || (r.Of != of || r.In != in) && (r.Of != in || r.In != of) {
+	rates := notesFor(v, on, func(r *book.Rate) bool {
+		return r.Date <= on && (r.Of == of && r.In == in || r.Of == in && r.In == of)
+	})
+	for _, r := range rates {
+		if r.Date < said.Date {
 			continue
 		}
 		value, said = r.Value(), BookRate{r.Of, r.Quantity, r.In, r.Date, r.Source}

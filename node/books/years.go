@@ -71,8 +71,34 @@ func (d Days) wholeMonths() int {
 	return 0
 }
 
-// refuseClosed rejects a note about days that are all closed.
-func (v *bookView) refuseClosed() error {
-	return problem.Refuse(problem.ClassFailure, string(book.ReasonClosedPeriod), "give a later date",
-		"the book is closed until %s, and the reports on a closed period cannot change", v.words.Day(v.Closed()))
+// notesFor returns the rates or plans that match and apply to a report that ends on a day, oldest
+// first. Closing that day fixes them. If none matched by then, the next close does, so that a
+// forgotten rate or budget can still be entered.
+func notesFor[T any](v *bookView, until book.Date, match func(*T) bool) (notes []*T) {
+	var sealedAtFirst book.Date
+	for note, sealed := range v.NotesAfterClose() {
+		n, ok := note.(*T)
+		if !ok || !match(n) {
+			continue
+		}
+		if len(notes) == 0 {
+			sealedAtFirst = sealed
+		}
+		if sealed < until || sealed <= sealedAtFirst {
+			notes = append(notes, n)
+		}
+	}
+	return notes
+}
+
+// warnIfClosed explains the effect of a rate or budget that begins on a closed day.
+func (v *bookView) warnIfClosed(plan *BookActed, what string, day book.Date) {
+	switch {
+	case day <= v.Sealed():
+		plan.Warnings = append(plan.Warnings, fmt.Sprintf("the book is closed until %s: reports that end by then use this %s only if they had none",
+			v.words.Day(v.Sealed()), what))
+	case day <= v.Closed():
+		plan.Warnings = append(plan.Warnings, fmt.Sprintf("the book is closed until %s, and this %s changes the reports on closed days",
+			v.words.Day(v.Closed()), what))
+	}
 }
