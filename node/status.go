@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -111,7 +110,10 @@ func (r *Running) Status() health.Status {
 	if losses := r.lostShares.Load(); losses != nil {
 		s.Warnings = append(s.Warnings, shareWarnings(*losses, g.Parties)...)
 	}
-	s.Warnings = slices.Concat(s.Warnings, r.keptShareWarnings(), r.carryWarnings(), r.unconfirmedWarnings(), health.ForeignWarnings(r.o.Data, *r.node.own))
+	s.Warnings = append(s.Warnings, r.keptShareWarnings()...)
+	s.Warnings = append(s.Warnings, r.carryWarnings()...)
+	s.Warnings = append(s.Warnings, r.unconfirmedWarnings()...)
+	s.Warnings = append(s.Warnings, health.ForeignWarnings(r.o.Data, *r.node.own)...)
 	s.Warnings = append(s.Warnings, r.parties.Warnings(context.Background())...)
 	health.SortWarnings(s.Warnings)
 	return s

@@ -108,7 +108,7 @@ func newBookCloseCmd(a *app) *cobra.Command {
 		Use:   "close-period BOOK DATE",
 		Short: "Close a period",
 		Long: `Closes the period up to a day for good: new transactions need a later date. Mistakes in it are corrected in the open
-period. Enter its exchange rates and budgets first, because later ones do not apply to it.`,
+period. Enter its exchange rates and budgets first, because later ones cannot replace them.`,
 		Example: `  pyvnode book close-period "Relief fund" 2026-11-30`,
 	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], Close: args[1]} })
 }

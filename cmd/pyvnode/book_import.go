@@ -92,6 +92,8 @@ flags for each answer. When you book with them, they are remembered for the acco
 				return terminal.UsageError("--marked: want WORD=booked or WORD=skipped", terminal.HelpHint(cmd))
 			}
 			s.Profiles = filepath.Join(a.cfg.Data(), bank.ProfilesDir)
+			s.Limit = sheet.CommandLimit
+			s.AcceptOutliers = true
 			return a.importStatement(cmd.Context(), &s)
 		},
 	}

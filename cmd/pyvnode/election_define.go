@@ -61,7 +61,7 @@ Nobody is elected without a vote, unless you allow that with --unopposed.
 Only --sealed makes a ballot secret. In a one-party network this node is then the sole trustee: it makes the key now, decrypts only
 the totals, and destroys the key. Until then, anyone who controls this computer could copy the key and read every vote unnoticed.
 
-An automatic end (--autoclose) must be in the future.
+A running node does not open a ballot whose automatic end (--autoclose) has passed.
 
 A ballot is counted by the newest rules only if the nodes of all cosigners, desks and trustees know them. Otherwise it gets older ones,
 and motions and rankings are refused until those nodes are upgraded.

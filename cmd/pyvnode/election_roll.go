@@ -106,9 +106,7 @@ func (r *rollRegistry) open(ctx context.Context, a *app, withVault bool, electio
 		return err
 	}
 	if r.ownPage {
-		if err := a.running(ctx, func(c *localapi.Client) error { return c.VerifyAddress(ctx) }); err != nil {
-			return err
-		}
+		office.VerifyPage = a.verifyAddress
 	}
 	run := func(v *vault.Vault) error {
 		office.Vault = v
@@ -124,6 +122,16 @@ func (r *rollRegistry) open(ctx context.Context, a *app, withVault bool, electio
 		return vault.ErrNoVault
 	}
 	return a.openVault(ctx, &r.key, run)
+}
+
+// verifyAddress tests the running node's public address.
+func (a *app) verifyAddress(ctx context.Context) error {
+	err := a.running(ctx, func(c *localapi.Client) error { return c.VerifyAddress(ctx) })
+	if refusal, ok := errors.AsType[*problem.RefusedError](err); ok {
+		refusal.Hint += "; or give an address with --page, which is not tested"
+		return refusal
+	}
+	return err
 }
 
 // asking returns a function that opens the ballots read-only; [app.enrolling] is the writing

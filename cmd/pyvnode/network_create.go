@@ -35,7 +35,7 @@ func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
 	flags.IntVar(&f.doc.Quorum, "quorum", 0, "how many cosigners confirm an entry (default: the fewest that are safe while fewer than a third lie)")
 	flags.BoolVar(&f.noCosigners, "no-cosigners", false, "create the network without cosigners")
 	flags.StringVar(&f.successorOf, "successor-of", "", "network that the new one succeeds: its data directory, or NETWORK:DIGEST")
-	flags.BoolVar(&f.force, "force", false, "with --successor-of: do not ask, and abandon the old network's unfinished ballots")
+	flags.BoolVar(&f.force, "force", false, "with --successor-of: do not ask")
 	flags.IntVar(&f.doc.Strength, "strength", f.doc.Strength, "proof of work that each record needs, in zero hex digits")
 	flags.StringArrayVar(&f.doc.PrivateKinds, "private-kind", f.doc.PrivateKinds, "kind of records that must never be published; repeat for more")
 }
@@ -117,8 +117,7 @@ does later. By default all members are cosigners, if there are several; --cosign
 network too. The command prints how many of them may lie, and how many may be offline.
 
 With --successor-of, the new network replaces an old one and inherits its private kinds and proof-of-work strength. The
-command refuses while a registrar that stays has an open or uncounted ballot, and on a terminal it asks first. --force
-skips both.`,
+command warns of open or uncounted ballots, which can never be finished, and on a terminal it asks first.`,
 		Example: `  pyvnode network create --name "City election 2026" --party "Electoral office" --member "Oak Party=12D3KooW..."
   pyvnode network create --name forum --open --cosigner 12D3KooW... --cosigner 12D3KooW... --quorum 2`,
 		Args: terminal.Arguments(cobra.NoArgs),

@@ -33,15 +33,6 @@ func (a *app) planSuccessor(cmd *cobra.Command, f *networkFlags) (proceed bool, 
 	if f.doc.Predecessor = named; cmd.Flags().Changed("strength") {
 		f.doc.Strength = strength
 	}
-	if !f.force {
-		var own ledger.Origin // zero without a key: a new node is nobody's registrar
-		if key, err := node.ReadIdentity(a.cfg.Data()); err == nil {
-			own = ledger.OriginOf(key)
-		}
-		if err := s.CheckBallots(own, &f.doc); err != nil {
-			return false, err
-		}
-	}
 	return a.confirmSuccession(ctx, s, &f.doc, f.force)
 }
 

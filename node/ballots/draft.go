@@ -292,10 +292,8 @@ func (d *BallotDraft) Definition(own ledger.Origin, parties ledger.Parties) (*el
 func isNone(o election.Option) bool { return o.Label == "None" }
 
 // checkDraft adds the warnings about a draft, given the definition that was made from it.
-func (p *recordPlan) checkDraft(d *BallotDraft, def *election.Definition) error {
-	if refusal := p.checkEnd(election.Schedule{Closes: def.Closes, Autoclose: def.Autoclose}, def.Zone); refusal != nil {
-		return refusal
-	}
+func (p *recordPlan) checkDraft(d *BallotDraft, def *election.Definition) {
+	p.warnOfEnd(election.Schedule{Closes: def.Closes, Autoclose: def.Autoclose}, def.Zone)
 	for _, text := range []string{d.Opens, d.Closes} {
 		if _, warning, _ := parseTime(text, d.Zone); warning != "" { // Definition has reported errors
 			p.warns("%s", warning)
@@ -304,7 +302,6 @@ func (p *recordPlan) checkDraft(d *BallotDraft, def *election.Definition) error 
 	for _, q := range DraftOf(def).Questions {
 		p.Warnings = append(p.Warnings, q.similarOptions()...)
 	}
-	return nil
 }
 
 // question converts the i-th question of a draft, filling in defaults.

@@ -22,7 +22,7 @@ import (
 // tally reads that kind.
 
 const (
-	fieldSubject = "subject" // the ballot's ID
+	fieldSubject = authority.FieldSubject
 	fieldState   = "state"
 	stateLost    = "lost"
 	stateHeld    = "held"

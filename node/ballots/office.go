@@ -509,9 +509,7 @@ func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 		def.Amends = append(slices.Clone(former.Amends), former.ID)
 	}
 	p := &recordPlan{Acted: &Acted{Ballot: nameOf(def), Kind: election.KindBallot, MustCite: []records.Place{}, Changes: []string{}}}
-	if err := p.checkDraft(d, def); err != nil {
-		return nil, nil, err
-	}
+	p.checkDraft(d, def)
 	if err := o.chooseRules(p, def); err != nil {
 		return nil, nil, err
 	}
@@ -615,7 +613,7 @@ func (o *office) open(ctx context.Context, p *recordPlan, s *ballotState) (err e
 	if s.word.Opened != nil {
 		return problem.Refuse(problem.ClassFailure, "already", "check its status", "the ballot was opened already, with entry %s", placeText(*s.word.Opened)).Try(problem.ShowBallot, p.Ballot.Short())
 	}
-	if err := p.checkEndAtOpening(s); err != nil {
+	if err := o.checkEndAtOpening(p, s); err != nil {
 		return err
 	}
 	p.Warnings = append(p.Warnings, s.draft().reversalWarnings()...)

@@ -115,9 +115,7 @@ func (o *office) reschedule(p *recordPlan, s *ballotState, a *Act) (err error) {
 	case s.word.Opened == nil && opening == nil && !end.After(opens):
 		return problem.Refuse(problem.ClassUsage, "bad-time", "", "the ballot is to open on %s, which is not earlier", problem.TimeInZone(s.Opens, s.Zone))
 	}
-	if refusal := p.checkEnd(now, s.Zone); refusal != nil {
-		return refusal
-	}
+	p.warnOfEnd(now, s.Zone)
 	p.payload, err = now.Payload(s.ID)
 	if now.Closes != before.Closes {
 		p.changes("the planned end is %s; everybody can see that it was moved, and when", problem.TimeInZone(now.Closes, s.Zone))

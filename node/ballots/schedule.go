@@ -72,35 +72,40 @@ func inZone(text, zoneName string) string {
 // shortVoting is the time left before an automatic end below which the officer is warned.
 const shortVoting = 10 * time.Minute
 
-// checkEnd validates a planned end against the clock. Defining, amending, opening and rescheduling
-// all call it. An automatic end in the past is refused, because the node would close the ballot for
-// good at once. Any other end is only an announcement, and gets a warning.
-func (p *recordPlan) checkEnd(plan election.Schedule, zone string) *problem.RefusedError {
+// warnOfEnd compares a planned end with the clock. Defining, amending, opening and rescheduling all
+// call it.
+func (p *recordPlan) warnOfEnd(plan election.Schedule, zone string) {
 	end, err := time.Parse(time.RFC3339, plan.Closes)
 	if err != nil {
-		return nil
+		return
 	}
-	when, left := problem.TimeInZone(plan.Closes, zone), time.Until(end)
-	switch {
+
+	when := problem.TimeInZone(plan.Closes, zone)
+	switch left := time.Until(end); {
 	case left <= 0 && plan.Autoclose:
-		return problem.Refuse(problem.ClassUsage, "bad-time", "set a later end, or turn off the automatic end",
-			"the planned end, %s, is over, so the ballot would close by itself at once, for good", when)
+		p.warns("the planned end, %s, is over: as soon as the ballot is open and this node runs, it closes for good", when)
 	case left <= 0:
 		p.warns("the planned end, %s, is in the past", when)
 	case left < shortVoting && plan.Autoclose:
 		p.warns("the ballot closes by itself in about %s, on %s", Span(left), when)
 	}
-	return nil
 }
 
-// checkEndAtOpening is checkEnd with the command that corrects the end.
-func (p *recordPlan) checkEndAtOpening(s *ballotState) error {
-	refusal := p.checkEnd(s.plan(), s.Zone)
-	switch {
-	case refusal == nil:
+// checkEndAtOpening refuses to open a ballot that the running node would close before anybody could
+// vote. Without a running node it only warns, so that a past paper vote can be entered.
+func (o *office) checkEndAtOpening(p *recordPlan, s *ballotState) error {
+	plan := s.plan()
+	end, err := time.Parse(time.RFC3339, plan.Closes)
+	if o.o.Follows == nil || !plan.Autoclose || err != nil || time.Now().Before(end) {
+		p.warnOfEnd(plan, s.Zone)
 		return nil
-	case s.Rules() < election.StatutesRulesVersion:
-		return refusal.Try(problem.AmendBallot, p.Ballot.Short())
 	}
-	return refusal.Try(problem.MoveEnd, p.Ballot.Short())
+
+	fix := problem.MoveEnd
+	if s.Rules() < election.StatutesRulesVersion {
+		fix = problem.AmendBallot
+	}
+	return problem.Refuse(problem.ClassUsage, "bad-time", "set a later end, or turn off the automatic end",
+		"the planned end, %s, is over, so the ballot would close by itself at once, for good",
+		problem.TimeInZone(plan.Closes, s.Zone)).Try(fix, p.Ballot.Short())
 }

@@ -8,38 +8,27 @@ import (
 	"pyvnode/node/nodetest"
 )
 
-// TestPastAutomaticEnd checks every path on which a ballot could close by itself at once.
+// TestPastAutomaticEnd checks that every step warns of it. The script pastend.txtar covers running
+// nodes.
 func TestPastAutomaticEnd(t *testing.T) {
 	t.Parallel()
-	const past, future, words = "2020-01-18T20:00:00Z", "2999-01-18T20:00:00Z", "close by itself at once"
-	n := nodetest.NewNode(t)
-	e := n.Elections()
-	draft := func(closes string, autoclose bool) *ballots.BallotDraft {
-		d := nodetest.Roof()
-		d.Closes, d.Autoclose, d.Late = closes, autoclose, true
-		return d
+	e := nodetest.NewNode(t).Elections()
+	warns := func(a ballots.Act, want string) {
+		t.Helper()
+		if done := nodetest.Act(t, e, a); !mentions(done.Warnings, want) {
+			t.Errorf("%s warns %q, want %q", a.Action, done.Warnings, want)
+		}
 	}
-	refused(t, e, ballots.Act{Action: election.ActionDefine, Draft: draft(past, true)}, "bad-time", words)
+	d := nodetest.Roof()
+	d.Closes = "2020-01-18T20:00:00Z"
+	d.Autoclose = true
+	warns(ballots.Act{Action: election.ActionDefine, Draft: d}, "closes for good")
 
-	defined := nodetest.Act(t, e, ballots.Act{Action: election.ActionDefine, Draft: draft(past, false)})
-	ballot := defined.Ballot.ID.String()
-	automatic := ballots.Act{Action: election.ActionReschedule, Ballot: ballot, Autoclose: new(true)}
-	refused(t, e, ballots.Act{Action: ballots.ActionAmend, Ballot: ballot, Draft: draft(past, true)}, "bad-time", words)
-	refused(t, e, automatic, "bad-time", words)
-	opened := nodetest.Act(t, e, ballots.Act{Action: election.ActionOpen, Ballot: ballot})
-	refused(t, e, automatic, "bad-time", words)
-	if !mentions(defined.Warnings, "in the past") || !mentions(opened.Warnings, "in the past") {
-		t.Errorf("defining warns %q, opening warns %q", defined.Warnings, opened.Warnings)
-	}
-
-	// The end has passed since these were defined. Either correction lets them open.
-	for _, fix := range []ballots.Act{{Closes: future}, {Closes: past, Autoclose: new(false)}} {
-		ballot := nodetest.DefineUnchecked(t, n.Writer, n.Own, draft(future, true), func(d *election.Definition) { d.Closes = past })
-		refused(t, e, ballots.Act{Action: election.ActionOpen, Ballot: ballot}, "bad-time", words)
-		fix.Action, fix.Ballot = election.ActionReschedule, ballot
-		nodetest.Act(t, e, fix)
-		nodetest.Act(t, e, ballots.Act{Action: election.ActionOpen, Ballot: ballot})
-	}
+	d.Late = true
+	warns(ballots.Act{Action: ballots.ActionAmend, Ballot: d.Title, Draft: d}, "closes for good")
+	warns(ballots.Act{Action: election.ActionOpen, Ballot: d.Title}, "closes for good")
+	warns(ballots.Act{Action: election.ActionReschedule, Ballot: d.Title, Autoclose: new(false)}, "in the past")
+	warns(ballots.Act{Action: election.ActionReschedule, Ballot: d.Title, Autoclose: new(true)}, "closes for good")
 }
 
 func TestDaylightSaving(t *testing.T) {

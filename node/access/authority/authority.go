@@ -16,7 +16,7 @@
 //	vote     withdraw or unregister of a ballot, no card's signature officer or desk; only desk for a served ballot
 //	vote     of a served ballot, no card's signature, no challenge   desk
 //	book     all, and kinds book-rejection and book-note             treasurer
-//	witness  all, and kind key-share                                 the node itself
+//	witness  all, and kind key-share if its subject is a content ID  the node itself
 //	other                                                            any user who can log in
 //
 // A record names a ballot if it has a "ballot" field, whatever its value. The original server's
@@ -77,7 +77,7 @@ const (
 )
 
 // KindKeyShare is the kind of the records in which a trustee's node reports that it has lost or
-// recovered its key share.
+// recovered its key share. Users may store other records under the same kind.
 const KindKeyShare = "key-share"
 
 // Needs returns the authorization required for a record with this kind and these claims.
@@ -89,7 +89,9 @@ func Needs(kind string, c *Claims, served Served) Need {
 		return voteNeeds(c, served)
 	case kindBook, kindRejection, kindNote:
 		return Need{Action: c.Action, Roles: users.Treasurer}
-	case ledger.KindWitness, KindKeyShare:
+	case KindKeyShare:
+		return Need{NodeOnly: c.NamesBallot}
+	case ledger.KindWitness:
 		return Need{NodeOnly: true}
 	}
 	return Need{}

@@ -48,7 +48,8 @@ func TestTable(t *testing.T) {
 		{"charity", fields("Action", "register", "ballot", "b"), all},
 		{"ballots", fields("Action", "define"), all},
 		{"Ballot", fields("Action", "define"), all},
-		{"key-share", fields("state", "lost"), nodeOnly},
+		{"key-share", fields("subject", record.ContentID{1}.String()), nodeOnly},
+		{"key-share", fields("subject", "boathouse", "state", "lost"), all},
 		{"ballot", nil, all},
 		{"ballot", fields(), all},
 		{"ballot", fields("name", "Mayor", "can1", "A", "can8", "H"), all}, // as the original makes it

@@ -15,7 +15,7 @@ type Claims struct {
 	Action       string
 	HasAction    bool // with any value
 	HasQuestions bool
-	NamesBallot  bool   // has a "ballot" field, with any value
+	NamesBallot  bool   // has a "ballot" field, with any value; or is a report on a key share
 	Ballot       string // the content ID of a ballot's definition
 	BUUID        string // the ballot's UUID, as the original programs name it
 	Signed       bool   // claims to carry a statement signed by a card
@@ -31,6 +31,9 @@ const (
 	fieldSignature = record.Text("sig")
 	fieldVoterID   = record.Text("nuuid")
 
+	// FieldSubject is the ballot's ID in a report of kind [KindKeyShare].
+	FieldSubject = "subject"
+
 	// The original programs put a voter's personal data in these fields.
 	FieldBorn = "ndob"
 	FieldName = "name"
@@ -40,6 +43,9 @@ const (
 func ReadClaims(kind string, payload *record.Dict) Claims {
 	switch kind {
 	case kindBallot, kindVote, kindBook, kindRejection, ledger.KindWitness:
+	case KindKeyShare:
+		_, err := record.ParseContentID(text(payload, FieldSubject))
+		return Claims{NamesBallot: err == nil}
 	default:
 		return Claims{}
 	}

@@ -186,6 +186,11 @@ func (r *Registry) enterList(ctx context.Context, ask EnterRoll, p problem.Progr
 	if ask.Cards == "" {
 		return e.out, e.enter(ctx)
 	}
+	if slices.ContainsFunc(e.rows, func(row importRow) bool { return row.Desk == "" }) {
+		if err := r.verifyPage(ctx); err != nil {
+			return nil, err
+		}
+	}
 	return e.out, withCards(ask.Cards, func() error { return e.enter(ctx) })
 }
 

@@ -75,6 +75,11 @@ func (r *Registry) Move(ctx context.Context, ask Moving, p problem.Progress) (*M
 	if ask.Cards == "" {
 		return m.done, m.move(ctx, nil)
 	}
+	if m.desk == (ledger.Origin{}) {
+		if err := r.verifyPage(ctx); err != nil {
+			return nil, err
+		}
+	}
 	return m.done, withCards(ask.Cards, func() error { return m.moveWithCards(ctx) })
 }
 

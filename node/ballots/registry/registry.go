@@ -40,6 +40,9 @@ type Registry struct {
 	// Nodes and Page are where cards can vote, see [cards.About].
 	Nodes []string
 	Page  string
+	// VerifyPage returns an error if voters cannot reach Page. It is called before cards or reminders
+	// are made, and may be nil.
+	VerifyPage func(context.Context) error
 	// ShortLinks says that Page is the public address, which reads short links.
 	ShortLinks bool
 	Logo       []byte // a PNG image for letters; may be nil
@@ -60,6 +63,14 @@ func (r *Registry) Check() error {
 		return problem.Refuse(problem.ClassUsage, "bad-page", "give it as https://vote.example.org/", "%q is not the address of a page", record.Shorten(r.Page))
 	}
 	return nil
+}
+
+// verifyPage calls VerifyPage, if it is set.
+func (r *Registry) verifyPage(ctx context.Context) error {
+	if r.VerifyPage == nil {
+		return nil
+	}
+	return r.VerifyPage(ctx)
 }
 
 // Doubt returns a warning if voters will have trouble voting at the address on their cards, or "".
@@ -335,6 +346,9 @@ func (r *Registry) Reissue(ctx context.Context, of Reissue, p problem.Progress, 
 	plan, err := r.Elections.Act(ctx, act, p) // validate before saving a card
 	if err != nil || of.DryRun {
 		return plan, err
+	}
+	if err := r.verifyPage(ctx); err != nil {
+		return nil, err
 	}
 	given := map[string]string{}
 	if of.InPerson || of.Holder != "" {

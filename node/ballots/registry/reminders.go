@@ -35,6 +35,9 @@ const (
 
 // Remind finds the voters who need a reminder.
 func (r *Registry) Remind(ctx context.Context, ballot string, p problem.Progress) (*Reminders, error) {
+	if err := r.verifyPage(ctx); err != nil {
+		return nil, err
+	}
 	if r.Vault == nil {
 		return nil, vault.ErrLocked
 	}

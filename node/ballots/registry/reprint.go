@@ -88,6 +88,9 @@ type Printout struct {
 // Reprint makes cards again from their codes, with the ballot's current wording and the registry's
 // page. It skips codes that match no active registration, and writes nothing to the ledger.
 func (r *Registry) Reprint(ctx context.Context, ballot string, held []cards.Held, p problem.Progress) (*Printout, error) {
+	if err := r.verifyPage(ctx); err != nil {
+		return nil, err
+	}
 	if r.Vault == nil {
 		return nil, vault.ErrLocked
 	}

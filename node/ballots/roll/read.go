@@ -77,7 +77,7 @@ type Options struct {
 	// Members reads a member list rather than the roll of one ballot. Columns that only make sense
 	// for one ballot are left out: desks, keys, proxies and voter IDs.
 	Members bool
-	// MaxRows lowers the limit [MaxRows] if it is not 0.
+	// MaxRows lowers the limit [MaxRows] if it is not 0. Workbooks then have the limit of uploads too.
 	MaxRows int
 	// Now is the latest valid birth date; zero means time.Now.
 	Now time.Time
@@ -215,7 +215,11 @@ func tableOf(raw []byte, o Options) (found *table, name string, err error) {
 		t, err := newTable(sheet.UnixLines(text), o)
 		return t, name, err
 	}
-	sheets, name, err := sheet.Sheets(raw)
+	limit := sheet.CommandLimit
+	if o.MaxRows != 0 {
+		limit = sheet.UploadLimit
+	}
+	sheets, name, err := sheet.Sheets(raw, limit)
 	if err != nil {
 		return nil, "", err
 	}

@@ -39,6 +39,11 @@ type Mapping struct {
 	Sheet string `json:"sheet,omitempty"`
 	// AnyDate accepts implausible dates. It applies to one import only.
 	AnyDate bool `json:"-"`
+	// AcceptOutliers accepts a date that is possible, but years away from all others. Such lines are
+	// listed in [Statement.Outliers].
+	AcceptOutliers bool `json:"-"`
+	// Limit bounds the text of a workbook; by default, it is that of uploads.
+	Limit sheet.TextLimit `json:"-"`
 	// Today is the day against which dates are checked; by default, the current one.
 	Today book.Date `json:"-"`
 	// Profiles is a directory with the user's own profiles, or empty. See [ProfilesDir].
@@ -89,6 +94,9 @@ func (m Mapping) With(now Mapping) Mapping {
 		AnyDate:   m.AnyDate || now.AnyDate,
 		Card:      m.Card || now.Card,
 		Options:   now.Options,
+		Limit:     now.Limit,
+
+		AcceptOutliers: now.AcceptOutliers,
 	}
 }
 

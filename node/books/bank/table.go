@@ -24,7 +24,7 @@ type header struct {
 
 // workbook parses the sheet of a workbook that holds the statement.
 func (r *parser) workbook(raw []byte, profiles []*profile) error {
-	sheets, err := sheet.StoredSheets(raw)
+	sheets, err := sheet.StoredSheets(raw, cmp.Or(r.Limit, sheet.UploadLimit))
 	if err != nil {
 		return err
 	}

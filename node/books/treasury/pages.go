@@ -33,6 +33,9 @@ func (s *ImportedStatement) Page() *paper.Page {
 	if len(s.Told) > 0 {
 		p.About = append(p.About, [2]string{"told", strings.Join(s.Told, ", ") + ": by what is in the columns. If that is wrong, say what they are: " + s.options.Say(bank.SayColumns, "HEADING=COLUMN")})
 	}
+	for _, line := range s.Outliers {
+		p.About = append(p.About, [2]string{"warning", fmt.Sprintf("the date of line %d is years away from the other lines", line)})
+	}
 	if len(s.Unread) > 0 {
 		p.About = append(p.About, [2]string{"not read", strings.Join(s.Unread, ", ") + ": say what such a column is with " + s.options.Say(bank.SayColumns, "HEADING=COLUMN")})
 	}

@@ -64,6 +64,7 @@ type ImportedStatement struct {
 	Unmoved  []int          `json:"unmoved,omitempty"`  // the subset that the bank marks as pending or failed
 	Others   []int          `json:"others,omitempty"`   // lines for other accounts or currencies
 	Withheld []int          `json:"withheld,omitempty"` // valid lines that wait because the file is inconsistent
+	Outliers []int          `json:"outliers,omitempty"` // lines whose dates are years away from all others
 	Profile  string         `json:"profile,omitempty"`  // the profile by which the file was read
 	Told     []string       `json:"told,omitempty"`     // columns read without a known heading, as HEADING=COLUMN
 	Unread   []string       `json:"unread,omitempty"`   // headings of unrecognised columns, which are not stored
@@ -176,7 +177,8 @@ func (t *Treasury) Import(ctx context.Context, in Importing, file io.Reader, m b
 		return nil, err
 	}
 	s := &statement{Treasury: t, in: in, deriver: d, mapping: m, balance: b, book: of, promises: b.Promises, known: map[string]bool{}, account: account, between: map[string]bool{}, elsewhere: map[int64][]otherPosting{},
-		out: &ImportedStatement{BookName: of.BookName, Account: of.Of, Asset: of.Totals[0].Asset, DryRun: in.DryRun, Profile: read.Profile, Withheld: read.Withheld, LeftOut: read.LeftOut, Unmoved: read.Unmoved, Others: read.Others, Told: read.Told, Unread: read.Unread, Lines: []ImportedLine{}, options: m.Options}}
+		out: &ImportedStatement{BookName: of.BookName, Account: of.Of, Asset: of.Totals[0].Asset, DryRun: in.DryRun, Profile: read.Profile, Withheld: read.Withheld, LeftOut: read.LeftOut, Unmoved: read.Unmoved, Others: read.Others, Told: read.Told, Unread: read.Unread,
+			Outliers: read.Outliers, Lines: []ImportedLine{}, options: m.Options}}
 	s.bookID = of.ID.String()
 	s.id, s.funds, s.earlier = importID(d, of, digest.Sum(nil)), fundNames(b.Funds), map[string]bool{}
 	if s.rules, _, err = t.rulesOf(b); err != nil {

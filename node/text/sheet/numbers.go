@@ -58,11 +58,11 @@ func (f *numberFormats) visit(in *XMLScanner, token xml.Token) error {
 	case f.section == "numFmts" && e.Name.Local == "numFmt":
 		f.codes[id] = attr(&e, "formatCode")
 		if len(f.codes) > maxFormats || len(f.codes[id]) > maxFormatSize {
-			return largeWorkbook()
+			return errLimit
 		}
 	case f.section == "cellXfs" && e.Name.Local == "xf":
 		if f.styles = append(f.styles, id); len(f.styles) > maxStyles {
-			return largeWorkbook()
+			return errLimit
 		}
 	}
 	return nil
@@ -100,7 +100,7 @@ func (f *numberFormats) scratchStyle(id int) (int, error) {
 		return made, nil
 	}
 	if len(f.made) == maxFormats {
-		return 0, largeWorkbook()
+		return 0, errLimit
 	}
 	style := excelize.Style{NumFmt: id}
 	if code := f.codes[id]; code != "" {

@@ -65,7 +65,7 @@ func (o *odsReader) begin(in *XMLScanner, e *xml.StartElement) (err error) {
 	case "table-properties":
 		if attr(e, "display") == "false" {
 			if o.hiddenStyles[o.style] = true; len(o.hiddenStyles) > maxSheets {
-				return largeWorkbook()
+				return errLimit
 			}
 			return o.book.reserve(len(o.style))
 		}

@@ -14,8 +14,8 @@ const storedMark = "\x1f"
 
 // StoredSheets is like [Sheets], but a numeric cell also holds its stored value, which [SplitCell]
 // extracts. A number format can hide a sign or round, so money must not be read from the display.
-func StoredSheets(raw []byte) ([]Sheet, error) {
-	sheets, _, err := readSheets(raw, true)
+func StoredSheets(raw []byte, limit TextLimit) ([]Sheet, error) {
+	sheets, _, err := readSheets(raw, limit, true)
 	return sheets, err
 }
 

@@ -37,6 +37,7 @@ type workbook struct {
 	parts  map[string]*zip.File // by lower-case name
 	sheets []Sheet
 	stored bool // cells also hold their stored numbers
+	limit  TextLimit
 
 	unpacked    uint64
 	text, cells int
@@ -69,9 +70,11 @@ func openWorkbook(raw []byte) *workbook {
 
 // Sheets returns the visible, non-empty sheets of a workbook, and the kind of file. The error is a
 // [*FileError].
-func Sheets(raw []byte) (sheets []Sheet, kind string, err error) { return readSheets(raw, false) }
+func Sheets(raw []byte, limit TextLimit) (sheets []Sheet, kind string, err error) {
+	return readSheets(raw, limit, false)
+}
 
-func readSheets(raw []byte, stored bool) (sheets []Sheet, kind string, err error) {
+func readSheets(raw []byte, limit TextLimit, stored bool) (sheets []Sheet, kind string, err error) {
 	defer func() {
 		if recover() != nil { // a number format that crashes the library must not stop the node
 			sheets, err = nil, brokenWorkbook()
@@ -81,14 +84,16 @@ func readSheets(raw []byte, stored bool) (sheets []Sheet, kind string, err error
 	if w == nil {
 		return nil, "", brokenWorkbook()
 	}
-	if w.stored = stored; w.kind == ods {
+	w.stored = stored
+	w.limit = limit
+	if w.kind == ods {
 		err = w.readODS()
 	} else {
 		err = w.readXLSX()
 	}
 	switch {
-	case errors.Is(err, ErrXMLLimit):
-		return nil, w.kind, largeWorkbook()
+	case errors.Is(err, ErrXMLLimit), errors.Is(err, errLimit):
+		return nil, w.kind, largeWorkbook(limit)
 	case errors.As(err, new(*FileError)):
 		return nil, w.kind, err
 	case err != nil:
@@ -103,7 +108,7 @@ func brokenWorkbook() *FileError {
 
 // oneSheet returns the text of the only non-empty sheet.
 func oneSheet(raw []byte) (text, kind string, err error) {
-	sheets, kind, err := Sheets(raw)
+	sheets, kind, err := Sheets(raw, UploadLimit)
 	switch {
 	case err != nil:
 		return "", "", err
@@ -123,7 +128,7 @@ func (w *workbook) scan(name string, visit func(*XMLScanner, xml.Token) error) e
 	}
 	// Package zip fails if a part is longer than it claims.
 	if part.UncompressedSize64 > maxUnpacked-w.unpacked {
-		return largeWorkbook()
+		return errLimit
 	}
 	w.unpacked += part.UncompressedSize64
 	content, err := part.Open()
@@ -145,10 +150,10 @@ func (w *workbook) scan(name string, visit func(*XMLScanner, xml.Token) error) e
 	}
 }
 
-// reserve counts bytes that are about to be kept against maxText.
+// reserve counts bytes that are about to be kept against the limit.
 func (w *workbook) reserve(size int) error {
-	if size > maxText-w.text {
-		return largeWorkbook()
+	if size > int(w.limit)-w.text {
+		return errLimit
 	}
 	w.text += size
 	return nil
@@ -167,7 +172,7 @@ type sheetWriter struct {
 // newSheet begins a sheet.
 func (w *workbook) newSheet(name string) (*sheetWriter, error) {
 	if len(w.sheets) == maxSheets {
-		return nil, largeWorkbook()
+		return nil, errLimit
 	}
 	return &sheetWriter{book: w, sheet: Sheet{Name: name}}, w.reserve(len(name))
 }
@@ -177,8 +182,8 @@ func (s *sheetWriter) set(column int, text string) error {
 	if text == "" {
 		return nil
 	}
-	if s.book.cells++; column >= maxColumns || s.book.cells > maxCells {
-		return largeWorkbook()
+	if s.book.cells++; column >= maxColumns || s.book.cells > s.book.limit.cells() {
+		return errLimit
 	}
 	if missing := column + 1 - len(s.cells); missing > 0 {
 		s.cells = append(s.cells, make([]string, missing)...)
@@ -196,7 +201,7 @@ func (s *sheetWriter) endRow(line, times int, hidden bool) error {
 	}
 	gap := max(0, line-s.line-1)
 	if s.line+gap+times > maxLines {
-		return largeWorkbook()
+		return errLimit
 	}
 	s.width = max(s.width, len(cells))
 	size := s.width // commas and the line end
@@ -204,12 +209,12 @@ func (s *sheetWriter) endRow(line, times int, hidden bool) error {
 		size += 8 // its entry in Hidden
 	}
 	for _, cell := range cells {
-		if size += quotedSize(cell); size > maxText {
-			return largeWorkbook()
+		if size += quotedSize(cell); size > int(s.book.limit) {
+			return errLimit
 		}
 	}
-	if size > maxText/times {
-		return largeWorkbook()
+	if size > int(s.book.limit)/times {
+		return errLimit
 	}
 	if err := s.book.reserve(gap + size*times); err != nil {
 		return err
@@ -265,7 +270,7 @@ type cellText []byte
 
 func (c *cellText) add(text []byte) error {
 	if len(*c)+len(text) > maxPiece {
-		return largeWorkbook()
+		return errLimit
 	}
 	*c = append(*c, text...)
 	return nil

@@ -77,14 +77,14 @@ func TestWorkbooks(t *testing.T) {
 <table:table-row table:visibility="filter"><table:table-cell><text:p>Ben</text:p><text:p>Eva</text:p></table:table-cell></table:table-row>
 <table:table-row table:number-rows-repeated="1048000"><table:table-cell table:number-columns-repeated="16384"/></table:table-row></table:table>`)
 	for kind, raw := range map[string][]byte{xlsx: raw, ods: open} {
-		sheets, is, err := Sheets(raw)
+		sheets, is, err := Sheets(raw, UploadLimit)
 		if err != nil || is != kind || len(sheets) != 1 || sheets[0].Name != "Sheet1" || sheets[0].Text != want || fmt.Sprint(sheets[0].Hidden) != "[5]" {
 			t.Errorf("%s: %q %+v, %v", kind, is, sheets, err)
 		}
 		if text, is, err := Text(raw, ""); text != want || is != kind || err != nil {
 			t.Errorf("%s as text: %q %q, %v", kind, text, is, err)
 		}
-		if _, _, err := Sheets(raw[:len(raw)/2]); !errors.As(err, new(*FileError)) {
+		if _, _, err := Sheets(raw[:len(raw)/2], UploadLimit); !errors.As(err, new(*FileError)) {
 			t.Errorf("half of a workbook in %s: %v", kind, err)
 		}
 	}
@@ -154,9 +154,22 @@ func TestLargeWorkbooks(t *testing.T) {
 		"styles":                 xlsxBook(t, "", "", "<cellXfs>"+repeat("<xf/>", maxStyles+1)+"</cellXfs>"),
 		"a long number format":   xlsxBook(t, "", "", `<numFmts><numFmt formatCode="`+long+`"/></numFmts>`),
 	} {
-		if _, _, err := Sheets(raw); err == nil || err.Error() != largeWorkbook().Message {
+		if _, _, err := Sheets(raw, UploadLimit); err == nil || err.Error() != largeWorkbook(UploadLimit).Message {
 			t.Errorf("%s: %v", what, err)
 		}
+	}
+}
+
+func TestCommandsReadLargerWorkbooks(t *testing.T) {
+	t.Parallel()
+	const cell = 1 << 19
+	rows := strings.Repeat(`<row><c t="s"><v>0</v></c></row>`, int(UploadLimit)/cell+1)
+	raw := xlsxBook(t, rows, "<si><t>"+strings.Repeat("x", cell)+"</t></si>", "")
+	if _, _, err := Sheets(raw, UploadLimit); err == nil {
+		t.Error("the workbook is accepted as an upload")
+	}
+	if sheets, _, err := Sheets(raw, CommandLimit); err != nil || len(sheets[0].Text) <= int(UploadLimit) {
+		t.Errorf("the workbook is not read whole: %v", err)
 	}
 }
 
@@ -178,10 +191,10 @@ func FuzzSheets(f *testing.F) {
 	f.Add(`<table:table><table:table-row><table:table-cell><text:p>x</text:p></table:table-cell></table:table-row></table:table>`)
 	f.Add(`<table:table><text:p/><table:table-cell/></table:table>`)
 	f.Fuzz(func(t *testing.T, body string) {
-		if _, _, err := Sheets(odsBook(t, body)); err != nil && !errors.As(err, new(*FileError)) {
+		if _, _, err := Sheets(odsBook(t, body), UploadLimit); err != nil && !errors.As(err, new(*FileError)) {
 			t.Fatal(err)
 		}
-		if _, _, err := Sheets(xlsxBook(t, body, body, body)); err != nil && !errors.As(err, new(*FileError)) {
+		if _, _, err := Sheets(xlsxBook(t, body, body, body), UploadLimit); err != nil && !errors.As(err, new(*FileError)) {
 			t.Fatal(err)
 		}
 	})

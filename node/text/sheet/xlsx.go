@@ -81,7 +81,7 @@ func (w *workbook) relationships() (map[string]relationship, error) {
 			target = "/xl/" + target
 		}
 		if all[id] = (relationship{path.Base(kind), path.Clean(target)[1:]}); len(all) > maxParts {
-			return largeWorkbook()
+			return errLimit
 		}
 		return w.reserve(len(id) + len(kind) + len(target))
 	})
@@ -98,8 +98,8 @@ func (x *xlsxReader) readStrings(part string) error {
 			return err
 		}
 		one := unescape(text.take())
-		if len(x.ends) == maxCells || x.strings.Len()+len(one) > maxText {
-			return largeWorkbook()
+		if len(x.ends) == x.book.limit.cells() || x.strings.Len()+len(one) > int(x.book.limit) {
+			return errLimit
 		}
 		x.strings.WriteString(one)
 		x.ends = append(x.ends, uint32(x.strings.Len()))

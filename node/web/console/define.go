@@ -163,7 +163,7 @@ func (c *console) saveDraft(x *web.Exchange, data *defineData, draft *ballots.Ba
 }
 
 // fieldOfReason maps the reason for refusing a draft to the field that causes it.
-var fieldOfReason = map[string]string{"bad-time": "closes", "secrecy-weakened": "votes"}
+var fieldOfReason = map[string]string{"secrecy-weakened": "votes"}
 
 // draftNotices returns the notices that an officer has to read before a draft is saved.
 func draftNotices(x *web.Exchange, plan *ballots.Acted) []string {

@@ -93,7 +93,6 @@ func TestDefineFormErrors(t *testing.T) {
 		{"election", "q0-seats", []string{"q0-seats", "three"}},
 		{"election", "q0-max", []string{"q0-max", "2"}},
 		{"election", "closes", []string{"autoclose", "on"}},
-		{"election", "closes", []string{"autoclose", "on", "closes", "2020-01-18T20:00"}},
 		{"election", "closes", []string{"opens", "2099-01-19T20:00", "closes", "2099-01-18T20:00"}},
 		{"election", "zone", []string{"closes", "2099-01-18T20:00", "zone", "Atlantis"}},
 		{"election", "voters", []string{"voters", "desk"}},
