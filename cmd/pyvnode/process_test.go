@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -132,7 +133,7 @@ func startNode(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(err)
 	defer func() { _ = stderr.Close() }() // the process has its own
 	listen := []string{"--format", "json", "--listen", "/ip4/127.0.0.1/tcp/0,/ip4/127.0.0.1/udp/0/quic-v1", "--legacy-listen", "127.0.0.1:0", "--web-listen", "127.0.0.1:0"}
-	cmd := exec.Command("pyvnode", append(args[1:], listen...)...)
+	cmd := exec.Command(cmp.Or(*program, "pyvnode"), append(args[1:], listen...)...)
 	cmd.Dir = ts.MkAbs(".")
 	cmd.Stderr = stderr
 	for _, v := range []string{"PATH", "HOME", "USERPROFILE", "XDG_CONFIG_HOME", "GORACE", "TMPDIR"} {

@@ -34,14 +34,14 @@ import (
 //	go test -run '^TestPromises$' ./cmd/pyvnode -release NAME
 var (
 	release = flag.String("release", "", "write down what this program promises, as the release of this name")
-	program = flag.String("program", "", "binary of that release, to ask for exit codes; without it the tests' own")
+	program = flag.String("program", "", "absolute path of that release's program (default: the one under test)")
 )
 
 // releasesDir has a file for each release, of lines that name what they hold for, separated by commas:
 //
 //	flags --NAME TYPE --NAME TYPE …: COMMANDS     can be called, and take these flags
 //	exit CODE: COMMANDS WITH ARGUMENTS            end so without a data directory
-//	json {FIELD{FIELD …} …}: COMMANDS             print these fields with --format json
+//	json {FIELD{FIELD …} …}: COMMANDS             print these fields with --format json; see [promisetest.Fields]
 //	setting: NAMES                                in the configuration file
 //	route METHOD: PATHS                           of the console's API
 //	schema {FIELD …}: NAMES                       of what that takes and answers
@@ -100,7 +100,7 @@ func kept(has map[string]promisetest.Fields, what, name string) string {
 		if has[key] == nil {
 			return "gone"
 		}
-		return strings.Join(has[key].Lacks(promisetest.Read(what)), ", ")
+		return strings.Join(has[key].Breaks(promisetest.Read(what)), ", ")
 	}
 	cmd, rest, err := newRootCmd(new(app)).Find(strings.Fields(name)) // by other names too
 	if err != nil || len(rest) > 0 && name != "(all)" {
@@ -250,7 +250,7 @@ func apiPromises(t *testing.T) (all []promise) {
 	var doc struct {
 		Paths      map[string]map[string]any
 		Components struct {
-			Schemas map[string]struct{ Properties map[string]any }
+			Schemas promisetest.Schemas
 		}
 	}
 	if err == nil {
@@ -265,11 +265,7 @@ func apiPromises(t *testing.T) (all []promise) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(doc.Components.Schemas)) {
-		f := promisetest.Fields{}
-		for property := range doc.Components.Schemas[name].Properties {
-			f[property] = promisetest.Fields{}
-		}
-		all = append(all, promise{"schema " + f.String(), name})
+		all = append(all, promise{"schema " + doc.Components.Schemas.Fields(name).String(), name})
 	}
 	return all
 }

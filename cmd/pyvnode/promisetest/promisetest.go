@@ -1,5 +1,5 @@
-// Package promisetest finds, by static analysis, the JSON fields that each command can print.
-// Scripts depend on these fields, so tests check that none is removed.
+// Package promisetest describes JSON fields and their types, from the source of a command, from an
+// OpenAPI schema, or from real output. Scripts depend on them, so tests compare them between releases.
 //
 // This package is internal to pyvnode, and can change with every release.
 package promisetest
@@ -12,7 +12,6 @@ import (
 	"go/token"
 	"go/types"
 	"io"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -22,71 +21,6 @@ import (
 	"strings"
 	"testing"
 )
-
-// Fields is the tree of a JSON object's field names.
-type Fields map[string]Fields
-
-// Add merges more into f.
-func (f Fields) Add(more Fields) {
-	for name, inside := range more {
-		if f[name] == nil {
-			f[name] = Fields{}
-		}
-		f[name].Add(inside)
-	}
-}
-
-// Lacks returns the paths of the fields in had that are missing from f.
-func (f Fields) Lacks(had Fields) []string { return f.lacks(had, "") }
-
-func (f Fields) lacks(had Fields, at string) (missing []string) {
-	for name, inside := range had {
-		if f[name] == nil {
-			missing = append(missing, at+name)
-			continue
-		}
-		missing = append(missing, f[name].lacks(inside, at+name+".")...)
-	}
-	slices.Sort(missing)
-	return missing
-}
-
-// String formats the fields as {a b{c d}}.
-func (f Fields) String() string {
-	var texts []string
-	for _, name := range slices.Sorted(maps.Keys(f)) {
-		text := name
-		if len(f[name]) > 0 {
-			text += f[name].String()
-		}
-		texts = append(texts, text)
-	}
-	return "{" + strings.Join(texts, " ") + "}"
-}
-
-// Read parses the output of [Fields.String]. Words outside braces are read as field names too.
-func Read(text string) Fields {
-	within := []Fields{{}}
-	last := ""
-	for _, word := range regexp.MustCompile(`[{}]|[^{} ]+`).FindAllString(text, -1) {
-		top := within[len(within)-1]
-		switch word {
-		case "{":
-			if last == "" { // the outermost brace
-				continue
-			}
-			within = append(within, top[last])
-		case "}":
-			if len(within) > 1 {
-				within = within[:len(within)-1]
-			}
-		default:
-			top[word] = Fields{}
-			last = word
-		}
-	}
-	return within[0]
-}
 
 // Source is the program's type-checked source.
 type Source struct {
@@ -311,7 +245,7 @@ func (s *Source) fieldsOf(t types.Type, within []types.Type) Fields {
 		all := Fields{}
 		for i := range u.NumFields() {
 			f := u.Field(i)
-			name, _, _ := strings.Cut(reflect.StructTag(u.Tag(i)).Get("json"), ",")
+			name, options, _ := strings.Cut(reflect.StructTag(u.Tag(i)).Get("json"), ",")
 			switch {
 			case name == "-", !f.Exported() && !f.Embedded():
 			case f.Embedded() && name == "":
@@ -320,7 +254,7 @@ func (s *Source) fieldsOf(t types.Type, within []types.Type) Fields {
 				if name == "" {
 					name = f.Name()
 				}
-				all.Add(Fields{name: s.fieldsOf(f.Type(), within)})
+				all.Add(Fields{name + ":" + fieldType(f.Type(), options): s.fieldsOf(f.Type(), within)})
 			}
 		}
 		return all
