@@ -10,6 +10,7 @@ import (
 	"github.com/gowebpki/jcs"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/record"
 )
 
@@ -237,13 +238,5 @@ func (d *Document) checkSums() error {
 
 // decodeStrict decodes JSON, rejecting unknown fields and trailing data.
 func decodeStrict(raw []byte, into any) error {
-	d := json.NewDecoder(bytes.NewReader(raw))
-	d.DisallowUnknownFields()
-	if err := d.Decode(into); err != nil {
-		return err
-	}
-	if d.More() {
-		return errors.New("unexpected trailing data")
-	}
-	return nil
+	return jsonlimit.UnmarshalStrict(raw, into)
 }

@@ -25,7 +25,7 @@ const maxStandingRequest = records.MaxPlaces * 256
 
 func (s *Server) standings(w http.ResponseWriter, r *http.Request) error {
 	var q standingRequest
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxStandingRequest)).Decode(&q); err != nil {
+	if err := readJSON(w, r, maxStandingRequest, &q); err != nil {
 		return &requestError{err}
 	}
 	if len(q.Places) > records.MaxPlaces {
@@ -41,7 +41,7 @@ func (s *Server) standings(w http.ResponseWriter, r *http.Request) error {
 // await responds once an entry reaches the wanted state or the node stops.
 func (s *Server) await(w http.ResponseWriter, r *http.Request) error {
 	var q standingRequest
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxStandingRequest)).Decode(&q); err != nil {
+	if err := readJSON(w, r, maxStandingRequest, &q); err != nil {
 		return &requestError{err}
 	}
 	if len(q.Places) != 1 {
@@ -103,7 +103,7 @@ type receiptRequest struct {
 
 func (s *Server) receipt(w http.ResponseWriter, r *http.Request) error {
 	var q receiptRequest
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&q); err != nil {
+	if err := readJSON(w, r, maxBody, &q); err != nil {
 		return &requestError{err}
 	}
 	receipts := s.o.Receipts

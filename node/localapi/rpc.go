@@ -6,9 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"time"
 
+	"pyvnode/ledger/jsonlimit"
 	"pyvnode/node/operations"
 	"pyvnode/node/problem"
 )
@@ -44,7 +46,7 @@ func rpcHandler[T any](s *Server, service T, op operations.Entry[T]) func(http.R
 			return errors.ErrUnsupported
 		}
 		in := op.NewInput()
-		if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, op.MaxBody)).Decode(in); err != nil {
+		if err := readJSON(w, r, op.MaxBody, in); err != nil {
 			return &requestError{err}
 		}
 		out, end, err := s.stream(w, r)
@@ -62,6 +64,15 @@ func rpcHandler[T any](s *Server, service T, op operations.Entry[T]) func(http.R
 		err = op.Call(service, out.ctx, in, progress, func(item any) error { return out.enc.Encode(responseLine[any]{Item: &item}) })
 		return errors.Join(err, out.send(responseLine[any]{End: true, Error: carry(err)}))
 	}
+}
+
+// readJSON decodes a request's body of at most limit bytes.
+func readJSON(w http.ResponseWriter, r *http.Request, limit int64, into any) error {
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
+	if err != nil {
+		return err
+	}
+	return jsonlimit.Unmarshal(body, into)
 }
 
 // call runs a unary operation on the running node.

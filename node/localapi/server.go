@@ -262,7 +262,7 @@ func reply(w http.ResponseWriter, value any) error {
 
 func (s *Server) setLevels(w http.ResponseWriter, r *http.Request) error {
 	var texts []string
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&texts); err != nil {
+	if err := readJSON(w, r, maxBody, &texts); err != nil {
 		return &requestError{err}
 	}
 	if err := s.o.Levels.Set(texts...); err != nil {
@@ -285,7 +285,7 @@ func (s *Server) note(ctx context.Context, what, detail string) {
 
 func (s *Server) webLogin(w http.ResponseWriter, r *http.Request) error {
 	var user string
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&user); err != nil {
+	if err := readJSON(w, r, maxBody, &user); err != nil {
 		return &requestError{err}
 	}
 	if s.o.WebLogin == nil {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"mime"
 	"net/http"
 	"net/netip"
@@ -14,6 +15,7 @@ import (
 
 	"golang.org/x/text/language"
 
+	"pyvnode/ledger/jsonlimit"
 	"pyvnode/node/access/users"
 	"pyvnode/node/problem"
 )
@@ -159,11 +161,9 @@ func BadRequest(hint, format string, args ...any) error {
 
 // ReadJSON decodes the request body as one JSON value, rejecting unknown fields.
 func (x *Exchange) ReadJSON(into any) error {
-	dec := json.NewDecoder(x.Body)
-	dec.DisallowUnknownFields()
-	err := dec.Decode(into)
-	if err == nil && dec.More() {
-		err = BadRequest("", "there is more than one JSON object")
+	body, err := io.ReadAll(x.Body)
+	if err == nil {
+		err = jsonlimit.UnmarshalStrict(body, into)
 	}
 	if err != nil && !errors.As(err, new(*http.MaxBytesError)) {
 		return BadRequest("see /api/v1/openapi.json", "invalid request body: %v", err)

@@ -1,11 +1,11 @@
 package casting
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
 )
@@ -26,7 +26,7 @@ type OpenedVote struct {
 // must compare the document's hash with the ballot's.
 func ReadOpened(raw []byte) (*OpenedVote, *sealed.Election, error) {
 	o := new(OpenedVote)
-	if err := json.Unmarshal(raw, o); err != nil {
+	if err := jsonlimit.Unmarshal(raw, o); err != nil {
 		return nil, nil, errors.New(record.ExplainJSON(raw, err))
 	}
 	if o.Opening == nil {

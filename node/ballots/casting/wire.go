@@ -2,7 +2,6 @@ package casting
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +9,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/record"
 	"pyvnode/node/records"
 	"pyvnode/p2p"
@@ -153,7 +153,7 @@ func readRequest(in io.Reader) (*Request, *Refusal) {
 		return nil, refuse(RefusedTooLong, "the request has more than %d bytes", MaxRequest)
 	}
 	q := new(Request)
-	if err := json.Unmarshal(raw, q); err != nil {
+	if err := jsonlimit.Unmarshal(raw, q); err != nil {
 		return nil, refuse(RefusedMalformed, "the request: %s", record.ExplainJSON(raw, err))
 	}
 	switch s := q.Statement; {
@@ -186,7 +186,7 @@ func readAnswer(in io.Reader) (*Answer, error) {
 		return nil, errors.New("it ended the stream without an answer")
 	}
 	a := new(Answer)
-	if err := json.Unmarshal(raw, a); err != nil {
+	if err := jsonlimit.Unmarshal(raw, a); err != nil {
 		return nil, &LieError{"its answer: " + record.ExplainJSON(raw, err)}
 	}
 	return a, nil

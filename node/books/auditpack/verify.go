@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -14,6 +13,7 @@ import (
 	"strings"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/record"
 	"pyvnode/node/books"
 	"pyvnode/node/books/treasury"
@@ -26,7 +26,7 @@ const (
 	// A pack may unpack to maxRatio times its size, plus slack. Signatures and hashes, which make up
 	// much of it, do not compress.
 	maxRatio, slack = 30, 64 << 20
-	maxManifest     = 1 << 30
+	maxManifest     = 256 << 20
 )
 
 // Pack is an audit pack that is open for verification.
@@ -61,7 +61,10 @@ func Open(r io.ReaderAt, size int64) (*Pack, error) {
 	if err != nil {
 		return nil, err
 	}
-	if json.Unmarshal(raw, &p.manifest) != nil || p.Format != format {
+	if err := jsonlimit.Unmarshal(raw, &p.manifest); err != nil {
+		return nil, invalid("%s is malformed: %v", manifestFile, err)
+	}
+	if p.Format != format {
 		return nil, invalid("%s is malformed", manifestFile)
 	}
 	if p.Version != version {
@@ -89,10 +92,13 @@ func (p *Pack) copy(w io.Writer, name string) error {
 }
 
 func (p *Pack) read(name string, limit uint64) ([]byte, error) {
-	if f := p.files[name]; f != nil && f.UncompressedSize64 > limit {
-		return nil, invalid("%q is too large", record.Shorten(name))
-	}
 	var content bytes.Buffer
+	if f := p.files[name]; f != nil {
+		if f.UncompressedSize64 > limit {
+			return nil, invalid("%q is too large: the limit is %d MiB", record.Shorten(name), limit>>20)
+		}
+		content.Grow(int(f.UncompressedSize64) + bytes.MinRead)
+	}
 	err := p.copy(&content, name)
 	return content.Bytes(), err
 }

@@ -5,11 +5,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"path/filepath"
 	"strings"
 
+	"pyvnode/ledger/jsonlimit"
 	"pyvnode/ledger/record"
 	"pyvnode/node/books"
 	"pyvnode/node/books/bank"
@@ -129,7 +129,7 @@ func (c *console) readStatementForm(x *web.Exchange) (*bankData, error) {
 	if data.Read.Transfers, ok = bank.ReadPairs(each(data.Transfers)); !ok {
 		return nil, web.BadRequest("write each as Words=Account, with semicolons between them", "the list of transfers cannot be read")
 	}
-	if answers := x.PostFormValue("answered"); answers != "" && json.Unmarshal([]byte(answers), &data.answered) != nil {
+	if answers := x.PostFormValue("answered"); answers != "" && jsonlimit.Unmarshal([]byte(answers), &data.answered) != nil {
 		return nil, web.BadRequest("choose the file again", "the answers came back incomplete")
 	}
 	data.Read.AnyDate, data.Read.Profiles = x.PostFormValue("any-date") != "", filepath.Join(c.Data, bank.ProfilesDir)
