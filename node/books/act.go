@@ -25,6 +25,9 @@ func (k *localBooks) Act(ctx context.Context, a BookAct, p problem.Progress) (*B
 	if err := records.MayWrite(k.r); err != nil {
 		return nil, err
 	}
+	if err := a.Validate(); err != nil {
+		return nil, err
+	}
 	k.b.Acting.Lock()
 	defer k.b.Acting.Unlock()
 	if err := k.update(ctx, p); err != nil {

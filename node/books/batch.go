@@ -16,11 +16,11 @@ const Booking = "booking"
 
 // actBatch writes a batch, or only simulates it in a dry run.
 func (k *localBooks) actBatch(ctx context.Context, a *BookAct, p problem.Progress) (*BookActed, error) {
-	if len(a.Batch) > MaxBatch {
-		return nil, problem.Refuse(problem.ClassUsage, "usage", "write it in several batches", "a batch has at most %d records, and this one has %d", MaxBatch, len(a.Batch))
-	}
 	out := &BookActed{DryRun: a.DryRun, Balances: []BalanceChange{}, Warnings: []string{}, MustCite: []records.Place{}, Batch: make([]BatchedAct, len(a.Batch))}
 	toMake, err := k.simulateBatch(ctx, a, out)
+	if err == nil {
+		err = k.checkBatchBooks(ctx, a, out.Book.ID)
+	}
 	if err != nil || a.DryRun {
 		return out, err
 	}

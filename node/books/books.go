@@ -646,8 +646,10 @@ type NewTransaction struct {
 	Holder   string    `json:"holder,omitempty"`  // for a resource: [HolderGives] or [HolderGets]; that side cannot be the pool
 	Motion   string    `json:"motion,omitempty"`  // as in a [NewCitation]
 
-	// Public identifiers of people, and commitments to private data and documents.
-	// [treasury.Treasury.Act] fills them in.
+	// Named publishes the name of the donor or recipient for good. Without it, the HTTP API moves
+	// a name to the vault. The Go library always publishes it.
+	Named bool `json:"named,omitempty"`
+	// Names or private IDs of people, and commitments to private data and documents.
 	Donor     string        `json:"donor,omitempty"`
 	Recipient string        `json:"recipient,omitempty"`
 	Commits   []ledger.Hash `json:"commits,omitempty"`
@@ -662,6 +664,7 @@ type NewPromise struct {
 	Fund    string `json:"fund,omitempty"`
 	Due     string `json:"due,omitempty"`
 
+	Named   bool          `json:"named,omitempty"` // as in a [NewTransaction]
 	Donor   string        `json:"donor,omitempty"` // pledges only; as in a [NewTransaction]
 	Commits []ledger.Hash `json:"commits,omitempty"`
 }

@@ -18,6 +18,7 @@
 //	corrections.go         correcting an entry in one step
 //	attachments.go         commitments to receipts
 //	act.go, batch.go       turning a request into a record, singly or in a batch
+//	validate.go            rejecting requests of which a part would be ignored
 //	definitions.go         books, accounts, funds, promises and other non-transactions
 //	transactions.go        building transactions and filling in defaults
 //	parts.go               transactions with several postings, and templates

@@ -14,7 +14,7 @@ const maxBatch = 128 << 20
 
 var bookkeeping Table[books.Books]
 
-// Books returns the operations on books. None of them opens the vault.
+// Books returns the operations on books. None of them returns private names.
 func Books() Table[books.Books] { return bookkeeping }
 
 // The operations on books.

@@ -344,7 +344,7 @@ func (e *lineEntry) person() vault.Person {
 func (s *statement) appendEntries(all []privateEntry, line []lineEntry) []privateEntry {
 	for i := range line {
 		e := &line[i]
-		all = append(all, privateEntry{vault.Entry{ID: e.id, Ballot: s.bookID, Salt: e.salt, Person: e.person()}, e.as})
+		all = append(all, privateEntry{Entry: vault.Entry{ID: e.id, Ballot: s.bookID, Salt: e.salt, Person: e.person()}, as: e.as})
 	}
 	return all
 }

@@ -10,6 +10,7 @@
 // # Files
 //
 //	treasury.go      a book together with the vault
+//	unnamed.go       keeping the names in API requests out of the ledger
 //	entries.go       entries with their names, for lists, searches and exports
 //	receipts.go      attaching and reading receipts
 //	approvals.go     proposals with their payees; matching approved payments on a statement

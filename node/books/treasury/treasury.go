@@ -76,10 +76,19 @@ func (t *Treasury) act(ctx context.Context, a books.BookAct, of Private, p probl
 		return nil, err
 	}
 	publish(&a, entries, t.Vault.Network())
+	return t.writeWith(ctx, a, entries, p)
+}
+
+// writeWith writes an act and the vault entries to which it commits.
+func (t *Treasury) writeWith(ctx context.Context, a books.BookAct, entries []privateEntry, p problem.Progress) (*books.BookActed, error) {
 	dry := a
 	dry.DryRun = true
-	if plan, err := t.Books.Act(ctx, dry, p); err != nil || a.DryRun || plan.Put != nil { // Put is set if it was already written
+	plan, err := t.Books.Act(ctx, dry, p)
+	if err != nil || a.DryRun || plan.Put != nil { // Put is set if it was already written
 		return plan, err
+	}
+	if len(a.Batch) > 0 {
+		entries = slices.DeleteFunc(entries, func(e privateEntry) bool { return plan.Batch[e.item].Put != nil })
 	}
 	fresh, err := t.put(ctx, entries)
 	if err != nil {
@@ -119,7 +128,8 @@ const (
 
 type privateEntry struct {
 	vault.Entry
-	as string
+	as   string
+	item int // the index of its transaction in a batch
 }
 
 // publish adds the entries' IDs and commitments to the act.
@@ -157,7 +167,7 @@ func (t *Treasury) entries(book *books.BookBalance, a *books.BookAct, of Private
 			return
 		}
 		if of.Deriver != nil {
-			all = append(all, privateEntry{of.Deriver.Entry(book.ID.String(), a.Post.Ref, as+strconv.Itoa(n), *p), as})
+			all = append(all, privateEntry{Entry: of.Deriver.Entry(book.ID.String(), a.Post.Ref, as+strconv.Itoa(n), *p), as: as})
 			return
 		}
 		if *p == (vault.Person{Name: p.Name}) && as != asPaper {
@@ -165,7 +175,7 @@ func (t *Treasury) entries(book *books.BookBalance, a *books.BookAct, of Private
 				return
 			}
 		}
-		all = append(all, privateEntry{vault.NewEntry(book.ID.String(), *p), as})
+		all = append(all, privateEntry{Entry: vault.NewEntry(book.ID.String(), *p), as: as})
 	}
 	add(asDonor, 0, of.Donor)
 	add(asRecipient, 0, of.Recipient)

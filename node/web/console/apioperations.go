@@ -2,6 +2,7 @@ package console
 
 import (
 	"bufio"
+	"context"
 	"encoding"
 	"encoding/json"
 	"errors"
@@ -14,7 +15,10 @@ import (
 	"strings"
 
 	"pyvnode/node/ballots"
+	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
 	"pyvnode/node/operations"
+	"pyvnode/node/problem"
 	"pyvnode/node/web"
 )
 
@@ -31,8 +35,30 @@ func (c *console) operationRoutes() []operationRoute {
 	return slices.Concat(
 		routesOf(c, operations.Elections(), c.elections),
 		routesOf(c, operations.Meetings(), func(x *web.Exchange) ballots.Meetings { return ballots.MeetingsOf(c.elections(x)) }),
-		routesOf(c, operations.Books(), c.books),
+		routesOf(c, operations.Books(), func(x *web.Exchange) books.Books { return unnamedBooks{c.books(x), c, x} }),
 	)
+}
+
+// unnamedBooks keeps the names in API requests out of the ledger.
+type unnamedBooks struct {
+	books.Books
+	console *console
+	request *web.Exchange
+}
+
+func (b unnamedBooks) Act(ctx context.Context, a books.BookAct, p problem.Progress) (done *books.BookActed, err error) {
+	if !treasury.HasPrivateNames(&a) { // using the vault would keep it from locking itself
+		return b.Books.Act(ctx, a, p)
+	}
+	err = b.console.withNames(b.request, func(t *treasury.Treasury) error {
+		done, err = t.ActUnnamed(ctx, a, p)
+		return err
+	})
+	return done, err
+}
+
+func (b unnamedBooks) Search(ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*books.BookEntries, error) {
+	return books.Search(ctx, b.Books, q, p)
 }
 
 // routesOf returns the routes of a table. service returns the service as the request's user.
