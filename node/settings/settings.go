@@ -480,6 +480,7 @@ type Sources struct {
 	File      string            // explicitly requested configuration file, which must exist; may be empty
 	Environ   []string          // as from os.Environ
 	Flags     map[string]string // values of flags that were given, by setting name
+	Defaults  map[string]string // defaults that differ for this command, by setting name
 	ConfigDir string            // as from os.UserConfigDir; empty means no default file
 	OfNode    bool              // fall back to the settings that the data directory's node was started with
 	Home      string            // as from os.UserHomeDir
@@ -498,6 +499,9 @@ func Load(src Sources) (*Config, error) {
 	}
 	for i := range c.values {
 		v := &c.values[i]
+		if text, ok := src.Defaults[v.Name]; ok && v.Source == FromDefault {
+			v.Text = text
+		}
 		if text, ok := env[v.Env()]; ok {
 			if err := v.set(text, FromEnvironment, v.Env()); err != nil {
 				return nil, err

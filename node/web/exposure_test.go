@@ -36,6 +36,19 @@ func (change tamperer) RoundTrip(r *http.Request) (*http.Response, error) {
 	return http.DefaultTransport.RoundTrip(r)
 }
 
+func TestSetupLinkSurvivesUini(t *testing.T) {
+	t.Parallel()
+	s := webtest.NewSite(t, web.Options{})
+	nodetest.Must(t, s.Users.Initialise(t.Context(), "visitor", webtest.Password))
+	nodetest.Must(t, s.Users.Add(t.Context(), "accomplice", webtest.Password, users.Administrator))
+
+	c := s.Browser()
+	s.Get(c, "/welcome").Want(t, http.StatusOK, "has added the administrator", "visitor")
+	s.Post(c, "/welcome", "code", "guess", "name", "eve", "password", webtest.Password).Want(t, http.StatusForbidden)
+	welcome(s, c).Want(t, http.StatusSeeOther)
+	s.Get(s.Browser(), "/welcome").Want(t, http.StatusOK, "already set up")
+}
+
 func TestPasswordAloneOnLocalConsole(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{Hosts: []string{"north.example.org"}})

@@ -18,7 +18,7 @@ import (
 )
 
 // WelcomeRoutes returns the pages that create a node's first administrator. They need a code from
-// the node's output or files, and work only while there is no administrator.
+// the node's output or files, which is issued only while there is no administrator.
 func WelcomeRoutes() []Route {
 	return []Route{
 		{Pattern: "GET /welcome", Open: true, Handle: (*Exchange).showWelcome},
@@ -60,10 +60,12 @@ func (s *Server) welcomeFirst() error {
 			case <-s.stopping.Done():
 				return
 			case now := <-time.After(welcomeCheck):
-				done, err := s.o.Users.Administered()
+				state, err := s.welcomeState()
 				switch {
-				case err == nil && done:
+				case err == nil && state.Done:
 					open = false
+				case state.InitialUser != "": // the node may never get an owner with a browser
+					open = now.Sub(last) < welcomeLife
 				case now.Sub(last) >= welcomeRenew:
 					last = now
 					_, err = s.renewWelcome(now)
@@ -134,24 +136,38 @@ type welcomeForm struct {
 	Factor  *users.Enrolment // once name and password are chosen, on an exposed console
 	Done    bool             // the node has an administrator
 	Refused bool             // the code is not valid
+
+	InitialUser string // an administrator whom an original client created after the link was issued
+}
+
+// welcomeState returns an empty form that says whether the node can still be set up.
+func (s *Server) welcomeState() (form welcomeForm, err error) {
+	form.Done, err = s.o.Users.Administered()
+	if form.Done && s.WelcomeLink() != "" {
+		form.InitialUser, err = s.o.Users.InitialUser()
+		form.Done = form.InitialUser == ""
+	}
+	return form, err
 }
 
 func (x *Exchange) showWelcome() error {
-	done, err := x.server.o.Users.Administered()
+	form, err := x.server.welcomeState()
 	if err != nil {
 		return err
 	}
-	return x.ShowPage("welcome", welcomeForm{Done: done})
+	return x.ShowPage("welcome", form)
 }
 
 // refuseWelcome responds to an invalid code.
 func (x *Exchange) refuseWelcome() error {
-	done, err := x.server.o.Users.Administered()
+	form, err := x.server.welcomeState()
 	if err != nil {
 		return err
 	}
 	x.server.o.Log.Warn("setup attempt without a valid link", "from", x.From)
-	return x.ShowPageAs(http.StatusForbidden, "welcome", welcomeForm{Form: NewForm("name", x.PostFormValue("name")), Done: done, Refused: !done})
+	form.Form = NewForm("name", x.PostFormValue("name"))
+	form.Refused = !form.Done
+	return x.ShowPageAs(http.StatusForbidden, "welcome", form)
 }
 
 // prepareFirst accepts a name and a password. That is enough on a local console; an exposed one

@@ -33,13 +33,40 @@ func unadministered(users map[string]*account) error {
 	return nil
 }
 
+// InitialUser returns the name of the user whom an original client created with uini, or "".
+func (a *Accounts) InitialUser() (string, error) {
+	t, err := a.file.current()
+	if err != nil {
+		return "", err
+	}
+	return initialUser(t.users), nil
+}
+
+func initialUser(users map[string]*account) string {
+	for name, u := range users {
+		if u.Flags.Has(Initial) {
+			return name
+		}
+	}
+	return ""
+}
+
+// mayAddFirst is like unadministered, but ignores administrators once uini was used. Any program on
+// this machine can send that, so it must not shut out the owner, who has the set-up code.
+func mayAddFirst(users map[string]*account) error {
+	if initialUser(users) != "" {
+		return nil
+	}
+	return unadministered(users)
+}
+
 // PrepareFirst hashes the password and creates a TOTP secret for a web-only first administrator. It
 // may return [ErrAdministered], [ErrUserExists], [ErrUserName], [ErrShortPassword], [ErrPassword]
 // or [ErrBusy].
 func (a *Accounts) PrepareFirst(ctx context.Context, name, password string) (*First, error) {
 	t, err := a.file.current()
 	if err == nil {
-		err = unadministered(t.users)
+		err = mayAddFirst(t.users)
 	}
 	if err == nil {
 		name, err = NormalName(name)
@@ -88,7 +115,7 @@ func (f *First) add(ctx context.Context, second *secondFactor) (User, error) {
 	u := *f.u
 	u.Second = second
 	err := f.of.file.change(ctx, func(users map[string]*account) error {
-		if err := unadministered(users); err != nil {
+		if err := mayAddFirst(users); err != nil {
 			return err
 		}
 		if users[u.Name] != nil {
