@@ -20,6 +20,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/store"
 	"pyvnode/node/health"
+	"pyvnode/node/localapi"
 	"pyvnode/node/network/founding"
 	"pyvnode/node/settings"
 	"pyvnode/node/web"
@@ -162,6 +163,8 @@ func (r *Running) vacant() bool {
 // Again restarts the node with new options, which it loads after closing. It keeps its listen
 // addresses, so that browsers and peers can reconnect.
 func (r *Running) Again(ctx context.Context, options func() (RunOptions, error)) (*Running, error) {
+	defer localapi.BeginRestart(ctx, r.o.Data)()
+
 	var kept *web.Handover
 	if r.pages.console != nil {
 		kept = r.pages.console.Keep()

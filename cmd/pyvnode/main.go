@@ -16,6 +16,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 	_ "time/tzdata" // ballots name time zones, and Windows and containers have no list of them
@@ -27,6 +28,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/node"
+	"pyvnode/node/localapi"
 	"pyvnode/node/settings"
 )
 
@@ -79,6 +81,8 @@ type app struct {
 	cfg    *settings.Config
 	levels *settings.Levels // log levels
 	bulk   bool             // see limitBulkMemory
+
+	endCommand func() // lets a running node restart; nil if the command does not delay that
 }
 
 // run executes a command line and returns its exit code.
@@ -92,6 +96,9 @@ func (a *app) run(ctx context.Context, args []string) int {
 	root.SetOut(a.Stdout)
 	root.SetErr(a.Stderr)
 	cmd, err := root.ExecuteContextC(ctx)
+	if a.endCommand != nil {
+		a.endCommand()
+	}
 	if err == nil {
 		return terminal.ExitOK
 	}
@@ -161,6 +168,9 @@ func (a *app) configure(cmd *cobra.Command) error {
 	if err := cfg.DataError(); err != nil && needsData(cmd) {
 		return err
 	}
+	if cfg.DataError() == nil && !isServer(cmd) {
+		a.endCommand = localapi.BeginCommand(cmd.Context(), cfg.Data())
+	}
 	a.cfg, a.Format = cfg, cfg.Format()
 	a.levels = settings.NewLevels(cfg.LogLevel())
 	if err := a.levels.Set(cfg.LogLevels()...); err != nil {
@@ -173,9 +183,18 @@ func (a *app) configure(cmd *cobra.Command) error {
 	return nil
 }
 
+// isServer reports whether cmd runs until it is stopped.
+func isServer(cmd *cobra.Command) bool {
+	return cmd.Parent() == cmd.Root() && slices.Contains([]string{"run", "open", "relay"}, cmd.Name())
+}
+
 // load reads the settings that apply to cmd.
 func (a *app) load(cmd *cobra.Command) (*settings.Config, error) {
 	src := settings.Sources{Environ: a.environ, Flags: terminal.GivenSettings(cmd), ConfigDir: a.config, Home: a.home, OfNode: cmd.Name() != "run" && cmd.Name() != "open"}
+	if isServer(cmd) && cmd.Name() == "open" {
+		// The owner is about to use the set-up link, and uini needs no code.
+		src.Defaults = map[string]string{settings.LegacyUini: "false"}
+	}
 	src.File, _ = cmd.Flags().GetString("config")
 	return settings.Load(src)
 }

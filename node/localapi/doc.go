@@ -51,5 +51,6 @@
 //	mail.go          the RPCs for email
 //	errors.go        encoding errors
 //	endpoint.go      the socket or port, and how clients find it
+//	restart.go       keeping commands apart from the node's own restarts
 //	auth.go          mutual authentication on a TCP port
 package localapi

@@ -43,7 +43,7 @@ func Listen(dir string) (net.Listener, Endpoint, error) {
 	for _, path := range append(dead, socket, file) {
 		err = errors.Join(err, os.RemoveAll(path))
 	}
-	err = errors.Join(err, durable.RemoveUnfinished(dir, File))
+	err = errors.Join(err, durable.RemoveUnfinished(dir, File), createLocks(dir))
 	if err != nil {
 		return nil, Endpoint{}, err
 	}

@@ -22,7 +22,7 @@ const (
 var startSteps = []string{stepVote, stepMeeting, stepBooks, stepPartners, stepJoin, stepRestore}
 
 // restartTimeout bounds the wait for a restart that has been requested.
-const restartTimeout = 5 * time.Second
+const restartTimeout = 10 * time.Second // includes waiting for running commands
 
 func (c *console) showStartStep(x *web.Exchange) error {
 	data := c.setupData()
