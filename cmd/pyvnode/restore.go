@@ -9,6 +9,8 @@ import (
 
 	"filippo.io/age"
 	"github.com/spf13/cobra"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
@@ -73,8 +75,10 @@ func readIdentities(file string) (keys []age.Identity, err error) {
 			"give the private key of a recipient with --identity, or leave them out with --no-secrets")
 	}
 	err = terminal.WithFile(file, func(f *os.File) (err error) {
-		if keys, err = age.ParseIdentities(f); err != nil {
-			return terminal.UsageError(file+": "+err.Error(), "it must contain a line that begins with AGE-SECRET-KEY-")
+		// Windows editors add a byte order mark, and PowerShell writes UTF-16.
+		keys, err = age.ParseIdentities(transform.NewReader(f, unicode.BOMOverride(transform.Nop)))
+		if err != nil { // its text can quote the key
+			return terminal.UsageError(file+" is not a valid file of age private keys", "each line must be a comment, or a whole key that begins with AGE-SECRET-KEY-")
 		}
 		return nil
 	})

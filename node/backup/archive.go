@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path"
 	"path/filepath"
@@ -19,7 +20,7 @@ import (
 )
 
 // encrypt writes parts as a tar archive, encrypted to the recipients.
-func encrypt(ctx context.Context, out io.Writer, parts []Part, to []age.Recipient) error {
+func encrypt(ctx context.Context, out io.Writer, parts []Part, to []age.Recipient, log *slog.Logger) error {
 	sealed, err := age.Encrypt(out, to...)
 	if err != nil {
 		return &problem.Problem{Class: problem.ClassUsage, Reason: "bad-recipient", Message: err.Error(), Hint: "a passphrase cannot be combined with recipients"}
@@ -30,7 +31,7 @@ func encrypt(ctx context.Context, out io.Writer, parts []Part, to []age.Recipien
 		if during == nil {
 			during = func(_ context.Context, copying func() error) error { return copying() }
 		}
-		if err := during(ctx, func() error { return p.archive(ctx, archive) }); err != nil {
+		if err := during(ctx, func() error { return p.archive(ctx, archive, log) }); err != nil {
 			return fmt.Errorf("%s: %w", p.Path, err)
 		}
 	}
@@ -41,15 +42,28 @@ func encrypt(ctx context.Context, out io.Writer, parts []Part, to []age.Recipien
 }
 
 // archive adds a file, or a directory recursively. Files that disappear meanwhile are skipped.
-func (p *Part) archive(ctx context.Context, to *tar.Writer) error {
-	return filepath.WalkDir(p.Path, func(file string, e fs.DirEntry, err error) error {
+//
+// The part itself may be a symbolic link, for example to an encrypted disk. Links inside it are not
+// followed, because they could lead anywhere.
+func (p *Part) archive(ctx context.Context, to *tar.Writer, log *slog.Logger) error {
+	if _, err := os.Lstat(p.Path); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	root, err := filepath.EvalSymlinks(p.Path)
+	if err != nil {
+		return fmt.Errorf("it cannot be reached; check that its disk is mounted: %w", err)
+	}
+	return filepath.WalkDir(root, func(file string, e fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		inside, err := filepath.Rel(p.Path, file)
+		inside, err := filepath.Rel(root, file)
+		if err == nil && !e.IsDir() && !e.Type().IsRegular() {
+			log.Warn("a symbolic link or special file is not backed up", "file", file)
+		}
 		if err != nil || !e.Type().IsRegular() || p.Only != nil && !slices.Contains(p.Only, inside) && (p.Also == nil || !p.Also(inside)) {
 			return err
 		}

@@ -296,7 +296,7 @@ func (w *writer) secrets(ctx context.Context, _ *store.Held) error {
 		}
 		return nil
 	}
-	return w.add(ctx, secrets, func(out io.Writer) error { return encrypt(ctx, out, w.Secrets, w.Recipients) })
+	return w.add(ctx, secrets, func(out io.Writer) error { return encrypt(ctx, out, w.Secrets, w.Recipients, w.Logger) })
 }
 
 // add writes one backup file and verifies it by reading it back.

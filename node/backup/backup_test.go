@@ -364,7 +364,7 @@ func TestHostileArchive(t *testing.T) {
 	must(t, os.WriteFile(file, []byte("x"), 0o600))
 	for _, name := range []string{"../key", "/key", "box/../../key", "other", "restored", ""} {
 		var out bytes.Buffer
-		must(t, encrypt(t.Context(), &out, []Part{{Name: name, Path: file}}, []age.Recipient{own.Recipient()}))
+		must(t, encrypt(t.Context(), &out, []Part{{Name: name, Path: file}}, []age.Recipient{own.Recipient()}, slog.Default()))
 		sealed, to := filepath.Join(dir, "sealed"), t.TempDir()
 		must(t, os.WriteFile(sealed, out.Bytes(), 0o600))
 		err := decrypt(t.Context(), sealed, to, []string{"key", "box"}, restoring(own).Unlock)

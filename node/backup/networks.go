@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -56,7 +57,7 @@ func newestDir(root string) string {
 	return dir
 }
 
-// earlier writes the final ledgers of earlier networks that the backup lacks.
+// earlier writes the final ledgers of earlier networks that the backup lacks, and keeps the others.
 func (w *writer) earlier(ctx context.Context, _ *store.Held) error {
 	for _, r := range w.Earlier {
 		part := earlierPrefix + r.Genesis().Network().Short() + ".entries"
@@ -70,6 +71,24 @@ func (w *writer) earlier(ctx context.Context, _ *store.Held) error {
 		})); err != nil {
 			return err
 		}
+	}
+	return w.keepLostLedgers(ctx)
+}
+
+// keepLostLedgers keeps the earlier ledgers that only the backup still has.
+func (w *writer) keepLostLedgers(ctx context.Context) error {
+	if w.last == nil {
+		return nil
+	}
+	for _, f := range w.last.Files {
+		if !isEarlier(f.part()) || len(w.next.of(f.part())) > 0 {
+			continue
+		}
+		if err := f.check(ctx, w.dir); err != nil {
+			return fmt.Errorf("neither this node nor its backup has an intact ledger of an earlier network: %w", err)
+		}
+		w.Logger.Warn("this node's ledger of an earlier network is missing or damaged; the backup keeps its copy", "file", f.Name)
+		w.next.Files = append(w.next.Files, f)
 	}
 	return nil
 }

@@ -58,9 +58,12 @@ func Restore(ctx context.Context, from, data string, o RestoreOptions) (*Manifes
 	if err := os.RemoveAll(making); err != nil { // left by a killed restore
 		return nil, err
 	}
-	if there, err := os.ReadDir(data); err != nil {
+	there, err := os.ReadDir(data)
+	if err != nil {
 		return nil, err
-	} else if len(there) > 0 {
+	}
+	there = slices.DeleteFunc(there, func(e fs.DirEntry) bool { return e.Name() == "lost+found" }) // as on a new disk
+	if len(there) > 0 {
 		return nil, &problem.Problem{Reason: "not-empty", Message: fmt.Sprintf("%s is not empty, and was left as it is: there is %s", data, there[0].Name()),
 			Hint: "restore into a new directory", ToDo: problem.Do(problem.GiveOption, "data")}
 	}
