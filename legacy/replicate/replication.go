@@ -16,6 +16,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/uuid"
+
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/record"
 	"pyvnode/legacy"
@@ -83,9 +85,10 @@ type target struct {
 
 // hostState is the persistent state of a host.
 type hostState struct {
-	Next    map[string]uint64 `json:"next"`    // by kind, the next local position to send
-	Fetched map[string]uint64 `json:"fetched"` // by kind, the next remote position to fetch
-	Refused []refusedRecord   `json:"refused,omitempty"`
+	Next    map[string]uint64    `json:"next"`           // by kind, the next local position to send
+	Fetched map[string]uint64    `json:"fetched"`        // by kind, the next remote position to fetch
+	Last    map[string]uuid.UUID `json:"last,omitempty"` // by kind, the header of the record before Next
+	Refused []refusedRecord      `json:"refused,omitempty"`
 	Counts
 	State        HostState `json:"state"`
 	Why          string    `json:"why,omitempty"`
@@ -225,6 +228,9 @@ func (r *Replication) Hosts(ctx context.Context) ([]HostInfo, error) {
 		t.mu.Unlock()
 		for _, kind := range r.source.Kinds() {
 			count, err := r.source.Count(ctx, kind)
+			if errors.As(err, new(*legacy.RefusedError)) { // the host's state has the reason
+				break
+			}
 			if err != nil {
 				return nil, err
 			}
@@ -312,6 +318,7 @@ func (r *Replication) save() error {
 		state := t.hostState
 		state.Refused = slices.Clone(state.Refused)
 		state.Next, state.Fetched = maps.Clone(state.Next), maps.Clone(state.Fetched)
+		state.Last = maps.Clone(state.Last)
 		t.mu.Unlock()
 		states[host] = &state
 	}
@@ -462,6 +469,9 @@ func (s *sender) connect(ctx context.Context) error {
 
 // sendAll sends all due retries and new records.
 func (s *sender) sendAll(ctx context.Context) error {
+	if err := s.checkPositions(ctx); err != nil {
+		return err
+	}
 	if err := s.sendRefused(ctx); err != nil {
 		return err
 	}
@@ -475,18 +485,48 @@ func (s *sender) sendAll(ctx context.Context) error {
 				return fmt.Errorf("the host has refused %d records; the last: %s", len(s.t.Refused), s.t.Refused[len(s.t.Refused)-1].Why)
 			}
 			position := s.t.Next[kind]
-			outcome, why, err := s.send(ctx, kind, position)
+			rec, err := s.r.source.At(ctx, kind, position)
+			if err != nil {
+				return err
+			}
+			outcome, why, err := s.send(ctx, kind, rec)
 			if err != nil {
 				return err
 			}
 			s.r.change(s.t, func() {
 				s.t.Next[kind] = position + 1
+				if s.t.Last == nil {
+					s.t.Last = map[string]uuid.UUID{}
+				}
+				s.t.Last[kind] = rec.Header
 				if !s.t.count(outcome) {
 					now := time.Now()
 					s.t.Refused = append(s.t.Refused, refusedRecord{kind, position, now, now.Add(retryFirst), why})
 				}
 			})
 		}
+	}
+	return nil
+}
+
+// checkPositions starts a kind afresh if its records have moved, so that none is skipped. They move
+// when a backup is restored, or when some came too late for a change of parties.
+func (s *sender) checkPositions(ctx context.Context) error {
+	for kind, header := range s.t.Last { // only this goroutine writes it
+		rec, err := s.r.source.At(ctx, kind, s.t.Next[kind]-1)
+		if err != nil && !errors.Is(err, legacy.ErrNotFound) {
+			return err
+		}
+		if rec.Header == header {
+			continue
+		}
+
+		s.log.Info("records have moved; offering them all again", "kind", kind)
+		s.r.change(s.t, func() {
+			delete(s.t.Next, kind)
+			delete(s.t.Last, kind)
+			s.t.Refused = slices.DeleteFunc(s.t.Refused, func(r refusedRecord) bool { return r.Kind == kind })
+		})
 	}
 	return nil
 }
@@ -499,7 +539,11 @@ func (s *sender) sendRefused(ctx context.Context) error {
 			i++
 			continue
 		}
-		outcome, why, err := s.send(ctx, rec.Kind, rec.Position)
+		stored, err := s.r.source.At(ctx, rec.Kind, rec.Position)
+		if err != nil {
+			return err
+		}
+		outcome, why, err := s.send(ctx, rec.Kind, stored)
 		if err != nil {
 			return err
 		}
@@ -559,11 +603,7 @@ func (t *target) count(outcome sendOutcome) bool {
 }
 
 // send offers a record to the host.
-func (s *sender) send(ctx context.Context, kind string, position uint64) (outcome sendOutcome, why string, err error) {
-	rec, err := s.r.source.At(ctx, kind, position)
-	if err != nil {
-		return 0, "", err
-	}
+func (s *sender) send(ctx context.Context, kind string, rec legacy.Record) (outcome sendOutcome, why string, err error) {
 	if rec.Hops >= s.r.o.MaxHops {
 		return sentNever, "", nil
 	}

@@ -301,3 +301,25 @@ func TestReplicationFile(t *testing.T) {
 		}
 	}
 }
+
+// A record that takes the position of one already sent still reaches the server.
+func TestReplicationAfterRecordsMoved(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		x, dir := newExchange(), t.TempDir()
+		w := inMemory(t)
+		x.set("a:1", w.listener)
+		for _, held := range [][]int{{0, 1, 2}, {0, 2, 3}, {4}} {
+			source := legacytest.NewLedger(t)
+			for _, n := range held {
+				putInto(t, source, n, 0)
+			}
+			r := replicating(t, x, dir, source, "replicator", "a:1")
+			time.Sleep(time.Minute) // fake time
+			must(t, r.Close())
+		}
+		if n, err := w.ledger.Count(t.Context(), "vote"); n != 5 || err != nil {
+			t.Errorf("the server has %d of 5 records: %v", n, err)
+		}
+	})
+}
