@@ -27,12 +27,23 @@ import (
 // orders. The trailer detects truncation and corruption; authenticity comes from the items'
 // signatures.
 //
+// Version 3 holds a chain of networks, newest first. It has two more fields before the genesis
+// document, and each earlier network follows the trailer as a complete file of version 2:
+//
+//	"pyvnode-entries-3\n"
+//	uvarint length, chain of handovers
+//	number of earlier networks, 4 bytes big-endian
+//
 // Version 1 is still readable. It has no evidence and no kind byte before its entries.
 const (
 	entryFileMagic  = "pyvnode-entries-2\n"
 	entryFileMagic1 = "pyvnode-entries-1\n" // same length as entryFileMagic
-	entryFileStart  = "pyvnode-entries-"    // common to all versions
+	entryFileMagic3 = "pyvnode-entries-3\n"
+	entryFileStart  = "pyvnode-entries-" // common to all versions
 )
+
+// MaxHandovers is the maximum size of an encoded chain of handovers in bytes.
+const MaxHandovers = 16 << 20
 
 // ItemKind is the type of an item in an entry file. Its values are part of the file format.
 type ItemKind byte
@@ -55,9 +66,22 @@ type EntryFileWriter struct {
 
 // NewEntryFileWriter starts an entry file.
 func NewEntryFileWriter(w io.Writer, g *Genesis) (*EntryFileWriter, error) {
+	return newEntryFileWriter(w, []byte(entryFileMagic), g)
+}
+
+// NewChainFileWriter starts an entry file for a chain of networks that ends with g. After closing
+// it, the caller writes the given number of earlier networks to w with [NewEntryFileWriter], newest
+// first.
+func NewChainFileWriter(w io.Writer, g *Genesis, handovers []byte, earlier int) (*EntryFileWriter, error) {
+	start := binary.AppendUvarint([]byte(entryFileMagic3), uint64(len(handovers)))
+	start = binary.BigEndian.AppendUint32(append(start, handovers...), uint32(earlier))
+	return newEntryFileWriter(w, start, g)
+}
+
+func newEntryFileWriter(w io.Writer, start []byte, g *Genesis) (*EntryFileWriter, error) {
 	sum := sha256.New()
 	f := &EntryFileWriter{sum: sum, w: bufio.NewWriterSize(io.MultiWriter(w, sum), 256<<10)}
-	if _, err := f.w.WriteString(entryFileMagic); err != nil {
+	if _, err := f.w.Write(start); err != nil {
 		return nil, err
 	}
 	if err := f.frame(g.Bytes()); err != nil {
@@ -150,18 +174,20 @@ func (o *EntryFileOrder) Entry(e *Entry) error {
 // or corruption.
 var ErrEntryFile = errors.New("damaged entry file")
 
-// EntryFileReader reads an entry file. Its memory use is bounded by [MaxGenesis] and [MaxItem],
-// regardless of the file's contents.
+// EntryFileReader reads one network of an entry file. Its memory use is bounded by [MaxGenesis],
+// [MaxHandovers] and [MaxItem], regardless of the file's contents.
 type EntryFileReader struct {
-	r        *bufio.Reader
-	sum      hash.Hash // nil after SkipChecksum
-	genesis  *Genesis
-	version1 bool
-	last     ItemKind
-	count    uint64
-	offset   int64 // of the next byte, from the start of the file
-	buf      []byte
-	err      error
+	r         *bufio.Reader
+	sum       hash.Hash // nil after SkipChecksum
+	genesis   *Genesis
+	version1  bool
+	handovers string // empty before version 3
+	earlier   uint32 // networks that follow this one
+	last      ItemKind
+	count     uint64
+	offset    int64 // of the next byte, from the start of the file
+	buf       []byte
+	err       error
 }
 
 // NewEntryFileReader reads the start of an entry file up to and including its genesis document.
@@ -174,18 +200,78 @@ func NewEntryFileReader(r io.Reader) (*EntryFileReader, error) {
 	switch {
 	case err != nil || !IsEntryFile(magic):
 		return nil, fmt.Errorf("%w: does not begin with %q", ErrEntryFile, entryFileMagic)
-	case string(magic) != entryFileMagic && string(magic) != entryFileMagic1:
-		return nil, fmt.Errorf("%w: it begins with %q; this version of pyvnode reads %q and %q", ErrEntryFile, magic, entryFileMagic, entryFileMagic1)
+	case string(magic) == entryFileMagic3:
+		err = f.readChain()
+	case string(magic) == entryFileMagic1:
+		f.version1 = true
+	case string(magic) != entryFileMagic:
+		err = fmt.Errorf("%w: it begins with %q; this version of pyvnode reads %q to %q", ErrEntryFile, magic, entryFileMagic1, entryFileMagic3)
 	}
-	f.version1 = string(magic) == entryFileMagic1
-	raw, err := f.frame(MaxGenesis)
+	if err == nil {
+		err = f.readGenesis()
+	}
 	if err != nil {
 		return nil, err
 	}
-	if f.genesis, err = ParseGenesis(raw); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrEntryFile, err)
-	}
 	return f, nil
+}
+
+func (f *EntryFileReader) readChain() error {
+	raw, err := f.frame(MaxHandovers)
+	if err != nil {
+		return err
+	}
+	f.handovers = string(raw)
+
+	if raw, err = f.take(4); err != nil {
+		return err
+	}
+	f.earlier = binary.BigEndian.Uint32(raw)
+	return nil
+}
+
+func (f *EntryFileReader) readGenesis() error {
+	raw, err := f.frame(MaxGenesis)
+	if err != nil {
+		return err
+	}
+	if f.genesis, err = ParseGenesis(raw); err != nil {
+		return fmt.Errorf("%w: %w", ErrEntryFile, err)
+	}
+	return nil
+}
+
+// Handovers returns the file's encoded chain of handovers, which is empty if it has none.
+func (f *EntryFileReader) Handovers() []byte { return []byte(f.handovers) }
+
+// Predecessor skips the remaining items and returns a reader for the network before this one. It
+// returns nil if the file has no more networks.
+func (f *EntryFileReader) Predecessor() (*EntryFileReader, error) {
+	for f.err == nil {
+		_, _, _ = f.Next() // sets f.err
+	}
+	if f.err != io.EOF {
+		return nil, f.err
+	}
+	if f.earlier == 0 {
+		return nil, nil
+	}
+
+	p := &EntryFileReader{r: f.r, sum: sha256.New(), offset: f.offset, earlier: f.earlier - 1}
+	magic, err := p.take(len(entryFileMagic))
+	if err != nil {
+		return nil, err
+	}
+	if string(magic) != entryFileMagic {
+		return nil, fmt.Errorf("%w: no earlier network begins at byte %d", ErrEntryFile, f.offset)
+	}
+	if err := p.readGenesis(); err != nil {
+		return nil, err
+	}
+	if want := f.genesis.Predecessor; want == nil || want.Network != p.genesis.Network() {
+		return nil, fmt.Errorf("%w: the network at byte %d does not precede network %s", ErrEntryFile, f.offset, f.genesis.Network().Short())
+	}
+	return p, nil
 }
 
 // IsEntryFile reports whether start is the beginning of an entry file of any version.
@@ -262,6 +348,9 @@ func (f *EntryFileReader) trailer() error {
 	}
 	if want != nil && string(got) != string(want) {
 		return fmt.Errorf("%w: its SHA-256 is %x, the trailer says %x", ErrEntryFile, want, got)
+	}
+	if f.earlier > 0 {
+		return nil
 	}
 	if _, err := f.r.ReadByte(); err != nil && err != io.EOF {
 		return fmt.Errorf("after the trailer: %w", err)

@@ -59,7 +59,7 @@ var (
 	ErrConflict = errors.New("a different record with this header is already stored")
 )
 
-// RefusedError explains to the client why the ledger rejected a record. The reason must not contain
+// RefusedError explains to the client why the ledger rejected a request. The reason must not contain
 // paths or other details private to the operator.
 type RefusedError struct {
 	Reason string

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"log/slog"
 	"net/netip"
 	"path"
@@ -70,8 +71,12 @@ func (s *session) reset() {
 
 const internalError = "internal error, see the server's log"
 
-// internal logs err and returns a generic error reply that reveals nothing to the client.
+// internal logs err and returns a generic error reply that reveals nothing to the client, unless
+// err is a [*RefusedError].
 func (s *session) internal(what string, err error) reply {
+	if refused, ok := errors.AsType[*RefusedError](err); ok {
+		return failed(refused.Reason)
+	}
 	s.log.Error("a command failed", "part", what, "error", err)
 	return failed(internalError)
 }

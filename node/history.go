@@ -2,17 +2,13 @@ package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"path/filepath"
 	"slices"
-	"sync"
 	"time"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/handover"
-	"pyvnode/ledger/handover/livehandover"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/books"
@@ -30,105 +26,6 @@ import (
 // receipts after the network has ended.
 const CheckpointsFile = "checkpoints.json"
 
-// earlierCache is the database cache size for each earlier ledger, in bytes.
-const earlierCache = 8 << 20
-
-// predecessor is the final ledger of the network before another. It is opened on first use, because
-// most commands never need it.
-type predecessor struct {
-	home      string // the data directory that contains [EarlierDir]
-	chain     func() (*handover.Chain, error)
-	successor *ledger.Genesis
-	own       *ledger.Origin // in the successor; nil without a key
-
-	once   sync.Once
-	node   *Node
-	ledger *records.Earlier
-	before *predecessor // nil in the first network
-	err    error        // why the ledger is not available
-}
-
-// linkPredecessor gives the readers of n, whose data directory is data, access to earlier networks.
-func (n *Node) linkPredecessor(data string) {
-	if n.Genesis().Predecessor == nil {
-		return
-	}
-	home := homeOf(data, n.Genesis().Network())
-	chain := sync.OnceValues(func() (*handover.Chain, error) { return ReadChain(home) })
-	p, closeLedger := &predecessor{home: home, chain: chain, successor: n.Genesis(), own: n.own}, n.close
-	n.before, n.close = p, func() error { return errors.Join(p.close(), closeLedger()) }
-	records.SetPredecessor(n.Reader, p.open)
-}
-
-// homeOf returns the data directory that contains data, if data is that of an earlier network, and
-// otherwise data.
-func homeOf(data string, network ledger.Hash) string {
-	if home := filepath.Dir(filepath.Dir(filepath.Clean(data))); EarlierData(home, network) == filepath.Clean(data) {
-		return home
-	}
-	return data
-}
-
-// open returns the ledger, or nil if this node lacks it.
-func (p *predecessor) open(ctx context.Context) *records.Earlier {
-	// The result is shared, so it must not depend on one caller's deadline.
-	p.once.Do(func() { p.err = p.load(context.WithoutCancel(ctx)) })
-	return p.ledger
-}
-
-func (p *predecessor) load(ctx context.Context) error {
-	chain, err := p.chain()
-	if err != nil {
-		return err
-	}
-	if p.node, err = openPredecessor(ctx, p.home, p.successor.Predecessor); err != nil {
-		return err
-	}
-	g, own := p.node.Genesis(), p.own
-	var terms *handover.Terms
-	if i := chain.Index(p.successor.Network()); i > 0 && chain.Links[i-1].Certified {
-		if terms, err = livehandover.TermsInForce(ctx, p.node.store, p.successor); err != nil {
-			return err
-		}
-		for old, next := range terms.Keys {
-			if p.own != nil && next == *p.own {
-				own = &old
-			}
-		}
-	}
-	r := records.NewReader(p.node.store, own)
-	if g.Predecessor != nil {
-		p.before = &predecessor{home: p.home, chain: p.chain, successor: g, own: own}
-		records.SetPredecessor(r, p.before.open)
-	}
-	p.ledger = records.NewEarlier(r, EarlierData(p.home, g.Network()), terms)
-	return nil
-}
-
-func (p *predecessor) close() (err error) {
-	p.once.Do(func() {})
-	if p.before != nil {
-		err = p.before.close()
-	}
-	if p.node != nil {
-		err = errors.Join(err, p.node.Close())
-	}
-	return err
-}
-
-// openPredecessor opens an earlier ledger and checks it against the digest that its successor
-// names.
-func openPredecessor(ctx context.Context, data string, before *ledger.Predecessor) (*Node, error) {
-	n, err := OpenForReading(ctx, Options{Data: EarlierData(data, before.Network), CacheBytes: earlierCache, Frugal: true})
-	if err != nil {
-		return nil, err
-	}
-	if held := n.Holding(); held.Network != before.Network || held.Digest != before.Digest {
-		return nil, errors.Join(fmt.Errorf("this node's copy has the digest %s, and its successor names %s", held.Digest.Beside(before.Digest), before.Digest.Beside(held.Digest)), n.Close())
-	}
-	return n, nil
-}
-
 // earlierNetwork is a running node's view of an earlier network.
 type earlierNetwork struct {
 	*records.Earlier
@@ -136,18 +33,21 @@ type earlierNetwork struct {
 	checkpoints *cosign.Ended
 }
 
-// openHistory opens the ledgers of all earlier networks into r.earlier. If one is missing, it returns
-// that ledger's name and the reason.
-func (r *Running) openHistory(ctx context.Context) (missing *ledger.Predecessor, why error) {
-	for p := r.node.before; p != nil; p = p.before {
-		e := p.open(ctx)
-		if e == nil {
-			return p.successor.Predecessor, p.err
-		}
+// openHistory opens the available ledgers of earlier networks into r.earlier.
+func (r *Running) openHistory(ctx context.Context) {
+	for e := range records.History(ctx, r.node.Reader) {
 		saved := r.cosigning.AddEnded(e.Store(), filepath.Join(e.Data, CheckpointsFile))
 		r.earlier = append(r.earlier, &earlierNetwork{e, r.tiles.AddEarlier(e.Store(), saved.Checkpoint, e.Certified()), saved})
 	}
-	return nil, nil
+}
+
+// earlierRecords returns the number of entries in earlier networks, without witness entries.
+func (r *Running) earlierRecords() (n uint64) {
+	for _, e := range r.earlier {
+		entries := e.Store().Held().Entries
+		n += entries - min(entries, e.Store().Count(ledger.KindWitness))
+	}
+	return n
 }
 
 // formerParties returns the names that parties had in earlier networks.

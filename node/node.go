@@ -75,7 +75,7 @@ type Node struct {
 	secrets  *trustee.Secrets
 	venue    *ballots.Venue
 	rules    records.Counts // rules that other parties supported when last seen; nil if unknown
-	before   *predecessor   // nil in a first network
+	archive  *archive       // nil in a first network
 	close    func() error
 }
 
@@ -172,7 +172,7 @@ func open(ctx context.Context, o Options, key ed25519.PrivateKey, opts store.Opt
 		return nil, records.MissingLedger(o.Data, err)
 	}
 	n := assemble(d.Store, key, recovery, d.Close)
-	n.linkPredecessor(o.Data)
+	n.linkArchive(o)
 	n.secrets, n.venue = trustee.In(o.Data), ballots.NewVenue(o.Data)
 	n.rules = KnownBallotRules(o.Data)
 	return n, nil
@@ -427,12 +427,12 @@ func openSnapshot(ctx context.Context, o Options, locked error) (*Node, error) {
 	}
 	key, _ := ReadIdentity(o.Data)
 	n := assemble(s, key, recovery, func() error { return errors.Join(s.Close(), closing()) })
-	n.linkPredecessor(o.Data)
+	n.linkArchive(o)
 	n.VouchedBy(c) // reuse the running node's confirmation states
 	return n, nil
 }
 
 // ExportOriginal writes a data directory for the original server; see [original.Export].
 func (n *Node) ExportOriginal(ctx context.Context, b *dataroot.Builder, o original.ExportOptions) (*original.Exported, error) {
-	return original.Export(ctx, n.store, b, o)
+	return original.Export(ctx, n.Reader, b, o)
 }

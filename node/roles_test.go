@@ -48,7 +48,7 @@ func TestAuthority(t *testing.T) {
 			return err
 		},
 		"fetched": func(kind string, packed []byte) error {
-			return original.NewLedger(original.Options{Store: r.node.store, Writer: r.node.Writer, Users: r.users, Log: r.log}).Put(t.Context(), kind, packed, 1)
+			return original.NewLedger(original.Options{Reader: r.node.Reader, Writer: r.node.Writer, Users: r.users, Log: r.log}).Put(t.Context(), kind, packed, 1)
 		},
 		"data directory": func(kind string, packed []byte) error {
 			source := filepath.Join(t.TempDir(), "source")

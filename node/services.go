@@ -117,7 +117,7 @@ func (r *Running) serveOriginals(ctx context.Context) error {
 	}
 	var err error
 	r.originals, err = original.Start(ctx, original.Options{
-		Server: *r.o.Legacy, Login: r.o.Replication, Store: r.node.store, Own: *r.node.own, Writer: r.node.Writer,
+		Server: *r.o.Legacy, Login: r.o.Replication, Reader: r.node.Reader, Writer: r.node.Writer,
 		Users: r.users, Journal: r.journal, Log: part(r.o.Logger, settings.PartLegacy),
 	})
 	return err

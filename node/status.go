@@ -77,6 +77,7 @@ func (r *Running) Status() health.Status {
 			s.Vouched.Silent, s.Vouched.CutOff = s.Vouched.Silent[:0], nil
 		}
 	}
+	s.Records += r.earlierRecords()
 	if err := r.node.store.Failure(); err != nil {
 		s.Stopped = err.Error()
 	}
@@ -115,6 +116,7 @@ func (r *Running) Status() health.Status {
 	s.Warnings = append(s.Warnings, r.unconfirmedWarnings()...)
 	s.Warnings = append(s.Warnings, health.ForeignWarnings(r.o.Data, *r.node.own)...)
 	s.Warnings = append(s.Warnings, r.parties.Warnings(context.Background())...)
+	s.Warnings = append(s.Warnings, r.missingWarnings()...)
 	health.SortWarnings(s.Warnings)
 	return s
 }

@@ -29,11 +29,11 @@ import (
 
 // EarlierDir is the subdirectory that holds a data directory for each predecessor network, named by
 // a prefix of its hash.
-const EarlierDir = "earlier"
+const EarlierDir = store.EarlierDir
 
 // EarlierData returns the data directory of a predecessor network.
 func EarlierData(data string, network ledger.Hash) string {
-	return filepath.Join(data, EarlierDir, network.Short())
+	return store.EarlierData(data, network)
 }
 
 // boundDirs are the subdirectories, besides the ledger, that belong to the network rather than the

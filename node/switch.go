@@ -149,7 +149,7 @@ func completeSwitch(ctx context.Context, dir string, c *handover.Chain) error {
 	for i, link := range c.Links {
 		before := link.Genesis.Predecessor
 		if cut := change.CutDir(dir, before.Digest); exists(filepath.Join(cut, store.LedgerDir)) {
-			if err := replaceLedger(cut, EarlierData(dir, before.Network)); err != nil {
+			if err := replaceLedger(ctx, cut, EarlierData(dir, before.Network)); err != nil {
 				return err
 			}
 		}

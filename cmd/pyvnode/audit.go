@@ -1,12 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -27,30 +29,31 @@ import (
 )
 
 func newAuditCmd(a *app) *cobra.Command {
-	var noSignatures bool
+	var noSignatures, withRecount bool
 	var against, network, genesis string
 	cmd := &cobra.Command{
 		Use:   "audit [PATH]",
 		Short: "Check a ledger from scratch, trusting nothing",
-		Long: `Checks every entry of a data directory (by default this node's), an entry file or a readable export from its bytes:
-format, hashes, signatures, links, Merkle roots, heights and citations, and the hash, proof of work and link of each
-record. In a data directory it also checks every index. It changes nothing. A running node keeps the result, and
-"pyvnode status" warns if it is bad or old.
+		Long: `Verifies a data directory (by default this node's), an entry file or a readable export, and changes nothing. It
+recomputes every hash, signature, link, Merkle root and proof of work, and the indexes of a data directory. If the
+parties have changed, it audits every network of the chain and the handovers between them.
 
-Every finding is printed, and the exit code is 4 if there is one. Signatures are most of the work; --no-signatures skips
-them. --against also compares the ledger with that of a running node, as "pyvnode diff" does; the exit code is 5 if
-nothing is wrong here but the two differ.
+The report lists the networks that were covered, and warns if the node knows that it is behind its peers. The exit code
+is 4 if anything is damaged or missing.
 
-The genesis document says who may write, and an entry file or a directory brings its own. As an auditor, get the
-network's hash from somebody other than the sender of the file, and give it with --network: any other document is
-refused. Without it, the audit uses the network that the file names, and says so.
+A copy brings its own genesis document, so it could be a forgery from start to end. Get the network's ID from someone
+other than the sender, and pass it with --network. The first network's ID stays valid after approved changes of parties.
+For an entry file without handovers, also pass handovers.json with --genesis.
 
-If the parties have changed, --network also accepts the ID of the first network. A data directory has the chain of
-handovers that proves the connection; for an entry file, give handovers.json with --genesis. For the ledger of an earlier
-network, the audit also says whether it is the final one that the successor names.
+--recount also counts every ballot, meeting and book of the parties, and prints their warnings. The exit code is 4 if a
+signed result or an opening balance differs from the recount, or if the proofs contradict a secret ballot's totals.
 
-If a node is running, the audit reads a snapshot of its entries and indexes, not the files that store them.`,
+--against also compares the current network with a running node, like "pyvnode diff". The exit code is 5 if they differ.
+
+While a node runs, the audit reads a snapshot of the current ledger instead of its files, and "pyvnode status" reports
+the result.`,
 		Example: `  pyvnode audit
+  pyvnode audit --recount
   pyvnode audit backup.entries --network dcd60b6d335c759f...
   pyvnode audit --against /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW...`,
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
@@ -86,7 +89,13 @@ If a node is running, the audit reads a snapshot of its entries and indexes, not
 					a.Log.Warn("the result of this audit was not stored", "error", err)
 				}
 			}
-			if err := a.printReport(path, want != nil, chain, report); err != nil {
+			var recounted *recountReport
+			if withRecount {
+				if recounted, err = a.recount(cmd.Context(), path, report); err != nil {
+					return err
+				}
+			}
+			if err := a.printReport(path, want != nil, chain, report, recounted); err != nil {
 				return err
 			}
 			var differ error
@@ -96,23 +105,28 @@ If a node is running, the audit reads a snapshot of its entries and indexes, not
 			if err := compare.AuditError(path, report); err != nil && (differ == nil || !compare.CheckedNothing(report)) {
 				return err
 			}
-			return differ
+			return cmp.Or(recounted.err(path), differ)
 		},
 	}
 	cmd.Flags().StringVar(&network, "network", "", "ID that the network must have, or have had before approved changes of its parties")
 	cmd.Flags().StringVar(&genesis, "genesis", "", "chain of handovers, or genesis document, that must contain the ledger's network")
 	cmd.Flags().StringVar(&against, "against", "", "also compare with the running node at this address")
-	cmd.Flags().BoolVar(&noSignatures, "no-signatures", false, "skip signatures")
+	cmd.Flags().BoolVar(&noSignatures, "no-signatures", false, "skip signatures, which are most of the work")
+	cmd.Flags().BoolVar(&withRecount, "recount", false, "also recount every ballot and book, and compare with the signed results")
 	return cmd
 }
 
-// auditChain returns the chain of handovers in the file genesis or else in the directory path. It
-// returns nil if there is none.
+// auditChain returns the chain of handovers in the file genesis or else in the audited directory or
+// file. It returns nil if there is none.
 func auditChain(path, genesis string) (*handover.Chain, error) {
 	if genesis != "" {
 		return records.ReadChain(genesis)
 	}
-	chain, _ := node.ReadChain(path) // the audit reports a damaged or missing genesis document
+	read := node.ReadChain
+	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+		read = records.ReadChain
+	}
+	chain, _ := read(path) // the audit reports a damaged or missing chain
 	return chain, nil
 }
 
@@ -220,35 +234,38 @@ func auditResult(r *audit.Report) string {
 		return "nothing found: every record is sound, but a readable export does not prove who published it"
 	case r.Signatures == 0:
 		return "nothing found; signatures were not checked"
+	case len(r.Warnings) > 0:
+		return "nothing found in this copy, but see the " + problem.Plural(len(r.Warnings), "warning", "warnings") + " above"
 	}
 	return "nothing found: everything is as it must be"
 }
 
 // auditJSON encodes a report and its network's place in the chain as one object. Embedding cannot do
 // that, because the report has its own MarshalJSON method.
-func auditJSON(r *audit.Report, from lineage, final *bool) (json.RawMessage, error) {
+func auditJSON(r *audit.Report, from lineage, final *bool, recounted *recountReport) (json.RawMessage, error) {
 	head, err := json.Marshal(r)
 	if err != nil {
 		return nil, err
 	}
 	tail, err := json.Marshal(struct {
 		lineage
-		Final *bool `json:"final,omitempty"`
-	}{from, final})
+		Final   *bool          `json:"final,omitempty"`
+		Recount *recountReport `json:"recount,omitempty"`
+	}{from, final, recounted})
 	if err != nil || string(tail) == "{}" {
 		return head, err
 	}
 	return slices.Concat(head[:len(head)-1], []byte(","), tail[1:]), nil
 }
 
-func (a *app) printReport(path string, networkAsked bool, chain *handover.Chain, r *audit.Report) error {
+func (a *app) printReport(path string, networkAsked bool, chain *handover.Chain, r *audit.Report, recounted *recountReport) error {
 	var from lineage
 	var final *bool
 	if chain != nil {
 		from, final = lineageOf(chain, r.Network), isFinal(chain, r)
 	}
 	if a.JSON() {
-		raw, err := auditJSON(r, from, final)
+		raw, err := auditJSON(r, from, final, recounted)
 		if err != nil {
 			return err
 		}
@@ -265,6 +282,7 @@ func (a *app) printReport(path string, networkAsked bool, chain *handover.Chain,
 			}
 			rows = append(append(rows, [2]string{"", whence}), from.rows()...)
 		}
+		rows = append(rows, coverageRows(r.Networks)...)
 		rows = append(rows,
 			[2]string{"entries", fmt.Sprint(r.Entries)},
 			[2]string{"records", fmt.Sprintf("%d sound", r.Records)},
@@ -274,10 +292,13 @@ func (a *app) printReport(path string, networkAsked bool, chain *handover.Chain,
 			rows = append(rows, [2]string{"index rows", fmt.Sprintf("%d compared", r.IndexRows)})
 		}
 		if c := r.Counted; c != nil {
-			rows = append(rows, [2]string{"confirmed", confirmedText(c.Events, c.Quorum, c.Cosigners)})
+			confirmed := confirmedText(c.Events, c.Quorum, c.Cosigners)
+			if len(r.Networks) > 1 {
+				confirmed = "in the newest network, " + confirmed
+			}
+			rows = append(rows, [2]string{"confirmed", confirmed})
 			for _, alarm := range c.Alarms {
-				rows = append(rows, [2]string{"ALARM", fmt.Sprintf("two branches of the log of %s are both backed, by %s: more cosigners lied than the network withstands",
-					r.Parties.Of(alarm.Origin), r.Parties.List(alarm.Cosigners))})
+				rows = append(rows, [2]string{"ALARM", alarm.Describe(r.Parties)})
 			}
 		}
 		if len(r.Evidence) > 0 {
@@ -292,6 +313,9 @@ func (a *app) printReport(path string, networkAsked bool, chain *handover.Chain,
 			rows = append(rows, [2]string{"", "this is NOT the final ledger that the successor network names"})
 		}
 		rows = append(rows, [2]string{"time", fmt.Sprintf("%v (%.0f entries/s)", r.Duration.Round(time.Millisecond), rate)})
+		for _, warning := range r.Warnings {
+			rows = append(rows, [2]string{"WARNING", warning.Message})
+		}
 		if err := terminal.Pairs(w, rows...); err != nil {
 			return err
 		}
@@ -308,6 +332,49 @@ func (a *app) printReport(path string, networkAsked bool, chain *handover.Chain,
 				return err
 			}
 		}
+		if recounted != nil {
+			if err := recounted.print(w); err != nil || recounted.Failures > 0 {
+				return err
+			}
+			if r.Clean() { // the recount may have warnings, so claim no more than this
+				return terminal.PrintLine(w, "audit of the entries: %s", auditResult(r))
+			}
+		}
 		return terminal.PrintLine(w, "%s", auditResult(r))
 	})
+}
+
+// coverageRows lists the networks and handovers that an audit covered.
+func coverageRows(networks []audit.Network) (rows [][2]string) {
+	switch len(networks) {
+	case 0:
+		return nil
+	case 1:
+		return [][2]string{{"covered", "1 network, which has no predecessor"}}
+	}
+
+	audited := 0
+	for _, n := range networks {
+		text := "NOT audited"
+		if n.Audited {
+			audited++
+			text = problem.Plural(n.Entries, "entry", "entries") + ", " + problem.Plural(n.Findings, "finding", "findings")
+		}
+		rows = append(rows, [2]string{"ledger", strings.TrimSpace(n.ID.Short()+" "+n.Name) + ": " + text})
+		if n.Handover != nil {
+			rows = append(rows, [2]string{"handover", handoverText(n.Handover)})
+		}
+	}
+	return slices.Insert(rows, 0, [2]string{"covered", fmt.Sprintf("%d of %d networks, oldest first", audited, len(networks))})
+}
+
+func handoverText(h *audit.Handover) string {
+	text := "NOT signed by a quorum"
+	if h.Certified {
+		text = fmt.Sprintf("signed by %s (%d needed)", problem.Plural(h.Signed, "party", "parties"), h.Quorum)
+	}
+	if h.Final {
+		return text + "; the ledger matches"
+	}
+	return text + "; NO matching ledger"
 }

@@ -25,48 +25,51 @@ continuing the book.`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (*books.BookCheck, error) {
 		return b.Check(ctx, books.BookQuestion{Book: args[0]}, p)
-	}, func(w io.Writer, c *books.BookCheck) error {
-		rows := [][2]string{{"book", c.Title}, {"up to", placeText(c.UpTo.Origin, c.UpTo.Seq)}}
-		add := func(name string, all []string) {
-			for _, text := range all {
-				rows = append(rows, [2]string{name, text})
-			}
+	}, func(w io.Writer, c *books.BookCheck) error { return terminal.Pairs(w, bookCheckRows(c)...) })
+}
+
+// bookCheckRows names a book and lists the results of its check.
+func bookCheckRows(c *books.BookCheck) [][2]string {
+	rows := [][2]string{{"book", c.Title}, {"up to", placeText(c.UpTo.Origin, c.UpTo.Seq)}}
+	add := func(name string, all []string) {
+		for _, text := range all {
+			rows = append(rows, [2]string{name, text})
 		}
-		for _, b := range c.Breaches {
-			rows = append(rows, [2]string{"breach", strings.TrimPrefix(b.Ref+": "+b.Text, ": ")})
+	}
+	for _, b := range c.Breaches {
+		rows = append(rows, [2]string{"breach", strings.TrimPrefix(b.Ref+": "+b.Text, ": ")})
+	}
+	for _, o := range c.Overdue {
+		rows = append(rows, [2]string{"overdue", fmt.Sprintf("%s %s in %s, the oldest of it due by %v", o.Amount, o.Asset.Name(), o.Fund, o.Due)})
+	}
+	for _, said := range c.Assertions {
+		text := fmt.Sprintf("%s on %v: %s %s, ", said.Account, said.Date, said.Asserted, said.Asset.Name())
+		switch {
+		case said.Off == "":
+			text += "agrees"
+		case said.Explained != "":
+			text += "off by " + said.Off + ", explained by correction " + said.Explained
+		default:
+			text += "off by " + said.Off
 		}
-		for _, o := range c.Overdue {
-			rows = append(rows, [2]string{"overdue", fmt.Sprintf("%s %s in %s, the oldest of it due by %v", o.Amount, o.Asset.Name(), o.Fund, o.Due)})
-		}
-		for _, said := range c.Assertions {
-			text := fmt.Sprintf("%s on %v: %s %s, ", said.Account, said.Date, said.Asserted, said.Asset.Name())
-			switch {
-			case said.Off == "":
-				text += "agrees"
-			case said.Explained != "":
-				text += "off by " + said.Off + ", explained by correction " + said.Explained
-			default:
-				text += "off by " + said.Off
-			}
-			rows = append(rows, [2]string{"asserted", text})
-		}
-		for _, ref := range c.Doubtful {
-			add("doubtful", []string{ref + ": the payment that it accepted was corrected since, or is disputed"})
-		}
-		add("proposal", c.Proposals)
-		add("near limit", c.NearLimit)
-		add("continued by", c.Successors)
-		if len(c.Successors) > 1 {
-			rows = append(rows, [2]string{"ALARM", "its trustees agreed to more than one successor"})
-		}
-		if len(rows) == 2 {
-			rows = append(rows, [2]string{"found", "nothing needs attention"})
-		}
-		for i := range c.Motions {
-			add("motion", describeCitations(&c.Motions[i]))
-		}
-		return terminal.Pairs(w, rows...)
-	})
+		rows = append(rows, [2]string{"asserted", text})
+	}
+	for _, ref := range c.Doubtful {
+		add("doubtful", []string{ref + ": the payment that it accepted was corrected since, or is disputed"})
+	}
+	add("proposal", c.Proposals)
+	add("near limit", c.NearLimit)
+	add("continued by", c.Successors)
+	if len(c.Successors) > 1 {
+		rows = append(rows, [2]string{"ALARM", "its trustees agreed to more than one successor"})
+	}
+	if len(rows) == 2 {
+		rows = append(rows, [2]string{"found", "nothing needs attention"})
+	}
+	for i := range c.Motions {
+		add("motion", describeCitations(&c.Motions[i]))
+	}
+	return rows
 }
 
 // describeCitations returns a line for each currency in which a motion is cited.

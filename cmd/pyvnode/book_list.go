@@ -16,12 +16,12 @@ func newBookListCmd(a *app) *cobra.Command {
 	return newBookList(a, &cobra.Command{
 		Use:   "list",
 		Short: "List books",
-		Long:  `Lists all books in the ledger, oldest first, with their writers.`,
+		Long:  `Lists all books with their writers, oldest first. Books that were not continued after a change of parties come last.`,
 		Example: `  pyvnode book list
   pyvnode book list --in all.entries`,
 		Args: terminal.Arguments(cobra.NoArgs),
 	}, func(ctx context.Context, b books.Books, _ []string, p problem.Progress) ([]books.ListedBook, error) {
-		return b.List(ctx, books.ListBooks{}, p)
+		return b.List(ctx, books.ListBooks{Earlier: true}, p)
 	}, func(w io.Writer, books []books.ListedBook) error {
 		var rows [][]string
 		for _, b := range books {
@@ -31,6 +31,9 @@ func newBookListCmd(a *app) *cobra.Command {
 				who = "this node"
 			case who == "":
 				who = b.Writer.String()
+			}
+			if !b.Ended.IsZero() {
+				who += " (not continued)"
 			}
 			rows = append(rows, []string{b.ID.String()[:8], fmt.Sprint(b.Transactions), b.Title, who})
 		}

@@ -12,6 +12,7 @@ import (
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/node/records"
 )
@@ -31,15 +32,15 @@ func newEvidenceListCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "list",
 		Short: "List origins that lied",
-		Long: `Lists the stored evidence: one line for each origin that signed contradictory statements, with the first disputed entry,
-where its log is frozen.`,
+		Long: `Lists each node that signed contradictory statements, and the entry at which its log is frozen. Evidence from before a
+change of parties is included, and names its network.`,
 		Example: `  pyvnode evidence list`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.reading(cmd.Context(), func(r *records.Reader) error {
 				return a.Buffered(func(w io.Writer) error {
 					widths := []int{peerIDColumns, 0}
-					all := r.Evidence()
+					all := records.AllEvidence(cmd.Context(), r)
 					if len(all) == 0 && !a.JSON() {
 						return terminal.PrintLine(w, "none")
 					}
@@ -51,8 +52,9 @@ where its log is frozen.`,
 							if i == 0 {
 								err = terminal.Columns(w, widths, "ORIGIN", "FROZEN AT")
 							}
+							ended := records.Ended(records.InNetwork(cmd.Context(), r, x.Network))
 							err = errors.Join(err, terminal.Columns(w, widths, x.Origin.String(), fmt.Sprint(x.Seq)),
-								terminal.Indented(w, x.What), terminal.Indented(w, fmt.Sprintf("evidence %s, kind %s", x.ID.Short(), x.Kind)))
+								terminal.Indented(w, x.What), terminal.Indented(w, fmt.Sprintf("evidence %s, kind %s%s", x.ID.Short(), x.Kind, inNetwork(ended))))
 						}
 						if err != nil {
 							return err
@@ -139,24 +141,24 @@ func newEvidenceVerifyCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Check evidence without a ledger",
-		Long: `Checks the evidence in FILE (- for standard input), binary or in base64, with only the network's genesis document: that
-of --genesis, which may also be an entry file, or that of the data directory. It needs neither a ledger nor a network.
-It prints what the evidence proves; the exit code is 4 when it proves nothing.`,
+		Long: `Verifies the evidence in FILE (- for standard input), in binary or base64, and prints what it proves. It needs only the
+genesis document, which it takes from the data directory or from --genesis. That can also be handovers.json or an entry
+file. The exit code is 4 if the evidence is invalid.`,
 		Example: `  pyvnode evidence verify liar.evidence --genesis genesis.json`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(_ *cobra.Command, args []string) error {
-			g, err := a.genesis(genesis)
+			chain, err := a.chainFrom(genesis)
 			if err != nil {
 				return err
 			}
-			ev, err := a.verifyEvidence(args[0], g)
+			ev, err := a.verifyEvidence(args[0], chain)
 			if err != nil {
 				return err
 			}
 			if a.JSON() {
 				return terminal.PrintJSON(a.Stdout, records.AccusationOf(ev))
 			}
-			return a.printEvidence(ev, [2]string{"result", "proven, for the network " + g.Name})
+			return a.printEvidence(ev, [2]string{"result", "proven, for the network " + chain.Find(ev.Network()).Name})
 		},
 	}
 	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis document, or entry file (default: of the data directory)")
@@ -172,12 +174,12 @@ func (a *app) genesis(file string) (*ledger.Genesis, error) {
 	return chain.Last(), nil
 }
 
-func (a *app) verifyEvidence(file string, g *ledger.Genesis) (ev *proof.Evidence, err error) {
+func (a *app) verifyEvidence(file string, chain *handover.Chain) (ev *proof.Evidence, err error) {
 	if file == "-" {
-		return records.VerifyEvidence(a.Stdin, file, g)
+		return records.VerifyEvidenceIn(a.Stdin, file, chain)
 	}
 	err = terminal.WithFile(file, func(f *os.File) error {
-		ev, err = records.VerifyEvidence(f, file, g)
+		ev, err = records.VerifyEvidenceIn(f, file, chain)
 		return err
 	})
 	return ev, err
@@ -186,7 +188,7 @@ func (a *app) verifyEvidence(file string, g *ledger.Genesis) (ev *proof.Evidence
 // printDisputes prints the evidence that an audit found.
 func printDisputes(w io.Writer, r *audit.Report) error {
 	for _, ev := range r.Evidence {
-		if err := terminal.PrintLine(w, "evidence: %v is frozen at entry %d: it %s (%s)", ev.Origin, ev.Seq, ev.What, ev.ID.Short()); err != nil {
+		if err := terminal.PrintLine(w, "evidence: %v is frozen at entry %d%s: it %s (%s)", ev.Origin, ev.Seq, inNetwork(ev.Ended), ev.What, ev.ID.Short()); err != nil {
 			return err
 		}
 	}

@@ -14,18 +14,19 @@ import (
 
 func newExportCmd(a *app) *cobra.Command {
 	var (
-		raw, force   bool
-		output, kind string
+		raw, force            bool
+		output, kind, network string
 	)
 	cmd := &cobra.Command{
 		Use:   "export",
 		Short: "Write the ledger to a file",
-		Long: `Writes all records in canonical order, one JSON object per line, for people and programs. With --raw it writes an entry
-file instead: the genesis document, evidence and all signed entries. From this, another node can rebuild the ledger to
-the byte, and an auditor can check it without trusting anybody.
+		Long: `Writes all records in canonical order, one JSON object per line. With --raw, it writes an entry file instead, which has
+the genesis document and every signature. An auditor can verify an entry file, and another node can import it.
 
-The file appears whole or not at all. It replaces an older export of this ledger; any other existing file is left alone
-unless you give --force.`,
+If the parties have changed, the export covers every network of the chain, and an entry file includes the handovers.
+Release 0.2.0 and older cannot read such an entry file; export one network for them with --network.
+
+The file is written atomically. It may replace an older export of this ledger; any other file needs --force.`,
 		Example: `  pyvnode export --output ledger.ndjson
   pyvnode export --raw --output backup.entries`,
 		Args: terminal.Arguments(cobra.NoArgs),
@@ -41,7 +42,7 @@ unless you give --force.`,
 					return terminal.UsageError("--kind: "+err.Error(), "")
 				}
 			}
-			return a.reading(cmd.Context(), func(r *records.Reader) error {
+			return a.readingChain(cmd.Context(), "", network, func(r *records.Reader) error {
 				if output == "" {
 					_, err := a.export(cmd.Context(), r, a.RawOut(), raw, kind)
 					return err
@@ -55,6 +56,7 @@ unless you give --force.`,
 	flags.StringVarP(&output, "output", "o", "", "file to write (default: standard output)")
 	flags.BoolVar(&force, "force", false, "replace any existing file")
 	flags.StringVar(&kind, "kind", "", "only records of this kind")
+	addNetworkFlag(cmd, &network)
 	return cmd
 }
 
@@ -72,19 +74,28 @@ func (a *app) exportFile(ctx context.Context, r *records.Reader, output string, 
 		return err
 	}
 	if a.JSON() {
+		var lacks ledger.Hash
+		if missing := records.Missing(ctx, r); missing != nil {
+			lacks = missing.Network
+		}
 		return terminal.PrintJSON(a.Stdout, struct {
-			File    string `json:"file"`
-			Entries uint64 `json:"entries"`
-		}{output, count})
+			File    string      `json:"file"`
+			Entries uint64      `json:"entries"`
+			Missing ledger.Hash `json:"missing_network,omitzero"`
+		}{output, count, lacks})
 	}
 	return terminal.PrintLine(a.Stdout, "%s in %s", problem.Plural(count, "entry", "entries"), output)
 }
 
 func (a *app) export(ctx context.Context, r *records.Reader, w io.Writer, raw bool, kind string) (uint64, error) {
-	p := a.Progress("exporting", "entries", r.Holding().Entries)
+	var total uint64
+	for _, l := range records.Ledgers(ctx, r) {
+		total += l.Holding().Entries
+	}
+	p := a.Progress("exporting", "entries", total)
 	defer p.Stop()
 	if raw {
-		return r.ExportEntries(ctx, w, p.Set)
+		return r.ExportChain(ctx, w, p.Set)
 	}
 	return r.ExportLines(ctx, w, kind, p.Set)
 }

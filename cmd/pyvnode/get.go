@@ -22,6 +22,9 @@ func newGetCmd(a *app) *cobra.Command {
 		Long: `Shows every entry that REF names: a record header (a UUID), a content ID (64 hex digits), or a place (ORIGIN/SEQ).
 Headers and content IDs may name records of several kinds, which are different records; choose one with --kind.
 
+All networks of the chain are searched. Logs restart at 0 when the parties change, so ORIGIN/SEQ means the newest network
+with such an entry. NETWORK/ORIGIN/SEQ always names the same entry; 12 digits of the network's ID are enough.
+
 The first copy of a record in canonical order is "held", further copies are "duplicate". A header conflict means that
 the ledger also has records of the same kind with the same header and different contents; all of them remain valid.
 
@@ -34,12 +37,15 @@ the ledger also has records of the same kind with the same header and different 
 			if err != nil {
 				return err
 			}
-			return a.readingFile(cmd.Context(), file, func(r *records.Reader) error {
+			return a.readingChain(cmd.Context(), file, "", func(r *records.Reader) error {
 				found, err := r.Find(cmd.Context(), ref, kind)
 				if err != nil {
 					return err
 				}
 				a.noteKinds(ref, kindsOf(found))
+				for _, network := range records.Shadowed(cmd.Context(), r, ref, &found[0]) {
+					a.Talk("An earlier network has another entry at this place: %s/%s", network.Short(), ref)
+				}
 				return a.Buffered(func(w io.Writer) error {
 					for i, f := range found {
 						if err := a.printFound(w, i, f, packed); err != nil {

@@ -29,7 +29,7 @@ func newHaveCmd(a *app) *cobra.Command {
 				refs = append(refs, ref)
 			}
 			missing := 0
-			err := a.readingFile(cmd.Context(), file, func(r *records.Reader) error {
+			err := a.readingChain(cmd.Context(), file, "", func(r *records.Reader) error {
 				return a.Buffered(func(w io.Writer) error {
 					for _, ref := range refs {
 						p, err := r.Have(cmd.Context(), ref, kind)

@@ -20,15 +20,14 @@ func newImportCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import FILE",
 		Short: "Import entries or records from a file",
-		Long: `Detects what a file contains, and imports it; "-" is standard input.
+		Long: `Detects the format of FILE and imports it; "-" is standard input.
 
-An entry file (from "pyvnode export --raw") keeps its authors: after every check, its entries go into the logs of those
-who signed them, and its evidence freezes the logs of those who lied, so that both ledgers become the same. It must be
-from this node's network.
+An entry file, from "pyvnode export --raw", is verified, and its entries keep their authors and signatures. It must
+belong to this node's chain of networks. The node also takes any earlier ledgers and handovers that it lacks. To import
+into a new data directory, first run "pyvnode network join FILE".
 
-Records, one per line as "pyvnode export" writes them, go into this node's own log, as with "pyvnode put". Lines that do
-not name their kind need --kind. So do chain files of the original server (chain/KIND/initial.pydb), whose records are
-stored in the same way.`,
+JSON lines, from "pyvnode export", are added to this node's own log, as with "pyvnode put". So are the records in a chain
+file of the original server (chain/KIND/initial.pydb). Records that do not name their kind need --kind.`,
 		Example: `  pyvnode import backup.entries
   pyvnode import ledger.ndjson
   pyvnode import --kind vote dataroot/chain/vote/initial.pydb`,

@@ -2,10 +2,13 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"regexp"
+
+	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
@@ -75,4 +78,36 @@ func (l lineage) rows() (rows [][2]string) {
 		rows = append(rows, [2]string{"WARNING", fmt.Sprintf("not approved by the earlier parties: %q replaced their network without their signatures", l.root.Name)})
 	}
 	return rows
+}
+
+// inNetwork returns a phrase that names an earlier network, or nothing for the current one.
+func inNetwork(ended ledger.Hash) string {
+	if ended.IsZero() {
+		return ""
+	}
+	return " in the earlier network " + ended.Short()
+}
+
+// readingChain is like [app.readingFile] for commands that cover all networks, and warns if a ledger
+// is missing. If network is not empty, it reads that network alone.
+func (a *app) readingChain(ctx context.Context, file, network string, do func(*records.Reader) error) error {
+	return a.readingFile(ctx, file, func(r *records.Reader) (err error) {
+		if network == "" {
+			if missing := records.Missing(ctx, r); missing != nil {
+				a.Log.Warn("older records are left out", "reason", missing.Error())
+			}
+			return do(r)
+		}
+		if network != "current" {
+			if r, err = records.FindNetwork(ctx, r, network); err != nil {
+				return err
+			}
+		}
+		return do(records.Alone(r))
+	})
+}
+
+// addNetworkFlag adds --network, for [app.readingChain].
+func addNetworkFlag(cmd *cobra.Command, network *string) {
+	cmd.Flags().StringVar(network, "network", "", `only one network of the chain: its ID, or "current"`)
 }

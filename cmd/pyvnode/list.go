@@ -15,22 +15,23 @@ import (
 
 func newListCmd(a *app) *cobra.Command {
 	var (
-		kind, from, to, by, file string
-		limit                    int
-		reverse, witness         bool
+		kind, from, to, by, file, network string
+		limit                             int
+		reverse, witness                  bool
 	)
 	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "List records",
-		Long: `Lists records, one per line. --by chain uses the canonical order, which respects cause and effect and is the same on
-every node with the same records; --by time uses the times in the record headers, as set by their makers' clocks; --by
-arrival uses the order in which records reached this node, each kind separately.
+		Long: `Lists records, one per line, including those from before a change of parties. --by sets the order:
 
-Times are 2026-11-22 or 2026-11-22T18:00:00Z. --from is inclusive, --to exclusive; a date as --to includes that day, in
-UTC.
+  chain    causes before effects; the same on every node with the same records
+  time     by the timestamp in each record's header, which its author set
+  arrival  as the records reached this node, one kind after another
 
-If the network has cosigners, the state of each unconfirmed entry follows on a line of its own. Witness entries are left
-out.`,
+Write times as 2026-11-22 or 2026-11-22T18:00:00Z. --from is inclusive and --to is exclusive, but a date given to --to
+includes that whole day in UTC.
+
+An entry that the cosigners have not confirmed is followed by its state. Witness entries are shown only with --witness.`,
 		Example: `  pyvnode list --kind ballot --by time --from 2026-11-22 --to 2026-11-22
   pyvnode list --by arrival --reverse --limit 10
   pyvnode list --file backup.entries --kind vote`,
@@ -40,7 +41,7 @@ out.`,
 			if err := checkListing(&l, from, to, limit); err != nil {
 				return err
 			}
-			return a.readingFile(cmd.Context(), file, func(r *records.Reader) error {
+			return a.readingChain(cmd.Context(), file, network, func(r *records.Reader) error {
 				return a.Buffered(func(w io.Writer) error {
 					count := 0
 					for e, err := range r.List(cmd.Context(), l) {
@@ -69,6 +70,7 @@ out.`,
 	flags.StringVar(&by, "by", string(records.ByChain), "order: chain, time or arrival")
 	flags.IntVar(&limit, "limit", 0, "list at most this many; 0 means all")
 	addEntriesFlag(flags, &file)
+	addNetworkFlag(cmd, &network)
 	flags.BoolVar(&witness, "witness", false, "include witness entries, which only say that a node has seen others")
 	flags.BoolVar(&reverse, "reverse", false, "newest first; only with --by arrival")
 	return cmd

@@ -1,27 +1,33 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"math"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
 
 func newLogCmd(a *app) *cobra.Command {
 	var from, to uint64
-	var file string
+	var file, network string
 	cmd := &cobra.Command{
 		Use:   "log [ORIGIN]",
 		Short: "Show the entries of one log, or list the logs",
-		Long: `Shows the signed headers of a log's entries: this node's own log, or that of ORIGIN. A node without a key, or with an
-empty log, lists the logs that it stores. --from is inclusive, --to exclusive.`,
+		Long: `Shows the signed entry headers in the log of ORIGIN, or in this node's own log. If the node has no log, it lists the
+logs that it stores.
+
+Logs restart at 0 when the parties change, and each network's part is shown in turn. --from (inclusive) and --to
+(exclusive) apply to the newest network that has entry --from, unless --network names another.`,
 		Example: `  pyvnode log --from 100 --to 110`,
 		Args:    terminal.Arguments(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -36,50 +42,96 @@ empty log, lists the logs that it stores. --from is inclusive, --to exclusive.`,
 			if from > to {
 				return terminal.UsageError(fmt.Sprintf("--from %d is after --to %d", from, to), "")
 			}
-			return a.readingFile(cmd.Context(), file, func(r *records.Reader) error {
-				if own, hasKey := r.Own(); origin == nil && hasKey && r.HoldsLog(own) {
-					origin = &own
-				}
-				part := cmd.Flags().Changed("from") || cmd.Flags().Changed("to")
+			ctx := cmd.Context()
+			ranged := cmd.Flags().Changed("from") || cmd.Flags().Changed("to")
+			return a.readingChain(ctx, file, network, func(r *records.Reader) error {
+				parts := logParts(ctx, r, origin)
 				switch {
-				case origin == nil && part:
+				case len(parts) > 0:
+				case origin != nil:
+					return fmt.Errorf("log of %v: %w", origin, store.ErrNotFound)
+				case ranged:
 					return &terminal.Failure{Code: terminal.ExitNotFound, Reason: "not-found", Message: "--from and --to need a log, and this node has none of its own",
 						Hint: "name the log by its origin: pyvnode log ORIGIN; pyvnode log lists them"}
-				case origin == nil:
-					return a.listLogs(r)
+				default:
+					return a.listLogs(ctx, r)
 				}
-				entries, err := r.Log(cmd.Context(), *origin, from, to)
-				if err != nil {
-					return err
+				if ranged {
+					parts = []logPart{partWith(parts, from)}
 				}
-				return a.Buffered(func(w io.Writer) error {
-					if from == to && !a.JSON() {
-						return terminal.PrintLine(w, "none")
-					}
-					for e, err := range entries {
-						if err == nil {
-							err = a.printLogged(w, e, e.Seq == from)
-						}
-						if err != nil {
-							return err
-						}
-					}
-					return nil
-				})
+				return a.Buffered(func(w io.Writer) error { return a.printLog(ctx, w, parts, from, to) })
 			})
 		},
 	}
 	addEntriesFlag(cmd.Flags(), &file)
+	addNetworkFlag(cmd, &network)
 	cmd.Flags().Uint64Var(&from, "from", 0, "first sequence number")
 	cmd.Flags().Uint64Var(&to, "to", math.MaxUint64, "sequence number to stop before (default: the end)")
 	cmd.Flags().Lookup("to").DefValue = "0" // hide the default in the help
 	return cmd
 }
 
-func (a *app) listLogs(r *records.Reader) error {
+// logPart is a party's log in one network.
+type logPart struct {
+	*records.Reader
+	origin ledger.Origin
+}
+
+// logParts returns the logs of origin, or this node's own if it is nil, oldest network first.
+func logParts(ctx context.Context, r *records.Reader, origin *ledger.Origin) (parts []logPart) {
+	for _, l := range records.Ledgers(ctx, r) {
+		o, _ := l.Own()
+		if origin != nil {
+			o = *origin
+		}
+		if l.HoldsLog(o) {
+			parts = append(parts, logPart{l, o})
+		}
+	}
+	return parts
+}
+
+// partWith returns the newest part that has an entry, or else the newest of all.
+func partWith(parts []logPart, seq uint64) logPart {
+	for _, p := range slices.Backward(parts) {
+		if seq < p.Store().Held().Undisputed(p.origin) {
+			return p
+		}
+	}
+	return parts[len(parts)-1]
+}
+
+func (a *app) printLog(ctx context.Context, w io.Writer, parts []logPart, from, to uint64) error {
+	if from == to && !a.JSON() {
+		return terminal.PrintLine(w, "none")
+	}
+	for _, p := range parts {
+		entries, err := p.Log(ctx, p.origin, from, to)
+		if err == nil && !a.JSON() && (len(parts) > 1 || !records.Ended(p.Reader).IsZero()) {
+			err = terminal.PrintLine(w, "network %s", p.Genesis().Network().Short())
+		}
+		if err != nil {
+			return err
+		}
+		for e, err := range entries {
+			if err == nil {
+				err = a.printLogged(w, e, e.Seq == from)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (a *app) listLogs(ctx context.Context, r *records.Reader) error {
 	return a.Buffered(func(w io.Writer) error {
 		widths := []int{peerIDColumns, 12, 0}
-		logs := r.Logs()
+		var logs []records.LogInfo
+		for _, l := range records.Ledgers(ctx, r) {
+			logs = append(logs, l.Logs()...)
+		}
 		if len(logs) == 0 && !a.JSON() {
 			return terminal.PrintLine(w, "none")
 		}
@@ -92,7 +144,7 @@ func (a *app) listLogs(r *records.Reader) error {
 					err = terminal.Columns(w, widths, "ORIGIN", "ENTRIES", "HEIGHT")
 				}
 				err = errors.Join(err, terminal.Columns(w, widths, info.Origin.String(), fmt.Sprint(info.Entries), fmt.Sprint(info.Height)),
-					terminal.Indented(w, fmt.Sprintf("head %s, %s verified", info.Head.Short(), problem.Plural(info.Verified, "signature", "signatures"))))
+					terminal.Indented(w, fmt.Sprintf("head %s, %s verified", info.Head.Short(), problem.Plural(info.Verified, "signature", "signatures"))+inNetwork(info.Ended)))
 			}
 			if err != nil {
 				return err

@@ -180,9 +180,9 @@ func (a *app) printPut(w io.Writer, file string, out records.Outcome) error {
 	case records.Stored:
 		return terminal.PrintLine(w, "stored %v %v", out.Header, out.Ack.Ref)
 	case records.Duplicate:
-		return terminal.PrintLine(w, "duplicate %v of %v", out.Header, out.Held)
+		return terminal.PrintLine(w, "duplicate %v of %v", out.Header, records.PlaceRef(out.Ended, out.Held))
 	case records.Conflict:
-		return terminal.PrintLine(w, "conflict %s: %v is held with other content as %v", where, out.Header, out.Held)
+		return terminal.PrintLine(w, "conflict %s: %v is held with other content as %v", where, out.Header, records.PlaceRef(out.Ended, out.Held))
 	}
 	return terminal.PrintLine(w, "%s %s: %s", out.Fate, where, explain.Why(out.Err))
 }

@@ -10,7 +10,9 @@ import (
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
+	"pyvnode/ledger/store"
 	"pyvnode/node/localapi"
+	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
 
@@ -19,8 +21,14 @@ import (
 type waitFlags struct {
 	want    string
 	timeout time.Duration
-	newest  map[ledger.Origin]uint64
+	newest  map[logID]uint64
 	others  []records.Place // additional entries to wait for
+}
+
+// logID names a log in the current network, or in an earlier one.
+type logID struct {
+	ended  ledger.Hash
+	origin ledger.Origin
 }
 
 func (w *waitFlags) addFlags(flags *pflag.FlagSet) {
@@ -39,9 +47,10 @@ func (w *waitFlags) add(out records.Outcome) {
 		return
 	}
 	if w.newest == nil {
-		w.newest = map[ledger.Origin]uint64{}
+		w.newest = map[logID]uint64{}
 	}
-	w.newest[ref.Origin] = max(w.newest[ref.Origin], ref.Seq)
+	id := logID{out.Ended, ref.Origin}
+	w.newest[id] = max(w.newest[id], ref.Seq)
 }
 
 // putAndWait calls put and then waits as --wait asks. It fails before put if the wait could never
@@ -77,12 +86,23 @@ func (a *app) wait(ctx context.Context, c *localapi.Client, w *waitFlags, want r
 	limited, cancel := context.WithTimeout(ctx, w.timeout)
 	defer cancel()
 	places := w.others
-	for o, seq := range w.newest {
-		at, err := a.placeAt(ctx, o, seq)
+	for id, seq := range w.newest {
+		f, err := a.entryAt(ctx, id, seq)
+		switch {
+		case err != nil:
+		case id.ended.IsZero():
+			places = append(places, records.Place{Origin: f.Origin, Seq: seq, Hash: f.Hash})
+		case f.Standing == nil: // its network had no cosigners
+			a.Talk("%s is final%s", placeText(f.Origin, seq), inNetwork(id.ended))
+		case f.Standing.State.AtLeast(want):
+			err = a.printStanding(f.Origin, seq, *f.Standing)
+		default:
+			err = problem.Refuse(problem.ClassFailure, "network-ended", "write it again with a new header",
+				"the record is stored%s, which ended before it was %s", inNetwork(id.ended), want)
+		}
 		if err != nil {
 			return err
 		}
-		places = append(places, at)
 	}
 	for _, at := range places {
 		s, err := c.Wait(limited, at, want)
@@ -103,15 +123,15 @@ func (a *app) wait(ctx context.Context, c *localapi.Client, w *waitFlags, want r
 	return nil
 }
 
-func (a *app) placeAt(ctx context.Context, o ledger.Origin, seq uint64) (at records.Place, err error) {
-	ref, err := records.ParseReference(placeText(o, seq))
+func (a *app) entryAt(ctx context.Context, id logID, seq uint64) (at records.Found, err error) {
+	ref, err := records.ParseReference(records.PlaceRef(id.ended, store.Ref{Origin: id.origin, Seq: seq}))
 	if err != nil {
 		return at, err
 	}
 	err = a.reading(ctx, func(r *records.Reader) error {
 		found, err := r.Find(ctx, ref, "")
 		if err == nil {
-			at = records.Place{Origin: o, Seq: seq, Hash: found[0].Hash}
+			at = found[0]
 		}
 		return err
 	})

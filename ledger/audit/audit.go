@@ -8,6 +8,9 @@
 // every entry must have its rows. It verifies the evidence, and derives from it which logs are
 // frozen, at which entry, and which disputed entries still belong to the ledger.
 //
+// [EntryFile] covers every network in the file. [Earlier] adds the earlier networks of a data
+// directory.
+//
 // An audit is read-only. It reports each damaged position with its fault and continues. If an entry
 // is unreadable, the audit takes its hash from its successor, so that one damaged entry does not
 // cause findings for all later ones.
@@ -23,6 +26,7 @@
 //	confirmed.go   backed and confirmed entries
 //	disputed.go    evidence, frozen logs and side branches, computed independently of the store
 //	files.go       entry files and JSON Lines exports
+//	networks.go    earlier networks and the handovers between them
 package audit
 
 import (
@@ -34,6 +38,7 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 )
 
 // Options configure an audit. The zero value checks everything on all cores.
@@ -57,7 +62,8 @@ type Progress struct {
 // counted.
 const MaxFindings = 1000
 
-// Report is the outcome of an audit.
+// Report is the outcome of an audit. If it covers a chain of networks, the counts, evidence and
+// findings are those of all networks, and the other fields describe the newest.
 type Report struct {
 	Source      string          `json:"source"`         // data directory, entries or records
 	Network     ledger.Hash     `json:"network"`        // zero if the source does not name one
@@ -77,11 +83,21 @@ type Report struct {
 	FindingsAll uint64          `json:"findings_all"`        // total number of findings
 	Duration    time.Duration   `json:"-"`
 	Millis      int64           `json:"duration_ms"`
+
+	// Networks lists the known networks of the chain, oldest first, and says which were audited.
+	Networks []Network `json:"networks"`
+	// Warnings names the limits of an audit. They are not findings.
+	Warnings []Warning `json:"warnings"`
+
+	genesis   *ledger.Genesis  // nil if it is unreadable
+	handovers []handover.Entry // in the signers' logs
 }
 
 // MarshalJSON encodes the report, with its frontier as [ledger.ShownRow] values.
 func (r Report) MarshalJSON() ([]byte, error) {
 	type plain Report // without this method
+	r.Networks = append([]Network{}, r.Networks...)
+	r.Warnings = append([]Warning{}, r.Warnings...)
 	return json.Marshal(struct {
 		plain
 		Frontier []ledger.ShownRow `json:"frontier"`
@@ -98,6 +114,7 @@ type Finding struct {
 	Where  string         `json:"where,omitempty"`  // key, file, byte offset or line
 	Reason ledger.Reason  `json:"reason"`
 	Detail string         `json:"detail"`
+	Ended  ledger.Hash    `json:"ended,omitzero"` // the network, if it is an earlier one
 }
 
 // MarshalJSON includes Seq, even if it is 0, exactly when the finding is about an entry.
@@ -115,6 +132,10 @@ func (f Finding) MarshalJSON() ([]byte, error) {
 }
 
 func (f Finding) String() string {
+	if network := f.Ended; !network.IsZero() {
+		f.Ended = ledger.Hash{}
+		return fmt.Sprintf("network %s: %v", network.Short(), f)
+	}
 	switch {
 	case f.Origin != nil && f.Where != "":
 		return fmt.Sprintf("entry %d of %v (%s): %s: %s", f.Seq, f.Origin, f.Where, f.Reason, f.Detail)
@@ -139,6 +160,8 @@ const (
 	// ReasonDoubleCitation: in a network with cosigners, an entry cites a different branch of a log
 	// than its own log did earlier, and there is no evidence for it.
 	ReasonDoubleCitation ledger.Reason = "double-citation"
+	// ReasonHandover: an earlier ledger is not the one that its parties handed over.
+	ReasonHandover ledger.Reason = "bad-handover"
 )
 
 func (r *Report) add(f Finding) {
@@ -210,6 +233,7 @@ func (r *Report) finish(start time.Time) {
 	if !r.Network.IsZero() {
 		digest := r.Frontier.Digest(r.Network)
 		r.Digest = &digest
+		r.Networks = []Network{r.summary()}
 	}
 	r.Duration = time.Since(start)
 	r.Millis = r.Duration.Milliseconds()

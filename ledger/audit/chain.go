@@ -367,6 +367,7 @@ func (c *chain) accept(it *item) {
 	if !disputed {
 		l.undisputed = l.newest
 	}
+	c.report.noteHandover(e, disputed)
 }
 
 // acceptUnreadable processes an entry that does not decode. In a data directory its key gives its

@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"container/heap"
+	"fmt"
 	"slices"
 
 	"pyvnode/ledger"
@@ -30,6 +31,12 @@ type Alarm struct {
 	Origin    ledger.Origin   `json:"origin"`
 	Seqs      [2]uint64       `json:"seqs"`      // of the newest backed entries of the two branches
 	Cosigners []ledger.Origin `json:"cosigners"` // the cosigners that vouch for both
+}
+
+// Describe explains the alarm, with the names of the parties.
+func (a Alarm) Describe(parties ledger.Parties) string {
+	return fmt.Sprintf("two branches of the log of %s are both backed, by %s: more cosigners lied than the network withstands",
+		parties.Of(a.Origin), parties.List(a.Cosigners))
 }
 
 // logCitations stores the citations and flags of one log's entries compactly, because an audit keeps

@@ -117,7 +117,7 @@ func datastore(ctx context.Context, d store.Datastore, file *ledger.Genesis, o O
 	if g == nil {
 		return nil, nil
 	}
-	report.Network, report.Name, report.Parties = g.Network(), g.Name, g.Parties
+	report.setGenesis(g)
 	heads, total := readHeads(ctx, d, report)
 	a := &datastoreAudit{d: d, heads: heads, report: report, seed: maphash.MakeSeed(), o: o, g: g}
 

@@ -27,7 +27,8 @@ type Evidence struct {
 	Seq    uint64        `json:"seq"`    // the first disputed entry
 	Kind   string        `json:"kind"`
 	ID     ledger.Hash   `json:"id"`
-	What   string        `json:"what"` // the misbehavior, as a phrase without a subject
+	What   string        `json:"what"`           // the misbehavior, as a phrase without a subject
+	Ended  ledger.Hash   `json:"ended,omitzero"` // the network, if it is an earlier one
 }
 
 // freeze is the position at which a log is frozen. If the evidence is damaged, the position is
@@ -193,7 +194,7 @@ func (c *chain) evidence() []Evidence {
 	list := []Evidence{}
 	for _, o := range slices.SortedFunc(maps.Keys(c.frozen), ledger.Origin.Compare) {
 		if ev := c.frozen[o].evidence; ev != nil {
-			list = append(list, Evidence{ev.Origin(), ev.Seq(), ev.Kind().String(), ev.ID(), ev.Reason()})
+			list = append(list, Evidence{Origin: ev.Origin(), Seq: ev.Seq(), Kind: ev.Kind().String(), ID: ev.ID(), What: ev.Reason()})
 		}
 	}
 	return list
@@ -265,6 +266,7 @@ func (c *chain) acceptDisputed(it *item) {
 		return
 	}
 	c.addBranch(b)
+	r.noteHandover(it.entry, true)
 	b.valid, b.event = c.needsSoundness(b.Origin) && c.isSound(it.entry), h.Kind != ledger.KindWitness
 	bad := slices.DeleteFunc(it.invalid, isSignature)
 	for _, err := range bad {
@@ -306,6 +308,7 @@ func (a *datastoreAudit) readBranches(ctx context.Context, c *chain) {
 		} else {
 			b.Height, b.prev = raw.Entry.Header.Height, raw.Entry.Header.Prev
 			b.seen = slices.Clone(raw.Entry.Header.Seen)
+			r.noteHandover(raw.Entry, true)
 			b.event = raw.Entry.Header.Kind != ledger.KindWitness
 			if _, err := checker.Check(raw.Entry); err != nil {
 				b.report(r, unreadable(err), "%v", err)

@@ -11,12 +11,13 @@ import (
 	"time"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 )
 
-// EntryFile audits an entry file. Damage to the file is a finding and stops the reading, but the
-// part before it is still audited. Errors come only from the reader or the context.
+// EntryFile audits all networks in an entry file. Damage to the file is a finding and stops the
+// reading, but the part before it is still audited. Errors come only from the reader or the context.
 func EntryFile(ctx context.Context, r io.Reader, o Options) (*Report, error) {
 	start := time.Now()
 	report := &Report{Source: "entries"}
@@ -29,8 +30,45 @@ func EntryFile(ctx context.Context, r io.Reader, o Options) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	if report, err = fileNetwork(ctx, file, o); err != nil {
+		return nil, err
+	}
+
+	handovers, err := handover.ChainOf(file)
+	if err != nil {
+		report.where("handovers", ReasonFile, "%v", err)
+	}
+	next := func(_ ledger.Hash, o Options) (*Report, error) {
+		if file == nil {
+			return nil, nil
+		}
+		_, _, end := file.Next() // anything but io.EOF has been reported
+		where := fmt.Sprintf("byte %d", file.Offset())
+		switch file, err = file.Predecessor(); {
+		case file != nil:
+			return fileNetwork(ctx, file, o)
+		case !errors.Is(err, ledger.ErrEntryFile):
+			return nil, err
+		case end == io.EOF:
+			report.where(where, ReasonFile, "%v", err)
+		}
+		return nil, nil
+	}
+	if err := report.addEarlier(handovers, o, next); err != nil {
+		return nil, err
+	}
+	if _, err := next(ledger.Hash{}, o); err != nil { // reports anything that follows the first network
+		return nil, err
+	}
+	return report, nil
+}
+
+// fileNetwork audits one network of an entry file.
+func fileNetwork(ctx context.Context, file *ledger.EntryFileReader, o Options) (*Report, error) {
+	start := time.Now()
+	report := &Report{Source: "entries"}
 	g := file.Genesis()
-	report.Network, report.Name, report.Parties = g.Network(), g.Name, g.Parties
+	report.setGenesis(g)
 	chain := newChain(g, report, !o.SkipSignatures)
 	chain.file = true
 	first, err := chain.readEvidence(file, g)

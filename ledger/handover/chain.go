@@ -18,7 +18,7 @@ const (
 	// ChainFile is the name of the chain in a data directory, in a backup and on the public pages.
 	ChainFile = "handovers.json"
 	// MaxChain is the maximum size of an encoded chain in bytes.
-	MaxChain = 16 << 20
+	MaxChain = ledger.MaxHandovers
 
 	chainFormat = 1
 )
@@ -96,6 +96,12 @@ func (c *Chain) Find(network ledger.Hash) *ledger.Genesis {
 	return nil
 }
 
+// Certifies reports whether a certified link leads to a network.
+func (c *Chain) Certifies(network ledger.Hash) bool {
+	i := c.Index(network)
+	return i > 0 && c.Links[i-1].Certified
+}
+
 // Root returns the earliest network from which only certified links lead to network number i. Its
 // ID is the one that people compare.
 func (c *Chain) Root(i int) *ledger.Genesis {
@@ -145,6 +151,23 @@ func (c *Chain) Rival(other *Chain) *ledger.Genesis {
 		}
 	}
 	return nil
+}
+
+// ChainOf returns the chain in an entry file, which ends with the file's newest network.
+func ChainOf(f *ledger.EntryFileReader) (*Chain, error) {
+	encoded := f.Handovers()
+	if len(encoded) == 0 {
+		return NewChain(f.Genesis()), nil
+	}
+
+	c, err := ParseChain(encoded)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ledger.ErrEntryFile, err)
+	}
+	if c.Last().Network() != f.Genesis().Network() {
+		return nil, fmt.Errorf("%w: its handovers lead to another network", ledger.ErrEntryFile)
+	}
+	return c, nil
 }
 
 // IsChain reports whether raw is meant as a chain rather than a genesis document.

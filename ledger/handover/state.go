@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/record"
 )
 
 // Entry is a handover record at its position in a log.
@@ -14,6 +15,22 @@ type Entry struct {
 	*Record
 	ledger.Citation
 	Disputed bool
+}
+
+// AppendEntry appends e if it is a well-formed handover record.
+func AppendEntry(entries []Entry, e *ledger.Entry, disputed bool) []Entry {
+	if e.Header.Kind != Kind {
+		return entries
+	}
+	parsed, err := record.Parse(e.Record)
+	if err != nil {
+		return entries
+	}
+	decoded, err := Decode(parsed.Payload())
+	if err != nil {
+		return entries
+	}
+	return append(entries, Entry{Record: decoded, Citation: e.Citation(), Disputed: disputed})
 }
 
 // InPast reports whether entry x is in the causal past of entry of.

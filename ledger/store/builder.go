@@ -275,12 +275,15 @@ func (b *builder) append(d *draft) (Ack, error) {
 	if ref, ok, err := b.findDuplicate(d.contentKey, d); err != nil {
 		return Ack{}, err
 	} else if ok {
-		return Ack{}, &DuplicateError{ref}
+		return Ack{}, &DuplicateError{Ref: ref}
+	}
+	if d.repeats != nil {
+		return Ack{}, d.repeats
 	}
 	if ref, ok, err := b.findDuplicate(d.headerKey, d); err != nil {
 		return Ack{}, err
 	} else if ok {
-		return Ack{}, &ConflictError{ref}
+		return Ack{}, &ConflictError{Ref: ref}
 	}
 	log := &ledger.Log{Origin: s.origin}
 	if h, ok := b.logs[s.origin]; ok {
@@ -297,7 +300,7 @@ func (b *builder) append(d *draft) (Ack, error) {
 	b.noteCited(seen, e.Header.Seq)
 	s.own.signed.Add(1)
 	position := b.add(&checkedEntry{Entry: e, facts: d.Facts, contentKey: d.contentKey, headerKey: d.headerKey, hops: min(d.Hops, ledger.MaxHops)}, true)
-	return Ack{Ref: Ref{s.origin, e.Header.Seq}, Hash: e.Hash, Height: e.Header.Height, Position: position}, nil
+	return Ack{Ref: Ref{s.origin, e.Header.Seq}, Hash: e.Hash, Height: e.Header.Height, Position: d.offset + position}, nil
 }
 
 // ingest adds entries received from other nodes.
@@ -549,18 +552,23 @@ func (b *builder) findDuplicate(key string, d *draft) (Ref, bool, error) {
 	if err != nil {
 		return Ref{}, false, err
 	}
-	othersCount := !isPartyLocal(d.Kind) || d.Hops > 1
 	for _, p := range places {
 		if int(p.Log) >= len(b.byNum) {
 			return Ref{}, false, fmt.Errorf("%s refers to unknown log %d", key, p.Log)
 		}
 		o := b.byNum[p.Log]
 		_, disputed := b.frozenAt(o, p.Seq)
-		if o == b.s.origin || othersCount && b.s.genesis.Names(o) && !disputed {
+		if d.yieldsTo(o == b.s.origin, b.s.genesis.Names(o) && !disputed) {
 			return Ref{o, p.Seq}, true, nil
 		}
 	}
 	return Ref{}, false, nil
+}
+
+// yieldsTo reports whether an entry with the draft's header keeps the draft out of this node's log.
+// The entry is in the node's own log, in the undisputed part of a party's log, or in neither.
+func (d *draft) yieldsTo(own, party bool) bool {
+	return own || party && (!isPartyLocal(d.Kind) || d.Hops > 1)
 }
 
 // isPartyLocal reports whether records of a kind count only in the log of the party that accepted them.

@@ -34,6 +34,8 @@
 //	format.go      format versions and migration
 //	read.go        lookups by position, content, header and arrival; merge.go merges logs
 //	records.go     deduplicated views of records
+//	earlier.go     records that the ledgers of earlier networks already hold
+//	arrivals.go    keeps the arrival order when one copy of a ledger replaces another
 //	view.go        immutable views of the ledger; difference.go compares two of them
 //	readahead.go   read-ahead for incremental counters
 //	soundness.go   validation of disputed entries

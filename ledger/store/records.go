@@ -19,7 +19,8 @@ import (
 // A record is identified by its kind and content. It may appear in several entries if a client
 // submitted it to several nodes. The functions in this file count it once, at the entry that
 // arrived here first. Records that share only a header are distinct; otherwise the first party to
-// use a header could hide what others publish under it.
+// use a header could hide what others publish under it. A record that an earlier network holds is
+// counted there; see [SetEarlier].
 //
 // Besides the on-disk indexes they use an in-memory index per queried kind. It takes 8 bytes per
 // record and is built on first use, in about half a second per million records.
@@ -80,6 +81,7 @@ func (x *recordIndex) scan(ctx context.Context, s *Store, kind string) error {
 	}
 	defer func() { _ = snapshot.Close() }()
 	fresh := recordIndex{}
+	earlier := s.earlierWith(ctx, kind)
 	value, err := snapshot.Get(ctx, raw.Key(raw.PrefixKind+kind))
 	if errors.Is(err, ds.ErrNotFound) {
 		return nil
@@ -102,14 +104,14 @@ func (x *recordIndex) scan(ctx context.Context, s *Store, kind string) error {
 			return damage(string(pair.Key), "%v", err)
 		}
 		if next != id || len(places) == 0 {
-			if err := fresh.take(ctx, snapshot, id, places); err != nil {
+			if err := fresh.take(ctx, snapshot, earlier, kind, id, places); err != nil {
 				return err
 			}
 			id, places = next, places[:0]
 		}
 		places = append(places, p)
 	}
-	if err := fresh.take(ctx, snapshot, id, places); err != nil {
+	if err := fresh.take(ctx, snapshot, earlier, kind, id, places); err != nil {
 		return err
 	}
 	slices.Sort(fresh.skipped)
@@ -118,8 +120,12 @@ func (x *recordIndex) scan(ctx context.Context, s *Store, kind string) error {
 }
 
 // take adds the records that share one header.
-func (x *recordIndex) take(ctx context.Context, snapshot Snapshot, id uuid.UUID, places []raw.Place) error {
-	if len(places) <= 1 {
+func (x *recordIndex) take(ctx context.Context, snapshot Snapshot, earlier []Earlier, kind string, id uuid.UUID, places []raw.Place) error {
+	mayRepeat, err := mayHold(ctx, earlier, kind, id)
+	if err != nil {
+		return err
+	}
+	if len(places) <= 1 && !mayRepeat {
 		for range places {
 			x.times.add(raw.UUIDTime(id))
 		}
@@ -136,7 +142,7 @@ func (x *recordIndex) take(ctx context.Context, snapshot Snapshot, id uuid.UUID,
 			return err
 		}
 	}
-	firsts, later, err := splitDuplicates(entries)
+	firsts, later, err := splitDuplicates(ctx, entries, earlier)
 	if err != nil {
 		return err
 	}
@@ -175,6 +181,9 @@ func (x *recordIndex) next(ctx context.Context, s *Store, kind string) error {
 // arrivedBefore reports whether an earlier entry has the same record.
 func (s *Store) arrivedBefore(ctx context.Context, e *Stored) (bool, error) {
 	kind := e.Header.Kind
+	if held, err := holdsRecord(ctx, s.earlierWith(ctx, kind), e); held || err != nil {
+		return held, err
+	}
 	if named, err := s.ByHeader(ctx, kind, e.Header.RecordUUID); err != nil || len(named) == 1 { // fast path for the common case
 		return false, err
 	}
@@ -204,8 +213,8 @@ func contentOf(e *Stored) (record.ContentID, error) {
 }
 
 // splitDuplicates splits entries of one kind into the first copy of each record and the later duplicates,
-// both in arrival order.
-func splitDuplicates(entries []*Stored) (firsts, later []*Stored, err error) {
+// both in arrival order. A record that one of the earlier ledgers holds has no first copy here.
+func splitDuplicates(ctx context.Context, entries []*Stored, earlier []Earlier) (firsts, later []*Stored, err error) {
 	slices.SortFunc(entries, func(a, b *Stored) int { return cmp.Compare(a.Position, b.Position) })
 	known := map[record.ContentID]bool{}
 	for _, e := range entries {
@@ -213,7 +222,11 @@ func splitDuplicates(entries []*Stored) (firsts, later []*Stored, err error) {
 		if err != nil {
 			return nil, nil, err
 		}
-		if known[id] {
+		held, err := holdsRecord(ctx, earlier, e)
+		if err != nil {
+			return nil, nil, err
+		}
+		if held || known[id] {
 			later = append(later, e)
 		} else {
 			firsts = append(firsts, e)
@@ -225,12 +238,12 @@ func splitDuplicates(entries []*Stored) (firsts, later []*Stored, err error) {
 
 // firsts returns the first copy of each record among refs, in arrival order. The entries must all
 // have the same kind.
-func (s *Store) firsts(ctx context.Context, refs []Ref) ([]*Stored, error) {
+func (s *Store) firsts(ctx context.Context, refs []Ref, earlier []Earlier) ([]*Stored, error) {
 	entries, err := s.GetAll(ctx, refs)
-	if err != nil || len(entries) <= 1 {
+	if err != nil || len(entries) <= 1 && len(earlier) == 0 {
 		return entries, err
 	}
-	firsts, _, err := splitDuplicates(entries)
+	firsts, _, err := splitDuplicates(ctx, entries, earlier)
 	return firsts, err
 }
 
@@ -248,7 +261,7 @@ func (s *Store) Named(ctx context.Context, kind string, id uuid.UUID) (*Stored, 
 	if own := slices.IndexFunc(refs, func(r Ref) bool { return r.Origin == s.origin }); own >= 0 {
 		return s.Get(ctx, refs[own])
 	}
-	firsts, err := s.firsts(ctx, refs)
+	firsts, err := s.firsts(ctx, refs, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -287,7 +300,13 @@ func (s *Store) RecordNumber(ctx context.Context, kind string, id uuid.UUID) (ui
 	if err != nil {
 		return 0, err
 	}
-	content, err := contentOf(named)
+	return NumberOf(ctx, s, named)
+}
+
+// NumberOf is like [Store.RecordNumber] for the record of an entry, which may be from another ledger.
+func NumberOf(ctx context.Context, s *Store, of *Stored) (uint64, error) {
+	kind := of.Header.Kind
+	content, err := contentOf(of)
 	if err != nil {
 		return 0, err
 	}
@@ -299,18 +318,17 @@ func (s *Store) RecordNumber(ctx context.Context, kind string, id uuid.UUID) (ui
 	if err != nil {
 		return 0, err
 	}
-	for _, e := range copies { // a record is numbered by its first copy
-		if e.Position < named.Position {
-			named = e
-		}
+	if len(copies) == 0 {
+		return 0, fmt.Errorf("record %v of kind %q: %w", content, kind, ErrNotFound)
 	}
+	first := slices.MinFunc(copies, func(a, b *Stored) int { return cmp.Compare(a.Position, b.Position) })
 	x, release, err := s.records(ctx, kind)
 	if err != nil {
 		return 0, err
 	}
 	defer release()
-	before, _ := slices.BinarySearch(x.skipped, named.Position)
-	return named.Position - uint64(before), nil
+	before, _ := slices.BinarySearch(x.skipped, first.Position)
+	return first.Position - uint64(before), nil
 }
 
 // RecordsIn returns how many records of a kind have headers with a time in a span.
@@ -336,11 +354,12 @@ func (s *Store) Latest(ctx context.Context, kind string, span TimeSpan, limit in
 		position uint64
 	}
 	var all []arrived
+	earlier := s.earlierWith(ctx, kind)
 	for timed, err := range s.ByTime(ctx, kind, span) {
 		if err != nil {
 			return nil, false, err
 		}
-		firsts, err := s.firsts(ctx, timed.Refs)
+		firsts, err := s.firsts(ctx, timed.Refs, earlier)
 		if err != nil {
 			return nil, false, err
 		}
@@ -386,6 +405,16 @@ func (t *sortedTimes) add(time uint64) {
 	}
 	i, _ := slices.BinarySearch(block, time)
 	t.blocks[b] = slices.Insert(block, i, time)
+}
+
+// has reports whether time is an element.
+func (t *sortedTimes) has(time uint64) bool {
+	b := sort.Search(len(t.blocks), func(i int) bool { return t.blocks[i][len(t.blocks[i])-1] >= time })
+	if b == len(t.blocks) {
+		return false
+	}
+	_, found := slices.BinarySearch(t.blocks[b], time)
+	return found
 }
 
 // before returns the number of elements less than time.

@@ -44,7 +44,8 @@ var (
 // DuplicateError reports that a record with the same kind and content is already stored. See
 // [Store.Append] for which logs are considered.
 type DuplicateError struct {
-	Ref // the first copy
+	Ref               // the first copy
+	Ended ledger.Hash `json:"ended,omitzero"` // its network, if that is an earlier one
 }
 
 func (e *DuplicateError) Error() string { return fmt.Sprintf("duplicate: already held as %v", e.Ref) }
@@ -53,7 +54,8 @@ func (e *DuplicateError) Error() string { return fmt.Sprintf("duplicate: already
 // See [Store.Append] for which logs are considered. Conflicting records from the network are stored
 // and flagged, but a local one is rejected so that its author finds out.
 type ConflictError struct {
-	Ref // the other record
+	Ref               // the other record
+	Ended ledger.Hash `json:"ended,omitzero"` // its network, if that is an earlier one
 }
 
 func (e *ConflictError) Error() string {
@@ -120,6 +122,8 @@ type Commit struct {
 
 // Store is the ledger of one node. Its methods may be called concurrently.
 type Store struct {
+	earlier func(context.Context) []Earlier // nil in a first network; see [SetEarlier]
+
 	ds      Datastore
 	genesis *ledger.Genesis
 	opts    Options
@@ -246,10 +250,12 @@ type draft struct {
 	*ledger.Draft
 	contentKey string
 	headerKey  string
+	repeats    error  // a duplicate or conflict in an earlier network
+	offset     uint64 // entries of its kind in earlier networks
 }
 
 func newDraft(d *ledger.Draft) draft {
-	return draft{d, raw.ContentKey(d.Kind, d.Facts.ContentID), raw.HeaderKey(d.Kind, d.Facts.Header)}
+	return draft{Draft: d, contentKey: raw.ContentKey(d.Kind, d.Facts.ContentID), headerKey: raw.HeaderKey(d.Kind, d.Facts.Header)}
 }
 
 // fail marks the whole request as failed.
@@ -269,7 +275,8 @@ func (r *request) fail(err error) {
 // count only in the log of the party that accepted them, so another node must not be able to block
 // one by publishing it first. For other kinds, the undisputed entries of members and cosigners are
 // considered too. That also applies to a ballot or vote that was forwarded more than once
-// ([ledger.Draft.Hops]), which is an echo of a record already in the network.
+// ([ledger.Draft.Hops]), which is an echo of a record already in the network. The same rules
+// apply to the ledgers of earlier networks.
 func (s *Store) Append(ctx context.Context, d *ledger.Draft) (Ack, error) {
 	p, err := s.Submit(ctx, d)
 	if err != nil {
@@ -292,6 +299,9 @@ func (s *Store) Submit(ctx context.Context, drafts ...*ledger.Draft) (Pending, e
 	r := &request{drafts: make([]draft, len(drafts))}
 	for i, d := range drafts {
 		r.drafts[i] = newDraft(d)
+	}
+	if err := s.checkEarlier(ctx, r.drafts); err != nil {
+		return Pending{}, err
 	}
 	return s.enqueue(ctx, r)
 }

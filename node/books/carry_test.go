@@ -3,6 +3,7 @@ package books_test
 import (
 	"bytes"
 	"context"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/book"
 	"pyvnode/ledger/handover"
+	"pyvnode/ledger/handover/handovertest"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
@@ -25,27 +27,40 @@ type network struct {
 	genesis *ledger.Genesis
 	parties map[string]*nodetest.Party
 	books   map[string]books.Books
-	before  *records.Earlier
+	chain   *handover.Chain
+	cuts    []*store.Store // of the earlier networks
 }
 
-func newNetwork(t *testing.T, before *records.Earlier, members ...string) *network {
+// Chain and Open implement [records.Source].
+func (n *network) Chain() (*handover.Chain, error) { return n.chain, nil }
+
+func (n *network) Open(_ context.Context, want *ledger.Predecessor) (*store.Store, string, error) {
+	return n.cuts[n.chain.Index(want.Network)], "", nil
+}
+
+func namedDoc(members ...string) ledger.GenesisDoc {
 	doc := ledgertest.Doc(members...)
 	doc.Parties = ledger.Parties{}
 	for _, name := range members {
 		doc.Parties[ledgertest.Origin(name)] = strings.TrimSuffix(name, "2") // alice2 is alice's second key
 	}
-	if before != nil {
-		doc.Predecessor = &ledger.Predecessor{Network: before.Genesis().Network(), Digest: before.Holding().Digest}
-	}
-	n := &network{t, ledgertest.Genesis(t, doc), map[string]*nodetest.Party{}, map[string]books.Books{}, before}
+	return doc
+}
+
+func firstNetwork(t *testing.T, members ...string) *network {
+	return newNetwork(t, handover.NewChain(ledgertest.Genesis(t, namedDoc(members...))), nil, members...)
+}
+
+func newNetwork(t *testing.T, chain *handover.Chain, cuts []*store.Store, members ...string) *network {
+	n := &network{t, chain.Last(), map[string]*nodetest.Party{}, map[string]books.Books{}, chain, cuts}
 	upToDate := func(ledger.Origin) (bool, bool) { return true, true }
-	if before != nil {
+	if len(cuts) > 0 {
 		upToDate = func(ledger.Origin) (bool, bool) { return false, false } // everybody else is offline
 	}
 	for _, name := range members {
 		p := nodetest.Opened(t, n.genesis, store.Options{Key: ledgertest.Key(name)})
 		p.Own = ledgertest.Origin(name)
-		records.SetPredecessor(p.Reader, func(context.Context) *records.Earlier { return before })
+		records.Link(p.Reader, n)
 		n.parties[name], n.books[name] = p, books.NewBooks(p.Reader, p.Writer, nil, upToDate)
 	}
 	return n
@@ -67,12 +82,43 @@ func (n *network) sync() {
 // next ends the network. Without terms, its successor is uncertified.
 func (n *network) next(terms *handover.Terms, members ...string) *network {
 	n.sync()
-	var cut *records.Reader
-	for _, p := range n.parties {
-		cut = records.NewReader(p.S, nil)
+	t := n.t
+	signers := slices.Sorted(maps.Keys(n.parties))
+	cut := nodetest.Opened(t, n.genesis, store.Options{})
+	var file bytes.Buffer
+	_, err := n.parties[signers[0]].ExportEntries(t.Context(), &file, nil)
+	nodetest.Must(t, err)
+	_, err = cut.ImportEntries(t.Context(), &file, nil)
+	nodetest.Must(t, err)
+
+	doc := namedDoc(members...)
+	if terms == nil {
+		signers = nil
+	} else {
+		proposed := handovertest.Terms(t, n.genesis, signers[0], doc)
+		proposed.Keys = terms.Keys
+		proposed.Books = terms.Books
+		n.appendHandover(cut.S, signers[0], handover.ActionPropose, proposed)
+		for _, name := range signers {
+			n.appendHandover(cut.S, name, handover.ActionSeal, proposed)
+		}
 	}
-	records.SetPredecessor(cut, func(context.Context) *records.Earlier { return n.before })
-	return newNetwork(n.t, records.NewEarlier(cut, "", terms), members...)
+	chain := handovertest.Extend(t, n.chain, doc, cut.Holding().Digest, signers...)
+	return newNetwork(t, chain, append(slices.Clip(n.cuts), cut.S), members...)
+}
+
+// appendHandover adds a handover record to a party's log in the cut.
+func (n *network) appendHandover(cut *store.Store, party string, action handover.Action, terms *handover.Terms) {
+	t := n.t
+	log := &ledger.Log{Origin: ledgertest.Origin(party)}
+	for e, err := range cut.Log(t.Context(), log.Origin, 0, ledger.MaxSeq) {
+		nodetest.Must(t, err)
+		log.Advance(e)
+	}
+	e, err := log.Sign(n.genesis, ledgertest.Key(party), handovertest.Draft(t, n.genesis, party, action, terms), nil, 0, nil)
+	nodetest.Must(t, err)
+	_, err = cut.Ingest(t.Context(), e)
+	nodetest.Must(t, err)
 }
 
 func (n *network) act(who string, acts ...books.BookAct) {
@@ -102,7 +148,8 @@ func (n *network) balance(who string) *books.BookBalance {
 }
 
 func (n *network) forwarding(who string) *books.Forwarding {
-	return &books.Forwarding{Now: n.books[who], Before: books.NewBooks(n.before.Reader, nil, n.before.Books, nil), Here: n.genesis, Own: ledgertest.Origin(who)}
+	before := slices.Collect(records.History(n.t.Context(), n.parties[who].Reader))[0]
+	return &books.Forwarding{Now: n.books[who], Before: books.NewBooks(before.Reader, nil, before.Books, nil), Here: n.genesis, Own: ledgertest.Origin(who)}
 }
 
 func (n *network) bring(who string, roles books.NewBook) {
@@ -126,7 +173,7 @@ var reliefAccounts = []books.BookAct{
 // reliefNetwork returns a network in which alice keeps a book with a gift of 100. Bob, carol and dave
 // are its trustees, and bob approves large payments.
 func reliefNetwork(t *testing.T) *network {
-	n := newNetwork(t, nil, "alice", "bob", "carol", "dave")
+	n := firstNetwork(t, "alice", "bob", "carol", "dave")
 	n.act("alice", books.BookAct{Create: &books.NewBook{Title: "Relief", Trustees: []string{"bob", "carol", "dave"}, Approver: "bob", Above: []string{"80.00 USD/2"}}})
 	n.act("alice", reliefAccounts...)
 	n.act("alice", posting("donation", "G1", "2026-01-10", "100"))
@@ -257,7 +304,7 @@ func TestCarryResumes(t *testing.T) {
 	}
 	for written := range entries {
 		for _, again := range []bool{false, true} {
-			n := newNetwork(t, done.before, "alice", "bob")
+			n := newNetwork(t, done.chain, done.cuts, "alice", "bob")
 			if written > 0 {
 				_, err := n.parties["alice"].S.Ingest(t.Context(), entries[:written]...)
 				nodetest.Must(t, err)
@@ -309,6 +356,11 @@ func TestDifferentBookIsNotJoined(t *testing.T) {
 			if same := want == ""; f.Joined != same || (len(f.ComparedBy) == 1) != same || !strings.Contains(strings.Join(f.Differences, ";"), want) {
 				t.Errorf("%+v", f)
 			}
+			all, err := books.Recount(t.Context(), n.books["dave"], nil)
+			nodetest.Must(t, err)
+			if failures := strings.Join(all[0].Failures, ";"); (failures == "") != (want == "") || !strings.Contains(failures, want) {
+				t.Errorf("the recount fails with %q", failures)
+			}
 		})
 	}
 }
@@ -347,7 +399,7 @@ func TestOldTrusteesAgreeToAnUnnamedWriter(t *testing.T) {
 
 func TestStrangerCannotContinueABookWithoutTrustees(t *testing.T) {
 	t.Parallel()
-	first := newNetwork(t, nil, "alice", "bob")
+	first := firstNetwork(t, "alice", "bob")
 	first.act("alice", books.BookAct{Create: &books.NewBook{Title: "Relief"}})
 	first.act("alice", reliefAccounts...)
 	for who, joined := range map[string]bool{"alice": true, "bob": false} {

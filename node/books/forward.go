@@ -75,6 +75,11 @@ type BookForward struct {
 	Earlier []record.ContentID `json:"earlier,omitempty"`
 }
 
+// mismatches returns the differences that speak against the book's opening.
+func (f *BookForward) mismatches() []string {
+	return slices.DeleteFunc(slices.Clone(f.Differences), func(d string) bool { return d == noEarlierLedger || d == nobodyRemains })
+}
+
 // forwardStatus returns the book that this one was brought forward from, or nil if there is none.
 func (v *bookView) forwardStatus(own ledger.Origin) *BookForward {
 	f := v.Forward()
@@ -474,9 +479,7 @@ func (f *Forwarding) Compare(ctx context.Context, name string, dry bool, p probl
 		}
 	}
 	if slices.Sort(out.Differences); len(out.Differences) == 0 {
-		out.Differences = slices.DeleteFunc(append(out.Differences, b.Forward.Differences...), func(d string) bool {
-			return d == noEarlierLedger || d == nobodyRemains
-		})
+		out.Differences = append(out.Differences, b.Forward.mismatches()...)
 	}
 	if len(out.Differences) > 0 || dry {
 		return out, nil

@@ -15,6 +15,7 @@ import (
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
+	"pyvnode/ledger/upgrade"
 	"pyvnode/node/problem"
 )
 
@@ -122,6 +123,21 @@ func (a *Audits) Keep(r *audit.Report) error {
 	return durable.WriteFile(a.path(), raw, 0o600)
 }
 
+// CompleteAudit extends the report on a data directory's ledger to its earlier networks, and warns if
+// the node knows that it is behind.
+func CompleteAudit(ctx context.Context, dir string, r *audit.Report, o audit.Options) error {
+	if w, _ := Behind(dir, r.Parties, r.Frontier); w != nil && store.HomeOf(dir, r.Network) == dir {
+		r.Warnings = append(r.Warnings, audit.Warning{Reason: audit.WarnBehind, Message: w.Message})
+	}
+	return audit.Earlier(ctx, dir, r, o, func(ctx context.Context, dir string, o audit.Options) (one *audit.Report, err error) {
+		err = upgrade.Ledger(ctx, dir, upgrade.Options{}, func() (err error) {
+			one, err = audit.Directory(ctx, dir, o)
+			return err
+		})
+		return one, err
+	})
+}
+
 // ErrAuditing means that an audit is already in progress.
 var ErrAuditing = problem.New(problem.ClassFailure, "auditing", "an audit is under way already", "wait until it has ended, or stop it")
 
@@ -142,12 +158,15 @@ func (a *Audits) Begin(open func() (store.Snapshot, error), g *ledger.Genesis, w
 	a.run = run
 	a.running.Go(func() {
 		defer stop()
-		report, err := audit.Datastore(ctx, store.ReadOnly(snapshot), g, audit.Options{Workers: workers, Progress: func(p audit.Progress) {
+		o := audit.Options{Workers: workers, Progress: func(p audit.Progress) {
 			a.mu.Lock()
 			defer a.mu.Unlock()
 			run.Done, run.Total = p.Done, p.Total
-		}})
-		err = errors.Join(err, snapshot.Close())
+		}}
+		report, err := audit.Datastore(ctx, store.ReadOnly(snapshot), g, o)
+		if err = errors.Join(err, snapshot.Close()); err == nil {
+			err = CompleteAudit(ctx, a.dir, report, o)
+		}
 		if err == nil {
 			report.Source = "running node"
 			err = a.Keep(report)

@@ -20,7 +20,7 @@ func Books() Table[books.Books] { return bookkeeping }
 // The operations on books.
 var (
 	ListBooks = add(&bookkeeping, Unary(books.Books.List, Spec{
-		Socket: "/v1/books/list", Route: "GET /books", Needs: users.Treasurer,
+		Socket: "/v1/books/list", Route: "GET /books", Query: "earlier", Needs: users.Treasurer,
 		Summary: "Books, with their open proposals.",
 	}))
 	ActInBook = add(&bookkeeping, Unary(books.Books.Act, Spec{

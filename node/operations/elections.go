@@ -18,7 +18,7 @@ func Elections() Table[ballots.Elections] { return elections }
 var (
 	ListBallots = add(&elections, Unary(ballots.Elections.List, Spec{
 		Socket: "/v1/elections/list", Route: "GET /elections", Query: "earlier",
-		Summary: "Ballots. With earlier, also those from before the parties last changed.",
+		Summary: "Ballots, including those from before the parties changed.",
 	}))
 	ActInBallot = add(&elections, Unary(ballots.Elections.Act, Spec{
 		Socket: "/v1/elections/act", Route: "POST /elections",

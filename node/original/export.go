@@ -15,7 +15,6 @@ import (
 	"github.com/google/uuid"
 
 	"pyvnode/ledger/durable"
-	"pyvnode/ledger/store"
 	"pyvnode/legacy"
 	"pyvnode/legacy/chainfile"
 	"pyvnode/legacy/dataroot"
@@ -78,13 +77,13 @@ type Exported struct {
 // order. The original cannot distinguish records with the same kind and header, so the export makes
 // it serve the one that this node serves to original clients. If the result would have no
 // administrator, Export returns a [*LocksOutError] before writing anything.
-func Export(ctx context.Context, s *store.Store, b *dataroot.Builder, o ExportOptions) (*Exported, error) {
-	e := &exporter{ExportOptions: o, from: ledgerRecords{s}, to: b, sum: &Exported{Kinds: map[string]uint64{}}}
+func Export(ctx context.Context, r *records.Reader, b *dataroot.Builder, o ExportOptions) (*Exported, error) {
+	e := &exporter{ExportOptions: o, from: ledgerRecords{records.Distinct{Reader: r}}, to: b, sum: &Exported{Kinds: map[string]uint64{}}}
 	if err := e.users(ctx); err != nil {
 		return nil, err
 	}
 	for _, kind := range e.from.Kinds() {
-		e.total += s.Count(kind)
+		e.total += records.Count(ctx, r, kind)
 	}
 	for _, kind := range e.from.Kinds() {
 		if err := e.kind(ctx, kind); err != nil {

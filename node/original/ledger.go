@@ -6,11 +6,9 @@ import (
 	"iter"
 	"log/slog"
 	"math"
-	"slices"
 
 	"github.com/google/uuid"
 
-	"pyvnode/ledger"
 	"pyvnode/ledger/store"
 	"pyvnode/legacy"
 	"pyvnode/node/access/authority"
@@ -22,8 +20,8 @@ import (
 	"pyvnode/p2p"
 )
 
-// ledgerRecords gives original clients read access to the store.
-type ledgerRecords struct{ s *store.Store }
+// ledgerRecords gives original clients read access to the records of all networks.
+type ledgerRecords struct{ all records.Distinct }
 
 // Ledger adapts a node's ledger to [legacy.Ledger].
 type Ledger struct {
@@ -37,7 +35,7 @@ type Ledger struct {
 
 // NewLedger returns the ledger from which original clients are served.
 func NewLedger(o Options) Ledger {
-	return Ledger{ledgerRecords{o.Store}, o.Writer, o.Users, o.Log, o.Journal, nil}
+	return Ledger{ledgerRecords{records.Distinct{Reader: o.Reader}}, o.Writer, o.Users, o.Log, o.Journal, nil}
 }
 
 // author identifies the submitter of a record. For a client, that is the user with their current
@@ -81,11 +79,11 @@ func (l Ledger) explain(ctx context.Context, out *records.Outcome, by authority.
 	if errors.As(err, &denied) || errors.As(err, &personal) {
 		// Original servers echo back the records they are sent, so a stored record is a duplicate
 		// regardless of who submits it.
-		held, failed := l.s.ByContent(ctx, out.Kind, out.ContentID)
+		found, failed := l.all.Reader.Have(ctx, records.Reference{Content: &out.ContentID}, out.Kind)
 		switch {
 		case failed != nil:
 			return failed
-		case len(held) > 0:
+		case found.Held:
 			return legacy.ErrDuplicate
 		case denied != nil:
 			l.log.Warn("record refused: the author lacks a required role", "kind", out.Kind, "action", denied.Action, "header", out.Header, "by", by.Who,
@@ -122,50 +120,50 @@ func (l Ledger) explain(ctx context.Context, out *records.Outcome, by authority.
 }
 
 // Known implements [legacy.Ledger]. As on an original server, the kind "vote" always exists.
-func (r ledgerRecords) Known(kind string) bool { return kind == "vote" || r.s.Count(kind) > 0 }
+func (r ledgerRecords) Known(kind string) bool {
+	return kind == "vote" || records.Count(context.Background(), r.all.Reader, kind) > 0
+}
 
 // Strength implements [legacy.Ledger].
-func (r ledgerRecords) Strength(kind string) int { return r.s.Genesis().StrengthOf(kind) }
+func (r ledgerRecords) Strength(kind string) int { return r.all.Reader.Genesis().StrengthOf(kind) }
 
 // Count implements [legacy.Ledger].
 func (r ledgerRecords) Count(ctx context.Context, kind string) (uint64, error) {
-	return r.s.RecordCount(ctx, kind)
+	n, err := r.all.Count(ctx, kind)
+	return n, readError(err)
 }
 
 // Get implements [legacy.Ledger].
 func (r ledgerRecords) Get(ctx context.Context, kind string, header uuid.UUID) (legacy.Record, error) {
-	e, err := r.s.Named(ctx, kind, header)
+	e, err := r.all.Named(ctx, kind, header)
 	return recordOf(e, err)
 }
 
 // At implements [legacy.Ledger].
 func (r ledgerRecords) At(ctx context.Context, kind string, position uint64) (legacy.Record, error) {
-	return recordOf(r.at(ctx, kind, position))
+	return recordOf(r.all.At(ctx, kind, position))
 }
 
 // Position implements [legacy.Ledger].
 func (r ledgerRecords) Position(ctx context.Context, kind string, header uuid.UUID) (uint64, error) {
-	n, err := r.s.RecordNumber(ctx, kind, header)
-	if errors.Is(err, store.ErrNotFound) {
-		err = legacy.ErrNotFound
-	}
-	return n, err
+	n, err := r.all.Number(ctx, kind, header)
+	return n, readError(err)
 }
 
-func (r ledgerRecords) at(ctx context.Context, kind string, position uint64) (*store.Stored, error) {
-	ref, err := r.s.RecordAt(ctx, kind, position)
-	if err != nil {
-		return nil, err
+// readError converts the error of a query to the corresponding error of package legacy.
+func readError(err error) error {
+	switch {
+	case errors.Is(err, store.ErrNotFound):
+		return legacy.ErrNotFound
+	case errors.As(err, new(*records.MissingError)):
+		return &legacy.RefusedError{Reason: "this node has yet to fetch its older records; try again later", NotNow: true}
 	}
-	return r.s.Get(ctx, ref)
+	return err
 }
 
 func recordOf(e *store.Stored, err error) (legacy.Record, error) {
-	if errors.Is(err, store.ErrNotFound) {
-		err = legacy.ErrNotFound
-	}
 	if err != nil {
-		return legacy.Record{}, err
+		return legacy.Record{}, readError(err)
 	}
 	return legacy.Record{Header: e.Header.RecordUUID, Packed: e.Record, Hops: e.Hops}, nil
 }
@@ -176,7 +174,8 @@ func (r ledgerRecords) Between(ctx context.Context, kind string, from, to float6
 	if !ok {
 		return nil, false, nil
 	}
-	return r.s.Latest(ctx, kind, span, limit)
+	headers, more, err := r.all.Latest(ctx, kind, span, limit)
+	return headers, more, readError(err)
 }
 
 // CountBetween implements [legacy.Ledger].
@@ -185,7 +184,8 @@ func (r ledgerRecords) CountBetween(ctx context.Context, kind string, from, to f
 	if !ok {
 		return 0, nil
 	}
-	return r.s.RecordsIn(ctx, kind, span)
+	n, err := r.all.CountIn(ctx, kind, span)
+	return n, readError(err)
 }
 
 // All implements [legacy.Ledger].
@@ -207,27 +207,22 @@ func (r ledgerRecords) All(ctx context.Context, kind string) iter.Seq2[legacy.Re
 
 // Kinds implements [replicate.Source]. It omits witness entries, which mean nothing to original
 // servers and lack the proof of work they require.
-func (r ledgerRecords) Kinds() []string {
-	return slices.DeleteFunc(r.s.Kinds(), func(kind string) bool { return kind == ledger.KindWitness })
-}
+func (r ledgerRecords) Kinds() []string { return r.all.Kinds(context.Background()) }
 
 // Watch implements [replicate.Source].
-func (r ledgerRecords) Watch() (changed <-chan struct{}, stop func()) { return r.s.Watch() }
+func (r ledgerRecords) Watch() (changed <-chan struct{}, stop func()) { return r.all.Reader.Watch() }
 
 // replicationSource adapts a node's ledger to [replicate.Source]. It counts only hops that involve
 // original servers. Hops between nodes are internal to the network, are not recorded in entries,
 // and cannot cause loops, since a network stores a record once. A record submitted at another node
 // is therefore forwarded as if a client had submitted it here.
-type replicationSource struct {
-	Ledger
-	own ledger.Origin
-}
+type replicationSource struct{ Ledger }
 
 // At implements [replicate.Source].
 func (l replicationSource) At(ctx context.Context, kind string, position uint64) (legacy.Record, error) {
-	e, err := l.at(ctx, kind, position)
+	e, err := l.all.At(ctx, kind, position)
 	r, err := recordOf(e, err)
-	if err == nil && e.Header.Origin != l.own {
+	if err == nil && !l.all.IsOwn(ctx, e) {
 		r.Hops = 0
 	}
 	return r, err

@@ -58,7 +58,8 @@ func newParty(t testing.TB, strength int, private ...string) *party {
 }
 
 func (p *party) ledger() Ledger {
-	return NewLedger(Options{Store: p.s, Writer: p.Writer, Users: p.users, Journal: p.notes, Log: slog.New(slog.DiscardHandler)})
+	r := records.NewReader(p.s, new(ledgertest.Origin("alice")))
+	return NewLedger(Options{Reader: r, Writer: p.Writer, Users: p.users, Journal: p.notes, Log: slog.New(slog.DiscardHandler)})
 }
 
 func (p *party) count(t *testing.T, kind string) uint64 {

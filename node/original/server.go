@@ -10,10 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/record"
-	"pyvnode/ledger/store"
 	"pyvnode/legacy"
 	"pyvnode/legacy/replicate"
 	"pyvnode/node/access/journal"
@@ -45,8 +43,7 @@ func OptionsOf(c *settings.Config) *legacy.Options {
 type Options struct {
 	Server  legacy.Options // Logger is ignored
 	Login   Login          // credentials for replication hosts
-	Store   *store.Store
-	Own     ledger.Origin
+	Reader  *records.Reader
 	Writer  *intake.Writer
 	Users   *users.Accounts
 	Journal *journal.Journal
@@ -161,7 +158,7 @@ func (s *Server) replicate() error {
 	}
 	s.replication, err = replicate.Start(replicate.Options{
 		Dir: s.o.Server.Dir, Hosts: s.server.Hosts, User: s.o.Login.User, Password: strings.TrimRight(string(record.TrimMark(password)), "\r\n"),
-		MaxHops: uint32(s.o.Store.Genesis().MaxHops), Logger: s.o.Log,
-	}, replicationSource{s.ledger, s.o.Own})
+		MaxHops: uint32(s.o.Reader.Genesis().MaxHops), Logger: s.o.Log,
+	}, replicationSource{s.ledger})
 	return err
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 )
@@ -25,7 +24,7 @@ type Arrivals struct {
 // Arrivals returns a feed of the entries that arrive from now on.
 func (r *Reader) Arrivals() *Arrivals {
 	a := &Arrivals{r: r, seen: map[string]uint64{}}
-	a.arrived()
+	a.arrived(context.Background())
 	return a
 }
 
@@ -35,9 +34,9 @@ type kindCount struct {
 	n    uint64
 }
 
-func (a *Arrivals) arrived() (since []kindCount) {
-	for _, kind := range (Listing{}).kinds(a.r) {
-		if now := a.r.s.Count(kind); now > a.seen[kind] {
+func (a *Arrivals) arrived(ctx context.Context) (since []kindCount) {
+	for _, kind := range (Listing{}).kinds(ctx, a.r) {
+		if now := Count(ctx, a.r, kind); now > a.seen[kind] {
 			since = append(since, kindCount{kind, now - a.seen[kind]})
 			a.seen[kind] = now
 		}
@@ -49,29 +48,49 @@ func (a *Arrivals) arrived() (since []kindCount) {
 // entries. If there are more than most, it returns a sample across all kinds and the number
 // omitted. Entries that cannot be read are not retried.
 func (a *Arrivals) Next(ctx context.Context, most int) (entries []Listed, others uint64, err error) {
-	since := a.arrived()
+	since := a.arrived(ctx)
 	slices.SortFunc(since, func(a, b kindCount) int { return cmp.Compare(a.n, b.n) })
-	var refs []store.Ref
+	var stored []*store.Stored
 	for i, of := range since {
-		share := min(of.n, uint64((most-len(refs))/(len(since)-i))) // frequent kinds get the quota that rare kinds leave
+		share := min(of.n, uint64((most-len(stored))/(len(since)-i))) // frequent kinds get the quota that rare kinds leave
 		to := a.seen[of.kind]
-		some, err := a.r.s.Arrivals(ctx, of.kind, to-share, to)
+		some, err := a.r.arrivals(ctx, of.kind, to-share, to)
 		if err != nil {
 			return nil, 0, err
 		}
-		refs, others = append(refs, some...), others+of.n-share
+		stored = append(stored, some...)
+		others += of.n - share
 	}
-	stored, err := a.r.s.GetAll(ctx, refs)
-	if err != nil {
-		return nil, 0, err
-	}
-	slices.SortStableFunc(stored, func(a, b *store.Stored) int { return ledger.CompareCanonical(b.Entry, a.Entry) })
+	slices.SortStableFunc(stored, func(x, y *store.Stored) int { return a.r.compare(ctx, y.Entry, x.Entry) })
 	for _, e := range stored {
-		l := a.r.listed(e.Entry)
+		l := a.r.listed(ctx, e.Entry)
 		l.Says = contentLine(e)
 		entries = append(entries, l)
 	}
 	return entries, others, nil
+}
+
+// arrivals returns the entries of a kind with from ≤ position < to. Positions continue from each
+// network to the next.
+func (r *Reader) arrivals(ctx context.Context, kind string, from, to uint64) (all []*store.Stored, err error) {
+	for _, l := range Ledgers(ctx, r) {
+		refs, err := l.s.Arrivals(ctx, kind, from, to)
+		if err != nil {
+			return nil, err
+		}
+		if len(refs) > 0 {
+			entries, err := l.s.GetAll(ctx, refs)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, entries...)
+		}
+
+		n := l.s.Count(kind)
+		from -= min(from, n)
+		to -= min(to, n)
+	}
+	return all, ctx.Err()
 }
 
 // maxLine is the maximum length in bytes of a content preview.

@@ -2,8 +2,9 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// A [Reader] reads one ledger: a data directory, a snapshot of a running node, or an entry file. It
-// finds records by header, content ID or position, and lists, searches and exports them.
+// A [Reader] reads a data directory, a snapshot of a running node, or an entry file. It finds records
+// by header, content ID or position, and lists, searches and exports them. If the parties have
+// changed, it presents the whole chain of networks as one sequence of records.
 //
 // This package never writes to a ledger. It defines the [Writer] interface, which package intake
 // implements.
@@ -11,7 +12,9 @@
 // # Files
 //
 //	reader.go, find.go, list.go        the ledger's content; lookup; ordered listing
-//	history.go, disputed.go            lookup in earlier networks and in frozen logs
+//	history.go                         the chain of networks
+//	distinct.go                        counts and positions for the original protocol
+//	disputed.go                        lookup in frozen logs
 //	shortid.go                         lengths of abbreviated IDs
 //	arrivals.go, newest.go, paging.go  new entries; pagination
 //	search.go, kinds.go                full-text search; record counts by kind

@@ -2,13 +2,17 @@ package records
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"encoding/base64"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/record"
 	"pyvnode/node/problem"
@@ -32,11 +36,19 @@ func AccusationOf(ev *proof.Evidence) Accusation {
 	}
 }
 
+// AllEvidence returns the evidence of all networks, newest network first.
+func AllEvidence(ctx context.Context, r *Reader) (all []*proof.Evidence) {
+	for _, l := range slices.Backward(Ledgers(ctx, r)) {
+		all = append(all, l.Evidence()...)
+	}
+	return all
+}
+
 // FindEvidence returns the stored evidence identified by name: the accused origin, or an ID prefix
 // of at least 12 digits.
 func (r *Reader) FindEvidence(name string) (*proof.Evidence, error) {
 	const least = 12 // the number of digits shown in lists
-	for _, ev := range r.s.Evidence() {
+	for _, ev := range AllEvidence(context.Background(), r) {
 		if ev.Origin().String() == name || len(name) >= least && strings.HasPrefix(ev.ID().String(), strings.ToLower(name)) {
 			return ev, nil
 		}
@@ -48,11 +60,19 @@ func (r *Reader) FindEvidence(name string) (*proof.Evidence, error) {
 // VerifyEvidence reads binary or base64 evidence and verifies it using only the genesis document.
 // file is used in error messages.
 func VerifyEvidence(in io.Reader, file string, g *ledger.Genesis) (*proof.Evidence, error) {
+	return VerifyEvidenceIn(in, file, handover.NewChain(g))
+}
+
+// VerifyEvidenceIn is like [VerifyEvidence] for evidence from any network of a chain.
+func VerifyEvidenceIn(in io.Reader, file string, chain *handover.Chain) (*proof.Evidence, error) {
 	raw, err := readEvidenceText(in, file)
 	if err != nil {
 		return nil, err
 	}
-	ev, err := ReadEvidence(raw, g)
+	ev, err := proof.ParseEvidence(raw)
+	if err == nil {
+		err = ev.Verify(cmp.Or(chain.Find(ev.Network()), chain.Last()))
+	}
 	if err != nil {
 		return nil, &problem.Problem{Class: problem.ClassBad, Reason: string(audit.ReasonEvidence), Message: fmt.Sprintf("%s proves nothing: %v", file, err),
 			Hint: "do not trust any claim based on it"}

@@ -5,25 +5,66 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/ledger/store"
 )
 
 // ExportEntries writes an entry file with everything that the frontier covers: the evidence, then
 // the entries in canonical order. It returns the number of entries and calls progress after each.
+// It covers one network; see [Reader.ExportChain].
 func (r *Reader) ExportEntries(ctx context.Context, w io.Writer, progress func(done uint64)) (uint64, error) {
 	f, err := ledger.NewEntryFileWriter(w, r.s.Genesis())
 	if err != nil {
 		return 0, err
 	}
+	return r.writeEntries(ctx, f, 0, progress)
+}
+
+// ExportChain is like [Reader.ExportEntries], but includes the available earlier networks and the
+// handovers between them. If the parties have never changed, both write the same file.
+func (r *Reader) ExportChain(ctx context.Context, w io.Writer, progress func(done uint64)) (uint64, error) {
+	if missing := Missing(ctx, r); r.past == nil || r.past.before == nil && !missing.Certified {
+		return r.ExportEntries(ctx, w, progress)
+	}
+	known, err := r.past.source.Chain()
+	if err != nil {
+		return 0, err
+	}
+	chain := handover.NewChain(r.Genesis())
+	if i := known.Index(r.Genesis().Network()); i > 0 {
+		chain = &handover.Chain{First: known.First, Links: known.Links[:i]}
+	}
+
+	var done uint64
+	all := Ledgers(ctx, r)
+	for _, l := range slices.Backward(all) {
+		var f *ledger.EntryFileWriter
+		if l == r {
+			f, err = ledger.NewChainFileWriter(w, l.Genesis(), chain.Bytes(), len(all)-1)
+		} else {
+			f, err = ledger.NewEntryFileWriter(w, l.Genesis())
+		}
+		if err == nil {
+			done, err = l.writeEntries(ctx, f, done, progress)
+		}
+		if err != nil {
+			break
+		}
+	}
+	return done, err
+}
+
+// writeEntries writes r's network to f and closes it. It returns done plus the number of entries.
+func (r *Reader) writeEntries(ctx context.Context, f *ledger.EntryFileWriter, done uint64, progress func(uint64)) (uint64, error) {
 	for _, ev := range r.s.Evidence() {
 		if err := f.WriteEvidence(ev.Bytes()); err != nil {
 			return 0, fmt.Errorf("export: %w", err)
 		}
 	}
-	var done uint64
 	for e, err := range r.s.Chain(ctx) {
 		if err == nil {
 			err = f.Write(e)
@@ -39,21 +80,21 @@ func (r *Reader) ExportEntries(ctx context.Context, w io.Writer, progress func(d
 	return done, f.Close()
 }
 
-// ExportLines is like [Reader.ExportEntries] but writes one [ledger.JSONLine] per entry. If kind is
+// ExportLines is like [Reader.ExportChain] but writes one [ledger.JSONLine] per entry. If kind is
 // not empty, other kinds are skipped. It returns the number of lines and calls progress after each
 // entry, including skipped ones.
 func (r *Reader) ExportLines(ctx context.Context, w io.Writer, kind string, progress func(done uint64)) (uint64, error) {
 	out := bufio.NewWriterSize(w, 256<<10)
 	var line []byte
 	var done, written uint64
-	for e, err := range r.s.Chain(ctx) {
+	for e, err := range canonical(ctx, Ledgers(ctx, r)) {
 		if err != nil {
 			return written, fmt.Errorf("export: %w", err)
 		}
 		if kind == "" || e.Header.Kind == kind {
 			l, err := ledger.NewJSONLine(e)
 			if err == nil {
-				l.Disputed = r.s.Disputed(store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq})
+				l.Disputed = r.holder(ctx, e).s.Disputed(store.Ref{Origin: e.Header.Origin, Seq: e.Header.Seq})
 				line, err = ledger.AppendJSONLine(line[:0], l)
 			}
 			if err == nil {
@@ -82,7 +123,11 @@ func (r *Reader) Exported(ctx context.Context, file io.Reader) bool {
 	}
 	if start[0] != '{' {
 		f, err := ledger.NewEntryFileReader(in)
-		return err == nil && f.Genesis().Network() == r.s.Genesis().Network()
+		if err != nil || len(f.Handovers()) > 0 && (r.past == nil || Missing(ctx, r) != nil) {
+			return false // the file may have networks that r lacks
+		}
+		network := f.Genesis().Network()
+		return InNetwork(ctx, r, network).Genesis().Network() == network
 	}
 	line, err := in.ReadSlice('\n')
 	if err != nil {
@@ -92,8 +137,10 @@ func (r *Reader) Exported(ctx context.Context, file io.Reader) bool {
 	if err != nil || l.Origin == nil || l.Seq == nil || l.Hash == nil {
 		return false
 	}
-	held, err := r.s.Get(ctx, store.Ref{Origin: *l.Origin, Seq: *l.Seq})
-	return err == nil && held.Hash == *l.Hash
+	return slices.ContainsFunc(Ledgers(ctx, r), func(in *Reader) bool {
+		held, err := in.s.Get(ctx, store.Ref{Origin: *l.Origin, Seq: *l.Seq})
+		return err == nil && held.Hash == *l.Hash
+	})
 }
 
 // SameAccusation reports whether a file holds evidence against the same origin as ev.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
@@ -88,7 +89,8 @@ type Outcome struct {
 	Header    uuid.UUID
 	ContentID record.ContentID
 	Fate      Fate
-	Ack       store.Ack // where it was stored
-	Held      store.Ref // position of the duplicate or conflicting record
-	Err       error     // set for every fate except Stored
+	Ack       store.Ack   // where it was stored
+	Held      store.Ref   // position of the duplicate or conflicting record
+	Ended     ledger.Hash // the network of Held, if that is an earlier one
+	Err       error       // set for every fate except Stored
 }

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -22,6 +23,7 @@ type Reference struct {
 	Header  *uuid.UUID
 	Content *record.ContentID
 	Place   *store.Ref
+	network string // the ID of the position's network, or a prefix; may be empty
 	text    string
 }
 
@@ -29,9 +31,14 @@ type Reference struct {
 func (r Reference) String() string { return r.text }
 
 // ParseReference parses a record header (a UUID), a content ID (64 hex digits) or a position
-// ("origin/seq").
+// ("origin/seq" or "network/origin/seq"). Each network numbers its logs from zero, so a position
+// without a network refers to the newest network that has it.
 func ParseReference(text string) (Reference, error) {
 	r := Reference{text: text}
+	if network, place, _ := strings.Cut(text, "/"); isNetworkID(network) && strings.Contains(place, "/") {
+		r.network = network
+		text = place
+	}
 	if origin, seq, ok := strings.Cut(text, "/"); ok {
 		o, err := ledger.ParseOrigin(origin)
 		if err != nil {
@@ -55,6 +62,14 @@ func ParseReference(text string) (Reference, error) {
 		}
 	}
 	return r, fmt.Errorf("%q is not a record reference: want a header (a UUID), a content ID (64 hex digits) or a place (ORIGIN/SEQ)", record.Shorten(text))
+}
+
+// PlaceRef formats a position for [ParseReference]. ended is zero in the current network.
+func PlaceRef(ended ledger.Hash, at store.Ref) string {
+	if ended.IsZero() {
+		return at.String()
+	}
+	return ended.Short() + "/" + at.String()
 }
 
 // Found is an entry that matches a reference.
@@ -81,31 +96,22 @@ type Found struct {
 	Packed     []byte           `json:"-"` // the record in the original protocol's packed form
 }
 
-// Find returns the entries that match a reference, in canonical order, restricted to kind if it is
-// not empty. If this ledger has none, it searches earlier networks, newest first. It returns
-// [store.ErrNotFound] if there are none.
+// Find returns the entries that match a reference, restricted to kind if it is not empty. They are in
+// canonical order, oldest network first. It returns [store.ErrNotFound] if there are none.
 func (r *Reader) Find(ctx context.Context, ref Reference, kind string) ([]Found, error) {
-	r, entries, err := r.locate(ctx, ref, kind)
+	entries, err := r.locate(ctx, ref, kind)
 	if err != nil {
 		return nil, err
 	}
 	if len(entries) == 0 {
 		return nil, fmt.Errorf("%s: %w", ref, store.ErrNotFound)
 	}
-	slices.SortFunc(entries, func(a, b *store.Stored) int { return ledger.CompareCanonical(a.Entry, b.Entry) })
-	found, at := make([]Found, len(entries)), make([]Place, len(entries))
+
+	found := make([]Found, len(entries))
 	for i, e := range entries {
 		if found[i], err = r.describe(ctx, e); err != nil {
 			return nil, err
 		}
-		at[i] = PlaceOf(e.Entry)
-	}
-	standings, err := r.Standings(ctx, at)
-	if err != nil {
-		return nil, err
-	}
-	for i, s := range standings {
-		found[i].Standing = s
 	}
 	return found, nil
 }
@@ -121,7 +127,7 @@ type Presence struct {
 // not empty.
 func (r *Reader) Have(ctx context.Context, ref Reference, kind string) (Presence, error) {
 	p := Presence{Ref: ref.String(), Kinds: []string{}}
-	_, entries, err := r.locate(ctx, ref, kind)
+	entries, err := r.locate(ctx, ref, kind)
 	if err != nil {
 		return p, err
 	}
@@ -134,18 +140,69 @@ func (r *Reader) Have(ctx context.Context, ref Reference, kind string) (Presence
 	return p, nil
 }
 
-// locate returns the newest ledger in which a reference matches, and the matching entries.
-func (r *Reader) locate(ctx context.Context, ref Reference, kind string) (*Reader, []*store.Stored, error) {
-	entries, err := r.matches(ctx, ref, kind)
-	if err != nil || len(entries) > 0 {
-		return r, entries, err
+// locate returns the entries of all networks that match a reference, in canonical order.
+func (r *Reader) locate(ctx context.Context, ref Reference, kind string) (all []*store.Stored, err error) {
+	if ref.network != "" {
+		in, err := FindNetwork(ctx, r, ref.network)
+		if err != nil {
+			return nil, err
+		}
+		return in.matches(ctx, ref, kind)
 	}
-	for e := range History(ctx, r) {
-		if entries, err := e.matches(ctx, ref, kind); err != nil || len(entries) > 0 {
-			return e.Reader, entries, err
+
+	for _, l := range slices.Backward(Ledgers(ctx, r)) {
+		entries, err := l.matches(ctx, ref, kind)
+		if err != nil {
+			return nil, err
+		}
+		all = append(entries, all...)
+		if ref.Place != nil && len(all) > 0 {
+			break
 		}
 	}
-	return r, nil, nil
+	return all, nil
+}
+
+// Shadowed returns the other networks that have an entry at the position that ref names, if ref does
+// not name its network. found is the entry that ref resolved to.
+func Shadowed(ctx context.Context, r *Reader, ref Reference, found *Found) (networks []ledger.Hash) {
+	if ref.Place == nil || ref.network != "" {
+		return nil
+	}
+	for e := range History(ctx, InNetwork(ctx, r, found.Ended)) {
+		if ref.Place.Seq < e.s.Held().Undisputed(ref.Place.Origin) {
+			networks = append(networks, e.ended)
+		}
+	}
+	return networks
+}
+
+// withHeader returns the indexed entries of all networks with a kind and header, oldest network first.
+func (r *Reader) withHeader(ctx context.Context, kind string, header uuid.UUID) (all []*store.Stored, err error) {
+	for _, l := range Ledgers(ctx, r) {
+		if l.s.Count(kind) == 0 {
+			continue
+		}
+		refs, err := l.s.ByHeader(ctx, kind, header)
+		if err != nil {
+			return nil, err
+		}
+		entries, err := l.s.GetAll(ctx, refs)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, entries...)
+	}
+	return all, nil
+}
+
+// compare orders entries by network, and canonically within one.
+func (r *Reader) compare(ctx context.Context, a, b *ledger.Entry) int {
+	if a.Header.Network == b.Header.Network {
+		return ledger.CompareCanonical(a, b)
+	}
+	all := Ledgers(ctx, r)
+	return cmp.Compare(slices.Index(all, r.holder(ctx, a)), slices.Index(all, r.holder(ctx, b)))
 }
 
 // matches returns the entries of this ledger that match a reference.
@@ -167,6 +224,7 @@ func (r *Reader) matches(ctx context.Context, ref Reference, kind string) ([]*st
 			entries = append(entries, d)
 		}
 	}
+	slices.SortFunc(entries, func(a, b *store.Stored) int { return ledger.CompareCanonical(a.Entry, b.Entry) })
 	return slices.DeleteFunc(entries, func(e *store.Stored) bool { return kind != "" && e.Header.Kind != kind }), nil
 }
 
@@ -200,6 +258,7 @@ func (r *Reader) places(ctx context.Context, ref Reference, kind string) ([]stor
 // describe builds the result for an entry, checking for duplicates and header conflicts.
 func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
 	h := &e.Header
+	in := r.holder(ctx, e.Entry)
 	parsed, id, err := ContentOf(e)
 	if err != nil {
 		return Found{}, err
@@ -207,39 +266,38 @@ func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
 	f := Found{
 		Fate: Held, Kind: h.Kind, Header: h.RecordUUID, ContentID: id, Origin: h.Origin, Seq: h.Seq, Hash: e.Hash, Height: h.Height,
 		Time: problem.Moment{Time: ledger.EntryTime(h)}, RecordTime: problem.Moment{Time: record.HeaderTime(h.RecordUUID)},
-		Position: e.Position, Hops: e.Hops, Packed: e.Record, Disputed: r.s.Disputed(store.Ref{Origin: h.Origin, Seq: h.Seq}),
-		Ended: r.ended,
+		Position: e.Position, Hops: e.Hops, Packed: e.Record, Disputed: in.s.Disputed(store.Ref{Origin: h.Origin, Seq: h.Seq}),
+		Ended: in.ended,
 	}
 	if f.Record, err = parsed.MarshalJSON(); err != nil {
 		return Found{}, err
 	}
-	copies, err := r.s.ByContent(ctx, h.Kind, id)
+	for before := range History(ctx, in) {
+		f.Position += before.s.Count(h.Kind)
+	}
+	standings, err := in.Standings(ctx, []Place{PlaceOf(e.Entry)})
 	if err != nil {
 		return Found{}, err
 	}
-	for _, c := range copies {
-		other, err := r.s.Get(ctx, c)
-		if err != nil {
-			return Found{}, err
-		}
-		if ledger.CompareCanonical(other.Entry, e.Entry) < 0 {
-			f.Fate = Duplicate
-		}
-	}
-	named, err := r.s.ByHeader(ctx, h.Kind, h.RecordUUID)
+	f.Standing = standings[0]
+
+	named, err := r.withHeader(ctx, h.Kind, h.RecordUUID) // copies share the header
 	if err != nil {
 		return Found{}, err
 	}
-	for _, c := range named {
-		other, err := r.s.Get(ctx, c)
-		if err != nil {
-			return Found{}, err
+	for _, other := range named {
+		if other.Hash == e.Hash {
+			continue
 		}
 		_, otherID, err := ContentOf(other)
-		if err != nil {
+		switch {
+		case err != nil:
 			return Found{}, err
+		case otherID != id:
+			f.Conflict = true
+		case r.compare(ctx, other.Entry, e.Entry) < 0:
+			f.Fate = Duplicate
 		}
-		f.Conflict = f.Conflict || otherID != id
 	}
 	return f, nil
 }

@@ -65,6 +65,15 @@ func OwnGenesis(dir string) (*ledger.Genesis, error) {
 // ReadGenesis reads a genesis document from a file, which is either the document itself or an entry
 // file.
 func ReadGenesis(file string) (*ledger.Genesis, error) {
+	c, err := readNetworks(file)
+	if err != nil {
+		return nil, err
+	}
+	return c.Last(), nil
+}
+
+// readNetworks reads a genesis document, or the networks that an entry file names.
+func readNetworks(file string) (*handover.Chain, error) {
 	f, err := os.Open(file)
 	if err != nil {
 		return nil, err
@@ -83,7 +92,7 @@ func ReadGenesis(file string) (*ledger.Genesis, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
-		return r.Genesis(), nil
+		return handover.ChainOf(r)
 	}
 	raw, err := io.ReadAll(io.LimitReader(f, ledger.MaxGenesis+1))
 	if err != nil {
@@ -93,15 +102,15 @@ func ReadGenesis(file string) (*ledger.Genesis, error) {
 	if err != nil {
 		return nil, &GenesisError{fmt.Errorf("%s: %w", file, err)}
 	}
-	return g, nil
+	return handover.NewChain(g), nil
 }
 
-// ReadChain reads a chain of handovers from a file. A genesis document or an entry file is a chain of
-// one network.
+// ReadChain reads a chain of handovers from a file. A genesis document, or an entry file without
+// handovers, is a chain of one network.
 func ReadChain(file string) (*handover.Chain, error) {
-	g, err := ReadGenesis(file)
+	c, err := readNetworks(file)
 	if err == nil {
-		return handover.NewChain(g), nil
+		return c, nil
 	}
 	raw, failed := durable.ReadFile(file, handover.MaxChain)
 	if failed != nil || !handover.IsChain(raw) {

@@ -16,7 +16,7 @@ func (r *Reader) WrittenUnder(ctx context.Context, kind string, header *uuid.UUI
 	if header == nil {
 		return nil, nil, nil
 	}
-	e, err := r.s.Named(ctx, kind, *header)
+	e, err := Distinct{r}.Named(ctx, kind, *header)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil, nil
 	}
@@ -27,5 +27,6 @@ func (r *Reader) WrittenUnder(ctx context.Context, kind string, header *uuid.UUI
 	if err != nil {
 		return nil, nil, err
 	}
-	return &PutResult{Fate: Duplicate, Kind: kind, Header: header, ContentID: &id, Held: e.Ref().String()}, held, nil
+	ended := r.holder(ctx, e.Entry).ended
+	return &PutResult{Fate: Duplicate, Kind: kind, Header: header, ContentID: &id, Held: e.Ref().String(), Ended: ended}, held, nil
 }

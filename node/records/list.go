@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"slices"
@@ -49,26 +50,26 @@ type Listed struct {
 	Disputed   bool           `json:"disputed,omitempty"`
 	Standing   *Standing      `json:"standing,omitempty"` // omitted if the network has no cosigners
 	Says       string         `json:"says,omitempty"`     // content preview, set only by [Arrivals]
+	Ended      ledger.Hash    `json:"ended,omitzero"`     // its network, if that is an earlier one
 }
 
 // List yields entries in constant memory.
 func (r *Reader) List(ctx context.Context, l Listing) iter.Seq2[Listed, error] {
 	return func(yield func(Listed, error) bool) {
 		size := firstBlock
-		block, at := make([]Listed, 0, firstBlock), make([]Place, 0, firstBlock)
+		block := make([]Listed, 0, firstBlock)
 		flush := func() bool {
-			standings, err := r.Standings(ctx, at)
-			if err != nil {
+			if err := r.addStandings(ctx, block); err != nil {
 				yield(Listed{}, err)
 				return false
 			}
 			for i := range block {
-				block[i].Standing = standings[i]
 				if !yield(block[i], nil) {
 					return false
 				}
 			}
-			block, at, size = block[:0], at[:0], min(2*size, maxBlock)
+			block = block[:0]
+			size = min(2*size, maxBlock)
 			return true
 		}
 		for e, err := range r.list(ctx, l) {
@@ -78,8 +79,8 @@ func (r *Reader) List(ctx context.Context, l Listing) iter.Seq2[Listed, error] {
 				}
 				return
 			}
-			block, at = append(block, r.listed(e)), append(at, PlaceOf(e))
-			if (len(block) == size || r.vouching == nil) && !flush() {
+			block = append(block, r.listed(ctx, e))
+			if len(block) == size && !flush() {
 				return
 			}
 		}
@@ -87,12 +88,13 @@ func (r *Reader) List(ctx context.Context, l Listing) iter.Seq2[Listed, error] {
 	}
 }
 
-func (r *Reader) listed(e *ledger.Entry) Listed {
+func (r *Reader) listed(ctx context.Context, e *ledger.Entry) Listed {
+	in := r.holder(ctx, e)
 	h := &e.Header
 	return Listed{
 		Kind: h.Kind, Header: h.RecordUUID, RecordTime: problem.Moment{Time: record.HeaderTime(h.RecordUUID)},
 		Origin: h.Origin, Seq: h.Seq, Hash: e.Hash, Height: h.Height, Time: problem.Moment{Time: ledger.EntryTime(h)},
-		Disputed: r.s.Disputed(store.Ref{Origin: h.Origin, Seq: h.Seq}),
+		Disputed: in.s.Disputed(store.Ref{Origin: h.Origin, Seq: h.Seq}), Ended: in.ended,
 	}
 }
 
@@ -103,18 +105,32 @@ func (r *Reader) list(ctx context.Context, l Listing) iter.Seq2[*ledger.Entry, e
 	case ByArrival:
 		return l.filter(r.byArrival(ctx, l))
 	}
-	return l.filter(r.s.Chain(ctx))
+	return l.filter(canonical(ctx, Ledgers(ctx, r)))
 }
 
-func (l Listing) kinds(r *Reader) []string {
+// canonical yields the entries of one ledger after another, each in canonical order.
+func canonical(ctx context.Context, ledgers []*Reader) iter.Seq2[*ledger.Entry, error] {
+	return func(yield func(*ledger.Entry, error) bool) {
+		for _, l := range ledgers {
+			for e, err := range l.s.Chain(ctx) {
+				if !yield(e, err) || err != nil {
+					return
+				}
+			}
+		}
+	}
+}
+
+// kinds returns the selected kinds of all networks, sorted.
+func (l Listing) kinds(ctx context.Context, r *Reader) (kinds []string) {
 	if l.Kind != "" {
 		return []string{l.Kind}
 	}
-	kinds := r.s.Kinds()
-	if !l.Witness {
-		kinds = slices.DeleteFunc(kinds, func(kind string) bool { return kind == ledger.KindWitness })
+	for _, in := range Ledgers(ctx, r) {
+		kinds = append(kinds, in.s.Kinds()...)
 	}
-	return kinds
+	slices.Sort(kinds)
+	return slices.DeleteFunc(slices.Compact(kinds), l.excludes)
 }
 
 // excludes reports whether the listing excludes a kind.
@@ -150,7 +166,7 @@ const (
 )
 
 // entriesAt yields the entries for groups of positions, sorting each group in canonical order.
-func (r *Reader) entriesAt(ctx context.Context, groups iter.Seq2[[]store.Ref, error]) iter.Seq2[*ledger.Entry, error] {
+func (r *Reader) entriesAt(ctx context.Context, groups iter.Seq2[store.Timed, error]) iter.Seq2[*ledger.Entry, error] {
 	return func(yield func(*ledger.Entry, error) bool) {
 		var refs []store.Ref
 		var ends []int // end index of each group in refs
@@ -184,7 +200,7 @@ func (r *Reader) entriesAt(ctx context.Context, groups iter.Seq2[[]store.Ref, er
 				}
 				return
 			}
-			refs = append(refs, group...)
+			refs = append(refs, group.Refs...)
 			ends = append(ends, len(refs))
 			if len(refs) >= size {
 				if !flush() {
@@ -198,94 +214,97 @@ func (r *Reader) entriesAt(ctx context.Context, groups iter.Seq2[[]store.Ref, er
 }
 
 func (r *Reader) byArrival(ctx context.Context, l Listing) iter.Seq2[*ledger.Entry, error] {
-	return r.entriesAt(ctx, func(yield func([]store.Ref, error) bool) {
-		for _, kind := range l.kinds(r) {
-			count := r.s.Count(kind)
+	return func(yield func(*ledger.Entry, error) bool) {
+		for _, kind := range l.kinds(ctx, r) {
+			count := Count(ctx, r, kind)
 			for done, size := uint64(0), uint64(firstBlock); done < count; done, size = done+size, min(2*size, maxBlock) {
 				size = min(size, count-done)
 				from := done
 				if l.Reverse {
 					from = count - done - size
 				}
-				refs, err := r.s.Arrivals(ctx, kind, from, from+size)
+				entries, err := r.arrivals(ctx, kind, from, from+size)
 				if err != nil {
 					yield(nil, err)
 					return
 				}
 				if l.Reverse {
-					slices.Reverse(refs)
+					slices.Reverse(entries)
 				}
-				for i := range refs {
-					if !yield(refs[i:i+1], nil) {
+				for _, e := range entries {
+					if !yield(e.Entry, nil) {
 						return
 					}
 				}
 			}
 		}
-	})
+	}
 }
 
+// byTime merges all networks by header timestamp.
 func (r *Reader) byTime(ctx context.Context, l Listing) iter.Seq2[*ledger.Entry, error] {
-	return r.entriesAt(ctx, r.refsByTime(ctx, l))
+	var networks []iter.Seq2[*ledger.Entry, error]
+	for _, in := range Ledgers(ctx, r) {
+		networks = append(networks, in.entriesAt(ctx, in.refsByTime(ctx, l)))
+	}
+	return merge(networks, func(a, b *ledger.Entry) int { return compareHeaders(a.Header.RecordUUID, b.Header.RecordUUID) })
 }
 
-// refsByTime merges all kinds by time and yields the entry positions for each record header.
-func (r *Reader) refsByTime(ctx context.Context, l Listing) iter.Seq2[[]store.Ref, error] {
+// refsByTime merges the kinds of one network by header timestamp.
+func (r *Reader) refsByTime(ctx context.Context, l Listing) iter.Seq2[store.Timed, error] {
 	span := store.TimeSpan{From: uuidTicks(l.From), To: uuidTicks(l.To)}
-	return func(yield func([]store.Ref, error) bool) {
-		if !l.To.IsZero() && span.To == 0 {
-			return // earlier than any header timestamp
+	var kinds []iter.Seq2[store.Timed, error]
+	if l.To.IsZero() || span.To > 0 { // otherwise To is before any header timestamp
+		for _, kind := range slices.DeleteFunc(r.s.Kinds(), l.excludes) {
+			kinds = append(kinds, r.s.ByTime(ctx, kind, span))
 		}
-		type cursor struct {
-			head store.Timed
-			next func() (store.Timed, error, bool)
-		}
+	}
+	return merge(kinds, func(a, b store.Timed) int { return compareHeaders(a.Header, b.Header) })
+}
+
+// merge merges sorted sequences, and stops at the first error. Among equal values, those of earlier
+// sequences come first.
+func merge[T any](sorted []iter.Seq2[T, error], order func(a, b T) int) iter.Seq2[T, error] {
+	if len(sorted) == 1 {
+		return sorted[0]
+	}
+	type cursor struct {
+		head T
+		next func() (T, error, bool)
+	}
+
+	return func(yield func(T, error) bool) {
 		var open []*cursor
-		for _, kind := range l.kinds(r) {
-			next, stop := iter.Pull2(r.s.ByTime(ctx, kind, span))
+		advance := func(c *cursor) bool {
+			head, err, ok := c.next()
+			c.head = head
+			if err != nil {
+				yield(head, err)
+			} else if !ok {
+				open = slices.DeleteFunc(open, func(other *cursor) bool { return other == c })
+			}
+			return err == nil
+		}
+
+		for _, values := range sorted {
+			next, stop := iter.Pull2(values)
 			defer stop()
 			open = append(open, &cursor{next: next})
-		}
-		advance := func(c *cursor) (ok bool, err error) {
-			c.head, err, ok = c.next()
-			return ok, err
-		}
-		for i := 0; i < len(open); {
-			ok, err := advance(open[i])
-			switch {
-			case err != nil:
-				yield(nil, err)
+			if !advance(open[len(open)-1]) {
 				return
-			case !ok:
-				open = slices.Delete(open, i, i+1)
-			default:
-				i++
 			}
 		}
 		for len(open) > 0 {
-			least := slices.MinFunc(open, func(a, b *cursor) int {
-				return compareTimed(a.head, b.head)
-			})
-			if !yield(least.head.Refs, nil) {
+			least := slices.MinFunc(open, func(a, b *cursor) int { return order(a.head, b.head) })
+			if !yield(least.head, nil) || !advance(least) {
 				return
-			}
-			ok, err := advance(least)
-			if err != nil {
-				yield(nil, err)
-				return
-			}
-			if !ok {
-				open = slices.DeleteFunc(open, func(c *cursor) bool { return c == least })
 			}
 		}
 	}
 }
 
-func compareTimed(a, b store.Timed) int {
-	if c := record.HeaderTime(a.Header).Compare(record.HeaderTime(b.Header)); c != 0 {
-		return c
-	}
-	return slices.Compare(a.Header[:], b.Header[:])
+func compareHeaders(a, b uuid.UUID) int {
+	return cmp.Or(record.HeaderTime(a).Compare(record.HeaderTime(b)), slices.Compare(a[:], b[:]))
 }
 
 // uuidTicks converts t to a version 1 UUID timestamp, in units of 100 ns since 15 October 1582 (RFC

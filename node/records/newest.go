@@ -21,20 +21,16 @@ func (r *Reader) Newest(ctx context.Context, most int) (entries []Listed, older 
 // first. A position of 0 starts at the end. next is the position for the following page, or 0 if
 // there is none.
 func (r *Reader) Arrived(ctx context.Context, kind string, before uint64, most int) (entries []Listed, next uint64, err error) {
-	if held := r.s.Count(kind); before == 0 || before > held {
+	if held := Count(ctx, r, kind); before == 0 || before > held {
 		before = held
 	}
 	from := before - min(before, uint64(most))
-	refs, err := r.s.Arrivals(ctx, kind, from, before)
-	if err != nil {
-		return nil, 0, err
-	}
-	stored, err := r.s.GetAll(ctx, refs)
+	stored, err := r.arrivals(ctx, kind, from, before)
 	if err != nil {
 		return nil, 0, err
 	}
 	for _, e := range slices.Backward(stored) {
-		entries = append(entries, r.listed(e.Entry))
+		entries = append(entries, r.listed(ctx, e.Entry))
 	}
 	return entries, from, r.addStandings(ctx, entries)
 }
@@ -43,19 +39,30 @@ func (r *Reader) Arrived(ctx context.Context, kind string, before uint64, most i
 // their confirmation state.
 func (r *Reader) Refresh(ctx context.Context, entries []Listed) error {
 	for i, e := range entries {
-		entries[i].Disputed = r.s.Disputed(store.Ref{Origin: e.Origin, Seq: e.Seq})
+		entries[i].Disputed = InNetwork(ctx, r, e.Ended).s.Disputed(store.Ref{Origin: e.Origin, Seq: e.Seq})
 	}
 	return r.addStandings(ctx, entries)
 }
 
+// addStandings asks each entry's network for its confirmation state.
 func (r *Reader) addStandings(ctx context.Context, entries []Listed) error {
-	places := make([]Place, len(entries))
-	for i, e := range entries {
-		places[i] = Place{Origin: e.Origin, Seq: e.Seq, Hash: e.Hash}
+	for _, l := range Ledgers(ctx, r) {
+		var indexes []int
+		var places []Place
+		for i, e := range entries {
+			if e.Ended == l.ended {
+				indexes = append(indexes, i)
+				places = append(places, Place{Origin: e.Origin, Seq: e.Seq, Hash: e.Hash})
+			}
+		}
+
+		standings, err := l.Standings(ctx, places)
+		if err != nil {
+			return err
+		}
+		for i, s := range standings {
+			entries[indexes[i]].Standing = s
+		}
 	}
-	standings, err := r.Standings(ctx, places)
-	for i, s := range standings {
-		entries[i].Standing = s
-	}
-	return err
+	return nil
 }

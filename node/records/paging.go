@@ -79,7 +79,7 @@ func (r *Reader) pageByTime(ctx context.Context, p Paged) (entries []Listed, nex
 			return nil, "", err
 		}
 		if p.After != "" && len(entries) == 0 {
-			c := compareTimed(store.Timed{Header: e.Header}, store.Timed{Header: last})
+			c := compareHeaders(e.Header, last)
 			if c < 0 {
 				continue
 			}
@@ -144,31 +144,45 @@ func (b *reverseCursor) fill(ctx context.Context, s *store.Store) (err error) {
 	return err
 }
 
-// pageOfAll merges all logs backwards from their heads. The cursor identifies the first entry of
-// the following page.
+// pageOfAll merges the logs of each network backwards from their heads, newest network first. The
+// cursor identifies the first entry of the following page, as NETWORK-HEIGHT.ORIGIN. Cursors of
+// release 0.2.0 have no network.
 func (r *Reader) pageOfAll(ctx context.Context, p Paged) (entries []Listed, next string, err error) {
-	logs, err := r.reverseCursors(ctx, p.After)
-	if err != nil {
-		return nil, "", err
-	}
-	for looked := 0; len(logs) > 0; looked++ {
-		at := slices.MaxFunc(logs, (*reverseCursor).compare)
-		if len(entries) == p.Rows || looked == maxScanned {
-			next = fmt.Sprintf("%d.%v", at.height, at.origin)
-			break
+	newest := r
+	if network, rest, ok := strings.Cut(p.After, "-"); ok {
+		if newest, err = FindNetwork(ctx, r, network); err != nil {
+			return nil, "", errAfter
 		}
-		e, err := at.next(ctx, r.s)
+		p.After = rest
+	}
+
+	looked := 0
+	for _, in := range slices.Backward(Ledgers(ctx, newest)) {
+		logs, err := in.reverseCursors(ctx, p.After)
 		if err != nil {
 			return nil, "", err
 		}
-		if e.Header.Kind != ledger.KindWitness {
-			entries = append(entries, r.listed(e))
-		}
-		if at.left == 0 && len(at.read) == 0 {
-			logs = slices.DeleteFunc(logs, func(b *reverseCursor) bool { return b == at })
+		p.After = ""
+
+		for ; len(logs) > 0; looked++ {
+			at := slices.MaxFunc(logs, (*reverseCursor).compare)
+			if len(entries) == p.Rows || looked == maxScanned {
+				next = fmt.Sprintf("%s-%d.%v", in.Genesis().Network().Short(), at.height, at.origin)
+				return entries, next, r.addStandings(ctx, entries)
+			}
+			e, err := at.next(ctx, in.s)
+			if err != nil {
+				return nil, "", err
+			}
+			if e.Header.Kind != ledger.KindWitness {
+				entries = append(entries, in.listed(ctx, e))
+			}
+			if at.left == 0 && len(at.read) == 0 {
+				logs = slices.DeleteFunc(logs, func(b *reverseCursor) bool { return b == at })
+			}
 		}
 	}
-	return entries, next, r.addStandings(ctx, entries)
+	return entries, "", r.addStandings(ctx, entries)
 }
 
 // reverseCursors returns a cursor for each log, positioned at the page cursor from, or at the head

@@ -18,14 +18,18 @@ import (
 )
 
 // Reader reads a ledger from a data directory, a snapshot of a running node, or an entry file.
+//
+// The methods that find, list and search records cover the whole chain of networks. Those about logs,
+// evidence and the frontier describe one network, because each network starts its logs afresh.
 type Reader struct {
 	s        *store.Store
 	own      *ledger.Origin
 	vouching Vouching // nil if the network has no cosigners
 	disputed *disputedIndex
 
-	predecessor *func(context.Context) *Earlier // may be nil; a pointer, so that readers stay comparable
-	ended       ledger.Hash                     // see [Ended]
+	past     *past                     // nil unless [Link] was called
+	counting *func(counted, of uint64) // see [Reader.ShowCounting]; a pointer, so that readers stay comparable
+	ended    ledger.Hash               // see [Ended]
 }
 
 // NewReader returns a reader for a store. own is the origin of the data directory's key, or nil if
@@ -48,6 +52,7 @@ func (r *Reader) VouchedBy(v Vouching) {
 // ShowCounting sets a progress callback, which is called while the reader computes confirmation
 // states itself and when it has finished. Call it before the first query.
 func (r *Reader) ShowCounting(show func(counted, of uint64)) {
+	r.counting = &show
 	if c, ok := r.vouching.(*localVouching); ok && c.asked {
 		c.l.ShowProgress(show)
 	}
@@ -125,6 +130,7 @@ type LogInfo struct {
 	Head     ledger.Hash   `json:"head"`
 	Verified uint64        `json:"verified"` // entries with verified signatures
 	Own      bool          `json:"own"`
+	Ended    ledger.Hash   `json:"ended,omitzero"` // its network, if that is an earlier one
 }
 
 // Logs returns all stored logs.
@@ -133,7 +139,7 @@ func (r *Reader) Logs() []LogInfo {
 	for _, l := range r.s.Logs() {
 		logs = append(logs, LogInfo{
 			Origin: l.Origin, Entries: l.Seq + 1, Height: l.Height, Head: l.Hash, Verified: l.Verified,
-			Own: r.own != nil && l.Origin == *r.own,
+			Own: r.own != nil && l.Origin == *r.own, Ended: r.ended,
 		})
 	}
 	return logs

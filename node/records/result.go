@@ -26,13 +26,14 @@ type PutResult struct {
 	Height    uint64            `json:"height,omitempty"`
 	Position  *uint64           `json:"position,omitempty"` // index among this node's records of its kind
 	Held      string            `json:"held,omitempty"`     // position of the duplicate or conflicting record
+	Ended     ledger.Hash       `json:"ended,omitzero"`     // the network of Held, if that is an earlier one
 	Error     *problem.Problem  `json:"error,omitempty"`    // why it was not stored
 	Why       string            `json:"-"`                  // short, human-readable form of Error
 }
 
 // Result converts an outcome to its API form. file is the source name to display.
 func (o *Outcome) Result(file string) PutResult {
-	r := PutResult{Fate: o.Fate, File: file, Line: o.Line, Kind: o.Kind}
+	r := PutResult{Fate: o.Fate, File: file, Line: o.Line, Kind: o.Kind, Ended: o.Ended}
 	if o.Header != (uuid.UUID{}) && o.Fate != Refused {
 		r.Header, r.ContentID = &o.Header, &o.ContentID
 	}

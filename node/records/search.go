@@ -60,8 +60,8 @@ func (s *Searches) Begin(ctx context.Context, text, kind string) error {
 	}
 	l := Listing{Kind: kind, Order: ByArrival, Reverse: true}
 	is := &Search{Text: text, Kind: kind, Begun: time.Now().UTC(), Under: true, Hits: []Listed{}}
-	for _, k := range l.kinds(s.r) {
-		is.Total += s.r.s.Count(k)
+	for _, k := range l.kinds(ctx, s.r) {
+		is.Total += Count(ctx, s.r, k)
 	}
 	ctx, s.stop = context.WithCancel(ctx)
 	s.is, s.done = is, make(chan struct{})
@@ -85,7 +85,7 @@ func (s *Searches) run(ctx context.Context, is *Search, l Listing, done chan str
 		s.mu.Lock()
 		is.Done++
 		if hit {
-			is.Hits = append(is.Hits, s.r.listed(e))
+			is.Hits = append(is.Hits, s.r.listed(ctx, e))
 		}
 		is.Full = len(is.Hits) == MaxHits
 		s.mu.Unlock()

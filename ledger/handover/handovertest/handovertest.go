@@ -59,3 +59,14 @@ func Record(tb testing.TB, old *ledger.Genesis, party string, action handover.Ac
 	r.Sig = handover.Sign(ledgertest.Key(party), old.Network(), action, subject)
 	return r
 }
+
+// Draft is like [Record] for the actions before the cut, and returns the record ready to append.
+func Draft(tb testing.TB, old *ledger.Genesis, party string, action handover.Action, t *handover.Terms) *ledger.Draft {
+	tb.Helper()
+	checker := ledger.Checker{Genesis: old}
+	d, err := checker.Draft(handover.Kind, ledgertest.Fresh(tb, Record(tb, old, party, action, t, ledger.Hash{}).Payload()))
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return d
+}

@@ -11,7 +11,6 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/handover"
-	"pyvnode/ledger/record"
 	"pyvnode/ledger/store"
 )
 
@@ -106,7 +105,7 @@ func (r *Reader) appendUndisputed(ctx context.Context, entries []handover.Entry,
 		if err != nil {
 			return nil, err
 		}
-		entries = appendEntry(entries, e.Entry, false)
+		entries = handover.AppendEntry(entries, e.Entry, false)
 	}
 	return entries, nil
 }
@@ -121,26 +120,10 @@ func (r *Reader) readDisputed(ctx context.Context) (entries []handover.Entry, er
 			if err != nil {
 				return nil, err
 			}
-			entries = appendEntry(entries, e, true)
+			entries = handover.AppendEntry(entries, e, true)
 		}
 	}
 	return entries, nil
-}
-
-// appendEntry appends e if it is a well-formed handover record.
-func appendEntry(entries []handover.Entry, e *ledger.Entry, disputed bool) []handover.Entry {
-	if e.Header.Kind != handover.Kind {
-		return entries
-	}
-	parsed, err := record.Parse(e.Record)
-	if err != nil {
-		return entries
-	}
-	decoded, err := handover.Decode(parsed.Payload())
-	if err != nil {
-		return entries
-	}
-	return append(entries, handover.Entry{Record: decoded, Citation: e.Citation(), Disputed: disputed})
 }
 
 // inPast searches the past of an entry breadth first, no deeper than the height of x. A seal usually

@@ -171,6 +171,15 @@ func (r *Registry) EachVoter(ctx context.Context, of OfVoters, p problem.Progres
 		}
 		entry = func(commit string) *vault.Entry { return names[commit] }
 	}
+	parties := r.Genesis.Parties
+	if r.Genesis.Predecessor != nil { // the ballot's desks may have left, or changed their keys
+		s, err := r.Elections.Status(ctx, ballots.BallotQuestion{Ballot: of.Ballot}, p)
+		if err != nil {
+			return err
+		}
+		parties = s.Parties
+	}
+
 	var n NamedVoter
 	labels := map[ledger.Origin]string{} // of desks
 	known := of.Desk == "" || strings.EqualFold(of.Desk, byCard)
@@ -178,7 +187,7 @@ func (r *Registry) EachVoter(ctx context.Context, of OfVoters, p problem.Progres
 		n = NamedVoter{Voter: *v, By: byCard}
 		if v.Desk != nil {
 			if labels[*v.Desk] == "" {
-				labels[*v.Desk] = r.label(*v.Desk)
+				labels[*v.Desk] = cmp.Or(r.Names[*v.Desk], parties.Of(*v.Desk))
 			}
 			n.By = labels[*v.Desk]
 		}

@@ -34,17 +34,17 @@ type Ledger interface {
 type Options struct {
 	Host    host.Host
 	Ledgers map[ledger.Hash]Ledger // the earlier ledgers to serve
-	// Missing is the network whose ledger to fetch, or nil. Take validates and stores it.
-	Missing *ledger.Hash
+	// FetchMissing fetches the ledgers that the node lacks, and is retried until it succeeds. It is
+	// nil if there are none.
+	FetchMissing func(context.Context, *Service) error
 	// Neighbours returns the peers to ask, in order.
 	Neighbours func() []peer.ID
-	Take       func(context.Context, io.Reader) error
 	// Cut writes the cut with a digest, or nothing. It serves requests that Ledgers does not.
 	Cut func(ctx context.Context, digest ledger.Hash, w io.Writer) error
 	Log *slog.Logger
 }
 
-// Service serves earlier ledgers and fetches a missing one.
+// Service serves earlier ledgers and fetches missing ones.
 type Service struct {
 	o       Options
 	ctx     context.Context
@@ -60,7 +60,7 @@ func Start(o Options) *Service {
 	s := &Service{o: o}
 	s.ctx, s.stop = context.WithCancel(context.Background())
 	o.Host.SetStreamHandler(p2p.EarlierProtocolID, s.serve)
-	if o.Missing != nil {
+	if o.FetchMissing != nil {
 		s.running.Go(s.fetch)
 	}
 	return s
@@ -144,7 +144,7 @@ func (p idleStream) Read(b []byte) (int, error) {
 	return p.Stream.Read(b)
 }
 
-// fetch polls the neighbours, with backoff, until one sends the missing ledger.
+// fetch polls the neighbours, with backoff, until they have sent the missing ledgers.
 func (s *Service) fetch() {
 	for pause := askSoon; ; pause = min(2*pause, askLater) {
 		select {
@@ -152,7 +152,7 @@ func (s *Service) fetch() {
 		case <-s.ctx.Done():
 			return
 		}
-		err := s.Fetch(s.ctx, *s.o.Missing, s.o.Take)
+		err := s.o.FetchMissing(s.ctx, s)
 		if err == nil || s.ctx.Err() != nil {
 			return
 		}

@@ -31,8 +31,6 @@ import (
 )
 
 const (
-	// OwnLedger is the directory, in that of an earlier network, with the node's own copy of its ledger.
-	OwnLedger = store.LedgerDir + ".own"
 	// dismissedFile marks an earlier network whose unconfirmed records are no longer listed.
 	dismissedFile = "unconfirmed-dismissed"
 	// Max is the maximum number of records listed at once. Resubmitting them makes room for the next.
@@ -83,7 +81,7 @@ func List(ctx context.Context, r *records.Reader, b books.Reader) (all []Record,
 // ledger, but not in the final one.
 func eachMissing(ctx context.Context, e *records.Earlier, visit func(*ledger.Entry) (more bool, err error)) (err error) {
 	own, ok := e.Own()
-	dir := filepath.Join(e.Data, OwnLedger)
+	dir := filepath.Join(e.Data, store.OwnLedgerDir)
 	if _, err := os.Lstat(dir); !ok || errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

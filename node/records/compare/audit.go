@@ -13,6 +13,7 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/upgrade"
+	"pyvnode/node/health"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/intake"
@@ -31,8 +32,8 @@ type Auditing struct {
 var ErrNoNetwork = errors.New("it does not name its network")
 
 // Audit re-verifies everything at a path: a data directory (or the node running on it), an entry
-// file or a JSON lines export. Callers should handle [*records.WrongGenesisError], [ErrNoNetwork]
-// and [*records.InputError].
+// file or a JSON lines export, including earlier networks. Callers should handle
+// [*records.WrongGenesisError], [ErrNoNetwork] and [*records.InputError].
 func Audit(ctx context.Context, path string, o Auditing) (*audit.Report, error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -45,7 +46,9 @@ func Audit(ctx context.Context, path string, o Auditing) (*audit.Report, error) 
 	}
 	var report *audit.Report
 	if info.IsDir() {
-		report, err = auditDirectory(ctx, path, o)
+		if report, err = auditDirectory(ctx, path, o); err == nil {
+			err = health.CompleteAudit(ctx, path, report, o.Options)
+		}
 	} else {
 		report, err = auditFile(ctx, path, o)
 	}

@@ -107,8 +107,10 @@ func (w *pendingRecord) setOutcome(a store.Appended) {
 	switch out.Err = a.Err; {
 	case errors.As(a.Err, &duplicate):
 		out.Fate, out.Held = records.Duplicate, duplicate.Ref
+		out.Ended = duplicate.Ended
 	case errors.As(a.Err, &conflict):
 		out.Fate, out.Held = records.Conflict, conflict.Ref
+		out.Ended = conflict.Ended
 	default:
 		out.Fate = records.Failed
 	}

@@ -272,7 +272,7 @@ func TestEntryFileOrder(t *testing.T) {
 		"evidence turned round":     {fileAsIs(t, d.g, [][]byte{y, x}, a, b), "not sorted by origin"},
 		"two pieces against one":    {fileAsIs(t, d.g, [][]byte{d.earliest.Bytes(), d.mallorys.Bytes()}, a, b), "not sorted by origin"},
 		"evidence twice":            {fileAsIs(t, d.g, [][]byte{x, x}, a, b), "not sorted by origin"},
-		"a version that is to come": {bytes.Replace(fileAsIs(t, d.g, nil, a), []byte("entries-2"), []byte("entries-3"), 1), "pyvnode-entries-3"},
+		"a version that is to come": {bytes.Replace(fileAsIs(t, d.g, nil, a), []byte("entries-2"), []byte("entries-4"), 1), "pyvnode-entries-4"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

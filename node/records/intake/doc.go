@@ -17,5 +17,6 @@
 //	put.go                       a record or bare payload submitted through the API
 //	desk.go, personal.go         rules for votes in the ballots that this node serves
 //	import.go, disputes.go       importing other nodes' entries
+//	earlier.go                   importing the ledgers of earlier networks
 //	filereader.go, entryfile.go  reading an entry file as a ledger, or as one side of a comparison
 package intake

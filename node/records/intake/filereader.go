@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 
 	"pyvnode/ledger"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
@@ -48,35 +50,81 @@ func OpenEntries(ctx context.Context, path string, o store.DirOptions, own *ledg
 			return records.OfSource(path, &records.InputError{Reason: records.NotEntries, Detail: "it is not an entry file",
 				Hint: "create an entry file by exporting a ledger", ToDo: problem.Do(problem.ExportEntries)})
 		}
-		g, err := records.ReadGenesis(path)
+		dir, err := os.MkdirTemp("", "pyvnode-*") // mode 0700
 		if err != nil {
 			return err
 		}
-		s, closing, err := openTemporary(ctx, g, o)
-		if err != nil {
-			return err
+		file := &fileLedgers{dir: dir, open: map[ledger.Hash]*store.Dir{}}
+		if err := file.load(ctx, in, o, progress); err != nil {
+			return errors.Join(fmt.Errorf("%s: %w", path, err), file.close())
 		}
-		if _, err := NewImporter(s).ImportEntries(ctx, in, progress); err != nil {
-			return errors.Join(fmt.Errorf("%s: %w", path, err), closing())
-		}
-		r = &FileReader{records.NewReader(s, own), closing}
+
+		r = &FileReader{records.NewReader(file.open[file.chain.Last().Network()].Store, own), file.close}
+		records.Link(r.Reader, file)
 		return nil
 	})
 	return r, err
 }
 
-// openTemporary creates a ledger in a temporary directory, which is removed on close.
-func openTemporary(ctx context.Context, g *ledger.Genesis, o store.DirOptions) (*store.Store, func() error, error) {
-	dir, err := os.MkdirTemp("", "pyvnode-*") // mode 0700
+// fileLedgers holds the networks of an entry file in a temporary directory. It implements
+// [records.Source].
+type fileLedgers struct {
+	dir   string
+	chain *handover.Chain
+	open  map[ledger.Hash]*store.Dir
+}
+
+func (l *fileLedgers) load(ctx context.Context, in io.Reader, o store.DirOptions, progress func(ImportProgress)) error {
+	f, err := ledger.NewEntryFileReader(in)
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
-	var d *store.Dir
-	if err = store.CreateDir(ctx, dir, g); err == nil {
-		d, _, err = store.OpenDir(ctx, dir, o)
+	if l.chain, err = handover.ChainOf(f); err != nil {
+		return err
 	}
+	if err := store.CreateDir(ctx, l.dir, f.Genesis()); err != nil {
+		return err
+	}
+	d, _, err := store.OpenDir(ctx, l.dir, o)
 	if err != nil {
-		return nil, nil, errors.Join(err, os.RemoveAll(dir))
+		return err
 	}
-	return d.Store, func() error { return errors.Join(d.Close(), os.RemoveAll(dir)) }, nil
+	l.open[f.Genesis().Network()] = d
+	if _, err := NewImporter(d.Store).importEntries(ctx, f, (*store.Pipeline).Add, progress); err != nil {
+		return err
+	}
+
+	o.ReadOnly = true
+	o.CacheBytes = records.EarlierCache
+	for {
+		want := f.Genesis().Predecessor
+		if f, err = f.Predecessor(); f == nil {
+			return err
+		}
+		dir := store.EarlierData(l.dir, want.Network)
+		if _, err := StageFinal(ctx, dir, f, want, o.MinFree, progress); err != nil {
+			return err
+		}
+		if d, _, err = store.OpenDir(ctx, dir, o); err != nil {
+			return err
+		}
+		l.open[want.Network] = d
+	}
+}
+
+func (l *fileLedgers) Chain() (*handover.Chain, error) { return l.chain, nil }
+
+func (l *fileLedgers) Open(_ context.Context, want *ledger.Predecessor) (*store.Store, string, error) {
+	d := l.open[want.Network]
+	if d == nil {
+		return nil, "", errors.New("the file does not include it")
+	}
+	return d.Store, store.EarlierData(l.dir, want.Network), nil
+}
+
+func (l *fileLedgers) close() (err error) {
+	for _, d := range l.open {
+		err = errors.Join(err, d.Close())
+	}
+	return errors.Join(err, os.RemoveAll(l.dir))
 }

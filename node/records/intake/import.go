@@ -124,10 +124,13 @@ type ImportProgress struct {
 }
 
 // Importer imports other nodes' entries into a ledger.
-type Importer struct{ s *store.Store }
+type Importer struct {
+	s       *store.Store
+	archive Archive // nil if earlier networks cannot be imported
+}
 
 // NewImporter returns an importer for a store.
-func NewImporter(s *store.Store) *Importer { return &Importer{s} }
+func NewImporter(s *store.Store) *Importer { return &Importer{s: s} }
 
 // ImportEntries imports a file's evidence and entries into the logs of their origins. Each batch is
 // authenticated by its hash chain and the signatures of its newest entries. The remaining
@@ -139,12 +142,14 @@ func NewImporter(s *store.Store) *Importer { return &Importer{s} }
 //
 // As in sync between nodes, a disputed entry is stored only if an undisputed entry cites it,
 // directly or indirectly.
+//
+// The file may also hold earlier networks. A node takes the final ledgers that it lacks.
 func (i *Importer) ImportEntries(ctx context.Context, in io.Reader, progress func(ImportProgress)) (EntrySummary, error) {
 	f, err := ledger.NewEntryFileReader(in)
 	if err != nil {
 		return EntrySummary{}, err
 	}
-	return i.importEntries(ctx, f, (*store.Pipeline).Add, progress)
+	return i.importChain(ctx, f, progress)
 }
 
 // RestoreEntries is like [Importer.ImportEntries] for a ledger that has almost none of the file's
@@ -164,9 +169,8 @@ func RestoreEntries(ctx context.Context, s *store.Store, in io.Reader, progress 
 type addBatch func(*store.Pipeline, []*ledger.Entry) error
 
 func (i *Importer) importEntries(ctx context.Context, f *ledger.EntryFileReader, add addBatch, progress func(ImportProgress)) (EntrySummary, error) {
-	if theirs, ours := f.Genesis(), i.s.Genesis(); theirs.Network() != ours.Network() {
-		return EntrySummary{}, fmt.Errorf("%w: the file belongs to %q (%s), this node to %q (%s)", store.ErrOtherNetwork,
-			theirs.Name, theirs.Network().Beside(ours.Network()), ours.Name, ours.Network().Beside(theirs.Network()))
+	if f.Genesis().Network() != i.s.Genesis().Network() {
+		return EntrySummary{}, otherNetwork(f.Genesis(), i.s.Genesis())
 	}
 	if progress == nil {
 		progress = func(ImportProgress) {}

@@ -44,8 +44,8 @@ func (c *console) apiRoutes() []web.Route {
 		{Pattern: "GET /api/v1/records", Query: "kind from to after rows", Handle: c.apiRecords},
 		{Pattern: "POST /api/v1/records", MaxBody: maxRecord, Handle: c.apiPutRecord},
 		{Pattern: "GET /api/v1/records/{ref}", Query: "kind", Handle: c.apiRecord},
-		{Pattern: "GET /api/v1/records/{origin}/{seq}", Handle: c.apiRecord},
-		{Pattern: "GET /api/v1/records/{origin}/{seq}/raw", Handle: c.apiRawRecord},
+		{Pattern: "GET /api/v1/records/{origin}/{seq}", Query: "network", Handle: c.apiRecord},
+		{Pattern: "GET /api/v1/records/{origin}/{seq}/raw", Query: "network", Handle: c.apiRawRecord},
 		{Pattern: "GET /api/v1/search", Handle: c.apiSearch},
 		{Pattern: "POST /api/v1/search", Handle: c.apiStartSearch},
 		{Pattern: "DELETE /api/v1/search", Handle: c.apiStopSearch},
@@ -98,7 +98,7 @@ func (c *console) writer(x *web.Exchange) *intake.Writer {
 
 func (c *console) apiEvidence(x *web.Exchange) error {
 	all := []records.Accusation{}
-	for _, ev := range c.Node.Reader().Evidence() {
+	for _, ev := range records.AllEvidence(x.Context(), c.Node.Reader()) {
 		all = append(all, records.AccusationOf(ev))
 	}
 	return x.SendRows(all)
@@ -154,6 +154,9 @@ func (c *console) recordReference(x *web.Exchange) (records.Reference, error) {
 	text := x.PathValue("ref")
 	if origin := x.PathValue("origin"); origin != "" {
 		text = origin + "/" + x.PathValue("seq")
+	}
+	if network := x.URL.Query().Get("network"); network != "" {
+		text = network + "/" + text
 	}
 	ref, err := records.ParseReference(text)
 	if err != nil {

@@ -106,6 +106,9 @@ func readInput(x *web.Exchange, s operations.Spec, in any) error {
 		}
 		query.Set("rows", strconv.Itoa(p.Rows))
 	}
+	if !query.Has("earlier") { // lists cover the whole chain by default
+		query.Set("earlier", "true")
+	}
 	for _, field := range reflect.VisibleFields(input.Type()) {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 		text := x.PathValue(name)

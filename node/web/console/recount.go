@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"time"
 
 	"pyvnode/ledger/audit"
@@ -156,7 +157,8 @@ func (c *console) recount(ctx context.Context, path string, p problem.Progress) 
 	if err != nil {
 		return nil, err
 	}
-	found := &recount{Report: report, OtherNetwork: report.Network != c.Node.Reader().Genesis().Network()}
+	ours := records.InNetwork(ctx, c.Node.Reader(), report.Network)
+	found := &recount{Report: report, OtherNetwork: report.Network != ours.Genesis().Network()}
 	if !report.Clean() || compare.CheckedNothing(report) {
 		return found, nil
 	}
@@ -169,11 +171,9 @@ func (c *console) recount(ctx context.Context, path string, p problem.Progress) 
 	}
 	copied, here := ballots.NewElections(r.Reader, ballots.ElectionOptions{}), c.Node.Elections(nil)
 	count := func() error {
-		all, err := copied.List(ctx, ballots.ListBallots{}, nil)
-		for _, b := range all {
-			if !b.Official || len(found.Ballots) == recounted {
-				continue
-			}
+		all, err := copied.List(ctx, ballots.ListBallots{Earlier: true}, nil)
+		all = slices.DeleteFunc(all, func(b ballots.ListedBallot) bool { return !b.Official })
+		for _, b := range all[max(0, len(all)-recounted):] { // the newest
 			q := ballots.TallyQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: b.ID.String()}}
 			t, err := copied.Tally(ctx, q, nil)
 			if err != nil {
@@ -193,12 +193,12 @@ func (c *console) recount(ctx context.Context, path string, p problem.Progress) 
 // recountBooks adds up the books of a copy.
 func (c *console) recountBooks(ctx context.Context, r *records.Reader, found *recount) error {
 	copied, here := books.NewBooks(r, nil, nil, nil), c.Node.Books(nil)
-	all, err := copied.List(ctx, books.ListBooks{}, nil)
+	all, err := copied.List(ctx, books.ListBooks{Earlier: true}, nil)
 	for _, b := range all {
 		if !b.Official || len(found.Books) == recounted {
 			continue
 		}
-		q := books.BookQuestion{Book: b.ID.String(), Unjoined: true} // the copy is of one network
+		q := books.BookQuestion{Book: b.ID.String(), Unjoined: true} // the copy may lack earlier networks
 		balance, err := copied.Balance(ctx, q, nil)
 		if err != nil {
 			return err
@@ -216,7 +216,7 @@ func (c *console) recountBooks(ctx context.Context, r *records.Reader, found *re
 func (c *console) sendRecords(x *web.Exchange) error {
 	r := c.Node.Reader()
 	x.SetFileHeaders("records "+fileName(r.Genesis().Name)+" "+time.Now().Format(time.DateOnly)+".entries", "application/octet-stream")
-	if _, err := r.ExportEntries(x.Context(), x.LongAnswer(), func(uint64) {}); err != nil {
+	if _, err := r.ExportChain(x.Context(), x.LongAnswer(), func(uint64) {}); err != nil {
 		c.log.Warn("the records were not saved completely", x.LogAttr(), "error", err)
 		panic(http.ErrAbortHandler) // so that the browser notices
 	}

@@ -37,7 +37,7 @@ func (s *server) sendVerifier(x *web.Exchange) error {
 
 func (s *server) sendChain(x *web.Exchange) error {
 	return s.sendDownload(x, "chain.entries", "application/octet-stream", func(ctx context.Context, w io.Writer) error {
-		_, err := s.node.Ledger().ExportEntries(ctx, w, nil)
+		_, err := s.node.Ledger().ExportChain(ctx, w, nil)
 		return err
 	})
 }

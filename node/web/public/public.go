@@ -45,7 +45,7 @@ type Ledger interface {
 	Holding() records.Holding
 	HoldsLog(ledger.Origin) bool
 	Evidence() []*proof.Evidence
-	ExportEntries(ctx context.Context, w io.Writer, progress func(done uint64)) (uint64, error)
+	ExportChain(ctx context.Context, w io.Writer, progress func(done uint64)) (uint64, error)
 }
 
 // Options configures the public pages.

@@ -1,0 +1,262 @@
+package audit
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/store"
+)
+
+// Network is one network of an audited chain.
+type Network struct {
+	ID       ledger.Hash  `json:"network"`
+	Name     string       `json:"name,omitempty"`
+	Audited  bool         `json:"audited"` // false if its ledger is not available
+	Entries  uint64       `json:"entries"`
+	Findings uint64       `json:"findings"`
+	Digest   *ledger.Hash `json:"digest,omitempty"`
+	// Handover leads to the next network. It is nil for the newest network, and for one whose genesis
+	// document is not available.
+	Handover *Handover `json:"handover,omitempty"`
+}
+
+// Handover is the link from a network to its successor.
+type Handover struct {
+	Signed    int  `json:"signed"` // valid signatures of the network's signers
+	Quorum    int  `json:"quorum"`
+	Certified bool `json:"certified"` // the signatures reach the quorum
+	// Final reports that the audited ledger is the one that the successor names, and that a quorum
+	// sealed it if the handover is certified.
+	Final bool `json:"final"`
+}
+
+// Warning is a reason not to rely fully on an audit without findings.
+type Warning struct {
+	Reason  string `json:"reason"`
+	Message string `json:"message"`
+}
+
+// Reasons of warnings.
+const (
+	WarnBehind      = "behind"      // the node knows that its copy is incomplete
+	WarnNotAudited  = "not-audited" // an earlier ledger is not available
+	WarnUncertified = "uncertified" // a network was replaced without its parties' signatures
+	WarnAlarm       = "alarm"       // an earlier network has an [Alarm]
+)
+
+func (r *Report) warn(reason, format string, args ...any) {
+	r.Warnings = append(r.Warnings, Warning{reason, fmt.Sprintf(format, args...)})
+}
+
+func (r *Report) setGenesis(g *ledger.Genesis) {
+	r.genesis = g
+	r.Network = g.Network()
+	r.Name = g.Name
+	r.Parties = g.Parties
+}
+
+// noteHandover keeps an entry if it is a signer's handover record.
+func (r *Report) noteHandover(e *ledger.Entry, disputed bool) {
+	if e.Header.Kind == handover.Kind && handover.IsSigner(r.genesis, e.Header.Origin) {
+		kept := *e
+		kept.Record = bytes.Clone(e.Record) // the buffer is reused
+		r.handovers = handover.AppendEntry(r.handovers, &kept, disputed)
+	}
+}
+
+func (r *Report) summary() Network {
+	return Network{ID: r.Network, Name: r.Name, Audited: true, Entries: r.Entries, Findings: r.FindingsAll, Digest: r.Digest}
+}
+
+// Earlier extends r, the report on the ledger of the data directory path, to the directory's earlier
+// networks and handovers. It audits each ledger with directory, which is usually [Directory].
+func Earlier(ctx context.Context, path string, r *Report, o Options, directory func(context.Context, string, Options) (*Report, error)) error {
+	if r.genesis == nil {
+		return nil
+	}
+	home := store.HomeOf(path, r.Network)
+	handovers := r.readHandovers(home)
+	if handovers != nil && home == path {
+		if i := handovers.Index(r.Network); i >= 0 && i < len(handovers.Links) {
+			r.warn(WarnBehind, "this node is behind: it has not switched to network %s yet", handovers.Last().Network().Short())
+		}
+	}
+
+	return r.addEarlier(handovers, o, func(network ledger.Hash, o Options) (*Report, error) {
+		dir := store.EarlierData(home, network)
+		if _, err := os.Stat(filepath.Join(dir, store.LedgerDir)); errors.Is(err, fs.ErrNotExist) {
+			return nil, nil
+		}
+		one, err := directory(ctx, dir, o)
+		if errors.Is(err, fs.ErrNotExist) {
+			one = new(Report)
+			one.where(dir, ReasonMissing, "%v", err)
+		} else if err != nil {
+			return nil, err
+		}
+		one.checkOwnLedger(ctx, dir)
+		return one, ctx.Err()
+	})
+}
+
+// readHandovers returns the chain in a data directory, or nil if it is absent or unreadable.
+func (r *Report) readHandovers(home string) *handover.Chain {
+	text, err := durable.ReadFile(filepath.Join(home, handover.ChainFile), handover.MaxChain)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	var c *handover.Chain
+	if err == nil {
+		c, err = handover.ParseChain(text)
+	}
+	if err == nil && !bytes.Equal(c.Bytes(), text) { // parsing drops invalid signatures
+		err = errors.New("it has an invalid signature, or was edited")
+	}
+	if err != nil {
+		r.where(handover.ChainFile, ReasonFile, "%v", err)
+	}
+	return c
+}
+
+// checkOwnLedger verifies the checksums of the copy that an earlier network's final ledger replaced.
+// Its entries are not part of the chain, so they are not audited.
+func (r *Report) checkOwnLedger(ctx context.Context, dir string) {
+	path := filepath.Join(dir, store.OwnLedgerDir)
+	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+		return
+	}
+	db, err := store.OpenPebble(path, store.PebbleOptions{ReadOnly: true, MustExist: true})
+	if err == nil {
+		for _, damage := range db.CheckTables(ctx) {
+			err = cmp.Or(err, damage)
+		}
+		err = cmp.Or(err, errors.Join(db.Damage()...), db.Close())
+	}
+	if err != nil {
+		r.where(store.OwnLedgerDir, ReasonUnreadable, "%v; the chain does not need this copy, so you can move it away", err)
+	}
+}
+
+// addEarlier audits the networks before r's, newest first. next returns nil for a ledger that is not
+// available. handovers may be nil.
+func (r *Report) addEarlier(handovers *handover.Chain, o Options, next func(ledger.Hash, Options) (*Report, error)) error {
+	start := time.Now()
+	if handovers == nil {
+		handovers = handover.NewChain(r.genesis)
+	}
+	if progress := o.Progress; progress != nil {
+		o.Progress = func(p Progress) {
+			p.Done += r.Entries
+			if p.Total > 0 {
+				p.Total += r.Entries
+			}
+			progress(p)
+		}
+	}
+
+	for g := r.genesis; g != nil && g.Predecessor != nil; {
+		one, err := next(g.Predecessor.Network, o)
+		if err != nil {
+			return err
+		}
+		g = r.addPredecessor(handovers, g, one)
+	}
+
+	r.Duration += time.Since(start)
+	r.Millis = r.Duration.Milliseconds()
+	return nil
+}
+
+// addPredecessor adds one, the report on the network before successor, and checks the handover. one
+// is nil if the ledger is not available. It returns that network's genesis document, if it is known.
+func (r *Report) addPredecessor(handovers *handover.Chain, successor *ledger.Genesis, one *Report) *ledger.Genesis {
+	id := successor.Predecessor.Network
+	link := &Handover{Certified: handovers.Certifies(successor.Network())}
+	g := handovers.Find(id)
+
+	var n Network
+	switch {
+	case one != nil:
+		if one.Network == id {
+			g = one.genesis
+		}
+		link.Final = one.checkFinal(successor, link.Certified)
+		n = one.summary()
+		r.merge(id, one)
+	case link.Certified:
+		n.Findings = 1
+		r.add(Finding{Ended: id, Where: "ledger", Reason: ReasonMissing, Detail: "this copy lacks it; a running node fetches it from its peers"})
+	default:
+		r.warn(WarnNotAudited, "the earlier network %s was not audited: this copy lacks its ledger", id.Short())
+	}
+
+	n.ID = id
+	if g != nil {
+		n.Name = g.Name
+		n.Handover = link
+		_, link.Quorum = handover.Signers(g)
+		if i := handovers.Index(successor.Network()); i > 0 {
+			link.Signed = len(handovers.Links[i-1].Signatures)
+		}
+		if !link.Certified {
+			r.warn(WarnUncertified, "the parties of network %s did not sign its successor", id.Short())
+		}
+	}
+	r.Networks = slices.Insert(r.Networks, 0, n)
+	return g
+}
+
+// checkFinal reports whether the audited ledger is the one that was handed over to successor, and
+// adds a finding if not.
+func (r *Report) checkFinal(successor *ledger.Genesis, certified bool) bool {
+	want := successor.Predecessor
+	var err error
+	switch {
+	case r.Digest == nil:
+		err = errors.New("the ledger cannot be compared with the digest that its successor names")
+	case r.Network != want.Network || *r.Digest != want.Digest:
+		err = fmt.Errorf("the ledger has the digest %s, but its successor names %s", r.Digest.Beside(want.Digest), want.Digest.Beside(*r.Digest))
+	case certified:
+		_, err = handover.NewState(r.genesis, r.handovers).TermsInForce(successor)
+	}
+	if err != nil {
+		r.where("handover", ReasonHandover, "%v", err)
+	}
+	return err == nil
+}
+
+// merge adds the counts and findings of an earlier network.
+func (r *Report) merge(network ledger.Hash, one *Report) {
+	r.Entries += one.Entries
+	r.Records += one.Records
+	r.Signatures += one.Signatures
+	r.IndexRows += one.IndexRows
+	r.Disputed += one.Disputed
+
+	for _, ev := range one.Evidence {
+		ev.Ended = network
+		r.Evidence = append(r.Evidence, ev)
+	}
+	for _, f := range one.Findings {
+		f.Ended = network
+		r.add(f)
+	}
+	r.FindingsAll += one.FindingsAll - uint64(len(one.Findings))
+
+	if one.Counted != nil {
+		for _, alarm := range one.Counted.Alarms {
+			r.warn(WarnAlarm, "ALARM in network %s: %s", network.Short(), alarm.Describe(one.Parties))
+		}
+	}
+}

@@ -1,0 +1,145 @@
+package store
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/store/raw"
+)
+
+// EarlierDir is the subdirectory of a data directory that holds a data directory for each earlier
+// network, named by a prefix of its ID.
+const EarlierDir = "earlier"
+
+// OwnLedgerDir is the subdirectory of an earlier network's data directory that holds the node's own
+// copy of the ledger, after the final one has replaced it.
+const OwnLedgerDir = LedgerDir + ".own"
+
+// EarlierData returns the data directory of an earlier network.
+func EarlierData(data string, network ledger.Hash) string {
+	return filepath.Join(data, EarlierDir, network.Short())
+}
+
+// HomeOf returns the data directory that contains data, if data is that of the given earlier
+// network. Otherwise it returns data.
+func HomeOf(data string, network ledger.Hash) string {
+	if home := filepath.Dir(filepath.Dir(filepath.Clean(data))); EarlierData(home, network) == filepath.Clean(data) {
+		return home
+	}
+	return data
+}
+
+// Earlier is the final ledger of an earlier network.
+type Earlier struct {
+	*Store
+	Own ledger.Origin // this node's key in that network
+}
+
+// SetEarlier tells s about the ledgers that precede it, oldest first, so that it neither appends nor
+// counts their records a second time. Call it before s is used. The function is called on demand,
+// and must always return the same ledgers.
+func SetEarlier(s *Store, earlier func(context.Context) []Earlier) { s.earlier = earlier }
+
+// earlierWith returns the earlier ledgers that have entries of a kind.
+func (s *Store) earlierWith(ctx context.Context, kind string) (some []Earlier) {
+	if s.earlier == nil {
+		return nil
+	}
+	for _, e := range s.earlier(ctx) {
+		if e.Count(kind) > 0 {
+			some = append(some, e)
+		}
+	}
+	return some
+}
+
+// mayHold reports false if no ledger has a record with the header. It compares timestamps in memory,
+// so a new record costs no disk read however long the chain is.
+func mayHold(ctx context.Context, ledgers []Earlier, kind string, id uuid.UUID) (bool, error) {
+	for _, e := range ledgers {
+		x, release, err := e.records(ctx, kind)
+		if err != nil {
+			return false, err
+		}
+		found := x.times.has(raw.UUIDTime(id))
+		release()
+
+		if found {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// holdsRecord reports whether one of the ledgers has the record of an entry.
+func holdsRecord(ctx context.Context, ledgers []Earlier, e *Stored) (bool, error) {
+	if may, err := mayHold(ctx, ledgers, e.Header.Kind, e.Header.RecordUUID); !may {
+		return false, err
+	}
+	id, err := contentOf(e)
+	if err != nil {
+		return false, err
+	}
+
+	for _, l := range ledgers {
+		if refs, err := l.ByContent(ctx, e.Header.Kind, id); err != nil || len(refs) > 0 {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// checkEarlier marks the drafts that repeat a record of an earlier network.
+func (s *Store) checkEarlier(ctx context.Context, drafts []draft) error {
+	for i := range drafts {
+		d := &drafts[i]
+		if d.Kind == ledger.KindWitness {
+			continue
+		}
+
+		err := d.compareWith(ctx, s.earlierWith(ctx, d.Kind))
+		if err != nil && ctx.Err() != nil {
+			return ctx.Err()
+		}
+		if err != nil { // damage to the past must not stop the current network
+			s.opts.Logger.Warn("cannot check whether an earlier network has this record", "header", d.Facts.Header, "error", err)
+		}
+	}
+	return nil
+}
+
+// compareWith sets d.offset and d.repeats.
+func (d *draft) compareWith(ctx context.Context, ledgers []Earlier) error {
+	for _, e := range ledgers {
+		d.offset += e.Count(d.Kind)
+	}
+	if may, err := mayHold(ctx, ledgers, d.Kind, d.Facts.Header); !may {
+		return err
+	}
+
+	for _, key := range []string{d.contentKey, d.headerKey} {
+		for _, e := range ledgers {
+			refs, err := e.refs(ctx, key)
+			if err != nil {
+				return err
+			}
+			i := slices.IndexFunc(refs, func(at Ref) bool {
+				return d.yieldsTo(at.Origin == e.Own, e.genesis.Names(at.Origin) && !e.Disputed(at))
+			})
+			switch {
+			case i < 0:
+				continue
+			case key == d.contentKey:
+				d.repeats = &DuplicateError{Ref: refs[i], Ended: e.genesis.Network()}
+			default:
+				d.repeats = &ConflictError{Ref: refs[i], Ended: e.genesis.Network()}
+			}
+			return nil
+		}
+	}
+	return nil
+}

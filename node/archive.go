@@ -1,0 +1,220 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/store"
+	"pyvnode/node/network/change"
+	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+)
+
+// archive holds the final ledgers of a node's earlier networks, in [EarlierDir]. It implements
+// [records.Source] and [intake.Archive].
+type archive struct {
+	home    string // the data directory that contains [EarlierDir]
+	minFree uint64
+	chain   func() (*handover.Chain, error) // as of the first call
+	reload  func()                          // restarts a running node; nil otherwise
+
+	writing sync.Mutex  // serialises imports
+	grown   atomic.Bool // a ledger or a handover was added
+
+	mu     sync.Mutex
+	open   []*Node
+	closed bool
+}
+
+// linkArchive gives n's reader and importer access to earlier networks.
+func (n *Node) linkArchive(o Options) {
+	if n.Genesis().Predecessor == nil {
+		return
+	}
+	a := &archive{home: store.HomeOf(o.Data, n.Genesis().Network()), minFree: o.MinFree}
+	a.chain = sync.OnceValues(func() (*handover.Chain, error) { return ReadChain(a.home) })
+
+	closeLedger := n.close
+	n.close = func() error { return errors.Join(closeLedger(), a.close()) }
+	n.archive = a
+	n.Importer = intake.NewChainImporter(n.store, a)
+	records.Link(n.Reader, a)
+}
+
+func (a *archive) Chain() (*handover.Chain, error) { return a.chain() }
+
+func (a *archive) Open(ctx context.Context, want *ledger.Predecessor) (*store.Store, string, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.closed {
+		return nil, "", store.ErrClosed
+	}
+
+	n, err := openPredecessor(ctx, a.home, want)
+	if err != nil {
+		return nil, "", err
+	}
+	a.open = append(a.open, n)
+	return n.store, EarlierData(a.home, want.Network), nil
+}
+
+func (a *archive) close() (err error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.closed = true
+	for _, n := range a.open {
+		err = errors.Join(err, n.Close())
+	}
+	return err
+}
+
+// openPredecessor opens an earlier ledger and checks it against the digest that its successor
+// names.
+func openPredecessor(ctx context.Context, data string, want *ledger.Predecessor) (*Node, error) {
+	n, err := OpenForReading(ctx, Options{Data: EarlierData(data, want.Network), CacheBytes: records.EarlierCache, Frugal: true})
+	if err != nil {
+		return nil, err
+	}
+	if err := records.CheckFinal(n.store, want); err != nil {
+		return nil, errors.Join(err, n.Close())
+	}
+	return n, nil
+}
+
+// firstMissing returns the newest ledger, from want backwards, that the archive lacks, or nil.
+func (a *archive) firstMissing(ctx context.Context, want *ledger.Predecessor) *ledger.Predecessor {
+	for want != nil {
+		n, err := openPredecessor(ctx, a.home, want)
+		if err != nil {
+			break
+		}
+		want = n.Genesis().Predecessor
+		_ = n.Close() // nothing was written
+	}
+	return want
+}
+
+func (a *archive) Final(network ledger.Hash) (*ledger.Predecessor, error) {
+	c, err := ReadChain(a.home) // each imported ledger can lengthen it
+	if err != nil {
+		return nil, err
+	}
+	for i := range len(c.Links) + 1 {
+		if before := c.At(i).Predecessor; before != nil && before.Network == network {
+			return before, nil
+		}
+	}
+	return nil, nil
+}
+
+func (a *archive) AddHandovers(c *handover.Chain) error {
+	if len(c.Links) == 0 {
+		return nil
+	}
+	a.writing.Lock()
+	defer a.writing.Unlock()
+
+	known, err := ReadChain(a.home)
+	if err != nil {
+		return err
+	}
+	stored, err := readStoredChain(a.home)
+	if err != nil {
+		return err
+	}
+	if stored != nil {
+		known = known.Merge(stored) // which is longer while the node is switching
+	}
+
+	merged := known.Merge(c)
+	if merged == known {
+		return nil
+	}
+	a.grown.Store(true)
+	return change.WriteChain(a.home, merged)
+}
+
+func (a *archive) Import(ctx context.Context, f *ledger.EntryFileReader, want *ledger.Predecessor, progress func(intake.ImportProgress)) (sum intake.EntrySummary, err error) {
+	a.writing.Lock()
+	defer a.writing.Unlock()
+
+	if held, err := openPredecessor(ctx, a.home, want); err == nil {
+		sum, err := intake.CheckHeld(ctx, held.store, f)
+		return sum, errors.Join(err, held.Close())
+	}
+
+	dir := EarlierData(a.home, want.Network)
+	staging := dir + ".new"
+	if err := os.RemoveAll(staging); err != nil {
+		return sum, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(staging)) }()
+
+	if sum, err = intake.StageFinal(ctx, staging, f, want, 2*a.minFree, progress); err != nil {
+		return sum, err
+	}
+	if err := replaceLedger(ctx, staging, dir); err != nil {
+		return intake.EntrySummary{}, err
+	}
+	a.grown.Store(true)
+	return sum, nil
+}
+
+// Done restarts a running node if the archive has grown, because an open reader's chain is fixed.
+func (a *archive) Done() {
+	if a.reload != nil && a.grown.Load() {
+		a.reload()
+	}
+}
+
+// replaceLedger moves a ledger into a data directory. An existing ledger is renamed, not deleted:
+// it may have entries written too late for the successor.
+func replaceLedger(ctx context.Context, from, to string) error {
+	if err := durable.MkdirAll(to); err != nil {
+		return err
+	}
+	if err := keepArrivals(ctx, from, to); err != nil {
+		return err
+	}
+
+	old := filepath.Join(to, store.LedgerDir)
+	own := filepath.Join(to, store.OwnLedgerDir)
+	if exists(own) { // old is then a damaged copy from a peer
+		if err := os.RemoveAll(old); err != nil {
+			return err
+		}
+	}
+	if err := os.Rename(old, own); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	for _, name := range []string{store.WatermarkFile, store.GenesisFile, store.LedgerDir} {
+		if err := os.Rename(filepath.Join(from, name), filepath.Join(to, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return durable.SyncDir(to)
+}
+
+// keepArrivals gives the ledger in the data directory final the arrival order of the one in own, so
+// that original clients find records at the positions they know.
+func keepArrivals(ctx context.Context, final, own string) (err error) {
+	old, err := openForReading(ctx, Options{Data: own, CacheBytes: records.EarlierCache, Frugal: true})
+	if err != nil {
+		return ctx.Err() // without a readable ledger there is no order to keep
+	}
+	defer func() { err = errors.Join(err, old.Close()) }()
+
+	d, _, err := store.OpenDir(ctx, final, store.DirOptions{CacheBytes: records.EarlierCache, Frugal: true})
+	if err != nil {
+		return err
+	}
+	return errors.Join(store.CopyArrivals(ctx, d.Store, old.store), d.Close())
+}
