@@ -71,7 +71,7 @@ func newMeetingRig(t testing.TB, parties int, quick bool) *meetingRig {
 	}
 	r.until("the nodes know each other", func() bool {
 		return !slices.ContainsFunc(doc.Members, func(o ledger.Origin) bool {
-			counts, _ := r.nodes[0].net.Counts(o, p2p.Ballots4ProtocolID)
+			counts, _ := r.nodes[0].net.Counts(o, p2p.Ballots5ProtocolID)
 			return !counts
 		})
 	})

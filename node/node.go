@@ -74,8 +74,8 @@ type Node struct {
 	gate     *change.Gate // refuses writes during a handover; nil without a key
 	secrets  *trustee.Secrets
 	venue    *ballots.Venue
-	rules    records.Counts // rules that other parties supported when last seen; nil if unknown
-	archive  *archive       // nil in a first network
+	rules    ballots.RuleSupport // rules that other parties supported when last seen; nil if unknown
+	archive  *archive            // nil in a first network
 	close    func() error
 }
 
@@ -178,11 +178,13 @@ func open(ctx context.Context, o Options, key ed25519.PrivateKey, opts store.Opt
 	return n, nil
 }
 
-// KnownBallotRules reports which parties supported the newest ballot rules when the node in a data
+// KnownBallotRules reports which ballot rules the parties supported when the node in a data
 // directory last saw them.
-func KnownBallotRules(data string) records.Counts {
+func KnownBallotRules(data string) ballots.RuleSupport {
 	known := p2p.ReadKnownRules(filepath.Join(data, RememberedFile))
-	return func(party ledger.Origin) (bool, bool) { return known.Counts(party, p2p.BallotsProtocolID) }
+	return func(version int) records.Counts {
+		return func(party ledger.Origin) (bool, bool) { return known.Counts(party, p2p.BallotRulesProtocol(version)) }
+	}
 }
 
 // store returns the options for opening the ledger's directory.

@@ -89,7 +89,7 @@ func (r *Running) Answers(ctx context.Context) error { return r.node.store.Answe
 func (r *Running) office(w records.Writer) ballots.Elections {
 	return ballots.NewElections(r.node.Reader, ballots.ElectionOptions{
 		Writer: w, NodeWrite: r.write, Follows: r.elections, ViewAfter: r.o.ViewAfter, Acting: &r.acting, Secrets: r.node.secrets,
-		Rules: r.counts(p2p.BallotsProtocolID), Rules4: r.counts(p2p.Ballots4ProtocolID),
+		Rules: func(version int) records.Counts { return r.counts(p2p.BallotRulesProtocol(version)) },
 		Venue: r.node.venue, Reachable: r.reachable,
 	})
 }

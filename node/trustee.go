@@ -2,18 +2,28 @@ package node
 
 import (
 	"context"
+	"errors"
 
 	"pyvnode/ledger"
 	"pyvnode/node/ballots"
 	"pyvnode/node/ballots/trustee"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
+	"pyvnode/p2p"
 )
 
 // beTrustee performs this node's trustee duties in secret ballots (DKG and partial decryption)
 // until ctx is done.
 func (r *Running) beTrustee(ctx context.Context) {
-	trustee.Run(ctx, trustee.Options{Secrets: r.node.secrets, Elections: r.elections, Own: *r.node.own, Write: r.write, MaySign: r.mayWrite, Logger: r.log})
+	trustee.Run(ctx, trustee.Options{
+		Secrets:   r.node.secrets,
+		Elections: r.elections,
+		Own:       *r.node.own,
+		Write:     r.write,
+		MaySign:   r.mayWrite,
+		Ended:     func() bool { return errors.As(r.node.gate.Check(ctx), new(*p2p.NotReadyError)) },
+		Logger:    r.log,
+	})
 }
 
 // ShareWarnings warns of the unfinished secret ballots whose key shares are lost.

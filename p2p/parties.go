@@ -29,10 +29,11 @@ type partiesMessage struct {
 	Records [][]byte `json:"records,omitempty"`
 	// Connected lists the parties to which the sender is currently connected.
 	Connected []peer.ID `json:"connected,omitempty"`
-	// Ballots, Ballots4 and Books list the connected parties that support [BallotsProtocolID],
-	// [Ballots4ProtocolID] and [BooksProtocolID], respectively.
+	// Ballots, Ballots4, Ballots5 and Books list the connected parties that support
+	// [BallotsProtocolID], [Ballots4ProtocolID], [Ballots5ProtocolID] and [BooksProtocolID], respectively.
 	Ballots  []peer.ID `json:"ballots,omitempty"`
 	Ballots4 []peer.ID `json:"ballots4,omitempty"`
+	Ballots5 []peer.ID `json:"ballots5,omitempty"`
 	Books    []peer.ID `json:"books,omitempty"`
 	// Handover likewise lists those that support [HandoverProtocolID].
 	Handover []peer.ID `json:"handover,omitempty"`
@@ -450,7 +451,13 @@ func (p *parties) away() (all []Away) {
 
 // counts maps each of [rulesProtocols] to the message's list of parties that support it.
 func (m *partiesMessage) counts() map[protocol.ID]*[]peer.ID {
-	return map[protocol.ID]*[]peer.ID{BallotsProtocolID: &m.Ballots, Ballots4ProtocolID: &m.Ballots4, BooksProtocolID: &m.Books, HandoverProtocolID: &m.Handover}
+	return map[protocol.ID]*[]peer.ID{
+		BallotsProtocolID:  &m.Ballots,
+		Ballots4ProtocolID: &m.Ballots4,
+		Ballots5ProtocolID: &m.Ballots5,
+		BooksProtocolID:    &m.Books,
+		HandoverProtocolID: &m.Handover,
+	}
 }
 
 func (n *Network) speaks(id peer.ID, name protocol.ID) bool {

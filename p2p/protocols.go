@@ -35,6 +35,8 @@ const (
 	BallotsProtocolID = "/pyvnode/ballots/3"
 	// Ballots4ProtocolID likewise advertises version 4, which adds sole trustees.
 	Ballots4ProtocolID = "/pyvnode/ballots/4"
+	// Ballots5ProtocolID likewise advertises version 5, which requires share proofs.
+	Ballots5ProtocolID = "/pyvnode/ballots/5"
 	// BooksProtocolID likewise advertises support for version 2 of the book rules, which adds
 	// receivable and payable accounts.
 	BooksProtocolID = "/pyvnode/books/2"
@@ -62,7 +64,12 @@ const (
 )
 
 // rulesProtocols advertise the counting rules that a node supports.
-var rulesProtocols = []protocol.ID{BallotsProtocolID, Ballots4ProtocolID, BooksProtocolID, HandoverProtocolID}
+var rulesProtocols = []protocol.ID{BallotsProtocolID, Ballots4ProtocolID, Ballots5ProtocolID, BooksProtocolID, HandoverProtocolID}
+
+// BallotRulesProtocol returns the protocol ID that advertises a version of the ballot rules, from 3 on.
+func BallotRulesProtocol(version int) protocol.ID {
+	return protocol.ID("/pyvnode/ballots/" + strconv.Itoa(version))
+}
 
 // syncProtocols lists the supported sync protocols in order of preference.
 var syncProtocols = []protocol.ID{ProtocolID, OlderProtocolID}

@@ -12,7 +12,8 @@ func TestProtocolNames(t *testing.T) {
 	for _, c := range []struct{ got, want string }{
 		{ProtocolID, "sync/2"}, {OlderProtocolID, "sync/1"}, {LinkProtocolID, "link/1"},
 		{GenesisProtocolID, "genesis/1"}, {PartiesProtocolID, "parties/1"}, {CastProtocolID, "cast/1"},
-		{BallotsProtocolID, "ballots/3"}, {Ballots4ProtocolID, "ballots/4"}, {BooksProtocolID, "books/2"}, {CosignProtocolID, "cosign/1"},
+		{BallotsProtocolID, "ballots/3"}, {Ballots4ProtocolID, "ballots/4"}, {Ballots5ProtocolID, "ballots/5"},
+		{BooksProtocolID, "books/2"}, {CosignProtocolID, "cosign/1"},
 		{HandoverProtocolID, "handover/1"}, {InviteProtocolID, "invite/1"}, {EarlierProtocolID, "earlier/1"}, {DisclosureProtocolID, "disclosure/1"},
 		{relay.ProtocolID, "relay/1"}, {entriesTopic, "entries/1/"}, {evidenceTopic, "evidence/1/"},
 	} {

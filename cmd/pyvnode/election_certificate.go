@@ -113,6 +113,9 @@ func (a *app) printCheckedSummary(g *ledger.Genesis, from lineage, c *ballots.Ch
 	}
 	rows := [][2]string{{"certificate", "holds"}, {"network", g.Name + ", " + g.Network().String()}}
 	rows = slices.Concat(rows, from.rows(), ballots.DescribeSummary(c.Document, g.Parties))
+	for _, text := range c.Warnings {
+		rows = append(rows, [2]string{"warning", text})
+	}
 	for _, o := range c.Signed {
 		rows = append(rows, [2]string{"signed by", g.Parties.Of(o)})
 	}

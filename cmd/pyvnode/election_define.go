@@ -20,6 +20,8 @@ import (
 	"pyvnode/node/text/locale"
 )
 
+const olderRulesUsage = "use counting rules that release 0.2.0 can follow, which accept a decryption without proof"
+
 // draftFlags describes a ballot, given either as a file or by flags.
 type draftFlags struct {
 	actionFlags
@@ -64,7 +66,9 @@ the totals, and destroys the key. Until then, anyone who controls this computer 
 A running node does not open a ballot whose automatic end (--autoclose) has passed.
 
 A ballot is counted by the newest rules only if the nodes of all cosigners, desks and trustees know them. Otherwise it gets older ones,
-and motions and rankings are refused until those nodes are upgraded.
+and motions and rankings are refused until those nodes are upgraded. A secret ballot counts only proved decryptions if all trustees and
+a quorum of cosigners run a release after 0.2.0; otherwise there is a warning. Older programs can neither see such a ballot nor vote in
+it. If they must, give --older-rules ("older_rules": true in the draft).
 
 A ballot that was made with the original server's programs can be the draft as well: give their ballots.pydb, or the ballot as "pyvnode
 list" and "pyvnode export" show it. It keeps its uuid, so those programs can vote in it, with this node as the desk. --draft
@@ -125,6 +129,7 @@ func (d *draftFlags) addFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&d.sealed, "sealed", false, "encrypt votes: only the totals are decrypted, by the trustees")
 	flags.StringArrayVar(&d.trustees.Trustees, "trustee", nil, "with --sealed: party that holds a key share; repeat for each (default: all cosigners, or the only party)")
 	flags.IntVar(&d.trustees.Threshold, "trustees-needed", 0, "with --sealed: number of trustees needed to decrypt the totals (default: the quorum)")
+	flags.BoolVar(&d.draft.OlderRules, "older-rules", false, "with --sealed: "+olderRulesUsage)
 	flags.VisitAll(func(f *pflag.Flag) { d.says = append(d.says, f.Name) })
 	flags.BoolVar(&d.print, "draft", false, "define nothing; print the ballot as a draft, to be edited")
 	flags.StringVar(&d.pick, "pick", "", "name or uuid of the ballot, if FILE is the original server's ballots.pydb and has several")

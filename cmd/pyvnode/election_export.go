@@ -42,7 +42,12 @@ node, "names.csv" says who has which number. Give that file to the people at the
 programs read. Candidates without a vote are marked as withdrawn, unless the ballot lets them be elected.
 
 --as belenios writes the count of a secret ballot into the current directory, once it is open, as a file that ends in .bel. It has the
-votes, still encrypted, and all proofs. So anybody can check the count with belenios-tool, an independent program. The archive is for
+votes, still encrypted, with their proofs. The proofs of the decryption go into a second file, which ends in .proofs.json. The archive
+alone does not prove the totals. Check both files with the verifier in docs/verifier:
+
+  python3 verify.py count FILE.bel --require-proof
+
+belenios-tool, an independent program, checks the votes and their sum faster, but does not read the second file. The archive is for
 Belenios 3, which Debian 13 has; version 2 cannot read it. Run these commands in the directory of the file:
 
   export LWT_ASYNC_METHOD=none
@@ -130,11 +135,11 @@ func (a *app) exportAs(cmd *cobra.Command, s ledgerSource, q ballots.BallotQuest
 	return a.askElections(cmd.Context(), s, func(e ballots.Elections) (err error) {
 		p := a.showProgress()
 		defer p.stop()
-		files := make([]string, 1)
+		var files []string
 		if format == "blt" {
 			files, err = ballots.WriteBLTFiles(cmd.Context(), e, q, force, p.show)
 		} else {
-			files[0], err = ballots.WriteArchiveFile(cmd.Context(), e, q, force, p.show)
+			files, err = ballots.WriteArchiveFiles(cmd.Context(), e, q, force, p.show)
 		}
 		p.stop()
 		if err != nil {

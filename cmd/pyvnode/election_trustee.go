@@ -117,10 +117,11 @@ by itself. This is for a trustee whose log is frozen, and who is needed to open 
 
 // trusteeSecret is the output of commands that handle a key share. It contains no secrets.
 type trusteeSecret struct {
-	Ballot ballots.BallotName `json:"ballot"`
-	Status string             `json:"status"` // saved, restored, forgotten
-	File   string             `json:"file,omitempty"`
-	Next   string             `json:"next,omitempty"`
+	Ballot   ballots.BallotName `json:"ballot"`
+	Status   string             `json:"status"` // saved, restored, forgotten
+	File     string             `json:"file,omitempty"`
+	Next     string             `json:"next,omitempty"`
+	Warnings []string           `json:"warnings,omitempty"`
 }
 
 // printSecret prints what was done with a trustee's key share.
@@ -129,6 +130,9 @@ func (a *app) printSecret(done trusteeSecret, text string) error {
 		return terminal.PrintJSON(a.Stdout, done)
 	}
 	rows := [][2]string{ballotRow(done.Ballot), {"secret", text}}
+	for _, warning := range done.Warnings {
+		rows = append(rows, [2]string{"warning", warning})
+	}
 	if done.Next != "" {
 		rows = append(rows, [2]string{"next", done.Next})
 	}
@@ -177,7 +181,7 @@ No backup of the node has the secret. "pyvnode election trustee restore" gives i
 			if err != nil {
 				return err
 			}
-			return a.printSecret(trusteeSecret{s.BallotName, "saved", args[1], commandOf(problem.Do(problem.ShowBallot, s.Short()))}, "saved to "+args[1]+"; show it to nobody")
+			return a.printSecret(trusteeSecret{s.BallotName, "saved", args[1], commandOf(problem.Do(problem.ShowBallot, s.Short())), nil}, "saved to "+args[1]+"; show it to nobody")
 		},
 	}
 }
@@ -200,7 +204,9 @@ func newTrusteeRestoreCmd(a *app) *cobra.Command {
 		Use:   "restore BALLOT FILE",
 		Short: "Restore a trustee's secret from a saved copy",
 		Long: `Takes this trustee's secret of a ballot from FILE, as "pyvnode election trustee save" wrote it. A node that was restored from a backup,
-or replaced, needs that before it can go on as a trustee. It finds out from the ledger what it has done, and goes on a few seconds later.`,
+or replaced, needs that before it can go on as a trustee. It finds out from the ledger what it has done, and goes on a few seconds later.
+
+If the totals are unproved, a running node uses the secret to publish its proof. A sole trustee then destroys it again.`,
 		Example: "  pyvnode election trustee restore 4f1d22 /media/stick/board.json",
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -216,7 +222,7 @@ or replaced, needs that before it can go on as a trustee. It finds out from the 
 			if err != nil {
 				return err
 			}
-			return a.printSecret(trusteeSecret{s.BallotName, "restored", args[1], commandOf(problem.Do(problem.ShowBallot, s.Short()))}, "restored; this node goes on as a trustee")
+			return a.printSecret(trusteeSecret{s.BallotName, "restored", args[1], commandOf(problem.Do(problem.ShowBallot, s.Short())), nil}, "restored; this node goes on as a trustee")
 		},
 	}
 }
@@ -240,7 +246,11 @@ that you saved as well: whoever gets the secrets of enough trustees can read eve
 			if err != nil {
 				return err
 			}
-			return a.printSecret(trusteeSecret{s.BallotName, "forgotten", "", ""}, "destroyed here; destroy the copies that were saved as well")
+			done := trusteeSecret{Ballot: s.BallotName, Status: "forgotten"}
+			if part.OwesProof() {
+				done.Warnings = []string{"the totals are unproved, and this trustee has published no proof. To add it, restore a saved copy and run the node"}
+			}
+			return a.printSecret(done, "destroyed here; destroy the copies that were saved as well")
 		},
 	}
 	cmd.Flags().BoolVar(&unopened, "unopened", false, "destroy it although the count is not final: this trustee can then never help to open it")

@@ -45,6 +45,7 @@ after the count, anyone who controls this computer could copy it and read every 
 	flags.StringVar(&d.Contact, "contact", "", "contact for members with questions")
 	flags.StringVar(&d.Language, "language", "", "default language of letters, documents and pages: "+locale.Names())
 	flags.BoolVar(&d.Test, "test", false, "mark the meeting as a rehearsal")
+	flags.BoolVar(&d.OlderRules, "older-rules", false, olderRulesUsage)
 	w.addFlags(flags)
 	return cmd
 }

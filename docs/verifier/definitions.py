@@ -50,15 +50,15 @@ def check_meeting(meeting: dict[str, Any]) -> None:
 
 def check(definition: dict[str, Any]) -> None:
     """Raise a ValueError if a definition uses a feature that its rules lack, or uses one wrongly."""
-    require(is_between(definition.get("rules"), 1, 4), "this verifier knows rules 1 to 4")
+    require(is_between(definition.get("rules"), 1, 5), "this verifier knows rules 1 to 5")
     rules = definition["rules"]
     if rules == 2 or (rules > 2 and "sealed" in definition):
-        check_trustees(as_dict(definition.get("sealed"), "sealed"), 1 if rules == 4 else 2)
-    has_members = rules == 4 and "members" in definition
-    if rules == 4 and "meeting" in definition:
+        check_trustees(as_dict(definition.get("sealed"), "sealed"), 1 if rules >= 4 else 2)
+    has_members = rules >= 4 and "members" in definition
+    if rules >= 4 and "meeting" in definition:
         require("item" not in definition, "a ballot has both meeting and item")
         check_meeting(as_dict(definition["meeting"], "meeting"))
-    if rules == 4 and "item" in definition:
+    if rules >= 4 and "item" in definition:
         item = definition["item"]
         require(isinstance(item, str) and CONTENT_ID.fullmatch(item), "item is not a content ID")
     if has_members:

@@ -183,7 +183,7 @@ class Meeting:
     def allows(self, item: Json) -> bool:
         """Check the conditions of validity that depend only on the two definitions."""
         meeting, sealed = self.definition["meeting"], item.get("sealed")
-        if any(item.get(name, 0) != self.definition.get(name, 0) for name in ("weights", "proxies")):
+        if any(item.get(name, 0) != self.definition.get(name, 0) for name in ("rules", "weights", "proxies")):
             return False
         if item["voters"] != "card" or item.get("amends"):
             return False

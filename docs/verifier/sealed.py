@@ -267,11 +267,16 @@ class Trustees:
 Sums = list[list[Ciphertext]]
 
 
+def factor_of(alpha: Point, text: object) -> Point:
+    """Decode a decryption factor. It must be in the prime-order group, and neutral only if alpha is."""
+    return NEUTRAL if text == text_of(NEUTRAL) and same(alpha, NEUTRAL) else member(text)
+
+
 def check_share(election: Election, part: tuple[str, Point], sums: Sums, share: dict[str, Any]) -> list[list[Point]]:
-    """A trustee's share: what each alpha is if it is multiplied by the trustee's secret."""
+    """Return the factors of a partial decryption in an archive. Only proofs.py shows that they are right."""
     factors = []
     for of, texts, proofs in beside(sums, share["decryption_factors"], share["decryption_proofs"]):
-        factors.append([point_of(text) for text in texts])
+        factors.append([factor_of(c.alpha, text) for c, text in beside(of, texts)])
         for c, factor, found in beside(of, factors[-1], proofs):
             right = knows(f"decrypt|{election.name}|{part[0]}|", found, (G, part[1]), (c.alpha, factor))
             need(right, "a trustee's share does not open this sum")
@@ -348,6 +353,8 @@ class Count(NamedTuple):
     totals: list[list[int]]  # of each question: blank, then each option
     trustees: int
     threshold: int
+    sums: Sums
+    parts: list[tuple[str, Point]]  # the trustees' verification keys
 
 
 def check_archive(file: BinaryIO) -> Count:
@@ -406,7 +413,8 @@ def check_events(all: Iterator[Event]) -> Count:
     totals = read(event.data[0])["result"]
     check_totals(sums, shares, totals)
     need(next(all, None) is None, "something follows the result")
-    return Count(election, hashlib.sha256(document).hexdigest(), len(voted), len(weights), totals, trustees.number, trustees.threshold)
+    return Count(election, hashlib.sha256(document).hexdigest(), len(voted), len(weights), totals, trustees.number, trustees.threshold,
+                 sums, trustees.parts)
 
 
 def check_document(count: Count, document: dict[str, Any]) -> None:

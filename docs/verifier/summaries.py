@@ -69,7 +69,11 @@ class Office:
 
     def define(self, ballot: str, says: Json) -> None:
         """Note a definition, if it is the summary's or that of one of its items."""
-        is_item = self.meeting is not None and says.get("rules") == 4 and says.get("item") == self.meeting.ballot
+        is_item = (
+            self.meeting is not None
+            and says.get("item") == self.meeting.ballot
+            and says.get("rules") in range(4, self.meeting.definition["rules"] + 1)  # a meeting ignores newer rules
+        )
         if says.get("registrar") != self.summary["office"] or not (is_item or ballot == self.summary["ballot"]):
             return
         try:
@@ -79,7 +83,7 @@ class Office:
         self.courses[ballot] = Course(says)
         if self.meeting:
             self.meeting.defined[ballot] = Item(ballot, Roll(says))
-        elif says["rules"] == 4 and "meeting" in says:
+        elif says["rules"] >= 4 and "meeting" in says:
             self.meeting = Meeting(ballot, says)
 
     def follow(self, step: Step) -> None:

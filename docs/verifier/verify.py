@@ -4,7 +4,7 @@
     verify.py receipt FILE --genesis GENESIS        one record, for people without a node
     verify.py export FILE                           a whole ledger, from "pyvnode export --raw"
     verify.py certificate FILE --genesis GENESIS    the result of an election
-    verify.py count FILE --genesis GENESIS --certificate FILE
+    verify.py count FILE --require-proof --genesis GENESIS --certificate FILE
                                                     the count of a secret ballot, from "pyvnode election export --as belenios"
     verify.py outcome FILE --result FILE [--blt FILE]…
                                                     who is elected, from a whole ledger and a result document
@@ -28,6 +28,7 @@ from collections import namedtuple
 from collections.abc import Iterator
 from datetime import datetime, timedelta, timezone
 from functools import lru_cache
+from pathlib import Path
 from typing import BinaryIO, Optional
 
 from cryptography.exceptions import InvalidSignature
@@ -35,6 +36,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 import definitions
 import outcomes
+import proofs
 import records
 import sealed
 import summaries
@@ -750,6 +752,15 @@ def check_certificate(raw, g):
     return document, signers
 
 
+def is_unproved(raw: bytes, g: Genesis) -> bool:
+    """Report whether a valid certificate has secret totals under rules 2 to 4 that too few signers state to be proved."""
+    certificate = parse_json(raw, "form")
+    documents = [item["document"] for item in certificate["document"].get("items", [certificate])]
+    entries = [Entry(**decode(unbase64(text.encode(), "form"), ENTRY)) for text in certificate["results"]]
+    proving = sum(check_entry_record(e, g)["PayLoad"].get("decryption") == "proved" for e in entries)
+    return proving < max(g.quorum, 1) and any(d and "sealed" in d and d["rules"] < 5 for d in documents)
+
+
 def canonical(v):
     """JSON as RFC 8785 has it, of objects with ASCII names, texts and whole numbers."""
     return json.dumps(v, ensure_ascii=False, sort_keys=True, separators=(",", ":")).encode()
@@ -910,7 +921,8 @@ def tell_export(file, wanted):
 
 
 def tell_certificate(file, g):
-    document, signers = check_certificate(file.read(MAX_CERTIFICATE + 1), g)
+    raw = file.read(MAX_CERTIFICATE + 1)
+    document, signers = check_certificate(raw, g)
     who = f"{len(signers)} cosigners say that they computed it, and {g.quorum} are enough" if g.quorum else "the office, the only party, signed it"
     yield "result", f"holds: {who}. The votes were not counted here."
     yield from tell_network(g)
@@ -918,6 +930,8 @@ def tell_certificate(file, g):
     for key in signers:
         yield "signed by", g.who(key)
     try:
+        if is_unproved(raw, g):
+            yield "WARNING", "the secret totals were unproved when this was signed. Check the archive with: count --require-proof"
         if "items" in document:
             yield from tell_items(document)
             return
@@ -932,9 +946,30 @@ def tell_certificate(file, g):
         raise Fault("form", "the cosigners signed a document that is none") from None
 
 
-def tell_count(file: BinaryIO, certificate: Optional[bytes], g: Optional[Genesis]) -> Iterator[tuple[str, str]]:
+def missing_proof(count: sealed.Count, archive: str) -> str:
+    """Check the proofs file beside an archive. Return why the totals are not proved, or "" if they are."""
+    path = Path(archive).with_suffix(".proofs.json")
+    try:
+        with path.open("rb") as file:
+            return "" if proofs.proves(count, file.read(proofs.MAX_FILE + 1)) else "too few trustees published a proof"
+    except FileNotFoundError:
+        return f"{path.name} is not beside the archive"
+    except sealed.Invalid as error:
+        raise Fault("count", str(error)) from None
+
+
+def tell_count(file: BinaryIO, certificate: Optional[bytes], g: Optional[Genesis], require_proof: bool) -> Iterator[tuple[str, str]]:
     count, signers = check_count(file, certificate, g)
-    yield "count", f"holds: {count.votes} of {count.voters} voters voted, and {count.threshold} of {count.trustees} trustees opened the sum"
+    turnout = f"{count.votes} of {count.voters} voters voted, and {count.threshold} of {count.trustees} trustees opened the sum"
+    missing = missing_proof(count, file.name)
+    if missing and require_proof:
+        raise Fault("unproved", f"the totals are not proved: {missing}")
+    if missing:
+        yield "count", f"not proved: {turnout}"
+        yield "WARNING", f"{missing}. These totals rest on the trustees' word. One of them, with one voting card, could have changed them."
+    else:
+        yield "count", f"holds: {turnout}"
+        yield "decryption", "proved"
     if signers and g is not None:
         yield from tell_network(g)
         yield "votes", f"are those that count, say {len(signers)} cosigners, of whom {g.quorum} are enough"
@@ -1020,6 +1055,7 @@ def main():
     parser.add_argument("file")
     parser.add_argument("--genesis", help="genesis document or chain of handovers; an export has its own, which is then compared")
     parser.add_argument("--certificate", help="of a count: the certificate, which says which votes count")
+    parser.add_argument("--require-proof", action="store_true", help="of a count: fail unless UUID.proofs.json, beside the archive, proves the totals")
     parser.add_argument("--result", help='of an outcome: the result document, from "pyvnode election result"; of a summary: that')
     parser.add_argument("--blt", action="append", default=[], help="of an outcome: the votes of a ranked question; repeat for each, in order")
     args = parser.parse_args()
@@ -1027,10 +1063,10 @@ def main():
         parser.error("an outcome or a summary is checked with --result, and nothing else takes --result or --blt")
     if not args.genesis and (args.what in ("receipt", "certificate") or args.certificate):
         parser.error(f"a {'certificate' if args.certificate else args.what} is checked with --genesis")
-    if args.certificate and args.what != "count":
-        parser.error("--certificate goes with count")
+    if (args.certificate or args.require_proof) and args.what != "count":
+        parser.error("--certificate and --require-proof go with count")
     tell = {"receipt": tell_receipt, "export": tell_export, "certificate": tell_certificate,
-            "count": lambda file, g: tell_count(file, certificate, g),
+            "count": lambda file, g: tell_count(file, certificate, g, args.require_proof),
             "outcome": lambda file, g: tell_outcome(file, args.result, args.blt, g),
             "summary": lambda file, g: tell_summary(file, args.result, args.blt, g)}[args.what]
     try:

@@ -22,8 +22,7 @@ type cryptoCache struct {
 	// Verification results for the proofs of votes and the keys of cards; see [checkID].
 	checks map[ledger.Hash]bool
 	passed func(ledger.Hash) // see [Events.ResumeChecks]; may be nil
-	// Verification results for partial decryptions, by record and sum. Anyone can write any number
-	// of such records.
+	// Verification results for partial decryptions.
 	shares map[shareKey]error
 	sums   map[ledger.Hash]func() (*sealed.Sum, error) // by the hash of the votes and their weights
 	keys   map[ledger.Hash]*ceremony.KeyState          // by the hash of the opening entry; nil if its key is invalid
@@ -131,15 +130,11 @@ func (c *cryptoCache) sum(votes ledger.Hash, add func() (*sealed.Sum, error)) (*
 	return once()
 }
 
-// shareKey identifies a trustee's partial decryption of a sum.
+// shareKey identifies a check of the partial decryption in a record, which names its sum.
 type shareKey struct {
-	record record.ContentID
-	sum    ledger.Hash
-}
-
-// checkShare verifies the partial decryption in a record.
-func (c *cryptoCache) checkShare(id record.ContentID, share *ceremony.Share, sum *sealed.Sum, key *sealed.Key) error {
-	return memoize(c, c.shares, shareKey{id, share.Sum}, func() error { return sum.CheckShare(key, &share.Share) })
+	record   record.ContentID
+	election ledger.Hash
+	proved   bool // a share proof is required
 }
 
 // proof is a sealed vote whose zero-knowledge proofs need verifying.

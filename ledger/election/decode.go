@@ -133,7 +133,7 @@ func (e *Event) body(f *fields) {
 	case ActionReschedule:
 		e.Schedule = &Schedule{f.Text(fieldCloses, MaxName, true), f.decidesNothing(fieldAutoclose)}
 	case ActionResult:
-		e.Result = &ResultClaim{Digest: f.Hash(fieldDigest), At: f.Hash(fieldAt)}
+		e.Result = &ResultClaim{Digest: f.Hash(fieldDigest), At: f.Hash(fieldAt), Decryption: f.decryption()}
 	case ActionKeyOffer, ActionKeyDeal, ActionKeyReady, ActionKeyComplaint, ActionCountSum, ActionCountShare:
 		var err error
 		if _, e.Trustee, err = ceremony.Decode(f.Dict); err != nil {
@@ -242,7 +242,7 @@ func (f *fields) definition() *Definition {
 		Opens:  f.Text(fieldOpens, MaxName, false), Closes: f.Text(fieldCloses, MaxName, false), Zone: f.Text(fieldZone, MaxName, false),
 		Weights: f.Flag(fieldWeights), Late: f.Flag(fieldLate), Original: f.Flag(fieldOriginal), Test: f.Flag(fieldTest),
 		Overwrite: int(f.NumberOr(fieldOverwrite, -1, MaxOverwrite, -1)), Contact: f.Text(fieldContact, MaxLabel, false)}
-	rules := int(f.Number(fieldRules, RulesVersion, MeetingRulesVersion, nil))
+	rules := int(f.Number(fieldRules, RulesVersion, ProofRulesVersion, nil))
 	if rules >= StatutesRulesVersion {
 		d.Version, d.Proxies = rules, int(f.NumberOr(fieldProxies, 0, MaxProxies, 0))
 	}
@@ -355,8 +355,8 @@ func (d *Definition) Validate() error {
 			return fmt.Errorf("question %q: %w", record.Shorten(q.ID), err)
 		}
 	}
-	if d.Version != 0 && d.Version != StatutesRulesVersion && d.Version != MeetingRulesVersion {
-		return fmt.Errorf("rules version %d cannot be requested; omit it or use %d or %d", d.Version, StatutesRulesVersion, MeetingRulesVersion)
+	if d.Version != 0 && (d.Version < StatutesRulesVersion || d.Version > ProofRulesVersion) {
+		return fmt.Errorf("rules version %d cannot be requested; omit it or use %d to %d", d.Version, StatutesRulesVersion, ProofRulesVersion)
 	}
 	if err := cmp.Or(d.validateRankings(), d.validateMeeting()); err != nil {
 		return err

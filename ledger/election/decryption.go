@@ -11,6 +11,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/count"
+	"pyvnode/ledger/record"
 	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/sealed/ceremony"
 )
@@ -26,7 +27,14 @@ type SealedVotes struct {
 	Opening *ceremony.CountState // progress of the decryption; nil if not computed
 	Settled *Place               // see [Result.Open]; nil until settled; Hash is zero if the entry is not an event
 
-	sum func() (*sealed.Sum, error)
+	// Proved is the decryption by proved shares alone, or nil if there are too few. If the totals are
+	// known anyway, Unproved lists the trustees without such a share. See [SealedVotes.Decryption].
+	Proved   *ceremony.CountState
+	Unproved []ledger.Origin
+
+	sum          func() (*sealed.Sum, error)
+	proofSettled bool             // like Settled, for Proved
+	turnout      []QuestionTotals // the result's questions before the totals were added; nil until then
 }
 
 // Sum returns the homomorphic sum of the votes that count. Trustees refer to it by its hash.
@@ -141,11 +149,14 @@ func (t *tally) compare(a, b count.ID) int {
 	return cmp.Or(cmp.Compare(t.g.Seq(a), t.g.Seq(b)), bytes.Compare(x[:], y[:]))
 }
 
-var errNotSealed = errors.New("the ballot is not sealed, or was not opened")
+var (
+	errNotSealed = errors.New("the ballot is not sealed, or was not opened")
+	errEncrypted = errors.New("the count is not open")
+)
 
 // Open returns a copy of a sealed ballot's result, updated with the trustees' records in a domain:
 // the progress of the decryption and, given enough partial decryptions, the totals. Any sufficient
-// set of trustees yields the same totals, and therefore the same document.
+// set of proved shares yields the same totals, and therefore the same document.
 //
 // The set of partial decryptions in use is settled by the first entry in the registrar's log after
 // the close that has enough of them in its causal past. Until then, other trustees' shares may
@@ -165,141 +176,31 @@ func (r *Result) Open(g *count.Graph, rules *ledger.Rules, ev *Events, domain *c
 }
 
 // Unsettled reports whether [Result.Open] must be called again when new trustee records arrive,
-// because the set of partial decryptions is not settled yet. It is false during voting, unless the
-// result is for the causal past of a specific entry.
+// because the set of proved partial decryptions is not settled yet. It is false during voting,
+// unless the result is for the causal past of a specific entry.
 func (r *Result) Unsettled() bool {
-	return r.Sealed != nil && r.Sealed.Settled == nil && (r.Closing != nil || r.Domain != Place{})
+	return r.Sealed != nil && !r.Sealed.proofSettled && (r.Closing != nil || r.Domain != Place{})
 }
 
-// open returns the result whose sum was decrypted, or else the first.
-func (t *tally) open(domain *count.Set, all []*Result) (*Result, error) {
-	if all[0].Sealed == nil {
-		return all[0], nil
+// TrusteeRecords returns the number of trustees' records about a ballot. While it stays the same, no
+// share has been added.
+func (ev *Events) TrusteeRecords(ballot record.ContentID) int {
+	if number := ev.ballotNumbers[ballot]; number != 0 {
+		return len(ev.ballots[number].trustees)
 	}
-	held := t.trusteesIn(domain)
-	var first *Result
-	for _, r := range all {
-		var sums []*sealed.Sum
-		own, err := r.Sealed.Sum()
-		if err != nil {
-			return nil, err
-		}
-		for _, other := range all {
-			if other.Sealed.Key == r.Sealed.Key {
-				sum, err := other.Sealed.Sum()
-				if err != nil {
-					return nil, err
-				}
-				sums = append(sums, sum)
-			}
-		}
-		state, err := t.countState(r.Sealed.Key, held, sums)
-		if err != nil {
-			return nil, err
-		}
-		opened := state.Stage == ceremony.Opened && state.Sum == own.Hash()
-		votes, now := *r.Sealed, *r
-		votes.Opening, now.Sealed = state, &votes
-		if opened {
-			return &now, t.settleShares(&now, own, domain)
-		}
-		if first == nil {
-			first = &now
-		}
-	}
-	return first, nil
+	return 0
 }
 
-// countState returns the decryption progress of the given sums. Anyone can write invalid shares, so
-// each is verified only once. Those in trustees' logs are reported as problems.
-func (t *tally) countState(key *ceremony.KeyState, held *ceremony.Held, sums []*sealed.Sum) (*ceremony.CountState, error) {
-	right, wrong := &ceremony.Held{Frozen: held.Frozen}, []ceremony.Problem(nil)
-	known := map[ledger.Hash]*sealed.Sum{}
-	for _, s := range sums {
-		known[s.Hash()] = s
-	}
-	for _, at := range held.Records {
-		if share, ok := at.Says.(ceremony.Share); ok {
-			sum := known[share.Sum]
-			if sum == nil {
-				continue
-			}
-			if err := t.ev.curve.checkShare(at.ID, &share, sum, key.Key); err != nil {
-				if at.Trustee > 0 {
-					wrong = append(wrong, ceremony.Problem{Trustee: at.Trustee, Record: at.ID, Why: err})
-				}
-				continue
-			}
-		}
-		right.Records = append(right.Records, at)
-	}
-	state, err := key.CountState(right, sums)
-	if err == nil {
-		state.Problems = append(state.Problems, wrong...)
-	}
-	return state, err
-}
+func (s *SealedVotes) hasTotals() bool { return s.turnout != nil }
 
-// settleShares determines the final set of partial decryptions and adds the totals to the result.
-func (t *tally) settleShares(r *Result, sum *sealed.Sum, domain *count.Set) error {
-	votes := r.Sealed
-	if at, ok := t.settling(r, sum, domain); ok {
-		state, err := t.countState(votes.Key, t.trusteesIn(t.g.Past(at)), []*sealed.Sum{sum})
-		if err != nil {
-			return err
-		}
-		votes.Opening = state
-		if votes.Settled = (&Place{Origin: t.g.Origin(at), Seq: t.g.Seq(at)}); t.ev.known(at) {
-			votes.Settled.Hash = t.ev.event(at).hash
-		}
+// encrypted returns a copy of a sealed ballot's result without anything that shares added to it.
+func (r *Result) encrypted() *Result {
+	bare := *r
+	bare.Sealed = &SealedVotes{Key: r.Sealed.Key, Voters: r.Sealed.Voters, sum: r.Sealed.sum}
+	if r.Sealed.hasTotals() {
+		bare.Questions = r.Sealed.turnout
 	}
-	return r.addTotals(votes.Opening.Totals)
-}
-
-// settling returns the first entry in the registrar's log after the close that has enough valid
-// shares in its causal past.
-func (t *tally) settling(r *Result, sum *sealed.Sum, domain *count.Set) (first count.ID, found bool) {
-	if r.Close == nil {
-		return 0, false
-	}
-	closed, ok := t.g.Find(r.Close.Origin, r.Close.Seq, r.Close.Hash)
-	if !ok {
-		return 0, false
-	}
-	hash := sum.Hash()
-	type share struct {
-		trustee int
-		given   []count.ID
-		after   descendants
-	}
-	var shares []*share
-	for _, i := range t.ballot.trustees {
-		e := &t.ev.list[i]
-		says, ok := e.more.trustee.(ceremony.Share)
-		if !ok || says.Sum != hash || !domain.Has(e.id) || t.checkStateless(e) != undecided || t.ev.curve.checkShare(e.content, &says, sum, r.Sealed.Key.Key) != nil {
-			continue
-		}
-		at := slices.IndexFunc(shares, func(s *share) bool { return s.trustee == says.Trustee })
-		if at < 0 {
-			at, shares = len(shares), append(shares, &share{trustee: says.Trustee})
-		}
-		shares[at].given = append(shares[at].given, e.id)
-	}
-	for id := range domain.All() {
-		if t.g.Log(id) != t.log || id == closed || !t.g.Sound(id) || !t.g.Precedes(closed, id) || found && t.compare(first, id) < 0 {
-			continue
-		}
-		there := 0
-		for _, s := range shares {
-			if s.after.has(t.g, id, s.given) {
-				there++
-			}
-		}
-		if there >= t.def.Sealed.Threshold {
-			first, found = id, true
-		}
-	}
-	return first, found
+	return &bare
 }
 
 // addTotals adds the decrypted totals to a result that has only the turnout. For a weighted ballot,
@@ -311,6 +212,7 @@ func (r *Result) addTotals(totals sealed.Totals) error {
 		}
 		return Amount{n, n}
 	}
+	r.Sealed.turnout = r.Questions
 	r.Questions = slices.Clone(r.Questions)
 	for i := range r.Questions {
 		all := &r.Questions[i].All
@@ -332,10 +234,10 @@ func (r *Result) addTotals(totals sealed.Totals) error {
 }
 
 // Archive returns the public data of a decrypted sealed ballot, for verification with the Belenios
-// tools.
+// tools. It does not prove the totals without [Result.Proofs].
 func (r *Result) Archive() (*sealed.Archive, error) {
 	if !r.Sealed.Opened() {
-		return nil, errors.New("the count is not open")
+		return nil, errEncrypted
 	}
 	sum, err := r.Sealed.Sum()
 	if err != nil {

@@ -38,6 +38,9 @@ const (
 	// MeetingRulesVersion adds secret ballots with a sole trustee, and the fields of [Meeting]. Only
 	// ballots that need it use it, because release 0.1.0 cannot count them.
 	MeetingRulesVersion = 4
+	// ProofRulesVersion counts only partial decryptions that have a share proof. Only secret ballots
+	// and meetings with trustees use it, because release 0.2.0 cannot count them.
+	ProofRulesVersion = 5
 )
 
 // Voters specifies how a ballot's voters vote: by card, at a desk, or either way.
@@ -99,9 +102,19 @@ func (d *Definition) Replaces(old *Definition) bool {
 
 // KeepsSecrecy reports whether votes in this ballot are at least as secret as in another one. If
 // that one is secret, so is this one, with no new trustee and no lower threshold. If that one is a
-// meeting, so is this one, with the same weights and items that are at least as secret.
+// meeting, so is this one, with the same weights and items that are at least as secret. If that one
+// requires share proofs, so does this one.
 func (d *Definition) KeepsSecrecy(old *Definition) bool {
+	if old.Rules() >= ProofRulesVersion && d.Rules() < ProofRulesVersion {
+		return false
+	}
 	return (old.Meeting == nil || d.keepsMeeting(old)) && (old.Sealed == nil || d.Sealed != nil && d.Sealed.within(old.Sealed))
+}
+
+// hiddenFrom reports whether some release counts the other ballot but cannot see this one, which
+// therefore must not affect that count.
+func (d *Definition) hiddenFrom(other *Definition) bool {
+	return d.Rules() > max(other.Rules(), StatutesRulesVersion)
 }
 
 // Question is one question on a ballot.

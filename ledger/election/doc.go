@@ -53,6 +53,8 @@
 //	sealed.go                             sealed ballots
 //	cryptocache.go                        cache of verified keys and proofs
 //	decryption.go                         decrypting the tally
+//	shares.go                             which partial decryptions count
+//	proved.go                             whether the totals are proved
 //	tally.go                              the layers of a count
 //	walk.go                               the registrar's log
 //	proxies.go                            proxy votes

@@ -142,8 +142,9 @@ type OpenKey struct {
 // ResultClaim is an officer's statement of a result: the digest of the result document for the
 // causal past of an entry.
 type ResultClaim struct {
-	Digest ledger.Hash
-	At     ledger.Hash
+	Digest     ledger.Hash
+	At         ledger.Hash
+	Decryption Decryption // at the time of signing; releases up to 0.2.0 state none
 }
 
 // Schedule is the registrar's planned closing time. It does not affect the count: voting ends with

@@ -28,6 +28,7 @@ const (
 	fieldDesk       = "desk"
 	fieldDesks      = "desks"
 	fieldDetails    = "details"
+	fieldDecryption = "decryption"
 	fieldDigest     = "digest"
 	fieldElection   = "election"
 	fieldIn         = "in"

@@ -27,6 +27,8 @@ func (d *Definition) CheckItem(item *Definition) error {
 		return errors.New("it is not an item of this meeting")
 	case item.Registrar != d.Registrar:
 		return errors.New("it has another registrar than the meeting")
+	case item.Rules() != d.Rules():
+		return errors.New("it has another version of the counting rules than the meeting")
 	case item.Weights != d.Weights || item.Proxies != d.Proxies:
 		return errors.New("it has other rules for weights or proxies than the meeting")
 	case item.Voters != ByCard:
@@ -92,7 +94,7 @@ func (e Event) withSubject(f *fields) Event {
 	case e.Action == ActionAttend:
 		decoded.Attend = f.attend()
 	case e.Action == ActionCertify:
-		decoded.Certification = &Certification{f.ID(fieldSubject), f.Hash(fieldDigest), f.Hash(fieldAt)}
+		decoded.Certification = &Certification{f.ID(fieldSubject), f.Hash(fieldDigest), f.Hash(fieldAt), f.decryption()}
 	case e.Action == ActionConsent:
 		decoded.Consent = new(f.ID(fieldSubject))
 	case !slices.ContainsFunc([]string{fieldDigest, fieldQuestion, fieldBy, fieldOptions}, f.Has):

@@ -137,7 +137,7 @@ func (m *MeetingLog) Extend(tip count.ID) {
 	var steps []logStep
 	for _, number := range append([]uint32{t.number}, t.ballot.items...) {
 		b := t.ev.ballots[number]
-		if b.definition.Registrar != m.Definition.Registrar {
+		if b.definition.Registrar != m.Definition.Registrar || b.definition.hiddenFrom(m.Definition) {
 			continue
 		}
 		for _, i := range b.events[m.read[number]:] {

@@ -110,10 +110,11 @@ func (s *Summary) Certification() (Certification, error) {
 type Certification struct {
 	Ballot     record.ContentID
 	Digest, At ledger.Hash
+	Decryption Decryption // the worst of all items at the time of signing; releases up to 0.2.0 state none
 }
 
 // Payload returns the payload of the certify record.
 func (c *Certification) Payload() (*record.Dict, error) {
 	return act(ActionCertify).text(fieldSubject, c.Ballot.String()).text(fieldDigest, c.Digest.String()).
-		text(fieldAt, c.At.String()).checked(KindBallot)
+		text(fieldAt, c.At.String()).optional(fieldDecryption, string(c.Decryption)).checked(KindBallot)
 }

@@ -231,7 +231,7 @@ func (s *Schedule) Payload(ballot record.ContentID) (*record.Dict, error) {
 // Payload returns the payload of the record that states a result.
 func (c *ResultClaim) Payload(ballot record.ContentID) (*record.Dict, error) {
 	return act(ActionResult).text(fieldBallot, ballot.String()).text(fieldDigest, c.Digest.String()).text(fieldAt, c.At.String()).
-		checked(KindBallot)
+		optional(fieldDecryption, string(c.Decryption)).checked(KindBallot)
 }
 
 // Payload returns the payload of a desk's cast, uncast or withdraw, of a registrar's withdraw, or

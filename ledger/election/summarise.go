@@ -179,7 +179,9 @@ func (r *summaryRun) addCount(s *ItemSummary, result *Result) (_ *Result, err er
 		if result, err = result.Open(r.g, r.Rules, r.ev, r.past); err != nil || !result.Known() {
 			return result, err
 		}
-		r.reports(result.Sealed.Settled.Seq)
+		if at := result.Sealed.Settled; at != nil { // nil as of a close that the shares precede
+			r.reports(at.Seq)
+		}
 	}
 	if s.Document, err = result.Document(r.Network); err != nil {
 		return nil, err

@@ -39,13 +39,13 @@ func NewSummaryCertificate(g *ledger.Genesis, s *Summary, certified []*ledger.En
 	return c, c.enough(needed)
 }
 
-// certifies checks that an entry is validly signed and makes the given statement.
+// certifies checks that an entry is validly signed and signs the same summary as want.
 func certifies(g *ledger.Genesis, e *ledger.Entry, want Certification) error {
 	ev, err := signedEvent(g, e)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case ev.Certification == nil || *ev.Certification != want:
+	}
+	if c := ev.Certification; c == nil || c.Ballot != want.Ballot || c.Digest != want.Digest || c.At != want.At {
 		return errors.New("it does not sign this summary")
 	}
 	return nil

@@ -326,9 +326,7 @@ func (t *tally) servable(e *event) *Definition {
 		!t.sawDefinition(e.id, e.ballot) {
 		return nil
 	}
-	// Release 0.1.0 cannot see a ballot with newer rules, which therefore must not take the uuid of
-	// a ballot that it counts.
-	if d.Rules() >= MeetingRulesVersion && t.def.Rules() < MeetingRulesVersion {
+	if d.hiddenFrom(t.def) { // it must not take the uuid
 		return nil
 	}
 	return d

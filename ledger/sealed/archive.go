@@ -50,6 +50,8 @@ const votesPerTask = 16
 // Verify verifies the whole archive, from the key to the totals. Verifying the votes takes nearly
 // all the time, so the caller supplies inTurn to run those tasks: either [InTurn] or a parallel
 // equivalent, which may use any order.
+//
+// An archive has no share proofs, so Verify does not show that the totals are the true ones.
 func (a *Archive) Verify(inTurn func(n int, do func(i int) error) error) error {
 	e := a.Election
 	if a.Key.Public() != e.Key {

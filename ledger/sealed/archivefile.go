@@ -342,6 +342,6 @@ func (r *archiveReader) share(raw, owned []byte) error {
 		return err
 	}
 	share, err := r.Election.parseShare(raw)
-	r.Shares = append(r.Shares, Share{o.Owner, share})
+	r.Shares = append(r.Shares, Share{Trustee: o.Owner, Share: share})
 	return err
 }

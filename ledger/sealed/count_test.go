@@ -82,11 +82,11 @@ func TestCountVectors(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, err := trustee.share(secret, sum, vectorScalars("vectors, share "+strconv.Itoa(want.Trustee))); err != nil || !bytes.Equal(got.Share, want.Share) {
+		if got, err := sum.statement(want.Trustee, secret).share(secret, vectorScalars("vectors, share "+strconv.Itoa(want.Trustee))); err != nil || !bytes.Equal(got.Share, want.Share) {
 			t.Errorf("share of trustee %d differs, %v", want.Trustee, err)
 		}
 	}
-	wrong := Share{2, shares[0].Share}
+	wrong := Share{Trustee: 2, Share: shares[0].Share}
 	if sum.CheckShare(a.Key, &wrong) == nil {
 		t.Error("trustee 1's share passes for trustee 2's")
 	}

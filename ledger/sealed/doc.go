@@ -12,8 +12,9 @@
 // key by distributed key generation (DKG). The rules in package election decide which votes count,
 // and never need a vote's content.
 //
-// The protocol is that of Belenios 3 over the Ed25519 group, so Belenios's tools can verify our
-// counts. § refers to sections of its specification, version 3.0. None of its code is used. The
+// The protocol is that of Belenios 3 over the Ed25519 group, so Belenios's tools can read our
+// archives. We add one proof to each partial decryption.
+// § refers to sections of its specification, version 3.0. None of its code is used. The
 // group is written additively: g^r is rG.
 //
 // # Terms
@@ -39,10 +40,11 @@
 //     challenge ([Election.CheckOpening]). In a browser, node/web/assets/sealed.js does the same.
 //  4. Every node verifies the vote with [Election.CheckVote].
 //  5. Once the set of counted votes is final, they are added into a [Sum]. Trustees agree on it by
-//     [Sum.Hash] and publish partial decryptions ([Trustee.Share], [Sum.CheckShare]). Any threshold
-//     of these yields the [Totals].
+//     [Sum.Hash] and publish partial decryptions ([Trustee.Share], [Sum.CheckProvedShare]). Any
+//     threshold of these yields the [Totals].
 //  6. All public data forms an [Archive], which [ReadArchive] and [Archive.Verify] check. So can
-//     Belenios's own tools; see scripts/belenios.
+//     Belenios's own tools; see scripts/belenios. The share proofs, without which the totals are not
+//     proved, are in a separate file ([Election.ProofsFile]).
 //
 // # Secrets and speed
 //
@@ -73,6 +75,7 @@
 //	trackingcode.go  the short form of a tracker
 //	sum.go           the homomorphic tally
 //	share.go         partial decryptions
+//	shareproof.go    the proof that one is right
 //	totals.go        combining them into totals
 //	archive.go       verification of all public data
 //	archivefile.go   the archive's file format

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"filippo.io/edwards25519"
 )
@@ -21,11 +22,25 @@ func (e *Election) Encrypt(card ed25519.PrivateKey, n uint64, chosen [][]bool, r
 	if len(card) != ed25519.PrivateKeySize {
 		return nil, nil, errors.New("invalid card key length")
 	}
-	stream, err := newHedged(random, card.Seed(), binary.BigEndian.AppendUint64(nil, n))
+	stream, err := newHedged(random, card.Seed(), e.voteContext(n, chosen))
 	if err != nil {
 		return nil, nil, err
 	}
 	return e.encryptVote(card, chosen, scalars{stream})
+}
+
+// voteContext returns everything but the card that a vote's challenges depend on. A card keeps its
+// key in all items of a meeting, and two signatures with the same nonce would reveal that key.
+func (e *Election) voteContext(n uint64, chosen [][]bool) []byte {
+	b := append(binary.BigEndian.AppendUint64(nil, n), e.fingerprint()...)
+	for _, isChosen := range slices.Concat(chosen...) {
+		var m byte
+		if isChosen {
+			m = 1
+		}
+		b = append(b, m)
+	}
+	return b
 }
 
 func (e *Election) encryptVote(card ed25519.PrivateKey, chosen [][]bool, random scalars) ([]byte, *Opening, error) {

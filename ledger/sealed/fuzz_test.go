@@ -75,7 +75,7 @@ func FuzzVote(f *testing.F) {
 		if err := w.election.CheckVote(vote.Card, raw); (err == nil) != bytes.Equal(raw, vote.Vote) {
 			t.Errorf("as a vote: %v", err)
 		}
-		if err := sum.CheckShare(w.key, &Share{share.Trustee, raw}); (err == nil) != bytes.Equal(raw, share.Share) {
+		if err := sum.CheckShare(w.key, &Share{Trustee: share.Trustee, Share: raw}); (err == nil) != bytes.Equal(raw, share.Share) {
 			t.Errorf("as a share: %v", err)
 		}
 		deals := []Deal{w.deals[0], w.deals[1]}

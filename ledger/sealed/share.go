@@ -10,21 +10,17 @@ import (
 
 // Share is one trustee's partial decryption of a sum (§4.20): each ciphertext's alpha times the
 // trustee's key share, followed by a Chaum-Pedersen proof for each. Points and scalars take 32
-// bytes. The proofs authenticate the trustee, so a share is valid in any log.
+// bytes. Only the share proof shows that the factors are right; see [Sum.CheckProvedShare].
 type Share struct {
 	Trustee int
 	Share   []byte
+	Proof   []byte // the share proof; releases up to 0.2.0 write none
 }
 
 // Share returns the trustee's partial decryption of a sum. offers and deals must be those of all
 // trustees. The caller must ensure that a trustee only ever decrypts one sum per ballot, because
 // two sums that differ by one vote would reveal that vote.
 func (t *Trustee) Share(offers []Offer, deals []Deal, sum *Sum, random io.Reader) (*Share, error) {
-	hash := sum.Hash()
-	r, err := t.random(random, "share "+hash.String())
-	if err != nil {
-		return nil, err
-	}
 	secret, _, err := t.secret(offers, deals)
 	if err != nil {
 		return nil, err
@@ -32,23 +28,33 @@ func (t *Trustee) Share(offers []Offer, deals []Deal, sum *Sum, random io.Reader
 	if secret == nil {
 		return nil, errors.New("the key was never made: a dealer sent this trustee a wrong secret")
 	}
-	return t.share(secret, sum, r)
+
+	st := sum.statement(t.number, secret)
+	r, err := t.random(random, st.prefix())
+	if err != nil {
+		return nil, err
+	}
+	return st.share(secret, r)
 }
 
-func (t *Trustee) share(secret *scalar, sum *Sum, random scalars) (*Share, error) {
-	key := encodePoint(new(point).ScalarBaseMult(secret))
+// share encodes the factors with all their proofs. Each proof takes its own nonce from random.
+func (st *shareStatement) share(secret *scalar, random scalars) (*Share, error) {
+	prefix := st.sum.election.sharePrefix(encodePoint(st.key))
 	var factors, proofs []byte
-	for _, choices := range sum.choices {
-		for _, c := range choices {
-			factors = append(factors, new(point).ScalarMult(secret, c.alpha).Bytes()...)
-			p, err := proveKnowledge(sum.election.sharePrefix(key), secret, random, edwards25519.NewGeneratorPoint(), c.alpha)
-			if err != nil {
-				return nil, err
-			}
-			proofs = p.appendBytes(proofs)
+	for i, alpha := range st.sum.alphas() {
+		p, err := proveKnowledge(prefix, secret, random, generator(), alpha)
+		if err != nil {
+			return nil, err
 		}
+		factors = append(factors, st.factors[i].Bytes()...)
+		proofs = p.appendBytes(proofs)
 	}
-	return &Share{t.number, append(factors, proofs...)}, nil
+
+	proof, err := st.prove(secret, random)
+	if err != nil {
+		return nil, err
+	}
+	return &Share{Trustee: st.trustee, Share: append(factors, proofs...), Proof: proof}, nil
 }
 
 // sharePrefix returns the challenge prefix for the proofs in a share.
@@ -76,7 +82,8 @@ func (s *Share) split(size int) ([]Point, []Proof, error) {
 	return points, proofs, nil
 }
 
-// CheckShare verifies a trustee's partial decryption of the sum.
+// CheckShare verifies the parts of a partial decryption that an archive holds. A share with wrong
+// factors can pass; see [Sum.CheckProvedShare].
 func (s *Sum) CheckShare(key *Key, share *Share) error {
 	_, err := s.checkShare(key, share)
 	return err

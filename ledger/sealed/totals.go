@@ -9,11 +9,14 @@ import (
 	"filippo.io/edwards25519"
 )
 
+// ErrWrongFactor reports that shares passed [Sum.CheckShare] but do not decrypt the sum.
+var ErrWrongFactor = errors.New("a decrypted total exceeds the weight of all votes")
+
 // Totals holds the decrypted counts for each question: blank votes first, then each option.
 type Totals [][]int64
 
 // Totals verifies the shares of the first [Key.Threshold] distinct trustees in the list and uses
-// them to decrypt the sum. Any such set of trustees gives the same totals.
+// them to decrypt the sum. The totals are certain only if the shares pass [Sum.CheckProvedShare].
 func (s *Sum) Totals(key *Key, shares []Share) (Totals, error) {
 	checked := make(map[int]factors)
 	for i := range shares {
@@ -51,7 +54,7 @@ func (s *Sum) totals(checked map[int]factors) (Totals, error) {
 			product := new(point).VarTimeMultiScalarMult(weights, points)
 			total, ok := search.of(product.Subtract(c.beta, product))
 			if !ok {
-				return nil, errors.New("a decrypted total exceeds the weight of all votes")
+				return nil, ErrWrongFactor
 			}
 			totals[i] = append(totals[i], total)
 		}

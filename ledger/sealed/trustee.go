@@ -58,15 +58,17 @@ func NewTrustee(c Ceremony, number int, seed TrusteeSeed) (*Trustee, error) {
 	return t, nil
 }
 
-// random returns hedged random scalars for one operation.
-func (t *Trustee) random(from io.Reader, purpose string) (scalars, error) {
-	stream, err := newHedged(from, t.seed[:], t.ceremony.domain(purpose+"\n", t.number))
+// random returns hedged random scalars for one operation. The inputs must determine every challenge
+// that it answers, because two answers with the same nonce reveal the secret.
+func (t *Trustee) random(from io.Reader, purpose string, inputs ...any) (scalars, error) {
+	context := sha256.Sum256(append(t.ceremony.domain(purpose+"\n", t.number), mustJSON(inputs)...))
+	stream, err := newHedged(from, t.seed[:], context[:])
 	return scalars{stream}, err
 }
 
 // Offer creates the trustee's offer. Like the other methods, it reads 32 bytes from random.
 func (t *Trustee) Offer(random io.Reader) (*Offer, error) {
-	r, err := t.random(random, "offer")
+	r, err := t.random(random, "offer", t.ceremony.context(t.number))
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +100,7 @@ func (t *Trustee) coefficientsMessage() (string, []Point) {
 // Deal creates the trustee's deal. offers must be the verified offers of all trustees. The secret
 // shares are encrypted with randomness from crypto/rand.
 func (t *Trustee) Deal(offers []Offer, random io.Reader) (*Deal, error) {
-	r, err := t.random(random, "deal")
+	r, err := t.random(random, "deal", offers)
 	if err != nil {
 		return nil, err
 	}
@@ -204,7 +206,7 @@ func (t *Trustee) secret(offers []Offer, deals []Deal) (*scalar, *Complaint, err
 // share, a complaint. offers and deals must be the verified messages of all trustees. A complaint
 // reveals a key and aborts the ceremony, so never publish one for a ballot whose key is in use.
 func (t *Trustee) Ready(offers []Offer, deals []Deal, random io.Reader) (*VerificationKey, *Complaint, error) {
-	r, err := t.random(random, "ready")
+	r, err := t.random(random, "ready", offers, deals)
 	if err != nil {
 		return nil, nil, err
 	}

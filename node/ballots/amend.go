@@ -166,7 +166,7 @@ func (o *office) refuseWeakerSecrecy(ctx context.Context, def *election.Definiti
 		}
 		if len(registrations) > 0 { // in a secret ballot, every voter has a card
 			return problem.Refuse(problem.ClassFailure, "secrecy-weakened", "define a new ballot instead, with new cards",
-				"cards were registered for the secret ballot %s, so an amendment must keep it secret, with no new trustee and no lower threshold",
+				"cards were registered for the secret ballot %s, so an amendment must keep it secret, with no new trustee, no lower threshold and no older rules",
 				id.String()[:records.ShortBallot]).Try(problem.DefineBallot)
 		}
 	}
@@ -207,7 +207,7 @@ func (o *office) warnOfOlderNodes(p *recordPlan, def *election.Definition, roll 
 	if !slices.ContainsFunc(roll, func(r *election.Registration) bool { return r.Card != election.CardKey{} }) {
 		return
 	}
-	if older, _ := o.o.Rules.Behind(def.Registrar, o.r.Genesis().Named()...); len(older) > 0 {
+	if older, _ := o.o.Rules.of(election.StatutesRulesVersion).Behind(def.Registrar, o.r.Genesis().Named()...); len(older) > 0 {
 		p.warns("cards that are printed already are not understood by the older release at %s: have it upgraded, or send voters to another node", o.r.Genesis().Parties.List(older))
 	}
 }

@@ -207,6 +207,7 @@ func (m *sitting) definitionOf(item *AgendaItem) (*election.Definition, error) {
 	if err != nil {
 		return nil, err
 	}
+	def.Version = m.Rules()
 	// Return it as it would be read back, so that it can be compared with a prepared definition.
 	payload, err := def.Payload()
 	if err != nil {

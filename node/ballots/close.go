@@ -177,6 +177,9 @@ func (o *office) stateResult(ctx context.Context, p *recordPlan, s *ballotState,
 	if err := o.refuseHidden(ctx, s, r, "there is no result to state"); err != nil {
 		return err
 	}
+	if err := refuseContradicted(p.Ballot, r.Sealed.Decryption()); err != nil {
+		return err
+	}
 	for _, stated := range beside.Results {
 		if stated.Entry.Origin == s.own && (r.Close == nil || stated.At == r.Domain.Hash) { // a statement about a time before the close does not count
 			return problem.Refuse(problem.ClassFailure, "already", "the first one counts; see all that were stated",
@@ -187,13 +190,14 @@ func (o *office) stateResult(ctx context.Context, p *recordPlan, s *ballotState,
 	if err != nil {
 		return err
 	}
-	claim := &election.ResultClaim{At: r.Domain.Hash}
+	claim := &election.ResultClaim{At: r.Domain.Hash, Decryption: r.Sealed.Decryption()}
 	if claim.Digest, err = doc.Digest(); err != nil {
 		return err
 	}
 	p.payload, err = claim.Payload(s.ID)
 	p.cites(s.own, r.Domain)
 	p.Warnings = append(p.Warnings, s.draft().reversalWarnings()...)
+	p.Warnings = append(p.Warnings, decryptionWarnings(r, s.parties)...)
 	p.changes("this node says that it computed the result document with digest %s", claim.Digest)
 	if r.Close == nil {
 		p.changes("there is no close: agreed by enough cosigners it is a result without the registrar, and never final")

@@ -45,6 +45,10 @@ func (o *office) decide(ctx context.Context, p *recordPlan, s *ballotState, b *T
 	if err != nil {
 		return err
 	}
+	if err := refuseContradicted(t.BallotName, t.Decryption); err != nil {
+		return err
+	}
+	p.Warnings = append(p.Warnings, decryptionWarnings(s.closed, s.parties)...)
 	i, err := t.tiedQuestion(b.Question)
 	if err != nil {
 		return err

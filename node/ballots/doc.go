@@ -34,6 +34,7 @@
 //	keyparts.go            saving, restoring and destroying a trustee's key share
 //	lostshares.go          reporting and warning of lost key shares
 //	secrecy.go             a tally that is still encrypted; trackers; the Belenios archive
+//	decryption.go          warnings and refusals for unproved and contradicted totals
 //	office.go, close.go    officers' records, and closing a ballot
 //	votes.go               registrations, votes, withdrawals and challenges at a desk
 //	voters.go, proxies.go  a ballot's voters and their proxies

@@ -93,6 +93,8 @@ type ListedBallot struct {
 	Decides election.Action `json:"decides,omitempty"`
 	// Ended is the ID of the ballot's network if the parties have changed since, and otherwise zero.
 	Ended ledger.Hash `json:"ended,omitzero"`
+	// Decryption says whether the totals of a secret ballot are proved, unproved or contradicted.
+	Decryption election.Decryption `json:"decryption,omitempty"`
 }
 
 // BallotQuestion identifies a ballot and, optionally, the entry as of which to count it.
@@ -110,6 +112,8 @@ type TallyQuestion struct {
 	Sums bool `json:"sums,omitempty"`
 	// Rankings requests the counted votes of ranked questions; see [Tally.Rankings].
 	Rankings bool `json:"rankings,omitempty"`
+	// Proofs requests [Tally.Proofs].
+	Proofs bool `json:"proofs,omitempty"`
 }
 
 // ExplainQuestion identifies the subject to explain: a voter ID, an entry's position, or a prefix
@@ -246,6 +250,8 @@ type BallotStatus struct {
 	Sealed *SealedStatus `json:"sealed,omitempty"`
 	Item   *ItemFacts    `json:"item,omitempty"` // set for an item of a meeting
 	Ended  ledger.Hash   `json:"ended,omitzero"` // as in a [ListedBallot]
+	// Decryption says whether the totals of a secret ballot are proved, unproved or contradicted.
+	Decryption election.Decryption `json:"decryption,omitempty"`
 }
 
 // Finality says how far a count can be relied on.
@@ -330,12 +336,19 @@ type Tally struct {
 	// Rankings holds the counted votes of each ranked question by its ID, if they were requested.
 	Rankings map[string][]Ranking `json:"rankings,omitempty"`
 	Figures  []Figures            `json:"figures"`            // the deciding figures of each question
-	Warnings []string             `json:"warnings,omitempty"` // about motions that look reversed
+	Warnings []string             `json:"warnings,omitempty"` // reasons to doubt the result
 	Beside   []string             `json:"beside"`             // later findings that do not affect the result
 	// Sealed is the progress of a secret ballot's trustees, and nil for an open ballot. Until the
 	// tally is decrypted, the document holds only the turnout.
 	Sealed *SealedStatus `json:"sealed,omitempty"`
 	Item   *ItemFacts    `json:"item,omitempty"` // set for an item of a meeting
+	// Decryption says whether the totals of a secret ballot are proved, unproved or contradicted.
+	Decryption election.Decryption `json:"decryption,omitempty"`
+	// ProvedTotals holds the true totals if those of the document are contradicted: for each question,
+	// the blank votes and then each option.
+	ProvedTotals [][]int64 `json:"proved_totals,omitempty"`
+	// Proofs is the file of share proofs that accompanies the archive, if it was requested.
+	Proofs []byte `json:"proofs,omitempty"`
 }
 
 // Certificate is a result document with the signed results of cosigners.

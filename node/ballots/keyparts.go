@@ -60,7 +60,7 @@ func (k *KeyPart) Restore(ctx context.Context, secret *trustee.Secret) error {
 	if secret.Ballot != k.of.ID || secret.Trustee != k.of.Sealed.Own() {
 		return k.another(secret)
 	}
-	if k.of.Sealed.Sole() && !k.Needed() {
+	if k.of.Sealed.Sole() && !k.Needed() && !k.OwesProof() {
 		return k.missing(fs.ErrNotExist)
 	}
 	if err := k.kept.Keep(ctx, secret); !errors.Is(err, fs.ErrExist) {
@@ -83,6 +83,13 @@ func (k *KeyPart) another(secret *trustee.Secret) error {
 
 // Needed reports whether the count still needs the secret.
 func (k *KeyPart) Needed() bool { return k.of.Ended.IsZero() && !k.of.Sealed.Over(k.of.Final) }
+
+// OwesProof reports whether the totals are unproved, and the secret could still help to prove them. An
+// ended network takes no more proofs.
+func (k *KeyPart) OwesProof() bool {
+	s := k.of.Sealed
+	return k.of.Ended.IsZero() && !s.Void && s.Trustees[s.Own()-1].Unproved
+}
 
 // Forget destroys the secret, along with those of the ballots that this one superseded. It refuses
 // while the count needs the secret, unless anyway is set.

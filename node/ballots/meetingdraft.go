@@ -125,6 +125,7 @@ func (o *office) consent(p *recordPlan, s *ballotState) (err error) {
 	p.cites(s.own, s.at)
 	p.changes("while it runs, this node makes a key with the other trustees for each secret item, helps to decrypt its totals, and destroys its key share")
 	p.warns(ConsentNotice)
+	p.warnOfOlderRules(s.Definition)
 	return err
 }
 

@@ -45,11 +45,8 @@ type ElectionOptions struct {
 	Acting *sync.Mutex
 	// Secrets holds this node's trustee secrets; it may be nil.
 	Secrets *trustee.Secrets
-	// Rules reports which parties support [election.StatutesRulesVersion]. It is nil if this node has
-	// no connections.
-	Rules records.Counts
-	// Rules4 is like Rules for [election.MeetingRulesVersion].
-	Rules4 records.Counts
+	// Rules is nil if this node knows nothing of the other parties' releases.
+	Rules RuleSupport
 	// Venue holds the local state of meetings. If it is nil, there are no agendas.
 	Venue *Venue
 	// Reachable reports whether this node is connected to a party. If it is nil, it is to none.
@@ -510,7 +507,8 @@ func (o *office) newBallot(ctx context.Context, d *BallotDraft, former *ballotSt
 	}
 	p := &recordPlan{Acted: &Acted{Ballot: nameOf(def), Kind: election.KindBallot, MustCite: []records.Place{}, Changes: []string{}}}
 	p.checkDraft(d, def)
-	if err := o.chooseRules(p, def); err != nil {
+	older := d.OlderRules || former != nil && former.AcceptsUnproved() // its voters may rely on older programs
+	if err := o.chooseRules(p, def, older); err != nil {
 		return nil, nil, err
 	}
 	if p.payload, err = def.Payload(); err != nil {

@@ -11,9 +11,38 @@ import (
 	"pyvnode/node/records"
 )
 
-// ruleSupport sorts the parties of a ballot by what is known of their release. A node that does not
+// RuleSupport reports which parties support a version of the counting rules, from
+// [election.StatutesRulesVersion] on.
+type RuleSupport func(version int) records.Counts
+
+func (s RuleSupport) of(version int) records.Counts {
+	if s == nil {
+		return nil
+	}
+	return s(version)
+}
+
+// lacking returns the parties that keep a ballot from having a version of the rules. That needs a
+// quorum of cosigners, because older releases never answer its closing, and all its trustees.
+func (s RuleSupport) lacking(version int, genesis *ledger.Genesis, d *election.Definition) []ledger.Origin {
+	behind := func(parties []ledger.Origin) []ledger.Origin {
+		older, unknown := s.of(version).Behind(d.Registrar, parties...)
+		return slices.Concat(older, unknown)
+	}
+
+	var needed []ledger.Origin
+	if len(genesis.Cosigners)-len(behind(genesis.Cosigners)) < genesis.Quorum {
+		needed = genesis.Cosigners
+	}
+	if t := d.Trustees(); t != nil {
+		needed = slices.Concat(needed, t.Trustees)
+	}
+	return behind(needed)
+}
+
+// partyReleases sorts the parties of a ballot by what is known of their release. A node that does not
 // support a ballot's rules cannot see the ballot, so it neither serves it nor answers its closing.
-type ruleSupport struct {
+type partyReleases struct {
 	older   []ledger.Origin // known not to support the newest rules
 	unknown []ledger.Origin // never seen by this node
 	// quorumKnown reports whether the cosigners known to support the newest rules can close the ballot.
@@ -22,15 +51,16 @@ type ruleSupport struct {
 	quorumPossible bool
 }
 
-func (o *office) ruleSupport(d *election.Definition) ruleSupport {
+func (o *office) partyReleases(d *election.Definition) partyReleases {
 	genesis := o.r.Genesis()
 	parties := slices.Concat(genesis.Cosigners, d.Desks)
 	if d.Sealed != nil {
 		parties = append(parties, d.Sealed.Trustees...)
 	}
-	var s ruleSupport
-	s.older, s.unknown = o.o.Rules.Behind(d.Registrar, parties...)
-	older, unknown := o.o.Rules.Behind(d.Registrar, genesis.Cosigners...)
+	supports := o.o.Rules.of(max(d.Rules(), election.StatutesRulesVersion))
+	var s partyReleases
+	s.older, s.unknown = supports.Behind(d.Registrar, parties...)
+	older, unknown := supports.Behind(d.Registrar, genesis.Cosigners...)
 	spare := len(genesis.Cosigners) - genesis.Quorum
 	s.quorumKnown, s.quorumPossible = len(older)+len(unknown) <= spare, len(older) <= spare
 	return s
@@ -49,14 +79,43 @@ func needsNewestRules(d *election.Definition) string {
 	return ""
 }
 
-// chooseRules gives a new ballot rules 4 only if it needs them, and else rules 3 if all its parties
+// chooseRules gives a new ballot with trustees rules 5, unless older ones are requested or its parties
+// lack them. It never falls back silently, because a trustee can pretend to run an old release.
+func (o *office) chooseRules(p *recordPlan, d *election.Definition, older bool) error {
+	if d.Trustees() == nil {
+		return o.chooseOlderRules(p, d)
+	}
+
+	genesis := o.r.Genesis()
+	switch lacking := o.o.Rules.lacking(election.ProofRulesVersion, genesis, d); {
+	case older:
+		p.warns(OlderRulesWarning)
+	case len(lacking) > 0:
+		p.warns("%s. To avoid that, first have pyvnode upgraded at %s, and connect to them once",
+			OlderRulesWarning, genesis.Parties.List(lacking))
+	default:
+		d.Version = election.ProofRulesVersion
+		if behind, _ := o.o.Rules.of(d.Version).Behind(d.Registrar, genesis.Named()...); len(behind) > 0 {
+			p.warns("%s cannot see this ballot or take its votes until pyvnode is upgraded there", genesis.Parties.List(behind))
+		}
+		return nil
+	}
+	return o.chooseOlderRules(p, d)
+}
+
+// chooseOlderRules gives a new ballot rules 4 only if it needs them, and else rules 3 if all its parties
 // support them. Otherwise it falls back to the oldest rules that cover the ballot, or refuses a ballot
 // that might never close.
-func (o *office) chooseRules(p *recordPlan, d *election.Definition) error {
-	if d.OldestRules() >= election.MeetingRulesVersion {
-		return checkRules4(o.o.Rules4, o.r.Genesis(), d)
+func (o *office) chooseOlderRules(p *recordPlan, d *election.Definition) error {
+	if version := d.OldestRules(); version >= election.MeetingRulesVersion {
+		lacking := o.o.Rules.lacking(version, o.r.Genesis(), d)
+		if len(lacking) == 0 {
+			return nil
+		}
+		return problem.Refuse(problem.ClassFailure, "older-nodes", "have pyvnode upgraded there, and connect to them once",
+			"the ballot needs version %d of the counting rules, which %s may not support", version, o.r.Genesis().Parties.List(lacking))
 	}
-	s, parties, needs := o.ruleSupport(d), o.r.Genesis().Parties, needsNewestRules(d)
+	s, parties, needs := o.partyReleases(d), o.r.Genesis().Parties, needsNewestRules(d)
 	switch {
 	case len(s.older) > 0 && (needs != "" || d.Sealed != nil):
 		// Releases that know secret ballots but not the newest rules cannot be told from older ones.
@@ -80,31 +139,12 @@ func (o *office) chooseRules(p *recordPlan, d *election.Definition) error {
 	return nil
 }
 
-// checkRules4 refuses a ballot with [election.MeetingRulesVersion] unless a quorum of cosigners and all
-// its trustees are known to support them. Release 0.1.0 never answers the closing of such a ballot.
-func checkRules4(supports records.Counts, genesis *ledger.Genesis, d *election.Definition) error {
-	older, unknown := supports.Behind(d.Registrar, genesis.Cosigners...)
-	behind := slices.Concat(older, unknown)
-	if len(genesis.Cosigners)-len(behind) >= genesis.Quorum {
-		behind = nil
-	}
-	if s := d.Trustees(); s != nil && behind == nil {
-		older, unknown = supports.Behind(d.Registrar, s.Trustees...)
-		behind = slices.Concat(older, unknown)
-	}
-	if len(behind) == 0 {
-		return nil
-	}
-	return problem.Refuse(problem.ClassFailure, "older-nodes", "have pyvnode upgraded there, and connect to them once",
-		"the ballot needs version %d of the counting rules, which %s may not support", election.MeetingRulesVersion, genesis.Parties.List(behind))
-}
-
 const olderRulesCaveat = "Its result may be flagged as depending on late, replaced or contested voters who could not have changed it"
 
 // outdatedParties returns a warning about the parties whose release may not support a defined ballot,
 // and reports whether enough cosigners remain to close it.
 func (o *office) outdatedParties(d *election.Definition) (warning string, closable bool) {
-	s := o.ruleSupport(d)
+	s := o.partyReleases(d)
 	if d.Rules() == election.RulesVersion || len(s.older) == 0 {
 		return "", true
 	}

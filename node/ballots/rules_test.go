@@ -10,6 +10,7 @@ import (
 	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/nodetest"
+	"pyvnode/node/records"
 )
 
 // TestRulesOfNewBallots: a ballot gets the newest rules only if the nodes that have to count it know them. Otherwise it
@@ -18,27 +19,43 @@ func TestRulesOfNewBallots(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "carol")))
 	p := nodetest.Opened(t, g, store.Options{Key: ledgertest.Key("alice")})
-	newest, older, unknown := [2]bool{true, true}, [2]bool{false, true}, [2]bool{}
-	says := map[string][2]bool{}
-	e := ballots.NewElections(p.Reader, ballots.ElectionOptions{Writer: p.Writer, Rules: func(o ledger.Origin) (counts, known bool) {
-		for name, rules := range says {
-			if o == ledgertest.Origin(name) {
-				return rules[0], rules[1]
+	const newest, unproving, older, unknown = 5, 4, 1, 0 // the newest rules of a party's release
+	says := map[string]int{}
+	supports := func(version int) records.Counts {
+		return func(o ledger.Origin) (counts, known bool) {
+			for name, rules := range says {
+				if o == ledgertest.Origin(name) {
+					return rules >= version, rules != unknown
+				}
 			}
+			return false, false
 		}
-		return false, false
-	}})
+	}
+	e := ballots.NewElections(p.Reader, ballots.ElectionOptions{Writer: p.Writer, Rules: supports})
 	motion := &ballots.BallotDraft{Title: "Fee", Questions: []ballots.DraftQuestion{{Text: "Now?", Motion: true}}}
 	secret := nodetest.Roof()
 	secret.Desks, secret.Sealed = nil, new(ballots.DraftSealed)
+	withoutCarol, onRequest := *secret, *secret
+	withoutCarol.Sealed = &ballots.DraftSealed{Trustees: []string{"this", short("bob")}}
+	onRequest.OlderRules = true
+	meeting := &ballots.BallotDraft{Title: "AGM", Meeting: new(ballots.DraftMeeting)}
+	recorded := &ballots.BallotDraft{Title: "AGM", Meeting: &ballots.DraftMeeting{Recorded: true}}
 	for _, c := range []struct {
 		name       string
-		bob, carol [2]bool
+		bob, carol int
 		draft      *ballots.BallotDraft
 		want       string // the rules; empty if the ballot is refused
 		message    string // part of the refusal, or of the changes and warnings
 	}{
 		{"all current", newest, newest, motion, `"rules":3`, ""},
+		{"secret ballot", newest, newest, secret, `"rules":5`, ""},
+		{"secret ballot, trustee without proofs", newest, unproving, secret, `"rules":3`, "upgraded at " + short("carol")},
+		{"secret ballot, spare cosigner without proofs", newest, unproving, &withoutCarol, `"rules":5`, short("carol") + " cannot see"},
+		{"older rules on request", newest, newest, &onRequest, `"rules":3`, ballots.OlderRulesWarning},
+		{"meeting", newest, newest, meeting, `"rules":5`, ""},
+		{"meeting, trustee without proofs", newest, unproving, meeting, `"rules":4`, ballots.OlderRulesWarning},
+		{"meeting, trustee without meetings", newest, older, meeting, "", "version 4"},
+		{"meeting without trustees", newest, newest, recorded, `"rules":4`, ""},
 		{"plain ballot, old cosigner", newest, older, nodetest.Roof(), `"rules":1`, short("carol") + " must upgrade"},
 		{"motion, old cosigner", newest, older, motion, "", "q1 is a motion"},
 		{"secret ballot, old cosigner", newest, older, secret, "", "the ballot is secret"},

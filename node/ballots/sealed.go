@@ -122,12 +122,13 @@ type SealedStatus struct {
 
 // TrusteeStatus is the progress of one trustee.
 type TrusteeStatus struct {
-	Origin  ledger.Origin `json:"origin"`
-	Own     bool          `json:"own,omitempty"`
-	Awaited bool          `json:"awaited,omitempty"` // key generation or decryption is waiting for it
-	Guilty  bool          `json:"guilty,omitempty"`  // it caused the failure
-	Lost    bool          `json:"lost,omitempty"`    // it no longer holds its key share
-	Problem string        `json:"problem,omitempty"` // why one of its messages was rejected
+	Origin   ledger.Origin `json:"origin"`
+	Own      bool          `json:"own,omitempty"`
+	Awaited  bool          `json:"awaited,omitempty"`  // key generation or decryption is waiting for it
+	Guilty   bool          `json:"guilty,omitempty"`   // it caused the failure
+	Lost     bool          `json:"lost,omitempty"`     // it no longer holds its key share
+	Unproved bool          `json:"unproved,omitempty"` // the totals are unproved, and it has published no proof
+	Problem  string        `json:"problem,omitempty"`  // why one of its messages was rejected
 }
 
 // sealedStatus returns the progress of a ballot's trustees, or nil for an open ballot. r is the
@@ -167,6 +168,7 @@ func (o *office) sealedStatus(ctx context.Context, s *ballotState, r *election.R
 	}
 	for i, t := range s.Sealed.Trustees {
 		one := TrusteeStatus{Origin: t, Own: t == s.own, Lost: lost[t], Awaited: slices.Contains(waits, i+1), Guilty: slices.Contains(guilty, i+1)}
+		one.Unproved = r != nil && r.Sealed != nil && slices.Contains(r.Sealed.Unproved, t)
 		for _, p := range problems {
 			if p.Trustee == i+1 {
 				one.Problem = p.Why.Error()

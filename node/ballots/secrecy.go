@@ -118,18 +118,32 @@ func WriteArchive(ctx context.Context, e Reader, q BallotQuestion, p problem.Pro
 	})
 }
 
-// WriteArchiveFile writes the archive to a file in the current directory and returns its name. It
-// overwrites a file only if force is set.
-func WriteArchiveFile(ctx context.Context, e Reader, q BallotQuestion, force bool, p problem.Progress) (string, error) {
+// WriteArchiveFiles writes the archive and its share proofs to the current directory, and returns the
+// names of the files. It overwrites an archive only if force is set.
+func WriteArchiveFiles(ctx context.Context, e Reader, q BallotQuestion, force bool, p problem.Progress) ([]string, error) {
 	s, err := e.Status(ctx, BallotQuestion{Ballot: q.Ballot}, p)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	name := sealed.ArchiveName(s.ID)
-	if err := Vacant(force, "", name); err != nil {
-		return "", err
+	archive, proofs := sealed.ArchiveName(s.ID), sealed.ProofsName(s.ID)
+	if err := Vacant(force, "", archive); err != nil {
+		return nil, err
 	}
-	return name, writeWhole(name, force, func(to io.Writer) error { return WriteArchive(ctx, e, q, p, to) })
+
+	// The archive appears only once its proofs are in place. Those of an earlier export are replaced.
+	return []string{archive, proofs}, writeWhole(archive, force, func(to io.Writer) error {
+		if err := WriteArchive(ctx, e, q, p, to); err != nil {
+			return err
+		}
+		raw, err := ProofsOf(ctx, e, q, p)
+		if err != nil {
+			return err
+		}
+		return writeWhole(proofs, true, func(to io.Writer) error {
+			_, err := to.Write(raw)
+			return err
+		})
+	})
 }
 
 // parts adapts a function to [io.Writer].

@@ -190,7 +190,7 @@ type itemCount struct {
 	tally         *Tally
 	roll          *Roll // nil without a close
 	needsApproval bool
-	marks         int // the number of closes and decisions that it reflects
+	marks         int // the number of closes, decisions and trustees' records that it reflects
 }
 
 // countItem returns the progress of an opened item. Final results are cached, because a meeting has
@@ -209,7 +209,7 @@ func (o *office) countItem(ctx context.Context, item *election.Item) (*itemCount
 	if err != nil || len(course.Closes) == 0 {
 		return &itemCount{phase: ItemCounting}, err
 	}
-	c := &itemCount{phase: ItemCounting, marks: len(course.Closes) + course.Decided}
+	c := &itemCount{phase: ItemCounting, marks: len(course.Closes) + course.Decided + o.b.TrusteeRecords(id)}
 	v.mu.Lock()
 	known := v.results[id]
 	v.mu.Unlock()

@@ -77,6 +77,7 @@ func (o *office) List(ctx context.Context, q ListBallots, p problem.Progress) ([
 				l.Decides = election.ActionConsent
 			}
 			l.Registered, l.Voted, l.Hidden = roll.Registered.Number, roll.Voted.Number, !r.Known()
+			l.Decryption = r.Sealed.Decryption()
 		}
 		list = append(list, l)
 	}
@@ -119,6 +120,7 @@ func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 		Phase: s.phase(), Final: s.worth, Roll: rollOf(r), Held: rollOf(s.word), Quorum: s.course.Quorum, Desks: []DeskStatus{}, Views: []ViewStatus{}, Results: []StatedResult{},
 		Awaited: []Awaited{}, Challenges: len(beside.Challenges), Warnings: []string{},
 	}
+	b.Decryption = r.Sealed.Decryption()
 	b.Turnout = b.Roll.Turnout(s.Weights)
 	if err := o.addSteps(ctx, b, s); err != nil {
 		return nil, err
@@ -310,6 +312,7 @@ func (b *BallotStatus) warn(r *election.Result) {
 			add("electronic ID %q has several voter IDs", f.ID)
 		}
 	}
+	b.Warnings = append(b.Warnings, decryptionWarnings(r, b.Parties)...)
 	b.warnOfTrustees(add)
 	if n := b.Challenges; n > 0 {
 		add("%s: voters say that something is not what they did; events with the reason \"challenge\" say what", problem.Plural(n, "challenge", "challenges"))
@@ -353,8 +356,11 @@ func (b *BallotStatus) Signed(t *Tally) (by []ledger.Origin) {
 	return by
 }
 
-// Certifies reports whether enough cosigners stated this count to form a certificate.
-func (b *BallotStatus) Certifies(t *Tally) bool { return b.Quorum > 0 && len(b.Signed(t)) >= b.Quorum }
+// Certifies reports whether enough cosigners stated this count to form a certificate. Contradicted
+// totals have none.
+func (b *BallotStatus) Certifies(t *Tally) bool {
+	return b.Quorum > 0 && len(b.Signed(t)) >= b.Quorum && t.Decryption != election.DecryptionContradicted
+}
 
 // Tally implements [Elections].
 func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress) (*Tally, error) {
@@ -389,6 +395,12 @@ func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 		t.Digest = sha256.Sum256(t.Bytes)
 	}
 	t.Weights, t.Warnings = s.Weights, t.Definition.reversalWarnings()
+	t.addDecryption(r)
+	if q.Proofs && r.Sealed.Opened() {
+		if t.Proofs, err = r.Proofs(); err != nil {
+			return nil, err
+		}
+	}
 	if t.Item, err = o.itemFacts(ctx, r); err != nil {
 		return nil, err
 	}
@@ -460,6 +472,9 @@ func (o *office) Certificate(ctx context.Context, q BallotQuestion, p problem.Pr
 	if err := o.refuseHidden(ctx, s, r, "there is no certificate"); err != nil {
 		return nil, err
 	}
+	if err := refuseContradicted(nameOf(s.Definition), r.Sealed.Decryption()); err != nil {
+		return nil, err
+	}
 	doc, err := o.b.Document(r)
 	if err != nil {
 		return nil, err
@@ -470,11 +485,11 @@ func (o *office) Certificate(ctx context.Context, q BallotQuestion, p problem.Pr
 	}
 	var stated []*ledger.Entry
 	for _, c := range beside.Results {
-		e, err := o.r.Store().Get(ctx, store.Ref{Origin: c.Entry.Origin, Seq: c.Entry.Seq})
+		e, err := o.r.Store().Exact(ctx, store.Ref{Origin: c.Entry.Origin, Seq: c.Entry.Seq}, c.Entry.Hash)
 		if err != nil {
 			return nil, err
 		}
-		stated = append(stated, e.Entry)
+		stated = append(stated, e)
 	}
 	made, err := election.NewCertificate(o.r.Genesis(), doc, stated)
 	if err != nil {
@@ -492,12 +507,14 @@ type CheckedCertificate struct {
 	// Definition gives the labels for the IDs in the document. It is nil if the ballot is not
 	// stored here.
 	Definition *BallotDraft `json:"definition,omitempty"`
-	Warnings   []string     `json:"warnings,omitempty"` // about motions that look reversed
+	Warnings   []string     `json:"warnings,omitempty"` // reasons to doubt the result
+	// Decryption says whether secret totals were proved at the time of signing.
+	Decryption election.Decryption `json:"decryption,omitempty"`
 }
 
 // SetDefinition names the questions and options of the certificate, and renews the warnings.
 func (c *CheckedCertificate) SetDefinition(d *BallotDraft) {
-	c.Definition, c.Warnings = d, nil
+	c.Definition, c.Warnings = d, certificateWarnings(c.Decryption)
 	for i := range c.Document.Questions {
 		if text := c.question(i).ReversalWarning(); text != "" {
 			c.Warnings = append(c.Warnings, text)
@@ -558,6 +575,9 @@ func (c *CheckedCertificate) Results() (all [][2]string) {
 			all = append(all, [2]string{"warning", text})
 		}
 	}
+	for _, text := range certificateWarnings(c.Decryption) {
+		all = append(all, [2]string{"warning", text})
+	}
 	return all
 }
 
@@ -573,6 +593,9 @@ func CheckCertificate(g *ledger.Genesis, file string) (*CheckedCertificate, erro
 		return nil, badCertificate(file, err)
 	}
 	c := &CheckedCertificate{Document: doc, Signed: signed}
+	if c.Decryption, err = election.CertifiedDecryption(g, raw); err != nil {
+		return nil, badCertificate(file, err)
+	}
 	c.SetDefinition(nil)
 	return c, nil
 }

@@ -28,6 +28,8 @@ type Summary struct {
 	// Lacks describes something that this node holds and the summary does not report, if anything.
 	Lacks string        `json:"lacks,omitempty"`
 	Items []SummaryItem `json:"items"` // in the order of the document's items
+	// Decryption is the worst state of the secret items, by all proofs that this node holds.
+	Decryption election.Decryption `json:"decryption,omitempty"`
 
 	Signers []ledger.Origin `json:"signers"` // the parties that can sign
 	Signed  []ledger.Origin `json:"signed"`  // those that signed this summary
@@ -103,6 +105,8 @@ func (o *office) Summary(ctx context.Context, q BallotQuestion, p problem.Progre
 			if s.Items[i].Tally, err = o.tallyIn(ctx, s, made.Results[i], item.Document); err != nil {
 				return nil, err
 			}
+			s.Items[i].Tally.addDecryption(made.Current[i])
+			s.Decryption = s.Decryption.Worse(s.Items[i].Tally.Decryption)
 		}
 	}
 	return s, o.addSignatures(ctx, s)
@@ -166,7 +170,7 @@ func (o *office) addSignatures(ctx context.Context, s *Summary) error {
 			s.Signed, entries = append(s.Signed, party), append(entries, e)
 		}
 	}
-	if needed == 0 || len(entries) < needed {
+	if needed == 0 || len(entries) < needed || s.Decryption == election.DecryptionContradicted {
 		return nil
 	}
 	c, err := election.NewSummaryCertificate(g, s.Document, entries)
@@ -187,6 +191,9 @@ func SummaryCertificate(ctx context.Context, e Reader, q BallotQuestion, p probl
 
 // AsCertificate returns the summary's certificate, or a refusal if there is none yet.
 func (s *Summary) AsCertificate() (*Certificate, error) {
+	if err := s.refuseContradicted(); err != nil {
+		return nil, err
+	}
 	if !s.Certified() {
 		return nil, problem.Refuse(problem.ClassFailure, "no-certificate", "officers have to sign the summary", "there is no certificate yet: %v",
 			&election.NoQuorumError{Have: len(s.Signed), Need: s.Needed}).Try(problem.CertifySummary, s.Short())
@@ -194,10 +201,23 @@ func (s *Summary) AsCertificate() (*Certificate, error) {
 	return &Certificate{BallotName: s.BallotName, Signed: len(s.Signed), Bytes: s.Certificate}, nil
 }
 
+// refuseContradicted returns a refusal if the totals of any item are known to be wrong.
+func (s *Summary) refuseContradicted() error {
+	for _, item := range s.Items {
+		if t := item.Tally; t != nil && t.Decryption == election.DecryptionContradicted {
+			return refuseContradicted(t.BallotName, t.Decryption)
+		}
+	}
+	return nil
+}
+
 // CheckedSummary is the certificate of a summary that passed verification.
 type CheckedSummary struct {
 	Document *election.Summary `json:"summary"`
 	Signed   []ledger.Origin   `json:"signed"`
+	// Decryption says whether all secret totals were proved at the time of signing.
+	Decryption election.Decryption `json:"decryption,omitempty"`
+	Warnings   []string            `json:"warnings,omitempty"`
 }
 
 // CheckSummaryCertificate is like [CheckCertificate] for the certificate of a summary. It returns nil
@@ -211,13 +231,20 @@ func CheckSummaryCertificate(g *ledger.Genesis, file string) (*CheckedSummary, e
 	if err != nil {
 		return nil, badCertificate(file, err)
 	}
-	return &CheckedSummary{s, signed}, nil
+	state, err := election.CertifiedDecryption(g, raw)
+	if err != nil {
+		return nil, badCertificate(file, err)
+	}
+	return &CheckedSummary{Document: s, Signed: signed, Decryption: state, Warnings: certificateWarnings(state)}, nil
 }
 
 // certify plans the record with which an officer signs a summary.
 func (o *office) certify(ctx context.Context, p *recordPlan, b *ballotState, at string, progress problem.Progress) error {
 	s, err := o.Summary(ctx, BallotQuestion{Ballot: b.ID.String(), At: at}, progress)
 	if err != nil {
+		return err
+	}
+	if err := s.refuseContradicted(); err != nil {
 		return err
 	}
 	wait := func(format string, args ...any) error {
@@ -239,13 +266,17 @@ func (o *office) certify(ctx context.Context, p *recordPlan, b *ballotState, at 
 	case slices.Contains(s.Signed, b.own):
 		return problem.Refuse(problem.ClassFailure, "already", "", "this node has signed this summary already")
 	}
-	if p.payload, err = (&election.Certification{Ballot: s.ID, Digest: s.Digest, At: s.At.Hash}).Payload(); err != nil {
+	signed := election.Certification{Ballot: s.ID, Digest: s.Digest, At: s.At.Hash, Decryption: s.Decryption}
+	if p.payload, err = signed.Payload(); err != nil {
 		return err
 	}
 	p.cites(b.own, election.Place(s.At))
 	p.changes("this node says that it computed the summary with digest %s", s.Digest)
 	p.changes("its officer attests that attendance, lots and casting votes were as the summary says")
 	for i, item := range s.Document.Items {
+		if t := s.Items[i].Tally; t != nil && t.Decryption == election.DecryptionUnproved {
+			p.warns("%q: %s", item.Title, unprovedWarning)
+		}
 		switch {
 		case item.State == election.StateUnfinished:
 			p.warns("%q has no result", item.Title)

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"slices"
 
+	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
@@ -93,6 +94,7 @@ func (o *office) accept(ctx context.Context, p *recordPlan, s *ballotState) erro
 	}
 	p.payload, p.Drawn = offer.Payload(s.ID), []string{"cert", "commit"}
 	p.cites(s.own, s.at)
+	p.warnOfOlderRules(s.Definition)
 	if s.SoleTrustee() {
 		p.warns(SoleTrusteeWarning)
 		return nil
@@ -215,13 +217,18 @@ func (o *office) refuseSum(ctx context.Context, s *ballotState, c *trustee.Count
 		secret = &trustee.Secret{Trustee: s.Trustee(s.own)}
 	}
 	if gave := secret.Gave(said); !gave.IsZero() && gave != c.Sum {
-		return problem.Refuse(problem.ClassFailure, "other-sum", "two counts that differ by one vote would show that vote; if too few trustees are left for one count, hold the vote again",
-			"this node has opened its part of another count of the ballot, %s, and opens no second one", gave.Short())
+		return otherSum(gave)
 	}
 	if known := counted == nil || secret.Counted != nil && *secret.Counted == *counted; known && secret.Named(said) == c.Sum {
 		return problem.Refuse(problem.ClassFailure, "already", "see whom the count waits for", "this node said already that it would open this count").Try(problem.ShowBallot, ballot)
 	}
 	return nil
+}
+
+// otherSum returns the refusal for a trustee that has partially decrypted another sum.
+func otherSum(gave ledger.Hash) error {
+	return problem.Refuse(problem.ClassFailure, "other-sum", "two counts that differ by one vote would show that vote; if too few trustees are left for one count, hold the vote again",
+		"this node has opened its part of another count of the ballot, %s, and opens no second one", gave.Short())
 }
 
 // refuseEarlyResult refuses to count as of an entry that has too few cosigners' views in its past.
@@ -324,9 +331,18 @@ func ShareElsewhere(ctx context.Context, r *records.Reader, secrets *trustee.Sec
 			return nil, err
 		}
 	}
-	if c == nil || c.Void || c.Opening.Stage != ceremony.AwaitsShares || c.Opening.Sum != c.Sum {
+	said, err := o.b.Said(ctx, s.ID)
+	if err != nil {
+		return nil, err
+	}
+	awaited := c != nil && !c.Void && c.Opening.Stage == ceremony.AwaitsShares && c.Opening.Sum == c.Sum
+	proves := c != nil && result.Sealed.Decryption() == election.DecryptionUnproved && c.TakesProof(secret.Named(said))
+	if !awaited && !proves {
 		return nil, problem.Refuse(problem.ClassFailure, "too-early", "see how far the count is", "no count is waiting for the trustees: it is already open, or too few of them are ready to open it").
 			Try(problem.ShowBallot, nameOf(s.Definition).Short())
+	}
+	if gave := secret.Gave(said); !gave.IsZero() && gave != c.Sum {
+		return nil, otherSum(gave)
 	}
 	if secret, err = secrets.Give(ctx, s.ID, c.Sum); err != nil {
 		return nil, err

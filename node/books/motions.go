@@ -55,11 +55,14 @@ const (
 	MotionAmendment MotionState = "amendment" // it only rewords another motion of a meeting
 	MotionNoQuorum  MotionState = "no-quorum" // a meeting voted on it without its quorum
 	MotionUnknown   MotionState = "unknown"   // the ledger has no such motion
+	// MotionContradicted means that the trustees' proofs show other totals.
+	MotionContradicted MotionState = "contradicted"
 )
 
 var motionFaults = map[MotionState]string{
 	MotionRejected: "was not carried", MotionPending: "has no final result yet", MotionRehearsal: "was only a rehearsal", MotionUnknown: "is not in this ledger",
 	MotionAmendment: "only amends another motion", MotionNoQuorum: "was put to a meeting without a quorum",
+	MotionContradicted: "has totals that the trustees' proofs contradict",
 }
 
 // Name returns the name by which a request cites the motion.

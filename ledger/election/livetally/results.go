@@ -63,17 +63,25 @@ func (e *Elections) snapshot(ballot record.ContentID) *ballotSnapshot {
 // version.
 type cachedResult struct {
 	*election.Result
-	version    uint64
-	generation uint64
-	asked      time.Time
-	document   func() (*election.Document, error) // memoized
+	version        uint64
+	generation     uint64
+	trusteeRecords int
+	asked          time.Time
+	document       func() (*election.Document, error) // memoized
 }
 
 // remember wraps a result for caching.
 func (e *Elections) remember(r *election.Result, of *ballotSnapshot) *cachedResult {
-	return &cachedResult{r, of.version, of.generation, time.Now(), sync.OnceValues(func() (*election.Document, error) {
-		return r.Document(e.store.Genesis().Network())
-	})}
+	return &cachedResult{
+		Result:         r,
+		version:        of.version,
+		generation:     of.generation,
+		trusteeRecords: of.events.TrusteeRecords(r.Definition.ID),
+		asked:          time.Now(),
+		document: sync.OnceValues(func() (*election.Document, error) {
+			return r.Document(e.store.Genesis().Network())
+		}),
+	}
 }
 
 // Document returns the document for a result that e computed. The caller must not modify it.
@@ -146,7 +154,22 @@ func (e *Elections) isCurrent(r *cachedResult) bool {
 // mayOpen reports whether the trustees of a sealed ballot may have published more partial
 // decryptions since r was cached. The caller holds mu.
 func (e *Elections) mayOpen(r *cachedResult) bool {
-	return r.Unsettled() && (r.version != e.version || r.generation != e.generation)
+	switch {
+	case !r.Unsettled():
+		return false
+	case r.generation != e.generation:
+		return true
+	case r.Sealed.Settled != nil && r.Sealed.Proved == nil: // it may stay unproved for good
+		return r.trusteeRecords != e.events.TrusteeRecords(r.Definition.ID)
+	}
+	return r.version != e.version
+}
+
+// TrusteeRecords calls [election.Events.TrusteeRecords].
+func (e *Elections) TrusteeRecords(ballot record.ContentID) int {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.events.TrusteeRecords(ballot)
 }
 
 // open applies the trustees' latest records to an unsettled sealed result. It returns other results

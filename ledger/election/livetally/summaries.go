@@ -28,6 +28,9 @@ type Summary struct {
 	// Lacks describes something that this node holds and the summary does not report. It is empty if
 	// there is nothing.
 	Lacks string
+	// Current holds the result of each counted item with the share proofs that this node holds now,
+	// and nil for other items.
+	Current []*election.Result
 }
 
 // Summary summarises a meeting or a single ballot as of an entry of its office's log. If at is nil,
@@ -75,6 +78,15 @@ func (e *Elections) Summary(ctx context.Context, ballot record.ContentID, at *el
 	}
 	if id, _ := g.Find(place.Origin, place.Seq, place.Hash); place.Seq < newest.Last || !g.Precedes(id, tip) {
 		s.Lacks = "later entries of the office"
+	}
+	s.Current = make([]*election.Result, len(s.Results))
+	for i, r := range s.Results {
+		if s.Items[i].State != election.StateCounted {
+			continue
+		}
+		if s.Current[i], err = e.open(r, now); err != nil {
+			return nil, err
+		}
 	}
 	for i, r := range newest.Results {
 		if r == nil || newest.Items[i].State != election.StateUnfinished {

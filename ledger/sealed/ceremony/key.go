@@ -178,12 +178,14 @@ func (r *rounds) run() error {
 	for _, d := range deals {
 		r.Deals = append(r.Deals, d.Deal)
 	}
-	var err error
-	if r.Key, err = r.NewKey(r.Offers, r.Deals); err != nil {
-		return err
-	}
-	if r.Election, err = sealed.NewElection(r.Network, r.Ceremony.Ballot, r.Title, r.Questions, r.Key.Public()); err != nil {
-		return err
+	if err := r.combine(); err != nil {
+		// Each deal is valid and was committed to beforehand, so only collusion can spoil their sum.
+		r.Stage = Failed
+		for i, id := range ids {
+			r.Guilty = append(r.Guilty, i+1)
+			r.Problems = append(r.Problems, Problem{i + 1, id, err})
+		}
+		return nil
 	}
 
 	if r.complaints() {
@@ -200,6 +202,15 @@ func (r *rounds) run() error {
 	}
 	r.Stage = Made
 	return r.Key.Complete(keys)
+}
+
+// combine derives the key and the election from the deals.
+func (r *rounds) combine() (err error) {
+	if r.Key, err = r.NewKey(r.Offers, r.Deals); err != nil {
+		return err
+	}
+	r.Election, err = sealed.NewElection(r.Network, r.Ceremony.Ballot, r.Title, r.Questions, r.Key.Public())
+	return err
 }
 
 func (r *rounds) ready(trustee int, says Ready) error {

@@ -42,6 +42,9 @@ type decryption struct {
 
 // CountState computes the state of decryption. sums are the tallies for the ballot's known close
 // records, in the order of the registrar's log. If several were decrypted, the first counts.
+//
+// It does not check share proofs: the caller selects the shares that count. If they do not decrypt
+// the sum, it returns the state without totals, and [sealed.ErrWrongFactor].
 func (s *KeyState) CountState(held *Held, sums []*sealed.Sum) (*CountState, error) {
 	if s.Stage != Made {
 		return nil, errors.New("the ballot has no key")

@@ -128,7 +128,11 @@ func (s NamedSum) Payload(ballot record.ContentID) *record.Dict {
 
 // Payload implements [Statement].
 func (s Share) Payload(ballot record.ContentID) *record.Dict {
-	return act(actionShare, ballot).text("sum", s.Sum.String()).set("trustee", record.NewInt(int64(s.Trustee))).set("share", record.Bytes(s.Share.Share)).Dict
+	p := act(actionShare, ballot).text("sum", s.Sum.String()).set("trustee", record.NewInt(int64(s.Trustee))).set("share", record.Bytes(s.Share.Share))
+	if s.HasProof() {
+		p.set("proof", record.Bytes(s.Proof))
+	}
+	return p.Dict
 }
 
 // fields reads the fields of a payload.
@@ -154,6 +158,18 @@ func (f *fields) bytes(key string, longest int) []byte {
 		f.Bad("%s must be a byte string of at most %d bytes", key, longest)
 	}
 	return b
+}
+
+// share reads a partial decryption. A proof of the wrong type or length counts as none, and does not
+// make the record malformed: older releases ignore the field, and verdicts must agree with theirs.
+func (f *fields) share() sealed.Share {
+	s := sealed.Share{Trustee: int(f.Number("trustee", 1, sealed.MaxTrustees, nil)), Share: f.bytes("share", maxShare)}
+	v, _ := f.Dict.Get(record.Text("proof"))
+	s.Proof, _ = v.(record.Bytes)
+	if !s.HasProof() {
+		s.Proof = nil
+	}
+	return s
 }
 
 func message[M sealed.Message](f *fields, key string) M {
@@ -192,7 +208,7 @@ func Decode(d *record.Dict) (ballot record.ContentID, says Statement, err error)
 	case actionSum:
 		says = NamedSum{f.Hash("sum")}
 	case actionShare:
-		says = Share{f.Hash("sum"), sealed.Share{Trustee: int(f.Number("trustee", 1, sealed.MaxTrustees, nil)), Share: f.bytes("share", maxShare)}}
+		says = Share{f.Hash("sum"), f.share()}
 	default:
 		return record.ContentID{}, nil, nil
 	}

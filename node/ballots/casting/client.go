@@ -193,7 +193,7 @@ func (c *Client) Item(ctx context.Context, meeting *Paper, card election.CardKey
 func (c *Client) paper(ctx context.Context, network ledger.Hash, id record.ContentID, card *election.CardKey) (*Paper, error) {
 	var first *Paper
 	for asked := id; ; {
-		a, err := c.request(ctx, &Request{Ballot: asked, Card: card, Rules: election.MeetingRulesVersion})
+		a, err := c.request(ctx, &Request{Ballot: asked, Card: card, Rules: election.ProofRulesVersion})
 		if err != nil {
 			return nil, err
 		}

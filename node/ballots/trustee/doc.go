@@ -16,8 +16,11 @@
 // The sum is recorded durably in the secret's file before the partial decryption is computed. The
 // trustee's log is checked too, because the file may have been restored from an older copy.
 //
+// A node also publishes a proved share of a sum that is already decrypted, unless its log has one. That
+// proves, or contradicts, the totals of ballots with older rules.
+//
 // A sole trustee holds the whole key. Its node destroys the secret as soon as the ledger holds the
-// decryption, or at the next start if it stopped in between.
+// proved decryption, or at the next start if it stopped in between.
 //
 // # Files
 //
@@ -25,5 +28,6 @@
 //	next.go      choosing and building its next message
 //	exposure.go  when the totals could reveal votes, so that its officer decides
 //	items.go     the items of a meeting: which are decrypted, and when their keys are destroyed
+//	proofs.go    how long a key share is kept to prove a decryption
 //	run.go       the loop that publishes the messages
 package trustee

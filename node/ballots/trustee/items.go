@@ -2,10 +2,9 @@ package trustee
 
 import (
 	"context"
+
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
-	"pyvnode/ledger/sealed/ceremony"
-	"slices"
 )
 
 // addItem applies the rules for the items of a meeting to the sum of r.
@@ -49,15 +48,15 @@ func (r *runner) itemState(ctx context.Context, def *election.Definition) (spent
 	}
 	for i := range seen.Counts {
 		c := &seen.Counts[i]
-		if !c.Confirmed || c.Void || c.Opening.Stage != ceremony.Opened {
+		if !c.Confirmed || c.Void || !c.decrypted() {
 			spent = spent || c.Confirmed && c.Void
 			continue
 		}
-		shares, err := r.confirmedShares(ctx, def, seen.Said, c)
+		owed, err := r.owesProof(ctx, def, seen, c)
 		if err != nil {
 			return false, false, err
 		}
-		spent = spent || shares >= def.Sealed.Threshold
+		spent = spent || !owed
 	}
 	return spent, false, nil
 }
@@ -65,24 +64,4 @@ func (r *runner) itemState(ctx context.Context, def *election.Definition) (spent
 // confirmed reports whether an entry exists and can no longer be displaced.
 func (r *runner) confirmed(at *election.Place) bool {
 	return at != nil && r.Elections.Certainty(*at) != livetally.Provisional
-}
-
-// confirmedShares returns the number of trustees whose valid partial decryption of a sum is confirmed.
-func (r *runner) confirmedShares(ctx context.Context, def *election.Definition, said *ceremony.Held, c *Count) (int, error) {
-	given := map[int]bool{}
-	for _, at := range said.Records {
-		share, ok := at.Says.(ceremony.Share)
-		faulty := slices.ContainsFunc(c.Opening.Problems, func(p ceremony.Problem) bool { return p.Trustee == at.Trustee })
-		if !ok || share.Sum != c.Sum || at.Trustee == 0 || at.Disputed || faulty {
-			continue
-		}
-		place, err := r.Elections.PlaceOf(ctx, def.Sealed.Trustees[at.Trustee-1], at.Seq)
-		if err != nil {
-			return 0, err
-		}
-		if r.confirmed(&place) {
-			given[at.Trustee] = true
-		}
-	}
-	return len(given), nil
 }

@@ -36,6 +36,7 @@ type Count struct {
 	// repeat the vote.
 	first int
 	sum   *sealed.Sum
+	key   *sealed.Key
 }
 
 // CountOf returns the encrypted sum of a result. It returns nil unless the ballot is secret and has
@@ -63,6 +64,7 @@ func CountOf(ctx context.Context, e *livetally.Elections, r *election.Result, co
 		confirmed = true // the close is durable, and nobody else could confirm it
 	}
 	c := &Count{Sum: sum.Hash(), Votes: sum.Votes, Confirmed: confirmed, Exposure: t.Exposure(), Opening: r.Sealed.Opening, sum: sum}
+	c.key = r.Sealed.Key.Key
 	if t.Item {
 		err = c.addItem(ctx, e, r)
 	}
@@ -77,6 +79,16 @@ func (c *Count) Awaits(trustee int) bool {
 	waits := c.Opening.Waits
 	return !c.Void && c.Opening.Stage == ceremony.AwaitsShares && c.Opening.Sum == c.Sum && slices.Contains(waits, trustee) &&
 		(trustee == c.first || !slices.Contains(waits, c.first))
+}
+
+// decrypted reports whether the totals of this sum are public.
+func (c *Count) decrypted() bool { return c.Opening.Stage == ceremony.Opened && c.Opening.Sum == c.Sum }
+
+// TakesProof reports whether a trustee may add a proved share to a sum that is already decrypted, which
+// exposes any wrong share. named is the sum that it named last. Unproved shares can be forged, so they
+// alone are no reason to decrypt a sum.
+func (c *Count) TakesProof(named ledger.Hash) bool {
+	return c.decrypted() && !c.Void && (c.Confirmed || named == c.Sum)
 }
 
 // Step is a trustee's next message. Count is set if the message concerns a sum.
@@ -99,16 +111,16 @@ func Next(seen *Seen, secret *Secret) Step {
 			return Step{Action: election.ActionKeyReady}
 		}
 	case ceremony.Made:
-		return own.opens(seen.Counts, secret)
+		return own.opens(seen.Counts, secret, secret.Named(seen.Said))
 	}
 	return Step{}
 }
 
 // opens returns the trustee's next step in decryption.
-func (own sentMessages) opens(counts []Count, secret *Secret) Step {
+func (own sentMessages) opens(counts []Count, secret *Secret, named ledger.Hash) Step {
 	for i := range counts {
 		c := &counts[i]
-		if c.Awaits(secret.Trustee) && own.mayGive(c.Sum, secret) {
+		if (c.Awaits(secret.Trustee) || c.TakesProof(named)) && own.mayGive(c.Sum, secret) {
 			return Step{election.ActionCountShare, c}
 		}
 	}
@@ -163,11 +175,12 @@ func (own sentMessages) named() bool {
 }
 
 // mayGive reports whether the trustee may publish a partial decryption of sum: it must not have
-// published any. An attempt that was interrupted before the write can be repeated.
+// published a proved one, or one of another sum. An attempt that was interrupted before the write can
+// be repeated.
 func (own sentMessages) mayGive(sum ledger.Hash, secret *Secret) bool {
 	return (secret.Sum.IsZero() || secret.Sum == sum) && !own.any(func(says ceremony.Statement) bool {
-		_, ok := says.(ceremony.Share)
-		return ok
+		share, ok := says.(ceremony.Share)
+		return ok && (share.Sum != sum || share.Trustee == own.trustee && share.HasProof())
 	})
 }
 

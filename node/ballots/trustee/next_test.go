@@ -22,8 +22,15 @@ func TestNext(t *testing.T) {
 		return Count{Sum: sum, Votes: votes, Confirmed: confirmed, Exposure: Exposure{FewVotes: votes < LeastVotes}, Opening: &ceremony.CountState{Stage: stage, Sum: named, Waits: waits}}
 	}
 	share := func(trustee int, sum ledger.Hash) ceremony.Record {
-		return ceremony.Record{Trustee: trustee, Says: ceremony.Share{Sum: sum, Share: sealed.Share{Trustee: 2}}}
+		return ceremony.Record{Trustee: trustee, Says: ceremony.Share{Sum: sum, Share: sealed.Share{Trustee: 2, Proof: make([]byte, 64)}}}
 	}
+	unproved := func(sum ledger.Hash) []ceremony.Record {
+		return []ceremony.Record{{Trustee: 2, Says: ceremony.Share{Sum: sum, Share: sealed.Share{Trustee: 2}}}}
+	}
+	decrypted := []Count{count(one, 20, true, ceremony.Opened, one)}
+	unconfirmed := []Count{count(one, 20, false, ceremony.Opened, one)}
+	void := []Count{decrypted[0]}
+	void[0].Void = true
 	made := key(ceremony.Made)
 	for what, c := range map[string]struct {
 		key    *ceremony.KeyState
@@ -55,7 +62,14 @@ func TestNext(t *testing.T) {
 		"the same with an older copy of its secret": {key: made, said: []ceremony.Record{share(2, one)},
 			counts: []Count{count(two, 20, true, ceremony.AwaitsShares, two, 2)}},
 		"the same before its share was written": {key: made, gave: one, counts: []Count{count(two, 20, true, ceremony.AwaitsShares, two, 2)}},
-		"the count is open":                     {key: made, counts: []Count{count(one, 20, true, ceremony.Opened, one)}},
+
+		"decrypted without it":            {key: made, counts: decrypted, want: election.ActionCountShare},
+		"decrypted with its proof":        {key: made, counts: decrypted, said: []ceremony.Record{share(2, one)}},
+		"decrypted before its upgrade":    {key: made, counts: decrypted, said: unproved(one), want: election.ActionCountShare},
+		"decrypted, but it gave another":  {key: made, counts: decrypted, said: unproved(two)},
+		"decrypted, but void":             {key: made, counts: void},
+		"decrypted, but unconfirmed":      {key: made, counts: unconfirmed},
+		"the same after it named the sum": {key: made, counts: unconfirmed, said: []ceremony.Record{{Trustee: 2, Says: ceremony.NamedSum{Sum: one}}}, want: election.ActionCountShare},
 	} {
 		step := Next(&Seen{Key: c.key, Said: &ceremony.Held{Records: c.said}, Counts: c.counts}, &Secret{Trustee: 2, Sum: c.gave})
 		if step.Action != c.want {

@@ -14,7 +14,6 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/livetally"
 	"pyvnode/ledger/record"
-	"pyvnode/ledger/sealed/ceremony"
 )
 
 // Options configures [Run].
@@ -28,6 +27,8 @@ type Options struct {
 	// MaySign returns an error if this node may not sign yet, for example because it has not
 	// recovered the end of its own log.
 	MaySign func() error
+	// Ended reports whether the network has ended, and so takes no more proofs. It may be nil.
+	Ended func() bool
 	// Again is the interval for retrying, and for noticing secrets added by another process; 0
 	// means [DefaultAgain].
 	Again  time.Duration
@@ -156,10 +157,9 @@ func (r *runner) ballot(ctx context.Context, id record.ContentID) error {
 	}
 }
 
-// destroySpentKey destroys a sole trustee's key once the ledger holds its decryption of the totals,
-// along with the keys of the ballots that this one superseded. It does not read the key, which a crash
-// may have left half erased. Every trustee destroys its share of an item's key. It reports whether
-// nothing else is to be done now.
+// destroySpentKey destroys a sole trustee's key once the ledger holds its proved decryption of the
+// totals, along with the keys of the ballots that this one superseded. Every trustee destroys its share
+// of an item's key. It reports whether nothing else is to be done now.
 func (r *runner) destroySpentKey(ctx context.Context, id record.ContentID) (done bool, err error) {
 	def, err := r.Elections.Definition(ctx, id)
 	if errors.As(err, new(*election.UnknownBallotError)) {
@@ -179,7 +179,10 @@ func (r *runner) destroySpentKey(ctx context.Context, id record.ContentID) (done
 		return false, err
 	}
 	seen, err := Look(ctx, r.Elections, &Secret{Ballot: id})
-	if err != nil || !seen.decrypted() {
+	if err != nil || seen.decrypted() == nil {
+		return false, err
+	}
+	if owed, err := r.owesProof(ctx, def, seen, seen.decrypted()); owed || err != nil {
 		return false, err
 	}
 	for _, ballot := range append(slices.Clone(def.Amends), id) {
@@ -195,9 +198,14 @@ func (r *runner) destroySpentKey(ctx context.Context, id record.ContentID) (done
 	return true, nil
 }
 
-// decrypted reports whether the totals are public.
-func (s *Seen) decrypted() bool {
-	return slices.ContainsFunc(s.Counts, func(c Count) bool { return c.Opening.Stage == ceremony.Opened })
+// decrypted returns the count whose totals are public, or nil.
+func (s *Seen) decrypted() *Count {
+	for i := range s.Counts {
+		if c := &s.Counts[i]; c.decrypted() {
+			return c
+		}
+	}
+	return nil
 }
 
 // nextStep determines this node's next step in a ballot.
@@ -216,9 +224,11 @@ func (r *runner) nextStep(ctx context.Context, secret *Secret) (*election.Defini
 	if err != nil {
 		return nil, Step{}, nil, err
 	}
-	if seen.decrypted() {
-		r.over[secret.Ballot] = !def.SoleTrustee() && def.Item == nil // whose keys are yet to be destroyed
-		return def, Step{}, seen, nil
+	if c := seen.decrypted(); c != nil {
+		seen.Counts = []Count{*c} // a second sum is never decrypted
+		destroysKey := def.SoleTrustee() || def.Item != nil
+		own := sentMessages{seen.Said.Records, secret.Trustee}
+		r.over[secret.Ballot] = !destroysKey && !own.mayGive(c.Sum, secret)
 	}
 	return def, Next(seen, secret), seen, nil
 }

@@ -55,6 +55,8 @@ func stateOf(t *ballots.Tally, question int) books.MotionState {
 		return books.MotionRehearsal
 	case t.Item.Void():
 		return books.MotionRejected
+	case t.Decryption == election.DecryptionContradicted:
+		return books.MotionContradicted
 	case t.Item != nil && isAmendment(t.Item.Number):
 		return books.MotionAmendment
 	case t.Item != nil && t.Phase == election.PhaseClosed && !t.Item.Attendance.QuorumMet:

@@ -14,6 +14,7 @@ import { contentID } from './record.js';
  * @property {string[]} amends
  * @property {string} title
  * @property {object[]} questions
+ * @property {number} rules
  * @property {string} voters
  * @property {boolean} weights
  * @property {number} proxies
@@ -29,6 +30,7 @@ import { contentID } from './record.js';
 
 const sealedRules = 2; // the first rules with secret ballots
 const meetingRules = 4; // the first rules with meetings
+const proofRules = 5; // the first rules that require share proofs
 
 /**
  * plain returns a value of a record without its types.
@@ -51,7 +53,8 @@ async function readDefinition(raw) {
   const { registrar, amends = [], title, questions, voters, weights, proxies = 0, rules, sealed, meeting, item } = plain(dict.get('PayLoad'));
   must(header.origin === originOf(registrar));
   const definition = {
-    id: contentID(dict), registrar, amends, title, questions, voters, weights: weights === 1, proxies, sealed: rules >= sealedRules ? sealed : undefined,
+    id: contentID(dict), registrar, amends, title, questions, rules, voters, weights: weights === 1, proxies,
+    sealed: rules >= sealedRules ? sealed : undefined,
   };
   if (!(rules >= meetingRules)) return definition;
   const keyholders = meeting?.trustees && { trustees: meeting.trustees, threshold: meeting.threshold };
@@ -90,8 +93,8 @@ function keepsMeeting(now, before) {
  * @param {Definition} of
  * @returns {boolean}
  */
-function isItemOf(item, { id, registrar, weights, proxies, meeting }) {
-  if (!meeting || item.meeting || item.item !== id || item.registrar !== registrar) return false;
+function isItemOf(item, { id, registrar, rules, weights, proxies, meeting }) {
+  if (!meeting || item.meeting || item.item !== id || item.registrar !== registrar || item.rules !== rules) return false;
   if (item.weights !== weights || item.proxies !== proxies || item.voters !== 'card' || item.amends.length > 0) return false;
   return item.sealed ? Boolean(meeting.sealed) && keepsSecrecy(item.sealed, meeting.sealed) : !meeting.secret;
 }
@@ -117,6 +120,7 @@ export async function readBallot(named, { definition_entry: defined, former, mee
     must(now.amends.includes(named) && now.registrar === before.registrar);
     fault = 'secrecy-weakened';
     must(keepsSecrecy(now.sealed, before.sealed) && keepsMeeting(now, before));
+    must(before.rules < proofRules || now.rules >= proofRules);
     return now;
   } catch {
     throw Object.assign(new Error(fault), { fault });

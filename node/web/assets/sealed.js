@@ -98,7 +98,20 @@ function ballotID(uuid) {
 //
 // To send a vote again send the same bytes. Two encryptions with one n annul each other, and a vote whose
 // opening was shown must not be followed by one with its n. Otherwise nobody may see the opening.
-export const encrypt = (election, seed, n, chosen, random = crypto.getRandomValues(new Uint8Array(32))) => encryptWith(election, seed, chosen, hedged(random, seed, n));
+export const encrypt = (election, seed, n, chosen, random = crypto.getRandomValues(new Uint8Array(32))) =>
+  encryptWith(election, seed, chosen, hedged(random, seed, voteContext(election, n, chosen)));
+
+/**
+ * voteContext returns everything but the card that a vote's challenges depend on; see encrypt.go.
+ * @param {{fingerprint: string, questions: object[]}} election
+ * @param {number | bigint} n
+ * @param {boolean[][]} chosen
+ * @returns {Uint8Array}
+ */
+function voteContext({ fingerprint, questions }, n, chosen) {
+  const choices = plainOf(questions, chosen).flatMap((answer) => answer.slice(1));
+  return joined(unhex(digits(BigInt(n), 8)), utf8(fingerprint), Uint8Array.from(choices, Number));
+}
 
 // rehearse makes a vote that nobody sends, while the voter still reads. The first one takes a browser several times as
 // long as the next.
@@ -106,8 +119,8 @@ export const rehearse = (election) => void encrypt(election, new Uint8Array(32),
 
 // hedged is an endless stream of random bytes for scalars, which a poor generator does not spoil: see
 // random.go.
-function* hedged(random, seed, n) {
-  const input = joined(random, seed, unhex(digits(BigInt(n), 8)));
+function* hedged(random, seed, context) {
+  const input = joined(random, seed, context);
   for (let i = 0n; ; i++) yield sha512(joined(input, unhex(digits(i, 8))));
 }
 

@@ -1,15 +1,15 @@
 package ballots
 
 import (
-	"strings"
 	"testing"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
+	"pyvnode/node/records"
 )
 
-func TestRules4NeedQuorumAndTrustees(t *testing.T) {
+func TestNewRulesNeedQuorumAndTrustees(t *testing.T) {
 	t.Parallel()
 	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "carol")))
 	for _, c := range []struct {
@@ -19,8 +19,9 @@ func TestRules4NeedQuorumAndTrustees(t *testing.T) {
 		supports := func(o ledger.Origin) (counts, known bool) { return o == ledgertest.Origin(c.upgraded), true }
 		d := &election.Definition{Registrar: ledgertest.Origin("alice"),
 			Sealed: &election.Sealed{Trustees: []ledger.Origin{ledgertest.Origin(c.trustee)}, Threshold: 1}}
-		if err := checkRules4(supports, g, d); (err == nil) != c.ok || err != nil && !strings.Contains(err.Error(), "version 4") {
-			t.Errorf("%+v: %v", c, err)
+		rules := RuleSupport(func(int) records.Counts { return supports })
+		if lacking := rules.lacking(election.ProofRulesVersion, g, d); (len(lacking) == 0) != c.ok {
+			t.Errorf("%+v: %v", c, lacking)
 		}
 	}
 }
