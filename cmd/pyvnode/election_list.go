@@ -58,6 +58,8 @@ func (a *app) printBallots(w io.Writer, ballots []ballots.ListedBallot) error {
 			title += " (interrupted when the parties changed)"
 		} else if b.Hidden {
 			title += " (secret; its count is not open)"
+		} else if b.Decryption.Doubtful() {
+			title += " (totals " + string(b.Decryption) + ")"
 		}
 		cells := []string{b.Short(), string(b.Phase), fmt.Sprint(b.Registered), fmt.Sprint(b.Voted), title}
 		if !b.Official {

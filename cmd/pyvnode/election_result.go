@@ -55,6 +55,9 @@ have done so, there is a certificate (pyvnode election certificate).`,
 				if err != nil {
 					return err
 				}
+				if warning := ballots.DecryptionWarning(t); warning != "" { // the document cannot say it
+					a.Talk("warning: %s", warning)
+				}
 				return a.writeDocument(output, force, document)
 			})
 		},

@@ -60,6 +60,7 @@ func ballotRows(s *ballots.BallotStatus, now time.Time) [][2]string {
 	if why := s.Secrecy(); why != "" {
 		rows = append(rows, [2]string{"count", why})
 	}
+	rows = append(rows, decryptionRows(s.Decryption)...)
 	for _, step := range []struct {
 		name string
 		at   *ballots.Step

@@ -56,6 +56,10 @@ func printTally(w io.Writer, t *ballots.Tally) error {
 	}
 	secrecy := t.Secrecy()
 	rows := [][2]string{ballotRow(t.BallotName), {"count", cmp.Or(secrecy, count)}}
+	rows = append(rows, decryptionRows(t.Decryption)...)
+	if warning := ballots.DecryptionWarning(t); warning != "" {
+		rows = append(rows, [2]string{"warning", warning})
+	}
 	if t.Test {
 		rows = append(rows, [2]string{"test", "this is a rehearsal"})
 	}
@@ -83,6 +87,14 @@ func printTally(w io.Writer, t *ballots.Tally) error {
 		rows = append(rows, [2]string{"note", what})
 	}
 	return errors.Join(terminal.PrintLine(w, ""), terminal.Pairs(w, rows...))
+}
+
+// decryptionRows says whether secret totals are proved, if there are any.
+func decryptionRows(state election.Decryption) [][2]string {
+	if state == "" {
+		return nil
+	}
+	return [][2]string{{"decryption", string(state)}}
 }
 
 // votedText describes the turnout, which is the same for every question.

@@ -130,5 +130,8 @@ func outcomeSummary(t *ballots.Tally) string {
 	if a := t.Item.Attendance; !a.QuorumMet {
 		parts = append(parts, "without a quorum")
 	}
+	if t.Decryption.Doubtful() {
+		parts = append(parts, "totals "+string(t.Decryption))
+	}
 	return strings.Join(parts, "; ")
 }

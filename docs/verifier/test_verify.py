@@ -5,6 +5,7 @@ ledger/proof/testdata/receipts.json is such a file, and shows the form. A case h
 ballot, perhaps with its certificate, all but the first in base64. Of a receipt the reason has to be the very same one; of the others it only matters whether there is one.
 A case can also have the definition of a ballot, alone or with the outcome to compute, which may come from an export.
 A case with an export can have a summary to check against it, in base64.
+With the proofs of an archive, in base64, the reason is "unproved", "contradicted", "group" or "invalid".
 The reason of a chain of handovers is "genesis", or the first network of each of its networks.
 """
 
@@ -17,7 +18,9 @@ from itertools import pairwise
 
 import definitions
 import outcomes
+import proofs
 import records
+import sealed
 import verify
 
 
@@ -44,6 +47,13 @@ def chain_reason(text: str) -> str:
         return fault.reason
 
 
+def proofs_reason(count: sealed.Count, raw: bytes) -> str:
+    try:
+        return "" if proofs.proves(count, raw) else "unproved"
+    except sealed.Invalid as error:
+        return next((word for word in ("contradicted", "group") if word in str(error)), "invalid")
+
+
 def reason(case, genesis):
     if "definition" in case or "outcome" in case:
         return ballot_reason(case)
@@ -53,7 +63,9 @@ def reason(case, genesis):
     try:
         if "archive" in case:
             certificate = base64.b64decode(case["certificate"]) if "certificate" in case else None
-            verify.check_count(io.BytesIO(base64.b64decode(case["archive"])), certificate, g)
+            count, _ = verify.check_count(io.BytesIO(base64.b64decode(case["archive"])), certificate, g)
+            if "proofs" in case:
+                return proofs_reason(count, base64.b64decode(case["proofs"]))
         elif "receipt" in case:
             verify.check_receipt(case["receipt"].encode(), g)
         elif "summary" in case:
@@ -62,6 +74,8 @@ def reason(case, genesis):
             verify.check_export(io.BytesIO(base64.b64decode(case["export"])))
         else:
             verify.check_certificate(base64.b64decode(case["certificate"]), g)
+            if verify.is_unproved(base64.b64decode(case["certificate"]), g) != case.get("unproved", False):
+                return "decryption"
         return ""
     except verify.Fault as fault:
         return fault.reason
@@ -78,7 +92,7 @@ def main():
             vectors = json.load(file)
         for case in vectors["cases"]:
             got, want, tried = reason(case, vectors.get("genesis")), case["reason"], tried + 1
-            if got != want and ("receipt" in case or "chain" in case or not got or not want):
+            if got != want and ("receipt" in case or "chain" in case or "proofs" in case or not got or not want):
                 failed += 1
                 print(f"{case['name']}: got {got!r}, want {want!r}")
     print(f"{tried} cases, {failed} failed")

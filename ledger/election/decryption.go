@@ -195,8 +195,16 @@ func (s *SealedVotes) hasTotals() bool { return s.turnout != nil }
 
 // encrypted returns a copy of a sealed ballot's result without anything that shares added to it.
 func (r *Result) encrypted() *Result {
+	votes := *r.Sealed
+	votes.Opening = nil
+	votes.Settled = nil
+	votes.Proved = nil
+	votes.Unproved = nil
+	votes.proofSettled = false
+	votes.turnout = nil
+
 	bare := *r
-	bare.Sealed = &SealedVotes{Key: r.Sealed.Key, Voters: r.Sealed.Voters, sum: r.Sealed.sum}
+	bare.Sealed = &votes
 	if r.Sealed.hasTotals() {
 		bare.Questions = r.Sealed.turnout
 	}

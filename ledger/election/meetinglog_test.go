@@ -147,6 +147,17 @@ func TestAttendance(t *testing.T) {
 	}
 }
 
+// Release 0.2.0 cannot see an item of rules 5, and must compute the same summary.
+func TestMeetingIgnoresItemsOfNewerRules(t *testing.T) {
+	t.Parallel()
+	h := newHall(t, nil)
+	h.openItem(func(d *election.Definition) { d.Version = election.ProofRulesVersion }, present...)
+	h.openItem(nil, present...)
+	if items := h.log().Items; len(items) != 1 || items[0].Fault != "" {
+		t.Errorf("the items are %+v", items)
+	}
+}
+
 func TestMalformedAttend(t *testing.T) {
 	t.Parallel()
 	many := make([]string, election.MaxAttend+1)

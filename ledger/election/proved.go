@@ -23,6 +23,9 @@ const (
 // decryptions lists the states from best to worst.
 var decryptions = []Decryption{DecryptionProved, DecryptionUnproved, DecryptionContradicted}
 
+// Doubtful reports whether there are totals that are unproved or contradicted.
+func (d Decryption) Doubtful() bool { return d == DecryptionUnproved || d == DecryptionContradicted }
+
 // Worse returns the worse of two states. The state of a meeting is the worst of its items' states.
 func (d Decryption) Worse(other Decryption) Decryption {
 	if slices.Index(decryptions, other) > slices.Index(decryptions, d) {

@@ -20,7 +20,10 @@ type Case struct {
 	Export      []byte `json:"export,omitempty"`
 	Certificate []byte `json:"certificate,omitempty"`
 	Archive     []byte `json:"archive,omitempty"`
+	Proofs      []byte `json:"proofs,omitempty"`  // must prove the totals of Archive
 	Summary     []byte `json:"summary,omitempty"` // checked against Export
+	// Unproved says whether Certificate, if it comes alone, lacks a statement of proof that it needs.
+	Unproved bool `json:"unproved,omitempty"`
 	// Chain is a chain of handovers. Its Reason is "genesis", or the first network of each network.
 	Chain string `json:"chain,omitempty"`
 }

@@ -49,7 +49,7 @@ func (e *Election) encryptVote(card ed25519.PrivateKey, chosen [][]bool, random 
 	}
 	v, opening := new(vote), new(Opening)
 	credential := Point(card.Public().(ed25519.PublicKey))
-	statement := e.fingerprint() + "|" + credential.text()
+	statement := e.voteStatement(credential)
 	for i := range e.Questions {
 		plain, err := e.Questions[i].plain(chosen[i])
 		if err != nil {
@@ -68,6 +68,9 @@ func (e *Election) encryptVote(card ed25519.PrivateKey, chosen [][]bool, random 
 	v.signature, err = proveKnowledge(ballotSignaturePrefix(hash), cardSecret(card), random, generator())
 	return v.bytes(), opening, err
 }
+
+// voteStatement returns the part of a challenge that binds a proof to the election and the card.
+func (e *Election) voteStatement(card Point) string { return e.fingerprint() + "|" + card.text() }
 
 // ballotSignaturePrefix returns the challenge prefix for a ballot's signature (§4.16).
 func ballotSignaturePrefix(hash string) string { return "sig|" + hash + "|" }

@@ -58,7 +58,7 @@ func (e *Election) check(card Point, v *vote) error {
 	c := verifiers.Get().(*voteVerifier)
 	defer verifiers.Put(c)
 	c.Election, c.commitments, c.equations = e, c.commitments[:0], c.equations[:0]
-	statement := e.fingerprint() + "|" + card.text()
+	statement := e.voteStatement(card)
 	for i := range v.answers {
 		if err := c.answer(i, &v.answers[i], statement); err != nil {
 			return err

@@ -19,6 +19,8 @@ const OlderRulesWarning = "this vote has older counting rules, which accept a de
 const unprovedWarning = "the decryption is unproved: these totals rest on the trustees' word. " +
 	"One of them, with one voting card, could have changed them"
 
+const contradictedAlarm = "ALARM: the totals are contradicted by the trustees' proofs, and must not be used"
+
 // decryptionWarnings returns the warning about unproved totals or the alarm about contradicted ones,
 // if either applies.
 func decryptionWarnings(r *election.Result, parties ledger.Parties) []string {
@@ -28,13 +30,13 @@ func decryptionWarnings(r *election.Result, parties ledger.Parties) []string {
 			"with fewer than %d left, the totals stay unproved for good",
 			unprovedWarning, parties.List(r.Sealed.Unproved), r.Definition.Sealed.Threshold)}
 	case election.DecryptionContradicted:
-		return []string{"ALARM: " + contradiction(r)}
+		return []string{contradictedAlarm + ". The proved totals are " + provedTotals(r)}
 	}
 	return nil
 }
 
-// contradiction describes a contradicted result, with the proved totals.
-func contradiction(r *election.Result) string {
+// provedTotals describes the totals of the proved shares.
+func provedTotals(r *election.Result) string {
 	var questions []string
 	for i, q := range r.Definition.Questions {
 		totals := r.Sealed.Proved.Totals[i]
@@ -44,8 +46,7 @@ func contradiction(r *election.Result) string {
 		}
 		questions = append(questions, fmt.Sprintf("%s: %s, blank %d", q.ID, strings.Join(options, ", "), totals[0]))
 	}
-	return "the totals are contradicted by the trustees' proofs, and must not be used. The proved totals are " +
-		strings.Join(questions, "; ")
+	return strings.Join(questions, "; ")
 }
 
 // addDecryption adds whether the totals of r are proved.
@@ -55,6 +56,16 @@ func (t *Tally) addDecryption(r *election.Result) {
 	if t.Decryption == election.DecryptionContradicted {
 		t.ProvedTotals = r.Sealed.Proved.Totals
 	}
+}
+
+// DecryptionWarning returns the one of [Tally.Warnings] that is about the decryption, or "".
+func DecryptionWarning(t *Tally) string {
+	for _, w := range t.Warnings {
+		if strings.HasPrefix(w, unprovedWarning) || strings.HasPrefix(w, contradictedAlarm) {
+			return w
+		}
+	}
+	return ""
 }
 
 // refuseContradicted refuses to build on totals that are known to be wrong.

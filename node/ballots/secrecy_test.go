@@ -33,11 +33,16 @@ type secretNode struct {
 
 func newSecretNode(t *testing.T, weights bool) *secretNode {
 	t.Helper()
-	s := electiontest.NewSecret(t, weights)
+	return nodeOf(t, electiontest.NewSecret(t, weights))
+}
+
+// nodeOf returns a node that holds everything written so far.
+func nodeOf(t *testing.T, s *electiontest.Secret) *secretNode {
+	t.Helper()
 	p := nodetest.Opened(t, s.Network.Genesis, store.Options{Key: ledgertest.Key("anna")})
 	p.Own = ledgertest.Origin("anna")
 	p.Reader = records.NewReader(p.S, &p.Own)
-	n := &secretNode{Secret: s, t: t, node: p, e: p.Elections(), q: ballots.BallotQuestion{Ballot: "Board"}}
+	n := &secretNode{Secret: s, t: t, node: p, e: p.Elections(), q: ballots.BallotQuestion{Ballot: s.Definition.ID.String()}}
 	n.take()
 	return n
 }

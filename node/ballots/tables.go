@@ -161,6 +161,9 @@ func writeResults(to io.Writer, t *Tally) error {
 					if n == roleFor && q.LooksReversed() {
 						outcome += "; " + q.ReversalWarning()
 					}
+					if t.Decryption.Doubtful() {
+						outcome = strings.TrimPrefix(outcome+"; totals "+string(t.Decryption), "; ")
+					}
 				}
 				if err := row(o.ID, q.Options[n].Label, o.Amount, outcome); err != nil {
 					return err

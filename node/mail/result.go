@@ -20,6 +20,7 @@ func (bm *ballotMailing) resultLetter(l voterLetter, t *ballots.Tally) *Letter {
 	}
 	c.say("result.closed", "Title", t.Title)
 	c.say(key, "Voted", c.Number(turnout.Voted), "Registered", c.Number(turnout.Registered))
+	c.sayIf(t.Decryption == election.DecryptionUnproved, "result.unproved")
 	for i := range t.Document.Questions {
 		addQuestion(c, &t.Definition.Questions[i], t.ResultOf(i), t.FiguresOf(i))
 	}

@@ -179,6 +179,8 @@ func (bm *ballotMailing) blocked(kind Kind) *problem.Problem {
 	switch {
 	case !b.Is("registrar"):
 		return refuse("not-registrar", "another organisation runs this vote", "only its organiser can email the members")
+	case kind == Result && b.Decryption == election.DecryptionContradicted:
+		return refuse("contradicted", "the keyholders' proofs contradict this result", "see the proved totals on the result page")
 	case b.IsMeeting && kind != Card:
 		return refuse("is-meeting", "only the cards of a meeting can be emailed", "send members the link to its result page yourself")
 	case kind == Result && b.Phase != election.PhaseClosed:

@@ -47,6 +47,7 @@ func TestMeetingScript(t *testing.T) {
 	secret := func(s *election.Sealed) edit { return func(d *election.Definition) { d.Sealed = s } }
 	nothing := func(*election.Definition) {}
 	weighted := func(d *election.Definition) { d.Weights = true }
+	proving := func(d *election.Definition) { d.Version = election.ProofRulesVersion }
 	usual := keys(2, trustees...)
 
 	type entries struct {
@@ -76,6 +77,7 @@ func TestMeetingScript(t *testing.T) {
 		{"no item", meeting(false, usual), func(d *election.Definition) { d.Item = nil }, false},
 		{"no meeting", nothing, nothing, false},
 		{"other registrar", meeting(false, usual), func(d *election.Definition) { d.Registrar = ledgertest.Origin("oak") }, false},
+		{"other rules", meeting(false, usual), proving, false},
 		{"weights", meeting(false, usual), weighted, false},
 		{"proxies", meeting(false, usual), func(d *election.Definition) { d.Proxies = 1 }, false},
 		{"amends", meeting(false, usual), func(d *election.Definition) { d.Amends = []record.ContentID{{1}} }, false},
@@ -104,6 +106,7 @@ func TestMeetingScript(t *testing.T) {
 		{"loses its trustees", []edit{meeting(false, usual)}, []edit{meeting(false, nil)}, false},
 		{"new trustee", []edit{meeting(false, usual)}, []edit{meeting(false, keys(2, "office", "pine"))}, false},
 		{"lower threshold", []edit{meeting(false, usual)}, []edit{meeting(false, keys(1, "office"))}, false},
+		{"drops share proofs", []edit{meeting(false, usual), proving}, []edit{meeting(false, usual)}, false},
 		{"gets weights", []edit{meeting(false, usual)}, []edit{meeting(false, usual), weighted}, false},
 		{"becomes a ballot", []edit{meeting(false, usual)}, []edit{secret(usual)}, false},
 	} {

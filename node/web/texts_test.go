@@ -37,7 +37,7 @@ func TestLanguages(t *testing.T) {
 	t.Parallel()
 	public, common := os.DirFS("public"), os.DirFS(".")
 	english := localetest.Messages(t, public, "texts/*.en.json")
-	for _, page := range []string{"booked", "chart", "error", "layout", "majority", "ranking", "tie", "verdict"} { // the others are for those who log in
+	for _, page := range []string{"booked", "chart", "error", "layout", "majority", "ranking", "tie", "decryption", "verdict"} { // the others are for those who log in
 		maps.Copy(english, localetest.Messages(t, common, "texts/"+page+".en.json"))
 	}
 	localetest.Complete(t, english, public, common)

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/ledger/record"
+	"pyvnode/ledger/sealed"
 	"pyvnode/ledger/sealed/ceremony"
 )
 
@@ -42,6 +43,19 @@ func SecretCard(voter int) ed25519.PrivateKey {
 // not yet closed.
 func NewSecret(tb testing.TB, weights bool) *Secret {
 	tb.Helper()
+	s := openSecret(tb, weights, 0, nil)
+	for v := range SecretVoters - 1 {
+		s.vote(v)
+	}
+	s.Votes = append(s.Votes, nil)
+	s.vouch()
+	return s
+}
+
+// openSecret returns an open ballot without votes. See [election.Definition.Version] for rules. If
+// defined is not nil, it is the definition's record, which fixes the ballot's ID.
+func openSecret(tb testing.TB, weights bool, rules int, defined []byte) *Secret {
+	tb.Helper()
 	doc := ledgertest.Doc(SecretParties...)
 	doc.Cosigners, doc.Quorum = slices.Clone(doc.Members[:3]), 2
 	doc.Parties = ledger.Parties{}
@@ -49,11 +63,15 @@ func NewSecret(tb testing.TB, weights bool) *Secret {
 		doc.Parties[doc.Members[i]] = name
 	}
 	s := &Secret{tb: tb, Network: ledgertest.NewNetwork(tb, ledgertest.Genesis(tb, doc))}
-	s.Definition = &election.Definition{Registrar: doc.Members[3], Title: "Board", UUID: "u", Voters: election.ByCard, Weights: weights,
+	s.Definition = &election.Definition{Registrar: doc.Members[3], Title: "Board", UUID: "u", Voters: election.ByCard, Weights: weights, Version: rules,
 		Questions: []election.Question{{ID: "q", Text: "Who?", Max: 1, Seats: 1, Options: []election.Option{{ID: "a", Label: "Ana"}, {ID: "b", Label: "Ben"}}}},
 		Sealed:    &election.Sealed{Trustees: doc.Cosigners, Threshold: 2}}
 	payload, err := s.Definition.Payload()
-	s.Definition.ID = s.say("registrar", election.KindBallot, payload, err)
+	must(tb, err)
+	if defined == nil {
+		defined = ledgertest.Fresh(tb, payload)
+	}
+	s.Definition.ID = s.put("registrar", election.KindBallot, defined)
 	s.Trustees = NewTrustees(tb, s.Definition, s.Network.Genesis.Network())
 	key := s.MakeKey(s.trustee)
 	var weight int64
@@ -70,11 +88,6 @@ func NewSecret(tb testing.TB, weights bool) *Secret {
 	}
 	payload, err = key.Payload(s.Definition.ID, election.Open{Registered: SecretVoters, Weight: weight})
 	s.say("registrar", election.KindBallot, payload, err)
-	for v := range SecretVoters - 1 {
-		s.vote(v)
-	}
-	s.Votes = append(s.Votes, nil)
-	s.vouch()
 	return s
 }
 
@@ -82,8 +95,13 @@ func NewSecret(tb testing.TB, weights bool) *Secret {
 func (s *Secret) say(who, kind string, payload *record.Dict, err error) record.ContentID {
 	s.tb.Helper()
 	must(s.tb, err)
+	return s.put(who, kind, ledgertest.Fresh(s.tb, payload))
+}
+
+func (s *Secret) put(who, kind string, raw []byte) record.ContentID {
+	s.tb.Helper()
 	checker := ledger.Checker{Genesis: s.Network.Genesis}
-	d, err := checker.Draft(kind, ledgertest.Fresh(s.tb, payload))
+	d, err := checker.Draft(kind, raw)
 	must(s.tb, err)
 	s.Network.PutDraft(who, d, othersThan(who)...)
 	return d.Facts.ContentID
@@ -121,6 +139,11 @@ func (s *Secret) vote(v int) {
 	must(s.tb, err)
 	vote, _, err := s.Election.Encrypt(SecretCard(v), 1, plain, ledgertest.NewRand(uint64(v)))
 	must(s.tb, err)
+	s.cast(v, vote)
+}
+
+func (s *Secret) cast(v int, vote []byte) {
+	s.tb.Helper()
 	s.Votes = append(s.Votes, vote)
 	st := &election.Statement{Network: s.Network.Genesis.Network(), Ballot: s.Definition.ID, Reg: s.Voters[v].ID, Action: election.ActionCast, Sealed: vote, N: 1}
 	must(s.tb, st.Sign(SecretCard(v)))
@@ -144,8 +167,8 @@ func (s *Secret) Close() {
 	s.vouch()
 }
 
-// OpenCount makes two trustees decrypt the tally.
-func (s *Secret) OpenCount() {
+// Sum returns the sum of the votes.
+func (s *Secret) Sum() *sealed.Sum {
 	s.tb.Helper()
 	sum := s.Election.NewSum()
 	for v, vote := range s.Votes {
@@ -153,6 +176,28 @@ func (s *Secret) OpenCount() {
 			must(s.tb, sum.Add(vote, s.Voters[v].Weight))
 		}
 	}
+	return sum
+}
+
+// Publish writes a trustee's statement to any party's log.
+func (s *Secret) Publish(party string, says ceremony.Statement) {
+	s.tb.Helper()
+	s.Write(party, election.KindBallot, says.Payload(s.Definition.ID))
+}
+
+// Write writes a record to a party's log.
+func (s *Secret) Write(party, kind string, payload *record.Dict) {
+	s.tb.Helper()
+	s.say(party, kind, payload, nil)
+}
+
+// Settle confirms all entries, and puts them in the past of the registrar's log.
+func (s *Secret) Settle() { s.vouch() }
+
+// OpenCount makes two trustees decrypt the tally.
+func (s *Secret) OpenCount() {
+	s.tb.Helper()
+	sum := s.Sum()
 	for _, number := range []int{1, 3} {
 		s.trustee(number, ceremony.NamedSum{Sum: sum.Hash()})
 	}

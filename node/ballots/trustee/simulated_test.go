@@ -349,7 +349,7 @@ func TestElection(t *testing.T) {
 		}
 		dora.start(false)
 		w.pass(time.Minute)
-		dora.wantsSaid("key-offer", "key-deal", "key-ready") // and is not needed any more
+		dora.wantsSaid("key-offer", "key-deal", "key-ready", "count-share") // not needed, but it would expose a wrong share
 		if s := dora.status(); s.Sealed.Count != ceremony.Opened {
 			t.Errorf("%s says that the count is at %+v", dora.name, s.Sealed)
 		}

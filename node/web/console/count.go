@@ -30,6 +30,12 @@ func (b ballotData) Counted() bool { return b.Phase == election.PhaseClosed && !
 // Archive returns the file name of a secret ballot's archive.
 func (d countData) Archive() string { return sealed.ArchiveName(d.ID) }
 
+// Proofs returns the name of the file that accompanies the archive.
+func (d countData) Proofs() string { return sealed.ProofsName(d.ID) }
+
+// Contradicted reports whether the totals are known to be wrong.
+func (b ballotData) Contradicted() bool { return b.Decryption == election.DecryptionContradicted }
+
 // tieData is what the part "tie" shows: a question with an open tie.
 type tieData struct {
 	published.Question
@@ -178,6 +184,13 @@ func (c *console) sendBallotFile(x *web.Exchange) error {
 	}
 	if strings.HasSuffix(file, ".blt") {
 		return c.sendRankings(x, q, file)
+	}
+	if strings.HasSuffix(file, ".proofs.json") {
+		raw, err := ballots.ProofsOf(x.Context(), c.elections(x), q, nil)
+		if err != nil {
+			return err
+		}
+		return x.SendFile(file, "application/json", raw)
 	}
 	if strings.HasSuffix(file, ".bel") {
 		var out bytes.Buffer

@@ -104,8 +104,12 @@ func (c *console) forgetKeyPart(x *web.Exchange) error {
 		return err
 	}
 	if !c.isConfirmed(x) && data.Kept && !data.Needed() {
-		return c.showStep(x, stepData{Do: "keypart.forget", Of: data.Title, Back: "/elections/" + data.ID.String() + "/key",
-			Changes: []string{x.Text("keypart.forgets"), x.Text("keypart.forgets-copies")}})
+		step := stepData{Do: "keypart.forget", Of: data.Title, Back: "/elections/" + data.ID.String() + "/key",
+			Changes: []string{x.Text("keypart.forgets"), x.Text("keypart.forgets-copies")}}
+		if data.OwesProof() {
+			step.Warnings = []string{x.Text("keypart.unproved")}
+		}
+		return c.showStep(x, step)
 	}
 	err = c.withJournal(x, "trustee forget", data.ID.String(), "", func() error { return data.Forget(x.Context(), false) })
 	if err != nil {

@@ -39,5 +39,6 @@ func (d minutesData) Signed(party ledger.Origin) bool {
 
 // MaySign reports whether the user can still sign for this node's party.
 func (d minutesData) MaySign() bool {
-	return d.Officer && slices.Contains(d.Summary.Signers, d.Node) && !d.Signed(d.Node)
+	return d.Officer && slices.Contains(d.Summary.Signers, d.Node) && !d.Signed(d.Node) &&
+		d.Summary.Decryption != election.DecryptionContradicted
 }

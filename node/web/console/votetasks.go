@@ -297,7 +297,7 @@ func (v voteProgress) decrypt() *voteTask {
 }
 
 func (v voteProgress) sign() *voteTask {
-	if !v.Is("cosigner") {
+	if !v.Is("cosigner") || v.Contradicted() {
 		return nil
 	}
 	t := v.task("tasks.sign", stateOf(v.HasSigned(), v.Counted()), v.action("tasks.sign-do", "/do/result"))

@@ -115,6 +115,9 @@ type refusedEvents struct {
 	N      int64
 }
 
+// Proofs returns the name of the file that accompanies the archive.
+func (d electionData) Proofs() string { return sealed.ProofsName(d.Status.ID) }
+
 func (s *server) showElection(x *web.Exchange) error {
 	p, err := s.pageOf(x)
 	if err != nil {

@@ -70,6 +70,11 @@ func (s *server) sendElectionFile(x *web.Exchange) error {
 		return s.sendDownload(x, name, "application/x-tar", func(ctx context.Context, w io.Writer) error {
 			return ballots.WriteArchive(ctx, e, ballots.BallotQuestion{Ballot: id}, nil, w)
 		})
+	case sealed.ProofsName(p.Status.ID):
+		if p.Tally.Proofs == nil {
+			return errCountHidden
+		}
+		return x.SendFile(name, "application/json", p.Tally.Proofs)
 	case "ballot.receipt": // proves the labels of the option IDs in a certificate
 		at := p.Status.Defined.Place
 		raw, err := s.node.Tiles().ReceiptOf(x.Context(), at.Origin.String(), strconv.FormatUint(at.Seq, 10))

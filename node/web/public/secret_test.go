@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/ledger/election"
 	"pyvnode/ledger/election/electiontest"
 	"pyvnode/ledger/sealed"
 	"pyvnode/node"
@@ -24,21 +25,7 @@ func TestSecretPages(t *testing.T) {
 	t.Parallel()
 	secret := electiontest.NewSecret(t, false)
 	secret.Close()
-	dir, err := os.MkdirTemp("", "w")
-	nodetest.Must(t, err)
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	dir = filepath.Join(dir, "node")
-	_, err = node.JoinNetwork(t.Context(), dir, secret.Network.Genesis)
-	nodetest.Must(t, err)
-	console := webtest.RunSite(t, dir, web.Options{}, func(o *node.RunOptions) { o.Public = &web.Options{Listen: "127.0.0.1:0"} })
-	o := &open{Site: &webtest.Site{T: t, URL: console.Node.Status().Public, Dir: dir, Node: console.Node}}
-	c, err := localapi.Dial(t.Context(), dir)
-	nodetest.Must(t, err)
-	t.Cleanup(c.Close)
-	take := func() {
-		_, err := c.ImportEntries(t.Context(), bytes.NewReader(secret.File()), nil)
-		nodetest.Must(t, err)
-	}
+	o, console, take := observe(t, secret)
 
 	take()
 	id := secret.Definition.ID.String()
@@ -84,6 +71,55 @@ func TestSecretPages(t *testing.T) {
 		t.Error("the console has another archive")
 	}
 	program.Get(api+"/tally").Want(t, http.StatusOK).Check(t)
+}
+
+// observe runs a node in the network of a simulated ballot. It returns its public site, its console,
+// and a function that imports the entries written so far.
+func observe(t *testing.T, secret *electiontest.Secret) (*open, *webtest.Site, func()) {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "w")
+	nodetest.Must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	dir = filepath.Join(dir, "node")
+	_, err = node.JoinNetwork(t.Context(), dir, secret.Network.Genesis)
+	nodetest.Must(t, err)
+	console := webtest.RunSite(t, dir, web.Options{}, func(o *node.RunOptions) { o.Public = &web.Options{Listen: "127.0.0.1:0"} })
+	o := &open{Site: &webtest.Site{T: t, URL: console.Node.Status().Public, Dir: dir, Node: console.Node}}
+	c, err := localapi.Dial(t.Context(), dir)
+	nodetest.Must(t, err)
+	t.Cleanup(c.Close)
+	return o, console, func() {
+		_, err := c.ImportEntries(t.Context(), bytes.NewReader(secret.File()), nil)
+		nodetest.Must(t, err)
+	}
+}
+
+func TestPagesShowDecryptionState(t *testing.T) {
+	t.Parallel()
+	secret, wrong := electiontest.NewRigged(t, election.StatutesRulesVersion)
+	secret.Close()
+	o, console, take := observe(t, secret)
+	officer := console.Officer("officer", users.Officer)
+	path := "/elections/" + secret.Definition.ID.String()
+	shown := func(state string, texts ...string) {
+		t.Helper()
+		secret.Settle()
+		take()
+		o.WaitFor(o.Browser(), "/en"+path, texts[0])
+		o.Get(o.Browser(), "/en"+path+"/minutes").Want(t, http.StatusOK, texts...)
+		console.Get(officer, path+"/count").Want(t, http.StatusOK, texts...)
+		console.Get(officer, path+"/files/results.csv").Want(t, http.StatusOK, state)
+	}
+
+	secret.Publish("anna", wrong.Shifted)
+	secret.Publish("bert", secret.Share(2, 0, secret.Sum()))
+	shown("unproved", "These totals are not proved.")
+	secret.Publish("cora", secret.Share(3, 0, secret.Sum()))
+	shown("contradicted", "Do not use this result", "Ana</bdi>: 7")
+
+	proofs := sealed.ProofsName(secret.Definition.ID)
+	o.Get(o.Browser(), "/files/"+secret.Definition.ID.String()+"/"+proofs).Want(t, http.StatusOK, `"trustee":3`)
+	console.Get(officer, path+"/files/"+proofs).Want(t, http.StatusOK, `"trustee":3`)
 }
 
 // aboutBallot looks at all pages and files about a ballot to which its page leads, in both languages.

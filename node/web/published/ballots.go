@@ -73,7 +73,7 @@ func Publish(ctx context.Context, e ballots.Reader, ballot string) (*Published, 
 	if p.Status, err = e.Status(ctx, q, nil); err != nil {
 		return nil, err
 	}
-	if p.Tally, err = e.Tally(ctx, ballots.TallyQuestion{BallotQuestion: q}, nil); err != nil {
+	if p.Tally, err = e.Tally(ctx, ballots.TallyQuestion{BallotQuestion: q, Proofs: true}, nil); err != nil {
 		return nil, err
 	}
 	at := map[string]int{} // index in p.voters, by voter ID

@@ -28,6 +28,9 @@ type Question struct {
 	// document elects, and those who are elected all the same.
 	LeftOut, Unvoted []string
 	Differs          bool // the result document names other winners
+
+	Decryption   election.Decryption
+	ProvedTotals []int64 // if the totals are contradicted: blank, then each option in ballot order
 }
 
 // Decision is a decision on a tie, with labels instead of IDs.
@@ -38,7 +41,7 @@ type Decision struct {
 
 // AwaitsDecision reports whether the organiser can record a decision on a tie now.
 func (q Question) AwaitsDecision() bool {
-	return q.Closed && len(q.Outcome.Tied) > 0 &&
+	return q.Closed && len(q.Outcome.Tied) > 0 && q.Decryption != election.DecryptionContradicted &&
 		!slices.ContainsFunc(q.Decisions, func(d Decision) bool { return d.State == ballots.DecisionPending })
 }
 
@@ -50,6 +53,10 @@ func (q Question) TiedOptions() []ballots.DraftOption {
 // addOutcome adds the outcome of the question at an index, and how it came about.
 func (q *Question) addOutcome(t *ballots.Tally, i int) {
 	q.Outcome = t.OutcomeOf(i)
+	q.Decryption = t.Decryption
+	if t.ProvedTotals != nil {
+		q.ProvedTotals = t.ProvedTotals[i]
+	}
 	leftOut, unvoted := t.Unvoted(i)
 	q.LeftOut, q.Unvoted = q.Labels(leftOut), q.Labels(unvoted)
 	signed := &t.Document.Questions[i]

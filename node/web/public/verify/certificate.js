@@ -32,7 +32,19 @@ export async function checkCertificate(raw, founding) {
     return all;
   });
   await part('quorum', () => must(quorum > 0 && signed.length >= quorum, { signed: signed.length, quorum }));
-  return { genesis, document, digest, signed, alone };
+  const unproved = acceptsUnproved(document) && signed.filter(({ proved }) => proved).length < quorum;
+  return { genesis, document, digest, signed, alone, unproved };
+}
+
+/**
+ * acceptsUnproved reports whether a document has secret totals under rules that do not require share proofs.
+ * @param {any} document a result document or a summary
+ * @returns {boolean}
+ */
+function acceptsUnproved(document) {
+  const proofRules = 5;
+  const results = isSummary(document) ? document.items.map((item) => item.document) : [document];
+  return results.some((result) => result?.sealed && result.rules < proofRules);
 }
 
 // readCertificate reads a certificate, which is written in one way only (RFC 8785).
@@ -51,7 +63,7 @@ function canonical(value) {
   return `{${Object.keys(value).sort().map((name) => `${JSON.stringify(name)}:${canonical(value[name])}`).join(',')}}`;
 }
 
-// signedResult returns the header of an entry in which a party says that it came to a result.
+// signedResult returns the header of an entry in which a party says that it came to a result, and whether it calls that proved.
 async function signedResult(raw, genesis, document, digest) {
   const { header: rawHeader, signature, record } = splitEntry(raw);
   const header = readHeader(rawHeader);
@@ -60,5 +72,5 @@ async function signedResult(raw, genesis, document, digest) {
   const said = checkRecordOf(header, record, genesis).dict.get('PayLoad');
   const stated = isSummary(document) ? { Action: 'certify', subject: document.ballot, at: document.at } : { Action: 'result', ballot: document.ballot, at: document.domain };
   for (const [name, value] of Object.entries({ ...stated, digest })) must(said.get(name) === value);
-  return header;
+  return { ...header, proved: said.get('decryption') === 'proved' };
 }

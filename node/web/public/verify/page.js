@@ -85,11 +85,12 @@ function held({ genesis, header, dict, content, cosigned }, compared, network) {
 }
 
 // certified says what a certificate proves. It names questions and options by their IDs; the receipt of the ballot says what they are called.
-function certified({ genesis, document, digest, signed, alone }, ballot, compared, network) {
+function certified({ genesis, document, digest, signed, alone, unproved }, ballot, compared, network) {
   const party = (origin) => seen(genesis.parties.get(origin) ?? peerID(origin));
   const values = { Signed: signed.length, Cosigners: genesis.cosigners.length, Network: seen(genesis.name) };
   return [
-    told(compared && !network.unapproved ? 'good' : 'warn', alone ? say('certified-alone', values) : say('certified', values), trust(compared, network)),
+    told(compared && !network.unapproved && !unproved ? 'good' : 'warn', alone ? say('certified-alone', values) : say('certified', values), trust(compared, network)),
+    unproved ? element('p', {}, element('b', {}, say('unproved'))) : '',
     ...(isSummary(document) ? summaryShown(document) : resultShown(document, ballot)),
     facts('vouch', signed.map(({ origin, time }) => row(party(origin), ...say('signed'), ' ', moment(time)))),
     element('table', {}, element('tbody', {}, row(say('ballot'), code(document.ballot)), row(say('digest'), code(digest)), row(say('number'), code(genesis.network)))),
