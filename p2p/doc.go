@@ -27,6 +27,7 @@
 //	relays.go, routes.go          being reachable through relays; direct and relayed routes
 //	machine.go                    following interface changes, sleep and new public addresses
 //	backlog.go, othernetwork.go   remembering peers that were ahead, or in another network
+//	hops.go                       hop counts and the hop limit
 //	standalone.go                 a relay that is not a node
 //	admission.go                  connection limits and eviction
 //	parties.go                    exchanging party addresses and detecting offline parties

@@ -17,6 +17,7 @@ import (
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/proof"
+	"pyvnode/ledger/store"
 )
 
 // gossip publishes this node's entries and receives those of other nodes on the network's topics.
@@ -150,7 +151,7 @@ func (g *gossip) validateEntries(_ context.Context, from peer.ID, m *pubsub.Mess
 	if len(m.Data) > MaxMessage {
 		return pubsub.ValidationReject
 	}
-	if n.incompatible(from) {
+	if n.incompatible(from) || n.linkHasPriority(from) {
 		return pubsub.ValidationIgnore
 	}
 	if n.intake.admit(from, len(m.Data)) != nil {
@@ -160,7 +161,7 @@ func (g *gossip) validateEntries(_ context.Context, from peer.ID, m *pubsub.Mess
 	if err != nil {
 		return pubsub.ValidationReject
 	}
-	a := &arrival{run: run, from: from, hops: 1, counts: &n.received.gossip}
+	a := &arrival{run: run, from: from, route: store.ByGossip, hops: uncountedHops, counts: &n.received.gossip}
 	switch outcome, _ := n.intake.prepare(a); outcome {
 	case outcomeTaken:
 		m.ValidatorData = a

@@ -68,6 +68,7 @@ var (
 type arrival struct {
 	run    []*ledger.Entry
 	from   peer.ID
+	route  store.Route
 	hops   uint32         // times the entries were forwarded before reaching this node
 	counts *entryCounters // counters of the transport that delivered it
 	answer func(error)    // called once, with nil if all entries are durable; may be nil; must not block
@@ -149,6 +150,7 @@ func (in *intake) prepare(a *arrival) (outcome, error) {
 		return outcomeRefused, errOverLimit
 	}
 	a.prepared.SetHops(a.hops)
+	a.prepared.SetRoute(a.route, originOf(a.from))
 	return outcomeTaken, nil
 }
 

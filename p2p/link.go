@@ -11,6 +11,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
@@ -34,8 +35,9 @@ const linkWindow = 256
 // network's hop limit. Each connection starts from the peer's frontier, so no entry is lost for
 // good.
 type link struct {
-	n  *Network
-	to peer.AddrInfo
+	n       *Network
+	to      peer.AddrInfo
+	notSent atomic.Uint64
 
 	mu        sync.Mutex
 	connected bool
@@ -52,7 +54,7 @@ func newLink(n *Network, to peer.AddrInfo) *link {
 func (l *link) status() LinkInfo {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	s := LinkInfo{ID: l.to.ID, Connected: l.connected, Sent: l.sent, NextTry: l.next}
+	s := LinkInfo{ID: l.to.ID, Connected: l.connected, Sent: l.sent, NotSent: l.notSent.Load(), NextTry: l.next}
 	if l.failed != nil {
 		s.LastError = oneLine(l.failed)
 	}
@@ -173,7 +175,8 @@ func (p *linkConn) follow(ctx context.Context) error {
 
 // pushEntry pushes an entry once the window has room. It skips entries at the hop limit.
 func (p *linkConn) pushEntry(ctx context.Context, e *store.Stored) error {
-	if e.Hops >= uint32(p.n.genesis.MaxHops) {
+	if !p.n.mayForward(e) {
+		p.notSent.Add(1)
 		p.markHeld(e.Ref(), false)
 		return nil
 	}
@@ -328,7 +331,7 @@ func (l *servedLink) take(kind frameKind, body []byte) error {
 	if err != nil {
 		return err
 	}
-	a := &arrival{run: []*ledger.Entry{e}, from: l.from, hops: hops, counts: &l.n.received.links,
+	a := &arrival{run: []*ledger.Entry{e}, from: l.from, route: store.ByLink, hops: hops, counts: &l.n.received.links,
 		answer: func(err error) { p.done <- err }}
 	switch outcome, err := in.prepare(a); outcome {
 	case outcomeInvalid:

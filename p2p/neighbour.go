@@ -207,8 +207,12 @@ func (b *neighbour) compare() (err error) {
 		return err
 	}
 	if w.entries > 0 && w.entries <= fewEntries && len(w.ranges) == 0 {
+		delay := pullDelay
+		if n.linkHasPriority(b.id) {
+			delay = linkDelay
+		}
 		select {
-		case <-time.After(pullDelay):
+		case <-time.After(delay):
 		case <-b.ctx.Done():
 		}
 	}

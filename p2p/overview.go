@@ -59,6 +59,8 @@ type LinkInfo struct {
 	Pending   uint64    `json:"pending"`    // local entries that the peer has not acknowledged
 	NextTry   time.Time `json:"next_try"`   // time of the next dial; zero while connected
 	LastError string    `json:"last_error"` // why the link is down, or the peer's last refusal
+	// NotSent counts the entries left to sync because they had reached the hop limit, or had no count.
+	NotSent uint64 `json:"not_sent"`
 }
 
 // SigningState indicates whether a node may sign its own entries.

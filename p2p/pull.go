@@ -263,7 +263,8 @@ func (b *neighbour) takeFast(ctx context.Context, w *want) (other []ledger.Origi
 	defer n.VerifySoon()
 	g := pullStats{waitBudget: &waitBudget{turns: n.turns}}
 	s.patience = g.waitBudget
-	p := n.store.NewPipeline(b.ctx, 1, func(r store.Result) { n.received.sync.add(r); g.count(r) })
+	p := n.store.NewPipeline(b.ctx, uncountedHops, func(r store.Result) { n.received.sync.add(r); g.count(r) })
+	p.SetRoute(store.BySync, originOf(b.id))
 	other, err = b.pull(s, request, w.entries, func(batch []*ledger.Entry) error {
 		for _, e := range batch {
 			g.bytes += e.Len()
@@ -311,7 +312,7 @@ func (b *neighbour) takeSlowly(ctx context.Context, w *want) (err error) {
 		}
 		var missing *store.MissingError
 		var result store.Result
-		result, failed = n.store.IngestRange(ctx, batch)
+		result, failed = b.ingest(ctx, store.LastSignature, batch...)
 		n.received.sync.add(result)
 		g.count(result)
 		if !errors.As(failed, &missing) {
@@ -320,7 +321,7 @@ func (b *neighbour) takeSlowly(ctx context.Context, w *want) (err error) {
 		for _, e := range batch {
 			for range 1 + ledger.MaxSeen {
 				var missing *store.MissingError
-				result, failed = n.store.Ingest(b.ctx, e)
+				result, failed = b.ingest(b.ctx, store.EverySignature, e)
 				n.received.sync.add(result)
 				g.count(result)
 				if !errors.As(failed, &missing) {

@@ -28,7 +28,8 @@ with such an entry. NETWORK/ORIGIN/SEQ always names the same entry; 12 digits of
 The first copy of a record in canonical order is "held", further copies are "duplicate". A header conflict means that
 the ledger also has records of the same kind with the same header and different contents; all of them remain valid.
 
-"Vouched" shows how far the network's cosigners vouch for an entry: recorded, backed or confirmed.`,
+"Vouched" shows how far the network's cosigners vouch for an entry: recorded, backed or confirmed. "Arrived" shows
+how the entry reached this node, with its hop count if that is known.`,
 		Example: `  pyvnode get 37e108b0-e613-11f1-aa1b-02fc00000001
   pyvnode get 37e108b0-e613-11f1-aa1b-02fc00000001 --file backup.entries`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -117,6 +118,7 @@ func (a *app) printFound(w io.Writer, i int, f records.Found, packed bool) error
 		{"height", fmt.Sprint(f.Height)},
 		{"made", terminal.UTCAndLocal(f.RecordTime.Time)},
 		{"stored", terminal.UTCAndLocal(f.Time.Time)},
+		{"arrived", f.ArrivalText()},
 	}...)
 	if err := terminal.Pairs(w, rows...); err != nil {
 		return err

@@ -120,4 +120,4 @@ func (a *app) dataFlag() string {
 }
 
 // foundingFlags lists the flags that [networkFlags.addFlags] adds.
-var foundingFlags = []string{"name", "party", "open", "origin-bits", "member", "strength", "private-kind", "cosigner", "quorum", "no-cosigners", "successor-of", "force"}
+var foundingFlags = []string{"name", "party", "open", "origin-bits", "member", "strength", "max-hops", "private-kind", "cosigner", "quorum", "no-cosigners", "successor-of", "force"}

@@ -16,8 +16,9 @@ func newLinksCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "links",
 		Short: "List the running node's replication links",
-		Long: `Lists the peers to which the running node pushes every entry (see the setting "links"): how many entries each has
-acknowledged since the start, and how many it has not yet.`,
+		Long: `Lists the running node's replication links: the peers to which it pushes entries (setting "links"). SENT counts the
+entries that the peer has acknowledged since this node started, and PENDING those still to be sent or acknowledged.
+A link skips entries that have reached the network's hop limit, or whose hop count is unknown; the peer gets them by sync.`,
 		Example: `  pyvnode links`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -47,6 +48,9 @@ func (a *app) printLinks(w io.Writer, links []p2p.LinkInfo) error {
 		state := "connected"
 		if !l.Connected {
 			state = "not connected, next try " + terminal.UTC(l.NextTry)
+		}
+		if l.NotSent > 0 {
+			state += fmt.Sprintf("; %d not sent because of the hop limit", l.NotSent)
 		}
 		err := errors.Join(terminal.Columns(w, widths, l.ID.String(), fmt.Sprint(l.Sent), fmt.Sprint(l.Pending)), terminal.Indented(w, state))
 		if l.LastError != "" {

@@ -37,6 +37,7 @@ func (f *networkFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.successorOf, "successor-of", "", "network that the new one succeeds: its data directory, or NETWORK:DIGEST")
 	flags.BoolVar(&f.force, "force", false, "with --successor-of: do not ask")
 	flags.IntVar(&f.doc.Strength, "strength", f.doc.Strength, "proof of work that each record needs, in zero hex digits")
+	flags.IntVar(&f.doc.MaxHops, "max-hops", f.doc.MaxHops, "how many replication links a record may cross, 0 to 16")
 	flags.StringArrayVar(&f.doc.PrivateKinds, "private-kind", f.doc.PrivateKinds, "kind of records that must never be published; repeat for more")
 }
 
@@ -109,12 +110,15 @@ func newNetworkCreateCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "create",
 		Short: "Create a network",
-		Long: `Creates the data directory with this node's key, the genesis document of a new network in which this node and every
---member may write, and an empty ledger. An existing key is used; an existing ledger is never touched.
+		Long: `Creates a network, and a data directory with this node's key, the genesis document and an empty ledger. This node and
+every --member may write. An existing key is reused; an existing ledger is never replaced.
 
-Cosigners vouch for the entries of others: what a quorum of them has seen stays in the ledger, whatever its own node
-does later. By default all members are cosigners, if there are several; --cosigner names them one by one, in an open
-network too. The command prints how many of them may lie, and how many may be offline.
+Cosigners confirm entries: once a quorum of them has seen an entry, its writer can no longer take it back. If there are
+several members, all are cosigners by default; --cosigner chooses them, also in an open network. The command prints how
+many cosigners may be dishonest, and how many may be offline.
+
+--max-hops limits forwarding over replication links and to original servers. It does not limit gossip and sync, which
+bring every entry to every node.
 
 With --successor-of, the new network replaces an old one and inherits its private kinds and proof-of-work strength. The
 command warns of open or uncounted ballots, which can never be finished, and on a terminal it asks first.`,

@@ -78,6 +78,7 @@ func (a *app) printGenesis(g *ledger.Genesis, file string) error {
 			{"name", g.Name},
 			{"file", file},
 			{"strength", strengthText(&g.Rules)},
+			{"max hops", fmt.Sprint(g.MaxHops)},
 		}
 		for _, kind := range g.PrivateKinds {
 			rows = append(rows, [2]string{"private kind", kind})

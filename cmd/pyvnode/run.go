@@ -54,7 +54,7 @@ terminal closes, unless it was started with nohup.`,
 	}
 	terminal.AddSettings(cmd.Flags(), terminal.OfRun)
 	f.trust.addFlags(cmd.Flags())
-	cmd.Flags().BoolVar(&f.untilSynced, "until-synced", false, "stop once the node has caught up with its peers; fail after a minute without progress")
+	cmd.Flags().BoolVar(&f.untilSynced, "until-synced", false, "stop once the node has caught up with its peers; fail if the sync stalls")
 	return cmd
 }
 

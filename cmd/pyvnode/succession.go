@@ -28,10 +28,13 @@ func (a *app) planSuccessor(cmd *cobra.Command, f *networkFlags) (proceed bool, 
 			"Repeat its --private-kind and --strength.")
 		return true, nil
 	}
-	strength := f.doc.Strength
+	given := f.doc
 	s.Inherit(&f.doc)
 	if f.doc.Predecessor = named; cmd.Flags().Changed("strength") {
-		f.doc.Strength = strength
+		f.doc.Strength = given.Strength
+	}
+	if cmd.Flags().Changed("max-hops") {
+		f.doc.MaxHops = given.MaxHops
 	}
 	return a.confirmSuccession(ctx, s, &f.doc, f.force)
 }

@@ -12,12 +12,14 @@ import (
 
 // arrival is the local metadata that [CopyArrivals] gives an entry.
 type arrival struct {
-	place raw.Place
-	rank  uint64 // orders the entries of a kind
-	hops  uint32
+	place  raw.Place
+	rank   uint64 // orders the entries of a kind
+	hops   uint32
+	route  Route
+	direct bool
 }
 
-// CopyArrivals gives the entries of to the arrival order and hop counts that they have in from,
+// CopyArrivals gives the entries of to the arrival order, routes and hop counts that they have in from,
 // another copy of the same network's ledger. Entries that from lacks, or cannot read, come last.
 // Clients address records by position, so a ledger that replaces another must keep its order.
 //
@@ -51,13 +53,17 @@ func readArrivals(ctx context.Context, to, from *Store, h *raw.Head, kinds map[s
 			return err
 		}
 		a := arrival{
-			place: raw.Place{Log: h.Number, Seq: e.Header.Seq},
-			rank:  ledger.MaxSeq + e.Header.Height,
-			hops:  e.Hops,
+			place:  raw.Place{Log: h.Number, Seq: e.Header.Seq},
+			rank:   ledger.MaxSeq + e.Header.Height,
+			hops:   e.Hops,
+			route:  e.Route,
+			direct: e.Direct,
 		}
 		if old, _, _ := next(); old != nil && old.Hash == e.Hash {
 			a.rank = old.Position
 			a.hops = old.Hops
+			a.route = old.Route
+			a.direct = old.Direct
 		}
 		kinds[e.Header.Kind] = append(kinds[e.Header.Kind], a)
 	}
@@ -71,6 +77,12 @@ func (s *Store) writeArrivals(ctx context.Context, kind string, start uint64, so
 		return err
 	}
 
+	if slices.ContainsFunc(some, func(a arrival) bool { return a.route != NoRoute }) {
+		if err := batch.Put(ctx, raw.Key(raw.KeyMeta), s.routesMarker()); err != nil {
+			return err
+		}
+	}
+
 	for i, a := range some {
 		e, err := s.read(ctx, a.place)
 		if err != nil {
@@ -80,13 +92,14 @@ func (s *Store) writeArrivals(ctx context.Context, kind string, start uint64, so
 		if err := batch.Put(ctx, raw.Key(raw.PositionKey(kind, position)), a.place.Append(nil)); err != nil {
 			return err
 		}
-		if e.Position == position && e.Hops == a.hops {
+		if e.Position == position && e.Hops == a.hops && e.Route == a.route && e.Direct == a.direct {
 			continue
 		}
 
 		value := raw.EncodeValue(e.Entry)
 		raw.SetPosition(value, position)
 		raw.SetHops(value, a.hops)
+		raw.SetRoute(value, a.route, a.direct)
 		if err := batch.Put(ctx, raw.Key(raw.EntryKey(a.place)), value); err != nil {
 			return err
 		}

@@ -68,7 +68,7 @@ func (s *Store) fail(err error) error {
 func (s *Store) commit(b *batch) (err error) {
 	// Write entries before the data derived from them, so that even a torn batch could be repaired
 	// from its entries. Grouping adjacent keys also makes the write faster.
-	puts := make([]raw.KeyValue, 0, 4*len(b.entries)+len(b.others)+len(b.kinds)+len(b.logs)+len(b.evidence))
+	puts := make([]raw.KeyValue, 0, 1+4*len(b.entries)+len(b.others)+len(b.kinds)+len(b.logs)+len(b.evidence))
 	size := 0
 	for i := range b.entries {
 		size += b.entries[i].size()
@@ -79,6 +79,9 @@ func (s *Store) commit(b *batch) (err error) {
 		n := j.size()
 		puts = append(puts, raw.KeyValue{Key: raw.EntryKey(j.place), Value: j.stored(room[:0:n])})
 		room = room[n:]
+	}
+	if slices.ContainsFunc(puts, func(entry raw.KeyValue) bool { return raw.HasRoute(entry.Value) }) {
+		puts = append(puts, raw.KeyValue{Key: raw.KeyMeta, Value: s.routesMarker()})
 	}
 	puts = append(puts, b.others...)
 	for index := range 3 {

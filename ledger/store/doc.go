@@ -29,6 +29,7 @@
 //	builder.go     turns requests into batches; filter.go saves it most index reads
 //	citations.go   chooses the citations for this node's entries
 //	pipeline.go    pipelined ingestion of ranges of entries from other nodes
+//	route.go       how an entry arrived from a peer
 //	committer.go   commits batches and publishes them to readers
 //	open.go        opening and crash recovery
 //	format.go      format versions and migration

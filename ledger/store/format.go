@@ -30,14 +30,14 @@ func (e *OlderError) Error() string {
 	return fmt.Sprintf("an earlier release of pyvnode wrote the ledger, in format %d; this release uses format %d", e.Format, FormatVersion)
 }
 
-// checkFormat returns nil for the current format, an [*OlderError] for an older one and a
+// checkFormat returns nil for a current format, an [*OlderError] for an older one and a
 // [*durable.NewerError] for a newer one.
 func checkFormat(format int) error {
 	switch {
-	case format == FormatVersion:
+	case format == FormatVersion, format == raw.FormatRoutes:
 		return nil
-	case format > FormatVersion:
-		return fmt.Errorf("the ledger: %w", &durable.NewerError{Version: format, Known: FormatVersion})
+	case format > raw.FormatRoutes:
+		return fmt.Errorf("the ledger: %w", &durable.NewerError{Version: format, Known: raw.FormatRoutes})
 	case format > 0:
 		return &OlderError{format}
 	}

@@ -58,8 +58,11 @@ type meta struct {
 	Network ledger.Hash `json:"network"`
 }
 
-// FormatVersion is the version of the key and value layout.
-const FormatVersion = raw.FormatVersion
+// Versions of the key and value layout.
+const (
+	FormatVersion = raw.FormatVersion // of a new store
+	NewestFormat  = raw.FormatRoutes  // the newest that this release reads and writes
+)
 
 // ErrOtherNetwork is returned when the datastore holds the ledger of another network.
 var ErrOtherNetwork = errors.New("the ledger belongs to another network")

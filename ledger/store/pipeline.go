@@ -25,6 +25,8 @@ type Pipeline struct {
 	s       *Store
 	ctx     context.Context
 	hops    uint32
+	route   Route
+	from    ledger.Origin
 	settled func(Result)
 	ahead   []chan preparedBatch
 	window  []Pending
@@ -96,6 +98,7 @@ func (p *Pipeline) submit(keep int) {
 		var pending Pending
 		if b.err == nil {
 			b.prepared.SetHops(p.hops)
+			b.prepared.SetRoute(p.route, p.from)
 			pending, b.err = p.s.SubmitPrepared(p.ctx, b.prepared)
 		}
 		if b.err != nil {

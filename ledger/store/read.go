@@ -20,7 +20,9 @@ import (
 type Stored struct {
 	*ledger.Entry
 	Position uint64 // index among the records of its kind, in local arrival order
-	Hops     uint32 // times the record had been forwarded when it arrived
+	Hops     uint32 // times the record had been forwarded when it arrived; see [Stored.HopsKnown]
+	Route    Route
+	Direct   bool // the entry's origin delivered it
 }
 
 // Ref returns the entry's origin and sequence number.
@@ -92,7 +94,7 @@ func decodeNext[Key string | []byte](d *ledger.Decoder, key Key, value []byte) (
 	if err := d.Decode(&both.entry, st.Entry); err != nil {
 		return nil, damage(string(key), "%v", err)
 	}
-	both.stored = Stored{Entry: &both.entry, Position: st.Position, Hops: st.Hops}
+	both.stored = Stored{Entry: &both.entry, Position: st.Position, Hops: st.Hops, Route: st.Route, Direct: st.Direct}
 	return &both.stored, nil
 }
 

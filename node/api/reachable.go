@@ -135,6 +135,7 @@ type (
 	StoreRecovery       = store.Recovery
 	StoreRef            = store.Ref
 	StoreResult         = store.Result
+	StoreRoute          = store.Route
 	StoreSignatures     = store.Signatures
 	StoreSnapshot       = store.Snapshot
 	StoreSoundness      = store.Soundness

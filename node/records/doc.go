@@ -27,5 +27,7 @@
 //	fate.go, result.go                 the outcome of each record and of a whole file
 //	export.go                          exporting a ledger to a file
 //	sides.go                           the interface for comparing ledgers
+//	route.go                           how a record reached this node
+//	peerlist.go                        fetching a chain of networks from a peer list
 //	genesis.go                         loading a genesis document from a directory, file or peer
 package records

@@ -88,7 +88,9 @@ type Found struct {
 	Time       problem.Moment   `json:"time,omitzero"`        // the entry's timestamp
 	RecordTime problem.Moment   `json:"record_time,omitzero"` // the timestamp in the record's header
 	Position   uint64           `json:"position"`
-	Hops       uint32           `json:"hops"`
+	Hops       uint32           `json:"hops"` // 0 unless HopsKnown
+	HopsKnown  bool             `json:"hops_known"`
+	Arrival    string           `json:"arrival"` // local, link, original-server, gossip, sync, import or unknown
 	Disputed   bool             `json:"disputed,omitempty"`
 	Standing   *Standing        `json:"standing,omitempty"` // omitted if the network has no cosigners
 	Ended      ledger.Hash      `json:"ended,omitzero"`     // the earlier network that holds it, if not the current one
@@ -266,9 +268,10 @@ func (r *Reader) describe(ctx context.Context, e *store.Stored) (Found, error) {
 	f := Found{
 		Fate: Held, Kind: h.Kind, Header: h.RecordUUID, ContentID: id, Origin: h.Origin, Seq: h.Seq, Hash: e.Hash, Height: h.Height,
 		Time: problem.Moment{Time: ledger.EntryTime(h)}, RecordTime: problem.Moment{Time: record.HeaderTime(h.RecordUUID)},
-		Position: e.Position, Hops: e.Hops, Packed: e.Record, Disputed: in.s.Disputed(store.Ref{Origin: h.Origin, Seq: h.Seq}),
+		Position: e.Position, Packed: e.Record, Disputed: in.s.Disputed(store.Ref{Origin: h.Origin, Seq: h.Seq}),
 		Ended: in.ended,
 	}
+	f.setArrival(in, e)
 	if f.Record, err = parsed.MarshalJSON(); err != nil {
 		return Found{}, err
 	}

@@ -14,7 +14,7 @@
 //	/floor                      signature and header of the newest entry known to be signed by this node's key
 //	/log/<origin>               the log's local number, size, head, height, Merkle peaks and verified prefix
 //	/kind/<kind>                number of entries of the kind
-//	/e/<log>/<seq>              local position within the kind, hops, entry
+//	/e/<log>/<seq>              local position within the kind, route, hops, entry
 //	/v/<origin>                 the evidence against the origin
 //	/frozen/<origin>            seq and ID of that evidence
 //	/b/<origin>/<seq>/<hash>    a disputed entry on a side branch, not the one under /e/

@@ -14,9 +14,13 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// FormatVersion is the version of the key and value layout. A store with another version does not
-// open.
-const FormatVersion = 2
+// Versions of the key and value layout. A store with another version does not open.
+const (
+	// FormatVersion is the version of a new store.
+	FormatVersion = 2
+	// FormatRoutes is the version once a value has a [Route]. It needs no migration.
+	FormatRoutes = 3
+)
 
 // Singleton keys and key prefixes. See the package documentation.
 const (

@@ -348,7 +348,7 @@ func branchOf(key string, value []byte) Branch {
 		return found
 	}
 	st, err := ParseValue(value)
-	if err == nil && (st.Position != 0 || st.Hops != BranchHops) { // accept only the canonical form
+	if err == nil && (st.Position != 0 || st.Hops != BranchHops || st.Route != NoRoute) { // accept only the canonical form
 		err = fmt.Errorf("local position %d and hop count %d are damaged", st.Position, st.Hops)
 	}
 	var e *ledger.Entry

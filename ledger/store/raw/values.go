@@ -15,12 +15,26 @@ import (
 )
 
 // Value is the value under an entry's key: local metadata followed by the encoded entry. The
-// metadata is the position (8 bytes) and the hop count (4 bytes), both big-endian.
+// metadata is the position (8 bytes), the route (1), the direct flag (1) and the hop count (2), all
+// big-endian.
 type Value struct {
 	Position uint64
 	Hops     uint32
+	Route    Route
+	Direct   bool // the entry's origin delivered it
 	Entry    []byte
 }
+
+// Route is the transport that delivered an entry from a peer.
+type Route uint8
+
+// The values of a [Route]. They are stored.
+const (
+	NoRoute Route = iota // written or imported here, or stored by an older release
+	ByLink
+	ByGossip
+	BySync
+)
 
 // ValuePrefix is the length of the metadata that precedes the entry in a value.
 const ValuePrefix = 8 + 4
@@ -38,8 +52,20 @@ func AppendValue(dst []byte, e *ledger.Entry) []byte {
 // SetPosition sets the position in a value.
 func SetPosition(value []byte, position uint64) { binary.BigEndian.PutUint64(value, position) }
 
-// SetHops sets the hops in a value.
+// SetHops sets the hops in a value, and clears its route.
 func SetHops(value []byte, hops uint32) { binary.BigEndian.PutUint32(value[8:], hops) }
+
+// SetRoute sets the route in a value.
+func SetRoute(value []byte, route Route, direct bool) {
+	value[8] = byte(route)
+	value[9] = 0
+	if direct && route != NoRoute {
+		value[9] = 1
+	}
+}
+
+// HasRoute reports whether a value has a route, and so needs [FormatRoutes].
+func HasRoute(value []byte) bool { return Route(value[8]) != NoRoute }
 
 // ParseValue parses a value and range-checks its metadata. It does not decode the entry.
 func ParseValue(value []byte) (Value, error) {
@@ -48,7 +74,9 @@ func ParseValue(value []byte) (Value, error) {
 	}
 	st := Value{
 		Position: binary.BigEndian.Uint64(value),
-		Hops:     binary.BigEndian.Uint32(value[8:]),
+		Hops:     uint32(binary.BigEndian.Uint16(value[10:])),
+		Route:    Route(value[8]),
+		Direct:   value[9] == 1,
 		Entry:    value[ValuePrefix:],
 	}
 	if st.Position >= ledger.MaxSeq {
@@ -56,6 +84,9 @@ func ParseValue(value []byte) (Value, error) {
 	}
 	if st.Hops > ledger.MaxHops {
 		return Value{}, errors.New("local hop count is damaged")
+	}
+	if st.Route > BySync || value[9] > 1 || st.Route == NoRoute && st.Direct || st.Route != NoRoute && st.Hops == 0 {
+		return Value{}, errors.New("local route is damaged")
 	}
 	return st, nil
 }

@@ -1,0 +1,53 @@
+package store_test
+
+import (
+	"strings"
+	"testing"
+
+	"pyvnode/ledger/ledgertest"
+	"pyvnode/ledger/store"
+	"pyvnode/ledger/store/raw"
+)
+
+// TestRoute checks that a route survives a restart, and that only a route raises the format.
+func TestRoute(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
+	history := ledgertest.NewNetwork(t, g)
+	alice := ledgertest.Origin("alice")
+	d := store.NewMemory()
+
+	for seq, c := range []struct {
+		route  store.Route
+		from   string
+		known  bool
+		format string
+	}{
+		{store.NoRoute, "alice", false, `"format":2`},
+		{store.BySync, "alice", true, `"format":3`},
+		{store.BySync, "carol", false, `"format":3`},
+		{store.ByLink, "carol", true, `"format":3`},
+	} {
+		history.Put("alice")
+		s, _, err := store.Open(ctx, d, g, store.Options{})
+		must(t, err)
+		p := s.NewPipeline(ctx, 1, nil)
+		p.SetRoute(c.route, ledgertest.Origin(c.from))
+		must(t, p.Add(history.Entries[seq:]))
+		_, err = p.Close()
+		must(t, err)
+		must(t, s.Close())
+
+		s, _, err = store.Open(ctx, d, g, store.Options{ReadOnly: true})
+		must(t, err)
+		e, err := s.Get(ctx, store.Ref{Origin: alice, Seq: uint64(seq)})
+		must(t, err)
+		meta, err := d.Get(ctx, raw.Key(raw.KeyMeta))
+		must(t, err)
+		if e.Route != c.route || e.Hops != 1 || e.HopsKnown(ledgertest.Origin("bob")) != c.known || !strings.Contains(string(meta), c.format) {
+			t.Errorf("%+v: got route %d, %d hops, direct %v, %s", c, e.Route, e.Hops, e.Direct, meta)
+		}
+		must(t, s.Close())
+	}
+}
