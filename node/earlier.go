@@ -10,6 +10,7 @@ import (
 	"pyvnode/node/health"
 	"pyvnode/node/network/earlier"
 	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
 	"pyvnode/p2p"
 )
 
@@ -42,14 +43,17 @@ func (r *Running) fetchEarlier(ctx context.Context, s *earlier.Service, want *le
 	defer a.Done()
 
 	for ; want != nil; want = a.firstMissing(ctx, want) {
+		before := r.fetchedEarlier.Load()
+		progress := func(p intake.ImportProgress) { r.fetchedEarlier.Store(before + uint64(p.Entries)) }
 		err := s.Fetch(ctx, want.Network, func(ctx context.Context, in io.Reader) error {
 			f, err := ledger.NewEntryFileReader(in)
 			if err == nil {
-				_, err = a.Import(ctx, f, want, nil)
+				_, err = a.Import(ctx, f, want, progress)
 			}
 			return err
 		})
 		if err != nil {
+			r.fetchedEarlier.Store(before)
 			return err
 		}
 		r.log.Info("received an earlier network's ledger", "network", want.Network.Short())

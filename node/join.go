@@ -60,6 +60,10 @@ func LeaveUnused(ctx context.Context, dir string, next *handover.Chain) (*ledger
 func (r *Running) SyncState() health.SyncState {
 	s := health.SyncStateOf(r.net.Overview(), r.net.Peers(), r.node.Genesis().Parties)
 	s.Earlier = r.missingEarlier || r.parties.Chain().Last().Network() != r.node.Genesis().Network()
+	s.EarlierEntries = r.fetchedEarlier.Load()
+	if s.Earlier && s.Obstacle == "" {
+		s.Obstacle = "no peer has sent the ledger from before the parties changed"
+	}
 	return s
 }
 

@@ -105,6 +105,7 @@ type Running struct {
 	earlier        []*earlierNetwork // predecessors, newest first
 	handing        *earlier.Service  // serves their ledgers, and cuts
 	missingEarlier bool              // one of those ledgers is being fetched
+	fetchedEarlier atomic.Uint64     // entries of those ledgers received so far
 	parties        *parties
 	listened       []string      // the listen addresses given to the host
 	wanted         []string      // the configured listen addresses, before ports were pinned for a restart

@@ -14,6 +14,8 @@ const (
 	syncGrace = 3 * time.Second
 	// syncPatience is how long a sync may make no progress before the cause is reported.
 	syncPatience = time.Minute
+	// earlierPatience replaces it for earlier ledgers, whose transfers time out and are retried slowly.
+	earlierPatience = 10 * time.Minute
 )
 
 // syncWatch tracks the wait for a sync across restarts of the node.
@@ -25,11 +27,8 @@ type syncWatch struct {
 // awaitSync shows a node's progress until it has caught up with its peers. If the sync stalls, it
 // returns the cause if giveUp is set, and otherwise prints it and keeps waiting.
 func (a *app) awaitSync(ctx context.Context, state func() health.SyncState, giveUp bool) error {
-	bar := a.Progress("syncing", "entries", 0)
-	defer bar.Stop()
-	if state().Earlier {
-		a.Talk("Fetching the ledgers from before the parties changed.")
-	}
+	bar := a.showProgress()
+	defer bar.stop()
 
 	var (
 		start    = time.Now()
@@ -39,16 +38,20 @@ func (a *app) awaitSync(ctx context.Context, state func() health.SyncState, give
 	)
 	for {
 		s := state()
-		if s.Entries != entries || s.Earlier && s.Peers > 0 {
-			entries = s.Entries
+		if all := s.Entries + s.EarlierEntries; all > entries {
+			entries = all
 			advanced = time.Now()
 		}
-		stalled := time.Since(advanced) >= syncPatience
+		patience := syncPatience
+		if s.Earlier && s.Peers > 0 {
+			patience = earlierPatience
+		}
+		stalled := time.Since(advanced) >= patience
 
 		switch {
-		case s.Obstacle == "" && !s.Earlier && (s.Unheard == 0 || time.Since(start) >= syncGrace),
-			stalled && s.Withheld && s.Agreeing > 0: // a false report must not block the sync for ever
-			bar.Stop()
+		case s.Obstacle == "" && (s.Unheard == 0 || time.Since(start) >= syncGrace),
+			stalled && s.Withheld && s.Agreeing > 0 && !s.Earlier: // a false report must not block the sync for ever
+			bar.stop()
 			a.Talk("Synced: this node has the same ledger as %s. To check it: pyvnode audit%s",
 				problem.Plural(s.Agreeing, "peer", "peers"), a.dataFlag())
 			if s.Withheld {
@@ -62,7 +65,9 @@ func (a *app) awaitSync(ctx context.Context, state func() health.SyncState, give
 			reported = s.Obstacle
 			a.Log.Warn("the sync has stalled; still trying", "cause", s.Obstacle)
 		case !stalled && s.Total > s.Entries:
-			bar.Tell(s.Entries, s.Total)
+			bar.show(problem.Work{What: "syncing", Unit: "entries", Done: s.Entries, Total: s.Total})
+		case !stalled && s.Earlier:
+			bar.show(problem.Work{What: "syncing earlier ledgers", Unit: "entries", Done: s.EarlierEntries})
 		}
 
 		select {

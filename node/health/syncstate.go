@@ -16,9 +16,11 @@ type SyncState struct {
 	Agreeing int    // peers that have the same digest
 	Unheard  int    // listed or connected peers that may yet turn out to have more
 	Earlier  bool   // a ledger or handover of the chain is still missing
+	// EarlierEntries counts the entries of missing ledgers that have arrived.
+	EarlierEntries uint64
 	// Withheld means that the missing entries were reported by a peer that is still connected.
 	Withheld bool
-	// Obstacle says why the current ledger is not known to be complete. It is empty if it is.
+	// Obstacle says why the ledger is not known to be complete. It is empty if it is.
 	Obstacle string
 }
 
