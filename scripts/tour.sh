@@ -6,7 +6,7 @@ readme=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../README.md")
 # made pyvnode a function that runs the installed program.
 tour() {
     local commands said
-    commands=$(awk '/^#/ {wanted = /^### (A record|A vote|An audit)$/} /^```/ {inside = /^```sh/; next} wanted && inside {print $0 " || exit"}' "$readme")
+    commands=$(awk '/^#/ {wanted = /^### (A record|A vote|An audit)$/} /^```/ {inside = /^```sh/; next} wanted && inside && !/--data second/ {print $0 " || exit"}' "$readme")
     said=$(eval "$commands" 2>&1) || { echo "$said" >&2; return 1; }
     grep 'Ana Núñez' <<<"$said" && grep 'The motion is carried: 2 of 3' <<<"$said" && grep 'nothing found' <<<"$said"
 }

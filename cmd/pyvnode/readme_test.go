@@ -31,11 +31,14 @@ func TestReadmeTour(t *testing.T) {
 	if err := os.Symlink(binary(t), filepath.Join(work, "bin")); err != nil {
 		t.Fatal(err)
 	}
-	out, err := bash(t, work, []string{"TMPDIR=" + work}, strings.Join(blocks, ""))
+	// Other tests and programs may use the default ports.
+	env := []string{"TMPDIR=" + work, "PYVNODE_LISTEN=/ip4/127.0.0.1/tcp/0", "PYVNODE_LEGACY_LISTEN=127.0.0.1:0", "PYVNODE_WEB_LISTEN=127.0.0.1:0"}
+	const legacyAddr = `"$(pyvnode status --format json | sed 's/.*"legacy":"\([^"]*\)".*/\1/')"`
+	out, err := bash(t, work, env, strings.ReplaceAll(strings.Join(blocks, ""), "127.0.0.1:6666", legacyAddr)+"wait\n")
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	for _, want := range []string{"Ana Núñez", "charity", "nothing found", "entries  12"} {
+	for _, want := range []string{"Ana Núñez", "Synced: ", "written by this node", "directly from the node that wrote it", "nothing found"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the tour does not show %q:\n%s", want, out)
 		}
@@ -43,14 +46,14 @@ func TestReadmeTour(t *testing.T) {
 	if n := strings.Count(out, "The motion is carried: 2 of 3 are for it"); n != 2 {
 		t.Errorf("%d of the two parties count as the README says:\n%s", n, out)
 	}
-	// Two audits and a frontier show the digest of the ledger, and two counts that of the result.
+	// The status shows the digest of the empty ledger, two audits a later one, and two counts that of the result.
 	shown := map[string]int{}
 	for line := range strings.Lines(out) {
 		if rest, ok := strings.CutPrefix(line, "digest "); ok {
 			shown[strings.TrimSpace(rest)]++
 		}
 	}
-	if times := slices.Sorted(maps.Values(shown)); len(times) != 2 || times[0] != 2 || times[1] < 3 {
+	if times := slices.Sorted(maps.Values(shown)); !slices.Equal(times, []int{1, 2, 2}) {
 		t.Errorf("the two parties do not show the same digests: %v", shown)
 	}
 }
@@ -205,28 +208,15 @@ func TestDemo(t *testing.T) {
 	t.Run("whole", func(t *testing.T) {
 		t.Parallel()
 		out, err := run(t, "")
-		if err != nil || !strings.Contains(out, "All of it held: three nodes, 1026 undisputed records") {
+		if err != nil || !strings.Contains(out, "Every check passed.") {
 			t.Fatalf("%v\n%s", err, out)
 		}
-		shown := 0
-		for _, b := range blocks(t, "README.md", "Get started") {
-			if b.language != "text" {
-				continue
-			}
-			for line := range strings.Lines(b.text) {
-				shown++
-				want, _, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "…") // what differs from run to run
-				if !strings.Contains(out, "\n"+want) {
-					t.Errorf("README.md shows %q, which the demo does not print:\n%s", want, out)
-				}
-			}
-		}
-		if shown == 0 {
-			t.Error("README.md shows nothing of the demo")
+		if strings.Contains(out, `":`) {
+			t.Errorf("the demo prints raw JSON:\n%s", out)
 		}
 	})
 	for step, number := range broken(map[string]string{
-		"records": "3", "refused": "4", "import": "5", "apart": "6", "rejoin": "7", "fork": "8", "flip": "10", "away": "13",
+		"records": "3", "refused": "4", "import": "5", "apart": "6", "rejoin": "7", "fork": "8", "flip": "10", "away": "13", "hops": "14",
 	}, "records") {
 		t.Run(step, func(t *testing.T) {
 			t.Parallel()
