@@ -122,3 +122,17 @@ test("after a change that nobody approved, late records wait for the administrat
   await ours.getByText("Its partners did not approve the change.").waitFor();
   await looked(ours, "history-public-home");
 });
+
+test("the records and the audit cover all three networks", async () => {
+  await visit(ours, office, "records?kind=book");
+  await ours.locator(`a[href*="ref=${first.slice(0, 12)}/"]`).last().click();
+  await ours.locator(`a[href*="/receipts/${first.slice(0, 12)}/"]`).waitFor();
+
+  await visit(ours, office, "audit");
+  await press(ours, "Start an audit");
+  await ours.getByRole("link", { name: "Show the result" }).click();
+  await ours.getByText("Nothing is damaged.").waitFor();
+  await ours.getByText("is signed and matches").waitFor();
+  await ours.getByText("did not sign its successor").waitFor();
+  await looked(ours, "history-audit");
+});
