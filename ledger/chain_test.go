@@ -134,7 +134,10 @@ func readEntryFile(raw []byte) (items []fileItem, err error) {
 	for {
 		kind, b, err := r.Next()
 		if err == io.EOF {
-			return items, nil
+			if r, err = r.Predecessor(); r == nil {
+				return items, err
+			}
+			continue
 		}
 		if err != nil {
 			return items, err
@@ -270,6 +273,16 @@ func TestEntryFileForm(t *testing.T) {
 func FuzzEntryFile(f *testing.F) {
 	f.Add(entryFile(f, goldenNetwork(f), "", "who lied"))
 	f.Add(entryFile1(goldenNetwork(f)))
+
+	first := goldenNetwork(f)
+	next := ledgertest.Doc("alice")
+	next.Predecessor = &ledger.Predecessor{Network: first.Genesis.Network(), Digest: ledger.Hash{1}}
+	var chain bytes.Buffer
+	if w, err := ledger.NewChainFileWriter(&chain, ledgertest.Genesis(f, next), []byte("{}"), 1); err != nil || w.Close() != nil {
+		f.Fatal("cannot write the seed:", err)
+	}
+	f.Add(append(chain.Bytes(), entryFile(f, first)...))
+
 	f.Add([]byte("pyvnode-entries-1\n\xff\xff\xff\xff\xff\x01"))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		items, err := readEntryFile(raw)

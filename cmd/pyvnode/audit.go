@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -20,7 +19,6 @@ import (
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
-	"pyvnode/node"
 	"pyvnode/node/health"
 	"pyvnode/node/localapi"
 	"pyvnode/node/problem"
@@ -116,18 +114,18 @@ the result.`,
 	return cmd
 }
 
-// auditChain returns the chain of handovers in the file genesis or else in the audited directory or
-// file. It returns nil if there is none.
+// auditChain returns the chain of handovers at path, or nil if there is none. If genesis names a file,
+// it returns that file's chain, extended by the certified handovers at path.
 func auditChain(path, genesis string) (*handover.Chain, error) {
-	if genesis != "" {
-		return records.ReadChain(genesis)
+	own := chainAt(path)
+	if genesis == "" {
+		return own, nil
 	}
-	read := node.ReadChain
-	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
-		read = records.ReadChain
+	given, err := records.ReadChain(genesis)
+	if err == nil && own != nil && given.Index(own.Last().Network()) < 0 {
+		given = given.Merge(own)
 	}
-	chain, _ := read(path) // the audit reports a damaged or missing chain
-	return chain, nil
+	return given, err
 }
 
 // expectedNetwork returns the ID that the audited ledger's network must have, or nil if any will do.

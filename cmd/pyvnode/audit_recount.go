@@ -104,6 +104,9 @@ func (c *recountReport) print(w io.Writer) (err error) {
 		if !b.Digest.IsZero() {
 			rows = append(rows, [2]string{"digest", b.Digest.String()})
 		}
+		if b.Decryption != "" {
+			rows = append(rows, [2]string{"decryption", string(b.Decryption)})
+		}
 		switch {
 		case b.Agreeing > 0:
 			rows = append(rows, [2]string{"compared", problem.Plural(b.Agreeing, "signed result matches", "signed results match")})

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"regexp"
 
 	"github.com/spf13/cobra"
@@ -29,6 +30,17 @@ func (a *app) chainFrom(file string) (*handover.Chain, error) {
 		return nil, terminal.UsageError(err.Error(), "name the genesis document of the network with --genesis")
 	}
 	return chain, err
+}
+
+// chainAt returns the chain of a data directory or an entry file, or nil if it cannot be read. Opening
+// or auditing the ledger reports why.
+func chainAt(path string) *handover.Chain {
+	read := node.ReadChain
+	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+		read = records.ReadChain
+	}
+	chain, _ := read(path)
+	return chain
 }
 
 // networkField matches the network ID in a certificate, which is canonical JSON.

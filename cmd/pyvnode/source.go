@@ -72,7 +72,7 @@ func (a *app) openSource(ctx context.Context, s ledgerSource, there func(*locala
 	})
 }
 
-// check returns an error unless g is the document given with --genesis, or one of its chain.
+// check returns an error unless g is the document given with --genesis, or a certified successor.
 func (s *ledgerSource) check(g *ledger.Genesis) error {
 	if s.genesis == "" {
 		return nil
@@ -81,9 +81,14 @@ func (s *ledgerSource) check(g *ledger.Genesis) error {
 	if err != nil {
 		return err
 	}
-	// An uncertified link proves nothing, so the first network must vouch for g.
-	if i := chain.Index(g.Network()); i < 0 || chain.Root(i) != chain.First {
-		return &records.WrongGenesisError{Where: "what " + s.in + " brings", Is: g.Network(), Want: chain.First.Network()}
+	trusted := chain.First
+	if own := chainAt(s.in); own != nil {
+		chain = chain.Merge(own)
+	}
+	// An uncertified link proves nothing, so only certified ones may lead from the trusted network to g.
+	from := chain.Index(trusted.Network())
+	if i := chain.Index(g.Network()); i < from || chain.Root(i) != chain.Root(from) {
+		return &records.WrongGenesisError{Where: "what " + s.in + " brings", Is: g.Network(), Want: trusted.Network()}
 	}
 	return nil
 }

@@ -112,12 +112,18 @@ func (n *secretNode) reports(state election.Decryption, warning string) {
 	summary, err := ballots.SummaryOf(n.t.Context(), n.e, n.q, nil)
 	nodetest.Must(n.t, err)
 
+	recounted, err := ballots.Recount(n.t.Context(), n.node.Reader, nil)
+	nodetest.Must(n.t, err)
+	if failed := len(recounted[0].Failures) > 0; failed != (state == election.DecryptionContradicted) {
+		n.t.Errorf("with %s totals, the recount fails with %q", state, recounted[0].Failures)
+	}
+
 	for i, got := range []election.Decryption{tally.Decryption, status.Decryption, list[0].Decryption, summary.Decryption} {
 		if got != state {
 			n.t.Errorf("report %d says %q, want %q", i, got, state)
 		}
 	}
-	for i, got := range [][]string{tally.Warnings, status.Warnings, summary.Items[0].Tally.Warnings} {
+	for i, got := range [][]string{tally.Warnings, status.Warnings, summary.Items[0].Tally.Warnings, recounted[0].Warnings} {
 		if !strings.Contains(strings.Join(got, "\n"), warning) {
 			n.t.Errorf("report %d warns %q, want %q", i, got, warning)
 		}

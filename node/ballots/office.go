@@ -326,18 +326,18 @@ func (o *office) Act(ctx context.Context, a Act, p problem.Progress) (*Acted, er
 	if err := records.MayWrite(o.r); err != nil {
 		return nil, err
 	}
-	if a.Action == election.ActionClose && !a.NoWait && !a.DryRun {
+	if a.Action == election.ActionClose && !a.NoWait && !a.DryRun && o.refuseEnded(ctx, a.Ballot, p) == nil {
 		if err := o.awaitViews(ctx, a.Ballot, p); err != nil {
 			return nil, err
 		}
 	}
 	o.acting.Lock()
 	defer o.acting.Unlock()
-	if err := o.refuseEnded(ctx, a.Ballot, p); err != nil {
-		return nil, err
-	}
 	if done, err := o.writtenBefore(ctx, &a); done != nil || err != nil {
 		return done, err
+	}
+	if err := o.refuseEnded(ctx, a.Ballot, p); err != nil {
+		return nil, err
 	}
 	if err := o.refuseItemAct(ctx, &a); err != nil {
 		return nil, err

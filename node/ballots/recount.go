@@ -24,6 +24,8 @@ type Recounted struct {
 	Agreeing int         `json:"agreeing"`        // signed results and summaries that match the recount
 	Failures []string    `json:"failures"`
 	Warnings []string    `json:"warnings"` // those of its status and tally
+	// Decryption says whether the totals of a secret ballot are proved, unproved or contradicted.
+	Decryption election.Decryption `json:"decryption,omitempty"`
 }
 
 // Recount counts the official ballots and meetings of all networks, oldest first. It uses nothing
@@ -79,6 +81,7 @@ func (o *office) recount(ctx context.Context, c *Recounted, p problem.Progress) 
 	c.BallotName = s.BallotName
 	c.Phase = s.Phase
 	c.warn(s.Warnings)
+	c.Decryption = s.Decryption
 
 	tally := func(at string) (ledger.Hash, error) {
 		t, err := o.Tally(ctx, TallyQuestion{BallotQuestion: BallotQuestion{Ballot: id, At: at}}, p)
@@ -87,6 +90,9 @@ func (o *office) recount(ctx context.Context, c *Recounted, p problem.Progress) 
 		}
 		c.warn(t.Warnings)
 		c.warn(t.Beside)
+		if c.Decryption == "" || t.Decryption == election.DecryptionContradicted {
+			c.Decryption = t.Decryption
+		}
 		return t.Digest, nil
 	}
 	summary := func(at string) (ledger.Hash, error) {
@@ -120,6 +126,9 @@ func (o *office) recount(ctx context.Context, c *Recounted, p problem.Progress) 
 	}
 	for _, signed := range o.b.Certifications(c.ID) {
 		err = errors.Join(err, c.compare(s.Parties.Of(signed.Entry.Origin), "summary", signed.At, signed.Digest, summary))
+	}
+	if c.Decryption == election.DecryptionContradicted {
+		c.Failures = append(c.Failures, "the trustees' proofs contradict its totals")
 	}
 	return err
 }
