@@ -158,6 +158,9 @@ func (v voteProgress) makeKey() *voteTask {
 	switch {
 	case v.Sealed.Destroyed:
 		t.State, t.Detail = taskDone, v.x.Text("tasks.key-destroyed")
+		if v.Decryption == election.DecryptionUnproved { // a saved copy can still prove the totals
+			t.Path = v.Path() + "/key"
+		}
 	case v.Sealed.Sole():
 		if t.Detail = v.x.Text("tasks.key-sole"); v.hasKey() {
 			t.State, t.Path = taskDone, v.Path()+"/key"

@@ -244,3 +244,35 @@ func TestVerifierCertificates(t *testing.T) {
 		}
 	}
 }
+
+func TestVerifierReportsUnprovedTotals(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Cosigned(ledgertest.Doc("alice", "bob", "carol")))
+	var cases []map[string]string
+	certify := func(rules int, alice, bob election.Decryption) {
+		doc := &election.Document{Rules: rules, Network: g.Network(), Ballot: record.ContentID{1}, Sealed: &election.SealedDocument{Opened: 1}}
+		digest, err := doc.Digest()
+		must(t, err)
+		network := ledgertest.NewNetwork(t, g)
+		for party, state := range map[string]election.Decryption{"alice": alice, "bob": bob} {
+			payload, err := (&election.ResultClaim{Digest: digest, Decryption: state}).Payload(doc.Ballot)
+			must(t, err)
+			draft, err := (&ledger.Checker{Genesis: g}).Draft(election.KindBallot, ledgertest.Fresh(t, payload))
+			must(t, err)
+			network.PutDraft(party, draft)
+		}
+		c, err := election.NewCertificate(g, doc, network.Entries)
+		must(t, err)
+		raw, err := c.Bytes()
+		must(t, err)
+		cases = append(cases, map[string]string{"genesis": string(g.Bytes()), "text": string(raw)})
+	}
+	certify(3, election.DecryptionProved, "")
+	certify(3, election.DecryptionProved, election.DecryptionProved)
+	certify(5, "", "")
+
+	said := inScript(t, "", "({ genesis, text }) => checkCertificate(utf8(text), utf8(genesis)).then(({ unproved }) => String(unproved))", cases)
+	if got := strings.Join(said, " "); got != "true false false" {
+		t.Errorf("unproved: %s", got)
+	}
+}
