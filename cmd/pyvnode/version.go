@@ -41,7 +41,7 @@ var lastRelease string
 func thisBuild() build {
 	b := build{
 		Version: cmp.Or(version, strings.TrimSpace(lastRelease)+"+source"), Revision: revision, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH,
-		StoreFormat: store.FormatVersion, BallotRules: election.ProofRulesVersion,
+		StoreFormat: store.NewestFormat, BallotRules: election.ProofRulesVersion,
 	}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
