@@ -439,7 +439,7 @@ func newBookReport[Out printable](a *app, cmd *cobra.Command, ask func(context.C
 		return a.askBooks(cmd.Context(), s, func(b books.Books) error {
 			p := a.showProgress()
 			defer p.stop()
-			out, err := ask(cmd.Context(), b, args, p.show)
+			out, err := ask(cmd.Context(), books.WithWarnings(b), args, p.show)
 			p.stop()
 			if err != nil {
 				return err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -31,43 +30,18 @@ continuing the book.`,
 // bookCheckRows names a book and lists the results of its check.
 func bookCheckRows(c *books.BookCheck) [][2]string {
 	rows := [][2]string{{"book", c.Title}, {"up to", placeText(c.UpTo.Origin, c.UpTo.Seq)}}
-	add := func(name string, all []string) {
-		for _, text := range all {
-			rows = append(rows, [2]string{name, text})
+	rows = append(rows, c.Findings()...)
+	for _, a := range c.Assertions {
+		if !a.Unexplained() {
+			rows = append(rows, [2]string{"asserted", a.Describe()})
 		}
 	}
-	for _, b := range c.Breaches {
-		rows = append(rows, [2]string{"breach", strings.TrimPrefix(b.Ref+": "+b.Text, ": ")})
-	}
-	for _, o := range c.Overdue {
-		rows = append(rows, [2]string{"overdue", fmt.Sprintf("%s %s in %s, the oldest of it due by %v", o.Amount, o.Asset.Name(), o.Fund, o.Due)})
-	}
-	for _, said := range c.Assertions {
-		text := fmt.Sprintf("%s on %v: %s %s, ", said.Account, said.Date, said.Asserted, said.Asset.Name())
-		switch {
-		case said.Off == "":
-			text += "agrees"
-		case said.Explained != "":
-			text += "off by " + said.Off + ", explained by correction " + said.Explained
-		default:
-			text += "off by " + said.Off
-		}
-		rows = append(rows, [2]string{"asserted", text})
-	}
-	for _, ref := range c.Doubtful {
-		add("doubtful", []string{ref + ": the payment that it accepted was corrected since, or is disputed"})
-	}
-	add("proposal", c.Proposals)
-	add("near limit", c.NearLimit)
-	add("continued by", c.Successors)
-	if len(c.Successors) > 1 {
-		rows = append(rows, [2]string{"ALARM", "its trustees agreed to more than one successor"})
-	}
+	rows = append(rows, labelledRows("proposal", c.Proposals)...)
 	if len(rows) == 2 {
 		rows = append(rows, [2]string{"found", "nothing needs attention"})
 	}
 	for i := range c.Motions {
-		add("motion", describeCitations(&c.Motions[i]))
+		rows = append(rows, labelledRows("motion", describeCitations(&c.Motions[i]))...)
 	}
 	return rows
 }

@@ -44,6 +44,12 @@ Outsiders who want to check where the data comes from need: pyvnode export --raw
 				if f.private {
 					export = t.Export
 				}
+				warnings, err := books.Warnings(cmd.Context(), t.Books, q.BookQuestion, nil)
+				if err != nil {
+					return err
+				}
+				a.warnBesideFile(warnings)
+
 				p := a.showProgress()
 				defer p.stop()
 				write := func(w io.Writer) error {

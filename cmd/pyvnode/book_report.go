@@ -46,6 +46,7 @@ With --currency, all amounts are in one currency, with a sum of all funds. The r
 	named := func(args []string) bool { return args[1] == books.OwedReport }
 	return newBookNaming(a, cmd, named, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*books.BookReport, error) {
 		q.Book, q.Kind = args[0], args[1]
+		t.Books = books.WithWarnings(t.Books)
 		if named(args) {
 			return t.Owed(ctx, q, p)
 		}

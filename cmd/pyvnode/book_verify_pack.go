@@ -5,14 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
-	"pyvnode/node/books"
 	"pyvnode/node/books/auditpack"
+	"pyvnode/node/books/motions"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
@@ -30,8 +31,9 @@ func newBookVerifyPackCmd(a *app) *cobra.Command {
 		Use:   "verify-pack FILE",
 		Short: "Verify an audit pack",
 		Long: `Checks every signature in an audit pack's ledger, recomputes its journals and its table, and checks each name and receipt
-against its salted hash. It fails if anything was changed or added. It lists payments without a receipt, and entries
-whose receipt was left out of the pack. It needs no node and no network.
+against its salted hash. It fails if anything was changed or added. It lists payments without a receipt, entries
+whose receipt was left out of the pack, and the problems that "pyvnode book check" finds. It needs
+no node and no network.
 
 Anybody can make a ledger, or leave off its newest entries. So give --genesis, or compare the network's ID, and compare
 the last entry with a partner's copy.`,
@@ -77,7 +79,7 @@ func (a *app) verifyPack(ctx context.Context, f *os.File, s ledgerSource) (out v
 			return err
 		}
 		out.Network, out.NetworkName = r.Genesis().Network(), r.Genesis().Name
-		out.Result, err = pack.Verify(ctx, books.NewBooks(r, nil, nil, nil), nil)
+		out.Result, err = pack.Verify(ctx, motions.Books(r, nil), nil)
 		return err
 	})
 	return out, err
@@ -97,5 +99,5 @@ func (p *verifiedPack) rows() [][2]string {
 	if len(p.Withheld) > 0 {
 		rows = append(rows, [2]string{"warning", "receipts were attached to these entries, but are not in the pack: " + strings.Join(p.Withheld, ", ")})
 	}
-	return rows
+	return slices.Concat(rows, p.Check.Findings(), labelledRows("not checked", p.NotChecked))
 }

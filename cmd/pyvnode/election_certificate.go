@@ -12,6 +12,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/problem"
@@ -113,9 +114,7 @@ func (a *app) printCheckedSummary(g *ledger.Genesis, from lineage, c *ballots.Ch
 	}
 	rows := [][2]string{{"certificate", "holds"}, {"network", g.Name + ", " + g.Network().String()}}
 	rows = slices.Concat(rows, from.rows(), ballots.DescribeSummary(c.Document, g.Parties))
-	for _, text := range c.Warnings {
-		rows = append(rows, [2]string{"warning", text})
-	}
+	rows = slices.Concat(rows, labelledRows("warning", c.Warnings), labelledRows("not checked", c.NotChecked))
 	for _, o := range c.Signed {
 		rows = append(rows, [2]string{"signed by", g.Parties.Of(o)})
 	}
@@ -138,26 +137,32 @@ func (a *app) checkCertificate(ctx context.Context, file string, s ledgerSource)
 	if summary, err := ballots.CheckSummaryCertificate(g, file); err != nil {
 		return err
 	} else if summary != nil {
+		err := a.consultLedger(ctx, s, chain, func(e ballots.Elections) error {
+			now, err := ballots.SummaryOf(ctx, e, ballots.BallotQuestion{Ballot: summary.Document.Ballot.String()}, nil)
+			if err == nil {
+				summary.Warnings = ballots.MergeWarnings(summary.Warnings, now.Warnings)
+			}
+			return err
+		})
+		if err != nil {
+			summary.NotChecked = append(summary.NotChecked, "the ledger in "+s.in+": "+problem.MessageOf(err))
+		}
 		return a.printCheckedSummary(g, from, summary)
 	}
 	c, err := ballots.CheckCertificate(g, file)
 	if err != nil {
 		return err
 	}
-	if here, err := store.ReadGenesisFile(a.cfg.Data()); s.in != "" || err == nil && chain.Index(here.Network()) >= 0 {
-		if s.in == "" {
-			s.genesis = ""
+	err = a.consultLedger(ctx, s, chain, func(e ballots.Elections) error {
+		now, err := e.Status(ctx, ballots.BallotQuestion{Ballot: c.Document.Ballot.String()}, nil)
+		if err == nil {
+			c.SetDefinition(now.Definition)
+			c.Warnings = ballots.MergeWarnings(c.Warnings, now.Warnings)
 		}
-		err := a.askElections(ctx, s, func(e ballots.Elections) error {
-			of, err := e.Status(ctx, ballots.BallotQuestion{Ballot: c.Document.Ballot.String()}, nil)
-			if err == nil {
-				c.SetDefinition(of.Definition)
-			}
-			return err
-		})
-		if err != nil && s.in != "" {
-			return err
-		}
+		return err
+	})
+	if err != nil {
+		return err
 	}
 	if a.JSON() {
 		return terminal.PrintJSON(a.Stdout, struct {
@@ -172,7 +177,7 @@ func (a *app) checkCertificate(ctx context.Context, file string, s ledgerSource)
 		if d.Test == 1 {
 			rows = append(rows, [2]string{"test", "this was a rehearsal"})
 		}
-		rows = append(rows, c.Results()...)
+		rows = slices.Concat(rows, c.Results(), labelledRows("not checked", c.NotChecked))
 		if c.Definition == nil {
 			rows = append(rows, [2]string{"names", "not held here; with --in EXPORT it says whom the IDs stand for"})
 		}
@@ -182,4 +187,16 @@ func (a *app) checkCertificate(ctx context.Context, file string, s ledgerSource)
 		rows = append(rows, [2]string{"quorum", fmt.Sprintf("%d of %d cosigners", g.Quorum, len(g.Cosigners))})
 		return terminal.Pairs(w, rows...)
 	})
+}
+
+// consultLedger calls do with the ledger of --in, or with this node's if it belongs to the chain. A
+// certificate needs no ledger, so only a failure with --in is an error.
+func (a *app) consultLedger(ctx context.Context, s ledgerSource, chain *handover.Chain, do func(ballots.Elections) error) error {
+	if s.in != "" {
+		return a.askElections(ctx, s, do)
+	}
+	if here, err := store.ReadGenesisFile(a.cfg.Data()); err == nil && chain.Index(here.Network()) >= 0 {
+		_ = a.askElections(ctx, ledgerSource{}, do)
+	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -116,7 +117,7 @@ func (a *app) exportElection(cmd *cobra.Command, s ledgerSource, q ballots.Ballo
 			if err != nil {
 				return err
 			}
-			return a.printFiles(files)
+			return a.printExported(cmd.Context(), e, q, files)
 		}
 		out, err := registry.ExportToOriginal(cmd.Context(), e, *original, p.show)
 		p.stop()
@@ -145,8 +146,18 @@ func (a *app) exportAs(cmd *cobra.Command, s ledgerSource, q ballots.BallotQuest
 		if err != nil {
 			return err
 		}
-		return a.printFiles(files)
+		return a.printExported(cmd.Context(), e, q, files)
 	})
+}
+
+// printExported lists the files of a count, after the warnings that they have no place for.
+func (a *app) printExported(ctx context.Context, e ballots.Reader, q ballots.BallotQuestion, files []string) error {
+	t, err := e.Tally(ctx, ballots.TallyQuestion{BallotQuestion: q, Sums: true}, nil)
+	if err != nil {
+		return err
+	}
+	a.warnBesideFile(t.Warnings)
+	return a.printFiles(files)
 }
 
 // printFiles lists the files that were written.

@@ -55,9 +55,7 @@ have done so, there is a certificate (pyvnode election certificate).`,
 				if err != nil {
 					return err
 				}
-				if warning := ballots.DecryptionWarning(t); warning != "" { // the document cannot say it
-					a.Talk("warning: %s", warning)
-				}
+				a.warnBesideFile(t.Warnings)
 				return a.writeDocument(output, force, document)
 			})
 		},

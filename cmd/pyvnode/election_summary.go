@@ -58,11 +58,7 @@ func (a *app) printSummary(s *ballots.Summary) error {
 	}
 	rows := append(ballots.DescribeSummary(s.Document, s.Parties), [2]string{"digest", s.Digest.String()}, [2]string{"status", string(s.Final)})
 	rows = append(rows, decryptionRows(s.Decryption)...)
-	for _, item := range s.Items {
-		if t := item.Tally; t != nil && t.Decryption.Doubtful() {
-			rows = append(rows, [2]string{"warning", t.Title + ": " + ballots.DecryptionWarning(t)})
-		}
-	}
+	rows = append(rows, labelledRows("warning", s.Warnings)...)
 	if s.Lacks != "" {
 		rows = append(rows, [2]string{"warning", "the summary lacks " + s.Lacks})
 	}

@@ -57,9 +57,7 @@ func printTally(w io.Writer, t *ballots.Tally) error {
 	secrecy := t.Secrecy()
 	rows := [][2]string{ballotRow(t.BallotName), {"count", cmp.Or(secrecy, count)}}
 	rows = append(rows, decryptionRows(t.Decryption)...)
-	if warning := ballots.DecryptionWarning(t); warning != "" {
-		rows = append(rows, [2]string{"warning", warning})
-	}
+	rows = append(rows, labelledRows("warning", ballots.MergeWarnings(t.Warnings, t.Beside))...) // older nodes keep them apart
 	if t.Test {
 		rows = append(rows, [2]string{"test", "this is a rehearsal"})
 	}
@@ -82,9 +80,6 @@ func printTally(w io.Writer, t *ballots.Tally) error {
 	}
 	if secrecy == "" && (t.Phase == election.PhaseClosed || t.At != nil) {
 		rows = append(rows, [2]string{"digest", t.Digest.String()})
-	}
-	for _, what := range t.Beside {
-		rows = append(rows, [2]string{"note", what})
 	}
 	return errors.Join(terminal.PrintLine(w, ""), terminal.Pairs(w, rows...))
 }
@@ -146,7 +141,7 @@ func printQuestion(w io.Writer, t *ballots.Tally, question int) error {
 	for _, line := range slices.Concat([]string{
 		fmt.Sprintf("%s, not voted %s, withdrawn %s: together the %s registered", voted,
 			amountText(all.NotVoted, weights), amountText(all.Withdrawn, weights), amountText(all.Registered, weights)),
-		thresholdLine(t, q, r, &f), reversalLine(q),
+		thresholdLine(t, q, r, &f),
 	}, outcomeLines(t, question), []string{turnoutLine(q, r, &f), dependsText(r, weights), doubtfulLine(q, &f)}) {
 		if line != "" {
 			err = errors.Join(err, terminal.Indented(w, line))
@@ -216,13 +211,6 @@ func thresholdLine(t *ballots.Tally, q *ballots.DraftQuestion, r *election.Quest
 	}
 	return fmt.Sprintf("The motion is %s: %d of %d are for it, and it takes %s, which is %d.",
 		t.MotionOutcome(r), f.Options[0].Votes, f.Base, thresholdText(q.Threshold), f.Needed)
-}
-
-func reversalLine(q *ballots.DraftQuestion) string {
-	if warning := q.ReversalWarning(); warning != "" {
-		return "WARNING: " + warning + "."
-	}
-	return ""
 }
 
 // turnoutLine describes the turnout if it has a minimum or is weighted.

@@ -133,5 +133,8 @@ func outcomeSummary(t *ballots.Tally) string {
 	if t.Decryption.Doubtful() {
 		parts = append(parts, "totals "+string(t.Decryption))
 	}
+	if n := len(t.Warnings); n > 0 {
+		parts = append(parts, problem.Plural(n, "warning", "warnings")+" in its tally")
+	}
 	return strings.Join(parts, "; ")
 }

@@ -5,6 +5,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -46,12 +47,31 @@ func (a *app) printBook(f *reportFlags, answer printable) error {
 		if a.JSON() {
 			return terminal.PrintJSON(w, answer)
 		}
-		return forms[f.as](answer.Page(), w)
+		page := answer.Page()
+		if f.as == "csv" {
+			a.warnBesideFile(page.Warnings)
+		}
+		return forms[f.as](page, w)
 	}
 	if f.output == "" {
 		return a.Buffered(write)
 	}
 	return a.writeWhole(f, write)
+}
+
+// labelledRows returns a row with the same label for each text.
+func labelledRows(label string, texts []string) (rows [][2]string) {
+	for _, text := range texts {
+		rows = append(rows, [2]string{label, text})
+	}
+	return rows
+}
+
+// warnBesideFile prints warnings to standard error, for a format that has no place for them.
+func (a *app) warnBesideFile(warnings []string) {
+	for _, text := range warnings {
+		a.Talk("warning: %s", text)
+	}
 }
 
 // writeWhole writes a file atomically and prints its name.
@@ -78,7 +98,7 @@ func (a *app) writeWhole(f *reportFlags, write func(io.Writer) error) error {
 // too small.
 func printPage(p *paper.Page, w io.Writer) error {
 	p = p.Bare()
-	if err := terminal.Pairs(w, p.About...); err != nil {
+	if err := terminal.Pairs(w, slices.Concat(p.About, labelledRows("warning", p.Warnings))...); err != nil {
 		return err
 	}
 	if len(p.Heads) == 0 {

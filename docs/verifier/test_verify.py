@@ -6,6 +6,7 @@ ballot, perhaps with its certificate, all but the first in base64. Of a receipt 
 A case can also have the definition of a ballot, alone or with the outcome to compute, which may come from an export.
 A case with an export can have a summary to check against it, in base64.
 With the proofs of an archive, in base64, the reason is "unproved", "contradicted", "group" or "invalid".
+A case can have a result document with the kinds of its caveats.
 The reason of a chain of handovers is "genesis", or the first network of each of its networks.
 """
 
@@ -16,6 +17,7 @@ import sys
 import unicodedata
 from itertools import pairwise
 
+import caveats
 import definitions
 import outcomes
 import proofs
@@ -55,6 +57,9 @@ def proofs_reason(count: sealed.Count, raw: bytes) -> str:
 
 
 def reason(case, genesis):
+    if "caveats" in case:
+        found = " ".join(kind for kind, _ in caveats.of_document(case["document"]))
+        return "" if found == case["caveats"] else f"the caveats are {found!r}"
     if "definition" in case or "outcome" in case:
         return ballot_reason(case)
     if "chain" in case:

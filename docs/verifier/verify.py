@@ -34,6 +34,7 @@ from typing import BinaryIO, Optional
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
+import caveats
 import definitions
 import outcomes
 import proofs
@@ -920,6 +921,13 @@ def tell_export(file, wanted):
     yield "disputed", len(export.disputed)
 
 
+def tell_caveats(document: dict) -> Iterator[tuple[str, str]]:
+    try:
+        yield from caveats.describe(document)
+    except (KeyError, TypeError, AttributeError):
+        raise Fault("form", "the result document or summary is malformed") from None
+
+
 def tell_certificate(file, g):
     raw = file.read(MAX_CERTIFICATE + 1)
     document, signers = check_certificate(raw, g)
@@ -932,6 +940,7 @@ def tell_certificate(file, g):
     try:
         if is_unproved(raw, g):
             yield "WARNING", "the secret totals were unproved when this was signed. Check the archive with: count --require-proof"
+        yield from tell_caveats(document)
         if "items" in document:
             yield from tell_items(document)
             return
@@ -973,8 +982,9 @@ def tell_count(file: BinaryIO, certificate: Optional[bytes], g: Optional[Genesis
     if signers and g is not None:
         yield from tell_network(g)
         yield "votes", f"are those that count, say {len(signers)} cosigners, of whom {g.quorum} are enough"
+        yield from tell_caveats(parse_json(certificate, "form")["document"])
     else:
-        yield "votes", "NOT CHECKED whether they are those that count; with --certificate and --genesis cosigners say so"
+        yield "votes", "NOT CHECKED whether they are those that count, or have alarms or challenges; with --certificate and --genesis cosigners say so"
     yield "election", python_repr(count.election.title)
     for question, totals in zip(count.election.questions, count.totals):
         yield "question", python_repr(question["question"])
@@ -1010,6 +1020,7 @@ def tell_summary(file: BinaryIO, result: str, blt: list[str], wanted: Optional[G
     yield "summary", "attendance, items, decisions and outcomes follow from the ledger. The votes were not counted here."
     yield from tell_network(expected(g, wanted))
     yield "digest", sha256(canonical(summary)).hex()
+    yield from tell_caveats(summary)
     yield from tell_items(summary)
 
 
@@ -1020,6 +1031,7 @@ def tell_outcome(file: BinaryIO, result: str, blt: list[str], wanted: Optional[G
     yield "outcome", "follows from this result and the registrar's decisions. The votes were not counted here."
     yield from tell_network(g)
     yield "digest", found.digest
+    yield from tell_caveats(found.document)
     for question, outcome in zip(found.document["questions"], all_outcomes):
         yield "question", python_repr(question["id"])
         yield ("motion", outcome.motion) if outcome.motion else ("elected", python_repr(outcome.elected))

@@ -101,6 +101,7 @@ type (
 	Story              = ballots.Story
 	Stray              = ballots.Stray
 	StrayReason        = ballots.StrayReason
+	Caveat             = ballots.Caveat
 	Tally              = ballots.Tally
 	TallyQuestion      = ballots.TallyQuestion
 	ToldEvent          = ballots.ToldEvent

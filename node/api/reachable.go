@@ -364,6 +364,7 @@ type (
 // From package [pyvnode/node/text/sheet].
 type (
 	DateOrder = sheet.DateOrder
+	TextLimit = sheet.TextLimit
 )
 
 // From package [pyvnode/node/vault].

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"pyvnode/ledger"
-	"pyvnode/ledger/election"
 	"pyvnode/ledger/ledgertest"
 )
 
@@ -26,11 +25,11 @@ func TestAgreed(t *testing.T) {
 		{"a stranger agrees", []StatedResult{said("a", 1, 1, true), said("b", 1, 1, false)}, 0},
 	} {
 		b := &BallotStatus{Quorum: 2, Results: c.said}
-		if b.warn(&election.Result{}); len(b.Warnings) != c.want {
+		if b.warn(); len(b.Warnings) != c.want {
 			t.Errorf("%s: %q", c.name, b.Warnings)
 		}
 		b = &BallotStatus{Quorum: 2, Results: c.said, Close: &Step{}}
-		if b.warn(&election.Result{}); len(b.Warnings) != 0 {
+		if b.warn(); len(b.Warnings) != 0 {
 			t.Errorf("%s, and the ballot was closed: %q", c.name, b.Warnings)
 		}
 	}

@@ -190,14 +190,17 @@ func (o *office) stateResult(ctx context.Context, p *recordPlan, s *ballotState,
 	if err != nil {
 		return err
 	}
+	item, err := o.itemFacts(ctx, r)
+	if err != nil {
+		return err
+	}
 	claim := &election.ResultClaim{At: r.Domain.Hash, Decryption: r.Sealed.Decryption()}
 	if claim.Digest, err = doc.Digest(); err != nil {
 		return err
 	}
 	p.payload, err = claim.Payload(s.ID)
 	p.cites(s.own, r.Domain)
-	p.Warnings = append(p.Warnings, s.draft().reversalWarnings()...)
-	p.Warnings = append(p.Warnings, decryptionWarnings(r, s.parties)...)
+	p.Warnings = append(p.Warnings, textsOf(o.caveatsOf(r, doc.Questions, item, beside))...)
 	p.changes("this node says that it computed the result document with digest %s", claim.Digest)
 	if r.Close == nil {
 		p.changes("there is no close: agreed by enough cosigners it is a result without the registrar, and never final")

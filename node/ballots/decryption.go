@@ -52,20 +52,9 @@ func provedTotals(r *election.Result) string {
 // addDecryption adds whether the totals of r are proved.
 func (t *Tally) addDecryption(r *election.Result) {
 	t.Decryption = r.Sealed.Decryption()
-	t.Warnings = append(t.Warnings, decryptionWarnings(r, t.Parties)...)
 	if t.Decryption == election.DecryptionContradicted {
 		t.ProvedTotals = r.Sealed.Proved.Totals
 	}
-}
-
-// DecryptionWarning returns the one of [Tally.Warnings] that is about the decryption, or "".
-func DecryptionWarning(t *Tally) string {
-	for _, w := range t.Warnings {
-		if strings.HasPrefix(w, unprovedWarning) || strings.HasPrefix(w, contradictedAlarm) {
-			return w
-		}
-	}
-	return ""
 }
 
 // refuseContradicted refuses to build on totals that are known to be wrong.

@@ -38,6 +38,7 @@
 //	office.go, close.go    officers' records, and closing a ballot
 //	votes.go               registrations, votes, withdrawals and challenges at a desk
 //	voters.go, proxies.go  a ballot's voters and their proxies
+//	caveats.go             the warnings that go with every result
 //	status.go              a ballot's status, tally and certificate
 //	story.go               the history of a voter, registration or event
 //	events.go, tables.go   lists of events and voters, and their export

@@ -338,6 +338,7 @@ type Tally struct {
 	Figures  []Figures            `json:"figures"`            // the deciding figures of each question
 	Warnings []string             `json:"warnings,omitempty"` // reasons to doubt the result
 	Beside   []string             `json:"beside"`             // later findings that do not affect the result
+	Caveats  []Caveat             `json:"caveats,omitempty"`  // the warnings, with their kinds
 	// Sealed is the progress of a secret ballot's trustees, and nil for an open ballot. Until the
 	// tally is decrypted, the document holds only the turnout.
 	Sealed *SealedStatus `json:"sealed,omitempty"`

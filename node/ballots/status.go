@@ -149,15 +149,20 @@ func (o *office) Status(ctx context.Context, q BallotQuestion, p problem.Progres
 	if b.Item, err = o.itemFacts(ctx, s.word); err != nil {
 		return nil, err
 	}
-	if warning := b.Item.Warning(); warning != "" {
-		b.Warnings = append(b.Warnings, warning)
+	var questions []election.QuestionResult
+	if r.Close != nil && !b.IsMeeting && !b.Item.Void() {
+		d, err := o.b.Document(r)
+		if err != nil {
+			return nil, err
+		}
+		questions = d.Questions
 	}
+	b.Warnings = append(b.Warnings, textsOf(o.caveatsOf(r, questions, b.Item, beside))...)
 	o.addAwaited(b, s)
-	b.warn(r)
+	b.warn()
 	if warning, _ := o.outdatedParties(s.Definition); warning != "" && s.closed == nil {
 		b.Warnings = append(b.Warnings, warning)
 	}
-	b.Warnings = append(b.Warnings, b.Definition.reversalWarnings()...)
 	o.markEnded(b)
 	return b, o.warnOfNamedSum(ctx, b, s)
 }
@@ -298,31 +303,10 @@ func (o *office) addAwaited(b *BallotStatus, s *ballotState) {
 	}
 }
 
-// warn adds the problems that need attention.
-func (b *BallotStatus) warn(r *election.Result) {
+// warn adds the problems with the ballot's progress.
+func (b *BallotStatus) warn() {
 	add := func(format string, args ...any) { b.Warnings = append(b.Warnings, fmt.Sprintf(format, args...)) }
-	for _, a := range r.Alarms {
-		add("ALARM: two branches of the log of %s are both backed: more cosigners lied than the network withstands", b.Parties.Of(a.Origin))
-	}
-	for _, f := range r.Flags {
-		switch f.Kind {
-		case election.FlagVoterID:
-			add("voter ID %q has several electronic IDs", f.ID)
-		case election.FlagElectronicID:
-			add("electronic ID %q has several voter IDs", f.ID)
-		}
-	}
-	b.Warnings = append(b.Warnings, decryptionWarnings(r, b.Parties)...)
 	b.warnOfTrustees(add)
-	if n := b.Challenges; n > 0 {
-		add("%s: voters say that something is not what they did; events with the reason \"challenge\" say what", problem.Plural(n, "challenge", "challenges"))
-	}
-	if r.Close != nil && len(r.Missing.Cosigners) > 0 {
-		add("the ballot was closed without the views of %s", b.Parties.List(r.Missing.Cosigners))
-	}
-	if r.Close != nil && len(r.Missing.Desks) > 0 {
-		add("the ballot was closed without the shut of %s", b.Parties.List(r.Missing.Desks))
-	}
 	if by, of := b.agreed(); b.Close == nil && len(by) > 0 {
 		add("a result was agreed without the registrar, and is never final: %s counted the past of entry %s",
 			b.Parties.List(by), of.Short())
@@ -394,7 +378,7 @@ func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 		}
 		t.Digest = sha256.Sum256(t.Bytes)
 	}
-	t.Weights, t.Warnings = s.Weights, t.Definition.reversalWarnings()
+	t.Weights = s.Weights
 	t.addDecryption(r)
 	if q.Proofs && r.Sealed.Opened() {
 		if t.Proofs, err = r.Proofs(); err != nil {
@@ -403,9 +387,6 @@ func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 	}
 	if t.Item, err = o.itemFacts(ctx, r); err != nil {
 		return nil, err
-	}
-	if warning := t.Item.Warning(); warning != "" {
-		t.Warnings = append(t.Warnings, warning)
 	}
 	if err := o.addOutcomes(ctx, t, r, q.At); err != nil {
 		return nil, err
@@ -420,23 +401,7 @@ func (o *office) Tally(ctx context.Context, q TallyQuestion, p problem.Progress)
 		t.Phase, t.At = r.Phase, new(records.Place)
 		*t.At = records.Place(r.Domain)
 	}
-	beside, err := o.b.Beside(ctx, s.ID, p.Counting)
-	if err != nil {
-		return nil, err
-	}
-	if later := len(beside.Challenges) - len(r.Challenges); later > 0 {
-		after := "the close"
-		if r.Close == nil {
-			after = "that entry"
-		}
-		t.Beside = append(t.Beside, problem.Plural(later, "challenge", "challenges")+" came after "+after)
-	}
-	for _, ev := range o.r.Evidence() {
-		if origin := ev.Origin(); origin == s.Registrar || slices.Contains(s.Desks, origin) || slices.Contains(o.r.Genesis().Cosigners, origin) {
-			t.Beside = append(t.Beside, fmt.Sprintf("there is evidence against %v, whose log is frozen from entry %d on", origin, ev.Seq()))
-		}
-	}
-	return t, nil
+	return t, o.addCaveats(ctx, t, r, p)
 }
 
 // resultFor returns the count that q requests.
@@ -510,11 +475,16 @@ type CheckedCertificate struct {
 	Warnings   []string     `json:"warnings,omitempty"` // reasons to doubt the result
 	// Decryption says whether secret totals were proved at the time of signing.
 	Decryption election.Decryption `json:"decryption,omitempty"`
+	// NotChecked lists the questions that the file cannot answer.
+	NotChecked []string `json:"not_checked"`
+
+	parties ledger.Parties
 }
 
 // SetDefinition names the questions and options of the certificate, and renews the warnings.
 func (c *CheckedCertificate) SetDefinition(d *BallotDraft) {
-	c.Definition, c.Warnings = d, certificateWarnings(c.Decryption)
+	c.Definition = d
+	c.Warnings = append(certificateWarnings(c.Decryption), textsOf(DocumentCaveats(c.Document, c.parties))...)
 	for i := range c.Document.Questions {
 		if text := c.question(i).ReversalWarning(); text != "" {
 			c.Warnings = append(c.Warnings, text)
@@ -568,14 +538,8 @@ func (c *CheckedCertificate) Results() (all [][2]string) {
 		if len(r.Tie()) > 0 || slices.ContainsFunc(r.All.Options, unvoted) {
 			all = append(all, [2]string{r.ID, "a certificate covers the count alone: the tally shows how ties and candidates without votes were settled"})
 		}
-		if r.OutcomeDepends == 1 {
-			all = append(all, [2]string{r.ID, "the outcome depends on late, replaced or contested voters"})
-		}
-		if text := q.ReversalWarning(); text != "" {
-			all = append(all, [2]string{"warning", text})
-		}
 	}
-	for _, text := range certificateWarnings(c.Decryption) {
+	for _, text := range c.Warnings {
 		all = append(all, [2]string{"warning", text})
 	}
 	return all
@@ -592,7 +556,8 @@ func CheckCertificate(g *ledger.Genesis, file string) (*CheckedCertificate, erro
 	if err != nil {
 		return nil, badCertificate(file, err)
 	}
-	c := &CheckedCertificate{Document: doc, Signed: signed}
+	c := &CheckedCertificate{Document: doc, Signed: signed, parties: g.Parties}
+	c.NotChecked = []string{notInCertificate, "for an item of a meeting, whether it was valid and had a quorum"}
 	if c.Decryption, err = election.CertifiedDecryption(g, raw); err != nil {
 		return nil, badCertificate(file, err)
 	}

@@ -30,6 +30,8 @@ type Summary struct {
 	Items []SummaryItem `json:"items"` // in the order of the document's items
 	// Decryption is the worst state of the secret items, by all proofs that this node holds.
 	Decryption election.Decryption `json:"decryption,omitempty"`
+	// Warnings lists the reasons to doubt the items, including those that arose after the summary.
+	Warnings []string `json:"warnings,omitempty"`
 
 	Signers []ledger.Origin `json:"signers"` // the parties that can sign
 	Signed  []ledger.Origin `json:"signed"`  // those that signed this summary
@@ -95,6 +97,7 @@ func (o *office) Summary(ctx context.Context, q BallotQuestion, p problem.Progre
 		return nil, err
 	}
 	s.Digest = sha256.Sum256(s.Bytes)
+	s.Warnings = summaryWarnings(s.Document, s.Parties)
 	for i, item := range made.Items {
 		if r := made.Results[i]; r != nil {
 			if s.Items[i].Opened.Time, err = o.timeOf(ctx, *r.Opened); err != nil {
@@ -105,8 +108,13 @@ func (o *office) Summary(ctx context.Context, q BallotQuestion, p problem.Progre
 			if s.Items[i].Tally, err = o.tallyIn(ctx, s, made.Results[i], item.Document); err != nil {
 				return nil, err
 			}
-			s.Items[i].Tally.addDecryption(made.Current[i])
-			s.Decryption = s.Decryption.Worse(s.Items[i].Tally.Decryption)
+			t := s.Items[i].Tally
+			t.addDecryption(made.Current[i])
+			if err := o.addCaveats(ctx, t, made.Current[i], p); err != nil {
+				return nil, err
+			}
+			s.Decryption = s.Decryption.Worse(t.Decryption)
+			s.Warnings = MergeWarnings(s.Warnings, titled(item.Title, t.Warnings))
 		}
 	}
 	return s, o.addSignatures(ctx, s)
@@ -142,7 +150,6 @@ func (o *office) tallyIn(ctx context.Context, s *Summary, r *election.Result, d 
 	if t.Digest, err = d.Digest(); err != nil {
 		return nil, err
 	}
-	t.Warnings = t.Definition.reversalWarnings()
 	if err := o.addOutcomesUpTo(ctx, t, r, new(election.Place(s.At))); err != nil {
 		return nil, err
 	}
@@ -218,6 +225,8 @@ type CheckedSummary struct {
 	// Decryption says whether all secret totals were proved at the time of signing.
 	Decryption election.Decryption `json:"decryption,omitempty"`
 	Warnings   []string            `json:"warnings,omitempty"`
+	// NotChecked lists the questions that the file cannot answer.
+	NotChecked []string `json:"not_checked"`
 }
 
 // CheckSummaryCertificate is like [CheckCertificate] for the certificate of a summary. It returns nil
@@ -235,7 +244,13 @@ func CheckSummaryCertificate(g *ledger.Genesis, file string) (*CheckedSummary, e
 	if err != nil {
 		return nil, badCertificate(file, err)
 	}
-	return &CheckedSummary{Document: s, Signed: signed, Decryption: state, Warnings: certificateWarnings(state)}, nil
+	return &CheckedSummary{
+		Document:   s,
+		Signed:     signed,
+		Decryption: state,
+		Warnings:   append(certificateWarnings(state), summaryWarnings(s, g.Parties)...),
+		NotChecked: []string{notInCertificate},
+	}, nil
 }
 
 // certify plans the record with which an officer signs a summary.
@@ -273,10 +288,8 @@ func (o *office) certify(ctx context.Context, p *recordPlan, b *ballotState, at 
 	p.cites(b.own, election.Place(s.At))
 	p.changes("this node says that it computed the summary with digest %s", s.Digest)
 	p.changes("its officer attests that attendance, lots and casting votes were as the summary says")
+	p.Warnings = append(p.Warnings, s.Warnings...)
 	for i, item := range s.Document.Items {
-		if t := s.Items[i].Tally; t != nil && t.Decryption == election.DecryptionUnproved {
-			p.warns("%q: %s", item.Title, unprovedWarning)
-		}
 		switch {
 		case item.State == election.StateUnfinished:
 			p.warns("%q has no result", item.Title)

@@ -11,7 +11,7 @@ import (
 )
 
 // DescribeSummary describes a summary in English, as pairs of name and text. It needs nothing else,
-// so it also serves a certificate whose ledger is not at hand.
+// so it also serves a certificate whose ledger is not at hand. Show the items' warnings with it.
 func DescribeSummary(s *election.Summary, parties ledger.Parties) [][2]string {
 	d := &description{}
 	if m := s.Meeting; m != nil {
@@ -66,15 +66,11 @@ func (d *description) addItem(item *election.ItemSummary, index int, parties led
 
 func (d *description) addQuestion(item *election.ItemSummary, i int) {
 	result, outcome := &item.Document.Questions[i], &item.Outcome[i]
-	q := &DraftQuestion{ID: result.ID, Text: item.Questions[i].Text, Motion: outcome.Motion != ""}
-	if result.Ranked != nil {
-		q.Rule = result.Ranked.Rule
-	}
+	q := summaryQuestion(item, i)
 	if q.Text != "" && q.Text != item.Title {
 		d.add("", "%s", q.Text)
 	}
 	for n, o := range result.All.Options {
-		q.Options = append(q.Options, DraftOption{ID: o.ID, Label: item.Questions[i].Labels[n]})
 		label, votes := q.Options[n].Label, fmt.Sprint(o.Number)
 		switch {
 		case result.All.WeightsAlone():
@@ -102,7 +98,17 @@ func (d *description) addQuestion(item *election.ItemSummary, i int) {
 	if q.Motion {
 		d.add("", "  the motion is %s", outcome.Motion)
 	}
-	if text := q.ReversalWarning(); text != "" {
-		d.add("warning", "%s", text)
+}
+
+// summaryQuestion reconstructs a question of a counted item.
+func summaryQuestion(item *election.ItemSummary, i int) *DraftQuestion {
+	result := &item.Document.Questions[i]
+	q := &DraftQuestion{ID: result.ID, Text: item.Questions[i].Text, Motion: item.Outcome[i].Motion != ""}
+	if result.Ranked != nil {
+		q.Rule = result.Ranked.Rule
 	}
+	for n, o := range result.All.Options {
+		q.Options = append(q.Options, DraftOption{ID: o.ID, Label: item.Questions[i].Labels[n]})
+	}
+	return q
 }

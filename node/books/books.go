@@ -174,6 +174,8 @@ type BookBalance struct {
 	Breaches  int                `json:"breaches"`           // number of overdrafts and violations of fund terms
 	Held      []HeldAmount       `json:"held"`               // totals over all holding accounts
 	Funds     []BookFund         `json:"funds"`
+
+	Warnings []string `json:"warnings,omitempty"` // reasons to doubt the book, from its check
 }
 
 // BookAccount is an account with its balance.
@@ -252,6 +254,8 @@ type BookCheck struct {
 	Successors []string        `json:"successors"`        // books that continue this one; more than one is an alarm
 	Motions    []CitedMotion   `json:"motions,omitempty"` // the motions that payments, proposals and budgets cite
 	Overdue    []OverdueMoney  `json:"overdue,omitempty"` // money that funds hold for longer than they promised
+	Frozen     []ledger.Origin `json:"frozen,omitempty"`  // the writer and cosigners, if there is evidence against them
+	Opening    []string        `json:"opening,omitempty"` // differences from the book of an earlier network
 }
 
 // BookBreach is an overdraft or a violation of a fund's terms.
@@ -347,6 +351,8 @@ type BookReport struct {
 	Annual   *AnnualAccounts `json:"annual,omitempty"`   // [AnnualReport] only
 	Currency book.Asset      `json:"currency,omitempty"` // the currency of all amounts that could be converted
 	Rates    []BookRate      `json:"rates,omitempty"`    // the exchange rates used
+
+	Warnings []string `json:"warnings,omitempty"` // reasons to doubt the book, from its check
 }
 
 // ReportLine is one total in a report.
@@ -376,6 +382,8 @@ type BookStatement struct {
 	Account bool              `json:"account"` // true for an account, false for a fund
 	Totals  []StatementTotals `json:"totals"`
 	Lines   []BookLine        `json:"lines"` // in date order
+
+	Warnings []string `json:"warnings,omitempty"` // reasons to doubt the book, from its check
 }
 
 // StatementTotals are a period's totals for one asset. Closing is Opening + In - Out + Moved, where
@@ -489,6 +497,8 @@ type BookTrace struct {
 	Left   []BookPart    `json:"left"`             // the unspent remainder, by fund
 	Undone string        `json:"undone,omitempty"` // why there is no trace: it was corrected, or is a correction
 	Payout *PayoutStatus `json:"payout,omitempty"` // for money that is used up, or has a deadline
+
+	Warnings []string `json:"warnings,omitempty"` // reasons to doubt the book, from its check
 }
 
 // BookPart is a slice of a traced amount.

@@ -13,6 +13,7 @@
 //	books.go               request and result types
 //	local.go, lookup.go    the in-process implementation; resolving names
 //	list.go                transactions, the inbox, and items to review
+//	warnings.go            the warnings that go with every view of a book
 //	search.go              finding entries, with their totals
 //	setup.go               starting a book with the usual accounts
 //	corrections.go         correcting an entry in one step

@@ -164,6 +164,14 @@ func (k *localBooks) Check(ctx context.Context, q BookQuestion, p problem.Progre
 		out.Breaches = append(out.Breaches, v.notAsApproved()...)
 		out.Overdue, uses = v.overdue(book.DateOf(time.Now())), v.motionUses()
 		own, _ := k.r.Own()
+		for _, ev := range k.r.Evidence() {
+			if o := ev.Origin(); o == v.Writer || slices.Contains(k.r.Genesis().Cosigners, o) {
+				out.Frozen = append(out.Frozen, o)
+			}
+		}
+		if f := v.forwardStatus(own); f != nil {
+			out.Opening = f.mismatches()
+		}
 		out.Proposed = v.proposals(own)
 		for i := range out.Proposed {
 			out.Proposals = append(out.Proposals, out.Proposed[i].inOneLine())

@@ -39,6 +39,7 @@ func (b *BookBalance) Page() *paper.Page { return b.PageIn(paper.Words{}) }
 // PageIn is like Page but formats dates and amounts with w.
 func (b *BookBalance) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Balances", About: b.about(b.UpTo), Heads: paper.Heads("class,account,fund,#balance,#available,asset")}
+	p.Warnings = b.Warnings
 	p.About = append(p.About, [2]string{"basis", basisWords[AccrualBasis]})
 	if b.Closed != 0 {
 		p.About = append(p.About, [2]string{"closed", "up to " + w.Day(b.Closed)})
@@ -114,6 +115,7 @@ func (s *BookStatement) Page() *paper.Page { return s.PageIn(paper.Words{}) }
 // PageIn is like Page but formats dates and amounts with w.
 func (s *BookStatement) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Statement of " + s.Of, About: s.about(s.UpTo, [2]string{"period", s.Days.In(w)}), Heads: paper.Heads("date,reference,what,#amount,#balance,asset")}
+	p.Warnings = s.Warnings
 	if !s.Account { // a fund's statement covers only holding accounts
 		p.About = append(p.About, [2]string{"basis", basisWords[CashBasis]})
 	}
@@ -144,6 +146,7 @@ func (t *BookTrace) Page() *paper.Page { return t.PageIn(paper.Words{}) }
 func (t *BookTrace) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Trace of " + t.Ref, About: t.about(t.UpTo, [2]string{"reference", t.Ref}), Heads: paper.Heads("how,reference,date,for,fund,#amount,asset"),
 		Notes: []string{"Money has no colour. By convention what came first is used first, for each fund. A later correction can shift this."}}
+	p.Warnings = t.Warnings
 	if t.Undone != "" {
 		p.About = append(p.About, [2]string{"no trace", t.Undone})
 	}
@@ -179,6 +182,7 @@ func (r *BookReport) Page() *paper.Page { return r.PageIn(paper.Words{}) }
 func (r *BookReport) PageIn(w paper.Words) *paper.Page {
 	p := &paper.Page{Title: "Receipts and payments", About: r.about(r.UpTo, [2]string{"period", r.Days.In(w)}, [2]string{"basis", basisWords[r.Basis]}), Heads: paper.Heads("fund,what,of,#amount,asset"),
 		Notes: []string{"What left is negative: each fund adds up to its closing balance. What is still owed is listed below that."}}
+	p.Warnings = r.Warnings
 	for _, rate := range r.Rates {
 		p.About = append(p.About, [2]string{"rate", rate.in(w)})
 	}

@@ -21,6 +21,14 @@ func (bm *ballotMailing) resultLetter(l voterLetter, t *ballots.Tally) *Letter {
 	c.say("result.closed", "Title", t.Title)
 	c.say(key, "Voted", c.Number(turnout.Voted), "Registered", c.Number(turnout.Registered))
 	c.sayIf(t.Decryption == election.DecryptionUnproved, "result.unproved")
+	if len(t.Warnings) > 0 {
+		c.say("result.doubtful")
+	}
+	for _, caveat := range t.Caveats { // in English, except the decryption; the result page has translations
+		if caveat.Kind != "decryption" {
+			c.add(Block{Text: caveat.Text})
+		}
+	}
 	for i := range t.Document.Questions {
 		addQuestion(c, &t.Definition.Questions[i], t.ResultOf(i), t.FiguresOf(i))
 	}
@@ -55,7 +63,6 @@ func addQuestion(c composer, q *ballots.DraftQuestion, r *election.QuestionResul
 		say(len(r.Tie()) > 0, "tied", r.Tie()...)
 		say(len(r.Elected)+len(r.Tie()) == 0, "nobody")
 	}
-	say(r.OutcomeDepends != 0 || figures.LooksReversed, "doubtful")
 	say(r.Ranked != nil, "ranked")
 
 	options := slices.Clone(figures.Options)

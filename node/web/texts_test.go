@@ -133,6 +133,9 @@ func TestTexts(t *testing.T) {
 	for key := range verifierKeys(t) {
 		used["verify."+key] = true
 	}
+	for _, kind := range []string{"alarm", "depends", "no-view", "no-shut", "flags", "challenges"} {
+		used["verify."+kind] = true // verify.html looks up a caveat's text by its kind
+	}
 	keys := 0
 	names := filesOfSites("texts/*.en.json")
 	for _, name := range names {

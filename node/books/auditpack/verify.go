@@ -119,6 +119,10 @@ type Result struct {
 	Withheld []string `json:"withheld"`
 	// NoReceipt lists the payments that never had one.
 	NoReceipt []string `json:"no_receipt"`
+	// Check is the check of the whole book, as the pack's ledger has it.
+	Check *books.BookCheck `json:"check"`
+	// NotChecked lists the questions that the pack cannot answer.
+	NotChecked []string `json:"not_checked"`
 }
 
 // Verify checks the pack against b, which must read the ledger from [Pack.ExtractLedger]. Every file
@@ -165,6 +169,15 @@ func (p *Pack) Verify(ctx context.Context, b books.Reader, progress problem.Prog
 		}
 	}
 	v.out.Receipts = len(v.digests)
+
+	if v.out.Check, err = b.Check(ctx, q, progress); err != nil {
+		return nil, err
+	}
+	v.out.NotChecked = []string{"whether there are newer entries, and whether the receipts are genuine"}
+	if balance.Forward != nil {
+		v.out.NotChecked = append(v.out.NotChecked,
+			"the entries and motions from before the parties changed, and the opening that was brought forward")
+	}
 	return v.out, nil
 }
 

@@ -28,6 +28,7 @@ type Page struct {
 	Language   language.Tag
 	Logo       []byte      // a PNG at the top of every sheet; nil for none
 	About      [][2]string // labels and values above the table
+	Warnings   []string    // reasons to doubt the table, which CSV omits
 	Heads      []Head
 	Rows       [][]string   // one cell per column
 	Strong     map[int]bool // the rows, by index, that are headings or totals

@@ -35,7 +35,7 @@ func (c *console) operationRoutes() []operationRoute {
 	return slices.Concat(
 		routesOf(c, operations.Elections(), c.elections),
 		routesOf(c, operations.Meetings(), func(x *web.Exchange) ballots.Meetings { return ballots.MeetingsOf(c.elections(x)) }),
-		routesOf(c, operations.Books(), func(x *web.Exchange) books.Books { return unnamedBooks{c.books(x), c, x} }),
+		routesOf(c, operations.Books(), func(x *web.Exchange) books.Books { return unnamedBooks{books.WithWarnings(c.books(x)), c, x} }),
 	)
 }
 

@@ -28,6 +28,9 @@ func (c *console) readBookPage(x *web.Exchange, t *treasury.Treasury) (*bookPage
 	if err != nil {
 		return nil, err
 	}
+	if b.Warnings, err = books.Warnings(x.Context(), c.books(x), b.question(), nil); err != nil {
+		return nil, err
+	}
 	form := web.NewForm("q", x.PostFormValue("q"))
 	for _, name := range []string{"fund", "since", "until", "show", "skip"} {
 		form.Values.Set(name, x.FormValue(name))

@@ -52,9 +52,7 @@ func (c *console) showInboxWith(x *web.Exchange, form *web.Form) error {
 
 // NothingToDo reports whether there is nothing to do.
 func (d inboxData) NothingToDo() bool {
-	f := d.Found
-	off := slices.ContainsFunc(f.Assertions, func(a books.BookAssertion) bool { return a.Off != "" && a.Explained == "" })
-	return len(d.Waiting)+len(f.Breaches)+len(f.Overdue)+len(f.Doubtful)+len(f.NearLimit)+len(f.Proposals)+len(f.Successors) == 0 && !off
+	return len(d.Waiting)+len(d.Found.Proposals)+len(d.Found.Findings()) == 0
 }
 
 // shownProposal is a proposal, and what the user can do with it.

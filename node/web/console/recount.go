@@ -16,6 +16,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
+	"pyvnode/node/books/motions"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 	"pyvnode/node/records/compare"
@@ -192,7 +193,7 @@ func (c *console) recount(ctx context.Context, path string, p problem.Progress) 
 
 // recountBooks adds up the books of a copy.
 func (c *console) recountBooks(ctx context.Context, r *records.Reader, found *recount) error {
-	copied, here := books.NewBooks(r, nil, nil, nil), c.Node.Books(nil)
+	copied, here := books.WithWarnings(motions.Books(r, nil)), c.Node.Books(nil)
 	all, err := copied.List(ctx, books.ListBooks{Earlier: true}, nil)
 	for _, b := range all {
 		if !b.Official || len(found.Books) == recounted {

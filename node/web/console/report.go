@@ -69,6 +69,11 @@ func (c *console) showReport(x *web.Exchange) error {
 	if err := c.readReport(x, &data); err != nil {
 		return err
 	}
+	if !slices.Contains([]string{statementsReport, giftsReport, claimReport, "acknowledgement"}, data.Kind) { // these are about donors
+		if data.Sheet.Warnings, err = books.Warnings(x.Context(), c.books(x), b.question(), nil); err != nil {
+			return err
+		}
+	}
 	if q.Get("as") == "csv" && q.Has("left-out") && data.Sheet.Annex != nil {
 		data.Sheet, data.Kind = data.Sheet.Annex, "left-out"
 	}

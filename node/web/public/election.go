@@ -8,7 +8,6 @@ import (
 
 	"golang.org/x/text/language"
 
-	"pyvnode/ledger"
 	"pyvnode/ledger/count"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/record"
@@ -78,10 +77,8 @@ type electionData struct {
 	*published.Published
 	Questions []shownQuestion
 	Refused   []refusedEvents
-	Frozen    []ledger.Origin // this ballot's parties against which there is evidence
-	Later     int             // challenges made after the counted entry
-	Cast      string          // address of the page on which cards vote; empty without it
-	Certified bool            // enough parties signed the result
+	Cast      string // address of the page on which cards vote; empty without it
+	Certified bool   // enough parties signed the result
 	Signers   []signer
 	Archive   string // name of a secret ballot's archive, once its tally is decrypted
 }
@@ -126,15 +123,12 @@ func (s *server) showElection(x *web.Exchange) error {
 	if p.Status.IsMeeting {
 		return s.showMeeting(x, p)
 	}
-	data := electionData{Published: p, Questions: questionsShown(p.Tally), Refused: refusedOf(p.Tally), Later: p.Status.Challenges - len(p.Tally.Document.Challenges)}
+	data := electionData{Published: p, Questions: questionsShown(p.Tally), Refused: refusedOf(p.Tally)}
 	data.Certified, data.Signers = p.Status.Certifies(p.Tally), signersOf(s.genesis(), p.Status, p.Tally)
 	data.Cast = linksFor(x, s.node).cast
 	if secret := p.Status.Sealed; secret != nil && !secret.Hides() {
 		data.Archive = sealed.ArchiveName(p.Status.ID)
 	}
-	data.Frozen = s.frozenLogs(func(o ledger.Origin) bool {
-		return o == p.Status.Registrar || slices.ContainsFunc(p.Status.Desks, func(d ballots.DeskStatus) bool { return d.Origin == o })
-	})
 	return x.ShowPage("election", data)
 }
 

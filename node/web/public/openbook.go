@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"slices"
 
-	"pyvnode/ledger"
 	"pyvnode/ledger/record"
 	"pyvnode/node/books"
 	"pyvnode/node/problem"
@@ -46,7 +45,6 @@ func (s *server) bookOf(x *web.Exchange) (*published.PublishedBook, error) {
 type openBookData struct {
 	*published.PublishedBook
 	Standing *records.Standing // of its newest entry; nil without cosigners
-	Frozen   []ledger.Origin   // the writer and cosigners, if there is evidence against them
 }
 
 // Charts returns a chart of monthly income and spending for each asset.
@@ -66,7 +64,7 @@ func (s *server) showOpenBook(x *web.Exchange) error {
 	if err != nil {
 		return err
 	}
-	data := openBookData{PublishedBook: b, Frozen: s.frozenLogs(func(o ledger.Origin) bool { return o == b.Writer })}
+	data := openBookData{PublishedBook: b}
 	standings, err := s.standings(x, []records.Place{b.UpTo})
 	if err != nil {
 		return err
@@ -83,12 +81,12 @@ func (d openBookData) Earns() bool {
 }
 
 // InDoubt reports whether the book itself is in doubt.
-func (d openBookData) InDoubt() bool { return len(d.Frozen) > 0 || len(d.Found.Successors) > 1 }
+func (d openBookData) InDoubt() bool { return len(d.Found.Frozen) > 0 || len(d.Found.Successors) > 1 }
 
 // ContradictedStatements returns the bank statements that contradict the book without an explanation.
 func (d openBookData) ContradictedStatements() (some []books.BookAssertion) {
 	for _, a := range d.Found.Assertions {
-		if a.Off != "" && a.Explained == "" {
+		if a.Unexplained() {
 			some = append(some, a)
 		}
 	}

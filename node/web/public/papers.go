@@ -23,8 +23,8 @@ const (
 	Certificate = "certificate" // the result, the parties that vouch for it, and how to verify it
 )
 
-// paperData is the data of both documents. It comes only from the result document and the ballot's
-// status, so every party produces the same output.
+// paperData is the data of both documents. It comes only from the ballot's tally and
+// status, so every party with the same ledger produces the same output.
 type paperData struct {
 	Page      string // the page's name; empty in a standalone file, which has no links
 	Network   *ledger.Genesis
@@ -33,8 +33,6 @@ type paperData struct {
 	Roll      ballots.Roll
 	Questions []shownQuestion
 	Refused   []refusedEvents
-	Frozen    []ledger.Origin // always empty: it is not part of the result document
-	Later     int
 	Signers   []signer
 	Certified bool
 }
@@ -46,7 +44,7 @@ type signer struct {
 }
 
 func newPaper(g *ledger.Genesis, s *ballots.BallotStatus, t *ballots.Tally) *paperData {
-	p := &paperData{Network: g, Status: s, Tally: t, Questions: questionsShown(t), Refused: refusedOf(t), Certified: s.Certifies(t), Later: max(0, s.Challenges-len(t.Document.Challenges))}
+	p := &paperData{Network: g, Status: s, Tally: t, Questions: questionsShown(t), Refused: refusedOf(t), Certified: s.Certifies(t)}
 	if all := t.Document.Questions; len(all) > 0 { // every question has the same voters
 		p.Roll = ballots.Roll{Registered: all[0].All.Registered, Voted: all[0].All.Voted()}
 	}

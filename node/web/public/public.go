@@ -145,17 +145,6 @@ func (s *server) status() *health.Status {
 	return &now
 }
 
-// frozenLogs returns the origins against which there is evidence, limited to cosigners and those
-// that matters selects.
-func (s *server) frozenLogs(matters func(ledger.Origin) bool) (all []ledger.Origin) {
-	for _, e := range s.node.Ledger().Evidence() {
-		if o := e.Origin(); matters(o) || slices.Contains(s.node.Ledger().Genesis().Cosigners, o) {
-			all = append(all, o)
-		}
-	}
-	return all
-}
-
 // standings returns the confirmation states of any number of entries.
 func (s *server) standings(x *web.Exchange, places []records.Place) (all []records.Standing, err error) {
 	for some := range slices.Chunk(places, records.MaxPlaces) {

@@ -150,7 +150,12 @@ func (p *PublishedBook) cut() {
 	f := p.Found
 	p.Cut = slices.Max([]int{len(p.Funds), len(p.Flows), len(p.Spent), len(p.Promises), len(f.Breaches), len(f.Assertions), len(f.Doubtful), len(f.Successors), len(f.Motions), len(f.Overdue)}) > publishedLines
 	p.Funds, p.Flows, p.Spent, p.Promises, f.Successors = first(p.Funds), first(p.Flows), first(p.Spent), first(p.Promises), first(f.Successors)
-	f.Breaches, f.Assertions, f.Doubtful = last(f.Breaches), last(f.Assertions), last(f.Doubtful)
+	if len(f.Assertions) > publishedLines { // balances that agree must not push out one that does not
+		recent := last(f.Assertions)
+		older := slices.DeleteFunc(f.Assertions[:len(f.Assertions)-len(recent)], func(a books.BookAssertion) bool { return !a.Unexplained() })
+		f.Assertions = slices.Concat(last(older), recent)
+	}
+	f.Breaches, f.Doubtful = last(f.Breaches), last(f.Doubtful)
 	f.Motions, f.Overdue = last(f.Motions), last(f.Overdue)
 }
 

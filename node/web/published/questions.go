@@ -29,6 +29,7 @@ type Question struct {
 	LeftOut, Unvoted []string
 	Differs          bool // the result document names other winners
 
+	Caveats      []ballots.Caveat // of the whole ballot
 	Decryption   election.Decryption
 	ProvedTotals []int64 // if the totals are contradicted: blank, then each option in ballot order
 }
@@ -53,6 +54,7 @@ func (q Question) TiedOptions() []ballots.DraftOption {
 // addOutcome adds the outcome of the question at an index, and how it came about.
 func (q *Question) addOutcome(t *ballots.Tally, i int) {
 	q.Outcome = t.OutcomeOf(i)
+	q.Caveats = t.Caveats
 	q.Decryption = t.Decryption
 	if t.ProvedTotals != nil {
 		q.ProvedTotals = t.ProvedTotals[i]

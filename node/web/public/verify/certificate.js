@@ -47,6 +47,22 @@ function acceptsUnproved(document) {
   return results.some((result) => result?.sealed && result.rules < proofRules);
 }
 
+/**
+ * caveatsOf returns the reasons to doubt a result document, as ballots.DocumentCaveats does in Go.
+ * @param {any} document
+ * @returns {{kind: string, party?: string, count?: number}[]}
+ */
+export function caveatsOf({ alarms, questions, close, missing, flags, challenges }) {
+  return [
+    ...alarms.map(({ origin }) => ({ kind: 'alarm', party: origin })),
+    ...questions.filter((question) => question.outcome_depends === 1).map(() => ({ kind: 'depends' })),
+    ...(close ? missing.cosigners.map((party) => ({ kind: 'no-view', party })) : []),
+    ...(close ? missing.desks.map((party) => ({ kind: 'no-shut', party })) : []),
+    ...(flags.length > 0 ? [{ kind: 'flags', count: flags.length }] : []),
+    ...(challenges.length > 0 ? [{ kind: 'challenges', count: challenges.length }] : []),
+  ];
+}
+
 // readCertificate reads a certificate, which is written in one way only (RFC 8785).
 function readCertificate(raw) {
   const text = textOf(raw);

@@ -3,7 +3,7 @@ import { hex, utf8 } from '../assets/bytes.js';
 import { bdi, code, element, row, seen, when } from '../assets/elements.js';
 import { peerID } from '../assets/form.js';
 import { Dict } from '../assets/pack.js';
-import { checkCertificate, isCertificate, isSummary } from './certificate.js';
+import { caveatsOf, checkCertificate, isCertificate, isSummary } from './certificate.js';
 import { networksOf } from './chain.js';
 import { check, networkOfReceipt, part } from './receipt.js';
 import { texts } from './tables.js';
@@ -88,13 +88,31 @@ function held({ genesis, header, dict, content, cosigned }, compared, network) {
 function certified({ genesis, document, digest, signed, alone, unproved }, ballot, compared, network) {
   const party = (origin) => seen(genesis.parties.get(origin) ?? peerID(origin));
   const values = { Signed: signed.length, Cosigners: genesis.cosigners.length, Network: seen(genesis.name) };
+  const caveats = caveatsShown(document, genesis);
   return [
-    told(compared && !network.unapproved && !unproved ? 'good' : 'warn', alone ? say('certified-alone', values) : say('certified', values), trust(compared, network)),
+    told(compared && !network.unapproved && !unproved && caveats.length === 0 ? 'good' : 'warn', alone ? say('certified-alone', values) : say('certified', values), trust(compared, network)),
     unproved ? element('p', {}, element('b', {}, say('unproved'))) : '',
+    ...caveats,
     ...(isSummary(document) ? summaryShown(document) : resultShown(document, ballot)),
+    element('p', { class: 'soft' }, say('not-checked')),
     facts('vouch', signed.map(({ origin, time }) => row(party(origin), ...say('signed'), ' ', moment(time)))),
     element('table', {}, element('tbody', {}, row(say('ballot'), code(document.ballot)), row(say('digest'), code(digest)), row(say('number'), code(genesis.network)))),
   ];
+}
+
+/**
+ * caveatsShown shows the reasons to doubt a result document or a summary.
+ * @param {any} signed
+ * @param {{parties: Map<string, string>}} genesis
+ * @returns {Element[]}
+ */
+function caveatsShown(signed, genesis) {
+  const names = new Map([...genesis.parties].map(([origin, name]) => [peerID(origin), name]));
+  const items = isSummary(signed) ? signed.items.filter((item) => item.document) : [{ document: signed }];
+  const all = items.flatMap(({ title, document }) => caveatsOf(document).map((caveat) => ({ ...caveat, title })));
+  if (signed.meeting?.challenges.length > 0) all.push({ kind: 'challenges', count: signed.meeting.challenges.length, title: signed.title });
+  return all.map(({ kind, party = '', count, title }) => element('p', {},
+    signed.meeting ? [seen(title), ': '] : '', element('b', {}, say(kind, { Party: seen(names.get(party) ?? party), Number: count }))));
 }
 
 /**
