@@ -310,6 +310,8 @@ def is_certified(old: Genesis, new: Genesis, signatures: dict[str, Optional[str]
 def expected(g: Genesis, wanted: Optional[Genesis]) -> Genesis:
     """Return the document that an export brings as it stands in the chain of wanted, if that is given."""
     found = [g] if wanted is None else [other for other in wanted.chain if other.network == g.network]
+    if wanted and not found and any(other.network == wanted.network and other.first is g.first for other in g.chain):
+        return g  # the file's own certified handovers connect the two
     need(found, "network", f"it is of the network {g.network.hex()}")
     return found[0]
 
@@ -634,6 +636,7 @@ class Export:
         self.frozen = {}  # by origin, from which number on
         self.logs, self.held = {}, {}  # by origin; by hash: origin, number, height
         self.disputed, self.led, self.newest = [], set(), None
+        self.evidence_ids: dict[bytes, bytes] = {}  # by origin
 
     def add(self, kind, raw):
         if kind == 1:
@@ -643,6 +646,7 @@ class Export:
             need(proven is not False, "evidence", f"evidence of the kind {KINDS[ev.kind - 1]} against {peer_id(ev.accused)} proves nothing")
             self.evidence.append(Accusation(ev.accused, ev.seq, KINDS[ev.kind - 1], proven))
             self.frozen[ev.accused] = min(ev.seq, MAX_SEQ)
+            self.evidence_ids[ev.accused] = sha256(b"pyvnode/evidence/1\n", raw)
             return
         need(kind == 2 and len(raw) <= MAX_ENTRY, "form", "an item is neither evidence nor an entry")
         e = Entry(**decode(raw, ENTRY))
@@ -689,9 +693,49 @@ class Export:
             need(name in self.led, "stray", "there is a disputed entry to which no undisputed one leads")
             self.led.update(names)
 
+    def digest(self) -> bytes:
+        """Return the frontier digest, by which a successor network names this ledger."""
+        g, rows = self.genesis, b""
+        tips = {name for name, _ in self.disputed} - {names[-1] for name, names in self.disputed if self.held[name][1]}
+        for key in sorted(self.logs.keys() | self.frozen.keys()):
+            cited = sorted(name for name in tips if self.held[name][0] == key)
+            row = encode_field(1, PEER_ID + key)
+            if key in self.logs:
+                head = self.logs[key].head
+                row += encode_field(2, self.held[head][1]) + encode_field(3, head) + encode_field(4, self.held[head][2])
+            elif not cited and key not in g.members + g.cosigners:
+                continue
+            if key in self.frozen:
+                row += encode_field(5, encode_field(1, self.frozen[key]) + encode_field(2, self.evidence_ids[key])
+                                    + encode_field(3, sha256(b"pyvnode/cited/1\n", *cited) if cited else b""))
+            rows += encode_field(2, row)
+        return sha256(b"pyvnode/frontier/1\n", encode_field(1, g.network), rows)
 
-def check_export(file, visit=None):
-    digest, items = hashlib.sha256(), 0
+
+def encode_field(number: int, value: "int | bytes") -> bytes:
+    """Encode a protobuf field. Zero and empty values are omitted."""
+    if not value:
+        return b""
+    tag, n, tail = (number << 3, value, b"") if isinstance(value, int) else (number << 3 | 2, len(value), value)
+    out = [tag]
+    while n > 127:
+        out.append(n & 127 | 128)
+        n >>= 7
+    return bytes([*out, n]) + tail
+
+
+def check_export(file, visit=None, network=None):
+    """Check an entry file. Return the network with the given ID, whose entries are visited, or else the newest."""
+    found = None
+    for export in check_networks(file, visit, network):
+        if found is None or export.genesis.network.hex() == network:
+            found = export
+    return found
+
+
+def check_networks(file: BinaryIO, visit: object = None, network: Optional[str] = None) -> Iterator[Export]:
+    """Check and yield the networks of an entry file, newest first."""
+    digest = hashlib.sha256()
 
     def take(n):
         raw = file.read(n)
@@ -707,15 +751,29 @@ def check_export(file, visit=None):
         need(n <= most, "form", f"an item of the file has {n} bytes")
         return n
 
-    need(take(18) == b"pyvnode-entries-2\n", "form", "this is not an entry file of version 2")
-    export = Export(Genesis(take(length(MAX_GENESIS))), visit)
-    while n := length(MAX_ITEM):
-        item, items = take(n), items + 1
-        export.add(item[0], item[1:])
-    need(int.from_bytes(take(8), "big") == items, "form", "the file has another number of items than it says")
-    need(digest.digest() == file.read(33), "form", "the file was changed, or something follows it")
-    export.finish()
-    return export
+    magic, chain, earlier, successor = take(18), [], 0, None
+    need(magic in (b"pyvnode-entries-2\n", b"pyvnode-entries-3\n"), "form", "this is not an entry file of version 2 or 3")
+    if magic == b"pyvnode-entries-3\n":
+        chain = read_chain(take(length(MAX_CHAIN)))
+        earlier = int.from_bytes(take(4), "big")
+
+    for _ in range(1 + earlier):
+        if successor:
+            digest = hashlib.sha256()
+            need(take(18) == b"pyvnode-entries-2\n", "form", "an earlier network is not an entry file of version 2")
+        g = expected(Genesis(take(length(MAX_GENESIS))), chain[-1] if chain else None)
+        export, items = Export(g, visit if network in (None, g.network.hex()) else None), 0
+        while n := length(MAX_ITEM):
+            item, items = take(n), items + 1
+            export.add(item[0], item[1:])
+        need(int.from_bytes(take(8), "big") == items, "form", "the file has another number of items than it says")
+        need(digest.digest() == file.read(32), "form", "the file was changed")
+        export.finish()
+        need(not successor or successor.predecessor == {"network": g.network.hex(), "digest": export.digest().hex()},
+             "link", "an earlier ledger is not the one that its successor names")
+        successor = g
+        yield export
+    need(not file.read(1), "form", "something follows the end of the file")
 
 
 # --- Certificate of an election ---------------------------------------------------------------------------
@@ -826,7 +884,7 @@ def check_outcome(file: BinaryIO, result: bytes, blt_files: list[str]) -> tuple[
     document = parse_json(result, "form")
     try:
         found = BallotRecords(document, sha256(canonical(document)).hex())
-        g = check_export(file, found.visit).genesis
+        g = check_export(file, found.visit, document["network"]).genesis
         need(document["network"] == g.network.hex(), "network", "the result is of another network")
         need(document["close"] and bytes.fromhex(document["close"]) in found.pasts, "outcome", "the ledger lacks the close of this result")
         need(found.definition, "outcome", "the ledger lacks the definition of this ballot")
@@ -873,7 +931,7 @@ def check_summary(file: BinaryIO, raw: bytes, blt_files: list[str]) -> tuple[Gen
     summary = parse_json(raw, "form")
     try:
         log = OfficeLog(summary["office"])
-        g = check_export(file, log.visit).genesis
+        g = check_export(file, log.visit, summary["network"]).genesis
         need(summary["network"] == g.network.hex(), "network", "the summary is of another network")
         summaries.check(summary, log.up_to(bytes.fromhex(summary["at"])), [peer_id(key) for key in g.cosigners], g.quorum, blt_files)
         return g, summary
@@ -910,8 +968,16 @@ def tell_receipt(file, g):
 
 
 def tell_export(file, wanted):
-    export = check_export(file)
-    g = expected(export.genesis, wanted)
+    lines = []  # printed only once the whole file is checked
+    for export in check_networks(file):
+        g = export.genesis if lines else expected(export.genesis, wanted)
+        lines += tell_ledger(export, g)
+    yield from lines
+    if g.predecessor:
+        yield "earlier", f"NOT CHECKED: the file lacks the network {g.predecessor['network']}"
+
+
+def tell_ledger(export: Export, g: Genesis) -> Iterator[tuple[str, object]]:
     yield "ledger", f"holds: {export.entries} entries in {len(export.logs)} logs"
     yield from tell_network(g)
     for key, log in sorted(export.logs.items()):
