@@ -83,4 +83,5 @@
 //	casting.go, web.go            taking card votes and serving pages
 //	address.go                    the pages at the public address
 //	scheduler.go, trustee.go      scheduled ballot actions and trustee duties
+//	archive.go                    the final ledgers of earlier networks
 package node

@@ -53,4 +53,5 @@
 //	itemkeys.go            choosing an item's trustees, and joining its key generation
 //	conductor.go           the work that a node does automatically in a meeting
 //	strays.go              votes that belong to no ballot
+//	recount.go             recounting every ballot for an audit
 package ballots

@@ -109,8 +109,8 @@ func (o *office) Summary(ctx context.Context, q BallotQuestion, p problem.Progre
 				return nil, err
 			}
 			t := s.Items[i].Tally
-			t.addDecryption(made.Current[i])
-			if err := o.addCaveats(ctx, t, made.Current[i], p); err != nil {
+			t.addDecryption(made.Current(i))
+			if err := o.addCaveats(ctx, t, made.Current(i), p); err != nil {
 				return nil, err
 			}
 			s.Decryption = s.Decryption.Worse(t.Decryption)

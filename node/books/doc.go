@@ -45,4 +45,5 @@
 //	pages.go               printable pages
 //	resources.go           resources such as hours, machines and vouchers
 //	calendar.go            reservations of resources
+//	recount.go             recounting every book for an audit
 package books

@@ -28,10 +28,13 @@ type Summary struct {
 	// Lacks describes something that this node holds and the summary does not report. It is empty if
 	// there is nothing.
 	Lacks string
-	// Current holds the result of each counted item with the share proofs that this node holds now,
-	// and nil for other items.
-	Current []*election.Result
+
+	current *[]*election.Result // a pointer, because released programs may compare summaries
 }
+
+// Current returns the result of item i with the share proofs that this node holds now, or nil if
+// the item was not counted.
+func (s *Summary) Current(i int) *election.Result { return (*s.current)[i] }
 
 // Summary summarises a meeting or a single ballot as of an entry of its office's log. If at is nil,
 // it takes the last entry that matters, on which all parties agree once the meeting has ended. The
@@ -79,12 +82,13 @@ func (e *Elections) Summary(ctx context.Context, ballot record.ContentID, at *el
 	if id, _ := g.Find(place.Origin, place.Seq, place.Hash); place.Seq < newest.Last || !g.Precedes(id, tip) {
 		s.Lacks = "later entries of the office"
 	}
-	s.Current = make([]*election.Result, len(s.Results))
+	current := make([]*election.Result, len(s.Results))
+	s.current = &current
 	for i, r := range s.Results {
 		if s.Items[i].State != election.StateCounted {
 			continue
 		}
-		if s.Current[i], err = e.open(r, now); err != nil {
+		if current[i], err = e.open(r, now); err != nil {
 			return nil, err
 		}
 	}

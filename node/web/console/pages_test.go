@@ -43,7 +43,7 @@ func TestParties(t *testing.T) {
 	nodetest.Must(t, err)
 	s := webtest.RunSite(t, north, web.Options{}, webtest.Alone)
 	c := s.Login("anna", s.AddUser("anna", users.Administrator))
-	s.Get(c, "/").Want(t, http.StatusOK, "1 partner is offline.", "Alone: no other node is connected.")
+	s.Get(c, "/").Want(t, http.StatusOK, "1 partner is offline.", "Alone: no other node is connected, and no peers are configured.")
 	s.Get(c, "/network").Want(t, http.StatusOK, "North &lt;b&gt;", "South")
 
 	_, err = node.JoinNetwork(t.Context(), south, g, s.Node.Status().Listen...)
