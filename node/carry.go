@@ -85,3 +85,24 @@ func (r *Running) unconfirmedWarnings() []health.Warning {
 		Hint: "check them, and resubmit those that are yours", ToDo: problem.Do(problem.ListUnconfirmed),
 	}}
 }
+
+// awaitCarried returns a book, after waiting briefly for its writer to carry it into the current
+// network. Carrying changes its ID, so roles that were proposed for the old ID would be lost. A book
+// whose writer has left is never carried, and keeps its ID.
+func awaitCarried(ctx context.Context, b books.Books, name string) (*books.BookBalance, error) {
+	const patience, retry = 10 * time.Second, 100 * time.Millisecond
+	deadline := time.After(patience)
+	for {
+		balance, err := b.Balance(ctx, books.BookQuestion{Book: name}, nil)
+		if err != nil || !balance.Ended {
+			return balance, err
+		}
+		select {
+		case <-time.After(retry):
+		case <-deadline:
+			return balance, nil
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
+}

@@ -231,7 +231,7 @@ func (p *parties) pendingPayments(ctx context.Context) (loose []string, err erro
 }
 
 func (p *parties) FindBook(ctx context.Context, name string, above []string) (id record.ContentID, thresholds []handover.Amount, err error) {
-	b, err := p.books().Balance(ctx, books.BookQuestion{Book: name}, nil)
+	b, err := awaitCarried(ctx, p.books(), name)
 	if err != nil {
 		return id, nil, err
 	}
