@@ -180,6 +180,9 @@ func (r *Running) Again(ctx context.Context, options func() (RunOptions, error))
 	wanted := o.Network.Listen
 	if slices.Equal(wanted, r.wanted) {
 		o.Network.Listen = listened
+		if slices.Equal(wanted, anyPorts(wanted)) { // another program may be given the same port meanwhile
+			o.FallbackPorts = append(slices.Clip(o.FallbackPorts), settings.Listen)
+		}
 	}
 	if kept != nil && o.Web != nil && o.Web.Listen == r.o.Web.Listen {
 		o.Web.Kept = kept

@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"log/slog"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -238,4 +239,24 @@ type logLines func(line string)
 func (l logLines) Write(line []byte) (int, error) {
 	l(string(line))
 	return len(line), nil
+}
+
+func TestRestartSurvivesLosingItsRandomPort(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	_, err := FoundMadeUp(t.Context(), dir)
+	must(t, err)
+	o := RunOptions{Options: Options{Data: dir, Logger: quietLog}, Network: p2p.Options{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}
+	r, err := Run(t.Context(), o)
+	must(t, err)
+	port := strings.Split(r.Status().Listen[0], "/")[4]
+
+	r, err = r.Again(t.Context(), func() (RunOptions, error) {
+		if l, err := net.Listen("tcp", "127.0.0.1:"+port); err == nil { // or else it is taken already
+			t.Cleanup(func() { _ = l.Close() })
+		}
+		return o, nil
+	})
+	must(t, err)
+	must(t, r.Close())
 }
