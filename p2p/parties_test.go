@@ -57,7 +57,7 @@ func TestPartiesFindEachOther(t *testing.T) {
 			return said
 		}
 		for _, p := range w.honest {
-			if got := counts(p, "north") + counts(p, "office"); got != strings.Repeat("true true\n", 6) {
+			if got := counts(p, "north") + counts(p, "office"); got != strings.Repeat("true true\n", 8) {
 				t.Errorf("%s knows of the newest rules: %s", p.Name, got)
 			}
 			for _, name := range []protocol.ID{p2p.BallotsProtocolID, p2p.Ballots4ProtocolID, p2p.BallotRulesProtocol(5), p2p.BooksProtocolID} {
@@ -73,7 +73,7 @@ func TestPartiesFindEachOther(t *testing.T) {
 			if away := p.Overview().Away; len(away) != 1 || away[0].ID != ledgertest.Origin("office").PeerID() {
 				t.Errorf("%s says that %v are away", p.Name, away)
 			}
-			if got := counts(p, "office"); got != strings.Repeat("true true\n", 3) {
+			if got := counts(p, "office"); got != strings.Repeat("true true\n", 4) {
 				t.Errorf("%s forgot the rules of an offline party: %s", p.Name, got)
 			}
 			saved := p2p.ReadKnownRules(options(p.Name).PeersFile)

@@ -227,7 +227,7 @@ func (h *hall) certificates(s *election.Summary) (cases []ledgertest.Case) {
 		if name == "" && !slices.EqualFunc(c.Results, made.Results, bytes.Equal) {
 			h.Error("the certificate has other signatures than those of the cosigners that agree")
 		}
-		cases = append(cases, ledgertest.Case{Name: "certificate " + name, Reason: name, Certificate: raw})
+		cases = append(cases, ledgertest.Case{Name: "certificate " + name, Unproved: true, Reason: name, Certificate: raw})
 	}
 	return cases
 }
