@@ -186,7 +186,7 @@ func TestAuditCoversTheChain(t *testing.T) {
 			forged.Links[0].Signatures = chain.Links[1].Signatures
 			must(t, change.WriteChain(dir, forged))
 		}},
-		"no signatures": {warning: audit.WarnUncertified, change: func(t *testing.T, dir string) {
+		"no signatures": {finding: audit.ReasonMissing, warning: audit.WarnUncertified, change: func(t *testing.T, dir string) {
 			must(t, os.Remove(filepath.Join(dir, handover.ChainFile)))
 		}},
 		"behind": {warning: audit.WarnBehind, change: func(t *testing.T, dir string) {

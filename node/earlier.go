@@ -62,15 +62,18 @@ func (r *Running) fetchEarlier(ctx context.Context, s *earlier.Service, want *le
 	return nil
 }
 
-// missingWarnings warns that lists and lookups are incomplete while an earlier ledger is missing.
-func (r *Running) missingWarnings() []health.Warning {
-	missing := records.Missing(context.Background(), r.node.Reader)
+// EarlierMissing is the reason code of [MissingWarnings].
+const EarlierMissing = "earlier-missing"
+
+// MissingWarnings warns that results are incomplete if r lacks an earlier ledger.
+func MissingWarnings(r *records.Reader) []health.Warning {
+	missing := records.Missing(context.Background(), r)
 	if missing == nil {
 		return nil
 	}
 	return []health.Warning{{
-		Reason:  "earlier-missing",
-		Message: "older records are not shown: this node lacks the ledger of the earlier network " + missing.Network.Short(),
-		Hint:    "it fetches the ledger from any peer that has it; or import another party's export",
+		Reason:  EarlierMissing,
+		Message: "older records are left out: this copy has no intact ledger of the earlier network " + missing.Network.Short(),
+		Hint:    "a running node fetches the ledger from any peer that has it; or import another party's export",
 	}}
 }

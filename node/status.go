@@ -116,7 +116,7 @@ func (r *Running) Status() health.Status {
 	s.Warnings = append(s.Warnings, r.unconfirmedWarnings()...)
 	s.Warnings = append(s.Warnings, health.ForeignWarnings(r.o.Data, *r.node.own)...)
 	s.Warnings = append(s.Warnings, r.parties.Warnings(context.Background())...)
-	s.Warnings = append(s.Warnings, r.missingWarnings()...)
+	s.Warnings = append(s.Warnings, MissingWarnings(r.node.Reader)...)
 	health.SortWarnings(s.Warnings)
 	return s
 }

@@ -73,18 +73,20 @@ func (a *app) exportFile(ctx context.Context, r *records.Reader, output string, 
 	if err != nil {
 		return err
 	}
+	var lacks ledger.Hash
+	var caveat string
+	if missing := records.Missing(ctx, r); missing != nil {
+		lacks = missing.Network
+		caveat = "; INCOMPLETE: it lacks network " + lacks.Short() + " and any before it"
+	}
 	if a.JSON() {
-		var lacks ledger.Hash
-		if missing := records.Missing(ctx, r); missing != nil {
-			lacks = missing.Network
-		}
 		return terminal.PrintJSON(a.Stdout, struct {
 			File    string      `json:"file"`
 			Entries uint64      `json:"entries"`
 			Missing ledger.Hash `json:"missing_network,omitzero"`
 		}{output, count, lacks})
 	}
-	return terminal.PrintLine(a.Stdout, "%s in %s", problem.Plural(count, "entry", "entries"), output)
+	return terminal.PrintLine(a.Stdout, "%s in %s%s", problem.Plural(count, "entry", "entries"), output, caveat)
 }
 
 func (a *app) export(ctx context.Context, r *records.Reader, w io.Writer, raw bool, kind string) (uint64, error) {

@@ -16,6 +16,8 @@ import (
 	"pyvnode/ledger/handover"
 	"pyvnode/ledger/proof"
 	"pyvnode/node"
+	"pyvnode/node/health"
+	"pyvnode/node/localapi"
 	"pyvnode/node/records"
 )
 
@@ -100,14 +102,11 @@ func inNetwork(ended ledger.Hash) string {
 	return " in the earlier network " + ended.Short()
 }
 
-// readingChain is like [app.readingFile] for commands that cover all networks, and warns if a ledger
-// is missing. If network is not empty, it reads that network alone.
+// readingChain is like [app.readingFile] for commands that cover all networks. If network is not
+// empty, it reads that network alone.
 func (a *app) readingChain(ctx context.Context, file, network string, do func(*records.Reader) error) error {
 	return a.readingFile(ctx, file, func(r *records.Reader) (err error) {
 		if network == "" {
-			if missing := records.Missing(ctx, r); missing != nil {
-				a.Log.Warn("older records are left out", "reason", missing.Error())
-			}
 			return do(r)
 		}
 		if network != "current" {
@@ -117,6 +116,35 @@ func (a *app) readingChain(ctx context.Context, file, network string, do func(*r
 		}
 		return do(records.Alone(r))
 	})
+}
+
+// warnIncomplete prints the warning of a missing earlier ledger, if warnings has one. It does so once
+// per command, and even with --quiet, because the warning qualifies the result.
+func (a *app) warnIncomplete(warnings []health.Warning) {
+	for _, w := range warnings {
+		if w.Reason != node.EarlierMissing || a.warnedIncomplete {
+			continue
+		}
+		a.warnedIncomplete = true
+		if a.JSON() {
+			a.Log.Warn(w.Message, "reason", w.Reason, "hint", w.Hint)
+		} else {
+			_ = terminal.Pairs(a.Stderr, [2]string{"WARNING", w.Message}, [2]string{"", w.Hint}) // nowhere to report a failure
+		}
+	}
+}
+
+// chainWarnings returns the warnings of the node that runs on data, if its network has a predecessor.
+func (a *app) chainWarnings(ctx context.Context, c *localapi.Client, data string) []health.Warning {
+	if g, err := records.OwnGenesis(data); err == nil && g.Predecessor == nil {
+		return nil
+	}
+	s, err := c.Status(ctx)
+	if err != nil {
+		a.Log.Warn("cannot check that the node has all earlier ledgers", "error", err)
+		return nil
+	}
+	return s.Warnings
 }
 
 // addNetworkFlag adds --network, for [app.readingChain].

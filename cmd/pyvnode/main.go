@@ -83,6 +83,8 @@ type app struct {
 	bulk   bool             // see limitBulkMemory
 
 	endCommand func() // lets a running node restart; nil if the command does not delay that
+
+	warnedIncomplete bool // see warnIncomplete
 }
 
 // run executes a command line and returns its exit code.
@@ -196,7 +198,11 @@ func (a *app) load(cmd *cobra.Command) (*settings.Config, error) {
 		src.Defaults = map[string]string{settings.LegacyUini: "false"}
 	}
 	src.File, _ = cmd.Flags().GetString("config")
-	return settings.Load(src)
+	cfg, err := settings.Load(src)
+	if err == nil && a.cfg != nil {
+		settings.KeepPipedPeerList(cfg, a.cfg)
+	}
+	return cfg, err
 }
 
 // logHandler returns a handler that logs to standard error, in the same format as errors.

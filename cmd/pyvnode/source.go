@@ -61,6 +61,7 @@ func (a *app) openSource(ctx context.Context, s ledgerSource, there func(*locala
 		if err != nil {
 			return err
 		}
+		defer a.warnIncomplete(a.chainWarnings(ctx, c, options.Data))
 		return there(c)
 	}
 	n, err := node.OpenForReading(ctx, options)
@@ -112,6 +113,7 @@ func (a *app) openForActing(ctx context.Context, there func(*localapi.Client) er
 	c, err := localapi.Dial(ctx, a.cfg.Data())
 	if err == nil {
 		defer c.Close()
+		defer a.warnIncomplete(a.chainWarnings(ctx, c, a.cfg.Data()))
 		return there(c)
 	}
 	n, err := a.openForWriting(ctx)
@@ -166,6 +168,7 @@ func (a *app) readingFile(ctx context.Context, file string, do func(*records.Rea
 		return err
 	}
 	err = a.counting(r.Reader, do)
+	a.warnIncomplete(node.MissingWarnings(r.Reader))
 	if closing := r.Close(); err == nil {
 		err = closing
 	}
@@ -196,6 +199,7 @@ func (a *app) writing(ctx context.Context, do func(*intake.Writer) error) error 
 	n, err := a.openForWriting(ctx)
 	if errors.Is(err, durable.ErrLocked) || errors.As(err, new(*problem.NeedsNodeError)) {
 		return a.through(ctx, err, func(c *localapi.Client) error {
+			defer a.warnIncomplete(a.chainWarnings(ctx, c, a.cfg.Data()))
 			w, err := c.Writer(ctx)
 			if err != nil {
 				return err
@@ -259,6 +263,7 @@ func (a *app) useNode(n *node.Node, err error, do func(*node.Node) error) error 
 		a.Log.Warn("repaired after a crash", "what", what)
 	}
 	err = do(n)
+	a.warnIncomplete(node.MissingWarnings(n.Reader)) // afterwards, since an import can complete the chain
 	if closing := n.Close(); err == nil {
 		err = closing
 	}

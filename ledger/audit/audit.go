@@ -91,6 +91,8 @@ type Report struct {
 
 	genesis   *ledger.Genesis  // nil if it is unreadable
 	handovers []handover.Entry // in the signers' logs
+
+	lacksSignatures bool // an earlier ledger is sealed, but its handover is not certified
 }
 
 // MarshalJSON encodes the report, with its frontier as [ledger.ShownRow] values.

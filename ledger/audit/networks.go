@@ -93,7 +93,7 @@ func Earlier(ctx context.Context, path string, r *Report, o Options, directory f
 		}
 	}
 
-	return r.addEarlier(handovers, o, func(network ledger.Hash, o Options) (*Report, error) {
+	err := r.addEarlier(handovers, o, func(network ledger.Hash, o Options) (*Report, error) {
 		dir := store.EarlierData(home, network)
 		if _, err := os.Stat(filepath.Join(dir, store.LedgerDir)); errors.Is(err, fs.ErrNotExist) {
 			return nil, nil
@@ -108,6 +108,10 @@ func Earlier(ctx context.Context, path string, r *Report, o Options, directory f
 		one.checkOwnLedger(ctx, dir)
 		return one, ctx.Err()
 	})
+	if _, err := os.Stat(filepath.Join(home, handover.ChainFile)); r.lacksSignatures && errors.Is(err, fs.ErrNotExist) {
+		r.where(handover.ChainFile, ReasonMissing, "copy it from another node, or import that node's entry file")
+	}
+	return err
 }
 
 // readHandovers returns the chain in a data directory, or nil if it is absent or unreadable.
@@ -197,6 +201,9 @@ func (r *Report) addPredecessor(handovers *handover.Chain, successor *ledger.Gen
 	case link.Certified:
 		n.Findings = 1
 		r.add(Finding{Ended: id, Where: "ledger", Reason: ReasonMissing, Detail: "this copy lacks it; a running node fetches it from its peers"})
+	case g == nil:
+		r.warn(WarnNotAudited, "the earlier network %s and any before it were not audited: this copy lacks its ledger and its handover (%s)",
+			id.Short(), handover.ChainFile)
 	default:
 		r.warn(WarnNotAudited, "the earlier network %s was not audited: this copy lacks its ledger", id.Short())
 	}
@@ -209,7 +216,12 @@ func (r *Report) addPredecessor(handovers *handover.Chain, successor *ledger.Gen
 		if i := handovers.Index(successor.Network()); i > 0 {
 			link.Signed = len(handovers.Links[i-1].Signatures)
 		}
-		if !link.Certified {
+		switch {
+		case link.Certified:
+		case link.Final && one.checkSeals(successor) == nil:
+			r.lacksSignatures = true
+			r.warn(WarnUncertified, "the parties of network %s approved its successor, but this copy lacks their signatures", id.Short())
+		default:
 			r.warn(WarnUncertified, "the parties of network %s did not sign its successor", id.Short())
 		}
 	}
@@ -228,12 +240,18 @@ func (r *Report) checkFinal(successor *ledger.Genesis, certified bool) bool {
 	case r.Network != want.Network || *r.Digest != want.Digest:
 		err = fmt.Errorf("the ledger has the digest %s, but its successor names %s", r.Digest.Beside(want.Digest), want.Digest.Beside(*r.Digest))
 	case certified:
-		_, err = handover.NewState(r.genesis, r.handovers).TermsInForce(successor)
+		err = r.checkSeals(successor)
 	}
 	if err != nil {
 		r.where("handover", ReasonHandover, "%v", err)
 	}
 	return err == nil
+}
+
+// checkSeals returns an error unless a quorum sealed the audited ledger for successor.
+func (r *Report) checkSeals(successor *ledger.Genesis) error {
+	_, err := handover.NewState(r.genesis, r.handovers).TermsInForce(successor)
+	return err
 }
 
 // merge adds the counts and findings of an earlier network.

@@ -128,7 +128,9 @@ func (d *draft) compareWith(ctx context.Context, ledgers []Earlier) error {
 				return err
 			}
 			i := slices.IndexFunc(refs, func(at Ref) bool {
-				return d.yieldsTo(at.Origin == e.Own, e.genesis.Names(at.Origin) && !e.Disputed(at))
+				party := e.genesis.Names(at.Origin) && !e.Disputed(at)
+				// Ballots end with their network, so no party needs its own copy of their records.
+				return party && key == d.contentKey || d.yieldsTo(at.Origin == e.Own, party)
 			})
 			switch {
 			case i < 0:

@@ -23,8 +23,8 @@ func earlierOffice(e *records.Earlier) *office {
 	return newOffice(e.Reader, ElectionOptions{Follows: e.Ballots, Secrets: trustee.In(e.Data)})
 }
 
-// holder returns the office of the newest ledger that has a ballot with the given name, or o if none
-// has. Each query of one ballot starts here.
+// holder returns the office of the newest ledger that has an official ballot with the given name, or
+// o if none has. Each query of one ballot starts here.
 func (o *office) holder(ctx context.Context, name string, p problem.Progress) (*office, error) {
 	if err := o.countHeld(ctx, p); err != nil || o.r.Genesis().Predecessor == nil || o.knows(ctx, name) {
 		return o, err
@@ -38,11 +38,12 @@ func (o *office) holder(ctx context.Context, name string, p problem.Progress) (*
 	return o, nil
 }
 
-// knows reports whether name matches anything in this ledger, if only ambiguously.
+// knows reports whether name matches an official ballot in this ledger, if only ambiguously. Any
+// writer can store an unofficial copy, so that must not hide the ballot of an earlier network.
 func (o *office) knows(ctx context.Context, name string) bool {
 	_, _, err := o.find(ctx, name)
 	refused, ok := errors.AsType[*problem.RefusedError](err)
-	return !ok || refused.Reason != noSuchBallot
+	return !ok || refused.Class != problem.ClassNotFound
 }
 
 // refuseEnded returns errEnded if name is a ballot of an earlier network.

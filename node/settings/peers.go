@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -55,6 +56,15 @@ func (c *Config) PeerList() (PeerList, error) {
 		c.peerList, err = ReadPeerList(c.Text(Peers))
 	}
 	return c.peerList, err
+}
+
+// KeepPipedPeerList gives c the peer list that old has read, if it came from a pipe, which cannot be
+// read again.
+func KeepPipedPeerList(c, old *Config) {
+	file := c.Text(Peers)
+	if info, err := os.Stat(file); err == nil && !info.Mode().IsRegular() && file == old.peerList.File {
+		c.peerList = old.peerList
+	}
 }
 
 func readOwnPeerList(dir string) (PeerList, error) {

@@ -11,6 +11,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/ledger/audit"
 	"pyvnode/ledger/durable"
+	"pyvnode/ledger/handover"
 	"pyvnode/ledger/store"
 	"pyvnode/ledger/upgrade"
 	"pyvnode/node/health"
@@ -148,7 +149,18 @@ func AuditError(path string, r *audit.Report) error {
 	}
 	if !r.Clean() {
 		return &problem.Problem{Class: problem.ClassBad, Reason: "audit-findings", Message: fmt.Sprintf("%s: %s", path, problem.Plural(r.FindingsAll, "finding", "findings")),
-			Hint: "keep an unmodified copy; import the entries from another node or an export into a new data directory"}
+			Hint: repairHint(r.Findings)}
 	}
 	return nil
+}
+
+// repairHint suggests a new data directory only if a finding needs one.
+func repairHint(findings []audit.Finding) string {
+	for _, f := range findings {
+		lostHandovers := f.Where == handover.ChainFile && f.Reason == audit.ReasonMissing
+		if f.Where != store.OwnLedgerDir && !lostHandovers {
+			return "keep an unmodified copy; import the entries from another node or an export into a new data directory"
+		}
+	}
+	return "each finding says how to repair it; then audit again"
 }

@@ -49,6 +49,12 @@ func (s Sides) Compare(ctx context.Context, a, b string, limit int) (c *Comparis
 	if err != nil {
 		return nil, err
 	}
+	for i, side := range sides {
+		if before := sides[1-i].genesis.Predecessor; before != nil && before.Network == side.genesis.Network() {
+			return nil, fmt.Errorf("%w: %s is behind: it has network %s, and %s has a successor of it", store.ErrOtherNetwork,
+				names[i], before.Network.Short(), names[1-i])
+		}
+	}
 	x, y := sides[0].genesis, sides[1].genesis
 	if x.Network() != y.Network() {
 		return nil, fmt.Errorf("%w: %s belongs to %q (%s), %s to %q (%s)", store.ErrOtherNetwork,

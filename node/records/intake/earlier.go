@@ -39,7 +39,9 @@ func (i *Importer) importChain(ctx context.Context, f *ledger.EntryFileReader, p
 		return total, err
 	}
 	if ours := chain.Index(i.s.Genesis().Network()); ours >= 0 && ours < len(chain.Links) {
-		return total, fmt.Errorf("%w; the parties have changed since, so join the file's network first", otherNetwork(f.Genesis(), i.s.Genesis()))
+		return total, problem.Refuse(problem.ClassBad, string(ledger.ReasonNetwork), "join the file's network, then import the file again",
+			"this node is behind: the file is from network %s, which has replaced this node's network %s",
+			f.Genesis().Network().Short(), i.s.Genesis().Network().Short())
 	}
 	if i.archive != nil {
 		defer i.archive.Done()
