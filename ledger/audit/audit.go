@@ -136,7 +136,7 @@ func (f Finding) MarshalJSON() ([]byte, error) {
 func (f Finding) String() string {
 	if network := f.Ended; !network.IsZero() {
 		f.Ended = ledger.Hash{}
-		return fmt.Sprintf("network %s: %v", network.Short(), f)
+		return fmt.Sprintf("network %s: %s", network.Short(), f.String())
 	}
 	switch {
 	case f.Origin != nil && f.Where != "":
