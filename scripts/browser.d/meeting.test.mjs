@@ -460,6 +460,7 @@ for (const [name, setUp] of [["one node", alone], ["three nodes", withPartners]]
           return page.getByRole("link", { name: "Sign the minutes" }).isVisible();
         });
         await follow(page, "Sign the minutes");
+        await page.getByRole("button", { name: "Sign the minutes" }).waitFor();
         for (const box of await page.getByLabel("I have read this").all()) await box.check(); // a partner was offline
         await press(page, "Sign the minutes");
       }
