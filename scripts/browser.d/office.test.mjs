@@ -215,6 +215,7 @@ test("the office closes it, and all come to one result", async () => {
   const shown = await page.locator("table.count tbody").innerText();
   assert.match(shown, /Cutter/);
   await looked(page, "sign");
+  await page.getByLabel("I have read this").check(); // a voter has challenged their vote
   await press("Sign this result");
   await page.getByText("Signed this result", { exact: true }).waitFor();
   assert.equal(await page.locator("table.count tbody").innerText(), shown);

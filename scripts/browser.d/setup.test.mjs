@@ -135,6 +135,8 @@ test("an invited party sees what waits for it, without reloading", async () => {
 
   await theirs.getByRole("link", { name: "Home", exact: true }).click();
   await theirs.getByRole("link", { name: "sign the result" }).click();
+  await theirs.getByRole("button", { name: "Sign this result" }).waitFor();
+  for (const box of await theirs.getByLabel("I have read this").all()) await box.check(); // the close may lack a party's view
   await theirs.getByRole("button", { name: "Sign this result" }).click();
   await theirs.getByRole("heading", { name: "City council" }).waitFor();
   await theirs.goto(oak.ready.web);
