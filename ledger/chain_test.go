@@ -341,7 +341,7 @@ func TestFrontierDigest(t *testing.T) {
 	}
 }
 
-// TestCitedHash: the hash of what is cited of a disputed log is as docs/formats.md says, in
+// TestCitedHash: the hash of what is cited of a disputed log is as docs/design/formats.md says, in
 // whatever order it comes.
 func TestCitedHash(t *testing.T) {
 	t.Parallel()

@@ -10,7 +10,7 @@ import (
 
 // Soundness determines which disputed entries of a log are sound. An entry is sound if it and all
 // its predecessors have valid signatures and pass every validity rule. Ledgers store disputed
-// entries with weaker checks (docs/formats.md), so code that counts their records must check
+// entries with weaker checks (docs/design/formats.md), so code that counts their records must check
 // soundness first.
 //
 // A Soundness does no I/O and is not safe for concurrent use. It retains about half a kilobyte per

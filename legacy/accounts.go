@@ -45,7 +45,7 @@ type Accounts interface {
 }
 
 // Flags describe a user's role and status. The first three use the original server's bit values
-// (docs/original-protocol.md §5).
+// (docs/design/original-protocol.md §5).
 type Flags uint8
 
 const (

@@ -10,7 +10,7 @@ import (
 	"pyvnode/ledger/record"
 )
 
-// authLevel is the authentication that a command requires (docs/original-protocol.md §5: states 0,
+// authLevel is the authentication that a command requires (docs/design/original-protocol.md §5: states 0,
 // 5 and 6).
 type authLevel int
 

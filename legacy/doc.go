@@ -1,5 +1,5 @@
 // Package legacy implements the protocol of the original server, PyvServer, so that its users can
-// migrate. Section numbers refer to docs/original-protocol.md. Packages chainfile and dataroot read
+// migrate. Section numbers refer to docs/design/original-protocol.md. Packages chainfile and dataroot read
 // the original's files, package replicate exchanges records with other servers, package client is a
 // client, and package wire is the wire format.
 //

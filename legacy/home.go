@@ -399,7 +399,7 @@ func (p *pendingFile) commit() error {
 }
 
 // backup saves a file that is about to be replaced as the first free name of name_0, name_1 and
-// name_2, or else overwrites name_0 (docs/original-protocol.md §7).
+// name_2, or else overwrites name_0 (docs/design/original-protocol.md §7).
 func (u *home) backup(target string) error {
 	if _, err := u.root.Lstat(target); err != nil {
 		if errors.Is(err, fs.ErrNotExist) {

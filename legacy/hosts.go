@@ -8,7 +8,7 @@ import (
 	"pyvnode/legacy/dataroot"
 )
 
-// ihost manages the list of replication hosts (docs/original-protocol.md §8).
+// ihost manages the list of replication hosts (docs/design/original-protocol.md §8).
 func (s *session) ihost(ctx context.Context, in request) reply {
 	if s.state < statePassword || !s.account.Is(Administrator) {
 		return refuse("Only admin can control / view ihosts")

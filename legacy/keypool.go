@@ -18,7 +18,7 @@ import (
 )
 
 // DirName is the name of the adapter directory inside a node's data directory. It is laid out like
-// the original's data directory (docs/original-protocol.md §9).
+// the original's data directory (docs/design/original-protocol.md §9).
 const DirName = "legacy"
 
 // Key locations in the adapter directory. The two files of a pair share a base name.
@@ -47,7 +47,7 @@ func (e *KeyFileError) Error() string { return e.Path + ": " + e.Err.Error() }
 func (e *KeyFileError) Unwrap() error { return e.Err }
 
 // A KeyPool holds a server's key pairs. The server answers each akey command with a random one
-// (docs/original-protocol.md §4). A KeyPool is safe for concurrent use.
+// (docs/design/original-protocol.md §4). A KeyPool is safe for concurrent use.
 type KeyPool struct {
 	keys []*wire.PrivateKey
 }

@@ -58,7 +58,7 @@ const (
 	lingerBytes   = 64 << 10
 
 	// After throttleBurst connections from one address within throttleWindow, the greeting is
-	// delayed by throttleDelay (docs/original-protocol.md §5).
+	// delayed by throttleDelay (docs/design/original-protocol.md §5).
 	throttleBurst  = 6
 	throttleWindow = 5 * time.Second
 	throttleDelay  = 3 * time.Second

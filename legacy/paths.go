@@ -57,7 +57,7 @@ func resolve(cwd, name string) (string, error) {
 }
 
 // unescape decodes escapes in names: '%' followed by two decimal digits, which are read as
-// hexadecimal, so %20 is a space (docs/original-protocol.md §7).
+// hexadecimal, so %20 is a space (docs/design/original-protocol.md §7).
 func unescape(name string) string {
 	if !strings.Contains(name, "%") {
 		return name

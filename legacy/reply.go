@@ -20,7 +20,7 @@ func ok(rest ...any) reply { return reply{value: list("OK", rest...)} }
 // refuse returns the reply ["ERR", …].
 func refuse(rest ...any) reply { return reply{value: list("ERR", rest...)} }
 
-// failed returns the reply for a command that could not be processed (docs/original-protocol.md
+// failed returns the reply for a command that could not be processed (docs/design/original-protocol.md
 // §5).
 func failed(reason string) reply { return refuse("on processing request.", reason) }
 

@@ -409,7 +409,7 @@ func TestThrottleForgets(t *testing.T) {
 	}
 }
 
-// TestAnnouncement is deviation 12 of docs/original-protocol.md: the protocol's encryption is for
+// TestAnnouncement is deviation 12 of docs/design/original-protocol.md: the protocol's encryption is for
 // compatibility only, and the log says so; without being told otherwise, the server listens on
 // loopback.
 func TestAnnouncement(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// state is a session's authentication state (docs/original-protocol.md §5).
+// state is a session's authentication state (docs/design/original-protocol.md §5).
 type state int
 
 const (
@@ -141,7 +141,7 @@ func (s *session) throt(ctx context.Context, in request) reply {
 	return ok("Throttle turned " + words[on])
 }
 
-// akey returns a public key with which the client encrypts a session key (docs/original-protocol.md
+// akey returns a public key with which the client encrypts a session key (docs/design/original-protocol.md
 // §4).
 func (s *session) akey(context.Context, request) reply {
 	s.offered = s.server.site.keys.Pick()

@@ -7,7 +7,7 @@ import (
 )
 
 // throttle slows down addresses that connect often: after [throttleBurst] connections within
-// [throttleWindow], the greeting is delayed by [throttleDelay] (docs/original-protocol.md §5). One
+// [throttleWindow], the greeting is delayed by [throttleDelay] (docs/design/original-protocol.md §5). One
 // throttle covers the whole server.
 type throttle struct {
 	mu     sync.Mutex

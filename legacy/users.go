@@ -74,7 +74,7 @@ func (s *session) uena(ctx context.Context, in request) reply {
 }
 
 // userNames escapes names as the original does in listings and in its password file
-// (docs/original-protocol.md §9).
+// (docs/design/original-protocol.md §9).
 var userNames = strings.NewReplacer("%", "%%", " ", "%20", ",", "%2c", "'", "%27", `"`, "%22")
 
 // ulist lists the users in a category, where "user" means those without flags. The reply is a bare

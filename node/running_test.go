@@ -749,7 +749,7 @@ func TestMetrics(t *testing.T) {
 		t.Errorf("%g bytes on disk, %g of them in the write log", disk, wal)
 	}
 	// The manual names each of ours, and no others.
-	manual, err := os.ReadFile(filepath.Join("..", "docs", "manual.md"))
+	manual, err := os.ReadFile("../docs/reference/metrics.md")
 	must(t, err)
 	named, served := map[string]bool{}, map[string]bool{}
 	for _, name := range regexp.MustCompile("`pyvnode_[a-z_]+").FindAllString(string(manual), -1) {

@@ -10,7 +10,7 @@ import (
 // These IDs cover all communication between nodes. The wire format behind an ID never changes,
 // because nodes of several releases share one network. To extend a protocol, add a field that older
 // nodes ignore, or add a new ID. Keep serving the old ID while a release that needs it may be in
-// use, and negotiate the newest ID that both sides support. docs/formats.md specifies the formats;
+// use, and negotiate the newest ID that both sides support. docs/design/formats.md specifies the formats;
 // scripts/releases tests released nodes against the current one.
 const (
 	// ProtocolID is the sync protocol, with which nodes compare frontiers and fetch missing

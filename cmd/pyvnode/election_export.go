@@ -44,7 +44,7 @@ programs read. Candidates without a vote are marked as withdrawn, unless the bal
 
 --as belenios writes the count of a secret ballot into the current directory, once it is open, as a file that ends in .bel. It has the
 votes, still encrypted, with their proofs. The proofs of the decryption go into a second file, which ends in .proofs.json. The archive
-alone does not prove the totals. Check both files with the verifier in docs/verifier:
+alone does not prove the totals. Check both files with the verifier in docs/design/verifier:
 
   python3 verify.py count FILE.bel --require-proof
 

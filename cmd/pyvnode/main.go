@@ -1,5 +1,5 @@
 // Command pyvnode runs a node and manages its ledger: it creates, stores, shows, verifies, exports
-// and imports records. The manual is in docs/manual.md.
+// and imports records. The manual is in docs/README.md.
 //
 // This package is only the command line: it parses flags, opens the ledger and prints results. The
 // logic is in package node. Output, prompts, progress and exit codes are in package terminal, and

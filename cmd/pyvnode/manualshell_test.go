@@ -9,11 +9,11 @@ import (
 	"testing"
 )
 
-// TestManualRestore runs the commands of docs/backup.md, and checks that the restored ledger equals
+// TestManualRestore runs the commands of docs/operating/backup.md, and checks that the restored ledger equals
 // the original.
 func TestManualRestore(t *testing.T) {
 	t.Parallel()
-	texts := shells(t, "docs/backup.md", "")
+	texts := shells(t, "docs/operating/backup.md", "")
 	script := `export PYVNODE_DATA=$PWD/node
 pyvnode init --strength 1
 pyvnode put --kind ballot choice=yes
@@ -34,7 +34,7 @@ pyvnode log
 // free.
 func TestManualSeveral(t *testing.T) {
 	t.Parallel()
-	texts := shells(t, "docs/manual.md", "Several nodes on one machine")
+	texts := shells(t, "docs/operating/install.md", "Several nodes on one machine")
 	script := strings.Join(texts, "")
 	for _, port := range []string{"4721", "4722", "4781", "4782"} {
 		l, err := net.Listen("tcp", "127.0.0.1:0")

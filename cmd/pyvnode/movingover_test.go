@@ -13,7 +13,7 @@ import (
 	"pyvnode/legacy/legacytest"
 )
 
-// TestMovingOver follows docs/moving-over.md, every command of it, and checks that each says what
+// TestMovingOver follows docs/operating/moving-over.md, every command of it, and checks that each says what
 // is written there.
 //
 // The original server is the one in the directory that PYVSERV_BIN names (scripts/interop does),
@@ -28,13 +28,13 @@ func TestMovingOver(t *testing.T) {
 		}
 	}
 	// Without these it is no plan.
-	commands := strings.Join(shells(t, "docs/moving-over.md", ""), "")
+	commands := strings.Join(shells(t, "docs/operating/moving-over.md", ""), "")
 	for _, command := range []string{
 		"legacy check", "network create", "network join", "user add admin --replicator", "run", "ihost add", "legacy replication", "legacy import",
 		"legacy sync", "legacy sync --dry-run", "user enrol", "--legacy-mode production", "legacy export", "diff", "audit", "pyvserv", "pyvreplic",
 	} {
 		if !strings.Contains(commands, command) {
-			t.Errorf("docs/moving-over.md does without %q", command)
+			t.Errorf("docs/operating/moving-over.md does without %q", command)
 		}
 	}
 	// What an organisation has: votes, and voters, who are nobody's business.
@@ -61,7 +61,7 @@ func TestMovingOver(t *testing.T) {
 		ports = append(ports, port, freePort(t))
 	}
 	path := strings.Join([]string{binary(t), original, os.Getenv("PATH")}, string(os.PathListSeparator))
-	walk(t, "docs/moving-over.md", "", []string{"HOME=" + home, "PATH=" + path, "PYVNODE_WEB_LISTEN=127.0.0.1:0"}, strings.NewReplacer(ports...))
+	walk(t, "docs/operating/moving-over.md", "", []string{"HOME=" + home, "PATH=" + path, "PYVNODE_WEB_LISTEN=127.0.0.1:0"}, strings.NewReplacer(ports...))
 }
 
 // freePort returns a port of this machine on which nobody listens.

@@ -34,12 +34,12 @@ systemctl() {
 }
 `
 
-// TestOperations follows docs/operations.md on three machines, which are directories here, and
+// TestOperations follows docs/operating/operations.md on three machines, which are directories here, and
 // checks that each command says what is written there.
 func TestOperations(t *testing.T) {
 	t.Parallel()
 	needtest.Program(t, "promtool")
-	const document = "docs/operations.md"
+	const document = "docs/operating/operations.md"
 	docs, err := filepath.Abs("../../docs")
 	if err != nil {
 		t.Fatal(err)

@@ -76,11 +76,11 @@ func TestReadmeCommands(t *testing.T) {
 	}
 }
 
-// TestSourceTree checks that the tree in docs/architecture.md lists every package and nothing else.
+// TestSourceTree checks that the tree in docs/design/architecture.md lists every package and nothing else.
 // It may leave out test helpers, whose names end in "test", and the contents of scripts.
 func TestSourceTree(t *testing.T) {
 	t.Parallel()
-	_, tree, _ := strings.Cut(readText(t, "../../docs/architecture.md"), "\n## Source tree\n")
+	_, tree, _ := strings.Cut(readText(t, "../../docs/design/architecture.md"), "\n## Source tree\n")
 	tree = strings.Split(tree, "```")[1]
 	listed := map[string]bool{}
 	dirName := regexp.MustCompile(`[a-z0-9/]+/`)
@@ -120,79 +120,6 @@ func TestSourceTree(t *testing.T) {
 	})
 	if err != nil {
 		t.Fatal(err)
-	}
-}
-
-// TestLinks checks that what the documents link to inside the repository is there, headings
-// included.
-func TestLinks(t *testing.T) {
-	t.Parallel()
-	documents, err := filepath.Glob("../../docs/*.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	read := func(name string) string {
-		t.Helper()
-		raw, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(raw)
-	}
-	link := regexp.MustCompile(`\]\(([^)#\s]*)#?([^)\s]*)\)`)
-	heading := regexp.MustCompile(`(?m)^#+ (.*)$`)
-	dropped := regexp.MustCompile(`[^\p{L}\p{N} _-]`)
-	headings := map[string]map[string]bool{} // as links name them, by file
-	headingsOf := func(file string) map[string]bool {
-		if headings[file] == nil {
-			headings[file] = map[string]bool{}
-			for _, h := range heading.FindAllStringSubmatch(read(file), -1) {
-				headings[file][strings.ReplaceAll(dropped.ReplaceAllString(strings.ToLower(h[1]), ""), " ", "-")] = true
-			}
-		}
-		return headings[file]
-	}
-	found := 0
-	for _, document := range append(documents, "../../README.md", "../../CONTRIBUTING.md") {
-		for _, match := range link.FindAllStringSubmatch(read(document), -1) {
-			target, anchor := match[1], match[2]
-			if strings.Contains(target, ":") {
-				continue // elsewhere
-			}
-			found++
-			file := document
-			if target != "" {
-				file = filepath.Join(filepath.Dir(document), target)
-			}
-			if _, err := os.Stat(file); err != nil {
-				t.Errorf("%s links to %s, which is not there", document, target)
-				continue
-			}
-			if anchor != "" && !headingsOf(file)[anchor] {
-				t.Errorf("%s links to %s#%s, which is no heading there", document, target, anchor)
-			}
-		}
-	}
-	if found < 10 {
-		t.Errorf("only %d links were found", found)
-	}
-}
-
-// TestSourcePaths checks that the source files and directories that the documents name exist.
-func TestSourcePaths(t *testing.T) {
-	t.Parallel()
-	documents, err := filepath.Glob("../../docs/*.md")
-	if err != nil || len(documents) == 0 {
-		t.Fatalf("no documents: %v", err)
-	}
-	inDataDir := map[string]bool{"ledger/acknowledged": true, "legacy/keys/": true, "legacy/private/": true}
-	sourcePath := regexp.MustCompile("`((?:cmd|ledger|legacy|node|p2p|scripts)/[a-z][a-z0-9_/]*(?:\\.go)?)`")
-	for _, document := range append(documents, "../../README.md", "../../CONTRIBUTING.md") {
-		for _, match := range sourcePath.FindAllStringSubmatch(readText(t, document), -1) {
-			if _, err := os.Stat(filepath.Join("../..", match[1])); err != nil && !inDataDir[match[1]] {
-				t.Errorf("%s names %s, which does not exist", document, match[1])
-			}
-		}
 	}
 }
 

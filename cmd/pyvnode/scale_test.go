@@ -49,7 +49,7 @@ type scaleRun struct {
 const scaleTitle = "Board"
 
 // TestScale holds a secret election with PYVNODE_VOTERS voters from the roll to an outsider's recount,
-// and prints the figures of docs/benchmarks.md. It checks the result, and never the times.
+// and prints the figures of docs/design/benchmarks.md. It checks the result, and never the times.
 func TestScale(t *testing.T) {
 	s := &scaleRun{voters: ledgertest.Number(t, "PYVNODE_VOTERS", 1000)}
 	s.parties = foundParties(t, func(doc *ledger.GenesisDoc) { doc.Cosigners, doc.Quorum = doc.Members, 3 }, "office", "north", "south", "audit")

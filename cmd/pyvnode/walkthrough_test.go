@@ -10,11 +10,11 @@ import (
 	"pyvnode/ledger/needtest"
 )
 
-// TestElectionWalkthrough runs the election of docs/command-line.md and checks the output shown there.
+// TestElectionWalkthrough runs the election of docs/operating/command-line.md and checks the output shown there.
 func TestElectionWalkthrough(t *testing.T) {
 	t.Parallel()
 	path := binary(t) + string(os.PathListSeparator) + os.Getenv("PATH")
-	walk(t, "docs/command-line.md", "A secret ballot", []string{"PATH=" + path}, strings.NewReplacer("4711", freePort(t)))
+	walk(t, "docs/operating/command-line.md", "A secret ballot", []string{"PATH=" + path}, strings.NewReplacer("4711", freePort(t)))
 }
 
 // TestBookWalkthrough does the same with the book.
@@ -22,11 +22,11 @@ func TestBookWalkthrough(t *testing.T) {
 	t.Parallel()
 	needtest.Program(t, "hledger")
 	path := binary(t) + string(os.PathListSeparator) + os.Getenv("PATH")
-	walk(t, "docs/command-line.md", "A month of a book", []string{"PATH=" + path}, strings.NewReplacer("4712", freePort(t)))
+	walk(t, "docs/operating/command-line.md", "A month of a book", []string{"PATH=" + path}, strings.NewReplacer("4712", freePort(t)))
 }
 
-// TestResourcesGuide does the same with docs/resources.md.
+// TestResourcesGuide does the same with docs/guides/resources.md.
 func TestResourcesGuide(t *testing.T) {
 	t.Parallel()
-	walk(t, "docs/resources.md", "", []string{"PATH=" + binary(t) + string(os.PathListSeparator) + os.Getenv("PATH")}, strings.NewReplacer())
+	walk(t, "docs/guides/resources.md", "", []string{"PATH=" + binary(t) + string(os.PathListSeparator) + os.Getenv("PATH")}, strings.NewReplacer())
 }

@@ -10,12 +10,12 @@ import (
 	"pyvnode/ledger/book"
 )
 
-var updateDocs = flag.Bool("update-docs", false, "write the table of verdicts into docs/books.md")
+var updateDocs = flag.Bool("update-docs", false, "write the table of verdicts into docs/design/books.md")
 
-// TestVerdictTable holds the table in docs/books.md against the catalogue.
+// TestVerdictTable holds the table in docs/design/books.md against the catalogue.
 func TestVerdictTable(t *testing.T) {
 	t.Parallel()
-	const file = "../../docs/books.md"
+	const file = "../../docs/design/books.md"
 	raw, err := os.ReadFile(file)
 	must(t, err)
 	begin, end := []byte("<!-- verdicts -->\n"), []byte("<!-- /verdicts -->")

@@ -37,7 +37,7 @@ func (v *statementVector) statement() Statement {
 }
 
 // cardVectors are made by testdata/cards.py, which shares nothing with this package but the text of
-// docs/formats.md.
+// docs/design/formats.md.
 type cardVectors struct {
 	Network ledger.Hash
 	Ballot  record.ContentID

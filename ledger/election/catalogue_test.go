@@ -10,12 +10,12 @@ import (
 	"pyvnode/ledger/election"
 )
 
-var updateDocs = flag.Bool("update-docs", false, "write the table of verdicts into docs/elections.md")
+var updateDocs = flag.Bool("update-docs", false, "write the table of verdicts into docs/design/elections.md")
 
-// TestVerdictTable holds the table in docs/elections.md against the catalogue.
+// TestVerdictTable holds the table in docs/design/elections.md against the catalogue.
 func TestVerdictTable(t *testing.T) {
 	t.Parallel()
-	const file = "../../docs/elections.md"
+	const file = "../../docs/design/elections.md"
 	raw, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

@@ -167,7 +167,7 @@ const (
 const usualStatement = 1 << 10
 
 // Bytes returns the signed message: a domain separation prefix and the canonical encoding of all
-// fields except the signature; see docs/formats.md. It also works for statements that
+// fields except the signature; see docs/design/formats.md. It also works for statements that
 // [Statement.Validate] rejects, as long as their text is valid UTF-8.
 func (s *Statement) Bytes() []byte { return s.appendBytes(make([]byte, 0, usualStatement)) }
 

@@ -11,7 +11,7 @@ import (
 	"pyvnode/ledger/needtest"
 )
 
-// Case is a test case for the Python verifier in docs/verifier: an export, a certificate, or the
+// Case is a test case for the Python verifier in docs/design/verifier: an export, a certificate, or the
 // archive of a secret ballot with an optional certificate. Reason is the expected failure, or empty
 // if the input is valid.
 type Case struct {
@@ -28,7 +28,7 @@ type Case struct {
 	Chain string `json:"chain,omitempty"`
 }
 
-// Verifier runs the Python verifier in docs/verifier on cases, and fails the test if it disagrees
+// Verifier runs the Python verifier in docs/design/verifier on cases, and fails the test if it disagrees
 // with any.
 func Verifier(tb testing.TB, g *ledger.Genesis, cases []Case) {
 	tb.Helper()
@@ -47,7 +47,7 @@ func Verifier(tb testing.TB, g *ledger.Genesis, cases []Case) {
 // Python or its cryptography package is missing.
 func VerifierFile(tb testing.TB, file string) {
 	tb.Helper()
-	verifier := filepath.Join(root(tb), "docs", "verifier")
+	verifier := filepath.Join(root(tb), "docs", "design", "verifier")
 	if _, err := os.ReadDir(verifier); err != nil { // makes go test's cache depend on the verifier's files
 		tb.Fatal(err)
 	}

@@ -157,7 +157,7 @@ type Proven struct {
 }
 
 // Reason is a short code for why a receipt is invalid. All verifiers report the same reason,
-// because they run the checks in the same order. docs/formats.md specifies both, and
+// because they run the checks in the same order. docs/design/formats.md specifies both, and
 // testdata/receipts.json has test vectors.
 type Reason string
 

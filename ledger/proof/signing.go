@@ -69,7 +69,7 @@ func (p *party) String() string {
 }
 
 // message returns the bytes to sign in role r. They cannot collide with the other role's or with
-// anything else that the same key signs; docs/formats.md lists the prefixes.
+// anything else that the same key signs; docs/design/formats.md lists the prefixes.
 func (r role) message(text []byte, seconds uint64) []byte {
 	if r == asOrigin {
 		return text

@@ -17,7 +17,7 @@ var update = flag.Bool("update", false, "write testdata/receipts.json in place o
 const vectorsFile = "testdata/receipts.json"
 
 // vectors are receipts with what every verifier has to say of them: this package, the one in
-// docs/verifier and that of browsers. vectorcases_test.go makes them.
+// docs/design/verifier and that of browsers. vectorcases_test.go makes them.
 type vectors struct {
 	Genesis string      `json:"genesis"` // text; its SHA-256 is the network
 	Network ledger.Hash `json:"network"`

@@ -4,7 +4,7 @@ import "unicode/utf8"
 
 // CodePage437 is the upper half of code page 437, the character set of the first IBM PC. The
 // original implementation encodes text in it before hashing, except when a client computes _Hash
-// (docs/original-protocol.md §6). The lower half is ASCII, including the control characters, as in
+// (docs/design/original-protocol.md §6). The lower half is ASCII, including the control characters, as in
 // Python's "cp437" codec.
 const CodePage437 = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒ" +
 	"áíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐" +

@@ -7,13 +7,13 @@
 // records are stored as submitted. The format therefore has three Python legacies. Values are
 // serialized by the original's own packer, numbers and nested values are hashed as Python's str()
 // prints them, and some hashes are computed over code page 437. In these comments, "the original"
-// means that server and its clients. Section numbers refer to docs/original-protocol.md: §2 covers
+// means that server and its clients. Section numbers refer to docs/design/original-protocol.md: §2 covers
 // the packer and §6 records.
 //
 // # Packing
 //
 // The packer serializes a sequence of values as readable text ([AppendPack], [Unpack];
-// docs/original-protocol.md §2). The dict {'k': 'v'} is
+// docs/design/original-protocol.md §2). The dict {'k': 'v'} is
 //
 //	pg s1 'd' d55 'pg s1 'a' a38 'pg s1 't' t21 'pg s2 'cc' c1 k c1 v ' ' '
 //

@@ -88,7 +88,7 @@ func (r *Record) ContentID() (ContentID, error) { return packedSum(r.sorted(notI
 
 // ComputeHash returns the correct value of _Hash: the hex SHA-256 of the packed list of values in
 // sorted key order, without _Hash, _PrevHash, _Link, _PowRand, _Proof and Replicated
-// (docs/original-protocol.md §6). The keys themselves are not hashed, so the values are
+// (docs/design/original-protocol.md §6). The keys themselves are not hashed, so the values are
 // distinguished only by position.
 //
 // The text is hashed as UTF-8, as original clients do. Original servers verify it over code page
@@ -107,7 +107,7 @@ func (r *Record) hashedValues() List {
 
 // ComputeProof returns the correct value of _Proof for the current _PowRand: the hex SHA-256 of
 // each key followed by the [PythonStr] of its value, in sorted key order, without _Hash, _PrevHash,
-// _Link, _Proof and Replicated (docs/original-protocol.md §6). The text is hashed in code page 437
+// _Link, _Proof and Replicated (docs/design/original-protocol.md §6). The text is hashed in code page 437
 // if possible, otherwise in UTF-8. [Minter] finds a _PowRand that makes the result end in zeros.
 // Errors are those of [AppendPack].
 func (r *Record) ComputeProof() (string, error) {
@@ -134,7 +134,7 @@ func (r *Record) proofText() ([]byte, error) {
 
 // ComputeLink returns the correct value of _Link if _PrevHash were prev, the _Link of another
 // record. It is the hex SHA-256 of the record packed as one dict with sorted keys, without _Hash,
-// _Link, _Proof and Replicated (docs/original-protocol.md §6). The text is hashed in code page 437
+// _Link, _Proof and Replicated (docs/design/original-protocol.md §6). The text is hashed in code page 437
 // if possible, otherwise in UTF-8. If prev is not 64 lower-case hex digits, the error is an
 // [*Error] with reason [LinkMismatch]; other errors are those of [AppendPack].
 func (r *Record) ComputeLink(prev string) (string, error) {

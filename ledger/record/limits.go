@@ -29,7 +29,7 @@ const (
 
 const (
 	// DefaultStrength is the proof of work that original servers require of every record, in
-	// trailing zero hex digits (docs/original-protocol.md §6).
+	// trailing zero hex digits (docs/design/original-protocol.md §6).
 	DefaultStrength = 4
 
 	// MaxStrength is the number of hex digits in a SHA-256 digest.

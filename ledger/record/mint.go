@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// A Minter finds proofs of work (docs/original-protocol.md §6): it varies _PowRand until _Proof
+// A Minter finds proofs of work (docs/design/original-protocol.md §6): it varies _PowRand until _Proof
 // ends in enough zero hex digits. Each extra digit takes 16 times as long; see [ExpectedAttempts].
 // The proof only deters flooding. The zero value is ready to use.
 type Minter struct {

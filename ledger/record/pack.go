@@ -11,7 +11,7 @@ import (
 )
 
 // AppendPack appends the packed form of items to dst: "pg ", then "s<n> '<type letters>' ", then
-// one item per letter (docs/original-protocol.md §2). All lengths count code points.
+// one item per letter (docs/design/original-protocol.md §2). All lengths count code points.
 //
 //	i4 <decimal>                    Int
 //	f8 <six decimals>               Float

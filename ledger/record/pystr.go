@@ -8,7 +8,7 @@ import (
 )
 
 // PythonStr returns the result of Python's str() for v. A record's proof of work is computed over
-// this form (docs/original-protocol.md §6). Text is unquoted at the top level, and quoted as by
+// this form (docs/design/original-protocol.md §6). Text is unquoted at the top level, and quoted as by
 // repr() inside a list, tuple or dict. Nesting beyond [MaxDepth], which cannot be packed, is shown
 // as "...", and a nil value as "None".
 func PythonStr(v Value) string { return string(AppendPythonStr(nil, v)) }

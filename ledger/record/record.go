@@ -9,7 +9,7 @@ import (
 	"github.com/google/uuid"
 )
 
-// The standard top-level keys (docs/original-protocol.md §6). [Record] describes their values.
+// The standard top-level keys (docs/design/original-protocol.md §6). [Record] describes their values.
 const (
 	KeyHeader     = "header"
 	KeyPayload    = "PayLoad"
@@ -74,7 +74,7 @@ func roles(rs ...role) (set roleSet) {
 
 func (s roleSet) has(r role) bool { return s>>r&1 != 0 }
 
-// The roles that each hash excludes (docs/original-protocol.md §6; the content ID is not part of
+// The roles that each hash excludes (docs/design/original-protocol.md §6; the content ID is not part of
 // the original protocol).
 var (
 	notInHash  = roles(roleHash, rolePrevHash, roleLink, rolePowRand, roleProof, roleReplicated)
@@ -239,7 +239,7 @@ func parseUUID[T ~string | ~[]byte](text T) (id uuid.UUID, ok bool) {
 
 // HeaderTime returns the time in a version-1 UUID, in UTC with 100 ns precision, or the zero time
 // for other versions. It comes from the creator's clock, and is the sort key for listings by time
-// (docs/original-protocol.md §6).
+// (docs/design/original-protocol.md §6).
 func HeaderTime(id uuid.UUID) time.Time {
 	if id.Version() != 1 || id.Variant() != uuid.RFC4122 {
 		return time.Time{}

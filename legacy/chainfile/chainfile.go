@@ -28,7 +28,7 @@ func Is(start []byte) bool { return bytes.HasPrefix(start, fileHeader) }
 //	"RECB" · hash of the key · length · key · "RECS" · hash of the data · length · data
 //
 // where numbers are 4 bytes, little-endian. A deleted record starts with "RECX" instead. The hash
-// is the first 4 bytes of the SHA-256, read as a big-endian number (docs/original-protocol.md §9).
+// is the first 4 bytes of the SHA-256, read as a big-endian number (docs/design/original-protocol.md §9).
 var fileHeader = []byte("PYDB\x03\xdd\xcc\xbb\xaa\xaa\xbb\xcc\xdd\xff")
 
 const headerSize = 32

@@ -1,5 +1,5 @@
 // Package chainfile reads and writes the chain files of the original server, PyvServer
-// (docs/original-protocol.md §9). A chain holds the records of one kind in
+// (docs/design/original-protocol.md §9). A chain holds the records of one kind in
 // chain/<kind>/initial.pydb, with two index files next to it.
 //
 // This package is internal to pyvnode, and can change with every release.

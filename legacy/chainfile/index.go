@@ -10,7 +10,7 @@ import (
 	"math"
 )
 
-// File names in a chain's directory (docs/original-protocol.md §9).
+// File names in a chain's directory (docs/design/original-protocol.md §9).
 const (
 	Name      = "initial.pydb"
 	IndexName = "initial.pidx"    // see [IndexRow]

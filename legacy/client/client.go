@@ -1,4 +1,4 @@
-// Package client implements a client for the original protocol (docs/original-protocol.md). It
+// Package client implements a client for the original protocol (docs/design/original-protocol.md). It
 // works with original servers and with a node's adapter.
 //
 // [Dial] returns a [Conn], which sends one command at a time. [Conn.Call] returns any reply, while
@@ -30,7 +30,7 @@ import (
 	"pyvnode/legacy/wire"
 )
 
-// DefaultPort is the original server's port (docs/original-protocol.md §5).
+// DefaultPort is the original server's port (docs/design/original-protocol.md §5).
 const DefaultPort = 6666
 
 // DefaultTimeout is the default time limit for an exchange. It allows for the original's throttle,

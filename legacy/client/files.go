@@ -18,7 +18,7 @@ const uploadPart = 16 << 10
 // files unencrypted.
 var ErrClearText = errors.New("the original protocol sends files only in a session: start one first")
 
-// Upload stores the content of r as the user's file name (docs/original-protocol.md §7). If r or
+// Upload stores the content of r as the user's file name (docs/design/original-protocol.md §7). If r or
 // the connection fails, the connection is closed, which is the only way to signal an incomplete
 // file. Whether the partial file is kept depends on the server.
 func (c *Conn) Upload(ctx context.Context, name string, r io.Reader) error {

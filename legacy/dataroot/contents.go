@@ -15,7 +15,7 @@ import (
 )
 
 // Files of the original's desktop programs, which access the data directory directly
-// (docs/original-protocol.md §10).
+// (docs/design/original-protocol.md §10).
 const (
 	ballotsFile = "ballots.pydb"
 	votersFile  = "voters.pydb"

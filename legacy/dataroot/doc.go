@@ -1,5 +1,5 @@
 // Package dataroot reads, checks and writes data directories of the original server, PyvServer
-// (docs/original-protocol.md §9).
+// (docs/design/original-protocol.md §9).
 //
 // This package is internal to pyvnode, and can change with every release.
 //

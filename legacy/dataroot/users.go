@@ -16,7 +16,7 @@ import (
 // User is a line of passwd.secret: name, flags and password hash, separated by commas.
 type User struct {
 	Name     string // unescaped
-	Flags    uint8  // [Initial], [Administrator], [Disabled] (docs/original-protocol.md §5)
+	Flags    uint8  // [Initial], [Administrator], [Disabled] (docs/design/original-protocol.md §5)
 	Password Secret
 }
 

@@ -55,7 +55,7 @@ type recordedStep struct {
 
 // Replay runs all recorded cases in order against a server in development mode with an empty data
 // root, ledger and accounts. Each reply must match the recording in type and content. The
-// exceptions in docs/original-protocol.md are not compared: connection and site IDs, `stat` fields
+// exceptions in docs/design/original-protocol.md are not compared: connection and site IDs, `stat` fields
 // other than mode and size, server paths, the order of listings, and the text after "on processing
 // request.".
 func Replay(t *testing.T, address string) {

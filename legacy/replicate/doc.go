@@ -1,5 +1,5 @@
 // Package replicate copies records between servers of the original protocol. Section numbers refer
-// to docs/original-protocol.md.
+// to docs/design/original-protocol.md.
 //
 // This package is internal to pyvnode, and can change with every release.
 //

@@ -54,7 +54,7 @@ type Options struct {
 }
 
 // Replication sends each record of a ledger once to each of a set of original servers
-// (docs/original-protocol.md §8). A record that a server already has counts as sent, and a host
+// (docs/design/original-protocol.md §8). A record that a server already has counts as sent, and a host
 // that is down catches up when it returns. Refused records are retried with exponential backoff for
 // four days.
 //

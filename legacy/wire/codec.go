@@ -18,7 +18,7 @@ const MaxText = 256 << 10
 // session key. The original replies "cannot unwrap / decode data." and keeps the connection open.
 var ErrMessage = errors.New("not a message of the original protocol")
 
-// A Codec encodes and decodes the messages of one connection (docs/original-protocol.md §3). The
+// A Codec encodes and decodes the messages of one connection (docs/design/original-protocol.md §3). The
 // zero value is ready to use. A Codec is not safe for concurrent use.
 //
 // The caller owns encoded payloads. Decoding neither modifies the payload nor shares memory with
@@ -28,7 +28,7 @@ type Codec struct {
 	block cipher.Block
 }
 
-// padding gives the lengths of the random bytes around a message (docs/original-protocol.md §3).
+// padding gives the lengths of the random bytes around a message (docs/design/original-protocol.md §3).
 // They are neither secret nor checked, and only make equal commands produce different frames.
 type padding struct{ beforeMin, beforeMax, afterMin, afterMax int }
 
@@ -44,7 +44,7 @@ func (c *Codec) EncodeRequest(key SessionKey, command []record.Value) ([]byte, e
 }
 
 // EncodeRequestValue is like EncodeRequest for any value. A Bytes value is a chunk of an upload,
-// and an empty one ends the upload (docs/original-protocol.md §7).
+// and an empty one ends the upload (docs/design/original-protocol.md §7).
 func (c *Codec) EncodeRequestValue(key SessionKey, request record.Value) ([]byte, error) {
 	w := getWorkspace()
 	defer w.put()

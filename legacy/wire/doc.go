@@ -1,5 +1,5 @@
 // Package wire implements the wire format of the original server, PyvServer: frames, messages and
-// their encryption. Section numbers refer to docs/original-protocol.md.
+// their encryption. Section numbers refer to docs/design/original-protocol.md.
 //
 // This package is internal to pyvnode, and can change with every release.
 //

@@ -9,7 +9,7 @@ import (
 )
 
 // MaxFrame is the maximum payload size in bytes, since the length prefix is a signed 16-bit integer
-// (docs/original-protocol.md §1).
+// (docs/design/original-protocol.md §1).
 const MaxFrame = 1<<15 - 1
 
 const frameHeader = 2 // bytes before the payload

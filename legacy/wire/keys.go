@@ -51,7 +51,7 @@ func sizeOf(bits int) (*curveSize, error) {
 }
 
 // A KeyID identifies a key pair: the first 8 bytes of the SHA-1 of its public point, encoded as
-// UTF-8 text (docs/original-protocol.md §4). It is only a label and authenticates nothing.
+// UTF-8 text (docs/design/original-protocol.md §4). It is only a label and authenticates nothing.
 type KeyID [8]byte
 
 // String returns the ID in hex.
@@ -232,7 +232,7 @@ func parseKey(kind, text string) (*PublicKey, []byte, error) {
 }
 
 // Encrypt encrypts a session key, or other text with one byte per character
-// (docs/original-protocol.md §4). The result is the UTF-8 encoding of length · ephemeral public
+// (docs/design/original-protocol.md §4). The result is the UTF-8 encoding of length · ephemeral public
 // point · length · ciphertext. It fails only if rand does, or with an error that wraps [ErrTooLong]
 // if plain exceeds [MaxFrame].
 func (k *PublicKey) Encrypt(rand io.Reader, plain []byte) (string, error) {

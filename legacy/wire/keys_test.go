@@ -110,7 +110,7 @@ func scalar(n uint64) *bytes.Reader {
 }
 
 // TestLeadingZeros has keys and messages whose points have coordinates with leading zeros
-// (docs/original-protocol.md §4).
+// (docs/design/original-protocol.md §4).
 func TestLeadingZeros(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {

@@ -72,7 +72,7 @@ func (r *rabbit) extract() {
 	}
 }
 
-// XORKeyStream encrypts or decrypts as the original does (docs/original-protocol.md §4). It takes
+// XORKeyStream encrypts or decrypts as the original does (docs/design/original-protocol.md §4). It takes
 // 16 bytes from each block but advances by one bit instead of eight. Consecutive bytes therefore
 // overlap in seven bits, and only 23 of the 128 bits are used.
 func (r *rabbit) XORKeyStream(dst, src []byte) {

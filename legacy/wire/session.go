@@ -23,7 +23,7 @@ const (
 )
 
 // A SessionKey is the text from which both sides of a connection derive their cipher
-// (docs/original-protocol.md §4). The empty key means no encryption; any other must come from
+// (docs/design/original-protocol.md §4). The empty key means no encryption; any other must come from
 // [NewSessionKey] or [ParseSessionKey]. It prints as a placeholder to keep it out of logs. Use
 // string(k) for the key itself.
 type SessionKey string

@@ -10,7 +10,7 @@ import (
 )
 
 // State is an entry's confirmation level, which depends on the cosigners that vouch for it. See
-// docs/confirmed.md.
+// docs/design/confirmed.md.
 type State string
 
 // The states, in increasing order.

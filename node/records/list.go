@@ -33,7 +33,7 @@ type Listing struct {
 	Order   Order
 	Reverse bool // newest first; only with ByArrival
 	// Witness includes witness entries, which only attest that a node has seen other entries. See
-	// docs/confirmed.md.
+	// docs/design/confirmed.md.
 	Witness bool
 }
 

@@ -48,7 +48,7 @@
 //	files/      receipts, each encrypted with a key that its entry holds; see [NewFile]
 //	lock        an empty file, locked during each write
 //
-// docs/formats.md specifies the formats. A write appends a frame and syncs it. [Vault.Forget] and
+// docs/design/formats.md specifies the formats. A write appends a frame and syncs it. [Vault.Forget] and
 // [Vault.Rotate] write a new file with a new data key, rename it over the old one and overwrite the
 // old one's content. Writes are atomic with respect to crashes. Any number of processes may share a
 // vault: each write takes the lock, reads the frames that others have added, and then appends its

@@ -24,7 +24,7 @@ const (
 )
 
 // Person holds a person's data. The JSON names follow the original's kind "voter"
-// (docs/original-protocol.md §10), plus "number", which the association assigns. Only the name is
+// (docs/design/original-protocol.md §10), plus "number", which the association assigns. Only the name is
 // required. All values must be in the form that [Clean] returns.
 type Person struct {
 	Name      string `json:"name"`

@@ -1,5 +1,5 @@
 // What the console costs: an idle node with its Live page open, and the page while a thousand records a
-// second come in for a minute. Prints figures; see docs/benchmarks.md.
+// second come in for a minute. Prints figures; see docs/design/benchmarks.md.
 import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

@@ -1,5 +1,5 @@
 // How long a telephone takes to encrypt a sealed vote of ten options: the processor of the browser is
-// slowed down four times. Prints figures; see docs/benchmarks.md.
+// slowed down four times. Prints figures; see docs/design/benchmarks.md.
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { open, visitor } from "./browser.mjs";

@@ -1,5 +1,5 @@
 // ESLint configuration that rejects JavaScript and CSS which the oldest supported browsers lack.
-// docs/console.md promises these versions.
+// docs/operating/console.md promises these versions.
 import css from '@eslint/css';
 import compat from 'eslint-plugin-compat';
 import esx from 'eslint-plugin-es-x';

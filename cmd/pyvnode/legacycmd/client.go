@@ -306,7 +306,7 @@ func (c *session) show(name string, reply record.Value) error {
 	return err
 }
 
-// statNames labels the fields of a stat reply (docs/original-protocol.md §7).
+// statNames labels the fields of a stat reply (docs/design/original-protocol.md §7).
 var statNames = []string{"name", "mode", "inode", "device", "links", "user", "group", "size", "accessed", "modified", "changed"}
 
 func (c *session) showStat(items []record.Value) error {

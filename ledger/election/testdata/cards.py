@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes cards.json: codes, keys and statements of cards, from docs/formats.md and not from the Go code."""
+"""Makes cards.json: codes, keys and statements of cards, from docs/design/formats.md and not from the Go code."""
 import hashlib
 import hmac
 import json
@@ -59,7 +59,7 @@ def sign(seed, message):
     return R + ((r + k * a) % L).to_bytes(32, "little")
 
 
-# docs/formats.md, Packing.
+# docs/design/formats.md, Packing.
 def item(v):
     if isinstance(v, int):
         return "i", "i4 %d " % v

@@ -225,7 +225,7 @@ func (a *Accounts) hash(ctx context.Context, password string) (hash, error) {
 	return newHash(password), nil
 }
 
-// Imported is a user from the original server's passwd.secret (docs/original-protocol.md §9).
+// Imported is a user from the original server's passwd.secret (docs/design/original-protocol.md §9).
 type Imported struct {
 	Name  string // unescaped
 	Flags Flags  // Initial, Administrator and Disabled

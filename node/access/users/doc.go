@@ -30,7 +30,7 @@
 //
 // A password is stored as an argon2id hash (RFC 9106) in the PHC string format, which includes its
 // parameters. A user imported from the original server keeps that server's salted SHA-256
-// (docs/original-protocol.md §9) until the next successful login rehashes it; hashes with outdated
+// (docs/design/original-protocol.md §9) until the next successful login rehashes it; hashes with outdated
 // parameters are upgraded in the same way. [MaxHashing] and [MaxWaiting] bound concurrent hashing,
 // so a flood of logins costs time, not memory. An unknown user takes as long to reject as a wrong
 // password. The original protocol reveals the difference ("No such user."), but other interfaces

@@ -14,7 +14,7 @@ import (
 )
 
 // Flags describe an account's type and state. The first three bits are the original server's
-// (docs/original-protocol.md §5).
+// (docs/design/original-protocol.md §5).
 type Flags uint8
 
 // The flags of a user.

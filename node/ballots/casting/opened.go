@@ -14,7 +14,7 @@ import (
 const MaxOpened = 9 << 20
 
 // OpenedVote is an encrypted vote with its opening, as a device reveals it in a cast-or-audit
-// (Benaloh) challenge. It is never cast. See docs/formats.md.
+// (Benaloh) challenge. It is never cast. See docs/design/formats.md.
 type OpenedVote struct {
 	Election string           `json:"election"` // the document that it was encrypted to
 	Card     election.CardKey `json:"card"`

@@ -3,7 +3,7 @@
 //
 // This package is internal to pyvnode, and can change with every release.
 //
-// docs/formats.md describes the format. Everything in a pack is either signed, or recomputed from
+// docs/design/formats.md describes the format. Everything in a pack is either signed, or recomputed from
 // what is signed, so verifying it needs no trust in the treasurer who made it.
 package auditpack
 

@@ -1,5 +1,5 @@
 // Package desktop reads and writes the files that the original's desktop programs keep in a data
-// directory (docs/original-protocol.md §10): pyvballot's ballots.pydb and pyvpeople's voters.pydb.
+// directory (docs/design/original-protocol.md §10): pyvballot's ballots.pydb and pyvpeople's voters.pydb.
 // pyvvote builds votes from both.
 //
 // This package is internal to pyvnode, and can change with every release.

@@ -30,7 +30,7 @@ const (
 	ChainFormat InputFormat = "chain"   // a chain file of the original server, also appended to the own log
 )
 
-// chainMagic begins the chain files of the original server (docs/original-protocol.md §9).
+// chainMagic begins the chain files of the original server (docs/design/original-protocol.md §9).
 const chainMagic = "PYDB"
 
 // DetectFormat inspects the start of a file without consuming it. The error is a read error, or an

@@ -60,7 +60,7 @@ func (k notingSigner) Sign(r io.Reader, message []byte, o crypto.SignerOpts) ([]
 }
 
 // TestSignedTextsDiffer has a key sign all that a node's key ever signs. Each text must begin as
-// exactly one line of the table in docs/formats.md says, and no line can be the beginning of another;
+// exactly one line of the table in docs/design/formats.md says, and no line can be the beginning of another;
 // so a signature that was made for one thing is never one for something else.
 func TestSignedTextsDiffer(t *testing.T) {
 	t.Parallel()
@@ -98,7 +98,7 @@ func TestSignedTextsDiffer(t *testing.T) {
 			}
 		}
 		if len(as) != 1 {
-			t.Errorf("a signed text is %q by docs/formats.md; it begins %q", as, message[:min(60, len(message))])
+			t.Errorf("a signed text is %q by docs/design/formats.md; it begins %q", as, message[:min(60, len(message))])
 			continue
 		}
 		seen[as[0]] = true
@@ -138,10 +138,10 @@ func connect(t *testing.T, signed *noted) {
 	}
 }
 
-// documented returns how signed texts begin, from the table in docs/formats.md.
+// documented returns how signed texts begin, from the table in docs/design/formats.md.
 func documented(t *testing.T) map[string]*regexp.Regexp {
 	t.Helper()
-	raw, err := os.ReadFile("../../../docs/formats.md")
+	raw, err := os.ReadFile("../../../docs/design/formats.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +157,7 @@ func documented(t *testing.T) map[string]*regexp.Regexp {
 		lines[row[1]] = regexp.MustCompile("^" + begins)
 	}
 	if len(lines) < 4 {
-		t.Fatalf("docs/formats.md lists %d kinds of signed texts", len(lines))
+		t.Fatalf("docs/design/formats.md lists %d kinds of signed texts", len(lines))
 	}
 	return lines
 }

@@ -1,4 +1,4 @@
-// What a voter's card is and signs: the same as package ledger/election in Go, and as docs/formats.md
+// What a voter's card is and signs: the same as package ledger/election in Go, and as docs/design/formats.md
 // describes it. Both are held against ledger/election/testdata/cards.json. WebCrypto would do the same
 // only on pages with TLS, and not in all browsers.
 import { hex, inOrder, joined, unhex, utf8 } from './bytes.js';

@@ -1,4 +1,4 @@
-// The packing of records, as docs/formats.md describes it. Text is a string here, an integer a bigint, a
+// The packing of records, as docs/design/formats.md describes it. Text is a string here, an integer a bigint, a
 // float a number, bytes a Uint8Array, a list an array, a tuple a Tuple and a dict a Dict.
 import { base64 } from './bytes.js';
 

@@ -1,4 +1,4 @@
-// Reads a record as docs/formats.md describes it, and as package ledger/record does in Go.
+// Reads a record as docs/design/formats.md describes it, and as package ledger/record does in Go.
 import { hex, inOrder, utf8 } from './bytes.js';
 import { must, textOf, unbase64 } from './form.js';
 import { sha256 } from './noble.js';

@@ -22,7 +22,7 @@ const tasks = {
     return { sealed: base64(vote.sealed), tracker: vote.tracker };
   },
 
-  // open returns the newest vote with its opening, in the form that docs/formats.md describes. It must never be
+  // open returns the newest vote with its opening, in the form that docs/design/formats.md describes. It must never be
   // sent afterwards.
   open() {
     const { card, sealed, opening } = vote;

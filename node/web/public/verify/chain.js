@@ -1,4 +1,4 @@
-// Reads a chain of handovers as docs/formats.md describes it, and as package handover does in Go.
+// Reads a chain of handovers as docs/design/formats.md describes it, and as package handover does in Go.
 import { hex, joined, unhex, utf8 } from '../../assets/bytes.js';
 import { isSigned } from '../../assets/entry.js';
 import { must, peerID, textOf, unbase64 } from '../../assets/form.js';

@@ -1,4 +1,4 @@
-// Reads a genesis document as docs/formats.md describes it, and as package ledger does in Go.
+// Reads a genesis document as docs/design/formats.md describes it, and as package ledger does in Go.
 import { hex, unhex, utf8 } from '../assets/bytes.js';
 import { Point, sha256 } from '../assets/noble.js';
 import { must, originOf, textOf } from '../assets/form.js';

@@ -1,4 +1,4 @@
-// Checks a receipt with the genesis document and nothing else, in the order of docs/formats.md: the same as
+// Checks a receipt with the genesis document and nothing else, in the order of docs/design/formats.md: the same as
 // package ledger/proof does in Go. ledger/proof/testdata/receipts.json holds both to it.
 import { hex, joined, unhex, utf8 } from '../assets/bytes.js';
 import { isSigned, isSignedHeader, keyOf, readHeader, recordOf } from '../assets/entry.js';
@@ -12,7 +12,7 @@ const bounds = {
   path: 64, signatures: 100, seq: 2n ** 48n, height: 2n ** 56n, time: 2n ** 63n,
 };
 
-// Wrong says in one word why a receipt proves nothing: one of the reasons of docs/formats.md, or "genesis" if
+// Wrong says in one word why a receipt proves nothing: one of the reasons of docs/design/formats.md, or "genesis" if
 // the other document is none. The values are for people.
 export class Wrong extends Error {
   constructor(reason, cause) {
