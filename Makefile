@@ -44,7 +44,7 @@ lint: ## run the linters and the API check; needs git, curl, Node.js, Python and
 
 docs: ## regenerate the command reference, openapi.json and the tables of verdicts
 	$(GO) test -run '^TestManual$$' ./cmd/pyvnode -update
-	$(GO) test -run '^TestOpenAPI$$' ./node/web/console -update
+	$(GO) test -run '^TestOpenAPI$$' ./node/web/console/api -update
 	$(GO) test -run '^TestVerdictTable$$' ./ledger/election ./ledger/book -update-docs
 
 package: ## build archives, Debian packages and container images in dist/; needs git, dpkg-deb and zip

@@ -37,7 +37,7 @@ import (
 	"pyvnode/node/settings"
 	"pyvnode/node/tlog/cosign"
 	"pyvnode/node/tlog/tiles"
-	"pyvnode/node/web/console"
+	"pyvnode/node/web/console/feed"
 	"pyvnode/p2p"
 )
 
@@ -86,8 +86,8 @@ type Running struct {
 	originals      *original.Server
 	pages          pages
 	address        *reach.Service
-	site           *addressSite     // served at the address
-	tail           *console.LogTail // recent log lines; nil without a console
+	site           *addressSite  // served at the address
+	tail           *feed.LogTail // recent log lines; nil without a console
 	casting        *casting.Server
 	cosigning      *cosign.Service
 	tiles          *tiles.Logs
@@ -150,7 +150,7 @@ func Run(ctx context.Context, o RunOptions) (*Running, error) {
 	r := &Running{o: o, wanted: o.Network.Listen, started: time.Now(), failed: make(chan error, 5), again: make(chan struct{}, 1), audits: health.NewAudits(o.Data)}
 	r.backups, r.chores = &backups{r: r}, newChores()
 	if o.Web != nil {
-		r.tail = console.NewLogTail()
+		r.tail = feed.NewLogTail()
 		r.o.Logger = r.tail.Logger(r.o.Logger)
 	}
 	r.log = part(r.o.Logger, settings.PartNode)

@@ -34,6 +34,7 @@ import (
 	"pyvnode/node/vault"
 	"pyvnode/node/web"
 	"pyvnode/node/web/console"
+	"pyvnode/node/web/console/site"
 	"pyvnode/node/web/public"
 	"pyvnode/p2p"
 )
@@ -70,7 +71,7 @@ func (n consoleNode) Books(w *intake.Writer) books.Books {
 func (n consoleNode) Audits() *health.Audits   { return n.r.audits }
 func (n consoleNode) Levels() *settings.Levels { return n.r.o.Levels }
 
-func (n consoleNode) Originals() console.Originals {
+func (n consoleNode) Originals() site.Originals {
 	if n.r.originals == nil {
 		return nil // avoid a non-nil interface that holds a nil pointer
 	}
@@ -100,9 +101,9 @@ func (n consoleNode) Import(ctx context.Context, in io.Reader) (intake.EntrySumm
 
 func (n consoleNode) Tiles() *tiles.Logs { return n.r.tiles }
 
-func (n consoleNode) Earlier() (all []console.Earlier) {
+func (n consoleNode) Earlier() (all []site.Earlier) {
 	for _, e := range n.r.earlier {
-		all = append(all, console.Earlier{Genesis: e.Genesis(), Data: e.Data, Ballots: endedNode{e}.Elections(), Books: endedNode{e}.bookkeeping()})
+		all = append(all, site.Earlier{Genesis: e.Genesis(), Data: e.Data, Ballots: endedNode{e}.Elections(), Books: endedNode{e}.bookkeeping()})
 	}
 	return all
 }

@@ -74,6 +74,9 @@ func TestLayers(t *testing.T) {
 	// What everybody sees can neither read the vault nor write a record, by any way.
 	open := []string{"pyvnode/node/web/published", "pyvnode/node/web", "pyvnode/node/web/public"}
 	private := []string{"pyvnode/node/vault", "pyvnode/node/ballots/registry", "pyvnode/node/books/treasury", "pyvnode/node/records/intake", "pyvnode/node/web/console"}
+	// Every package below the console is a subject, unless it is listed as shared.
+	const console = "pyvnode/node/web/console/"
+	consoleShared := []string{"site", "feed", "ballotpage", "ballotform", "tasklist", "bookpage", "peoplefile"}
 	seen := 0
 	for line := range strings.Lines(string(out)) {
 		path, deps, _ := strings.Cut(strings.TrimSpace(line), ": ")
@@ -101,6 +104,9 @@ func TestLayers(t *testing.T) {
 			}
 			if slices.Contains(open, path) && slices.Contains(private, dep) {
 				t.Errorf("%s, which everybody sees, imports %s", path, dep)
+			}
+			if name, ok := strings.CutPrefix(dep, console); ok && strings.HasPrefix(path, console) && !slices.Contains(consoleShared, name) {
+				t.Errorf("%s imports the console's subject %s; move what they share to a shared package", path, name)
 			}
 			if keepFiles(path) && slices.Contains(database, dep) {
 				t.Errorf("%s, which only keeps files, imports %s", path, dep)

@@ -8,7 +8,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"embed"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -57,7 +56,7 @@ func served(t testing.TB, o Options, routes ...Route) *Server {
 		o.Listen = "127.0.0.1:0"
 	}
 	routes = append(routes, Route{Pattern: "GET /api/v1/me", Handle: func(x *Exchange) error { return x.SendJSON(x.User.Name) }})
-	s, err := Listen(t.Context(), o, Site{Name: "console", Languages: []language.Tag{language.English}, Files: embed.FS{}, Routes: append(routes, LoginRoutes()...)})
+	s, err := Listen(t.Context(), o, Site{Name: "console", Languages: []language.Tag{language.English}, Routes: append(routes, LoginRoutes()...)})
 	must(t, err)
 	t.Cleanup(func() {
 		must(t, s.Shutdown())
@@ -341,7 +340,7 @@ func TestReach(t *testing.T) {
 	t.Parallel()
 	o := Options{Listen: "0.0.0.0:0", Genesis: &ledger.Genesis{}, Log: slog.New(slog.DiscardHandler)}
 	var refused *settings.Error
-	if _, err := Listen(t.Context(), o, Site{Files: embed.FS{}}); !errors.As(err, &refused) || !strings.Contains(refused.Hint, settings.WebProxies) {
+	if _, err := Listen(t.Context(), o, Site{}); !errors.As(err, &refused) || !strings.Contains(refused.Hint, settings.WebProxies) {
 		t.Errorf("in the open: %v", err)
 	}
 	o.Proxies = []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32")}

@@ -19,7 +19,7 @@ const paperLayout = "paper.html"
 // needs no server and has no links, so it is identical wherever it is generated.
 func Paper(site Site, g *ledger.Genesis, tag language.Tag, page string, data any) ([]byte, error) {
 	s := &Server{o: Options{Genesis: g}, site: site, assets: new(assets)}
-	all, err := readTexts(site.Files)
+	all, err := readTexts(site.Files...)
 	if err != nil {
 		return nil, err
 	}

@@ -110,7 +110,8 @@ type Site struct {
 	TaskPages map[problem.Task]string
 
 	// Files has the site's templates and texts: templates/PAGE.html and texts/PAGE.LANGUAGE.json.
-	Files fs.FS
+	// Page names and text keys are shared by all the file systems.
+	Files []fs.FS
 	// Functions adds site-specific template functions.
 	Functions template.FuncMap
 
@@ -253,7 +254,7 @@ func (s *Server) readEmbedded() (err error) {
 	if s.assets, err = readAssets(); err != nil {
 		return err
 	}
-	all, err := readTexts(s.site.Files)
+	all, err := readTexts(s.site.Files...)
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,6 @@
 package web
 
 import (
-	"embed"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -17,7 +16,7 @@ import (
 func publicServer(t testing.TB, routes ...Route) *Server {
 	t.Helper()
 	o := Options{Listen: "127.0.0.1:0", Genesis: &ledger.Genesis{}, Log: slog.New(slog.DiscardHandler)}
-	s, err := Listen(t.Context(), o, Site{Name: "public pages", Public: true, Languages: []language.Tag{language.English}, Files: embed.FS{}, Routes: routes})
+	s, err := Listen(t.Context(), o, Site{Name: "public pages", Public: true, Languages: []language.Tag{language.English}, Routes: routes})
 	must(t, err)
 	t.Cleanup(func() { must(t, s.Shutdown()) })
 	return s

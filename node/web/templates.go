@@ -40,7 +40,7 @@ const (
 func (s *Server) readTemplates(w *texts) (*templates, error) {
 	all := &templates{texts: w, pages: map[string]func() (*template.Template, error){}}
 	layout := sync.OnceValues(func() (*template.Template, error) { return s.parseLayout(w) })
-	for _, from := range []fs.FS{commonFiles, s.site.Files} {
+	for _, from := range append([]fs.FS{commonFiles}, s.site.Files...) {
 		files, err := fs.Glob(from, "templates/*.html")
 		if err != nil {
 			return nil, err
@@ -73,10 +73,16 @@ func (s *Server) parseLayout(w *texts) (*template.Template, error) {
 	if err != nil {
 		return nil, err
 	}
-	if own, err := fs.Glob(s.site.Files, siteParts); len(own) == 0 {
-		return layout, err
+	for _, from := range s.site.Files {
+		parts, err := fs.Glob(from, siteParts)
+		if len(parts) > 0 {
+			_, err = layout.ParseFS(from, parts...)
+		}
+		if err != nil {
+			return nil, err
+		}
 	}
-	return layout.ParseFS(s.site.Files, siteParts)
+	return layout, nil
 }
 
 // page returns the templates of a page.

@@ -11,8 +11,8 @@ import (
 
 // readTexts reads the texts of all pages of a site, in all languages. A page has a file for each language,
 // texts/PAGE.LANGUAGE.json, in which its keys begin with its name.
-func readTexts(site fs.FS) (*locale.Catalogue, error) {
-	return locale.Read(commonFiles, site)
+func readTexts(site ...fs.FS) (*locale.Catalogue, error) {
+	return locale.Read(append([]fs.FS{commonFiles}, site...)...)
 }
 
 // language picks the site's best language for an Accept-Language header. If none matches, it

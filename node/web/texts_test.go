@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"html/template"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -21,8 +22,8 @@ import (
 	"pyvnode/node/text/locale/localetest"
 )
 
-// sites are the directories with templates and texts.
-var sites = []string{".", "console", "public"}
+// sites are the directories with templates and texts. The console's packages share their texts.
+var sites = []string{".", "console", "console/*", "public"}
 
 func filesOfSites(pattern string) (all []string) {
 	for _, site := range sites {
@@ -89,7 +90,12 @@ func TestTexts(t *testing.T) {
 	t.Parallel()
 	english := map[string]*locale.Texts{} // by directory of a site
 	for _, site := range sites {
-		texts, err := readTexts(os.DirFS(site))
+		dirs, _ := filepath.Glob(filepath.Join(site, "texts"))
+		var files []fs.FS
+		for _, dir := range dirs {
+			files = append(files, os.DirFS(filepath.Dir(dir)))
+		}
+		texts, err := readTexts(files...)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -114,6 +120,9 @@ func TestTexts(t *testing.T) {
 			used[m[1]+".title"] = true
 		}
 		site := filepath.Dir(strings.Replace(name, "templates/", "", 1))
+		if strings.HasPrefix(site, "console") {
+			site = "console/*"
+		}
 		for _, m := range called.FindAllStringSubmatch(string(raw), -1) {
 			if _, err := english[site].HTML(func(any) template.HTML { return "" }, m[1], "Count", 2); err != nil {
 				t.Errorf("%s: %v", name, err)

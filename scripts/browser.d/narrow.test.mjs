@@ -191,8 +191,8 @@ test("a page that came by plain HTTP copies too", async () => {
 });
 
 test("that was every page", async () => {
-  const sites = await Promise.all([".", "console", "public"].map((site) => readdir(path.join(process.env.PAGES, site, "templates"))));
+  const templates = (await readdir(process.env.PAGES, { recursive: true })).filter((file) => path.basename(path.dirname(file)) === "templates");
   const others = ["layout", "paper", "forms", "certificate", "keypart", "earlier", "opening", "unconfirmed"]; // the last five take several parties, or networks: public, sealed, setup and history.test.mjs have some
-  const all = sites.flat().map((file) => path.basename(file, ".html")).filter((name) => !others.includes(name) && !name.startsWith("parts"));
+  const all = templates.map((file) => path.basename(file, ".html")).filter((name) => !others.includes(name) && !name.startsWith("parts"));
   assert.deepEqual(all.filter((name) => !seen.has(name)), []);
 });

@@ -24,6 +24,9 @@ import (
 	"pyvnode/node/mail"
 	"pyvnode/node/records"
 	"pyvnode/node/web"
+	"pyvnode/node/web/console/meetings"
+	"pyvnode/node/web/console/members"
+	"pyvnode/node/web/console/votes"
 	"pyvnode/node/web/scripttest"
 )
 
@@ -164,7 +167,10 @@ func TestOfficeRoles(t *testing.T) {
 	t.Parallel()
 	s := listen(t, Options{Node: &auditedNode{}})
 	nobody, desk := s.login(t, "nobody", 0), s.login(t, "dora", users.Desk|users.Treasurer)
-	for _, r := range append(new(console).electionRoutes(), new(console).vaultRoutes()...) {
+	for _, r := range slices.Concat(new(votes.Handlers).Routes(), new(meetings.Handlers).Routes(), new(members.Handlers).Routes()) {
+		if strings.HasSuffix(r.Pattern, "/voters/passphrase") {
+			continue // treasurers may change it too
+		}
 		if r.Needs&^(users.Officer|users.Desk) != 0 || r.Needs == 0 {
 			t.Errorf("%s needs %v", r.Pattern, r.Needs)
 		}

@@ -10,7 +10,7 @@ import (
 	"pyvnode/node/access/users"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/web"
-	"pyvnode/node/web/console"
+	"pyvnode/node/web/console/feed"
 	"pyvnode/node/web/webtest"
 )
 
@@ -77,7 +77,7 @@ func TestEvents(t *testing.T) {
 	s.Post(s.Browser(), "/login", "name", "admin", "password", "guessed", "code", "000000").Want(t, http.StatusForbidden)
 	for found := false; !found; {
 		if lines := next().News.Log; lines != nil {
-			found = slices.ContainsFunc(lines.Rows, func(l console.LogLine) bool {
+			found = slices.ContainsFunc(lines.Rows, func(l feed.LogLine) bool {
 				return l.Message == "login refused" && l.Level == "warn" && l.Part == "web" && strings.HasPrefix(l.Details, "from=127.0.0.1 reason=")
 			})
 		}

@@ -6,7 +6,7 @@ import (
 )
 
 // menu returns the navigation: first what people come to do, then the pages about the node.
-func (c *console) menu() []web.MenuEntry {
+func menu() []web.MenuEntry {
 	return []web.MenuEntry{
 		{Page: "overview", Path: "/", Text: "menu.home", Icon: "home"},
 		{Page: "votes", Path: "/votes", Owns: "/elections", Text: "menu.votes", Icon: "vote", Needs: users.Officer | users.Desk},

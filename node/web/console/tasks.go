@@ -1,6 +1,8 @@
 package console
 
-import "pyvnode/node/problem"
+import (
+	"pyvnode/node/problem"
+)
 
 // taskPages maps each task to its page. The task's arguments are in braces, in the order of
 // [problem.ToDo].

@@ -4,9 +4,10 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
+
+	"pyvnode/node/web/console/books"
 )
 
 // TestTaskPages finds the route of every page on which a task is done.
@@ -21,7 +22,7 @@ func TestTaskPages(t *testing.T) {
 		if _, pattern := mux.Handler(httptest.NewRequest(http.MethodGet, path, nil)); pattern == "" {
 			t.Errorf("%s: there is no page %s", task, path)
 		}
-		if _, form, ok := strings.Cut(path, "/do/"); ok && !slices.ContainsFunc(entryForms, func(f entryForm) bool { return f.Name == form }) {
+		if _, form, ok := strings.Cut(path, "/do/"); ok && !books.HasForm(form) {
 			t.Errorf("%s: there is no form %s", task, path)
 		}
 	}

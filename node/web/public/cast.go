@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"io/fs"
 	"net/http"
 	"net/netip"
 	"slices"
@@ -42,7 +43,7 @@ type castingServer struct {
 func ListenForVotes(ctx context.Context, w web.Options, o Options, box BallotBox) (*web.Server, error) {
 	s := &castingServer{node: o.Node, box: box}
 	var err error
-	s.Server, err = web.Listen(ctx, w, web.Site{Name: "casting page", Public: true, Languages: locale.Languages(), Routes: s.routes(), Files: files})
+	s.Server, err = web.Listen(ctx, w, web.Site{Name: "casting page", Public: true, Languages: locale.Languages(), Routes: s.routes(), Files: []fs.FS{files}})
 	return s.Server, err
 }
 

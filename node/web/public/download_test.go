@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -32,7 +33,7 @@ func must(t testing.TB, err error) {
 func listen(t testing.TB, routes ...web.Route) *web.Server {
 	t.Helper()
 	o := web.Options{Listen: "127.0.0.1:0", Genesis: &ledger.Genesis{}, Log: slog.New(slog.DiscardHandler)}
-	s, err := web.Listen(t.Context(), o, web.Site{Name: "public pages", Public: true, Languages: []language.Tag{language.English}, Files: files, Routes: routes})
+	s, err := web.Listen(t.Context(), o, web.Site{Name: "public pages", Public: true, Languages: []language.Tag{language.English}, Files: []fs.FS{files}, Routes: routes})
 	must(t, err)
 	return s
 }

@@ -2,6 +2,7 @@ package public
 
 import (
 	"context"
+	"io/fs"
 	"net/http"
 	"slices"
 	"strings"
@@ -126,7 +127,7 @@ func (s *server) sendPaper(x *web.Exchange, p *published.Published, file string)
 }
 
 func printPaper(g *ledger.Genesis, page string, data any, tag language.Tag) ([]byte, error) {
-	return web.Paper(web.Site{Files: files}, g, tag, page, data)
+	return web.Paper(web.Site{Files: []fs.FS{files}}, g, tag, page, data)
 }
 
 // Paper returns a ballot's [Minutes] or [Certificate] as a standalone file. The language defaults

@@ -5,6 +5,7 @@ import (
 	"embed"
 	"errors"
 	"io"
+	"io/fs"
 	"os"
 	"slices"
 
@@ -107,7 +108,7 @@ func (s *server) site(dir string) web.Site {
 	return web.Site{
 		Name: "public pages", Public: true, Languages: locale.Languages(), Routes: s.routes(),
 		Menu:  []web.MenuEntry{{Page: "home", Path: "/"}, {Page: "check", Path: "/check"}},
-		Files: files,
+		Files: []fs.FS{files},
 		Close: func() error { return os.RemoveAll(dir) },
 	}
 }

@@ -1,6 +1,7 @@
 package public
 
 import (
+	"io/fs"
 	"testing"
 
 	"pyvnode/node/text/locale"
@@ -10,5 +11,5 @@ import (
 
 func TestTemplates(t *testing.T) {
 	t.Parallel()
-	scripttest.Templates(t, web.Site{Languages: locale.Languages(), Files: files})
+	scripttest.Templates(t, web.Site{Languages: locale.Languages(), Files: []fs.FS{files}})
 }

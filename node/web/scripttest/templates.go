@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,9 +23,18 @@ func Templates(t testing.TB, site web.Site) {
 		t.Fatal(err)
 	}
 	defer func() { _ = s.Shutdown() }()
-	pages, err := fs.Glob(site.Files, "templates/*.html")
-	if err != nil || len(pages) == 0 {
-		t.Fatalf("no pages: %v", err)
+	var pages []string
+	for _, from := range site.Files {
+		found, _ := fs.Glob(from, "templates/*.html") // the pattern is valid
+		for _, file := range found {
+			if slices.Contains(pages, file) {
+				t.Errorf("two packages define %s", file)
+			}
+		}
+		pages = append(pages, found...)
+	}
+	if len(pages) == 0 {
+		t.Fatal("the site has no pages")
 	}
 	const missing = "no such part"
 	for _, file := range pages {

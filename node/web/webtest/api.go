@@ -16,7 +16,7 @@ import (
 	"pyvnode/node/localapi"
 	"pyvnode/node/nodetest"
 	"pyvnode/node/records"
-	"pyvnode/node/web/console"
+	"pyvnode/node/web/console/feed"
 	"pyvnode/node/web/webtest/apidoc"
 )
 
@@ -107,7 +107,7 @@ type News struct {
 			Rows []records.Listed
 			More int
 		}
-		Log *struct{ Rows []console.LogLine }
+		Log *struct{ Rows []feed.LogLine }
 	}
 	HTML map[string]string
 }

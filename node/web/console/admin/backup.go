@@ -1,0 +1,174 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"time"
+
+	"filippo.io/age"
+
+	"pyvnode/node/access/users"
+	"pyvnode/node/backup"
+	"pyvnode/node/health"
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/settings"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/site"
+)
+
+func (h *Handlers) backupRoutes() []web.Route {
+	routes := []web.Route{
+		{Pattern: "GET /backup", Handle: h.showBackup},
+		{Pattern: "GET /api/parts/backup", Quiet: true, Handle: h.followBackup},
+		{Pattern: "POST /backup", Handle: h.makeBackup},
+		{Pattern: "GET /backup/file", Handle: h.sendBackup},
+		{Pattern: "POST /backup/daily", Handle: h.backUpDaily},
+	}
+	for i := range routes {
+		routes[i].Needs = users.Admin
+	}
+	return routes
+}
+
+const (
+	// backupDir is the subdirectory of the data directory that holds a backup to download. Its
+	// secrets are encrypted with the passphrase.
+	backupDir = "backup-to-save"
+	backupJob = "backup"
+	// minPassphrase is the minimum length of a backup's passphrase.
+	minPassphrase = users.MinWebPassword
+)
+
+// backupData is what the page "backup" shows.
+type backupData struct {
+	Backups  *health.Backups // nil if there never was one
+	Job      *site.Job
+	Ready    time.Time // creation time of the backup that is ready to download; zero if there is none
+	Daily    string    // directory of the automatic backups
+	Fixed    bool      // the operator configured that outside the console
+	Key      string    // the key that decrypts the daily backups; shown once
+	Form     *web.Form
+	Enrolled bool // the user confirms with a code, and not with their password
+}
+
+func (h *Handlers) readBackup(*web.Exchange) (any, error) {
+	data := backupData{Backups: h.Node.Status().Backups, Job: h.Job(backupJob), Daily: h.Settings.Text(settings.BackupDir), Fixed: h.Settings.IsFixed(settings.BackupDir)}
+	if m, err := backup.Read(filepath.Join(h.Data, backupDir)); err == nil {
+		data.Ready = m.Time
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	return data, nil
+}
+
+func (h *Handlers) showBackup(x *web.Exchange) error { return h.showBackupWith(x, nil, "") }
+
+func (h *Handlers) showBackupWith(x *web.Exchange, form *web.Form, key string) error {
+	read, err := h.readBackup(x)
+	if err != nil {
+		return err
+	}
+	data, _ := read.(backupData)
+	data.Form, data.Key, data.Enrolled = form, key, x.User.Enrolled
+	return x.ShowPageAs(form.Status(), "backup", data)
+}
+
+func (h *Handlers) followBackup(x *web.Exchange) error {
+	return h.FollowParts(x, "backup", h.readBackup, "progress")
+}
+
+// verifyUser checks the code or password in a field. A backup contains the node's key, so an
+// unattended session must not be enough to get one.
+func verifyUser(x *web.Exchange, form *web.Form, name string) {
+	if form.Failed() { // do not use up the code
+		return
+	}
+	if err := x.VerifyUser(x.PostFormValue(name)); err != nil {
+		form.Fail(name, web.Sentence(explain.Error(err).Message))
+	}
+}
+
+// makeBackup creates a backup for the user to download.
+func (h *Handlers) makeBackup(x *web.Exchange) error {
+	form, passphrase := x.TypedForm(), x.PostFormValue("passphrase")
+	switch {
+	case len([]rune(passphrase)) < minPassphrase:
+		form.Fail("passphrase", x.Text("backup.short", "Least", minPassphrase))
+	case passphrase != x.PostFormValue("again"):
+		form.Fail("again", x.Text("unlock.differ"))
+	}
+	if verifyUser(x, form, "code"); form.Failed() {
+		return h.showBackupWith(x, form, "")
+	}
+	to, err := age.NewScryptRecipient(passphrase)
+	if err != nil {
+		return err
+	}
+	dir := filepath.Join(h.Data, backupDir)
+	err = h.StartJob(backupJob, h.JobWithJournal(x, "backup", "to be saved", func(ctx context.Context, p problem.Progress) (any, error) {
+		if err := os.RemoveAll(dir); err != nil { // it may have another passphrase
+			return nil, err
+		}
+		return h.Node.BackUp(ctx, dir, []age.Recipient{to}, p)
+	}))
+	if err != nil {
+		return err
+	}
+	return x.Redirect("/backup")
+}
+
+// sendBackup answers with the backup as one file.
+func (h *Handlers) sendBackup(x *web.Exchange) error {
+	dir := filepath.Join(h.Data, backupDir)
+	m, err := backup.Read(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return web.ErrNoPage
+	}
+	if err != nil {
+		return err
+	}
+	x.SetFileHeaders("backup "+site.FileName(m.Name)+" "+m.Time.Format(time.DateOnly)+".tar", "application/x-tar")
+	if err := backup.Pack(x.Context(), dir, x.LongAnswer()); err != nil {
+		h.Log.Warn("a backup was not saved completely", x.LogAttr(), "error", err)
+		panic(http.ErrAbortHandler) // so that the browser notices
+	}
+	return os.RemoveAll(dir)
+}
+
+// backUpDaily enables daily backups to another disk. It generates their decryption key and shows it
+// once.
+func (h *Handlers) backUpDaily(x *web.Exchange) error {
+	form := x.TypedForm()
+	dir := form.Value("dir")
+	if !filepath.IsAbs(dir) {
+		form.Fail("dir", x.Text("backup.relative"))
+	}
+	if verifyUser(x, form, "daily-code"); form.Failed() {
+		return h.showBackupWith(x, form, "")
+	}
+	key, err := age.GenerateX25519Identity()
+	if err != nil {
+		return err
+	}
+	err = h.WithJournal(x, "settings chosen", settings.BackupDir, dir, func() error {
+		test := filepath.Join(dir, ".pyvnode-can-write")
+		if err := os.WriteFile(test, nil, 0o600); err != nil {
+			return web.BadRequest("create the folder, and allow pyvnode to write there", "this folder cannot be written to: %v", errors.Unwrap(err))
+		}
+		if err := os.Remove(test); err != nil {
+			return err
+		}
+		return settings.Choose(h.Data, map[string]string{settings.BackupDir: dir, settings.BackupRecipients: key.Recipient().String()})
+	})
+	if err != nil {
+		form.FailWith("dir", err)
+		return h.showBackupWith(x, form, "")
+	}
+	h.Node.Restart()
+	return h.showBackupWith(x, nil, key.String())
+}

@@ -1,0 +1,39 @@
+package admin
+
+import (
+	"pyvnode/node/access/users"
+	"pyvnode/node/health"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/site"
+)
+
+// enrolUser generates a TOTP secret and shows it once. It asks before replacing an existing one.
+func (h *Handlers) enrolUser(x *web.Exchange) error {
+	name := x.PostFormValue("name")
+	if u, err := h.Users.User(x.Context(), name); err == nil && u.Enrolled && !site.IsConfirmed(x) {
+		return site.ShowStep(x, site.Step{Do: "administration.new-factor", Who: name, Of: x.Text("administration.title"), Back: "/administration", Changes: []string{x.Text("administration.factor-ends")}})
+	}
+	var e *users.Enrolment
+	err := h.changeUser(x, "user enrol", name, "", func() (err error) {
+		e, err = h.Users.Enrol(x.Context(), name)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return x.ShowPage("enrolment", e)
+}
+
+// makeLoginCode makes a one-time code for a user, and shows it.
+func (h *Handlers) makeLoginCode(x *web.Exchange) error {
+	name := x.PostFormValue("name")
+	var login *health.WebLogin
+	err := h.WithJournal(x, "web login", name, "", func() (err error) {
+		login, err = h.LoginCode(x.Context(), name)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return x.ShowPage("onetime", login)
+}

@@ -1,0 +1,211 @@
+package api
+
+import (
+	"bufio"
+	"context"
+	"encoding"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pyvnode/node/ballots"
+	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/operations"
+	"pyvnode/node/problem"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/bookpage"
+	"pyvnode/node/web/console/site"
+)
+
+// operationRoute is the HTTP route of an entry in a table of operations.
+type operationRoute struct {
+	web.Route
+	summary       string
+	input, output reflect.Type
+	streams       bool
+}
+
+// operationRoutes returns the routes that the API shares with the local socket.
+func (h *Handlers) operationRoutes() []operationRoute {
+	return slices.Concat(
+		routesOf(h, operations.Elections(), h.Elections),
+		routesOf(h, operations.Meetings(), func(x *web.Exchange) ballots.Meetings { return ballots.MeetingsOf(h.Elections(x)) }),
+		routesOf(h, operations.Books(), func(x *web.Exchange) books.Books {
+			return unnamedBooks{books.WithWarnings(h.Books(x)), h.Treasuries, x}
+		}),
+	)
+}
+
+// unnamedBooks keeps the names in API requests out of the ledger.
+type unnamedBooks struct {
+	books.Books
+	treasuries *bookpage.Treasuries
+	request    *web.Exchange
+}
+
+func (b unnamedBooks) Act(ctx context.Context, a books.BookAct, p problem.Progress) (done *books.BookActed, err error) {
+	if !treasury.HasPrivateNames(&a) { // using the vault would keep it from locking itself
+		return b.Books.Act(ctx, a, p)
+	}
+	err = b.treasuries.WithNames(b.request, func(t *treasury.Treasury) error {
+		done, err = t.ActUnnamed(ctx, a, p)
+		return err
+	})
+	return done, err
+}
+
+func (b unnamedBooks) Search(ctx context.Context, q books.EntriesQuestion, p problem.Progress) (*books.BookEntries, error) {
+	return books.Search(ctx, b.Books, q, p)
+}
+
+// routesOf returns the routes of a table. service returns the service as the request's user.
+func routesOf[T any](h *Handlers, table operations.Table[T], service func(*web.Exchange) T) (routes []operationRoute) {
+	for _, op := range table {
+		method, path, ok := strings.Cut(op.Route, " ")
+		if !ok {
+			continue
+		}
+		r := web.Route{Pattern: method + " /api/v1" + path, Query: op.Query, Needs: op.Needs}
+		if method == http.MethodPost {
+			r.MaxBody = min(op.MaxBody, web.MaxUpload)
+		}
+		r.Handle = func(x *web.Exchange) error {
+			in := op.NewInput()
+			if err := readInput(x, op.Spec, in); err != nil {
+				return err
+			}
+			run := func(each func(any) error) error { return op.Call(service(x), x.Context(), in, nil, each) }
+			switch {
+			case !op.Streams:
+				return run(func(out any) error { return h.sendOutput(x, out) })
+			case op.Output.Kind() == reflect.String:
+				return streamText(x, run)
+			}
+			return streamRows(x, run)
+		}
+		routes = append(routes, operationRoute{r, op.Summary, op.Input, op.Output, op.Streams})
+	}
+	return routes
+}
+
+// readInput fills the struct that in points to from the request's body, path and query.
+func readInput(x *web.Exchange, s operations.Spec, in any) error {
+	if x.Method == http.MethodPost {
+		if err := x.ReadJSON(in); err != nil {
+			return err
+		}
+	}
+	query, parameters, input := x.URL.Query(), strings.Fields(s.Query), reflect.ValueOf(in).Elem()
+	if slices.Contains(parameters, "rows") {
+		p, err := x.ReadPaging()
+		if err != nil {
+			return err
+		}
+		query.Set("rows", strconv.Itoa(p.Rows))
+	}
+	if !query.Has("earlier") { // lists cover the whole chain by default
+		query.Set("earlier", "true")
+	}
+	for _, field := range reflect.VisibleFields(input.Type()) {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		text := x.PathValue(name)
+		if slices.Contains(parameters, name) {
+			text = query.Get(name)
+		}
+		if text == "" {
+			continue
+		}
+		if err := setField(input.FieldByIndex(field.Index), text); err != nil {
+			return web.BadRequest("see /api/v1/openapi.json", "%s %v", name, err)
+		}
+	}
+	return nil
+}
+
+// setField parses text into a field. Its errors complete a sentence about the parameter.
+func setField(field reflect.Value, text string) error {
+	if u, ok := field.Addr().Interface().(encoding.TextUnmarshaler); ok {
+		if err := u.UnmarshalText([]byte(text)); err != nil {
+			return fmt.Errorf("is not valid: %w", err)
+		}
+		return nil
+	}
+	switch field.Kind() {
+	case reflect.Bool:
+		b, err := strconv.ParseBool(text)
+		if err != nil {
+			return errors.New("is neither true nor false")
+		}
+		field.SetBool(b)
+	case reflect.Int:
+		n, err := strconv.ParseUint(text, 10, 30)
+		if err != nil {
+			return errors.New("is not a number from 0 to 1,000,000,000")
+		}
+		field.SetInt(int64(n))
+	default:
+		field.SetString(text)
+	}
+	return nil
+}
+
+// sendOutput responds with an operation's only output.
+func (h *Handlers) sendOutput(x *web.Exchange, out any) error {
+	if acted, ok := out.(*ballots.Acted); ok {
+		return x.SendJSON(acted.With(h.Commands))
+	}
+	if list := reflect.ValueOf(out); list.Kind() == reflect.Slice {
+		if list.IsNil() {
+			out = []struct{}{}
+		}
+		return x.SendRows(out)
+	}
+	return x.SendJSON(out)
+}
+
+// streamText responds with the concatenated outputs as a file.
+func streamText(x *web.Exchange, run func(each func(any) error) error) error {
+	return stream(x, func() { x.SetFileHeaders("export.txt", "text/plain; charset=utf-8") }, func(w io.Writer) error {
+		return run(func(part any) error {
+			_, err := io.WriteString(w, part.(string))
+			return err
+		})
+	})
+}
+
+// streamRows responds with all outputs as the rows of one page, without holding them in memory.
+func streamRows(x *web.Exchange, run func(each func(any) error) error) error {
+	return stream(x, func() { x.Answer.Header().Set("Content-Type", "application/json") }, func(w io.Writer) error {
+		rows, separator := json.NewEncoder(w), ""
+		_, _ = io.WriteString(w, `{"rows":[`) // a buffered writer repeats its error
+		err := run(func(row any) error {
+			_, _ = io.WriteString(w, separator)
+			separator = ","
+			return rows.Encode(row)
+		})
+		_, _ = io.WriteString(w, "]}\n")
+		return err
+	})
+}
+
+// stream responds with everything that write writes. begin sets the headers before the first byte
+// is sent, so that an early error still gets its usual response.
+func stream(x *web.Exchange, begin func(), write func(io.Writer) error) error {
+	response := &site.LazyResponse{Exchange: x, Begin: begin}
+	w := bufio.NewWriterSize(response, 32<<10)
+	err := write(w)
+	if err == nil {
+		err = w.Flush()
+	}
+	if err != nil && response.Started {
+		panic(http.ErrAbortHandler) // so that the client notices
+	}
+	return err
+}

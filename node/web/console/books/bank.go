@@ -1,0 +1,334 @@
+package books
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/base64"
+	"errors"
+	"path/filepath"
+	"strings"
+
+	"pyvnode/ledger/jsonlimit"
+	"pyvnode/ledger/record"
+	"pyvnode/node/books"
+	"pyvnode/node/books/bank"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/text/sheet"
+	"pyvnode/node/vault"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/site"
+)
+
+const importsShown = 12
+
+// importing names the job that books a statement.
+func importing(book record.ContentID) string { return "statement " + book.String() }
+
+func (h *Handlers) readBankPage(x *web.Exchange) (any, error) {
+	b, err := h.bookOf(x, "bank")
+	if err != nil {
+		return nil, err
+	}
+	if !b.Own {
+		return nil, web.ErrNoPage
+	}
+	return &bankData{bookData: b, Job: h.Job(importing(b.ID))}, nil
+}
+
+func (h *Handlers) showBank(x *web.Exchange) error {
+	read, err := h.readBankPage(x)
+	if err != nil {
+		return err
+	}
+	data, _ := read.(*bankData)
+	return h.showBankWith(x, data, nil)
+}
+
+// showBankWith shows the upload form, with the latest imports and the rules if the vault is unlocked.
+func (h *Handlers) showBankWith(x *web.Exchange, data *bankData, form *web.Form) (err error) {
+	if data.Form, data.Unlock = form, h.UnlockPrompt(form); data.Unlock == nil {
+		err = h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
+			q := data.question()
+			rules, err := t.Rules(x.Context(), q, nil)
+			if err != nil {
+				return err
+			}
+			imports, err := t.Imports(x.Context(), q, nil)
+			if err != nil {
+				return err
+			}
+			data.Imports = imports[:min(len(imports), importsShown)]
+			for _, r := range rules.Rules {
+				data.Rules = append(data.Rules, shownRule{r, textOf(r.What), map[string]string{treasury.CameIn: "bank.came-in", treasury.Left: "bank.went-out"}[r.Way]})
+			}
+			return nil
+		})
+	}
+	if err != nil && !errors.Is(err, vault.ErrLocked) {
+		return err
+	}
+	return x.ShowPageAs(form.Status(), "bank", data)
+}
+
+func (h *Handlers) followBank(x *web.Exchange) error {
+	return h.FollowParts(x, "bank", h.readBankPage, "booking")
+}
+
+// rowsTyped returns the rows of a form's table, from the repeated fields with the given prefix.
+func rowsTyped(x *web.Exchange, prefix string, names ...string) (rows []map[string]string) {
+	for _, name := range names {
+		for i, text := range x.PostForm[prefix+name] {
+			if i == len(rows) {
+				rows = append(rows, map[string]string{})
+			}
+			rows[i][name] = vault.Clean(text)
+		}
+	}
+	return rows
+}
+
+func answerTyped(row map[string]string) treasury.Answer {
+	return treasury.Answer{What: row["what"], Who: row["who"], Account: row["account"], Fund: row["fund"], Category: row["category"], Settles: row["settles"]}
+}
+
+// applyChoice applies the answer to a line's question to its row. It reports false if the question
+// was not answered, so that it is asked again.
+func applyChoice(row map[string]string, choice string) bool {
+	switch doubt := row["doubt"]; {
+	case doubt == treasury.DoubtFund:
+		row["fund"] = cmp.Or(choice, row["fund"])
+	case doubt == treasury.DoubtDuplicate && choice == "yes":
+		row["what"] = treasury.AsSkipped
+	case doubt == treasury.DoubtApproved && choice == "no":
+		row["settles"] = ""
+	case doubt != "":
+		return choice != "" || row["what"] == treasury.AsSkipped
+	}
+	return true
+}
+
+// readStatementForm reads the import options from the form.
+func (h *Handlers) readStatementForm(x *web.Exchange) (*bankData, error) {
+	read, err := h.readBankPage(x)
+	if err != nil {
+		return nil, err
+	}
+	data, _ := read.(*bankData)
+	data.Typed = treasury.Importing{BookQuestion: books.BookQuestion{Book: data.ID.String()}, Account: x.PostFormValue("account"), Fund: x.PostFormValue("fund"),
+		From: x.PostFormValue("from"), To: x.PostFormValue("to"), Category: x.PostFormValue("category"), Alike: x.PostFormValue("alike") != "", AskPerLine: true}
+	data.Read = bank.Mapping{Dates: sheet.DateOrder(x.PostFormValue("dates")), Decimal: x.PostFormValue("decimal"), Out: strings.TrimSpace(x.PostFormValue("left")), Number: strings.TrimSpace(x.PostFormValue("number"))}
+	data.Read.Options = func(o problem.Option, values ...string) string { return fieldFor(x, o, values) }
+	data.Map, data.Transfers = strings.TrimSpace(x.PostFormValue("map")), strings.TrimSpace(x.PostFormValue("transfer"))
+	each := func(typed string) []string { return strings.FieldsFunc(typed, func(r rune) bool { return r == ';' }) }
+	var ok bool
+	if data.Read.Columns, ok = bank.ReadColumns(each(data.Map)); !ok {
+		return nil, web.BadRequest("write each column as Heading=amount, with semicolons between them", "the list of columns cannot be read")
+	}
+	if data.Read.Transfers, ok = bank.ReadPairs(each(data.Transfers)); !ok {
+		return nil, web.BadRequest("write each as Words=Account, with semicolons between them", "the list of transfers cannot be read")
+	}
+	if answers := x.PostFormValue("answered"); answers != "" && jsonlimit.Unmarshal([]byte(answers), &data.answered) != nil {
+		return nil, web.BadRequest("choose the file again", "the answers came back incomplete")
+	}
+	data.Read.AnyDate, data.Read.Profiles = x.PostFormValue("any-date") != "", filepath.Join(h.Data, bank.ProfilesDir)
+	for _, row := range rowsTyped(x, "line-", "ref", "mark", "what", "who", "account", "fund", "category", "settles", "doubt") {
+		if !applyChoice(row, x.PostFormValue("choice-"+row["ref"])) {
+			continue
+		}
+		if data.Typed.Answers == nil {
+			data.Typed.Answers = map[string]treasury.Answer{}
+		}
+		data.Typed.Answers[row["ref"]] = answerTyped(row).Since(row["mark"])
+	}
+	return data, nil
+}
+
+// fieldFor names the form field that corresponds to an import option, for use in hints.
+func fieldFor(x *web.Exchange, o problem.Option, values []string) string {
+	label, value := map[problem.Option]string{bank.SayColumns: "bank.map", bank.SayOut: "bank.left", bank.SayDecimal: "bank.decimal", bank.SayDates: "bank.dates", bank.SayNumber: "bank.number", bank.SayTransfer: "bank.transfer",
+		bank.SayAnyDate: "bank.any-date", treasury.SayAlike: "bank.also-alike", treasury.SayReverse: "bank.reverse"}[o], strings.Join(values, "; ")
+	if label == "" { // only a question's buttons give this option
+		return value
+	}
+	switch value {
+	case string(sheet.DayFirst):
+		value = x.Text("list.day")
+	case string(sheet.MonthFirst):
+		value = x.Text("list.month")
+	case ".":
+		value = "1250"
+	case ",":
+		value = "1.25"
+	case "":
+		return "“" + x.Text(label) + "”"
+	}
+	return value + " under “" + x.Text(label) + "”"
+}
+
+// importStatement books a statement or does a dry run. A real import saves the mapping for the
+// account.
+func (h *Handlers) importStatement(ctx context.Context, d *bankData, books books.Books, raw []byte, p problem.Progress) (out *treasury.ImportedStatement, err error) {
+	kept, err := bank.Mappings(h.Data)
+	if err != nil {
+		return nil, err
+	}
+	derive, err := h.Deriver()
+	if err != nil {
+		return nil, err
+	}
+	m := kept[d.Typed.Account].With(d.Read).With(d.answered)
+	m.Options = d.Read.Options
+	err = h.Vault.Use(func(open *vault.Vault) error {
+		out, err = (&treasury.Treasury{Books: books, Vault: open}).Import(ctx, d.Typed, bytes.NewReader(raw), m, &derive, p)
+		return err
+	})
+	if out != nil && !d.Typed.DryRun {
+		err = errors.Join(err, bank.Keep(h.Data, d.Typed.Account, m))
+	}
+	return out, err
+}
+
+// statementSent returns the form's statement, from an upload or from the hidden field.
+func (h *Handlers) statementSent(x *web.Exchange) ([]byte, error) {
+	back := x.PostFormValue("list")
+	if back == "" {
+		return site.ReadUpload(x, "list")
+	}
+	raw, err := base64.StdEncoding.DecodeString(back)
+	if err != nil {
+		return nil, web.BadRequest("choose the file again", "the statement came back incomplete")
+	}
+	return raw, nil
+}
+
+// checkStatement previews an uploaded statement.
+func (h *Handlers) checkStatement(x *web.Exchange) error {
+	data, err := h.readStatementForm(x)
+	if err != nil {
+		return err
+	}
+	form := x.TypedForm()
+	if site.HasUpload(x) { // later steps have the file in a field, and are repeated after unlocking
+		h.UnlockWith(x, form)
+	}
+	raw, err := h.statementSent(x)
+	if err != nil {
+		form.FailWith("list", err)
+	}
+	if form.Failed() {
+		return h.showBankWith(x, data, form)
+	}
+	data.Answering = form.Has("step", "answer")
+	return h.tryStatement(x, data, raw)
+}
+
+// tryStatement shows the result of a dry run.
+func (h *Handlers) tryStatement(x *web.Exchange, data *bankData, raw []byte) (err error) {
+	data.List, data.Typed.DryRun = base64.StdEncoding.EncodeToString(raw), true
+	if data.Found, err = h.importStatement(x.Context(), data, h.Books(x), raw, nil); err != nil {
+		if !isInputError(err) {
+			return err
+		}
+		data.Problem = explain.Error(err)
+	}
+	if errors.As(err, &data.Question) {
+		data.Problem = nil
+	}
+	if data.Found != nil && data.Found.Planned() {
+		if data.Waiting = data.Found.Sum().Wrong; data.Waiting > 0 {
+			data.Problem = nil
+		}
+	}
+	if data.Answering = data.Answering && data.Found != nil && data.Problem == nil; data.Answering {
+		if err := h.Treasuries.WithVault(x, func(t *treasury.Treasury) error { return data.describeLikes(x, t) }); err != nil {
+			return err
+		}
+	}
+	return x.ShowPage("bank", data)
+}
+
+// bookStatement books a previewed statement in a background job. If a line cannot be booked as
+// classified, it first shows the page again and asks.
+func (h *Handlers) bookStatement(x *web.Exchange) error {
+	data, err := h.readStatementForm(x)
+	if err != nil {
+		return err
+	}
+	raw, err := h.statementSent(x)
+	if err != nil {
+		return err
+	}
+	if h.Vault.Locked() {
+		return vault.ErrLocked
+	}
+	data.Typed.DryRun = true
+	if found, err := h.importStatement(x.Context(), data, h.Books(x), raw, nil); err != nil && (found == nil || x.PostFormValue("do") != "others") {
+		data.Asks, data.Answering = found != nil, true
+		return h.tryStatement(x, data, raw)
+	}
+	data.Typed.DryRun = false
+	books := h.Node.Books(h.Writer(x))
+	err = h.StartJob(importing(data.ID), h.JobWithJournal(x, "book import", data.ID.String(), func(ctx context.Context, p problem.Progress) (any, error) {
+		return h.importStatement(ctx, data, books, raw, p)
+	}))
+	if err != nil && err != site.ErrJobRunning {
+		return err
+	}
+	return x.Redirect("/books/" + data.ID.String() + "/import")
+}
+
+// reverseImport reverses a whole import. It continues when the user leaves the page.
+func (h *Handlers) reverseImport(x *web.Exchange) error {
+	b, err := h.bookOf(x, "bank")
+	if err != nil {
+		return err
+	}
+	if h.Vault.Locked() {
+		return vault.ErrLocked
+	}
+	id, writing := x.PostFormValue("import"), h.Node.Books(h.Writer(x))
+	err = h.StartJob(importing(b.ID), h.JobWithJournal(x, "book import", b.ID.String(), func(ctx context.Context, p problem.Progress) (done any, err error) {
+		err = h.Vault.Use(func(open *vault.Vault) (err error) {
+			done, err = (&treasury.Treasury{Books: writing, Vault: open}).ReverseImport(ctx, books.BookQuestion{Book: b.ID.String()}, id, false, p)
+			return err
+		})
+		return done, err
+	}))
+	if err != nil {
+		return err
+	}
+	return x.Redirect("/books/" + b.ID.String() + "/import")
+}
+
+// changeRules replaces all rules with those of the form.
+func (h *Handlers) changeRules(x *web.Exchange) error {
+	b, err := h.bookOf(x, "bank")
+	if err != nil {
+		return err
+	}
+	if err := x.ParseForm(); err != nil {
+		return err
+	}
+	var rules []treasury.Rule
+	for _, row := range rowsTyped(x, "rule-", "says", "way", "what", "who", "account", "fund", "category") {
+		if row["says"] == "" {
+			continue
+		}
+		r := treasury.Rule{Says: row["says"], Way: row["way"], Who: row["who"], Answer: answerTyped(row)}
+		r.Answer.Who = ""
+		rules = append(rules, r)
+	}
+	err = h.WithJournal(x, "book rules", b.ID.String(), "", func() error {
+		return h.Treasuries.WithVault(x, func(t *treasury.Treasury) error {
+			_, err := t.SetRules(x.Context(), b.question(), rules, nil)
+			return err
+		})
+	})
+	if err != nil {
+		return err
+	}
+	return x.Redirect("/books/" + b.ID.String() + "/import")
+}

@@ -1,0 +1,25 @@
+package books
+
+import (
+	"reflect"
+	"testing"
+
+	"pyvnode/node/books"
+)
+
+// A field that its form's builder does not read would silently drop the user's input.
+func TestEveryEntryFieldIsUsed(t *testing.T) {
+	in := bookData{BookBalance: new(books.BookBalance)}
+	for _, form := range entryForms {
+		empty, _ := (&entryData{entryForm: form, Book: in}).act()
+		for _, f := range form.Fields {
+			typed := map[string]string{f.Name: "x", "named": "on"}
+			if f.Kind == kindParts {
+				typed[rowsField], typed[partCell("amount", 0)] = "1", "5"
+			}
+			if act, _ := (&entryData{entryForm: form, Book: in, Typed: typed}).act(); reflect.DeepEqual(act, empty) {
+				t.Errorf("form %s ignores its field %s", form.Name, f.Name)
+			}
+		}
+	}
+}

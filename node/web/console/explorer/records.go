@@ -1,0 +1,79 @@
+package explorer
+
+import (
+	"fmt"
+	"html/template"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"pyvnode/node/health"
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/records"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/feed"
+)
+
+// recordsData is what the page "records" shows.
+type recordsData struct {
+	Ref     string // as it was typed
+	Problem *problem.Problem
+	Kind    string // the kind to show; empty for all
+	Kinds   []health.KindInfo
+	Found   *feed.Rows[records.Listed]
+	Next    uint64 // where the next page begins; 0 at the end
+}
+
+func (h *Handlers) showRecords(x *web.Exchange) error {
+	q := x.URL.Query()
+	data := recordsData{Ref: strings.TrimSpace(q.Get("ref")), Kind: q.Get("kind")}
+	if data.Ref != "" {
+		ref, err := records.ParseReference(data.Ref)
+		if err == nil {
+			var p records.Presence
+			if p, err = h.Reader().Have(x.Context(), ref, ""); err == nil && p.Held {
+				return x.Redirect("/record?ref=" + url.QueryEscape(data.Ref))
+			}
+		}
+		data.Problem = &problem.Problem{Message: x.Text("records.missing"), Hint: x.Text("records.missing-hint")}
+		if err != nil {
+			data.Problem = explain.Error(err)
+		}
+	}
+	p, err := x.ReadPaging()
+	if err != nil {
+		return err
+	}
+	r := h.Reader()
+	if data.Kinds, _, err = r.Kinds(x.Context(), web.MaxRows); err != nil {
+		return err
+	}
+	data.Found = &feed.Rows[records.Listed]{}
+	if data.Kind == "" {
+		data.Found.Rows, data.Found.More, err = r.Newest(x.Context(), p.Rows)
+	} else {
+		var before uint64
+		if p.After != "" {
+			if before, err = strconv.ParseUint(p.After, 10, 64); err != nil {
+				return &problem.Problem{Class: problem.ClassUsage, Reason: "usage", Message: "after is not a place in this list", Hint: "start from its first page"}
+			}
+		}
+		data.Found.Rows, data.Next, err = r.Arrived(x.Context(), data.Kind, before, p.Rows)
+	}
+	if err != nil {
+		return err
+	}
+	return x.ShowPage("records", data)
+}
+
+// StandingText renders an entry's confirmation state for a table cell.
+func StandingText(s *records.Standing) (template.HTML, error) {
+	switch {
+	case s.State == records.Confirmed:
+		return web.StateText(health.Good, s.State)
+	case s.Lapsed:
+		return web.StateText(health.Warn, "confirmed before")
+	}
+	return web.StateText(health.None, fmt.Sprintf("%s, %d of %d", s.State, s.Backers, s.Cosigners))
+}

@@ -1,0 +1,54 @@
+package home
+
+import (
+	"embed"
+	"sync/atomic"
+
+	"pyvnode/node/access/users"
+	"pyvnode/node/books"
+	"pyvnode/node/network/founding"
+	"pyvnode/node/records/intake"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/ballotpage"
+	"pyvnode/node/web/console/bookpage"
+	"pyvnode/node/web/console/site"
+	"pyvnode/node/web/console/tasklist"
+)
+
+// Files holds the package's templates and texts.
+//
+//go:embed templates/*.html texts/*.json
+var Files embed.FS
+
+// Node is the part of the running node that this package uses.
+type Node interface {
+	Books(*intake.Writer) books.Books
+	Founding() *founding.Service
+	// Vacant reports whether the node has no chosen network and no records.
+	Vacant() bool
+}
+
+// Handlers serves the package's routes.
+type Handlers struct {
+	*site.Site
+	Node       Node
+	Users      *users.Accounts
+	Ballots    *ballotpage.Loader
+	Tasks      *tasklist.Lister
+	Treasuries *bookpage.Treasuries
+	// SettingUp reports whether the node still needs a network.
+	SettingUp func() bool
+
+	keySaved atomic.Pointer[bool] // nil until the journal has been searched
+}
+
+// Routes returns the package's pages and forms.
+func (h *Handlers) Routes() []web.Route {
+	return []web.Route{
+		{Pattern: "GET /{$}", Handle: h.showOverview},
+		{Pattern: "GET /api/parts/home", Quiet: true, Handle: h.followOverview},
+		{Pattern: "GET /find", Handle: h.find},
+		{Pattern: "POST /find", Handle: h.find},
+		{Pattern: "POST /overview/key-saved", Needs: users.Admin, Handle: h.confirmKeySaved},
+	}
+}

@@ -1,0 +1,193 @@
+package home
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"pyvnode/ledger/book"
+	"pyvnode/ledger/election"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
+	"pyvnode/node/ballots"
+	"pyvnode/node/books"
+	"pyvnode/node/health"
+	"pyvnode/node/problem"
+	"pyvnode/node/web"
+)
+
+// overviewData is the data of the home page, "overview".
+type overviewData struct {
+	Status             *health.Status
+	Partners           partnerSummary
+	Officer, Treasurer bool
+	Admin              bool
+
+	Waiting     []pendingTask
+	Warnings    []health.Warning
+	FirstBackup bool // there are records, but no copy of the node's key
+	OfferFactor bool // the user logs in with a password alone
+
+	SeesVotes bool
+	Votes     []ballots.ListedBallot
+	Books     []homeBook
+	Partial   bool // votes or books are missing, because counting them takes too long
+}
+
+// Needed returns the number of things that need the user.
+func (d overviewData) Needed() int {
+	n := len(d.Waiting) + len(d.Warnings)
+	if d.FirstBackup {
+		n++
+	}
+	return n
+}
+
+// partnerSummary counts the other parties for the status line.
+type partnerSummary struct {
+	All, Offline int
+	Confirming   bool // some of them are cosigners
+	Behind       int  // cosigners that have not confirmed all entries of this node
+}
+
+func summarisePartners(s *health.Status) (sum partnerSummary) {
+	for _, p := range s.Named {
+		if p.Own {
+			continue
+		}
+		sum.All++
+		sum.Confirming = sum.Confirming || p.Cosigner
+		if p.Away != nil || p.Silent != nil || s.Peers == 0 {
+			sum.Offline++
+		}
+		if p.Unvouched > 0 {
+			sum.Behind++
+		}
+	}
+	return sum
+}
+
+// homeBook is a book and its balance.
+type homeBook struct {
+	books.ListedBook
+	Balance *books.BookBalance
+}
+
+// The numbers of votes and books that the home page shows.
+const homeVotes, homeBooks = 6, 4
+
+func (h *Handlers) showOverview(x *web.Exchange) error {
+	data, err := h.readOverview(x)
+	if err != nil {
+		return err
+	}
+	return x.ShowPage("overview", data)
+}
+
+func (h *Handlers) followOverview(x *web.Exchange) error {
+	return h.FollowParts(x, "overview", h.readOverview, "home")
+}
+
+func (h *Handlers) readOverview(x *web.Exchange) (_ any, err error) {
+	s := h.Status()
+	data := overviewData{
+		Status: s, Partners: summarisePartners(s), OfferFactor: !x.User.Enrolled, SeesVotes: x.HasRole(users.Officer | users.Desk),
+		Officer: x.HasRole(users.Officer), Treasurer: x.HasRole(users.Treasurer), Admin: x.HasRole(users.Admin),
+	}
+	if data.Waiting, err = h.waitingFor(x, s); err != nil {
+		return nil, err
+	}
+	if data.Admin && h.SettingUp() {
+		data.Waiting = append(data.Waiting, pendingTask{Do: x.Text("overview.set-up"), Path: "/setup", Of: x.Text("overview.vacant"), What: x.Text("overview.vacant-hint")})
+	}
+	data.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(w health.Warning) bool {
+		return data.Admin && w.ToDo != nil && w.ToDo.Task == problem.BackUp // it is among the pending tasks
+	})
+	if data.Admin && s.Records > 0 {
+		saved, err := h.isKeySaved(x.Context(), s)
+		if err != nil {
+			return nil, err
+		}
+		data.FirstBackup = !saved
+	}
+	ctx, cancel := context.WithTimeout(x.Context(), waitingTime)
+	defer cancel()
+	if data.SeesVotes && holdsKind(s, election.KindBallot) {
+		data.Votes, err = currentVotes(ctx, h.Elections(x))
+	}
+	if data.Treasurer && holdsKind(s, book.Kind) && err == nil {
+		data.Books, err = currentBooks(ctx, h.Books(x))
+	}
+	if data.Partial = err != nil; data.Partial && ctx.Err() == nil {
+		return nil, err
+	}
+	return data, nil
+}
+
+// holdsKind reports whether the ledger may have records of a kind. The status lists only the most
+// numerous kinds.
+func holdsKind(s *health.Status, kind string) bool {
+	return s.KindsAll > len(s.Kinds) || slices.ContainsFunc(s.Kinds, func(k health.KindInfo) bool { return k.Kind == kind })
+}
+
+// currentVotes returns the newest official ballots: first those under way, then those being
+// prepared, then closed ones.
+func currentVotes(ctx context.Context, e ballots.Elections) ([]ballots.ListedBallot, error) {
+	all, err := e.List(ctx, ballots.ListBallots{}, nil)
+	all = slices.DeleteFunc(all, func(b ballots.ListedBallot) bool { return !b.Official })
+	slices.Reverse(all)
+	rank := map[election.Phase]int{election.PhaseOpen: -1, election.PhaseClosing: -1, election.PhaseClosed: 1}
+	slices.SortStableFunc(all, func(a, b ballots.ListedBallot) int { return rank[a.Phase] - rank[b.Phase] })
+	return all[:min(len(all), homeVotes)], err
+}
+
+// currentBooks returns the newest official books that are still in use, those of this node first.
+func currentBooks(ctx context.Context, b books.Books) (shown []homeBook, err error) {
+	all, err := b.List(ctx, books.ListBooks{}, nil)
+	if err != nil {
+		return nil, err
+	}
+	all = slices.DeleteFunc(all, func(b books.ListedBook) bool { return !b.Official || b.Continued })
+	slices.Reverse(all)
+	rank := map[bool]int{true: -1}
+	slices.SortStableFunc(all, func(a, b books.ListedBook) int { return rank[a.Own] - rank[b.Own] })
+	for _, one := range all[:min(len(all), homeBooks)] {
+		balance, err := b.Balance(ctx, books.BookQuestion{Book: one.ID.String()}, nil)
+		if err != nil {
+			return shown, err
+		}
+		shown = append(shown, homeBook{one, balance})
+	}
+	return shown, nil
+}
+
+// keySavedNote is the journal entry for an operator's confirmation that the key is backed up.
+const keySavedNote = "key saved elsewhere"
+
+// isKeySaved reports whether the node's key is in a backup, or an operator has confirmed a copy.
+// It searches the journal only once.
+func (h *Handlers) isKeySaved(ctx context.Context, s *health.Status) (bool, error) {
+	if s.Backups != nil && s.Backups.Last != nil && !s.Backups.Last.Secrets.IsZero() {
+		return true, nil
+	}
+	if saved := h.keySaved.Load(); saved != nil {
+		return *saved, nil
+	}
+	saved := false
+	for e, err := range h.Journal.Read(ctx, journal.Query{}) {
+		if err != nil && !errors.As(err, new(*journal.LineError)) {
+			return false, err
+		}
+		saved = saved || e.What == keySavedNote && e.Outcome == journal.Done
+	}
+	h.keySaved.CompareAndSwap(nil, &saved)
+	return saved, nil
+}
+
+func (h *Handlers) confirmKeySaved(x *web.Exchange) error {
+	if err := h.WithJournal(x, keySavedNote, "identity.pem", "", func() error { return nil }); err != nil {
+		return err
+	}
+	h.keySaved.Store(new(true))
+	return x.Redirect("/")
+}

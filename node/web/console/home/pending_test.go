@@ -1,0 +1,63 @@
+package home
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync/atomic"
+	"testing"
+
+	"golang.org/x/text/language"
+
+	"pyvnode/ledger"
+	"pyvnode/node/books"
+	"pyvnode/node/problem"
+	"pyvnode/node/records/intake"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/site"
+)
+
+// largeBooks are books that are only ever read to their end by somebody who does not give up.
+type largeBooks struct {
+	books.Books
+	read atomic.Int32
+}
+
+func (b *largeBooks) List(ctx context.Context, _ books.ListBooks, _ problem.Progress) ([]books.ListedBook, error) {
+	if _, hurried := ctx.Deadline(); hurried {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	b.read.Add(1)
+	return nil, nil
+}
+
+type nodeWithBooks struct {
+	Node
+	books books.Books
+}
+
+func (n *nodeWithBooks) Books(*intake.Writer) books.Books { return n.books }
+
+// TestLargeBooksAreRead: books that take longer than the overview waits are read in the background.
+func TestLargeBooksAreRead(t *testing.T) {
+	t.Parallel()
+	large := new(largeBooks)
+	o := web.Options{Listen: "127.0.0.1:0", Genesis: new(ledger.Genesis), Log: slog.New(slog.DiscardHandler)}
+	server, err := web.Listen(t.Context(), o, web.Site{Public: true, Languages: []language.Tag{language.English}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := &Handlers{Site: &site.Site{Server: server}, Node: &nodeWithBooks{books: large}}
+	late, cancel := context.WithTimeout(t.Context(), 0)
+	defer cancel()
+	if _, err := h.allProposals(late, large); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("the overview got %v, want it to give up", err)
+	}
+	if err := server.Shutdown(); err != nil { // waits for background jobs
+		t.Fatal(err)
+	}
+	if read := large.read.Load(); read != 1 {
+		t.Errorf("the books were read completely %d times, want once", read)
+	}
+}

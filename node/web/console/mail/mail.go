@@ -1,0 +1,33 @@
+package mail
+
+import (
+	"embed"
+	"slices"
+
+	"pyvnode/node/access/users"
+	"pyvnode/node/mail"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/site"
+)
+
+// Files holds the package's templates and texts.
+//
+//go:embed templates/*.html texts/*.json
+var Files embed.FS
+
+// Handlers serves the package's routes.
+type Handlers struct {
+	*site.Site
+	Mail *mail.Service
+}
+
+// Routes returns the package's pages and forms.
+func (h *Handlers) Routes() []web.Route {
+	return slices.Concat([]web.Route{
+		{Pattern: "GET /mail", Needs: mailUsers, Handle: func(x *web.Exchange) error { return h.showMailbox(x, mailboxData{}) }},
+		{Pattern: "POST /mail", Needs: users.Admin, Handle: h.saveMailbox},
+		{Pattern: "POST /mail/remove", Needs: users.Admin, Handle: h.removeMailbox},
+		{Pattern: "POST /mail/test", Needs: mailUsers, Handle: h.testMailbox},
+		{Pattern: "POST /mail/notices", Needs: mailUsers, Handle: h.saveNotices},
+	}, h.mailingRoutes())
+}

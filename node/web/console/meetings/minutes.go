@@ -1,0 +1,15 @@
+package meetings
+
+import (
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/ballotpage"
+)
+
+// ShowMinutes shows a meeting's results and minutes.
+func (h *Handlers) ShowMinutes(x *web.Exchange, b ballotpage.View) (err error) {
+	data := ballotpage.Minutes{View: b, PublicPage: h.Ballots.ResultPage(b)}
+	if data.Summary, err = h.Ballots.SummaryOf(x, b); err != nil {
+		return err
+	}
+	return x.ShowPage("minutes", data)
+}

@@ -1,0 +1,70 @@
+package members
+
+import (
+	"bytes"
+	"errors"
+
+	"pyvnode/node/ballots/members"
+	"pyvnode/node/problem"
+	"pyvnode/node/vault"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/peoplefile"
+)
+
+// memberImportData is the data of the page "memberimport", which updates the list from a file.
+type memberImportData struct {
+	peoplefile.Upload
+	Update *members.Update // nil before a file was read
+}
+
+// Shown is how many of the added, changed and missing members the page lists.
+func (memberImportData) Shown() int { return peoplefile.MaxRowsShown }
+
+func (h *Handlers) showMemberImport(x *web.Exchange) error {
+	form := web.NewForm()
+	return x.ShowPage("memberimport", memberImportData{Upload: peoplefile.Upload{Form: form, Unlock: h.UnlockPrompt(form)}})
+}
+
+// importMembers shows how a file differs from the member list, and applies the differences once the
+// user confirms them.
+func (h *Handlers) importMembers(x *web.Exchange) error {
+	file, raw, err := peoplefile.Read(h.Site, x)
+	if err != nil {
+		return err
+	}
+	data, form, applied := memberImportData{Upload: file}, file.Form, false
+	if form.Failed() {
+		return x.ShowPageAs(form.Status(), "memberimport", data)
+	}
+	err = h.Vault.Use(func(open *vault.Vault) error {
+		u, err := members.Compare(open, bytes.NewReader(raw), file.Options())
+		if err != nil {
+			return err
+		}
+		data.Update, data.Findings, data.Lapsed = u, u.Findings, u.Lapsed
+		if form.Value("apply") == "" {
+			return nil
+		}
+		if len(u.Missing) > 0 && form.Value("missing") == "" {
+			form.Fail("missing", x.Text("memberimport.missing-choose"))
+			return nil
+		}
+		if u.Asked > 0 && form.Value("agreed") == "" {
+			form.Fail("agreed", x.Text("list.agree-first"))
+			return nil
+		}
+		applied = true
+		return h.WithJournal(x, "members import", "", u.Summary(), func() error {
+			return u.Apply(x.Context(), open, form.Value("apply"), form.Value("missing") == "remove")
+		})
+	})
+	switch {
+	case errors.As(err, new(*problem.RefusedError)):
+		form.FailWith("list", err)
+	case err != nil:
+		return err
+	case applied:
+		return x.Redirect("/members?done=imported")
+	}
+	return x.ShowPageAs(form.Status(), "memberimport", data)
+}

@@ -1,0 +1,236 @@
+package network
+
+import (
+	"net/http"
+	"slices"
+
+	"pyvnode/ledger"
+	"pyvnode/node/access/users"
+	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/books"
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/records"
+	printed "pyvnode/node/text/paper"
+	"pyvnode/node/vault"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/site"
+)
+
+func (h *Handlers) earlierRoutes() []web.Route {
+	return slices.Concat(h.stolenKeyRoutes(), h.unconfirmedRoutes(), []web.Route{
+		{Pattern: "GET /earlier", Needs: users.Officer | users.Treasurer, Handle: h.showEarlier},
+		{Pattern: "POST /earlier/books/{book}", Needs: users.Treasurer, Handle: h.bringForward},
+		{Pattern: "POST /earlier/vault", MaxBody: 2 * web.MaxUpload, Needs: users.Officer | users.Treasurer, Handle: h.adoptVault},
+		{Pattern: "GET /earlier/vault", Needs: users.Officer | users.Treasurer, Handle: h.sendEarlierVault},
+		{Pattern: "GET /voters/vault", Needs: users.Officer, Handle: func(x *web.Exchange) error { return h.sendVault(x, h.Data) }},
+		{Pattern: "GET /books/{book}/opening", Needs: users.Treasurer, Handle: h.showOpening},
+		{Pattern: "POST /books/{book}/opening", Needs: users.Treasurer, Handle: h.confirmOpening},
+	})
+}
+
+// earlierData is the data of the page "earlier": the predecessor network and what can be carried
+// over from it.
+type earlierData struct {
+	Problem   *problem.Problem
+	Genesis   *ledger.Genesis // nil while the ledger is being fetched from other parties
+	Digest    ledger.Hash
+	Public    string // its public pages; empty without any
+	Ballots   []ballots.ListedBallot
+	Books     []books.ListedBook
+	Certified bool
+	Treasurer bool
+	Kept      bool // its vault is on this node
+	Adopted   int  // the number of people just imported
+	Done      bool
+}
+
+// lastLinkCertified reports whether the previous network's parties approved this one.
+func (h *Handlers) lastLinkCertified(x *web.Exchange) bool {
+	for e := range records.History(x.Context(), h.Reader()) {
+		return e.Certified()
+	}
+	return false
+}
+
+func (h *Handlers) earlierData(x *web.Exchange) (data earlierData, err error) {
+	before := h.Reader().Genesis().Predecessor
+	if before == nil {
+		return data, web.ErrNoPage
+	}
+	data.Digest, data.Treasurer = before.Digest, x.HasRole(users.Treasurer)
+	all := h.Node.Earlier()
+	if len(all) == 0 {
+		return data, nil
+	}
+	x.AllowMoreTime()
+	e := all[0]
+	data.Genesis, data.Kept, data.Certified = e.Genesis, vault.Exists(e.Data), h.lastLinkCertified(x)
+	if public := h.Node.Status().Public; public != "" {
+		data.Public = public + "/earlier/" + e.Genesis.Network().Short()
+	}
+	listed, err := e.Ballots.List(x.Context(), ballots.ListBallots{}, nil)
+	if err != nil {
+		return data, err
+	}
+	for _, b := range slices.Backward(listed) {
+		if b.Official {
+			data.Ballots = append(data.Ballots, b)
+		}
+	}
+	data.Books, err = h.Books(x).List(x.Context(), books.ListBooks{Earlier: true}, nil)
+	data.Books = slices.DeleteFunc(data.Books, func(b books.ListedBook) bool { return b.Ended.IsZero() })
+	return data, err
+}
+
+func (h *Handlers) showEarlier(x *web.Exchange) error { return h.showEarlierWith(x, nil) }
+
+func (h *Handlers) showEarlierWith(x *web.Exchange, change func(*earlierData)) error {
+	data, err := h.earlierData(x)
+	if err != nil {
+		return err
+	}
+	if change != nil {
+		change(&data)
+	}
+	return x.ShowPage("earlier", data)
+}
+
+// forwarding returns the service that carries books forward from the predecessor network.
+func (h *Handlers) forwarding(x *web.Exchange) (*books.Forwarding, error) {
+	all := h.Node.Earlier()
+	if len(all) == 0 {
+		return nil, web.ErrNoPage
+	}
+	r := h.Reader()
+	own, _ := r.Own()
+	x.AllowMoreTime()
+	return &books.Forwarding{Now: h.Node.Books(h.Writer(x)), Before: all[0].Books, Here: r.Genesis(), Own: own}, nil
+}
+
+// bringForward carries a book forward, after showing its opening balances for confirmation.
+func (h *Handlers) bringForward(x *web.Exchange) error {
+	f, err := h.forwarding(x)
+	if err != nil {
+		return err
+	}
+	out, err := f.Bring(x.Context(), books.NewForward{Book: x.PathValue("book"), DryRun: !site.IsConfirmed(x)}, nil)
+	if err != nil {
+		return h.showEarlierWith(x, func(d *earlierData) { d.Problem = explain.Error(err) })
+	}
+	if !out.DryRun {
+		return x.Redirect("/books/" + out.Book.ID.String())
+	}
+	step := site.Step{Do: "earlier.forward", Of: out.From.Title, Back: "/earlier", Kept: true, Warnings: out.Warnings}
+	words := printed.Words{Format: x.Format()}
+	for _, o := range out.Opening {
+		step.Changes = append(step.Changes, x.Text("earlier.opens", "Account", o.Account, "Fund", o.Fund, "Amount", words.Amount(o.Amount)+" "+o.Asset.Name()))
+	}
+	for _, who := range out.Trustees {
+		step.Changes = append(step.Changes, x.Text("earlier.compares", "Party", who))
+	}
+	return site.ShowStep(x, step)
+}
+
+// adoptVault imports the people from the predecessor network's vault, or from an uploaded copy of
+// it.
+func (h *Handlers) adoptVault(x *web.Exchange) error {
+	all := h.Node.Earlier()
+	if len(all) == 0 {
+		return web.ErrNoPage
+	}
+	added, err := h.adopt(x, &all[0])
+	return h.showEarlierWith(x, func(d *earlierData) {
+		if d.Adopted, d.Done = added, err == nil; err != nil {
+			d.Problem = explain.Error(err)
+		}
+	})
+}
+
+func (h *Handlers) adopt(x *web.Exchange, e *site.Earlier) (added int, err error) {
+	adopt := func() error {
+		key, err := vault.Passphrase(x.PostFormValue("passphrase"))
+		if err != nil {
+			return vault.ErrWrongKey
+		}
+		return h.WithJournal(x, "vault import", e.Genesis.Name, "", func() (err error) {
+			added, err = registry.AdoptVault(x.Context(), h.Data, e.Data, key)
+			return err
+		})
+	}
+	if file, header, missing := x.FormFile("file"); missing == nil && header.Size > 0 {
+		defer func() { _ = file.Close() }() // it is in memory
+		err = vault.WithCopy(e.Data, e.Genesis.Network(), file, adopt)
+	} else {
+		err = adopt()
+	}
+	return added, err
+}
+
+func (h *Handlers) sendEarlierVault(x *web.Exchange) error {
+	all := h.Node.Earlier()
+	if len(all) == 0 {
+		return web.ErrNoPage
+	}
+	if h.lastLinkCertified(x) { // the vault stayed in place
+		return h.sendVault(x, h.Data)
+	}
+	return h.sendVault(x, all[0].Data)
+}
+
+// sendVault sends a data directory's encrypted vault, for a party that continues its books.
+func (h *Handlers) sendVault(x *web.Exchange, data string) error {
+	var raw []byte
+	err := h.WithJournal(x, "vault copied", "", "", func() (err error) {
+		raw, err = vault.ReadCopy(x.Context(), data)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if !x.URL.Query().Has("receipts") {
+		return x.SendFile("people.vault", "application/octet-stream", raw)
+	}
+	x.SetFileHeaders("people.tar", "application/x-tar")
+	if err := vault.WriteArchive(x.LongAnswer(), data, raw); err != nil {
+		h.Log.Warn("the receipts were not sent completely", x.LogAttr(), "error", err)
+		panic(http.ErrAbortHandler) // so that the browser notices
+	}
+	return nil
+}
+
+// openingData is what the page "opening" shows: how a book that was brought forward compares with the earlier ledger.
+type openingData struct {
+	*books.OpeningChecked
+	Forward *books.BookForward
+}
+
+func (h *Handlers) showOpening(x *web.Exchange) error {
+	f, err := h.forwarding(x)
+	if err != nil {
+		return err
+	}
+	data := openingData{}
+	if data.OpeningChecked, err = f.Compare(x.Context(), x.PathValue("book"), true, nil); err != nil {
+		return err
+	}
+	b, err := f.Now.Balance(x.Context(), books.BookQuestion{Book: x.PathValue("book")}, nil)
+	if err != nil {
+		return err
+	}
+	data.Forward = b.Forward
+	return x.ShowPage("opening", data)
+}
+
+// confirmOpening verifies the opening balances and, if they match, records that in the ledger.
+func (h *Handlers) confirmOpening(x *web.Exchange) error {
+	f, err := h.forwarding(x)
+	if err != nil {
+		return err
+	}
+	if _, err := f.Compare(x.Context(), x.PathValue("book"), false, nil); err != nil {
+		return err
+	}
+	return x.Redirect("/books/" + x.PathValue("book") + "/opening")
+}

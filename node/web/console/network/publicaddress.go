@@ -1,0 +1,121 @@
+package network
+
+import (
+	"bytes"
+	"net/url"
+	"slices"
+	"strings"
+
+	"pyvnode/node/access/users"
+	"pyvnode/node/health"
+	"pyvnode/node/settings"
+	"pyvnode/node/web"
+)
+
+func (h *Handlers) addressRoutes() []web.Route {
+	const officers = users.Admin | users.Officer
+	return []web.Route{
+		{Pattern: "GET /address", Needs: officers, Handle: func(x *web.Exchange) error { return h.showAddress(x, nil) }},
+		{Pattern: "GET /address/state", Needs: officers, Quiet: true, Handle: h.sendAddressState},
+		{Pattern: "POST /address", Needs: users.Admin, Handle: h.chooseAddress},
+		{Pattern: "POST /address/test", Needs: officers, Handle: h.testAddress},
+	}
+}
+
+// addressData is the data of the page "address".
+type addressData struct {
+	*health.Address
+	Form    *web.Form
+	Next    string // the page to return to
+	Where   string // the choice that is open: room, internet or partner
+	Served  bool   // some pages are public
+	Admin   bool
+	Partner []health.AddressOffer // those with a voting page
+}
+
+func (h *Handlers) addressData(x *web.Exchange) addressData {
+	d := addressData{Address: h.Node.Address().Status(), Next: x.PageAfterLogin(), Where: "room", Admin: x.HasRole(users.Admin), Form: web.NewForm()}
+	d.Partner = slices.DeleteFunc(slices.Clone(d.Offers), func(o health.AddressOffer) bool { return o.URL == "" })
+	if x.URL.Query().Get("where") == "internet" {
+		d.Where = "internet"
+	}
+	switch d.Kind {
+	case health.AddressOwn:
+		d.Where, d.Form = "internet", web.NewForm("address", strings.TrimPrefix(d.URL, "https://"))
+	case health.AddressVia:
+		d.Where = "partner"
+	}
+	return d
+}
+
+// Changes reports whether the user can change the address.
+func (d addressData) Changes() bool { return d.Admin && !d.Fixed }
+
+// Unencrypted reports whether voters would use plain HTTP.
+func (d addressData) Unencrypted() bool { return strings.HasPrefix(d.URL, "http://") }
+
+// showAddress shows the page, with a rejected form if there is one.
+func (h *Handlers) showAddress(x *web.Exchange, form *web.Form) error {
+	d := h.addressData(x)
+	if form != nil {
+		d.Where, d.Form = "internet", form
+	}
+	// The separate public pages of release 0.1.0 can be turned off here too.
+	d.Served = d.Kind != "" || h.Status().Public != ""
+	return x.ShowPageAs(d.Form.Status(), "address", d)
+}
+
+// sendAddressState responds with the part of the page that changes when a phone or a certificate
+// arrives.
+func (h *Handlers) sendAddressState(x *web.Exchange) error {
+	var out bytes.Buffer
+	if err := h.RenderPart(&out, x.Language, "address", "state", h.addressData(x)); err != nil {
+		return err
+	}
+	return x.SendJSON(out.String())
+}
+
+func (h *Handlers) chooseAddress(x *web.Exchange) error {
+	form := x.TypedForm()
+	if form.Value("address") == "" {
+		form.Fail("address", x.Text("address.missing"))
+		return h.showAddress(x, form)
+	}
+	if _, err := h.changeAddress(x, form.Value("address")); err != nil {
+		form.FailWith("address", err)
+		return h.showAddress(x, form)
+	}
+	if form.Value("address") == settings.Off {
+		if err := h.closeSeparatePages(); err != nil {
+			return err
+		}
+	}
+	return returnToAddress(x)
+}
+
+// closeSeparatePages turns off the listeners that the console of release 0.1.0 turned on.
+func (h *Handlers) closeSeparatePages() error {
+	off := map[string]string{settings.WebPublicListen: "", settings.WebCastListen: "", settings.WebCastURL: ""}
+	chosen := slices.ContainsFunc(h.Settings, func(v settings.Value) bool {
+		_, separate := off[v.Name]
+		return separate && v.Source == settings.FromConsole
+	})
+	if !chosen {
+		return nil
+	}
+	if err := settings.Choose(h.Data, off); err != nil {
+		return err
+	}
+	h.Node.Restart()
+	return nil
+}
+
+func (h *Handlers) testAddress(x *web.Exchange) error {
+	x.AllowMoreTime()
+	h.Node.Address().Test(x.Context())
+	return returnToAddress(x)
+}
+
+func returnToAddress(x *web.Exchange) error {
+	return x.Redirect("/address?" + url.Values{"next": {x.PageAfterLogin()}}.Encode())
+}

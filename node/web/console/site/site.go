@@ -1,0 +1,102 @@
+package site
+
+import (
+	"embed"
+	"log/slog"
+
+	"pyvnode/ledger"
+	"pyvnode/node/access/authority"
+	"pyvnode/node/access/journal"
+	"pyvnode/node/ballots"
+	"pyvnode/node/books"
+	"pyvnode/node/health"
+	"pyvnode/node/mail"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+	printed "pyvnode/node/text/paper"
+	"pyvnode/node/vault"
+	"pyvnode/node/web"
+)
+
+// Files holds the package's templates and texts.
+//
+//go:embed templates/*.html texts/*.json
+var Files embed.FS
+
+// Node is the part of the running node that this package uses.
+type Node interface {
+	Reader() *records.Reader
+	Status() health.Status
+	Elections(*intake.Writer) ballots.Elections
+	Books(*intake.Writer) books.Books
+	// Writer writes to the node's own log, as the operator: see [intake.Writer.By].
+	Writer() *intake.Writer
+}
+
+// Site is the state that all pages of the console share.
+type Site struct {
+	*web.Server        // nil until the console listens
+	Data        string // the node's data directory
+	Journal     *journal.Journal
+	Log         *slog.Logger
+	Commands    problem.Commands
+	Vault       vault.Keeper
+
+	node Node
+	mail *mail.Service // resumed whenever the vault is unlocked
+	jobs jobs
+}
+
+// New returns a site with a locked vault.
+func New(node Node, data string, j *journal.Journal, m *mail.Service, w web.Options) *Site {
+	return &Site{Data: data, Journal: j, Log: w.Log, Commands: w.Commands, node: node, mail: m}
+}
+
+// Reader returns the reader of the node's ledger.
+func (s *Site) Reader() *records.Reader { return s.node.Reader() }
+
+// Writer returns a writer for records of the user.
+func (s *Site) Writer(x *web.Exchange) *intake.Writer {
+	by := authority.Author{Who: x.User.Name, Roles: x.User.Roles()}
+	return s.node.Writer().By(by).Noting(s.Journal, journal.Entry{Way: journal.Web, Who: x.User.Name, From: x.From.String()})
+}
+
+// Elections returns the elections service, acting as the request's user.
+func (s *Site) Elections(x *web.Exchange) ballots.Elections {
+	x.AllowMoreTime()
+	return s.node.Elections(s.Writer(x))
+}
+
+// Books returns the bookkeeping service, acting as the request's user.
+func (s *Site) Books(x *web.Exchange) books.Books {
+	x.AllowMoreTime()
+	return books.In(s.node.Books(s.Writer(x)), printed.Words{Format: x.Format()})
+}
+
+// Status returns the node's current status.
+func (s *Site) Status() *health.Status {
+	return new(s.node.Status())
+}
+
+// WithJournal runs an action on the party's behalf and records it in the journal. An action that
+// cannot be recorded does not run.
+func (s *Site) WithJournal(x *web.Exchange, what, on, detail string, do func() error) error {
+	return s.Journal.Do(x.Context(), journal.Entry{Way: journal.Web, Who: x.User.Name, From: x.From.String(), What: what, On: on, Detail: detail}, do)
+}
+
+// Earlier is a predecessor of the node's network. Its ledger is read-only.
+type Earlier struct {
+	Genesis *ledger.Genesis
+	Data    string // its data directory
+	Ballots ballots.Reader
+	Books   books.Books // read-only
+}
+
+// HasEarlier reports whether the node's network succeeds another one.
+func (s *Site) HasEarlier() bool { return s.Reader().Genesis().Predecessor != nil }
+
+// GenesisOf returns the genesis document of an earlier network, or the current one for a zero ID.
+func (s *Site) GenesisOf(x *web.Exchange, ended ledger.Hash) *ledger.Genesis {
+	return records.InNetwork(x.Context(), s.Reader(), ended).Genesis()
+}

@@ -1,0 +1,132 @@
+package votes
+
+import (
+	"pyvnode/ledger"
+	"pyvnode/node/access/users"
+	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/trustee"
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/ballotpage"
+	"pyvnode/node/web/console/site"
+)
+
+func (h *Handlers) keyPartRoutes() []web.Route {
+	routes := []web.Route{
+		{Pattern: "GET /elections/{ballot}/key", Handle: h.showKeyPart},
+		{Pattern: "POST /elections/{ballot}/key/save", Handle: h.saveKeyPart},
+		{Pattern: "POST /elections/{ballot}/key/restore", MaxBody: web.MaxUpload, Handle: h.restoreKeyPart},
+		{Pattern: "POST /elections/{ballot}/key/forget", Handle: h.forgetKeyPart},
+	}
+	for i := range routes {
+		routes[i].Needs = users.Officer
+	}
+	return routes
+}
+
+// keyPartData is the data of the page "keypart": this party's key share of a secret ballot.
+type keyPartData struct {
+	ballotpage.View
+	*ballots.KeyPart
+	Kept    bool
+	Problem *problem.Problem
+}
+
+func (h *Handlers) keyPartOf(x *web.Exchange) (*keyPartData, error) {
+	b, err := h.Ballots.FromPath(x, "keypart")
+	if err != nil {
+		return nil, err
+	}
+	data := &keyPartData{View: b}
+	if data.KeyPart, err = ballots.KeyPartOf(b.BallotStatus, trustee.In(h.dataOf(b.Ended))); err != nil {
+		return nil, err
+	}
+	data.Kept, err = data.KeyPart.Kept()
+	return data, err
+}
+
+func (h *Handlers) showKeyPart(x *web.Exchange) error {
+	data, err := h.keyPartOf(x)
+	if err != nil {
+		return err
+	}
+	return x.ShowPage("keypart", data)
+}
+
+// showKeyPartProblem shows the page again, and says what is wrong.
+func (h *Handlers) showKeyPartProblem(x *web.Exchange, data *keyPartData, err error) error {
+	data.Problem = explain.Error(err)
+	return x.ShowPage("keypart", data)
+}
+
+// saveKeyPart responds with a copy of the trustee's secret. A threshold of such files decrypts
+// every vote, so it requires a TOTP code besides the session.
+func (h *Handlers) saveKeyPart(x *web.Exchange) error {
+	data, err := h.keyPartOf(x)
+	if err != nil {
+		return err
+	}
+	if err := site.ProveFactor(x); err != nil {
+		return h.showKeyPartProblem(x, data, err)
+	}
+	var raw []byte
+	err = h.WithJournal(x, "trustee save", data.ID.String(), "", func() (err error) {
+		raw, err = data.Copy()
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return x.SendFile("part of the key "+data.Short()+".json", "application/json", raw)
+}
+
+func (h *Handlers) restoreKeyPart(x *web.Exchange) error {
+	data, err := h.keyPartOf(x)
+	if err != nil {
+		return err
+	}
+	raw, err := site.ReadUpload(x, "file")
+	if err != nil {
+		return h.showKeyPartProblem(x, data, err)
+	}
+	secret, err := trustee.Parse(raw)
+	if err != nil {
+		return h.showKeyPartProblem(x, data, web.BadRequest("take the copy that this party saved", "%v", err))
+	}
+	err = h.WithJournal(x, "trustee restore", data.ID.String(), "", func() error { return data.Restore(x.Context(), secret) })
+	if err != nil {
+		return h.showKeyPartProblem(x, data, err)
+	}
+	return x.Redirect("/elections/" + data.ID.String())
+}
+
+func (h *Handlers) forgetKeyPart(x *web.Exchange) error {
+	data, err := h.keyPartOf(x)
+	if err != nil {
+		return err
+	}
+	if !site.IsConfirmed(x) && data.Kept && !data.Needed() {
+		step := site.Step{Do: "keypart.forget", Of: data.Title, Back: "/elections/" + data.ID.String() + "/key",
+			Changes: []string{x.Text("keypart.forgets"), x.Text("keypart.forgets-copies")}}
+		if data.OwesProof() {
+			step.Warnings = []string{x.Text("keypart.unproved")}
+		}
+		return site.ShowStep(x, step)
+	}
+	err = h.WithJournal(x, "trustee forget", data.ID.String(), "", func() error { return data.Forget(x.Context(), false) })
+	if err != nil {
+		return h.showKeyPartProblem(x, data, err)
+	}
+	return x.Redirect("/elections/" + data.ID.String() + "/key")
+}
+
+// dataOf returns the data directory of an earlier network, or the node's own for a zero ID.
+func (h *Handlers) dataOf(ended ledger.Hash) string {
+	for _, e := range h.Node.Earlier() {
+		if e.Genesis.Network() == ended {
+			return e.Data
+		}
+	}
+	return h.Data
+}

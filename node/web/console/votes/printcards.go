@@ -1,0 +1,184 @@
+package votes
+
+import (
+	"bytes"
+	"strconv"
+	"strings"
+
+	"pyvnode/node/access/users"
+	"pyvnode/node/ballots/cards"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/vault"
+	"pyvnode/node/web"
+	"pyvnode/node/web/console/ballotpage"
+	"pyvnode/node/web/console/site"
+)
+
+func (h *Handlers) printRoutes() []web.Route {
+	return []web.Route{
+		{Pattern: "GET /elections/{ballot}/cards", Needs: users.Officer, Handle: h.showCards},
+		{Pattern: "POST /elections/{ballot}/cards/print", Needs: users.Officer, Handle: h.printCards},
+	}
+}
+
+// cardsData is the data of the page "cards".
+type cardsData struct {
+	ballotpage.View
+	Page              string           // the voting page
+	Problem           *problem.Problem // why it does not work
+	Doubt             string           // why phones cannot open it
+	Cards, Missing    int
+	Unmailable        int // cards of members without an email address
+	Parts             []cardRange
+	Printed, Outdated bool
+	Files             bool // there are card files
+}
+
+// cardRange is the cards of one print job, counted from 1.
+type cardRange struct{ First, Last int }
+
+// printout returns the cards of a ballot, from the card files and the emailed codes.
+func (h *Handlers) printout(x *web.Exchange, b *ballotpage.View) (out *registry.Printout, doubt string, err error) {
+	x.AllowMoreTime()
+	held, err := h.Ballots.CardFiles(b.First()).Codes()
+	if err != nil {
+		return nil, "", err
+	}
+	err = h.Ballots.WithRegistry(x, func(r *registry.Registry) error {
+		if r.Vault == nil {
+			return vault.ErrLocked
+		}
+		if err := h.setVotingPage(x, r); err != nil {
+			return err
+		}
+		emailed, err := h.Mail.Codes(x.Context(), r.Vault, b.First())
+		if err != nil {
+			return err
+		}
+		doubt = r.Doubt()
+		out, err = r.Reprint(x.Context(), b.ID.String(), append(held, emailed...), nil)
+		return err
+	})
+	return out, doubt, err
+}
+
+func lacksEmail(v *cards.Voter) bool { return v.Person.Email == "" }
+
+func (h *Handlers) showCards(x *web.Exchange) error {
+	b, err := h.Ballots.FromPath(x, "cards")
+	if err != nil {
+		return err
+	}
+	out, doubt, err := h.printout(x, &b)
+	if err != nil {
+		return err
+	}
+	files := h.Ballots.CardFiles(b.First())
+	names, err := files.List()
+	if err != nil {
+		return err
+	}
+	d := cardsData{View: b, Page: h.Node.CastingPage(), Doubt: doubt, Cards: out.Cards, Missing: out.Missing, Files: len(names) > 0}
+	if err := h.Node.Address().Verify(x.Context()); err != nil {
+		d.Problem = explain.Error(err)
+	}
+	page, printed := files.Printed()
+	d.Printed, d.Outdated = printed, printed && page != out.Page
+	last := 0
+	for _, part := range out.Parts() {
+		d.Parts = append(d.Parts, cardRange{last + 1, last + len(part)})
+		last += len(part)
+	}
+	out.Keep(lacksEmail)
+	d.Unmailable = out.Cards
+	return x.ShowPage("cards", d)
+}
+
+// PrintRequest selects the cards to print, and their form.
+type PrintRequest struct {
+	Find     string       `json:"find,omitempty"`     // only members with this voter ID, number or part of a name
+	NoEmail  bool         `json:"no_email,omitempty"` // only members without an email address
+	Part     *int         `json:"part,omitempty"`     // only this print job of a long roll, counted from 0
+	Layout   cards.Layout `json:"layout,omitempty"`   // "small" for eight cards to a sheet
+	Table    bool         `json:"table,omitempty"`    // CSV for a mail merge instead of HTML
+	Untested bool         `json:"untested,omitempty"` // print although the address fails its test
+}
+
+func (h *Handlers) printCards(x *web.Exchange) error {
+	form := x.TypedForm()
+	ask := PrintRequest{Find: form.Value("find"), NoEmail: form.Has("who", "no-email"), Layout: cards.Layout(form.Value("layout")),
+		Table: form.Has("as", "table"), Untested: form.Value("untested") != ""}
+	if form.Values.Has("part") {
+		part, err := strconv.Atoi(form.Value("part"))
+		if err != nil {
+			part = -1 // no such part
+		}
+		ask.Part = &part
+	}
+	return h.sendPrintout(x, ask)
+}
+
+func (h *Handlers) apiPrintCards(x *web.Exchange) error {
+	var ask PrintRequest
+	if err := x.ReadJSON(&ask); err != nil {
+		return err
+	}
+	return h.sendPrintout(x, ask)
+}
+
+// sendPrintout responds with cards to print, or with a table for a mail merge.
+func (h *Handlers) sendPrintout(x *web.Exchange, ask PrintRequest) error {
+	b, err := h.Ballots.FromPath(x, "cards")
+	if err != nil {
+		return err
+	}
+	out, _, err := h.printout(x, &b)
+	if err == nil && !ask.Untested {
+		err = h.Node.Address().Verify(x.Context())
+	}
+	if err != nil {
+		return err
+	}
+	find, folded := strings.TrimSpace(ask.Find), vault.Fold(ask.Find)
+	out.Keep(func(v *cards.Voter) bool {
+		found := find == "" || v.VoterID == find || v.Person.Number == find || folded != "" && strings.Contains(vault.Fold(v.Person.Name), folded)
+		return found && (!ask.NoEmail || lacksEmail(v))
+	})
+	if ask.Part != nil {
+		parts := out.Parts()
+		out.Voters = nil
+		if i := *ask.Part; i >= 0 && i < len(parts) {
+			out.Voters = parts[i]
+		}
+	}
+	if len(out.Voters) == 0 {
+		return web.BadRequest(x.Text("cards.nobody-help"), "%s", x.Text("cards.nobody"))
+	}
+	write := ask.Layout.Write
+	if ask.Table {
+		write = cards.Write
+	}
+	var document bytes.Buffer
+	err = h.WithJournal(x, "election cards", b.ID.String(), problem.Plural(len(out.Voters), "card", "cards"), func() error {
+		if err := write(&document, out.About, out.Voters); err != nil || find != "" {
+			return err
+		}
+		return h.Ballots.CardFiles(b.First()).SetPrinted(out.Page)
+	})
+	switch {
+	case err != nil:
+		return err
+	case ask.Table:
+		return x.SendFile("cards.csv", "text/csv; charset=utf-8", document.Bytes())
+	}
+	return site.SendPrintable(x, document.Bytes())
+}
+
+// APIRoutes returns the API routes for printing cards.
+func (h *Handlers) APIRoutes() []web.Route {
+	return []web.Route{
+		{Pattern: "POST /api/v1/elections/{ballot}/cards", Needs: users.Officer, Handle: h.apiPrintCards},
+	}
+}
