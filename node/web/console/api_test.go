@@ -18,9 +18,7 @@ type put struct {
 	Seq                  int
 }
 
-// TestAPI goes through the API as programs of users with several roles do. Every answer is as
-// openapi.json says.
-func TestAPI(t *testing.T) {
+func TestAPIFollowsRolesAndOpenAPIDescription(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	admin, officer, anybody := s.As("admin", users.Admin), s.As("olga", users.Officer), s.As("bob", 0)
@@ -29,7 +27,7 @@ func TestAPI(t *testing.T) {
 	first := webtest.Decode[put](t, anybody.Send("POST", "records", gift).Want(t, http.StatusCreated, `"status":"stored"`))
 	again := webtest.Decode[put](t, anybody.Send("POST", "records", gift).Want(t, http.StatusOK, `"status":"duplicate"`))
 	if place := fmt.Sprintf("%s/%d", first.Origin, first.Seq); again.Held != place {
-		t.Errorf("the same again is held at %s, want %s", again.Held, place)
+		t.Errorf("duplicate record is reported at %s, want %s", again.Held, place)
 	}
 	anybody.Send("POST", "records", strings.Replace(gift, "12", "13", 1)).Want(t, http.StatusConflict, `"reason":"header-conflict"`)
 	anybody.Send("POST", "records", `{"kind": "book", "payload": {}}`).Want(t, http.StatusForbidden, `"reason":"role-needed"`)
@@ -51,7 +49,7 @@ func TestAPI(t *testing.T) {
 	for found := ""; !strings.Contains(found, `"under_way":false`); {
 		found = anybody.Send("GET", "search", "").Want(t, http.StatusOK).Text
 		if strings.Contains(found, `"under_way":false`) && !strings.Contains(found, first.Header) {
-			t.Errorf("not found: %s", found)
+			t.Errorf("finished search lacks the record: %s", found)
 		}
 	}
 	anybody.Send("DELETE", "search", "").Want(t, http.StatusOK)
@@ -87,8 +85,7 @@ func TestAPI(t *testing.T) {
 	reading.Send("POST", "records", gift).Want(t, http.StatusForbidden, `"reason":"read-only-token"`)
 }
 
-// TestBooksAPI keeps a book as a treasurer's program does.
-func TestBooksAPI(t *testing.T) {
+func TestTreasurerKeepsBookThroughAPI(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	treasurer, officer := s.As("tina", users.Treasurer), s.As("olga", users.Officer)
@@ -128,8 +125,7 @@ func TestBooksAPI(t *testing.T) {
 	treasurer.Send("GET", "books/nothing/transactions", "").Want(t, http.StatusNotFound, `"reason"`)
 }
 
-// TestPaging goes through lists page by page: all rows come, each once, in every order.
-func TestPaging(t *testing.T) {
+func TestPagingReturnsEveryRowOnce(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	p := s.As("bob", 0)
@@ -164,8 +160,7 @@ func TestPaging(t *testing.T) {
 	}
 }
 
-// TestMisuse sends what no program should.
-func TestMisuse(t *testing.T) {
+func TestAPIRejectsMalformedRequests(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	p := s.As("admin", users.Admin)

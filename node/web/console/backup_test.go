@@ -12,8 +12,7 @@ import (
 	"pyvnode/node/web/webtest"
 )
 
-// TestBackupPage makes a backup, and saves it as one file. A session alone is not enough for that.
-func TestBackupPage(t *testing.T) {
+func TestBackupDownloadRequiresReauthentication(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	code := s.AddUser("anna", users.Administrator)
@@ -31,7 +30,7 @@ func TestBackupPage(t *testing.T) {
 	dir := t.TempDir()
 	nodetest.Must(t, backup.Unpack(t.Context(), strings.NewReader(file.Text), dir))
 	if m, err := backup.Read(dir); err != nil || m.Name != "City <election>" {
-		t.Errorf("the file has %+v, %v", m, err)
+		t.Errorf("downloaded backup: manifest %+v, error %v; want this network's name", m, err)
 	}
 	s.Get(admin, "/backup/file").Want(t, http.StatusNotFound) // once it is saved, nothing is left of it here
 	s.Get(s.Officer("olga", users.Officer), "/backup").Want(t, http.StatusForbidden)

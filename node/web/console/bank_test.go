@@ -11,9 +11,7 @@ import (
 	"pyvnode/node/web/webtest"
 )
 
-// TestStatementQuestions answers two questions by their buttons, and checks that the answers are
-// remembered for the next statement.
-func TestStatementQuestions(t *testing.T) {
+func TestStatementAnswersAreRemembered(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("tina", users.Treasurer|users.Officer)

@@ -14,9 +14,9 @@ import (
 	"pyvnode/node/web/webtest"
 )
 
-// TestBooks keeps a book on the pages of one node: accounts, funds, a gift of somebody who stays in the
-// vault, payments, one of them refused, reports. Who gave stands in no address, log or journal.
-func TestBooks(t *testing.T) {
+// The test enters accounts, funds, a gift and payments, and reads the reports. The donor's name
+// must appear in no URL, log or journal.
+func TestBookkeepingKeepsDonorNamesPrivate(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("tina", users.Treasurer|users.Officer)
@@ -32,7 +32,7 @@ func TestBooks(t *testing.T) {
 	}
 	s.EnterForm(c, do+"fund", nil, "label", webtest.PlantedOption, "purpose", "wells", "categories", "poor\nneedy\n")
 	if page := s.Get(c, book).Want(t, http.StatusOK); strings.Contains(page.Text, "Before you start") {
-		t.Error("a book with all it needs still asks for it")
+		t.Error("a fully set-up book still shows the set-up prompt")
 	}
 	s.EnterForm(c, do+"donate", []string{"1,250.00 USD"}, "amount", "1,250.00", "donor", webtest.PlantedName)
 	s.EnterForm(c, do+"pay", []string{"1,050.00 USD"}, "amount", "200", "purpose", "two pumps", "category", "poor")
@@ -47,7 +47,7 @@ func TestBooks(t *testing.T) {
 	s.Get(c, do+"nothing").Want(t, http.StatusNotFound)
 	s.Get(c, do+"create").Want(t, http.StatusNotFound)
 	if n := strings.Count(s.Get(c, book).Want(t, http.StatusOK, "1,050.00 USD", "two pumps").Text, "Zephyrine"); n != 1 {
-		t.Errorf("one gift that was sent twice is there %d times", n)
+		t.Errorf("a gift submitted twice is listed %d times, want once", n)
 	}
 	for _, path := range []string{"/books", book, book + "/inbox", book + "/accounts", book + "/new", book + "/export", book + "/entry?ref=1", do + "donate", do + "fund", book + "/report/balances", book + "/report/receipts", book + "/report/spending?since=2020-01-01",
 		book + "/report/statement?of=Cash", book + "/report/trace?ref=1", book + "/report/trace?ref=2"} {
@@ -101,7 +101,7 @@ func keepsDebts(t *testing.T, s *webtest.Site, c *http.Client, book string) {
 	s.EnterForm(c, do+"repay", []string{"15.00 USD"}, "settles", owed, "amount", "15", "from", accounts["Cash"])
 	s.Get(c, book+"/report/owed").Want(t, http.StatusOK, "25.00")
 	if n := strings.Count(s.Post(c, do+"several", "do", "rows", "rows", "4", "amount-3", "77").Want(t, http.StatusOK, `value="77"`).Text, `name="amount-`); n != 8 {
-		t.Errorf("a table of 4 rows has %d after more were added", n)
+		t.Errorf("table has %d rows after adding more, want 8", n)
 	}
 	wages := []string{"type", "payment", "rows", "4", "amount-0", "30", "from-0", accounts["Cash"], "to-0", accounts["Aid"], "fund-0", fund, "amount-2", "10", "from-2", accounts["Tax"], "to-2", accounts["Aid"], "fund-2", fund}
 	s.EnterForm(c, do+"several", []string{"10.00 USD"}, wages...)
@@ -115,9 +115,8 @@ func keepsDebts(t *testing.T, s *webtest.Site, c *http.Client, book string) {
 	s.Get(c, book+"/report/budget").Want(t, http.StatusOK, "500.00")
 }
 
-// TestBankStatement sees every line of a bank's statement before it is booked, and books it once. What the bank
-// says of people gets into no log.
-func TestBankStatement(t *testing.T) {
+// Personal data from the statement must not be logged.
+func TestStatementIsPreviewedAndBookedOnce(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("tina", users.Treasurer|users.Officer)
@@ -166,8 +165,8 @@ func TestBankStatement(t *testing.T) {
 	s.KeepsSecret("Plantagenet", url.QueryEscape("Plantagenet"))
 }
 
-// TestLongStatement books more lines than the page lists, and reverses them in one step.
-func TestLongStatement(t *testing.T) {
+// The statement has more lines than the page lists.
+func TestLongStatementIsBookedAndReversedInFull(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("tina", users.Treasurer|users.Officer)
@@ -194,8 +193,8 @@ func TestLongStatement(t *testing.T) {
 	s.Upload(c, page, file, "account", account, "step", "answer").Want(t, http.StatusOK, "230 other lines")
 }
 
-// TestSettingUpABook covers a book without the usual accounts, and the forms for its year and promises.
-func TestSettingUpABook(t *testing.T) {
+// It also covers the forms for the financial year and pledges.
+func TestBookCanBeSetUpWithoutDefaultAccounts(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("tina", users.Treasurer)

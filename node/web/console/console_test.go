@@ -37,7 +37,7 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// listening is a console with users, whose node is asked little.
+// listening is a console with users, on a stub node.
 type listening struct {
 	*web.Server
 	users *users.Accounts
@@ -57,12 +57,12 @@ func listen(t testing.TB, o Options) *listening {
 	return &listening{s, accounts}
 }
 
-func TestTemplates(t *testing.T) {
+func TestAllTemplatesParse(t *testing.T) {
 	t.Parallel()
 	scripttest.Templates(t, web.Site{Languages: []language.Tag{language.English}, Files: files, Functions: templateFunctions})
 }
 
-// login adds a user and returns the cookie of his session.
+// login adds a user and returns the cookie of their session.
 func (s *listening) login(t testing.TB, name string, roles users.Roles) *http.Cookie {
 	t.Helper()
 	must(t, s.users.Add(t.Context(), name, "correct horse battery", 0))
@@ -76,7 +76,7 @@ func (s *listening) login(t testing.TB, name string, roles users.Roles) *http.Co
 	if cookies := answer.Result().Cookies(); len(cookies) == 1 && answer.Code == http.StatusSeeOther {
 		return cookies[0]
 	}
-	t.Fatalf("login: %d %v", answer.Code, answer.Header())
+	t.Fatalf("login: status %d, headers %v; want a redirect with one cookie", answer.Code, answer.Header())
 	return nil
 }
 
@@ -111,7 +111,7 @@ func (n *auditedNode) BeginAudit() error {
 	return n.audits.Begin(func() (store.Snapshot, error) { return endless{n.ledger}, nil }, n.g, 1, func(*audit.Report, error) {})
 }
 
-// endless is a ledger of which nobody sees the end.
+// endless is a ledger whose scans block until they are cancelled.
 type endless struct{ *store.Memory }
 
 func (endless) Close() error { return nil }
@@ -123,8 +123,7 @@ func (endless) Scan(ctx context.Context, _, _ string) iter.Seq2[store.Pair, erro
 	}
 }
 
-// TestStopAudit stops an audit from the page, and notes who did.
-func TestStopAudit(t *testing.T) {
+func TestStoppedAuditIsDiscardedAndJournaled(t *testing.T) {
 	t.Parallel()
 	n := &auditedNode{audits: health.NewAudits(t.TempDir()), ledger: store.NewMemory(), g: ledgertest.Genesis(t, ledgertest.Doc("alice"))}
 	_, _, err := store.Open(t.Context(), n.ledger, n.g, store.Options{})
@@ -149,7 +148,7 @@ func TestStopAudit(t *testing.T) {
 	does("", http.StatusConflict, "An audit is running.")
 	does("/stop", http.StatusSeeOther, "The last audit was stopped.")
 	if last, err := n.audits.Last(); last != nil || err != nil {
-		t.Errorf("half an audit is kept: %+v, %v", last, err)
+		t.Errorf("last audit = %+v, %v; want none after stopping", last, err)
 	}
 	var noted []string
 	for e, err := range log.Read(t.Context(), journal.Query{}) {
@@ -157,13 +156,11 @@ func TestStopAudit(t *testing.T) {
 		noted = append(noted, e.Who+": "+e.What)
 	}
 	if want := []string{"anna: audit begun", "anna: audit begun", "anna: audit stopped"}; !slices.Equal(noted, want) {
-		t.Errorf("noted %q, want %q", noted, want)
+		t.Errorf("journal = %q, want %q", noted, want)
 	}
 }
 
-// TestOfficeRoles asks for every page of the election office and of the vault without the role, without
-// a login, and from another site.
-func TestOfficeRoles(t *testing.T) {
+func TestElectionPagesRequireRoleLoginAndSameOrigin(t *testing.T) {
 	t.Parallel()
 	s := listen(t, Options{Node: &auditedNode{}})
 	nobody, desk := s.login(t, "nobody", 0), s.login(t, "dora", users.Desk|users.Treasurer)
@@ -172,19 +169,19 @@ func TestOfficeRoles(t *testing.T) {
 			continue // treasurers may change it too
 		}
 		if r.Needs&^(users.Officer|users.Desk) != 0 || r.Needs == 0 {
-			t.Errorf("%s needs %v", r.Pattern, r.Needs)
+			t.Errorf("%s needs roles %v, want officer or desk", r.Pattern, r.Needs)
 		}
 		method, path, _ := strings.Cut(r.Pattern, " ")
 		path = strings.NewReplacer("{", "", "}", "").Replace(path)
 		if code := s.ask(method, path, nobody, nil).Code; code != http.StatusForbidden {
-			t.Errorf("%s without a role: %d", r.Pattern, code)
+			t.Errorf("%s without a role: status %d, want 403", r.Pattern, code)
 		}
 		if code := s.ask(method, path, nil, nil).Code; code != http.StatusUnauthorized && code != http.StatusSeeOther {
-			t.Errorf("%s without a login: %d", r.Pattern, code)
+			t.Errorf("%s without a login: status %d, want 401 or 303", r.Pattern, code)
 		}
 		if r.Needs == users.Officer {
 			if code := s.ask(method, path, desk, nil).Code; code != http.StatusForbidden {
-				t.Errorf("%s at a desk: %d", r.Pattern, code)
+				t.Errorf("%s with the desk role: status %d, want 403", r.Pattern, code)
 			}
 		}
 		if method != http.MethodGet {
@@ -194,7 +191,7 @@ func TestOfficeRoles(t *testing.T) {
 			ask.AddCookie(desk)
 			w := httptest.NewRecorder()
 			if s.ServeHTTP(w, ask); w.Code != http.StatusForbidden || !strings.Contains(w.Body.String(), "cross-origin") {
-				t.Errorf("%s from another site: %d", r.Pattern, w.Code)
+				t.Errorf("%s from another origin: status %d, want a cross-origin 403", r.Pattern, w.Code)
 			}
 		}
 	}

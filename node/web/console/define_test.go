@@ -39,8 +39,8 @@ func save(t *testing.T, s *webtest.Site, c *http.Client, form webtest.Answer, ed
 	return s.Post(c, form.Request.URL.Path, form.FilledForm(t, append(edits, "save", "yes")...)...)
 }
 
-// TestAmendFormKeepsTheRest corrects two words in a ballot full of values that fields cannot hold.
-func TestAmendFormKeepsTheRest(t *testing.T) {
+// The ballot is full of values that the form's fields cannot represent.
+func TestAmendFormPreservesUneditedValues(t *testing.T) {
 	t.Parallel()
 	s, c, e := newOffice(t)
 	for _, times := range []string{
@@ -74,7 +74,7 @@ func TestAmendFormKeepsTheRest(t *testing.T) {
 	}
 }
 
-func TestDefineFormErrors(t *testing.T) {
+func TestDefineFormRejectsInvalidDrafts(t *testing.T) {
 	t.Parallel()
 	s, c, e := newOffice(t)
 	const details = "typed &amp; kept"
@@ -109,8 +109,7 @@ func TestDefineFormErrors(t *testing.T) {
 	}
 }
 
-// TestDefineForm builds a vote with the form's buttons, as a browser without JavaScript does.
-func TestDefineForm(t *testing.T) {
+func TestDefineFormWorksWithoutJavaScript(t *testing.T) {
 	t.Parallel()
 	const path = "/votes/new"
 	s, c, e := newOffice(t)
@@ -127,7 +126,7 @@ func TestDefineForm(t *testing.T) {
 	form.Want(t, http.StatusOK, "<b><bdi>Non</bdi></b>", "Choose up to 2.")
 	first := save(t, s, c, form).Want(t, http.StatusSeeOther).Header.Get("Location")
 	if again := save(t, s, c, form).Header.Get("Location"); again != first {
-		t.Errorf("defined twice: %s and %s", first, again)
+		t.Errorf("resubmitting the form created two ballots: %s and %s", first, again)
 	}
 	want := []ballots.DraftQuestion{{
 		ID: "q1", Text: "Fee", Motion: true, Max: 1, Seats: 1,

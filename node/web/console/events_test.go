@@ -14,9 +14,8 @@ import (
 	"pyvnode/node/web/webtest"
 )
 
-// TestEvents follows a node: what comes is told once, also to who was away, and of much that comes
-// at once a part.
-func TestEvents(t *testing.T) {
+// This includes clients that reconnect. A burst is reported as some rows and a count of the rest.
+func TestEventStreamReportsEachRecordOnce(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	s.AddUser("admin", 0)
@@ -29,7 +28,7 @@ func TestEvents(t *testing.T) {
 	first := next()
 	rows := first.News.Records.Rows
 	if len(rows) != 1 || rows[0].Kind != "note" || rows[0].Seq != 0 {
-		t.Fatalf("heard %+v", first)
+		t.Fatalf("first event = %+v, want one note with sequence number 0", first)
 	}
 	end()
 
@@ -46,7 +45,7 @@ func TestEvents(t *testing.T) {
 		for told < many {
 			h := next()
 			if h.News.Records == nil || len(h.News.Records.Rows) > 100 {
-				t.Fatalf("heard %+v", h)
+				t.Fatalf("event = %+v, want records, at most 100", h)
 			}
 			told += len(h.News.Records.Rows) + h.News.Records.More
 			for _, row := range h.News.Records.Rows {
@@ -56,20 +55,20 @@ func TestEvents(t *testing.T) {
 			}
 		}
 		if told != many || notes != 1 {
-			t.Errorf("by %s: told of %d records and %d notes, want %d and 1", how, told, notes, many)
+			t.Errorf("resuming by %s: got %d records and %d notes, want %d and 1", how, told, notes, many)
 		}
 		end()
 	}
 
 	next, end = p.Hear("events?topics=records", "Last-Event-ID", "aaaaaaaa.7")
 	if h := next(); h.Event != "resync" || !h.Resync || h.ID == "" {
-		t.Errorf("after a restart heard %+v", h)
+		t.Errorf("event for a stale cursor = %+v, want a resync with a new ID", h)
 	}
 	end()
 
 	next, end = p.Hear("events?topics=status&page=network")
 	if h := next(); !strings.Contains(h.HTML["status"], "<table") {
-		t.Errorf("heard %+v", h)
+		t.Errorf("event = %+v, want the status as an HTML table", h)
 	}
 	end()
 
@@ -84,8 +83,7 @@ func TestEvents(t *testing.T) {
 	}
 }
 
-// TestPolling is for those for whom there is no stream.
-func TestPolling(t *testing.T) {
+func TestEventsCanBePolledAsJSON(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	s.AddUser("bob", 0)
@@ -105,7 +103,7 @@ func TestPolling(t *testing.T) {
 		}
 	}
 	if h := ask("&after=aaaaaaaa.7"); !h.Resync {
-		t.Errorf("after a restart heard %+v", h)
+		t.Errorf("response to a stale cursor = %+v, want a resync", h)
 	}
 	for query, want := range map[string]string{
 		"":                                    "topics",
@@ -121,8 +119,7 @@ func TestPolling(t *testing.T) {
 	p.Get("events?topics=records,log").Want(t, http.StatusForbidden, "admin")
 }
 
-// TestManyStreams opens as many streams as a user can, and one more.
-func TestManyStreams(t *testing.T) {
+func TestStreamsPerUserAreLimited(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	s.AddUser("bob", 0)
@@ -134,7 +131,7 @@ func TestManyStreams(t *testing.T) {
 	}
 	a := p.Get("events?topics=records").Want(t, http.StatusServiceUnavailable, `"reason":"too-many-streams"`)
 	if a.Header.Get("Retry-After") == "" {
-		t.Error("it does not say when to try again")
+		t.Error("the refusal has no Retry-After header")
 	}
 	s.Program("bob", true).Hear("events?topics=records") // with another token
 	ends[0]()

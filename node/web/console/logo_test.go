@@ -16,7 +16,7 @@ import (
 	"pyvnode/node/web/webtest"
 )
 
-func TestLogo(t *testing.T) {
+func TestUploadedLogoIsValidatedAndServed(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) { o.Public = &web.Options{Listen: "127.0.0.1:0"} })
 	admin := s.Login("anna", s.AddUser("anna", users.Administrator))

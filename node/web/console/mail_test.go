@@ -62,7 +62,7 @@ func defineForMail(t *testing.T, s *webtest.Site, list string) (ballot string) {
 	return id.String()
 }
 
-func TestMailPages(t *testing.T) {
+func TestMailPagesSetUpMailboxAndSendCards(t *testing.T) {
 	t.Parallel()
 	locked := make(chan struct{})
 	release := sync.OnceFunc(func() { close(locked) })
@@ -110,7 +110,7 @@ func TestMailPages(t *testing.T) {
 	s.KeepsSecret(mailtest.Password, "guess-1234", "farid@typo.example", "zephyrine@example.org", "Plantagenet")
 }
 
-func TestMailAPI(t *testing.T) {
+func TestMailAPISendsCardsAndHidesSecrets(t *testing.T) {
 	t.Parallel()
 	s, server, _, ballot := mailSite(t, mailtest.Options{})
 	admin, officer, treasurer := s.As("adam", users.Admin), s.Program("olga", false), s.As("theo", users.Treasurer)
@@ -132,7 +132,7 @@ func TestMailAPI(t *testing.T) {
 	treasurer.Send("POST", "mail/send", cards).Want(t, http.StatusForbidden)
 	officer.Send("POST", "mail/send", `{"kind":"statement","of":"any"}`).Want(t, http.StatusForbidden)
 	if report := webtest.Decode[mail.Report](t, officer.Send("POST", "mail/send", cards)); report.Selected != 3 || len(report.Recipients) != 4 {
-		t.Errorf("%+v", report)
+		t.Errorf("report = %+v, want 3 of 4 recipients selected", report)
 	}
 	admin.Send("DELETE", "mail", "").Want(t, http.StatusOK, `"mailbox":null`)
 }

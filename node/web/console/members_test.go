@@ -15,8 +15,7 @@ import (
 	"pyvnode/node/web/webtest"
 )
 
-// TestMembers uploads a list for a first vote, edits it, updates it from a file, and reuses it.
-func TestMembers(t *testing.T) {
+func TestMemberListCanBeEditedUpdatedAndReused(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("olga", users.Officer)

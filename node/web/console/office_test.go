@@ -18,10 +18,9 @@ import (
 	"pyvnode/node/web/webtest"
 )
 
-// TestOffice holds an election on the pages of one node: a vault, a ballot, a list with a wrong row, a desk
-// with its voters, the count. Everything that others chose is hostile, and who the voters are stands in
-// no address, log or journal.
-func TestOffice(t *testing.T) {
+// The test holds a whole election with hostile input. Voters' names must appear in no URL, log or
+// journal.
+func TestElectionPagesEscapeInputAndKeepVotersPrivate(t *testing.T) {
 	t.Parallel()
 	const votingPage = "https://vote.example.org"
 	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {
@@ -65,7 +64,7 @@ func TestOffice(t *testing.T) {
 	}
 	sheet := s.Post(c, ballot+"/cards", "file", "sheets-001.html").Want(t, http.StatusOK, "Zephyrine &lt;b&gt;", votingPage+"/</b>")
 	if policy := sheet.Header.Get("Content-Security-Policy"); !strings.Contains(policy, "sandbox") || strings.Contains(policy, "script") {
-		t.Errorf("cards are shown with %q", policy)
+		t.Errorf("Content-Security-Policy of cards = %q, want a sandbox without scripts", policy)
 	}
 	s.Post(c, ballot+"/cards", "file", "../../identity.pem").Want(t, http.StatusNotFound)
 	s.Confirm(c, ballot+"/cards/remove", "4 cards can no longer be printed", "1 member with a card has not voted yet")
@@ -127,8 +126,7 @@ func TestOffice(t *testing.T) {
 	s.KeepsSecret(passphrase, "Plantagenet", "PLANT-7731", "planted.example")
 }
 
-// TestLists sends lists that are too long, or none.
-func TestLists(t *testing.T) {
+func TestOversizedOrMissingVoterListIsRejected(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("olga", users.Officer)

@@ -26,9 +26,7 @@ import (
 	"pyvnode/p2p"
 )
 
-// TestParties follows another party on the pages: not here yet, here with the same, away again, and
-// caught lying.
-func TestParties(t *testing.T) {
+func TestPagesShowPartnerConnectionAndEquivocation(t *testing.T) {
 	t.Parallel()
 	home, err := os.MkdirTemp("", "w")
 	nodetest.Must(t, err)
@@ -76,8 +74,7 @@ func TestParties(t *testing.T) {
 	}
 }
 
-// TestHostileRecord: what a record says is text wherever it stands.
-func TestHostileRecord(t *testing.T) {
+func TestRecordContentIsEscaped(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Login("anna", s.AddUser("anna", 0))
@@ -87,20 +84,19 @@ func TestHostileRecord(t *testing.T) {
 		"This record is intact.", html.EscapeString(script), `<span class="odd">\u202e</span>gnp.exe`, "Show all", "Its node signed it")
 	for _, path := range []string{"/record?ref=" + header, "/records", "/records?kind=vote", "/live", "/records?ref=" + script, "/live?filter=" + script} {
 		if a := s.Get(c, path).Want(t, http.StatusOK); strings.Contains(a.Text, script) || strings.Contains(a.Text, "\u202e") {
-			t.Errorf("%s lets a record's text out:\n%s", path, a.Text)
+			t.Errorf("%s does not escape the record's text:\n%s", path, a.Text)
 		}
 	}
 	place := regexp.MustCompile(`/record/file\?ref=[^"&]+`).FindString(html.UnescapeString(page.Text))
 	if a := s.Get(c, place).Want(t, http.StatusOK, header); !strings.HasPrefix(a.Header.Get("Content-Disposition"), "attachment") {
-		t.Errorf("a record is shown as a page: %v", a.Header)
+		t.Errorf("record download has headers %v, want an attachment", a.Header)
 	}
 	s.Get(c, "/records?ref="+header).Want(t, http.StatusSeeOther)
 	s.Get(c, "/records?ref=00000000-0000-1000-8000-000000000000").Want(t, http.StatusOK, "This record was not found.")
 	s.Get(c, "/record?ref=nonsense").Want(t, http.StatusBadRequest)
 }
 
-// TestAudit runs an audit from the page, whose result the node keeps.
-func TestAudit(t *testing.T) {
+func TestAuditStartedFromPageIsStored(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Login("anna", s.AddUser("anna", 0))
@@ -111,12 +107,11 @@ func TestAudit(t *testing.T) {
 	last, err := health.NewAudits(s.Dir).Last()
 	nodetest.Must(t, err)
 	if last.Report.Entries != 1 || !last.Report.Clean() || *last.Report.Digest != s.Node.Status().Digest {
-		t.Errorf("kept: %+v", last.Report)
+		t.Errorf("stored report = %+v, want a clean audit of 1 entry with the node's digest", last.Report)
 	}
 }
 
-// TestAdministration does what an administrator does with users, and looks for it in the journal.
-func TestAdministration(t *testing.T) {
+func TestUserChangesTakeEffectAndAreJournaled(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	code := s.AddUser("anna", users.Administrator)
@@ -132,7 +127,7 @@ func TestAdministration(t *testing.T) {
 	carol, err := s.Users.User(context.Background(), "carol")
 	nodetest.Must(t, err)
 	if carol.Roles() != users.Desk|users.Officer || !carol.Enrolled {
-		t.Errorf("carol is %+v", carol)
+		t.Errorf("carol = %+v, want an enrolled user with the desk and officer roles", carol)
 	}
 
 	// An administrator finds what needs a role, gives it to himself, and stays logged in whatever he changes about himself.
@@ -171,8 +166,7 @@ func TestAdministration(t *testing.T) {
 	s.Get(guest, "/").Want(t, http.StatusSeeOther) // to log in
 }
 
-// TestSearch searches from the page, without a script.
-func TestSearch(t *testing.T) {
+func TestRecordSearchWorksWithoutJavaScript(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Login("anna", s.AddUser("anna", 0))
@@ -189,9 +183,7 @@ func TestSearch(t *testing.T) {
 	s.Post(c, "/records/search", "text", " ").Want(t, http.StatusBadRequest)
 }
 
-// TestOriginals changes to which original servers records go, and looks at what a user of an original
-// client keeps here.
-func TestOriginals(t *testing.T) {
+func TestAdminManagesOriginalServersAndUserFiles(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{}, func(o *node.RunOptions) {
 		o.Legacy = &legacy.Options{Address: "127.0.0.1:0", Dir: filepath.Join(o.Data, "legacy"), ThrottleOff: true}
@@ -206,7 +198,7 @@ func TestOriginals(t *testing.T) {
 	s.Get(c, "/network").Want(t, http.StatusOK, `name="host" value="`+host+`"`)
 	s.Post(c, "/network/hosts/remove", "host", host).Want(t, http.StatusSeeOther)
 	if a := s.Get(c, "/network").Want(t, http.StatusOK); strings.Contains(a.Text, `value="`+host+`"`) {
-		t.Error("the host is still there")
+		t.Error("the removed host is still listed")
 	}
 
 	p := legacytest.Dial(t, s.Node.Status().Legacy)
@@ -223,7 +215,7 @@ func TestOriginals(t *testing.T) {
 	s.Get(c, "/administration/files?user=anna").Want(t, http.StatusOK, "There are no files.")
 	a := s.Get(c, file).Want(t, http.StatusOK, content)
 	if !strings.HasPrefix(a.Header.Get("Content-Disposition"), "attachment") || a.Header.Get("Content-Type") != "application/octet-stream" {
-		t.Errorf("a file is shown as a page: %v", a.Header)
+		t.Errorf("file download has headers %v, want a binary attachment", a.Header)
 	}
 	for _, name := range []string{"", ".", "..", "../anna/x", "/etc/passwd", "none", ".part/x", "a%00b"} {
 		s.Get(c, "/administration/file?user=bob&name="+name).Want(t, http.StatusNotFound, "There is no such file")

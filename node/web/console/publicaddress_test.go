@@ -30,7 +30,7 @@ func inRoom(t *testing.T, lan *atomic.Value) *webtest.Site {
 	})
 }
 
-func TestPublicAddress(t *testing.T) {
+func TestPublicAddressCanBeSetTestedAndTurnedOff(t *testing.T) {
 	t.Parallel()
 	s := inRoom(t, new(atomic.Value))
 	admin, officer := s.Officer("ada", users.Admin), s.Officer("olga", users.Officer)
@@ -53,15 +53,15 @@ func TestPublicAddress(t *testing.T) {
 
 	api := s.As("robot", users.Admin)
 	if a := webtest.Decode[health.Address](t, api.Send(http.MethodPost, "address/test", "")); !a.Works() || a.URL != status.CastPage {
-		t.Errorf("tested: %+v", a)
+		t.Errorf("tested address = %+v, want a working voting page", a)
 	}
 	api.Send(http.MethodPut, "address", `{"address": "off"}`).Want(t, http.StatusOK)
 	if status := s.Node.Status(); status.Address != nil || status.CastPage != "" || status.Public != "" {
-		t.Errorf("turned off: %+v", status.Address)
+		t.Errorf("address = %+v after turning it off, want no address or public pages", status.Address)
 	}
 }
 
-func TestPrintCardsAgain(t *testing.T) {
+func TestReprintedCardsKeepTheirCodes(t *testing.T) {
 	t.Parallel()
 	lan := new(atomic.Value)
 	s := inRoom(t, lan)
@@ -85,10 +85,10 @@ func TestPrintCardsAgain(t *testing.T) {
 	s.Get(c, ballot).Want(t, http.StatusOK, "The address has changed since you printed")
 	page, records := s.Node.Status().CastPage, s.Node.Status().Records
 	if again := codes(page, "layout", "small"); len(first) != 3 || !slices.Equal(first, again) || s.Node.Status().Records != records {
-		t.Errorf("printed %v, and then %v", first, again)
+		t.Errorf("printed codes %v, then %v; want the same 3 codes and no new records", first, again)
 	}
 	if some := codes(page, "who", "no-email"); !slices.Equal(some, first[1:]) {
-		t.Errorf("without email: %v", some)
+		t.Errorf("codes of members without email = %v, want all but the first", some)
 	}
 	s.Post(c, ballot+"/cards/print", "find", "nobody").Want(t, http.StatusBadRequest)
 	api := s.As("petra", users.Officer).Send(http.MethodPost, ballot[1:]+"/cards", `{"no_email": true}`).Want(t, http.StatusOK, page, first[1], first[2])
@@ -101,12 +101,12 @@ func TestPrintCardsAgain(t *testing.T) {
 	reg := regexp.MustCompile(`/voter/[0-9a-f]+`).FindString(s.Post(c, ballot+"/voters", "find", "Ben").Text)
 	s.Post(c, ballot+reg+"/card", "sure", "yes").Want(t, http.StatusSeeOther)
 	if now := codes(page); len(now) != 3 || now[0] != first[0] || now[1] == first[1] {
-		t.Errorf("after replacing the second of %v: %v", first, now)
+		t.Errorf("codes went from %v to %v, want only the second replaced", first, now)
 	}
 
 	lan.Store("127.0.0.2") // where nothing listens
 	if refused := s.Post(c, ballot+"/cards/print"); refused.StatusCode == http.StatusOK || !strings.Contains(refused.Text, "Nothing answered") {
-		t.Errorf("cards with a dead address: %s", refused.Status)
+		t.Errorf("printing with an unreachable address: %s, want a refusal that names the cause", refused.Status)
 	}
 	s.Get(c, ballot).Want(t, http.StatusOK, "Fix the address")
 	codes("http://127.0.0.2", "untested", "yes")

@@ -16,7 +16,7 @@ import (
 
 const asksForCode = "Confirm that it is you"
 
-func TestSessionAloneChangesNoUser(t *testing.T) {
+func TestUserChangesRequireReauthentication(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	admin := s.Login("anna", s.AddUser("anna", users.Administrator))
@@ -47,7 +47,7 @@ func TestSessionAloneChangesNoUser(t *testing.T) {
 	}
 }
 
-func TestReauthentication(t *testing.T) {
+func TestReauthenticationNeedsOwnFreshCodePerSession(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	code := s.AddUser("anna", users.Administrator)

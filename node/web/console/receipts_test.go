@@ -11,8 +11,7 @@ import (
 	"pyvnode/node/web/webtest"
 )
 
-// TestReceiptsAndCorrections starts a book, attaches files to a payment and corrects it.
-func TestReceiptsAndCorrections(t *testing.T) {
+func TestPaymentTakesPrivateReceiptsAndCorrections(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c := s.Officer("tina", users.Treasurer|users.Officer)
@@ -35,7 +34,7 @@ func TestReceiptsAndCorrections(t *testing.T) {
 	h := s.Get(c, link).Want(t, http.StatusOK, polyglot).Header
 	if h.Get("Content-Type") != "application/pdf" || h.Get("Content-Disposition") != "attachment; filename=members.pdf" || h.Get("X-Content-Type-Options") != "nosniff" ||
 		!strings.Contains(h.Get("Content-Security-Policy"), "sandbox") || !strings.Contains(h.Get("Cache-Control"), "no-store") {
-		t.Errorf("a receipt is sent with %v", h)
+		t.Errorf("receipt has headers %v, want a sandboxed, uncached PDF attachment", h)
 	}
 	s.Get(s.Officer("olga", users.Officer), link).Want(t, http.StatusForbidden)
 

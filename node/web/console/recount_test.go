@@ -15,8 +15,7 @@ import (
 	"pyvnode/node/web/webtest"
 )
 
-// TestRecount has a copy checked and counted that somebody brings, and one that was changed.
-func TestRecount(t *testing.T) {
+func TestRecountAcceptsIntactCopyAndDetectsTampering(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	_, file := nodetest.Exported(t, 5) // of another network
@@ -39,12 +38,12 @@ func TestRecount(t *testing.T) {
 	check(string(file), "Nothing in it is damaged or was changed. It has 5 entries.", "It belongs to a different network")
 	check(strings.Replace(string(file), "ballot", "ballet", 1), `class="note bad"`)
 	if left, err := os.Stat(filepath.Join(s.Dir, "copy-to-check")); err == nil {
-		t.Errorf("%s is left", left.Name())
+		t.Errorf("the upload %s was not removed", left.Name())
 	}
 }
 
-// TestDestroyVault gives the vault another passphrase, and destroys it after a question. Who has not opened it cannot.
-func TestDestroyVault(t *testing.T) {
+// It also covers changing the passphrase.
+func TestDestroyingVaultRequiresUnlockAndConfirmation(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	officer := s.Officer("olga", users.Officer)
@@ -65,13 +64,12 @@ func TestDestroyVault(t *testing.T) {
 	s.Post(officer, "/voters/destroy").Want(t, http.StatusOK, "0 entries", "Backups still have them", "want to continue")
 	s.Post(officer, "/voters/destroy", "sure", "yes").Want(t, http.StatusSeeOther)
 	if vault.Exists(s.Dir) {
-		t.Error("the vault is still there")
+		t.Error("the vault exists after it was destroyed")
 	}
 	s.Get(officer, "/voters").Want(t, http.StatusOK, "Set the passphrase")
 }
 
-// TestFind looks for things from anywhere, as far as the user may see them.
-func TestFind(t *testing.T) {
+func TestFindRespectsRoles(t *testing.T) {
 	t.Parallel()
 	s := webtest.NewSite(t, web.Options{})
 	c, err := localapi.Dial(t.Context(), s.Dir)
@@ -80,7 +78,7 @@ func TestFind(t *testing.T) {
 	treasurer := s.Officer("tina", users.Treasurer)
 	s.EmptyBook("Roof fund")
 	if to := s.Post(treasurer, "/find", "q", "roof").Want(t, http.StatusSeeOther).Header.Get("Location"); !strings.HasPrefix(to, "/books/") {
-		t.Errorf("the book is not found, but %s", to)
+		t.Errorf("search redirects to %s, want the book", to)
 	}
 	s.Post(treasurer, "/find", "q", "nothing <b>").Want(t, http.StatusOK, "Nothing matches", "nothing &lt;b&gt;")
 	s.Post(s.Officer("dora", users.Desk), "/find", "q", "roof").Want(t, http.StatusOK, "Nothing matches")

@@ -10,8 +10,7 @@ import (
 	"pyvnode/node/web/console/books"
 )
 
-// TestTaskPages finds the route of every page on which a task is done.
-func TestTaskPages(t *testing.T) {
+func TestEveryTaskLinksToAnExistingPage(t *testing.T) {
 	t.Parallel()
 	mux := http.NewServeMux()
 	for _, r := range Routes() {

@@ -21,9 +21,7 @@ import (
 	"pyvnode/node/web/webtest"
 )
 
-// TestTrustee: an officer is asked to accept the role of trustee, on the overview and on the ballot's page, and sees
-// whom the key waits for. Nobody else can accept.
-func TestTrustee(t *testing.T) {
+func TestOnlyOfficerCanAcceptTrusteeRole(t *testing.T) {
 	t.Parallel()
 	dir, err := os.MkdirTemp("", "w")
 	nodetest.Must(t, err)
@@ -52,7 +50,7 @@ func TestTrustee(t *testing.T) {
 	const asked = "Become a keyholder"
 	desk := s.Officer("dora", users.Desk)
 	if page := s.Get(desk, "/").Want(t, http.StatusOK); strings.Contains(page.Text, asked) {
-		t.Error("who is no officer is asked to decide for the party")
+		t.Error("a desk user is asked to accept the trustee role")
 	}
 	s.Post(desk, ballot+"/do/key-offer", "header", "00000000-0000-1000-8000-000000000000").Want(t, http.StatusForbidden)
 	s.Get(officer, "/").Want(t, http.StatusOK, asked, `href="`+ballot+`/do/key-offer"`)
@@ -61,7 +59,7 @@ func TestTrustee(t *testing.T) {
 	s.Step(officer, ballot+"/do/key-offer", "2 of the 2 keyholders", "not in any backup")
 	page = s.Get(officer, ballot).Want(t, http.StatusOK, "Accepted", ballot+"/key")
 	if strings.Contains(page.Text, ballot+"/do/key-offer") || strings.Contains(s.Get(officer, "/").Text, asked) {
-		t.Error("who has accepted is asked again")
+		t.Error("the officer is asked again after accepting")
 	}
 	webtest.CheckPage(t, ballot, page.Text)
 
@@ -76,7 +74,7 @@ func TestTrustee(t *testing.T) {
 	otto := s.Login("otto", code)
 	saved := s.Post(otto, key+"/save", "code", code()).Want(t, http.StatusOK, `"seed"`)
 	if !strings.HasPrefix(saved.Header.Get("Content-Disposition"), "attachment") {
-		t.Error("a browser shows the secret")
+		t.Error("the key share is sent inline, want an attachment")
 	}
 	s.Post(officer, key+"/forget", "sure", "yes").Want(t, http.StatusOK, "still needed")
 	s.UploadAs(officer, key+"/restore", "file", saved.Text).Want(t, http.StatusOK, "never overwritten")

@@ -28,7 +28,7 @@ func TestUnlockRepeatsTheRequest(t *testing.T) {
 
 	for next, want := range map[string]string{"/votes": "/votes", "//example.org/": "/"} {
 		if got := s.Get(c, "/unlock?next="+next).Want(t, http.StatusSeeOther).Header.Get("Location"); got != want {
-			t.Errorf("next=%s leads to %s", next, got)
+			t.Errorf("next=%s redirects to %s, want %s", next, got, want)
 		}
 	}
 	s.Post(s.Officer("dora", users.Desk), "/unlock", "unlock-first", "1", "passphrase", passphrase).Want(t, http.StatusForbidden)

@@ -155,8 +155,7 @@ var parameters = map[string]string{
 
 type object = map[string]any
 
-// TestOpenAPI holds the file against the routes and the types of their answers. With -update it
-// writes it.
+// TestOpenAPI compares openapi.json with the routes and their types. With -update it rewrites it.
 func TestOpenAPI(t *testing.T) {
 	t.Parallel()
 	h := &Handlers{SubjectRoutes: slices.Concat(new(network.Handlers).APIRoutes(), new(votes.Handlers).APIRoutes(), new(mailpages.Handlers).APIRoutes())}
@@ -217,7 +216,7 @@ func TestOpenAPI(t *testing.T) {
 		return
 	}
 	if !bytes.Equal(raw, openAPI) {
-		t.Error("openapi.json is not what routes and types make it; write it with: make docs")
+		t.Error("openapi.json is out of date; run make docs")
 	}
 }
 

@@ -14,8 +14,7 @@ import (
 	"pyvnode/p2p"
 )
 
-// TestReplicatorLog tells what changed between two states, and nothing twice.
-func TestReplicatorLog(t *testing.T) {
+func TestReplicatorLogReportsEachChangeOnce(t *testing.T) {
 	t.Parallel()
 	then, now := time.Unix(1000, 0), time.Unix(2000, 0)
 	north := func(since time.Time, err error) health.Peer {
@@ -56,8 +55,7 @@ func TestReplicatorLog(t *testing.T) {
 	}
 }
 
-// TestPace keeps the newest measurements, and draws records a second.
-func TestPace(t *testing.T) {
+func TestPaceKeepsNewestMeasurements(t *testing.T) {
 	t.Parallel()
 	var p pace
 	p.measure(1000, time.Time{})
@@ -67,9 +65,9 @@ func TestPace(t *testing.T) {
 	p.measure(0, time.Unix(1000, 0)) // they were disputed
 	columns := p.columns()
 	if len(columns) != paceColumns || columns[0].Records != 50 || columns[paceColumns-1].Records != 0 {
-		t.Errorf("%d columns: %v", len(columns), columns)
+		t.Errorf("got %d columns %v, want only the newest measurements", len(columns), columns)
 	}
 	if chart := PaceChart(columns); chart.Most() != "5.0" || !chart.Ends()[1].At.Equal(time.Unix(1000, 0)) {
-		t.Errorf("at most %s, until %s", chart.Most(), chart.Ends()[1].At)
+		t.Errorf("chart has maximum %s and ends at %s, want 5.0 and the last measurement", chart.Most(), chart.Ends()[1].At)
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"pyvnode/node/web/console/site"
 )
 
-// largeBooks are books that are only ever read to their end by somebody who does not give up.
+// largeBooks can be listed only by a caller without a deadline.
 type largeBooks struct {
 	books.Books
 	read atomic.Int32
@@ -39,8 +39,7 @@ type nodeWithBooks struct {
 
 func (n *nodeWithBooks) Books(*intake.Writer) books.Books { return n.books }
 
-// TestLargeBooksAreRead: books that take longer than the overview waits are read in the background.
-func TestLargeBooksAreRead(t *testing.T) {
+func TestSlowBooksFinishLoadingInBackground(t *testing.T) {
 	t.Parallel()
 	large := new(largeBooks)
 	o := web.Options{Listen: "127.0.0.1:0", Genesis: new(ledger.Genesis), Log: slog.New(slog.DiscardHandler)}
@@ -52,7 +51,7 @@ func TestLargeBooksAreRead(t *testing.T) {
 	late, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
 	if _, err := h.allProposals(late, large); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("the overview got %v, want it to give up", err)
+		t.Errorf("allProposals returned %v, want DeadlineExceeded", err)
 	}
 	if err := server.Shutdown(); err != nil { // waits for background jobs
 		t.Fatal(err)

@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// TestReadRanking: options stand in the order of their places, and what nobody could have meant is no ranking.
-func TestReadRanking(t *testing.T) {
+func TestReadRankingSortsByPlaceAndRejectsInvalidInput(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		chosen []string
@@ -23,7 +22,7 @@ func TestReadRanking(t *testing.T) {
 		{[]string{"1 ana", ""}, true, nil},
 	} {
 		if got := readRanking(c.chosen, c.blank); !slices.Equal(got, c.want) {
-			t.Errorf("%q, blank %v: %q, want %q", c.chosen, c.blank, got, c.want)
+			t.Errorf("readRanking(%q, %v) = %q, want %q", c.chosen, c.blank, got, c.want)
 		}
 	}
 }
