@@ -22,17 +22,13 @@ import (
 )
 
 func (h *Handlers) backupRoutes() []web.Route {
-	routes := []web.Route{
+	return site.Require(users.Admin, []web.Route{
 		{Pattern: "GET /backup", Handle: h.showBackup},
 		{Pattern: "GET /api/parts/backup", Quiet: true, Handle: h.followBackup},
 		{Pattern: "POST /backup", Handle: h.makeBackup},
 		{Pattern: "GET /backup/file", Handle: h.sendBackup},
 		{Pattern: "POST /backup/daily", Handle: h.backUpDaily},
-	}
-	for i := range routes {
-		routes[i].Needs = users.Admin
-	}
-	return routes
+	})
 }
 
 const (

@@ -35,7 +35,7 @@ type Handlers struct {
 
 // Routes returns the pages for treasurers. Names appear only in request and response bodies.
 func (h *Handlers) Routes() []web.Route {
-	routes := []web.Route{
+	return site.Require(users.Treasurer, []web.Route{
 		{Pattern: "GET /books", Handle: h.showBooks},
 		{Pattern: "GET /books/new", Handle: h.showNewBook},
 		{Pattern: "POST /books/new", Handle: h.startBook},
@@ -68,11 +68,7 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /books/{book}/export", Handle: h.showBookPage("export")},
 		{Pattern: "GET /books/{book}/journal", Handle: h.sendBookJournal},
 		{Pattern: "GET /books/{book}/audit-pack", Handle: h.sendAuditPack},
-	}
-	for i := range routes {
-		routes[i].Needs = users.Treasurer
-	}
-	return routes
+	})
 }
 
 // bookListData is what the page "books" shows.

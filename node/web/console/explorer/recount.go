@@ -26,16 +26,12 @@ import (
 )
 
 func (h *Handlers) recountRoutes() []web.Route {
-	routes := []web.Route{
+	return site.Require(users.Admin|users.Officer|users.Treasurer, []web.Route{
 		{Pattern: "GET /audit/copy", Handle: h.showRecount},
 		{Pattern: "GET /api/parts/audit/copy", Quiet: true, Handle: h.followRecount},
 		{Pattern: "POST /audit/copy", MaxBody: site.MaxBackupUpload, Streamed: true, Handle: h.startRecount},
 		{Pattern: "GET /audit/records", Handle: h.sendRecords},
-	}
-	for i := range routes {
-		routes[i].Needs = users.Admin | users.Officer | users.Treasurer
-	}
-	return routes
+	})
 }
 
 const (

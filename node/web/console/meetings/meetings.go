@@ -34,7 +34,7 @@ type Handlers struct {
 // Routes returns the pages that only meetings have. A meeting is a ballot, so its members and
 // cards use the pages of any other vote.
 func (h *Handlers) Routes() []web.Route {
-	routes := []web.Route{
+	return site.Require(users.Officer, []web.Route{
 		{Pattern: "GET /meetings/new", Handle: h.showNewMeeting},
 		{Pattern: "POST /meetings/new", Handle: h.submitNewMeeting},
 		{Pattern: "GET /elections/{ballot}/agenda", Handle: h.showAgenda},
@@ -46,11 +46,7 @@ func (h *Handlers) Routes() []web.Route {
 		{Pattern: "GET /api/parts/elections/{ballot}/chair", Quiet: true, Handle: h.followChair},
 		{Pattern: "GET /elections/{ballot}/attendance", Handle: h.showAttendance},
 		{Pattern: "POST /elections/{ballot}/attendance", Handle: h.changeAttendance},
-	}
-	for i := range routes {
-		routes[i].Needs = users.Officer
-	}
-	return routes
+	})
 }
 
 // meetingOf returns the meeting that the path names, for a page.

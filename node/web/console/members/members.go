@@ -40,7 +40,7 @@ func (h *Handlers) Routes() []web.Route {
 // memberRoutes returns the routes of the member list. Names appear only in request and response
 // bodies, never in a URL.
 func (h *Handlers) memberRoutes() []web.Route {
-	routes := []web.Route{
+	return site.Require(users.Officer, []web.Route{
 		{Pattern: "GET /members", Handle: h.showMembers},
 		{Pattern: "POST /members", Handle: h.showMembers},
 		{Pattern: "POST /members/table", Handle: h.sendMemberTable},
@@ -51,11 +51,7 @@ func (h *Handlers) memberRoutes() []web.Route {
 		{Pattern: "GET /members/{id}", Handle: h.showMember},
 		{Pattern: "POST /members/{id}", Handle: h.saveMember},
 		{Pattern: "POST /members/{id}/remove", Handle: h.removeMember},
-	}
-	for i := range routes {
-		routes[i].Needs = users.Officer
-	}
-	return routes
+	})
 }
 
 // membersData is the data of the page "members".

@@ -13,7 +13,7 @@ import (
 // vaultRoutes returns the vault's routes. Private data appears only in request and response bodies,
 // never in a URL.
 func (h *Handlers) vaultRoutes() []web.Route {
-	routes := []web.Route{
+	routes := site.Require(users.Officer, []web.Route{
 		{Pattern: "GET /voters", Handle: h.showVoters},
 		{Pattern: "POST /voters", Handle: h.showVoters},
 		{Pattern: "POST /voters/vault", Handle: h.unlockVault},
@@ -23,10 +23,7 @@ func (h *Handlers) vaultRoutes() []web.Route {
 		{Pattern: "GET /voters/person/{id}", Handle: h.showPerson},
 		{Pattern: "POST /voters/person/{id}/reveal", Handle: h.revealPerson},
 		{Pattern: "POST /voters/person/{id}/forget", Handle: h.forgetPerson},
-	}
-	for i := range routes {
-		routes[i].Needs = users.Officer
-	}
+	})
 	return append(routes, h.memberRoutes()...)
 }
 

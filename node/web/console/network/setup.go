@@ -16,7 +16,7 @@ import (
 )
 
 func (h *Handlers) setupRoutes() []web.Route {
-	routes := []web.Route{
+	return site.Require(users.Admin, []web.Route{
 		{Pattern: "GET /setup", Camera: true, Handle: h.showSetup},
 		{Pattern: "GET /setup/{step}", Camera: true, Handle: h.showStartStep},
 		{Pattern: "GET /api/parts/setup", Quiet: true, Handle: h.followSetup},
@@ -33,11 +33,7 @@ func (h *Handlers) setupRoutes() []web.Route {
 		{Pattern: "POST /setup/invited", MaxBody: 2 * founding.MaxInvitation, Handle: h.readInvitation},
 		{Pattern: "POST /setup/answer", Handle: h.answerInvitation},
 		{Pattern: "POST /setup/compared", Handle: h.comparePhrase},
-	}
-	for i := range routes {
-		routes[i].Needs = users.Admin
-	}
-	return routes
+	})
 }
 
 // setupData is the data of the page "setup", where an administrator founds or joins a network.

@@ -7,6 +7,7 @@ import (
 	"pyvnode/ledger"
 	"pyvnode/node/access/authority"
 	"pyvnode/node/access/journal"
+	"pyvnode/node/access/users"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/health"
@@ -51,6 +52,14 @@ type Site struct {
 // New returns a site with a locked vault.
 func New(node Node, data string, j *journal.Journal, m *mail.Service, w web.Options) *Site {
 	return &Site{Data: data, Journal: j, Log: w.Log, Commands: w.Commands, node: node, mail: m}
+}
+
+// Require restricts all routes to users with one of the roles, and returns the routes.
+func Require(roles users.Roles, routes []web.Route) []web.Route {
+	for i := range routes {
+		routes[i].Needs = roles
+	}
+	return routes
 }
 
 // Reader returns the reader of the node's ledger.

@@ -13,16 +13,12 @@ import (
 )
 
 func (h *Handlers) keyPartRoutes() []web.Route {
-	routes := []web.Route{
+	return site.Require(users.Officer, []web.Route{
 		{Pattern: "GET /elections/{ballot}/key", Handle: h.showKeyPart},
 		{Pattern: "POST /elections/{ballot}/key/save", Handle: h.saveKeyPart},
 		{Pattern: "POST /elections/{ballot}/key/restore", MaxBody: web.MaxUpload, Handle: h.restoreKeyPart},
 		{Pattern: "POST /elections/{ballot}/key/forget", Handle: h.forgetKeyPart},
-	}
-	for i := range routes {
-		routes[i].Needs = users.Officer
-	}
-	return routes
+	})
 }
 
 // keyPartData is the data of the page "keypart": this party's key share of a secret ballot.

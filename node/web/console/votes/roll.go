@@ -13,7 +13,7 @@ import (
 )
 
 func (h *Handlers) rollRoutes() []web.Route {
-	routes := []web.Route{
+	return site.Require(users.Officer, []web.Route{
 		{Pattern: "GET /elections/{ballot}/voters", Handle: h.showRoll},
 		{Pattern: "POST /elections/{ballot}/voters", Handle: h.showRoll},
 		{Pattern: "POST /elections/{ballot}/voters/table", Handle: h.sendRollTable},
@@ -31,11 +31,7 @@ func (h *Handlers) rollRoutes() []web.Route {
 		{Pattern: "GET /api/parts/elections/{ballot}/list", Quiet: true, Handle: h.followList},
 		{Pattern: "POST /elections/{ballot}/cards", Handle: h.sendCards},
 		{Pattern: "POST /elections/{ballot}/cards/remove", Handle: h.removeCards},
-	}
-	for i := range routes {
-		routes[i].Needs = users.Officer
-	}
-	return routes
+	})
 }
 
 // rollData is the data of the page "roll", which lists the voters of a ballot.
