@@ -75,8 +75,10 @@ func (s *headCheck) wait() {
 	clear(s.knows)
 	s.stage = SigningWaiting
 	s.why = fmt.Sprintf("waiting for %d of the members, cosigners or configured peers to report which entries of this node's log they hold; "+
-		"a peer that holds none of a non-empty log counts only as part of a majority. "+
-		"If you are sure that this directory is the only and newest copy, the setting alone lets the node sign without asking", s.wanted)
+		"a peer that holds none of a non-empty log counts only as part of a majority", s.wanted)
+	if s.n.o.Restored {
+		s.why += ". This directory was restored: only if no other node ever had the ledger, the setting alone lets it sign without asking"
+	}
 	if len(s.n.configured) == 0 {
 		s.why += ". No peer is configured: list other nodes in bootstrap.json, unless they find this one"
 	}
@@ -90,19 +92,33 @@ func frozenWhy(ev *proof.Evidence) string {
 		"and continue with a new identity", ev.Seq(), ev)
 }
 
-func (s *headCheck) state() (SigningState, string) {
-	if err := s.check(); err != nil {
-		return err.State, err.Why
-	}
-	return SigningReady, ""
-}
-
 // MaySign returns nil if the node may sign, and a [*NotReadyError] otherwise.
 func (n *Network) MaySign() error {
 	if err := n.headCheck.check(); err != nil {
 		return err
 	}
 	return nil
+}
+
+// ConfirmOnlyCopy ends the wait for peers, on the operator's word that no other copy of this node has
+// signed. It returns a [*NotReadyError] if the node knows better, or cannot sign for another reason.
+func (n *Network) ConfirmOnlyCopy() error {
+	s := n.headCheck
+	s.mu.Lock()
+	s.followOwnLog()
+	if s.confirmable() {
+		s.stage = SigningReady
+		s.why = ""
+		n.log.Warn("signing without an answer from peers: the operator confirmed that this is the only copy of the node")
+	}
+	s.mu.Unlock()
+	return n.MaySign()
+}
+
+// confirmable reports whether the node waits for peers without any sign that its log is outdated.
+// The caller holds mu.
+func (s *headCheck) confirmable() bool {
+	return s.stage == SigningWaiting && !s.n.o.Restored && s.returned == 0
 }
 
 // check returns the reason why this node may not sign, or nil. Any stored evidence against its log
@@ -114,9 +130,9 @@ func (s *headCheck) check() *NotReadyError {
 	s.followOwnLog()
 	switch {
 	case ev != nil:
-		return &NotReadyError{SigningStopped, frozenWhy(ev)}
+		return &NotReadyError{State: SigningStopped, Why: frozenWhy(ev)}
 	case s.stage != SigningReady:
-		return &NotReadyError{s.stage, s.why}
+		return &NotReadyError{State: s.stage, Why: s.why, Confirmable: s.confirmable()}
 	}
 	return nil
 }
@@ -281,6 +297,8 @@ func (s *headCheck) ask(b *neighbour) (err error) {
 type NotReadyError struct {
 	State SigningState
 	Why   string
+	// Confirmable reports whether [Network.ConfirmOnlyCopy] would end the wait.
+	Confirmable bool
 }
 
 func (e *NotReadyError) Error() string { return "this node does not sign: " + e.Why }

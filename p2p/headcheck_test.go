@@ -275,3 +275,36 @@ func TestOwnEntriesTurnUp(t *testing.T) {
 		})
 	}
 }
+
+func TestConfirmOnlyCopy(t *testing.T) {
+	t.Parallel()
+	g := ledgertest.Genesis(t, ledgertest.Doc("alice", "bob"))
+	twin := p2ptest.Start(t, g, "alice", p2p.Options{Alone: true})
+	twin.Put(t, 1)
+	newer, err := twin.Store.Get(t.Context(), store.Ref{Origin: ledgertest.Origin("alice")})
+	must(t, err)
+
+	for _, state := range []string{"restarted", "restored", "behind", "caught up"} {
+		t.Run(state, func(t *testing.T) {
+			n := p2ptest.Start(t, g, "alice", p2p.Options{Restored: state == "restored"})
+			switch state {
+			case "behind":
+				must(t, n.Store.NoteSigned(t.Context(), newer.Entry))
+			case "caught up":
+				_, err := n.Store.Ingest(t.Context(), newer.Entry)
+				must(t, err)
+			}
+
+			want := state == "restarted"
+			if got := n.Overview().Confirmable; got != want {
+				t.Errorf("Confirmable = %v, want %v", got, want)
+			}
+			if err := n.ConfirmOnlyCopy(); (err == nil) != want {
+				t.Errorf("ConfirmOnlyCopy() = %v", err)
+			}
+			if _, err := n.Append(t.Context(), ledgertest.Draft(t, g, "vote", 2)); (err == nil) != want {
+				t.Errorf("Append() = %v", err)
+			}
+		})
+	}
+}

@@ -369,7 +369,7 @@ func (n *Network) followStore() {
 			unpark()
 		case <-changed:
 			unpark()
-			_, _ = n.headCheck.state() // entries of this node's own log may have arrived
+			_ = n.MaySign() // entries of this node's own log may have arrived
 			if tell == nil {
 				tell = time.After(changeDelay)
 			}
@@ -474,7 +474,12 @@ func (n *Network) Overview() Overview {
 	}
 	s.Unverified = n.store.Unverified()
 	s.Parked, s.ParkedBytes = n.parked.size()
-	s.Signing, s.SigningWhy = n.headCheck.state()
+	s.Signing = SigningReady
+	if err := n.headCheck.check(); err != nil {
+		s.Signing = err.State
+		s.SigningWhy = err.Why
+		s.Confirmable = err.Confirmable
+	}
 	s.Twin = n.twin.seenBy()
 	s.Received = n.received.load()
 	s.Absent = len(n.absent())

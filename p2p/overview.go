@@ -98,10 +98,11 @@ type Overview struct {
 	Syncing     *Progress    `json:"syncing,omitempty"` // nil while there is nothing to fetch
 	Unverified  uint64       `json:"unverified"`        // signatures still to be checked
 	Signing     SigningState `json:"signing"`
-	SigningWhy  string       `json:"signing_why"`       // human-readable explanation of Signing, with advice
-	Twin        peer.ID      `json:"twin,omitempty"`    // a peer that reports a second node with this node's key; empty if none
-	TooOld      []peer.ID    `json:"too_old,omitempty"` // neighbours that are ignored until they are upgraded
-	TooNew      []peer.ID    `json:"too_new,omitempty"` // neighbours that are ignored until this node is upgraded
+	SigningWhy  string       `json:"signing_why"`           // human-readable explanation of Signing, with advice
+	Confirmable bool         `json:"confirmable,omitempty"` // the node would sign if its operator confirmed that it is the only copy
+	Twin        peer.ID      `json:"twin,omitempty"`        // a peer that reports a second node with this node's key; empty if none
+	TooOld      []peer.ID    `json:"too_old,omitempty"`     // neighbours that are ignored until they are upgraded
+	TooNew      []peer.ID    `json:"too_new,omitempty"`     // neighbours that are ignored until this node is upgraded
 	Received    Received     `json:"received"`
 	Relays      []RelayInfo  `json:"relays,omitempty"`
 	// SinglePoints are the machines through which parties must connect. If one fails, nothing is

@@ -112,6 +112,9 @@ func (w *warnings) ofWriting(s *Status) {
 	case s.Space.Short(): // reported by ofSpace
 	case s.Signing == p2p.SigningBehind:
 		w.grave("not-writing", "wait: what is missing is being fetched, and then the node writes", "this node does not write yet: %s", s.SigningWhy)
+	case s.Confirmable:
+		w.grave("not-writing", "start another party's node or, to work without it, confirm that this is the only copy of this node",
+			"this node does not write yet: it is waiting for another node to answer").try(problem.ConfirmOnlyCopy)
 	case s.Signing == p2p.SigningWaiting:
 		w.grave("not-writing", "check that other nodes run and can be reached", "this node does not write yet: %s", s.SigningWhy).try(problem.ShowPeers)
 	}

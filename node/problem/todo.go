@@ -16,6 +16,7 @@ const (
 	Audit            Task = "audit"
 	BackUp           Task = "back-up"
 	CompareLedgers   Task = "compare-ledgers"
+	ConfirmOnlyCopy  Task = "confirm-only-copy"
 	CreateIdentity   Task = "create-identity"
 	ExportEntries    Task = "export-entries"
 	ImportFile       Task = "import-file" // the file

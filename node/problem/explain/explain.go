@@ -199,6 +199,10 @@ func explainSigning(e *p2p.NotReadyError) *problem.Problem {
 	case p2p.SigningStopped:
 		return problem.Because(problem.ClassDisagree, "own-log-forked", "before anything else, find out who else has this node's key").Try(problem.ShowStatus)
 	}
+	if e.Confirmable {
+		return problem.Because(problem.ClassFailure, "not-ready",
+			"start another party's node or, to work without it, confirm that this is the only copy of this node").Try(problem.ConfirmOnlyCopy)
+	}
 	return problem.Because(problem.ClassFailure, "not-ready", "the node can write once its peers have reported how far its log goes; see who is connected").Try(problem.ShowPeers)
 }
 
