@@ -77,6 +77,7 @@
 //	switch.go, rekey.go           switching to a certified successor, and to the next key
 //	chain.go                      the chain of networks in a data directory
 //	history.go                    reading the predecessors' ledgers
+//	gap.go                        announcing a restore in unfinished ballots
 //	witness.go                    writing witness entries and tracking confirmations
 //	write.go                      waiting until the node may sign, and the node's own records
 //	mail.go                       sending email

@@ -135,6 +135,11 @@ func OpenForWriting(ctx context.Context, o Options, progress func(done uint64, e
 			return nil, errors.Join(err, n.Close())
 		}
 	}
+	if err == nil {
+		if err = announceGap(ctx, o.Data, n.Elections(nil)); err != nil {
+			return nil, errors.Join(err, n.Close())
+		}
+	}
 	if err == nil && asks {
 		part(o.Logger, settings.PartNode).Warn("signing without checking peers for newer entries of this node's log: if this directory is a copy or a restored backup, this forks the log")
 	}

@@ -45,6 +45,7 @@ func (r *Running) vouch() {
 			log.Error("election tracking has stopped", "error", err)
 		}
 	})
+	r.serving.Go(func() { r.announceGapWhenReady(ctx) })
 	r.serving.Go(func() { r.beTrustee(ctx) })
 	r.serving.Go(func() { r.attend(ctx) })
 	r.serving.Go(func() { r.conduct(ctx) })

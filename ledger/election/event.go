@@ -36,6 +36,8 @@ const (
 	ActionConsent Action = "consent"
 	// ActionCertify signs a [Summary]. It is not an event of any count either.
 	ActionCertify Action = "certify"
+	// ActionRestored announces a [Gap]. It is not an event of any count either.
+	ActionRestored Action = "restored"
 )
 
 // The actions of a sealed ballot's trustees, also in ballot records; see package ceremony.
@@ -62,7 +64,7 @@ const actionUnregister = "unregister"
 
 // hasSubject reports whether an action's record names its ballot in the field subject.
 func (a Action) hasSubject() bool {
-	return a == ActionDecide || a == ActionAttend || a == ActionConsent || a == ActionCertify
+	return a == ActionDecide || a == ActionAttend || a == ActionConsent || a == ActionCertify || a == ActionRestored
 }
 
 // kindOf returns the record kind that an action belongs to, or "" if the action is unknown.
@@ -101,6 +103,7 @@ type Event struct {
 	Attend        *Attend
 	Consent       *record.ContentID // the meeting
 	Certification *Certification
+	Gap           *Gap
 	Trustee       ceremony.Statement // a trustee's statement in a sealed ballot, or nil
 	Registration  *Registration
 	Vote          *Vote       // by a desk, a registrar or an original client

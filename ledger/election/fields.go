@@ -71,6 +71,8 @@ const (
 	fieldStatement  = "statement"
 	fieldStop       = "stop"
 	fieldSubject    = "subject"
+	fieldGapFrom    = "from"
+	fieldGapUntil   = "until"
 	fieldTest       = "test"
 	fieldText       = "text"
 	fieldThreshold  = "threshold"

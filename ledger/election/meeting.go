@@ -95,6 +95,8 @@ func (e Event) withSubject(f *fields) Event {
 		decoded.Attend = f.attend()
 	case e.Action == ActionCertify:
 		decoded.Certification = &Certification{f.ID(fieldSubject), f.Hash(fieldDigest), f.Hash(fieldAt), f.decryption()}
+	case e.Action == ActionRestored:
+		decoded.Gap = f.gap()
 	case e.Action == ActionConsent:
 		decoded.Consent = new(f.ID(fieldSubject))
 	case !slices.ContainsFunc([]string{fieldDigest, fieldQuestion, fieldBy, fieldOptions}, f.Has):

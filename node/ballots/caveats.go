@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"pyvnode/ledger"
 	"pyvnode/ledger/election"
@@ -13,12 +14,14 @@ import (
 // Caveat is a reason to doubt a result. This file finds all of them, for everything that shows or
 // checks a result. verify.html and verify.py repeat [DocumentCaveats], and a test compares them.
 type Caveat struct {
-	// Kind is alarm, decryption, item, reversed, depends, no-view, no-shut, flags, challenges, later
-	// or frozen. Show Text for any other.
+	// Kind is alarm, decryption, item, reversed, depends, no-view, no-shut, flags, challenges, later,
+	// frozen or restored. Show Text for any other.
 	Kind  string        `json:"kind"`
 	Text  string        `json:"text"`
 	Party ledger.Origin `json:"party,omitzero"`
 	Count int           `json:"count,omitempty"`
+	From  time.Time     `json:"from,omitzero"` // with Until, the time in which a restored node may have lost votes
+	Until time.Time     `json:"until,omitzero"`
 }
 
 // The kinds of caveats. Pages translate a caveat by its kind.
@@ -34,10 +37,11 @@ const (
 	caveatChallenges = "challenges"
 	caveatLater      = "later"
 	caveatFrozen     = "frozen"
+	caveatRestored   = "restored"
 )
 
 // notInCertificate lists the things that the check of a certificate file leaves open.
-const notInCertificate = "the votes themselves, and later challenges, evidence, decisions and proofs: a certificate does not contain them"
+const notInCertificate = "the votes themselves, restores from backups, and later challenges, evidence, decisions and proofs: a certificate does not contain them"
 
 type caveats []Caveat
 
@@ -124,6 +128,7 @@ func (o *office) caveatsOf(r *election.Result, questions []election.QuestionResu
 	all.addTexts(caveatItem, item.Warning())
 	all.addTexts(caveatReversed, DraftOf(def).reversalWarnings()...)
 	all = append(all, DocumentCaveats(d, g.Parties)...)
+	all = append(all, o.gapCaveats(def.ID)...)
 
 	if n := len(beside.Challenges) - len(r.Challenges); n > 0 {
 		all.add(Caveat{Kind: caveatLater, Count: n}, "%s came after %s", problem.Plural(n, "challenge", "challenges"), end)

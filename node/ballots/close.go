@@ -100,6 +100,7 @@ func (o *office) close(ctx context.Context, p *recordPlan, s *ballotState) (err 
 	if err := o.refuseEarlyClose(ctx, p, s); err != nil {
 		return err
 	}
+	o.warnOfGaps(p, s)
 	p.payload, err = election.OfficerPayload(election.ActionClose, s.ID)
 	for _, view := range s.course.Views {
 		if len(p.MustCite) < ledger.MaxSeen || s.course.Quorum > ledger.MaxSeen {

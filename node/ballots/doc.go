@@ -39,6 +39,7 @@
 //	votes.go               registrations, votes, withdrawals and challenges at a desk
 //	voters.go, proxies.go  a ballot's voters and their proxies
 //	caveats.go             the warnings that go with every result
+//	gaps.go                announcing and warning that a restore may have lost votes
 //	status.go              a ballot's status, tally and certificate
 //	story.go               the history of a voter, registration or event
 //	events.go, tables.go   lists of events and voters, and their export

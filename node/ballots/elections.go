@@ -95,6 +95,8 @@ type ListedBallot struct {
 	Ended ledger.Hash `json:"ended,omitzero"`
 	// Decryption says whether the totals of a secret ballot are proved, unproved or contradicted.
 	Decryption election.Decryption `json:"decryption,omitempty"`
+	// Gaps lists the restores in which votes may have been lost.
+	Gaps []Caveat `json:"gaps,omitempty"`
 }
 
 // BallotQuestion identifies a ballot and, optionally, the entry as of which to count it.

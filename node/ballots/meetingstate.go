@@ -221,7 +221,7 @@ func (o *office) Meeting(ctx context.Context, q MeetingQuestion, p problem.Progr
 	}
 	s := &MeetingStatus{
 		MeetingState: *state, Office: m.isOffice(), Definition: DraftOf(m.Definition), Agenda: m.rows, Trustees: o.trusteesOf(m),
-		Notes: m.notes, Warnings: []string{},
+		Notes: m.notes, Warnings: append([]string{}, textsOf(o.gapCaveats(m.ID))...),
 	}
 	if m.Meeting.Sealed != nil && m.closing == nil && (m.opened != nil || o.o.Follows != nil) {
 		if _, err := o.availableTrustees(m); err != nil {

@@ -675,6 +675,7 @@ func (o *office) closing(p *recordPlan, s *ballotState) (err error) {
 	case s.word.Closing != nil:
 		return problem.Refuse(problem.ClassFailure, "already", "close the ballot", "the end was announced already, with entry %s", placeText(*s.word.Closing)).Try(problem.CloseBallot, p.Ballot.Short())
 	}
+	o.warnOfGaps(p, s)
 	p.payload, err = election.OfficerPayload(election.ActionClosing, s.ID)
 	p.next("close the ballot", problem.CloseBallot)
 	on := rollOf(s.word)

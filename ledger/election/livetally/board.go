@@ -50,6 +50,7 @@ type ballot struct {
 	certified []fact // the certify records of those who can sign its summary
 	moved     []fact // the registrar's reschedule events
 	decided   []fact // the registrar's decisions on ties
+	gaps      []fact // notices of restored nodes
 }
 
 // mark is an open, closing or close in the registrar's log.
@@ -155,6 +156,8 @@ func (b *board) apply(g *count.Graph, f fact) bool {
 		return b.answered(g, f)
 	case election.ActionCertify:
 		return b.certified(f)
+	case election.ActionRestored:
+		return b.restored(f)
 	case election.ActionConsent:
 		return b.consented(f)
 	case election.ActionDecide:

@@ -24,6 +24,7 @@
 //	elections.go       following the store
 //	results.go         queries and cached counts
 //	course.go          a ballot's progress
+//	gaps.go            the notices of restored nodes
 //	decisions.go       the decisions on ties that count for a result
 //	meetings.go        attendance, items and consents; the faster pace of a meeting
 //	summaries.go       the summaries that minutes render, and who has signed them

@@ -1,0 +1,95 @@
+package ballots
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/election/livetally"
+	"pyvnode/ledger/record"
+)
+
+// AnnounceGap writes a notice for each ballot that may have lost votes, because a backup made at
+// from was restored at until. It skips ballots that have the notice, so it can be retried.
+func AnnounceGap(ctx context.Context, e Elections, from, until time.Time) error {
+	o, _ := e.(*office) // the type that NewElections returns
+	if o.r.Store().Count(election.KindBallot) == 0 {
+		return nil
+	}
+	if err := o.countHeld(ctx, nil); err != nil {
+		return err
+	}
+	all, err := o.b.Ballots(ctx)
+	if err != nil {
+		return err
+	}
+
+	own, _ := o.r.Own()
+	for _, b := range all {
+		announced := o.b.Gaps(b.ID)[own]
+		if !announced.From.After(from) && !announced.Until.Before(until.Truncate(time.Second)) {
+			continue
+		}
+		affected, err := o.mayLackVotes(ctx, &b, until)
+		if err != nil {
+			return err
+		}
+		if !affected {
+			continue
+		}
+		payload, err := (&election.Gap{Ballot: b.ID, From: from, Until: until}).Payload()
+		if err != nil {
+			return err
+		}
+		cite := map[ledger.Origin]uint64{b.At.Origin: b.At.Seq}
+		delete(cite, own)
+		if err := o.o.NodeWrite(ctx, election.KindBallot, payload, cite); err != nil {
+			return err
+		}
+	}
+	return o.countHeld(ctx, nil)
+}
+
+// mayLackVotes reports whether this node could have taken votes in a ballot that was unfinished when
+// the node was restored.
+func (o *office) mayLackVotes(ctx context.Context, b *livetally.Ballot, restored time.Time) (bool, error) {
+	if b.Standing != livetally.Official || b.Newest != b.ID || b.Phase == election.PhaseClosed {
+		return false, nil
+	}
+	s, err := o.loadState(ctx, b.ID.String(), nil)
+	switch {
+	case err != nil:
+		return false, err
+	case s.own == s.Registrar: // the opening itself may be lost
+		return s.word.Opened != nil || b.ItemOf == nil && rollOf(s.word).Registered.Number > 0, nil
+	case s.word.Opened == nil, !o.r.Genesis().Names(s.own) && !slices.Contains(s.Desks, s.own):
+		return false, nil
+	}
+	opened, err := o.timeOf(ctx, *s.word.Opened)
+	return opened.Before(restored), err
+}
+
+// gapCaveats returns a caveat for each node that was restored during a ballot.
+func (o *office) gapCaveats(ballot record.ContentID) []Caveat {
+	const layout = "2006-01-02 15:04 MST"
+
+	var all caveats
+	gaps := o.b.Gaps(ballot)
+	for _, party := range slices.SortedFunc(maps.Keys(gaps), ledger.Origin.Compare) {
+		gap := gaps[party]
+		all.add(Caveat{Kind: caveatRestored, Party: party, From: gap.From, Until: gap.Until},
+			"the node of %s was restored from a backup: votes that it received between %s and %s may be missing",
+			o.r.Genesis().Parties.Of(party), gap.From.Format(layout), gap.Until.Format(layout))
+	}
+	return all
+}
+
+// warnOfGaps warns before voting ends that voters can no longer repeat their lost votes afterwards.
+func (o *office) warnOfGaps(p *recordPlan, s *ballotState) {
+	for _, c := range o.gapCaveats(s.ID) {
+		p.Warnings = append(p.Warnings, c.Text+". Voters can check and repeat their votes only while voting is open")
+	}
+}
