@@ -26,7 +26,7 @@ test: ## run the Go tests, and list any that were skipped; about six minutes on 
 #
 # The detector makes tests ten times slower, so packages without concurrency are left out. Of the command line's tests,
 # only one has concurrent writers. Exhaustive tests try fewer cases: see ledger/ledgertest/race.go.
-UNRACED = cmd/pyvnode cmd/pyvnode/legacycmd cmd/pyvnode/promisetest cmd/pyvnode/terminal ledger/book/report ledger/count \
+UNRACED = cmd/pyvnode cmd/pyvnode/% ledger/book/report ledger/count \
 	ledger/election ledger/election/ranked ledger/handover ledger/proof ledger/sealed/ceremony ledger/store/raw \
 	legacy/chainfile legacy/client legacy/dataroot legacy/wire node/access/authority node/ballots/cards node/ballots/members \
 	node/ballots/roll node/books/bank node/logo node/original/desktop node/settings node/text/% scripts/%

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/node/ballots"
 	"pyvnode/node/books"
 	"pyvnode/node/settings"
@@ -17,7 +18,7 @@ import (
 const completionTimeout = 2 * time.Second
 
 // addCompletions registers shell completion for ballots, books and setting values.
-func addCompletions(a *app, root *cobra.Command) {
+func addCompletions(a *cli.App, root *cobra.Command) {
 	choices := map[string][]string{} // by flag name
 	for _, s := range settings.Table() {
 		if len(s.Choices) > 0 {
@@ -26,7 +27,7 @@ func addCompletions(a *app, root *cobra.Command) {
 	}
 	var add func(*cobra.Command)
 	add = func(cmd *cobra.Command) {
-		a.completeArguments(cmd, choices)
+		completeArguments(a, cmd, choices)
 		for _, sub := range cmd.Commands() {
 			add(sub)
 		}
@@ -35,14 +36,14 @@ func addCompletions(a *app, root *cobra.Command) {
 }
 
 // completeArguments registers completion for one command. choices maps flag names to their values.
-func (a *app) completeArguments(cmd *cobra.Command, choices map[string][]string) {
+func completeArguments(a *cli.App, cmd *cobra.Command, choices map[string][]string) {
 	takes := strings.Fields(cmd.Use)
 	if len(takes) > 1 && cmd.ValidArgsFunction == nil {
 		switch strings.Trim(takes[1], "[]{") {
 		case "BALLOT":
-			cmd.ValidArgsFunction = a.completeFirst((*app).ballotNames)
+			cmd.ValidArgsFunction = completeFirst(a, ballotNames)
 		case "BOOK":
-			cmd.ValidArgsFunction = a.completeFirst((*app).bookNames)
+			cmd.ValidArgsFunction = completeFirst(a, bookNames)
 		}
 	}
 	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
@@ -51,7 +52,7 @@ func (a *app) completeArguments(cmd *cobra.Command, choices map[string][]string)
 		case len(choices[f.Name]) > 0:
 			complete = cobra.FixedCompletions(choices[f.Name], cobra.ShellCompDirectiveNoFileComp)
 		case f.Name == "ballot":
-			complete = a.complete((*app).ballotNames)
+			complete = completeWith(a, ballotNames)
 		default:
 			return
 		}
@@ -60,8 +61,8 @@ func (a *app) completeArguments(cmd *cobra.Command, choices map[string][]string)
 }
 
 // completeFirst completes the first argument of a command.
-func (a *app) completeFirst(names func(*app, context.Context) ([]string, error)) cobra.CompletionFunc {
-	first := a.complete(names)
+func completeFirst(a *cli.App, names func(context.Context, *cli.App) ([]string, error)) cobra.CompletionFunc {
+	first := completeWith(a, names)
 	return func(cmd *cobra.Command, args []string, begun string) ([]string, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveDefault // may be a file name
@@ -70,17 +71,17 @@ func (a *app) completeFirst(names func(*app, context.Context) ([]string, error))
 	}
 }
 
-// complete offers names from the ledger. If the ledger is unreadable it offers none, because an
+// completeWith offers names from the ledger. If the ledger is unreadable it offers none, because an
 // error message would garble the command line.
-func (a *app) complete(names func(*app, context.Context) ([]string, error)) cobra.CompletionFunc {
+func completeWith(a *cli.App, names func(context.Context, *cli.App) ([]string, error)) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, _ []string, begun string) (offered []string, _ cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)
 		defer cancel()
 		a.Quiet = true
-		if err := a.configure(cmd); err != nil {
+		if err := a.Configure(cmd); err != nil {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		all, _ := names(a, ctx)
+		all, _ := names(ctx, a)
 		for _, name := range all {
 			if strings.HasPrefix(strings.ToLower(name), strings.ToLower(begun)) {
 				offered = append(offered, name)
@@ -90,8 +91,8 @@ func (a *app) complete(names func(*app, context.Context) ([]string, error)) cobr
 	}
 }
 
-func (a *app) ballotNames(ctx context.Context) (names []string, err error) {
-	err = a.askElections(ctx, ledgerSource{}, func(e ballots.Elections) error {
+func ballotNames(ctx context.Context, a *cli.App) (names []string, err error) {
+	err = a.WithElections(ctx, cli.Source{}, func(e ballots.Elections) error {
 		all, err := e.List(ctx, ballots.ListBallots{}, nil)
 		for _, b := range all {
 			names = append(names, b.Title)
@@ -101,8 +102,8 @@ func (a *app) ballotNames(ctx context.Context) (names []string, err error) {
 	return names, err
 }
 
-func (a *app) bookNames(ctx context.Context) (names []string, err error) {
-	err = a.askBooks(ctx, ledgerSource{}, func(b books.Books) error {
+func bookNames(ctx context.Context, a *cli.App) (names []string, err error) {
+	err = a.WithBooks(ctx, cli.Source{}, func(b books.Books) error {
 		all, err := b.List(ctx, books.ListBooks{}, nil)
 		for _, book := range all {
 			names = append(names, book.Title)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/ledgertest"
 	"pyvnode/node/ballots"
@@ -32,7 +33,7 @@ func TestGarbled(t *testing.T) {
 			g.values = map[string][]string{"DIR": {g.dir + "-made"}, "FILE": {g.dir + "-made/none"}}
 			garbledtest.New(t, g.dir, seed)
 			g.list()
-			for _, cmd := range newRootCmd(&app{}).Commands() {
+			for _, cmd := range newRootCmd(&cli.App{}).Commands() {
 				switch cmd.Name() {
 				case "election", "book", "resource", "list", "log", "get", "have", "frontier", "export":
 					g.each(cmd)
@@ -55,8 +56,8 @@ type garbled struct {
 func (g *garbled) run(args ...string) string {
 	g.t.Helper()
 	var out, said bytes.Buffer
-	a := &app{Terminal: terminal.Terminal{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &said}, home: g.t.TempDir()}
-	code := a.run(g.t.Context(), append([]string{"--data", g.dir, "--quiet"}, args...))
+	a := &cli.App{Terminal: terminal.Terminal{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &said}, Home: g.t.TempDir()}
+	code := execute(g.t.Context(), a, append([]string{"--data", g.dir, "--quiet"}, args...))
 	exports := slices.Contains(args, "export") || slices.Contains(args, "minutes") // in forms of other programs, as it is
 	if a.JSON() {
 		for line := range strings.Lines(out.String()) {

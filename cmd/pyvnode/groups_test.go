@@ -3,12 +3,14 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"pyvnode/cmd/pyvnode/cli"
 )
 
 // TestCommandGroups checks that the long command lists show every command under a heading.
 func TestCommandGroups(t *testing.T) {
 	t.Parallel()
-	root := newRootCmd(new(app))
+	root := newRootCmd(new(cli.App))
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	for _, path := range [][]string{nil, {"book"}, {"election"}} {
@@ -19,7 +21,7 @@ func TestCommandGroups(t *testing.T) {
 		usage := parent.UsageString()
 		for _, sub := range parent.Commands() {
 			if !parent.ContainsGroup(sub.GroupID) {
-				t.Errorf("%s has no group: add it to groups.go", sub.CommandPath())
+				t.Errorf("%s has no group: add it to its parent's list of command groups", sub.CommandPath())
 				continue
 			}
 			_, section, _ := strings.Cut(usage, "\n"+sub.GroupID+":")

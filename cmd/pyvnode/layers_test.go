@@ -3,11 +3,14 @@ package main
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
 )
 
 // TestLayers keeps the direction of imports: cmd → node → {p2p, legacy} → ledger, and p2p and
@@ -77,6 +80,7 @@ func TestLayers(t *testing.T) {
 	// Every package below the console is a subject, unless it is listed as shared.
 	const console = "pyvnode/node/web/console/"
 	consoleShared := []string{"site", "feed", "ballotpage", "ballotform", "tasklist", "bookpage", "peoplefile"}
+	isCommands := func(path string) bool { return layer(path) == "cmd" && strings.HasSuffix(path, "cmd") }
 	seen := 0
 	for line := range strings.Lines(string(out)) {
 		path, deps, _ := strings.Cut(strings.TrimSpace(line), ": ")
@@ -92,6 +96,9 @@ func TestLayers(t *testing.T) {
 		for _, dep := range strings.Fields(deps) {
 			if to := layer(dep); to != "" && !slices.Contains(allowed[from], to) {
 				t.Errorf("%s imports %s", path, dep)
+			}
+			if isCommands(dep) && path != "pyvnode/cmd/pyvnode" {
+				t.Errorf("%s imports the commands in %s; move shared code to package cli", path, dep)
 			}
 			if slices.Contains(pure, path) && slices.Contains(barred, dep) {
 				t.Errorf("%s, which is pure, imports %s", path, dep)
@@ -121,9 +128,9 @@ func TestLayers(t *testing.T) {
 	}
 }
 
-// TestFilesOfCommands keeps commands where they are looked for: "pyvnode election tally" in
-// election_tally.go, or else in the file of its group.
-func TestFilesOfCommands(t *testing.T) {
+// For example, "election tally" is in electioncmd/tally.go, and "meeting add" in
+// electioncmd/meeting_add.go. A command may also be in its parent's file.
+func TestCommandsAreInFilesOfTheirName(t *testing.T) {
 	t.Parallel()
 	seen := 0
 	var visit func(*cobra.Command, []string)
@@ -131,19 +138,22 @@ func TestFilesOfCommands(t *testing.T) {
 		for _, sub := range c.Commands() {
 			visit(sub, append(slices.Clip(words), sub.Name()))
 		}
-		if len(words) == 0 || words[0] == "completion" || words[0] == "help" || words[0] == "legacy" { // legacy is package original
+		if len(words) == 0 || words[0] == "completion" || words[0] == "help" || words[0] == "legacy" {
 			return
 		}
 		seen++
 		for n := len(words); n > 0; n-- {
 			file := strings.ReplaceAll(strings.Join(words[:n], "_"), "-", "_") + ".go"
-			if source, err := os.ReadFile(file); err == nil && strings.Contains(string(source), c.Short) {
-				return
+			files, _ := filepath.Glob("*cmd/" + file) // the pattern is valid
+			for _, name := range append(files, file, strings.Replace(file, "_", "cmd/", 1)) {
+				if source, err := os.ReadFile(name); err == nil && strings.Contains(string(source), c.Short) {
+					return
+				}
 			}
 		}
 		t.Errorf("%s is neither in a file of its name nor in one of its groups", c.CommandPath())
 	}
-	visit(newRootCmd(new(app)), nil)
+	visit(newRootCmd(new(cli.App)), nil)
 	if seen < 50 {
 		t.Errorf("only %d commands were looked at", seen)
 	}

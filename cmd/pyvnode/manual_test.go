@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/durable"
 	"pyvnode/node/settings"
@@ -28,7 +29,7 @@ const (
 // TestManual checks that the reference for commands, settings and exit codes matches the program.
 func TestManual(t *testing.T) {
 	t.Parallel()
-	pages := commandPages(t, newRootCmd(&app{}))
+	pages := commandPages(t, newRootCmd(&cli.App{}))
 	pages["settings.md"] = generatedNotice + "# Settings\n\n" +
 		"[Configuration](../operating/install.md#configuration) explains where to set them.\n\n" + settingsTable()
 	pages["errors.md"] = withExitCodes(t, readText(t, filepath.Join(referenceDir, "errors.md")))

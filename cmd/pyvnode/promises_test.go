@@ -22,6 +22,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/promisetest"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/web"
@@ -102,7 +103,7 @@ func kept(has map[string]promisetest.Fields, what, name string) string {
 		}
 		return strings.Join(has[key].Breaks(promisetest.Read(what)), ", ")
 	}
-	cmd, rest, err := newRootCmd(new(app)).Find(strings.Fields(name)) // by other names too
+	cmd, rest, err := newRootCmd(new(cli.App)).Find(strings.Fields(name)) // by other names too
 	if err != nil || len(rest) > 0 && name != "(all)" {
 		return "gone"
 	}
@@ -159,7 +160,7 @@ func promises(t *testing.T) (all []promise) {
 			walk(sub)
 		}
 	}
-	root := newRootCmd(new(app))
+	root := newRootCmd(new(cli.App))
 	walk(root)
 	return slices.Concat(all, settingPromises(t), apiPromises(t),
 		routePromises("public", public.Routes()), routePromises("casting", public.CastingRoutes()))
@@ -211,8 +212,8 @@ func exitsWithoutData(t *testing.T, path string) (all []promise) {
 func ask(t *testing.T, args []string, stdout io.Writer) int {
 	t.Helper()
 	if *program == "" {
-		a := &app{Terminal: terminal.Terminal{Stdin: strings.NewReader(""), Stdout: cmp.Or(stdout, io.Discard), Stderr: io.Discard}}
-		return a.run(t.Context(), args)
+		a := &cli.App{Terminal: terminal.Terminal{Stdin: strings.NewReader(""), Stdout: cmp.Or(stdout, io.Discard), Stderr: io.Discard}}
+		return execute(t.Context(), a, args)
 	}
 	cmd := exec.Command(*program, args...)
 	cmd.Dir, cmd.Env, cmd.Stdout = t.TempDir(), []string{"HOME=/nonexistent"}, stdout

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 )
 
@@ -18,8 +19,8 @@ func relayCode(t *testing.T, dir string, flags ...string) string {
 	printed, stdout := io.Pipe()
 	exit := make(chan int)
 	go func() {
-		a := &app{Terminal: terminal.Terminal{Stdin: strings.NewReader(""), Stdout: stdout, Stderr: stdout}}
-		code := a.run(ctx, append([]string{"--data", dir, "--format", "json", "relay", "--listen", "/ip4/127.0.0.1/tcp/0"}, flags...))
+		a := &cli.App{Terminal: terminal.Terminal{Stdin: strings.NewReader(""), Stdout: stdout, Stderr: stdout}}
+		code := execute(ctx, a, append([]string{"--data", dir, "--format", "json", "relay", "--listen", "/ip4/127.0.0.1/tcp/0"}, flags...))
 		_ = stdout.Close()
 		exit <- code
 	}()

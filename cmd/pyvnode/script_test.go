@@ -25,7 +25,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"pyvnode/cmd/pyvnode/nodecmd"
 	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/cmd/pyvnode/terminal/terminaltest"
 	"pyvnode/ledger"
 	"pyvnode/ledger/needtest"
 	"pyvnode/ledger/record"
@@ -41,7 +43,7 @@ func TestMain(m *testing.M) {
 	}
 	users.CheapInTests()
 	vault.CheapInTests()
-	passphraseWork = 10
+	nodecmd.PassphraseWork = 10
 	testscript.Main(m, map[string]func(){
 		"pyvnode":     main,
 		"whilelocked": whileLocked,
@@ -367,7 +369,7 @@ func shown(ts *testscript.TestScript, neg bool, args []string) {
 // fits FILE … checks that a screen takes what stands in files, or in stdout and stderr.
 func fits(ts *testscript.TestScript, _ bool, args []string) {
 	for _, file := range args {
-		if err := checkScreen(ts.ReadFile(file)); err != nil {
+		if err := terminaltest.CheckScreen(ts.ReadFile(file)); err != nil {
 			ts.Fatalf("%s: %v", file, err)
 		}
 	}

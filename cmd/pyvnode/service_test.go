@@ -16,7 +16,9 @@ import (
 	"testing"
 	"time"
 
+	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/needtest"
+	"pyvnode/node/service"
 )
 
 // TestServiceUnit lets systemd judge the unit: what it means, and how much it leaves open.
@@ -24,7 +26,7 @@ func TestServiceUnit(t *testing.T) {
 	t.Parallel()
 	needtest.Program(t, "systemd-analyze")
 	program := filepath.Join(binary(t), "pyvnode") // not where systemd looks
-	text := strings.Replace(string(unitFile()), "ExecStart=pyvnode", "ExecStart="+program, 1)
+	text := strings.Replace(string(service.Unit(terminal.NeedPerson())), "ExecStart=pyvnode", "ExecStart="+program, 1)
 	file := filepath.Join(t.TempDir(), "pyvnode.service")
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
@@ -140,7 +142,7 @@ func (s *standIn) makeUser(t *testing.T) *syscall.Credential {
 // settings returns the values that the unit gives a key, with paths below the root.
 func (s *standIn) settings(key string) (values []string) {
 	below := strings.NewReplacer("/var/lib/pyvnode", filepath.Join(s.root, "state"), "=/etc", "="+filepath.Join(s.root, "etc"))
-	for line := range strings.Lines(string(unitFile())) {
+	for line := range strings.Lines(string(service.Unit(terminal.NeedPerson()))) {
 		if name, value, _ := strings.Cut(strings.TrimSpace(line), "="); name == key {
 			values = append(values, strings.Fields(below.Replace(value))...)
 		}

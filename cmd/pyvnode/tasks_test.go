@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/node/health"
 	"pyvnode/node/problem"
 )
@@ -47,20 +48,20 @@ func TestCommands(t *testing.T) {
 	t.Parallel()
 	all := tasks(t)
 	all = slices.DeleteFunc(all, func(t problem.Task) bool { return t == problem.GiveOption }) // of any command
-	if len(all) != len(commands) || len(all) < 50 {
-		t.Errorf("there are %d tasks, and commands for %d", len(all), len(commands))
+	if len(all) < 50 {
+		t.Errorf("found %d tasks, want at least 50", len(all))
 	}
 	lines := []string{(&health.Status{}).Invite().Command}
 	for _, task := range all {
-		if commands[task] == "" {
+		if cli.CommandOf(problem.Do(task)) == "pyvnode" {
 			t.Errorf("no command does %q", task)
 			continue
 		}
-		lines = append(lines, commandOf(problem.Do(task)))
+		lines = append(lines, cli.CommandOf(problem.Do(task)))
 	}
 	for _, line := range lines {
 		words := strings.Fields(line)[1:]
-		cmd, rest, err := newRootCmd(new(app)).Find(words)
+		cmd, rest, err := newRootCmd(new(cli.App)).Find(words)
 		if err != nil || cmd.RunE == nil {
 			t.Errorf("%s: there is no such command: %v", line, err)
 			continue
@@ -84,7 +85,7 @@ func TestCommands(t *testing.T) {
 		`pyvnode election close '$(id)'\'';id'`:       problem.Do(problem.CloseBallot, "$(id)';id"),
 		"pyvnode book propose 3fa2 AMOUNT --type fee": problem.Do(problem.Propose, "3fa2", "", "fee"),
 	} {
-		if got := commandOf(do); got != want {
+		if got := cli.CommandOf(do); got != want {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}
@@ -95,7 +96,7 @@ func TestNoCommandsBelow(t *testing.T) {
 	t.Parallel()
 	named := regexp.MustCompile(`pyvnode ([a-z]+)`)
 	known := map[string]bool{}
-	for _, cmd := range newRootCmd(new(app)).Commands() {
+	for _, cmd := range newRootCmd(new(cli.App)).Commands() {
 		known[cmd.Name()] = true
 	}
 	allowed := []string{
@@ -107,7 +108,7 @@ func TestNoCommandsBelow(t *testing.T) {
 		"node/api/api.go", // it keeps a constant of releases
 		"export.html",     // an auditor checks the pack on a machine that has no console
 	}
-	flags := flagsOf(newRootCmd(new(app)))
+	flags := flagsOf(newRootCmd(new(cli.App)))
 	seen := 0
 	for _, layer := range []string{"node", "p2p", "legacy", "ledger"} {
 		err := filepath.WalkDir(filepath.Join("..", "..", layer), func(path string, d fs.DirEntry, err error) error {

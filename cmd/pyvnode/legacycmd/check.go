@@ -10,13 +10,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/dataroot"
 	"pyvnode/node/problem"
 )
 
-func newCheckCmd(a *App) *cobra.Command {
+func newCheckCmd(a *cli.App) *cobra.Command {
 	strength := record.DefaultStrength
 	cmd := &cobra.Command{
 		Use:   "check DATAROOT",
@@ -54,12 +55,12 @@ damage.`,
 					Strength: strength,
 					Found: func(f dataroot.Finding) {
 						if printing == nil {
-							printing = a.printFinding(w, "finding", f)
+							printing = printFinding(a, w, "finding", f)
 						}
 					},
 					Unused: func(f dataroot.Finding) {
 						if printing == nil {
-							printing = a.printFinding(w, "not taken", f)
+							printing = printFinding(a, w, "not taken", f)
 						}
 					},
 					Progress: p.Set,
@@ -71,7 +72,7 @@ damage.`,
 				if err != nil {
 					return err
 				}
-				return a.printCheck(w, args[0], report)
+				return printCheck(a, w, args[0], report)
 			})
 			if err != nil {
 				return err
@@ -88,7 +89,7 @@ damage.`,
 }
 
 // printFinding prints a finding on one line, labelled with what.
-func (a *App) printFinding(w io.Writer, what string, f dataroot.Finding) error {
+func printFinding(a *cli.App, w io.Writer, what string, f dataroot.Finding) error {
 	if a.JSON() {
 		return terminal.PrintJSON(w, map[string]dataroot.Finding{strings.ReplaceAll(what, " ", "_"): f})
 	}
@@ -96,7 +97,7 @@ func (a *App) printFinding(w io.Writer, what string, f dataroot.Finding) error {
 	return err
 }
 
-func (a *App) printCheck(w io.Writer, path string, r *dataroot.Report) error {
+func printCheck(a *cli.App, w io.Writer, path string, r *dataroot.Report) error {
 	if a.JSON() {
 		return terminal.PrintJSON(w, r)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/ledger/durable"
@@ -34,7 +35,7 @@ type clientOptions struct {
 	timeout time.Duration
 }
 
-func newClientCmd(a *App) *cobra.Command {
+func newClientCmd(a *cli.App) *cobra.Command {
 	var o clientOptions
 	cmd := &cobra.Command{
 		Use:   "client HOST:PORT [COMMAND ARG…]",
@@ -69,7 +70,7 @@ line. They are sent only in sessions. A session's encryption is weak; use it on 
 			case o.timeout < time.Second:
 				return terminal.UsageError("--timeout is less than a second", "")
 			}
-			return explainServer(a.client(cmd.Context(), o, args[0], args[1:]))
+			return explainServer(runClient(cmd.Context(), a, o, args[0], args[1:]))
 		},
 	}
 	flags := cmd.Flags()
@@ -81,14 +82,14 @@ line. They are sent only in sessions. A session's encryption is weak; use it on 
 
 // session is a client connection with its input and output.
 type session struct {
-	*App
+	*cli.App
 	conn   *client.Conn
 	stdin  *bufio.Reader // non-interactive input
 	editor *editor       // interactive input; nil outside the shell
 	ended  bool          // set by quit
 }
 
-func (a *App) client(ctx context.Context, o clientOptions, addr string, command []string) error {
+func runClient(ctx context.Context, a *cli.App, o clientOptions, addr string, command []string) error {
 	conn, err := client.Dial(ctx, addr, client.Options{Timeout: o.timeout})
 	if err != nil {
 		return err
@@ -101,7 +102,7 @@ func (a *App) client(ctx context.Context, o clientOptions, addr string, command 
 		}
 	}
 	if o.user != "" {
-		if err := a.logIn(ctx, conn, c.stdin, o.serverLogin, true); err != nil {
+		if err := logIn(ctx, a, conn, c.stdin, o.serverLogin, true); err != nil {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/legacy/dataroot"
 	"pyvnode/node"
@@ -19,7 +20,7 @@ import (
 	"pyvnode/node/settings"
 )
 
-func newExportCmd(a *App) *cobra.Command {
+func newExportCmd(a *cli.App) *cobra.Command {
 	var setAside, administratorsOnly bool
 	var admin string
 	var password terminal.PasswordSource
@@ -46,13 +47,13 @@ exported unchanged.`,
 			if admin == "" && password.File != "" {
 				return terminal.UsageError("--password-file needs --admin", terminal.HelpHint(cmd))
 			}
-			o := original.ExportOptions{Dir: a.Config().LegacyDir(), SetAside: setAside, AdministratorsOnly: administratorsOnly}
+			o := original.ExportOptions{Dir: a.Config.LegacyDir(), SetAside: setAside, AdministratorsOnly: administratorsOnly}
 			if cmd.Flags().Changed("admin") {
 				name, err := users.NormalName(admin)
 				if err != nil {
 					return err
 				}
-				secret, err := password.Read(cmd.Context(), a.Terminal)
+				secret, err := password.Read(cmd.Context(), &a.Terminal)
 				if err != nil {
 					return err
 				}
@@ -62,11 +63,11 @@ exported unchanged.`,
 				o.Admin = original.Admin{Name: name, Password: secret}
 			}
 			// Audited, because keys and password hashes leave the data directory.
-			return a.Audit(cmd.Context(), "legacy export", args[0], "", func() error {
-				return a.Reading(cmd.Context(), func(n *node.Node) error {
-					return a.Accounts(func(accounts *users.Accounts) error {
+			return a.NoteInJournal(cmd.Context(), "legacy export", args[0], "", func() error {
+				return a.WithNode(cmd.Context(), func(n *node.Node) error {
+					return a.WithAccounts(func(accounts *users.Accounts) error {
 						o.Users = accounts
-						return a.export(cmd.Context(), n, args[0], o)
+						return export(cmd.Context(), a, n, args[0], o)
 					})
 				})
 			})
@@ -80,7 +81,7 @@ exported unchanged.`,
 	return cmd
 }
 
-func (a *App) export(ctx context.Context, n *node.Node, dir string, o original.ExportOptions) (err error) {
+func export(ctx context.Context, a *cli.App, n *node.Node, dir string, o original.ExportOptions) (err error) {
 	b, err := dataroot.Create(dir)
 	if err != nil {
 		return err
@@ -104,11 +105,11 @@ func (a *App) export(ctx context.Context, n *node.Node, dir string, o original.E
 		if err != nil {
 			return err
 		}
-		return a.printExported(w, dir, sum)
+		return printExported(a, w, dir, sum)
 	})
 }
 
-func (a *App) printExported(w io.Writer, dir string, sum *original.Exported) error {
+func printExported(a *cli.App, w io.Writer, dir string, sum *original.Exported) error {
 	if a.JSON() {
 		return terminal.PrintJSON(w, struct {
 			Directory string `json:"directory"`

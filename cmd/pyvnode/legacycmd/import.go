@@ -11,6 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/gctune"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/legacy/dataroot"
 	"pyvnode/node/access/users"
@@ -28,7 +30,7 @@ type foundProblem struct {
 	dataroot.Finding
 }
 
-func newImportCmd(a *App) *cobra.Command {
+func newImportCmd(a *cli.App) *cobra.Command {
 	var only []string
 	var personal bool
 	cmd := &cobra.Command{
@@ -74,11 +76,11 @@ its hosts, and uses new key pairs after a restart.`,
 					return terminal.UsageError(fmt.Sprintf("--only: there is no kind %q in %s", kind, args[0]), "there are: "+strings.Join(kinds, ", "))
 				}
 			}
-			return a.Audit(cmd.Context(), "legacy import", args[0], strings.Join(only, ","), func() error {
-				return a.Writing(cmd.Context(), func(w *intake.Writer) error {
-					return a.Accounts(func(accounts *users.Accounts) error {
-						return a.takeOver(cmd.Context(), w, original.ImportOptions{Root: root, Kinds: only, Personal: personal, Users: accounts, Dir: a.Config().LegacyDir(),
-							Running: a.Running(cmd.Context(), func(*localapi.Client) error { return nil }) == nil})
+			return a.NoteInJournal(cmd.Context(), "legacy import", args[0], strings.Join(only, ","), func() error {
+				return a.WithWriter(cmd.Context(), func(w *intake.Writer) error {
+					return a.WithAccounts(func(accounts *users.Accounts) error {
+						return takeOver(cmd.Context(), a, w, original.ImportOptions{Root: root, Kinds: only, Personal: personal, Users: accounts, Dir: a.Config.LegacyDir(),
+							Running: a.WithClient(cmd.Context(), func(*localapi.Client) error { return nil }) == nil})
 					})
 				})
 			})
@@ -90,17 +92,17 @@ its hosts, and uses new key pairs after a restart.`,
 	return cmd
 }
 
-func (a *App) takeOver(ctx context.Context, w *intake.Writer, o original.ImportOptions) error {
-	a.Memory(400) // trades about 100 MiB for a tenth less CPU
+func takeOver(ctx context.Context, a *cli.App, w *intake.Writer, o original.ImportOptions) error {
+	gctune.SetPercent(400) // trades about 100 MiB for a tenth less CPU
 	p := a.Progress("importing", "records", 0)
 	o.Progress = p.Set
 	var sum *original.Imported
 	err := a.Buffered(func(out io.Writer) (err error) {
-		o.Problem = func(problem original.Problem) error { return a.printProblem(out, problem) }
-		o.Unused = func(f dataroot.Finding) error { return a.printFinding(out, "not taken", f) }
+		o.Problem = func(problem original.Problem) error { return printProblem(a, out, problem) }
+		o.Unused = func(f dataroot.Finding) error { return printFinding(a, out, "not taken", f) }
 		sum, err = original.Import(ctx, w, o)
 		p.Stop()
-		return errors.Join(err, a.printSummary(out, sum))
+		return errors.Join(err, printSummary(a, out, sum))
 	})
 	if err != nil {
 		return err
@@ -108,13 +110,13 @@ func (a *App) takeOver(ctx context.Context, w *intake.Writer, o original.ImportO
 	return sum.Total().Err()
 }
 
-func (a *App) printProblem(w io.Writer, p original.Problem) error {
+func printProblem(a *cli.App, w io.Writer, p original.Problem) error {
 	f := p.Finding
 	switch {
 	case p.Err != nil && p.Fate == records.LeftOut:
 		f.Reason, f.Detail = dataroot.Reason(records.LeftOut), p.Err.Error()
 	case p.Err != nil:
-		f.Reason = dataroot.Reason(a.Explain(p.Err).Reason)
+		f.Reason = dataroot.Reason(cli.FailureOf(p.Err).Reason)
 		f.Detail = strings.TrimPrefix(explain.Why(p.Err), string(f.Reason)+": ")
 	}
 	if a.JSON() {
@@ -124,7 +126,7 @@ func (a *App) printProblem(w io.Writer, p original.Problem) error {
 	return err
 }
 
-func (a *App) printSummary(w io.Writer, sum *original.Imported) error {
+func printSummary(a *cli.App, w io.Writer, sum *original.Imported) error {
 	if a.JSON() {
 		return terminal.PrintJSON(w, sum)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/client"
@@ -39,8 +40,8 @@ func (l *serverLogin) flag(name string) string { return strings.ReplaceAll(l.sid
 
 // logIn sends the password, and the TOTP code if the server requires one and it is available.
 // askCode allows prompting for the code.
-func (a *App) logIn(ctx context.Context, conn *client.Conn, stdin *bufio.Reader, l serverLogin, askCode bool) error {
-	password, err := a.secret(ctx, stdin, l.password, fmt.Sprintf("%spassword of %s: ", l.side, terminal.Printable(l.user)), "--"+l.flag("password-file"))
+func logIn(ctx context.Context, a *cli.App, conn *client.Conn, stdin *bufio.Reader, l serverLogin, askCode bool) error {
+	password, err := secret(ctx, a, stdin, l.password, fmt.Sprintf("%spassword of %s: ", l.side, terminal.Printable(l.user)), "--"+l.flag("password-file"))
 	if err != nil {
 		return err
 	}
@@ -55,7 +56,7 @@ func (a *App) logIn(ctx context.Context, conn *client.Conn, stdin *bufio.Reader,
 	if !production || l.code == "" && !(askCode && terminal.IsTerminal(a.Stdin)) {
 		return nil // no code is required or available; many commands work without one
 	}
-	code, err := a.secret(ctx, stdin, l.code, l.side+"code of the second factor (none: some commands will not work): ", "--"+l.flag("code-file"))
+	code, err := secret(ctx, a, stdin, l.code, l.side+"code of the second factor (none: some commands will not work): ", "--"+l.flag("code-file"))
 	if err != nil || code == "" {
 		return err
 	}
@@ -64,7 +65,7 @@ func (a *App) logIn(ctx context.Context, conn *client.Conn, stdin *bufio.Reader,
 }
 
 // secret reads a secret from a file or prompts for it.
-func (a *App) secret(ctx context.Context, stdin *bufio.Reader, file, prompt, flag string) (secret string, err error) {
+func secret(ctx context.Context, a *cli.App, stdin *bufio.Reader, file, prompt, flag string) (secret string, err error) {
 	switch {
 	case file == "-":
 		secret, err = terminal.ReadPassword(stdin)

@@ -9,19 +9,19 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/legacy"
 	"pyvnode/legacy/dataroot"
 	"pyvnode/legacy/replicate"
 	"pyvnode/legacy/wire"
 	"pyvnode/node/localapi"
-	"pyvnode/node/original"
 	"pyvnode/node/problem"
 	"pyvnode/node/records"
 )
 
-// NewCommand returns the "pyvnode legacy" command with its subcommands.
-func NewCommand(a *App) *cobra.Command {
+// newLegacyCmd returns the "pyvnode legacy" command with its subcommands.
+func newLegacyCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "legacy",
 		Short: "Work with the original server, PyvServer, and its clients",
@@ -32,7 +32,7 @@ func NewCommand(a *App) *cobra.Command {
 	return cmd
 }
 
-func newReplicationCmd(a *App) *cobra.Command {
+func newReplicationCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "replication",
 		Short: "Show replication between the running node and original servers",
@@ -45,18 +45,18 @@ which no replicator has) or off (the node has no password for it: setting legacy
 		Example: `  pyvnode legacy replication`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.Running(cmd.Context(), func(c *localapi.Client) error {
+			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
 				hosts, err := c.Replication(cmd.Context())
 				if err != nil {
 					return err
 				}
-				return a.Buffered(func(w io.Writer) error { return a.printReplication(w, hosts) })
+				return a.Buffered(func(w io.Writer) error { return printReplication(a, w, hosts) })
 			})
 		},
 	}
 }
 
-func (a *App) printReplication(w io.Writer, hosts []replicate.HostInfo) error {
+func printReplication(a *cli.App, w io.Writer, hosts []replicate.HostInfo) error {
 	if a.JSON() {
 		return terminal.EachJSON(w, hosts)
 	}
@@ -76,7 +76,7 @@ type keyPair struct {
 	Private string `json:"private"`
 }
 
-func newKeygenCmd(a *App) *cobra.Command {
+func newKeygenCmd(a *cli.App) *cobra.Command {
 	var count, bits int
 	var dir string
 	cmd := &cobra.Command{
@@ -102,13 +102,13 @@ What they protect is weak, whatever their size: they exist because the original 
 				return terminal.UsageError(fmt.Sprintf("--bits is %d; 256, 384 and 521 are allowed", bits), "")
 			}
 			if dir == "" {
-				dir = filepath.Join(a.Config().Data(), legacy.DirName)
+				dir = filepath.Join(a.Config.Data(), legacy.DirName)
 			}
 			err := a.Buffered(func(w io.Writer) error {
 				made := fmt.Sprintf("%s of %d bits", problem.Plural(count, "pair", "pairs"), bits)
-				err := a.Audit(cmd.Context(), "legacy keygen", dir, made, func() error { return a.makeKeys(cmd.Context(), w, dir, count, bits) })
+				err := a.NoteInJournal(cmd.Context(), "legacy keygen", dir, made, func() error { return makeKeys(cmd.Context(), a, w, dir, count, bits) })
 				if errors.As(err, new(*records.NoLedgerError)) { // there is no node yet
-					err = a.makeKeys(cmd.Context(), w, dir, count, bits)
+					err = makeKeys(cmd.Context(), a, w, dir, count, bits)
 				}
 				return err
 			})
@@ -126,7 +126,7 @@ What they protect is weak, whatever their size: they exist because the original 
 }
 
 // makeKeys generates key pairs in a directory and prints each one.
-func (a *App) makeKeys(ctx context.Context, w io.Writer, dir string, count, bits int) error {
+func makeKeys(ctx context.Context, a *cli.App, w io.Writer, dir string, count, bits int) error {
 	for range count {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -147,25 +147,4 @@ func (a *App) makeKeys(ctx context.Context, w io.Writer, dir string, count, bits
 		}
 	}
 	return nil
-}
-
-// Explain adds an exit code and a hint to errors about the adapter's files. It returns nil for
-// other errors.
-func Explain(err error, set terminal.Setter) *terminal.Failure {
-	var file *legacy.KeyFileError
-	switch {
-	case errors.As(err, new(*original.LocksOutError)):
-		return set(terminal.ExitFailure, "locks-out", "make an administrator there with --admin NAME --password-file FILE, or leave these users out with --administrators-only: then its first client makes the first user (uini), who adds them")
-	case errors.As(err, new(*dataroot.NotEmptyError)):
-		return set(terminal.ExitFailure, "not-empty", "name a directory that does not exist yet")
-	case errors.As(err, new(*dataroot.NotDataRootError)):
-		return set(terminal.ExitNotFound, "no-data-root", "name the directory that the original server was started with (-r); its default is pyvserver in the home directory")
-	case errors.Is(err, legacy.ErrTooManyKeys):
-		return set(terminal.ExitFailure, "too-many-keys", "remove old ones: the .pem and the .pub file of the same name")
-	case !errors.As(err, &file):
-		return nil
-	case errors.Is(err, legacy.ErrKeyReadable):
-		return set(terminal.ExitDenied, "permissions-too-wide", "chmod 600 "+file.Path)
-	}
-	return set(terminal.ExitFailure, "bad-key", "restore the file from a backup, or remove it; clients do not depend on a particular key")
 }

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/term"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger/record"
 	"pyvnode/legacy/client"
@@ -56,11 +57,11 @@ func (c *session) shell(ctx context.Context) error {
 		if err == nil {
 			continue
 		}
-		lost := c.Explain(err).Code == terminal.ExitUnreachable || ctx.Err() != nil
+		lost := cli.FailureOf(err).Code == terminal.ExitUnreachable || ctx.Err() != nil
 		if !person || lost {
 			return err
 		}
-		c.Fail(c.Explain(err), c.JSON())
+		c.Fail(cli.FailureOf(err), c.JSON())
 	}
 	return nil
 }

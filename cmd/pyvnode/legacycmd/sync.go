@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/ledger"
 	"pyvnode/legacy/client"
@@ -33,7 +34,7 @@ type syncOptions struct {
 	timeout        time.Duration
 }
 
-func newSyncCmd(a *App) *cobra.Command {
+func newSyncCmd(a *cli.App) *cobra.Command {
 	var o syncOptions
 	cmd := &cobra.Command{
 		Use:   "sync SOURCE TARGET",
@@ -61,7 +62,7 @@ Passwords and codes are never arguments: leave them out, and they are asked for.
       --target-user anna --target-password-file anna.txt --kind vote --from 2026-11-01 --dry-run old.example:6666 localhost:6666`,
 		Args: terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return explainSync(a.sync(cmd.Context(), o, args[0], args[1]))
+			return explainSync(sync(cmd.Context(), a, o, args[0], args[1]))
 		},
 	}
 	flags := cmd.Flags()
@@ -119,18 +120,18 @@ func (o *syncOptions) plan() (plan replicate.SyncOptions, err error) {
 	return plan, nil
 }
 
-func (a *App) sync(ctx context.Context, o syncOptions, source, target string) error {
+func sync(ctx context.Context, a *cli.App, o syncOptions, source, target string) error {
 	plan, err := o.plan()
 	if err != nil {
 		return err
 	}
 	stdin := bufio.NewReader(a.Stdin)
-	from, err := a.syncSide(ctx, stdin, source, o.source, o.timeout, false)
+	from, err := syncSide(ctx, a, stdin, source, o.source, o.timeout, false)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = from.Close() }()
-	to, err := a.syncSide(ctx, stdin, target, o.target, o.timeout, !o.dryRun)
+	to, err := syncSide(ctx, a, stdin, target, o.target, o.timeout, !o.dryRun)
 	if err != nil {
 		return err
 	}
@@ -144,7 +145,7 @@ func (a *App) sync(ctx context.Context, o syncOptions, source, target string) er
 		found := false
 		for _, kind := range kinds {
 			plan.Kind = kind
-			err := a.syncKind(ctx, w, from, to, plan)
+			err := syncKind(ctx, a, w, from, to, plan)
 			found = found || !errors.Is(err, replicate.ErrNoKind)
 			switch {
 			case errors.Is(err, replicate.ErrNoKind) && len(o.kinds) == 0:
@@ -162,13 +163,13 @@ func (a *App) sync(ctx context.Context, o syncOptions, source, target string) er
 }
 
 // syncSide connects and logs in.
-func (a *App) syncSide(ctx context.Context, stdin *bufio.Reader, addr string, l serverLogin, timeout time.Duration, askCode bool) (*client.Conn, error) {
+func syncSide(ctx context.Context, a *cli.App, stdin *bufio.Reader, addr string, l serverLogin, timeout time.Duration, askCode bool) (*client.Conn, error) {
 	conn, err := client.Dial(ctx, addr, client.Options{Timeout: timeout})
 	if err != nil {
 		return nil, err
 	}
 	if err = conn.StartSession(ctx); err == nil {
-		err = a.logIn(ctx, conn, stdin, l, askCode)
+		err = logIn(ctx, a, conn, stdin, l, askCode)
 	}
 	if err != nil {
 		_ = conn.Close() // only the first error is reported
@@ -179,17 +180,17 @@ func (a *App) syncSide(ctx context.Context, stdin *bufio.Reader, addr string, l 
 
 // syncKind copies the records of one kind. If some could not be copied, the error is a
 // [*terminal.Failure].
-func (a *App) syncKind(ctx context.Context, w io.Writer, source, target replicate.Caller, plan replicate.SyncOptions) error {
+func syncKind(ctx context.Context, a *cli.App, w io.Writer, source, target replicate.Caller, plan replicate.SyncOptions) error {
 	p := a.Progress("comparing "+plan.Kind, "records", 0)
 	defer p.Stop()
 	plan.Progress = p.Tell
-	plan.Report = func(r replicate.SyncRecord) error { return a.printSyncRecord(w, r) }
+	plan.Report = func(r replicate.SyncRecord) error { return printSyncRecord(a, w, r) }
 	sum, err := replicate.Sync(ctx, source, target, plan)
 	p.Stop()
 	if errors.Is(err, replicate.ErrNoKind) {
 		return err
 	}
-	if err := a.printSyncSummary(w, sum, plan.DryRun); err != nil {
+	if err := printSyncSummary(a, w, sum, plan.DryRun); err != nil {
 		return err
 	}
 	if bad := sum.Conflicts + sum.Refused + sum.Unreadable; err == nil && bad > 0 {
@@ -199,7 +200,7 @@ func (a *App) syncKind(ctx context.Context, w io.Writer, source, target replicat
 	return err
 }
 
-func (a *App) printSyncRecord(w io.Writer, r replicate.SyncRecord) error {
+func printSyncRecord(a *cli.App, w io.Writer, r replicate.SyncRecord) error {
 	if a.JSON() {
 		return terminal.PrintJSON(w, r)
 	}
@@ -215,7 +216,7 @@ func (a *App) printSyncRecord(w io.Writer, r replicate.SyncRecord) error {
 	return err
 }
 
-func (a *App) printSyncSummary(w io.Writer, sum replicate.SyncSummary, dryRun bool) error {
+func printSyncSummary(a *cli.App, w io.Writer, sum replicate.SyncSummary, dryRun bool) error {
 	if a.JSON() {
 		return terminal.PrintJSON(w, map[string]replicate.SyncSummary{"summary": sum})
 	}

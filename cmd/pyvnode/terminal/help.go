@@ -2,6 +2,7 @@ package terminal
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -174,4 +175,27 @@ func paragraphs(text string) string {
 	}
 	end()
 	return strings.Join(out, "\n")
+}
+
+// A CommandGroup is a heading in --help and the space-separated names of the commands under it.
+type CommandGroup struct{ Title, Commands string }
+
+// GroupCommands assigns the subcommands of parent to their groups.
+func GroupCommands(parent *cobra.Command, groups []CommandGroup) {
+	for _, g := range groups {
+		parent.AddGroup(&cobra.Group{ID: g.Title, Title: g.Title})
+		names := strings.Fields(g.Commands)
+		for _, sub := range parent.Commands() {
+			if slices.Contains(names, sub.Name()) {
+				sub.GroupID = g.Title
+			}
+		}
+		// Cobra adds these two commands later, when it executes the root.
+		if slices.Contains(names, "help") {
+			parent.SetHelpCommandGroupID(g.Title)
+		}
+		if slices.Contains(names, "completion") {
+			parent.SetCompletionCommandGroupID(g.Title)
+		}
+	}
 }

@@ -62,3 +62,10 @@ func (a *Asker) Yes(ctx context.Context, question string) (bool, error) {
 	line = strings.ToLower(line)
 	return line == "y" || line == "yes", err
 }
+
+// Confirm is like [Asker.Yes], but does not read ahead, so a password prompt may follow it.
+func (t *Terminal) Confirm(ctx context.Context, question string) (bool, error) {
+	line, err := t.AskShown(ctx, question+" [y/N] ")
+	line = strings.ToLower(strings.TrimSpace(line))
+	return line == "y" || line == "yes", err
+}

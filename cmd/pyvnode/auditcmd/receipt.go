@@ -1,0 +1,236 @@
+package auditcmd
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/handover"
+	"pyvnode/ledger/proof"
+	"pyvnode/ledger/record"
+	"pyvnode/node/ballots"
+	"pyvnode/node/localapi"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+	"pyvnode/node/web/public"
+)
+
+func newReceiptCmd(a *cli.App) *cobra.Command {
+	var kind string
+	var out receiptOutput
+	cmd := &cobra.Command{
+		Use:   "receipt REF",
+		Short: "Write a receipt: a proof of one record for people without a node",
+		Long: `Writes a receipt of the record that REF names, as in "pyvnode get". A receipt is a text of a few kilobytes with the
+record itself, the header that its origin signed, and signatures of enough cosigners. It proves, even years later, that
+the record is in this ledger. Checking it takes only "pyvnode verify" and the genesis document: no network, and no trust
+in whoever passes it on.
+
+A receipt is available as soon as the record is confirmed. The node must be running, since it asks the others to sign.`,
+		Example: `  pyvnode receipt 37e108b0-e613-11f1-aa1b-02fc00000001 --output gift.receipt
+  pyvnode verify gift.receipt`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			ref, err := cli.ParseRef(args[0], kind)
+			if err != nil {
+				return err
+			}
+			return makeReceipt(a, cmd, ledger.Hash{}, ref, kind, &out)
+		},
+	}
+	cmd.Flags().StringVar(&kind, "kind", "", "look only among records of this kind")
+	out.addFlags(cmd)
+	cmd.AddCommand(newReceiptRefreshCmd(a), newReceiptPageCmd(a))
+	return cmd
+}
+
+func newReceiptRefreshCmd(a *cli.App) *cobra.Command {
+	var out receiptOutput
+	cmd := &cobra.Command{
+		Use:   "refresh FILE",
+		Short: "Renew a receipt with the newest signatures",
+		Long: `Checks the receipt in FILE (- for standard input) and writes a new one for the same record. Its signatures cover
+everything in the log that is confirmed by now.`,
+		Example: `  pyvnode receipt refresh gift.receipt --output gift-2030.receipt`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			chain, err := a.ReadChain("")
+			if err != nil {
+				return err
+			}
+			old, err := readReceipt(a, args[0], chain)
+			if err != nil {
+				return err
+			}
+			ref, err := records.ParseReference(cli.PlaceText(old.Place.Origin, old.Place.Seq))
+			if err != nil {
+				return err
+			}
+			return makeReceipt(a, cmd, old.Network, ref, "", &out)
+		},
+	}
+	out.addFlags(cmd)
+	return cmd
+}
+
+func newReceiptPageCmd(a *cli.App) *cobra.Command {
+	var out receiptOutput
+	cmd := &cobra.Command{
+		Use:   "page",
+		Short: "Write the page that checks receipts in a browser",
+		Long: `Writes verify.html: one file that checks receipts in any browser, opened from disk, without a network. Give it away with
+receipts and the genesis document. The same version of pyvnode always writes the same bytes, and public pages offer the
+file too; "pyvnode version" prints its SHA-256.`,
+		Example: `  pyvnode receipt page --output verify.html`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE:    func(*cobra.Command, []string) error { return a.WriteDocument(out.file, out.force, public.Verifier()) },
+	}
+	out.addFlags(cmd)
+	return cmd
+}
+
+// receiptOutput holds the output flags of the receipt commands.
+type receiptOutput struct {
+	file  string
+	force bool
+	print bool
+}
+
+func (o *receiptOutput) addFlags(cmd *cobra.Command) {
+	cmd.Flags().StringVarP(&o.file, "output", "o", "", "file to write (default: standard output)")
+	cmd.Flags().BoolVar(&o.force, "force", false, "replace an existing file")
+	cmd.Flags().BoolVar(&o.print, "print", false, "write a page to print (HTML), with the record, a QR code to look it up, and the receipt")
+}
+
+// makeReceipt asks the running node to collect the cosignatures, and writes the receipt. The
+// search starts in the given network, or in the current one if that is zero.
+func makeReceipt(a *cli.App, cmd *cobra.Command, network ledger.Hash, ref records.Reference, kind string, out *receiptOutput) error {
+	return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
+		return a.WithReader(cmd.Context(), func(r *records.Reader) error {
+			r = records.InNetwork(cmd.Context(), r, network)
+			found, err := r.Find(cmd.Context(), ref, kind)
+			if err != nil {
+				return err
+			}
+			receipt, err := r.Receipt(cmd.Context(), ref, kind, localapi.EarlierReceipts(c, found[0].Ended))
+			if err != nil {
+				return err
+			}
+			tracker, err := trackerOf(cmd.Context(), c.Elections(), receipt)
+			if err != nil {
+				return err
+			}
+			if out.file == "" && a.JSON() {
+				return terminal.PrintJSON(a.Stdout, trackedReceipt{receipt, tracker})
+			}
+			text := []byte(receipt.Text)
+			if out.print {
+				if text, err = receiptPage(cmd.Context(), a, c, receipt, tracker); err != nil {
+					return err
+				}
+			}
+			if err := a.WriteDocument(out.file, out.force, text); err != nil || out.file == "" {
+				return err
+			}
+			what := receipt.Kind
+			if tracker != "" {
+				what = "secret vote with the tracker " + tracker
+			}
+			a.Talk("wrote the receipt of a %s to %s: %s", what, out.file, signedBy(receipt))
+			return nil
+		})
+	})
+}
+
+// trackedReceipt adds a secret vote's tracker to its receipt.
+type trackedReceipt struct {
+	*records.Receipt
+	Tracker string `json:"tracker,omitempty"` // secret votes only
+}
+
+// trackerOf returns the tracker if the receipt is for a secret vote, and "" otherwise.
+func trackerOf(ctx context.Context, e ballots.Elections, receipt *records.Receipt) (string, error) {
+	r, err := record.ParseJSON(receipt.Record)
+	if err != nil {
+		return "", err
+	}
+	vote := election.Decode(receipt.Kind, r).Statement
+	if vote == nil || vote.Sealed == nil {
+		return "", nil
+	}
+	at := cli.PlaceText(receipt.Place.Origin, receipt.Place.Seq)
+	story, err := e.Explain(ctx, ballots.ExplainQuestion{BallotQuestion: ballots.BallotQuestion{Ballot: vote.Ballot.String()}, What: at, NoProofs: true}, nil)
+	if err != nil {
+		return "", err
+	}
+	for i := range story.Events {
+		if told := &story.Events[i]; told.N == vote.N && told.Tracker != "" {
+			return told.Tracker, nil
+		}
+	}
+	return "", nil
+}
+
+// withTracker replaces a secret vote's encrypted choices with its tracker, for display. The receipt
+// itself still contains them.
+func withTracker(raw json.RawMessage, tracker string) (json.RawMessage, error) {
+	r, err := record.ParseJSON(raw)
+	if err != nil || tracker == "" {
+		return raw, err
+	}
+	r.Payload().Set(record.Text("choices"), record.Text("secret, tracker "+tracker))
+	return r.MarshalJSON()
+}
+
+// receiptPage renders a receipt as a printable page.
+func receiptPage(ctx context.Context, a *cli.App, c *localapi.Client, receipt *records.Receipt, tracker string) ([]byte, error) {
+	s, err := c.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	content, err := withTracker(receipt.Record, tracker)
+	if err != nil {
+		return nil, err
+	}
+	text, err := cli.PrettyRecord(content)
+	if err != nil {
+		return nil, err
+	}
+	var html bytes.Buffer
+	err = receipt.Page(text, s.Public).HTML(&html)
+	return html.Bytes(), err
+}
+
+// readReceipt reads and verifies a receipt.
+func readReceipt(a *cli.App, file string, chain *handover.Chain) (receipt *records.Receipt, err error) {
+	check := func(r io.Reader) error {
+		raw, err := io.ReadAll(io.LimitReader(r, proof.MaxReceipt+1))
+		if err == nil {
+			receipt, err = records.CheckReceipt(cli.GenesisFor(chain, raw), raw)
+		}
+		return err
+	}
+	if file == "-" {
+		err = check(a.Stdin)
+	} else {
+		err = terminal.WithFile(file, func(f *os.File) error { return check(f) })
+	}
+	return receipt, err
+}
+
+// signedBy describes a receipt's signatures.
+func signedBy(r *records.Receipt) string {
+	if r.Quorum == 0 {
+		return "its origin signed it, and nobody cosigns in this network"
+	}
+	return fmt.Sprintf("its origin signed it, and %s of which %d are enough", problem.Plural(len(r.Cosigned), "cosigner", "cosigners"), r.Quorum)
+}

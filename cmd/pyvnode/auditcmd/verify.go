@@ -1,0 +1,78 @@
+package auditcmd
+
+import (
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/node/records"
+)
+
+func newVerifyCmd(a *cli.App) *cobra.Command {
+	var genesis string
+	cmd := &cobra.Command{
+		Use:   "verify FILE",
+		Short: "Check a receipt without a node, a ledger or a network",
+		Long: `Checks the receipt in FILE (- for standard input) with only the genesis document: that of --genesis, which may also be
+an entry file, or that of the data directory. It prints the record, its place in the ledger, and who signed for that.
+The exit code is 4 when the receipt is not valid.
+
+You need not trust whoever gave you the receipt. But the genesis document names who signs: compare its network ID with
+one that you have from elsewhere. If the parties have changed, give handovers.json instead. The command then checks
+every handover, and also prints the ID of the first network.`,
+		Example: `  pyvnode verify gift.receipt --genesis genesis.json`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(_ *cobra.Command, args []string) error {
+			chain, err := a.ReadChain(genesis)
+			if err != nil {
+				return err
+			}
+			receipt, err := readReceipt(a, args[0], chain)
+			if err != nil {
+				return err
+			}
+			from := cli.LineageOf(chain, receipt.Network)
+			if a.JSON() {
+				return terminal.PrintJSON(a.Stdout, struct {
+					*records.Receipt
+					cli.Lineage
+				}{receipt, from})
+			}
+			return a.Buffered(func(w io.Writer) error { return printReceipt(w, chain.Find(receipt.Network), from, receipt) })
+		},
+	}
+	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis document, chain of handovers or entry file (default: of the data directory)")
+	return cmd
+}
+
+func printReceipt(w io.Writer, g *ledger.Genesis, from cli.Lineage, r *records.Receipt) error {
+	rows := [][2]string{
+		{"receipt", "holds: " + signedBy(r)},
+		{"network", g.Name + ", " + r.Network.String()},
+		{"header", r.Header.String()},
+		{"kind", r.Kind},
+		{"content", r.ContentID.String()},
+		{"place", cli.PlaceText(r.Place.Origin, r.Place.Seq)},
+	}
+	rows = slices.Insert(rows, 2, from.Rows()...)
+	if r.Party != "" {
+		rows = append(rows, [2]string{"log of", r.Party})
+	}
+	rows = append(rows, [2]string{"made", terminal.UTCAndLocal(r.Made.Time)}, [2]string{"stored", terminal.UTCAndLocal(r.Stored.Time)})
+	for _, c := range r.Cosigned {
+		rows = append(rows, [2]string{"signed by", cli.PartyText(g, c.Origin, false) + ", " + terminal.UTCAndLocal(c.Time.Time)})
+	}
+	if err := terminal.Pairs(w, rows...); err != nil {
+		return err
+	}
+	text, err := cli.PrettyRecord(r.Record)
+	if err != nil {
+		return err
+	}
+	_, err = io.WriteString(w, text+"\n")
+	return err
+}

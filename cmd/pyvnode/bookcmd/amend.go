@@ -1,0 +1,83 @@
+package bookcmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/vault"
+)
+
+func newBookAmendCmd(a *cli.App) *cobra.Command {
+	var w bookFlags
+	var n books.NewCorrection
+	var category, purpose, name string
+	cmd := &cobra.Command{
+		Use:   "amend BOOK REFERENCE",
+		Short: "Correct an entry in one step",
+		Long: `Reverses an entry and books the right one in its place, with the same donor or recipient and the same receipts. Both
+stay in the book. Whatever you do not name is copied.
+
+If the entry's period is closed, the accounts show the correction today, but donors' statements and tax claims keep the
+original date. If the correction needs an approval, it is proposed: run the same command again once it is approved.
+
+--name changes only the vault, and writes nothing to the ledger.`,
+		Example: `  pyvnode book amend "Relief fund" 17 --fund Wells --reason "given for the wells"
+  pyvnode book amend "Relief fund" 17 --name -`,
+		Args: terminal.Arguments(cobra.ExactArgs(2)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			n.Ref = args[1]
+			if cmd.Flags().Changed("category") {
+				n.Category = &category
+			}
+			if cmd.Flags().Changed("purpose") {
+				n.Purpose = &purpose
+			}
+			if name == "" {
+				return actInBook(a, cmd, &w, books.BookAct{Book: args[0], Correct: &n})
+			}
+			if n != (books.NewCorrection{Ref: n.Ref}) || w.DryRun {
+				return terminal.UsageError("--name cannot be combined with other changes or --dry-run", "make them one after the other")
+			}
+			return renameInBook(cmd.Context(), a, &w, books.BookQuestion{Book: args[0]}, n.Ref, name)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&n.Amount, "amount", "", "right amount")
+	flags.StringVar(&n.Date, "date", "", "right date, YYYY-MM-DD")
+	flags.StringVar(&n.Fund, "fund", "", "right fund")
+	flags.StringVar(&n.From, "from", "", "right account that the amount came from")
+	flags.StringVar(&n.To, "to", "", "right account that the amount went to")
+	flags.StringVar(&category, "category", "", "right category")
+	flags.StringVar(&purpose, "purpose", "", "right purpose, which stays public permanently")
+	flags.StringVar(&name, "name", "", "right name of the donor or recipient, for the vault; - asks for it")
+	flags.StringVar(&n.Reason, "reason", "", "reason, which stays public permanently")
+	w.key.AddFlags(flags)
+	w.ActionFlags.AddFlags(flags)
+	return cmd
+}
+
+// renameInBook changes the donor or recipient of an entry in the vault.
+func renameInBook(ctx context.Context, a *cli.App, w *bookFlags, q books.BookQuestion, ref, given string) error {
+	if !vault.Exists(a.Config.Data()) {
+		return vault.ErrNoVault
+	}
+	name, err := w.name(ctx, a, given, "donor or recipient")
+	if err != nil {
+		return err
+	}
+	return withNames(ctx, a, cli.Source{}, &w.key, true, func(t *treasury.Treasury) error {
+		if err := t.Rename(ctx, q, ref, name, nil); err != nil {
+			return err
+		}
+		found, err := t.Search(ctx, books.EntriesQuestion{BookQuestion: q, Ref: ref}, nil)
+		if err != nil {
+			return err
+		}
+		return a.PrintReport(&cli.ReportFlags{As: "text"}, found)
+	})
+}

@@ -1,0 +1,54 @@
+package bookcmd
+
+import (
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/books"
+	"pyvnode/node/books/auditpack"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/records"
+	"pyvnode/node/vault"
+)
+
+func newBookAuditPackCmd(a *cli.App) *cobra.Command {
+	f := cli.ReportFlags{Private: true}
+	var key cli.KeySource
+	var days books.Period
+	cmd := &cobra.Command{
+		Use:   "audit-pack BOOK --output FILE",
+		Short: "Write the journal, receipts and proofs for an auditor",
+		Long: `Writes a ZIP file with the whole signed ledger, the book as a table and as journals for hledger and beancount, and the
+names and receipts of a period with their proofs. The file is not encrypted, and contains personal data.
+
+The auditor checks it with "pyvnode book verify-pack".`,
+		Example: `  pyvnode book audit-pack "Relief fund" --since 2026-01-01 --until 2026-12-31 --output audit-2026.zip`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if f.Output == "" {
+				return terminal.UsageError("--output is required", "name the ZIP file to write")
+			}
+			ctx := cmd.Context()
+			write := func(v *vault.Vault) error {
+				return a.WithReader(ctx, func(r *records.Reader) error {
+					t := &treasury.Treasury{Books: books.NewBooks(r, nil, nil, nil), Vault: v}
+					return a.WriteFile(&f, func(w io.Writer) error {
+						return auditpack.Write(ctx, w, t, r, books.BookQuestion{Book: args[0]}, days, nil)
+					})
+				})
+			}
+			if !vault.Exists(a.Config.Data()) {
+				return write(nil)
+			}
+			return a.WithVault(ctx, &key, write)
+		},
+	}
+	cmd.Flags().StringVarP(&f.Output, "output", "o", "", "file to write")
+	cmd.Flags().BoolVar(&f.Force, "force", false, "replace an existing file")
+	cli.AddPeriodFlags(cmd, &days)
+	key.AddFlags(cmd.Flags())
+	return cmd
+}

@@ -1,0 +1,114 @@
+package bookcmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
+	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/logo"
+	"pyvnode/node/problem"
+	"pyvnode/node/vault"
+)
+
+const aboutVault = `On the treasurer's node, names come from the vault. Without it, such as in an export, gifts have only their private IDs
+and names that are public.`
+
+// newBookPrivate builds a report command that takes people's names from the vault.
+func newBookPrivate[Out cli.Report](a *cli.App, cmd *cobra.Command, ask func(context.Context, *treasury.Treasury, []string, problem.Progress) (Out, error)) *cobra.Command {
+	return newBookNaming(a, cmd, func([]string) bool { return true }, ask)
+}
+
+// newBookNaming is like [newBookPrivate], but opens the vault only if named reports true.
+func newBookNaming[Out cli.Report](
+	a *cli.App, cmd *cobra.Command, named func(args []string) bool, ask func(context.Context, *treasury.Treasury, []string, problem.Progress) (Out, error),
+) *cobra.Command {
+	var f cli.ReportFlags
+	var s cli.Source
+	var key cli.KeySource
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := f.Check(cmd); err != nil {
+			return err
+		}
+		f.Private = named(args)
+		return withNames(cmd.Context(), a, s, &key, f.Private, func(t *treasury.Treasury) error {
+			p := a.ShowProgress()
+			defer p.Stop()
+			out, err := ask(cmd.Context(), t, args, p.Show)
+			p.Stop()
+			if err != nil {
+				return err
+			}
+			return a.PrintReport(&f, out)
+		})
+	}
+	f.AddFlags(cmd)
+	s.AddFlags(cmd.Flags())
+	key.AddFlags(cmd.Flags())
+	return cmd
+}
+
+// withNames calls do with read access to the books. If private is set and the ledger is this node's,
+// the treasury also has the vault, if there is one, and what other parties disclosed.
+func withNames(ctx context.Context, a *cli.App, s cli.Source, key *cli.KeySource, private bool, do func(*treasury.Treasury) error) (err error) {
+	t := new(treasury.Treasury)
+	with := func(v *vault.Vault) error {
+		return a.WithBooks(ctx, s, func(b books.Books) error {
+			t.Books, t.Vault = b, v
+			return do(t)
+		})
+	}
+	if !private || s.In != "" {
+		return with(nil)
+	}
+	t.Disclosed, _ = node.DisclosuresOf(a.Config.Data()) // a node without a key has none
+	png, err := logo.Read(a.Config.Data())
+	if err != nil {
+		return err
+	}
+	t.Letterhead.Logo = string(png)
+	if !vault.Exists(a.Config.Data()) {
+		return with(nil)
+	}
+	return a.WithVault(ctx, key, with)
+}
+
+// isEnglish describes the default of --language.
+const isEnglish = " (default English)"
+
+func newBookDonorCmd(a *cli.App) *cobra.Command {
+	var days books.Period
+	var in string
+	cmd := &cobra.Command{
+		Use:   "donor BOOK {DONOR | -}",
+		Short: "List a donor's gifts, less refunds",
+		Long: `Lists the gifts of one donor in a period. With -, the name is asked for, or read from standard input: other users of the
+machine can see arguments.
+
+` + aboutVault,
+		Example: `  pyvnode book donor "Relief fund" - --since 2026-01-01 --until 2026-12-31 --as html --output statement.html
+  pyvnode book donor "Relief fund" 9b2f6c1e-2d0a-4a6e-8f55-0d9c1c1f7a10 --in relief.entries`,
+		Args: terminal.Arguments(cobra.ExactArgs(2)),
+	}
+	cli.AddPeriodFlags(cmd, &days)
+	cli.AddLanguageFlag(cmd.Flags(), &in, "the letter", isEnglish)
+	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*treasury.Donated, error) {
+		who, err := new(privateData).name(ctx, a, args[1], "donor")
+		if err != nil {
+			return nil, err
+		}
+		spoken, err := cli.ParseLanguage(in)
+		if err != nil {
+			return nil, err
+		}
+		out, err := t.Donated(ctx, books.BookQuestion{Book: args[0]}, who, days, p)
+		if err == nil {
+			out.Language = spoken
+		}
+		return out, err
+	})
+}

@@ -1,0 +1,53 @@
+package bookcmd
+
+import (
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/problem"
+)
+
+func newBookDonorsCmd(a *cli.App) *cobra.Command {
+	var table string
+	var days books.Period
+	cmd := &cobra.Command{
+		Use:   "donors BOOK",
+		Short: "Show the donor of each gift, or name and correct donors",
+		Long: `Lists gifts with their donors from the vault.
+
+To name or correct donors, write the table with --as csv --output, change names and addresses in a spreadsheet, and read
+it back with --read. Gifts with the same name belong to one person unless their addresses or numbers differ, so give two
+spellings the same name to make them one donor. The next statement import knows the bank's spelling. The book does not
+change: it has a random ID for each gift.
+
+For tax claims, put the date of a donor's declaration under "declaration". "declared from" and "declared until" limit the
+days that it covers, and a reason under "not claimable" keeps one gift out.
+
+` + aboutVault,
+		Example: `  pyvnode book donors "Relief fund" --since 2026-01-01 --as csv --output donors.csv
+  pyvnode book donors "Relief fund" --read donors.csv`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+	}
+	cmd.Flags().StringVar(&table, "read", "", "read the donors of gifts from this table")
+	cli.AddPeriodFlags(cmd, &days)
+	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*treasury.Donors, error) {
+		q := books.BookQuestion{Book: args[0]}
+		if table == "" {
+			return t.Donors(ctx, q, days, p)
+		}
+		var changed *treasury.Donors
+		err := readTable(ctx, a, "book donors", args[0], table, func(in io.Reader) (err error) {
+			if changed, err = t.NameDonors(ctx, q, in, p); err == nil {
+				a.Talk("%s another donor now.", problem.Plural(len(changed.Gifts), "gift has", "gifts have"))
+			}
+			return err
+		})
+		return changed, err
+	})
+}

@@ -1,0 +1,43 @@
+package bookcmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/problem"
+)
+
+func newBookEntriesCmd(a *cli.App) *cobra.Command {
+	var q books.EntriesQuestion
+	cmd := &cobra.Command{
+		Use:   "entries BOOK",
+		Short: "List or search entries, with names and receipts",
+		Long: `Lists a book's entries, newest first, with who they were from or to, and whether they have a receipt. --search finds a
+name, a description, a reference or an amount. With -, the text is asked for, or read from standard input: other users
+of the machine can see arguments.
+
+` + aboutVault,
+		Example: `  pyvnode book entries "Relief fund" --search -
+  pyvnode book entries "Relief fund" --no-receipt --since 2026-01-01`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&q.Text, "search", "", "name, description, reference or amount; - asks for it")
+	flags.StringVar(&q.Fund, "fund", "", "only entries of this fund")
+	flags.BoolVar(&q.NoReceipt, "no-receipt", false, "only payments without a receipt")
+	flags.BoolVar(&q.Corrected, "corrected", false, "include reversed entries and their reversals")
+	flags.IntVar(&q.Limit, "limit", 0, "show at most this many entries (default: all)")
+	cli.AddPeriodFlags(cmd, &q.Period)
+	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (_ *treasury.Entries, err error) {
+		if q.Text, err = new(privateData).name(ctx, a, q.Text, "search"); err != nil {
+			return nil, err
+		}
+		q.Book = args[0]
+		return t.Search(ctx, q, p)
+	})
+}

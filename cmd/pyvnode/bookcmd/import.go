@@ -1,0 +1,253 @@
+package bookcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
+	"pyvnode/node/books"
+	"pyvnode/node/books/bank"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/problem"
+	"pyvnode/node/text/sheet"
+	"pyvnode/node/vault"
+)
+
+// statementFlags holds the arguments and flags of "book import".
+type statementFlags struct {
+	treasury.Importing
+	bank.Mapping
+	key     cli.KeySource
+	file    string
+	plan    string          // plan file to read
+	to      cli.ReportFlags // plan file to write
+	columns []string
+	own     []string
+	marked  []string
+	dates   string
+	reverse bool
+}
+
+func newBookImportCmd(a *cli.App) *cobra.Command {
+	s := statementFlags{to: cli.ReportFlags{Private: true}}
+	cmd := &cobra.Command{
+		Use:   "import BOOK FILE --account ACCOUNT",
+		Short: "Import a bank statement",
+		Long: `Books the lines of a bank statement in the format ` + bank.Formats + `: incoming money as gifts, outgoing money as payments, the
+bank's own charges as fees. What the bank says about each line stays in this node's vault; the book has the amount
+and the day. If only one open pledge or commitment has the amount of a line, the line settles it. Lines that seem to be
+in the book already are skipped and listed.
+
+To decide line by line, write a plan with --dry-run --output, and edit it in a spreadsheet: what a line is (` + strings.Join(treasury.LineKinds, ", ") + `),
+who it was, the other account, fund, category, and what it settles. Then book it with --plan. Your answers are
+remembered, and proposed for later lines with the same text: see pyvnode book rules.
+
+Give files of whole days. A line always gets the same reference, so a file may overlap the last one, and the same
+command continues an interrupted import. A line that cannot be booked is listed, and does not stop the others.
+
+If the file has balances, its lines must lead from one to the next; otherwise nothing is booked, and the first line that
+does not fit is named. Lines that the bank calls pending or failed are skipped, since no money has moved.
+
+Amounts, signs and dates are read from the file's format, its balances, known headings, or a profile for its source,
+such as Stripe or PayPal. If a file has two readings, nothing is booked: the command asks about one line, and gives the
+flags for each answer. When you book with them, they are remembered for the account. Your own profiles go into
+` + bank.ProfilesDir + ` in the data directory.
+
+--map names a column as one of: ` + bank.ColumnNames() + `. Other columns are not stored.`,
+		Example: `  pyvnode book import "Relief fund" december.csv --account Bank --fund General --dry-run --output plan.csv
+  pyvnode book import "Relief fund" december.csv --account Bank --plan plan.csv
+  pyvnode book import "Relief fund" december.csv --account Bank --fund General --map "Wert=amount" --dates day-first`,
+		Args: terminal.Arguments(cobra.ExactArgs(2)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s.Book, s.file = args[0], args[1]
+			if s.Account == "" {
+				return terminal.UsageError("--account is required", terminal.HelpHint(cmd))
+			}
+			if s.to.Output != "" && !s.DryRun {
+				return terminal.UsageError("--output writes a plan and requires --dry-run", "use --left for the mark of outgoing amounts")
+			}
+			if s.reverse && (s.plan != "" || s.to.Output != "") {
+				return terminal.UsageError("--reverse cannot be combined with --plan or --output", terminal.HelpHint(cmd))
+			}
+			if err := cli.CheckOneStdin(s.file, s.plan, s.key.Passphrase.File); err != nil {
+				return err
+			}
+			s.Dates, s.Options = sheet.DateOrder(s.dates), flagOfStatement
+			var ok bool
+			if s.Columns, ok = bank.ReadColumns(s.columns); !ok {
+				return terminal.UsageError("--map: want HEADING=COLUMN", terminal.HelpHint(cmd))
+			}
+			if s.Transfers, ok = bank.ReadPairs(s.own); !ok {
+				return terminal.UsageError("--transfer: want WORDS=ACCOUNT", terminal.HelpHint(cmd))
+			}
+			if s.Marks, ok = bank.ReadPairs(s.marked); !ok {
+				return terminal.UsageError("--marked: want WORD=booked or WORD=skipped", terminal.HelpHint(cmd))
+			}
+			s.Profiles = filepath.Join(a.Config.Data(), bank.ProfilesDir)
+			s.Limit = sheet.CommandLimit
+			s.AcceptOutliers = true
+			return importStatement(cmd.Context(), a, &s)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&s.Account, "account", "", "account in the book that the statement belongs to")
+	flags.StringVar(&s.Number, "number", "", "end of the account's number at the bank, or its name there, if the file has several")
+	flags.StringVar(&s.Fund, "fund", "", "fund for lines that settle no promise (default: the only one)")
+	flags.StringVar(&s.From, "from", "", "account that gifts come from (default: the only one that fits)")
+	flags.StringVar(&s.To, "to", "", "account that payments and fees go to (default: the only one that fits)")
+	flags.StringVar(&s.Category, "category", "", "category of payments")
+	flags.StringArrayVar(&s.Fees, "fee", nil, "words that mark the bank's own fees, if they are not detected; repeat for more")
+	flags.StringArrayVar(&s.own, "transfer", nil, "words that mark money to or from another account of yours, as WORDS=ACCOUNT; repeat for more")
+	flags.BoolVar(&s.Alike, "alike", false, "also book lines that seem to be in the book already")
+	flags.BoolVar(&s.reverse, "reverse", false, "reverse all lines that were booked from this file, so that it can be imported again")
+	flags.BoolVar(&s.DryRun, "dry-run", false, "write nothing; show how each line would be booked")
+	flags.StringVarP(&s.to.Output, "output", "o", "", "with --dry-run: write a plan to this file, with all of the bank's details")
+	flags.BoolVar(&s.to.Force, "force", false, "replace an existing plan")
+	flags.StringVar(&s.plan, "plan", "", "book only the lines in this plan, as specified there")
+	flags.StringArrayVar(&s.columns, "map", nil, "meaning of a column, as HEADING=COLUMN; without headings, give its number; repeat for more")
+	flags.StringVar(&s.Out, "left", "", "what marks outgoing amounts, if not detected: a word beside them; + if they have no minus, or - if only they have one")
+	flags.StringArrayVar(&s.marked, "marked", nil, "whether lines with a status or label moved money, as WORD=booked or WORD=skipped; repeat for more")
+	flags.StringVar(&s.Sheet, "sheet", "", "sheet to read, if the workbook has several tables")
+	flags.BoolVar(&s.AnyDate, "any-date", false, "also book lines whose dates are in the future or implausibly old")
+	flags.StringVar(&s.dates, "dates", "", "day-first or month-first, if the dates are ambiguous")
+	flags.StringVar(&s.Decimal, "decimal", "", "decimal mark, a comma or a point, if the amounts are ambiguous")
+	flags.StringVar(&s.Encoding, "encoding", "", "encoding of the file, if it is detected wrongly: "+strings.Join(sheet.Encodings(), ", "))
+	s.key.AddFlags(flags)
+	terminal.AddSettings(flags, terminal.OfWriting)
+	return cmd
+}
+
+// flagOfStatement returns the flag that supplies a detail missing from a statement.
+func flagOfStatement(o problem.Option, values ...string) string {
+	if o == bank.SayColumns {
+		o = "map"
+	}
+	return cli.FlagOf(string(o), values...)
+}
+
+// importStatement opens the statement, the plan and the vault, loads the key that references are
+// derived from, and runs the import.
+func importStatement(ctx context.Context, a *cli.App, s *statementFlags) error {
+	if !vault.Exists(a.Config.Data()) { // check before prompting for a passphrase
+		return vault.ErrNoVault
+	}
+	a.LimitBulkMemory()
+	d, err := node.DeriverOf(a.Config.Data())
+	if err != nil {
+		return err
+	}
+	if s.plan != "" {
+		err := withInput(a, s.plan, func(in io.Reader) (err error) {
+			s.Answers, err = treasury.ReadPlan(in)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		s.LeaveRest = true
+	}
+	return withInput(a, s.file, func(in io.Reader) error {
+		return a.WithVault(ctx, &s.key, func(v *vault.Vault) error {
+			return writingBooks(ctx, a, &cli.ActionFlags{DryRun: s.DryRun}, func(b books.Books) error {
+				t := &treasury.Treasury{Books: b, Vault: v}
+				if s.reverse {
+					return reverseImport(ctx, a, s, t, in, &d)
+				}
+				return takeStatement(ctx, a, s, t, in, &d)
+			})
+		})
+	})
+}
+
+// withInput calls do with the named file, or with standard input for "-".
+func withInput(a *cli.App, file string, do func(io.Reader) error) error {
+	if file == "-" {
+		return do(a.Stdin)
+	}
+	return terminal.WithFile(file, func(f *os.File) error { return do(f) })
+}
+
+func takeStatement(ctx context.Context, a *cli.App, s *statementFlags, t *treasury.Treasury, in io.Reader, d *vault.Deriver) error {
+	p := a.ShowProgress()
+	defer p.Stop()
+	of, err := t.Books.Statement(ctx, books.StatementQuestion{BookQuestion: s.BookQuestion, Of: s.Account}, p.Show)
+	if err != nil {
+		return err
+	}
+	kept, err := bank.Mappings(a.Config.Data())
+	if err != nil {
+		return err
+	}
+	m := kept[of.OfID.String()].With(s.Mapping)
+	out, err := t.Import(ctx, s.Importing, in, m, d, p.Show)
+	p.Stop()
+	if out == nil {
+		return err
+	}
+	if s.to.Output != "" {
+		return writePlan(a, s, out, err)
+	}
+	if refused := new(problem.RefusedError); errors.As(err, &refused) && refused.Class == problem.ClassUsage { // report it once, not for every line
+		return err
+	}
+	if !s.DryRun {
+		err = errors.Join(bank.Keep(a.Config.Data(), of.OfID.String(), m), err)
+	}
+	return errors.Join(a.PrintReport(&cli.ReportFlags{As: "text"}, out), err)
+}
+
+// reverseImport reverses the lines that were booked from a file.
+func reverseImport(ctx context.Context, a *cli.App, s *statementFlags, t *treasury.Treasury, in io.Reader, d *vault.Deriver) error {
+	p := a.ShowProgress()
+	defer p.Stop()
+	id, err := t.ImportOf(ctx, s.Importing, in, d, p.Show)
+	if err != nil {
+		return err
+	}
+	done, err := t.ReverseImport(ctx, s.BookQuestion, id, s.DryRun, p.Show)
+	p.Stop()
+	if err != nil {
+		return err
+	}
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, done)
+	}
+	lines := fmt.Sprintf("%s from %v to %v, %s %s in all", problem.Plural(done.Lines, "line", "lines"), done.Since, done.Until, done.Net, done.Asset.Name())
+	if s.DryRun {
+		return terminal.Pairs(a.Stdout, [2]string{"dry run", "nothing was written"}, [2]string{"would reverse", lines})
+	}
+	return terminal.Pairs(a.Stdout, [2]string{"account", done.Account}, [2]string{"reversed", lines})
+}
+
+// writePlan writes the statement's lines, with any open questions, as a spreadsheet.
+func writePlan(a *cli.App, s *statementFlags, out *treasury.ImportedStatement, err error) error {
+	if len(out.Lines) > 0 && !out.Planned() { // no line is readable, so list the causes instead
+		return errors.Join(a.PrintReport(&cli.ReportFlags{As: "text"}, out), err)
+	}
+	if err := a.WriteFile(&s.to, out.Plan); err != nil {
+		return err
+	}
+	sum, unreadable := out.Sum(), out.Unreadable()
+	told := [][2]string{
+		{"dry run", "nothing was written into the book"},
+		{"proposed", problem.Plural(sum.Booked, "line", "lines")},
+		{"to answer", problem.Plural(sum.Wrong-len(unreadable), "line", "lines")},
+		{"in the book", problem.Plural(sum.Known, "line", "lines")},
+	}
+	for i := range unreadable {
+		told = append(told, [2]string{"unreadable", fmt.Sprintf("line %d: %s", unreadable[i].Line, unreadable[i].Why)})
+	}
+	if refused := new(problem.RefusedError); errors.As(err, &refused) && refused.Class == problem.ClassUsage {
+		told = append(told, [2]string{"hint", refused.Detail + "; " + refused.Hint + " for all lines"})
+	}
+	return terminal.Pairs(a.Stdout, append(told, [2]string{"next", "change the plan in a spreadsheet, and import the same file with --plan"})...)
+}

@@ -1,0 +1,55 @@
+package bookcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/book"
+	"pyvnode/node/books"
+	"pyvnode/node/problem"
+)
+
+func newBookInboxCmd(a *cli.App) *cobra.Command {
+	return newBookList(a, &cobra.Command{
+		Use:   "inbox BOOK",
+		Short: "List payments and gifts that are not booked yet",
+		Long: `Lists payments from other books into this one, and gifts that programs of the original server recorded. They count in no
+balance until you accept or adopt them, which you can do once enough others have vouched for them.`,
+		Example: `  pyvnode book inbox "Relief fund"`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) ([]books.BookIncoming, error) {
+		return b.Inbox(ctx, books.BookQuestion{Book: args[0]}, p)
+	}, func(w io.Writer, all []books.BookIncoming) error {
+		var rows [][]string
+		for _, in := range all {
+			amount, state := cmp.Or(in.Amount, "?")+" "+in.Currency, "can be accepted" // there may be no exact amount
+			for _, paid := range in.Paid {
+				amount = paid.Balance + " " + paid.Asset.Name()
+			}
+			from := in.From
+			if in.Kind == book.KindCharity {
+				from, state = "a gift, unbooked", "can be adopted"
+			}
+			if !in.Backed {
+				state = "not vouched for yet"
+			}
+			rows = append(rows, []string{amount, from, state, cli.PlaceText(in.Place.Origin, in.Place.Seq)})
+		}
+		err := terminal.RowsOrNone(w, []int{16, 20, 19, 0}, []string{"AMOUNT", "FROM", "STATE", "PLACE"}, rows)
+		for _, sum := range books.SumUnbooked(all) {
+			text := fmt.Sprintf("%s, %s %s in all", problem.Plural(sum.Gifts, "gift", "gifts"), sum.Amount, sum.Currency)
+			if sum.Inexact > 0 {
+				text += fmt.Sprintf(", and %d without an exact amount", sum.Inexact)
+			}
+			err = errors.Join(err, terminal.Pairs(w, [2]string{"unbooked", text}))
+		}
+		return err
+	})
+}

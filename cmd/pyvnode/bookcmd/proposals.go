@@ -1,0 +1,71 @@
+package bookcmd
+
+import (
+	"cmp"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/problem"
+)
+
+func newBookProposalsCmd(a *cli.App) *cobra.Command {
+	var s cli.Source
+	var key cli.KeySource
+	var names bool
+	cmd := &cobra.Command{
+		Use:   "proposals [BOOK]",
+		Short: "List pending proposals",
+		Long: `Lists proposals that are not booked yet, in one book or in all: their state, recipient, purpose and fund. Those that
+this node can approve come first.
+
+With --names it also shows each payee and the number of invoices: the treasurer's node has them in its vault, and the
+approver's node fetches them from there. Save the invoices with "pyvnode book receipts".`,
+		Example: `  pyvnode book proposals --names
+  pyvnode book approve "Relief fund" 4f1d22`,
+		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return withNames(cmd.Context(), a, s, &key, names, func(t *treasury.Treasury) error {
+				p := a.ShowProgress()
+				defer p.Stop()
+				all, err := t.Proposals(cmd.Context(), strings.Join(args, ""), p.Show)
+				p.Stop()
+				if err != nil {
+					return err
+				}
+				return a.Buffered(func(w io.Writer) error {
+					if a.JSON() {
+						return terminal.EachJSON(w, all)
+					}
+					return printProposals(w, all, names)
+				})
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&names, "names", false, "show private payees and invoices")
+	s.AddFlags(cmd.Flags())
+	key.AddFlags(cmd.Flags())
+	return cmd
+}
+
+func printProposals(w io.Writer, all []treasury.Proposal, names bool) error {
+	var rows [][]string
+	for _, p := range all {
+		state, what := string(p.State), p.What
+		if p.Yours {
+			state = "waits for you"
+		}
+		if names && p.Recipient != "" {
+			what = strings.Replace(what, p.Recipient, cmp.Or(p.Payee, "not available here"), 1)
+		}
+		if names && len(p.Receipts) > 0 {
+			what += "; " + problem.Plural(len(p.Receipts), "invoice", "invoices")
+		}
+		rows = append(rows, []string{p.BookProposal.ID.String()[:8], state, p.Title, what})
+	}
+	return terminal.RowsOrNone(w, []int{8, 13, 20, 0}, []string{"PROPOSAL", "STATE", "BOOK", "WHAT"}, rows)
+}

@@ -1,0 +1,74 @@
+package bookcmd
+
+import (
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/durable"
+	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
+)
+
+func newBookReceiptsCmd(a *cli.App) *cobra.Command {
+	var key cli.KeySource
+	var dir string
+	cmd := &cobra.Command{
+		Use:   "receipts BOOK REFERENCE|PROPOSAL",
+		Short: "List or save the receipts of an entry or a proposal",
+		Long: `Lists the files attached to an entry or a proposal, and with --output saves them. Each saved file is checked against its
+hash in the ledger. On an approver's node, it saves the invoices that were sent with a proposal.
+
+To list the payments that have no receipt, use "pyvnode book entries --no-receipt".`,
+		Example: `  pyvnode book receipts "Relief fund" 17 --output receipts`,
+		Args:    terminal.Arguments(cobra.ExactArgs(2)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return withNames(cmd.Context(), a, cli.Source{}, &key, true, func(t *treasury.Treasury) error {
+				all, err := t.ReceiptsOf(cmd.Context(), books.BookQuestion{Book: args[0]}, args[1], nil)
+				if err == nil && dir != "" {
+					err = saveReceipts(t, all, dir)
+				}
+				if err != nil {
+					return err
+				}
+				if a.JSON() {
+					return terminal.EachJSON(a.Stdout, all)
+				}
+				var rows [][]string
+				for _, r := range all {
+					if r.Name == "" {
+						r.Name = "not on this node"
+					}
+					rows = append(rows, []string{r.Commit.String()[:8], r.Name})
+				}
+				return terminal.RowsOrNone(a.Stdout, []int{8, 0}, []string{"HASH", "FILE"}, rows)
+			})
+		},
+	}
+	cmd.Flags().StringVarP(&dir, "output", "o", "", "directory to save the files in")
+	key.AddFlags(cmd.Flags())
+	return cmd
+}
+
+// saveReceipts saves the files that this node has. Their names start with the hash, so they are
+// distinct.
+func saveReceipts(t *treasury.Treasury, all []treasury.Receipt, dir string) error {
+	if err := durable.MkdirAll(dir); err != nil {
+		return err
+	}
+	for _, r := range all {
+		if r.Name == "" {
+			continue
+		}
+		f, err := t.ReadReceipt(r.Commit)
+		if err != nil {
+			return err
+		}
+		if err := durable.WriteFile(filepath.Join(dir, r.Commit.String()[:8]+"-"+f.SafeName()), f.Content, 0o600); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,56 @@
+package bookcmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/problem"
+)
+
+func newBookReportCmd(a *cli.App) *cobra.Command {
+	var q books.ReportQuestion
+	cmd := &cobra.Command{
+		Use:   "report BOOK {annual | receipts | income | spending | budget | owed}",
+		Short: "Report on a year, a period, a budget or outstanding debts",
+		Long: `Sums up a period for each fund. Every report says on which basis it is, and what is still owed.
+
+  annual    the accounts that a board signs: all funds, restricted and unrestricted, beside the previous year
+  receipts  what came in and went out, and the closing balance: money counts when it moves (cash basis)
+  income    what was earned and spent: it counts when it is owed (accrual basis)
+  spending  spending in each category, such as those of Zakat, and what is left
+  budget    what was planned with "pyvnode book plan", what was spent, and what is left
+  owed      what is owed at the end of the period: to whom or by whom, and since when
+
+--year selects a financial year; see "pyvnode book year". Without a period, the annual report covers the last year that has ended.
+
+With --currency, all amounts are in one currency, with a sum of all funds. The rates are those that you entered with
+"pyvnode book rate": the newest up to the last day of the period.
+
+` + aboutVault,
+		Example: `  pyvnode book report "Relief fund" annual --year 2026 --as html --output annual.html
+  pyvnode book report "Relief fund" receipts --since 2026-12-01 --until 2026-12-31
+  pyvnode book report "Relief fund" income --since 2026-01-01 --until 2026-12-31 --currency USD
+  pyvnode book report "Relief fund" budget --since 2026-01-01 --until 2026-12-31 --by month
+  pyvnode book report "Relief fund" owed --until 2026-12-31
+  pyvnode book report "Relief fund" spending --as html --output spending.html`,
+		Args: terminal.Arguments(cobra.ExactArgs(2)),
+	}
+	cli.AddPeriodFlags(cmd, &q.Period)
+	cmd.Flags().StringVar(&q.Year, "year", "", "financial year that begins in this calendar year, instead of --since and --until")
+	cmd.Flags().StringVar(&q.Currency, "currency", "", "convert all amounts to this currency, such as USD")
+	cmd.Flags().StringVar(&q.By, "by", "", "break the budget down by month or year")
+	named := func(args []string) bool { return args[1] == books.OwedReport }
+	return newBookNaming(a, cmd, named, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*books.BookReport, error) {
+		q.Book, q.Kind = args[0], args[1]
+		t.Books = books.WithWarnings(t.Books)
+		if named(args) {
+			return t.Owed(ctx, q, p)
+		}
+		return t.Books.Report(ctx, q, p)
+	})
+}

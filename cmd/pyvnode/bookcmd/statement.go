@@ -1,0 +1,30 @@
+package bookcmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/books"
+	"pyvnode/node/problem"
+)
+
+func newBookStatementCmd(a *cli.App) *cobra.Command {
+	var q books.StatementQuestion
+	cmd := &cobra.Command{
+		Use:   "statement BOOK ACCOUNT|FUND",
+		Short: "List the transactions of an account or a fund",
+		Long: `Lists the transactions of an account, or of all money in a fund, by date, with the balance after each, and the
+totals that came in and went out. Transactions that overdrew an account or broke the terms of a fund are marked as a
+breach.`,
+		Example: `  pyvnode book statement "Relief fund" Cash --since 2026-12-01 --until 2026-12-31`,
+		Args:    terminal.Arguments(cobra.ExactArgs(2)),
+	}
+	cli.AddPeriodFlags(cmd, &q.Period)
+	return newBookReport(a, cmd, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (*books.BookStatement, error) {
+		q.Book, q.Of = args[0], args[1]
+		return b.Statement(ctx, q, p)
+	})
+}

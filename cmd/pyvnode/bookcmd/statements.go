@@ -1,0 +1,43 @@
+package bookcmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/problem"
+)
+
+func newBookStatementsCmd(a *cli.App) *cobra.Command {
+	var days books.Period
+	var in string
+	cmd := &cobra.Command{
+		Use:   "statements BOOK",
+		Short: "Write a statement for each donor, as letters or for a mail merge",
+		Long: `Lists all donors of a period with what they gave, less what they got back. With --as html it is a letter to each donor, ready
+to print; with --as csv a table with names, addresses and amounts, from which a word processor writes letters. Gifts that
+were corrected or returned are in neither.
+
+` + aboutVault,
+		Example: `  pyvnode book statements "Relief fund" --since 2026-01-01 --until 2026-12-31 --as html --output letters.html
+  pyvnode book statements "Relief fund" --since 2026-01-01 --until 2026-12-31 --as csv --output merge.csv`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+	}
+	cli.AddPeriodFlags(cmd, &days)
+	cli.AddLanguageFlag(cmd.Flags(), &in, "the letters", isEnglish)
+	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (*treasury.Givers, error) {
+		spoken, err := cli.ParseLanguage(in)
+		if err != nil {
+			return nil, err
+		}
+		out, err := t.Givers(ctx, books.BookQuestion{Book: args[0]}, days, p)
+		if err == nil {
+			out.Language = spoken
+		}
+		return out, err
+	})
+}

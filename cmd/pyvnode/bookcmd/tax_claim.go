@@ -1,0 +1,74 @@
+package bookcmd
+
+import (
+	"context"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/books"
+	"pyvnode/node/books/treasury"
+	"pyvnode/node/problem"
+	"pyvnode/node/text/paper"
+)
+
+func newBookTaxClaimCmd(a *cli.App) *cobra.Command {
+	var days books.Period
+	var scheme string
+	var leftOut bool
+	cmd := &cobra.Command{
+		Use:   "tax-claim BOOK --scheme SCHEME",
+		Short: "List donors for a tax claim, such as Gift Aid",
+		Long: `Lists donors and amounts with the columns that a tax office wants: ` + strings.Join(treasury.Schemes(), ", ") + `. For another country, write a file like
+those in node/books/treasury/schemes, and give its name.
+
+A gift is claimed only if a declaration covers it. Enter declarations in the table that "pyvnode book donors" writes and
+reads. Gift Aid follows HMRC's rules for names, addresses, accounting periods and time limits.
+
+Every gift that is left out is listed with the reason. A CSV file holds only the claim; --left-out writes that list instead.`,
+		Example: `  pyvnode book tax-claim "Relief fund" --scheme gift-aid --since 2026-04-06 --until 2027-04-05 --as csv --output claim.csv`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+	}
+	cli.AddPeriodFlags(cmd, &days)
+	cmd.Flags().StringVar(&scheme, "scheme", "", "tax scheme: "+strings.Join(treasury.Schemes(), ", ")+", or a file of your own")
+	cmd.Flags().BoolVar(&leftOut, "left-out", false, "list only the gifts that are left out, with the reasons")
+	return newBookPrivate(a, cmd, func(ctx context.Context, t *treasury.Treasury, args []string, p problem.Progress) (cli.Report, error) {
+		s, err := schemeOf(scheme)
+		if err != nil {
+			return nil, err
+		}
+		claim, err := t.Claim(ctx, books.BookQuestion{Book: args[0]}, days, s, p)
+		if err != nil {
+			return nil, err
+		}
+		if leftOut {
+			return omittedGifts{claim}, nil
+		}
+		if cmd.Flag("as").Value.String() == "csv" {
+			for _, text := range claim.Warnings() {
+				a.Talk("%s", terminal.Printable(text))
+			}
+		}
+		return claim, nil
+	})
+}
+
+// omittedGifts is a claim whose page lists the gifts that it leaves out.
+type omittedGifts struct{ *treasury.Claim }
+
+func (o omittedGifts) Page() *paper.Page { return o.OmittedPage(paper.Words{}) }
+
+// schemeOf returns the named built-in scheme, or reads one from a .json file.
+func schemeOf(name string) (s *treasury.Scheme, err error) {
+	if !strings.HasSuffix(name, ".json") {
+		return treasury.SchemeNamed(name)
+	}
+	err = terminal.WithFile(name, func(f *os.File) (err error) {
+		s, err = treasury.ReadScheme(f)
+		return err
+	})
+	return s, err
+}

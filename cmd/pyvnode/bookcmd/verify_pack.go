@@ -1,0 +1,104 @@
+package bookcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/node/books/auditpack"
+	"pyvnode/node/books/motions"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+)
+
+// verifiedPack is the result of "book verify-pack".
+type verifiedPack struct {
+	*auditpack.Result
+	Network     ledger.Hash `json:"network"`
+	NetworkName string      `json:"network_name"`
+}
+
+func newBookVerifyPackCmd(a *cli.App) *cobra.Command {
+	var s cli.Source
+	cmd := &cobra.Command{
+		Use:   "verify-pack FILE",
+		Short: "Verify an audit pack",
+		Long: `Checks every signature in an audit pack's ledger, recomputes its journals and its table, and checks each name and receipt
+against its salted hash. It fails if anything was changed or added. It lists payments without a receipt, entries
+whose receipt was left out of the pack, and the problems that "pyvnode book check" finds. It needs
+no node and no network.
+
+Anybody can make a ledger, or leave off its newest entries. So give --genesis, or compare the network's ID, and compare
+the last entry with a partner's copy.`,
+		Example: `  pyvnode book verify-pack audit-2026.zip --genesis genesis.json`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s.In = args[0]
+			return terminal.WithFile(s.In, func(f *os.File) error {
+				out, err := verifyPack(cmd.Context(), a, f, s)
+				if err != nil {
+					return err
+				}
+				if a.JSON() {
+					return terminal.PrintJSON(a.Stdout, out)
+				}
+				return terminal.Pairs(a.Stdout, out.rows()...)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&s.Genesis, "genesis", "", "the expected genesis document")
+	return cmd
+}
+
+func verifyPack(ctx context.Context, a *cli.App, f *os.File, s cli.Source) (out verifiedPack, err error) {
+	info, err := f.Stat()
+	if err != nil {
+		return out, err
+	}
+	pack, err := auditpack.Open(f, info.Size())
+	if err != nil {
+		return out, err
+	}
+	entries, err := os.CreateTemp("", "pyvnode-audit-*.entries")
+	if err != nil {
+		return out, err
+	}
+	defer func() { err = errors.Join(err, os.Remove(entries.Name())) }()
+	if err := errors.Join(pack.ExtractLedger(entries), entries.Close()); err != nil {
+		return out, err
+	}
+	err = a.WithFileReader(ctx, entries.Name(), func(r *records.Reader) (err error) {
+		if err := s.Check(r.Genesis()); err != nil {
+			return err
+		}
+		out.Network, out.NetworkName = r.Genesis().Network(), r.Genesis().Name
+		out.Result, err = pack.Verify(ctx, motions.Books(r, nil), nil)
+		return err
+	})
+	return out, err
+}
+
+func (p *verifiedPack) rows() [][2]string {
+	rows := [][2]string{
+		{"verified", fmt.Sprintf("%s, %s and %s", problem.Plural(p.Entries, "entry", "entries"), problem.Plural(p.Names, "name", "names"), problem.Plural(p.Receipts, "receipt", "receipts"))},
+		{"book", p.Title}, {"period", p.Days.String()}, {"network", p.NetworkName}, {"network ID", p.Network.String()}, {"up to", cli.PlaceText(p.UpTo.Origin, p.UpTo.Seq)},
+	}
+	for _, held := range p.Held {
+		rows = append(rows, [2]string{"balance now", held.Balance + " " + held.Asset.Name()})
+	}
+	if len(p.NoReceipt) > 0 {
+		rows = append(rows, [2]string{"no receipt", strings.Join(p.NoReceipt, ", ")})
+	}
+	if len(p.Withheld) > 0 {
+		rows = append(rows, [2]string{"warning", "receipts were attached to these entries, but are not in the pack: " + strings.Join(p.Withheld, ", ")})
+	}
+	return slices.Concat(rows, p.Check.Findings(), cli.LabelledRows("not checked", p.NotChecked))
+}

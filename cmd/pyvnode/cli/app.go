@@ -1,0 +1,172 @@
+// Package cli holds the code shared by the command packages: settings, access to the ledger and the
+// vault, and common flags and output.
+//
+// Every command receives an [App]. Its With methods open a resource, or connect to the running node,
+// call a function, and close the resource again. Code that only one subject uses belongs in that
+// subject's package.
+//
+// This package is internal to pyvnode, and can change with every release.
+package cli
+
+import (
+	"io"
+	"log/slog"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/gctune"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/store"
+	"pyvnode/node"
+	"pyvnode/node/localapi"
+	"pyvnode/node/settings"
+)
+
+// App holds the state shared by all commands.
+type App struct {
+	terminal.Terminal
+	Environ   []string
+	ConfigDir string // the user's configuration directory, or empty
+	Home      string // the user's home directory, or empty
+	Version   string // of this program
+	Hangups   *terminal.Hangups
+
+	// Set before a command runs, from flags and configuration.
+	Config *settings.Config
+	Levels *settings.Levels // log levels
+	bulk   bool             // see LimitBulkMemory
+
+	endCommand func() // lets a running node restart; nil if the command does not delay that
+
+	warnedIncomplete bool // see warnIncomplete
+}
+
+// Configure reads the configuration before a command runs.
+func (a *App) Configure(cmd *cobra.Command) error {
+	for c := cmd; c != nil; c = c.Parent() {
+		switch c.Name() {
+		case "man", "completion", "help", cobra.ShellCompRequestCmd, cobra.ShellCompNoDescRequestCmd:
+			return nil // these must work even with an invalid configuration
+		}
+	}
+	cfg, err := a.LoadConfig(cmd)
+	if err != nil {
+		return err
+	}
+	if err := cfg.DataError(); err != nil && needsData(cmd) {
+		return err
+	}
+	if cfg.DataError() == nil && !isServer(cmd) {
+		a.endCommand = localapi.BeginCommand(cmd.Context(), cfg.Data())
+	}
+	a.Config, a.Format = cfg, cfg.Format()
+	a.Levels = settings.NewLevels(cfg.LogLevel())
+	if err := a.Levels.Set(cfg.LogLevels()...); err != nil {
+		return err
+	}
+	a.Log = slog.New(a.Levels.Handler(a.logHandler()))
+	if n := cfg.Workers(); n > 0 {
+		runtime.GOMAXPROCS(n)
+	}
+	return nil
+}
+
+// Finish tells a running node that the command has ended, so that the node may restart.
+func (a *App) Finish() {
+	if a.endCommand != nil {
+		a.endCommand()
+	}
+}
+
+// isServer reports whether cmd runs until it is stopped.
+func isServer(cmd *cobra.Command) bool {
+	return cmd.Parent() == cmd.Root() && slices.Contains([]string{"run", "open", "relay"}, cmd.Name())
+}
+
+// LoadConfig reads the settings that apply to cmd.
+func (a *App) LoadConfig(cmd *cobra.Command) (*settings.Config, error) {
+	src := settings.Sources{Environ: a.Environ, Flags: terminal.GivenSettings(cmd), ConfigDir: a.ConfigDir, Home: a.Home, OfNode: cmd.Name() != "run" && cmd.Name() != "open"}
+	if isServer(cmd) && cmd.Name() == "open" {
+		// The owner is about to use the set-up link, and uini needs no code.
+		src.Defaults = map[string]string{settings.LegacyUini: "false"}
+	}
+	src.File, _ = cmd.Flags().GetString("config")
+	cfg, err := settings.Load(src)
+	if err == nil && a.Config != nil {
+		settings.KeepPipedPeerList(cfg, a.Config)
+	}
+	return cfg, err
+}
+
+// logHandler returns a handler that logs to standard error, in the same format as errors.
+func (a *App) logHandler() slog.Handler {
+	w, all := terminal.PrintableWriter(a.Stderr), &slog.HandlerOptions{Level: slog.LevelDebug}
+	form := func(w io.Writer) slog.Handler {
+		if a.JSON() {
+			return slog.NewJSONHandler(w, all)
+		}
+		return slog.NewTextHandler(w, all)
+	}
+	if a.Journal {
+		return terminal.JournalHandler(w, form)
+	}
+	return form(w)
+}
+
+// needsData reports whether cmd, with its arguments and flags, needs the data directory.
+func needsData(cmd *cobra.Command) bool {
+	args := cmd.Flags().NArg()
+	given := func(flag string) bool {
+		f := cmd.Flags().Lookup(flag)
+		return f != nil && f.Changed
+	}
+	_, name, _ := strings.Cut(cmd.CommandPath(), " ")
+	if strings.HasPrefix(name, "election ") || strings.HasPrefix(name, "book ") {
+		return !given("in") && !given("example")
+	}
+	if strings.HasPrefix(name, "service") {
+		return false
+	}
+	switch name {
+	case "", "mint", "vote", "card", "version", "bench", "config", "config show", "legacy", "legacy client", "legacy check", "legacy sync", "network", "evidence", "user", "web", "logo", "election", "book", "vault", "vault verify":
+		return false
+	case "audit":
+		return args == 0
+	case "network show":
+		return args == 0
+	case "list", "log", "get", "have":
+		return !given("file")
+	case "evidence verify":
+		return !given("genesis")
+	}
+	return true
+}
+
+// NodeOptions returns the options for opening this node.
+func (a *App) NodeOptions() node.Options {
+	o := node.OptionsOf(a.Config, a.Log)
+	if a.bulk {
+		useBulkBuffers(&o)
+	}
+	return o
+}
+
+// LimitBulkMemory tunes the garbage collector and the database for importing a large file.
+func (a *App) LimitBulkMemory() {
+	a.bulk = true
+	gctune.LimitBulk()
+}
+
+// bulkCacheBytes is the database cache of a bulk import, which reads each entry about once.
+const bulkCacheBytes = 8 << 20
+
+// useBulkBuffers shrinks the database's buffers, except a cache whose size the user has changed.
+func useBulkBuffers(o *node.Options) {
+	o.Frugal = true
+	if o.CacheBytes == store.DefaultCacheBytes {
+		o.CacheBytes = bulkCacheBytes
+	}
+}

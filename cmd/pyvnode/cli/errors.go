@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/oserror"
+	"pyvnode/legacy"
+	"pyvnode/legacy/dataroot"
+	"pyvnode/node"
+	"pyvnode/node/original"
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/records"
+	"pyvnode/node/settings"
+)
+
+// FailureOf converts an error to the failure shown to the user. Listen errors and errors in an
+// original server's files get hints that name this program's flags; package explain handles the
+// rest.
+func FailureOf(err error) *terminal.Failure {
+	var f *terminal.Failure
+	if errors.As(err, &f) {
+		return f
+	}
+	set := func(code int, reason, hint string) *terminal.Failure {
+		return &terminal.Failure{Code: code, Reason: reason, Message: problem.MessageOf(err), Hint: hint}
+	}
+	var listen *node.ListenError
+	if errors.As(err, &listen) {
+		return explainListening(listen, set)
+	}
+	if f := explainLegacy(err, set); f != nil {
+		return f
+	}
+	p := explain.Error(err)
+	switch { // add hints that name flags
+	case errors.As(err, new(*problem.NeedsNodeError)):
+		p.Hint = "if this directory is the only copy and the newest, give --alone; otherwise " + p.Hint
+	case errors.As(err, new(*records.NoLedgerError)):
+		p.Hint = "name the node's directory with --data; a new node has to join a network first"
+	}
+	return terminal.FailureOf(p.With(CommandOf))
+}
+
+// explainListening explains a listen error and names the flag that changes the address.
+func explainListening(e *node.ListenError, set terminal.Setter) *terminal.Failure {
+	flag := settings.Setting{Name: e.Setting}.Flag()
+	other := fmt.Sprintf("choose another port with --%s, or port 0 for any free one", flag)
+	switch e.Setting {
+	case settings.LegacyListen:
+		other += "; --" + flag + " off serves no original clients"
+	case settings.WebListen:
+		other += "; --" + flag + " off serves no console"
+	case settings.WebPublicListen, settings.WebCastListen:
+		other += "; --" + flag + " off serves no such pages"
+	}
+	switch {
+	case oserror.IsAddressInUse(e):
+		return set(terminal.ExitFailure, "address-in-use", "another program listens there, perhaps another node: "+other)
+	case errors.Is(e, fs.ErrPermission):
+		return set(terminal.ExitDenied, "permission", "ports below 1024 need special privileges: "+other)
+	}
+	return set(terminal.ExitFailure, "no-such-address", fmt.Sprintf("give an address of this machine with --%s", flag))
+}
+
+// explainLegacy adds an exit code and a hint to errors about the adapter's files. It returns nil for
+// other errors.
+func explainLegacy(err error, set terminal.Setter) *terminal.Failure {
+	var file *legacy.KeyFileError
+	switch {
+	case errors.As(err, new(*original.LocksOutError)):
+		return set(terminal.ExitFailure, "locks-out", "make an administrator there with --admin NAME --password-file FILE, or leave these users out with --administrators-only: then its first client makes the first user (uini), who adds them")
+	case errors.As(err, new(*dataroot.NotEmptyError)):
+		return set(terminal.ExitFailure, "not-empty", "name a directory that does not exist yet")
+	case errors.As(err, new(*dataroot.NotDataRootError)):
+		return set(terminal.ExitNotFound, "no-data-root", "name the directory that the original server was started with (-r); its default is pyvserver in the home directory")
+	case errors.Is(err, legacy.ErrTooManyKeys):
+		return set(terminal.ExitFailure, "too-many-keys", "remove old ones: the .pem and the .pub file of the same name")
+	case !errors.As(err, &file):
+		return nil
+	case errors.Is(err, legacy.ErrKeyReadable):
+		return set(terminal.ExitDenied, "permissions-too-wide", "chmod 600 "+file.Path)
+	}
+	return set(terminal.ExitFailure, "bad-key", "restore the file from a backup, or remove it; clients do not depend on a particular key")
+}

@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/ledger/count"
+	"pyvnode/node/ballots"
+	"pyvnode/node/books"
+	"pyvnode/node/problem"
+)
+
+// PlaceText formats an entry's place as ORIGIN/SEQ.
+func PlaceText(o ledger.Origin, seq uint64) string { return fmt.Sprintf("%v/%d", o, seq) }
+
+// PrettyRecord formats a record as indented JSON, with terminal control characters escaped.
+func PrettyRecord(raw json.RawMessage) (string, error) {
+	var out bytes.Buffer
+	if err := json.Indent(&out, raw, "", "  "); err != nil {
+		return "", err
+	}
+	return terminal.PrintableLines(out.String()), nil
+}
+
+// PeerIDColumns is the length of a peer ID.
+const PeerIDColumns = 52
+
+// LabelledRows returns a row with the same label for each text.
+func LabelledRows(label string, texts []string) (rows [][2]string) {
+	for _, text := range texts {
+		rows = append(rows, [2]string{label, text})
+	}
+	return rows
+}
+
+// PartyText formats a member or cosigner as its party's name and its peer ID.
+func PartyText(g *ledger.Genesis, o ledger.Origin, own bool) string {
+	text := o.String()
+	if own {
+		text += " (this node)"
+	}
+	if party := g.Parties[o]; party != "" {
+		text = party + ": " + text
+	}
+	return text
+}
+
+// ConfirmedText describes how many entries are confirmed, excluding witness entries.
+func ConfirmedText(events count.Reach, quorum, cosigners int) string {
+	text := fmt.Sprintf("%d of %s", events.Confirmed, problem.Plural(events.Entries, "record", "records"))
+	if events.Backed > events.Confirmed {
+		text += fmt.Sprintf(", %d backed", events.Backed)
+	}
+	return text + fmt.Sprintf("; it takes %d of %s", quorum, problem.Plural(cosigners, "cosigner", "cosigners"))
+}
+
+// BallotRow names a ballot by its title and the ID prefix that commands accept.
+func BallotRow(b ballots.BallotName) [2]string {
+	return [2]string{"ballot", b.Title + " (" + b.Short() + ")"}
+}
+
+// BookCheckRows names a book and lists the results of its check.
+func BookCheckRows(c *books.BookCheck) [][2]string {
+	rows := [][2]string{{"book", c.Title}, {"up to", PlaceText(c.UpTo.Origin, c.UpTo.Seq)}}
+	rows = append(rows, c.Findings()...)
+	for _, a := range c.Assertions {
+		if !a.Unexplained() {
+			rows = append(rows, [2]string{"asserted", a.Describe()})
+		}
+	}
+	rows = append(rows, LabelledRows("proposal", c.Proposals)...)
+	if len(rows) == 2 {
+		rows = append(rows, [2]string{"found", "nothing needs attention"})
+	}
+	for i := range c.Motions {
+		rows = append(rows, LabelledRows("motion", describeCitations(&c.Motions[i]))...)
+	}
+	return rows
+}
+
+// describeCitations returns a line for each currency in which a motion is cited.
+func describeCitations(m *books.CitedMotion) (lines []string) {
+	for _, a := range m.Amounts {
+		text := fmt.Sprintf("%v, %s: %s %s paid", &m.Motion, m.State, a.Paid, a.Asset.Name())
+		if a.Planned != "" {
+			text += " and " + a.Planned + " planned"
+		}
+		if a.Limit != "" {
+			text += ", of " + a.Limit
+		}
+		lines = append(lines, text)
+	}
+	return lines
+}

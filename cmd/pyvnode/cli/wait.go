@@ -1,0 +1,151 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/ledger/store"
+	"pyvnode/node/localapi"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+)
+
+// WaitFlags implements --wait. It tracks only the newest stored entry of each log, because
+// confirming an entry also confirms those before it.
+type WaitFlags struct {
+	Want    string
+	timeout time.Duration
+	newest  map[logID]uint64
+	Others  []records.Place // additional entries to wait for
+}
+
+// logID names a log in the current network, or in an earlier one.
+type logID struct {
+	ended  ledger.Hash
+	origin ledger.Origin
+}
+
+// AddFlags adds --wait and --timeout.
+func (w *WaitFlags) AddFlags(flags *pflag.FlagSet) {
+	flags.StringVar(&w.Want, "wait", "", "wait until what is stored is backed or confirmed")
+	flags.DurationVar(&w.timeout, "timeout", time.Minute, "how long to wait with --wait")
+}
+
+// Add tracks the place of a stored or duplicate record.
+func (w *WaitFlags) Add(out records.Outcome) {
+	ref := out.Ack.Ref
+	switch out.Fate {
+	case records.Stored:
+	case records.Duplicate:
+		ref = out.Held
+	default:
+		return
+	}
+	if w.newest == nil {
+		w.newest = map[logID]uint64{}
+	}
+	id := logID{out.Ended, ref.Origin}
+	w.newest[id] = max(w.newest[id], ref.Seq)
+}
+
+// PutAndWait calls put and then waits as --wait asks. It fails before put if the wait could never
+// succeed.
+func (a *App) PutAndWait(ctx context.Context, w *WaitFlags, put func() error) error {
+	if w.Want == "" {
+		return put()
+	}
+	want := records.State(w.Want)
+	if want != records.Backed && want != records.Confirmed {
+		return terminal.UsageError(fmt.Sprintf("--wait %q: want backed or confirmed", w.Want), "")
+	}
+	if w.timeout <= 0 {
+		return terminal.UsageError(fmt.Sprintf("--timeout %v: want a time such as 30s", w.timeout), "")
+	}
+	g, err := records.OwnGenesis(a.Config.Data())
+	if err != nil {
+		return err
+	}
+	if g.Quorum == 0 {
+		return terminal.UsageError("--wait: nobody cosigns in this network, so nothing is ever backed", "see: pyvnode network show")
+	}
+	return a.WithClient(ctx, func(c *localapi.Client) error {
+		if err := put(); err != nil {
+			return err
+		}
+		return a.wait(ctx, c, w, want)
+	})
+}
+
+// wait waits for each tracked entry to reach the wanted state, and prints it when it does.
+func (a *App) wait(ctx context.Context, c *localapi.Client, w *WaitFlags, want records.State) error {
+	limited, cancel := context.WithTimeout(ctx, w.timeout)
+	defer cancel()
+	places := w.Others
+	for id, seq := range w.newest {
+		f, err := a.entryAt(ctx, id, seq)
+		switch {
+		case err != nil:
+		case id.ended.IsZero():
+			places = append(places, records.Place{Origin: f.Origin, Seq: seq, Hash: f.Hash})
+		case f.Standing == nil: // its network had no cosigners
+			a.Talk("%s is final%s", PlaceText(f.Origin, seq), InNetwork(id.ended))
+		case f.Standing.State.AtLeast(want):
+			err = a.printStanding(f.Origin, seq, *f.Standing)
+		default:
+			err = problem.Refuse(problem.ClassFailure, "network-ended", "write it again with a new header",
+				"the record is stored%s, which ended before it was %s", InNetwork(id.ended), want)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, at := range places {
+		s, err := c.Wait(limited, at, want)
+		switch {
+		case errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil:
+			return &terminal.Failure{
+				Code: terminal.ExitPending, Reason: "not-" + string(want),
+				Message: fmt.Sprintf("the record is stored, but after %v not %s: entry %s is %v", w.timeout, want, PlaceText(at.Origin, at.Seq), s),
+				Hint:    "see who is offline: pyvnode status; the record stays stored, and needs no second put",
+			}
+		case err != nil:
+			return err
+		}
+		if err := a.printStanding(at.Origin, at.Seq, s); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (a *App) entryAt(ctx context.Context, id logID, seq uint64) (at records.Found, err error) {
+	ref, err := records.ParseReference(records.PlaceRef(id.ended, store.Ref{Origin: id.origin, Seq: seq}))
+	if err != nil {
+		return at, err
+	}
+	err = a.WithReader(ctx, func(r *records.Reader) error {
+		found, err := r.Find(ctx, ref, "")
+		if err == nil {
+			at = found[0]
+		}
+		return err
+	})
+	return at, err
+}
+
+func (a *App) printStanding(o ledger.Origin, seq uint64, s records.Standing) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, struct {
+			Origin   ledger.Origin    `json:"origin"`
+			Seq      uint64           `json:"seq"`
+			Standing records.Standing `json:"standing"`
+		}{o, seq, s})
+	}
+	return terminal.PrintLine(a.Stdout, "%s %s", s.State, PlaceText(o, seq))
+}

@@ -1,0 +1,82 @@
+package electioncmd
+
+import (
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+)
+
+// madeCard is the output of "card". It contains no secrets.
+type madeCard struct {
+	Ballot  record.ContentID `json:"ballot"`
+	Network ledger.Hash      `json:"network"`
+	Key     election.CardKey `json:"key"`
+	File    string           `json:"file"`
+}
+
+func newCardCmd(a *cli.App) *cobra.Command {
+	var output, ballot, network string
+	var nodes []string
+	cmd := &cobra.Command{
+		Use:   "card [CARD] --output FILE",
+		Short: "Make a voting card of your own",
+		Long: `Makes a card for a ballot on the voter's own machine, so that nobody else ever has its code. The file is the card: keep
+it secret, and vote with "pyvnode vote FILE". The command prints the public key. Give that to the election office, which
+registers it instead of a card of its own. It is not secret, but the office must be sure that it comes from you.
+
+The ballot and the network come from --ballot and --network, as the office gives them, or from CARD: a file with the
+text of a card that you have. Its code is not used. You need neither a data directory nor a network connection.`,
+		Example: `  pyvnode card old-card.txt --output my-card.txt
+  pyvnode card --ballot 4f1d22… --network 9f86d0… --output my-card.txt`,
+		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if output == "" {
+				return terminal.UsageError("name the file for the card with --output", terminal.HelpHint(cmd))
+			}
+			v := &voteCommand{App: a, ballot: ballot, network: network, nodes: nodes, card: new(election.Card)}
+			if len(args) == 1 {
+				if err := v.parseCard(cmd.Context(), args); err != nil {
+					return err
+				}
+			}
+			if err := v.completeCard(); err != nil {
+				return err
+			}
+			card := v.card
+			if card.Ballot == (record.ContentID{}) || card.Network.IsZero() {
+				return terminal.UsageError("the card needs a ballot and a network", "give the full IDs, with --ballot and --network")
+			}
+			card.Code = election.NewCode()
+			f, err := durable.CreateNew(output)
+			if err != nil {
+				return err
+			}
+			f.Mode = 0o600
+			if err := terminal.PrintLine(f, "%s", card.Print()); err != nil {
+				return errors.Join(err, f.Abort())
+			}
+			if err := f.Commit(); err != nil {
+				return err
+			}
+			made := madeCard{card.Ballot, card.Network, election.CardKeyOf(card.Code.CardKey(card.Network, card.Ballot)), output}
+			if a.JSON() {
+				return terminal.PrintJSON(a.Stdout, made)
+			}
+			a.Talk("The card is in %s. Keep it secret. Give the election office this public key:", output)
+			return terminal.PrintLine(a.Stdout, "%v", made.Key)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&output, "output", "", "file for the card; it must not exist yet")
+	flags.StringVar(&ballot, "ballot", "", "ballot ID, 64 hex digits")
+	flags.StringVar(&network, "network", "", "network ID, 64 hex digits")
+	flags.StringArrayVar(&nodes, "node", nil, "multiaddr of a node that accepts votes, with its peer ID; repeat for more")
+	return cmd
+}

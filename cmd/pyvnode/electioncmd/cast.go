@@ -1,0 +1,84 @@
+package electioncmd
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/text/language"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/election"
+	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/cards"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+)
+
+func newElectionCastCmd(a *cli.App) *cobra.Command {
+	var w cli.ActionFlags
+	var blank bool
+	var slip, paper, in string
+	cmd := &cobra.Command{
+		Use:   "cast BALLOT VOTER {[QUESTION=]OPTION[,OPTION …] … | --blank}",
+		Short: "Cast a vote for a voter at this desk",
+		Long: `Casts a vote for a voter of this desk, and prints the slip that the voter takes home. VOTER is a voter ID, or the
+beginning of the ID of a registration. Name questions and options by their IDs or their exact labels; a question that you
+leave out stays blank. A later vote of the same voter replaces this one.
+
+With the code on the slip the voter can find the vote, and can say that it is wrong (pyvnode election challenge). --slip writes
+the slip to a file to be printed: as HTML for a receipt printer or for A4, or as text. A vote is safe when the vote, the
+registration and the opening are confirmed; --wait confirmed waits for that.`,
+		Example: `  pyvnode election cast 4f1d22 10231 ana
+  pyvnode election cast 4f1d22 10231 chair=ana fee=yes --wait confirmed
+  pyvnode election cast 4f1d22 10231 --blank --slip slip.html`,
+		Args: terminal.Arguments(cobra.MinimumNArgs(2)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if blank == (len(args) > 2) {
+				return terminal.UsageError("give a choice, or --blank for a blank vote", terminal.HelpHint(cmd))
+			}
+			if !slices.Contains(cards.Papers(), cards.Paper(paper)) {
+				return terminal.UsageError("--paper: want 80mm, a4 or text", "")
+			}
+			spoken, err := cli.ParseLanguage(in)
+			if err != nil {
+				return err
+			}
+			if slip != "" {
+				w.Then = func(done *ballots.Acted) error { return writeSlip(a, slip, cards.Paper(paper), spoken, done) }
+			}
+			return runAction(a, cmd, &w, ballots.Act{Action: election.ActionCast, Ballot: args[0], Voter: args[1], Chosen: args[2:]})
+		},
+	}
+	cmd.Flags().BoolVar(&blank, "blank", false, "cast a blank vote")
+	cmd.Flags().StringVar(&slip, "slip", "", "file for the slip; an existing one is replaced")
+	cmd.Flags().StringVar(&paper, "paper", string(cards.Receipt), "paper format of the slip: 80mm, a4 or text")
+	cli.AddLanguageFlag(cmd.Flags(), &in, "the slip", ofBallot)
+	w.AddFlags(cmd.Flags())
+	return cmd
+}
+
+// writeSlip writes the slip of a vote that was cast.
+func writeSlip(a *cli.App, name string, paper cards.Paper, spoken language.Tag, done *ballots.Acted) error {
+	g, err := records.OwnGenesis(a.Config.Data())
+	if err != nil {
+		return err
+	}
+	var out bytes.Buffer
+	of := registry.SlipOf(g, done, time.Now())
+	of.Language = cmp.Or(spoken, of.Language)
+	of.Challenge = problem.Commands(cli.CommandOf).Line(problem.ChallengeSlip, of.Ballot)
+	if err := cards.Slip(&out, of, paper); err != nil {
+		return err
+	}
+	if err := durable.WriteFile(name, out.Bytes(), 0o600); err != nil {
+		return fmt.Errorf("the vote was cast, but its slip could not be written: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,128 @@
+package electioncmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/record"
+	"pyvnode/ledger/sealed"
+	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/casting"
+)
+
+// checkedVote is the output of a successful cast-or-audit (Benaloh) challenge.
+type checkedVote struct {
+	Ballot  record.ContentID `json:"ballot"`
+	Title   string           `json:"title"`
+	Tracker string           `json:"tracker"`
+	Choices []checkedChoice  `json:"choices"`
+}
+
+type checkedChoice struct {
+	Question string   `json:"question"`
+	Chosen   []string `json:"chosen"` // option labels; empty for a blank vote
+}
+
+func newElectionCheckSealedCmd(a *cli.App) *cobra.Command {
+	var s cli.Source
+	cmd := &cobra.Command{
+		Use:   "check-sealed FILE [TRACKER]",
+		Short: "Check that a device encrypts votes honestly",
+		Long: `Checks a device with which somebody votes in a secret ballot. The device shows the tracker of a vote. Then the voter has
+the vote opened in place of sending it, and gets a file: from the casting page, or from "pyvnode vote". This command says
+which choices are in that vote, whether it is encrypted to the key that the trustees of the ballot made, and whether it has
+the TRACKER that the device had shown, in full or as the tracking code of 20 characters. Without TRACKER, compare the one that is printed yourself.
+
+Run it at another party than the one whose page or program you check. A device that lies does not know beforehand which
+votes are opened, so each check finds it out half of the time. The vote in the file does not count and is not sent.`,
+		Example: `  pyvnode election check-sealed opened-vote.json
+  pyvnode election check-sealed opened-vote.json WRTQ-95YK-D85K-SN21-QMED`,
+		Args: terminal.Arguments(cobra.RangeArgs(1, 2)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			vote, e, err := readOpened(a, args[0])
+			if err != nil {
+				return err
+			}
+			return a.WithElections(cmd.Context(), s, func(elections ballots.Elections) error {
+				p := a.ShowProgress()
+				defer p.Stop()
+				status, err := elections.Status(cmd.Context(), ballots.BallotQuestion{Ballot: e.Ballot.String()}, p.Show)
+				p.Stop()
+				if err != nil {
+					return err
+				}
+				if status.Sealed == nil || status.Sealed.Election != e.Hash() {
+					return badDevice("it was not encrypted to the key of the ballot's trustees, or has different questions: somebody else could read such votes")
+				}
+				tracker, err := vote.Check(e)
+				switch {
+				case err != nil:
+					return badDevice(err.Error())
+				case len(args) > 1 && !sealed.MatchesTracker(args[1], tracker):
+					return badDevice("its tracker is " + tracker + " (tracking code " + sealed.TrackingCode(tracker) + "), and the device had shown another one")
+				}
+				if err := a.Buffered(func(w io.Writer) error { return printChecked(a, w, vote, e, tracker) }); err != nil || a.JSON() {
+					return err
+				}
+				compare := "Compare them with what you chose"
+				if len(args) == 1 {
+					compare += ", and the tracker with the one that the device showed first"
+				}
+				a.Talk("The device encrypted just these choices, to the key of the ballot's trustees. %s.", compare)
+				return nil
+			})
+		},
+	}
+	s.AddFlags(cmd.Flags())
+	return cmd
+}
+
+func badDevice(why string) error {
+	return &terminal.Failure{Code: terminal.ExitBad, Reason: "bad-device", Message: "the device did not encrypt what it shows: " + why,
+		Hint: "do not vote with it or with that page, and tell the election office"}
+}
+
+// readOpened reads a vote that was opened for audit instead of being cast.
+func readOpened(a *cli.App, name string) (vote *casting.OpenedVote, e *sealed.Election, err error) {
+	read := func(in io.Reader) error {
+		raw, err := io.ReadAll(io.LimitReader(in, casting.MaxOpened+1))
+		if err == nil && len(raw) > casting.MaxOpened {
+			err = fmt.Errorf("it has more than %d bytes", casting.MaxOpened)
+		}
+		if err == nil {
+			vote, e, err = casting.ReadOpened(raw)
+		}
+		return err
+	}
+	if name == "-" {
+		err = read(a.Stdin)
+	} else {
+		err = terminal.WithFile(name, func(f *os.File) error { return read(f) })
+	}
+	if err == nil || errors.As(err, new(*terminal.Failure)) {
+		return vote, e, err
+	}
+	return nil, nil, &terminal.Failure{Code: terminal.ExitBad, Reason: "malformed", Message: fmt.Sprintf("%s is not an opened vote: %v", name, err),
+		Hint: "it is the file that the casting page saves when you check the device, or that pyvnode vote writes"}
+}
+
+func printChecked(a *cli.App, w io.Writer, vote *casting.OpenedVote, e *sealed.Election, tracker string) error {
+	out := checkedVote{Ballot: e.Ballot, Title: e.Title, Tracker: tracker}
+	rows := [][2]string{{"ballot", e.Title}, {"ballot ID", e.Ballot.String()}, {"tracker", tracker}, {"tracking code", sealed.TrackingCode(tracker)}}
+	for i, chosen := range vote.Chosen(e) {
+		out.Choices = append(out.Choices, checkedChoice{e.Questions[i].Text, append([]string{}, chosen...)})
+		rows = append(rows, [2]string{"question", e.Questions[i].Text}, [2]string{"  chosen", cmp.Or(strings.Join(chosen, ", "), "blank")})
+	}
+	if a.JSON() {
+		return terminal.PrintJSON(w, out)
+	}
+	return terminal.Pairs(w, rows...)
+}

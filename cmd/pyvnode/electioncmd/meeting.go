@@ -1,0 +1,319 @@
+package electioncmd
+
+import (
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/election"
+	"pyvnode/node/ballots"
+	"pyvnode/node/problem"
+)
+
+func newMeetingCmd(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "meeting",
+		Short: "Hold a general meeting: agenda, attendance, and one card for all votes",
+		Long: `A meeting is a ballot whose roll is the membership, so "pyvnode election roll", "reissue", "proxy" and "amend" apply to it. Each item
+is a ballot of the members present, which "pyvnode election tally" and "decide" apply to.
+
+MEETING is the beginning of the meeting's ID, or its title. ITEM is a number on the agenda, such as 2 or 2a.`,
+		Args: terminal.SubcommandOnly,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(
+		newMeetingDefineCmd(a), newMeetingConsentCmd(a), newMeetingAddCmd(a), newMeetingEditCmd(a), newMeetingMoveCmd(a), newMeetingRemoveCmd(a),
+		newMeetingStartCmd(a), newMeetingCheckInCmd(a), newMeetingCheckOutCmd(a), newMeetingDoorCmd(a), newMeetingAttendanceCmd(a),
+		newMeetingOpenCmd(a), newMeetingCloseCmd(a), newMeetingStopCmd(a), newMeetingAmendCmd(a), newMeetingRunOffCmd(a),
+		newMeetingWithdrawCmd(a), newMeetingNoteCmd(a), newMeetingEndCmd(a), newMeetingStatusCmd(a),
+	)
+	terminal.GroupCommands(cmd, meetingGroups)
+	return cmd
+}
+
+// withMeetings calls do with the node's meetings, through the running node if there is one. Even a
+// query needs the node itself, because the agenda is not in the ledger.
+func withMeetings(ctx context.Context, a *cli.App, do func(ballots.Meetings, problem.Progress) error) error {
+	return writingElections(ctx, a, func(e ballots.Elections) error {
+		p := a.ShowProgress()
+		defer p.Stop()
+		return do(ballots.MeetingsOf(e), p.Show)
+	})
+}
+
+// inMeeting calls do, and prints the status that it returns with print.
+func inMeeting(
+	ctx context.Context, a *cli.App, print func(io.Writer, *ballots.MeetingStatus) error, do func(ballots.Meetings, problem.Progress) (*ballots.MeetingStatus, error),
+) error {
+	var s *ballots.MeetingStatus
+	err := withMeetings(ctx, a, func(m ballots.Meetings, p problem.Progress) (err error) {
+		s, err = do(m, p)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, s)
+	}
+	return a.Buffered(func(w io.Writer) error { return print(w, s) })
+}
+
+// chair performs one of the chair's actions, and prints the meeting's status.
+func chair(ctx context.Context, a *cli.App, c ballots.Chairing) error {
+	print := printMeeting
+	if c.Action == ballots.ChairClose {
+		print = printClosedItem
+	}
+	return inMeeting(ctx, a, print, func(m ballots.Meetings, p problem.Progress) (*ballots.MeetingStatus, error) {
+		return m.Chair(ctx, c, p)
+	})
+}
+
+// chairCommand completes a command whose arguments are a meeting and, optionally, an item.
+func chairCommand(a *cli.App, c *ballots.Chairing, action ballots.ChairAction, least, most int, cmd *cobra.Command) *cobra.Command {
+	cmd.Args = terminal.Arguments(cobra.RangeArgs(least, most))
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if c.Action, c.Meeting = action, args[0]; len(args) > 1 {
+			c.Item = args[1]
+		}
+		return chair(cmd.Context(), a, *c)
+	}
+	return cmd
+}
+
+// meetingAct completes a command that writes one record about a meeting.
+func meetingAct(a *cli.App, action election.Action, cmd *cobra.Command) *cobra.Command {
+	var w cli.ActionFlags
+	cmd.Args = terminal.Arguments(cobra.ExactArgs(1))
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		return runAction(a, cmd, &w, ballots.Act{Action: action, Ballot: args[0]})
+	}
+	w.AddFlags(cmd.Flags())
+	return cmd
+}
+
+func newMeetingConsentCmd(a *cli.App) *cobra.Command {
+	return meetingAct(a, election.ActionConsent, &cobra.Command{
+		Use:   "consent MEETING",
+		Short: "Agree that this node is a trustee of a meeting's secret items",
+		Long: `Lets this node make a key with the other trustees for each secret item, help to decrypt its totals, and destroy its key share, all
+without asking again. Keep the node running during the meeting. The office consents by defining the meeting.
+
+Items are decrypted automatically once three votes count. The totals of few votes, or of votes with unequal weights, can show how single
+people voted.`,
+		Example: "  pyvnode meeting consent 4f1d22",
+	})
+}
+
+func newMeetingStartCmd(a *cli.App) *cobra.Command {
+	return meetingAct(a, election.ActionOpen, &cobra.Command{
+		Use:   "start MEETING",
+		Short: "Open a meeting for check-in",
+		Long: `Opens the meeting, so that members can check in. From then on members can be added but not removed, the meeting's rules are fixed,
+and its items keep their numbers.`,
+		Example: "  pyvnode meeting start 4f1d22",
+	})
+}
+
+func newMeetingCheckInCmd(a *cli.App) *cobra.Command {
+	return attendCommand(a, true, &cobra.Command{
+		Use:   "check-in MEETING VOTER …",
+		Short: "Record that members have arrived",
+		Long: `Checks members in, by the voter IDs that "pyvnode election voters" lists. Those whose proxies they hold are then present too. If an item
+is open, they can still vote in it. Members can also check in with their own cards, unless "pyvnode meeting door" is on.`,
+		Example: "  pyvnode meeting check-in 4f1d22 10231 10240",
+	})
+}
+
+func newMeetingCheckOutCmd(a *cli.App) *cobra.Command {
+	return attendCommand(a, false, &cobra.Command{
+		Use:     "check-out MEETING VOTER …",
+		Short:   "Record that members have left",
+		Long:    "Checks members out, with the proxies that they hold. They stay on the roll of an item that is open.",
+		Example: "  pyvnode meeting check-out 4f1d22 10231",
+	})
+}
+
+// attendCommand completes a command whose arguments are a meeting and the members who arrive or leave.
+func attendCommand(a *cli.App, arrive bool, cmd *cobra.Command) *cobra.Command {
+	cmd.Args = terminal.Arguments(cobra.MinimumNArgs(2))
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		in := ballots.Attending{Meeting: args[0], Out: args[1:]}
+		if arrive {
+			in.In, in.Out = in.Out, nil
+		}
+		print := func(w io.Writer, s *ballots.MeetingStatus) error { return terminal.Pairs(w, meetingRows(s)...) }
+		return inMeeting(cmd.Context(), a, print, func(m ballots.Meetings, p problem.Progress) (*ballots.MeetingStatus, error) {
+			return m.Attend(cmd.Context(), in, p)
+		})
+	}
+	return cmd
+}
+
+func newMeetingDoorCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "door MEETING {on | off}",
+		Short: "Let only staff check members in",
+		Long: `With door check-in on, a member's own "I am here" has no effect, so nobody can check in from home. Switching it off again applies the
+statements that members have made meanwhile.`,
+		Example: "  pyvnode meeting door 4f1d22 on",
+		Args:    terminal.Arguments(cobra.ExactArgs(2)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if args[1] != "on" && args[1] != "off" {
+				return terminal.UsageError("want on or off", terminal.HelpHint(cmd))
+			}
+			return chair(cmd.Context(), a, ballots.Chairing{Meeting: args[0], Action: ballots.ChairDoor, Door: args[1] == "on"})
+		},
+	}
+}
+
+func newMeetingEditCmd(a *cli.App) *cobra.Command {
+	var d draftFlags
+	cmd := &cobra.Command{
+		Use:     "edit MEETING ITEM {FILE | --title TITLE …}",
+		Short:   "Replace an item on the agenda",
+		Long:    `Replaces the whole of an item that is waiting for its vote. The file and the flags are those of "pyvnode meeting add".`,
+		Example: `  pyvnode meeting edit 4f1d22 3 --title "Chair" --option Ana --option Ben --option Chloe --sealed`,
+		Args:    terminal.Arguments(cobra.RangeArgs(2, 3)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			drafts, err := d.readItems(a, cmd, args[2:])
+			if err != nil {
+				return err
+			}
+			return chair(cmd.Context(), a, ballots.Chairing{Meeting: args[0], Action: ballots.ChairEdit, Item: args[1], Drafts: drafts})
+		},
+	}
+	d.addItemFlags(cmd.Flags())
+	return cmd
+}
+
+func newMeetingMoveCmd(a *cli.App) *cobra.Command {
+	var c ballots.Chairing
+	cmd := chairCommand(a, &c, ballots.ChairMove, 2, 2, &cobra.Command{
+		Use:     "move MEETING ITEM [--before ITEM]",
+		Short:   "Change the order of the agenda",
+		Long:    "Moves an item before another one, or to the end. Until the meeting starts, the items are renumbered.",
+		Example: "  pyvnode meeting move 4f1d22 5 --before 3",
+	})
+	cmd.Flags().StringVar(&c.Before, "before", "", "item that follows it (default: none)")
+	return cmd
+}
+
+func newMeetingRemoveCmd(a *cli.App) *cobra.Command {
+	return chairCommand(a, new(ballots.Chairing), ballots.ChairRemove, 2, 2, &cobra.Command{
+		Use:     "remove MEETING ITEM",
+		Short:   "Delete an item that was never opened",
+		Long:    `Deletes an item from the agenda. The minutes do not mention it; "pyvnode meeting withdraw" adds a note.`,
+		Example: "  pyvnode meeting remove 4f1d22 5",
+	})
+}
+
+func newMeetingWithdrawCmd(a *cli.App) *cobra.Command {
+	var c ballots.Chairing
+	cmd := chairCommand(a, &c, ballots.ChairWithdraw, 2, 2, &cobra.Command{
+		Use:     "withdraw MEETING ITEM",
+		Short:   "Withdraw an item, with a note in the minutes",
+		Long:    "Takes an item and its amendments off the agenda, and publishes a note that says so. Stop an open item first.",
+		Example: `  pyvnode meeting withdraw 4f1d22 3 --reason "by its proposer"`,
+	})
+	cmd.Flags().StringVar(&c.Text, "reason", "", "public addition to the note")
+	return cmd
+}
+
+func newMeetingNoteCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:     "note MEETING TEXT",
+		Short:   "Add a note to the minutes",
+		Long:    "Publishes a note of up to 500 bytes. It cannot be changed, so it should hold no personal data.",
+		Example: `  pyvnode meeting note 4f1d22 "Adjourned for ten minutes"`,
+		Args:    terminal.Arguments(cobra.ExactArgs(2)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return chair(cmd.Context(), a, ballots.Chairing{Meeting: args[0], Action: ballots.ChairNote, Text: args[1]})
+		},
+	}
+}
+
+func addQuorumFlag(cmd *cobra.Command, c *ballots.Chairing) *cobra.Command {
+	cmd.Flags().BoolVar(&c.WithoutQuorum, "without-quorum", false, "open it although the quorum is missed; the result will say so")
+	return cmd
+}
+
+func newMeetingOpenCmd(a *cli.App) *cobra.Command {
+	var c ballots.Chairing
+	return addQuorumFlag(chairCommand(a, &c, ballots.ChairOpen, 1, 2, &cobra.Command{
+		Use:   "open MEETING [ITEM]",
+		Short: "Open the next item for voting",
+		Long: `Opens an item, by default the next one. Its roll is the members present; those who arrive before it closes are added. For a secret
+item, the trustees that are online make a new key. A running node prepares the next item ahead. If the command is interrupted, run it again.`,
+		Example: "  pyvnode meeting open 4f1d22\n  pyvnode meeting open 4f1d22 5",
+	}), &c)
+}
+
+func newMeetingCloseCmd(a *cli.App) *cobra.Command {
+	var c ballots.Chairing
+	cmd := chairCommand(a, &c, ballots.ChairClose, 1, 1, &cobra.Command{
+		Use:   "close MEETING",
+		Short: "Close the open item, and show its result",
+		Long: `Ends the voting for good, and waits up to 20 seconds for the result. A running node finishes by itself, also after a restart.
+
+A secret item in which fewer than three people voted is decrypted only after "pyvnode election trustee count".`,
+		Example: "  pyvnode meeting close 4f1d22",
+	})
+	cmd.Flags().BoolVar(&c.NoWait, "no-wait", false, "do not wait for the result")
+	return cmd
+}
+
+func newMeetingStopCmd(a *cli.App) *cobra.Command {
+	return chairCommand(a, new(ballots.Chairing), ballots.ChairStop, 1, 1, &cobra.Command{
+		Use:     "stop MEETING",
+		Short:   "Abandon the open item without a count",
+		Long:    "Ends the voting without an outcome. Secret votes are never decrypted. The minutes list the stopped vote, and the item can be opened again.",
+		Example: "  pyvnode meeting stop 4f1d22",
+	})
+}
+
+func newMeetingAmendCmd(a *cli.App) *cobra.Command {
+	var c ballots.Chairing
+	cmd := chairCommand(a, &c, ballots.ChairAmend, 1, 2, &cobra.Command{
+		Use:   "amend MEETING [ITEM] --wording TEXT",
+		Short: "Put an amendment before a motion",
+		Long: `Adds an amendment to a motion, by default the open or the next one. If the motion is open, it is stopped. Open the amendment next, and
+then the motion. An amendment needs more votes for than against. If it is carried, its wording replaces the motion's details or, if there
+are none, its question.`,
+		Example: `  pyvnode meeting amend 4f1d22 --wording "The fee is raised to 28 euros."`,
+	})
+	cmd.Flags().StringVar(&c.Text, "wording", "", "the motion as it would read if amended")
+	return cmd
+}
+
+func newMeetingRunOffCmd(a *cli.App) *cobra.Command {
+	var c ballots.Chairing
+	cmd := chairCommand(a, &c, ballots.ChairRunOff, 1, 2, &cobra.Command{
+		Use:   "run-off MEETING [ITEM]",
+		Short: "Open a run-off between tied candidates",
+		Long: `Records that the tie in an item, by default the last one, goes to a run-off, and opens that. To record a lot or a casting vote instead,
+use "pyvnode election decide" with the item's ballot.`,
+		Example: "  pyvnode meeting run-off 4f1d22",
+	})
+	cmd.Flags().StringVar(&c.Question, "question", "", "ID of the question (default: the first with a tie)")
+	return addQuorumFlag(cmd, &c)
+}
+
+func newMeetingEndCmd(a *cli.App) *cobra.Command {
+	return chairCommand(a, new(ballots.Chairing), ballots.ChairEnd, 1, 1, &cobra.Command{
+		Use:     "end MEETING",
+		Short:   "Close a meeting",
+		Long:    "Closes the meeting for good. No item may be open. Trustees destroy the keys of items that were prepared but never opened.",
+		Example: "  pyvnode meeting end 4f1d22",
+	})
+}
+
+var meetingGroups = []terminal.CommandGroup{
+	{Title: "Prepare a meeting", Commands: "define consent add edit move remove"},
+	{Title: "Record who is present", Commands: "start check-in check-out door attendance"},
+	{Title: "Take the votes", Commands: "open close stop amend run-off withdraw note end status"},
+}

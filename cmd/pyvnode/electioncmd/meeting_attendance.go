@@ -1,0 +1,56 @@
+package electioncmd
+
+import (
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots"
+	"pyvnode/node/problem"
+)
+
+func newMeetingAttendanceCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:     "attendance MEETING",
+		Short:   "List the members, and who is present",
+		Long:    "Lists each member's voter ID, whether they are present, and whether they have voted in the open item.",
+		Example: "  pyvnode meeting attendance 4f1d22",
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var all []ballots.Attendee
+			err := withMeetings(cmd.Context(), a, func(m ballots.Meetings, p problem.Progress) (err error) {
+				all, err = m.Attendees(cmd.Context(), ballots.AttendeesQuestion{Meeting: args[0]}, p)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			if a.JSON() {
+				return terminal.PrintJSON(a.Stdout, all)
+			}
+			rows := make([][2]string, len(all))
+			for i := range all {
+				rows[i] = [2]string{all[i].VoterID, attendeeText(&all[i])}
+			}
+			return a.Buffered(func(w io.Writer) error { return terminal.Pairs(w, rows...) })
+		},
+	}
+}
+
+func attendeeText(a *ballots.Attendee) string {
+	text := "absent"
+	if a.Present {
+		text = "present"
+	}
+	if a.Proxy != "" {
+		text += ", represented by " + a.Proxy
+	}
+	if a.Voted {
+		text += ", has voted"
+	} else if a.OnRoll {
+		text += ", has not voted"
+	}
+	return text
+}

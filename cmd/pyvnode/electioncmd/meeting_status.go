@@ -1,0 +1,142 @@
+package electioncmd
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots"
+	"pyvnode/node/problem"
+)
+
+func newMeetingStatusCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:     "status MEETING",
+		Short:   "Show a meeting's attendance and agenda",
+		Long:    "Shows the attendance, the trustees, and each item with its ballot and outcome. Nodes other than the office know only the items that were opened.",
+		Example: "  pyvnode meeting status 4f1d22",
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return inMeeting(cmd.Context(), a, printMeeting, func(m ballots.Meetings, p problem.Progress) (*ballots.MeetingStatus, error) {
+				return m.Meeting(cmd.Context(), ballots.MeetingQuestion{Meeting: args[0]}, p)
+			})
+		},
+	}
+}
+
+// meetingRows describes a meeting's phase and attendance.
+func meetingRows(s *ballots.MeetingStatus) [][2]string {
+	a := s.Attendance
+	present := fmt.Sprintf("%d of %s", a.Present.Number, problem.Plural(uint64(a.Members.Number), "member", "members"))
+	if s.Definition.Weights {
+		present += fmt.Sprintf(", with the weight %d of %d", a.Present.Weight, a.Members.Weight)
+	}
+	if a.ByProxy.Number > 0 {
+		present += fmt.Sprintf(" (%d by proxy)", a.ByProxy.Number)
+	}
+	rows := [][2]string{{"meeting", s.Title + " (" + s.Short() + ")"}, {"status", string(s.Phase)}, {"present", present}}
+	if a.Quorum > 0 && a.QuorumMet {
+		rows = append(rows, [2]string{"quorum", fmt.Sprintf("%d, met", a.Quorum)})
+	} else if a.Quorum > 0 {
+		rows = append(rows, [2]string{"quorum", fmt.Sprintf("%d, not met", a.Quorum)})
+	}
+	if s.Door {
+		rows = append(rows, [2]string{"check-in", "by staff only"})
+	}
+	return rows
+}
+
+func printMeeting(w io.Writer, s *ballots.MeetingStatus) error {
+	rows := meetingRows(s)
+	for _, t := range s.Trustees {
+		text := t.Name
+		if !t.Consented {
+			text += ", has not consented"
+		} else if !t.Reachable {
+			text += ", offline"
+		}
+		rows = append(rows, [2]string{"trustee", text})
+	}
+	for i := range s.Agenda {
+		rows = append(rows, [2]string{"item " + s.Agenda[i].Number, itemText(s, &s.Agenda[i])})
+	}
+	for _, note := range s.Notes {
+		rows = append(rows, [2]string{"note", note})
+	}
+	for _, warning := range s.Warnings {
+		rows = append(rows, [2]string{"warning", warning})
+	}
+	return terminal.Pairs(w, rows...)
+}
+
+// printClosedItem prints the result of the item that was just closed or, without one, the status.
+func printClosedItem(w io.Writer, s *ballots.MeetingStatus) error {
+	if s.Item == nil || s.Item.Phase != ballots.ItemCounted {
+		return printMeeting(w, s)
+	}
+	return printTally(w, s.Result)
+}
+
+// itemText describes an agenda item and its progress.
+func itemText(s *ballots.MeetingStatus, item *ballots.AgendaItem) string {
+	text := item.Draft.Title
+	if item.Ballot != nil {
+		text += " (" + ballots.BallotName{ID: *item.Ballot}.Short() + ")"
+	}
+	if item.Secret {
+		text += ", secret"
+	}
+	current := s.Item != nil && item.Ballot != nil && s.Item.Ballot == *item.Ballot
+	switch {
+	case item.Result != nil:
+		return text + ": " + outcomeSummary(item.Result)
+	case current && item.Phase == ballots.ItemOpen:
+		text += fmt.Sprintf(": open, %d of %d have voted", s.Item.Voted, s.Item.Registered)
+		if s.Unassisted > 0 {
+			text += fmt.Sprintf("; %d of the others may have no phone", s.Unassisted)
+		}
+		return text
+	case current && s.Item.NeedsApproval:
+		return text + ": so few have voted that decrypting needs " + cli.CommandOf(problem.Do(problem.CountTrustee, ballots.BallotName{ID: *item.Ballot}.Short()))
+	case item.Next && item.Phase == ballots.ItemWaiting:
+		return text + ": next"
+	}
+	return text + ": " + string(item.Phase)
+}
+
+// outcomeSummary describes the outcome of an item in one line.
+func outcomeSummary(t *ballots.Tally) string {
+	var parts []string
+	for i, o := range t.Outcomes {
+		q := &t.Definition.Questions[i]
+		list := func(word string, ids []string) {
+			if len(ids) > 0 {
+				parts = append(parts, word+" "+strings.Join(q.Labels(ids), ", "))
+			}
+		}
+		switch {
+		case o.Motion != "":
+			parts = append(parts, t.MotionOutcome(t.ResultOf(i)))
+		case len(o.Elected)+len(o.Tied)+len(o.RunOff) == 0:
+			parts = append(parts, "nobody elected")
+		default:
+			list("elected", o.Elected)
+		}
+		list("tie between", o.Tied)
+		list("run-off between", o.RunOff)
+	}
+	if a := t.Item.Attendance; !a.QuorumMet {
+		parts = append(parts, "without a quorum")
+	}
+	if t.Decryption.Doubtful() {
+		parts = append(parts, "totals "+string(t.Decryption))
+	}
+	if n := len(t.Warnings); n > 0 {
+		parts = append(parts, problem.Plural(n, "warning", "warnings")+" in its tally")
+	}
+	return strings.Join(parts, "; ")
+}

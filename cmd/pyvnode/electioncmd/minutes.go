@@ -1,0 +1,87 @@
+package electioncmd
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/text/language"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/node"
+	"pyvnode/node/ballots"
+	"pyvnode/node/localapi"
+	"pyvnode/node/records"
+	"pyvnode/node/web/public"
+)
+
+func newElectionMinutesCmd(a *cli.App) *cobra.Command {
+	var (
+		s      cli.Source
+		q      ballots.BallotQuestion
+		force  bool
+		output string
+		in     string
+	)
+	cmd := &cobra.Command{
+		Use:   "minutes {BALLOT | MEETING}",
+		Short: "Write the minutes of an election, to be signed",
+		Long: `Writes the minutes of an election that is over: what was asked, and which majority it took; the roll and the turnout; the
+result of each question, with the rounds in which rankings were counted; objections, and what was not counted and why; and
+which parties signed the result. There is room for the result of a lot, for remarks, and for signatures.
+
+The minutes of a meeting have its attendance, every item with its result, and the chair's notes.
+
+The file is HTML that needs no other. Open it in a browser to print it on A4, or in a word processor to add to it. Every
+party makes the same minutes from its own copy of the records.`,
+		Example: `  pyvnode election minutes 4f1d22 --output minutes.html
+  pyvnode election minutes "New roof" --language de --output protokoll.html`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			q.Ballot = args[0]
+			spoken, err := cli.ParseLanguage(in)
+			if err != nil {
+				return err
+			}
+			raw, err := paper(cmd.Context(), a, s, q, public.Minutes, spoken)
+			if err != nil {
+				return err
+			}
+			return a.WriteDocument(output, force, raw)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVarP(&output, "output", "o", "", "file to write (default: standard output)")
+	flags.BoolVar(&force, "force", false, "replace an existing file")
+	flags.StringVar(&q.At, "at", "", "count as of this entry, if the ballot is not closed")
+	cli.AddLanguageFlag(flags, &in, "the minutes", ofBallot)
+	s.AddFlags(flags)
+	return cmd
+}
+
+// paper renders a printable document, such as the minutes, for a finished election.
+func paper(ctx context.Context, a *cli.App, s cli.Source, q ballots.BallotQuestion, name string, spoken language.Tag) (raw []byte, err error) {
+	print := func(e ballots.Elections, g *ledger.Genesis) error {
+		p := a.ShowProgress()
+		defer p.Stop()
+		if status, err := e.Status(ctx, q, p.Show); err == nil && !status.Ended.IsZero() {
+			if g, err = records.OwnGenesis(node.EarlierData(cmp.Or(s.In, a.Config.Data()), status.Ended)); err != nil {
+				return err
+			}
+		}
+		raw, err = public.Paper(ctx, e, g, q, name, spoken, p.Show)
+		return err
+	}
+	err = a.WithSource(ctx, s, func(c *localapi.Client) error {
+		g, err := records.OwnGenesis(cmp.Or(s.In, a.Config.Data()))
+		if err != nil {
+			return err
+		}
+		return print(c.Elections(), g)
+	}, func(r *records.Reader) error {
+		return print(ballots.NewElections(r, ballots.ElectionOptions{}), r.Genesis())
+	})
+	return raw, err
+}

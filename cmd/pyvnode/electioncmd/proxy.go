@@ -1,0 +1,71 @@
+package electioncmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/vault"
+)
+
+func newElectionProxyCmd(a *cli.App) *cobra.Command {
+	var r rollRegistry
+	var w cli.ActionFlags
+	var of registry.Proxy
+	var output string
+	cmd := &cobra.Command{
+		Use:   "proxy BALLOT VOTER {--holder VOTER | --in-person}",
+		Short: "Let one voter vote by proxy for another",
+		Long: `Gives the vote of a voter to another one, who casts it in addition to their own: with the first voter's card, or at that voter's desk. The
+ballot has to allow that ("pyvnode election define --proxies"), and says how many votes one voter may hold for others. Votes cannot be
+passed on. VOTER is a voter ID, the beginning of the ID of a registration, or the ID of the voter's entry in the vault.
+
+Before the opening this can be changed as often as necessary, and cards stay valid. After it nobody can hold another vote, but every
+voter can still vote in person (--in-person). A voter with a card gets a new one for that (--output), because somebody else has the old
+one. A vote that the holder has cast counts until the voter votes.
+
+In a meeting, a proxy can also be granted after the opening. The holder then gets a new card for it (--output).`,
+		Example: `  pyvnode election proxy 4f1d22 10231 --holder 10240
+  pyvnode election proxy 4f1d22 10231 --in-person --output card.html`,
+		Args: terminal.Arguments(cobra.ExactArgs(2)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if (of.Holder == "") != of.InPerson {
+				return terminal.UsageError("give either --holder or --in-person", terminal.HelpHint(cmd))
+			}
+			if of.Ballot, of.Voter, of.DryRun = args[0], args[1], w.DryRun; output != "" {
+				return reissue(cmd.Context(), a, &r, &w, registry.Reissue{Ballot: of.Ballot, Voter: of.Voter, InPerson: of.InPerson, Holder: of.Holder, DryRun: of.DryRun}, output)
+			}
+			return giveProxy(cmd.Context(), a, &r, &w, of)
+		},
+	}
+	cmd.Flags().StringVar(&of.Holder, "holder", "", "voter who holds the vote from now on")
+	cmd.Flags().BoolVar(&of.InPerson, "in-person", false, "revoke the proxy")
+	cmd.Flags().StringVar(&output, "output", "", "file for a new card, as HTML; it must not exist yet")
+	r.addCardFlags(cmd.Flags())
+	r.addFlags(cmd.Flags())
+	w.AddFlags(cmd.Flags())
+	return cmd
+}
+
+func giveProxy(ctx context.Context, a *cli.App, r *rollRegistry, w *cli.ActionFlags, of registry.Proxy) error {
+	run := func(elections func(func(ballots.Elections) error) error) error {
+		return r.open(ctx, a, vault.Exists(a.Config.Data()), elections, func(office *registry.Registry) error {
+			p := a.ShowProgress()
+			done, err := office.GiveProxy(ctx, of, p.Show)
+			p.Stop()
+			if err != nil {
+				return err
+			}
+			w.Waiting.Others = done.Safe
+			return printActed(a, done)
+		})
+	}
+	if w.DryRun {
+		return run(readOpener(ctx, a))
+	}
+	return a.PutAndWait(ctx, &w.Waiting, func() error { return run(writeOpener(ctx, a)) })
+}

@@ -1,0 +1,60 @@
+package electioncmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/election"
+	"pyvnode/node/ballots"
+)
+
+func newElectionRegisterCmd(a *cli.App) *cobra.Command {
+	var w cli.ActionFlags
+	var r ballots.Registering
+	cmd := &cobra.Command{
+		Use:   "register BALLOT --commit COMMITMENT {--new-card | --card KEY | --desk PEERID}",
+		Short: "Register a voter",
+		Long: `Registers one voter in a ballot. This node has to be its registrar. The voter ID is public. Only the election office knows
+which person has it: --commit publishes the commitment to that person's entry in the vault, which proves later who it was.
+
+A voter votes by card or at one desk. --new-card makes a card and prints its code, which is stored nowhere: whoever has the code can
+vote. --card takes the public key of a card that the voter made.
+
+--replaces gives a registered voter another card or another desk. The voter ID and the weight stay. After the opening this takes no vote
+away: the old vote counts until the new card is used.`,
+		Example: `  pyvnode election register 4f1d22 --commit 9f86d081... --new-card
+  pyvnode election register 4f1d22 --commit 9f86d081... --desk this --voter 10231 --weight 3
+  pyvnode election register 4f1d22 --commit 9f86d081... --new-card --replaces 10231`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			ways := 0
+			for _, given := range []bool{r.NewCard, r.Card != "", r.Desk != ""} {
+				if given {
+					ways++
+				}
+			}
+			if ways != 1 {
+				return terminal.UsageError("choose how the voter votes: --new-card, --card or --desk", terminal.HelpHint(cmd))
+			}
+			if cmd.Flags().Changed("weight") && r.Weight == 0 {
+				return terminal.UsageError("the weight is 0, and has to be 1 to 1000000", "a voter without a vote is not registered")
+			}
+			if cmd.Flags().Changed("voter") && r.VoterID == "" {
+				return terminal.UsageError("the voter ID is empty", "leave out --voter for a random one")
+			}
+			return runAction(a, cmd, &w, ballots.Act{Action: election.ActionRegister, Ballot: args[0], Register: &r})
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&r.VoterID, "voter", "", "voter ID, which is public (default: a random one)")
+	flags.Int64Var(&r.Weight, "weight", 0, "weight of the vote, 1 to 1000000 (default 1)")
+	flags.StringVar(&r.Commit, "commit", "", "salted commitment to the voter's personal data, 64 hex digits")
+	flags.BoolVar(&r.NewCard, "new-card", false, "make a card, and print its code")
+	flags.StringVar(&r.Card, "card", "", "public key of the voter's card, 64 hex digits")
+	flags.StringVar(&r.Desk, "desk", "", "desk where the voter votes: its party, its peer ID, or this for this node")
+	flags.StringVar(&r.Proxy, "proxy", "", "voter ID of this voter's proxy")
+	flags.StringVar(&r.Replaces, "replaces", "", "voter ID or registration that this one replaces")
+	w.AddFlags(flags)
+	return cmd
+}

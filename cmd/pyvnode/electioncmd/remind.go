@@ -1,0 +1,73 @@
+package electioncmd
+
+import (
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/problem"
+)
+
+func newElectionRemindCmd(a *cli.App) *cobra.Command {
+	var r rollRegistry
+	var dir string
+	cmd := &cobra.Command{
+		Use:   "remind BALLOT --output DIR",
+		Short: "Write reminders to those who have not voted yet",
+		Long: `Writes reminders to the voters who can vote and have not, with their names and addresses from the vault, each in the voter's
+language. They say until when and where to vote. They have no code of a card: whoever lost it needs a new one (pyvnode election reissue).
+
+reminders.csv is for a mail merge. It has a line for each voter, with the address and a finished text, in columns that Word,
+LibreOffice and Thunderbird's add-on Mail Merge understand: write {{Greeting}} and {{Text}} in the message, for example.
+letters.html prints a letter on each A4 page for those who have no e-mail address.
+
+Send them soon: some people will vote in the meantime. Then remove the directory. It names people who have not voted.`,
+		Example: `  pyvnode election remind 4f1d22 --output reminders`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if dir == "" {
+				return terminal.UsageError("name a directory with --output", terminal.HelpHint(cmd))
+			}
+			ctx := cmd.Context()
+			r.findPage(ctx, a)
+			return r.open(ctx, a, true, readOpener(ctx, a), func(office *registry.Registry) error {
+				p := a.ShowProgress()
+				out, err := office.Remind(ctx, args[0], p.Show)
+				p.Stop()
+				if err == nil && out.Voters > 0 {
+					err = a.NoteInJournal(ctx, "election remind", out.Ballot.ID.String(), problem.Plural(out.Voters, "voter", "voters"), func() error { return out.Write(dir) })
+				}
+				if err != nil {
+					return err
+				}
+				return printReminders(a, out)
+			})
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVarP(&dir, "output", "o", "", "directory for the reminders; older ones in it are replaced")
+	flags.StringVar(&r.page, "page", "", "address of a page where voters can vote (default: that of the node running here)")
+	cli.AddLanguageFlag(flags, &r.language, "those whose language is not in the vault", ofBallot)
+	r.addFlags(flags)
+	return cmd
+}
+
+func printReminders(a *cli.App, out *registry.Reminders) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, out)
+	}
+	return a.Buffered(func(w io.Writer) error {
+		rows := [][2]string{cli.BallotRow(out.Ballot), {"not voted", problem.Plural(out.Voters, "voter", "voters")}}
+		if out.Unknown > 0 {
+			rows = append(rows, [2]string{"unknown", problem.Plural(out.Unknown, "other", "others") + ", who are not in the vault"})
+		}
+		if len(out.Files) > 0 {
+			rows = append(rows, [2]string{"mail merge", out.Files[0]}, [2]string{"to print", out.Files[1] + ", for the " + problem.Plural(out.Voters-out.Email, "voter", "voters") + " without an e-mail address"},
+				[2]string{"private", "these files say who has not voted; send the reminders soon, since some will vote in the meantime"})
+		}
+		return terminal.Pairs(w, rows...)
+	})
+}

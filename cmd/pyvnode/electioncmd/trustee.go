@@ -1,0 +1,299 @@
+package electioncmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/durable"
+	"pyvnode/ledger/election"
+	"pyvnode/ledger/record"
+	"pyvnode/node"
+	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/trustee"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+)
+
+func newElectionTrusteeCmd(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "trustee",
+		Short: "Act as a trustee of a secret ballot",
+		Long:  "The trustees of a secret ballot generate its key together (distributed key generation), and together open the count.\nTheir nodes decrypt only the totals. Fewer trustees than the threshold can decrypt nothing, but that many could conspire\nto read every vote.\n\nThe officer of each trustee accepts once, before cards are printed. The nodes do the rest automatically, in any order.\n\"pyvnode election status\" shows whom they are waiting for.\n\nIn a one-party network this node is the sole trustee. Defining the ballot accepts the role, and the node destroys the key\nafter the count.",
+		Args:  terminal.SubcommandOnly,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newTrusteeAcceptCmd(a), newTrusteeCountCmd(a), newTrusteeShareCmd(a), newTrusteeSaveCmd(a), newTrusteeRestoreCmd(a), newTrusteeForgetCmd(a))
+	return cmd
+}
+
+func newTrusteeAcceptCmd(a *cli.App) *cobra.Command {
+	var w cli.ActionFlags
+	cmd := &cobra.Command{
+		Use:   "accept BALLOT",
+		Short: "Accept the role of trustee in a ballot",
+		Long: `Makes this node a trustee of a secret ballot. It draws a secret, and makes the key of the ballot with the nodes of the other trustees
+as soon as all have accepted. After the close it opens the count with them.
+
+The secret is in the data directory, and in no backup. Save it with "pyvnode election trustee save": without it, this node cannot
+help to open the count if its disk is lost.`,
+		Example: "  pyvnode election trustee accept 4f1d22",
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return runAction(a, cmd, &w, ballots.Act{Action: election.ActionKeyOffer, Ballot: args[0]})
+		},
+	}
+	w.AddFlags(cmd.Flags())
+	return cmd
+}
+
+func newTrusteeCountCmd(a *cli.App) *cobra.Command {
+	var w cli.ActionFlags
+	var at string
+	var registrarLost bool
+	cmd := &cobra.Command{
+		Use:   "count BALLOT",
+		Short: "Agree to decrypt the totals of a ballot",
+		Long: `Says that this trustee is ready to open the count. Once enough trustees are ready to open the same count, their nodes open it.
+
+A trustee's node decides that by itself when the close is confirmed. It waits for its officer if the totals could show how single
+people voted: fewer than ten people voted, fewer than ten voted with some weight, or voting ended more than a minute before the
+planned end while at least half of the voters had not voted. A trustee never helps to open a second count of a ballot.
+
+If the registrar will never close the ballot, officers agree on one entry, and each names it with --at. The announcement of the end,
+and the views of enough cosigners, must be in its past. If the end was never announced, add --registrar-lost. Once enough trustees
+have done so, nodes refuse further votes, and votes after that entry do not count.`,
+		Example: `  pyvnode election trustee count 4f1d22
+  pyvnode election trustee count 4f1d22 --at 9c01…`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return runAction(a, cmd, &w, ballots.Act{Action: election.ActionCountSum, Ballot: args[0], At: at, RegistrarLost: registrarLost})
+		},
+	}
+	cmd.Flags().StringVar(&at, "at", "", "without a close: open the votes up to this entry, named by its place (ORIGIN/SEQ) or the beginning of its hash")
+	cmd.Flags().BoolVar(&registrarLost, "registrar-lost", false, "with --at: the registrar will never announce the end; this ends the voting")
+	w.AddFlags(cmd.Flags())
+	return cmd
+}
+
+func newTrusteeShareCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "share BALLOT",
+		Short: "Print a trustee's partial decryption, for another party to store",
+		Long: `Prints this trustee's part of the count as a record that any other party can store, with "pyvnode put --file". A trustee's node stores it
+by itself. This is for a trustee whose log is frozen, and who is needed to open the count. The part is no secret.`,
+		Example: `  pyvnode election trustee share 4f1d22 > part.json
+  pyvnode put --file part.json`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			strength, err := a.StrengthOf(election.KindBallot)
+			if err != nil {
+				return err
+			}
+			var payload *record.Dict
+			err = a.WithReader(cmd.Context(), func(r *records.Reader) error {
+				payload, err = ballots.ShareElsewhere(cmd.Context(), r, trustee.In(a.Config.Data()), args[0], nil)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			made, err := a.Mint(cmd.Context(), payload, strength)
+			if err != nil {
+				return err
+			}
+			line, err := cli.MintedLine(election.KindBallot, made, false)
+			if err != nil {
+				return err
+			}
+			_, err = a.RawOut().Write(line)
+			return err
+		},
+	}
+}
+
+// trusteeSecret is the output of commands that handle a key share. It contains no secrets.
+type trusteeSecret struct {
+	Ballot   ballots.BallotName `json:"ballot"`
+	Status   string             `json:"status"` // saved, restored, forgotten
+	File     string             `json:"file,omitempty"`
+	Next     string             `json:"next,omitempty"`
+	Warnings []string           `json:"warnings,omitempty"`
+}
+
+// printSecret prints what was done with a trustee's key share.
+func printSecret(a *cli.App, done trusteeSecret, text string) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, done)
+	}
+	rows := [][2]string{cli.BallotRow(done.Ballot), {"secret", text}}
+	for _, warning := range done.Warnings {
+		rows = append(rows, [2]string{"warning", warning})
+	}
+	if done.Next != "" {
+		rows = append(rows, [2]string{"next", done.Next})
+	}
+	return terminal.Pairs(a.Stdout, rows...)
+}
+
+// keyPart returns this node's key share for a secret ballot.
+func keyPart(ctx context.Context, a *cli.App, name string) (s *ballots.BallotStatus, part *ballots.KeyPart, err error) {
+	err = a.WithElections(ctx, cli.Source{}, func(e ballots.Elections) error {
+		p := a.ShowProgress()
+		defer p.Stop()
+		s, err = e.Status(ctx, ballots.BallotQuestion{Ballot: name}, p.Show)
+		return err
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	data := a.Config.Data()
+	if !s.Ended.IsZero() {
+		data = node.EarlierData(data, s.Ended)
+	}
+	part, err = ballots.KeyPartOf(s, trustee.In(data))
+	return s, part, err
+}
+
+func newTrusteeSaveCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "save BALLOT FILE",
+		Short: "Save a trustee's secret to a safe place",
+		Long: `Writes this trustee's secret of a ballot to FILE, which must not exist yet. Keep it where nobody else gets at it, such as on a USB
+stick in a safe: whoever has the secrets of enough trustees can read every vote. Destroy it when the count is final.
+
+No backup of the node has the secret. "pyvnode election trustee restore" gives it back to the node.`,
+		Example: "  pyvnode election trustee save 4f1d22 /media/stick/board.json",
+		Args:    terminal.Arguments(cobra.ExactArgs(2)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s, part, err := keyPart(cmd.Context(), a, args[0])
+			if err != nil {
+				return err
+			}
+			secret, err := part.Copy()
+			if err != nil {
+				return err
+			}
+			err = a.NoteInJournal(cmd.Context(), "trustee save", s.ID.String(), args[1], func() error { return writeSecret(secret, args[1]) })
+			if err != nil {
+				return err
+			}
+			return printSecret(a, trusteeSecret{s.BallotName, "saved", args[1], cli.CommandOf(problem.Do(problem.ShowBallot, s.Short())), nil}, "saved to "+args[1]+"; show it to nobody")
+		},
+	}
+}
+
+// writeSecret writes a secret to a new file that only its owner can read.
+func writeSecret(secret []byte, file string) error {
+	f, err := durable.CreateNew(file)
+	if err != nil {
+		return err
+	}
+	f.Mode = 0o600
+	if _, err := f.Write(secret); err != nil {
+		return errors.Join(err, f.Abort())
+	}
+	return f.Commit()
+}
+
+func newTrusteeRestoreCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "restore BALLOT FILE",
+		Short: "Restore a trustee's secret from a saved copy",
+		Long: `Takes this trustee's secret of a ballot from FILE, as "pyvnode election trustee save" wrote it. A node that was restored from a backup,
+or replaced, needs that before it can go on as a trustee. It finds out from the ledger what it has done, and goes on a few seconds later.
+
+If the totals are unproved, a running node uses the secret to publish its proof. A sole trustee then destroys it again.`,
+		Example: "  pyvnode election trustee restore 4f1d22 /media/stick/board.json",
+		Args:    terminal.Arguments(cobra.ExactArgs(2)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			secret, err := trustee.ReadFile(args[1])
+			if err != nil {
+				return err
+			}
+			s, part, err := keyPart(cmd.Context(), a, args[0])
+			if err != nil {
+				return err
+			}
+			err = a.NoteInJournal(cmd.Context(), "trustee restore", s.ID.String(), args[1], func() error { return part.Restore(cmd.Context(), secret) })
+			if err != nil {
+				return err
+			}
+			return printSecret(a, trusteeSecret{s.BallotName, "restored", args[1], cli.CommandOf(problem.Do(problem.ShowBallot, s.Short())), nil}, "restored; this node goes on as a trustee")
+		},
+	}
+}
+
+func newTrusteeForgetCmd(a *cli.App) *cobra.Command {
+	var unopened bool
+	cmd := &cobra.Command{
+		Use:   "forget BALLOT",
+		Short: "Destroy a trustee's secret when the count is final",
+		Long: `Destroys this trustee's secret of a ballot, once the count is final, or when the ballot will never have a key. The file is overwritten
+before it is removed. Disks that write elsewhere (SSDs, file system snapshots) may keep the old bytes for a while. Destroy the copies
+that you saved as well: whoever gets the secrets of enough trustees can read every vote, even years later.`,
+		Example: "  pyvnode election trustee forget 4f1d22",
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s, part, err := keyPart(cmd.Context(), a, args[0])
+			if err != nil {
+				return err
+			}
+			err = a.NoteInJournal(cmd.Context(), "trustee forget", s.ID.String(), "", func() error { return part.Forget(cmd.Context(), unopened) })
+			if err != nil {
+				return err
+			}
+			done := trusteeSecret{Ballot: s.BallotName, Status: "forgotten"}
+			if part.OwesProof() {
+				done.Warnings = []string{"the totals are unproved, and this trustee has published no proof. To add it, restore a saved copy and run the node"}
+			}
+			return printSecret(a, done, "destroyed here; destroy the copies that were saved as well")
+		},
+	}
+	cmd.Flags().BoolVar(&unopened, "unopened", false, "destroy it although the count is not final: this trustee can then never help to open it")
+	return cmd
+}
+
+// trusteeRows lists the trustees of a secret ballot and their progress.
+func trusteeRows(s *ballots.BallotStatus) (rows [][2]string) {
+	if s.Sealed == nil {
+		return nil
+	}
+	if s.Sealed.Sole() {
+		state := "holds the only key"
+		switch is := s.Sealed.StateOf(&s.Sealed.Trustees[0]); {
+		case s.Sealed.Destroyed:
+			state = "decrypted the totals, and destroyed the only key"
+		case !s.Sealed.Hides():
+			state = "decrypted the totals with the only key"
+		case is != ballots.TrusteeHolds:
+			state = "is the sole trustee: " + trusteeWords[is]
+		}
+		return [][2]string{{"secret ballot", s.Parties.List(s.Sealed.Origins()) + " " + state}}
+	}
+	rows = append(rows, [2]string{"secret ballot", fmt.Sprintf("any %d of %d trustees together open the count", s.Sealed.Threshold, len(s.Sealed.Trustees))})
+	for i := range s.Sealed.Trustees {
+		t := &s.Sealed.Trustees[i]
+		text := s.Parties.Of(t.Origin)
+		if t.Own {
+			text += " (this node)"
+		}
+		rows = append(rows, [2]string{"  trustee", text + ": " + trusteeWords[s.Sealed.StateOf(t)]})
+	}
+	return rows
+}
+
+var trusteeWords = map[ballots.TrusteeState]string{
+	ballots.TrusteeAccepts:  "has to accept",
+	ballots.TrusteeAccepted: "accepted",
+	ballots.TrusteeMakes:    "accepted; its node has to make its part of the key",
+	ballots.TrusteeHolds:    "has its part of the key",
+	ballots.TrusteeDecides:  "has to decide that the count is opened",
+	ballots.TrusteeOpens:    "its node has to help to open the count",
+	ballots.TrusteeLost:     "its secret is gone",
+	ballots.TrusteeGuilty:   "broke the rules",
+}

@@ -1,0 +1,206 @@
+package mailcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger/durable"
+	"pyvnode/node/localapi"
+	"pyvnode/node/mail"
+	"pyvnode/node/problem"
+)
+
+// mailingFlags holds the flags that the commands about one mailing share.
+type mailingFlags struct {
+	mail.Mailing
+	key   cli.KeySource
+	cards string
+}
+
+// mailer sends a request to the running node.
+type mailer func(mail.Mailing) (*mail.Report, error)
+
+// newMailingCmd completes a command whose arguments are a kind of message and a ballot or book.
+func newMailingCmd(a *cli.App, f *mailingFlags, cmd *cobra.Command, run func(context.Context, mailer) error) *cobra.Command {
+	cmd.Args = terminal.Arguments(cobra.ExactArgs(2))
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		ctx := cmd.Context()
+		f.Kind, f.Of = mail.Kind(args[0]), args[1]
+		if f.cards != "" {
+			raw, err := durable.ReadFile(f.cards, mail.MaxCards)
+			if err != nil {
+				return err
+			}
+			text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), raw) // a spreadsheet may have saved it as UTF-16
+			if err != nil {
+				return err
+			}
+			f.Cards = string(text)
+		}
+		return a.WithClient(ctx, func(c *localapi.Client) error {
+			key, err := f.key.Read(ctx, a)
+			if err != nil {
+				return err
+			}
+			return run(ctx, func(m mail.Mailing) (*mail.Report, error) { return c.Mail().Send(ctx, key, m) })
+		})
+	}
+	f.key.AddFlags(cmd.Flags())
+	cmd.Flags().StringVar(&f.cards, "cards", "", "file with the voters' codes, if they were not registered in the console")
+	cli.AddPeriodFlags(cmd, &f.Period)
+	return cmd
+}
+
+func newMailSendCmd(a *cli.App) *cobra.Command {
+	var f mailingFlags
+	var yes bool
+	cmd := newMailingCmd(a, &f, &cobra.Command{
+		Use:   "send KIND BALLOT|BOOK",
+		Short: "Email voting cards, reminders, a result, or letters to donors",
+		Long: `Queues a message for everybody who has an email address and has not had this message yet. The running node sends
+them. KIND is one of:
+
+  card             each voter's link and code
+  reminder         to those who have not voted; it has the link if the card was emailed
+  result           the outcome of each question, once it is final
+  acknowledgement  one for each gift of a book, optionally in a period
+  statement        one for each donor; needs --since and --until
+
+Missing, malformed and shared addresses are shown first, and need confirmation or --yes. Cards and donors' letters go
+to shared addresses only with --shared. Whoever reads a member's mail can vote for them.
+
+Sending a card again sends the same code, and is not a replacement. It goes to the same address, unless the mail server
+refused that recipient. For any other change of address, replace the card with "pyvnode election reissue".`,
+		Example: `  pyvnode mail send card 4f1d22 --cards cards/cards.csv --dry-run
+  pyvnode mail send card 4f1d22 --only VOTER --address new@example.org
+  pyvnode mail send statement "Relief fund" --since 2026-01-01 --until 2026-12-31`,
+	}, func(ctx context.Context, send mailer) error {
+		if !f.DryRun && !yes && f.Only == "" && f.SampleTo == "" {
+			if sure, err := confirmMailing(ctx, a, send, f.Mailing); err != nil || !sure {
+				return err
+			}
+		}
+		report, err := journalMailing(ctx, a, send, f.Mailing)
+		if err != nil {
+			return err
+		}
+		if a.JSON() {
+			return terminal.PrintJSON(a.Stdout, report)
+		}
+		return a.Buffered(func(w io.Writer) error { return printMailing(w, report, &f.Mailing) })
+	})
+	flags := cmd.Flags()
+	flags.BoolVar(&f.DryRun, "dry-run", false, "send nothing; show who would be left out, and a preview")
+	flags.StringVar(&f.SampleTo, "sample-to", "", "send only the preview, to this address")
+	flags.BoolVar(&f.Again, "again", false, "include those who were emailed before")
+	flags.BoolVar(&f.Shared, "shared", false, "include those who share an address")
+	flags.StringVar(&f.Only, "only", "", "send to the recipient with this ID only, even if they were emailed before")
+	flags.StringVar(&f.Address, "address", "", "with --only: send the card to this address")
+	flags.BoolVar(&yes, "yes", false, "do not ask about missing, malformed or shared addresses")
+	cli.AddLanguageFlag(flags, &f.Language, "those whose language is not in the vault", " (default: that of the ballot, or English)")
+	return cmd
+}
+
+// journalMailing carries out a request, and records it in the journal unless it is a dry run.
+func journalMailing(ctx context.Context, a *cli.App, send mailer, m mail.Mailing) (report *mail.Report, err error) {
+	if m.DryRun {
+		return send(m)
+	}
+	what, detail := m.Journal()
+	err = a.NoteInJournal(ctx, what, m.Of, detail, func() (err error) {
+		report, err = send(m)
+		return err
+	})
+	return report, err
+}
+
+// confirmMailing shows the addresses that need attention, if there are any, and asks whether to go on.
+func confirmMailing(ctx context.Context, a *cli.App, send mailer, m mail.Mailing) (bool, error) {
+	m.DryRun = true
+	plan, err := send(m)
+	if err != nil {
+		return false, err
+	}
+	if plan.Blocked != nil || plan.Selected == 0 || len(doubtfulRecipients(plan)) == 0 {
+		return true, nil // the real request reports what blocks it
+	}
+	if !terminal.IsTerminal(a.Stdin) {
+		return false, terminal.UsageError(problem.Plural(len(doubtfulRecipients(plan)), "recipient needs", "recipients need")+" attention",
+			"see who with --dry-run, then send to the others with --yes")
+	}
+	if err := printRecipients(a.Stderr, doubtfulRecipients(plan)); err != nil {
+		return false, err
+	}
+	sure, err := a.Confirm(ctx, "Send "+problem.Plural(plan.Selected, "message", "messages")+"?")
+	if err == nil && !sure {
+		a.Talk("Nothing was sent.")
+	}
+	return sure, err
+}
+
+func doubtfulRecipients(r *mail.Report) []mail.Recipient {
+	return slices.DeleteFunc(slices.Clone(r.Recipients), func(one mail.Recipient) bool { return !one.NeedsAttention() })
+}
+
+func printMailing(w io.Writer, r *mail.Report, m *mail.Mailing) error {
+	rows := [][2]string{{"mailing", fmt.Sprintf("%s, %s", r.Kind, r.Title)}}
+	switch count := problem.Plural(r.Selected, "message", "messages"); {
+	case m.DryRun:
+		rows = append(rows, [2]string{"to send", count})
+	case m.SampleTo != "":
+		return terminal.Pairs(w, append(rows, [2]string{"sample", "accepted by the mail server"})...)
+	default:
+		rows = append(rows, [2]string{"queued", count})
+	}
+	if r.Blocked != nil {
+		rows = append(rows, [2]string{"not now", r.Blocked.Message})
+	}
+	if r.Unrecorded > 0 && !m.Again {
+		rows = append(rows, [2]string{"restored", problem.Plural(r.Unrecorded, "message was", "messages were") + " sent before the node was restored; --again sends to everybody"})
+	}
+	for _, warning := range r.Warnings {
+		rows = append(rows, [2]string{"warning", warning})
+	}
+	err := terminal.Pairs(w, rows...)
+	if doubtful := doubtfulRecipients(r); err == nil && len(doubtful) > 0 && m.Only == "" {
+		err = errors.Join(terminal.PrintLine(w, ""), printRecipients(w, doubtful))
+	}
+	if err == nil && m.DryRun && r.Preview != nil {
+		_, err = io.WriteString(w, terminal.PrintableLines("\nSubject: "+r.Preview.Subject+"\n\n"+r.Preview.Text()))
+	}
+	return err
+}
+
+func printRecipients(w io.Writer, all []mail.Recipient) error {
+	rows := make([][]string, len(all))
+	for i, r := range all {
+		details := []string{r.Name, r.Address, r.Reply}
+		if r.State != mail.Accepted {
+			details = append(details, r.Obstacle.Describe())
+		}
+		if r.Shared {
+			details = append(details, "shared address")
+		}
+		rows[i] = []string{r.ID, string(r.State), strings.Join(slices.DeleteFunc(details, func(text string) bool { return text == "" }), "; ")}
+	}
+	return terminal.RowsOrNone(w, []int{36, 9, 0}, []string{"ID", "STATE", "RECIPIENT"}, rows)
+}
+
+func printStates(a *cli.App, r *mail.Report) error {
+	return a.Buffered(func(w io.Writer) error {
+		if a.JSON() {
+			return terminal.EachJSON(w, r.Recipients)
+		}
+		return printRecipients(w, r.Recipients)
+	})
+}

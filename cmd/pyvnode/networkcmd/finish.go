@@ -1,0 +1,46 @@
+package networkcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/network/change"
+)
+
+func newNetworkFinishCmd(a *cli.App) *cobra.Command {
+	var f change.Finishing
+	cmd := &cobra.Command{
+		Use:   "finish",
+		Short: "Complete a change of the parties that is waiting",
+		Long: `A change normally completes by itself. This command is for three exceptions, which "pyvnode network status" reports.
+
+Without flags, the proposer accepts that results without a certificate and unfinished payments stay as they are.
+
+With --by, another party takes over from a proposer that disappeared while the change was under way. Every remaining
+party must name the same one. If a party that is online has already signed, it must be that one.
+
+With --follow, the node follows a change that somebody else signed with its key.`,
+		Example: `  pyvnode network finish
+  pyvnode network finish --by Auditors`,
+		Args: terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if f.Follow && f.By != "" {
+				return terminal.UsageError("--follow cannot be used with --by", terminal.HelpHint(cmd))
+			}
+			err := changeParties(cmd.Context(), a, "change of parties finished", f.By, func(s change.Service) error { return s.Finish(cmd.Context(), f) })
+			if err != nil {
+				return err
+			}
+			if a.JSON() {
+				return terminal.PrintJSON(a.Stdout, f)
+			}
+			a.Talk("The node continues by itself; \"pyvnode network status\" shows how far it is.")
+			return nil
+		},
+	}
+	cmd.Flags().StringVar(&f.By, "by", "", "party that takes over from the proposer")
+	cmd.Flags().BoolVar(&f.Force, "force", false, "with --by: take over although the proposer is online")
+	cmd.Flags().BoolVar(&f.Follow, "follow", false, "follow a change that somebody else signed with this node's key")
+	return cmd
+}

@@ -1,0 +1,37 @@
+package networkcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/network/change"
+)
+
+func newNetworkInviteCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "invite PARTY",
+		Short: "Invite a new party, or the new key of a party",
+		Long: `Prints an invitation for the party with this name, which answers it with "pyvnode network answer" or in its console. The
+answer proves that the party holds its key. You can then propose to add the party or, if it is one already, to replace
+its key. Inviting a party again replaces its earlier invitation.`,
+		Example: `  pyvnode network invite "Oak Party" > invitation.txt`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var text string
+			err := changeParties(cmd.Context(), a, "party invited", args[0], func(s change.Service) (err error) {
+				text, err = s.Invite(cmd.Context(), args[0])
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			if a.JSON() {
+				return terminal.PrintJSON(a.Stdout, struct {
+					Invitation string `json:"invitation"`
+				}{text})
+			}
+			return terminal.PrintLine(a.Stdout, "%s", text)
+		},
+	}
+}

@@ -1,0 +1,193 @@
+package networkcmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/localapi"
+	"pyvnode/node/network/change"
+	"pyvnode/node/problem"
+)
+
+func newNetworkStatusCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "status",
+		Short: "Show the history of the parties, and pending changes",
+		Long: `Shows who the network's parties were over time and who approved each change, followed by this node's invitations and
+the pending proposals and what each one still needs. The node must be running.`,
+		Example: `  pyvnode network status`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
+				s, err := localapi.PartiesOf(c).Status(cmd.Context())
+				if err != nil {
+					return err
+				}
+				if a.JSON() {
+					return terminal.PrintJSON(a.Stdout, s)
+				}
+				return a.Buffered(func(w io.Writer) error { return printChangeStatus(w, s) })
+			})
+		},
+	}
+}
+
+func printChangeStatus(w io.Writer, s *change.Status) error {
+	blocks := [][][2]string{{{"first network", s.First.String()}, {"state", string(s.State)}}}
+	for _, warning := range s.Warnings {
+		blocks[0] = append(blocks[0], [2]string{"warning", warning.Message}, [2]string{"hint", problem.Commands(cli.CommandOf).Hint(warning.Hint, warning.ToDo)})
+	}
+	for _, period := range s.History {
+		rows := [][2]string{{"network", period.Network.String()}}
+		if period.Certified != nil {
+			rows = append(rows, approvalRow(period))
+		}
+		blocks = append(blocks, append(rows, outcomeRows(period.Outcome)...))
+	}
+	var invited [][2]string
+	for _, i := range s.Invited {
+		text := i.Party + " has not answered yet"
+		if i.Key != nil {
+			text = fmt.Sprintf("%s answered with the key %v", i.Party, i.Key)
+		}
+		if i.Contested {
+			text += "; another node also tried to answer"
+		}
+		invited = append(invited, [2]string{"invited", text})
+	}
+	if s.Answered != nil {
+		invited = append(invited, answerRows(s.Answered)...)
+	}
+	if len(invited) > 0 {
+		blocks = append(blocks, invited)
+	}
+	for _, p := range s.Proposals {
+		blocks = append(blocks, proposalRows(p))
+	}
+	var rows [][2]string
+	for _, block := range blocks {
+		rows = append(append(rows, [2]string{}), block...)
+	}
+	return terminal.Pairs(w, rows[1:]...)
+}
+
+func approvalRow(p change.Period) [2]string {
+	if p.Unapproved() {
+		return [2]string{"warning", "not approved by the earlier parties"}
+	}
+	return [2]string{"signed by", strings.Join(p.SignedBy, ", ")}
+}
+
+func outcomeRows(o change.Outcome) [][2]string {
+	rows := [][2]string{{"name", o.Name}}
+	for _, p := range o.Parties {
+		text := p.Key.String()
+		if p.Name != text {
+			text = p.Name + ": " + text
+		}
+		if p.Was != "" {
+			text += " (formerly " + p.Was + ")"
+		}
+		if !p.Cosigner && o.Cosigners > 0 && p.Change != change.Removed {
+			text += " (not a cosigner)"
+		}
+		rows = append(rows, [2]string{strings.ReplaceAll(cmp.Or(p.Change, "party"), "-", " "), text})
+	}
+	if o.Cosigners > 0 {
+		rows = append(rows, [2]string{"quorum", fmt.Sprintf("%d of %s", o.Quorum, problem.Plural(o.Cosigners, "cosigner", "cosigners"))})
+	}
+	return rows
+}
+
+func proposalRows(p *change.Proposal) (rows [][2]string) {
+	add := func(name string, texts ...string) {
+		for _, text := range texts {
+			rows = append(rows, [2]string{name, text})
+		}
+	}
+	progress := func(name string, by []string) {
+		if len(by) > 0 {
+			add(name, fmt.Sprintf("%s (%d of %d needed)", strings.Join(by, ", "), len(by), p.Needed))
+		}
+	}
+	if !p.ID.IsZero() {
+		add("proposal", p.ID.String())
+	}
+	if add("proposer", p.Proposer); p.Withdrawn {
+		return append(rows, [2]string{"state", "withdrawn"})
+	}
+	rows = append(rows, outcomeRows(p.Outcome)...)
+	add("vouching", p.Vouching.Words)
+	add("rule", p.Rules...)
+	for _, b := range p.Books {
+		add("book", b.String())
+	}
+	for _, party := range p.Abandon {
+		add("abandons", "any unfinished ballots of "+party)
+	}
+	progress("approved by", p.ApprovedBy)
+	progress("sealed by", p.SealedBy)
+	progress("signed by", p.SignedBy)
+	add("waiting", p.Waiting...)
+	if add("loose end", p.LooseEnds...); len(p.LooseEnds) > 0 {
+		add("hint", "nobody can complete these after the change: do it first, or have the proposer run \"pyvnode network finish\"")
+	}
+	if p.Stalled {
+		add("stalled", p.Assembler+" is away; if it does not return, all others run \"pyvnode network finish --by PARTY\"")
+	}
+	if len(p.Outdated) > 0 {
+		add("warning", "not known to support a change of parties, and may need an upgrade: "+strings.Join(p.Outdated, ", "))
+	}
+	return rows
+}
+
+func printProposal(a *cli.App, p *change.Proposal) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, p)
+	}
+	return terminal.Pairs(a.Stdout, proposalRows(p)...)
+}
+
+// changeParties runs an action on the running node, and records it in the journal.
+func changeParties(ctx context.Context, a *cli.App, what, on string, do func(change.Service) error) error {
+	return a.WithClient(ctx, func(c *localapi.Client) error {
+		return a.NoteInJournal(ctx, what, on, "", func() error { return do(localapi.PartiesOf(c)) })
+	})
+}
+
+// confirmProposal proposes or approves a change. On a terminal, it first shows the change and asks.
+func confirmProposal(ctx context.Context, a *cli.App, what, question string, dryRun bool, act func(_ change.Service, dryRun bool) (*change.Proposal, error)) error {
+	return a.WithClient(ctx, func(c *localapi.Client) error {
+		s := localapi.PartiesOf(c)
+		p, err := act(s, true)
+		if err != nil {
+			return err
+		}
+		if dryRun {
+			return printProposal(a, p)
+		}
+		if !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stderr) {
+			if err := terminal.Pairs(a.Stderr, proposalRows(p)...); err != nil {
+				return err
+			}
+			if sure, err := a.Asker().Yes(ctx, question); err != nil || !sure {
+				return err
+			}
+		}
+		err = a.NoteInJournal(ctx, what, p.Summary(), "", func() (err error) {
+			p, err = act(s, false)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		return printProposal(a, p)
+	})
+}

@@ -1,0 +1,103 @@
+package networkcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/node"
+	"pyvnode/node/records"
+)
+
+// planSuccessor makes f.doc the successor of the network that --successor-of names, and reports
+// whether to go ahead.
+func planSuccessor(a *cli.App, cmd *cobra.Command, f *networkFlags) (proceed bool, err error) {
+	ctx := cmd.Context()
+	named, s, err := readPredecessor(ctx, a, f.successorOf)
+	if err != nil {
+		return false, err
+	}
+	if s == nil {
+		f.doc.Predecessor = named
+		a.Talk("The old ledger is not in this data directory, so its ballots cannot be checked and its rules are not inherited. " +
+			"Repeat its --private-kind and --strength.")
+		return true, nil
+	}
+	given := f.doc
+	s.Inherit(&f.doc)
+	if f.doc.Predecessor = named; cmd.Flags().Changed("strength") {
+		f.doc.Strength = given.Strength
+	}
+	if cmd.Flags().Changed("max-hops") {
+		f.doc.MaxHops = given.MaxHops
+	}
+	return confirmSuccession(ctx, a, s, &f.doc, f.force)
+}
+
+// readPredecessor parses the value of --successor-of. The succession is nil if the old ledger is
+// not available locally.
+func readPredecessor(ctx context.Context, a *cli.App, text string) (*ledger.Predecessor, *node.Succession, error) {
+	usage := func(err error) error {
+		return terminal.UsageError(fmt.Sprintf("--successor-of: %v", err),
+			`give the old network's data directory, or NETWORK:DIGEST as "pyvnode frontier" prints them there`)
+	}
+	network, digest, _ := strings.Cut(text, ":")
+	if n, err := ledger.ParseHash(network); err == nil {
+		d, err := ledger.ParseHash(digest)
+		if err != nil {
+			return nil, nil, usage(err)
+		}
+		named := &ledger.Predecessor{Network: n, Digest: d}
+		s, err := localSuccession(ctx, a, named)
+		return named, s, err
+	}
+	o := a.NodeOptions()
+	o.Data = text
+	s, err := node.ReadSuccession(ctx, o)
+	if errors.As(err, new(*records.NoLedgerError)) {
+		err = usage(err)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	return &s.Predecessor, s, nil
+}
+
+// localSuccession describes the network in the data directory if it is the named predecessor, and
+// returns nil otherwise.
+func localSuccession(ctx context.Context, a *cli.App, named *ledger.Predecessor) (*node.Succession, error) {
+	g, err := records.OwnGenesis(a.Config.Data())
+	if err != nil || named == nil || g.Network() != named.Network {
+		return nil, nil
+	}
+	s, err := node.ReadSuccession(ctx, a.NodeOptions())
+	if err != nil && ctx.Err() == nil {
+		// A damaged ledger is one reason to start a successor, so it must not prevent one.
+		a.Talk("The old ledger cannot be read, so its ballots are not checked: %v", err)
+		return &node.Succession{Old: g, Predecessor: *named}, nil
+	}
+	return s, err
+}
+
+// confirmSuccession names the network that ends and, on a terminal, asks whether to go ahead.
+func confirmSuccession(ctx context.Context, a *cli.App, s *node.Succession, next *ledger.GenesisDoc, force bool) (bool, error) {
+	a.Talk("This ends the network %q (%s).", s.Old.Name, s.Old.Network().Short())
+	a.Talk("Its parties did not approve the successor: nobody signs it, and other nodes do not follow by themselves.")
+	for _, warning := range s.Warnings(next) {
+		a.Talk("Warning: %s.", warning)
+	}
+	if force || a.JSON() || !terminal.IsTerminal(a.Stdin) || !terminal.IsTerminal(a.Stderr) {
+		return true, nil
+	}
+	sure, err := a.Asker().Yes(ctx, fmt.Sprintf("End %q for good?", s.Old.Name))
+	if err == nil && !sure {
+		a.Talk("Nothing was changed.")
+	}
+	return sure, err
+}

@@ -1,0 +1,121 @@
+package networkcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node"
+	"pyvnode/node/books"
+	"pyvnode/node/localapi"
+	"pyvnode/node/network/unconfirmed"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+)
+
+func newNetworkUnconfirmedCmd(a *cli.App) *cobra.Command {
+	var resubmit, dismiss bool
+	cmd := &cobra.Command{
+		Use:   "unconfirmed [HEADER …]",
+		Short: "List the records that came too late for a change of parties",
+		Long: `Lists the records of this node's log that are missing from an earlier network's final ledger. They were never confirmed.
+Check them first: if the key was stolen, some may be the thief's.
+
+--resubmit writes plain records and transactions to the current network: those with the given headers, or all. Other
+records have to be entered again. --dismiss stops listing them, and deletes nothing.`,
+		Example: `  pyvnode network unconfirmed
+  pyvnode network unconfirmed --resubmit`,
+		Args: cobra.ArbitraryArgs,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if dismiss && (resubmit || len(args) > 0) {
+				return terminal.UsageError("--dismiss applies to all records, and cannot be used with --resubmit", terminal.HelpHint(cmd))
+			}
+			ctx := cmd.Context()
+			all, err := listUnconfirmed(ctx, a, args)
+			switch {
+			case err != nil:
+			case dismiss:
+				err = a.NoteInJournal(ctx, "unconfirmed records dismissed", "", fmt.Sprint(len(all)), func() error { return unconfirmed.Dismiss(all) })
+				all = nil
+			case resubmit && len(all) > 0:
+				all, err = resubmitRecords(ctx, a, all)
+			}
+			if err != nil {
+				return err
+			}
+			if err := a.Buffered(func(w io.Writer) error { return printUnconfirmed(a, w, all) }); err != nil || !resubmit || len(all) == 0 {
+				return err
+			}
+			return problem.Refuse(problem.ClassFailure, "not-resubmitted", "the list says why", "%s not resubmitted", problem.Plural(len(all), "record was", "records were"))
+		},
+	}
+	cmd.Flags().BoolVar(&resubmit, "resubmit", false, "write the records to the current network")
+	cmd.Flags().BoolVar(&dismiss, "dismiss", false, "stop listing the records")
+	return cmd
+}
+
+// listUnconfirmed returns the unconfirmed records with the given headers, or all if none is given.
+func listUnconfirmed(ctx context.Context, a *cli.App, headers []string) (all []unconfirmed.Record, err error) {
+	err = a.WithReader(ctx, func(r *records.Reader) error {
+		all, err = unconfirmed.List(ctx, r, books.NewBooks(r, nil, nil, nil))
+		return err
+	})
+	if err != nil || len(headers) == 0 {
+		return all, err
+	}
+	for _, header := range headers {
+		if !slices.ContainsFunc(all, func(r unconfirmed.Record) bool { return r.Header.String() == header }) {
+			return nil, problem.Refuse(problem.ClassNotFound, "not-found", "list them", "no unconfirmed record has the header %q", header).Try(problem.ListUnconfirmed)
+		}
+	}
+	return slices.DeleteFunc(all, func(r unconfirmed.Record) bool { return !slices.Contains(headers, r.Header.String()) }), nil
+}
+
+// resubmitRecords writes records again, and returns those that it could not write.
+func resubmitRecords(ctx context.Context, a *cli.App, some []unconfirmed.Record) (left []unconfirmed.Record, err error) {
+	err = a.WithClientOrWriter(ctx, func(c *localapi.Client) error {
+		w, err := c.Writer(ctx)
+		if err != nil {
+			return err
+		}
+		left, err = unconfirmed.Resubmit(ctx, some, w.Writer, c.Books())
+		return errors.Join(err, w.Close())
+	}, func(n *node.Node, w *intake.Writer) error {
+		left, err = unconfirmed.Resubmit(ctx, some, w, books.NewBooks(n.Reader, w, nil, nil))
+		return err
+	})
+	if err == nil {
+		a.Talk("Resubmitted %s.", problem.Plural(len(some)-len(left), "record", "records"))
+	}
+	return left, err
+}
+
+func printUnconfirmed(a *cli.App, w io.Writer, all []unconfirmed.Record) error {
+	if a.JSON() {
+		return terminal.EachJSON(w, all)
+	}
+	if len(all) == 0 {
+		return terminal.PrintLine(w, "none")
+	}
+	for _, r := range all {
+		if err := terminal.PrintLine(w, "%v  %s  %s", r.Header, terminal.UTC(r.Time.Time), r.Kind); err != nil {
+			return err
+		}
+		for _, line := range []string{r.Says, r.Why} {
+			if line == "" {
+				continue
+			}
+			if err := terminal.Indented(w, line); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,29 @@
+package networkcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/network/change"
+)
+
+func newNetworkWithdrawCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "withdraw",
+		Short: "Withdraw this party's proposal to change the parties",
+		Long: `Withdraws this party's pending proposal for good, so that the others can approve another one. It is possible until the
+change is under way.`,
+		Example: `  pyvnode network withdraw`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return changeParties(cmd.Context(), a, "change of parties withdrawn", "", func(s change.Service) error {
+				p, err := s.Withdraw(cmd.Context())
+				if err != nil {
+					return err
+				}
+				return printProposal(a, p)
+			})
+		},
+	}
+}

@@ -1,0 +1,96 @@
+package nodecmd
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/health"
+	"pyvnode/node/localapi"
+	"pyvnode/node/problem"
+	"pyvnode/node/reach"
+)
+
+func newAddressCmd(a *cli.App) *cobra.Command {
+	var test bool
+	cmd := &cobra.Command{
+		Use:   "address [ADDRESS]",
+		Short: "Show, set or test the address at which voters vote",
+		Long: `Shows the public address of the running node, at which voters vote and everybody sees results. With ADDRESS, it
+changes the address at once, keeps it for later runs, and tests it. ADDRESS is one of:
+
+  lan               this machine's address on the local network, with plain HTTP
+  vote.example.org  a domain name or public IP address that leads to this machine's port 443. The node obtains a
+                    certificate from Let's Encrypt, which accepts its terms
+  via:PARTY         the address of another party
+  via:relay         the address of the relay
+  off               none
+
+Another node runs the test if one is connected. The command fails if the test does; the address stays set, and the node
+keeps trying.`,
+		Example: `  pyvnode address
+  pyvnode address lan
+  pyvnode address --test`,
+		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			ctx, tested := cmd.Context(), test || len(args) > 0
+			return a.WithClient(ctx, func(c *localapi.Client) error {
+				ask := c.Address
+				if len(args) > 0 {
+					ask = func(ctx context.Context) (*health.Address, error) { return c.ChooseAddress(ctx, args[0]) }
+				} else if test {
+					ask = c.TestAddress
+				}
+				address, err := ask(ctx)
+				if err == nil {
+					err = printAddress(a, address)
+				}
+				switch {
+				case err != nil || !tested:
+					return err
+				case address.Kind == "" && len(args) == 0:
+					return problem.Refuse(problem.ClassNotFound, "not-found", "give one, such as lan", "this node has no public address")
+				}
+				return reach.Err(address)
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&test, "test", false, "test the address now")
+	return cmd
+}
+
+func printAddress(a *cli.App, s *health.Address) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, s)
+	}
+	rows := [][2]string{{"address", cmp.Or(s.URL, "none")}}
+	add := func(shown bool, name, text string) {
+		if shown {
+			rows = append(rows, [2]string{name, text})
+		}
+	}
+	when := func(t time.Time) string { return t.Local().Format(time.DateTime) }
+	add(s.Via != "", "via", s.Via)
+	add(s.Listen != "", "listens", s.Listen)
+	add(s.Works(), "works", "tested by "+cmp.Or(s.TestedBy, "this node")+", "+when(s.Tested))
+	add(s.Pending, "waiting", "for the certificate")
+	if p := s.Problem; p != nil {
+		add(true, "problem", p.Message)
+		add(p.Detail != "", "details", p.Detail)
+	}
+	add(!s.Arrived.IsZero(), "last visitor", when(s.Arrived))
+	if c := s.Certificate; c != nil {
+		add(true, "certificate", "valid until "+when(c.Expires))
+	}
+	for _, o := range s.Offers {
+		add(o.URL != "", "offered", o.URL+", by "+o.Name)
+	}
+	if s.Kind == health.AddressLAN {
+		a.Talk("This address has no HTTPS: others on the same network could change the voting page, and so read or change votes.")
+	}
+	return terminal.Pairs(a.Stdout, rows...)
+}

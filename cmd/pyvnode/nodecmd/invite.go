@@ -1,0 +1,61 @@
+package nodecmd
+
+import (
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/health"
+	"pyvnode/node/localapi"
+	"pyvnode/node/text/qr"
+)
+
+func newInviteCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "invite",
+		Short: "Show how others can join the network through this node",
+		Long: `Prints what somebody else needs to join the network through the running node: its address, the network's hash, and the
+command to run, on a terminal also as a QR code. None of it is secret. Read out the hash separately from the command, on
+the telephone: whoever has the right hash gets the right genesis document.`,
+		Example: `  pyvnode invite`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
+				s, err := c.Status(cmd.Context())
+				if err != nil {
+					return err
+				}
+				return printInvitation(a, s.Invite())
+			})
+		},
+	}
+}
+
+const loopbackNote = "Only this machine can reach this node: run it with --listen and an address that others can reach."
+
+func printInvitation(a *cli.App, i health.Invitation) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, i)
+	}
+	if i.Nearby {
+		a.Talk(loopbackNote)
+	}
+	err := a.Buffered(func(w io.Writer) error {
+		err := terminal.Pairs(w, [2]string{"name", i.Name}, [2]string{"network", i.Network.String()}, [2]string{"address", i.Address}, [2]string{"to join"})
+		if err != nil {
+			return err
+		}
+		return terminal.PrintLine(w, "%s", i.Command) // never wrapped, because it is pasted into a shell
+	})
+	if err != nil || !terminal.IsTerminal(a.Stdout) {
+		return err
+	}
+	modules, err := qr.Modules(i.Command)
+	if err != nil {
+		return err
+	}
+	_, err = io.WriteString(a.Stdout, "\n"+terminal.QRText(modules))
+	return err
+}

@@ -1,0 +1,69 @@
+package nodecmd
+
+import (
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/logo"
+)
+
+func newLogoCmd(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "logo",
+		Short: "Put the organisation's logo on pages and letters",
+		Args:  terminal.SubcommandOnly,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newLogoSetCmd(a), newLogoRemoveCmd(a))
+	return cmd
+}
+
+func newLogoSetCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "set FILE",
+		Short: "Set the logo",
+		Long: `Reads a PNG, JPEG or GIF image of up to 8 MB and 8 million pixels, and stores it in the data directory as a PNG of at
+most 512 by 512 pixels. A running node shows it at once.`,
+		Example: `  pyvnode logo set society.png`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			file, err := os.Open(args[0])
+			if err != nil {
+				return err
+			}
+			defer func() { _ = file.Close() }()
+			if err := a.NoteInJournal(cmd.Context(), "logo set", "", "", func() error { return logo.Save(a.Config.Data(), file) }); err != nil {
+				return err
+			}
+			return printLogoChange(a, "logo-set", "the logo is set")
+		},
+	}
+}
+
+func newLogoRemoveCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:     "remove",
+		Short:   "Remove the logo",
+		Long:    `Removes the logo, if there is one. Pages then show the first letter of the organisation's name.`,
+		Example: `  pyvnode logo remove`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := a.NoteInJournal(cmd.Context(), "logo removed", "", "", func() error { return logo.Remove(a.Config.Data()) }); err != nil {
+				return err
+			}
+			return printLogoChange(a, "logo-removed", "the logo is removed")
+		},
+	}
+}
+
+func printLogoChange(a *cli.App, status, text string) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, struct {
+			Status string `json:"status"`
+		}{status})
+	}
+	return terminal.PrintLine(a.Stdout, "%s", text)
+}

@@ -1,0 +1,134 @@
+package nodecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/health"
+	"pyvnode/node/localapi"
+	"pyvnode/node/settings"
+)
+
+func newPeersCmd(a *cli.App) *cobra.Command {
+	var bootstrap bool
+	cmd := &cobra.Command{
+		Use:   "peers",
+		Short: "List the running node's peers, or print a peer list",
+		Long: `Lists the running node's peers, configured ones first. SAME shows whether a peer had the same entries when it last
+reported. A configured peer that is not connected is listed with the reason, such as a failed dial or another network.
+Cosigners are marked, with how long their next witness entry has been overdue.
+
+With --bootstrap, it prints a peer list for "pyvnode run --peers": the network ID, and the addresses of this node and of
+its peers. The list is not secret, but it decides which network a new node joins, so pass it on in a way you trust.`,
+		Example: `  pyvnode peers
+  pyvnode peers --bootstrap > bootstrap.json`,
+		Args: terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
+				peers, err := c.Peers(cmd.Context())
+				if err != nil {
+					return err
+				}
+				if bootstrap {
+					return printPeerList(cmd.Context(), a, c, peers)
+				}
+				return a.Buffered(func(w io.Writer) error { return printPeers(a, w, peers, time.Now()) })
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&bootstrap, "bootstrap", false, "print a peer list from which other nodes can join")
+	return cmd
+}
+
+// printPeerList prints a list that names the node's network, the node itself and its dialable peers.
+func printPeerList(ctx context.Context, a *cli.App, c *localapi.Client, peers []health.Peer) error {
+	s, err := c.Status(ctx)
+	if err != nil {
+		return err
+	}
+	if s.Invite().Nearby {
+		a.Talk(loopbackNote)
+	}
+
+	list := settings.PeerList{Network: &s.Network, Addrs: append([]string{}, s.Listen...)}
+	for _, p := range peers {
+		if p.Listen != "" && p.Network.IsZero() {
+			list.Addrs = append(list.Addrs, p.Listen+"/p2p/"+p.ID.String())
+		}
+	}
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, list)
+	}
+	_, err = a.Stdout.Write(list.Bytes())
+	return err
+}
+
+func printPeers(a *cli.App, w io.Writer, peers []health.Peer, now time.Time) error {
+	if a.JSON() {
+		return terminal.EachJSON(w, peers)
+	}
+	if len(peers) == 0 {
+		a.Talk("No peer is connected, and no peer list names one. Give a list with: pyvnode run --peers FILE")
+		return terminal.PrintLine(w, "none")
+	}
+	widths := []int{cli.PeerIDColumns, 4, 0}
+	if err := terminal.Columns(w, widths, "PEER", "SAME", "ENTRIES"); err != nil {
+		return err
+	}
+	for _, p := range peers {
+		same, entries := "-", "-"
+		if p.Digest != nil {
+			same = map[bool]string{true: "yes", false: "no"}[p.Agrees]
+			entries = fmt.Sprint(p.Entries)
+		}
+		err := terminal.Columns(w, widths, p.ID.String(), same, entries)
+		for _, more := range peerLines(p, now) {
+			err = errors.Join(err, terminal.Indented(w, more))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// peerLines returns the details printed below a peer's row.
+func peerLines(p health.Peer, now time.Time) (lines []string) {
+	state := "not connected"
+	if !p.Since.IsZero() {
+		state = fmt.Sprintf("%s for %v", p.Direction, now.Sub(p.Since).Round(time.Second))
+	}
+	if !p.Network.IsZero() {
+		state = "in another network"
+	}
+	if p.Protected {
+		state = "configured, " + state
+	}
+	if p.Latency > 0 {
+		state += ", latency " + p.Latency.Round(100*time.Microsecond).String()
+	}
+	if p.Party != "" {
+		state = p.Party + ", " + state
+	}
+	lines = append(lines, state)
+	switch {
+	case p.Silent != nil:
+		lines = append(lines, "cosigner, silent "+health.Lasting(*p.Silent, now))
+	case p.Cosigner:
+		lines = append(lines, "cosigner")
+	}
+	if p.Addr != "" {
+		lines = append(lines, p.Addr)
+	}
+	if p.LastError != "" {
+		lines = append(lines, "last error: "+p.LastError)
+	}
+	return lines
+}

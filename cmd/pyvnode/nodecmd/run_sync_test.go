@@ -1,0 +1,54 @@
+package nodecmd
+
+import (
+	"log/slog"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/ledger"
+	"pyvnode/node/health"
+	"pyvnode/node/settings"
+	"pyvnode/p2p"
+)
+
+func TestSyncCompletesOrSaysWhyNot(t *testing.T) {
+	t.Parallel()
+	same := p2p.PeerInfo{ID: "same", Digest: new(ledger.Hash), Entries: 5}
+	ahead := p2p.PeerInfo{ID: "ahead", Digest: new(ledger.Hash), Entries: 9}
+	for _, c := range []struct {
+		name     string
+		overview p2p.Overview
+		peers    []p2p.PeerInfo
+		synced   bool
+		want     string
+	}{
+		{"silent peer", p2p.Overview{Entries: 5, Agreeing: 1}, []p2p.PeerInfo{same, {ID: "silent"}}, true, "Synced"},
+		{"false report", p2p.Overview{Entries: 5, Agreeing: 1}, []p2p.PeerInfo{same, ahead}, true, "does not send them"},
+		{"only peer withholds", p2p.Overview{Entries: 5}, []p2p.PeerInfo{ahead}, false, "lacks at least 4 entries"},
+		{"peer left", p2p.Overview{Entries: 5, Agreeing: 1, Missing: 4, Stalled: true}, []p2p.PeerInfo{same}, false, "before disconnecting"},
+		{"other network", p2p.Overview{OtherNetwork: []peer.ID{"other"}}, nil, false, "another network"},
+		{"no peers", p2p.Overview{NoPeers: true}, nil, false, "no peers are configured"},
+		{"offline", p2p.Overview{}, nil, false, "no peer can be reached"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var out strings.Builder
+				a := &cli.App{Config: new(settings.Config)}
+				a.Stderr = &out
+				a.Log = slog.New(slog.NewTextHandler(&out, nil))
+
+				err := awaitSync(t.Context(), a, func() health.SyncState { return health.SyncStateOf(c.overview, c.peers, nil) }, true)
+				if err != nil {
+					out.WriteString(err.Error())
+				}
+				if (err == nil) != c.synced || !strings.Contains(out.String(), c.want) {
+					t.Errorf("got %q, error %v; want %q, synced %v", &out, err, c.want, c.synced)
+				}
+			})
+		})
+	}
+}

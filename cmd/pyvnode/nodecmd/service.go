@@ -1,0 +1,116 @@
+package nodecmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/service"
+)
+
+func newServiceCmd(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "service",
+		Short: "Run a node as a systemd service",
+		Args:  terminal.SubcommandOnly,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newServicePrintCmd(a), newServiceInstallCmd(a), newServiceUninstallCmd(a), newServiceStatusCmd(a))
+	return cmd
+}
+
+// unitFile returns the systemd unit for the service commands.
+func unitFile() []byte { return service.Unit(terminal.NeedPerson()) }
+
+func newServicePrintCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:     "print",
+		Short:   "Print the unit file",
+		Long:    `Prints the unit file that "pyvnode service install" writes, and changes nothing.`,
+		Example: `  pyvnode service print`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(*cobra.Command, []string) error {
+			_, err := a.Stdout.Write(unitFile())
+			return err
+		},
+	}
+}
+
+func newServiceInstallCmd(a *cli.App) *cobra.Command {
+	var dir string
+	cmd := &cobra.Command{
+		Use:   "install",
+		Short: "Install the node as a service",
+		Long: `Creates the user pyvnode and its directory /var/lib/pyvnode, writes the unit file, and has systemd start the node at
+boot. To choose its network in a browser, start it, and open the link that it logs; or join or create one with commands
+before that. After an update, run the same command to replace the file. It needs root.
+
+With --dir it only writes the file, for a package or an image, and lists the remaining steps. It does the same where
+systemd is not running.`,
+		Example: `  pyvnode service install`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			left, err := service.Install(cmd.Context(), dir, unitFile())
+			if err != nil {
+				return err
+			}
+			a.Talk("%s is in %s. Remaining steps, the last one when the node is to run:", service.File, dir)
+			for _, command := range append(left, "systemctl restart "+service.File) {
+				a.Talk("  %s", command)
+			}
+			a.Talk("To set it up in a browser, open the link that it logs: journalctl -u %s", service.File)
+			return nil
+		},
+	}
+	addUnitDir(cmd, &dir)
+	return cmd
+}
+
+func newServiceUninstallCmd(a *cli.App) *cobra.Command {
+	var dir string
+	cmd := &cobra.Command{
+		Use:     "uninstall",
+		Short:   "Stop and remove the service",
+		Long:    `Stops the node and removes the unit file. The user pyvnode and the data directory stay: the node's key is nowhere else.`,
+		Example: `  pyvnode service uninstall`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := service.Uninstall(cmd.Context(), dir); err != nil {
+				return err
+			}
+			a.Talk("%s is removed. The user pyvnode and /var/lib/pyvnode were left alone.", service.File)
+			return nil
+		},
+	}
+	addUnitDir(cmd, &dir)
+	return cmd
+}
+
+func addUnitDir(cmd *cobra.Command, dir *string) {
+	cmd.Flags().StringVar(dir, "dir", service.Dir, "directory of the unit file; with any other, nothing else is changed")
+}
+
+func newServiceStatusCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "status",
+		Short: "Show whether the service is installed and running",
+		Long: `Shows whether the unit file is the one that this version of the program writes, and what systemd reports. For the node
+itself, see "pyvnode status".`,
+		Example: `  pyvnode service status`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			s, err := service.StatusOf(cmd.Context(), unitFile())
+			if err != nil {
+				return err
+			}
+			if a.JSON() {
+				return terminal.PrintJSON(a.Stdout, s)
+			}
+			file := s.File
+			if !s.Current {
+				file += ", not as this program writes it: pyvnode service install"
+			}
+			return terminal.Pairs(a.Stdout, [2]string{"file", file}, [2]string{"at boot", s.Enabled}, [2]string{"state", s.Active})
+		},
+	}
+}

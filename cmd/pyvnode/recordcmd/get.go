@@ -1,0 +1,135 @@
+package recordcmd
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/records"
+)
+
+func newGetCmd(a *cli.App) *cobra.Command {
+	var kind, file string
+	var packed bool
+	cmd := &cobra.Command{
+		Use:   "get REF",
+		Short: "Show a record and its place in the ledger",
+		Long: `Shows every entry that REF names: a record header (a UUID), a content ID (64 hex digits), or a place (ORIGIN/SEQ).
+Headers and content IDs may name records of several kinds, which are different records; choose one with --kind.
+
+All networks of the chain are searched. Logs restart at 0 when the parties change, so ORIGIN/SEQ means the newest network
+with such an entry. NETWORK/ORIGIN/SEQ always names the same entry; 12 digits of the network's ID are enough.
+
+The first copy of a record in canonical order is "held", further copies are "duplicate". A header conflict means that
+the ledger also has records of the same kind with the same header and different contents; all of them remain valid.
+
+"Vouched" shows how far the network's cosigners vouch for an entry: recorded, backed or confirmed. "Arrived" shows
+how the entry reached this node, with its hop count if that is known.`,
+		Example: `  pyvnode get 37e108b0-e613-11f1-aa1b-02fc00000001
+  pyvnode get 37e108b0-e613-11f1-aa1b-02fc00000001 --file backup.entries`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			ref, err := cli.ParseRef(args[0], kind)
+			if err != nil {
+				return err
+			}
+			return a.WithChainReader(cmd.Context(), file, "", func(r *records.Reader) error {
+				found, err := r.Find(cmd.Context(), ref, kind)
+				if err != nil {
+					return err
+				}
+				noteKinds(a, ref, kindsOf(found))
+				for _, network := range records.Shadowed(cmd.Context(), r, ref, &found[0]) {
+					a.Talk("An earlier network has another entry at this place: %s/%s", network.Short(), ref)
+				}
+				return a.Buffered(func(w io.Writer) error {
+					for i, f := range found {
+						if err := printFound(a, w, i, f, packed); err != nil {
+							return err
+						}
+					}
+					return nil
+				})
+			})
+		},
+	}
+	cmd.Flags().StringVar(&kind, "kind", "", "look only among records of this kind")
+	cli.AddEntriesFlag(cmd.Flags(), &file)
+	cmd.Flags().BoolVar(&packed, "packed", false, "print only the packed text of the original protocol")
+	return cmd
+}
+
+func printFound(a *cli.App, w io.Writer, i int, f records.Found, packed bool) error {
+	if packed {
+		if terminal.IsTerminal(a.Stdout) {
+			w = terminal.PrintableWriter(w)
+		}
+		_, err := fmt.Fprintf(w, "%s\n", f.Packed)
+		return err
+	}
+	if a.JSON() {
+		return terminal.PrintJSON(w, f)
+	}
+	if i > 0 {
+		if _, err := io.WriteString(w, "\n"); err != nil {
+			return err
+		}
+	}
+	status := string(f.Fate)
+	if f.Conflict {
+		status += ", header-conflict"
+	}
+	if f.Disputed {
+		status += ", disputed"
+	}
+	rows := [][2]string{
+		{"header", f.Header.String()},
+		{"kind", f.Kind},
+		{"status", status},
+	}
+	if !f.Ended.IsZero() {
+		rows = append(rows, [2]string{"network", f.Ended.String() + " (before the parties changed)"})
+	}
+	if f.Standing != nil {
+		rows = append(rows, [2]string{"vouched", f.Standing.String()})
+	}
+	rows = append(rows, [][2]string{
+		{"content", f.ContentID.String()},
+		{"place", cli.PlaceText(f.Origin, f.Seq)},
+		{"entry", f.Hash.String()},
+		{"height", fmt.Sprint(f.Height)},
+		{"made", terminal.UTCAndLocal(f.RecordTime.Time)},
+		{"stored", terminal.UTCAndLocal(f.Time.Time)},
+		{"arrived", f.ArrivalText()},
+	}...)
+	if err := terminal.Pairs(w, rows...); err != nil {
+		return err
+	}
+	text, err := cli.PrettyRecord(f.Record)
+	if err != nil {
+		return err
+	}
+	_, err = io.WriteString(w, text+"\n")
+	return err
+}
+
+func kindsOf(found []records.Found) []string {
+	var kinds []string
+	for _, f := range found {
+		kinds = append(kinds, f.Kind)
+	}
+	slices.Sort(kinds)
+	return slices.Compact(kinds)
+}
+
+// noteKinds prints a note if ref matches distinct records of several kinds.
+func noteKinds(a *cli.App, ref records.Reference, kinds []string) {
+	if len(kinds) > 1 {
+		a.Talk("%s names records of %d kinds, which are different records: %s; --kind shows one of them", ref, len(kinds), strings.Join(kinds, ", "))
+	}
+}

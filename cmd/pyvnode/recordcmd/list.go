@@ -1,0 +1,138 @@
+package recordcmd
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+)
+
+func newListCmd(a *cli.App) *cobra.Command {
+	var (
+		kind, from, to, by, file, network string
+		limit                             int
+		reverse, witness                  bool
+	)
+	cmd := &cobra.Command{
+		Use:   "list",
+		Short: "List records",
+		Long: `Lists records, one per line, including those from before a change of parties. --by sets the order:
+
+  chain    causes before effects; the same on every node with the same records
+  time     by the timestamp in each record's header, which its author set
+  arrival  as the records reached this node, one kind after another
+
+Write times as 2026-11-22 or 2026-11-22T18:00:00Z. --from is inclusive and --to is exclusive, but a date given to --to
+includes that whole day in UTC.
+
+An entry that the cosigners have not confirmed is followed by its state. Witness entries are shown only with --witness.`,
+		Example: `  pyvnode list --kind ballot --by time --from 2026-11-22 --to 2026-11-22
+  pyvnode list --by arrival --reverse --limit 10
+  pyvnode list --file backup.entries --kind vote`,
+		Args: terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			l := records.Listing{Kind: kind, Order: records.Order(by), Reverse: reverse, Witness: witness}
+			if err := checkListing(&l, from, to, limit); err != nil {
+				return err
+			}
+			return a.WithChainReader(cmd.Context(), file, network, func(r *records.Reader) error {
+				return a.Buffered(func(w io.Writer) error {
+					count := 0
+					for e, err := range r.List(cmd.Context(), l) {
+						if err != nil {
+							return err
+						}
+						if err := printListed(a, w, count, e); err != nil {
+							return err
+						}
+						if count++; limit > 0 && count == limit {
+							break
+						}
+					}
+					if count == 0 && !a.JSON() {
+						return terminal.PrintLine(w, "none")
+					}
+					return nil
+				})
+			})
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&kind, "kind", "", "only records of this kind")
+	flags.StringVar(&from, "from", "", "only records made at this time or later")
+	flags.StringVar(&to, "to", "", "only records made before this time")
+	flags.StringVar(&by, "by", string(records.ByChain), "order: chain, time or arrival")
+	flags.IntVar(&limit, "limit", 0, "list at most this many; 0 means all")
+	cli.AddEntriesFlag(flags, &file)
+	cli.AddNetworkFlag(cmd, &network)
+	flags.BoolVar(&witness, "witness", false, "include witness entries, which only say that a node has seen others")
+	flags.BoolVar(&reverse, "reverse", false, "newest first; only with --by arrival")
+	return cmd
+}
+
+func checkListing(l *records.Listing, from, to string, limit int) error {
+	if l.Kind != "" {
+		if err := ledger.CheckKind(l.Kind); err != nil {
+			return terminal.UsageError("--kind: "+err.Error(), "")
+		}
+	}
+	switch l.Order {
+	case records.ByChain, records.ByTime, records.ByArrival:
+	default:
+		return terminal.UsageError(fmt.Sprintf("--by %q is not an order: want chain, time or arrival", l.Order), "")
+	}
+	if l.Reverse && l.Order != records.ByArrival {
+		return terminal.UsageError("--reverse requires --by arrival", "")
+	}
+	if limit < 0 {
+		return terminal.UsageError(fmt.Sprintf("--limit is %d; want 0 or more", limit), "")
+	}
+	var err error
+	if from != "" {
+		if l.From, err = problem.ParseMoment(from, false); err != nil {
+			return terminal.UsageError("--from: "+err.Error(), "")
+		}
+	}
+	if to != "" {
+		if l.To, err = problem.ParseMoment(to, true); err != nil {
+			return terminal.UsageError("--to: "+err.Error(), "")
+		}
+	}
+	if from != "" && to != "" && l.To.Before(l.From) {
+		return terminal.UsageError(fmt.Sprintf("--from %s is after --to %s", from, to), "")
+	}
+	return nil
+}
+
+func printListed(a *cli.App, w io.Writer, i int, e records.Listed) error {
+	if a.JSON() {
+		return terminal.PrintJSON(w, e)
+	}
+	widths := []int{19, 36, 8, 0}
+	if i == 0 {
+		if err := terminal.Columns(w, widths, "MADE (UTC)", "HEADER", "ORIGIN", "KIND"); err != nil {
+			return err
+		}
+	}
+	if err := terminal.Columns(w, widths, terminal.ShortUTC(e.RecordTime.Time), e.Header.String(), e.Origin.Short(), e.Kind); err != nil {
+		return err
+	}
+	var notes []string
+	if e.Disputed {
+		notes = append(notes, "disputed")
+	}
+	if s := e.Standing; s != nil && (e.Disputed || s.State != records.Confirmed && e.Kind != ledger.KindWitness) {
+		notes = append(notes, e.Standing.String())
+	}
+	if len(notes) == 0 {
+		return nil
+	}
+	return terminal.Indented(w, strings.Join(notes, "; "))
+}

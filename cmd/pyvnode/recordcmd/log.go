@@ -1,0 +1,171 @@
+package recordcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/ledger/store"
+	"pyvnode/node/problem"
+	"pyvnode/node/records"
+)
+
+func newLogCmd(a *cli.App) *cobra.Command {
+	var from, to uint64
+	var file, network string
+	cmd := &cobra.Command{
+		Use:   "log [ORIGIN]",
+		Short: "Show the entries of one log, or list the logs",
+		Long: `Shows the signed entry headers in the log of ORIGIN, or in this node's own log. If the node has no log, it lists the
+logs that it stores.
+
+Logs restart at 0 when the parties change, and each network's part is shown in turn. --from (inclusive) and --to
+(exclusive) apply to the newest network that has entry --from, unless --network names another.`,
+		Example: `  pyvnode log --from 100 --to 110`,
+		Args:    terminal.Arguments(cobra.MaximumNArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var origin *ledger.Origin
+			if len(args) == 1 {
+				o, err := ledger.ParseOrigin(args[0])
+				if err != nil {
+					return terminal.UsageError(err.Error(), "list the logs with: pyvnode frontier")
+				}
+				origin = &o
+			}
+			if from > to {
+				return terminal.UsageError(fmt.Sprintf("--from %d is after --to %d", from, to), "")
+			}
+			ctx := cmd.Context()
+			ranged := cmd.Flags().Changed("from") || cmd.Flags().Changed("to")
+			return a.WithChainReader(ctx, file, network, func(r *records.Reader) error {
+				parts := logParts(ctx, r, origin)
+				switch {
+				case len(parts) > 0:
+				case origin != nil:
+					return fmt.Errorf("log of %v: %w", origin, store.ErrNotFound)
+				case ranged:
+					return &terminal.Failure{Code: terminal.ExitNotFound, Reason: "not-found", Message: "--from and --to need a log, and this node has none of its own",
+						Hint: "name the log by its origin: pyvnode log ORIGIN; pyvnode log lists them"}
+				default:
+					return listLogs(ctx, a, r)
+				}
+				if ranged {
+					parts = []logPart{partWith(parts, from)}
+				}
+				return a.Buffered(func(w io.Writer) error { return printLog(ctx, a, w, parts, from, to) })
+			})
+		},
+	}
+	cli.AddEntriesFlag(cmd.Flags(), &file)
+	cli.AddNetworkFlag(cmd, &network)
+	cmd.Flags().Uint64Var(&from, "from", 0, "first sequence number")
+	cmd.Flags().Uint64Var(&to, "to", math.MaxUint64, "sequence number to stop before (default: the end)")
+	cmd.Flags().Lookup("to").DefValue = "0" // hide the default in the help
+	return cmd
+}
+
+// logPart is a party's log in one network.
+type logPart struct {
+	*records.Reader
+	origin ledger.Origin
+}
+
+// logParts returns the logs of origin, or this node's own if it is nil, oldest network first.
+func logParts(ctx context.Context, r *records.Reader, origin *ledger.Origin) (parts []logPart) {
+	for _, l := range records.Ledgers(ctx, r) {
+		o, _ := l.Own()
+		if origin != nil {
+			o = *origin
+		}
+		if l.HoldsLog(o) {
+			parts = append(parts, logPart{l, o})
+		}
+	}
+	return parts
+}
+
+// partWith returns the newest part that has an entry, or else the newest of all.
+func partWith(parts []logPart, seq uint64) logPart {
+	for _, p := range slices.Backward(parts) {
+		if seq < p.Store().Held().Undisputed(p.origin) {
+			return p
+		}
+	}
+	return parts[len(parts)-1]
+}
+
+func printLog(ctx context.Context, a *cli.App, w io.Writer, parts []logPart, from, to uint64) error {
+	if from == to && !a.JSON() {
+		return terminal.PrintLine(w, "none")
+	}
+	for _, p := range parts {
+		entries, err := p.Log(ctx, p.origin, from, to)
+		if err == nil && !a.JSON() && (len(parts) > 1 || !records.Ended(p.Reader).IsZero()) {
+			err = terminal.PrintLine(w, "network %s", p.Genesis().Network().Short())
+		}
+		if err != nil {
+			return err
+		}
+		for e, err := range entries {
+			if err == nil {
+				err = printLogged(a, w, e, e.Seq == from)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func listLogs(ctx context.Context, a *cli.App, r *records.Reader) error {
+	return a.Buffered(func(w io.Writer) error {
+		widths := []int{cli.PeerIDColumns, 12, 0}
+		var logs []records.LogInfo
+		for _, l := range records.Ledgers(ctx, r) {
+			logs = append(logs, l.Logs()...)
+		}
+		if len(logs) == 0 && !a.JSON() {
+			return terminal.PrintLine(w, "none")
+		}
+		for i, info := range logs {
+			var err error
+			if a.JSON() {
+				err = terminal.PrintJSON(w, info)
+			} else {
+				if i == 0 {
+					err = terminal.Columns(w, widths, "ORIGIN", "ENTRIES", "HEIGHT")
+				}
+				err = errors.Join(err, terminal.Columns(w, widths, info.Origin.String(), fmt.Sprint(info.Entries), fmt.Sprint(info.Height)),
+					terminal.Indented(w, fmt.Sprintf("head %s, %s verified", info.Head.Short(), problem.Plural(info.Verified, "signature", "signatures"))+cli.InNetwork(info.Ended)))
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func printLogged(a *cli.App, w io.Writer, e records.LogEntry, first bool) error {
+	if a.JSON() {
+		return terminal.PrintJSON(w, e)
+	}
+	widths := []int{8, 19, 36, 0}
+	if first {
+		if err := terminal.Columns(w, widths, "SEQ", "STORED (UTC)", "HEADER", "KIND"); err != nil {
+			return err
+		}
+	}
+	return errors.Join(
+		terminal.Columns(w, widths, fmt.Sprint(e.Seq), terminal.ShortUTC(e.Time.Time), e.Header.String(), e.Kind),
+		terminal.Indented(w, fmt.Sprintf("hash %s, height %d, cites %s", e.Hash.Short(), e.Height, problem.Plural(len(e.Seen), "log", "logs"))))
+}

@@ -1,0 +1,189 @@
+package recordcmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/node/problem"
+	"pyvnode/node/problem/explain"
+	"pyvnode/node/records"
+	"pyvnode/node/records/intake"
+)
+
+// putResult is the output of "put" for one record.
+type putResult struct {
+	records.PutResult
+	Error *terminal.Failure `json:"error,omitempty"` // includes the exit code
+}
+
+func putResultOf(r records.PutResult) putResult {
+	out := putResult{PutResult: r}
+	if r.Error != nil {
+		out.Error = terminal.FailureOf(r.Error.With(cli.CommandOf))
+	}
+	return out
+}
+
+func newPutCmd(a *cli.App) *cobra.Command {
+	var (
+		kind, payload string
+		files         []string
+		stdin         bool
+		failFast      bool
+		waiting       cli.WaitFlags
+	)
+	cmd := &cobra.Command{
+		Use:   "put --kind KIND {KEY=VALUE … | --payload JSON} | put [--kind KIND] {--file FILE … | --stdin}",
+		Short: "Store records in this node's log",
+		Long: `Stores records in this node's own log. With key=value arguments or --payload it makes one record and stores it; see
+"pyvnode mint" for the values. With --file or --stdin it stores existing records, one per line: lines from "pyvnode
+mint" or "pyvnode export", record objects, or packed text; the last two need --kind.
+
+A record is reported as stored once it would survive a power cut. If you store the same record again, it is a duplicate
+and changes nothing. A line that cannot be stored does not stop the others unless you give --fail-fast.
+
+In a network in which others write too, a node must run on the data directory ("pyvnode run"): it asks others how far
+this node's log goes before it signs. --alone stores without it, and forks the log unless this directory is the only and
+newest copy.
+
+With --wait, the command ends when the network's cosigners vouch for what it stored, or when the time is up. In that
+case the records are still stored, and the exit code is 8.`,
+		Example: `  pyvnode put --kind ballot choice=yes
+  pyvnode put --file gifts.ndjson
+  pyvnode mint --kind ballot choice=no | pyvnode put --stdin`,
+		Args: terminal.Arguments(cobra.ArbitraryArgs),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if kind != "" {
+				if err := ledger.CheckKind(kind); err != nil {
+					return terminal.UsageError("--kind: "+err.Error(), "")
+				}
+			}
+			if len(files) == 0 && !stdin {
+				return a.PutAndWait(cmd.Context(), &waiting, func() error { return putOne(a, cmd, kind, args, payload, &waiting) })
+			}
+			if len(args) > 0 || cmd.Flags().Changed("payload") || len(files) > 0 && stdin {
+				return terminal.UsageError("give one of: key=value arguments, --payload, --file, --stdin", terminal.HelpHint(cmd))
+			}
+			return a.PutAndWait(cmd.Context(), &waiting, func() error {
+				return a.WithWriter(cmd.Context(), func(w *intake.Writer) error {
+					return putFiles(cmd.Context(), a, w, kind, files, failFast, &waiting)
+				})
+			})
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&kind, "kind", "", "kind of the records")
+	flags.StringVar(&payload, "payload", "", "make one record of this JSON object and store it")
+	flags.StringArrayVar(&files, "file", nil, "store the records in this file; repeat for more")
+	flags.BoolVar(&stdin, "stdin", false, "store the records on standard input")
+	terminal.AddSettings(flags, terminal.OfWriting)
+	flags.BoolVar(&failFast, "fail-fast", false, "stop at the first record that cannot be stored")
+	waiting.AddFlags(flags)
+	return cmd
+}
+
+func putOne(a *cli.App, cmd *cobra.Command, kind string, args []string, payload string, waiting *cli.WaitFlags) error {
+	dict, err := readPayload(cmd, args, payload)
+	if err != nil {
+		return err
+	}
+	if kind == "" {
+		return terminal.UsageError("no kind given", "name the kind of the record with --kind")
+	}
+	ctx := cmd.Context()
+	return a.WithWriter(ctx, func(w *intake.Writer) error {
+		if err := w.CheckWritable(kind); err != nil {
+			return err
+		}
+		r, err := a.Mint(ctx, dict, w.Genesis().StrengthOf(kind))
+		if err != nil {
+			return err
+		}
+		normal, err := r.Normal()
+		if err != nil {
+			return err
+		}
+		out, err := w.WriteOne(ctx, records.Input{Kind: kind, Text: normal})
+		if err != nil {
+			return err
+		}
+		waiting.Add(out)
+		return printPut(a, a.Stdout, "", out)
+	})
+}
+
+// putFiles stores the records in files, or those on standard input if files is empty.
+func putFiles(ctx context.Context, a *cli.App, w *intake.Writer, kind string, files []string, failFast bool, waiting *cli.WaitFlags) error {
+	if kind != "" {
+		if err := w.CheckWritable(kind); err != nil {
+			return err
+		}
+	}
+	var all records.Summary
+	var empty []string
+	put := func(name string, in io.Reader) error {
+		p := a.Progress("storing", "records", 0)
+		defer p.Stop()
+		var done uint64
+		sum, err := w.Write(ctx, records.Lines(in, kind), failFast, func(out records.Outcome) error {
+			done++
+			p.Set(done)
+			waiting.Add(out)
+			return printPut(a, a.Stdout, name, out)
+		})
+		all.Add(sum)
+		if err == nil && sum.Total() == 0 {
+			empty = append(empty, cmp.Or(name, standardInput))
+		}
+		return records.OfSource(cmp.Or(name, standardInput), err)
+	}
+	var err error
+	if len(files) == 0 {
+		err = put("", a.Stdin)
+	}
+	for _, name := range files {
+		if err == nil && (!failFast || all.Bad() == 0) {
+			err = terminal.WithFile(name, func(f *os.File) error { return put(name, f) })
+		}
+	}
+	a.Talk("%s", terminal.SummaryText(all))
+	if err != nil {
+		return err
+	}
+	if err := all.Err(); err != nil || len(empty) == 0 {
+		return err
+	}
+	return problem.Empty(problem.ClassBad, strings.Join(empty, ", "), "nothing was stored from it: it has no records")
+}
+
+// printPut prints one outcome unbuffered, so that a program piping in records can follow along.
+func printPut(a *cli.App, w io.Writer, file string, out records.Outcome) error {
+	if a.JSON() {
+		return terminal.PrintJSON(w, putResultOf(out.Result(file)))
+	}
+	where := ""
+	if out.Line > 0 {
+		where = fmt.Sprintf("line %d", out.Line)
+		if file != "" {
+			where = file + " " + where
+		}
+	}
+	switch out.Fate {
+	case records.Stored:
+		return terminal.PrintLine(w, "stored %v %v", out.Header, out.Ack.Ref)
+	case records.Duplicate:
+		return terminal.PrintLine(w, "duplicate %v of %v", out.Header, records.PlaceRef(out.Ended, out.Held))
+	case records.Conflict:
+		return terminal.PrintLine(w, "conflict %s: %v is held with other content as %v", where, out.Header, records.PlaceRef(out.Ended, out.Held))
+	}
+	return terminal.PrintLine(w, "%s %s: %s", out.Fate, where, explain.Why(out.Err))
+}

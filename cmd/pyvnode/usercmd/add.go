@@ -1,0 +1,95 @@
+package usercmd
+
+import (
+	"fmt"
+	"net/netip"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/access/users"
+)
+
+func newUserAddCmd(a *cli.App) *cobra.Command {
+	var (
+		admin, replicator, webOnly bool
+		from                       []string
+		password                   terminal.PasswordSource
+	)
+	cmd := &cobra.Command{
+		Use:   "add NAME [--admin] [--web-only] | add NAME --replicator --from PREFIX …",
+		Short: "Add a user",
+		Long: `Adds a user to this node. The password is asked for twice, or read from the first line of a file; it is never an
+argument, which others on the machine could see. A replicator is a restricted account for a server that pushes records
+here: it may log in only from the listed addresses, and has no second factor.
+
+Logins of original clients can be overheard. A user with --web-only cannot log in with them, so nobody learns the
+password there.`,
+		Example: `  pyvnode user add anna --admin
+  pyvnode user add north --replicator --from 192.0.2.7 --from 2001:db8::/32 --password-file north.txt`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if (admin || webOnly) && replicator {
+				return terminal.UsageError("--admin and --web-only cannot be used with --replicator", terminal.HelpHint(cmd))
+			}
+			if replicator != (len(from) > 0) {
+				return terminal.UsageError("--replicator and --from require each other: only replicators are bound to addresses", terminal.HelpHint(cmd))
+			}
+			prefixes, err := parsePrefixes(from)
+			if err != nil {
+				return err
+			}
+			name, err := users.NormalName(args[0])
+			if err != nil {
+				return err
+			}
+			var flags users.Flags
+			if admin {
+				flags |= users.Administrator
+			}
+			if webOnly {
+				flags |= users.WebOnly
+			}
+			return changeUser(cmd.Context(), a, name, "added", "added", func(accounts *users.Accounts) error {
+				if _, err := accounts.User(cmd.Context(), name); err == nil { // check before prompting for a password
+					return users.ErrUserExists
+				}
+				secret, err := password.Read(cmd.Context(), &a.Terminal)
+				if err != nil {
+					return err
+				}
+				if replicator {
+					return accounts.AddReplicator(cmd.Context(), name, secret, prefixes)
+				}
+				return accounts.Add(cmd.Context(), name, secret, flags)
+			})
+		},
+	}
+	flags := cmd.Flags()
+	flags.BoolVar(&admin, "admin", false, "the user may manage the users of this node")
+	flags.BoolVar(&webOnly, "web-only", false, "bar the user from the original protocol")
+	flags.BoolVar(&replicator, "replicator", false, "a restricted account for a server that pushes records here")
+	flags.StringArrayVar(&from, "from", nil, "address, or prefix such as 192.0.2.0/24, from which a replicator may log in; repeat for more")
+	password.AddFlag(flags)
+	return cmd
+}
+
+// parsePrefixes parses IP addresses and CIDR prefixes.
+func parsePrefixes(texts []string) ([]netip.Prefix, error) {
+	var prefixes []netip.Prefix
+	for _, text := range texts {
+		p, err := netip.ParsePrefix(text)
+		if addr, plain := netip.ParseAddr(text); plain == nil {
+			p, err = addr.Unmap().Prefix(addr.Unmap().BitLen())
+		}
+		if err != nil {
+			return nil, terminal.UsageError(fmt.Sprintf("--from %q is neither an address nor an address prefix", text), "an address is 192.0.2.7, a prefix 192.0.2.0/24 or 2001:db8::/32")
+		}
+		if p != p.Masked() {
+			return nil, terminal.UsageError(fmt.Sprintf("--from %v has bits set after its prefix", p), fmt.Sprintf("write %v, or %v for the one address", p.Masked(), p.Addr()))
+		}
+		prefixes = append(prefixes, p)
+	}
+	return prefixes, nil
+}

@@ -1,0 +1,297 @@
+package usercmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/netip"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/access/users"
+	"pyvnode/node/health"
+	"pyvnode/node/localapi"
+	"pyvnode/node/problem"
+)
+
+func newWebCmd(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "web",
+		Short: "Give people and programs access to the console",
+		Args:  terminal.SubcommandOnly,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newWebLoginCmd(a), newWebTokenCmd(a))
+	return cmd
+}
+
+func newWebLoginCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:   "login NAME",
+		Short: "Create a link that logs a user in to the console",
+		Long: `Prints a link, and a code to type, that log a user in to the running node's console, once and within five minutes. After
+that, the user logs in with name, password and a code from the second factor.
+
+On a terminal it first offers to create what the user lacks: the account, a password, a second factor. An account
+created here is for the console only, see "pyvnode user web-only". Replicators, disabled users, and users without a
+second factor or with the password of an original server are not let in.`,
+		Example: `  pyvnode web login anna`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			name, err := users.NormalName(args[0])
+			if err != nil {
+				return err
+			}
+			return a.WithClient(cmd.Context(), func(c *localapi.Client) error {
+				if s, err := c.Status(cmd.Context()); err != nil || s.Web == "" { // check before any prompt
+					return errors.Join(err, problem.ErrNoConsole)
+				}
+				if terminal.IsTerminal(a.Stdin) {
+					if err := a.WithAccounts(func(accounts *users.Accounts) error { return prepareForWeb(cmd.Context(), a, accounts, name) }); err != nil {
+						return ofUser(name, err)
+					}
+				}
+				login, err := c.WebLogin(cmd.Context(), name)
+				if err != nil {
+					return ofUser(name, err)
+				}
+				return printWebLogin(a, login)
+			})
+		},
+	}
+}
+
+func printWebLogin(a *cli.App, l *health.WebLogin) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, struct {
+			Status string `json:"status"`
+			*health.WebLogin
+		}{"login-code", l})
+	}
+	page, _, _ := strings.Cut(l.Link, "#")
+	a.Talk("Open the link in a browser, or type the code at %s. It works once.", page)
+	return terminal.Pairs(a.Stdout, [2]string{"link", l.Link}, [2]string{"code", l.Code}, [2]string{"until", terminal.UTC(l.Ends)})
+}
+
+// prepareForWeb interactively creates anything that the user lacks for a console login.
+func prepareForWeb(ctx context.Context, a *cli.App, accounts *users.Accounts, name string) error {
+	u, err := accounts.User(ctx, name)
+	if errors.Is(err, users.ErrNoUser) {
+		if u, err = addForWeb(ctx, a, accounts, name); err != nil {
+			return err
+		}
+	}
+	switch {
+	case err != nil:
+		return err
+	case u.Flags.Has(users.Disabled), u.Flags.Has(users.Replicator):
+		return u.MayEnter()
+	case u.Imported:
+		a.Talk("%s still has the password of an original server. Give them another one.", terminal.Printable(name))
+		password, err := askWebPassword(ctx, a)
+		if err != nil {
+			return err
+		}
+		if err := a.NoteInJournal(ctx, "user password-changed", name, "", func() error { return accounts.SetPassword(ctx, name, password) }); err != nil {
+			return err
+		}
+	}
+	if u.Proven {
+		return nil
+	}
+	if u.Enrolled {
+		again, err := a.Confirm(ctx, fmt.Sprintf("%s has a second factor, and has never used it. Make a new one?", terminal.Printable(name)))
+		if err != nil || !again {
+			return err
+		}
+	}
+	return enrolForWeb(ctx, a, accounts, name)
+}
+
+func addForWeb(ctx context.Context, a *cli.App, accounts *users.Accounts, name string) (u users.User, err error) {
+	wanted, err := a.Confirm(ctx, fmt.Sprintf("There is no user %q. Make one?", terminal.Printable(name)))
+	if err != nil {
+		return u, err
+	}
+	if !wanted {
+		return u, users.ErrNoUser
+	}
+	flags := users.WebOnly
+	admin, err := a.Confirm(ctx, "Is this user an administrator of the node?")
+	if err != nil {
+		return u, err
+	}
+	if admin {
+		flags |= users.Administrator
+	}
+	password, err := askWebPassword(ctx, a)
+	if err != nil {
+		return u, err
+	}
+	if err := a.NoteInJournal(ctx, "user added", name, "", func() error { return accounts.Add(ctx, name, password, flags) }); err != nil {
+		return u, err
+	}
+	return accounts.User(ctx, name)
+}
+
+// askWebPassword prompts for a new password until it is long enough.
+func askWebPassword(ctx context.Context, a *cli.App) (string, error) {
+	for {
+		a.Talk("A password for the console has %d characters or more; four or five words are good.", users.MinWebPassword)
+		password, err := a.AskTwice(ctx, "password")
+		if err != nil || users.CheckWebPassword(password) == nil {
+			return password, err
+		}
+	}
+}
+
+// enrolForWeb creates a TOTP secret for the user and verifies it with a code.
+func enrolForWeb(ctx context.Context, a *cli.App, accounts *users.Accounts, name string) error {
+	var e *users.Enrolment
+	err := a.NoteInJournal(ctx, "user enrol", name, "", func() (err error) {
+		e, err = accounts.Enrol(ctx, name)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	modules, err := e.QR()
+	if err != nil {
+		return err
+	}
+	_, _ = io.WriteString(a.Stderr, terminal.QRText(modules)) // standard output is for the link
+	a.Talk("Scan this with an authenticator application, or type its secret: %s", e.Secret())
+	here := netip.AddrFrom4([4]byte{127, 0, 0, 1})
+	for {
+		code, err := a.AskShown(ctx, "the code that it shows now: ")
+		if err != nil {
+			return err
+		}
+		if err := accounts.VerifyCode(ctx, name, strings.TrimSpace(code), here); !errors.Is(err, users.ErrBadCode) {
+			return err
+		}
+		a.Talk("That code is wrong. Wait for the next one, and check the clocks of this machine and of the phone.")
+	}
+}
+
+func newWebTokenCmd(a *cli.App) *cobra.Command {
+	var days int
+	var readOnly bool
+	cmd := &cobra.Command{
+		Use:   "token NAME [--days N] [--read-only]",
+		Short: "Create a token for a program that uses the console's API",
+		Long: `Creates a token with which a program uses the console's API as this user, with the roles that the user has at the time.
+It is printed once and stored nowhere: keep it where only the program can read it. The program sends it with each
+request, in the header "Authorization: Bearer TOKEN".`,
+		Example: `  pyvnode web token anna --days 30 --read-only
+  pyvnode web token list
+  pyvnode web token revoke 4KQ2M7XWZA`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if days < 1 || days > maxTokenDays {
+				return terminal.UsageError(fmt.Sprintf("--days is %d; want 1 to %d", days, maxTokenDays), "")
+			}
+			var made users.Token
+			var text string
+			err := a.NoteInJournal(cmd.Context(), "web token made", args[0], fmt.Sprintf("for %s", problem.Plural(days, "day", "days")), func() error {
+				return a.WithAccounts(func(accounts *users.Accounts) (err error) {
+					made, text, err = accounts.AddToken(cmd.Context(), args[0], time.Duration(days)*24*time.Hour, readOnly)
+					return err
+				})
+			})
+			if err != nil {
+				return ofUser(args[0], err)
+			}
+			if a.JSON() {
+				return terminal.PrintJSON(a.Stdout, struct {
+					Status string `json:"status"`
+					users.Token
+					Text string `json:"token"`
+				}{"token-made", made, text})
+			}
+			return terminal.Pairs(a.Stdout, [2]string{"id", made.ID}, [2]string{"user", made.User}, [2]string{"until", terminal.UTC(made.Ends)}, [2]string{"token", text})
+		},
+	}
+	cmd.Flags().IntVar(&days, "days", 90, "how many days it is valid")
+	cmd.Flags().BoolVar(&readOnly, "read-only", false, "let the program only read")
+	cmd.AddCommand(newWebTokenListCmd(a), newWebTokenRevokeCmd(a))
+	return cmd
+}
+
+const maxTokenDays = 3650
+
+func newWebTokenListCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:     "list",
+		Short:   "List the tokens of all users",
+		Long:    `Lists the tokens of all users, expired ones too. Their secret parts are not stored, so they are not shown.`,
+		Example: `  pyvnode web token list`,
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.WithAccounts(func(accounts *users.Accounts) error {
+				all, err := accounts.Tokens(cmd.Context())
+				if err != nil {
+					return err
+				}
+				return a.Buffered(func(w io.Writer) error { return printTokens(a, w, all) })
+			})
+		},
+	}
+}
+
+func printTokens(a *cli.App, w io.Writer, all []users.Token) error {
+	if a.JSON() {
+		return terminal.EachJSON(w, all)
+	}
+	if len(all) == 0 {
+		return terminal.PrintLine(w, "none")
+	}
+	widths := []int{10, 11, 23, 0}
+	if err := terminal.Columns(w, widths, "ID", "MAY", "UNTIL", "USER"); err != nil {
+		return err
+	}
+	for _, t := range all {
+		may := "read, write"
+		if t.ReadOnly {
+			may = "read"
+		}
+		if err := terminal.Columns(w, widths, t.ID, may, terminal.UTC(t.Ends), terminal.Printable(t.User)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func newWebTokenRevokeCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use:     "revoke ID",
+		Short:   "Revoke a token",
+		Long:    `Revokes a token, from the next request on. "pyvnode web token list" shows its ID.`,
+		Example: `  pyvnode web token revoke 4KQ2M7XWZA`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var revoked users.Token
+			err := a.NoteInJournal(cmd.Context(), "web token revoked", args[0], "", func() error {
+				return a.WithAccounts(func(accounts *users.Accounts) (err error) {
+					revoked, err = accounts.RevokeToken(cmd.Context(), args[0])
+					return err
+				})
+			})
+			if err != nil {
+				return err
+			}
+			if a.JSON() {
+				return terminal.PrintJSON(a.Stdout, struct {
+					Status string `json:"status"`
+					users.Token
+				}{"token-revoked", revoked})
+			}
+			return terminal.PrintLine(a.Stdout, "revoked %s of %s", revoked.ID, revoked.User)
+		},
+	}
+}

@@ -1,0 +1,85 @@
+package vaultcmd
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/google/uuid"
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/problem"
+	"pyvnode/node/vault"
+)
+
+// maxForgotten is the number of IDs that fit in one journal entry.
+const maxForgotten = 8
+
+func newVaultForgetCmd(a *cli.App) *cobra.Command {
+	var key cli.KeySource
+	var ballot string
+	cmd := &cobra.Command{
+		Use:   "forget {ID … | --ballot BALLOT}",
+		Short: "Destroy entries for good",
+		Long: `Destroys entries, up to eight by their IDs or all of one ballot: their data and salts are deleted, the vault is
+rewritten under a new data key, and the old file is overwritten. What was published about them stays in the ledger, but
+nobody can tell whose it was. Backups and copies of the data directory still have the entries: destroy those too. Disks
+that write elsewhere (SSDs, file system snapshots) may keep the old bytes for a while, encrypted.`,
+		Example: `  pyvnode vault forget 6f1c0c1e-0d5c-4b67-9d0e-0c1f2a3b4c5d
+  pyvnode vault forget --ballot 2b3c5d…`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if (len(args) > 0) == (ballot != "") || len(args) > maxForgotten {
+				return terminal.UsageError(fmt.Sprintf("want 1 to %d IDs, or --ballot", maxForgotten), "usage: "+cmd.UseLine())
+			}
+			var ids []uuid.UUID
+			for _, arg := range args {
+				id, err := parseEntryID(arg)
+				if err != nil {
+					return err
+				}
+				ids = append(ids, id)
+			}
+			if err := vault.CheckBallot(ballot); err != nil {
+				return err
+			}
+			ballot = keptUnder(cmd.Context(), a, ballot)
+			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error { return forget(cmd.Context(), a, v, ballot, ids) })
+		},
+	}
+	key.AddFlags(cmd.Flags())
+	cmd.Flags().StringVar(&ballot, "ballot", "", "all entries for this ballot or book, by its content ID")
+	return cmd
+}
+
+func forget(ctx context.Context, a *cli.App, v *vault.Vault, ballot string, ids []uuid.UUID) error {
+	on := ballot
+	if ballot == "" {
+		texts := make([]string, len(ids))
+		for i, id := range ids {
+			texts[i] = id.String()
+		}
+		on = strings.Join(texts, " ")
+	} else {
+		var err error
+		if ids, err = registry.EntriesOf(v, ballot); err != nil {
+			return err
+		}
+		if len(ids) == 0 {
+			return vault.ErrNoEntry
+		}
+	}
+	var overwritten bool
+	err := a.NoteInJournal(ctx, "vault forget", on, problem.Plural(len(ids), "entry", "entries"), func() (err error) {
+		overwritten, err = v.Forget(ctx, ids...)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	n := len(ids)
+	warnOfOldCopies(a, overwritten)
+	return printVault(a, vaultStatus{Status: "forgotten", Entries: &n, Overwritten: &overwritten}, "forgot "+problem.Plural(n, "entry", "entries"))
+}

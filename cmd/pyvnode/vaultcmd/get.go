@@ -1,0 +1,58 @@
+package vaultcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/vault"
+)
+
+func newVaultGetCmd(a *cli.App) *cobra.Command {
+	var key cli.KeySource
+	cmd := &cobra.Command{
+		Use:   "get {ID | COMMITMENT}",
+		Short: "Show the person behind an ID",
+		Long:  `Shows an entry of the vault, by its ID or by its published commitment, such as that of a registration.`,
+		Example: `  pyvnode vault get 6f1c0c1e-0d5c-4b67-9d0e-0c1f2a3b4c5d
+  pyvnode vault get 9f2d…`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			find, err := entryFinder(args[0])
+			if err != nil {
+				return err
+			}
+			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
+				e, err := find(v)
+				if err != nil {
+					return err
+				}
+				return printEntry(a, registry.VaultEntryOf(v, e))
+			})
+		},
+	}
+	key.AddFlags(cmd.Flags())
+	return cmd
+}
+
+// entryFinder returns a function that looks up an entry by ID or by commitment.
+func entryFinder(text string) (func(*vault.Vault) (vault.Entry, error), error) {
+	if commit, err := ledger.ParseHash(text); err == nil {
+		return func(v *vault.Vault) (vault.Entry, error) { return v.ByCommitment(commit) }, nil
+	}
+	id, err := parseEntryID(text)
+	return func(v *vault.Vault) (vault.Entry, error) { return v.Get(id) }, err
+}
+
+func printEntry(a *cli.App, e registry.VaultEntry) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, e)
+	}
+	rows := [][2]string{{"id", e.ID.String()}, {"commitment", e.Commit.String()}}
+	if e.Ballot != "" {
+		rows = append(rows, [2]string{"ballot", e.Ballot})
+	}
+	return terminal.Pairs(a.Stdout, append(rows, personRows(&e.Person)...)...)
+}

@@ -1,0 +1,45 @@
+package vaultcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/records"
+)
+
+func newVaultInitCmd(a *cli.App) *cobra.Command {
+	passphrase := terminal.PasswordSource{Word: "passphrase"}
+	var file string
+	cmd := &cobra.Command{
+		Use:   "init",
+		Short: "Create a vault for private data",
+		Long: `Creates an empty vault in the data directory, encrypted with a passphrase, which is asked for twice, or with a key file,
+which is created if it is missing. A passphrase has at least 12 characters. Without the key nobody can open the vault,
+and nobody can give you a new one.`,
+		Example: `  pyvnode vault init
+  pyvnode vault init --key-file /media/stick/vault.key`,
+		Args: terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if file != "" && passphrase.File != "" {
+				return terminal.UsageError("--key-file cannot be used with --passphrase-file", "give one of them")
+			}
+			if _, err := records.OwnGenesis(a.Config.Data()); err != nil { // check before prompting for a passphrase
+				return err
+			}
+			key, err := newKey(cmd.Context(), a, &passphrase, file)
+			if err != nil {
+				return err
+			}
+			err = a.NoteInJournal(cmd.Context(), "vault init", "", "", func() error { return registry.CreateVault(cmd.Context(), a.Config.Data(), key) })
+			if err != nil {
+				return err
+			}
+			return printVault(a, vaultStatus{Status: "made"}, "made an empty vault")
+		},
+	}
+	passphrase.AddFlag(cmd.Flags())
+	cmd.Flags().StringVar(&file, "key-file", "", "open the vault with this key file, not with a passphrase; it must be outside the data directory")
+	return cmd
+}

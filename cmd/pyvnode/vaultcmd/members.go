@@ -1,0 +1,165 @@
+package vaultcmd
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots/members"
+	"pyvnode/node/ballots/roll"
+	"pyvnode/node/problem"
+	"pyvnode/node/vault"
+)
+
+func newMembersCmd(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "members",
+		Short: "Keep the member list, from which ballots take their voters",
+		Args:  terminal.SubcommandOnly,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newMembersImportCmd(a), newMembersListCmd(a))
+	return cmd
+}
+
+func newMembersListCmd(a *cli.App) *cobra.Command {
+	var key cli.KeySource
+	var table bool
+	cmd := &cobra.Command{
+		Use:   "list",
+		Short: "List the members",
+		Long: `Lists the members by name. With --table, prints all their details as CSV, which you can edit in a spreadsheet and
+read back with "pyvnode members import".`,
+		Example: "  pyvnode members list --table > members.csv",
+		Args:    terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
+				all, err := members.List(v)
+				if err != nil {
+					return err
+				}
+				return a.Buffered(func(w io.Writer) error { return printMembers(a, w, all, table) })
+			})
+		},
+	}
+	key.AddFlags(cmd.Flags())
+	cmd.Flags().BoolVar(&table, "table", false, "print all details as CSV")
+	return cmd
+}
+
+func printMembers(a *cli.App, w io.Writer, all []members.Member, table bool) error {
+	switch {
+	case table:
+		return members.WriteTable(w, all)
+	case a.JSON():
+		return terminal.EachJSON(w, all)
+	}
+	rows := make([][]string, len(all))
+	for i, m := range all {
+		rows[i] = []string{m.ID.String(), m.Person.Number, m.Person.Name}
+	}
+	return terminal.RowsOrNone(w, []int{36, 10, 0}, []string{"ID", "NUMBER", "NAME"}, rows)
+}
+
+// memberImport holds the flags of "members import".
+type memberImport struct {
+	key                   cli.KeySource
+	list                  cli.ListFlags
+	dryRun, removeMissing bool
+	agreed                string
+}
+
+func newMembersImportCmd(a *cli.App) *cobra.Command {
+	var m memberImport
+	cmd := &cobra.Command{
+		Use:   "import FILE",
+		Short: "Create or update the member list from a spreadsheet",
+		Long: `Compares a spreadsheet (CSV, XLSX or ODS) with the member list in the vault, then adds new members and updates changed
+ones, all or none. The columns are those of "pyvnode election roll". Members are recognised by their number, then by
+name and birth date, then by a name or email address that nobody else has. Details for which the file has no column
+are kept. Members who are not in the file stay on the list unless you give --remove-missing.
+
+--dry-run shows the differences, and any questions that need --agree. To register the members for a ballot, use
+"pyvnode election roll --members".`,
+		Example: `  pyvnode members import members.csv --dry-run
+  pyvnode members import members.csv --omit-lapsed --remove-missing`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			o, err := m.list.Options()
+			if err != nil {
+				return err
+			}
+			return terminal.WithFile(args[0], func(f *os.File) error {
+				return a.WithVault(cmd.Context(), &m.key, func(v *vault.Vault) error { return importMembers(cmd.Context(), a, v, f, o, &m) })
+			})
+		},
+	}
+	flags := cmd.Flags()
+	flags.BoolVar(&m.dryRun, "dry-run", false, "write nothing; show the differences")
+	flags.BoolVar(&m.removeMissing, "remove-missing", false, "remove the members who are not in the file")
+	flags.StringVar(&m.agreed, "agree", "", "confirm the file's open questions; --dry-run shows them, and the word to give")
+	m.list.AddFlags(flags)
+	m.key.AddFlags(flags)
+	return cmd
+}
+
+func importMembers(ctx context.Context, a *cli.App, v *vault.Vault, in io.Reader, o roll.Options, m *memberImport) error {
+	u, err := members.Compare(v, in, o)
+	if err != nil {
+		return err
+	}
+	if m.dryRun {
+		return errors.Join(printUpdate(a, u), u.Err())
+	}
+	err = a.NoteInJournal(ctx, "members import", "", u.Summary(), func() error { return u.Apply(ctx, v, m.agreed, m.removeMissing) })
+	if err != nil {
+		return err
+	}
+	// This output may end up in a log, so it has no names.
+	done := struct {
+		Added     int `json:"added"`
+		Changed   int `json:"changed"`
+		Removed   int `json:"removed"`
+		Unchanged int `json:"unchanged"`
+	}{len(u.Added), len(u.Changed), len(u.Missing), u.Unchanged}
+	if !m.removeMissing {
+		done.Removed, done.Unchanged = 0, u.Unchanged+len(u.Missing)
+	}
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, done)
+	}
+	return terminal.PrintLine(a.Stdout, "%s added, %d changed, %d removed, %d unchanged", problem.Plural(done.Added, "member", "members"), done.Changed, done.Removed, done.Unchanged)
+}
+
+// printUpdate prints the findings and differences of a dry run.
+func printUpdate(a *cli.App, u *members.Update) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, u)
+	}
+	var rows [][2]string
+	for _, m := range u.Added {
+		rows = append(rows, [2]string{"new", m.Person.Name})
+	}
+	for _, c := range u.Changed {
+		for _, f := range c.Fields {
+			rows = append(rows, [2]string{"changed", c.Person.Name + ": " + f.Field + ` "` + f.From + `" becomes "` + f.To + `"`})
+		}
+	}
+	for _, m := range u.Missing {
+		rows = append(rows, [2]string{"not in the file", m.Person.Name})
+	}
+	if u.Wrong == 0 {
+		rows = append(rows, [2]string{"dry run", u.Summary()})
+	}
+	if u.Wrong == 0 && u.Asked > 0 {
+		rows = append(rows, cli.AgreeRow(u.Token))
+	}
+	return a.Buffered(func(w io.Writer) error {
+		return errors.Join(cli.PrintFindings(w, u.Findings), terminal.Pairs(w, rows...))
+	})
+}

@@ -1,0 +1,77 @@
+package vaultcmd
+
+import (
+	"fmt"
+
+	"github.com/google/uuid"
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/node/vault"
+)
+
+func newVaultRevealCmd(a *cli.App) *cobra.Command {
+	var key cli.KeySource
+	var output string
+	var force bool
+	cmd := &cobra.Command{
+		Use:   "reveal ID",
+		Short: "Reveal one entry, with proof that it matches what was published",
+		Long: `Writes one entry with its salt to a file, so that the recipient can check it against its published commitment with
+"pyvnode vault verify", without the vault. Other entries stay hidden. You cannot take back what was revealed: give the
+file only to those who may know it. The journal records the ID.
+
+For a commitment that was published before the parties changed, give that commitment instead of the ID.`,
+		Example: `  pyvnode vault reveal 6f1c0c1e-0d5c-4b67-9d0e-0c1f2a3b4c5d --output revelation.json`,
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			find, err := entryFinder(args[0])
+			if err != nil {
+				return err
+			}
+			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
+				e, err := find(v)
+				if err != nil {
+					return err
+				}
+				r := e.Reveal(v.Network())
+				// The file name may identify the person, so it is left out of the journal.
+				err = a.NoteInJournal(cmd.Context(), "vault reveal", e.ID.String(), "", func() (err error) {
+					if commit, notHash := ledger.ParseHash(args[0]); notHash == nil {
+						r, err = v.Reveal(commit)
+					}
+					return err
+				})
+				if err != nil {
+					return err
+				}
+				return writeRevelation(a, &r, output, force)
+			})
+		},
+	}
+	key.AddFlags(cmd.Flags())
+	cmd.Flags().StringVarP(&output, "output", "o", "", "file to write, which only you can read (default: standard output)")
+	cmd.Flags().BoolVar(&force, "force", false, "replace an existing file")
+	return cmd
+}
+
+func writeRevelation(a *cli.App, r *vault.Revelation, output string, force bool) error {
+	if output == "" {
+		return terminal.PrintJSON(a.Stdout, r)
+	}
+	f, err := cli.CreateOutput(output, force)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Abort() }() // no-op after Commit
+	f.Mode = 0o600
+	if err := terminal.PrintJSON(f, r); err != nil {
+		return err
+	}
+	if err := f.Commit(); err != nil {
+		return err
+	}
+	return printVault(a, vaultStatus{Status: "revealed", IDs: []uuid.UUID{r.ID}, File: output}, fmt.Sprintf("%v in %s", r.ID, output))
+}

@@ -1,0 +1,53 @@
+package vaultcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/vault"
+)
+
+func newVaultRotateCmd(a *cli.App) *cobra.Command {
+	var key cli.KeySource
+	fresh := terminal.PasswordSource{Word: "new passphrase"}
+	var file string
+	cmd := &cobra.Command{
+		Use:   "rotate",
+		Short: "Change the key of the vault",
+		Long: `Gives the vault a new passphrase, which is asked for twice, or a key file, which is created if it is missing, and
+encrypts everything again. The old key still opens earlier copies: destroy those if somebody knows it. After a crash,
+the vault has either the old key or the new one.`,
+		Example: `  pyvnode vault rotate
+  pyvnode vault rotate --passphrase-file old.txt --new-key-file /media/stick/vault.key`,
+		Args: terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if file != "" && fresh.File != "" {
+				return terminal.UsageError("--new-key-file cannot be used with --new-passphrase-file", "give one of them")
+			}
+			if err := cli.CheckOneStdin(key.Passphrase.File, fresh.File); err != nil {
+				return err
+			}
+			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
+				next, err := newKey(cmd.Context(), a, &fresh, file)
+				if err != nil {
+					return err
+				}
+				var overwritten bool
+				err = a.NoteInJournal(cmd.Context(), "vault rotate", "", "", func() (err error) {
+					overwritten, err = v.Rotate(cmd.Context(), next)
+					return err
+				})
+				if err != nil {
+					return err
+				}
+				warnOfOldCopies(a, overwritten)
+				return printVault(a, vaultStatus{Status: "rotated", Overwritten: &overwritten}, "the vault has another key")
+			})
+		},
+	}
+	key.AddFlags(cmd.Flags())
+	fresh.AddFlag(cmd.Flags())
+	cmd.Flags().StringVar(&file, "new-key-file", "", "open the vault with this key file from now on; it must be outside the data directory")
+	return cmd
+}

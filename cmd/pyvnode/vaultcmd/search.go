@@ -1,0 +1,79 @@
+package vaultcmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/vault"
+)
+
+func newVaultSearchCmd(a *cli.App) *cobra.Command {
+	var key cli.KeySource
+	var query, ballot string
+	var limit int
+	cmd := &cobra.Command{
+		Use:   "search",
+		Short: "Find people by name, phone, e-mail or number",
+		Long: `Finds people in the vault. The search text is asked for on the terminal, or read from a file; it is never an argument,
+which others on the machine could see. For a name, give the beginnings of its words, in any order, with or without
+accents and capitals; for a telephone number, its last digits, with or without a prefix; for an e-mail address, its
+beginning up to and including the @. A membership number must be complete.`,
+		Example: `  pyvnode vault search
+  pyvnode vault search --query-file - --ballot 2b3c5d…`,
+		Args: terminal.Arguments(cobra.NoArgs),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := errors.Join(cli.CheckOneStdin(query, key.Passphrase.File), vault.CheckBallot(ballot)); err != nil {
+				return err
+			}
+			if limit < 1 || limit > vault.MaxFound {
+				return terminal.UsageError(fmt.Sprintf("--limit is %d; want 1 to %d", limit, vault.MaxFound), "")
+			}
+			ballot = keptUnder(cmd.Context(), a, ballot)
+			return a.WithVault(cmd.Context(), &key, func(v *vault.Vault) error {
+				text, err := a.ReadQuery(cmd.Context(), query)
+				if err != nil {
+					return err
+				}
+				found, more, err := v.Search(text, ballot, limit)
+				if err != nil {
+					return err
+				}
+				return printPeople(a, v, found, more)
+			})
+		},
+	}
+	key.AddFlags(cmd.Flags())
+	flags := cmd.Flags()
+	flags.StringVar(&query, "query-file", "", "read the search text from the first line of this file; - is standard input")
+	flags.StringVar(&ballot, "ballot", "", "only entries for this ballot or book, by its content ID")
+	flags.IntVar(&limit, "limit", 50, "show at most this many")
+	return cmd
+}
+
+func printPeople(a *cli.App, v *vault.Vault, found []vault.Entry, more int) error {
+	err := a.Buffered(func(w io.Writer) error {
+		rows := make([][]string, len(found))
+		for i, e := range found {
+			if a.JSON() {
+				if err := terminal.PrintJSON(w, registry.VaultEntryOf(v, e)); err != nil {
+					return err
+				}
+			}
+			rows[i] = []string{e.ID.String(), e.Person.Born, e.Person.Name}
+		}
+		if a.JSON() {
+			return nil
+		}
+		return terminal.RowsOrNone(w, []int{36, 10, 0}, []string{"ID", "BORN", "NAME"}, rows)
+	})
+	if err == nil && more > 0 {
+		a.Talk("and %d more", more)
+	}
+	return err
+}

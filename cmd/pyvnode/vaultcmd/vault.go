@@ -1,0 +1,107 @@
+package vaultcmd
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"strings"
+
+	"github.com/google/uuid"
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/node/ballots"
+	"pyvnode/node/ballots/registry"
+	"pyvnode/node/vault"
+)
+
+func newVaultCmd(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "vault",
+		Short: "Store the private data behind the ledger's random IDs",
+		Args:  terminal.SubcommandOnly,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newVaultInitCmd(a), newVaultPutCmd(a), newVaultGetCmd(a), newVaultSearchCmd(a), newVaultRevealCmd(a), newVaultVerifyCmd(a),
+		newVaultForgetCmd(a), newVaultRotateCmd(a), newVaultImportCmd(a))
+	return cmd
+}
+
+// newKey returns a new key for a vault. It creates the key file if it is missing.
+func newKey(ctx context.Context, a *cli.App, passphrase *terminal.PasswordSource, file string) (vault.Key, error) {
+	if file != "" {
+		key, err := vault.CreateKeyFile(file, a.Config.Data())
+		if errors.Is(err, fs.ErrExist) {
+			return vault.ReadKeyFile(file, a.Config.Data())
+		}
+		if err == nil {
+			a.Talk("made the key file %s: keep a copy of it apart from this machine's backups; without it nobody can open the vault.", file)
+		}
+		return key, err
+	}
+	text, err := passphrase.Read(ctx, &a.Terminal)
+	if err != nil {
+		return vault.Key{}, err
+	}
+	return vault.Passphrase(text)
+}
+
+// vaultStatus is the output of vault commands that have no other result.
+type vaultStatus struct {
+	Status      string      `json:"status"`
+	IDs         []uuid.UUID `json:"ids,omitempty"`
+	Entries     *int        `json:"entries,omitempty"`
+	Overwritten *bool       `json:"overwritten,omitempty"`
+	File        string      `json:"file,omitempty"`
+}
+
+// printVault prints the result of a vault command.
+func printVault(a *cli.App, status vaultStatus, text string) error {
+	if a.JSON() {
+		return terminal.PrintJSON(a.Stdout, status)
+	}
+	return terminal.PrintLine(a.Stdout, "%s", text)
+}
+
+// warnOfOldCopies warns about the copies that rewriting a vault cannot erase.
+func warnOfOldCopies(a *cli.App, overwritten bool) {
+	if overwritten {
+		a.Talk("The old file was overwritten. Backups keep theirs, and so may a disk that writes elsewhere.")
+	} else {
+		a.Talk("The file system did not let the old file be overwritten: its bytes, encrypted, stay on the disk until others replace them. Backups keep theirs.")
+	}
+}
+
+// parseEntryID parses an entry ID. The error omits the input, which may be a person's name.
+func parseEntryID(text string) (uuid.UUID, error) {
+	id, err := uuid.Parse(text)
+	if err != nil || id.String() != strings.ToLower(text) {
+		return id, terminal.UsageError("this is not the ID of an entry",
+			"an ID is like 6f1c0c1e-0d5c-4b67-9d0e-0c1f2a3b4c5d; look for people with: pyvnode vault search, which asks for their names, since others on the machine can see arguments")
+	}
+	return id, nil
+}
+
+// personRows returns a person's non-empty fields, starting with the name.
+func personRows(p *vault.Person) [][2]string {
+	rows := [][2]string{{"name", p.Name}}
+	for _, f := range p.Fields() {
+		if f.Text != &p.Name && *f.Text != "" {
+			rows = append(rows, [2]string{f.Name, *f.Text})
+		}
+	}
+	return rows
+}
+
+// keptUnder returns the ID under which the vault stores a ballot's people. If the ledger is
+// unavailable, it returns ballot unchanged.
+func keptUnder(ctx context.Context, a *cli.App, ballot string) string {
+	if ballot != "" {
+		_ = a.WithElections(ctx, cli.Source{}, func(e ballots.Elections) error {
+			ballot = registry.KeptUnder(ctx, e, ballot)
+			return nil
+		})
+	}
+	return ballot
+}

@@ -1,0 +1,61 @@
+package vaultcmd
+
+import (
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"pyvnode/cmd/pyvnode/cli"
+	"pyvnode/cmd/pyvnode/terminal"
+	"pyvnode/ledger"
+	"pyvnode/node/ballots/registry"
+)
+
+func newVaultVerifyCmd(a *cli.App) *cobra.Command {
+	var published string
+	cmd := &cobra.Command{
+		Use:   "verify FILE",
+		Short: "Check a revealed entry, without the vault",
+		Long: `Checks that the name and everything else in a file from "pyvnode vault reveal" is what was committed to. It needs
+neither the vault nor a node. With --commit, the commitment must also be the published one, such as the field "commit"
+of a registration; otherwise compare the printed commitment yourself. - is standard input.`,
+		Example: `  pyvnode vault verify revelation.json
+  pyvnode vault verify revelation.json --commit 9f2d…`,
+		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		RunE: func(_ *cobra.Command, args []string) error {
+			var commit *ledger.Hash
+			if published != "" {
+				given, err := ledger.ParseHash(published)
+				if err != nil {
+					return terminal.UsageError("--commit: "+err.Error(), "a commitment is 64 hex digits")
+				}
+				commit = &given
+			}
+			var v registry.Verified
+			var err error
+			if args[0] == "-" {
+				v, err = registry.VerifyRevelation(a.Stdin, commit)
+			} else {
+				err = terminal.WithFile(args[0], func(f *os.File) (err error) { v, err = registry.VerifyRevelation(f, commit); return err })
+			}
+			if err != nil {
+				return err
+			}
+			if a.JSON() {
+				return terminal.PrintJSON(a.Stdout, v)
+			}
+			rows := [][2]string{{"commitment", v.Commit.String()}, {"network", v.Network.String()}, {"id", v.ID.String()}}
+			if err := terminal.Pairs(a.Stdout, append(rows, personRows(&v.Person)...)...); err != nil {
+				return err
+			}
+			if published == "" {
+				a.Talk("This is what was committed to. Check that the commitment is the one that was published.")
+			} else {
+				a.Talk("This is what was committed to, and the commitment is the one that was published.")
+			}
+			return nil
+		},
+	}
+	cmd.Flags().StringVar(&published, "commit", "", "commitment that was published")
+	return cmd
+}
