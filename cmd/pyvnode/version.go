@@ -63,9 +63,8 @@ func newVersionCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "Print the version of this program",
-		Long: `Prints the version of this program, like "pyvnode --version": the commit from which it was built, the newest format of
-ledgers and the newest rules of ballots that it knows, and the SHA-256 of verify.html, the page that checks receipts (see
-"pyvnode receipt page").`,
+		Long: `Prints the version, the source commit, the newest supported ledger format and ballot rules, and the
+SHA-256 of verify.html (see "pyvnode receipt page"). "pyvnode --version" does the same.`,
 		Example: `  pyvnode version --format json`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(*cobra.Command, []string) error {

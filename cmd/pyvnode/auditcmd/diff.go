@@ -26,14 +26,16 @@ func newDiffCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "diff A B",
 		Short: "Compare two ledgers, and show where they first differ",
-		Long: `Compares two ledgers of one network. A and B are each a data directory (even of a running node), an entry file, or the
-address of a running node with /p2p/PEERID.
+		Long: `Compares two ledgers of one network. A and B are each a data directory (even of a running node), an
+entry file, or the address of a running node with /p2p/PEERID. The result is one of:
 
-The result is "same"; "behind", when one lacks entries of the other and nothing contradicts; "fork", when they have
-different entries in one place, both signed by its origin; or "disputed", when one has evidence against an origin that
-the other lacks. The command also shows where each log first differs and which entries are missing on which side.
+  same      both have the same entries
+  behind    one lacks entries, and none conflict
+  fork      a node signed two different entries for the same position
+  disputed  only one has the evidence against a node
 
-The exit code is 0 when they are the same, 5 when not, and 6 when a peer cannot be reached.`,
+It also shows where each log first differs, and which entries each side lacks. The exit code is 0 if the ledgers are the
+same, 5 if not, and 6 if a peer is unreachable.`,
 		Example: `  pyvnode diff ~/.pyvnode backup.entries
   pyvnode diff ~/.pyvnode /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW...`,
 		Args: terminal.Arguments(cobra.ExactArgs(2)),

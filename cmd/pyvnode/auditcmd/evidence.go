@@ -20,7 +20,7 @@ import (
 func newEvidenceCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "evidence",
-		Short: "Show and verify proof that a node forked its log or lied",
+		Short: "Show and verify proof that a node signed conflicting statements",
 		Args:  terminal.SubcommandOnly,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -31,7 +31,7 @@ func newEvidenceCmd(a *cli.App) *cobra.Command {
 func newEvidenceListCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "list",
-		Short: "List origins that lied",
+		Short: "List nodes that signed conflicting statements",
 		Long: `Lists each node that signed contradictory statements, and the entry at which its log is frozen. Evidence from before a
 change of parties is included, and names its network.`,
 		Example: `  pyvnode evidence list`,

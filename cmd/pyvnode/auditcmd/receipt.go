@@ -29,13 +29,12 @@ func newReceiptCmd(a *cli.App) *cobra.Command {
 	var out receiptOutput
 	cmd := &cobra.Command{
 		Use:   "receipt REF",
-		Short: "Write a receipt: a proof of one record for people without a node",
-		Long: `Writes a receipt of the record that REF names, as in "pyvnode get". A receipt is a text of a few kilobytes with the
-record itself, the header that its origin signed, and signatures of enough cosigners. It proves, even years later, that
-the record is in this ledger. Checking it takes only "pyvnode verify" and the genesis document: no network, and no trust
-in whoever passes it on.
+		Short: "Write a receipt that proves a record is in the ledger",
+		Long: `Writes a receipt for the record named by REF; see "pyvnode get". A receipt is a few kilobytes of text
+with the record, its signed header and enough cosigners' signatures to prove that it is in the ledger. Anyone with the
+genesis document can check it offline with "pyvnode verify", even years later, without trusting the sender.
 
-A receipt is available as soon as the record is confirmed. The node must be running, since it asks the others to sign.`,
+The record must be confirmed, and the node must be running to collect the signatures.`,
 		Example: `  pyvnode receipt 37e108b0-e613-11f1-aa1b-02fc00000001 --output gift.receipt
   pyvnode verify gift.receipt`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -87,9 +86,9 @@ func newReceiptPageCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "page",
 		Short: "Write the page that checks receipts in a browser",
-		Long: `Writes verify.html: one file that checks receipts in any browser, opened from disk, without a network. Give it away with
-receipts and the genesis document. The same version of pyvnode always writes the same bytes, and public pages offer the
-file too; "pyvnode version" prints its SHA-256.`,
+		Long: `Writes verify.html, a single file that checks receipts offline in any browser. Distribute it with
+receipts and the genesis document; the public pages offer it too. Each version of pyvnode always writes the same file,
+and "pyvnode version" prints its SHA-256.`,
 		Example: `  pyvnode receipt page --output verify.html`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE:    func(*cobra.Command, []string) error { return a.WriteDocument(out.file, out.force, public.Verifier()) },

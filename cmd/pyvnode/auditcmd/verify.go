@@ -17,13 +17,13 @@ func newVerifyCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Check a receipt without a node, a ledger or a network",
-		Long: `Checks the receipt in FILE (- for standard input) with only the genesis document: that of --genesis, which may also be
-an entry file, or that of the data directory. It prints the record, its place in the ledger, and who signed for that.
-The exit code is 4 when the receipt is not valid.
+		Long: `Verifies the receipt in FILE (- for standard input), and prints the record, its place in the ledger and
+the signers. It needs only the genesis document, from --genesis, which also accepts an entry file, or from the data
+directory. The exit code is 4 if the receipt is invalid.
 
-You need not trust whoever gave you the receipt. But the genesis document names who signs: compare its network ID with
-one that you have from elsewhere. If the parties have changed, give handovers.json instead. The command then checks
-every handover, and also prints the ID of the first network.`,
+You need not trust the sender, but the genesis document defines the signers, so confirm its network ID independently. If
+the parties have changed, give handovers.json instead. The command then verifies every handover, and also prints the
+first network's ID.`,
 		Example: `  pyvnode verify gift.receipt --genesis genesis.json`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(_ *cobra.Command, args []string) error {

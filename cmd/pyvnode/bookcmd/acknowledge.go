@@ -19,9 +19,9 @@ func newBookAcknowledgeCmd(a *cli.App) *cobra.Command {
 	cmd := newBookPrivate(a, &cobra.Command{
 		Use:   "acknowledge BOOK REFERENCE",
 		Short: "Write the acknowledgement of a gift for its donor",
-		Long: `Writes an acknowledgement of a gift, as text or as a page to print. Its number counts the gifts of the book, and never
-changes. It has a link and a QR code with which the donor can follow the gift, if the node is running with public pages
-or you give --public-pages.
+		Long: `Writes an acknowledgement of a gift, as text or as a printable page, with a serial number that never
+changes. If the node is serving public pages, or you give --public-pages, it includes a link and a QR code for tracing
+the gift.
 
 ` + aboutVault,
 		Example: `  pyvnode book acknowledge "Relief fund" 17 --as html --output gift-17.html`,

@@ -19,11 +19,11 @@ func newBookAmendCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "amend BOOK REFERENCE",
 		Short: "Correct an entry in one step",
-		Long: `Reverses an entry and books the right one in its place, with the same donor or recipient and the same receipts. Both
-stay in the book. Whatever you do not name is copied.
+		Long: `Reverses an entry and books a corrected one with the same donor or recipient and receipts. Both stay in
+the book. Fields that you do not give are copied.
 
 If the entry's period is closed, the accounts show the correction today, but donors' statements and tax claims keep the
-original date. If the correction needs an approval, it is proposed: run the same command again once it is approved.
+original date. If the correction needs approval, it is proposed: run the same command again once it is approved.
 
 --name changes only the vault, and writes nothing to the ledger.`,
 		Example: `  pyvnode book amend "Relief fund" 17 --fund Wells --reason "given for the wells"
@@ -48,13 +48,13 @@ original date. If the correction needs an approval, it is proposed: run the same
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&n.Amount, "amount", "", "right amount")
-	flags.StringVar(&n.Date, "date", "", "right date, YYYY-MM-DD")
+	flags.StringVar(&n.Date, "date", "", "corrected date, YYYY-MM-DD")
 	flags.StringVar(&n.Fund, "fund", "", "right fund")
-	flags.StringVar(&n.From, "from", "", "right account that the amount came from")
-	flags.StringVar(&n.To, "to", "", "right account that the amount went to")
+	flags.StringVar(&n.From, "from", "", "corrected source account")
+	flags.StringVar(&n.To, "to", "", "corrected destination account")
 	flags.StringVar(&category, "category", "", "right category")
-	flags.StringVar(&purpose, "purpose", "", "right purpose, which stays public permanently")
-	flags.StringVar(&name, "name", "", "right name of the donor or recipient, for the vault; - asks for it")
+	flags.StringVar(&purpose, "purpose", "", "corrected purpose, which stays public permanently")
+	flags.StringVar(&name, "name", "", "corrected name of the donor or recipient, for the vault; - asks for it")
 	flags.StringVar(&n.Reason, "reason", "", "reason, which stays public permanently")
 	w.key.AddFlags(flags)
 	w.ActionFlags.AddFlags(flags)

@@ -15,8 +15,8 @@ func newBookBalanceCmd(a *cli.App) *cobra.Command {
 	return newBookReport(a, &cobra.Command{
 		Use:   "balance BOOK",
 		Short: "Show the balances of a book",
-		Long: `Shows what each account holds for each fund, and what came in, was spent and is owed. In each fund, what is there plus
-what was spent equals what came in, what is owed and what was there before the book. Available is what is not set aside.`,
+		Long: `Shows each account's balance by fund. In each fund, holdings plus spending equal income plus debts plus
+opening balances. The available amount excludes commitments.`,
 		Example: `  pyvnode book balance "Relief fund"`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (*books.BookBalance, error) {

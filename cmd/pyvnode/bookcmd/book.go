@@ -41,8 +41,8 @@ func newBookPledgeCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "pledge BOOK AMOUNT",
 		Short: "Record a donor's pledge",
-		Long: `Records a donor's promise. It changes no balance. When the money arrives, book it with "pyvnode book settle". Gifts that
-settle a pledge can be seen to come from its donor.` + aboutPeople,
+		Long: `Records a donor's pledge without changing any balance. When the money arrives, book it with "pyvnode
+book settle". Anyone can see that the pledge and the gifts that settle it have the same donor.` + aboutPeople,
 		Example: `  pyvnode book pledge "Relief fund" 500.00 --fund Wells --due 2027-03-31 --donor -
   pyvnode book settle "Relief fund" 4f1d22 200.00`,
 	}
@@ -61,8 +61,8 @@ func newBookCommitCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "commit BOOK AMOUNT",
 		Short: "Set money aside for a payment",
-		Long: `Sets aside an amount in a holding account. It stays in the balance, but only a payment that settles the commitment can
-use it. Release what is not needed.`,
+		Long: `Sets aside an amount in a holding account. It stays in the balance, but only a payment that settles the
+commitment can use it. Free any remainder with "pyvnode book release".`,
 		Example: `  pyvnode book commit "Relief fund" 80.00 --account Cash
   pyvnode book settle "Relief fund" 4f1d22`,
 	}
@@ -77,9 +77,10 @@ use it. Release what is not needed.`,
 
 func newBookReleaseCmd(a *cli.App) *cobra.Command {
 	return newBookWriting(a, &cobra.Command{
-		Use:     "release BOOK PROMISE",
-		Short:   "End a pledge or a commitment",
-		Long:    `Ends what is left of a pledge or a commitment. PROMISE is the beginning of its ID, as shown by "pyvnode book balance".`,
+		Use:   "release BOOK PROMISE",
+		Short: "End a pledge or a commitment",
+		Long: `Cancels the remainder of a pledge or commitment. PROMISE is a prefix of its ID, as shown by "pyvnode
+book balance".`,
 		Example: `  pyvnode book release "Relief fund" 4f1d22`,
 	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], Release: args[1]} })
 }
@@ -88,8 +89,8 @@ func newBookAssertCmd(a *cli.App) *cobra.Command {
 	return newBookWriting(a, &cobra.Command{
 		Use:   "assert BOOK ACCOUNT DATE AMOUNT",
 		Short: "Record an account balance as the bank states it",
-		Long: `Records what an account held at the end of a day according to somebody else, such as a bank statement. It changes
-nothing; "pyvnode book check" compares it with the book.`,
+		Long: `Records an account's end-of-day balance from an outside source, such as a bank statement. It changes no
+balance; "pyvnode book check" compares it with the book.`,
 		Example: `  pyvnode book assert "Relief fund" Bank 2026-12-31 1,170.00`,
 	}, new(bookFlags), func(args []string) books.BookAct {
 		return books.BookAct{Book: args[0], Assert: &books.NewAssertion{Account: args[1], Date: args[2], Amount: args[3]}}
@@ -100,8 +101,8 @@ func newBookCloseCmd(a *cli.App) *cobra.Command {
 	return newBookWriting(a, &cobra.Command{
 		Use:   "close-period BOOK DATE",
 		Short: "Close a period",
-		Long: `Closes the period up to a day for good: new transactions need a later date. Mistakes in it are corrected in the open
-period. Enter its exchange rates and budgets first, because later ones cannot replace them.`,
+		Long: `Permanently closes the period up to a day, so new transactions need a later date. Mistakes are then
+corrected in the open period. Enter the period's exchange rates and budgets first: they cannot be replaced afterwards.`,
 		Example: `  pyvnode book close-period "Relief fund" 2026-11-30`,
 	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], Close: args[1]} })
 }
@@ -110,8 +111,8 @@ func newBookApproveCmd(a *cli.App) *cobra.Command {
 	return newBookWriting(a, &cobra.Command{
 		Use:   "approve BOOK PROPOSAL",
 		Short: "Approve a large payment, or a new writer of a book",
-		Long: `Approves a proposal in this party's name: as the approver of a book, a transaction that its writer proposed; as a
-trustee, that another party continues the book. "pyvnode book proposals" lists what is waiting.`,
+		Long: `Approves a proposal on behalf of this party. A book's approver approves transactions, and its trustees
+approve a new writer. "pyvnode book proposals" lists pending proposals.`,
 		Example: `  pyvnode book proposals
   pyvnode book approve "Relief fund" 4f1d22 --dry-run`,
 	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], Approve: args[1]} })
@@ -122,7 +123,7 @@ func newBookRejectCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reject BOOK PROPOSAL",
 		Short: "Reject a large payment",
-		Long: `Rejects a transaction that the writer of a book proposed, in this party's name as the book's approver. You can still
+		Long: `Rejects a proposed transaction on behalf of this party, which must be the book's approver. You can still
 approve it later.`,
 		Example: `  pyvnode book reject "Relief fund" 4f1d22 --reason "three offers are missing"`,
 	}
@@ -186,12 +187,12 @@ func newBookContinueCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "continue BOOK",
 		Short: "Continue a book whose writer is lost",
-		Long: `Lets this node continue a book whose writer is lost, in two steps. First, this command proposes it, and the trustees
-approve, each with "pyvnode book approve". Once more than half of them have, run the same command again: it makes a new
-book that begins with everything in the old one: accounts, funds, balances, references, promises.
+		Long: `Takes over a book whose writer is lost. Run the command once to propose this. After more than half of
+the trustees have run "pyvnode book approve", run it again to create a new book with the old one's accounts, funds,
+balances, references, pledges and commitments.
 
-With --after, only transactions up to that one count, such as those written before a key was stolen. The new book has
-the title, trustees and approver of the old one unless flags say otherwise.`,
+--after ignores all transactions after the given one, such as those written with a stolen key. The title, trustees and
+approver are kept unless flags change them.`,
 		Example: `  pyvnode book continue "Relief fund"
   pyvnode book continue "Relief fund" --after 17`,
 	}
@@ -216,18 +217,19 @@ func newBookAccountCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "account BOOK LABEL --class CLASS --asset ASSET",
 		Short: "Add an account to a book",
-		Long: `Adds an account. An asset is a name and its decimal places: USD/2, JPY/0, rice-kg/0. The class is one of:
+		Long: `Adds an account. An asset is a name and its decimal places: USD/2, JPY/0, rice-kg/0. The class is one
+of:
 
   holding     money or goods that you have: a bank account, a cash box, stock
-  income      where money comes from, such as gifts
-  spending    what it is spent on
-  liability   what you owe: unpaid bills, loans, deposits, grants in advance, tax withheld
-  receivable  what others owe you: invoices, loans given, advances
-  payable     a card, whose bill is paid later
-  equity      what was there before the book
+  income      a source of money, such as gifts
+  spending    expenses
+  liability   money that you owe: unpaid bills, loans, deposits, grants in advance, tax withheld
+  receivable  money owed to you: invoices, loans given, advances
+  payable     a credit card
+  equity      opening balances
 
-With --refuse, a holding account is never overdrawn, which suits cash and stock. In others, such as a bank account, the
-book records what happened, and reports mark overdrafts.`,
+With --refuse, a holding account cannot be overdrawn, which suits cash and stock. Otherwise overdrafts are booked, and
+flagged in reports.`,
 		Example: `  pyvnode book account "Relief fund" Cash --class holding --asset USD/2 --refuse
   pyvnode book account "Relief fund" Gifts --class income --asset USD/2
   pyvnode book account "Relief fund" "Hall hire" --class income --income fees --asset USD/2`,
@@ -249,13 +251,14 @@ func newBookFundCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fund BOOK LABEL",
 		Short: "Add a fund to a book",
-		Long: `Adds a fund: what money is for. Each amount in a book belongs to one fund, so a book needs at least one.
+		Long: `Adds a fund, which groups money by purpose. Every amount belongs to one fund, so a book needs at least
+one.
 
-A fund can have terms: categories, purposes, a budget, a cap on administration. Spending that breaks them is still
-booked, since it happened, and reports mark it.
+A fund can have terms: categories, purposes, a budget and a cap on administration. Spending that breaks them is still
+booked, and flagged in reports.
 
-With --payout, the fund promises to pay out its money within that many days; see "pyvnode book payout". A fund with Zakat
-in its name promises 354 days unless you give another number, or 0.`,
+With --payout, the fund promises to pay out its money within that many days; see "pyvnode book payout". A fund with
+Zakat in its name promises 354 days unless you give another number, or 0.`,
 		Example: `  pyvnode book fund "Relief fund" General
   pyvnode book fund "Relief fund" Wells --purpose "wells in the north" --restricted
   pyvnode book fund "Relief fund" Zakat --restricted --category poor --category needy --administration amil --cap 1/8`,
@@ -282,8 +285,8 @@ func newBookRenameCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rename BOOK ACCOUNT|FUND LABEL",
 		Short: "Rename an account or a fund",
-		Long: `Renames an account or a fund. Its ID stays the same. With --income, an income account is for another sort of income from
-now on; give its name again to keep it.`,
+		Long: `Renames an account or a fund, keeping its ID. --income changes an income account's type of income from
+now on; repeat the current name to change only the type.`,
 		Example: `  pyvnode book rename "Relief fund" Cash "Petty cash"
   pyvnode book rename "Relief fund" Interest Interest --income interest`,
 	}
@@ -299,9 +302,11 @@ func newBookPlanCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "plan BOOK AMOUNT --for YEAR|MONTH",
 		Short: "Plan spending or income, for a budget",
-		Long: `Plans how much is to be spent on a category of a fund in a year or a month, or without --category on all else. With --income,
-it plans what is to come in. "pyvnode book report BOOK budget" compares it with what happened. It changes no balance; another
-plan for the same replaces it, and 0 ends it.`,
+		Long: `Sets the yearly or monthly budget for a category of a fund. Without --category, it covers all other
+spending. With --income, it sets the expected income. A later plan for the same item replaces this one, and 0 removes
+it. No balance changes.
+
+"pyvnode book report BOOK budget" compares the budget with the actual amounts.`,
 		Example: `  pyvnode book plan "Relief fund" 6,000.00 --fund General --category rent --for 2027
   pyvnode book plan "Relief fund" 20,000.00 --fund General --income Gifts --for 2027`,
 	}
@@ -309,7 +314,7 @@ plan for the same replaces it, and 0 ends it.`,
 	flags.StringVar(&n.For, "for", "", "financial year or month, such as 2027 or 2027-01")
 	flags.StringVar(&n.Fund, "fund", "", "fund that it belongs to (default: the only one)")
 	flags.StringVar(&n.Category, "category", "", "category of spending")
-	flags.StringVar(&n.Income, "income", "", "income account that it is to come from")
+	flags.StringVar(&n.Income, "income", "", "income account to budget for")
 	flags.StringVar(&n.Motion, "motion", "", aboutMotion)
 	cli.AddPeriodFlags(cmd, &n.Period)
 	return newBookWriting(a, cmd, new(bookFlags), func(args []string) books.BookAct {
@@ -323,8 +328,8 @@ func newBookRateCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rate BOOK CURRENCY RATE OTHER",
 		Short: "Record an exchange rate, for totals in one currency",
-		Long: `Writes down how much of the other currency one unit of a currency was worth on a day. Reports with --currency use it, so
-that anybody can compute the same sums. It changes no balance.`,
+		Long: `Records the value of one unit of a currency in another currency on a given day. Reports with --currency
+use these rates, so anyone can reproduce their totals. No balance changes.`,
 		Example: `  pyvnode book rate "Relief fund" EUR 1.0835 USD --date 2026-12-31 --source "European Central Bank"`,
 	}
 	cmd.Flags().StringVar(&n.Date, "date", "", "day of the rate, YYYY-MM-DD (default: today)")
@@ -384,7 +389,7 @@ func newBookRetireCmd(a *cli.App) *cobra.Command {
 	return newBookWriting(a, &cobra.Command{
 		Use:     "retire BOOK ACCOUNT|FUND",
 		Short:   "Retire an account or a fund",
-		Long:    `Retires an account or a fund for good. It must have no balance.`,
+		Long:    `Permanently retires an account or a fund. Its balance must be zero.`,
 		Example: `  pyvnode book retire "Relief fund" Wells`,
 	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], Retire: args[1]} })
 }
@@ -447,8 +452,8 @@ func newBookReport[Out cli.Report](a *cli.App, cmd *cobra.Command, ask func(cont
 
 const aboutAmounts = `
 
-Write AMOUNT as you usually do: 1250, 1,250.00 or 1.250,00. An ambiguous amount, such as 1,250, is refused. The
-transaction is public for ever, so leave out people's names.`
+Write AMOUNT as 1250, 1,250.00 or 1.250,00. An ambiguous amount, such as 1,250, is rejected. The transaction is
+permanently public, so leave out people's names.`
 
 // Flags shared by all transactions, and by those that post an amount.
 const (
@@ -468,39 +473,45 @@ var transactionCmds = []transactionCmd{
 		example: `  pyvnode book donate "Relief fund" 1,250.00 --fund Wells --donor -
   pyvnode book donate "Relief fund" 20 --dry-run`},
 	{use: "income BOOK AMOUNT", short: "Book income other than gifts: sales, fees, interest, refunds", preset: books.NewTransaction{Type: string(book.Donation), Earned: true}, flags: ofMoves + "with",
-		long: `Books income other than gifts: an amount moves from an income account for sales, fees, interest, refunds or other income to a
-holding account. It has no donor, gets no acknowledgement, and reports list it by its own name. Add such an account with
-"pyvnode book account --class income --income sales".` + aboutAmounts + aboutPeople,
+		long: `Books sales, fees, interest, refunds or other income that is not a gift. It has no donor or
+acknowledgement, and reports list it separately. Add an account for it with "pyvnode book account --class income
+--income sales".` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book income "Relief fund" 35.00 --from Interest --to Bank`},
 	{use: "in-kind BOOK AMOUNT", short: "Book a gift in kind", preset: preset(book.InKind), flags: ofMoves + "promise donor",
-		long:    `Books a gift of things, such as rice or coats: an amount moves from an income account to a holding account.` + aboutAmounts + aboutPeople,
+		long:    `Books a gift in kind, such as rice or coats, from an income account to a holding account.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book in-kind "Relief fund" "40 rice-kg" --donor -`},
 	{use: "pay BOOK AMOUNT", short: "Book a payment", preset: preset(book.Payment), flags: ofMoves + "category promise pays recipient motion",
 		long: `Books a payment: an amount moves from a holding account to spending.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book pay "Relief fund" 80.00 --fund Wells --category tools
   pyvnode book pay "Relief fund" 40 --recipient - --receipt receipt.pdf`},
 	{use: "bill BOOK AMOUNT", short: "Book a bill that is paid later", preset: owing(books.DebtBill), flags: ofMoves + "category with motion",
-		long:    `Books a bill that is not paid yet: it is spending now, and stands in an account of class liability until "pyvnode book repay" pays it.` + aboutAmounts + aboutPeople,
+		long: `Books an unpaid bill. It counts as spending now, and stays in a liability account until you pay it with
+"pyvnode book repay".` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book bill "Relief fund" 240.00 --from "Unpaid bills" --ref B12 --with "Hill Street Shop" --named`},
 	{use: "repay BOOK [AMOUNT]", short: "Pay a bill, a loan, a deposit or withheld tax", preset: owing(books.DebtRepay), flags: ofMoves + "settles with",
-		long: `Books a payment of what you owe. With --settles, the account, the fund and the amount left are those of that entry.` + aboutAmounts,
+		long: `Books the payment of a debt. --settles takes the account, fund and outstanding amount from the given
+entry.` + aboutAmounts,
 		example: `  pyvnode book repay "Relief fund" --settles B12
   pyvnode book repay "Relief fund" 500.00 --from Bank --to Loan`},
 	{use: "borrow BOOK AMOUNT", short: "Book a loan, a deposit or a grant in advance", preset: owing(books.DebtBorrow), flags: ofMoves + "with",
-		long: `Books money that came in and is not yours yet: a loan, a deposit that you hold, or a grant in advance. It does not count as income until
-"pyvnode book earn" says so.` + aboutAmounts + aboutPeople,
+		long: `Books a loan, a deposit or an advance grant that you received. It is not income until you run "pyvnode
+book earn".` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book borrow "Relief fund" 3,000.00 --from "Grants in advance" --to Bank --ref G1 --with "City council" --named`},
 	{use: "earn BOOK [AMOUNT]", short: "Book a grant in advance as income", preset: owing(books.DebtEarn), flags: ofMoves + "settles donor",
-		long:    `Books a part of a grant in advance as income, once it was used as agreed. Without AMOUNT, all that --settles left.` + aboutAmounts + aboutPeople,
+		long: `Books part of an advance grant as income, once it has been used as agreed. AMOUNT defaults to the
+remainder of the entry given with --settles.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book earn "Relief fund" 1,000.00 --settles G1`},
 	{use: "invoice BOOK AMOUNT", short: "Book an invoice that is paid later", preset: owing(books.DebtInvoice), flags: ofMoves + "with",
-		long:    `Books income that is paid later. It stands in an account of class receivable until "pyvnode book collect" books the payment.` + aboutAmounts + aboutPeople,
+		long: `Books income that will be paid later. It stays in a receivable account until "pyvnode book collect"
+books the payment.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book invoice "Relief fund" 150.00 --from "Hall hire" --ref I7 --with -`},
 	{use: "collect BOOK [AMOUNT]", short: "Book the payment of an invoice, or a repaid loan", preset: owing(books.DebtCollect), flags: ofMoves + "settles with",
-		long:    `Books a payment of what somebody owes you. With --settles, the account, the fund and the amount left are those of that entry.` + aboutAmounts,
+		long: `Books the receipt of money owed to you. --settles takes the account, fund and outstanding amount from
+the given entry.` + aboutAmounts,
 		example: `  pyvnode book collect "Relief fund" --settles I7 --to Bank`},
 	{use: "lend BOOK AMOUNT", short: "Book a loan, a deposit or an advance that you gave", preset: owing(books.DebtLend), flags: ofMoves + "with",
-		long:    `Books money that went out and comes back: a loan, a deposit for a hall, an advance for expenses. It does not count as spending.` + aboutAmounts + aboutPeople,
+		long: `Books a payment that you expect back, such as a loan, a deposit or an advance for expenses. It does not
+count as spending.` + aboutAmounts + aboutPeople,
 		example: `  pyvnode book lend "Relief fund" 200.00 --from Bank --to Deposits --with -`},
 	{use: "fee BOOK AMOUNT", short: "Book a fee", preset: preset(book.Fee), flags: ofMoves + "category",
 		long:    `Books a fee, such as a bank's: an amount moves from a holding account to spending.` + aboutAmounts,
@@ -509,55 +520,53 @@ holding account. It has no donor, gets no acknowledgement, and reports list it b
 		long:    `Moves an amount from one holding account to another, such as from the bank to cash.` + aboutAmounts,
 		example: `  pyvnode book transfer "Relief fund" 200 --from Bank --to Cash`},
 	{use: "exchange BOOK GIVEN RECEIVED", short: "Exchange one currency for another", preset: preset(book.Exchange), flags: ofMoves,
-		long: `Exchanges an amount of one asset for an amount of another, as on the receipt: the rate follows from both. The book needs
-an equity account for each asset. You can write an asset after its amount.` + aboutAmounts,
+		long: `Exchanges one asset for another. Give both amounts as on the receipt, each optionally followed by its
+asset; they determine the rate. The book needs an equity account for each asset.` + aboutAmounts,
 		example: `  pyvnode book exchange "Relief fund" "100.00 USD" "92.50 EUR" --fund General`},
 	{use: "post BOOK [AMOUNT]", short: "Book a transaction of any type, with one or more parts", flags: ofMoves + "type category promise pays proposal donor recipient part template motion",
-		long: `Books an amount that moves from one account to another. The type is donation, in-kind, payment, fee, transfer, or
-opening, which brings in what was there before the book. With --proposal it books what was proposed and approved, and
-takes no AMOUNT.
+		long: `Books an amount from one account to another. The type is donation, in-kind, payment, fee, transfer, or
+opening for an opening balance. --proposal books an approved proposal, and takes no AMOUNT.
 
-With --part, up to 32 times, one entry moves several amounts, such as wages and the tax that you withhold. With --template
-it books a template of the book; AMOUNT or --part changes its amounts.` + aboutAmounts,
+Repeat --part, up to 32 times, to split an entry, for example into wages and withheld tax. --template books a saved
+template; AMOUNT or --part overrides its amounts.` + aboutAmounts,
 		example: `  pyvnode book post "Relief fund" 300.00 --type opening --from "Before the book" --to Cash
   pyvnode book post "Relief fund" --part "1,600.00: Bank > Wages" --part "400.00: Tax withheld > Wages" --fund General
   pyvnode book post "Relief fund" --template Wages --part "1,650.00: Bank > Wages"
   pyvnode book post "Relief fund" --proposal 4f1d22`},
 	{use: "refund BOOK REFERENCE [AMOUNT]", short: "Refund a gift or a payment, in whole or in part", preset: preset(book.Refund), flags: ofAll,
-		long: `Books that a gift goes back to its donor, or that a payment comes back. REFERENCE names the gift or payment. Without
-AMOUNT, all of it is refunded.`,
+		long: `Books the refund of the gift or payment named by REFERENCE. AMOUNT defaults to the full amount.`,
 		example: `  pyvnode book refund "Relief fund" 17
   pyvnode book refund "Relief fund" 17 20.00`},
 	{use: "correct BOOK REFERENCE", short: "Reverse a wrong transaction", preset: preset(book.Correction), flags: ofAll,
-		long: `Reverses a whole transaction, once. Both stay in the book. To reverse it and book the right one in one step, use
-"pyvnode book amend". A transaction that you book yourself as 17/2 also counts as the replacement of 17.`,
+		long: `Reverses a whole transaction, which is possible only once. The transaction and its reversal both stay in
+the book. To reverse and replace it in one step, use "pyvnode book amend". A transaction that you book with the
+reference 17/2 also counts as the replacement of 17.`,
 		example: `  pyvnode book correct "Relief fund" 17`},
 	{use: "change-fund BOOK AMOUNT", short: "Move money to another fund", preset: preset(book.FundChange), flags: ofMoves + "to-fund",
 		long:    `Moves an amount to another fund. The book needs an equity account for its asset.` + aboutAmounts,
 		example: `  pyvnode book change-fund "Relief fund" 300.00 --fund General --to-fund Wells --from Bank`},
 	{use: "settle BOOK PROMISE [AMOUNT]", short: "Settle a pledge or a commitment", flags: ofMoves + "category donor recipient motion",
-		long: `Books the gift that a pledge promised, or the payment for which a commitment set money aside. Without AMOUNT it books
-all that is left. PROMISE is the beginning of its ID, as shown by "pyvnode book balance".`,
+		long: `Books the gift for a pledge, or the payment for a commitment. AMOUNT defaults to the outstanding amount.
+PROMISE is a prefix of its ID, as shown by "pyvnode book balance".`,
 		example: `  pyvnode book settle "Relief fund" 4f1d22
   pyvnode book settle "Relief fund" 4f1d22 200.00`},
 	{use: "accept BOOK PLACE", short: "Book a payment from another book", preset: preset(book.Donation), flags: ofMoves,
-		long: `Books a payment from another book into this one, once and with its amount. PLACE is the place of its entry, as shown by
-"pyvnode book inbox".`,
+		long: `Books an incoming payment from another book, in full and only once. PLACE identifies its entry, as shown
+by "pyvnode book inbox".`,
 		example: `  pyvnode book inbox "Relief fund"
   pyvnode book accept "Relief fund" 12D3KooW…/17 --to Bank`},
 	{use: "adopt BOOK PLACE [AMOUNT]", short: "Book a gift recorded by a program of the original server", preset: preset(book.Donation), flags: ofMoves + "donor",
-		long: `Books a gift that a program of the original protocol recorded, once. PLACE is the place of its entry, as shown by
-"pyvnode book inbox". Its amount is used if it is exact and the book has an account in its currency; otherwise give
-AMOUNT.`,
+		long: `Books a gift recorded by a PyvServer client, only once. PLACE identifies its entry, as shown by "pyvnode
+book inbox". AMOUNT is required unless the recorded amount is exact and the book has an account in its currency.`,
 		example: `  pyvnode book inbox "Relief fund"
   pyvnode book adopt "Relief fund" 12D3KooW…/12 25.00 --to Cash`},
 	{use: "propose BOOK [AMOUNT]", short: "Propose a transaction that needs an approval", preset: preset(book.Payment), flags: "type from to fund to-fund of gets category purpose recipient part template motion", proposes: true,
-		long: `Proposes a payment of more than the writer may book alone; with --type a fee, a refund, a correction or an exchange. The
-approver approves or rejects it. Once it is approved, book it with "pyvnode book post BOOK --proposal ID", once and
-exactly as proposed.
+		long: `Proposes a payment above the book's approval limit or, with --type, a fee, refund, correction or
+exchange. Once it is approved, book it with "pyvnode book post BOOK --proposal ID". It can be booked only once, exactly
+as proposed.
 
-The ledger has a random ID for the recipient, unless you give --named. The name and any --receipt are encrypted for the
-approver, whose node fetches them from this one.`,
+The ledger shows a random ID for the recipient, unless you give --named. The name and any --receipt are encrypted for
+the approver, whose node fetches them from this one.`,
 		example: `  pyvnode book propose "Relief fund" 900.00 --from Bank --purpose "two pumps" --recipient - --receipt invoice.pdf
   pyvnode book propose "Relief fund" --type correction --of 17
   pyvnode book propose "Relief fund" "900.00 USD" --type exchange --gets "820.00 EUR" --fund General

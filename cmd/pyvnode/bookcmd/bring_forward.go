@@ -65,13 +65,12 @@ func newBookBringForwardCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bring-forward BOOK",
 		Short: "Continue a book from the previous network",
-		Long: `Lets this node continue a book of the network that this one succeeds, whoever kept it there. The new book has the accounts,
-funds, pledges and templates of the old one, and opens with its balances. Income and spending begin anew.
+		Long: `Continues a book from the previous network on this node, even if another party kept it. The new book has
+the old one's accounts, funds, pledges, templates and balances. Income and spending restart at zero.
 
-The trustees then compare the opening with their own copy of the earlier ledger, each with "pyvnode book
-compare-opening". Until more than half of them have, the book says so. The trustees are those of the old book who belong
-to this network; if there are none, all other parties. Whoever approved large payments goes on doing so, unless --approver
-names another party.`,
+Each trustee then checks the opening balances with "pyvnode book compare-opening". The book shows a notice until more
+than half have done so. The trustees are the old book's trustees who belong to this network or, if there are none, all
+other parties. The approver is kept unless you give --approver.`,
 		Example: `  pyvnode book bring-forward "Relief fund" --dry-run
   pyvnode book bring-forward "Relief fund" --earlier relief-2026.entries --title "Relief fund 2027"`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

@@ -16,10 +16,9 @@ func newBookCheckCmd(a *cli.App) *cobra.Command {
 	return newBookQuestion(a, &cobra.Command{
 		Use:   "check BOOK",
 		Short: "Find problems in a book",
-		Long: `Lists what needs attention: overdrawn accounts, broken terms of funds, bank balances that the book does not match,
-payments that depend on others which no longer count, pending proposals, payments just small enough to need no approval,
-money that is overdue for paying out, payments and budgets that their motions do not cover, and whether somebody is
-continuing the book.`,
+		Long: `Lists overdrawn accounts, breaches of fund terms, mismatched bank balances, payments that depend on
+invalidated ones, pending proposals, payments just below the approval limit, overdue payouts, payments and budgets not
+covered by their motions, and any takeover of the book.`,
 		Example: `  pyvnode book check "Relief fund"`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (*books.BookCheck, error) {

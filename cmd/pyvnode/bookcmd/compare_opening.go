@@ -17,8 +17,8 @@ func newBookCompareOpeningCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "compare-opening BOOK",
 		Short: "Compare a book that was brought forward with the earlier ledger",
-		Long: `Compares the opening of a book with this node's own copy of the earlier ledger, account by account. If they agree, this
-command says so in the ledger, in this party's name. If they do not, it lists the differences and exits with 4.`,
+		Long: `Compares a book's opening balances with this node's copy of the earlier ledger. If they match, it
+publishes this party's confirmation. Otherwise it lists the differences and exits with code 4.`,
 		Example: `  pyvnode book compare-opening "Relief fund"`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

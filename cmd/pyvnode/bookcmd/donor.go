@@ -15,8 +15,8 @@ import (
 	"pyvnode/node/vault"
 )
 
-const aboutVault = `On the treasurer's node, names come from the vault. Without it, such as in an export, gifts have only their private IDs
-and names that are public.`
+const aboutVault = `On the treasurer's node, names come from the vault. Without the vault, as in an export, gifts show only
+private IDs and published names.`
 
 // newBookPrivate builds a report command that takes people's names from the vault.
 func newBookPrivate[Out cli.Report](a *cli.App, cmd *cobra.Command, ask func(context.Context, *treasury.Treasury, []string, problem.Progress) (Out, error)) *cobra.Command {
@@ -86,8 +86,8 @@ func newBookDonorCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "donor BOOK {DONOR | -}",
 		Short: "List a donor's gifts, less refunds",
-		Long: `Lists the gifts of one donor in a period. With -, the name is asked for, or read from standard input: other users of the
-machine can see arguments.
+		Long: `Lists one donor's gifts in a period. Give - as the name to read it from a prompt or standard input,
+because other users of the machine can see arguments.
 
 ` + aboutVault,
 		Example: `  pyvnode book donor "Relief fund" - --since 2026-01-01 --until 2026-12-31 --as html --output statement.html

@@ -21,13 +21,13 @@ func newBookDonorsCmd(a *cli.App) *cobra.Command {
 		Short: "Show the donor of each gift, or name and correct donors",
 		Long: `Lists gifts with their donors from the vault.
 
-To name or correct donors, write the table with --as csv --output, change names and addresses in a spreadsheet, and read
-it back with --read. Gifts with the same name belong to one person unless their addresses or numbers differ, so give two
-spellings the same name to make them one donor. The next statement import knows the bank's spelling. The book does not
-change: it has a random ID for each gift.
+To name or correct donors, write the table with --as csv --output, edit it in a spreadsheet, and load it with --read.
+Gifts with the same name belong to one donor unless their addresses or numbers differ, so you can merge two spellings by
+making them identical. Later statement imports recognise the bank's spelling. The book does not change, since it holds
+only a random ID for each gift.
 
-For tax claims, put the date of a donor's declaration under "declaration". "declared from" and "declared until" limit the
-days that it covers, and a reason under "not claimable" keeps one gift out.
+For tax claims, enter the date of a donor's declaration under "declaration". "declared from" and "declared until" limit
+the days that it covers, and a reason under "not claimable" excludes one gift.
 
 ` + aboutVault,
 		Example: `  pyvnode book donors "Relief fund" --since 2026-01-01 --as csv --output donors.csv

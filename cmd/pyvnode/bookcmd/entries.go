@@ -17,9 +17,9 @@ func newBookEntriesCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "entries BOOK",
 		Short: "List or search entries, with names and receipts",
-		Long: `Lists a book's entries, newest first, with who they were from or to, and whether they have a receipt. --search finds a
-name, a description, a reference or an amount. With -, the text is asked for, or read from standard input: other users
-of the machine can see arguments.
+		Long: `Lists a book's entries, newest first, with the donor or recipient and whether there is a receipt.
+--search matches a name, description, reference or amount. Give - to read the text from a prompt or standard input,
+because other users of the machine can see arguments.
 
 ` + aboutVault,
 		Example: `  pyvnode book entries "Relief fund" --search -

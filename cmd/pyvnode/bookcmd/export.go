@@ -28,11 +28,12 @@ func newBookExportCmd(a *cli.App) *cobra.Command {
   360giving      grants that you made, as JSON of the 360Giving Data Standard
   360giving-csv  the same as a table
 
-In journals, accounts appear once for each fund, such as Assets:Bank:General. A name stays when others are added.
+In journals, accounts appear once for each fund, such as Assets:Bank:General. Adding accounts never changes existing
+names.
 
 A grant is a payment of the category "grants", or --category, whose recipient is published. 360Giving assigns --prefix.
 
-Outsiders who want to check where the data comes from need: pyvnode export --raw`,
+To let outsiders verify the data, give them the output of "pyvnode export --raw".`,
 		Example: `  pyvnode book export "Relief fund" --output relief.journal
   hledger -f relief.journal balance --flat -E
   pyvnode book export "Relief fund" --as csv --since 2026-01-01 --until 2026-12-31 --output 2026.csv

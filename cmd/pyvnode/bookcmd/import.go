@@ -42,24 +42,22 @@ func newBookImportCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import BOOK FILE --account ACCOUNT",
 		Short: "Import a bank statement",
-		Long: `Books the lines of a bank statement in the format ` + bank.Formats + `: incoming money as gifts, outgoing money as payments, the
-bank's own charges as fees. What the bank says about each line stays in this node's vault; the book has the amount
-and the day. If only one open pledge or commitment has the amount of a line, the line settles it. Lines that seem to be
-in the book already are skipped and listed.
+		Long: `Books the lines of a bank statement in the format ` + bank.Formats + `. Incoming money becomes gifts, outgoing money payments, and bank charges fees. The book gets the amount
+and date; the bank's other details stay in this node's vault. A line settles an open pledge or commitment if exactly one
+has its amount. Lines that appear to be booked already are skipped and listed.
 
-To decide line by line, write a plan with --dry-run --output, and edit it in a spreadsheet: what a line is (` + strings.Join(treasury.LineKinds, ", ") + `),
-who it was, the other account, fund, category, and what it settles. Then book it with --plan. Your answers are
-remembered, and proposed for later lines with the same text: see pyvnode book rules.
+To decide line by line, write a plan with --dry-run --output. In a spreadsheet, edit each line's type (` + strings.Join(treasury.LineKinds, ", ") + `), name, other account, fund, category and settled item. Then book it with --plan. Your answers are
+saved and suggested for later lines with the same text; see "pyvnode book rules".
 
-Give files of whole days. A line always gets the same reference, so a file may overlap the last one, and the same
-command continues an interrupted import. A line that cannot be booked is listed, and does not stop the others.
+Files must cover whole days. A line always gets the same reference, so files may overlap, and rerunning the command
+resumes an interrupted import. A line that cannot be booked is listed, and does not stop the others.
 
-If the file has balances, its lines must lead from one to the next; otherwise nothing is booked, and the first line that
-does not fit is named. Lines that the bank calls pending or failed are skipped, since no money has moved.
+If the file has balances, its lines must add up to them. Otherwise nothing is booked, and the first mismatch is
+reported. Pending and failed lines are skipped.
 
-Amounts, signs and dates are read from the file's format, its balances, known headings, or a profile for its source,
-such as Stripe or PayPal. If a file has two readings, nothing is booked: the command asks about one line, and gives the
-flags for each answer. When you book with them, they are remembered for the account. Your own profiles go into
+Amounts, signs and dates are inferred from the file's format, balances and headings, or from a profile such as Stripe or
+PayPal. If the file is ambiguous, nothing is booked: the command shows one line and the flags for each interpretation.
+The flags that you choose are saved for the account. Put your own profiles in
 ` + bank.ProfilesDir + ` in the data directory.
 
 --map names a column as one of: ` + bank.ColumnNames() + `. Other columns are not stored.`,
@@ -114,7 +112,7 @@ flags for each answer. When you book with them, they are remembered for the acco
 	flags.BoolVar(&s.to.Force, "force", false, "replace an existing plan")
 	flags.StringVar(&s.plan, "plan", "", "book only the lines in this plan, as specified there")
 	flags.StringArrayVar(&s.columns, "map", nil, "meaning of a column, as HEADING=COLUMN; without headings, give its number; repeat for more")
-	flags.StringVar(&s.Out, "left", "", "what marks outgoing amounts, if not detected: a word beside them; + if they have no minus, or - if only they have one")
+	flags.StringVar(&s.Out, "left", "", "marker of outgoing amounts, if not detected: a word beside them, + if they are positive, or - if they are negative")
 	flags.StringArrayVar(&s.marked, "marked", nil, "whether lines with a status or label moved money, as WORD=booked or WORD=skipped; repeat for more")
 	flags.StringVar(&s.Sheet, "sheet", "", "sheet to read, if the workbook has several tables")
 	flags.BoolVar(&s.AnyDate, "any-date", false, "also book lines whose dates are in the future or implausibly old")

@@ -20,8 +20,8 @@ func newBookInboxCmd(a *cli.App) *cobra.Command {
 	return newBookList(a, &cobra.Command{
 		Use:   "inbox BOOK",
 		Short: "List payments and gifts that are not booked yet",
-		Long: `Lists payments from other books into this one, and gifts that programs of the original server recorded. They count in no
-balance until you accept or adopt them, which you can do once enough others have vouched for them.`,
+		Long: `Lists incoming payments from other books, and gifts recorded by PyvServer clients. They affect no
+balance until you accept or adopt them, which is possible once enough cosigners have vouched for them.`,
 		Example: `  pyvnode book inbox "Relief fund"`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) ([]books.BookIncoming, error) {

@@ -29,9 +29,9 @@ type privateData struct {
 
 const aboutPeople = `
 
-The name stays in this node's vault; the ledger has a random ID, a new one each time. Other users of the machine can see
-arguments: with -, the name is asked for, or read from standard input. For somebody who is in the vault for this book,
-give the name or the ID of an entry.`
+The name stays in this node's vault, and the ledger gets a new random ID each time. Give - to read the name from a
+prompt or standard input, because other users of the machine can see arguments. For a person already stored for this
+book, give their name or the ID of a vault entry.`
 
 // addPerson adds the flag for a donor, recipient or other party, and the related flags.
 func (b *privateData) addPerson(cmd *cobra.Command, who string) {

@@ -17,19 +17,19 @@ func newBookReportCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "report BOOK {annual | receipts | income | spending | budget | owed}",
 		Short: "Report on a year, a period, a budget or outstanding debts",
-		Long: `Sums up a period for each fund. Every report says on which basis it is, and what is still owed.
+		Long: `Totals a period by fund. Every report states its accounting basis and outstanding debts.
 
-  annual    the accounts that a board signs: all funds, restricted and unrestricted, beside the previous year
-  receipts  what came in and went out, and the closing balance: money counts when it moves (cash basis)
-  income    what was earned and spent: it counts when it is owed (accrual basis)
-  spending  spending in each category, such as those of Zakat, and what is left
-  budget    what was planned with "pyvnode book plan", what was spent, and what is left
-  owed      what is owed at the end of the period: to whom or by whom, and since when
+  annual    the accounts for the board to sign: restricted and unrestricted funds, beside the previous year
+  receipts  receipts, payments and the closing balance (cash basis)
+  income    income and expenditure (accrual basis)
+  spending  spending by category, such as those of Zakat, and the remainder
+  budget    amounts planned with "pyvnode book plan", actual spending, and the remainder
+  owed      creditors and debtors at the end of the period, with the date of each debt
 
---year selects a financial year; see "pyvnode book year". Without a period, the annual report covers the last year that has ended.
+--year selects a financial year; see "pyvnode book year". By default the annual report covers the last complete year.
 
-With --currency, all amounts are in one currency, with a sum of all funds. The rates are those that you entered with
-"pyvnode book rate": the newest up to the last day of the period.
+--currency converts all amounts and totals all funds, using the latest rates from "pyvnode book rate" up to the end of
+the period.
 
 ` + aboutVault,
 		Example: `  pyvnode book report "Relief fund" annual --year 2026 --as html --output annual.html

@@ -39,11 +39,11 @@ var resourceCmds = []transactionCmd{
   pyvnode resource issue Lathe 8 --purpose "open on a Saturday"`},
 	{use: "allocate RESOURCE AMOUNT", short: "Hand out part of a resource", flags: ofAll + "to purpose",
 		preset:  books.NewTransaction{Type: string(book.Transfer), From: books.ResourcePool, Holder: books.HolderGets},
-		long:    `Hands out an amount from the pool to a holder. More than the pool has is refused.`,
+		long:    `Allocates an amount from the pool to a holder. It cannot exceed the pool's balance.`,
 		example: `  pyvnode resource allocate Lathe 40 --to "Team North"`},
 	{use: "use RESOURCE AMOUNT", short: "Record what a holder used up", flags: ofAll + "from purpose",
 		preset:  books.NewTransaction{Type: string(book.Payment), To: books.ResourceUsed, Holder: books.HolderGives},
-		long:    `Records that a holder used up an amount. More than the holder has is refused: hand it out first.`,
+		long:    `Records that a holder used an amount. It cannot exceed the holder's balance.`,
 		example: `  pyvnode resource use Lathe 6 --from "Team North" --purpose "table legs"`},
 	{use: "return RESOURCE AMOUNT", short: "Return what a holder does not need", flags: ofAll + "from purpose",
 		preset:  books.NewTransaction{Type: string(book.Transfer), To: books.ResourcePool, Holder: books.HolderGives},
@@ -57,12 +57,11 @@ func newResourceDefineCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "define RESOURCE",
 		Short: "Define a resource and its holders",
-		Long: `Makes a book for something that is handed out, and returned or used up: machine hours, rooms, vouchers, a currency of
-your own. It has a pool, an account for each holder, and one for what is used; none can be overdrawn. All commands for
-books work with it too. "pyvnode resource book" reserves it for some hours or days.
+		Long: `Creates a book for a resource, such as machine hours, rooms, vouchers or your own currency. It has a
+pool, an account for each holder, and one for usage; none can be overdrawn. All book commands work with it, and "pyvnode
+resource book" reserves it for a period.
 
-What exists already stays, so run the same command to add holders later, or to continue after an interruption. Names of
-holders are public for ever.`,
+Rerun the command to add holders, or to resume after an interruption. Holders' names are permanently public.`,
 		Example: `  pyvnode resource define Lathe --unit hours --holder "Team North" --holder "Team South"
   pyvnode resource define Lathe --holder "Team West"`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -113,8 +112,8 @@ func newResourceBookCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "book RESOURCE SINCE UNTIL",
 		Short: "Reserve a resource for some time",
-		Long: `Reserves a resource for a holder, from one time to another, by the clock where it is. A time that is taken is refused, so
-nothing is booked twice. It uses up nothing: record that with "pyvnode resource use".`,
+		Long: `Reserves a resource for a holder, in the resource's local time. Overlapping reservations are rejected. A
+reservation changes no balance; record usage with "pyvnode resource use".`,
 		Example: `  pyvnode resource book Lathe "2027-01-12 10:00" 12:00 --holder "Team North"
   pyvnode resource book Rooms "2027-01-12 09:00" "2027-01-14 17:00" --holder "Team South" --what "Room 2"`,
 	}
@@ -131,7 +130,7 @@ func newResourceCancelCmd(a *cli.App) *cobra.Command {
 	return newBookWriting(a, &cobra.Command{
 		Use:     "cancel RESOURCE BOOKING",
 		Short:   "Cancel a reservation",
-		Long:    `Cancels a reservation, so that others can have the time. BOOKING is the beginning of its ID, as the calendar shows it.`,
+		Long:    `Cancels a reservation. BOOKING is a prefix of its ID, as shown in the calendar.`,
 		Example: `  pyvnode resource cancel Lathe 4f1d2233`,
 	}, new(bookFlags), func(args []string) books.BookAct { return books.BookAct{Book: args[0], Cancel: args[1]} })
 }
@@ -167,7 +166,7 @@ func newResourceHistoryCmd(a *cli.App) *cobra.Command {
 	return newBookReport(a, &cobra.Command{
 		Use:     "history RESOURCE",
 		Short:   "List the history of a resource",
-		Long:    `Lists what was issued, handed out, used and returned, in the order in which it was written.`,
+		Long:    `Lists a resource's issues, allocations, uses and returns in the order they were recorded.`,
 		Example: `  pyvnode resource history Lathe --as csv --output lathe.csv`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 	}, func(ctx context.Context, b books.Books, args []string, p problem.Progress) (*books.ResourceHistory, error) {

@@ -20,14 +20,14 @@ func newBookRulesCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rules BOOK",
 		Short: "Show or change the rules for bank statement lines",
-		Long: `Shows your earlier answers to statement lines, which are proposed for the next ones: from City Energy to Spending,
-General, energy.
+		Long: `Shows the rules learned from your earlier statement imports, which suggest an account, fund and category
+for new lines.
 
-To change them, write the table with --as csv --output, edit it in a spreadsheet, and read it back with --read. It
-replaces all rules. A rule matches lines in which the bank gives exactly that as the name, or else as the purpose. With
-a * it matches all with its words: *energy*. The column "way" is in or out.
+To change them, write the table with --as csv --output, edit it in a spreadsheet, and load it with --read, which
+replaces all rules. A rule must match the line's name exactly, or else its purpose. Use * as a wildcard, as in *energy*.
+The column "way" is in or out.
 
-Rules name people, so they are stored in the vault.`,
+Rules contain names, so they are stored in the vault.`,
 		Example: `  pyvnode book rules "Relief fund" --as csv --output rules.csv
   pyvnode book rules "Relief fund" --read rules.csv`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

@@ -16,9 +16,8 @@ func newBookStatementCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "statement BOOK ACCOUNT|FUND",
 		Short: "List the transactions of an account or a fund",
-		Long: `Lists the transactions of an account, or of all money in a fund, by date, with the balance after each, and the
-totals that came in and went out. Transactions that overdrew an account or broke the terms of a fund are marked as a
-breach.`,
+		Long: `Lists the transactions of an account or a fund by date, with a running balance and totals in and out.
+Transactions that overdrew an account or broke a fund's terms are marked as a breach.`,
 		Example: `  pyvnode book statement "Relief fund" Cash --since 2026-12-01 --until 2026-12-31`,
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 	}

@@ -18,9 +18,8 @@ func newBookStatementsCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "statements BOOK",
 		Short: "Write a statement for each donor, as letters or for a mail merge",
-		Long: `Lists all donors of a period with what they gave, less what they got back. With --as html it is a letter to each donor, ready
-to print; with --as csv a table with names, addresses and amounts, from which a word processor writes letters. Gifts that
-were corrected or returned are in neither.
+		Long: `Lists each donor's gifts in a period, less refunds. --as html writes a printable letter to each donor,
+and --as csv writes names, addresses and amounts for a mail merge. Reversed and returned gifts are omitted.
 
 ` + aboutVault,
 		Example: `  pyvnode book statements "Relief fund" --since 2026-01-01 --until 2026-12-31 --as html --output letters.html

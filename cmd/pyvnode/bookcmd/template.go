@@ -30,16 +30,16 @@ func newBookTemplateCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "template BOOK LABEL",
 		Short: "Save a recurring entry, such as wages or rent",
-		Long: `Saves a template under a name: the parts of an entry, or those of an entry that is in the book. It changes no balance.
-Book it with "pyvnode book post BOOK --template LABEL", also with other amounts. A template with the same name replaces it.
-It is public for ever, so leave out people's names.`,
+		Long: `Saves a named template, from --part or from an existing entry, replacing any template of that name. No
+balance changes. Book it with "pyvnode book post BOOK --template LABEL", optionally with other amounts. Templates are
+permanently public, so leave out people's names.`,
 		Example: `  pyvnode book template "Relief fund" Wages --part "1,600.00: Bank > Wages" --part "400.00: Tax withheld > Wages"
   pyvnode book template "Relief fund" Rent --entry R11
   pyvnode book post "Relief fund" 820.00 --template Rent`,
 	}
 	flags := cmd.Flags()
 	addParts(cmd, &n.Parts)
-	flags.StringVar(&n.Entry, "entry", "", "reference of an entry that is saved as it is")
+	flags.StringVar(&n.Entry, "entry", "", "reference of an entry to copy")
 	flags.StringVar(&n.Type, "type", "", "type of the entry: payment, donation, fee or transfer (default: payment)")
 	flags.StringVar(&n.Category, "category", "", "category of spending")
 	flags.StringVar(&n.Purpose, "purpose", "", "purpose of the entry")

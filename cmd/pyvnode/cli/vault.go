@@ -30,7 +30,7 @@ type KeySource struct {
 func (k *KeySource) AddFlags(flags *pflag.FlagSet) {
 	k.Passphrase.Word = "passphrase"
 	k.Passphrase.AddFlag(flags)
-	flags.StringVar(&k.File, "key-file", "", "open the vault with this key file, stored elsewhere, and not with a passphrase")
+	flags.StringVar(&k.File, "key-file", "", "open the vault with this key file instead of a passphrase")
 }
 
 // Read returns the key of an existing vault.

@@ -33,7 +33,7 @@ type logID struct {
 
 // AddFlags adds --wait and --timeout.
 func (w *WaitFlags) AddFlags(flags *pflag.FlagSet) {
-	flags.StringVar(&w.Want, "wait", "", "wait until what is stored is backed or confirmed")
+	flags.StringVar(&w.Want, "wait", "", "wait until the records are backed or confirmed")
 	flags.DurationVar(&w.timeout, "timeout", time.Minute, "how long to wait with --wait")
 }
 

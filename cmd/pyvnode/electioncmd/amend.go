@@ -33,19 +33,19 @@ func newElectionAmendCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "amend BALLOT [FILE | --title TITLE | --option ID=LABEL | --closes TIME …]",
 		Short: "Change a ballot that is not open yet",
-		Long: `Changes a ballot before anybody can vote in it: a name that is spelt wrong, a time, a forgotten question. This node has to be its
-registrar. For small changes there are flags. For others, print the ballot with --draft, edit it, and give the file.
+		Long: `Corrects a ballot that is not open yet. This node must be its registrar. Use flags for small changes.
+For others, print the ballot with --draft, edit it, and give the file.
 
-The record of a ballot never changes, so this defines another one, which takes its place, and registers the whole roll for it. Voters
-keep their IDs, and cards that are printed already stay valid. Lists and pages show one ballot, and say what was changed and when.
-After an interruption the node that runs goes on by itself, or call the command without any change.
+Ballot records are immutable, so this defines a replacement and copies the roll to it. Voter IDs and printed cards stay
+valid. Lists and pages show one ballot with its change history. A running node resumes an interrupted amendment; so does
+rerunning the command without changes.
 
-Letters that are not printed yet still have the old wording. --cards updates those in a directory, and keeps their codes. It also
-works without a change, and after "pyvnode election reschedule". The console updates its own letters when they are opened.
+--cards updates the wording of the letters in a directory, keeping their codes. It also works on its own, for example
+after "pyvnode election reschedule". The console updates its own letters when they are opened.
 
-In a secret ballot the trustees make a new key. Their nodes do that by themselves if their officers accepted before, and the trustees
-are the same. Each trustee then saves the new secret with "pyvnode election trustee save". Once a card is registered, a
-secret ballot must stay secret, with no new trustee and no lower threshold. For such a change, define a new ballot.`,
+A secret ballot needs a new key. If the trustees are unchanged and had accepted, their nodes generate it automatically.
+Each trustee should then run "pyvnode election trustee save" again. Once a card is registered, a secret ballot must stay
+secret, with no new trustee and no lower threshold. For such a change, define a new ballot.`,
 		Example: `  pyvnode election amend 4f1d22 --option "ana=Ana Núñez"
   pyvnode election amend 4f1d22 --closes "2026-12-02 20:00"
   pyvnode election amend 4f1d22 --draft > board.json

@@ -27,12 +27,12 @@ func newCardCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "card [CARD] --output FILE",
 		Short: "Make a voting card of your own",
-		Long: `Makes a card for a ballot on the voter's own machine, so that nobody else ever has its code. The file is the card: keep
-it secret, and vote with "pyvnode vote FILE". The command prints the public key. Give that to the election office, which
-registers it instead of a card of its own. It is not secret, but the office must be sure that it comes from you.
+		Long: `Creates a voting card on the voter's own machine, so nobody else ever sees its code. Keep the file
+secret, and vote with "pyvnode vote FILE". Give the printed public key to the election office to register. The key is
+not secret, but the office must be sure that it is yours.
 
-The ballot and the network come from --ballot and --network, as the office gives them, or from CARD: a file with the
-text of a card that you have. Its code is not used. You need neither a data directory nor a network connection.`,
+Get --ballot and --network from the office, or give CARD, a file with the text of an existing card, whose code is not
+used. No data directory or network connection is needed.`,
 		Example: `  pyvnode card old-card.txt --output my-card.txt
   pyvnode card --ballot 4f1d22… --network 9f86d0… --output my-card.txt`,
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),

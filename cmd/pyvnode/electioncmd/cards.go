@@ -29,12 +29,13 @@ func newElectionCardsCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cards BALLOT --output DIR",
 		Short: "Print cards again, with the same codes and the current address",
-		Long: `Writes the voters' cards and letters again, for example after the public address has changed. The codes stay the same,
-nothing is written to the ledger, and nobody becomes doubtful. Cards that were replaced are left out.
+		Long: `Writes the voters' cards and letters again, for example after the public address has changed. The codes
+stay the same, nothing is written to the ledger, and no voter is flagged in the result. Cards that were replaced are
+left out.
 
-The codes come from the card files that the console keeps, from emailed cards if the node is running, and from the
-files given with --from: a cards.csv of "pyvnode election roll", or a sheet of "pyvnode election reissue". Anyone who
-can read DIR can vote as those voters.`,
+The codes come from the card files that the console keeps, from emailed cards if the node is running, and from the files
+given with --from: a cards.csv of "pyvnode election roll", or a sheet of "pyvnode election reissue". Anyone who can read
+DIR can vote as those voters.`,
 		Example: `  pyvnode election cards 4f1d22 --from cards/cards.csv --output again
   pyvnode election cards 4f1d22 --small --output hall`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

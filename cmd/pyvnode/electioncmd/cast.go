@@ -28,13 +28,13 @@ func newElectionCastCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cast BALLOT VOTER {[QUESTION=]OPTION[,OPTION …] … | --blank}",
 		Short: "Cast a vote for a voter at this desk",
-		Long: `Casts a vote for a voter of this desk, and prints the slip that the voter takes home. VOTER is a voter ID, or the
-beginning of the ID of a registration. Name questions and options by their IDs or their exact labels; a question that you
-leave out stays blank. A later vote of the same voter replaces this one.
+		Long: `Casts a vote for a voter at this desk, and prints their slip. VOTER is a voter ID or a prefix of a
+registration ID. Name questions and options by ID or exact label; omitted questions stay blank. A later vote by the same
+voter replaces this one.
 
-With the code on the slip the voter can find the vote, and can say that it is wrong (pyvnode election challenge). --slip writes
-the slip to a file to be printed: as HTML for a receipt printer or for A4, or as text. A vote is safe when the vote, the
-registration and the opening are confirmed; --wait confirmed waits for that.`,
+The code on the slip lets the voter find the vote and dispute it with "pyvnode election challenge". --slip writes the
+slip to a file, as text or as HTML for a receipt printer or A4. A vote is safe once it, the registration and the
+ballot's opening are confirmed; --wait confirmed waits for that.`,
 		Example: `  pyvnode election cast 4f1d22 10231 ana
   pyvnode election cast 4f1d22 10231 chair=ana fee=yes --wait confirmed
   pyvnode election cast 4f1d22 10231 --blank --slip slip.html`,

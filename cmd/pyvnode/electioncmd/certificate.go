@@ -31,18 +31,16 @@ func newElectionCertificateCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "certificate {BALLOT | --check FILE}",
 		Short: "Write or check the result document with the cosigners' signatures",
-		Long: `Writes the result document together with the signatures of the cosigners that came to the same result. There is a
-certificate once as many of them have signed as the network requires. They can sign the result of a secret ballot once its count is open.
+		Long: `Writes the result document with the signatures of the cosigners that computed the same result. It is
+available once a quorum has signed. A secret ballot can be signed only after its totals are decrypted.
 
-The certificate of a meeting holds its whole summary, with labels, decisions and outcomes (pyvnode election certify).
---summary writes that kind for a single ballot.
+A meeting's certificate holds its whole summary, with labels, decisions and outcomes; see "pyvnode election certify".
+--summary writes that form for a single ballot. --print writes a readable page with the winners and instructions for
+verifying it.
 
---print writes it as a page for people, with the names of those elected and how anybody can check it.
-
---check checks such a file, and needs nothing but the genesis document: that of --genesis, or the one in the data
-directory. It checks that enough cosigners of this network signed exactly this document. The document names questions
-and options by their IDs. Their texts are shown, too, if the ballot is in the data directory, or in the export that --in
-names.`,
+--check verifies that enough cosigners signed exactly this document. It needs only the genesis document, from --genesis
+or the data directory. Questions and options are shown by ID, and with their texts if the ballot is in the data
+directory or in the export given with --in.`,
 		Example: `  pyvnode election certificate 4f1d22 --output certificate.json
   pyvnode election certificate 4f1d22 --print certificate.html --language de
   pyvnode election certificate --check certificate.json --genesis genesis.json`,

@@ -19,9 +19,9 @@ func newElectionChallengeCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "challenge BALLOT [CODE] --text TEXT",
 		Short: "Publish a voter's objection to a vote that a desk wrote",
-		Long: `Publishes the objection of a voter: the vote that a desk wrote is not the vote that the voter made. CODE is on the slip of that
-vote, which only the voter has; if you leave it out, it is read from standard input. Any node can publish an objection. It
-changes no count, and is shown with the result.`,
+		Long: `Publishes a voter's objection that a desk recorded their vote wrongly. CODE is on the voter's slip; if
+omitted, it is read from standard input. Any node can publish an objection. It is shown with the result, and does not
+change the count.`,
 		Example: `  pyvnode election challenge 4f1d22 K7QF2-... --text "I chose Ben"`,
 		Args:    terminal.Arguments(cobra.RangeArgs(1, 2)),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -26,15 +26,15 @@ func newElectionCheckCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check [BALLOT]",
 		Short: "Find duplicate voters and votes",
-		Long: `Looks for duplicates in a ballot, and shows both records side by side: voters who were registered twice, a voter ID with two
-electronic IDs or the reverse, a card or a person with two voter IDs, and voters who voted several times, with the vote that
-counts. What needs a decision comes first.
+		Long: `Shows duplicates in a ballot side by side: voters registered twice, a voter ID with two electronic IDs
+or the reverse, a card or person with two voter IDs, and repeated votes, with the one that counts. Cases that need a
+decision come first.
 
-Without a ballot it lists the votes that belong to no ballot, and why: for example votes that the original server took before there were
-ballots here.
+Without a ballot, it lists and explains votes that belong to no ballot, such as those that the original server accepted
+earlier.
 
-With --vault it also looks for people who are in this node's vault twice, with the same name and birth date. That shows names. It
-asks for the key of the vault, or reads it from a file.`,
+--vault also finds people stored twice in this node's vault with the same name and birth date. This shows names, and
+needs the vault's passphrase or key file.`,
 		Example: `  pyvnode election check
   pyvnode election check 4f1d22
   pyvnode election check 4f1d22 --vault`,

@@ -36,13 +36,15 @@ func newElectionCheckSealedCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check-sealed FILE [TRACKER]",
 		Short: "Check that a device encrypts votes honestly",
-		Long: `Checks a device with which somebody votes in a secret ballot. The device shows the tracker of a vote. Then the voter has
-the vote opened in place of sending it, and gets a file: from the casting page, or from "pyvnode vote". This command says
-which choices are in that vote, whether it is encrypted to the key that the trustees of the ballot made, and whether it has
-the TRACKER that the device had shown, in full or as the tracking code of 20 characters. Without TRACKER, compare the one that is printed yourself.
+		Long: `Audits a voting device in a secret ballot (a cast-or-audit, or Benaloh, challenge). After the device
+shows a tracker, the voter audits the vote instead of casting it, and gets a file from the voting page or "pyvnode
+vote". That vote is never sent or counted.
 
-Run it at another party than the one whose page or program you check. A device that lies does not know beforehand which
-votes are opened, so each check finds it out half of the time. The vote in the file does not count and is not sent.`,
+This command shows the choices in the file, and checks that they are encrypted with the ballot's key and match TRACKER.
+Give the full tracker or the 20-character tracking code. Without TRACKER, compare the printed one yourself.
+
+Run it at a party other than the one that supplied the page or program. A cheating device cannot know which votes will
+be audited, so each check has an even chance of catching it.`,
 		Example: `  pyvnode election check-sealed opened-vote.json
   pyvnode election check-sealed opened-vote.json WRTQ-95YK-D85K-SN21-QMED`,
 		Args: terminal.Arguments(cobra.RangeArgs(1, 2)),

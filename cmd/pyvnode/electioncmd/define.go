@@ -47,33 +47,32 @@ func newElectionDefineCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "define FILE | define --title TITLE --option LABEL --option LABEL …",
 		Short: "Define a ballot in this node's log",
-		Long: `Defines a ballot: the questions, who can vote, and the rules. This node becomes its registrar, the only one that can register
-voters, open the ballot and close it. A definition never changes. Until it opens, "election amend" replaces it with a corrected one.
+		Long: `Defines a ballot's questions, voters and rules. This node becomes its registrar: only it can register
+voters, and open and close the ballot. Until it opens, "pyvnode election amend" can replace the definition.
 
-FILE is a draft in JSON; --example prints one with every field. What a draft leaves out gets its default. A ballot of one question
-needs no file: flags are enough. Try it with --dry-run first, which shows the ballot as voters and desks will see it.
+FILE is a JSON draft, in which omitted fields get defaults; --example prints every field. For a single question, flags
+are enough. Use --dry-run first to preview the ballot.
 
-A motion (--motion, or "motion": true in the draft) is carried or rejected. Its answers are Yes, No and Abstain, in the ballot's
-language. --for, --against and --abstain ("for", "against" and "abstain" in the draft) give them other labels. Options count in that
-order too, and are refused if they read as if they were in another. The motion is carried if more votes are for it than against it;
---threshold asks for another majority. Every other question is an election among its options, in which "No" could be elected. With
---rule, people rank the options; that takes an open ballot.
+A motion (--motion, or "motion": true) is carried if it has more votes for than against, or meets --threshold. Its
+answers are Yes, No and Abstain in the ballot's language; relabel them with --for, --against and --abstain, or the draft
+fields of the same names. Options given for a motion must be in that order, and are rejected if they appear not to be.
 
-Nobody is elected without a vote, unless you allow that with --unopposed.
+Any other question is an election among its options, so even "No" could be elected. --rule lets voters rank the options,
+but not in a secret ballot. A candidate needs at least one vote, unless you give --unopposed.
 
-Only --sealed makes a ballot secret. In a one-party network this node is then the sole trustee: it makes the key now, decrypts only
-the totals, and destroys the key. Until then, anyone who controls this computer could copy the key and read every vote unnoticed.
+Only --sealed makes a ballot secret. In a one-party network this node is then the sole trustee: it generates the key
+now, decrypts only the totals, and destroys the key. Until then, anyone who controls this computer could copy the key
+and read every vote unnoticed.
 
 A running node does not open a ballot whose automatic end (--autoclose) has passed.
 
-A ballot is counted by the newest rules only if the nodes of all cosigners, desks and trustees know them. Otherwise it gets older ones,
-and motions and rankings are refused until those nodes are upgraded. A secret ballot counts only proved decryptions if all trustees and
-a quorum of cosigners run a release after 0.2.0; otherwise there is a warning. Older programs can neither see such a ballot nor vote in
-it. If they must, give --older-rules ("older_rules": true in the draft).
+The newest counting rules apply only if all cosigners, desks and trustees support them. Otherwise older rules apply, and
+motions and rankings are rejected. A secret ballot requires proofs of decryption if all trustees and a quorum of
+cosigners run a release after 0.2.0; otherwise there is a warning. Older programs cannot see or vote in such a ballot,
+unless you give --older-rules ("older_rules": true).
 
-A ballot that was made with the original server's programs can be the draft as well: give their ballots.pydb, or the ballot as "pyvnode
-list" and "pyvnode export" show it. It keeps its uuid, so those programs can vote in it, with this node as the desk. --draft
-prints it, so that you can edit it first.`,
+FILE can also be a PyvServer ballot: ballots.pydb, or a ballot as shown by "pyvnode list" or "pyvnode export". It keeps
+its uuid, so PyvServer clients can vote in it with this node as the desk. --draft prints it for editing.`,
 		Example: `  pyvnode election define --example > board.json
   pyvnode election define board.json --dry-run
   pyvnode election define --title "New roof" --motion
@@ -155,7 +154,7 @@ func (d *draftFlags) addQuestionFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&d.question.Abstain, "abstain", "", "label of the abstention (default: Abstain, in the ballot's language)")
 	flags.BoolVar(&d.question.NoAbstain, "no-abstain", false, "offer no abstention in the motion")
 	flags.StringVar((*string)(&d.question.Rule), "rule", "", "let people rank the options, and count them by this rule: instant-runoff for one seat, or scottish-stv")
-	flags.StringVar(&d.threshold, "threshold", "", "share that an option must exceed, as 1/2:valid, or reach, as at-least-2/3:valid; of valid, cast or registered, and for-and-against in a motion")
+	flags.StringVar(&d.threshold, "threshold", "", "required share of votes, such as 1/2:valid (more than) or at-least-2/3:valid; the base is valid, cast, registered or, in a motion, for-and-against")
 	flags.StringVar(&d.turnout, "turnout", "", "share of the registered voters who have to vote, as at-least-1/5 or more-than-1/2")
 	flags.BoolVar(&d.draft.Unopposed, "unopposed", false, "elect a candidate without a single vote if there are enough seats")
 }

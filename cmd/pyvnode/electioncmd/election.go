@@ -95,28 +95,28 @@ func newBallotAct(a *cli.App, action election.Action, short, long string) *cobra
 
 func newElectionServeCmd(a *cli.App) *cobra.Command {
 	return newBallotAct(a, election.ActionServe, "Make this node a voting desk for a ballot",
-		`Announces that this node accepts votes for a ballot, as one of its desks. Only votes that it writes after that count.
-From then on only users with the role desk can vote in the ballot here.
+		`Announces that this node accepts votes as one of a ballot's desks. Only votes that it writes afterwards
+count, and only users with the desk role can cast them.
 
-BALLOT is the beginning of the ballot's ID, or its title.`)
+BALLOT is the ballot's title or a prefix of its ID.`)
 }
 
 func newElectionOpenCmd(a *cli.App) *cobra.Command {
 	return newBallotAct(a, election.ActionOpen, "Open a ballot, and fix its roll",
-		`Opens a ballot. This node has to be its registrar. The record says how many voters are registered and how much weight
-they have together, so the roll is fixed before anybody votes. From then on the registrar can remove nothing. Voters who
-are registered later are marked as late, and count only if the ballot allows that.`)
+		`Opens a ballot. This node must be its registrar. The number and total weight of voters are published,
+and the registrar can no longer remove anyone. Voters registered later are marked as late, and count only if the ballot
+allows that.`)
 }
 
 func newElectionClosingCmd(a *cli.App) *cobra.Command {
 	var yes bool
 	cmd := newBallotAct(a, election.ActionClosing, "Announce the end of a ballot",
-		`Announces that voting ends. Desks stop accepting votes automatically, and each cosigner states which votes it has seen.
-This takes a minute or two, and votes that reach the cosigners in time still count. Then close the ballot with "pyvnode
-election close".
+		`Announces that voting ends. Desks stop accepting votes automatically, and each cosigner states which
+votes it has seen. This takes a minute or two, and votes that reach the cosigners in time still count. Then close the
+ballot with "pyvnode election close".
 
 On a terminal the command asks first before the planned end, if at least half of the voters (or of their weight) have
-not voted, if a minimum turnout is not reached, or if the totals of a secret ballot could show how single people voted.`)
+not voted, if a minimum turnout is not reached, or if the totals of a secret ballot could reveal individual votes.`)
 	end := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if dry, _ := cmd.Flags().GetBool("dry-run"); !yes && !dry && !a.JSON() && terminal.IsTerminal(a.Stdin) && terminal.IsTerminal(a.Stderr) {
@@ -155,9 +155,10 @@ func newElectionCloseCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "close BALLOT",
 		Short: "Close a ballot",
-		Long: `Closes a ballot after its end was announced. The node waits until every cosigner has stated which votes it has seen, but no longer
-than twice the setting view_after. Meanwhile it says who is missing, and you can interrupt it. If enough cosigners have answered, and
-others vouch for the announcement, the ballot is closed. Otherwise nothing is written, and you see what is missing.`,
+		Long: `Closes a ballot after "pyvnode election closing". The node waits for every cosigner to report the votes
+it has seen, for at most twice the setting view_after. It shows who is missing, and can be interrupted. The ballot
+closes if enough cosigners have reported and the announcement is vouched for. Otherwise nothing is written, and the
+command says why.`,
 		Example: `  pyvnode election close 4f1d22
   pyvnode election close 4f1d22 --no-wait`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -165,7 +166,7 @@ others vouch for the announcement, the ballot is closed. Otherwise nothing is wr
 			return runAction(a, cmd, &w, ballots.Act{Action: election.ActionClose, Ballot: args[0], NoWait: noWait})
 		},
 	}
-	cmd.Flags().BoolVar(&noWait, "no-wait", false, "close at once with the views of enough cosigners, or say what is missing")
+	cmd.Flags().BoolVar(&noWait, "no-wait", false, "close now if enough cosigners have reported, otherwise fail")
 	w.AddFlags(cmd.Flags())
 	return cmd
 }
@@ -189,15 +190,15 @@ func newVoterAct(a *cli.App, action election.Action, short, long string) *cobra.
 
 func newElectionUncastCmd(a *cli.App) *cobra.Command {
 	return newVoterAct(a, election.ActionUncast, "Take back a voter's vote at this desk",
-		`Takes back the vote of a voter of this desk, who may vote again. VOTER is a voter ID, or the beginning of a
+		`Retracts the vote of a voter at this desk, who may then vote again. VOTER is a voter ID or a prefix of a
 registration's content ID.`)
 }
 
 func newElectionWithdrawCmd(a *cli.App) *cobra.Command {
 	return newVoterAct(a, election.ActionWithdraw, "Withdraw a voter's registration",
-		`Ends the registration of a voter and takes back their vote, for good. At the voter's desk it is the voter who withdraws.
-The registrar takes voters off the roll before the opening; after it the registrar can only contest a registration,
-which changes no count and is shown beside the result.`)
+		`Permanently ends a voter's registration and retracts their vote. The voter's desk does this at the
+voter's request. The registrar can do it only before the ballot opens. Afterwards, the registrar's withdrawal only
+contests the registration: this is shown beside the result, and does not change the count.`)
 }
 
 // printActed prints the result of an action or of its dry run.

@@ -18,8 +18,8 @@ func newElectionEventsCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "events BALLOT",
 		Short: "List every event of a ballot, and whether it counts",
-		Long: `Lists everything that happened in a ballot, and whether it counts. An event is a statement that a card signed, named by its ID,
-or a record, named by the hash of its entry. Each has exactly one verdict: a class, such as counted or refused, and a reason.`,
+		Long: `Lists a ballot's events, each with one verdict: a class, such as counted or refused, and a reason. An
+event is either a statement signed by a card, identified by its ID, or a record, identified by its entry's hash.`,
 		Example: `  pyvnode election events 4f1d22
   pyvnode election events 4f1d22 --class refused`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

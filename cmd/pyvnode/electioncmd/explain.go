@@ -23,13 +23,12 @@ func newElectionExplainCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "explain BALLOT {VOTER | REGISTRATION | EVENT}",
 		Short: "Show the votes of one voter, and whether they count",
-		Long: `Shows everything that was written about one voter, whether it counts and why, and what counts in the end. Once there is a
-result document, after the close or with --at, it adds the proof that these verdicts are part of that result. VOTER is a voter ID.
-You can also name a registration or an event by the beginning of its ID, or an entry by its place or the beginning of its hash.
+		Long: `Shows every record about one voter, whether it counts and why, and the final outcome. After the close,
+or with --at, it also proves that these verdicts are part of the result document. VOTER is a voter ID, a prefix of a
+registration ID, event ID or entry hash, or an entry's place.
 
-What somebody chose in a secret ballot is never shown. In its place stands the tracker, which the voter's device showed before the
-vote was sent: if it is the same, the vote arrived as it was made. You can also name a vote by its tracker, or by
-the tracking code of 20 characters that the voting page shows.`,
+In a secret ballot it shows the tracker, never the choices. If the tracker matches the one that the voter's device
+showed, the vote arrived unchanged. VOTER can also be a tracker or the 20-character tracking code.`,
 		Example: `  pyvnode election explain 4f1d22 10231
   pyvnode election explain 4f1d22 9b3f0c77a1 --format json`,
 		Args: terminal.Arguments(cobra.ExactArgs(2)),

@@ -32,8 +32,8 @@ func newElectionExportCmd(a *cli.App) *cobra.Command {
 		Short: "Write tables for spreadsheets, or files for other programs",
 		Long: `--tables writes three tables into a directory, each as CSV and as JSON: "results"; "events", with the verdict on each;
 and "participation", which says who took part but not how they voted. Excel opens the CSV files as they are: they are in
-UTF-8 with a byte order mark, and commas separate the cells. An apostrophe is put before a text that a spreadsheet would
-run as a formula.
+UTF-8 with a byte order mark, and commas separate the cells. Cells that look like formulas are
+prefixed with an apostrophe.
 
 --original writes ballots.pydb and voters.pydb for one desk, which the original server's desktop programs read (pyvvote,
 pyvballot, pyvpeople). pyvvote copies parts of them into each vote, where they are public. So voters have a number
@@ -43,8 +43,8 @@ node, "names.csv" says who has which number. Give that file to the people at the
 --as blt writes the counted votes of each ranked question into the current directory, in the BLT format that other counting
 programs read. Candidates without a vote are marked as withdrawn, unless the ballot lets them be elected.
 
---as belenios writes the count of a secret ballot into the current directory, once it is open, as a file that ends in .bel. It has the
-votes, still encrypted, with their proofs. The proofs of the decryption go into a second file, which ends in .proofs.json. The archive
+--as belenios writes two files into the current directory, once a secret ballot's totals are decrypted: a
+.bel archive with the encrypted votes and their proofs, and a .proofs.json file with the proofs of decryption. The archive
 alone does not prove the totals. Check both files with the verifier in docs/design/verifier:
 
   python3 verify.py count FILE.bel --require-proof

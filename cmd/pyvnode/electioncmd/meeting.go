@@ -17,10 +17,10 @@ func newMeetingCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "meeting",
 		Short: "Hold a general meeting: agenda, attendance, and one card for all votes",
-		Long: `A meeting is a ballot whose roll is the membership, so "pyvnode election roll", "reissue", "proxy" and "amend" apply to it. Each item
-is a ballot of the members present, which "pyvnode election tally" and "decide" apply to.
+		Long: `A meeting is a ballot whose roll is the membership, so "pyvnode election roll", "reissue", "proxy" and
+"amend" apply to it. Each item is a ballot of the members present, and works with "pyvnode election tally" and "decide".
 
-MEETING is the beginning of the meeting's ID, or its title. ITEM is a number on the agenda, such as 2 or 2a.`,
+MEETING is the meeting's title or a prefix of its ID. ITEM is an agenda number, such as 2 or 2a.`,
 		Args: terminal.SubcommandOnly,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -100,11 +100,12 @@ func newMeetingConsentCmd(a *cli.App) *cobra.Command {
 	return meetingAct(a, election.ActionConsent, &cobra.Command{
 		Use:   "consent MEETING",
 		Short: "Agree that this node is a trustee of a meeting's secret items",
-		Long: `Lets this node make a key with the other trustees for each secret item, help to decrypt its totals, and destroy its key share, all
-without asking again. Keep the node running during the meeting. The office consents by defining the meeting.
+		Long: `Lets this node generate a key with the other trustees for each secret item, help to decrypt its totals,
+and destroy its key share, all without asking again. Keep the node running during the meeting. The office consents by
+defining the meeting.
 
-Items are decrypted automatically once three votes count. The totals of few votes, or of votes with unequal weights, can show how single
-people voted.`,
+Items are decrypted automatically once three votes count. The totals of few votes, or of votes with unequal weights, can
+reveal individual votes.`,
 		Example: "  pyvnode meeting consent 4f1d22",
 	})
 }
@@ -123,8 +124,9 @@ func newMeetingCheckInCmd(a *cli.App) *cobra.Command {
 	return attendCommand(a, true, &cobra.Command{
 		Use:   "check-in MEETING VOTER …",
 		Short: "Record that members have arrived",
-		Long: `Checks members in, by the voter IDs that "pyvnode election voters" lists. Those whose proxies they hold are then present too. If an item
-is open, they can still vote in it. Members can also check in with their own cards, unless "pyvnode meeting door" is on.`,
+		Long: `Checks members in, by the voter IDs that "pyvnode election voters" lists. Members they represent by
+proxy also count as present. If an item is open, they can still vote in it. Members can also check in with their own
+cards, unless "pyvnode meeting door" is on.`,
 		Example: "  pyvnode meeting check-in 4f1d22 10231 10240",
 	})
 }
@@ -238,7 +240,7 @@ func newMeetingNoteCmd(a *cli.App) *cobra.Command {
 }
 
 func addQuorumFlag(cmd *cobra.Command, c *ballots.Chairing) *cobra.Command {
-	cmd.Flags().BoolVar(&c.WithoutQuorum, "without-quorum", false, "open it although the quorum is missed; the result will say so")
+	cmd.Flags().BoolVar(&c.WithoutQuorum, "without-quorum", false, "open it without a quorum; the result will say so")
 	return cmd
 }
 
@@ -247,8 +249,9 @@ func newMeetingOpenCmd(a *cli.App) *cobra.Command {
 	return addQuorumFlag(chairCommand(a, &c, ballots.ChairOpen, 1, 2, &cobra.Command{
 		Use:   "open MEETING [ITEM]",
 		Short: "Open the next item for voting",
-		Long: `Opens an item, by default the next one. Its roll is the members present; those who arrive before it closes are added. For a secret
-item, the trustees that are online make a new key. A running node prepares the next item ahead. If the command is interrupted, run it again.`,
+		Long: `Opens an item, by default the next one. Its roll is the members present; those who arrive before it
+closes are added. For a secret item, the trustees that are online generate a new key. A running node prepares the next
+item ahead. If the command is interrupted, run it again.`,
 		Example: "  pyvnode meeting open 4f1d22\n  pyvnode meeting open 4f1d22 5",
 	}), &c)
 }
@@ -258,7 +261,8 @@ func newMeetingCloseCmd(a *cli.App) *cobra.Command {
 	cmd := chairCommand(a, &c, ballots.ChairClose, 1, 1, &cobra.Command{
 		Use:   "close MEETING",
 		Short: "Close the open item, and show its result",
-		Long: `Ends the voting for good, and waits up to 20 seconds for the result. A running node finishes by itself, also after a restart.
+		Long: `Permanently ends voting, and waits up to 20 seconds for the result. A running node finishes
+automatically, even after a restart.
 
 A secret item in which fewer than three people voted is decrypted only after "pyvnode election trustee count".`,
 		Example: "  pyvnode meeting close 4f1d22",
@@ -307,7 +311,7 @@ func newMeetingEndCmd(a *cli.App) *cobra.Command {
 	return chairCommand(a, new(ballots.Chairing), ballots.ChairEnd, 1, 1, &cobra.Command{
 		Use:     "end MEETING",
 		Short:   "Close a meeting",
-		Long:    "Closes the meeting for good. No item may be open. Trustees destroy the keys of items that were prepared but never opened.",
+		Long:    "Closes the meeting permanently. No item may be open. Trustees destroy the keys of items that were prepared but never opened.",
 		Example: "  pyvnode meeting end 4f1d22",
 	})
 }

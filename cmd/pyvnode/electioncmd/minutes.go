@@ -28,14 +28,14 @@ func newElectionMinutesCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "minutes {BALLOT | MEETING}",
 		Short: "Write the minutes of an election, to be signed",
-		Long: `Writes the minutes of an election that is over: what was asked, and which majority it took; the roll and the turnout; the
-result of each question, with the rounds in which rankings were counted; objections, and what was not counted and why; and
-which parties signed the result. There is room for the result of a lot, for remarks, and for signatures.
+		Long: `Writes the minutes of a finished election: the questions and required majorities, the roll and turnout,
+the results with any ranked rounds, objections, uncounted votes with reasons, and the parties that signed. Space is left
+for a drawing of lots, remarks and signatures.
 
-The minutes of a meeting have its attendance, every item with its result, and the chair's notes.
+A meeting's minutes have its attendance, every item with its result, and the chair's notes.
 
-The file is HTML that needs no other. Open it in a browser to print it on A4, or in a word processor to add to it. Every
-party makes the same minutes from its own copy of the records.`,
+The file is self-contained HTML. Print it on A4 from a browser, or edit it in a word processor. Every party gets the
+same minutes from its own copy of the ledger.`,
 		Example: `  pyvnode election minutes 4f1d22 --output minutes.html
   pyvnode election minutes "New roof" --language de --output protokoll.html`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

@@ -23,17 +23,17 @@ func newElectionMoveCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "move BALLOT {--from DESK | VOTER …} --to DESK",
 		Short: "Move voters to another desk, or to cards",
-		Long: `Lets voters vote in another way: all of a desk that broke down, or only some. DESK is what a desk is called, its peer ID, or
-"card" for voters with cards. VOTER is a voter ID, the beginning of the ID of a registration, or the ID of the voter's entry in the
-vault. Try it with --dry-run first: it says how many voters are moved, and how many of them have voted.
+		Long: `Moves some or all voters of a desk, for example after it breaks down. DESK is a desk's name, its peer
+ID, or "card". VOTER is a voter ID, a prefix of a registration ID, or a vault entry ID. Use --dry-run first to see how
+many voters would move, and how many of them have voted.
 
-No vote is taken away. A vote that was cast before counts until the voter votes at the new desk, or with the new card. Only votes that a
-broken desk never sent to any other party are missing: if its disk can still be read, export its ledger and import it here. After the
-opening, the result lists the voters who were moved separately.
+An earlier vote counts until the voter votes at the new desk or with the new card. Only votes that a broken desk never
+sent to another party are missing: if its disk is readable, export its ledger and import it here. The result lists
+voters moved after the opening separately.
 
-Voters who get cards need a directory for them, as with "pyvnode election roll". With --cards, voters of a desk get letters that say where
-to vote. The files have everybody who was moved with the same directory; remove them when the voters have them. After an interruption,
-run the same command to continue.`,
+Moving voters to cards requires --cards. For voters moved to a desk, --cards writes letters that say where to vote. The
+files cover everyone moved with that directory; delete them once delivered. Rerun the command to resume after an
+interruption.`,
 		Example: `  pyvnode election move 4f1d22 --from "Town hall" --to "Branch South" --dry-run
   pyvnode election move 4f1d22 --from "Town hall" --to card --cards moved --page https://vote.example.org/
   pyvnode election move 4f1d22 10231 --to "Town hall"`,

@@ -20,15 +20,15 @@ func newElectionProxyCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "proxy BALLOT VOTER {--holder VOTER | --in-person}",
 		Short: "Let one voter vote by proxy for another",
-		Long: `Gives the vote of a voter to another one, who casts it in addition to their own: with the first voter's card, or at that voter's desk. The
-ballot has to allow that ("pyvnode election define --proxies"), and says how many votes one voter may hold for others. Votes cannot be
-passed on. VOTER is a voter ID, the beginning of the ID of a registration, or the ID of the voter's entry in the vault.
+		Long: `Appoints another voter as VOTER's proxy, who votes with VOTER's card or at VOTER's desk, in addition to
+their own vote. The ballot must allow proxies, and limits how many one voter can hold ("pyvnode election define
+--proxies"). A proxy cannot be passed on. VOTER is a voter ID, a prefix of a registration ID, or a vault entry ID.
 
-Before the opening this can be changed as often as necessary, and cards stay valid. After it nobody can hold another vote, but every
-voter can still vote in person (--in-person). A voter with a card gets a new one for that (--output), because somebody else has the old
-one. A vote that the holder has cast counts until the voter votes.
+Before the ballot opens, proxies can be changed freely, and cards stay valid. Afterwards they can only be revoked, with
+--in-person. A card voter then gets a new card (--output), because the proxy has the old one. The proxy's vote counts
+until the voter votes.
 
-In a meeting, a proxy can also be granted after the opening. The holder then gets a new card for it (--output).`,
+In a meeting, a proxy can also be appointed after the opening, and gets a new card (--output).`,
 		Example: `  pyvnode election proxy 4f1d22 10231 --holder 10240
   pyvnode election proxy 4f1d22 10231 --in-person --output card.html`,
 		Args: terminal.Arguments(cobra.ExactArgs(2)),

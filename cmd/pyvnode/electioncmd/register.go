@@ -15,14 +15,15 @@ func newElectionRegisterCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "register BALLOT --commit COMMITMENT {--new-card | --card KEY | --desk PEERID}",
 		Short: "Register a voter",
-		Long: `Registers one voter in a ballot. This node has to be its registrar. The voter ID is public. Only the election office knows
-which person has it: --commit publishes the commitment to that person's entry in the vault, which proves later who it was.
+		Long: `Registers one voter. This node must be the ballot's registrar. The voter ID is public, but only the
+election office knows whose it is. --commit publishes a commitment to the person's vault entry, which can later prove
+their identity.
 
-A voter votes by card or at one desk. --new-card makes a card and prints its code, which is stored nowhere: whoever has the code can
-vote. --card takes the public key of a card that the voter made.
+A voter votes by card or at one desk. --new-card creates a card and prints its code, which is not stored; anyone with
+the code can vote. --card registers the public key of the voter's own card.
 
---replaces gives a registered voter another card or another desk. The voter ID and the weight stay. After the opening this takes no vote
-away: the old vote counts until the new card is used.`,
+--replaces gives a registered voter another card or desk, keeping their voter ID and weight. An earlier vote counts
+until the new card is used.`,
 		Example: `  pyvnode election register 4f1d22 --commit 9f86d081... --new-card
   pyvnode election register 4f1d22 --commit 9f86d081... --desk this --voter 10231 --weight 3
   pyvnode election register 4f1d22 --commit 9f86d081... --new-card --replaces 10231`,

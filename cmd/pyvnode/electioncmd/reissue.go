@@ -23,12 +23,11 @@ func newElectionReissueCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reissue BALLOT VOTER {--output FILE | --own-key KEY}",
 		Short: "Give a voter a new card to replace a lost one",
-		Long: `Gives a voter a new card. The old card cannot vote any more, but a vote that was cast with it counts until the new card is
-used. VOTER is a voter ID, the beginning of the ID of a registration, or the ID of the voter's entry in the vault, which "pyvnode
-vault search" finds by name.
+		Long: `Replaces a voter's card. The old card stops working, but its vote counts until the new card is used.
+VOTER is a voter ID, a prefix of a registration ID, or a vault entry ID from "pyvnode vault search".
 
-The new card is written to a file, to be printed on A4, before it is registered. Its code is stored nowhere else. With --own-key
-the voter uses a card of their own: "pyvnode card" printed the key on the voter's computer, and nobody else ever has the code.`,
+The new card is written to a printable A4 file before it is registered, and its code is stored nowhere else. --own-key
+instead registers a key that the voter created with "pyvnode card", so nobody else ever sees the code.`,
 		Example: `  pyvnode election reissue 4f1d22 6f1c0c1e-0d5c-4b67-9d0e-0c1f2a3b4c5d --output card.html
   pyvnode election reissue 4f1d22 10231 --own-key 9f86d081…`,
 		Args: terminal.Arguments(cobra.ExactArgs(2)),

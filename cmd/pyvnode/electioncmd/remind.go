@@ -17,14 +17,14 @@ func newElectionRemindCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "remind BALLOT --output DIR",
 		Short: "Write reminders to those who have not voted yet",
-		Long: `Writes reminders to the voters who can vote and have not, with their names and addresses from the vault, each in the voter's
-language. They say until when and where to vote. They have no code of a card: whoever lost it needs a new one (pyvnode election reissue).
+		Long: `Writes a reminder for each eligible voter who has not voted, in their language, with their name and
+address from the vault. It gives the deadline and where to vote, but no card code; replace lost cards with "pyvnode
+election reissue".
 
-reminders.csv is for a mail merge. It has a line for each voter, with the address and a finished text, in columns that Word,
-LibreOffice and Thunderbird's add-on Mail Merge understand: write {{Greeting}} and {{Text}} in the message, for example.
-letters.html prints a letter on each A4 page for those who have no e-mail address.
+reminders.csv has one row per voter, for a mail merge in Word, LibreOffice or Thunderbird's Mail Merge add-on. Use
+fields such as {{Greeting}} and {{Text}}. letters.html has an A4 letter for each voter without an email address.
 
-Send them soon: some people will vote in the meantime. Then remove the directory. It names people who have not voted.`,
+Send the reminders before they go out of date. Then delete the directory, because it names people who have not voted.`,
 		Example: `  pyvnode election remind 4f1d22 --output reminders`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

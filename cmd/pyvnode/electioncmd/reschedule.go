@@ -16,13 +16,13 @@ func newElectionRescheduleCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reschedule BALLOT [TIME]",
 		Short: "Move the planned end of a ballot",
-		Long: `Moves the planned end of a ballot, also while people vote. Everybody can see the old time, the new one, and when it was moved.
+		Long: `Changes a ballot's planned end, even during voting. The old time, the new time and the time of the
+change are public.
 
-The planned end is what voters are told. Voting goes on until the end is announced with "pyvnode election closing", unless the ballot
-closes by itself: with --autoclose this node announces the end at that time, waits for the others, and closes the ballot. If it is off
-then, it does so as soon as it runs. --autoclose=false leaves it to you again.
+Voting continues past the planned end until you run "pyvnode election closing". With --autoclose, this node ends voting
+and closes the ballot at that time or, if it is stopped, when it next starts. --autoclose=false turns that off.
 
-A new end, and any automatic one, must be in the future.`,
+A new or automatic end must be in the future.`,
 		Example: `  pyvnode election reschedule 4f1d22 "2026-12-01 21:00"
   pyvnode election reschedule 4f1d22 2026-12-01T21:00:00+01:00 --autoclose
   pyvnode election reschedule 4f1d22 --autoclose=false`,

@@ -22,11 +22,11 @@ func newElectionResultCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "result BALLOT",
 		Short: "Write the result document, or sign it",
-		Long: `Writes the result document of a ballot, in JSON (RFC 8785). Every node that has the close writes exactly the same bytes.
-Before the close there is no result, but --at counts what an entry has in its past. A secret ballot has no result before its count is open.
+		Long: `Writes a closed ballot's result document as canonical JSON (RFC 8785), which is identical on every node.
+Before the close, --at gives the result as of an entry. A secret ballot has no result until its totals are decrypted.
 
-With --sign, an officer on the node of a cosigner states that this node came to the same result. When enough cosigners
-have done so, there is a certificate (pyvnode election certificate).`,
+With --sign, an officer on a cosigner's node attests that it computed this result. Once enough cosigners have signed,
+"pyvnode election certificate" writes the certificate.`,
 		Example: `  pyvnode election result 4f1d22 --output result.json
   pyvnode election result 4f1d22 --sign`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

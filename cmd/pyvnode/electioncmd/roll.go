@@ -134,29 +134,27 @@ func newElectionRollCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "roll FILE --ballot BALLOT --cards DIR",
 		Short: "Register all voters of a list, and make their cards",
-		Long: `Registers the voters of a list from a spreadsheet (CSV, XLSX or ODS) in a ballot of which this node is the registrar.
-The list has headings, such as name, date of birth, number, address, e-mail, weight and card; "pyvnode election roll
---columns" lists all that are known. Every row is checked before anything is written, and errors and doubts are listed
-by line. Try it with --dry-run first: it shows how the list is understood, and asks for your agreement where needed,
-such as to two people in one row. With --members, it registers the list that "pyvnode members" keeps instead of a file.
+		Long: `Registers voters from a spreadsheet (CSV, XLSX or ODS) or, with --members, from the member list. This
+node must be the ballot's registrar. --columns lists the known headings, such as name, date of birth, number, address,
+e-mail, weight and card. Every row is checked before anything is written, and problems are listed by line. Use --dry-run
+first: it shows how the list is read, and any cases that need --agree, such as two people in one row.
 
-The voters' personal data goes into the vault of this node, never into the ledger. The column "card" says who gets a
-card and who votes at which desk; name a desk by its party, by its peer ID, or as --name says. Without that column all
-get cards if the ballot has no desks; otherwise --otherwise applies to all. The public key of a card that a voter made
-with "pyvnode card" is kept (column "key"). The column "language" says in which language a voter gets
-the letter, and the page that it leads to; --language applies to the others. In a ballot with proxies, the column "proxy" has the name or
-number of who votes for a voter.
+Personal data goes into this node's vault, never into the ledger. These columns control voting:
 
-In public each voter is a voter ID, with the vote beside it for ever. A column of such IDs is published only after you
-agree (--agree), or if you name it: --map "Voter ID=uuid". With --map "Voter ID=ignore", or without such a column, the
-IDs are random.
+  card      a card, or a desk by its party, peer ID or --name. Without this column, everyone gets a card if the ballot has no desks, and otherwise --otherwise applies
+  key       the public key of a card that the voter created with "pyvnode card"
+  language  the language of the voter's letter and voting page (default: --language)
+  proxy     the name or number of the voter's proxy, if the ballot allows proxies
 
-Cards go into a directory that only you can read: cards.csv is for a mail merge, and sheets-001.html and so on print one
-card or letter on each page. Only these files have the codes, and anyone who reads them can vote for all. Remove them
-when the voters have their cards.
+Voter IDs are permanently public beside the votes, and are random by default. A column of IDs is published only with
+--agree or --map "Voter ID=uuid"; --map "Voter ID=ignore" skips it.
 
-After an interruption, such as Ctrl-C or a power cut, run the same command to continue. Nobody is registered twice, and
-no card is lost. You can use a longer list later: voters who are already on the roll stay as they are.`,
+Cards are written to a directory that only you can read: cards.csv for a mail merge, and sheets-001.html onwards with
+one card or letter per page. Only these files hold the codes, and anyone who reads them can vote as any voter. Delete
+them once the cards are delivered.
+
+Rerun the command to resume after an interruption, or to add voters from a longer list. Existing voters and cards are
+unchanged.`,
 		Example: `  pyvnode election roll members.csv --ballot 4f1d22 --dry-run
   pyvnode election roll members.csv --ballot 4f1d22 --cards cards --page https://vote.example.org/
   pyvnode election roll members.csv --ballot 4f1d22 --cards cards --name "Town hall=12D3KooW…" --map "Wo=card"`,

@@ -18,8 +18,8 @@ import (
 
 func newElectionStatusCmd(a *cli.App) *cobra.Command {
 	return newBallotQuestion(a, "status", "Show the state of a ballot, and who has to act next",
-		`Shows a ballot: its questions and rules, its desks, the roll, the turnout and the progress, and who has to do what next,
-and since when.`,
+		`Shows a ballot's questions, rules, desks, roll, turnout and progress. It also lists pending steps, with
+the party responsible and how long each has waited.`,
 		`  pyvnode election status 4f1d22
   pyvnode election status "New roof" --in all.entries`,
 		func(cmd *cobra.Command, e ballots.Elections, q ballots.BallotQuestion, p problem.Progress) (func(io.Writer) error, error) {

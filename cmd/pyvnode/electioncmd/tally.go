@@ -21,16 +21,14 @@ import (
 
 func newElectionTallyCmd(a *cli.App) *cobra.Command {
 	return newBallotQuestion(a, "tally", "Count a ballot",
-		`Counts a ballot: for each question what every option got, and who voted. Until the ballot is closed, and the close is
-confirmed, the count is provisional: it covers what this node has now. --at counts the past of one entry, which is the
-same for everybody who has it.
+		`Shows the votes for each option, and the turnout. The count is provisional, and covers only this node's
+entries, until the ballot's close is confirmed. --at counts as of one entry, which gives the same result on every node.
 
-Of a secret ballot there is only the turnout until its trustees have opened the count, after the close.
+A secret ballot shows only its turnout until it is closed and the trustees have decrypted the totals.
 
-The tally shows the outcome. It can differ from the result document: options without a vote are left out if the ballot
-says so, a ranked count passes ties that cannot change the winners, and "pyvnode election decide" settles the others. "The
-outcome depends" says that voters who were registered late, replaced or contested could have turned it; the
-statutes decide then, not this program.`,
+The outcome can differ from the result document: it omits options without a vote if the ballot requires that, skips
+ranked ties that cannot change the winners, and applies "pyvnode election decide". "The outcome depends" means that
+late, replaced or contested voters could have changed it. Your statutes then decide.`,
 		`  pyvnode election tally 4f1d22
   pyvnode election tally 4f1d22 --in all.entries --genesis genesis.json`,
 		func(cmd *cobra.Command, e ballots.Elections, q ballots.BallotQuestion, p problem.Progress) (func(io.Writer) error, error) {

@@ -23,9 +23,16 @@ func newElectionTrusteeCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trustee",
 		Short: "Act as a trustee of a secret ballot",
-		Long:  "The trustees of a secret ballot generate its key together (distributed key generation), and together open the count.\nTheir nodes decrypt only the totals. Fewer trustees than the threshold can decrypt nothing, but that many could conspire\nto read every vote.\n\nThe officer of each trustee accepts once, before cards are printed. The nodes do the rest automatically, in any order.\n\"pyvnode election status\" shows whom they are waiting for.\n\nIn a one-party network this node is the sole trustee. Defining the ballot accepts the role, and the node destroys the key\nafter the count.",
-		Args:  terminal.SubcommandOnly,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		Long: `The trustees of a secret ballot jointly generate its key (distributed key generation) and decrypt only
+its totals. Fewer trustees than the threshold can decrypt nothing, but that many could conspire to read every vote.
+
+Each trustee's officer accepts once, before cards are printed. The nodes do the rest automatically, in any order.
+"pyvnode election status" shows whom they are waiting for.
+
+In a one-party network this node is the sole trustee. Defining the ballot accepts the role, and the node destroys the
+key after the count.`,
+		Args: terminal.SubcommandOnly,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(newTrusteeAcceptCmd(a), newTrusteeCountCmd(a), newTrusteeShareCmd(a), newTrusteeSaveCmd(a), newTrusteeRestoreCmd(a), newTrusteeForgetCmd(a))
 	return cmd
@@ -36,11 +43,11 @@ func newTrusteeAcceptCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "accept BALLOT",
 		Short: "Accept the role of trustee in a ballot",
-		Long: `Makes this node a trustee of a secret ballot. It draws a secret, and makes the key of the ballot with the nodes of the other trustees
-as soon as all have accepted. After the close it opens the count with them.
+		Long: `Makes this node a trustee of a secret ballot, and generates its secret. Once all trustees have accepted,
+their nodes generate the ballot's key. After the close, they decrypt the totals.
 
-The secret is in the data directory, and in no backup. Save it with "pyvnode election trustee save": without it, this node cannot
-help to open the count if its disk is lost.`,
+The secret is in the data directory, and is never backed up. Save it with "pyvnode election trustee save", or this node
+cannot help to decrypt if its disk is lost.`,
 		Example: "  pyvnode election trustee accept 4f1d22",
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -58,15 +65,16 @@ func newTrusteeCountCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "count BALLOT",
 		Short: "Agree to decrypt the totals of a ballot",
-		Long: `Says that this trustee is ready to open the count. Once enough trustees are ready to open the same count, their nodes open it.
+		Long: `Agrees to decrypt a ballot's totals. The trustees' nodes decrypt them once enough have agreed on the
+same count. A trustee never decrypts a second count of a ballot.
 
-A trustee's node decides that by itself when the close is confirmed. It waits for its officer if the totals could show how single
-people voted: fewer than ten people voted, fewer than ten voted with some weight, or voting ended more than a minute before the
-planned end while at least half of the voters had not voted. A trustee never helps to open a second count of a ballot.
+A node normally agrees automatically when the close is confirmed. It waits for this command if the totals could reveal
+individual votes: fewer than ten people voted, fewer than ten voted with a particular weight, or voting ended more than
+a minute early while at least half of the voters had not voted.
 
-If the registrar will never close the ballot, officers agree on one entry, and each names it with --at. The announcement of the end,
-and the views of enough cosigners, must be in its past. If the end was never announced, add --registrar-lost. Once enough trustees
-have done so, nodes refuse further votes, and votes after that entry do not count.`,
+If the registrar will never close the ballot, the officers choose one entry, and each gives it with --at. It must follow
+the announcement of the end and the reports of enough cosigners. If the end was never announced, add --registrar-lost.
+Once enough trustees have done so, nodes reject further votes, and votes after that entry do not count.`,
 		Example: `  pyvnode election trustee count 4f1d22
   pyvnode election trustee count 4f1d22 --at 9c01…`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -74,7 +82,7 @@ have done so, nodes refuse further votes, and votes after that entry do not coun
 			return runAction(a, cmd, &w, ballots.Act{Action: election.ActionCountSum, Ballot: args[0], At: at, RegistrarLost: registrarLost})
 		},
 	}
-	cmd.Flags().StringVar(&at, "at", "", "without a close: open the votes up to this entry, named by its place (ORIGIN/SEQ) or the beginning of its hash")
+	cmd.Flags().StringVar(&at, "at", "", "without a close: decrypt the totals as of this entry, given as ORIGIN/SEQ or a hash prefix")
 	cmd.Flags().BoolVar(&registrarLost, "registrar-lost", false, "with --at: the registrar will never announce the end; this ends the voting")
 	w.AddFlags(cmd.Flags())
 	return cmd
@@ -84,8 +92,9 @@ func newTrusteeShareCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "share BALLOT",
 		Short: "Print a trustee's partial decryption, for another party to store",
-		Long: `Prints this trustee's part of the count as a record that any other party can store, with "pyvnode put --file". A trustee's node stores it
-by itself. This is for a trustee whose log is frozen, and who is needed to open the count. The part is no secret.`,
+		Long: `Prints this trustee's partial decryption, which is not secret, as a record that any other party can
+store with "pyvnode put --file". This is needed only if the trustee's log is frozen, so that its node cannot publish the
+record.`,
 		Example: `  pyvnode election trustee share 4f1d22 > part.json
   pyvnode put --file part.json`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
@@ -163,10 +172,10 @@ func newTrusteeSaveCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "save BALLOT FILE",
 		Short: "Save a trustee's secret to a safe place",
-		Long: `Writes this trustee's secret of a ballot to FILE, which must not exist yet. Keep it where nobody else gets at it, such as on a USB
-stick in a safe: whoever has the secrets of enough trustees can read every vote. Destroy it when the count is final.
+		Long: `Writes this trustee's secret for a ballot to FILE, which must not exist. Keep it secure, for example on
+a USB stick in a safe: anyone with enough trustees' secrets can read every vote. Destroy it when the count is final.
 
-No backup of the node has the secret. "pyvnode election trustee restore" gives it back to the node.`,
+Backups do not include the secret. Load it again with "pyvnode election trustee restore".`,
 		Example: "  pyvnode election trustee save 4f1d22 /media/stick/board.json",
 		Args:    terminal.Arguments(cobra.ExactArgs(2)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -204,8 +213,8 @@ func newTrusteeRestoreCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "restore BALLOT FILE",
 		Short: "Restore a trustee's secret from a saved copy",
-		Long: `Takes this trustee's secret of a ballot from FILE, as "pyvnode election trustee save" wrote it. A node that was restored from a backup,
-or replaced, needs that before it can go on as a trustee. It finds out from the ledger what it has done, and goes on a few seconds later.
+		Long: `Loads this trustee's secret from a FILE written by "pyvnode election trustee save". A restored or
+replaced node needs it to act as a trustee. The node recovers its progress from the ledger and resumes within seconds.
 
 If the totals are unproved, a running node uses the secret to publish its proof. A sole trustee then destroys it again.`,
 		Example: "  pyvnode election trustee restore 4f1d22 /media/stick/board.json",
@@ -233,9 +242,9 @@ func newTrusteeForgetCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "forget BALLOT",
 		Short: "Destroy a trustee's secret when the count is final",
-		Long: `Destroys this trustee's secret of a ballot, once the count is final, or when the ballot will never have a key. The file is overwritten
-before it is removed. Disks that write elsewhere (SSDs, file system snapshots) may keep the old bytes for a while. Destroy the copies
-that you saved as well: whoever gets the secrets of enough trustees can read every vote, even years later.`,
+		Long: `Overwrites and deletes this trustee's secret, once the count is final or the ballot can never get a key.
+SSDs and file system snapshots may retain the old bytes for a while. Destroy your saved copies too: anyone with enough
+trustees' secrets can read every vote, even years later.`,
 		Example: "  pyvnode election trustee forget 4f1d22",
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -254,7 +263,7 @@ that you saved as well: whoever gets the secrets of enough trustees can read eve
 			return printSecret(a, done, "destroyed here; destroy the copies that were saved as well")
 		},
 	}
-	cmd.Flags().BoolVar(&unopened, "unopened", false, "destroy it although the count is not final: this trustee can then never help to open it")
+	cmd.Flags().BoolVar(&unopened, "unopened", false, "destroy it before the count is final; this trustee can then never help to decrypt")
 	return cmd
 }
 

@@ -56,31 +56,30 @@ func newVoteCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "vote [CARD] [--choice QUESTION=OPTION[,OPTION …] … | --blank | --uncast | --withdraw | --challenge[=TEXT] | --status | --check-in | --leave]",
 		Short: "Vote by card at any node",
-		Long: `Votes with the code of a card, from any machine: you need no data directory, only the address of a node. CARD is a file
-with the card's text or its code, or - for standard input; without it, the code is asked for and not shown. A code is
-never an argument, which others on this machine could see.
+		Long: `Votes with a card from any machine. It needs a node's address, but no data directory. CARD is a file
+with the card's text or code, or - for standard input. Without CARD, it prompts for the code without showing it. The
+code is never an argument, which other users could see.
 
-The network, the ballot and the nodes come from the card's text, or from --network, --ballot and --node. The program
-checks what the node says: that the network is the one on the card, that the ballot is the registrar's, and that the
-registration names the card. If the card does not name its network, compare what is shown with what is printed on it.
+The network, ballot and nodes come from the card's text, or from --network, --ballot and --node. The command verifies
+that the network matches the card, that the registrar defined the ballot, and that the card is registered. If the text
+names no network, compare the one shown with the printed card.
 
-The questions are asked one after the other, unless you give --choice or --blank; a question that you leave out stays
-blank. The command then shows exactly what it will sign, asks, signs it and sends it. A new vote replaces the previous
-one, --uncast takes the vote back, and --withdraw ends the registration for good. --challenge says in public: this is
-not what I did. It changes no count.
+It asks each question, unless you give --choice or --blank; omitted questions stay blank. It then shows the vote, and
+signs and sends it once you confirm. A new vote replaces the previous one. --uncast retracts the vote, and --withdraw
+permanently ends the registration. --challenge publicly disputes the recorded vote, without changing the count.
 
-The card of a meeting votes in its current item. --check-in says that you are present, and --leave that you have left.
+In a meeting, the card votes on the current item. --check-in and --leave record your attendance.
 
-Sending the same vote again does not vote twice, but shows the state of the first vote. A vote is safe when it, its
-registration and the opening are confirmed, and the count accepts it. --wait safe waits for that; if the time is up
-first, the vote is still recorded, and the exit code is 8.
+Resending the same vote only shows its state. A vote is safe once it, its registration and the ballot's opening are
+confirmed, and the count accepts it. --wait safe waits for that. On a timeout the vote is still recorded, and the exit
+code is 8.
 
-In a secret ballot the vote is encrypted here, and the program prints its tracker: with it you find your vote again, at
-every party. Nobody can see that you vote the same again, so that is a new vote; --status shows the state of the last
-one. To check that the program encrypts what you choose, answer "check" when it asks whether to send the vote. Then it
-writes to a file what is in the vote, and never sends it; "pyvnode election check-sealed", or the page "Test a
-device" of another party, says whether the file fits the tracker. --check does the same without asking, but tells the
-program beforehand that it is checked.`,
+In a secret ballot the vote is encrypted locally, and you get a tracker to find it at any party. Repeating the same
+choice casts a new vote, so use --status to see the last one.
+
+To audit the encryption, answer "check" when asked to send. The vote's contents are then written to a file, and the vote
+is never sent. Verify the file against the tracker with "pyvnode election check-sealed" or another party's "Test a
+device" page. --check does the same without asking, but is weaker, because the program knows of the audit in advance.`,
 		Example: `  pyvnode vote card.txt
   pyvnode vote - --choice chair=ana --choice fee=yes --yes --wait safe < card.txt
   pyvnode vote --ballot 4f1d22…(64 digits) --node /dns4/node.example/tcp/4711/p2p/12D3KooW…`,
@@ -99,7 +98,7 @@ program beforehand that it is checked.`,
 	flags.StringArrayVar(&v.choices, "choice", nil, "your choice in a question, by IDs or exact labels; repeat for more questions")
 	flags.BoolVar(&v.blank, "blank", false, "choose nothing in any question")
 	flags.BoolVar(&v.uncast, "uncast", false, "take the vote back")
-	flags.BoolVar(&v.withdraw, "withdraw", false, "end the registration and its vote, for good")
+	flags.BoolVar(&v.withdraw, "withdraw", false, "end the registration and its vote, permanently")
 	flags.StringVar(&v.challenge, "challenge", "", "publicly dispute the recorded vote, optionally with your own text")
 	flags.Lookup("challenge").NoOptDefVal = "this is not what I did"
 	flags.BoolVar(&v.checkIn, "check-in", false, "in a meeting: say that you are present")

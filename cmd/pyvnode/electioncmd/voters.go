@@ -24,14 +24,11 @@ func newElectionVotersCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "voters BALLOT",
 		Short: "List the voters of a ballot, and who has not voted yet",
-		Long: `Lists the voters of a ballot with their names from the vault, sorted by name: how each of them
-votes, and whether they have voted. --not-voted lists only those who can still vote and have not, so that you can remind
-them. --desk lists the voters of one desk. All records that this node has are considered, confirmed or not.
+		Long: `Lists a ballot's voters by name, with their card or desk and whether they have voted. Names come from
+the vault, and unconfirmed records are included. --query-file filters the list like "pyvnode vault search".
 
---query-file lists only the people whom "pyvnode vault search" would find for the text in that file.
-
-The list is private: whoever has it can look up how each of these people voted. --ids leaves out the names, and needs no
-vault. --output writes a table for a spreadsheet, with telephone numbers and e-mail addresses.`,
+Keep the list private: it lets anyone look up these people's votes. --ids omits names, and needs no vault. --output
+writes a spreadsheet that includes phone numbers and email addresses.`,
 		Example: `  pyvnode election voters 4f1d22 --not-voted
   pyvnode election voters 4f1d22 --desk "Town hall" --name "Town hall=12D3KooW…"
   pyvnode election voters 4f1d22 --not-voted --output to-call.csv`,
@@ -69,9 +66,9 @@ vault. --output writes a table for a spreadsheet, with telephone numbers and e-m
 			})
 		},
 	}
-	cmd.Flags().BoolVar(&of.NotVoted, "not-voted", false, "only those who can vote and have no vote that counts")
-	cmd.Flags().StringVar(&of.Desk, "desk", "", "only those of this desk, by its name or peer ID; card for those with a card")
-	cmd.Flags().StringVar(&query, "query-file", "", "read a name, telephone number, e-mail address or number to look for from this file; - is standard input")
+	cmd.Flags().BoolVar(&of.NotVoted, "not-voted", false, "only eligible voters without a counted vote")
+	cmd.Flags().StringVar(&of.Desk, "desk", "", "only voters at this desk, given by name or peer ID, or card for card voters")
+	cmd.Flags().StringVar(&query, "query-file", "", "read a name, phone number, email address or number to look for from this file; - is standard input")
 	cmd.Flags().BoolVar(&anonymous, "ids", false, "leave out names")
 	cmd.Flags().StringVar(&output, "output", "", "write the list to this file as CSV; an existing one is replaced")
 	r.addFlags(cmd.Flags())

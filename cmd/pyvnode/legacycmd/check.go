@@ -22,19 +22,15 @@ func newCheckCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check DATAROOT",
 		Short: "Check a data directory of the original server, changing nothing",
-		Long: `Reads a whole data directory of the original server (which uses ~/pyvserver by default) and checks every chain: the
-format of its file and records, the indexes beside it, and the header, hash, proof of work and link of each record. It
-also checks the users, the site's ID, the key pairs, the list of servers to replicate to and the users' files.
+		Long: `Checks a PyvServer data directory (usually ~/pyvserver): each chain's file format and indexes, and each
+record's header, hash, proof of work and link. It also checks the users, site ID, key pairs, replication hosts and
+users' files. Stop the server first, because writes in progress look like damage.
 
-Every finding is printed as soon as it is made, with the file, the position in it and, if known, the record's header;
-then what import does not take and why ("not taken", which is not a finding), and what the directory contains. The exit
-code is 4 when there is a finding. Deleted records, and those replaced by a newer one with the same header, are counted
-but are not findings. The original server does not show them either.
+Each finding shows the file, the position and, if known, the record's header. At most 1,000 per file and 10,000 in total
+are printed; the rest are counted. The exit code is 4 if there are any. A damaged record is never treated as intact.
 
-At most 1,000 findings per file and 10,000 in all are printed; the number of others is shown at the end.
-
-A damaged record is never taken for a whole one. Stop the original server first: what it writes meanwhile looks like
-damage.`,
+The report ends with the items that an import would skip ("not taken") and a summary of the contents. These items are
+not findings. Nor are deleted or superseded records, which are only counted; the original server hides them too.`,
 		Example: `  pyvnode legacy check ~/pyvserver
   pyvnode --format json legacy check /srv/pyvserver`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

@@ -40,11 +40,11 @@ func newClientCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "client HOST:PORT [COMMAND ARG…]",
 		Short: "Talk to an original server, or to a node as its clients do",
-		Long: `Connects to a server of the original protocol, starts a session, logs in if --user is given, and sends one command.
-Without a command it asks for one after the other, with history and completion, until quit or Ctrl-D. From a file or pipe
-it reads one command per line, and stops at the first that fails.
+		Long: `Connects to a server of the original protocol, starts a session, logs in if --user is given, and sends
+one command. Without a command it starts a shell with history and completion; leave it with quit or Ctrl-D. From a file
+or pipe it reads one command per line, and stops at the first that fails.
 
-"help" lists the server's commands, "help COMMAND" explains one. These run on this side:
+"help" lists the server's commands, "help COMMAND" explains one. These commands run in the client:
 
   put FILE [AS]      upload a file
   get NAME [TO]      download a file; TO must not exist yet, - is standard output
@@ -52,8 +52,8 @@ it reads one command per line, and stops at the first that fails.
   rget KIND HEADER…  print records as put and import read them; rabs KIND POSITION… likewise
   qr FILE            save the image of the second factor's secret
 
-Passwords and codes are never arguments: leave them out, and they are asked for, or read from standard input, one per
-line. They are sent only in sessions. A session's encryption is weak; use it on this machine or through a tunnel.`,
+Passwords and codes are read from a prompt or from standard input, one per line, never from arguments. They are sent
+only in sessions. A session's encryption is weak; use it on this machine or through a tunnel.`,
 		Example: `  pyvnode legacy client localhost:6666
   pyvnode legacy client localhost:6666 --user anna --password-file anna.txt ls
   pyvnode legacy client localhost:6666 --user anna rput vote votes.ndjson

@@ -27,19 +27,17 @@ func newExportCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export DIRECTORY",
 		Short: "Write a data directory for the original server",
-		Long: `Writes a new data directory for the original server: all records that this node stores, of every kind, in the order of
-their arrival here, with their indexes; the site's ID, key pairs, replication hosts and users' files; and the users
-whose passwords the original server can check, which are those that were imported and have not logged in since. Other
-users are left out, counted and named. The directory appears whole or not at all; its name must be unused, or that of an
-empty directory.
+		Long: `Writes a PyvServer data directory with all of this node's records in arrival order, their indexes, the
+site ID, key pairs, replication hosts and users' files. It includes only users who were imported and have not logged in
+since, because PyvServer cannot check newer password hashes; the others are listed. The directory is written atomically,
+and must be empty or not exist.
 
-The original server lets its first client create the first user only if there is none. So with users but no
-administrator, nobody could ever administer it. That is refused before anything is written: --admin creates an
-administrator there, with a password that is asked for or read from a file; --administrators-only leaves out all other
-users, and if no administrator is left, the first client creates one (uini).
+An export with users but no administrator is rejected, because nobody could administer it. --admin creates an
+administrator, with a password from a prompt or a file. --administrators-only omits all other users; if none remains,
+the first client creates one with uini.
 
-Use the result with: pyvserv -r /ABSOLUTE/DIRECTORY. Text outside code page 437, which the original server refuses, is
-exported unchanged.`,
+Serve the result with "pyvserv -r /ABSOLUTE/DIRECTORY". Text outside code page 437, which PyvServer rejects, is exported
+unchanged.`,
 		Example: `  pyvnode legacy export /srv/pyvserver
   pyvnode legacy export --admin admin --password-file admin.txt /srv/pyvserver`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

@@ -36,26 +36,22 @@ func newImportCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import DATAROOT",
 		Short: "Import a data directory of the original server",
-		Long: `Imports a whole data directory of the original server, without changing it: the records of every kind go into this
-node's own log, as with "pyvnode put"; users with their passwords, the site's ID, key pairs, replication hosts and the
-users' files go into this node's own directories. Passwords are hashed again when their users next log in.
+		Long: `Imports a PyvServer data directory without changing it. Records go into this node's log, as with
+"pyvnode put". Users, passwords, the site ID, key pairs, replication hosts and users' files go into its data directory.
+Passwords are rehashed at the next login.
 
-Nothing here is replaced: what exists already counts as duplicate, and what conflicts with something here is left out
-and named. So you can interrupt and repeat the import. Records of kinds that the genesis document names private are
-never published; they are set aside in ` + original.SetAsideDir + `/KIND.pydb under the directory for original clients.
+Nothing is overwritten, so you can interrupt and repeat the import: existing items count as duplicates, and conflicting
+ones are skipped and listed. Records of the network's private kinds are never published. They are set aside in ` + original.SetAsideDir + `/KIND.pydb under the directory for original clients.
 
-Votes that contain birth dates or names of their voters are refused unless you give --personal: what is stored here is
-public for ever.
+Votes that contain voters' names or birth dates are rejected unless you give --personal, because the ledger is
+permanently public. Ballots in ballots.pydb become records of kind "ballot". voters.pydb is always set aside.
 
-Of the files of the original server's desktop programs, ballots (ballots.pydb) become records of kind "ballot", and
-voters (voters.pydb) are set aside, whatever the genesis document says.
+Each skipped item is listed with its position, the reason and, if known, its header, followed by a summary. At most
+1,000 per file and 10,000 in total are printed; the rest are counted. The exit code is 4 if records are damaged or
+rejected.
 
-Whatever is not imported is printed with its place, the reason and, if known, the record's header; then a summary. At
-most 1,000 lines per file and 10,000 in all are printed, with the number of others. The exit code is 4 when records are
-damaged or refused.
-
-Stop the original server first. If a node runs on the data directory, records go through it; it keeps its site ID and
-its hosts, and uses new key pairs after a restart.`,
+Stop the original server first. If this node is running, records go through it; it keeps its site ID and hosts, and uses
+new key pairs after a restart.`,
 		Example: `  pyvnode legacy import ~/pyvserver
   pyvnode legacy import --only vote,ballot /srv/pyvserver`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

@@ -36,8 +36,8 @@ func newReplicationCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "replication",
 		Short: "Show replication between the running node and original servers",
-		Long: `Lists the original servers that administrators named (ihost add), with the state of the node's records there: SENT, HELD
-by the server already, BEHIND (not offered yet), REFUSED (offered again later, for four days) and given up. TAKEN are
+		Long: `Lists the original servers added with "ihost add". For each, it counts this node's records as SENT, HELD
+(already on the server), BEHIND (not offered yet), REFUSED (offered again later, for four days) and given up. TAKEN are
 records that the node fetched from the server.
 
 STATE is good, new, unreachable, login (the server rejects the node's login), production (it requires a second factor,
@@ -82,13 +82,12 @@ func newKeygenCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "keygen",
 		Short: "Make key pairs for sessions with clients of the original server",
-		Long: fmt.Sprintf(`Makes key pairs for the sessions of the original protocol and adds them to the existing ones. A client that asks for a
-key gets a random one of them, and encrypts its session key with it. A node without any makes one itself; a running node
-uses new ones after a restart.
+		Long: fmt.Sprintf(`Adds key pairs for sessions of the original protocol. Each client gets one at random, and encrypts its
+session key with it. A node without keys generates one; a running node uses new keys after a restart.
 
-The files are keys/ID.pub and private/ID.pem, in the original server's format, at most %d pairs.
+The files are keys/ID.pub and private/ID.pem, in the original server's format. The limit is %d pairs.
 
-What they protect is weak, whatever their size: they exist because the original server's clients support nothing better.`, dataroot.MaxKeys),
+Session encryption is weak at any key size, but the original clients support nothing better.`, dataroot.MaxKeys),
 		Example: `  pyvnode legacy keygen
   pyvnode legacy keygen --count 10 --bits 384`,
 		Args: terminal.Arguments(cobra.NoArgs),

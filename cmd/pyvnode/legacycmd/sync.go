@@ -39,24 +39,21 @@ func newSyncCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sync SOURCE TARGET",
 		Short: "Copy the records that another server lacks",
-		Long: `Goes through the records of the source and stores those that the target lacks there: "I have, you have". Either is an
-original server or a node, as HOST:PORT. You can interrupt and repeat it; what the target has already counts as held.
-Records are identified by their headers.
+		Long: `Copies the source's records that the target lacks, comparing them by header. Each side is an original
+server or a node, as HOST:PORT. You can interrupt and repeat the command; records already on the target count as held.
 
-It looks at every record, in one of two ways, and says which. By time, it lists headers in windows as short as
-necessary, and reads only what is missing. If this finds fewer records than the source says it has, because too many
-have the same time or headers have none, it then goes by position. By position, it reads all records of both sides,
-which takes original servers far less time but transfers more.
+It reports which of two methods it used. By time, it lists headers in time windows and reads only missing records. If
+that finds too few, because timestamps are missing or too many are equal, it falls back to position. By position, it
+reads all records on both sides, which is much faster for original servers but transfers more data.
 
-Everything that is not copied is printed with the reason; with --dry-run, everything that would be copied. The exit code
-is 4 when the target refuses a record, or has a different one with the same header, or when the source cannot supply
-one.
+Skipped records are listed with the reason; --dry-run lists those that would be copied. The exit code is 4 if the target
+rejects a record or has a different one with the same header, or if the source cannot supply one.
 
-Servers do not list their kinds: without --kind, it copies ` + strings.Join(syncKinds, ", ") + `. Name others, such as voter; kinds that a target node keeps private are not copied to it.
+Servers do not list their kinds, so without --kind it copies ` + strings.Join(syncKinds, ", ") + `. Name any others, such as voter. A target node's private kinds are not copied.
 
-A record arrives with a Replicated count one higher than at the source, and is copied however high that is.
+Copying increments a record's Replicated count, and applies no limit to it.
 
-Passwords and codes are never arguments: leave them out, and they are asked for.`,
+Passwords and codes are prompted for, never given as arguments.`,
 		Example: `  pyvnode legacy sync --source-user admin --target-user anna old.example:6666 localhost:6666
   pyvnode legacy sync --source-user admin --source-password-file admin.txt \
       --target-user anna --target-password-file anna.txt --kind vote --from 2026-11-01 --dry-run old.example:6666 localhost:6666`,

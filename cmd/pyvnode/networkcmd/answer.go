@@ -16,10 +16,11 @@ func newNetworkAnswerCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "answer INVITATION",
 		Short: "Answer an invitation to become a party, or to replace your key",
-		Long: `Answers an invitation, given as text or as a file, from the running node. A new party answers from a node that has
-stored nothing yet, or that already reads the network. A party answers with its next key, which is created if necessary.
+		Long: `Answers an invitation, given as text or as a file, from the running node. A new party answers from a
+node that has stored nothing yet, or that already reads the network. A party answers with its next key, which is created
+if necessary.
 
-Read the printed key to the parties that approve the change. Once they have, the node switches by itself.`,
+Read the printed key to the parties that approve the change. Once they have, the node switches automatically.`,
 		Example: `  pyvnode network answer invitation.txt`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

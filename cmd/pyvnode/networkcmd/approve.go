@@ -26,7 +26,7 @@ terminal the command shows the change and asks first.`,
 				})
 		},
 	}
-	cmd.Flags().BoolVar(&approval.Force, "force", false, "approve although this party has approved a proposal whose proposer is gone, or does not hold its new key here")
+	cmd.Flags().BoolVar(&approval.Force, "force", false, "approve despite an earlier approval whose proposer is gone, or although this party's new key is not on this node")
 	cmd.Flags().BoolVar(&approval.DryRun, "dry-run", false, "show the change without approving it")
 	return cmd
 }

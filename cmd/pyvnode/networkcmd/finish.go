@@ -13,7 +13,8 @@ func newNetworkFinishCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "finish",
 		Short: "Complete a change of the parties that is waiting",
-		Long: `A change normally completes by itself. This command is for three exceptions, which "pyvnode network status" reports.
+		Long: `A change normally completes automatically. This command is for three exceptions, which "pyvnode network
+status" reports.
 
 Without flags, the proposer accepts that results without a certificate and unfinished payments stay as they are.
 

@@ -20,17 +20,17 @@ func newIdentityCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "identity",
 		Short: "Print this node's peer ID",
-		Long: `Prints the peer ID of the key in the data directory: the name by which other nodes know this one, and by which a genesis
-document lists it as a member. --create makes a key if there is none, so that a genesis document can list the node
-before it joins the network.
+		Long: `Prints the peer ID of the key in the data directory, which identifies this node to peers and in a
+genesis document. --create generates a key if there is none, so that a genesis document can list the node before it
+joins the network.
 
---next makes the key that is to replace this one, and prints its peer ID instead. The node switches to it, and erases the
-old key, once the parties have approved: see "pyvnode network propose".
+--next generates a replacement key, and prints its peer ID instead. The node switches to it, and erases the old key,
+once the parties have approved: see "pyvnode network propose".
 
---revoke freezes the log of a stolen key at once and for good: nothing that it signs from now on counts, and confirmed
-records stay. It revokes this node's key, or the copy in the file of --key. The evidence spreads from this node; --output
-also writes it to a file that any party can import. Another party then proposes a new key. The command refuses unless a
-quorum remains to approve that.
+--revoke freezes the log of a stolen key immediately and permanently: nothing that it signs from now on counts, and
+confirmed records stay. It revokes this node's key, or the copy in the file of --key. The evidence spreads from this
+node; --output also writes it to a file that any party can import. Another party then proposes a new key. The command
+refuses unless a quorum remains to approve that.
 
 --dismiss-alarm ends the warning that this node's log has entries which it did not write.`,
 		Example: `  pyvnode identity --create
@@ -78,8 +78,8 @@ quorum remains to approve that.
 		},
 	}
 	cmd.Flags().BoolVar(&create, "create", false, "make a key if there is none")
-	cmd.Flags().BoolVar(&next, "next", false, "make the key that is to replace this one, if there is none")
-	cmd.Flags().BoolVar(&revoke, "revoke", false, "freeze the log of a stolen key for good")
+	cmd.Flags().BoolVar(&next, "next", false, "generate a replacement key, if there is none")
+	cmd.Flags().BoolVar(&revoke, "revoke", false, "freeze the log of a stolen key permanently")
 	cmd.Flags().StringVar(&revoking.key, "key", "", "with --revoke: file with the stolen key (default: this node's key)")
 	cmd.Flags().StringVarP(&revoking.output, "output", "o", "", "with --revoke: also write the evidence to this entry file")
 	cmd.Flags().BoolVar(&revoking.force, "force", false, "with --revoke: do not ask, and replace an existing file")

@@ -17,11 +17,11 @@ func newNetworkPolicyCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "policy [FILE]",
 		Short: "Print the signature policy for other tools",
-		Long: `Prints the logs of a network and the cosigners that must sign their checkpoints, from the genesis document of this
-node's network, or of FILE. The format is C2SP tlog-policy: tools that read it can check the receipts of this network.
+		Long: `Prints a network's logs and the cosigners that must sign their checkpoints, in the C2SP tlog-policy
+format, so that other tools can verify its receipts. It reads this node's genesis document, or FILE.
 
-It lists the logs of members and cosigners, or those of --log. In an open network everyone may have a log. Some tools
-accept a checkpoint only with a policy that names no other log.`,
+It lists the logs of members and cosigners. Use --log for other logs of an open network, or for tools that accept only
+one log per policy.`,
 		Example: `  pyvnode network policy genesis.json > policy.txt`,
 		Args:    terminal.Arguments(cobra.MaximumNArgs(1)),
 		RunE: func(_ *cobra.Command, args []string) error {

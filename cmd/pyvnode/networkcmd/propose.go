@@ -48,11 +48,12 @@ func newNetworkProposeCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "propose",
 		Short: "Propose to add or remove parties, or to replace keys",
-		Long: `Proposes a change of the network's parties, which also counts as this party's approval. Every new key must first have
-answered "pyvnode network invite"; to replace this node's own key, run "pyvnode identity --next" instead.
+		Long: `Proposes a change of the network's parties, which also counts as this party's approval. Every new key
+must first have answered "pyvnode network invite"; to replace this node's own key, run "pyvnode identity --next"
+instead.
 
-Read the proposal's ID to the other parties. Once a quorum has approved and no ballot is open, all nodes switch by
-themselves. A single party needs nobody's approval. On a terminal the command asks first.`,
+Read the proposal's ID to the other parties. Once a quorum has approved and no ballot is open, all nodes switch
+automatically. A single party needs nobody's approval. On a terminal the command asks first.`,
 		Example: `  pyvnode network propose --add "Oak Party"
   pyvnode network propose --replace Auditors
   pyvnode network propose --remove Treasurer --book-writer "Relief fund=Board"`,

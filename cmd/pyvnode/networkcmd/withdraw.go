@@ -12,8 +12,8 @@ func newNetworkWithdrawCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "withdraw",
 		Short: "Withdraw this party's proposal to change the parties",
-		Long: `Withdraws this party's pending proposal for good, so that the others can approve another one. It is possible until the
-change is under way.`,
+		Long: `Withdraws this party's pending proposal permanently, so that the others can approve another one. It is
+possible until the change is under way.`,
 		Example: `  pyvnode network withdraw`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -19,19 +19,19 @@ func newAddressCmd(a *cli.App) *cobra.Command {
 	var test bool
 	cmd := &cobra.Command{
 		Use:   "address [ADDRESS]",
-		Short: "Show, set or test the address at which voters vote",
-		Long: `Shows the public address of the running node, at which voters vote and everybody sees results. With ADDRESS, it
-changes the address at once, keeps it for later runs, and tests it. ADDRESS is one of:
+		Short: "Show, set or test the public voting address",
+		Long: `Shows the running node's public address, which serves the voting page and results. With ADDRESS, it
+changes the address immediately, saves it and tests it. ADDRESS is one of:
 
   lan               this machine's address on the local network, with plain HTTP
-  vote.example.org  a domain name or public IP address that leads to this machine's port 443. The node obtains a
-                    certificate from Let's Encrypt, which accepts its terms
+  vote.example.org  a domain name or public IP address that reaches this machine's port 443. The node obtains a
+                    certificate from Let's Encrypt; using this accepts their terms
   via:PARTY         the address of another party
   via:relay         the address of the relay
   off               none
 
-Another node runs the test if one is connected. The command fails if the test does; the address stays set, and the node
-keeps trying.`,
+Another node runs the test if one is connected. If the test fails, so does the command, but the address stays set and
+the node keeps trying.`,
 		Example: `  pyvnode address
   pyvnode address lan
   pyvnode address --test`,

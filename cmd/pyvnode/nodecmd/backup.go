@@ -27,14 +27,13 @@ func newBackupCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "backup [DIR]",
 		Short: "Bring a backup of this node up to date",
-		Long: `Brings the backup in DIR up to date: the ledger, the list of peers and the configuration file. Each run writes only what
-is new, and reads it back before it counts; until then the last backup stays whole. The node may keep running. Without
-DIR, the setting backup_dir names the directory.
+		Long: `Updates the backup in DIR, by default the setting backup_dir, with the ledger, the peer list and the
+configuration file. The node may keep running. Each run writes and verifies only new data; the previous backup stays
+intact until it succeeds.
 
-Secrets are backed up only for somebody who can read them: the node's key, users, the vault, the journal, and what
-original clients store on the server. They go into one file, encrypted with age (https://age-encryption.org) for the
-recipients in the setting backup_recipients, those of --recipient, or a passphrase. Without any of these the backup has
-no secrets: keep your own copy of identity.pem, since nobody else has it. Cards that can vote are never backed up.`,
+Secrets are the node's key, users, vault, journal and the files of original clients. They are encrypted into one file
+with age (https://age-encryption.org), for backup_recipients, --recipient or a passphrase. Without one of these, secrets
+are omitted, and you must keep your own copy of identity.pem. Voting cards are never backed up.`,
 		Example: `  pyvnode backup /mnt/usb/pyvnode --recipient age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p
   pyvnode backup /mnt/usb/pyvnode --passphrase`,
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),

@@ -21,9 +21,9 @@ func newBenchCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bench",
 		Short: "Measure the speed of this machine, and of the ledger on it",
-		Long: `Measures the limits of the machine (signatures, hashes, fsync) and, next to each in the same run, minting, durable puts,
-bulk ingest, audit, opening and lookups. It uses made-up records in a temporary directory under --dir, and touches none
-of your ledgers. 1,000,000 entries take a few minutes and about 5 GB of disk.`,
+		Long: `Benchmarks this machine's signatures, hashes and fsync, and compares them with the ledger's minting,
+durable puts, bulk ingest, audit, opening and lookups. It uses generated records in a temporary directory under --dir,
+never your ledgers. 1,000,000 entries take a few minutes and about 5 GB of disk.`,
 		Example: "  pyvnode bench --entries 1000000",
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {

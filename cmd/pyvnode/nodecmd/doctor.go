@@ -15,8 +15,8 @@ func newDoctorCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "doctor",
 		Short: "Show what is wrong with the running node, and how to fix it",
-		Long: `Lists what the operator of the running node should know, the most serious first, each with what to do about it. The
-console shows the same list. The exit code is 1 if there is anything.`,
+		Long: `Lists the running node's warnings and how to fix them, the most serious first. The console shows the
+same list. The exit code is 1 if there are any.`,
 		Example: `  pyvnode doctor`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -16,9 +16,9 @@ func newInviteCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "invite",
 		Short: "Show how others can join the network through this node",
-		Long: `Prints what somebody else needs to join the network through the running node: its address, the network's hash, and the
-command to run, on a terminal also as a QR code. None of it is secret. Read out the hash separately from the command, on
-the telephone: whoever has the right hash gets the right genesis document.`,
+		Long: `Prints the running node's address, the network ID and the command for joining, with a QR code on a
+terminal. None of it is secret. Confirm the network ID separately, for example by phone, because it authenticates the
+genesis document.`,
 		Example: `  pyvnode invite`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -20,8 +20,8 @@ func newJournalCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "journal",
 		Short: "Show the audit log of actions taken in this party's name",
-		Long: `Shows what operators, and users of original clients, did in the name of this node's party: who did what, when, to what,
-and how it ended, oldest first. Stored records are included if they need a role. The journal stays on this node, and
+		Long: `Lists the actions that operators and PyvServer users took on behalf of this party, oldest first, with
+the user, time, target and outcome. Stored records are included if they need a role. The journal stays on this node, and
 never contains secrets.`,
 		Example: `  pyvnode journal --limit 20
   pyvnode journal --since 2026-11-28`,

@@ -20,10 +20,10 @@ func newOpenCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "open",
 		Short: "Open the console in a browser, starting the node if necessary",
-		Long: `Opens the console in this machine's browser. If no node runs on the data directory, it first runs one, as "pyvnode run"
-does, until it is stopped. As long as nobody administers the node, the browser shows the page on which it is set up.
+		Long: `Opens the console in this machine's browser. If no node is running on the data directory, it starts one
+like "pyvnode run" and keeps running until stopped. Until there is an administrator, the browser shows the set-up page.
 
-This is what happens when somebody double-clicks the program.`,
+Double-clicking the program runs this command.`,
 		Example: `  pyvnode open`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -29,15 +29,14 @@ func newRestoreCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restore DIR",
 		Short: "Restore a data directory from a backup",
-		Long: `Restores the data directory from the backup in DIR. The data directory must be empty or missing. Every file is checked,
-and every entry by the rules of the ledger; if anything is wrong, nothing is restored.
+		Long: `Restores the backup in DIR into an empty or missing data directory. Every file and entry is verified; if
+any is invalid, nothing is restored.
 
-The backup is older than the node was, and others have what it signed since. So the restored node signs nothing until
-they have told it how far its log goes, and it has fetched what it lacks: start it with "pyvnode run" and the same peers
-as before. Never run it alongside the old one.
+Peers may hold entries that this node signed after the backup, so it signs nothing until it has caught up. Start it with
+"pyvnode run" and the same peers as before. Never run it alongside the old node.
 
-If nobody else ever had the ledger, there is nobody to ask. Only then give --alone: whatever was signed after the backup
-is lost, and if somebody does have it, this node's key signs two histories, and its log is frozen for good.`,
+Give --alone only if no other node ever had the ledger. Entries signed after the backup are then lost. If another node
+does hold them, this node forks its log, which is then frozen permanently.`,
 		Example: `  pyvnode restore /mnt/usb/pyvnode --identity key.txt
   pyvnode --data restored restore /mnt/usb/pyvnode --no-secrets`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

@@ -41,12 +41,11 @@ func newServiceInstallCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "install",
 		Short: "Install the node as a service",
-		Long: `Creates the user pyvnode and its directory /var/lib/pyvnode, writes the unit file, and has systemd start the node at
-boot. To choose its network in a browser, start it, and open the link that it logs; or join or create one with commands
-before that. After an update, run the same command to replace the file. It needs root.
+		Long: `Creates the user pyvnode and /var/lib/pyvnode, writes the unit file, and enables the node at boot. It
+needs root. Then either create or join a network with commands, or start the service and open the set-up link in its
+log. After an update, rerun the command to replace the unit file.
 
-With --dir it only writes the file, for a package or an image, and lists the remaining steps. It does the same where
-systemd is not running.`,
+With --dir, or if systemd is not running, it only writes the file and lists the remaining steps.`,
 		Example: `  pyvnode service install`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -69,9 +68,10 @@ systemd is not running.`,
 func newServiceUninstallCmd(a *cli.App) *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
-		Use:     "uninstall",
-		Short:   "Stop and remove the service",
-		Long:    `Stops the node and removes the unit file. The user pyvnode and the data directory stay: the node's key is nowhere else.`,
+		Use:   "uninstall",
+		Short: "Stop and remove the service",
+		Long: `Stops the node and removes the unit file. It keeps the user pyvnode and the data directory, which holds
+the node's key.`,
 		Example: `  pyvnode service uninstall`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -87,7 +87,7 @@ func newServiceUninstallCmd(a *cli.App) *cobra.Command {
 }
 
 func addUnitDir(cmd *cobra.Command, dir *string) {
-	cmd.Flags().StringVar(dir, "dir", service.Dir, "directory of the unit file; with any other, nothing else is changed")
+	cmd.Flags().StringVar(dir, "dir", service.Dir, "directory of the unit file; if not the default, only that file is changed")
 }
 
 func newServiceStatusCmd(a *cli.App) *cobra.Command {

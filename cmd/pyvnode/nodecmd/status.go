@@ -20,8 +20,8 @@ func newStatusCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "status",
 		Short: "Show the state of the running node",
-		Long: `Shows the state of the running node: its identity, its addresses, what it stores, how many neighbours agree with it, how
-many records are confirmed, whether it can write, and what is wrong, if anything.`,
+		Long: `Shows the running node's identity, addresses, stored entries, peers in sync, confirmed records, ability
+to write, and warnings.`,
 		Example: `  pyvnode status`,
 		Args:    terminal.Arguments(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {

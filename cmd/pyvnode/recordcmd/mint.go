@@ -25,8 +25,8 @@ func newMintCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mint {KEY=VALUE … | --payload JSON}",
 		Short: "Make a record without storing it",
-		Long: `Makes a record: header, times, hash and proof of work around a payload. It is printed as one line, which "pyvnode put
---file" accepts.
+		Long: `Creates a record from a payload, adding a header, timestamps, a hash and proof of work. It is printed as
+one line, which "pyvnode put --file" accepts.
 
 key=value is text, key:=JSON a typed value: amount:=125, rate:=1.5, tags:='["a","bc"]', blob:='{"bytes":"AAH+"}'.
 Without a data directory, records get the strength that original servers require, which is 4.`,
@@ -72,7 +72,7 @@ Without a data directory, records get the strength that original servers require
 	flags := cmd.Flags()
 	flags.StringVar(&kind, "kind", "", "kind of the record, which the line then includes")
 	flags.StringVar(&payload, "payload", "", "the payload as one JSON object")
-	flags.IntVar(&strength, "strength", ledger.DefaultStrength, "proof of work in zero hex digits; if not given, what the network requires")
+	flags.IntVar(&strength, "strength", ledger.DefaultStrength, "proof of work in zero hex digits; defaults to the network's requirement")
 	flags.IntVar(&count, "count", 1, "make this many records of the same payload, each with its own header")
 	flags.BoolVar(&packed, "packed", false, "print the packed text of the original protocol instead of JSON")
 	return cmd

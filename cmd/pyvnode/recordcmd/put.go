@@ -44,19 +44,17 @@ func newPutCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "put --kind KIND {KEY=VALUE … | --payload JSON} | put [--kind KIND] {--file FILE … | --stdin}",
 		Short: "Store records in this node's log",
-		Long: `Stores records in this node's own log. With key=value arguments or --payload it makes one record and stores it; see
-"pyvnode mint" for the values. With --file or --stdin it stores existing records, one per line: lines from "pyvnode
-mint" or "pyvnode export", record objects, or packed text; the last two need --kind.
+		Long: `Stores records in this node's log. key=value arguments or --payload create one record; see "pyvnode
+mint" for the syntax. --file and --stdin read one record per line: output of "pyvnode mint" or "pyvnode export", or,
+with --kind, record objects or packed text.
 
-A record is reported as stored once it would survive a power cut. If you store the same record again, it is a duplicate
-and changes nothing. A line that cannot be stored does not stop the others unless you give --fail-fast.
+A record is reported as stored once it would survive a power cut. Storing it again changes nothing. A failed line does
+not stop the others unless you give --fail-fast.
 
-In a network in which others write too, a node must run on the data directory ("pyvnode run"): it asks others how far
-this node's log goes before it signs. --alone stores without it, and forks the log unless this directory is the only and
-newest copy.
+If the network has other writers, the node must be running, because it checks its log against its peers before signing.
+--alone skips this, and forks the log unless this directory is the only and newest copy.
 
-With --wait, the command ends when the network's cosigners vouch for what it stored, or when the time is up. In that
-case the records are still stored, and the exit code is 8.`,
+--wait waits until the cosigners vouch for the records. On a timeout they are still stored, and the exit code is 8.`,
 		Example: `  pyvnode put --kind ballot choice=yes
   pyvnode put --file gifts.ndjson
   pyvnode mint --kind ballot choice=no | pyvnode put --stdin`,

@@ -20,12 +20,12 @@ func newUserAddCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "add NAME [--admin] [--web-only] | add NAME --replicator --from PREFIX …",
 		Short: "Add a user",
-		Long: `Adds a user to this node. The password is asked for twice, or read from the first line of a file; it is never an
-argument, which others on the machine could see. A replicator is a restricted account for a server that pushes records
-here: it may log in only from the listed addresses, and has no second factor.
+		Long: `Adds a user. The password is prompted for twice, or read from the first line of a file; it is never an
+argument, which other users could see. A replicator is a restricted account for a server that pushes records here: it
+can log in only from the listed addresses, and has no second factor.
 
-Logins of original clients can be overheard. A user with --web-only cannot log in with them, so nobody learns the
-password there.`,
+Logins over the original protocol can be intercepted. --web-only protects the password by barring the user from that
+protocol.`,
 		Example: `  pyvnode user add anna --admin
   pyvnode user add north --replicator --from 192.0.2.7 --from 2001:db8::/32 --password-file north.txt`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),

@@ -114,10 +114,9 @@ from.`,
 
 func newUserDeleteCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use:   "delete NAME",
-		Short: "Delete a user",
-		Long: `Deletes a user. The initial user, who was created over the network when there was none, cannot be deleted, but can be
-disabled.`,
+		Use:     "delete NAME",
+		Short:   "Delete a user",
+		Long:    `Deletes a user. The initial user created over the network (uini) can only be disabled.`,
 		Example: `  pyvnode user delete anna`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -150,8 +149,8 @@ func newUserWebOnlyCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "web-only NAME [--off]",
 		Short: "Bar a user from the original protocol",
-		Long: `Bars a user from the original protocol, whose logins can be overheard: for original clients the user does not exist. If
-the password was used there before, change it.`,
+		Long: `Bars a user from the original protocol, whose logins can be intercepted. Original clients are told that
+the user does not exist. Change the password if it was ever used with them.`,
 		Example: `  pyvnode user web-only anna`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -34,12 +34,12 @@ func newWebLoginCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "login NAME",
 		Short: "Create a link that logs a user in to the console",
-		Long: `Prints a link, and a code to type, that log a user in to the running node's console, once and within five minutes. After
-that, the user logs in with name, password and a code from the second factor.
+		Long: `Prints a single-use link and code that log a user in to the running node's console within five minutes.
+Later logins use the name, password and second factor.
 
-On a terminal it first offers to create what the user lacks: the account, a password, a second factor. An account
-created here is for the console only, see "pyvnode user web-only". Replicators, disabled users, and users without a
-second factor or with the password of an original server are not let in.`,
+On a terminal it first offers to create any missing account, password or second factor. A new account is for the console
+only; see "pyvnode user web-only". Replicators, disabled users, and users with no second factor or with an imported
+PyvServer password cannot log in.`,
 		Example: `  pyvnode web login anna`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -185,9 +185,8 @@ func newWebTokenCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "token NAME [--days N] [--read-only]",
 		Short: "Create a token for a program that uses the console's API",
-		Long: `Creates a token with which a program uses the console's API as this user, with the roles that the user has at the time.
-It is printed once and stored nowhere: keep it where only the program can read it. The program sends it with each
-request, in the header "Authorization: Bearer TOKEN".`,
+		Long: `Creates an API token that acts with this user's current roles. It is printed once and not stored, so
+keep it where only your program can read it. Send it with each request in the header "Authorization: Bearer TOKEN".`,
 		Example: `  pyvnode web token anna --days 30 --read-only
   pyvnode web token list
   pyvnode web token revoke 4KQ2M7XWZA`,
@@ -217,8 +216,8 @@ request, in the header "Authorization: Bearer TOKEN".`,
 			return terminal.Pairs(a.Stdout, [2]string{"id", made.ID}, [2]string{"user", made.User}, [2]string{"until", terminal.UTC(made.Ends)}, [2]string{"token", text})
 		},
 	}
-	cmd.Flags().IntVar(&days, "days", 90, "how many days it is valid")
-	cmd.Flags().BoolVar(&readOnly, "read-only", false, "let the program only read")
+	cmd.Flags().IntVar(&days, "days", 90, "days until the token expires")
+	cmd.Flags().BoolVar(&readOnly, "read-only", false, "allow only reading")
 	cmd.AddCommand(newWebTokenListCmd(a), newWebTokenRevokeCmd(a))
 	return cmd
 }

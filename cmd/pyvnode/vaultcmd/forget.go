@@ -23,11 +23,13 @@ func newVaultForgetCmd(a *cli.App) *cobra.Command {
 	var ballot string
 	cmd := &cobra.Command{
 		Use:   "forget {ID … | --ballot BALLOT}",
-		Short: "Destroy entries for good",
-		Long: `Destroys entries, up to eight by their IDs or all of one ballot: their data and salts are deleted, the vault is
-rewritten under a new data key, and the old file is overwritten. What was published about them stays in the ledger, but
-nobody can tell whose it was. Backups and copies of the data directory still have the entries: destroy those too. Disks
-that write elsewhere (SSDs, file system snapshots) may keep the old bytes for a while, encrypted.`,
+		Short: "Destroy entries permanently",
+		Long: `Destroys up to eight entries by ID, or all entries of one ballot. Their data and salts are deleted, the
+vault is re-encrypted with a new data key, and the old file is overwritten. Published records stay in the ledger, but
+can no longer be linked to a person.
+
+Backups and copies of the data directory still hold the entries, so destroy those too. SSDs and file system snapshots
+may retain the old encrypted bytes for a while.`,
 		Example: `  pyvnode vault forget 6f1c0c1e-0d5c-4b67-9d0e-0c1f2a3b4c5d
   pyvnode vault forget --ballot 2b3c5d…`,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -19,11 +19,11 @@ func newVaultImportCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import [FILE]",
 		Short: "Import the people from the previous network's vault",
-		Long: `Takes over everybody in the vault of the network that this one succeeds. If this node kept that vault, it is there. If
-somebody else did, FILE is a copy of it: the file vault/sealed in their data directory, or the archive with receipts that their
-console offers. It is encrypted, and is opened with the passphrase that they used.
+		Long: `Imports everyone from the previous network's vault. If another party kept that vault, give a copy as
+FILE: vault/sealed from their data directory, or the archive with receipts from their console. You need their
+passphrase.
 
-Without a vault, one is created with the same passphrase. Set your own with "pyvnode vault rotate".`,
+If this node has no vault, one is created with the same passphrase. Change it with "pyvnode vault rotate".`,
 		Example: `  pyvnode vault import
   pyvnode vault import /media/stick/sealed`,
 		Args: terminal.Arguments(cobra.MaximumNArgs(1)),

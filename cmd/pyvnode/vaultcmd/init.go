@@ -15,9 +15,9 @@ func newVaultInitCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init",
 		Short: "Create a vault for private data",
-		Long: `Creates an empty vault in the data directory, encrypted with a passphrase, which is asked for twice, or with a key file,
-which is created if it is missing. A passphrase has at least 12 characters. Without the key nobody can open the vault,
-and nobody can give you a new one.`,
+		Long: `Creates an empty, encrypted vault in the data directory. It prompts twice for a passphrase of at least
+12 characters, or uses a key file, which is created if missing. If you lose the passphrase or key file, the vault cannot
+be recovered.`,
 		Example: `  pyvnode vault init
   pyvnode vault init --key-file /media/stick/vault.key`,
 		Args: terminal.Arguments(cobra.NoArgs),

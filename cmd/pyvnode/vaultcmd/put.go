@@ -22,16 +22,16 @@ func newVaultPutCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "put [FILE]",
 		Short: "Store people in the vault",
-		Long: `Stores people in the vault, each under a random ID, all or none, and prints the IDs with the commitments that may be
-published. The file has one JSON object per line, whose values are texts, or is the original server's voters.pydb; - is
-standard input. Without a file, the fields are asked for on the terminal. Only the name is required:
+		Long: `Stores people in the vault, each under a random ID, all or none, and prints the IDs with the commitments
+that may be published. The file has one JSON object per line, whose values are texts, or is the original server's
+voters.pydb; - is standard input. Without a file, the fields are asked for on the terminal. Only the name is required:
 
   name, nick            the name, and a nickname
   dob, lob              date and place of birth; a date is YYYY-MM-DD
   addr1, addr2, zip,
   city, terr, country   the address
-  phone, phone2         telephone numbers
-  email, email2         e-mail addresses
+  phone, phone2         phone numbers
+  email, email2         email addresses
   number                the membership number
   language              the language of letters, such as de
   uuid                  the voter ID, if the person has one already

@@ -15,9 +15,9 @@ func newVaultRotateCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rotate",
 		Short: "Change the key of the vault",
-		Long: `Gives the vault a new passphrase, which is asked for twice, or a key file, which is created if it is missing, and
-encrypts everything again. The old key still opens earlier copies: destroy those if somebody knows it. After a crash,
-the vault has either the old key or the new one.`,
+		Long: `Re-encrypts the vault with a new passphrase, prompted for twice, or a key file, which is created if
+missing. The old key still opens earlier copies, so destroy them if it has leaked. After a crash, the vault has either
+the old key or the new one.`,
 		Example: `  pyvnode vault rotate
   pyvnode vault rotate --passphrase-file old.txt --new-key-file /media/stick/vault.key`,
 		Args: terminal.Arguments(cobra.NoArgs),

@@ -20,10 +20,13 @@ func newVaultSearchCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "search",
 		Short: "Find people by name, phone, e-mail or number",
-		Long: `Finds people in the vault. The search text is asked for on the terminal, or read from a file; it is never an argument,
-which others on the machine could see. For a name, give the beginnings of its words, in any order, with or without
-accents and capitals; for a telephone number, its last digits, with or without a prefix; for an e-mail address, its
-beginning up to and including the @. A membership number must be complete.`,
+		Long: `Finds people in the vault. The search text is read from a prompt or a file; it is never an argument,
+which other users could see. Search by:
+
+  name    prefixes of its words in any order, ignoring case and accents
+  phone   the last digits, with or without a dialling code
+  email   at least the part up to and including the @
+  number  the complete membership number`,
 		Example: `  pyvnode vault search
   pyvnode vault search --query-file - --ballot 2b3c5d…`,
 		Args: terminal.Arguments(cobra.NoArgs),

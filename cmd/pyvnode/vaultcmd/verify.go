@@ -16,9 +16,9 @@ func newVaultVerifyCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Check a revealed entry, without the vault",
-		Long: `Checks that the name and everything else in a file from "pyvnode vault reveal" is what was committed to. It needs
-neither the vault nor a node. With --commit, the commitment must also be the published one, such as the field "commit"
-of a registration; otherwise compare the printed commitment yourself. - is standard input.`,
+		Long: `Checks a file from "pyvnode vault reveal" (- for standard input) against its commitment, without a vault
+or a node. Give the published commitment, such as a registration's "commit" field, with --commit, or compare the printed
+one yourself.`,
 		Example: `  pyvnode vault verify revelation.json
   pyvnode vault verify revelation.json --commit 9f2d…`,
 		Args: terminal.Arguments(cobra.ExactArgs(1)),
