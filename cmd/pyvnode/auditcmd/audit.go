@@ -60,6 +60,8 @@ the result.`,
 			path := a.Config.Data()
 			if len(args) == 1 {
 				path = args[0]
+			} else if err := a.Config.DataError(); err != nil {
+				return err
 			}
 			if against != "" && compare.PeerOf(against) == nil {
 				return terminal.UsageError(fmt.Sprintf("--against %q is not the address of a node", against), "want a multiaddr that ends in /p2p/PEERID")

@@ -70,7 +70,7 @@ func diff(ctx context.Context, a *cli.App, nameA, nameB string, limit int) error
 			}
 			return n.Reader, n.Close, nil
 		},
-		Genesis: func() (*ledger.Genesis, error) { return records.OwnGenesis(a.Config.Data()) },
+		Genesis: a.OwnGenesis,
 	}
 	c, err := sides.Compare(ctx, nameA, nameB, limit)
 	if err != nil {

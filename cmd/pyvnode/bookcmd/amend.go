@@ -28,7 +28,8 @@ original date. If the correction needs approval, it is proposed: run the same co
 --name changes only the vault, and writes nothing to the ledger.`,
 		Example: `  pyvnode book amend "Relief fund" 17 --fund Wells --reason "given for the wells"
   pyvnode book amend "Relief fund" 17 --name -`,
-		Args: terminal.Arguments(cobra.ExactArgs(2)),
+		Args:    terminal.Arguments(cobra.ExactArgs(2)),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n.Ref = args[1]
 			if cmd.Flags().Changed("category") {
@@ -47,12 +48,12 @@ original date. If the correction needs approval, it is proposed: run the same co
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&n.Amount, "amount", "", "right amount")
+	flags.StringVar(&n.Amount, "amount", "", "corrected amount")
 	flags.StringVar(&n.Date, "date", "", "corrected date, YYYY-MM-DD")
-	flags.StringVar(&n.Fund, "fund", "", "right fund")
+	flags.StringVar(&n.Fund, "fund", "", "corrected fund")
 	flags.StringVar(&n.From, "from", "", "corrected source account")
 	flags.StringVar(&n.To, "to", "", "corrected destination account")
-	flags.StringVar(&category, "category", "", "right category")
+	flags.StringVar(&category, "category", "", "corrected category")
 	flags.StringVar(&purpose, "purpose", "", "corrected purpose, which stays public permanently")
 	flags.StringVar(&name, "name", "", "corrected name of the donor or recipient, for the vault; - asks for it")
 	flags.StringVar(&n.Reason, "reason", "", "reason, which stays public permanently")

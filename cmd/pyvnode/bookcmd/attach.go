@@ -45,6 +45,7 @@ later that a file has not changed, and reveals nothing about it. Files that the 
 invoices of a proposal are also encrypted for its approver.`,
 		Example: `  pyvnode book attach "Relief fund" 17 receipt.jpg`,
 		Args:    terminal.Arguments(cobra.MinimumNArgs(3)),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, q := cmd.Context(), books.BookQuestion{Book: args[0]}
 			files, err := readReceipts(args[2:])

@@ -27,6 +27,7 @@ names and receipts of a period with their proofs. The file is not encrypted, and
 The auditor checks it with "pyvnode book verify-pack".`,
 		Example: `  pyvnode book audit-pack "Relief fund" --since 2026-01-01 --until 2026-12-31 --output audit-2026.zip`,
 		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if f.Output == "" {
 				return terminal.UsageError("--output is required", "name the ZIP file to write")

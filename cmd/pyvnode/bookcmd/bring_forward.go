@@ -22,7 +22,7 @@ const earlierUsage = "ledger of the earlier network: its data directory, or an e
 
 // forwarding calls do with the books of the predecessor network and of this one.
 func forwarding(ctx context.Context, a *cli.App, earlier string, w *cli.ActionFlags, do func(*books.Forwarding, problem.Progress) error) error {
-	g, err := records.OwnGenesis(a.Config.Data())
+	g, err := a.OwnGenesis()
 	if err != nil {
 		return err
 	}

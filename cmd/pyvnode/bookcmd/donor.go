@@ -65,6 +65,9 @@ func withNames(ctx context.Context, a *cli.App, s cli.Source, key *cli.KeySource
 	if !private || s.In != "" {
 		return with(nil)
 	}
+	if err := a.Config.DataError(); err != nil {
+		return err
+	}
 	t.Disclosed, _ = node.DisclosuresOf(a.Config.Data()) // a node without a key has none
 	png, err := logo.Read(a.Config.Data())
 	if err != nil {

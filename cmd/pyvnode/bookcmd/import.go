@@ -64,7 +64,8 @@ The flags that you choose are saved for the account. Put your own profiles in
 		Example: `  pyvnode book import "Relief fund" december.csv --account Bank --fund General --dry-run --output plan.csv
   pyvnode book import "Relief fund" december.csv --account Bank --plan plan.csv
   pyvnode book import "Relief fund" december.csv --account Bank --fund General --map "Wert=amount" --dates day-first`,
-		Args: terminal.Arguments(cobra.ExactArgs(2)),
+		Args:    terminal.Arguments(cobra.ExactArgs(2)),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			s.Book, s.file = args[0], args[1]
 			if s.Account == "" {

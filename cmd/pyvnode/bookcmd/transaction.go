@@ -133,6 +133,9 @@ func actInBook(a *cli.App, cmd *cobra.Command, w *bookFlags, act books.BookAct) 
 	if private == nil {
 		return actInBooks(ctx, a, w, func(b books.Books, p problem.Progress) (*books.BookActed, error) { return b.Act(ctx, act, p) })
 	}
+	if err := a.Config.DataError(); err != nil {
+		return err
+	}
 	if !vault.Exists(a.Config.Data()) { // check before prompting for a passphrase
 		return vault.ErrNoVault
 	}

@@ -13,7 +13,6 @@ import (
 	"log/slog"
 	"runtime"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -54,9 +53,6 @@ func (a *App) Configure(cmd *cobra.Command) error {
 	}
 	cfg, err := a.LoadConfig(cmd)
 	if err != nil {
-		return err
-	}
-	if err := cfg.DataError(); err != nil && needsData(cmd) {
 		return err
 	}
 	if cfg.DataError() == nil && !isServer(cmd) {
@@ -116,34 +112,10 @@ func (a *App) logHandler() slog.Handler {
 	return form(w)
 }
 
-// needsData reports whether cmd, with its arguments and flags, needs the data directory.
-func needsData(cmd *cobra.Command) bool {
-	args := cmd.Flags().NArg()
-	given := func(flag string) bool {
-		f := cmd.Flags().Lookup(flag)
-		return f != nil && f.Changed
-	}
-	_, name, _ := strings.Cut(cmd.CommandPath(), " ")
-	if strings.HasPrefix(name, "election ") || strings.HasPrefix(name, "book ") {
-		return !given("in") && !given("example")
-	}
-	if strings.HasPrefix(name, "service") {
-		return false
-	}
-	switch name {
-	case "", "mint", "vote", "card", "version", "bench", "config", "config show", "legacy", "legacy client", "legacy check", "legacy sync", "network", "evidence", "user", "web", "logo", "election", "book", "vault", "vault verify":
-		return false
-	case "audit":
-		return args == 0
-	case "network show":
-		return args == 0
-	case "list", "log", "get", "have":
-		return !given("file")
-	case "evidence verify":
-		return !given("genesis")
-	}
-	return true
-}
+// RequireData returns an error if there is no data directory. The methods that open the ledger or the
+// vault check that themselves. A command that uses the directory's path first must set RequireData as
+// its PreRunE, because the empty path would mean the working directory.
+func (a *App) RequireData(*cobra.Command, []string) error { return a.Config.DataError() }
 
 // NodeOptions returns the options for opening this node.
 func (a *App) NodeOptions() node.Options {

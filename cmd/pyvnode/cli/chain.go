@@ -27,6 +27,9 @@ func (a *App) ReadChain(file string) (*handover.Chain, error) {
 	if file != "" {
 		return records.ReadChain(file)
 	}
+	if err := a.Config.DataError(); err != nil {
+		return nil, err
+	}
 	chain, err := node.ReadChain(a.Config.Data())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, terminal.UsageError(err.Error(), "name the genesis document of the network with --genesis")
@@ -160,4 +163,12 @@ func (a *App) ReadGenesis(file string) (*ledger.Genesis, error) {
 		return nil, err
 	}
 	return chain.Last(), nil
+}
+
+// OwnGenesis returns the genesis document of the data directory.
+func (a *App) OwnGenesis() (*ledger.Genesis, error) {
+	if err := a.Config.DataError(); err != nil {
+		return nil, err
+	}
+	return records.OwnGenesis(a.Config.Data())
 }

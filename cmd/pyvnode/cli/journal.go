@@ -5,12 +5,11 @@ import (
 	"os/user"
 
 	"pyvnode/node/access/journal"
-	"pyvnode/node/records"
 )
 
 // NoteInJournal runs do and records it in the journal. The data directory must contain a ledger.
 func (a *App) NoteInJournal(ctx context.Context, what, on, detail string, do func() error) error {
-	if _, err := records.OwnGenesis(a.Config.Data()); err != nil {
+	if _, err := a.OwnGenesis(); err != nil {
 		return err
 	}
 	j, err := journal.Open(a.Config.Data(), nil)

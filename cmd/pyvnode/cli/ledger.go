@@ -37,6 +37,9 @@ func (s *Source) AddFlags(flags *pflag.FlagSet) {
 // WithSource calls there if a node is running on the source. Otherwise it opens the source and
 // calls here.
 func (a *App) WithSource(ctx context.Context, s Source, there func(*localapi.Client) error, here func(*records.Reader) error) error {
+	if err := a.Config.DataError(); err != nil && s.In == "" {
+		return err
+	}
 	if s.In == "" && s.Genesis != "" {
 		return terminal.UsageError("--genesis requires --in", "the ledger of the data directory has its own genesis document")
 	}
@@ -116,6 +119,9 @@ func (w *ActionFlags) AddFlags(flags *pflag.FlagSet) {
 // WithClientOrWriter calls there if a node is running. Otherwise it opens the ledger for writing and
 // calls here.
 func (a *App) WithClientOrWriter(ctx context.Context, there func(*localapi.Client) error, here func(*node.Node, *intake.Writer) error) error {
+	if err := a.Config.DataError(); err != nil {
+		return err
+	}
 	c, err := localapi.Dial(ctx, a.Config.Data())
 	if err == nil {
 		defer c.Close()
@@ -159,6 +165,9 @@ func (a *App) WithReader(ctx context.Context, do func(*records.Reader) error) er
 
 // WithNode calls do with the node opened read-only.
 func (a *App) WithNode(ctx context.Context, do func(*node.Node) error) error {
+	if err := a.Config.DataError(); err != nil {
+		return err
+	}
 	n, err := node.OpenForReading(ctx, a.NodeOptions())
 	return a.UseNode(n, err, do)
 }
@@ -203,6 +212,9 @@ func AddEntriesFlag(flags *pflag.FlagSet, file *string) {
 
 // WithWriter calls do with a writer for this node's log, through the running node if there is one.
 func (a *App) WithWriter(ctx context.Context, do func(*intake.Writer) error) error {
+	if err := a.Config.DataError(); err != nil {
+		return err
+	}
 	n, err := a.openForWriting(ctx)
 	if errors.Is(err, durable.ErrLocked) || errors.As(err, new(*problem.NeedsNodeError)) {
 		return a.through(ctx, err, func(c *localapi.Client) error {
@@ -225,6 +237,9 @@ type Importer interface {
 
 // WithImporter calls do with an importer, through the running node if there is one.
 func (a *App) WithImporter(ctx context.Context, do func(Importer) error) error {
+	if err := a.Config.DataError(); err != nil {
+		return err
+	}
 	gctune.SetPercent(50) // the machine may have little memory
 	n, err := node.OpenForImport(ctx, a.NodeOptions())
 	if errors.Is(err, durable.ErrLocked) {
@@ -244,6 +259,9 @@ func (a *App) through(ctx context.Context, without error, do func(*localapi.Clie
 
 // WithClient calls do with a client of the node running on the data directory.
 func (a *App) WithClient(ctx context.Context, do func(*localapi.Client) error) error {
+	if err := a.Config.DataError(); err != nil {
+		return err
+	}
 	c, err := localapi.Dial(ctx, a.Config.Data())
 	if err != nil {
 		return err
@@ -288,12 +306,19 @@ func (a *App) WithBooks(ctx context.Context, s Source, do func(books.Books) erro
 func (a *App) WithElections(ctx context.Context, s Source, do func(ballots.Elections) error) error {
 	return a.WithSource(ctx, s, func(c *localapi.Client) error { return do(c.Elections()) },
 		func(r *records.Reader) error {
-			return do(ballots.NewElections(r, ballots.ElectionOptions{Rules: node.KnownBallotRules(a.Config.Data())}))
+			var o ballots.ElectionOptions
+			if data := a.Config.Data(); data != "" {
+				o.Rules = node.KnownBallotRules(data)
+			}
+			return do(ballots.NewElections(r, o))
 		})
 }
 
 // WithAccounts calls do with the data directory's user database.
 func (a *App) WithAccounts(do func(*users.Accounts) error) error {
+	if err := a.Config.DataError(); err != nil {
+		return err
+	}
 	accounts, err := node.OpenAccounts(a.NodeOptions())
 	if err != nil {
 		return err

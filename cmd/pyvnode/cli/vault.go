@@ -35,6 +35,9 @@ func (k *KeySource) AddFlags(flags *pflag.FlagSet) {
 
 // Read returns the key of an existing vault.
 func (k *KeySource) Read(ctx context.Context, a *App) (vault.Key, error) {
+	if err := a.Config.DataError(); err != nil {
+		return vault.Key{}, err
+	}
 	switch {
 	case k.File != "" && k.Passphrase.File != "":
 		return vault.Key{}, terminal.UsageError("--key-file cannot be used with --passphrase-file", "give one of them")

@@ -67,7 +67,7 @@ func (a *App) PutAndWait(ctx context.Context, w *WaitFlags, put func() error) er
 	if w.timeout <= 0 {
 		return terminal.UsageError(fmt.Sprintf("--timeout %v: want a time such as 30s", w.timeout), "")
 	}
-	g, err := records.OwnGenesis(a.Config.Data())
+	g, err := a.OwnGenesis()
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,6 @@ import (
 	"pyvnode/node/ballots/cards"
 	"pyvnode/node/ballots/registry"
 	"pyvnode/node/problem"
-	"pyvnode/node/records"
 )
 
 func newElectionCastCmd(a *cli.App) *cobra.Command {
@@ -66,7 +65,7 @@ ballot's opening are confirmed; --wait confirmed waits for that.`,
 
 // writeSlip writes the slip of a vote that was cast.
 func writeSlip(a *cli.App, name string, paper cards.Paper, spoken language.Tag, done *ballots.Acted) error {
-	g, err := records.OwnGenesis(a.Config.Data())
+	g, err := a.OwnGenesis()
 	if err != nil {
 		return err
 	}

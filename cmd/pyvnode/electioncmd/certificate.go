@@ -14,7 +14,6 @@ import (
 	"pyvnode/ledger/durable"
 	"pyvnode/ledger/election"
 	"pyvnode/ledger/handover"
-	"pyvnode/ledger/store"
 	"pyvnode/node/ballots"
 	"pyvnode/node/problem"
 	"pyvnode/node/web/public"
@@ -194,7 +193,7 @@ func consultLedger(ctx context.Context, a *cli.App, s cli.Source, chain *handove
 	if s.In != "" {
 		return a.WithElections(ctx, s, do)
 	}
-	if here, err := store.ReadGenesisFile(a.Config.Data()); err == nil && chain.Index(here.Network()) >= 0 {
+	if here, err := a.OwnGenesis(); err == nil && chain.Index(here.Network()) >= 0 {
 		_ = a.WithElections(ctx, cli.Source{}, do)
 	}
 	return nil

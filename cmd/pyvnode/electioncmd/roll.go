@@ -19,7 +19,6 @@ import (
 	"pyvnode/node/localapi"
 	"pyvnode/node/logo"
 	"pyvnode/node/problem"
-	"pyvnode/node/records"
 	"pyvnode/node/vault"
 )
 
@@ -70,7 +69,7 @@ func (r *rollRegistry) nowhere() bool { return len(r.nodes) == 0 && r.page == ""
 // open calls do with a registry. It opens the vault first, so that the ledger is not locked while
 // the user types a passphrase.
 func (r *rollRegistry) open(ctx context.Context, a *cli.App, withVault bool, elections func(func(ballots.Elections) error) error, do func(*registry.Registry) error) error {
-	g, err := records.OwnGenesis(a.Config.Data())
+	g, err := a.OwnGenesis()
 	if err != nil {
 		return err
 	}

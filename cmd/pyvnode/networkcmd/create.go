@@ -125,8 +125,9 @@ With --successor-of, the new network replaces an old one and inherits its privat
 command warns of open or uncounted ballots, which can never be finished, and on a terminal it asks first.`,
 		Example: `  pyvnode network create --name "City election 2026" --party "Electoral office" --member "Oak Party=12D3KooW..."
   pyvnode network create --name forum --open --cosigner 12D3KooW... --cosigner 12D3KooW... --quorum 2`,
-		Args: terminal.Arguments(cobra.NoArgs),
-		RunE: func(cmd *cobra.Command, _ []string) error { return foundNetwork(a, cmd, &f) },
+		Args:    terminal.Arguments(cobra.NoArgs),
+		PreRunE: a.RequireData,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return foundNetwork(a, cmd, &f) },
 	}
 	f.addFlags(cmd.Flags())
 	return cmd

@@ -36,7 +36,8 @@ refuses unless a quorum remains to approve that.
 		Example: `  pyvnode identity --create
   pyvnode identity --next
   pyvnode identity --revoke --key copy/identity.pem`,
-		Args: terminal.Arguments(cobra.NoArgs),
+		Args:    terminal.Arguments(cobra.NoArgs),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
 			case (create || next) && (revoke || dismiss), revoke && dismiss:

@@ -45,7 +45,8 @@ used, and a ledger that has entries is never replaced.`,
 		Example: `  pyvnode init --name "City election 2026"
   pyvnode init --name "City election 2026" --member 12D3KooW... --member 12D3KooW...
   pyvnode init --genesis genesis.json`,
-		Args: terminal.Arguments(cobra.NoArgs),
+		Args:    terminal.Arguments(cobra.NoArgs),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if genesis == "" {
 				return foundNetwork(a, cmd, &f)

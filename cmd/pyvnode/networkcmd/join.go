@@ -105,7 +105,8 @@ succeeds the old one, the old ledger is moved to earlier/; on a terminal the com
 		Example: `  pyvnode network join bootstrap.json
   pyvnode network join genesis.json /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW...
   pyvnode network join --from /ip4/192.0.2.1/tcp/4711/p2p/12D3KooW... --network dcd60b6d335c759f...`,
-		Args: cobra.ArbitraryArgs,
+		Args:    cobra.ArbitraryArgs,
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			j.peers = args
 			switch {

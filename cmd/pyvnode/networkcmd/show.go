@@ -47,7 +47,7 @@ the network: two nodes are in the same network if it is the same.
 				file = args[0]
 				g, err = records.ReadGenesis(file)
 			} else {
-				g, err = records.OwnGenesis(a.Config.Data())
+				g, err = a.OwnGenesis()
 			}
 			if err != nil {
 				return err

@@ -72,7 +72,7 @@ func readPredecessor(ctx context.Context, a *cli.App, text string) (*ledger.Pred
 // localSuccession describes the network in the data directory if it is the named predecessor, and
 // returns nil otherwise.
 func localSuccession(ctx context.Context, a *cli.App, named *ledger.Predecessor) (*node.Succession, error) {
-	g, err := records.OwnGenesis(a.Config.Data())
+	g, err := a.OwnGenesis()
 	if err != nil || named == nil || g.Network() != named.Network {
 		return nil, nil
 	}

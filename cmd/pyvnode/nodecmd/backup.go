@@ -36,7 +36,8 @@ with age (https://age-encryption.org), for backup_recipients, --recipient or a p
 are omitted, and you must keep your own copy of identity.pem. Voting cards are never backed up.`,
 		Example: `  pyvnode backup /mnt/usb/pyvnode --recipient age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p
   pyvnode backup /mnt/usb/pyvnode --passphrase`,
-		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
+		Args:    terminal.Arguments(cobra.MaximumNArgs(1)),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o := node.BackupOptionsOf(a.Config, a.Log)
 			if len(args) > 0 {

@@ -25,7 +25,8 @@ the user, time, target and outcome. Stored records are included if they need a r
 never contains secrets.`,
 		Example: `  pyvnode journal --limit 20
   pyvnode journal --since 2026-11-28`,
-		Args: terminal.Arguments(cobra.NoArgs),
+		Args:    terminal.Arguments(cobra.NoArgs),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q := journal.Query{Limit: limit}
 			if limit < 0 {

@@ -26,6 +26,7 @@ like "pyvnode run" and keeps running until stopped. Until there is an administra
 Double-clicking the program runs this command.`,
 		Example: `  pyvnode open`,
 		Args:    terminal.Arguments(cobra.NoArgs),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := localapi.Dial(cmd.Context(), a.Config.Data())
 			if err != nil {

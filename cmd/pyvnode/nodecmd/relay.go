@@ -33,7 +33,8 @@ With --public-address, the relay also obtains a certificate, and serves the voti
 that chooses it ("pyvnode address via:relay"). It can then see and change those pages, so voters must trust its operator.`,
 		Example: `  pyvnode relay
   pyvnode relay genesis.json --announce /dns/relay.example.org/tcp/4711`,
-		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
+		Args:    terminal.Arguments(cobra.MaximumNArgs(1)),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if len(args) > 0 {
 				if o.Genesis, err = records.ReadGenesis(args[0]); err != nil {

@@ -39,7 +39,8 @@ Give --alone only if no other node ever had the ledger. Entries signed after the
 does hold them, this node forks its log, which is then frozen permanently.`,
 		Example: `  pyvnode restore /mnt/usb/pyvnode --identity key.txt
   pyvnode --data restored restore /mnt/usb/pyvnode --no-secrets`,
-		Args: terminal.Arguments(cobra.ExactArgs(1)),
+		Args:    terminal.Arguments(cobra.ExactArgs(1)),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o := node.RestoreOptions{Options: a.NodeOptions()}
 			if !noSecrets {

@@ -49,7 +49,8 @@ terminal closes, unless it was started with nohup.`,
 		Example: `  pyvnode run
   pyvnode run --peers bootstrap.json
   pyvnode run --listen /ip4/0.0.0.0/udp/4711/quic-v1 --listen /ip4/0.0.0.0/tcp/4711`,
-		Args: terminal.Arguments(cobra.NoArgs),
+		Args:    terminal.Arguments(cobra.NoArgs),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return runNode(cmd.Context(), a, f, func() (*settings.Config, error) { return a.LoadConfig(cmd) }, nil)
 		},

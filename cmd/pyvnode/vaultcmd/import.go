@@ -26,7 +26,8 @@ passphrase.
 If this node has no vault, one is created with the same passphrase. Change it with "pyvnode vault rotate".`,
 		Example: `  pyvnode vault import
   pyvnode vault import /media/stick/sealed`,
-		Args: terminal.Arguments(cobra.MaximumNArgs(1)),
+		Args:    terminal.Arguments(cobra.MaximumNArgs(1)),
+		PreRunE: a.RequireData,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			data := a.Config.Data()
 			g, err := records.OwnGenesis(data)

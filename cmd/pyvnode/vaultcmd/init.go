@@ -6,7 +6,6 @@ import (
 	"pyvnode/cmd/pyvnode/cli"
 	"pyvnode/cmd/pyvnode/terminal"
 	"pyvnode/node/ballots/registry"
-	"pyvnode/node/records"
 )
 
 func newVaultInitCmd(a *cli.App) *cobra.Command {
@@ -25,7 +24,7 @@ be recovered.`,
 			if file != "" && passphrase.File != "" {
 				return terminal.UsageError("--key-file cannot be used with --passphrase-file", "give one of them")
 			}
-			if _, err := records.OwnGenesis(a.Config.Data()); err != nil { // check before prompting for a passphrase
+			if _, err := a.OwnGenesis(); err != nil { // check before prompting for a passphrase
 				return err
 			}
 			key, err := newKey(cmd.Context(), a, &passphrase, file)
